@@ -201,7 +201,7 @@ func TestNoStrangerWritesOnADomainsPage(t *testing.T) {
 	seller.says(t, "NOT_ISSUED_BY", file("old"), "Slander")
 	seller.verifies(t, "elsewhere.example")
 	f.browse(t, "/domains/news.example", 200).has("no longer verified", "Earlier issuers", seller.id).lacks("Slander", "Denials")
-	f.browse(t, "/issuers/"+seller.id, 200).has("elsewhere.example", "Earlier domain", "news.example", "has since moved")
+	f.browse(t, "/issuers/"+seller.id, 200).has("elsewhere.example", "Earlier domain", "news.example", "recorded another domain")
 
 	f.clock.advance(time.Hour)
 	news := f.publisher(t, "The News")

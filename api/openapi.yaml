@@ -7109,7 +7109,7 @@ components:
           type: array
           description: >-
             The record of each item, and the endorsements and notices about the issuers' keys. Of an
-            issuer's records, only the last is included, and the last that names its domain. `missing`
+            issuer's records, only the last is included, and the first to name each domain. `missing`
             means that the node does not show the record.
           items: {$ref: '#/components/schemas/FetchedRecord'}
     IndexKey:
@@ -7301,6 +7301,7 @@ components:
         stale: {type: integer, minimum: 1, description: How many of the logs that count are stale}
         missing: {type: integer, minimum: 1, description: How many of the logs that count are missing}
         setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
+        lacking: {type: integer, minimum: 1, description: 'How many of the logs that are set aside have entries which a named peer holds and this node does not'}
         reasons: {type: array, items: {$ref: '#/components/schemas/CoverageReason'}, description: 'Why the state is `partial`, in alphabetical order'}
         staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs have been set aside'}
     CoverageReason:
@@ -7901,6 +7902,7 @@ components:
             vouchedBy: {type: string}
             since: {type: string, format: date-time, description: 'The time that the home node states. If this node first saw the domain''s token more than a day later, it gives that time instead'}
             firstSight: {type: boolean, const: true, description: '`since` is only when this node first saw the token, so the domain may have been verified earlier'}
+            inheritedSince: {type: string, format: date-time, description: 'Since when an earlier domain had been verified, if the issuer has signed its change to this one. It then counts as the age'}
             recent: {type: boolean, const: true, description: This node knows that the domain has been verified for less than 30 days. A first sight alone does not show that}
         detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
@@ -7977,6 +7979,8 @@ components:
             change: {type: string, enum: [lapsed, replaced, succeeded, added, dropped], description: 'What has happened since: the token has gone, the issuer has verified another domain, another issuer has verified this domain, the issuer has verified its domain only later, or the home has dropped the verification although the token is still there'}
             changedAt: {type: string, format: date-time}
             firstSight: {type: boolean, const: true, description: The same as in `issuer.verification`}
+            inheritedSince: {type: string, format: date-time, description: The same as in `issuer.verification`}
+            movedTo: {type: string, description: 'The domain to which the issuer has since moved, if it has signed that change. The assertion is then found under both domains'}
             unconfirmed: {type: boolean, description: 'Only the issuer''s home says that the issuer held the domain at that time'}
         revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
         revocationReason: {type: string, maxLength: 500, description: The reason that the issuer signed. Absent if the issuer gave none}
@@ -8334,7 +8338,8 @@ components:
       enum: [domain, endorsement, home]
       description: >-
         Who vouches for a key, as far as this node has seen. `domain` means that the issuer's domain
-        publishes the key. `endorsement` means that an anchored key has endorsed it. `home` means
+        publishes the key. `endorsement` means that an anchored key has endorsed it, or vouches for its past.
+        `home` means
         that only the issuer's home node lists it
     FormerName:
       type: object

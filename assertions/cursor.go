@@ -93,7 +93,7 @@ func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter,
 // be one that the caller asks for.
 func (r *ranking) selects(c *candidate) bool {
 	return c.Damaged && c.issuer == nil ||
-		(r.domain == "" || c.domain.name == r.domain) && (r.party == "" || c.party == r.party)
+		(r.domain == "" || c.domain.answersTo(r.domain)) && (r.party == "" || c.party == r.party)
 }
 
 // reaches is false for a candidate that arrived after the first page, and would disturb the ranking.

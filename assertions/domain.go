@@ -13,11 +13,19 @@ func (at *piece) logged() issuers.Logged {
 
 // domainWhenLogged returns the domain that an assertion's issuer held when the assertion was
 // logged. It returns nil if the issuer is unknown, or if its present verification says the same.
-func domainWhenLogged(issuer *issuers.State, at *piece) *client.LoggedDomain {
+func domainWhenLogged(issuer *issuers.State, at *piece, fingerprint []byte) *client.LoggedDomain {
 	if issuer == nil {
 		return nil
 	}
-	return issuer.DomainWhenLogged(at.logged())
+	then := issuer.DomainWhenLogged(at.logged())
+	if then == nil {
+		return nil
+	}
+	then.MovedTo = issuer.MovedTo(at.logged(), string(fingerprint))
+	if then.MovedTo != "" && then.Change != client.DomainSucceeded {
+		then.Change = client.DomainReplaced // an earlier home's records do not show that
+	}
+	return then
 }
 
 // appendLoggedDomain writes the member domainWhenLogged, and nothing for nil.
@@ -35,6 +43,12 @@ func appendLoggedDomain(b []byte, d *client.LoggedDomain) []byte {
 	b = strictjson.AppendString(append(b, `"change":`...), d.Change)
 	if !d.ChangedAt.IsZero() {
 		b = strictjson.AppendTime(append(b, `,"changedAt":`...), d.ChangedAt)
+	}
+	if !d.InheritedSince.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"inheritedSince":`...), d.InheritedSince)
+	}
+	if d.MovedTo != "" {
+		b = strictjson.AppendString(append(b, `,"movedTo":`...), d.MovedTo)
 	}
 	if d.Unconfirmed {
 		b = append(b, `,"unconfirmed":true`...)

@@ -289,7 +289,7 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 		setKeyFacts(&facts, issuer, at, p.fingerprint(at))
 		b = appendKeyFacts(b, &facts)
 		p.compromised = p.compromised || at.active && signedDuringTheft(&facts, at)
-		b = appendLoggedDomain(b, domainWhenLogged(issuer, at))
+		b = appendLoggedDomain(b, domainWhenLogged(issuer, at, p.fingerprint(at)))
 		b = appendLoggedName(b, issuer, at)
 		b = append(b, p.text[at.keyEnd:at.end]...)
 	}

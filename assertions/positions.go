@@ -22,7 +22,7 @@ import (
 func findingOf(issuer *issuers.State, id string, at *piece, fingerprint []byte) position.Finding {
 	a := client.Assertion{
 		Issuer: client.Issuer{ID: id}, CreatedAt: asAnswered(at.ingestedAt), Revoked: !at.active,
-		Signed: client.SignedMembers{Disputes: at.disputes}, DomainWhenLogged: domainWhenLogged(issuer, at),
+		Signed: client.SignedMembers{Disputes: at.disputes}, DomainWhenLogged: domainWhenLogged(issuer, at, fingerprint),
 	}
 	if issuer != nil {
 		a.Issuer = issuer.Describe()

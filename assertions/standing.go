@@ -2,6 +2,7 @@ package assertions
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"mirnode/internal/format/lookalike"
@@ -13,9 +14,10 @@ import (
 
 // domain is a domain that this node saw vouch for an issuer. The zero value means none.
 type domain struct {
-	name  string
-	zone  string // its registrable domain, which is the part that costs money
-	since time.Time
+	name    string
+	zone    string // its registrable domain, which is the part that costs money
+	since   time.Time
+	movedTo string // see [client.LoggedDomain]
 }
 
 // share names the allowance that the domain uses: a registrable domain has its own, and its
@@ -27,12 +29,18 @@ func (d domain) share() string {
 	return "a subdomain of " + d.zone
 }
 
+// answersTo reports whether a reader who asks about a domain means this one.
+func (d domain) answersTo(asked string) bool {
+	meant := lookalike.Meant(asked)
+	return slices.Contains(meant, d.name) || slices.Contains(meant, d.movedTo)
+}
+
 // presentDomain returns the domain that an issuer holds now. The issuer may be nil.
 func presentDomain(issuer *issuers.State) domain {
 	if issuer == nil || issuer.Domain == "" {
 		return domain{}
 	}
-	return domain{issuer.Domain, lookalike.Zone(issuer.Domain), issuer.Since}
+	return domain{name: issuer.Domain, zone: lookalike.Zone(issuer.Domain), since: issuer.Since}
 }
 
 // heldDomain returns the domain that an issuer held when an assertion was logged, unless only its home
@@ -49,7 +57,7 @@ func heldDomain(issuer *issuers.State, h *store.Heading) domain {
 	if !held.Confirmed {
 		return domain{}
 	}
-	return domain{held.Domain, held.Zone, held.Since}
+	return domain{held.Domain, held.Zone, held.Since, issuer.MovedTo(logged, h.Key)}
 }
 
 // partyOf returns a text that is the same for all IDs of one issuer. The issuer may be nil.

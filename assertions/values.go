@@ -186,7 +186,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 			return nil, err
 		}
 		if issuer = at.speaker(issuer); issuer != nil {
-			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at)
+			v.Issuer, v.DomainWhenLogged = issuer.Describe(), domainWhenLogged(issuer, at, p.fingerprint(at))
 			v.NameWhenLogged = issuer.NameWhenLogged(at.logged())
 		}
 		setKeyFacts(v, issuer, at, p.fingerprint(at))

@@ -38,6 +38,9 @@ type Coverage struct {
 	Stale       int       `json:"stale,omitzero"`    // how many logs that count are stale
 	Missing     int       `json:"missing,omitzero"`  // how many logs that count are missing
 	SetAside    int       `json:"setAside,omitzero"` // how many other logs are stale or missing
+	// Lacking is how many of the logs that are set aside have entries which a named peer holds and this
+	// node does not. Unless it is zero, an empty answer does not mean that nobody has said anything.
+	Lacking int `json:"lacking,omitzero"`
 	// Reasons say why State is [CoveragePartial], with constants such as [ReasonFork], in alphabetical
 	// order. Older nodes give none.
 	Reasons []string `json:"reasons,omitempty"`

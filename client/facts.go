@@ -1,6 +1,8 @@
 package client
 
-import "time"
+import (
+	"time"
+)
 
 // This file has the facts that answers state about an issuer's identity and authority. A node states
 // them without judging; older nodes leave them out.
@@ -54,6 +56,11 @@ type LoggedDomain struct {
 	// issuer's home says that it did.
 	Unconfirmed bool `json:"unconfirmed,omitzero"`
 	FirstSight  bool `json:"firstSight,omitzero"` // as in [Verification]
+
+	InheritedSince time.Time `json:"inheritedSince,omitzero"` // as in [Verification]
+	// MovedTo is the domain to which the issuer has since moved, if a key of both domains has
+	// signed the change. The assertion is then found under both domains.
+	MovedTo string `json:"movedTo,omitzero"`
 }
 
 // ReportedRevocation is a revocation that an issuer's home has logged, but that none of the issuer's

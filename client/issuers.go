@@ -52,6 +52,9 @@ type Verification struct {
 	// FirstSight means that Since is only when the answering node first saw the domain's record. The
 	// domain may have been verified earlier.
 	FirstSight bool `json:"firstSight,omitzero"`
+	// InheritedSince is since when an earlier domain had been verified, if the issuer has signed its
+	// change from that domain to this one. It then counts as the age instead of Since.
+	InheritedSince time.Time `json:"inheritedSince,omitzero"`
 	// Recent means that the node knows that Domain has been verified for less than 30 days. A first
 	// sight alone does not show that.
 	Recent bool `json:"recent,omitzero"`

@@ -121,8 +121,12 @@ func (f *Federation) judge(ctx context.Context) {
 			}
 		})
 	}
+	named := f.registry.Named()
 	for _, m := range f.MissingLogs() {
-		change(m.Origin, func(l *coverage.Log) { l.Lacking = true })
+		change(m.Origin, func(l *coverage.Log) {
+			l.Lacking = true
+			l.Listed = slices.ContainsFunc(m.Peers, func(peer string) bool { return slices.Contains(named, peer) })
+		})
 	}
 	if copies != nil { // after the statuses, so that it covers all the entries that they count
 		for _, origin := range copies.HeldBack(ctx) {
@@ -132,7 +136,7 @@ func (f *Federation) judge(ctx context.Context) {
 	for _, l := range f.registry.Relayed() {
 		follow(l.Origin.String(), client.SourceRelayed)
 	}
-	facts.Unfound = f.registry.Named()
+	facts.Unfound = named
 	for _, s := range f.registry.Status() {
 		if i := slices.Index(facts.Unfound, s.Domain); i >= 0 && s.Origin != "" {
 			facts.Unfound = slices.Delete(facts.Unfound, i, i+1)

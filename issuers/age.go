@@ -57,10 +57,8 @@ func (s *State) setAge(a age) {
 }
 
 // inherit gives an ID's present domain an age that the issuer has earned elsewhere, for example
-// before a move, so that the lists of namesakes show it too. The caller does not hold mu.
+// before a move, so that the lists of namesakes show it too. The caller holds mu.
 func (d *Directory) inherit(id, domain string, a age) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
 	check := d.byIssuer[id]
 	if check == nil || !check.isConfirmed() || check.domain != domain || check.inherited.equal(a) {
 		return
@@ -127,7 +125,7 @@ func (d *Directory) claimLogged(
 // refreshInherited works out the age of an issuer that has moved, even if nobody looks it up, because
 // that age shows in the namesakes of others.
 func (d *Directory) refreshInherited(ctx context.Context, id string) {
-	if !d.ledger.concerns(id) {
+	if !d.ledger.concerns(id) && !d.options.Anchors.Of(id).HasChanges() {
 		return
 	}
 	if _, err := d.Issuer(ctx, id); err != nil && ctx.Err() == nil {

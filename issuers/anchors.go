@@ -73,3 +73,7 @@ func awaitKey(record *protocol.Issuer, published []string, now time.Time) (wait 
 	})
 	return max(firstRetry, now.Sub(record.Issued)), awaited
 }
+
+// Anchors returns all that this node knows about the domains that vouch for the issuer's keys. The
+// result may be nil, which is valid.
+func (s *State) Anchors() *anchors.Set { return s.anchors }

@@ -130,7 +130,7 @@ func (s *State) NameWhenLogged(l Logged) string {
 // domain is new.
 func (s *State) describeNames(issuer *client.Issuer) {
 	if v := issuer.Verification; v != nil && v.Domain != "" {
-		v.Recent = !s.readAt.IsZero() && s.age.recentAt(s.readAt)
+		v.Recent = !s.readAt.IsZero() && s.age.joined(s.lent).recentAt(s.readAt)
 	}
 	former := s.names.former
 	issuer.FormerNames = nil

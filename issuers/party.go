@@ -74,6 +74,11 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 				return err
 			}
 			s.continueAs(present)
+			// The key that signed the move may have left DNS, and is the start of the old ID's chain of keys.
+			if m := p.moves[i]; alone.anchors == nil && p.alone[i+1].Keyring(m.Domain).Replaced(m.KeyFingerprint) {
+				until := m.Time.Add(protocol.AssertionSkew)
+				d.options.Anchors.Witnessed(m.IssuerID, s.Record.Home, m.Domain, m.KeyFingerprint, until)
+			}
 			p.afterMove = append(p.afterMove, &State{
 				Record: alone.Record, Status: protocol.IssuerUnverified, party: p, index: i, afterMove: true,
 				Withheld: alone.Withheld,
@@ -93,15 +98,18 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 	if err != nil {
 		return err
 	}
-	if last > 0 {
-		d.inherit(present.Record.ID, present.Domain, ages[present.Domain])
-	}
 	for i, s := range p.joined {
 		if s.Domain != "" {
 			s.setAge(ages[s.Domain])
 		}
 		s.tenures = p.confirmedTenures(i, ages)
 	}
+	d.mu.Lock()
+	d.lendAges(p.joined...)
+	if last > 0 || present.anchors.HasChanges() {
+		d.inherit(present.Record.ID, present.Domain, ages[present.Domain].joined(p.joined[last].lent))
+	}
+	d.mu.Unlock()
 	for _, s := range slices.Concat(p.joined, p.afterMove) {
 		s.encode()
 	}

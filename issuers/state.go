@@ -42,6 +42,7 @@ type State struct {
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
 	age        age               // of Domain, or else of Dropped
+	lent       age               // by an earlier domain; see lendAges
 	anchors    *anchors.Set      // nil if no domain has published one of its keys
 	registry   *anchors.Registry // has the domains' declarations about keys
 	periods    []period          // from the issuer's records
@@ -65,7 +66,8 @@ func (s *State) Describe() client.Issuer {
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
-		issuer.Verification.FirstSight = s.age.firstSight()
+		issuer.Verification.FirstSight = s.age.joined(s.lent).firstSight()
+		issuer.Verification.InheritedSince = s.lent.since
 	case protocol.ByActivity:
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
 	}
@@ -100,7 +102,8 @@ type namesake struct {
 
 type verification struct {
 	client.Verification
-	Since string `json:"since"`
+	Since          string `json:"since"`
+	InheritedSince string `json:"inheritedSince,omitzero"`
 }
 
 // sinceTolerance is how much later than the home this node may have confirmed the domain before it
@@ -137,6 +140,10 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	s.Since = asAnswered(s.Since)
 	s.tenures = d.tenures(record, d.closeGaps(record.ID, periods), d.options.Now())
 	d.keepDropped(s)
+	if s.anchors.HasChanges() && !d.ledger.concerns(record.ID) { // otherwise join does this for all its IDs
+		d.lendAges(s)
+		d.inherit(record.ID, s.Domain, s.lent)
+	}
 	s.Namesakes = d.namesakes(s)
 	s.encode()
 	return s
@@ -157,7 +164,9 @@ func (s *State) encode() {
 		o.FormerNames = append(o.FormerNames, formerName{n.Name, formatted(n.Since), formatted(n.Until)})
 	}
 	if v := o.Issuer.Verification; v != nil {
-		o.Verification = &verification{Verification: *v, Since: v.Since.Format(timeFormat)}
+		o.Verification = &verification{
+			Verification: *v, Since: v.Since.Format(timeFormat), InheritedSince: formatted(v.InheritedSince),
+		}
 	}
 	if found := o.Issuer.Namesakes; found != nil {
 		o.Namesakes = &namesakes{More: found.More}

@@ -130,6 +130,7 @@ func (d *Directory) periodsBefore(id string, oldest period) []period {
 type tenure struct {
 	period
 	windows   []window
+	lent      age    // by an earlier domain; see lendAges
 	change    string // what has happened since, if the issuer no longer holds the domain
 	changedAt time.Time
 }
@@ -286,7 +287,7 @@ func (s *State) DomainWhenLogged(l Logged) *client.LoggedDomain {
 	}
 	return &client.LoggedDomain{
 		Domain: held.Domain, Since: held.Since, Unconfirmed: !held.Confirmed,
-		FirstSight: held.Since.After(t.verifiedAt),
-		Change:     t.change, ChangedAt: asAnswered(t.changedAt),
+		FirstSight: held.Since.After(t.verifiedAt) || t.lent.firstSight(), InheritedSince: t.lent.since,
+		Change: t.change, ChangedAt: asAnswered(t.changedAt),
 	}
 }

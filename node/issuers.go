@@ -73,6 +73,7 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
 		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
 		AskLeader: p.sharing.askLeader, Now: p.now, Logger: p.logger.With("package", "anchors"),
+		Notices: p.keyFacts.Status.Notices,
 		Declared: func(domain, fingerprint string) (revoked, stolen time.Time) {
 			status := p.keyFacts.Status.Status(domain, fingerprint)
 			return status.RevokedAt, status.CompromisedSince
@@ -81,7 +82,9 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	if err != nil {
 		return view.Part{}, err
 	}
-	p.declarations.Register(protocol.KindEndorsement, p.issuing.anchors.Rule())
+	for _, kind := range anchors.Kinds() {
+		p.declarations.Register(kind, p.issuing.anchors.Rule())
+	}
 	return p.issuing.anchors.Part(), nil
 }
 

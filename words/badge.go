@@ -23,7 +23,7 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 		narrowed := *l
 		narrowed.Conflicts = false
 		narrowed.Assertions = slices.DeleteFunc(slices.Clone(l.Assertions), func(a client.Assertion) bool {
-			return !isWithheld(&a) && (domainOf(&a) != own || unanchored(&a))
+			return !isWithheld(&a) && !speaksFor(&a, own)
 		})
 		l = &narrowed
 	}
@@ -49,12 +49,17 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 	return r
 }
 
+func speaksFor(a *client.Assertion, domain string) bool {
+	finding := position.FindingOf(a, nil)
+	return finding.SpeaksFor(domain)
+}
+
 // ownPosition returns the nearest domain with a position that a site belongs to, or "". It also returns
 // the remark that stands for what others say, or "".
 func ownPosition(l *client.Lookup, site string) (domain, others string) {
 	registrable := lookalike.Registrable(site)
 	for domain = site; domain != "" && len(domain) >= len(registrable); _, domain, _ = strings.Cut(domain, ".") {
-		speaks := func(a client.Assertion) bool { return !isWithheld(&a) && domainOf(&a) == domain && !unanchored(&a) }
+		speaks := func(a client.Assertion) bool { return !isWithheld(&a) && speaksFor(&a, domain) }
 		if !slices.ContainsFunc(l.Assertions, speaks) {
 			continue
 		}

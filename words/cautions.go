@@ -133,13 +133,15 @@ func domainChange(a *client.Assertion) Sentence {
 		return sentence("change.added")
 	case then.Change == client.DomainDropped:
 		return say("change.dropped", a.Issuer.Home, domainPart(then.Domain))
+	case then.Change == client.DomainReplaced && then.MovedTo == "":
+		return say("change.unsigned", a.Issuer.Home, domainPart(then.Domain))
 	}
 	what := say("change.lapsed")
-	switch now := a.Issuer.Verification; {
+	switch {
+	case then.MovedTo != "":
+		what = say("change.replaced", domainPart(then.MovedTo))
 	case then.Change == client.DomainSucceeded:
 		what = say("change.succeeded")
-	case then.Change == client.DomainReplaced && now != nil && now.Domain != "":
-		what = say("change.replaced", domainPart(now.Domain))
 	}
 	if then.ChangedAt.IsZero() {
 		return sentence("change", domainPart(then.Domain), what)

@@ -44,11 +44,14 @@ func domainOf(a *client.Assertion) string {
 // firstSight reports whether the time that held returns is only when the node first saw the domain.
 func firstSight(a *client.Assertion) bool { return position.FindingOf(a, nil).FirstSight }
 
-// sinceKey returns the key of a text that says since when a domain has been verified, or of its variant
-// for a node that cannot tell.
+// sinceKey returns the key of a text that says since when a domain has been verified, or of its variants
+// for a node that cannot tell, and for an age that an earlier domain has passed on.
 func sinceKey(key string, a *client.Assertion) string {
 	if firstSight(a) {
 		return key + ".seen"
+	}
+	if v := a.Issuer.Verification; v != nil && !v.InheritedSince.IsZero() {
+		return key + ".inherited"
 	}
 	return key
 }

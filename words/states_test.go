@@ -41,7 +41,7 @@ var traits = map[string]func(*client.Assertion){
 	"against-c":    func(a *client.Assertion) { a.Signed.Disputes = "c.test METHOD" },
 	"reported":     func(a *client.Assertion) { a.ReportedRevocation = &client.ReportedRevocation{At: day} },
 	"replaced": func(a *client.Assertion) {
-		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainReplaced, ChangedAt: day}
+		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainReplaced, ChangedAt: day, MovedTo: "a.test"}
 	},
 	"lapsed": func(a *client.Assertion) {
 		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainLapsed}

@@ -61,6 +61,10 @@ func (c *check) decide() {
 	if dropped != "" {
 		c.addEarlierRecords(d, dropped)
 	}
+	indexed := c.indexed()
+	if proved := indexed.recordsOf(v.Issuer.ID); proved != nil {
+		d.loggedAt = proved.loggedAt
+	}
 	s := &statement{Assertion: v.Assertion, by: d, at: v.Logged, afterMove: v.AfterMove}
 	if v.Revocation != nil {
 		s.revocations = []revocation{{Revocation: v.Revocation}}
@@ -72,6 +76,8 @@ func (c *check) decide() {
 		s.revocations = []revocation{{v.Reported, v.ReportedAt.At}}
 	}
 	err := d.identify(resolver{o.Domains, o.Keys}, "")
+	s.attribute(indexed.domainAt(v.Issuer.ID, v.Logged), false)
+	d = s.by
 	if d.issuer.Domain == "" && (err != nil || o.Domains == nil || dropped != "") {
 		return
 	}
@@ -81,7 +87,7 @@ func (c *check) decide() {
 	for _, doubt := range s.doubts() {
 		c.open("whose key this is. %s", doubt)
 	}
-	if d.undated(s.KeyFingerprint) {
+	if d.undated(s.signature()) {
 		c.open("that it was signed while its key was in use: the issuer's domain has revoked that key, and no proof " +
 			"shows when")
 	}

@@ -22,16 +22,24 @@ func (c *comparison) findUncovered(answer *client.Lookup) {
 			continue
 		}
 		c.result.Uncovered = append(c.result.Uncovered, shown.ID)
-		home := slices.IndexFunc(c.logs, func(log *indexedLog) bool { return log.domain == shown.Issuer.Home })
-		f := Finding{Verdict: Unproved}
-		switch {
-		case len(c.logs) == 0:
-			continue // that is the finding
-		case c.options.Filter != (client.Filter{}):
-		case home >= 0:
-			f.Origin = c.logs[home].Origin
-		case len(c.options.Nodes) > 0:
+		homes := slices.DeleteFunc(slices.Clone(c.logs), func(log *indexedLog) bool {
+			return log.domain != shown.Issuer.Home
+		})
+		if len(homes) == 0 && len(c.options.Nodes) > 0 && c.options.Filter == (client.Filter{}) {
 			continue // it belongs to a log that the reader has not asked about
+		}
+		unverified := len(c.logs) == 0
+		for _, log := range homes {
+			c.require(log)
+			unverified = unverified || log.keys == nil
+		}
+		if unverified { // there is a finding that says why
+			c.result.Unproved = append(c.result.Unproved, shown.ID)
+			continue
+		}
+		f := Finding{Verdict: Unproved}
+		if len(homes) > 0 && c.options.Filter == (client.Filter{}) {
+			f.Origin = homes[0].Origin
 		}
 		c.find(f, "The node shows an assertion that is not in the proof. If it was made just now, "+
 			"ask again in a minute.")
@@ -65,6 +73,8 @@ func (c *comparison) compareStatement(answer *client.Lookup, s *statement) {
 		}
 	}
 	switch {
+	case s.elsewhere != "":
+		c.compareElsewhere(s, found)
 	case found:
 	case answer.Truncated:
 		f.Admitted = true
@@ -114,6 +124,9 @@ func (c *comparison) compareDomain(s *statement, shown *client.Assertion) {
 	}
 	if shown.DomainWhenLogged != nil && !shown.DomainWhenLogged.Unconfirmed {
 		then = shown.DomainWhenLogged.Domain
+		if moved := shown.DomainWhenLogged.MovedTo; moved != "" && moved == s.finding.Domain {
+			then = moved // the old domain no longer confirms the statement, but the new one does
+		}
 	}
 	f := Finding{Verdict: Unproved, Origin: s.at.Origin}
 	switch domain := s.finding.Domain; {

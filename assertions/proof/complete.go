@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -26,7 +27,8 @@ type LookupOptions struct {
 	// only one of its members.
 	Filter client.Filter
 	// Tokens are the TXT records at [protocol.VerifyLabel] + Filter.Domain. Each token is a hash that
-	// fixes one issuer and its home, so the node must show a record that matches it.
+	// fixes one issuer and its home, so the node must show a record that matches it. If the domain
+	// begins with "www.", add the records of the domain without that label.
 	Tokens []string
 	// Domains looks up the domains of issuers. If it is nil, Keys is asked, and a domain other than the
 	// filter's is confirmed only if it publishes one of the issuer's keys.
@@ -74,6 +76,9 @@ type Completeness struct {
 	// Uncovered are the IDs of assertions in the answer about which the proof says nothing, because
 	// they are newer than the heads, from other logs or issuers, or invented.
 	Uncovered []string `json:"uncovered,omitzero"`
+	// Unproved are those of Uncovered whose log could not be verified, for example because its node has
+	// closed. Show them as the answering node's word.
+	Unproved []string `json:"unproved,omitzero"`
 	// Positions say what each domain says, in reading order, and Assertions are the statements behind
 	// them. Both follow from the proved records and the reader's own look-ups. Only the order of several
 	// domains is the node's, and is marked as unknown. Unless the verdict is Complete, records may be missing.
@@ -97,7 +102,8 @@ type LogVerdict struct {
 	// logged before. Its age then does not matter.
 	Closed bool `json:"closed,omitzero"`
 	// SetAside means that the log is not proved, but does not count for the node's coverage either. The
-	// verdict says nothing about it. This happens only if neither a filter nor nodes are given.
+	// verdict says nothing about it. This happens only if neither a filter nor nodes are given, and the
+	// log is not known to have anything about the file.
 	SetAside bool `json:"setAside,omitzero"`
 }
 
@@ -141,12 +147,6 @@ func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Co
 		}
 		c.compareStatement(&answer.Lookup, s)
 	}
-	// Only now is it known which logs are set aside. Nothing about their issuers is proved.
-	statements = slices.DeleteFunc(statements, func(s *statement) bool {
-		return slices.ContainsFunc(c.logs, func(log *indexedLog) bool {
-			return log.SetAside && s.by.livesAt(log.domain)
-		})
-	})
 	if len(statements) > 0 {
 		borrowOrder(statements, answer.Assertions)
 		c.result.Positions = decide(statements, strings.ToLower(o.Filter.Domain))
@@ -181,6 +181,7 @@ func linkSuccessors(assertions []client.Assertion) {
 // comparison compares an answer with its proof, and collects the findings in result.
 type comparison struct {
 	options LookupOptions
+	meant   []string // the domains that the filter stands for
 	index   *client.IndexProof
 	records map[string]client.Record // by hash; a body has been checked against its hash
 	logs    []*indexedLog            // those that the verdict rests on
@@ -194,6 +195,7 @@ func newComparison(index *client.IndexProof, o LookupOptions) *comparison {
 		o.Now = time.Now()
 	}
 	c := &comparison{options: o, index: index, result: Completeness{Verdict: Complete, Logs: []LogVerdict{}}}
+	c.meant = lookalike.Meant(strings.ToLower(o.Filter.Domain))
 	if index != nil {
 		c.readRecords()
 	}
@@ -213,6 +215,7 @@ func (c *comparison) find(f Finding, format string, args ...any) {
 		log.Verdict = worse(log.Verdict, f.Verdict)
 		if log.optional && !f.accuses() {
 			log.SetAside = true
+			log.excused = append(log.excused, f)
 			return
 		}
 	}
@@ -228,6 +231,18 @@ func (c *comparison) find(f Finding, format string, args ...any) {
 	}
 	if alike < maxFindings {
 		c.result.Findings = append(c.result.Findings, f)
+	}
+}
+
+// require makes the verdict rest on a log that has a record about the file. Setting a log aside
+// excuses its silence, but never its records.
+func (c *comparison) require(log *indexedLog) {
+	if !log.optional {
+		return
+	}
+	log.optional, log.SetAside = false, false
+	for _, f := range log.excused {
+		c.find(f, "%s", f.Text)
 	}
 }
 
@@ -261,11 +276,7 @@ func (c *check) standing() error {
 	if err != nil {
 		return err
 	}
-	compared := newComparison(index, LookupOptions{
-		Keys: c.options.Keys, Network: v.Issuer.Network(), Filter: client.Filter{Issuer: v.Issuer.ID},
-		MaxAge: anyAge,
-	})
-	compared.chooseLogs()
+	compared := c.indexed()
 	disputed := false // by a revocation whose key may not count
 	if d := compared.recordsOf(v.Issuer.ID); d != nil {
 		s := &statement{Assertion: v.Assertion, by: d, afterMove: v.AfterMove}
@@ -295,6 +306,17 @@ func (c *check) standing() error {
 	c.prove("It was not revoked as of %s: the signed index of %s had no revocation of it then.",
 		result.AsOf.Format(time.RFC3339), strings.Join(origins, " and "))
 	return nil
+}
+
+// indexed verifies the assertion's proof from the index. The result has no logs if there is none.
+func (c *check) indexed() *comparison {
+	v := &c.verified
+	compared := newComparison(cmp.Or(c.options.Indexes[v.Assertion.ID()], &client.IndexProof{}), LookupOptions{
+		Keys: c.options.Keys, Network: v.Issuer.Network(), Filter: client.Filter{Issuer: v.Issuer.ID},
+		MaxAge: anyAge,
+	})
+	compared.chooseLogs()
+	return compared
 }
 
 const anyAge = time.Duration(1<<63 - 1)

@@ -102,6 +102,8 @@ func (s *scene) keysOf(domain string) (keys []protocol.DomainKey, _ error) {
 	switch domain {
 	case herald:
 		names = s.published
+	case courier:
+		names = []string{"desk", "spare"}
 	case s.gone:
 		names = nil
 	}
@@ -307,6 +309,13 @@ func (s *scene) prove() *client.IndexProof {
 			}
 			log.Keys = append(log.Keys, key)
 		}
+		for i, record := range s.logs[origin] {
+			if !vindex.Covers(record.Kind()) {
+				log.Unfiled = append(log.Unfiled, client.IndexItem{
+					Index: uint64(i), Kind: record.Kind(), Record: fmt.Sprintf("%x", record.RecordHash()), Logged: timeOf(i),
+				})
+			}
+		}
 		index.Logs = append(index.Logs, log)
 	}
 	s.answer.Index = index
@@ -329,13 +338,16 @@ func (s *scene) recordOf(record protocol.Record) *client.Record {
 	return &records[slices.IndexFunc(records, func(r client.Record) bool { return r.Body == string(record.Raw()) })]
 }
 
-// answers has honest and dishonest answers. The text is a part of the first finding.
-var answers = []struct {
+// answerCase is a scene with its verdict.
+type answerCase struct {
 	name string
 	play func(s *scene)
 	want proof.Verdict
 	text string
-}{
+}
+
+// answers has honest and dishonest answers. The text is a part of the first finding.
+var answers = []answerCase{
 	{"a denial", func(*scene) {}, proof.Complete, ""},
 	{"nothing on record", func(s *scene) { s.showNothing(); s.answer.ArtifactHash = strings.Repeat("0", 64) }, proof.Complete, ""},
 	{"a revoked denial", func(s *scene) { s.log(oldHome, s.revocation("desk")); s.shown().Revoked = true }, proof.Complete, ""},
@@ -610,14 +622,6 @@ func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
 	if got.Findings, got.Assertions = nil, nil; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
-	aside := played(func(s *scene) {
-		s.log(newHome)
-		s.later()
-		s.proofOf(oldHome).Optional, s.proofOf(liar).Optional = true, true
-	}).verify()
-	if aside.Verdict != proof.Complete || aside.Positions != nil || len(aside.Uncovered) != 1 {
-		t.Errorf("a denial in a stale log that is set aside must be uncovered, and the rest proved: %+v", aside)
-	}
 	if got := proof.VerifyLookup(&s.answer, strings.Repeat("0", 64), s.options); got.Verdict != proof.Invalid {
 		t.Errorf("the answer about another file is %s", got.Verdict)
 	}
@@ -664,6 +668,7 @@ func TestSpeakingFirstDoesNotGiveANewerDomainTheLead(t *testing.T) {
 // TestJavaScriptAgrees gives mir.js the same answers.
 func TestJavaScriptAgrees(t *testing.T) {
 	testtier.Long(t)
+	answers := slices.Concat(answers, handovers)
 	var input []any
 	var want []*proof.Completeness
 	for _, c := range answers {
@@ -675,7 +680,7 @@ func TestJavaScriptAgrees(t *testing.T) {
 			t.Fatal(err)
 		}
 		documents := map[string]json.RawMessage{}
-		for _, domain := range []string{oldHome, newHome, liar, herald} {
+		for _, domain := range []string{oldHome, newHome, liar, herald, courier} {
 			documents[domain] = protocol.KeyDocument{Keys: must(s.keysOf(domain))}.JSON()
 		}
 		var tokens map[string][]string

@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"slices"
 	"strings"
@@ -44,6 +45,8 @@ func (r resolver) published(domain string) (p Published, _ error) {
 // but nothing proves that a node has shown them all.
 type evidence struct {
 	endorsements []*protocol.Endorsement
+	predecessors []*protocol.Predecessor
+	changes      []*protocol.DomainChange
 	revocations  []*protocol.KeyRevocation // their parser has verified them
 	notices      []*protocol.KeyCompromise
 }
@@ -56,6 +59,10 @@ func (e *evidence) read(body []byte) {
 		e.revocations = append(e.revocations, revocation)
 	} else if notice, err := protocol.ParseKeyCompromise(body); err == nil {
 		e.notices = append(e.notices, notice)
+	} else if predecessor, err := protocol.ParsePredecessor(body); err == nil {
+		e.predecessors = append(e.predecessors, predecessor)
+	} else if change, err := protocol.ParseDomainChange(body); err == nil {
+		e.changes = append(e.changes, change)
 	}
 }
 
@@ -68,10 +75,13 @@ type dossier struct {
 	evidence       *evidence
 	// loggedAt returns when one of the issuer's homes logged a record, or the zero time if that is not proved.
 	loggedAt func(protocol.Record) time.Time
+	only     string // the one domain to ask, or "" for those that the records name
 
 	issuer  position.Issuer // set by identify
 	keyring *position.Keyring
 	tokens  []string // of the issuer's domain
+	dns     resolver
+	former  map[string]*dossier // the results of under, by domain
 }
 
 func (d *dossier) has(id string) bool {
@@ -118,12 +128,14 @@ func earliest(a, b time.Time) time.Time {
 // identify finds the issuer's domain and the keys that it vouches for. asked is the domain whose token
 // has selected the issuer, or "". If a domain does not answer, the issuer has none, and that is the error.
 func (d *dossier) identify(dns resolver, asked string) (failure error) {
+	d.dns = dns
+	d.former = map[string]*dossier{}
 	present := d.records[0]
 	d.issuer = position.Issuer{ID: present.ID, Status: present.Status, Reported: map[string]time.Time{}}
 	if present.Status == protocol.IssuerVerified && present.VerifiedBy == protocol.ByDomain {
 		d.issuer.Status = protocol.IssuerUnverified // unless the domain agrees
 	}
-	for _, domain := range d.candidates(asked) {
+	for _, domain := range d.candidates(cmp.Or(asked, d.only)) {
 		published, err := dns.published(domain)
 		if err != nil {
 			failure = err
@@ -194,10 +206,10 @@ func (d *dossier) declaredStolen(fingerprint string) bool {
 	return d.keyring.Stolen(position.Signature{Key: fingerprint, Logged: endOfTime})
 }
 
-// undated reports whether the domain has revoked a key without saying until when it was safe. A
-// revocation has no date, and no proof can show which log had it first.
-func (d *dossier) undated(fingerprint string) bool {
-	return d.disowned(fingerprint) && !d.declaredStolen(fingerprint)
+// undated reports whether the domain has revoked a key without saying that it was safe at the time of
+// a signature. A revocation has no date, and no proof can show which log had it first.
+func (d *dossier) undated(s position.Signature) bool {
+	return d.disowned(s.Key) && !d.declaredStolen(s.Key) && !d.keyring.Inherited(s)
 }
 
 // domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. A key
@@ -241,23 +253,29 @@ func (d *dossier) domainKeys(domain string, published []protocol.DomainKey, name
 	return keys
 }
 
-// endorsements returns the valid endorsements. One by a key that was revoked later outlasts that key
-// only if it is proved to have been logged while the key was safe.
+// endorsements returns the valid endorsements, including those of a predecessor's past. One by a key
+// that was revoked later outlasts that key only if it is proved to have been logged while the key was safe.
 func (d *dossier) endorsements() (valid []position.Endorsement) {
-	for _, e := range d.evidence.endorsements {
-		if key := d.listed(e.KeyFingerprint); !d.has(e.IssuerID) || key == nil || !e.SignedBy(key) {
-			continue
+	add := func(id string, signedBy func(*protocol.IssuerKey) bool, found position.Endorsement) {
+		if key := d.listed(found.By); !d.has(id) || key == nil || !signedBy(key) {
+			return
 		}
-		found := position.Endorsement{By: e.KeyFingerprint, Key: e.Endorsed, Logged: d.loggedAt(e)}
-		revoked, compromised := d.ended(e.KeyFingerprint)
+		revoked, compromised := d.ended(found.By)
 		switch {
 		case revoked.IsZero():
 		case found.Logged.After(revoked):
-			continue
+			return
 		case found.Logged.IsZero() || !compromised.IsZero() && !found.Logged.Before(compromised):
 			found.Until = revoked
 		}
 		valid = append(valid, found)
+	}
+	for _, e := range d.evidence.endorsements {
+		add(e.IssuerID, e.SignedBy, position.Endorsement{By: e.KeyFingerprint, Key: e.Endorsed, Logged: d.loggedAt(e)})
+	}
+	for _, p := range d.evidence.predecessors {
+		add(p.IssuerID, p.SignedBy,
+			position.Endorsement{By: p.KeyFingerprint, Key: p.Previous, Logged: d.loggedAt(p), Past: p.Until})
 	}
 	return valid
 }

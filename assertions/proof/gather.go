@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"encoding/hex"
 	"slices"
 	"strings"
@@ -27,6 +28,7 @@ func (c *comparison) gather(hash string) (statements []*statement) {
 			if log.left != nil && !log.left.Covers(log.Origin, item.Index) {
 				continue
 			}
+			c.require(log)
 			a, err := protocol.ParseAssertion(c.body(log, item, "an assertion about this file"))
 			if err != nil || hex.EncodeToString(a.Payload.Artifact[:]) != hash || seen[a.ID()] {
 				continue
@@ -56,7 +58,9 @@ func (c *comparison) statementOf(log *indexedLog, item client.IndexItem, a *prot
 		return nil
 	}
 	at := Logged{Origin: log.Origin, Index: item.Index, Size: log.Size, At: log.times[item.Record]}
-	return &statement{Assertion: a, by: d, at: at, afterMove: afterMove, revocations: c.revocationsOf(a, d)}
+	s := &statement{Assertion: a, by: d, at: at, afterMove: afterMove, revocations: c.revocationsOf(a, d)}
+	s.attribute(c.domainAt(id, at), c.options.Filter.Domain != "")
+	return s
 }
 
 // maxIdentified bounds how many issuers' domains a node can make a reader ask.
@@ -80,9 +84,9 @@ func (c *comparison) dossierOf(id string) *dossier {
 	}
 	if c.identified > maxIdentified {
 		c.find(Finding{Verdict: Unproved}, "Only the domains of the first %d issuers were checked.", maxIdentified)
-		dns.domains = func(string) (Published, error) { return Published{}, nil }
+		dns.domains = publishNothing
 	}
-	asked := strings.ToLower(c.options.Filter.Domain)
+	asked := cmp.Or(c.askedOf(d.claimed), strings.ToLower(c.options.Filter.Domain))
 	if d.identify(dns, asked) != nil {
 		c.find(doubt, "The domain of %s did not answer, so its keys are not known.", id)
 	}

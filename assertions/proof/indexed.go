@@ -30,6 +30,7 @@ type indexedLog struct {
 	LogVerdict
 	domain   string
 	optional bool           // it is set aside if it cannot be proved
+	excused  []Finding      // the reasons for which it is set aside
 	left     *protocol.Move // with which the last of the selected issuers has left this home, or nil
 
 	// The rest is empty unless the head and all paths are valid.

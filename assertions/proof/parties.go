@@ -17,6 +17,7 @@ import (
 // parties has the records about issuers that come with a proof.
 type parties struct {
 	claimed []*protocol.Issuer          // all records, whether or not a log has them
+	byHash  map[string]*protocol.Issuer // the same records
 	issuers map[string]*protocol.Issuer // by ID: the latest that a log of the home is said to have
 	moves   []*protocol.Move            // those that are signed by a key of both IDs
 	// halfMoves has, by ID, a move that only this ID is seen to have signed. The node may have left
@@ -37,12 +38,12 @@ func (c *comparison) readParties(bodies []client.Record) {
 	c.revocations, c.halfMoves = map[string][]*protocol.DirectRevocation{}, map[string]*protocol.Move{}
 	c.dossiers = map[string]*dossier{}
 	var moves []*protocol.Move
-	byHash := map[string]*protocol.Issuer{}
+	c.byHash = map[string]*protocol.Issuer{}
 	for _, record := range bodies {
 		// The kind that the node states is not proved, but a record parses as one kind only.
 		body := []byte(record.Body)
 		if issuer, err := protocol.ParseIssuer(body); err == nil {
-			c.claimed, byHash[record.Hash] = append(c.claimed, issuer), issuer
+			c.claimed, c.byHash[record.Hash] = append(c.claimed, issuer), issuer
 		} else if move, err := protocol.ParseMove(body); err == nil {
 			moves = append(moves, move)
 		} else if revocation, err := protocol.ParseIssuerKeyRevocation(body); err == nil {
@@ -57,7 +58,7 @@ func (c *comparison) readParties(bodies []client.Record) {
 		origin, _ := protocol.ParseOrigin(log.Origin) // a malformed name is nobody's home
 		for _, key := range log.Keys {
 			for _, item := range key.Items {
-				issuer := byHash[item.Record]
+				issuer := c.byHash[item.Record]
 				if issuer == nil || issuer.Home != origin.Domain || origin.Network != c.options.Network {
 					continue
 				}
@@ -127,7 +128,10 @@ func (c *comparison) selectIssuers() (homes []string) {
 				continue
 			}
 			tokens++
-			if !add(func(i *protocol.Issuer) bool { return protocol.DomainToken(i.ID, domain, i.DomainNonce) == token }) {
+			matches := func(i *protocol.Issuer) bool {
+				return slices.ContainsFunc(c.meant, func(meant string) bool { return holdsToken(i, meant, []string{token}) })
+			}
+			if !add(matches) {
 				c.find(unproved, "%s publishes %s, but the node shows no issuer with that token. Either the node "+
 					"leaves the issuer out, or the domain should remove a token that it no longer uses.", domain, token)
 			}

@@ -21,6 +21,8 @@ type statement struct {
 	at          Logged // At is zero if the log's time is not proved
 	afterMove   bool
 	revocations []revocation // in the order of the logs
+	// elsewhere is the domain under which it was logged, if the reader has asked about another one.
+	elsewhere string
 
 	finding position.Finding // set by decide
 }
@@ -54,7 +56,8 @@ func (s *statement) predatesDomain() bool {
 	if logged.IsZero() {
 		logged = s.Payload.Time.Add(protocol.AssertionSkew)
 	}
-	later := d.issuer.Domain != "" && len(d.moves) == 0 && d.records[0].VerifiedAt.After(logged)
+	isPresent := d.issuer.Domain != "" && d.issuer.Domain == d.records[0].Domain
+	later := isPresent && len(d.moves) == 0 && d.records[0].VerifiedAt.After(logged)
 	return later && !d.keyring.HasPublished()
 }
 
@@ -62,7 +65,7 @@ func (s *statement) predatesDomain() bool {
 func (d *dossier) timely(fingerprint string, logged time.Time) bool {
 	revoked, _ := d.ended(fingerprint)
 	if logged.IsZero() {
-		return revoked.IsZero() && !d.declaredStolen(fingerprint)
+		return revoked.IsZero() && !d.declaredStolen(fingerprint) && !d.keyring.Replaced(fingerprint)
 	}
 	return revoked.IsZero() || !logged.After(revoked)
 }
@@ -71,7 +74,7 @@ var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // timely reports whether a revocation is proved to have been logged while its key was in use.
 func (r revocation) timely(by *dossier) bool {
-	return by.timely(r.KeyFingerprint, r.logged) && !by.undated(r.KeyFingerprint)
+	return by.timely(r.KeyFingerprint, r.logged) && !by.undated(r.signature())
 }
 
 // timelyRevocations returns the revocations whose keys were in use. A domain does not hand a statement
@@ -182,6 +185,13 @@ func (s *statement) answer() client.Assertion {
 	}
 	if s.predatesDomain() {
 		a.DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded}
+	}
+	if then := &s.by.issuer; then.MovedTo != "" {
+		a.DomainWhenLogged = &client.LoggedDomain{
+			Domain: then.Domain, Since: then.Since, FirstSight: then.FirstSight, Change: client.DomainReplaced,
+			MovedTo: then.MovedTo,
+		}
+		a.Issuer.Verification.Domain = then.MovedTo
 	}
 	switch {
 	case f.Withdrawn:

@@ -656,7 +656,15 @@ var millis = (time2) => new Date(time2).getTime();
 var end = (time2) => time2 ? millis(time2) : Infinity;
 var NEVER = -Infinity;
 var UNKNOWN = 0;
-var NONE = { published: NEVER, vouched: NEVER, anchored: NEVER, unrevoked: NEVER, unstolen: NEVER, endorser: "" };
+var NONE = {
+  published: NEVER,
+  vouched: NEVER,
+  anchored: NEVER,
+  unrevoked: NEVER,
+  unstolen: NEVER,
+  inherited: NEVER,
+  endorser: ""
+};
 var Keyring = class {
   /** @type {Map<string, DomainKey>} */
   #declared = /* @__PURE__ */ new Map();
@@ -677,14 +685,21 @@ var Keyring = class {
   }
   /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
   #follow(e) {
-    const from = this.#reach.get(e.by);
+    let from = this.#reach.get(e.by);
     if (!from || e.logged && millis(e.logged) >= from.vouched) return false;
     const before = this.#reach.get(e.key) ?? NONE;
     const own = this.#declared.get(e.key);
+    const beforeTheft = from.unstolen === Infinity || end(e.logged) < from.unstolen;
+    if (e.past) {
+      if (!beforeTheft) return false;
+      const vouched = Math.min(from.vouched, end(e.past), end(e.logged), end(own?.stolen));
+      from = { ...from, vouched, anchored: Math.min(from.anchored, vouched), inherited: vouched };
+    }
     const to = { ...before };
+    to.inherited = Math.max(to.inherited, from.inherited);
     to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
     to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
-    if (from.unstolen === Infinity || end(e.logged) < from.unstolen) to.unstolen = end(own?.stolen);
+    if (beforeTheft) to.unstolen = end(own?.stolen);
     const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
     if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
     this.#reach.set(e.key, to);
@@ -709,6 +724,19 @@ var Keyring = class {
   vouched({ key, logged }) {
     return millis(logged) < this.#reachOf(key).vouched;
   }
+  /** speaks reports whether a signature is the domain's own. @param {Signature} signature */
+  speaks(signature) {
+    return this.anchor(signature).anchor !== "home" && !this.barred(signature);
+  }
+  /** inherited reports whether a successor of the key vouches for a signature. @param {Signature} signature */
+  inherited({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).inherited;
+  }
+  /** replaced reports whether a successor vouches for a key's past, and nothing for its future. @param {string} key */
+  replaced(key) {
+    const { inherited, vouched } = this.#reachOf(key);
+    return inherited !== NEVER && vouched !== Infinity;
+  }
   /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
   stolen({ key, logged }) {
     return millis(logged) >= Math.min(this.#reachOf(key).unstolen, end(this.#declared.get(key)?.revoked));
@@ -732,7 +760,7 @@ var Keyring = class {
   /** delegates reports whether a signature is by a key, or one that it endorsed. @param {string} key @param {Signature} s */
   #delegates(key, s) {
     const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
-    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && holds(e));
+    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && !e.past && holds(e));
   }
 };
 
@@ -832,12 +860,14 @@ var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint 
 
 // js/mir/dossier.js
 var MAX_CANDIDATES = 3;
+var MAX_FORMER_DOMAINS = 4;
 var LONG_AGO = 1;
 var END_OF_TIME = "9999-01-01T00:00:00Z";
+var NOTHING_PUBLISHED = { keys: () => "{}" };
 function readEvidence(bodies) {
   return bodies.flatMap((body) => {
     const record = read(body);
-    const marks = ["mirEndorsement", "mirKeyRevocation", "mirKeyCompromise"];
+    const marks = ["mirEndorsement", "mirPredecessor", "mirDomainChange", "mirKeyRevocation", "mirKeyCompromise"];
     return record && marks.some((mark) => record.value[mark] === 1) ? { ...record, hash: hex(sha256(String(body))) } : [];
   });
 }
@@ -848,7 +878,7 @@ ${domain}
 ${domainNonce}`)).slice(0, 32)}`;
   return tokens.some((text) => text.includes(token));
 }
-var Dossier = class {
+var Dossier = class _Dossier {
   /** @type {import("./position.js").Issuer} */
   issuer;
   keyring = new Keyring();
@@ -858,6 +888,10 @@ var Dossier = class {
   #keyRevocations = [];
   /** @type {{domain: string, keyFingerprint: string}[]} the valid revocations of its keys for a domain */
   #revokedKeys = [];
+  /** @type {Resolver} */
+  #dns = NOTHING_PUBLISHED;
+  /** @type {Map<string, Dossier>} the results of under, by domain */
+  #former = /* @__PURE__ */ new Map();
   /**
    * @param {object} parts
    * @param {any[]} parts.records one for each ID, which its home has logged; the present ID's is first
@@ -897,9 +931,41 @@ var Dossier = class {
   declaredStolen(key) {
     return this.keyring.stolen({ key, logged: END_OF_TIME });
   }
-  /** undated reports whether the domain has revoked a key without saying until when it was safe. @param {string} key */
-  undated(key) {
-    return this.disowned(key) && !this.declaredStolen(key);
+  /**
+   * undated reports whether the domain has revoked a key without saying that it was safe at the time of a signature.
+   * @param {import("./keyring.js").Signature} signature
+   */
+  undated(signature) {
+    return this.disowned(signature.key) && !this.declaredStolen(signature.key) && !this.keyring.inherited(signature);
+  }
+  /** copy returns a dossier with the same records, and without a domain. */
+  #copy() {
+    const other = new _Dossier(this);
+    other.#keyRevocations = this.#keyRevocations;
+    other.#revokedKeys = this.#revokedKeys;
+    return other;
+  }
+  /**
+   * under returns the dossier with what one of the issuer's domains publishes. The result has no domain if that one
+   * does not confirm the issuer.
+   * @param {string} domain @returns {Promise<Dossier>}
+   */
+  async under(domain) {
+    const known = domain === this.issuer.domain ? this : this.#former.get(domain);
+    if (known) return known;
+    const other = this.#copy();
+    await other.identify(this.#former.size < MAX_FORMER_DOMAINS ? this.#dns : NOTHING_PUBLISHED, "", [domain]);
+    this.#former.set(domain, other);
+    return other;
+  }
+  /** continuedBy returns the dossier of a domain that the issuer has left with its signature. @param {Dossier} present */
+  continuedBy(present2) {
+    const shared = this.#copy();
+    const stolen = (this.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
+    const keys = [...stolen, ...present2.issuer.keys ?? []];
+    shared.issuer = { ...this.issuer, keys, movedTo: present2.issuer.domain };
+    shared.keyring = new Keyring(keys, this.issuer.endorsements);
+    return shared;
   }
   /** @param {string} id */
   has(id) {
@@ -933,10 +999,12 @@ var Dossier = class {
   /**
    * identify finds the issuer's domain and the keys that it vouches for, and reports whether the domains answered.
    * @param {Resolver} dns @param {string} asked the domain whose token has selected the issuer, or ""
+   * @param {string[]} domains those to ask
    */
-  async identify(dns, asked) {
+  async identify(dns, asked, domains = asked ? [asked] : this.candidates()) {
+    this.#dns = dns;
     let answered = true;
-    for (const domain of asked ? [asked] : this.candidates()) {
+    for (const domain of domains) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
       const named = Boolean(asked) || this.claimed.some((record) => holdsToken(record, domain, published.tokens));
@@ -983,19 +1051,22 @@ var Dossier = class {
     }
     return keys;
   }
-  /** endorsements returns the valid endorsements. */
+  /** endorsements returns the valid endorsements, including those of a predecessor's past. */
   async #endorsements() {
     const valid = [];
     for (const { value, hash } of this.evidence) {
-      const payload = `mir-key-endorsement:1:${value.issuerId}:${value.endorsedKey}`;
-      if (!value.mirEndorsement || !await this.signed(value.issuerId, { ...value, payload })) continue;
+      const past = value.mirPredecessor ? String(value.until) : void 0;
+      const key = past ? value.previousKey : value.mirEndorsement && value.endorsedKey;
+      const payload = past ? `mir-key-predecessor:1:${value.issuerId}:${key}:${past}` : `mir-key-endorsement:1:${value.issuerId}:${key}`;
+      if (!key || !await this.signed(value.issuerId, { ...value, payload })) continue;
       const logged = this.loggedAt(hash);
       const { revoked, compromised } = this.ended(value.keyFingerprint);
       if (logged && logged > revoked) continue;
       const endsWithKey = revoked < Infinity && (!logged || logged >= compromised);
       valid.push({
         by: value.keyFingerprint,
-        key: value.endorsedKey,
+        key,
+        past,
         logged,
         until: endsWithKey ? revoked : void 0
       });
@@ -1150,6 +1221,8 @@ var Comparison = class {
     this.options = options;
     this.network = options.network ?? "production";
     this.filtered = Boolean(options.domain || options.issuer);
+    const asked = options.domain?.toLowerCase();
+    this.meant = asked ? [asked, asked.replace(/^www\./, "")] : [];
   }
   /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
   find(f, text) {
@@ -1157,11 +1230,18 @@ var Comparison = class {
     if (log) log.verdict = worse(log.verdict, f.verdict);
     if (log?.optional && !accuses(f)) {
       log.setAside = true;
+      log.excused.push({ ...f, text });
       return;
     }
     this.verdict = worse(this.verdict, f.verdict);
     const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
     if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
+  }
+  /** require makes the verdict rest on a log that has a record about the file. @param {Log} log */
+  require(log) {
+    log.optional = false;
+    log.setAside = void 0;
+    for (const finding of log.excused.splice(0)) this.find(finding, finding.text);
   }
   /** read verifies the logs that the verdict rests on. @param {any} index the member of the answer */
   async read(index) {
@@ -1198,6 +1278,7 @@ var Comparison = class {
           domain,
           verdict: "complete",
           left,
+          excused: [],
           optional: everyLog && listed.get(origin)?.optional === true
         };
         this.logs.push(log);
@@ -1224,7 +1305,7 @@ var Comparison = class {
       const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
       for (const token of tokens) {
         add(
-          claimed.find((record) => holdsToken(record, domain, [token])),
+          claimed.find((record) => this.meant.some((meant) => holdsToken(record, meant, [token]))),
           `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`
         );
       }
@@ -1396,136 +1477,6 @@ var Comparison = class {
   }
 };
 
-// js/mir/gather.js
-var MAX_IDENTIFIED = 64;
-async function gather(c, hash) {
-  for (const id of c.selected) {
-    if (c.parties.left(id)) await dossierOf(c, id);
-  }
-  const statements = /* @__PURE__ */ new Map();
-  for (const log of c.logs) {
-    for (const item of await assertionItems(c, log, hash)) {
-      if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
-      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
-      if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
-      const id = `assertion_${hex(sha256(a.form))}`;
-      const statement = statements.has(id) ? null : await statementOf(c, log, item, { ...a, id });
-      if (statement) statements.set(id, statement);
-    }
-  }
-  return [...statements.values()];
-}
-async function assertionItems(c, log, hash) {
-  if (!c.filtered) return c.items(log, "artifact", hash);
-  const residents = c.selected.filter((id) => (c.parties.issuers.get(id)?.home ?? log.domain) === log.domain);
-  if (residents.length === 0) return [];
-  const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
-  const { selected, size } = await selectedItems(c, log, hash, residents);
-  if (size === 0 || items.length === 0 || earlier && items[0].index > size) return c.items(log, "artifact", hash);
-  [log.selected, log.checkedBy] = [true, void 0];
-  const open = items.filter(({ index, record }) => index >= size || c.records.get(record)?.body);
-  return [...selected, ...open.filter(({ record }) => !selected.some((item) => item.record === record))];
-}
-async function selectedItems(c, { origin, domain, selections = [], size = 0 }, hash, issuers) {
-  const valid = /* @__PURE__ */ new Map();
-  for (const s of selections.map(readSelection)) {
-    if (s?.origin !== origin || s.artifact !== hash) continue;
-    if (await signsNote(await c.keysOf(domain) ?? "", s.text, s.line)) valid.set(s.issuer, s);
-  }
-  return {
-    selected: issuers.flatMap((id) => valid.get(id)?.items ?? []).filter(({ index }) => index < size),
-    size: Math.min(size, ...issuers.map((id) => valid.get(id)?.size ?? 0))
-  };
-}
-async function statementOf(c, log, item, { id, record, payload }) {
-  const { issuerId } = payload;
-  const at = { origin: log.origin, index: item.index };
-  const afterMove = c.parties.afterMove(issuerId, at);
-  if (c.filtered && (afterMove || !c.selected.includes(issuerId))) return null;
-  if ((c.parties.issuers.get(issuerId)?.home ?? log.domain) !== log.domain) return null;
-  const by = await dossierOf(c, issuerId);
-  if (!by || !await by.signed(issuerId, record)) {
-    const text = `Entry ${item.index} of ${log.origin} is not signed by a key that the proof shows for ${issuerId}.`;
-    c.find({ verdict: "unproved", origin: log.origin }, text);
-    return null;
-  }
-  const revocations = await revocationsOf(c, id, issuerId, by);
-  return {
-    id,
-    key: record.keyFingerprint,
-    payload,
-    logged: log.times?.get(item.record),
-    by,
-    at,
-    afterMove,
-    revocations
-  };
-}
-async function dossierOf(c, id) {
-  const known = c.dossiers.get(id);
-  const d = known ?? await recordsOf(c, id);
-  if (known || !d) return d;
-  for (const record of d.records) c.dossiers.set(record.id, d);
-  const doubt = (text) => c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
-  let dns = c.options;
-  if (d.candidates().length > 0) c.identified++;
-  if (c.identified > MAX_IDENTIFIED) {
-    c.find({ verdict: "unproved" }, `Only the domains of the first ${MAX_IDENTIFIED} issuers were checked.`);
-    dns = { keys: () => "{}" };
-  }
-  if (!await d.identify(dns, c.options.domain?.toLowerCase() ?? "")) {
-    doubt(`The domain of ${id} did not answer, so its keys are not known.`);
-  }
-  const { domain = "" } = d.issuer;
-  const tokens = [...d.tokens, ...c.options.tokens ?? []];
-  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
-  for (const move of d.keyring.hasPublished() && !arrived ? d.moves : []) {
-    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
-    doubt(`There is no sign that ${domain} vouches for the move of ${move.issuerId}.`);
-  }
-  return d;
-}
-async function recordsOf(c, id) {
-  const { parties } = c;
-  const records = [];
-  for (const member of parties.partyOf(id)) {
-    c.checkIssuer(member);
-    const record = parties.issuers.get(member);
-    if (record && parties.left(member)) records.push(record);
-    else if (record) records.unshift(record);
-  }
-  const ids = new Set(records.map((record) => record.id));
-  if (!ids.has(id)) return null;
-  const homes = c.logs.filter(({ domain }) => records.some(({ home }) => home === domain));
-  const d = new Dossier({
-    records,
-    claimed: parties.claimed.filter((record) => ids.has(record.id)),
-    moves: parties.moves.filter((move) => ids.has(move.issuerId)),
-    evidence: c.evidence,
-    loggedAt: (hash) => homes.flatMap((log) => log.times?.get(hash) ?? []).sort((a, b) => a - b)[0]
-  });
-  await d.verify(parties.keyRevocations);
-  return d;
-}
-async function revocationsOf(c, id, issuerId, by) {
-  const candidates = [];
-  for (const log of c.logs) {
-    const atHome = by.records.some(({ home }) => home === log.domain);
-    for (const item of c.items(log, "assertion", id)) {
-      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome;
-      if (!counts || c.parties.afterMove(issuerId, { origin: log.origin, index: item.index })) continue;
-      const revocation = readSigned(c.body(log, item, `a revocation of ${id}`), "mirRevocation");
-      if (revocation) candidates.push({ ...revocation, hash: item.record });
-    }
-  }
-  const found = [];
-  for (const { record, payload, hash } of [...candidates, ...c.parties.directRevocations]) {
-    if (String(payload.assertionId).toLowerCase() !== id || !await by.signed(payload.issuerId, record)) continue;
-    found.push({ key: record.keyFingerprint, payload, logged: by.loggedAt(hash) });
-  }
-  return found;
-}
-
 // js/mir/position.js
 var present = (members) => (
   /** @type {T} */
@@ -1570,7 +1521,7 @@ function find(statement, issuer, keys) {
 var claims = (f) => f.statement.type === "ISSUED_BY" && !f.withdrawn;
 var denies = (f) => f.statement.type === "NOT_ISSUED_BY" && !f.withdrawn;
 var disputes = (f, other) => f.statement.type === "DISPUTE" && f.statement.disputes === other.id;
-var isAsked = (f, domain) => domain !== "" && f.domain === domain && !f.unconfirmed;
+var isAsked = (f, domain) => domain !== "" && !f.unconfirmed && [domain, domain.replace(/^www\./, "")].some((meant) => f.domain === meant || f.issuer?.movedTo === meant);
 var isHearsay = (f) => f.similar !== "" && !f.domain;
 var WEIGHTS = new Map(Object.entries({ ISSUED_BY: 0, NOT_ISSUED_BY: 0, DISPUTE: 1, TRANSFORMED_BY: 2 }));
 var weight = (f) => WEIGHTS.get(f.statement.type) ?? 3;
@@ -1611,7 +1562,7 @@ var byPrecedence = (asked) => order((f) => [
 function arrange(found, asked) {
   const byName2 = /* @__PURE__ */ new Map();
   for (const f of found.toSorted(byAuthority)) {
-    const name = `${Boolean(f.unconfirmed)} ${f.domain ?? ` ${f.statement.issuer}`}`;
+    const name = `${Boolean(f.unconfirmed)} ${f.issuer?.movedTo ?? f.domain ?? ` ${f.statement.issuer}`}`;
     byName2.set(name, [...byName2.get(name) ?? [], f]);
   }
   const precedence = byPrecedence(asked);
@@ -1683,9 +1634,9 @@ var CLOCKS_DIFFER2 = 3e5;
 var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
 function timely(by, { key, logged }) {
   const { revoked } = by.ended(key);
-  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key);
+  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key) && !by.keyring.replaced(key);
 }
-var endsInTime = (by, act) => timely(by, act) && !by.undated(act.key);
+var endsInTime = (by, act) => timely(by, act) && !by.undated(signatureOf(act));
 function timelyRevocations({ key, by, revocations }) {
   return revocations.filter((r) => {
     const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
@@ -1694,7 +1645,7 @@ function timelyRevocations({ key, by, revocations }) {
 }
 function heldDomain({ issuer, domainWhenLogged }) {
   const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
-  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.since } : {};
+  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.inheritedSince ?? held.since } : {};
 }
 function borrowOrder(statements, answer) {
   if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
@@ -1705,7 +1656,8 @@ function borrowOrder(statements, answer) {
 }
 function predatesDomain({ by, logged, payload }) {
   const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER2);
-  return Boolean(by.issuer.domain) && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
+  const isPresent = Boolean(by.issuer.domain) && by.issuer.domain === by.records[0].domain;
+  return isPresent && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
 }
 function decideOn(statements, asked) {
   return decide({
@@ -1741,6 +1693,201 @@ function doubtsOf(s, finding) {
   return doubts;
 }
 
+// js/mir/formerdomain.js
+function domainAt(c, id, at) {
+  let domain = "";
+  let passed = false;
+  for (const log of c.logs) {
+    for (const item of log.keys?.get(hex(keyOf("issuer", id)))?.items ?? []) {
+      const later = passed || log.origin === at.origin && item.index > at.index;
+      if (later && domain) return domain;
+      const record = readIssuer(c.records.get(item.record)?.body);
+      if (record?.home === log.domain) domain = record.domain || domain;
+    }
+    passed ||= log.origin === at.origin;
+  }
+  return domain;
+}
+async function changesOf(d) {
+  const valid = [];
+  for (const { value, hash } of d.evidence) {
+    const { issuerId, from, to, issuedAt, keyFingerprint: key } = value;
+    const payload = `mir-domain-change:1:${issuerId}:${from}:${to}:${issuedAt}`;
+    const logged = d.loggedAt(hash);
+    if (!value.mirDomainChange || !await d.signed(issuerId, { ...value, payload })) continue;
+    if (timely(d, { key, logged })) valid.push({ from, to, key, logged: logged ?? issuedAt });
+  }
+  return valid;
+}
+async function successorOf(domain, since, changes, counts) {
+  let last = { to: domain, logged: since };
+  for (; ; ) {
+    const from = last.to;
+    for (const c of changes) {
+      if (c.from === from && millis(c.logged) > millis(last.logged) && await counts(c)) last = c;
+    }
+    if (last.to === domain) return "";
+    if (last.to === from) return from;
+  }
+}
+async function attribute(s, held, asked) {
+  const d = s.by;
+  if (!held || s.afterMove) return;
+  if (asked && held !== d.issuer.domain) s.elsewhere = held;
+  const former = await d.under(held);
+  const weaker = !former.keyring.hasPublished() && d.keyring.hasPublished();
+  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) return;
+  const arrived = await successorOf(held, signatureOf(s).logged, await changesOf(d), async (change) => {
+    const { keyring } = await d.under(change.to);
+    const left = former.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
+    return left && (keyring.hasPublished() ? keyring : d.keyring).speaks(change);
+  });
+  const present2 = arrived ? await d.under(arrived) : void 0;
+  s.by = present2?.keyring.vouched(signatureOf(s)) ? former.continuedBy(present2) : former;
+}
+function compareElsewhere(c, { id, by, at, payload, elsewhere }, shown) {
+  const asked = c.dossiers.get(payload.issuerId)?.issuer.domain;
+  if (shown && (by.issuer.movedTo ?? by.issuer.domain) === asked) return;
+  c.find(
+    { verdict: "unproved", origin: at.origin },
+    `The issuer of ${asked} had the domain ${elsewhere} when ${id} was logged. Ask about that domain too.`
+  );
+}
+
+// js/mir/gather.js
+var MAX_IDENTIFIED = 64;
+async function gather(c, hash) {
+  for (const id of c.selected) {
+    if (c.parties.left(id)) await dossierOf(c, id);
+  }
+  const statements = /* @__PURE__ */ new Map();
+  for (const log of c.logs) {
+    for (const item of await assertionItems(c, log, hash)) {
+      if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
+      c.require(log);
+      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
+      if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
+      const id = `assertion_${hex(sha256(a.form))}`;
+      const statement = statements.has(id) ? null : await statementOf(c, log, item, { ...a, id });
+      if (statement) statements.set(id, statement);
+    }
+  }
+  return [...statements.values()];
+}
+async function assertionItems(c, log, hash) {
+  if (!c.filtered) return c.items(log, "artifact", hash);
+  const residents = c.selected.filter((id) => (c.parties.issuers.get(id)?.home ?? log.domain) === log.domain);
+  if (residents.length === 0) return [];
+  const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
+  const { selected, size } = await selectedItems(c, log, hash, residents);
+  if (size === 0 || items.length === 0 || earlier && items[0].index > size) return c.items(log, "artifact", hash);
+  [log.selected, log.checkedBy] = [true, void 0];
+  const open = items.filter(({ index, record }) => index >= size || c.records.get(record)?.body);
+  return [...selected, ...open.filter(({ record }) => !selected.some((item) => item.record === record))];
+}
+async function selectedItems(c, { origin, domain, selections = [], size = 0 }, hash, issuers) {
+  const valid = /* @__PURE__ */ new Map();
+  for (const s of selections.map(readSelection)) {
+    if (s?.origin !== origin || s.artifact !== hash) continue;
+    if (await signsNote(await c.keysOf(domain) ?? "", s.text, s.line)) valid.set(s.issuer, s);
+  }
+  return {
+    selected: issuers.flatMap((id) => valid.get(id)?.items ?? []).filter(({ index }) => index < size),
+    size: Math.min(size, ...issuers.map((id) => valid.get(id)?.size ?? 0))
+  };
+}
+async function statementOf(c, log, item, { id, record, payload }) {
+  const { issuerId } = payload;
+  const at = { origin: log.origin, index: item.index };
+  const afterMove = c.parties.afterMove(issuerId, at);
+  if (c.filtered && (afterMove || !c.selected.includes(issuerId))) return null;
+  if ((c.parties.issuers.get(issuerId)?.home ?? log.domain) !== log.domain) return null;
+  const by = await dossierOf(c, issuerId);
+  if (!by || !await by.signed(issuerId, record)) {
+    const text = `Entry ${item.index} of ${log.origin} is not signed by a key that the proof shows for ${issuerId}.`;
+    c.find({ verdict: "unproved", origin: log.origin }, text);
+    return null;
+  }
+  const revocations = await revocationsOf(c, id, issuerId, by);
+  const statement = {
+    id,
+    key: record.keyFingerprint,
+    payload,
+    logged: log.times?.get(item.record),
+    by,
+    at,
+    afterMove,
+    revocations
+  };
+  await attribute(statement, domainAt(c, issuerId, at), Boolean(c.options.domain));
+  return statement;
+}
+async function dossierOf(c, id) {
+  const known = c.dossiers.get(id);
+  const d = known ?? await recordsOf(c, id);
+  if (known || !d) return d;
+  for (const record of d.records) c.dossiers.set(record.id, d);
+  const doubt = (text) => c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
+  let dns = c.options;
+  if (d.candidates().length > 0) c.identified++;
+  if (c.identified > MAX_IDENTIFIED) {
+    c.find({ verdict: "unproved" }, `Only the domains of the first ${MAX_IDENTIFIED} issuers were checked.`);
+    dns = NOTHING_PUBLISHED;
+  }
+  const asked = c.meant.find((meant) => d.claimed.some((record) => holdsToken(record, meant, c.options.tokens ?? [])));
+  if (!await d.identify(dns, asked ?? c.meant[0] ?? "")) {
+    doubt(`The domain of ${id} did not answer, so its keys are not known.`);
+  }
+  const { domain = "" } = d.issuer;
+  const tokens = [...d.tokens, ...c.options.tokens ?? []];
+  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
+  for (const move of d.keyring.hasPublished() && !arrived ? d.moves : []) {
+    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
+    doubt(`There is no sign that ${domain} vouches for the move of ${move.issuerId}.`);
+  }
+  return d;
+}
+async function recordsOf(c, id) {
+  const { parties } = c;
+  const records = [];
+  for (const member of parties.partyOf(id)) {
+    c.checkIssuer(member);
+    const record = parties.issuers.get(member);
+    if (record && parties.left(member)) records.push(record);
+    else if (record) records.unshift(record);
+  }
+  const ids = new Set(records.map((record) => record.id));
+  if (!ids.has(id)) return null;
+  const homes = c.logs.filter(({ domain }) => records.some(({ home }) => home === domain));
+  const d = new Dossier({
+    records,
+    claimed: parties.claimed.filter((record) => ids.has(record.id)),
+    moves: parties.moves.filter((move) => ids.has(move.issuerId)),
+    evidence: c.evidence,
+    loggedAt: (hash) => homes.flatMap((log) => log.times?.get(hash) ?? []).sort((a, b) => a - b)[0]
+  });
+  await d.verify(parties.keyRevocations);
+  return d;
+}
+async function revocationsOf(c, id, issuerId, by) {
+  const candidates = [];
+  for (const log of c.logs) {
+    const atHome = by.records.some(({ home }) => home === log.domain);
+    for (const item of c.items(log, "assertion", id)) {
+      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome;
+      if (!counts || c.parties.afterMove(issuerId, { origin: log.origin, index: item.index })) continue;
+      const revocation = readSigned(c.body(log, item, `a revocation of ${id}`), "mirRevocation");
+      if (revocation) candidates.push({ ...revocation, hash: item.record });
+    }
+  }
+  const found = [];
+  for (const { record, payload, hash } of [...candidates, ...c.parties.directRevocations]) {
+    if (String(payload.assertionId).toLowerCase() !== id || !await by.signed(payload.issuerId, record)) continue;
+    found.push({ key: record.keyFingerprint, payload, logged: by.loggedAt(hash) });
+  }
+  return found;
+}
+
 // js/mir/complete.js
 var withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
 async function verifyLookup(answer, hash, options) {
@@ -1753,23 +1900,28 @@ async function verifyLookup(answer, hash, options) {
   if (!answer.index || answer.artifactHash !== hash.toLowerCase()) {
     if (answer.index) c.find({ verdict: "invalid" }, "The answer is about another file.");
     else c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
-    return { ...c.conclude(), uncovered: [], positions: [] };
+    return { ...c.conclude(), uncovered: [], unproved: [], positions: [] };
   }
   await c.read(answer.index);
-  const found = await gather(c, answer.artifactHash);
-  const { findings } = decideOn(found, "");
-  for (const [i, s] of found.entries()) {
+  const statements = await gather(c, answer.artifactHash);
+  const { findings } = decideOn(statements, "");
+  for (const [i, s] of statements.entries()) {
     for (const doubt of doubtsOf(s, findings[i])) c.find({ verdict: "unproved", origin: s.at.origin }, doubt);
     compareStatement(c, answer, s, findings[i]);
   }
-  const setAside = c.logs.filter((log) => log.setAside).map(({ domain }) => domain);
-  const statements = found.filter(({ by }) => !by.records.some(({ home }) => setAside.includes(home)));
   borrowOrder(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
-  for (const shown of c.logs.length > 0 ? uncovered : []) {
-    const home = c.filtered ? void 0 : c.logs.find(({ domain }) => domain === shown.issuer?.home);
-    if (!c.filtered && !home && options.nodes?.length) continue;
+  const unproved = [];
+  for (const shown of uncovered) {
+    const homes = c.logs.filter(({ domain }) => domain === shown.issuer?.home);
+    if (!c.filtered && homes.length === 0 && options.nodes?.length) continue;
+    for (const log of homes) c.require(log);
+    if (c.logs.length === 0 || homes.some((log) => !log.keys)) {
+      unproved.push(String(shown.id));
+      continue;
+    }
+    const home = c.filtered ? void 0 : homes[0];
     const text = "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.";
     c.find({ verdict: "unproved", origin: home?.origin }, text);
   }
@@ -1779,7 +1931,7 @@ async function verifyLookup(answer, hash, options) {
       "The node says that it lacks some records, so it cannot prove that there are none."
     );
   }
-  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), positions };
+  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), unproved, positions };
 }
 async function notRevokedAt({ id, issuer, key, payload, logged, afterMove, revocation }, shown, index, trust) {
   if (!index || revocation) return null;
@@ -1821,6 +1973,7 @@ function compareStatement(c, answer, s, finding) {
       );
     }
   }
+  if (s.elsewhere) return compareElsewhere(c, s, copies.length > 0);
   if (copies.length > 0) return;
   const what = `${id}, ${withArticle(type)} by ${issuerId}`;
   if (answer.truncated) find2(true, `The answer has further pages, and this one does not show ${what}.`);
@@ -1848,7 +2001,8 @@ function compareKey(c, { id, key, by, at, afterMove }, shown) {
 function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   const find2 = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
   const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
-  const then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  const moved = domainWhenLogged?.movedTo === domain && domain;
+  const then = !domainWhenLogged?.unconfirmed && (moved || domainWhenLogged?.domain);
   if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
   if (domain && ((then || now) !== domain || issuer?.afterMove)) {
     find2(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);
@@ -1991,12 +2145,15 @@ async function decided(verified, { assertion, proof }, evidence, index, trust) {
   const dropped = Boolean(held) && held !== present2.domain;
   const bodies = dropped ? listOf(index?.records).map(({ body }) => body) : [];
   const earlier = bodies.map(readIssuer).filter((r) => r?.domain === held && records.some(({ id: id2 }) => id2 === r.id));
+  const indexed = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
+  await indexed.read(index ?? {});
+  const proved = await recordsOf(indexed, issuer.id);
   const by = new Dossier({
     records,
     claimed: [...records, ...earlier],
     moves,
     evidence: readEvidence([...evidence, ...bodies]),
-    loggedAt: () => void 0
+    loggedAt: (hash) => proved?.loggedAt(hash)
   });
   await by.verify(keyRevocations.map((text) => readSigned(text, "mirIssuerKeyRevocation")));
   const answered = await by.identify(trust, "");
@@ -2021,11 +2178,12 @@ async function decided(verified, { assertion, proof }, evidence, index, trust) {
     afterMove,
     revocations
   };
+  await attribute(statement, domainAt(indexed, issuer.id, logged), false);
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
   const doubts = doubtsOf(statement, finding);
-  if (by.undated(statement.key)) {
+  if (statement.by.undated(statement)) {
     doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
   }
   return { ...finding, withdrawnAt, doubts };

@@ -23,6 +23,9 @@
 // after a day of silence. Logs that do not count are set aside: they are searched, counted and listed,
 // but they do not change the state.
 //
+// That excuses a log's silence, but not its records. If a named peer holds entries that this node lacks,
+// the log counts, unless its node is a running stranger. Even then, answers say that a log is lacking.
+//
 // A [Tracker] collects the sights (tracker.go) and judges the logs (judge.go). Answers read the result
 // from a [View] without a lock. The view also makes them partial while the store is damaged (damage.go).
 package coverage

@@ -262,3 +262,26 @@ func TestALogIsStillBehindAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLogOfAClosedNodeCountsWhileANamedPeerHoldsIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		source string        // of the log at the peer
+		silent time.Duration // since the peer last heard from the log's node
+		listed bool          // by the peer
+		want   string
+	}{
+		"the peer no longer follows it": {"", 0, true, client.CoveragePartial},
+		"it has long been silent":       {client.SourceRelayed, 48 * time.Hour, true, client.CoveragePartial},
+		"a running stranger":            {client.SourceOpen, 0, true, client.CoverageCurrent},
+		"only a stranger lists it":      {"", 0, false, client.CoverageCurrent},
+	} {
+		late, peer := newNode("a.example", "b.example", client.SourceNamed), newNode("b.example", "c.example", c.source)
+		peer.Saw(origin("c.example"), 1, start)
+		late.logs[origin("c.example")] = coverage.Log{Lacking: true, Listed: c.listed}
+		late.ask(peer, c.silent)
+		got := late.judge(c.silent)
+		if admits := got.Incomplete() || got.Lacking > 0; got.State != c.want || admits != c.listed {
+			t.Errorf("%s: the coverage is %+v, want %s, and that it admits the lack: %v", name, got, c.want, c.listed)
+		}
+	}
+}

@@ -21,6 +21,7 @@ type Log struct {
 	Frozen    bool
 	Merged    bool // the log is frozen, and the node has the issuers' records from all its branches
 	Lacking   bool // following the log does not bring some entries
+	Listed    bool // it is lacking, and a named peer holds it
 	Unheld    bool // it is the node's own log, and the node has lost entries that it had signed for
 	HeldBack  bool // a record of an issuer is missing, in quarantine or postponed
 }
@@ -44,8 +45,10 @@ func (t *Tracker) Judge(f Facts) {
 	counting := make(map[string]bool) // by domain
 	t.advance(logs, f.Now)
 	t.noteOwed(logs, f.Now)
+	strangers := t.runningStrangers(logs)
 	for origin, log := range logs {
 		line := t.judgeLog(origin, log, f.Now)
+		line.Counts = line.Counts || log.Listed && log.Source == "" && !strangers[origin.Domain]
 		counting[origin.Domain] = counting[origin.Domain] || line.Counts
 		lines = append(lines, line)
 	}
@@ -63,7 +66,10 @@ func (t *Tracker) Judge(f Facts) {
 		return cmp.Or(cmp.Compare(a.Domain, b.Domain), cmp.Compare(a.Origin, b.Origin))
 	})
 	summary, staleHomes := summarise(lines)
-	for _, log := range logs {
+	for origin, log := range logs {
+		if log.Listed && !counting[origin.Domain] {
+			summary.Lacking++
+		}
 		if log.Held || log.Source != "" {
 			summary.Logs++
 		}
@@ -71,6 +77,23 @@ func (t *Tracker) Judge(f Facts) {
 	t.publish(client.CoverageDetails{
 		Time: millis(f.Now), StaleAfterSeconds: t.staleAfter.Seconds(), Coverage: summary, Logs: lines,
 	}, staleHomes)
+}
+
+// runningStrangers returns the domains of the nodes that nobody names, and that are not known to have
+// fallen silent. The caller holds mu.
+func (t *Tracker) runningStrangers(logs map[protocol.Origin]Log) map[string]bool {
+	running := make(map[string]bool)
+	for _, l := range t.logs {
+		heard := l.heard
+		if len(l.sights) > 0 { // these may be much older than this node's first news of the log
+			heard = l.sights[len(l.sights)-1].at
+		}
+		followed := logs[l.origin].Source != "" || !l.reported.IsZero()
+		if followed && l.namedAt.IsZero() && t.horizon.Sub(heard) <= silenceCounts {
+			running[l.origin.Domain] = true
+		}
+	}
+	return running
 }
 
 // withReported returns the logs that the node knows itself, and those that only its named peers have

@@ -5,10 +5,10 @@ import (
 	"encoding/hex"
 	"errors"
 	"slices"
-	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -17,12 +17,14 @@ import (
 // This file adds the records to a proof, with all else that a reader needs to tell whose they are.
 
 const (
-	// maxEndorsements bounds the endorsements of one issuer in a proof.
+	// maxEndorsements bounds the declarations of one kind by one issuer's keys in a proof.
 	maxEndorsements = 128
 	// maxNotices bounds the declarations of one kind about one key.
 	maxNotices = 16
-	// maxEarlierRecords is how many of an issuer's replaced records are searched for its domain.
-	maxEarlierRecords = 16
+	// maxEarlierRecords is how many of an issuer's records are searched for its domains, and
+	// maxDomainRecords is how many of them a proof has.
+	maxEarlierRecords = 64
+	maxDomainRecords  = 16
 	// maxParsedIssuers bounds the issuers' records that are kept in parsed form.
 	maxParsedIssuers = 2048
 )
@@ -114,10 +116,7 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 	if err := p.addEvidence(ctx, latest); err != nil {
 		return err
 	}
-	if p.namesDomain(latest) {
-		return nil
-	}
-	return p.addDomainRecord(ctx, records[:len(records)-1])
+	return p.addDomainRecords(ctx, records, latest)
 }
 
 // parseIssuer caches its results, because every proof about an issuer needs the same few records.
@@ -132,45 +131,69 @@ func (s *Service) parseIssuer(held *store.Record) (*protocol.Issuer, error) {
 	return record, err
 }
 
-// namesDomain reports whether a record has the domain that the query asks about, or any if it asks about none.
-func (p *prover) namesDomain(record *protocol.Issuer) bool {
-	return record.Domain != "" && (p.query.Domain == "" || strings.EqualFold(record.Domain, p.query.Domain))
-}
-
-// addDomainRecord adds the latest of an issuer's replaced records that names its domain. A home can drop
-// the domain from the record, but the reader needs the nonce to recognise the domain's token.
-func (p *prover) addDomainRecord(ctx context.Context, replaced []vindex.Item) error {
-	for _, item := range slices.Backward(replaced[max(0, len(replaced)-maxEarlierRecords):]) {
-		if record, known := p.issuers.Get(item.Record); known && !p.namesDomain(record) {
-			continue
-		}
-		held, _, err := p.read(ctx, item)
+// addDomainRecords adds those of an issuer's records in one log that begin to name a domain, unless the
+// latest one says it all. They tell the reader under which domain an assertion was logged, and have
+// the nonce that is needed to recognise the token of a domain which the home has dropped.
+func (p *prover) addDomainRecords(ctx context.Context, records []vindex.Item, latest *protocol.Issuer) error {
+	var firsts []vindex.Item
+	named := new(protocol.Issuer)
+	for _, item := range records[max(0, len(records)-maxEarlierRecords):] {
+		record, err := p.issuerRecord(ctx, item)
 		if err != nil {
 			return err
 		}
-		if held == nil {
+		if record == nil || record.Domain == "" {
 			continue
 		}
-		if record, err := p.parseIssuer(held); err == nil && p.namesDomain(record) {
-			_, err = p.addRecord(ctx, item, maxBodyBytes)
+		if record.Domain != named.Domain || record.DomainNonce != named.DomainNonce {
+			firsts = append(firsts, item)
+			named = record
+		}
+	}
+	if len(firsts) == 1 && latest.Domain != "" && !p.hasEarlierLog(latest.Home) {
+		return nil
+	}
+	for _, item := range firsts[max(0, len(firsts)-maxDomainRecords):] {
+		if _, err := p.addRecord(ctx, item, maxBodyBytes); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Evidence returns the records about an issuer's keys that the index does not file: the endorsements
-// among them, and the revocations and compromise notices that name them. The errors are those of the
+// hasEarlierLog reports whether a home has had several logs, which may name different domains.
+func (p *prover) hasEarlierLog(home string) bool {
+	return slices.ContainsFunc(p.logs, func(l provedLog) bool { return l.origin.Domain == home && l.origin.Epoch > 1 })
+}
+
+// issuerRecord returns an issuer's record, or nil if the node cannot show it.
+func (p *prover) issuerRecord(ctx context.Context, item vindex.Item) (*protocol.Issuer, error) {
+	if record, known := p.issuers.Get(item.Record); known {
+		return record, nil
+	}
+	held, _, err := p.read(ctx, item)
+	if held == nil {
+		return nil, err
+	}
+	return p.parseIssuer(held)
+}
+
+// Evidence returns the records about an issuer's keys that the index does not file: what they have
+// declared, and the revocations and compromise notices that name them. The errors are those of the
 // store. A nil Service has none.
 func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) (found []store.LoggedDeclaration, err error) {
 	if s == nil {
 		return nil, nil
 	}
-	if len(issuer.Keys) > 1 {
-		found, err = s.o.Store.Declarations(ctx, protocol.KindEndorsement, issuer.ID, 0, maxEndorsements)
+	for _, kind := range anchors.Kinds() {
+		if len(issuer.Keys) < 2 && kind != protocol.KindDomainChange {
+			continue
+		}
+		declared, err := s.o.Store.Declarations(ctx, kind, issuer.ID, 0, maxEndorsements)
 		if err != nil {
 			return nil, err
 		}
+		found = append(found, declared...)
 	}
 	for _, key := range issuer.Keys {
 		if key.Algorithm != protocol.Ed25519 { // a domain cannot publish it
@@ -198,8 +221,8 @@ func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error
 		if err != nil {
 			return err
 		}
-		p.dated = p.dated || item.Kind == protocol.KindKeyCompromise
-		if held == nil || item.Kind != protocol.KindEndorsement {
+		p.dated = p.dated || slices.Contains(datingKinds, item.Kind)
+		if held == nil || !slices.Contains(datedKinds, item.Kind) {
 			continue
 		}
 		for i, l := range p.logs {
@@ -215,7 +238,11 @@ func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error
 // datedKinds are the kinds whose effect depends on when they were logged.
 var datedKinds = []protocol.Kind{
 	protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation, protocol.KindEndorsement,
+	protocol.KindPredecessor, protocol.KindDomainChange,
 }
+
+// datingKinds are the kinds of evidence that divide an issuer's records into earlier and later ones.
+var datingKinds = []protocol.Kind{protocol.KindKeyCompromise, protocol.KindPredecessor, protocol.KindDomainChange}
 
 // addTimes proves when the logs took the records that the issuers have signed.
 func (p *prover) addTimes(ctx context.Context) error {

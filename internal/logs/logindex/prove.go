@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 )
@@ -108,8 +109,10 @@ func (p *prover) collect(ctx context.Context) (err error) {
 	}
 	if q.filtered() { // the issuers come first, because they decide which assertions matter
 		p.add(vindex.Issuer, q.Issuers...)
-		if q.Domain != "" && p.Service != nil && p.o.Holders != nil {
-			p.add(vindex.Issuer, p.o.Holders(q.Domain)...)
+		if p.Service != nil && p.o.Holders != nil {
+			for _, domain := range lookalike.Meant(q.Domain) {
+				p.add(vindex.Issuer, p.o.Holders(domain)...)
+			}
 		}
 		p.add(vindex.Issuer, issuers...)
 		if err := p.proveNames(ctx); err != nil {

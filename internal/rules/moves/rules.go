@@ -70,6 +70,7 @@ func (s *Service) check(ctx context.Context, c declaration.Candidate) error {
 // for the issuer.
 func (s *Service) judge(ctx context.Context, c declaration.Candidate) error {
 	var signed signature
+	var positions []store.LogPosition
 	var authorised func(issuer *issuers.State) error
 	switch r := c.Record.(type) {
 	case *protocol.DirectRevocation:
@@ -78,19 +79,23 @@ func (s *Service) judge(ctx context.Context, c declaration.Candidate) error {
 			return err
 		}
 		signed = signature{r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature(), r.Time}
-		authorised = func(issuer *issuers.State) error { return s.mayRevoke(ctx, issuer, r, assertion, c.Submitted) }
+		authorised = func(issuer *issuers.State) error {
+			return s.mayRevoke(ctx, issuer, s.authorityOf(issuer, signed.key, positions), r, assertion, c.Submitted)
+		}
 	case *protocol.IssuerKeyRevocation:
 		signed = signature{r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature(), r.Time}
-		authorised = func(issuer *issuers.State) error { return s.mayRevokeKey(ctx, issuer, r) }
+		authorised = func(issuer *issuers.State) error {
+			return s.mayRevokeKey(ctx, issuer, s.authorityOf(issuer, signed.key, positions), r)
+		}
 	case *protocol.Move:
 		signed = signature{r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature(), r.Time}
-		authorised = func(issuer *issuers.State) error { return s.mayMove(ctx, issuer, r, c.Submitted) }
+		authorised = func(issuer *issuers.State) error { return s.mayMove(ctx, issuer, r, positions) }
 	}
 	issuer, err := s.signer(ctx, signed)
 	if err != nil {
 		return err
 	}
-	positions, err := s.positionsOf(ctx, c)
+	positions, err = s.positionsOf(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -175,7 +180,8 @@ func (s *Service) assertionOf(ctx context.Context, r *protocol.DirectRevocation)
 }
 
 func (s *Service) mayRevoke(
-	ctx context.Context, signer *issuers.State, r *protocol.DirectRevocation, a *store.AssertionState, submitted bool,
+	ctx context.Context, signer *issuers.State, authority string, r *protocol.DirectRevocation,
+	a *store.AssertionState, submitted bool,
 ) error {
 	author, err := s.issuer(ctx, r.AssertedBy)
 	if err != nil {
@@ -185,7 +191,7 @@ func (s *Service) mayRevoke(
 		return doubtf("only the issuer of an assertion can revoke it; to contradict it, create a DISPUTE",
 			"the assertion is by the issuer %s, not by %s", r.AssertedBy, r.IssuerID)
 	}
-	if !author.MayRevoke(string(a.KeyFingerprint), a.HomeIngestedAt, r.KeyFingerprint, s.o.Now()) {
+	if !author.MayRevoke(string(a.KeyFingerprint), a.HomeIngestedAt, authority, s.o.Now()) {
 		return notAnchored(r.KeyFingerprint)
 	}
 	if submitted {
@@ -203,7 +209,7 @@ func (s *Service) mayRevoke(
 	if len(held) == maxRevocations {
 		return doubtf("", "the assertion already has %d direct revocations", len(held))
 	}
-	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, r.KeyFingerprint)
+	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, authority)
 }
 
 // checkReason refuses a submitted revocation with a reason if the issuer may publish no text there.
@@ -239,7 +245,9 @@ func checkSubmitted(r *protocol.DirectRevocation, a *store.AssertionState) error
 	return nil
 }
 
-func (s *Service) mayRevokeKey(ctx context.Context, signer *issuers.State, r *protocol.IssuerKeyRevocation) error {
+func (s *Service) mayRevokeKey(
+	ctx context.Context, signer *issuers.State, authority string, r *protocol.IssuerKeyRevocation,
+) error {
 	earlier := signer.KeyRevocations(r.Fingerprint)
 	dated := func(r *protocol.IssuerKeyRevocation) bool { return !r.CompromisedAt.IsZero() }
 	if len(earlier) >= maxRevocations && (!dated(r) || slices.ContainsFunc(earlier, dated)) {
@@ -259,21 +267,24 @@ func (s *Service) mayRevokeKey(ctx context.Context, signer *issuers.State, r *pr
 		if _, has := owner.Record.Key(r.Fingerprint); !has {
 			continue
 		}
-		if listed = true; !owner.MayRevoke(r.Fingerprint, now, r.KeyFingerprint, now) {
+		if listed = true; !owner.MayRevoke(r.Fingerprint, now, authority, now) {
 			return notAnchored(r.KeyFingerprint)
 		}
 	}
 	if !listed {
 		return doubtf("`mir issuer key list` lists the keys", "the issuer has no key %s", r.Fingerprint)
 	}
-	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, r.KeyFingerprint)
+	return s.checkEarlierDomains(ctx, signer.Present(), signer.Present().Domain, authority)
 }
 
 func notAnchored(key string) error {
 	return doubtf(anchorHint, "the key %s is revoked, or this node has not seen the issuer's domain vouch for it", key)
 }
 
-func (s *Service) mayMove(ctx context.Context, from *issuers.State, m *protocol.Move, submitted bool) error {
+// mayMove checks a move. It has no positions if it is being submitted.
+func (s *Service) mayMove(
+	ctx context.Context, from *issuers.State, m *protocol.Move, positions []store.LogPosition,
+) error {
 	to, err := s.issuer(ctx, m.To)
 	if err != nil {
 		return err
@@ -290,12 +301,16 @@ func (s *Service) mayMove(ctx context.Context, from *issuers.State, m *protocol.
 	case from.KeyRevocations(m.KeyFingerprint) != nil:
 		return doubtf(anchorHint, "the issuer has revoked the key %s", m.KeyFingerprint)
 	}
-	if err := s.checkLogSize(ctx, m, submitted); err != nil {
+	if err := s.checkLogSize(ctx, m, positions == nil); err != nil {
 		return err
 	}
 	if to.Domain != m.Domain {
 		return doubtf("verify the domain for the new issuer first",
 			"this node has not seen %s verify the domain %s", m.To, m.Domain)
+	}
+	// The old ID's record cannot list a later key, so it is enough that the domain still names that ID.
+	if from.Domain == m.Domain && s.authorityOf(to, m.KeyFingerprint, positions) != m.KeyFingerprint {
+		return s.checkEarlierDomains(ctx, from, m.Domain, m.KeyFingerprint)
 	}
 	if !from.HeldWith(m.Domain, m.KeyFingerprint, s.o.Now()) {
 		return doubtf(anchorHint+"; keep the old issuer's TXT record in DNS until it has moved",

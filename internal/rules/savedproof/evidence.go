@@ -1,7 +1,6 @@
 package savedproof
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -26,19 +25,24 @@ func (g *gathering) addEvidence(ctx context.Context, answer []byte) (added int) 
 	}
 	for _, text := range records {
 		issuer, err := protocol.ParseIssuer([]byte(text))
-		if err != nil || g.known[issuer.ID] {
+		if err != nil {
 			continue
 		}
-		// The home may have dropped the domain from the record, while the domain goes on naming the issuer.
-		domain := cmp.Or(issuer.Domain, position.FindingOf(&proven.Assertion, nil).Domain)
-		if domain == "" {
+		// The home may have dropped or replaced the domain, while that domain goes on naming the issuer.
+		held := position.FindingOf(&proven.Assertion, nil).Domain
+		if held == "" && issuer.Domain == "" || g.known[issuer.ID] && held == issuer.Domain {
+			continue
+		}
+		evidence, _ := g.Index.Evidence(ctx, issuer)
+		for _, domain := range slices.Compact([]string{issuer.Domain, held}) {
+			if domain != "" && proven.Assertion.Issuer.HasAnchoredKey {
+				g.addDomainKeys(ctx, domain, issuer, evidence)
+			}
+		}
+		if g.known[issuer.ID] {
 			continue
 		}
 		g.known[issuer.ID] = true
-		evidence, _ := g.Index.Evidence(ctx, issuer)
-		if proven.Assertion.Issuer.HasAnchoredKey {
-			g.addDomainKeys(ctx, domain, issuer, evidence)
-		}
 		for _, record := range evidence {
 			g.saved.Evidence = append(g.saved.Evidence, string(record.Raw()))
 			added += len(record.Raw())

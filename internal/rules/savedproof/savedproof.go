@@ -78,7 +78,20 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 		_, _, err := g.saved.Claim.Verify(ctx, p.Network, keys)
 		return err
 	})
+	if err != nil && g.hasRemovedKey(ctx, claim) {
+		return nil, refusal.New(refusal.NotFound,
+			"ask "+claim.Host()+" to publish that key again in its mir.json, with an expiry time. The claim stays on "+
+				"record, and `mir claim get` shows when this node accepted it",
+			"%s no longer publishes the key that signed this claim, so nobody could verify a proof", claim.Host())
+	}
 	return g.saved, unprovable(err)
+}
+
+// hasRemovedKey reports whether a claim's domain answers, and does not publish the claim's key.
+func (g *gathering) hasRemovedKey(ctx context.Context, claim *protocol.Claim) bool {
+	report, err := g.Keys.Report(ctx, g.asker, claim.Host())
+	signed := func(key protocol.DomainKey) bool { return key.Fingerprint == claim.KeyFingerprint }
+	return err == nil && report.Silence() == nil && !slices.ContainsFunc(report.Keys, signed)
 }
 
 var errNothingToProve = refusal.New(refusal.NotFound,

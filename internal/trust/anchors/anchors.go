@@ -10,9 +10,10 @@
 // key, and then only for later signatures. docs/design has the reasons.
 //
 // Package position has the rules, and set.go applies them. This file keeps the facts,
-// endorsements.go accepts endorsements, and inquiry.go asks the domains that an issuer's record no
-// longer names. witnessed.go adds what other nodes saw before this one joined, and part.go saves
-// the facts and passes them to followers.
+// endorsements.go accepts what an issuer's keys declare, with predecessors.go for replaced keys and
+// changes.go for replaced domains, and inquiry.go asks the domains that an issuer's record no longer
+// names. witnessed.go adds what other nodes saw before this one joined, and part.go saves the facts
+// and passes them to followers.
 package anchors
 
 import (
@@ -25,6 +26,7 @@ import (
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
+	"mirnode/client"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -35,6 +37,8 @@ const (
 	maxIssuers        = 50_000
 	maxIssuersPerHome = 10_000 // of one other home
 	maxDomains        = 8      // of one issuer
+	maxChanges        = 16     // of one issuer's domain
+	maxPredecessors   = 64     // of one issuer
 	maxEndorsements   = 96     // of one issuer; with these, its facts fit into store.MaxStateBytes
 )
 
@@ -52,6 +56,9 @@ type Options struct {
 	Home  string // this node's domain
 	// Declared has the domains' revocations and compromise notices. Nil: there are none.
 	Declared Declared
+	// Notices returns each signer's latest compromise notice about a domain's key, whether or not
+	// Declared counts it. It must not wait, needs Declared, and may be nil.
+	Notices func(domain, fingerprint string) []client.CompromiseNotice
 	// LoggedAt returns when an entry was logged. Nil: when its log says so.
 	LoggedAt func(store.LogPosition) time.Time
 	// AskLeader is called at a follower, which asks no domains, with the ID of each assertion or issuer
@@ -152,7 +159,7 @@ func (r *Registry) makeRoom(issuer, home string) bool {
 		r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
 		return false
 	}
-	r.sets[issuer] = newSet(facts{Home: home}, r.o.Declared)
+	r.sets[issuer] = r.newSet(facts{Home: home})
 	r.ofHome[home]++
 	return true
 }
@@ -179,13 +186,16 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 	if reflect.DeepEqual(before.facts, after) {
 		return
 	}
-	r.sets[issuer] = newSet(after, r.o.Declared)
+	r.sets[issuer] = r.newSet(after)
 	r.unsaved.Add(issuer)
 }
 
 // read brings an issuer's facts up to date with the records that the store holds.
 func (r *Registry) read(ctx context.Context, issuer string) error {
 	if err := r.readRevocations(ctx, issuer); err != nil {
+		return err
+	}
+	if err := r.askFormerDomains(ctx, issuer); err != nil {
 		return err
 	}
 	return r.readEndorsements(ctx, issuer)

@@ -30,7 +30,7 @@ const (
 )
 
 // inquiryName identifies the inquiries that would have the same result.
-type inquiryName struct{ issuer, signer, ender string }
+type inquiryName struct{ issuer, signer, ender, domain string }
 
 // inquiry is about an assertion that another key has ended, or about a domain.
 type inquiry struct {
@@ -41,7 +41,7 @@ type inquiry struct {
 
 // MayEnd is [Set.MayEnd] in the form that the store calls while it reads. It does not wait.
 func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
-	name := inquiryName{string(a.Issuer), string(a.KeyFingerprint), string(e.KeyFingerprint)}
+	name := inquiryName{issuer: string(a.Issuer), signer: string(a.KeyFingerprint), ender: string(e.KeyFingerprint)}
 	if name.signer != name.ender && a.IDHash != [32]byte{} { // a content code has no ID
 		r.queue(name, inquiry{issuer: name.issuer, assertion: a.IDHash})
 	}

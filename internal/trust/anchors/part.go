@@ -45,7 +45,7 @@ func (r *Registry) load(issuer string, value []byte) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.sets[issuer] = newSet(saved, r.o.Declared)
+	r.sets[issuer] = r.newSet(saved)
 	r.ofHome[saved.Home]++
 	r.unread.Add(issuer) // a crash may have come between an endorsement and the saving of its effect
 }
@@ -73,7 +73,7 @@ func (r *Registry) follow(_, issuer string, value []byte) {
 			}
 		}
 	}
-	r.sets[issuer] = newSet(saved, r.o.Declared)
+	r.sets[issuer] = r.newSet(saved)
 }
 
 // passInquiries passes a follower's inquiries to the leader, until the context ends.

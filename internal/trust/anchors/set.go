@@ -1,6 +1,7 @@
 package anchors
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -41,6 +42,8 @@ type facts struct {
 	Domains      []publisher           `json:"domains"` // in the order in which they were found
 	Revoked      map[string]revocation `json:"revoked,omitzero"`
 	Endorsements []endorsement         `json:"endorsements,omitzero"`
+	Predecessors []predecessor         `json:"predecessors,omitzero"`
+	Changes      []domainChange        `json:"changes,omitzero"`
 }
 
 // publisher is a domain that has published keys of the issuer.
@@ -68,7 +71,8 @@ type endorsement struct {
 func (f *facts) clone() facts {
 	c := facts{
 		Home: f.Home, Domains: slices.Clone(f.Domains), Revoked: maps.Clone(f.Revoked),
-		Endorsements: slices.Clone(f.Endorsements),
+		Endorsements: slices.Clone(f.Endorsements), Predecessors: slices.Clone(f.Predecessors),
+		Changes: slices.Clone(f.Changes),
 	}
 	for i := range c.Domains {
 		c.Domains[i].Keys = maps.Clone(c.Domains[i].Keys)
@@ -112,6 +116,12 @@ func (f *facts) keyring(p publisher, declared map[string]position.Key) *position
 		endorsements = append(endorsements,
 			position.Endorsement{By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e)})
 	}
+	for _, e := range f.Predecessors {
+		endorsements = append(endorsements, position.Endorsement{
+			By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e.endorsement),
+			Past: time.UnixMilli(e.Until),
+		})
+	}
 	return position.NewKeyring(keys, endorsements)
 }
 
@@ -138,22 +148,53 @@ func newSet(f facts, declared Declared) *Set {
 // keyring returns the keys that a domain vouches for, which may be nil. It also has the domain's
 // declarations about the signers, even if this node never saw them published.
 func (s *Set) keyring(domain string, signers ...string) *position.Keyring {
+	if path := s.Successors(domain, time.Time{}); len(path) > 0 {
+		return s.sharedKeyring(domain, path[len(path)-1], signers)
+	}
+	return s.ownKeyring(domain, signers...)
+}
+
+// ownKeyring returns the keys that a domain itself vouches for, without those of a domain to which
+// the issuer has moved.
+func (s *Set) ownKeyring(domain string, signers ...string) *position.Keyring {
 	if s == nil {
 		return nil
 	}
 	var p publisher
 	var plain *position.Keyring
-	if i := slices.IndexFunc(s.facts.Domains, func(p publisher) bool { return p.Domain == domain }); i >= 0 {
+	if i := s.indexOf(domain); i >= 0 {
 		p, plain = s.facts.Domains[i], s.keyrings[i]
 	}
-	if s.declared == nil {
-		return plain
+	if declared := s.declarations(p, signers, domain); len(declared) > 0 {
+		return s.facts.keyring(p, declared)
 	}
-	declared := map[string]position.Key{}
+	return plain
+}
+
+func (s *Set) indexOf(domain string) int {
+	return slices.IndexFunc(s.facts.Domains, func(p publisher) bool { return p.Domain == domain })
+}
+
+// declarations returns what some domains have declared about published keys, the keys that depend on
+// them, and signers. If two domains give a time, the first domain's counts.
+func (s *Set) declarations(p publisher, signers []string, domains ...string) (declared map[string]position.Key) {
+	if s.declared == nil {
+		return nil
+	}
 	note := func(fingerprint string) {
-		if revoked, stolen := s.declared(domain, fingerprint); !revoked.IsZero() || !stolen.IsZero() {
-			declared[fingerprint] = position.Key{Fingerprint: fingerprint, Unseen: true, Revoked: revoked, Stolen: stolen}
+		key := position.Key{Fingerprint: fingerprint, Unseen: true}
+		for _, domain := range domains {
+			revoked, stolen := s.declared(domain, fingerprint)
+			key.Revoked = cmp.Or(key.Revoked, revoked)
+			key.Stolen = cmp.Or(key.Stolen, stolen)
 		}
+		if key.Revoked.IsZero() && key.Stolen.IsZero() {
+			return
+		}
+		if declared == nil {
+			declared = map[string]position.Key{}
+		}
+		declared[fingerprint] = key
 	}
 	for fingerprint := range p.Keys {
 		note(fingerprint)
@@ -161,13 +202,13 @@ func (s *Set) keyring(domain string, signers ...string) *position.Keyring {
 	for _, e := range s.facts.Endorsements {
 		note(e.Key)
 	}
+	for _, e := range s.facts.Predecessors {
+		note(e.Key)
+	}
 	for _, fingerprint := range signers {
 		note(fingerprint)
 	}
-	if len(declared) == 0 {
-		return plain
-	}
-	return s.facts.keyring(p, declared)
+	return declared
 }
 
 // Keyring returns the keys that a domain vouches for among an issuer's anchors, which may be nil, with

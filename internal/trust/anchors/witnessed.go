@@ -41,7 +41,9 @@ func (r *Registry) Witnessed(issuer, home, domain, key string, until time.Time) 
 // it caught up with a domain's past was not late, however old it is.
 func (s *Set) latest(domain string, signature Signature) int64 {
 	logged, seen := signature.Logged.UnixMilli(), signature.Seen.Add(-seenLate).UnixMilli()
-	caughtUp := func(p publisher) bool { return p.Domain == domain && seen <= p.Witnessed }
+	caughtUp := func(p publisher) bool {
+		return p.Domain == domain && (seen <= p.Witnessed || s.facts.inherited(p, logged, seen))
+	}
 	if seen <= logged || s != nil && slices.ContainsFunc(s.facts.Domains, caughtUp) {
 		return logged
 	}

@@ -83,6 +83,14 @@ func (x *Index) declaredFacts(
 	return facts, lineages
 }
 
+// Notices returns the latest compromise notice of each signer about a key of a domain (in lower
+// case), including those that [Index.Status] does not count.
+func (x *Index) Notices(domain, fingerprint string) []client.CompromiseNotice {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	return x.notices(x.domains[domain], fingerprint)
+}
+
 // notices returns the latest notice of each signer about a key, in the order in which they were
 // logged. A signer can thus correct its time. The caller holds mu.
 func (x *Index) notices(k keys, fingerprint string) (notices []client.CompromiseNotice) {

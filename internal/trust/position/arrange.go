@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -58,7 +59,7 @@ func (f *Finding) identity() identity {
 	if f.Domain == "" {
 		return identity{name: " " + f.Issuer}
 	}
-	return identity{f.Domain, f.Unconfirmed}
+	return identity{cmp.Or(f.MovedTo, f.Domain), f.Unconfirmed}
 }
 
 // gather groups the findings by speaker, and returns the speakers in order of precedence.
@@ -242,7 +243,13 @@ func (f *Finding) claims() bool { return f.Type == protocol.IssuedBy && !f.Withd
 func (f *Finding) denies() bool { return f.Type == protocol.NotIssuedBy && !f.Withdrawn }
 
 func (f *Finding) isAsked(domain string) bool {
-	return domain != "" && f.Domain == domain && !f.Unconfirmed
+	return slices.ContainsFunc(lookalike.Meant(domain), f.SpeaksFor)
+}
+
+// SpeaksFor reports whether the statement is a domain's own, or has moved there with its issuer. The
+// domain must not be "".
+func (f *Finding) SpeaksFor(domain string) bool {
+	return (f.Domain == domain || f.MovedTo == domain) && !f.Unconfirmed
 }
 
 // isHearsay reports whether nothing but a content code from an issuer without a domain connects the

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"cmp"
 	"time"
 
 	"mirnode/client"
@@ -16,6 +17,9 @@ func FindingOf(a *client.Assertion, m *client.Match) Finding {
 		Withdrawn: a.Revoked,
 	}
 	f.Domain, f.Since, f.FirstSight = held(a)
+	if f.Domain != "" && a.DomainWhenLogged != nil {
+		f.MovedTo = a.DomainWhenLogged.MovedTo
+	}
 	if a.Anchor == client.AnchorDomain || a.Anchor == client.AnchorEndorsement {
 		f.Anchor = a.Anchor
 	}
@@ -36,9 +40,9 @@ func held(a *client.Assertion) (domain string, since time.Time, firstSight bool)
 	switch then, now := a.DomainWhenLogged, a.Issuer.Verification; {
 	case a.Issuer.AfterMove: // the old home no longer speaks for the issuer
 	case then != nil && !then.Unconfirmed:
-		return then.Domain, then.Since, then.FirstSight
+		return then.Domain, cmp.Or(then.InheritedSince, then.Since), then.FirstSight
 	case then == nil && now != nil && now.By == protocol.ByDomain:
-		return now.Domain, now.Since, now.FirstSight
+		return now.Domain, cmp.Or(now.InheritedSince, now.Since), now.FirstSight
 	}
 	return "", time.Time{}, false
 }

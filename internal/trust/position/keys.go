@@ -30,6 +30,8 @@ type Endorsement struct {
 	Logged time.Time `json:"logged,omitzero"`
 	// Until is when the issuer's record ended it, by revoking the endorsing key.
 	Until time.Time `json:"until,omitzero"`
+	// Past is set if By only vouches for a predecessor: for what was logged before this time.
+	Past time.Time `json:"past,omitzero"`
 }
 
 // The ends of time, in Unix milliseconds.
@@ -54,7 +56,13 @@ type reach struct {
 	anchored  int64  // it is vouched for, and the issuer's record has not ended the endorsements
 	unrevoked int64  // the domain has revoked neither it nor its endorsers
 	unstolen  int64  // it was not stolen, nor endorsed by a thief
+	inherited int64  // a successor vouches for it, or for its endorser
 	endorser  string // of the endorsement that lasts longest
+}
+
+// unreached is the reach of a key about which nothing holds.
+var unreached = reach{
+	published: never, vouched: never, anchored: never, unrevoked: never, unstolen: never, inherited: never,
 }
 
 // Keyring has the keys of one issuer that one domain vouches for. It never changes. A nil Keyring
@@ -73,6 +81,7 @@ func NewKeyring(keys []Key, endorsements []Endorsement) *Keyring {
 		if until := min(end(key.Removed), end(key.Revoked)); !key.Unseen {
 			k.reach[key.Fingerprint] = reach{
 				published: until, vouched: until, anchored: until, unrevoked: end(key.Revoked), unstolen: end(key.Stolen),
+				inherited: never,
 			}
 		}
 	}
@@ -91,14 +100,26 @@ func (k *Keyring) follow(e Endorsement) (grown bool) {
 	if !reached || !e.Logged.IsZero() && e.Logged.UnixMilli() >= from.vouched {
 		return false
 	}
+	own := k.declared[e.Key]
+	beforeTheft := from.unstolen == forever || end(e.Logged) < from.unstolen
+	if !e.Past.IsZero() {
+		if !beforeTheft {
+			return false
+		}
+		// The predecessor gains nothing for the future, whatever time the record names.
+		from.vouched = min(from.vouched, end(e.Past), end(e.Logged), end(own.Stolen))
+		from.anchored = min(from.anchored, from.vouched)
+		from.inherited = from.vouched
+	}
 	to, known := k.reach[e.Key]
 	if !known {
-		to = reach{published: never, vouched: never, anchored: never, unrevoked: never, unstolen: never}
+		to = unreached
 	}
-	before, own := to, k.declared[e.Key]
+	before := to
+	to.inherited = max(to.inherited, from.inherited)
 	to.vouched = max(to.vouched, min(from.vouched, end(own.Revoked)))
 	to.unrevoked = max(to.unrevoked, min(from.unrevoked, end(own.Revoked)))
-	if from.unstolen == forever || end(e.Logged) < from.unstolen {
+	if beforeTheft {
 		to.unstolen = end(own.Stolen)
 	}
 	if until := min(from.anchored, end(e.Until), end(own.Revoked)); until > to.anchored {
@@ -117,9 +138,10 @@ func (k *Keyring) reachOf(fingerprint string) reach {
 		}
 		own = k.declared[fingerprint]
 	}
-	return reach{
-		published: never, vouched: never, anchored: never, unrevoked: end(own.Revoked), unstolen: end(own.Stolen),
-	}
+	r := unreached
+	r.unrevoked = end(own.Revoked)
+	r.unstolen = end(own.Stolen)
+	return r
 }
 
 // HasPublished reports whether the domain has ever published one of the keys.
@@ -139,6 +161,22 @@ func (k *Keyring) Anchor(s Signature) (by, endorsedBy string) {
 
 // Vouched reports whether the domain vouched for a signature, whatever the issuer's record says.
 func (k *Keyring) Vouched(s Signature) bool { return s.Logged.UnixMilli() < k.reachOf(s.Key).vouched }
+
+// Inherited reports whether a successor of the signing key, or of its endorser, vouches for a signature.
+func (k *Keyring) Inherited(s Signature) bool {
+	return s.Logged.UnixMilli() < k.reachOf(s.Key).inherited
+}
+
+// Replaced reports whether a successor vouches for a key's past, and nothing vouches for its future.
+func (k *Keyring) Replaced(fingerprint string) bool {
+	r := k.reachOf(fingerprint)
+	return r.inherited != never && r.vouched != forever
+}
+
+// Leads reports whether one key vouches for a signature through its own endorsements and predecessors.
+func (k *Keyring) Leads(key string, s Signature) bool {
+	return k != nil && NewKeyring([]Key{{Fingerprint: key}}, k.endorsements).Speaks(s)
+}
 
 // Stolen reports whether the domain says that others had the key when a signature was logged, or that
 // they had the key which endorsed it. A key that signs after its own revocation counts as stolen.
@@ -210,7 +248,7 @@ func (k *Keyring) publishesAny(at time.Time) bool {
 // Delegates reports whether a signature is by a key, or by one that this key has endorsed.
 func (k *Keyring) Delegates(key string, s Signature) bool {
 	return key == s.Key || k != nil && slices.ContainsFunc(k.endorsements, func(e Endorsement) bool {
-		return e.By == key && e.Key == s.Key && s.Logged.UnixMilli() < end(e.Until) &&
+		return e.By == key && e.Key == s.Key && e.Past.IsZero() && s.Logged.UnixMilli() < end(e.Until) &&
 			!k.Barred(Signature{Key: key, Logged: e.Logged})
 	})
 }

@@ -48,6 +48,8 @@ type Issuer struct {
 	Since  time.Time `json:"since,omitzero"`  // since when the domain has been verified
 	// FirstSight means that Since is only when the caller first looked, so the true time may be earlier.
 	FirstSight bool `json:"firstSight,omitzero"`
+	// MovedTo is the domain to which the issuer has moved from this one with its own signature.
+	MovedTo string `json:"movedTo,omitzero"`
 	// Status is what the home says. It matters only among issuers without a domain.
 	Status protocol.IssuerStatus `json:"status,omitzero"`
 	// Keys has those of the issuer's keys that the domain has published, revoked or declared stolen.
@@ -92,6 +94,7 @@ type Finding struct {
 	Logged   time.Time              `json:"-"`
 
 	Domain     string                `json:"domain,omitzero"`
+	MovedTo    string                `json:"-"`
 	Since      time.Time             `json:"-"`
 	FirstSight bool                  `json:"-"`
 	Status     protocol.IssuerStatus `json:"-"`
@@ -153,7 +156,7 @@ func find(s *Statement, issuer *Issuer, keys *Keyring) Finding {
 	f := Finding{
 		ID: s.ID, Issuer: s.Issuer, Type: s.Type, Disputes: s.Disputes, Similar: s.Similar, Logged: s.Logged,
 		Domain: issuer.Domain, Since: issuer.Since, FirstSight: issuer.FirstSight, Status: issuer.Status,
-		Stolen: keys.Stolen(s.Signature), Ignored: len(s.Revocations),
+		Stolen: keys.Stolen(s.Signature), Ignored: len(s.Revocations), MovedTo: issuer.MovedTo,
 	}
 	f.Anchor, f.EndorsedBy = keys.Anchor(s.Signature)
 	f.Unconfirmed = f.Domain != "" && f.Anchor == client.AnchorHome && keys.HasPublished()

@@ -18,6 +18,9 @@ func Weigh(e Evidence) *Answer {
 		Linked:     e.Similar.Code == "" && len(e.Similar.Matches) > 0,
 		Incomplete: l.Coverage.Incomplete() || l.Damaged > 0 || len(l.Blocked) > 0 || withholds(l),
 	}
+	if len(l.Assertions) == 0 && l.Coverage != nil && l.Coverage.Lacking > 0 {
+		a.Incomplete = true // a log that is set aside may have a statement
+	}
 	good, weak := a.list()
 	speakers := gather(good, e.Asked)
 	shown := choose(speakers)

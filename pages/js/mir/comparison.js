@@ -15,7 +15,7 @@ import { sha256 } from "./sha256.js";
  * @property {import("./keys.js").Keys} keys
  * @property {string} [network] whose logs count; "production" if absent
  * @property {string} [domain] the filter of the look-up; it needs tokens
- * @property {string[]} [tokens] the TXT records at _mir-verify in that domain
+ * @property {string[]} [tokens] the TXT records at _mir-verify in that domain, and in the same without "www."
  * @property {import("./dossier.js").Tokens} [tokensOf] looks up those records for the domains of issuers. Without it,
  *   a domain other than the filter's is confirmed only if it publishes one of the issuer's keys.
  * @property {string} [issuer] the filter of the look-up, instead of domain
@@ -42,7 +42,7 @@ import { sha256 } from "./sha256.js";
  * @property {boolean} [setAside] it is not proved, and does not count for the node's coverage either
  */
 /**
- * @typedef {LogVerdict & {domain: string, optional: boolean, left: any, selections?: unknown[],
+ * @typedef {LogVerdict & {domain: string, optional: boolean, excused: Finding[], left: any, selections?: unknown[],
  *   keys?: Map<string, import("./indexed.js").IndexKey>, times?: Map<string, number>}} Log
  */
 
@@ -99,6 +99,9 @@ export class Comparison {
     this.options = options;
     this.network = options.network ?? "production";
     this.filtered = Boolean(options.domain || options.issuer);
+    const asked = options.domain?.toLowerCase();
+    /** The domains that the filter stands for. */
+    this.meant = asked ? [asked, asked.replace(/^www\./, "")] : [];
   }
 
   /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
@@ -107,11 +110,19 @@ export class Comparison {
     if (log) log.verdict = worse(log.verdict, f.verdict);
     if (log?.optional && !accuses(f)) {
       log.setAside = true;
+      log.excused.push({ ...f, text });
       return;
     }
     this.verdict = worse(this.verdict, f.verdict);
     const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
     if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
+  }
+
+  /** require makes the verdict rest on a log that has a record about the file. @param {Log} log */
+  require(log) {
+    log.optional = false;
+    log.setAside = undefined;
+    for (const finding of log.excused.splice(0)) this.find(finding, finding.text);
   }
 
   /** read verifies the logs that the verdict rests on. @param {any} index the member of the answer */
@@ -151,6 +162,7 @@ export class Comparison {
           domain,
           verdict: "complete",
           left,
+          excused: [],
           optional: everyLog && listed.get(origin)?.optional === true,
         };
         this.logs.push(log);
@@ -180,7 +192,7 @@ export class Comparison {
       const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
       for (const token of tokens) {
         add(
-          claimed.find((record) => holdsToken(record, domain, [token])),
+          claimed.find((record) => this.meant.some((meant) => holdsToken(record, meant, [token]))),
           `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node ` +
             "leaves the issuer out, or the domain should remove a token that it no longer uses.",
         );

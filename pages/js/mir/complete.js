@@ -1,6 +1,7 @@
 // Finds out what the proof from the logs' indexes shows, and checks that the answer says the same.
 // Package assertions/proof does the same in Go. The manual: /manual/guides/prove-a-look-up.
 import { accuses, Comparison, listOf } from "./comparison.js";
+import { compareElsewhere } from "./formerdomain.js";
 import { gather, recordsOf, revocationsOf } from "./gather.js";
 import { checkOptions, need } from "./rejection.js";
 import { borrowOrder, decideOn, doubtsOf, predatesDomain, timelyRevocations } from "./statement.js";
@@ -15,7 +16,7 @@ const withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
  * which take nothing from the node's answer but the order of several domains. It also checks that the answer shows
  * every such assertion, with its true type, issuer and domain, and that it hides no revocation and invents nothing.
  * Only the verdict "complete" means that it does. `uncovered` lists the answer's assertions about which the proof
- * says nothing.
+ * says nothing. `unproved` lists those of them whose log could not be verified: show them as the node's word.
  * @param {any} answer of GET /assertions?hash=…&prove=true, parsed
  * @param {string} hash the file's SHA-256 in hex, as you have computed it
  * @param {import("./comparison.js").LookupOptions} options
@@ -30,24 +31,29 @@ export async function verifyLookup(answer, hash, options) {
   if (!answer.index || answer.artifactHash !== hash.toLowerCase()) {
     if (answer.index) c.find({ verdict: "invalid" }, "The answer is about another file.");
     else c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
-    return { ...c.conclude(), uncovered: [], positions: [] };
+    return { ...c.conclude(), uncovered: [], unproved: [], positions: [] };
   }
   await c.read(answer.index);
-  const found = await gather(c, answer.artifactHash);
-  const { findings } = decideOn(found, "");
-  for (const [i, s] of found.entries()) {
+  const statements = await gather(c, answer.artifactHash);
+  const { findings } = decideOn(statements, "");
+  for (const [i, s] of statements.entries()) {
     for (const doubt of doubtsOf(s, findings[i])) c.find({ verdict: "unproved", origin: s.at.origin }, doubt);
     compareStatement(c, answer, s, findings[i]);
   }
-  // Only now is it known which logs are set aside. Nothing about their issuers is proved.
-  const setAside = c.logs.filter((log) => log.setAside).map(({ domain }) => domain);
-  const statements = found.filter(({ by }) => !by.records.some(({ home }) => setAside.includes(home)));
   borrowOrder(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
-  for (const shown of c.logs.length > 0 ? uncovered : []) {
-    const home = c.filtered ? undefined : c.logs.find(({ domain }) => domain === shown.issuer?.home);
-    if (!c.filtered && !home && options.nodes?.length) continue; // the reader has not asked about its log
+  /** @type {string[]} */
+  const unproved = [];
+  for (const shown of uncovered) {
+    const homes = c.logs.filter(({ domain }) => domain === shown.issuer?.home);
+    if (!c.filtered && homes.length === 0 && options.nodes?.length) continue; // the reader has not asked about its log
+    for (const log of homes) c.require(log);
+    if (c.logs.length === 0 || homes.some((log) => !log.keys)) {
+      unproved.push(String(shown.id)); // there is a finding that says why
+      continue;
+    }
+    const home = c.filtered ? undefined : homes[0];
     const text =
       "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.";
     c.find({ verdict: "unproved", origin: home?.origin }, text);
@@ -58,7 +64,7 @@ export async function verifyLookup(answer, hash, options) {
       "The node says that it lacks some records, so it cannot prove that there are none.",
     );
   }
-  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), positions };
+  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), unproved, positions };
 }
 
 /**
@@ -114,6 +120,7 @@ function compareStatement(c, answer, s, finding) {
       );
     }
   }
+  if (s.elsewhere) return compareElsewhere(c, s, copies.length > 0);
   if (copies.length > 0) return;
   const what = `${id}, ${withArticle(type)} by ${issuerId}`;
   if (answer.truncated) find(true, `The answer has further pages, and this one does not show ${what}.`);
@@ -161,7 +168,9 @@ function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   /** @param {string} text */
   const find = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
   const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
-  const then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  // The old domain may no longer confirm the statement, while the new one does.
+  const moved = domainWhenLogged?.movedTo === domain && domain;
+  const then = !domainWhenLogged?.unconfirmed && (moved || domainWhenLogged?.domain);
   if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
   if (domain && ((then || now) !== domain || issuer?.afterMove)) {
     find(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);

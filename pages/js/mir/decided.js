@@ -1,7 +1,9 @@
 // Decides whose statement a verified assertion is, from its records and from what its issuer's domain publishes.
 // assertions/proof/anchor.go does the same in Go.
-import { listOf } from "./comparison.js";
+import { Comparison, listOf } from "./comparison.js";
 import { Dossier, readEvidence } from "./dossier.js";
+import { attribute, domainAt } from "./formerdomain.js";
+import { recordsOf } from "./gather.js";
 import { read, readIssuer, readSigned } from "./parties.js";
 import { decideOn, doubtsOf, heldDomain } from "./statement.js";
 
@@ -23,12 +25,15 @@ export async function decided(verified, { assertion, proof }, evidence, index, t
   const dropped = Boolean(held) && held !== present.domain;
   const bodies = dropped ? listOf(index?.records).map(({ body }) => body) : [];
   const earlier = bodies.map(readIssuer).filter((r) => r?.domain === held && records.some(({ id }) => id === r.id));
+  const indexed = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
+  await indexed.read(index ?? {});
+  const proved = await recordsOf(indexed, issuer.id);
   const by = new Dossier({
     records,
     claimed: [...records, ...earlier],
     moves,
     evidence: readEvidence([...evidence, ...bodies]),
-    loggedAt: () => undefined,
+    loggedAt: (hash) => proved?.loggedAt(hash),
   });
   await by.verify(keyRevocations.map((/** @type {string} */ text) => readSigned(text, "mirIssuerKeyRevocation")));
   const answered = await by.identify(trust, "");
@@ -58,11 +63,12 @@ export async function decided(verified, { assertion, proof }, evidence, index, t
     afterMove,
     revocations,
   };
+  await attribute(statement, domainAt(indexed, issuer.id, logged), false);
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
   const doubts = doubtsOf(statement, finding);
-  if (by.undated(statement.key)) {
+  if (statement.by.undated(statement)) {
     doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
   }
   return { ...finding, withdrawnAt, doubts };

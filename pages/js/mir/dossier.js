@@ -13,14 +13,18 @@ import { sha256 } from "./sha256.js";
 /** @typedef {{value: any, form: string, hash: string}} Evidence a record about keys that the index does not file */
 
 const MAX_CANDIDATES = 3;
+const MAX_FORMER_DOMAINS = 4;
 const LONG_AGO = 1; // milliseconds since 1970
 const END_OF_TIME = "9999-01-01T00:00:00Z";
 
-/** readEvidence parses those of the bodies that are endorsements or a domain's notices. @param {unknown[]} bodies */
+/** NOTHING_PUBLISHED stands in for domains that are too many to ask. @type {Resolver} */
+export const NOTHING_PUBLISHED = { keys: () => "{}" };
+
+/** readEvidence parses those of the bodies that are declarations by an issuer's or a domain's keys. @param {unknown[]} bodies */
 export function readEvidence(bodies) {
   return bodies.flatMap((body) => {
     const record = read(body);
-    const marks = ["mirEndorsement", "mirKeyRevocation", "mirKeyCompromise"];
+    const marks = ["mirEndorsement", "mirPredecessor", "mirDomainChange", "mirKeyRevocation", "mirKeyCompromise"];
     return record && marks.some((mark) => record.value[mark] === 1)
       ? { ...record, hash: hex(sha256(String(body))) }
       : [];
@@ -44,6 +48,10 @@ export class Dossier {
   #keyRevocations = [];
   /** @type {{domain: string, keyFingerprint: string}[]} the valid revocations of its keys for a domain */
   #revokedKeys = [];
+  /** @type {Resolver} */
+  #dns = NOTHING_PUBLISHED;
+  /** @type {Map<string, Dossier>} the results of under, by domain */
+  #former = new Map();
 
   /**
    * @param {object} parts
@@ -89,9 +97,44 @@ export class Dossier {
     return this.keyring.stolen({ key, logged: END_OF_TIME });
   }
 
-  /** undated reports whether the domain has revoked a key without saying until when it was safe. @param {string} key */
-  undated(key) {
-    return this.disowned(key) && !this.declaredStolen(key);
+  /**
+   * undated reports whether the domain has revoked a key without saying that it was safe at the time of a signature.
+   * @param {import("./keyring.js").Signature} signature
+   */
+  undated(signature) {
+    return this.disowned(signature.key) && !this.declaredStolen(signature.key) && !this.keyring.inherited(signature);
+  }
+
+  /** copy returns a dossier with the same records, and without a domain. */
+  #copy() {
+    const other = new Dossier(this);
+    other.#keyRevocations = this.#keyRevocations;
+    other.#revokedKeys = this.#revokedKeys;
+    return other;
+  }
+
+  /**
+   * under returns the dossier with what one of the issuer's domains publishes. The result has no domain if that one
+   * does not confirm the issuer.
+   * @param {string} domain @returns {Promise<Dossier>}
+   */
+  async under(domain) {
+    const known = domain === this.issuer.domain ? this : this.#former.get(domain);
+    if (known) return known;
+    const other = this.#copy();
+    await other.identify(this.#former.size < MAX_FORMER_DOMAINS ? this.#dns : NOTHING_PUBLISHED, "", [domain]);
+    this.#former.set(domain, other);
+    return other;
+  }
+
+  /** continuedBy returns the dossier of a domain that the issuer has left with its signature. @param {Dossier} present */
+  continuedBy(present) {
+    const shared = this.#copy();
+    const stolen = (this.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
+    const keys = [...stolen, ...(present.issuer.keys ?? [])];
+    shared.issuer = { ...this.issuer, keys, movedTo: present.issuer.domain };
+    shared.keyring = new Keyring(keys, this.issuer.endorsements);
+    return shared;
   }
 
   /** @param {string} id */
@@ -131,10 +174,12 @@ export class Dossier {
   /**
    * identify finds the issuer's domain and the keys that it vouches for, and reports whether the domains answered.
    * @param {Resolver} dns @param {string} asked the domain whose token has selected the issuer, or ""
+   * @param {string[]} domains those to ask
    */
-  async identify(dns, asked) {
+  async identify(dns, asked, domains = asked ? [asked] : this.candidates()) {
+    this.#dns = dns;
     let answered = true;
-    for (const domain of asked ? [asked] : this.candidates()) {
+    for (const domain of domains) {
       const published = await lookUp(dns, domain);
       answered &&= published.answered;
       const named = Boolean(asked) || this.claimed.some((record) => holdsToken(record, domain, published.tokens));
@@ -185,19 +230,24 @@ export class Dossier {
     return keys;
   }
 
-  /** endorsements returns the valid endorsements. */
+  /** endorsements returns the valid endorsements, including those of a predecessor's past. */
   async #endorsements() {
     const valid = [];
     for (const { value, hash } of this.evidence) {
-      const payload = `mir-key-endorsement:1:${value.issuerId}:${value.endorsedKey}`;
-      if (!value.mirEndorsement || !(await this.signed(value.issuerId, { ...value, payload }))) continue;
+      const past = value.mirPredecessor ? String(value.until) : undefined;
+      const key = past ? value.previousKey : value.mirEndorsement && value.endorsedKey;
+      const payload = past
+        ? `mir-key-predecessor:1:${value.issuerId}:${key}:${past}`
+        : `mir-key-endorsement:1:${value.issuerId}:${key}`;
+      if (!key || !(await this.signed(value.issuerId, { ...value, payload }))) continue;
       const logged = this.loggedAt(hash);
       const { revoked, compromised } = this.ended(value.keyFingerprint);
       if (logged && logged > revoked) continue;
       const endsWithKey = revoked < Infinity && (!logged || logged >= compromised);
       valid.push({
         by: value.keyFingerprint,
-        key: value.endorsedKey,
+        key,
+        past,
         logged,
         until: endsWithKey ? revoked : undefined,
       });

@@ -2,7 +2,8 @@
 // assertions/proof/gather.go and selected.go do the same in Go, and explain the rules.
 import { TYPES } from "./assertion.js";
 import { hex } from "./bytes.js";
-import { Dossier, holdsToken } from "./dossier.js";
+import { Dossier, holdsToken, NOTHING_PUBLISHED } from "./dossier.js";
+import { attribute, domainAt } from "./formerdomain.js";
 import { keyOf, readSelection, signsNote } from "./indexed.js";
 import { covers } from "./migration.js";
 import { readSigned } from "./parties.js";
@@ -25,6 +26,7 @@ export async function gather(c, hash) {
   for (const log of c.logs) {
     for (const item of await assertionItems(c, log, hash)) {
       if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
+      c.require(log);
       const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
       if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
       const id = `assertion_${hex(sha256(a.form))}`;
@@ -83,7 +85,7 @@ async function statementOf(c, log, item, { id, record, payload }) {
     return null;
   }
   const revocations = await revocationsOf(c, id, issuerId, by);
-  return {
+  const statement = {
     id,
     key: record.keyFingerprint,
     payload,
@@ -93,6 +95,8 @@ async function statementOf(c, log, item, { id, record, payload }) {
     afterMove,
     revocations,
   };
+  await attribute(statement, domainAt(c, issuerId, at), Boolean(c.options.domain));
+  return statement;
 }
 
 /** dossierOf returns the dossier of an issuer with its domain, or null. @param {Comparison} c @param {string} id */
@@ -108,9 +112,10 @@ async function dossierOf(c, id) {
   if (d.candidates().length > 0) c.identified++;
   if (c.identified > MAX_IDENTIFIED) {
     c.find({ verdict: "unproved" }, `Only the domains of the first ${MAX_IDENTIFIED} issuers were checked.`);
-    dns = { keys: () => "{}" };
+    dns = NOTHING_PUBLISHED;
   }
-  if (!(await d.identify(dns, c.options.domain?.toLowerCase() ?? ""))) {
+  const asked = c.meant.find((meant) => d.claimed.some((record) => holdsToken(record, meant, c.options.tokens ?? [])));
+  if (!(await d.identify(dns, asked ?? c.meant[0] ?? ""))) {
     doubt(`The domain of ${id} did not answer, so its keys are not known.`);
   }
   // A home can move an issuer to a puppet, with a key of its own. That would cut off the true log.

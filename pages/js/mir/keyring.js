@@ -3,7 +3,8 @@
 /** @typedef {string | number | Date} Time in RFC 3339, or in milliseconds since 1970 */
 /** @typedef {{key: string, logged: Time}} Signature a key's verified signature, and when its record was logged */
 /** @typedef {{fingerprint: string, unseen?: boolean, removed?: Time, revoked?: Time, stolen?: Time}} DomainKey */
-/** @typedef {{by: string, key: string, logged?: Time, until?: Time}} Endorsement */
+/** @typedef {{by: string, key: string, logged?: Time, until?: Time, past?: Time}} Endorsement */
+/** @typedef {Signature & {from: string, to: string}} Change a verified signature on a change of domain */
 /**
  * @typedef {object} Reach says until when something holds for one key's signatures, in milliseconds
  * @property {number} published the domain publishes the key itself
@@ -11,6 +12,7 @@
  * @property {number} anchored it is vouched for, and the issuer's record has not ended the endorsements
  * @property {number} unrevoked the domain has revoked neither it nor its endorsers
  * @property {number} unstolen it was not stolen, nor endorsed by a thief
+ * @property {number} inherited a successor vouches for it, or for its endorser
  * @property {string} endorser of the endorsement that lasts longest
  */
 
@@ -23,7 +25,15 @@ export const end = (time) => (time ? millis(time) : Infinity);
 const NEVER = -Infinity;
 const UNKNOWN = 0; // a time that is before every revocation
 /** @type {Reach} */
-const NONE = { published: NEVER, vouched: NEVER, anchored: NEVER, unrevoked: NEVER, unstolen: NEVER, endorser: "" };
+const NONE = {
+  published: NEVER,
+  vouched: NEVER,
+  anchored: NEVER,
+  unrevoked: NEVER,
+  unstolen: NEVER,
+  inherited: NEVER,
+  endorser: "",
+};
 
 /** Keyring has the keys of one issuer that one domain vouches for. */
 export class Keyring {
@@ -48,14 +58,21 @@ export class Keyring {
 
   /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
   #follow(e) {
-    const from = this.#reach.get(e.by);
+    let from = this.#reach.get(e.by);
     if (!from || (e.logged && millis(e.logged) >= from.vouched)) return false;
     const before = this.#reach.get(e.key) ?? NONE;
     const own = this.#declared.get(e.key);
+    const beforeTheft = from.unstolen === Infinity || end(e.logged) < from.unstolen;
+    if (e.past) {
+      if (!beforeTheft) return false;
+      const vouched = Math.min(from.vouched, end(e.past), end(e.logged), end(own?.stolen));
+      from = { ...from, vouched, anchored: Math.min(from.anchored, vouched), inherited: vouched };
+    }
     const to = { ...before };
+    to.inherited = Math.max(to.inherited, from.inherited);
     to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
     to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
-    if (from.unstolen === Infinity || end(e.logged) < from.unstolen) to.unstolen = end(own?.stolen);
+    if (beforeTheft) to.unstolen = end(own?.stolen);
     const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
     if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
     this.#reach.set(e.key, to);
@@ -83,6 +100,22 @@ export class Keyring {
   /** vouched reports whether the domain vouched for a signature, whatever the home says. @param {Signature} signature */
   vouched({ key, logged }) {
     return millis(logged) < this.#reachOf(key).vouched;
+  }
+
+  /** speaks reports whether a signature is the domain's own. @param {Signature} signature */
+  speaks(signature) {
+    return this.anchor(signature).anchor !== "home" && !this.barred(signature);
+  }
+
+  /** inherited reports whether a successor of the key vouches for a signature. @param {Signature} signature */
+  inherited({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).inherited;
+  }
+
+  /** replaced reports whether a successor vouches for a key's past, and nothing for its future. @param {string} key */
+  replaced(key) {
+    const { inherited, vouched } = this.#reachOf(key);
+    return inherited !== NEVER && vouched !== Infinity;
   }
 
   /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
@@ -113,6 +146,6 @@ export class Keyring {
   #delegates(key, s) {
     /** @param {Endorsement} e */
     const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
-    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && holds(e));
+    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && !e.past && holds(e));
   }
 }

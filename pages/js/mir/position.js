@@ -8,6 +8,7 @@ import { end, Keyring, millis } from "./keyring.js";
  * @typedef {object} Issuer an issuer together with a domain that has published its token
  * @property {string} id
  * @property {string} [domain]
+ * @property {string} [movedTo] the domain to which it has moved from this one with its own signature
  * @property {Time} [since] since when the domain has been verified
  * @property {boolean} [firstSight] the true time may be earlier
  * @property {string} [status]
@@ -97,7 +98,10 @@ const denies = (f) => f.statement.type === "NOT_ISSUED_BY" && !f.withdrawn;
 /** @param {Found} f @param {Found} other */
 const disputes = (f, other) => f.statement.type === "DISPUTE" && f.statement.disputes === other.id;
 /** @param {Found} f @param {string} domain */
-const isAsked = (f, domain) => domain !== "" && f.domain === domain && !f.unconfirmed;
+const isAsked = (f, domain) =>
+  domain !== "" &&
+  !f.unconfirmed &&
+  [domain, domain.replace(/^www\./, "")].some((meant) => f.domain === meant || f.issuer?.movedTo === meant);
 /** isHearsay reports whether only a content code from an issuer without a domain leads to it. @param {Found} f */
 const isHearsay = (f) => f.similar !== "" && !f.domain;
 
@@ -159,7 +163,7 @@ function arrange(found, asked) {
   /** @type {Map<string, Speaker>} */
   const byName = new Map();
   for (const f of found.toSorted(byAuthority)) {
-    const name = `${Boolean(f.unconfirmed)} ${f.domain ?? ` ${f.statement.issuer}`}`;
+    const name = `${Boolean(f.unconfirmed)} ${f.issuer?.movedTo ?? f.domain ?? ` ${f.statement.issuer}`}`;
     byName.set(name, [...(byName.get(name) ?? []), f]);
   }
   const precedence = byPrecedence(asked);

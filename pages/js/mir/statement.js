@@ -5,23 +5,24 @@ import { decide } from "./position.js";
 /** @typedef {import("./dossier.js").Dossier} Dossier */
 /** @typedef {{key: string, payload: any, logged?: number}} Act a verified signature; logged is absent unless it is proved */
 /**
- * @typedef {Act & {id: string, by: Dossier, at: {origin: string, index: number}, afterMove: boolean, revocations: Act[]}}
- *   Statement an assertion with the revocations that its issuer's keys have signed
+ * @typedef {Act & {id: string, by: Dossier, at: {origin: string, index: number}, afterMove: boolean, revocations: Act[],
+ *   elsewhere?: string}} Statement an assertion with the revocations that its issuer's keys have signed; elsewhere is
+ *   the domain under which it was logged, if the reader has asked about another one
  */
 
 const CLOCKS_DIFFER = 300_000; // milliseconds
 
 /** signatureOf uses the signer's time if the log's is not proved. @param {Act} act */
-const signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
+export const signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
 
-/** timely reports whether a key is proved to have been in use when a record was logged. @param {Dossier} by @param {Act} act */
-function timely(by, { key, logged }) {
+/** timely reports whether a key is proved to have been in use when a record was logged. @param {Dossier} by @param {Omit<Act, "payload">} act */
+export function timely(by, { key, logged }) {
   const { revoked } = by.ended(key);
-  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key);
+  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key) && !by.keyring.replaced(key);
 }
 
 /** endsInTime is timely for a revocation, which must also be older than the domain's. @param {Dossier} by @param {Act} act */
-const endsInTime = (by, act) => timely(by, act) && !by.undated(act.key);
+const endsInTime = (by, act) => timely(by, act) && !by.undated(signatureOf(act));
 
 /** timelyRevocations returns the revocations whose keys were in use, and may speak for the domain. @param {Statement} s */
 export function timelyRevocations({ key, by, revocations }) {
@@ -34,7 +35,9 @@ export function timelyRevocations({ key, by, revocations }) {
 /** heldDomain returns the domain that a node gives an assertion, and since when it has been verified. @param {any} shown */
 export function heldDomain({ issuer, domainWhenLogged }) {
   const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
-  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.since } : {};
+  return held && !held.unconfirmed && !issuer?.afterMove
+    ? { domain: held.domain, since: held.inheritedSince ?? held.since }
+    : {};
 }
 
 /** borrowOrder takes the order of several domains from the node's answer. @param {Statement[]} statements @param {any[]} answer */
@@ -49,7 +52,8 @@ export function borrowOrder(statements, answer) {
 /** predatesDomain reports whether only the home vouches for the key, and the domain came later. @param {Statement} s */
 export function predatesDomain({ by, logged, payload }) {
   const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER);
-  return Boolean(by.issuer.domain) && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
+  const isPresent = Boolean(by.issuer.domain) && by.issuer.domain === by.records[0].domain;
+  return isPresent && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
 }
 
 /** decideOn returns a finding for each statement, and the positions. @param {Statement[]} statements @param {string} asked */

@@ -1,0 +1,118 @@
+package proof_test
+
+import (
+	"fmt"
+	"testing"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// courier is the domain to which the newsroom moves.
+const courier = "courier.test"
+
+// logUnfiled logs a declaration at the home. prove then gives its time.
+func (s *scene) logUnfiled(record protocol.Record) {
+	s.log(oldHome, record)
+	s.dated = true
+}
+
+// replaceDesk has the domain publish only the spare key, and a key vouch for the desk's until an entry.
+func (s *scene) replaceDesk(by string, until int) {
+	draft := protocol.Predecessor{IssuerID: s.issuer.ID, Previous: s.denial.KeyFingerprint, Until: timeOfEntry(until)}
+	_, fingerprint, signature := signed(by, draft.Text())
+	s.logUnfiled(must(draft.WithSignature(fingerprint, signature)))
+	s.published = []string{"spare"}
+}
+
+// changeDomain has the home give the issuer a new domain, which publishes both keys. A key signs the
+// change, and the reader asks about the new domain.
+func (s *scene) changeDomain(by string) {
+	record := must(protocol.IssuerDraft{
+		Home: oldHome, Nonce: s.issuer.Nonce, Network: protocol.Development, Name: "Herald", Sequence: 2,
+		Status: protocol.IssuerVerified, VerifiedBy: protocol.ByDomain, VerifiedAt: timeOfEntry(2),
+		Issued: timeOfEntry(2), Domain: courier, DomainNonce: s.issuer.DomainNonce, Keys: s.issuer.Keys,
+	}.Sign(keyOf(oldHome)))
+	s.log(oldHome, record)
+	draft := protocol.DomainChange{IssuerID: s.issuer.ID, From: herald, To: courier, Issued: timeOfEntry(3)}
+	_, fingerprint, signature := signed(by, draft.Text())
+	s.logUnfiled(must(draft.WithSignature(fingerprint, signature)))
+	s.shown().Issuer.Verification.Domain = courier
+	s.shown().DomainWhenLogged = &client.LoggedDomain{Domain: herald, Change: client.DomainReplaced, MovedTo: courier}
+	s.options.Filter.Domain = courier
+	s.options.Tokens = []string{protocol.DomainToken(record.ID, courier, record.DomainNonce)}
+}
+
+// handovers are answers about a denial whose key, domain or home has gone. The text has the leading
+// position's domain, and whether that position is unconfirmed and withdrawn.
+var handovers = []answerCase{
+	{"a replaced key", func(s *scene) { s.replaceDesk("spare", 2) }, proof.Complete, "herald.test false false"},
+	{"a key that was replaced earlier", func(s *scene) { s.replaceDesk("spare", 1) }, proof.Unproved, "herald.test true false"},
+	{"a stranger vouches for the key", func(s *scene) { s.replaceDesk(liar, 2) }, proof.Unproved, "herald.test true false"},
+	{"a replaced key without the log's times", func(s *scene) {
+		s.replaceDesk("spare", 1)
+		s.dated = false
+	}, proof.Unproved, "herald.test false false"},
+	{"a revoked key's earlier withdrawal", func(s *scene) {
+		s.log(oldHome, s.revocation("desk"))
+		s.replaceDesk("spare", 3)
+		s.revokeDesk()
+		s.shown().Revoked = true
+	}, proof.Complete, "herald.test false true"},
+	{"a replaced key's later withdrawal", func(s *scene) {
+		s.replaceDesk("spare", 60)
+		s.withdrawAsThief()
+	}, proof.Unproved, "herald.test false false"},
+
+	{"www", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.options.Filter.Domain = "www." + herald
+	}, proof.Complete, "herald.test false false"},
+	{"a signed change", func(s *scene) { s.changeDomain("desk") }, proof.Complete, "herald.test false false"},
+	{"a signed change from a domain that is gone", func(s *scene) {
+		s.changeDomain("desk")
+		s.published = nil
+	}, proof.Complete, "courier.test false false"},
+	{"a signed change that the node does not know", func(s *scene) {
+		s.changeDomain("desk")
+		s.showNothing()
+	}, proof.Unproved, "herald.test false false"},
+	{"a withdrawal by the new domain's key", func(s *scene) {
+		s.changeDomain("desk")
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().Revoked = true
+	}, proof.Complete, "herald.test false true"},
+	{"the home's change", func(s *scene) { s.changeDomain("spare") }, proof.Unproved, "herald.test false false"},
+	{"a withdrawal after the home's change", func(s *scene) {
+		s.changeDomain("spare")
+		s.options.Filter.Domain = ""
+		s.log(oldHome, s.revocation("spare"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "herald.test false false"},
+
+	{"a silent home that is set aside", func(s *scene) {
+		s.log(newHome)
+		s.later()
+		s.proofOf(oldHome).Optional = true
+		s.proofOf(liar).Optional = true
+	}, proof.Stale, "herald.test false false"},
+	{"a closed home that is set aside", func(s *scene) {
+		s.gone = oldHome
+		s.proofOf(oldHome).Optional = true
+	}, proof.Unproved, "1 unproved"},
+}
+
+func TestADenialOutlastsItsKeyItsDomainAndItsHome(t *testing.T) {
+	for _, c := range handovers {
+		got := played(c.play).verify()
+		lead := fmt.Sprint(len(got.Unproved), " unproved")
+		if len(got.Positions) > 0 {
+			p := got.Positions[0]
+			lead = fmt.Sprint(p.Domain, " ", p.Unconfirmed, p.Withdrawn)
+		}
+		if got.Verdict != c.want || lead != c.text {
+			t.Errorf("%s: got %s and %q, want %s and %q: %+v", c.name, got.Verdict, lead, c.want, c.text, got.Findings)
+		}
+	}
+}
