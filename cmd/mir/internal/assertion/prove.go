@@ -19,6 +19,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/discovery"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -134,11 +135,17 @@ func lookupOptions(
 	if o.Filter.Domain, err = protocol.ParseDomain(filter.Domain); err != nil {
 		return o, fmt.Errorf("--domain %q is not a domain, such as news.example.com", filter.Domain)
 	}
-	tokens, err := live.TXT(cmd.Context(), protocol.VerifyLabel+o.Filter.Domain)
-	if err != nil {
-		return o, cli.Unreachable(fmt.Errorf("could not ask %s which issuers are its own: %w", o.Filter.Domain, err))
+	for _, domain := range lookalike.Meant(o.Filter.Domain) {
+		tokens, err := live.TXT(cmd.Context(), protocol.VerifyLabel+domain)
+		if err != nil {
+			return o, cli.Unreachable(fmt.Errorf("could not ask %s which issuers are its own: %w", domain, err))
+		}
+		// An older node takes "www." literally, so it is left out unless it names an issuer of its own.
+		if !strings.Contains(strings.Join(o.Tokens, " "), protocol.VerifyPrefix) {
+			o.Filter.Domain = domain
+		}
+		o.Tokens = append(o.Tokens, tokens.Values...)
 	}
-	o.Tokens = tokens.Values
 	return o, nil
 }
 

@@ -15,7 +15,8 @@ import (
 )
 
 // printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
-// IDs that the proof does not cover and the warnings about namesakes, both after the verdict.
+// statements whose log cannot be proved, the IDs of any others that the proof does not cover, and the
+// warnings about namesakes.
 func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
 	page := cli.NewPage(cmd.OutOrStdout())
 	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
@@ -35,6 +36,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Text(q.hash)
 		page.Line()
 	}
+	describeUnproved(page, answer.Assertions, r.Unproved)
 	overflowing := overflows(answer, r)
 	if overflowing && r.Verdict == proof.Incomplete {
 		page.Text(page.Red("INCOMPLETE") + ": the node says that this file has more records than fit into one answer.")
@@ -51,6 +53,9 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Add("log", describeLog(log))
 	}
 	for _, id := range r.Uncovered {
+		if slices.Contains(r.Unproved, id) {
+			continue
+		}
 		why := whyUncovered(answer.Assertions, id, overflowing)
 		page.Add("limit", "The proof does not cover "+id+", "+why+". It is not shown.")
 	}
@@ -74,6 +79,25 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Line()
 	}
 	return page.Print()
+}
+
+// describeUnproved shows the statements with some IDs as the node's word.
+func describeUnproved(page *cli.Page, answer []client.Assertion, ids []string) {
+	for i := range answer {
+		a := &answer[i]
+		if !slices.Contains(ids, a.ID) {
+			continue
+		}
+		page.Text(page.Red("UNPROVED") + ", on the node's word alone: " + cli.Printable(words.Says(a).String()))
+		page.Add("id", a.ID)
+		if a.Revoked {
+			page.Add("note", "The node says that this statement has been withdrawn.")
+		}
+		for _, caution := range words.Cautions(a) {
+			page.Add("caution", caution.String())
+		}
+		page.Line()
+	}
 }
 
 // hideReasons removes the reasons of revocations that the node's answer does not show, such as those of

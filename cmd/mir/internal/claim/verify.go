@@ -112,6 +112,9 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 				report.Error = "this is a list, not one claim"
 			}
 		}
+		if verdict.Code == protocol.KeyNotFound && verdict.Claim != nil && cli.Flag(cmd, "keys") == "" {
+			report.warnings = append(report.warnings, removedKeyNote(verdict.Claim))
+		}
 		if len(names) > 1 {
 			report.File = name
 		}
@@ -124,6 +127,13 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		return cli.Misuse(nil) // as for a single file that cannot be read
 	}
 	return tally.exit()
+}
+
+// removedKeyNote explains the usual reason why a claim that was once valid is rejected.
+func removedKeyNote(claim *protocol.Claim) string {
+	return fmt.Sprintf("A claim verifies only while its key is published. If %s has removed an old key, ask it to "+
+		"publish that key again in its mir.json, with an expiry time. To see whether a node accepted the claim while "+
+		"the key was published, run: mir claim get %s", claim.Host(), claim.ID())
 }
 
 // verifyLines verifies one claim per line.

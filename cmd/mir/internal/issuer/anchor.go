@@ -162,8 +162,7 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 			"The previous key has endorsed the new one. Keep the published key in DNS: the endorsement depends on it.")
 		return
 	}
-	cause, _, _ := strings.Cut(err.Error(), "\n") // without the hint
-	cli.Note(cmd, "warning: the new key was not endorsed: %s", cause)
+	cli.Note(cmd, "warning: the new key was not endorsed: %s", firstLine(err))
 	cli.Note(cmd, "That does not matter if your domain publishes it. Otherwise readers see a warning on what it "+
 		"signs. To endorse it, run this where an anchored key signs: mir issuer key endorse %s", added)
 	if record == nil || record.Issuer.Verification == nil || record.Issuer.Verification.Domain == "" {
@@ -187,6 +186,7 @@ func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endor
 	if own, _ := key.Fingerprint(); own == endorsed { // the new key has taken the name of a lost file
 		return errors.New("the previous key's file is missing")
 	}
+	markOwnKey(id.IssuerID, key)
 	_, err = endorse(home, id.IssuerID, key, endorsed)
 	return err
 }

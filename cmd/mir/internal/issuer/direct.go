@@ -193,6 +193,7 @@ func revokeKeyDirectly(
 			continue
 		}
 		NoteLogged(cmd, node)
+		vouchForRevoked(cmd, id, node, fingerprint, compromisedAt)
 		if cli.WantsJSON(cmd) {
 			return cli.PrintJSON(cmd, client.KeyAnswer{Key: key})
 		}

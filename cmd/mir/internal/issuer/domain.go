@@ -20,7 +20,8 @@ func newVerifyDomainCommand() *cobra.Command {
 		Long: "Without a flag, prints the TXT record to set in the domain's DNS. The record never changes.\n" +
 			"Once you have added it, --check makes the node look for it, and --wait repeats the check. Keep the\n" +
 			"record, because the node checks it every day, and so do other nodes. An issuer has one domain. A new\n" +
-			"one replaces it, but earlier assertions keep the earlier domain.\n\n" +
+			"one replaces it. If your key is anchored, it signs that change, so that earlier assertions are found\n" +
+			"under both domains.\n\n" +
 			"Exit code 0: the record was printed, or the domain is verified. 1: it is not verified. 3: the node\n" +
 			"does not answer.",
 		Example: "  mir issuer verify-domain news.example.com\n  mir issuer verify-domain news.example.com --wait 10m",
@@ -46,6 +47,9 @@ func newVerifyDomainCommand() *cobra.Command {
 			if !v.verified {
 				v.replaced = present
 			}
+			if err := v.readFrom(); err != nil {
+				return err
+			}
 			if wait > 0 && !check {
 				found, _, err := v.look()
 				check = err == nil && found.Verified // an older home would hand out a new token
@@ -55,10 +59,17 @@ func newVerifyDomainCommand() *cobra.Command {
 					return err
 				}
 			}
-			return v.check(wait)
+			if err := v.check(wait); err != nil {
+				return err
+			}
+			v.signChange()
+			return nil
 		},
 	}
 	AddIssuerFlags(cmd)
+	AddSigningFlags(cmd)
+	cmd.Flags().String(flagFrom, "",
+		`sign the change from this earlier domain, or from none with "" (default: the domain that is replaced)`)
 	cmd.Flags().BoolVar(&check, "check", false, "look now")
 	cmd.Flags().BoolVar(&anchor, "anchor", true, "also show the DNS record that anchors the signing key in the domain")
 	cmd.Flags().DurationVar(&wait, "wait", 0, "repeat the check for up to this long")
@@ -75,6 +86,7 @@ type domainVerification struct {
 	domain   string
 	verified bool   // the issuer is verified by this domain already
 	replaced string // the domain that is verified until now; "" for none, and for the same
+	from     string // the domain whose change is to be signed, or ""
 
 	anchor     bool   // the record for the signing key is shown too
 	signingKey string // the fingerprint of the key that signs here; "" if it is not known
@@ -123,7 +135,7 @@ func (v *domainVerification) start(last bool) error {
 		v.offerAnchor()
 	}
 	if last {
-		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s", v.domain, sameFlags(v.cmd))
+		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s%s", v.domain, v.fromFlag(), sameFlags(v.cmd))
 	}
 	return err
 }

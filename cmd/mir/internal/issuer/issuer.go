@@ -28,6 +28,7 @@ func NewCommand() *cobra.Command {
 		newVerifyDomainCommand(), newRenameCommand(),
 		cli.Group("key", "Create, list, endorse and revoke the issuer's signing keys",
 			newKeyNewCommand(), newKeyListCommand(), newKeyEndorseCommand(), newKeyRevokeCommand(),
+			newKeyVouchCommand(),
 			newKeyTeamCommand(), newKeyLabelCommand(), newKeyApproveCommand(), newKeyDeclineCommand()),
 		newAPIKeyCommand(), newEventsCommand())
 }
@@ -191,6 +192,9 @@ func (k *keyFlags) register(
 	if err != nil && k.taken == "" {
 		cli.Note(cmd, "The private key is in %s, and not registered: try again with --%s %s", path,
 			keyfile.FlagIssuerKey, cli.ShellQuote(path))
+	}
+	if err == nil {
+		markOwnKey(id.IssuerID, key)
 	}
 	return registered, path, err
 }

@@ -48,6 +48,7 @@ func newKeyNewCommand() *cobra.Command {
 				if err := id.write(cmd); err != nil {
 					return err
 				}
+				vouchForRevoked(cmd, id, home, previous, time.Time{})
 			}
 			if cli.WantsJSON(cmd) {
 				return cli.PrintJSON(cmd, map[string]string{"keyFile": path, "algorithm": string(registered.Algorithm),
@@ -65,6 +66,7 @@ func newKeyNewCommand() *cobra.Command {
 	AddIssuerFlags(cmd)
 	making.addFlags(cmd)
 	cmd.Flags().BoolVar(&endorse, "endorse", true, "endorse it with the key that signs here, if that key is anchored")
+	cmd.Flags().Bool(flagVouch, true, "vouch for the past of the key that has signed here, if that key is revoked")
 	cmd.Flags().BoolVar(&use, "use", true, "sign with it from now on")
 	return cmd
 }
@@ -109,6 +111,8 @@ func newKeyRevokeCommand() *cobra.Command {
 		Long: "Revokes a key permanently. Whatever it signed before stays valid. If the key was compromised,\n" +
 			"say since when, so that readers can see which assertions are older than that. The first eight\n" +
 			"digits of the fingerprint are enough.\n\n" +
+			"If this machine has had the key, the key that signs here vouches for its past, so that you can remove\n" +
+			"it from DNS (see `mir issuer key vouch`).\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key,\n" +
 			"as long as your domain vouches for the key that signs the revocation.",
 		Args: cobra.ExactArgs(1),
@@ -127,6 +131,7 @@ func newKeyRevokeCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	AddSigningFlags(cmd)
+	cmd.Flags().Bool(flagVouch, true, "have the key that signs here vouch for what the revoked key signed before")
 	cmd.Flags().StringVar(&since, "compromised-at", "",
 		"the earliest time at which it may have been compromised, such as 2026-02-16T15:30:00Z or 2026-02-16")
 	return cmd
@@ -151,6 +156,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 		return err
 	}
 	confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt)
+	vouchForRevoked(cmd, id, home, fingerprint, compromisedAt)
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
