@@ -62,6 +62,8 @@ func (v *View) Next() Step {
 		return Step{"anchor", "sign"}
 	case list.Endorsement == checklist.Now:
 		return Step{"endorse", "sign"}
+	case v.Manages() && list.Handover.State() == checklist.Now:
+		return Step{"handover", "keys"}
 	}
 	return Step{"sign", "sign"}
 }
@@ -70,12 +72,14 @@ func (v *View) Next() Step {
 const recentLoss = 24 * time.Hour
 
 // recovery has the state of each step after the loss of a device.
-type recovery struct{ Report, Key, DNS, Endorsement, Colleagues, Statements checklist.State }
+type recovery struct{ Report, Key, DNS, Endorsement, Colleagues, Theft, Statements checklist.State }
 
 // recoveryOf puts the checklist between the report of a loss and the review of what the lost keys signed.
 func recoveryOf(v *View) recovery {
 	list := &v.Checklist
-	r := recovery{checklist.Now, list.Key, list.DNS, list.Endorsement, list.Colleagues, checklist.Now}
+	r := recovery{
+		checklist.Now, list.Key, list.DNS, list.Endorsement, list.Colleagues, list.Handover.State(), checklist.Now,
+	}
 	if slices.ContainsFunc(v.Revocable, func(k client.TeamKey) bool {
 		return !k.CompromisedAt.IsZero() && v.Now.Sub(k.RevokedAt) < recentLoss
 	}) {
@@ -89,7 +93,10 @@ func recoveryOf(v *View) recovery {
 		r.Statements = checklist.Later // a withdrawal by this key would not count
 	}
 	if !v.HasLostKey() {
-		r = recovery{r.Report, checklist.Later, checklist.Later, checklist.Unneeded, r.Colleagues, checklist.Later}
+		r = recovery{
+			Report: r.Report, Key: checklist.Later, DNS: checklist.Later, Endorsement: checklist.Unneeded,
+			Colleagues: r.Colleagues, Theft: checklist.Later, Statements: checklist.Later,
+		}
 		if r.Colleagues != checklist.Unneeded {
 			r.Colleagues = checklist.Later
 		}
@@ -97,7 +104,7 @@ func recoveryOf(v *View) recovery {
 		r.DNS = checklist.Later
 	}
 	if !anchors {
-		r.DNS, r.Colleagues = checklist.Unneeded, checklist.Unneeded
+		r.DNS, r.Colleagues, r.Theft = checklist.Unneeded, checklist.Unneeded, checklist.Unneeded
 	}
 	return r
 }

@@ -37,6 +37,7 @@ func (a *API) readChecklist(c *gin.Context, v *portal.View, publish string) erro
 		in.Domain, in.Token, in.Verified = v.Caller.Domain, v.Token(), true
 	}
 	v.Checklist = checklist.Of(in)
+	v.Checklist.Handover = checklist.HandoverOf(state, v.Keys)
 	return nil
 }
 

@@ -5,6 +5,7 @@
 //  2. The domain publishes its verification token and a key, and stops publishing lost keys.
 //  3. If the domain publishes a colleague's key instead, that key endorses the person's.
 //  4. The person's key endorses the keys that a lost key used to anchor.
+//  5. A published key declares the theft, and vouches for what the lost key signed before it.
 //
 // Nothing is stored. Every step follows from the issuer's keys and from what the node has seen in DNS,
 // so the list is also right after a change that was made on the command line.
@@ -79,6 +80,8 @@ type List struct {
 	// Anchored has the working keys whose anchors do not depend on a lost key. AtRisk has the other
 	// working keys, except for Own.
 	Anchored, AtRisk []client.TeamKey
+
+	Handover Handover // [Of] leaves it empty; see [HandoverOf]
 }
 
 // Of returns the list for a person.

@@ -25,7 +25,7 @@ async function listKeys() {
  * Returns a signature as records have it: in base64url, and for ES256 with the lower of the two valid values of s.
  * @param {string} algorithm @param {string} signature in base64
  */
-function normalise(algorithm, signature) {
+export function normalise(algorithm, signature) {
   const bytes = Uint8Array.from(atob(signature), (character) => character.charCodeAt(0));
   const s = BigInt(`0x${toHex(bytes.slice(32))}`);
   if (algorithm === "ES256" && s > ORDER / 2n) bytes.set(fromHex((ORDER - s).toString(16).padStart(64, "0")), 32);

@@ -144,6 +144,7 @@ test("a newsroom under attack", async (t) => {
     await push(phone, /^Endorse/);
     await push(phone, "Yes, continue");
     await see(phone, "All of your team's keys are anchored.");
+    await steps.declareTheft(phone);
     await steps.withdrawAll(phone);
     assert.deepEqual(
       [steps.lookUp(forged)[0].revocation, steps.lookUp(meanwhile)[0].anchor],

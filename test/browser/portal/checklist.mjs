@@ -118,6 +118,8 @@ test("an editor who works alone", async (t) => {
     await page.reload();
     assert.equal(new URL(page.url()).pathname, "/login");
     await steps.replaceKey(spare, "tribune.test", "portal-lost-dns");
+    await steps.declareTheft(spare);
+    assert.deepEqual([lookUp(forged)[0].keyStolen, lookUp(original)[0].keyStolen], [true, undefined]);
     assert.equal(await steps.currentStep(spare), "Withdraw what a thief has signed");
     await steps.showsAsText(spare);
     await look(spare, "portal-lost-signed");

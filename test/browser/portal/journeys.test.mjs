@@ -10,3 +10,4 @@ import "./meaning.mjs";
 import "./detail.mjs";
 import "./forwarded.mjs";
 import "./attention.mjs";
+import "./handover.mjs";

@@ -223,6 +223,12 @@ export async function withdrawAll(page) {
   await push(page, "Yes, continue");
   await see(page, "Withdrawn: 1 of 1.");
   assert.equal(await page.locator(".mark.now, .mark.later").count(), 0, "the checklist is not finished");
-  const guide = await page.getByRole("link", { name: "How to declare a theft" }).getAttribute("href");
-  assert.match(await page.evaluate(async (path) => (await fetch(path)).text(), guide), /id="if-a-key-is-stolen"/);
+}
+
+/** Declares the theft of a lost key, and vouches for its past. */
+export async function declareTheft(page) {
+  assert.equal(await currentStep(page), "Declare the theft");
+  await look(page, "portal-lost-theft");
+  await push(page, "Confirm and sign");
+  await see(page, "What you signed before the loss stays yours.");
 }
