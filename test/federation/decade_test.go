@@ -31,7 +31,7 @@ type act struct {
 }
 
 // honestActs are those in which everybody does only what the product tells them.
-func honestActs() []act { return slices.Concat(domainActs, nodeActs) }
+func honestActs() []act { return slices.Concat(domainActs, nodeActs, keyActs) }
 
 // The name of a subtest is its seed.
 func TestTenOrdinaryYears(t *testing.T) { playDecades(t, honestActs()) }

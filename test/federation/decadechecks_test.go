@@ -77,6 +77,8 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 	own, forged := d.statementsIn(found, signed)
 	homeClosed := !slices.Contains(d.nodes, firstHome)
 	switch {
+	case own != nil && position.FindingOf(own, nil).Unconfirmed:
+		return fmt.Errorf("the denial is %s, want a key that its domain has confirmed", asJSON(own))
 	case homeClosed && found.Coverage.Incomplete():
 		return nil
 	case own == nil || forged == nil:
@@ -122,7 +124,9 @@ func (d *decade) proves(ctx context.Context, node int, signed denial, filter cli
 	})
 	// No reader can check a closed home's key, or rule out that a forged statement has an endorsement.
 	unprovable := !slices.Contains(d.nodes, firstHome) || slices.Contains(d.misused, signed.file)
-	if result.Verdict == proof.Unproved && unprovable {
+	isDenial := func(a client.Assertion) bool { return a.ID == signed.id }
+	shown := slices.ContainsFunc(result.Assertions, isDenial) || slices.Contains(result.Unproved, signed.id)
+	if result.Verdict == proof.Unproved && unprovable && shown {
 		return nil
 	}
 	if result.Verdict != proof.Complete || len(result.Positions) == 0 {

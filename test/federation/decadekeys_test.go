@@ -1,0 +1,61 @@
+package federation_test
+
+import (
+	"fmt"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// keyActs send the records that the commands and the portal sign, at the nodes' time.
+var keyActs = []act{
+	{"the newsroom replaces its key", func(d *decade) { d.replaceKey(time.Time{}) }},
+	{"the newsroom loses the device with its key", (*decade).loseDevice},
+	{"the newsroom changes its domain", (*decade).changeDomain},
+	{"the first home closes", theFirstHomeCloses},
+}
+
+// replaceKey creates a key, publishes it, revokes the old one and removes it. lost may be zero.
+func (d *decade) replaceKey(lost time.Time) {
+	h, old := d.herald, d.herald.key
+	h.key = newIssuerKey(fmt.Sprint("herald ", len(d.denials)))
+	d.Publish(h.domain, h.key.public())
+	d.desk.addKeys(h.newsroom, h.key)
+	revoked, err := h.home.RevokeKey(d.t.Context(), h.id, old.fingerprint(), lost)
+	d.Must(err)
+	draft := protocol.Predecessor{IssuerID: h.id, Previous: old.fingerprint(), Until: lost}
+	if lost.IsZero() {
+		draft.Until = revoked.RevokedAt
+	}
+	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
+	d.declare(d.home, record, err)
+	d.withdraw(signer{h.domain, old.PrivateKey})
+	d.pass(2 * day)
+	d.desk.awaitIssuer(h.id, "the new key is anchored", func(r *client.IssuerRecord) bool {
+		return keyOf(r, h.key).Anchor == client.AnchorDomain
+	})
+}
+
+func (d *decade) loseDevice() {
+	notice := protocol.KeyCompromiseDraft{
+		Domain: d.herald.domain, Network: protocol.Development, Compromised: d.herald.key.fingerprint(),
+		Since: d.now().Add(time.Hour),
+	}
+	d.pass(day)
+	d.replaceKey(notice.Since)
+	notice.Issued = d.now()
+	record, err := notice.Sign(d.herald.key.PrivateKey)
+	d.declare(d.home, record, err)
+}
+
+// changeDomain changes only the suffix, so the impostor resembles the new domain too.
+func (d *decade) changeDomain() {
+	h := d.herald
+	draft := protocol.DomainChange{IssuerID: h.id, From: h.domain, To: "herald.example", Issued: d.now()}
+	h.domain = draft.To
+	d.Publish(h.domain, h.key.public())
+	d.desk.verify(h.newsroom, h.domain, h.key)
+	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
+	d.declare(d.home, record, err)
+}
