@@ -37,7 +37,7 @@ func honestActs() []act { return slices.Concat(domainActs, nodeActs, keyActs) }
 func TestTenOrdinaryYears(t *testing.T) { playDecades(t, honestActs()) }
 
 func TestTenOrdinaryYearsWithVillains(t *testing.T) {
-	playDecades(t, slices.Concat(honestActs(), villainActs))
+	playDecades(t, slices.Concat(honestActs(), villainActs, keyVillainActs))
 }
 
 func playDecades(t *testing.T, acts []act) {

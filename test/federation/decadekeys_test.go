@@ -11,7 +11,7 @@ import (
 // keyActs send the records that the commands and the portal sign, at the nodes' time.
 var keyActs = []act{
 	{"the newsroom replaces its key", func(d *decade) { d.replaceKey(time.Time{}) }},
-	{"the newsroom loses the device with its key", (*decade).loseDevice},
+	{"the newsroom loses the device with its key", func(d *decade) { d.loseDevice(func() {}) }},
 	{"the newsroom changes its domain", (*decade).changeDomain},
 	{"the first home closes", theFirstHomeCloses},
 }
@@ -37,12 +37,14 @@ func (d *decade) replaceKey(lost time.Time) {
 	})
 }
 
-func (d *decade) loseDevice() {
+// loseDevice follows the portal's checklist, after something has happened while the device was missing.
+func (d *decade) loseDevice(meanwhile func()) {
 	notice := protocol.KeyCompromiseDraft{
 		Domain: d.herald.domain, Network: protocol.Development, Compromised: d.herald.key.fingerprint(),
 		Since: d.now().Add(time.Hour),
 	}
 	d.pass(day)
+	meanwhile()
 	d.replaceKey(notice.Since)
 	notice.Issued = d.now()
 	record, err := notice.Sign(d.herald.key.PrivateKey)
@@ -58,4 +60,26 @@ func (d *decade) changeDomain() {
 	d.desk.verify(h.newsroom, h.domain, h.key)
 	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
 	d.declare(d.home, record, err)
+}
+
+var keyVillainActs = []act{
+	{"a thief of the key withdraws a denial", func(d *decade) {
+		d.loseDevice(func() {
+			target := d.denials[len(d.denials)-1]
+			payload := protocol.RevocationPayload{
+				Action: protocol.ActionRevoke, AssertionID: target.id, IssuerID: d.herald.id,
+				Timestamp: d.now().Format("2006-01-02T15:04:05.000Z"),
+			}
+			_, err := d.herald.home.RevokeAssertion(d.t.Context(), target.id, d.herald.key.signed(payload.Encode()))
+			d.Must(err)
+			d.misused = append(d.misused, target.file)
+		})
+	}},
+	{"the home swaps the domain for its own", func(d *decade) {
+		swapped := *d.herald.newsroom
+		d.Publish("evil.test", d.herald.key.public())
+		d.desk.verify(&swapped, "evil.test", d.herald.key)
+		d.pass(2 * day)
+		d.verifyAgain()
+	}},
 }
