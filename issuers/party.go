@@ -232,6 +232,9 @@ func (p *party) confirmedTenures(i int, ages map[string]age) []tenure {
 				Registrable: lookalike.Registrable(t.domain), Zone: lookalike.Zone(t.domain),
 			}}}
 		}
+		for w := range t.windows { // a domain that was replaced later can have several for the same time
+			t.windows[w].Since = earlier(t.windows[w].Since, ages[t.domain].since)
+		}
 		if last := len(t.windows) - 1; last >= 0 {
 			t.windows[last].Since = ages[t.domain].since
 			t.verifiedAt = ages[t.domain].claimed

@@ -4,6 +4,9 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
 // day returns a day of January in the form that facts have.
@@ -57,6 +60,16 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 		{name: "the home calls the signer's endorser compromised", revoker: "other", facts: facts{
 			Domains: news(map[string]int64{"root": 0}), Endorsements: []endorsement{{By: "root", Key: "signer", Logged: day(5)}},
 			Revoked: map[string]revocation{"root": {At: day(6), Compromised: day(1)}}}},
+		{name: "a replaced key, at a node that came late", revoker: "signer", seen: 28, want: true, facts: facts{
+			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 21)}}},
+		{name: "a replaced key, backdated", revoker: "signer", seen: 31, facts: facts{
+			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 21)}}},
+		{name: "a key after its replacement", revoker: "signer", facts: facts{
+			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 15)}}},
+		{name: "a key of the next domain", revoker: "other", want: true, facts: facts{
+			Domains: []publisher{published[0], evil}, Changes: []domainChange{{"signer", "news.test", "evil.test", day(12)}}}},
+		{name: "the home has signed the change", revoker: "other", facts: facts{
+			Domains: []publisher{published[0], evil}, Changes: []domainChange{{"other", "news.test", "evil.test", day(12)}}}},
 		{name: "the home's own domain", facts: facts{Domains: []publisher{evil, published[0]}}, revoker: "other"},
 		{name: "the home's own domain blocks nothing", facts: facts{Domains: []publisher{evil, published[0]}},
 			revoker: "signer", want: true},
@@ -108,5 +121,35 @@ func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
 	}
 	if r.withdrawn("news.test", "stolen"); !anchored(10) || anchored(20) {
 		t.Errorf("anchored before the revocation: %v, and after it: %v", anchored(10), anchored(20))
+	}
+}
+
+// vouching has a key vouch for another on a day. The record reaches the node on day 28.
+func vouching(by, key string, on int) predecessor {
+	return predecessor{endorsement{By: by, Key: key, Logged: day(on)}, day(on), day(28)}
+}
+
+// TestATheftNeedsASuccessor has a thief of the key "lost" report the key "old" as stolen.
+func TestATheftNeedsASuccessor(t *testing.T) {
+	notices := map[string][]client.CompromiseNotice{
+		"old":  {{SignedBy: "lost", Since: at(1), LoggedAt: at(11)}},
+		"lost": {{SignedBy: "new", Since: at(10), LoggedAt: at(12)}},
+		"new":  {{SignedBy: "the domain's buyer", Since: at(1), LoggedAt: at(25)}},
+	}
+	r, err := New(Options{
+		Declared: func(_, _ string) (_, _ time.Time) { return time.Time{}, time.Time{} },
+		Notices:  func(_, key string) []client.CompromiseNotice { return notices[key] },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys := r.Keyring(r.newSet(facts{
+		Domains:      news(map[string]int64{"old": 0, "lost": 0, "new": 0}),
+		Predecessors: []predecessor{vouching("lost", "old", 11), vouching("new", "lost", 12)},
+	}), "news.test")
+	for key, want := range map[string]bool{"old": false, "lost": true, "new": false} {
+		if got := keys.Stolen(position.Signature{Key: key, Logged: at(20)}); got != want {
+			t.Errorf("Stolen(%s) = %v, want %v", key, got, want)
+		}
 	}
 }
