@@ -118,16 +118,36 @@ func TestSharedHistory(t *testing.T) {
 		r.Must(r.Pause(1))
 		r.counts(2, 5, "node2.test")
 		reference := r.status(2).Reference
-		r.Must(r.Resume(1), r.Stop(2))
+		invitation, err := r.shops[2].Home.Invite(r.context(), client.Person{User: "another"})
+		r.Must(err, r.Resume(1), r.Stop(2))
+		err = r.Send(r.context(), "POST", "/links/accept", map[string]string{"code": invitation.Code}, nil)
+		if err == nil || !strings.Contains(err.Error(), "status 503") {
+			t.Errorf("accepting the code of a stopped home = %v, want status 503", err)
+		}
 		r.counts(0, 3, "node3.test")
 
 		// The link ends while its home is down, and the customer's node crashes before it can say so.
 		r.Must(r.Send(r.context(), "DELETE", "/links/"+r.links[2].ID, nil, nil))
 		r.counts(0, 3)
-		r.Must(r.Kill(0))
+		_, err = r.Share(r.context(), r.shops[1], "newcomer")
+		r.Must(err, r.Kill(0))
+		var h client.History
+		err = r.shops[1].Send(r.context(), "GET", "/v1/resolve?userExternalId=newcomer", nil, &h)
+		if err != nil || len(h.Unanswered) != 1 {
+			t.Errorf("a newcomer whose node is down = %+v, %v, want a partial history instead of 404", h, err)
+		}
 		r.counts(1, 2, "node1.test")
 		r.Must(r.Start(t.Context(), 2), r.Start(t.Context(), 0))
 		r.awaitEvent(2, client.FeedLinkEnded, reference)
+	})
+	t.Run("closed", func(t *testing.T) {
+		c := s.In(t)
+		c.Must(c.Stop(2), c.SetFlags(2, "--accounts-signup", "closed"), c.Start(t.Context(), 2))
+		c.AwaitReady(2)
+		invitation, err := s.shops[2].Home.Invite(t.Context(), client.Person{User: "another"})
+		if err != nil || !strings.Contains(invitation.Warning, "does not accept new accounts") {
+			t.Errorf("an invitation at a closed node = %+v, %v, want a warning", invitation, err)
+		}
 	})
 }
 
