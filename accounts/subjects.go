@@ -169,7 +169,7 @@ func (a *Accounts) Offer(code string) (offered *Subject, _ error) {
 func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
-		return nil, refuse(NotFound, "check the code, or ask the platform for a new one; a code works only once, "+
+		return nil, refuse(NotFound, "open the platform's link, or ask it for a new code; a code works only once, "+
 			"only at the platform's node and its named peers, and expires after a week",
 			"this node does not know this code")
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -44,7 +45,9 @@ type request struct {
 var ErrNotNamed = peercall.ErrNotNamed
 
 func (q *Queries) channel() peercall.Channel {
-	return peercall.Channel{Node: q.Node, Network: q.Network, Key: q.Key, Peers: q.Peers, Verifier: q.Verifier, Now: q.Now}
+	return peercall.Channel{
+		Node: q.Node, Network: q.Network, Key: q.Key, Peers: q.Peers, Verifier: q.Verifier, Now: q.Now,
+	}
 }
 
 func (q *Queries) namedPeers() (sources []*source) {
@@ -71,6 +74,9 @@ func (q *Queries) namedPeers() (sources []*source) {
 func (q *Queries) askPeer(ctx context.Context, node string, r *request) (found rows, err error) {
 	err = q.channel().Call(ctx, route, node, r, &found, int64(r.Limit)*maxRowBytes)
 	if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusBadRequest {
+		if r.Grant != nil && strings.HasPrefix(status.Message, "the link is for ") { // it has ignored the grant
+			return found, Refusal("its version cannot answer about a platform whose home is not your node")
+		}
 		return found, Refusal(status.Message)
 	}
 	return found, err

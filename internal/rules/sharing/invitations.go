@@ -36,7 +36,8 @@ func CheckReturnURL(address, domain string) error {
 	if address == "" {
 		return nil
 	}
-	if u, err := url.Parse(address); err == nil && u.Scheme == "https" && u.User == nil && len(address) <= maxReturnURL {
+	u, err := url.Parse(address)
+	if err == nil && u.Scheme == "https" && u.User == nil && len(address) <= maxReturnURL {
 		if host, err := protocol.ParseDomain(u.Hostname()); err == nil && strings.HasSuffix("."+host, "."+domain) {
 			return nil
 		}
@@ -131,7 +132,9 @@ func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*acc
 }
 
 // Accept links the subject of a code to a session's account. Sharing needs a confirmed session.
-func (e *Exchange) Accept(ctx context.Context, s *accounts.Session, code string, shared bool) (*accounts.Subject, error) {
+func (e *Exchange) Accept(
+	ctx context.Context, s *accounts.Session, code string, shared bool,
+) (*accounts.Subject, error) {
 	offer, err := e.Offer(ctx, code)
 	if err != nil {
 		return nil, err

@@ -62,7 +62,8 @@ func (e *Exchange) deliver(ctx context.Context, feed Feed, n accounts.LinkNotice
 			return err
 		}
 	case e.Queries.Now().Sub(n.Time) < noticeLifetime:
-		if _, err := e.call(ctx, n.To, request{Action: actionEnd, Issuer: n.Issuer, ID: n.ID, Erased: n.Erased}); err != nil {
+		end := request{Action: actionEnd, Issuer: n.Issuer, ID: n.ID, Erased: n.Erased}
+		if _, err := e.call(ctx, n.To, end); err != nil {
 			return fmt.Errorf("%s: %s", n.To, explain(err))
 		}
 	}

@@ -78,7 +78,9 @@ func (c *shopCounts) recorded() Recorded {
 
 // WhoAsked returns a page of the questions about a person, from this node and its named peers. The
 // cursor and the limit are those of [history.Queries.About].
-func (e *Exchange) WhoAsked(ctx context.Context, s *accounts.Session, cursor string, limit int) (*client.Queries, error) {
+func (e *Exchange) WhoAsked(
+	ctx context.Context, s *accounts.Session, cursor string, limit int,
+) (*client.Queries, error) {
 	links, elsewhere, err := e.traces(s)
 	if err != nil || e.Queries == nil {
 		return &client.Queries{}, err

@@ -107,6 +107,9 @@ func (e *Exchange) answerHistory(ctx context.Context, r *request) (answer, error
 	if own.Home != r.From {
 		return answer{}, errNoLink
 	}
+	if len(links) == 1 {
+		return answer{State: stateOK}, nil // nothing is shared, so nothing can be missing
+	}
 	if valid, err := e.inForce(ctx, own, r.Link, r.From); !valid {
 		return answer{State: stateLapsed}, err
 	}

@@ -113,7 +113,9 @@ type answer struct {
 
 func (e *Exchange) channel() peercall.Channel {
 	q := e.Queries
-	return peercall.Channel{Node: q.Node, Network: q.Network, Key: q.Key, Peers: q.Peers, Verifier: q.Verifier, Now: q.Now}
+	return peercall.Channel{
+		Node: q.Node, Network: q.Network, Key: q.Key, Peers: q.Peers, Verifier: q.Verifier, Now: q.Now,
+	}
 }
 
 // call sends a request to a peer, within the bounds of its action.

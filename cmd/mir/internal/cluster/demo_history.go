@@ -51,7 +51,7 @@ func (d *demo) shareHistory(ctx context.Context) error {
 	if !h.Linked || len(asked.Queries) == 0 {
 		return errors.New("the history is not shared, or the customer cannot see who asked for it")
 	}
-	d.line(shops[1].Domain, fmt.Sprintf("asks its home, and counts %d events; only signed counts have travelled", h.Events))
+	d.line(shops[1].Domain, fmt.Sprintf("asks its home, and counts %d events; only signed counts travel", h.Events))
 	d.line("the customer", fmt.Sprintf("sees at %s that %s asked", h.VouchedBy, asked.Queries[0].Domain))
 	return nil
 }
