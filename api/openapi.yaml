@@ -8302,6 +8302,7 @@ components:
         lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion}
         revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
         opposite: {$ref: '#/components/schemas/RelatedAssertion'}
+        denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'All similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, if one of them has no detail code, or if there are more than ten'}
         claims: {type: array, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: An active ISSUED_BY of each other verified domain}
     RelatedAssertion:
       type: object
@@ -8311,6 +8312,8 @@ components:
         id: {$ref: '#/components/schemas/AssertionId'}
         domain: {type: string, description: The verified domain of its issuer}
         similar: {type: string, description: 'The hash of its file, if that is only a similar one'}
+        grade: {type: string, enum: [strong, weak, layout], description: 'Under `denied`, the grade of the match'}
+        detail: {type: string, description: 'Under `denied`, the record of the detail code'}
     AssertionPage:
       type: object
       required: [issuerId, assertions, nextCursor]

@@ -37,6 +37,10 @@ type FileStatus struct {
 	Revoked string `json:"revoked,omitzero"`
 	// Opposite is an active assertion of the issuer, or of its domain, that the new one would contradict.
 	Opposite *RelatedAssertion `json:"opposite,omitzero"`
+	// Denied has all similar files that the issuer or its domain has denied, so that the caller can compare
+	// them in detail. It is empty if the file itself is denied, if one of them has no detail code, or if there
+	// are more than ten.
+	Denied []RelatedAssertion `json:"denied,omitempty"`
 	// Claims has an active ISSUED_BY of each other verified domain, if the type is ISSUED_BY.
 	Claims []RelatedAssertion `json:"claims,omitempty"`
 }
@@ -46,4 +50,7 @@ type RelatedAssertion struct {
 	ID      string `json:"id"`
 	Domain  string `json:"domain,omitzero"`  // "" for an issuer without a verified domain
 	Similar string `json:"similar,omitzero"` // the hash of its file, if that is only a similar one
+	// Grade and Detail are as in [Match]. Only the elements of FileStatus.Denied have them.
+	Grade  Grade  `json:"grade,omitzero"`
+	Detail string `json:"detail,omitzero"`
 }

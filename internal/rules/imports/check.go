@@ -98,6 +98,7 @@ type survey struct {
 	caller          *hosted.Caller
 	kind            protocol.AssertionType
 	signedElsewhere bool // Assertion is from before the issuer moved here
+	barred          bool // Opposite stands, whatever a closer comparison would find
 }
 
 // page has the members that matter of a look-up by hash or by code.
@@ -120,7 +121,7 @@ func (s *survey) readPages(ask func(f client.Filter, cursor string) ([]byte, err
 		filters = append(filters, client.Filter{Domain: s.caller.Domain})
 	}
 	for _, filter := range filters {
-		for cursor, more := "", true; more && s.Opposite == nil; more = cursor != "" {
+		for cursor, more := "", true; more && !s.barred; more = cursor != "" {
 			if cursor, err = s.readPage(ask(filter, cursor)); err != nil {
 				return err
 			}
@@ -149,6 +150,25 @@ func (s *survey) readPage(answer []byte, err error) (cursor string, _ error) {
 	return p.Cursor, nil
 }
 
+// maxDenied bounds the detail codes in the status of one file.
+const maxDenied = 10
+
+// noteOpposite keeps the first opposite statement, and the detail codes of all of them if they all have one.
+func (s *survey) noteOpposite(related client.RelatedAssertion, match *client.Match) {
+	if s.Opposite == nil {
+		s.Opposite = new(related)
+	}
+	known := slices.ContainsFunc(s.Denied, func(r client.RelatedAssertion) bool { return r.ID == related.ID })
+	switch {
+	case s.barred || known:
+	case match == nil || match.Detail == "" || len(s.Denied) == maxDenied:
+		s.barred, s.Denied = true, nil
+	default:
+		related.Grade, related.Detail = match.Grade, match.Detail
+		s.Denied = append(s.Denied, related)
+	}
+}
+
 // note considers an assertion about the file itself, or about the similar file of a match. Any likeness
 // to a file that the issuer has denied counts, but only a strong likeness to another domain's file.
 func (s *survey) note(a *client.Assertion, match *client.Match) {
@@ -169,8 +189,8 @@ func (s *survey) note(a *client.Assertion, match *client.Match) {
 	case same:
 		s.Assertion, s.signedElsewhere = a.ID, a.Issuer.ID != s.caller.Issuer
 	case a.Revoked:
-	case ours && position.Opposite(a.Type, s.kind) && s.Opposite == nil:
-		s.Opposite = &related
+	case ours && position.Opposite(a.Type, s.kind):
+		s.noteOpposite(related, match)
 	case claim && !ours && related.Domain != "":
 		if !slices.ContainsFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == related.Domain }) {
 			s.Claims = append(s.Claims, related)

@@ -63,6 +63,10 @@ func (r *run) check(files []*file, withCodes bool) error {
 	}
 	for i, f := range files {
 		f.status = statuses[i]
+	}
+	resembling := slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return len(f.status.Denied) == 0 })
+	r.onAllCores(r.cmd.Context(), resembling, r.compareWithDenied)
+	for _, f := range unsettled(files) {
 		if reason := r.objection(&f.status); reason != "" {
 			r.settle(f, heldBack, reason)
 		} else if f.status.Assertion != "" && len(r.missingCodes(f)) == 0 {
