@@ -14,6 +14,8 @@ type Quote struct {
 	Text  string   // the issuer chose it; "" for none
 	Link  string   // an https address on the issuer's verified domain; "" for none
 	Label Sentence // the text of the link
+	// About introduces words that are about another picture than the reader's. It is "" otherwise.
+	About string
 	// Folded means that a page should let the reader unfold the text, because it is long and not by the
 	// issuer in the headline. A text is never cut, since its last sentence may be "This is false".
 	Folded bool
@@ -63,6 +65,9 @@ func quotesOf(s *position.Said) []Quote {
 	}
 	if q.Text == "" && q.Link == "" {
 		return nil
+	}
+	if q.Text != "" && (s.Match == position.MatchDiffers || s.Match == position.MatchPart) {
+		q.About = Text("quote.about")
 	}
 	q.Folded = !s.Own && utf8.RuneCountInString(q.Text) > mostUnfolded
 	return []Quote{q}

@@ -40,6 +40,9 @@ func (a *Answer) Link() url.Values {
 	if a.Asked != "" {
 		query.Set("domain", a.Asked)
 	}
+	if a.Search == SearchFailed && a.State == StateNone {
+		query.Set("search", string(a.Search))
+	}
 	named := map[[2]string]bool{}
 	for _, s := range slices.Concat(a.Grounds(), a.Counted) {
 		if s.Match == MatchExact {

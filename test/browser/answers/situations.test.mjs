@@ -168,4 +168,6 @@ test("a search that cannot be made is not called nothing", async () => {
   await phone.route("**/a/*", (route) => (route.request().method() === "POST" ? route.abort() : route.continue()));
   await lookUp("unknown-copy.jpg");
   await screenSays("unanswered", failed);
+  await phone.goto(await phone.locator("[data-share]").getAttribute("data-share"));
+  await screenSays("unanswered-shared", failed);
 });

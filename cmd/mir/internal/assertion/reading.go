@@ -72,7 +72,11 @@ func describeReading(page *cli.Page, r *words.Reading) {
 			page.Sentence(issuer.Spans(page, line)...)
 		}
 		for _, quote := range said.Quotes {
-			page.Fact("they say", cli.Untrusted(quote.Text))
+			spans := []cli.Span{cli.Untrusted(quote.Text)}
+			if quote.About != "" {
+				spans = append(spans, cli.Trusted(" (about that other picture)"))
+			}
+			page.Fact("they say", spans...)
 			page.Add("source", quote.Link)
 		}
 	}
