@@ -36,6 +36,7 @@ func TestArchives(t *testing.T) {
 	}{
 		{"guide", testArchiveGuide}, {"folder", testFolder}, {"others", testOthersFiles}, {"ghost", testGhost},
 		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault}, {"credits", testCredits},
+		{"letterhead", testLetterhead},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
