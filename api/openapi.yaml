@@ -7147,7 +7147,7 @@ components:
         record: {$ref: '#/components/schemas/Hash'}
         logged:
           type: object
-          description: When the log took the entry. It is present if a key in the proof has been revoked or stolen.
+          description: When the log took the entry. It is present if the proof has several assertions, or a key that has been revoked or stolen.
           required: [at]
           additionalProperties: false
           properties:

@@ -66,7 +66,7 @@ type IndexItem struct {
 	Index  uint64        `json:"index"`
 	Kind   protocol.Kind `json:"kind"`
 	Record string        `json:"record"` // the SHA-256 of the record in lower-case hex
-	// Logged is set if the time matters, because an issuer in the proof has revoked a key.
+	// Logged is set if the time matters, as when the proof has several assertions or a revoked key.
 	Logged *ItemTime `json:"logged,omitzero"`
 }
 

@@ -23,7 +23,7 @@ var onlyANodeKnows = regexp.MustCompile(`(?m)^  share .*\n| This answer does not
 // the command gives the same answer with and without a proof.
 func TestPlainAndProvedLookUpsAgree(t *testing.T) {
 	t.Parallel()
-	w := startQuickWorld(t, cluster.Options{Nodes: 2})
+	w := startWorld(t, cluster.Options{Nodes: 2})
 	var issuers []*crowdIssuer
 	for _, domain := range []string{"wire.test", "herald.test", "check.test"} {
 		issuers = append(issuers, w.newNewsroom(domain))

@@ -47,6 +47,9 @@ func (p *prover) addRecord(ctx context.Context, item vindex.Item, room int) (hel
 	if held, record.Withheld, err = p.read(ctx, item); held != nil {
 		record.Kind, record.Body, record.Missing = held.Kind, string(held.Raw), false
 		p.bytes += len(held.Raw)
+		if held.Kind == protocol.KindAssertion {
+			p.assertions++
+		}
 	}
 	return held, err
 }

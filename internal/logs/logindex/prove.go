@@ -52,6 +52,9 @@ type prover struct {
 	items, bytes int
 	// dated is set once an issuer is seen to have revoked a key, so that the times of entries matter.
 	dated bool
+	// assertions counts those whose bodies the proof has. With two, the times matter as well: a domain's
+	// later statement replaces its earlier one, and its signers' clocks may disagree.
+	assertions int
 	// wanted are the selections that would improve the proof.
 	wanted []question
 }
@@ -125,7 +128,7 @@ func (p *prover) collect(ctx context.Context) (err error) {
 	p.add(vindex.Assertion, q.Assertions...)
 	p.add(vindex.Assertion, assertions...)
 	p.add(vindex.Issuer, issuers...)
-	if err := p.proveNames(ctx); err != nil || !p.dated {
+	if err := p.proveNames(ctx); err != nil || !p.dated && p.assertions < 2 {
 		return err
 	}
 	return p.addTimes(ctx)
