@@ -47,6 +47,12 @@ func (s *State) successorOf(domain string, l Logged) string {
 // lendAges passes the age of each domain on to the next. The states are those of an issuer's IDs,
 // oldest first, and must not be shared yet. The caller holds mu.
 func (d *Directory) lendAges(states ...*State) {
+	// A verification keeps what was lent to it at the next home, and if it resumes after an interruption.
+	type verified struct {
+		domain string
+		since  int64
+	}
+	lent := map[verified]age{}
 	var before *tenure // the latest one with a confirmed domain
 	var own age        // of that tenure, without what was lent to it
 	for _, s := range states {
@@ -56,18 +62,15 @@ func (d *Directory) lendAges(states ...*State) {
 				continue
 			}
 			next := s.ageOf(t)
-			t.lent = age{}
-			switch {
-			case before == nil:
-			case before.domain == t.domain && own.since.Equal(next.since): // only the home has changed
-				t.lent = before.lent
-			case s.anchors.Changed(before.domain, t.domain, before.from):
+			of := verified{t.domain, next.since.UnixMilli()}
+			if before != nil && s.anchors.Changed(before.domain, t.domain, before.from) {
 				// A first sight of the old domain says nothing unless it came before the change.
 				offered := own.joined(before.lent)
 				if offered.since.Before(next.claimed) && !d.imitates(s, before.domain, offered, t.domain, next) {
-					t.lent = offered
+					lent[of] = lent[of].joined(offered)
 				}
 			}
+			t.lent = lent[of]
 			before = t
 			own = next
 		}
