@@ -31,8 +31,11 @@ type Bolt struct {
 	file *os.File // the one that db has open
 	page int64    // bytes of a page
 
-	writing sync.Mutex // one write at a time, so that none waits within bbolt when the file is lost
-	txid    int        // of the last transaction that wrote the file since it was opened
+	writing     sync.Mutex // one write at a time, so that none waits within bbolt when the file is lost
+	txid        int        // of the last transaction that wrote the file since it was opened
+	usualCommit int64      // bytes; see commit
+	closing     bool
+
 	lost    atomic.Bool
 	size    atomic.Int64 // before the last write
 	written atomic.Int64
@@ -44,14 +47,11 @@ func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	var opened *os.File
 	var db *bbolt.DB
 	options := &bbolt.Options{
-		Timeout: lockTimeout,
-		// The free list is written with each commit: it is short here, and without it a start would
-		// scan the whole file.
-		NoFreelistSync:  false,
+		Timeout:         lockTimeout,
+		NoFreelistSync:  true, // so that opening writes nothing; each commit decides for itself
 		FreelistType:    bbolt.FreelistMapType,
 		PageSize:        pageBytes,
 		InitialMmapSize: mapBytes,
-		NoStatistics:    true,
 		OpenFile: func(name string, flag int, mode os.FileMode) (*os.File, error) {
 			file, err := os.OpenFile(name, flag, mode)
 			opened = file
@@ -59,6 +59,9 @@ func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 		},
 	}
 	err := Guard(path, func() (err error) {
+		if err := prepareFreeList(path, lockTimeout); err != nil {
+			return err
+		}
 		db, err = bbolt.Open(path, 0o600, options)
 		return err
 	})
@@ -70,6 +73,8 @@ func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 			return nil, errors.Join(err, b.Close())
 		}
 		return b, nil
+	case errors.As(err, &corrupt) && opened == nil:
+		return nil, err
 	case errors.As(err, &corrupt):
 		// bbolt panicked and left its file open and locked.
 		return nil, errors.Join(err, letGo(opened))
@@ -93,12 +98,14 @@ func (b *Bolt) checkLength() error {
 	return b.View(func(tx Tx) error {
 		size := (*bbolt.Tx)(tx.(*boltTx)).Size()
 		if b.size.Store(size); info.Size() < size {
-			return &CorruptError{
-				File: b.path, Reason: fmt.Sprintf("it is truncated: %d bytes of %d", info.Size(), size),
-			}
+			return b.truncated(info.Size(), size)
 		}
 		return nil
 	})
+}
+
+func (b *Bolt) truncated(has, needs int64) error {
+	return &CorruptError{File: b.path, Reason: fmt.Sprintf("it is truncated: %d bytes of %d", has, needs)}
 }
 
 // View reads in a transaction.
@@ -170,12 +177,7 @@ func (b *Bolt) Update(write func(Tx) error) error {
 		if err = write((*boltTx)(tx)); err != nil {
 			err = errors.Join(err, tx.Rollback())
 		} else {
-			id := tx.ID()
-			if err = tx.Commit(); err == nil {
-				b.txid = id
-			}
-			stats := tx.Stats()
-			b.written.Add(stats.GetPageAlloc())
+			err = b.commit(tx)
 		}
 		ended = true
 		return err
@@ -230,6 +232,7 @@ func closedError(err error) error {
 // Close closes the file. One that is lost keeps its memory map, since a goroutine may hang in it,
 // until the process ends.
 func (b *Bolt) Close() error {
+	b.saveFreeList()
 	if b.lost.Load() {
 		if err := letGo(b.file); err != nil && !errors.Is(err, fs.ErrClosed) {
 			return fmt.Errorf("closing %s: %w", b.path, err)

@@ -2,12 +2,13 @@ package kv
 
 import (
 	"errors"
-	"hash/crc32"
 	"io"
 	"os"
 	"slices"
 
 	"go.etcd.io/bbolt"
+
+	"mirnode/store/internal/boltfile"
 )
 
 // Snapshot is a DB's file as a view sees it. The views of a Bolt are one.
@@ -19,23 +20,39 @@ type Snapshot interface {
 func (t *boltTx) WriteTo(w io.Writer) (int64, error) { return (*bbolt.Tx)(t).WriteTo(w) }
 func (t *boltTx) Size() int64                        { return (*bbolt.Tx)(t).Size() }
 
+// WalkPages makes a view a [boltfile.View].
+func (t *boltTx) WalkPages(visit func(boltfile.Item) error) ([]boltfile.Fault, error) {
+	tx := (*bbolt.Tx)(t)
+	file, err := os.Open(tx.DB().Path())
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // it is only read
+	page := uint64(tx.DB().Info().PageSize)
+	root := uint64(tx.Cursor().Bucket().Root())
+	return boltfile.Tree{File: file, PageBytes: page, Root: root, Pages: uint64(tx.Size()) / page}.Walk(visit)
+}
+
+// CheckPages is [Bolt.Walk] for the state of a view.
+func (t *boltTx) CheckPages() error {
+	faults, err := t.WalkPages(nil)
+	if len(faults) > 0 {
+		return &CorruptError{File: (*bbolt.Tx)(t).DB().Path(), Reason: faults[0].String()}
+	}
+	return err
+}
+
 // Walk reads every key and value, and so returns a *CorruptError for any page that cannot be read.
 func (b *Bolt) Walk() error {
-	var walk func(*bbolt.Bucket) error
-	walk = func(bucket *bbolt.Bucket) error {
-		return bucket.ForEach(func(key, value []byte) error {
-			if crc32.ChecksumIEEE(value); value == nil && bucket.Bucket(key) != nil {
-				return walk(bucket.Bucket(key))
-			}
-			return nil
-		})
-	}
-	return b.View(func(tx Tx) error { return walk((*bbolt.Tx)(tx.(*boltTx)).Cursor().Bucket()) })
+	return b.View(func(tx Tx) error { return tx.(*boltTx).CheckPages() })
 }
 
 // Compact replaces the file by one without free pages, in one step. Nothing may write meanwhile, and afterwards b must
 // only be closed.
 func (b *Bolt) Compact() error {
+	if err := b.Walk(); err != nil { // a copy would hide that keys are missing
+		return err
+	}
 	unfinished := b.path + ".compact"
 	_ = os.Remove(unfinished)   // of an attempt that was killed
 	defer os.Remove(unfinished) //nolint:errcheck // it is gone after a success

@@ -16,6 +16,9 @@ const (
 	boltPageHeader = 16
 	boltMetaBytes  = 64
 	boltFixed      = 16 // bytes of it that are the same in each header of a file
+	boltRoot       = 16 // where it has the number of the root page
+	boltFreeList   = 32 // where it has that of the list of free pages
+	boltPages      = 40 // where it has the number of pages
 	boltTxid       = 48 // where it has the transaction's number
 	boltSummed     = 56 // bytes of it that the checksum behind them is of
 	boltMagic      = 0xED0CDAED
@@ -30,9 +33,38 @@ func (b *Bolt) header(page int64) (meta [boltMetaBytes]byte, good bool, err erro
 func (b *Bolt) headerAt(page int64) int64 { return page*b.page + boltPageHeader }
 
 func goodHeader(meta []byte) bool {
+	order := binary.NativeEndian
+	return order.Uint32(meta) == boltMagic && order.Uint64(meta[boltSummed:]) == headerSum(meta)
+}
+
+func headerSum(meta []byte) uint64 {
 	sum := fnv.New64a()
 	_, _ = sum.Write(meta[:boltSummed]) // a hash never fails
-	return binary.NativeEndian.Uint32(meta) == boltMagic && binary.NativeEndian.Uint64(meta[boltSummed:]) == sum.Sum64()
+	return sum.Sum64()
+}
+
+// newestHeader returns the header that bbolt would use, and its page. It returns nil if there is none
+// for pages of the expected size.
+func (b *Bolt) newestHeader() (newest []byte, at int64) {
+	const pageSizeAt = 8
+	order := binary.NativeEndian
+	for page := range int64(2) {
+		meta, good, _ := b.header(page)
+		if !good || int64(order.Uint32(meta[pageSizeAt:])) != b.page {
+			continue
+		}
+		if newest == nil || order.Uint64(meta[boltTxid:]) > order.Uint64(newest[boltTxid:]) {
+			newest, at = meta[:], page
+		}
+	}
+	return newest, at
+}
+
+// writeHeader completes a header by its checksum, and syncs it to this page.
+func (b *Bolt) writeHeader(page int64, meta []byte) error {
+	binary.NativeEndian.PutUint64(meta[boltSummed:], headerSum(meta))
+	_, err := b.file.WriteAt(meta, b.headerAt(page))
+	return errors.Join(err, b.file.Sync())
 }
 
 // ErrHeader means that one header is bad, and that it is not known whether it was the newer one.
@@ -62,8 +94,7 @@ func (b *Bolt) MendHeader(logger *slog.Logger) (reopen bool, err error) {
 		}
 		if MendByte(bad[:], func(int) bool { return goodHeader(bad[:]) }) {
 			logger.Warn("a byte of the file's header had changed, and has been repaired", "file", b.path)
-			_, err := b.file.WriteAt(bad[:], b.headerAt(page))
-			return true, errors.Join(err, b.file.Sync())
+			return true, b.writeHeader(page, bad[:])
 		}
 		if !cutOff(bad[:], other[:]) {
 			return false, ErrHeader
