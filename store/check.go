@@ -2,60 +2,68 @@ package store
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
-	"mirnode/protocol"
-	"mirnode/store/internal/dbfile"
-	"mirnode/store/internal/envelope"
+	"mirnode/internal/format/damage"
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/scrub"
 	"mirnode/store/kv"
-	"mirnode/translog"
 )
 
 // DB returns log.db, for backups. It must only be read.
 func (s *Store) DB() kv.DB { return s.db.DB }
 
 // Check reads everything: each record must have the hash that its log entry names, and the entries of each log must
-// make the root of its checkpoint. It verifies no signatures, and returns the first fault.
+// make the root of its checkpoint. It verifies no signatures. Unlike Scrub, it also fails for a damaged record.
 func (s *Store) Check(ctx context.Context) error {
-	logs, _ := s.LogStatuses(0, s.Stats().Logs)
-	return s.view(ctx, func(tx kv.Tx) error {
-		for i := range logs {
-			if err := s.checkRoot(ctx, tx, &logs[i].Checkpoint, logs[i].Origin); err != nil {
-				return fmt.Errorf("the log %s: %w", logs[i].Origin, err)
-			}
-		}
-		if err := checkPrivate(tx); err != nil {
-			return err
-		}
-		return s.db.EachRecord(tx, 1, s.counts.lastSeq.Load(), func(r *envelope.Decoded) error {
-			if r.Damaged || !r.Erased && !s.isLogged(tx, r) {
-				return fmt.Errorf("record %d is damaged", r.Seq)
-			}
-			return ctx.Err()
-		})
-	})
-}
-
-func (s *Store) checkRoot(ctx context.Context, tx kv.Tx, signed *translog.Checkpoint, origin string) error {
-	log, _ := s.logs.find(origin)
-	var tree translog.Frontier
-	err := logdb.ReadEntries(log.entries(tx), 0, signed.Size, func(e protocol.Entry) error {
-		tree.Append(translog.LeafHash(e.Canonical()))
-		return ctx.Err()
-	})
-	if err == nil && signed.Size > 0 && tree.Root() != signed.Root {
-		return fmt.Errorf("its %d entries do not produce the root that was signed", signed.Size)
+	report, err := s.Scrub(ctx)
+	if err == nil && report.Lacks() {
+		return errors.New(strings.Join(report.Lines(), "; "))
 	}
 	return err
 }
 
-func (s *Store) isLogged(tx kv.Tx, r *envelope.Decoded) bool {
-	entry := protocol.Entry{Record: r.RecordHash} // of a node without a log
-	// A record from another branch of a frozen log has no entry either.
-	if log := s.logs.numbered(r.First.Log); log != nil && !s.logs.snapshot(log).Frozen {
-		entry, _ = logdb.DecodeEntry(log.entries(tx).Get(dbfile.Number(r.First.Index)))
+// Scrub reads everything, mends what needs no peer, and reports the damage that it has found. Records
+// that stay damaged are known from then on, so that mirrors fetch them. An error other than the
+// context's means that a node could not start from the data, and a *CorruptError also ends all writes.
+func (s *Store) Scrub(ctx context.Context) (damage.Report, error) {
+	var found scrub.Findings
+	err := s.view(ctx, func(tx kv.Tx) (err error) {
+		found, err = scrub.Run(ctx, s.db.Path, tx)
+		return err
+	})
+	for _, seq := range found.Damaged {
+		_, _ = s.db.Record(seq) // which notes the damage, unless the record has been mended meanwhile
 	}
-	parsed, err := protocol.ParseRecord(r.Kind, r.Raw)
-	return err == nil && parsed.RecordHash() == entry.Record
+	for i := range found.Logs {
+		if log := s.logs.numbered(found.Logs[i].Number); log != nil {
+			s.writeMended(log, found.Logs[i].Mended)
+		}
+	}
+	if found.Terms {
+		s.db.Damage.NoteDamagedTerms()
+	}
+	if found.Terms || found.Codes {
+		s.deriveAtNextStart()
+	}
+	s.mendFound()
+	if left := len(slices.DeleteFunc(found.Damaged, s.readable)); left < found.Records {
+		found.Harmless = append(found.Harmless, fmt.Sprintf("damaged records were repaired: %d", found.Records-left))
+		found.Records = left
+	}
+	return found.Report, err
+}
+
+// Inspect is [Store.Scrub] for a view of a log.db of any release, whose store need not be open. It
+// changes nothing. It also returns the logs, with only their origins, sizes and checkpoints.
+func Inspect(ctx context.Context, view kv.Tx) (_ damage.Report, logs []LogStatus, _ error) {
+	found, err := scrub.Run(ctx, logdb.Name, view)
+	for i := range found.Logs {
+		log := &found.Logs[i]
+		logs = append(logs, LogStatus{Origin: log.Name, Size: log.Size, Checkpoint: log.Checkpoint})
+	}
+	return found.Report, logs, err
 }

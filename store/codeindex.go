@@ -12,18 +12,9 @@ import (
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
+	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
-)
-
-// A value in logdb.CodesBucket has a header, whose last byte says what the codes were made of, and
-// then the bits of each code. That byte is the iscc.Medium for a whole file.
-const (
-	codesHeaderBytes = 4 + 4 + 1
-	codeBodyBytes    = iscc.MaxBits / 8
-
-	ofCrops  = 0x80
-	ofFrames = 0x81
 )
 
 // maxSignedCodes bounds the memory of codeIndex.signed to about 20 MB.
@@ -35,6 +26,7 @@ type codeIndex struct {
 	// Frames have a shelf of their own, because the frames of a copy are compared with nothing else.
 	files, frames shelf
 	upTo          uint64 // the sequence up to which it is complete
+	fromRecords   bool   // logdb.CodesBucket is damaged
 	// signed has a *SignedCode, by sequence, for the records that NearCodes has found. It is emptied
 	// after every maxSignedCodes additions.
 	signed      sync.Map
@@ -68,46 +60,30 @@ func parseCodes(kind protocol.Kind, raw []byte) (*protocol.ContentCode, error) {
 }
 
 func (t *transaction) putCode(c *protocol.ContentCode, seq uint64, log uint32) error {
-	codes := c.Codes()
-	value := binary.BigEndian.AppendUint32(make([]byte, 0, codesHeaderBytes+len(codes)*codeBodyBytes), log)
-	value = binary.BigEndian.AppendUint32(value, uint32(t.store.indexKeys.Issuer(c.IssuerID)))
-	switch {
-	case c.Further == nil:
-		value = append(value, byte(c.Code.Medium))
-	case len(c.Further.Frames) > 0:
-		value = append(value, ofFrames)
-	default:
-		value = append(value, ofCrops)
-	}
-	for _, code := range codes {
-		for _, word := range code.Body {
-			value = binary.BigEndian.AppendUint64(value, word)
-		}
-	}
+	key := dbfile.Number(seq)
 	bucket := t.tx.Bucket(logdb.CodesBucket)
 	kv.Ascending(bucket)
-	return bucket.Put(dbfile.Number(seq), value)
+	return bucket.Put(key, logdb.Seal(logdb.CodesBucket, key, t.store.encodeCodes(c, log)))
 }
 
-// add adds a value that putCode has written, and reports whether it is valid.
-func (x *codeIndex) add(seq uint64, value []byte) bool {
-	count := (len(value) - codesHeaderBytes) / codeBodyBytes
-	if count < 1 || count > protocol.MaxFrames || len(value) != codesHeaderBytes+count*codeBodyBytes {
-		return false
-	}
-	of, to := value[codesHeaderBytes-1], &x.files
-	if of == ofFrames {
+func (s *Store) encodeCodes(c *protocol.ContentCode, log uint32) []byte {
+	return logdb.EncodeCodes(c, log, uint32(s.indexKeys.Issuer(c.IssuerID)))
+}
+
+// add adds a value that encodeCodes has made.
+func (x *codeIndex) add(seq uint64, value []byte) {
+	of, to := value[logdb.CodesHeaderBytes-1], &x.files
+	if of == logdb.OfFrames {
 		to = &x.frames
 	}
 	record := indexedCode{
 		seq: seq, home: binary.BigEndian.Uint32(value), issuer: binary.BigEndian.Uint32(value[4:]),
-		medium: iscc.Medium(of), further: of == ofCrops || of == ofFrames,
+		medium: iscc.Medium(of), further: of == logdb.OfCrops || of == logdb.OfFrames,
 	}
 	if record.further {
 		record.medium = iscc.Image
 	}
-	to.add(record, value[codesHeaderBytes:])
-	return true
+	to.add(record, value[logdb.CodesHeaderBytes:])
 }
 
 // PreloadCodes begins to build the index of content codes in the background, which the first
@@ -151,23 +127,70 @@ func (s *Store) addCodes(ctx context.Context, last uint64) error {
 	if s.stopping() {
 		return ErrClosed
 	}
+	whole := !x.fromRecords
 	err := s.view(ctx, func(tx kv.Tx) error {
-		cursor, added := tx.Bucket(logdb.CodesBucket).Cursor(), 0
-		for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); len(k) == 8 && beUint64(k) <= last; k, v = cursor.Next() {
-			if !x.add(beUint64(k), v) {
-				return &CorruptError{File: s.db.Path, Reason: "what it holds of a content code is invalid"}
-			}
-			x.upTo = beUint64(k)
-			if added++; added == s.options.ScanKeys {
-				return nil
-			}
+		if x.fromRecords {
+			return s.addCodesOfRecords(tx, min(last, x.upTo+uint64(s.options.ScanKeys)))
 		}
-		x.upTo = max(x.upTo, last)
+		x.fromRecords = kv.Guard(s.db.Path, func() error { return s.addListedCodes(tx, last) }) != nil
 		return nil
 	})
+	if whole && x.fromRecords {
+		s.logger.Error("the list of content codes is damaged, so they are read from their records; check the disk")
+		s.deriveAtNextStart()
+	}
 	if x.upTo >= last { // only now, so that a start sorts all codes once
 		x.files.index.Arrange()
 		x.frames.index.Arrange()
 	}
 	return err
+}
+
+// addListedCodes is addCodes from logdb.CodesBucket. It stops with an error at the first damaged value.
+func (s *Store) addListedCodes(tx kv.Tx, last uint64) error {
+	x := &s.codes
+	cursor := tx.Bucket(logdb.CodesBucket).Cursor()
+	added := 0
+	for k, v := cursor.Seek(dbfile.Number(x.upTo + 1)); k != nil; k, v = cursor.Next() {
+		value := logdb.UnsealCodes(k, v)
+		if value == nil || beUint64(k) <= x.upTo {
+			return errors.New("a content code is damaged")
+		}
+		if beUint64(k) > last {
+			break
+		}
+		x.upTo = beUint64(k)
+		x.add(x.upTo, value)
+		if added++; added == s.options.ScanKeys {
+			return nil
+		}
+	}
+	x.upTo = max(x.upTo, last)
+	return nil
+}
+
+// addCodesOfRecords is addCodes from the records themselves, which is slower.
+func (s *Store) addCodesOfRecords(tx kv.Tx, last uint64) error {
+	return s.db.EachRecord(tx, s.codes.upTo+1, last, func(r *envelope.Decoded) error {
+		s.codes.upTo = r.Seq
+		if r.Damaged || r.Erased || !hasCodes(r.Kind) {
+			return nil
+		}
+		c, err := parseCodes(r.Kind, r.Raw)
+		if err != nil {
+			return s.db.Corrupt(r.Seq, err)
+		}
+		s.codes.add(r.Seq, s.encodeCodes(c, r.First.Log))
+		return nil
+	})
+}
+
+// addMended adds the codes of a record that is being mended, if the index has gone past it without them.
+func (x *codeIndex) addMended(seq uint64, value []byte) {
+	x.Lock()
+	defer x.Unlock()
+	bodies := value[logdb.CodesHeaderBytes:]
+	if seq <= x.upTo && !x.files.has(seq, bodies) && !x.frames.has(seq, bodies) {
+		x.add(seq, value)
+	}
 }

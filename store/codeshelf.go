@@ -4,6 +4,7 @@ import (
 	"mirnode/internal/base/mapped"
 	"mirnode/internal/format/hamming"
 	"mirnode/iscc"
+	"mirnode/store/internal/logdb"
 )
 
 // shelf is an index of codes, with the records that they come from. All but a few megabytes of it are
@@ -27,7 +28,7 @@ type indexedCode struct {
 // add adds a record, and the bodies of its codes as putCode has written them.
 func (s *shelf) add(record indexedCode, bodies []byte) {
 	record.first = uint32(s.index.Len())
-	for ; len(bodies) > 0; bodies = bodies[codeBodyBytes:] {
+	for ; len(bodies) > 0; bodies = bodies[logdb.CodeBodyBytes:] {
 		s.index.Append([4]uint64{beUint64(bodies), beUint64(bodies[8:]), beUint64(bodies[16:]), beUint64(bodies[24:])})
 		s.owners.Append(s.index.Folder, uint32(s.records.Len()))
 	}
@@ -54,4 +55,14 @@ func (s *shelf) clear() {
 	s.index.Clear()
 	s.owners.Clear()
 	s.records.Clear()
+}
+
+// has reports whether a record was added with these codes. It reads the whole list of records.
+func (s *shelf) has(seq uint64, bodies []byte) bool {
+	for i := range s.records.Len() {
+		if r := s.records.At(i); r.seq == seq && s.index.Body(int(r.first))[0] == beUint64(bodies) {
+			return true
+		}
+	}
+	return false
 }

@@ -115,11 +115,7 @@ func (t *transaction) putWitnessed(log *originLog, c translog.Checkpoint) (refus
 // loadWitnessed reads what putWitnessed wrote for a log that has so many entries.
 func loadWitnessed(tx kv.Tx, log *originLog, size uint64) translog.Checkpoint {
 	const noteAt = 8 + translog.HashSize
-	space := tx.Bucket(logdb.StateBucket).Bucket([]byte(witnessedSpace))
-	if space == nil {
-		return translog.Checkpoint{}
-	}
-	v := space.Get([]byte(log.name))
+	v := logdb.StateValue(tx, witnessedSpace, log.name)
 	if len(v) <= noteAt || beUint64(v) > size {
 		return translog.Checkpoint{} // the witnesses' next round replaces a damaged one
 	}

@@ -28,10 +28,12 @@ type LoggedDeclaration struct {
 // putDeclaration writes the terms of a declaration that was just appended or mended.
 func (t *transaction) putDeclaration(d protocol.Declaration, seq uint64) error {
 	bucket := t.tx.Bucket(logdb.DeclarationsBucket)
-	for _, term := range append([]string{""}, d.Terms()...) {
-		if err := bucket.Put(append(logdb.TermPrefix(d.Kind(), term), dbfile.Number(seq)...), nil); err != nil {
-			return err
-		}
+	keys := logdb.TermKeys(d, seq)
+	if seq <= t.store.lastSeq { // it was mended
+		keys = slices.DeleteFunc(keys, func(key []byte) bool { return logdb.Has(bucket, key) })
+	}
+	if err := logdb.PutTerms(bucket, keys); err != nil {
+		return err
 	}
 	t.learned = append(t.learned, d)
 	if c, ok := d.(*protocol.Confirmation); ok {

@@ -1,14 +1,11 @@
 package store
 
 import (
-	"encoding/json"
 	"fmt"
 
-	"mirnode/protocol"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/internal/logtree"
 	"mirnode/store/kv"
-	"mirnode/translog"
 )
 
 // loadLogs reads all logs' states from the file. The root of each tree must be that of its
@@ -50,60 +47,17 @@ func (s *Store) loadLogs() error {
 }
 
 func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog, error) {
-	log := &originLog{number: number}
-	if string(key) != string(log.key()) {
-		return nil, fmt.Errorf("it is missing: %x is in its place", key)
-	}
-	if err := json.Unmarshal(value, &log.state.Header); err != nil {
-		return nil, err
-	}
-	var err error
-	if log.origin, err = protocol.ParseOrigin(log.state.Origin); err != nil {
-		return nil, err
-	}
-	log.name, log.hash = log.origin.String(), log.origin.Hash()
-	state := &log.state
-	if err := s.loadTree(tx, log); err != nil {
-		return nil, err
-	}
-	if state.Checkpoint != nil {
-		if len(state.CheckpointRoot) != translog.HashSize || state.CheckpointSize > state.size ||
-			state.Processed > state.size {
-			return nil, fmt.Errorf("it has %d entries, fewer than its checkpoint", state.size)
-		}
-		state.checkpoint = translog.Checkpoint{
-			Origin: log.name, Size: state.CheckpointSize, Root: translog.Hash(state.CheckpointRoot),
-			Note: state.Checkpoint,
-		}
-	}
-	state.witnessed = loadWitnessed(tx, log, log.state.size)
-	state.cosigned, err = loadCosigned(tx, log)
-	return log, err
-}
-
-// loadTree finds the log's size, and reads the right edge of its tree.
-func (s *Store) loadTree(tx kv.Tx, log *originLog) error {
-	entries, tiles := log.entries(tx), tx.Bucket(logdb.TilesBucket).Bucket(log.key())
-	if entries == nil || tiles == nil {
-		return fmt.Errorf("its bucket is missing")
-	}
-	state := &log.state
-	if last, _ := entries.Cursor().Last(); len(last) == 8 {
-		state.size = beUint64(last) + 1
-	} else if last != nil {
-		return fmt.Errorf("its last entry is invalid")
-	}
-	var signedRoot []byte
-	if state.Checkpoint != nil && state.CheckpointSize == state.size {
-		signedRoot = state.CheckpointRoot
-	}
-	edge, found, err := logtree.ReadEdge(s.db.Path, entries, tiles, state.size, signedRoot)
+	stored, err := logtree.Load(s.db.Path, tx, number, key, value)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s.writeMended(log, found)
-	state.partialTiles = edge
-	state.frontier = state.partialTiles.Frontier()
-	state.root = state.frontier.Root()
-	return nil
+	log := &originLog{number: number, origin: stored.Origin, name: stored.Name, hash: stored.Origin.Hash()}
+	s.writeMended(log, stored.Mended)
+	log.state = logState{
+		Header: stored.Header, size: stored.Size, checkpoint: stored.Checkpoint,
+		partialTiles: *stored.Edge, frontier: stored.Edge.Frontier(), witnessed: loadWitnessed(tx, log, stored.Size),
+	}
+	log.state.root = log.state.frontier.Root()
+	log.state.cosigned, err = loadCosigned(tx, log)
+	return log, err
 }

@@ -81,8 +81,12 @@ func (s *Store) saveDamaged() {
 func (s *Store) readable(seq uint64) (whole bool) {
 	_ = s.db.Read(func(tx kv.Tx) error {
 		err := s.db.Records(tx).Read(new(envelope.Decoded), seq, false)
-		whole = err == nil
-		return nil
+		if whole = err == nil; whole {
+			return nil
+		}
+		end, err := s.db.ExtentIn(tx)
+		whole = err == nil && seq > end.Seq // only the number that led to it was damaged
+		return err
 	})
 	return whole
 }
@@ -272,6 +276,9 @@ func (s *Store) restore(ctx context.Context, was *logdb.Identity, record protoco
 			return nil, err
 		}
 		return nil, t.takeEffect(&made, was.Position) // again, because a start may have missed it
+	}
+	if code, ok := record.(*protocol.ContentCode); ok {
+		s.codes.addMended(was.Seq, s.encodeCodes(code, was.Position.Log))
 	}
 	return s.mend(ctx, was.Seq, r)
 }

@@ -474,11 +474,3 @@ func (s *Store) ErasePrivate(ctx context.Context, traces []PrivateTrace) (erased
 	}
 	return erased, nil
 }
-
-// checkPrivate reads every private claim, and returns the first fault.
-func checkPrivate(tx kv.Tx) error {
-	if db, exists := privatedb.Open(tx); exists {
-		return db.Check()
-	}
-	return nil
-}

@@ -287,7 +287,7 @@ func (t *transaction) readStates(names []changes.State) (values []StateValue) {
 	for _, name := range names {
 		if space := spaces[name.Space]; space != nil && !seen[name] {
 			seen[name] = true
-			values = append(values, StateValue{name.Space, name.Key, bytes.Clone(space.Get([]byte(name.Key)))})
+			values = append(values, StateValue{name.Space, name.Key, logdb.StateValue(t.tx, name.Space, name.Key)})
 		}
 	}
 	return values
@@ -358,8 +358,8 @@ func (s *logState) readEntries(entries kv.Bucket) (last time.Time, _ error) {
 // readRequired closes the local log if another process knows of a longer one.
 func (t *transaction) readRequired() {
 	var c signedfile.Checkpoint
-	log, space := t.local.log, t.tx.Bucket(logdb.StateBucket).Bucket([]byte(signedSpace))
-	if space != nil && json.Unmarshal(space.Get([]byte(log.name)), &c) == nil && c.Size > t.local.state.size {
+	log := t.local.log
+	if json.Unmarshal(logdb.StateValue(t.tx, signedSpace, log.name), &c) == nil && c.Size > t.local.state.size {
 		_, _ = t.store.requireCheckpoint(noContext, log, &unheld{checkpoint: c.Of(log.name), by: "another process"})
 	}
 }

@@ -73,23 +73,21 @@ func (t *transaction) putState(space, key string, value []byte) (refused, failed
 		t.changed = true
 	}
 	t.noteState(space, key)
-	return t.setCounted(bucket, []byte(key), value, MaxStateKeys, fmt.Sprintf("keys in the state %q", space))
+	sealed := logdb.Seal([]byte(space), []byte(key), value)
+	return t.setCounted(bucket, []byte(key), sealed, MaxStateKeys, fmt.Sprintf("keys in the state %q", space))
 }
 
-// State returns all keys and values of a space.
-func (s *Store) State(space string) (map[string][]byte, error) {
-	values := make(map[string][]byte)
-	err := s.db.Read(func(tx kv.Tx) error {
-		bucket := tx.Bucket(logdb.StateBucket).Bucket([]byte(space))
-		if bucket == nil {
-			return nil
-		}
-		return kv.Each(bucket, func(k, v []byte) error {
-			values[string(k)] = bytes.Clone(v)
-			return nil
-		})
+// State returns all keys and values of a space. It fails if one of them is damaged, unless the node can
+// find that value out again.
+func (s *Store) State(space string) (map[string][]byte, error) { return readState(s.db, space) }
+
+func readState(db kv.DB, name string) (map[string][]byte, error) {
+	var space logdb.Space
+	err := db.View(func(tx kv.Tx) error {
+		space = logdb.ReadSpace(tx, name)
+		return space.Err()
 	})
-	return values, err
+	return space.Values, err
 }
 
 // ReadState is [Store.State] for the folder of a store that is not open. It changes nothing and
@@ -104,16 +102,6 @@ func ReadState(dir, space string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	values := make(map[string][]byte)
-	err = db.View(func(tx kv.Tx) error {
-		spaces := tx.Bucket(logdb.StateBucket)
-		if spaces == nil || spaces.Bucket([]byte(space)) == nil {
-			return nil
-		}
-		return kv.Each(spaces.Bucket([]byte(space)), func(k, v []byte) error {
-			values[string(k)] = bytes.Clone(v)
-			return nil
-		})
-	})
+	values, err := readState(db, space)
 	return values, errors.Join(err, db.Close())
 }

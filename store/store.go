@@ -181,6 +181,9 @@ func (s *Store) start(dir string) error {
 	if err := s.noteCleared(); err != nil { // first, so that no change after the end is missed
 		return err
 	}
+	if err := s.repair(); err != nil {
+		return err
+	}
 	end, err := s.db.Extent()
 	if err != nil {
 		return err
@@ -351,6 +354,9 @@ type Options struct {
 	LockTimeout time.Duration
 	// ProbeInterval is how often a store in read-only mode tries to write again. Default 5 s.
 	ProbeInterval time.Duration
+
+	// acceptLoss is told of each damaged part of the state that the start gives up. Nil: the start fails.
+	acceptLoss func(what string)
 }
 
 // LogOptions are the options of the local log.

@@ -8,8 +8,9 @@ import (
 	"mirnode/store/internal/logdb"
 )
 
-// Tidy prepares the store in the folder dir for compaction. It packs the claims that earlier versions
-// have stored as text, and overwrites the damaged copies of records that were mended. Like [Open], it
+// Tidy prepares the store in the folder dir for compaction. It removes damaged pages, packs the
+// claims that earlier versions have stored as text, and
+// overwrites the damaged copies of records that were mended. Like [Open], it
 // upgrades log.db first. Every record reads as before, even after an interruption, and the index
 // stays valid.
 //

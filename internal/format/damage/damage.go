@@ -1,6 +1,8 @@
 // Package damage describes what is damaged in a node's data, for the parts that have to say so.
 package damage
 
+import "fmt"
+
 // Mark is what a store knows about its damage at one moment. The zero value means that it has
 // never found any.
 //
@@ -10,4 +12,29 @@ type Mark struct {
 	Found  uint64 // how often new damage has been found since the store was opened
 	Claims bool   // a claim is damaged
 	Others bool   // something is damaged that is not known to be a claim
+}
+
+// Report is what a read of all of a store has found. It has only damage with which a node can run.
+type Report struct {
+	Records       int // damaged records, which a peer can return
+	PrivateClaims int // damaged private claims, which only a backup has
+	// Harmless describes damage by which nothing is lost, such as a page whose records have been mended.
+	Harmless []string
+}
+
+// Lacks reports whether the store lacks something that an earlier copy of it may have.
+func (r Report) Lacks() bool { return r.Records+r.PrivateClaims > 0 }
+
+// Lines describes the damage for an operator. It returns nil if there is none.
+func (r Report) Lines() (lines []string) {
+	count := func(n int, noun string) {
+		if n == 1 {
+			lines = append(lines, "1 "+noun+" is damaged")
+		} else if n > 1 {
+			lines = append(lines, fmt.Sprintf("%d %ss are damaged", n, noun))
+		}
+	}
+	count(r.Records, "record")
+	count(r.PrivateClaims, "private claim")
+	return append(lines, r.Harmless...)
 }

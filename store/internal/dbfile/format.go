@@ -32,19 +32,9 @@ func (f *File) Upgrade(format Format) error {
 	for {
 		done := false
 		err := f.Write(func(tx kv.Tx) error {
-			version := format.First - 1 // of an empty file
-			if meta := tx.Bucket(MetaBucket); meta != nil {
-				value := meta.Get(versionKey)
-				if len(value) != 8 {
-					return &kv.CorruptError{File: f.Path, Reason: "it has no format version"}
-				}
-				if version = binary.BigEndian.Uint64(value); version < format.First {
-					return fmt.Errorf("%s has version %d, which no release wrote", f.Path, version)
-				}
-			}
-			if version > newest {
-				return fmt.Errorf("%w: %s has version %d, but this program supports up to %d",
-					ErrNewerFormat, f.Path, version, newest)
+			version, err := f.CheckVersion(tx, format)
+			if err != nil {
+				return err
 			}
 			if done = version == newest; done {
 				return ErrNothingToDo
@@ -61,6 +51,33 @@ func (f *File) Upgrade(format Format) error {
 			return err
 		}
 	}
+}
+
+// CheckVersion returns the file's version, and refuses one outside of the format's history. An empty
+// file has the version before the first.
+func (f *File) CheckVersion(tx kv.Tx, format Format) (uint64, error) {
+	if tx.Bucket(MetaBucket) == nil {
+		return format.First - 1, nil
+	}
+	version := Version(tx)
+	switch {
+	case version == 0:
+		return 0, &kv.CorruptError{File: f.Path, Reason: "it has no format version"}
+	case version < format.First:
+		return 0, fmt.Errorf("%s has version %d, which no release wrote", f.Path, version)
+	case version > format.newest():
+		return 0, fmt.Errorf("%w: %s has version %d, but this program supports up to %d",
+			ErrNewerFormat, f.Path, version, format.newest())
+	}
+	return version, nil
+}
+
+// Version returns the version of a file that is not empty, or 0 if it cannot be read.
+func Version(tx kv.Tx) uint64 {
+	if value := tx.Bucket(MetaBucket).Get(versionKey); len(value) == 8 {
+		return binary.BigEndian.Uint64(value)
+	}
+	return 0
 }
 
 // Outdated reports whether Upgrade would change a file that an earlier version has written. It

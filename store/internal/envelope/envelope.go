@@ -449,3 +449,13 @@ func (r *Decoded) HomeIngestedAt() time.Time {
 	}
 	return time.UnixMilli(r.First.Ingested).UTC()
 }
+
+// Blank returns the stub of a dropped claim that names no record. It takes the place of a lost record,
+// which was taken in at about this time in Unix milliseconds.
+func Blank(ingested int64, at time.Time) []byte {
+	fixed := make([]byte, FixedBytes)
+	fixed[0] = envelopeVersion
+	fixed[1] = byte(slices.Index(Kinds, protocol.KindClaim) + 1)
+	SetIngested(fixed, ingested)
+	return Stub(fixed, at, "")
+}

@@ -54,6 +54,7 @@ type Damage struct {
 	any    atomic.Bool // there are mended records
 
 	classes  map[uint64]Class        // of the damaged records that have been examined
+	terms    bool                    // see NoteDamagedTerms
 	findings uint64                  // see damage.Mark
 	summary  atomic.Pointer[summary] // nil after a change
 
@@ -258,30 +259,28 @@ func (d *Damage) put(seq uint64, damaged bool) {
 }
 
 // loadMended reads at the start which records were mended, before any is read.
-func (l *File) loadMended() error {
-	return l.Read(func(tx kv.Tx) error {
-		bucket := tx.Bucket(mendedBucket)
-		if bucket == nil {
-			return nil
+func (l *File) loadMended(tx kv.Tx) error {
+	bucket := tx.Bucket(mendedBucket)
+	if bucket == nil {
+		return nil
+	}
+	var mended []uint64
+	err := kv.Each(bucket, func(k, _ []byte) error {
+		if len(k) != 8 {
+			return &kv.CorruptError{File: l.Path, Reason: "a repaired record is invalid"}
 		}
-		var mended []uint64
-		err := kv.Each(bucket, func(k, _ []byte) error {
-			if len(k) != 8 {
-				return &kv.CorruptError{File: l.Path, Reason: "a repaired record is invalid"}
-			}
-			mended = append(mended, binary.BigEndian.Uint64(k))
-			return nil
-		})
-		c, r := l.Records(tx), envelope.Decoded{}
-		damaged := make([]bool, len(mended))
-		for i, seq := range mended {
-			damaged[i] = c.Read(&r, seq, false) != nil
-		}
-		for i, seq := range mended {
-			l.Damage.put(seq, damaged[i])
-		}
-		return err
+		mended = append(mended, binary.BigEndian.Uint64(k))
+		return nil
 	})
+	c, r := l.Records(tx), envelope.Decoded{}
+	damaged := make([]bool, len(mended))
+	for i, seq := range mended {
+		damaged[i] = c.Read(&r, seq, false) != nil
+	}
+	for i, seq := range mended {
+		l.Damage.put(seq, damaged[i])
+	}
+	return err
 }
 
 // mendedEnvelope returns the envelope of a record that was mended, nil if the transaction has none.

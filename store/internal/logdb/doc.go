@@ -11,6 +11,7 @@
 //	entries  number of a log → a bucket of index (8) → the entry: see [EntryBytes]
 //	tiles    number of a log → a bucket of [TileKey] → hashes of its Merkle tree
 //	mended   sequence → an envelope that replaces the one in records
+//	damaged  sequence → 1 if the index lacks that damaged record too, else 0
 //
 // All numbers are big-endian. format.go lists the other buckets and the steps between versions.
 // Package envelope describes the records, and package backlog the bodies that are not served yet.

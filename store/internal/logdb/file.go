@@ -1,6 +1,7 @@
 package logdb
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -63,25 +64,9 @@ func Open(path string, options Options) (*File, error) {
 	if err := l.upgrade(options.Follower); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
-	err = l.Read(func(tx kv.Tx) error {
-		identity := tx.Bucket(dbfile.MetaBucket).Get(identityKey)
-		if len(identity) != 16 || tx.Bucket(RecordsBucket) == nil || tx.Bucket(UnindexedBucket) == nil {
-			return &kv.CorruptError{File: path, Reason: "its identity or one of its buckets is missing"}
-		}
-		l.Identity = [16]byte(identity)
-		for _, name := range append(backlog.Required(), LogsBucket, EntriesBucket, TilesBucket, PositionsBucket,
-			TombstonesBucket, StateBucket, NotesBucket, CodesBucket, DeclarationsBucket) {
-			if tx.Bucket(name) == nil {
-				return &kv.CorruptError{File: path, Reason: fmt.Sprintf("its bucket %s is missing", name)}
-			}
-		}
-		return nil
-	})
+	err = l.Read(l.load)
 	if err == nil {
 		err = l.learnKinds()
-	}
-	if err == nil {
-		err = l.loadMended()
 	}
 	if err == nil {
 		err = l.loadDamaged()
@@ -90,6 +75,41 @@ func Open(path string, options Options) (*File, error) {
 		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
+}
+
+// Viewing returns a File that can only read this view, which may be of any release. It checks what Open
+// checks. The caller guards against damaged pages.
+func Viewing(path string, tx kv.Tx) (*File, error) {
+	l := &File{File: &dbfile.File{Path: path}, Damage: newDamage(slog.New(slog.DiscardHandler))}
+	if _, err := l.CheckVersion(tx, format); err != nil {
+		return nil, err
+	}
+	if err := l.load(tx); err != nil {
+		return nil, err
+	}
+	_, err := l.usedKinds(tx)
+	return l, err
+}
+
+// load checks that the buckets are there, and reads what every reader needs.
+func (l *File) load(tx kv.Tx) error {
+	required := append(backlog.Required(), dbfile.MetaBucket, RecordsBucket, UnindexedBucket, LogsBucket,
+		EntriesBucket, TilesBucket, CosignedBucket, PositionsBucket, TombstonesBucket, ForksBucket,
+		DescriptorsBucket, StateBucket, NotesBucket)
+	if tx.Bucket(dbfile.MetaBucket) != nil && hasChecksums(tx) {
+		required = append(required, CodesBucket, DeclarationsBucket)
+	}
+	for _, name := range required {
+		if tx.Bucket(name) == nil {
+			return &kv.CorruptError{File: l.Path, Reason: fmt.Sprintf("its bucket %s is missing", name)}
+		}
+	}
+	identity := identityIn(tx.Bucket(dbfile.MetaBucket))
+	if len(identity) != len(l.Identity) {
+		return &kv.CorruptError{File: l.Path, Reason: "its identity is missing"}
+	}
+	l.Identity = [16]byte(identity)
+	return l.loadMended(tx)
 }
 
 // upgrade brings the file to the newest format. A follower leaves that to the leader. A leader of
@@ -210,15 +230,29 @@ func (l *File) ExtentIn(tx kv.Tx) (end Extent, _ error) {
 		end.Statements = binary.BigEndian.Uint64(statements)
 	}
 	end.Tombstones = tx.Bucket(TombstonesBucket).Sequence()
-	k, _ := tx.Bucket(RecordsBucket).Cursor().Last()
+	records := tx.Bucket(RecordsBucket)
+	k, v := records.Cursor().Last()
 	if k == nil {
 		return end, nil
 	}
-	if len(k) != 8 {
+	if len(k) != 8 || !mayBeLast(records, binary.BigEndian.Uint64(k), v) {
 		return end, &kv.CorruptError{File: l.Path, Reason: "its last record is invalid"}
 	}
 	end.Seq = binary.BigEndian.Uint64(k)
 	return end, nil
+}
+
+// mayBeLast reports whether the last key of the records can be believed. If the record is damaged, its key
+// may be too, so it has to follow the one before it.
+func mayBeLast(records kv.Bucket, seq uint64, encoded []byte) bool {
+	if seq == 1 || len(encoded) >= envelope.FixedBytes && envelope.Sealed(seq, encoded) {
+		return true
+	}
+	cursor := records.Cursor()
+	before, _ := cursor.Seek(dbfile.Number(seq - 1))
+	cursor.Next()
+	after, _ := cursor.Next()
+	return bytes.Equal(before, dbfile.Number(seq-1)) && after == nil
 }
 
 // Loss returns the error for a log.db that lacks records which its index has, with advice for the

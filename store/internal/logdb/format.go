@@ -39,7 +39,7 @@ var (
 	ForksBucket = []byte("forks")
 	// descriptors: domain → sequence number of its newest node descriptor, and the record's.
 	DescriptorsBucket = []byte("descriptors")
-	// state: space → bucket of key → value.
+	// state: space → bucket of key → value and checksum: see [Seal].
 	StateBucket = []byte("state")
 	// notes: hash in an assertion's ID → this node's own note on it.
 	NotesBucket = []byte("notes")
@@ -51,7 +51,7 @@ var (
 
 // CodesBucket maps the sequence of a content code's record to the number of the log that brought it
 // (4 bytes), 4 bytes of its issuer's index key, what the codes were made of (1) and the bits of each
-// code (32). The index in memory is read from it.
+// code (32), and a checksum: see [Seal]. The index in memory is read from it.
 var CodesBucket = []byte("codes")
 
 // Header is what is kept of a log besides its entries and tiles. Its names are stored, so "settled"
@@ -79,10 +79,13 @@ func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, nu
 
 // format is the history of log.db: docs/spec/storage.md names the commit of each version.
 var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
-	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims,
+	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums,
 }}
 
 func createBuckets(tx kv.Tx) error {
+	if tx.Bucket(RecordsBucket) != nil { // the file is not empty, and must not get another identity
+		return &kv.CorruptError{File: Name, Reason: "its bucket meta is missing"}
+	}
 	for _, name := range slices.Concat(
 		[][]byte{dbfile.MetaBucket, RecordsBucket, UnindexedBucket, LogsBucket, EntriesBucket, TilesBucket},
 		[][]byte{CosignedBucket, PositionsBucket},

@@ -37,13 +37,9 @@ func addDeclarations(tx kv.Tx) error {
 // such records, and some of them are revocations.
 func (l *File) learnKinds() error {
 	err := l.Write(func(tx kv.Tx) error {
-		meta := tx.Bucket(dbfile.MetaBucket)
-		names := strings.Fields(string(meta.Get(kindsKey)))
-		for _, name := range names {
-			if !protocol.Kind(name).Declared() {
-				return fmt.Errorf("%w: %s was used with records of the kind %.32q, which this program does not know",
-					dbfile.ErrNewerFormat, l.Path, name)
-			}
+		names, err := l.usedKinds(tx)
+		if err != nil {
+			return err
 		}
 		var added []protocol.Kind
 		for _, kind := range protocol.DeclaredKinds() {
@@ -57,10 +53,23 @@ func (l *File) learnKinds() error {
 		if err := missSkipped(tx, added...); err != nil {
 			return err
 		}
-		return meta.Put(kindsKey, []byte(strings.Join(names, " ")))
+		return tx.Bucket(dbfile.MetaBucket).Put(kindsKey, []byte(strings.Join(names, " ")))
 	})
 	if errors.Is(err, dbfile.ErrNothingToDo) {
 		return nil
 	}
 	return err
+}
+
+// usedKinds returns the kinds of declarations that the file was used with, if this program knows them all.
+func (l *File) usedKinds(tx kv.Tx) ([]string, error) {
+	meta := tx.Bucket(dbfile.MetaBucket)
+	names := strings.Fields(string(meta.Get(kindsKey)))
+	for _, name := range names {
+		if !protocol.Kind(name).Declared() {
+			return nil, fmt.Errorf("%w: %s was used with records of the kind %.32q, which this program does not know",
+				dbfile.ErrNewerFormat, l.Path, name)
+		}
+	}
+	return names, nil
 }

@@ -40,7 +40,7 @@ func (d *Damage) summarised() *summary {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s := &summary{classes: make(map[Class]uint64)}
-	s.mark = damage.Mark{Found: d.findings, Others: d.first.Load() != nil}
+	s.mark = damage.Mark{Found: d.findings, Others: d.terms || d.first.Load() != nil}
 	for seq := range d.records {
 		class, classified := d.classes[seq]
 		s.classes[class] = seq

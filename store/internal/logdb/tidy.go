@@ -12,13 +12,17 @@ import (
 // rewriteBytes is how much one transaction of Tidy reads.
 const rewriteBytes = 4 << 20
 
-// Tidy packs the claims that are stored as text. It also moves mended records back to their places,
+// Tidy removes damaged pages, and packs the claims that are stored as text.
+// It also moves mended records back to their places,
 // whose damaged bytes could otherwise outlive an erasure. It leaves records that are still damaged
 // as they are.
 //
 // Nothing else may use the file meanwhile. Each transaction leaves the same records readable, so a
 // call that was interrupted can be repeated.
 func (l *File) Tidy() error {
+	if err := l.Salvage(); err != nil {
+		return err
+	}
 	if err := l.Write(returnMended); err != nil {
 		return err
 	}
@@ -34,7 +38,7 @@ func (l *File) Tidy() error {
 	return l.rewriteEach(privatedb.ClaimsBucket, privatedb.Repack)
 }
 
-// returnMended moves each mended envelope to the records, unless its key is damaged there too.
+// returnMended moves each mended envelope to the records.
 func returnMended(tx kv.Tx) error {
 	mended, records := tx.Bucket(mendedBucket), tx.Bucket(RecordsBucket)
 	if mended == nil {
@@ -42,9 +46,6 @@ func returnMended(tx kv.Tx) error {
 	}
 	var returned [][]byte
 	err := kv.Each(mended, func(key, value []byte) error {
-		if records.Get(key) == nil {
-			return nil
-		}
 		returned = append(returned, bytes.Clone(key))
 		return records.Put(key, bytes.Clone(value))
 	})

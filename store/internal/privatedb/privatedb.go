@@ -299,13 +299,15 @@ func (db DB) Erase(s State, domain string, at time.Time) error {
 	return db.events.Put(s.Event[:], append(value, domain...))
 }
 
-// Check reads every claim, and returns the first fault.
-func (db DB) Check() error {
-	return kv.Each(db.claims, func(key, value []byte) error {
+// CountDamaged reads every claim, and returns how many are damaged.
+func (db DB) CountDamaged() (damaged int) {
+	cursor := db.claims.Cursor()
+	for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
 		if len(key) != indexkey.Bytes {
-			return ErrDamaged
+			damaged++
+		} else if _, err := Decode(indexkey.Parse(key), value); err != nil {
+			damaged++
 		}
-		_, err := Decode(indexkey.Parse(key), value)
-		return err
-	})
+	}
+	return damaged
 }

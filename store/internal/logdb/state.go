@@ -1,0 +1,157 @@
+package logdb
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"mirnode/store/internal/boltfile"
+	"mirnode/store/kv"
+)
+
+// renewedSpaces have values that the node finds out again by itself, so a damaged one is simply left
+// out. Any other value may be a revocation, a block or a secret, and only the operator can give it up.
+var renewedSpaces = []string{
+	"accounts-found", "budgets", "budget-partners", "bulletin", "cosigned-by", "coverage", "deferred",
+	"gossip", "index-announced", "issuer-attempts", "node", "witnessed",
+}
+
+// ErrState means that a value of the state is damaged, and that the node cannot find it out again.
+var ErrState = errors.New("no peer has a copy, so restore a backup, or give it up with `mir store accept-loss`")
+
+// spaces returns the names of the state's spaces.
+func spaces(tx kv.Tx) (names [][]byte) {
+	if _, file := tx.(boltfile.View); file { // where Paths would read every page
+		_ = kv.Each(tx.Bucket(StateBucket), func(name, _ []byte) error {
+			names = append(names, bytes.Clone(name))
+			return nil
+		})
+		return names
+	}
+	for _, path := range tx.Paths() {
+		if len(path) == 2 && bytes.Equal(path[0], StateBucket) {
+			names = append(names, path[1])
+		}
+	}
+	return names
+}
+
+// Space is what can be read of a space of the state.
+type Space struct {
+	Name    string
+	Values  map[string][]byte
+	Damaged bool // the file differs from Values
+	Lacking bool // some values could not be corrected
+}
+
+// ReadSpace reads a space, and corrects single changed bytes. A space that does not exist is empty.
+func ReadSpace(tx kv.Tx, name string) Space {
+	s := Space{Name: name, Values: make(map[string][]byte)}
+	unreadable := kv.Guard(Name, func() error {
+		bucket := tx.Bucket(StateBucket).Bucket([]byte(name))
+		if bucket == nil {
+			return nil
+		}
+		sealed := hasChecksums(tx)
+		err := kv.Each(bucket, func(key, value []byte) error {
+			s.add(key, value, sealed)
+			return nil
+		})
+		s.Lacking = s.Lacking || uint64(len(s.Values)) < bucket.Sequence()
+		return err
+	})
+	s.Lacking = s.Lacking || unreadable != nil
+	s.Damaged = s.Damaged || s.Lacking
+	return s
+}
+
+func (s *Space) add(key, stored []byte, sealed bool) {
+	value := stored
+	if sealed {
+		value = Unseal([]byte(s.Name), key, stored)
+	}
+	if value == nil {
+		s.Damaged = true
+		key, value = unsealMending([]byte(s.Name), key, stored)
+	}
+	if value == nil {
+		s.Lacking = true
+		return
+	}
+	s.Values[string(key)] = bytes.Clone(value)
+}
+
+// Err wraps ErrState if the space lacks a value that the node needs.
+func (s *Space) Err() error {
+	if !s.Lacking || slices.Contains(renewedSpaces, s.Name) {
+		return nil
+	}
+	return fmt.Errorf("a part of the state %.40q in %s is damaged; %w", s.Name, Name, ErrState)
+}
+
+// StateValue returns a copy of one value of the state, or nil if it is missing or damaged.
+func StateValue(tx kv.Tx, space, key string) []byte {
+	bucket := tx.Bucket(StateBucket).Bucket([]byte(space))
+	if bucket == nil {
+		return nil
+	}
+	sealed := bucket.Get([]byte(key))
+	if sealed == nil {
+		return nil
+	}
+	_, value := unsealMending([]byte(space), []byte(key), sealed)
+	return value
+}
+
+// DamagedSpaces reads the whole state, and returns the spaces with damage. The error means that the
+// list of spaces is damaged.
+func (l *File) DamagedSpaces(tx kv.Tx) (damaged []Space, _ error) {
+	state := tx.Bucket(StateBucket)
+	names := spaces(tx)
+	lost := func(name []byte) bool { return state.Bucket(name) == nil }
+	if uint64(len(names)) < state.Sequence() || slices.ContainsFunc(names, lost) {
+		return nil, &kv.CorruptError{File: l.Path, Reason: "a whole space of its state is missing"}
+	}
+	for _, name := range names {
+		if space := ReadSpace(tx, string(name)); space.Damaged {
+			damaged = append(damaged, space)
+		}
+	}
+	return damaged, nil
+}
+
+// Rewrite replaces a space by the values that could be read. Its pages must be whole.
+func (s *Space) Rewrite(tx kv.Tx) error {
+	bucket, err := tx.CreateBucket(StateBucket, []byte(s.Name))
+	if err != nil {
+		return err
+	}
+	if _, err := DeleteKeys(bucket, -1); err != nil {
+		return err
+	}
+	for _, key := range slices.Sorted(maps.Keys(s.Values)) {
+		if err := bucket.Put([]byte(key), Seal([]byte(s.Name), []byte(key), s.Values[key])); err != nil {
+			return err
+		}
+	}
+	return bucket.SetSequence(uint64(len(s.Values)))
+}
+
+// DeleteKeys deletes up to limit keys of a bucket, or all of them if limit is negative. It reports
+// whether more are left.
+func DeleteKeys(bucket kv.Bucket, limit int) (more bool, _ error) {
+	var keys [][]byte
+	cursor := bucket.Cursor()
+	next, _ := cursor.First()
+	for ; next != nil && len(keys) != limit; next, _ = cursor.Next() {
+		keys = append(keys, bytes.Clone(next))
+	}
+	for _, key := range keys {
+		if err := bucket.Delete(key); err != nil {
+			return false, err
+		}
+	}
+	return next != nil, nil
+}
