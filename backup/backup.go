@@ -3,12 +3,14 @@
 // A backup is a tar archive, compressed by Zstandard and perhaps encrypted by age, so the usual tools open it. It has
 // the files under their names in the data folder, and at its end SHA256SUMS. index.db is left out, since it follows
 // from log.db; so are the master key, the last signed checkpoint and the file of revocations, which
-// must not be where the data is.
+// must not be where the data is. An encrypted backup has the settings and the master key before its
+// archive: see package internal/format/recovery.
 package backup
 
 import (
 	"archive/tar"
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -37,6 +39,9 @@ const (
 // databases are in the order in which they are viewed: the others name what log.db has, and must not be ahead of it.
 var databases = []string{AccountsFile, AuditFile, FeedFile, LogFile}
 
+// besideLog are the databases that have no check but that of their pages.
+var besideLog = []string{AccountsFile, AuditFile, FeedFile}
+
 // Source is what a backup is made of.
 type Source struct {
 	Dir     string           // the data folder
@@ -44,38 +49,14 @@ type Source struct {
 	KeyPath string           // of the node's key; "" leaves it out
 }
 
-// Write writes a backup of the moment at which it is called. Writers of the databases go on meanwhile. The error is
-// kv.ErrLocked if another process has them open.
+// Write checks and writes a backup of the moment at which it is called. Writers of the databases go on meanwhile.
+// The errors are those of [Source.View] and [View.Write].
 func (s Source) Write(w io.Writer) error {
-	files := map[string]kv.Snapshot{}
-	if s.KeyPath != "" {
-		key, err := os.ReadFile(s.KeyPath)
-		if err != nil {
-			return err
-		}
-		files[KeyFile] = bytes.NewReader(key)
+	view, err := s.View(context.Background(), Expect{})
+	if err != nil {
+		return err
 	}
-	for _, name := range databases {
-		db := s.Open[name]
-		if db == nil {
-			bolt, err := openIfThere(s.Dir, name)
-			if err != nil {
-				return err
-			}
-			if bolt == nil {
-				continue
-			}
-			defer bolt.Close() //nolint:errcheck // it is only read
-			db = bolt
-		}
-		var view kv.Tx
-		if err := db.Begin(func(tx kv.Tx) error { view = tx; return nil }); err != nil {
-			return err
-		}
-		defer db.End(view)
-		files[name] = view.(kv.Snapshot)
-	}
-	return pack(w, files)
+	return view.Write(context.Background(), w, 0)
 }
 
 // openIfThere returns nil for a missing database, unless it is log.db.

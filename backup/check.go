@@ -5,14 +5,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"strings"
 
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/format/damage"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
+
+const indexFile = "store/index.db"
 
 // Expect is what a data folder is checked against.
 type Expect struct {
@@ -27,11 +32,13 @@ type Report struct {
 	Logs    int    `json:"logs"`
 	Origin  string `json:"origin"` // the node's latest log there; "" for none
 	Entries uint64 `json:"entries"`
+	// Damage is nil if there is none. A node can run with it, and its peers return damaged records.
+	Damage *damage.Report `json:"damage,omitempty"`
 }
 
 // each opens the databases of a stopped node, one after the other.
-func each(dir string, use func(*kv.Bolt) error, more ...string) error {
-	for _, name := range append(more, databases...) {
+func each(dir string, use func(*kv.Bolt) error, names ...string) error {
+	for _, name := range names {
 		db, err := openIfThere(dir, name)
 		if db != nil {
 			err = errors.Join(use(db), db.Close())
@@ -49,12 +56,30 @@ func Compact(dir string) error {
 	if err := store.Tidy(filepath.Join(dir, filepath.Dir(LogFile))); err != nil {
 		return err
 	}
-	return each(dir, (*kv.Bolt).Compact, "store/index.db")
+	err := each(dir, (*kv.Bolt).Compact, indexFile)
+	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged {
+		err = os.Remove(filepath.Join(dir, indexFile)) // the next start rebuilds it
+	}
+	if err != nil {
+		return err
+	}
+	return each(dir, (*kv.Bolt).Compact, databases...)
 }
 
-// Check reads all of a stopped node's data. Like a start, it upgrades the store and builds a missing index.
-func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {
-	if err := each(dir, (*kv.Bolt).Walk); err != nil {
+// Check reads all of a stopped node's data. Like a start, it upgrades the store, builds a missing index and
+// mends what needs no peer. It fails if a record stays damaged.
+func Check(ctx context.Context, dir string, want Expect) (Report, error) {
+	r, err := checkUsable(ctx, dir, want)
+	if err == nil && r.Damage != nil && r.Damage.Lacks() {
+		return r, fmt.Errorf("%s. The node can start, and its peers return damaged records. Without peers, restore "+
+			"a backup or run `mir store accept-loss`", strings.Join(r.Damage.Lines(), "; "))
+	}
+	return r, err
+}
+
+// checkUsable is Check, but accepts all damage with which a node can run.
+func checkUsable(ctx context.Context, dir string, want Expect) (r Report, err error) {
+	if err := each(dir, (*kv.Bolt).Walk, besideLog...); err != nil {
 		return r, err
 	}
 	s, err := store.Open(filepath.Join(dir, filepath.Dir(LogFile)), store.Options{})
@@ -64,8 +89,12 @@ func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {
 	defer func() { err = errors.Join(err, s.Close()) }()
 	logs, _ := s.LogStatuses(0, s.Stats().Logs)
 	r.Records, r.Logs = s.Stats().LastSeq, len(logs)
-	if err := s.Check(ctx); err != nil {
+	found, err := s.Scrub(ctx)
+	if err != nil {
 		return r, err
+	}
+	if found.Lines() != nil {
+		r.Damage = &found
 	}
 	for _, receipt := range want.Receipts {
 		origin, _ := translog.NoteOrigin(receipt.Checkpoint)
@@ -75,15 +104,44 @@ func Check(ctx context.Context, dir string, want Expect) (r Report, err error) {
 				receipt.Index, origin)
 		}
 	}
+	own, err := want.ownLog(logs)
+	r.Origin, r.Entries = own.Origin, own.Size
+	return r, err
+}
+
+// AcceptLoss is [store.AcceptLoss] for a stopped node's data folder, or for the URL of its database. Of
+// the options it uses those that describe the database. The error is kv.ErrLocked if the node runs.
+func AcceptLoss(ctx context.Context, where string, o CopyOptions) (lost []string, _ error) {
+	var p place
+	defer p.close()
+	if err := p.connect(where, o); err != nil {
+		return nil, err
+	}
+	if p.server == nil {
+		if _, err := os.Stat(filepath.Join(where, LogFile)); err != nil {
+			return nil, err
+		}
+		return store.AcceptLoss(ctx, filepath.Join(where, filepath.Dir(LogFile)), store.Options{})
+	}
+	dir, err := os.MkdirTemp("", "mir-store-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+	shared := &store.SharedOptions{DB: func(name string) kv.Shared { return p.server.DB(name, 0) }}
+	return store.AcceptLoss(ctx, dir, store.Options{Shared: shared})
+}
+
+// ownLog returns the node's latest log, which its key must have signed. A node without a domain has none.
+func (want Expect) ownLog(logs []store.LogStatus) (store.LogStatus, error) {
 	if want.Origin.Domain == "" {
-		return r, nil
+		return store.LogStatus{}, nil
 	}
 	own, err := latestOf(logs, want.Origin)
 	if err != nil {
-		return r, err
+		return store.LogStatus{}, err
 	}
-	r.Origin, r.Entries = own.Origin, own.Size
-	return r, checkSigned(own, want.KeyPath)
+	return *own, checkSigned(own, want.KeyPath)
 }
 
 func latestOf(logs []store.LogStatus, node protocol.Origin) (latest *store.LogStatus, _ error) {
@@ -111,11 +169,25 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 	if err != nil || log.Checkpoint.Size == 0 {
 		return err
 	}
-	if signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier); err != nil ||
-		signed.Root != log.Checkpoint.Root {
+	signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier)
+	if (err != nil || signed.Root != log.Checkpoint.Root) && !nearlySigned(log, keyPath) {
 		return fmt.Errorf(
 			"the node's key did not sign the log %s: either the data belongs to another node, or the key was replaced",
 			log.Origin)
 	}
 	return nil
+}
+
+// nearlySigned reports whether a checkpoint is the key's, apart from damage that a start repairs.
+func nearlySigned(log *store.LogStatus, keyPath string) bool {
+	key, err := pemfile.ReadKey(keyPath)
+	if err != nil {
+		return false
+	}
+	signer, err := translog.NewSigner(log.Origin, key)
+	if err != nil {
+		return false
+	}
+	again, err := translog.SignCheckpoint(signer, log.Checkpoint.Size, log.Checkpoint.Root)
+	return err == nil && damage.SameNote(again.Note, log.Checkpoint.Note)
 }

@@ -41,7 +41,8 @@ func Open(file io.Reader, identities string) (io.Reader, error) {
 	return age.Decrypt(buffered, keys...)
 }
 
-// Unpack writes a backup's files into a new folder, and checks them.
+// Unpack writes a backup's files into a new folder, and checks them. Damage with which a node can run is
+// reported, and is no error.
 func Unpack(ctx context.Context, archive io.Reader, dir string, want Expect) (Report, error) {
 	if err := os.MkdirAll(filepath.Join(dir, filepath.Dir(LogFile)), 0o700); err != nil {
 		return Report{}, err
@@ -56,7 +57,7 @@ func Unpack(ctx context.Context, archive io.Reader, dir string, want Expect) (Re
 	if own := filepath.Join(dir, KeyFile); exists(own) {
 		want.KeyPath = own
 	}
-	return Check(ctx, dir, want)
+	return checkUsable(ctx, dir, want)
 }
 
 func unpack(ctx context.Context, compressed io.Reader, dir string) error {

@@ -108,6 +108,7 @@ var benchmarks = []struct {
 	{"disk", benchDisk},
 	{"history", benchHistory},
 	{"purge", benchPurge},
+	{"backup", benchBackup},
 	{"assertions", benchAssertions},
 	{"proofs", benchProofs},
 	{"similar", benchSimilar},

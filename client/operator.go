@@ -78,6 +78,11 @@ type Machine struct {
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
 	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
 
+	// Scrub is nil until the node has read all of its data since it started.
+	Scrub *Scrub `json:"scrub,omitzero"`
+	// ReclaimableBytes is the unused space in files that are mostly empty, and should be compacted.
+	ReclaimableBytes uint64 `json:"reclaimableBytes,omitzero"`
+
 	// Budgets is what domains have stored today. It is nil for a node that has no storage budgets.
 	Budgets *StorageBudgets `json:"budgets,omitzero"`
 
@@ -247,4 +252,10 @@ type SuspendedIssuers struct {
 func (o *Operator) SuspendAccount(ctx context.Context, account, reason string) (*SuspendedIssuers, error) {
 	return post[SuspendedIssuers](ctx, o.client, path("admin", "accounts", account, "suspend"),
 		map[string]string{"reason": reason})
+}
+
+// Scrub is the result of the last read of all of a node's data. Each backup is one.
+type Scrub struct {
+	Time   time.Time `json:"time"`
+	Damage []string  `json:"damage,omitempty"` // in words for the operator; it may have been repaired since
 }

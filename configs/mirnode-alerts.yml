@@ -19,9 +19,9 @@ groups:
         for: 0m
         annotations: {summary: "{{ $labels.origin }} showed two histories"}
       - alert: MirDamage
-        expr: mir_store_damaged_records > 0
+        expr: mir_store_damaged_records > 0 or mir_scrub_damage > 0
         for: 1h
-        annotations: {summary: "Damaged records have not been repaired"}
+        annotations: {summary: "The node's data has damage"}
       - alert: MirDiskLow
         expr: mir_disk_free_bytes < 0.1 * mir_disk_bytes
         for: 15m

@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/format/damage"
 	"mirnode/internal/view"
 	"mirnode/store/kv"
 )
@@ -18,43 +21,70 @@ import (
 // lastBackupName is a file in the data folder, whose time is that of the last backup.
 const lastBackupName = "last-backup"
 
-func (p *parts) writeBackup(ctx context.Context, w io.Writer, withKey bool) error {
-	if p.sharing.onDatabase() {
-		return ErrInDatabase
-	}
-	if p.store.OtherKey() {
-		return errors.New("the node's key is not the one that signed its log, so a restore would refuse this backup")
-	}
-	s := p.config.BackupSource()
-	s.Open = map[string]kv.DB{backup.LogFile: p.store.DB(), backup.AuditFile: p.audit.DB()}
+// databases returns the open databases of a node on files, by their names in a backup.
+func (p *parts) databases() map[string]kv.DB {
+	open := map[string]kv.DB{backup.LogFile: p.store.DB(), backup.AuditFile: p.audit.DB()}
 	if p.feed != nil {
-		s.Open[backup.FeedFile] = p.feed.DB()
+		open[backup.FeedFile] = p.feed.DB()
 	}
 	if p.accounts != nil {
-		s.Open[backup.AccountsFile] = p.accounts.DB()
+		open[backup.AccountsFile] = p.accounts.DB()
 	}
-	if !withKey {
-		s.KeyPath = ""
-	}
-	_, _ = p.audit.Publish(ctx) // so that all rows in the copy have their proof, if the log takes entries
-	err := s.Write(untilDone{ctx, w})
+	return open
+}
+
+// writeBackup writes a backup that the operator has asked for.
+func (p *parts) writeBackup(ctx context.Context, w io.Writer, withKey bool) error {
+	_, err := p.backUp(ctx, w, withKey)
 	if err == nil {
-		_ = os.WriteFile(filepath.Join(s.Dir, lastBackupName), nil, 0o600) // a full disk can still be backed up
+		p.noteBackup()
 	}
 	return err
 }
 
-// untilDone keeps a backup from holding up the node's stop.
-type untilDone struct {
-	ctx context.Context
-	w   io.Writer
+func (p *parts) noteBackup() {
+	_ = os.WriteFile(filepath.Join(p.config.DataDir, lastBackupName), nil, 0o600) // a full disk can still be backed up
 }
 
-func (u untilDone) Write(p []byte) (int, error) {
-	if err := u.ctx.Err(); err != nil {
-		return 0, err
+// backUp writes a backup that a restore would accept, and returns the damage in it.
+func (p *parts) backUp(ctx context.Context, w io.Writer, withKey bool) (found damage.Report, _ error) {
+	if p.sharing.onDatabase() {
+		return found, ErrInDatabase
 	}
-	return u.w.Write(p)
+	if p.store.OtherKey() {
+		return found, errors.New(
+			"the node's key is not the one that signed its log, so a restore would refuse this backup")
+	}
+	source := p.config.BackupSource()
+	source.Open = p.databases()
+	if !withKey {
+		source.KeyPath = ""
+	}
+	_, _ = p.audit.Publish(ctx) // so that all rows in the copy have their proof, if the log takes entries
+	data, err := p.scrubbedView(ctx, source)
+	if err != nil {
+		return found, err
+	}
+	free, _ := p.dataDisk()
+	return data.Damage, data.Write(ctx, w, free)
+}
+
+// scrubbedView checks the data for a backup. If that finds damage, the store first mends what it can.
+func (p *parts) scrubbedView(ctx context.Context, source backup.Source) (*backup.View, error) {
+	data, err := source.View(ctx, p.config.Expect())
+	if err == nil && data.Damage.Lines() == nil {
+		p.noteScrub(data.Damage, nil)
+		return data, nil
+	}
+	if err == nil {
+		data.Close()
+	}
+	_ = p.scrub(ctx) // the next view meets the same error
+	data, err = source.View(ctx, p.config.Expect())
+	if corrupt, damaged := errors.AsType[*kv.CorruptError](err); damaged { // perhaps of another file
+		p.noteScrub(damage.Report{}, corrupt)
+	}
+	return data, err
 }
 
 // The pauses between two looks at whether a scheduled backup is due.
@@ -82,16 +112,63 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 	}}}, nil
 }
 
+// keptDamaged is how many scheduled backups with damage are kept.
+const keptDamaged = 2
+
+// damagedSeries returns where the scheduled backups go that lack a record. They have a name and a
+// rotation of their own, so that they never push a whole backup out.
+func damagedSeries(whole backup.Folder) backup.Folder {
+	whole.Name += "-damaged"
+	return whole
+}
+
 func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
-	c := p.config.Backup
-	if _, last := folder.List(p.now()); p.now().Sub(last) < c.Every {
-		return nil
+	for _, series := range []backup.Folder{folder, damagedSeries(folder)} {
+		if _, last := series.List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
+			return nil
+		}
 	}
-	path, err := folder.Save(p.now(), func(w io.Writer) error { return p.writeBackup(ctx, w, true) })
-	if err == nil {
-		p.logger.Info("wrote a backup", "file", path)
-		err = folder.Prune(p.now(), c.Keep)
-	}
+	err := p.saveScheduled(ctx, folder)
 	p.backupFault.Store(&err)
 	return err
+}
+
+func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
+	var found damage.Report
+	write, incomplete := p.withSettings(func(w io.Writer) (err error) {
+		found, err = p.backUp(ctx, w, true)
+		return err
+	})
+	path, err := folder.Save(p.now(), write)
+	damaged := damagedSeries(folder)
+	if err == nil && found.Lacks() {
+		saved := path
+		path = filepath.Join(folder.Dir, strings.Replace(filepath.Base(saved), folder.Name, damaged.Name, 1))
+		err = os.Rename(saved, path)
+	}
+	if err != nil {
+		return err
+	}
+	p.noteBackup()
+	p.logger.Info("wrote a backup", "file", path)
+	if found.Lacks() {
+		return errors.Join(incomplete, damaged.Prune(p.now(), keptDamaged))
+	}
+	return errors.Join(incomplete, folder.Prune(p.now(), p.config.Backup.Keep), damaged.Prune(p.now(), 0))
+}
+
+// withSettings adds the settings and the secrets to a backup that is encrypted. The function that it
+// returns is worth using even after an error, because the data matters more.
+func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error, error) {
+	if len(p.config.Backup.Recipients) == 0 {
+		return write, nil
+	}
+	files, err := p.config.PresentRecovery()
+	if files != nil {
+		write = files.Before(write)
+	}
+	if err != nil {
+		return write, fmt.Errorf("it has the data, but not all of the settings and secrets: %w", err)
+	}
+	return write, nil
 }

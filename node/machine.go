@@ -13,6 +13,9 @@ func (p *parts) machine() client.Machine {
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
 	if p.sharing.onDatabase() {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
+	} else {
+		m.Scrub = p.scrubbed.Load()
+		m.ReclaimableBytes = p.reclaimableBytes()
 	}
 	m.DiskFree, m.DiskBytes = p.dataDisk()
 	m.Budgets, m.Witnesses = p.describeBudgets(), p.witnesses.status()

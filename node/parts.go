@@ -10,6 +10,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/audit"
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -79,8 +80,9 @@ type parts struct {
 	histories  sharedHistories
 	monitor    *discovery.Discoverer // see publishedKeys
 
-	backupFault atomic.Pointer[error] // of the last scheduled backup
-	keyMissing  atomic.Bool           // the domain did not publish the node's key when it was last asked
+	backupFault atomic.Pointer[error]        // of the last scheduled backup
+	scrubbed    atomic.Pointer[client.Scrub] // nil before the first scrub
+	keyMissing  atomic.Bool                  // the domain did not publish the node's key when it was last asked
 }
 
 // rows lists the parts in the order in which they are opened. They close in the reverse order.
@@ -118,6 +120,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "sharing", Open: p.openHistories, Role: view.Leader, Skip: noDomain},
 		{Name: "bulletin", Open: p.openBulletin, Role: view.Leader, Skip: !p.sharing.onDatabase()},
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},
+		{Name: "store", Open: p.openScrub, Skip: p.sharing.onDatabase()},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},
 		{Name: "api", Open: p.openAPI},
 	}

@@ -134,18 +134,21 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 		"Wrote the recovery file "+recovery)
 	s.env = append(s.env, "MIR_CONFIG="+settings)
 	n := start(1)
-	s.says(s.run("status"), recovery+" is up to date", "!not encrypted")
+	s.says(s.run("status"), recovery+" decrypts the backups", "!not encrypted")
+	copied := read(recovery) // only this first copy is kept
 	s.run("admin", "peer", "add", "peer.test")
-	s.says(s.run("status"), "the recovery file is out of date")
+	later := filepath.Join(machine, "blocked.txt")
+	s.must(os.WriteFile(later, []byte("spam.test\n"), 0o600))
+	s.must(os.WriteFile(settings, []byte(read(settings)+"\nblocklist: "+later+"\n"), 0o600))
+	s.says(s.run("status"), "!out of date")
 	said, _ := s.try("setup") // the node is not live
-	s.says(said, "Wrote the recovery file")
-	s.says(s.run("status"), recovery+" is up to date")
+	s.says(said, "!Wrote the recovery file")
 
 	kept := claim(t, "shop.test", 1)
 	submit(t, &child{url: n.URL()}, kept)
 	archive := strings.TrimSpace(s.run("backup", s.dir))
 	s.says(s.run("restore", archive, "--dry-run"), "the backup is good")
-	key, copied := read(masterKey), read(recovery)
+	key := read(masterKey)
 	s.must(n.stop(), os.RemoveAll(machine))
 	s.env = s.env[:len(s.env)-1]
 
@@ -154,7 +157,11 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 	said, _ = s.try("restore", archive, "--recovery", writeFile(t, "half", copied[:len(copied)-200]))
 	s.says(said, "damaged or incomplete")
 	asMailed := writeFile(t, "node.recovery", "\ufeff"+strings.ReplaceAll(copied, "\n", " \r\n"))
-	s.run("restore", archive, "--recovery", asMailed)
+	for _, year := range []string{"2020", "2999"} { // both sort after the newest backup
+		s.must(os.WriteFile(filepath.Join(s.dir, "node.test-scheduled-"+year+"0101T000000.000Z.tar.zst.age"), nil, 0o600))
+	}
+	s.says(s.run("restore", s.dir, "--recovery", asMailed), "The newest backup is "+archive, "!contains no settings")
+	s.says(read(later), "spam.test")
 	if info, err := os.Stat(masterKey); err != nil || info.Mode().Perm() != 0o600 || read(masterKey) != key {
 		t.Errorf("the master key was not restored as it was: %v, %v", info, err)
 	}

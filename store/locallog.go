@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/format/damage"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/signedfile"
@@ -76,26 +77,10 @@ func (s *Store) signCheckpoint(local *originLog) error {
 	}
 	again, err := translog.SignCheckpoint(s.options.Log.Signer, state.size, state.root)
 	if held := state.checkpoint.Note; err == nil &&
-		(state.size == 0 && held == nil || differing(held, again.Note) <= damagedBytes) {
+		(state.size == 0 && held == nil || damage.SameNote(held, again.Note)) {
 		state.checkpoint = again
 	}
 	return err
-}
-
-// damagedBytes is more than one changed byte of the file changes in a note.
-const damagedBytes = 4
-
-// differing counts the bytes that differ.
-func differing(a, b []byte) (n int) {
-	if len(a) != len(b) {
-		return max(len(a), len(b))
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			n++
-		}
-	}
-	return n
 }
 
 // StoppedError is why the local log takes no entries now, and what its operator can do, in words

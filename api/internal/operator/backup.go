@@ -11,6 +11,7 @@ import (
 // its loopback addresses.
 func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/zstd")
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // checking the data can take minutes
 	out := &patientWriter{w: w}
 	err := a.Backup(r.Context(), out, listenerOf(r) == unixSocket)
 	switch {

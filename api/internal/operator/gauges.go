@@ -194,6 +194,12 @@ func (a *API) machineMetrics() []prometheus.Collector {
 		return append(all, gauge("mir_leader", "1 in the process that leads a node on a database.",
 			func() float64 { return boolValue(a.machine().Leads) }))
 	}
+	scrub := func() *client.Scrub { return cmp.Or(a.machine().Scrub, &client.Scrub{}) }
+	all = append(all,
+		gauge("mir_scrub_timestamp_seconds", "When all data was last read; 0 if not since the start.",
+			func() float64 { return float64(max(0, scrub().Time.Unix())) }),
+		gauge("mir_scrub_damage", "1 if the last read of all data found damage.",
+			func() float64 { return boolValue(len(scrub().Damage) > 0) }))
 	return append(all, gauge("mir_backup_timestamp_seconds", "When the last backup was made; 0 for never.",
 		func() float64 { return float64(max(0, a.machine().LastBackup.Unix())) }))
 }

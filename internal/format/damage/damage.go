@@ -16,10 +16,10 @@ type Mark struct {
 
 // Report is what a read of all of a store has found. It has only damage with which a node can run.
 type Report struct {
-	Records       int // damaged records, which a peer can return
-	PrivateClaims int // damaged private claims, which only a backup has
+	Records       int `json:"records"`       // damaged records, which a peer can return
+	PrivateClaims int `json:"privateClaims"` // damaged private claims, which only a backup has
 	// Harmless describes damage by which nothing is lost, such as a page whose records have been mended.
-	Harmless []string
+	Harmless []string `json:"harmless,omitempty"`
 }
 
 // Lacks reports whether the store lacks something that an earlier copy of it may have.
@@ -37,4 +37,17 @@ func (r Report) Lines() (lines []string) {
 	count(r.Records, "record")
 	count(r.PrivateClaims, "private claim")
 	return append(lines, r.Harmless...)
+}
+
+// SameNote reports whether two signed notes differ by no more than one damaged byte of a file can
+// explain. A signature by another key differs in nearly all of its bytes.
+func SameNote(a, b []byte) bool {
+	const most = 4
+	differing := 0
+	for i := range min(len(a), len(b)) {
+		if a[i] != b[i] {
+			differing++
+		}
+	}
+	return len(a) == len(b) && differing <= most
 }

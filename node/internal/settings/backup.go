@@ -3,11 +3,14 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/format/recovery"
 )
 
 // Backup has the settings of scheduled backups.
@@ -69,4 +72,39 @@ func (c Effective) CheckRestored() error {
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
 		"to %d, or higher if the node has used that number before. Set origin.start_alone instead only if the node "+
 		"was stopped before the backup and never ran again", c.Origin.Epoch+1)
+}
+
+// notRecovered are the settings whose files a recovery file leaves out. An old copy of the first two
+// would do harm, and a certificate would have expired.
+var notRecovered = []string{"origin.signed_file", "ready_file", "tls.cert", "tls.key"}
+
+// Recovery reads the file with these settings and the files that they name, for a recovery file or an
+// encrypted backup. If only some of them can be read, it returns those along with the error.
+func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
+	paths := []string{settings}
+	if dir, err := filepath.Abs(c.DataDir); err == nil && c.Accounts.KeyFile == "" {
+		paths = append(paths, dir+".accounts-key")
+	}
+	for _, setting := range c.Settings() {
+		if setting.Unit == "FILE" && setting.Value() != "" && !slices.Contains(notRecovered, setting.Key) {
+			paths = append(paths, setting.Value())
+		}
+	}
+	for _, domain := range slices.Sorted(maps.Keys(c.Publish)) {
+		paths = append(paths, c.Publish[domain]...) // a public key among them names no file
+	}
+	return recovery.Collect(c.Domain, paths)
+}
+
+// PresentRecovery is Recovery for the settings as their file has them now, which the next start would
+// use. It returns nil for a node without such a file.
+func (c Effective) PresentRecovery() (*recovery.Recovery, error) {
+	if c.sources == nil {
+		return nil, nil
+	}
+	present, err := Load(*c.sources)
+	if err != nil { // a restore could not read them either
+		return nil, err
+	}
+	return present.Recovery(c.sources.File)
 }

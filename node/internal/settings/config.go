@@ -59,7 +59,8 @@ type Config struct {
 	Storage             Storage
 	Store               Store
 
-	unexpanded string // data_dir as written, if its ~ or $ is the name of a folder that has a store
+	unexpanded string   // data_dir as written, if its ~ or $ is the name of a folder that has a store
+	sources    *Sources // that Load has read; nil without a file
 }
 
 // TLS says where the certificate comes from.

@@ -37,6 +37,8 @@ func Load(s Sources) (Config, error) {
 		if err != nil {
 			return c, fmt.Errorf("configuration: %w", err)
 		}
+		s.File = file
+		c.sources = &s
 		if err := c.loadFile(file); err != nil {
 			return c, err
 		}

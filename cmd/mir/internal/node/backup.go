@@ -1,11 +1,13 @@
 package node
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,8 +15,10 @@ import (
 	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/recovery"
 	"mirnode/internal/moderation/restore"
 	"mirnode/node"
+	"mirnode/protocol"
 	"mirnode/store/kv"
 )
 
@@ -25,8 +29,8 @@ func NewBackupCommand() *cobra.Command {
 		Use:   "backup DIR",
 		Short: "Write a backup of a running or stopped node into a folder",
 		Long: "Writes the backup as one file, and prints its path. The file contains the node's private key, so\n" +
-			"encrypt it or protect it as well as the node. It does not contain the settings or the master\n" +
-			"key.",
+			"encrypt it or protect it as well as the node. Only an encrypted backup also contains the settings\n" +
+			"and the master key. The data is checked first, and the command fails if a restore would refuse it.",
 		Example: "  mir backup /var/backups/mirnode\n  mir backup /mnt/far --recipient age1…",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -35,7 +39,7 @@ func NewBackupCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			path, err := folder.Save(time.Now(), write)
+			path, err := folder.Save(time.Now(), withSettings(cmd, folder, write))
 			if errors.Is(err, kv.ErrLocked) {
 				return cli.Unreachable(cli.WithHint("the node is running, but its operator listener does not answer",
 					"Name it with --operator, or stop the node."))
@@ -77,7 +81,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 				"A node creates its data when it first starts. If this node has run before, check data_dir.")
 		}
 		complete(config.Domain, config.Backup.Recipients)
-		return config.BackupSource().Write, wrong
+		return func(w io.Writer) error { return backUpStopped(cmd, &config, w) }, wrong
 	}
 	if config, err := loadConfig(cmd); err == nil && !cli.NamesOperator(cmd) && len(config.Backup.Recipients) > 0 {
 		complete("", config.Backup.Recipients) // the node may not have read them yet
@@ -93,23 +97,57 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 			return operator.Explain(err)
 		}
 		_, err = io.Copy(w, body)
+		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
+			noteDamage(cmd, status.Machine.Scrub.Damage)
+		}
 		return errors.Join(err, body.Close())
 	}, err
+}
+
+func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer) error {
+	view, err := config.BackupSource().View(cmd.Context(), config.Expect())
+	if err != nil {
+		return err
+	}
+	noteDamage(cmd, view.Damage.Lines())
+	return view.Write(cmd.Context(), w, 0)
+}
+
+// withSettings adds the node's settings and secrets to a backup that is encrypted. They are read here,
+// because the operator's listener never hands them out.
+func withSettings(cmd *cobra.Command, folder backup.Folder, write func(io.Writer) error) func(io.Writer) error {
+	if len(folder.Recipients) == 0 {
+		return write
+	}
+	config, err := loadConfig(cmd)
+	if err != nil || cli.ConfigFile(cmd) == "" || cmp.Or(config.Domain, "node") != folder.Name {
+		cli.Note(cmd, "warning: this backup does not include the node's settings. Name their file with --config.")
+		return write
+	}
+	files, err := config.Recovery(cli.ConfigFile(cmd))
+	if err != nil {
+		cli.Note(cmd, "warning: this backup does not include all of the node's settings and secrets: %v", err)
+	}
+	if files == nil {
+		return write
+	}
+	return files.Before(write)
 }
 
 // NewRestoreCommand returns `mir restore`.
 func NewRestoreCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "restore FILE",
+		Use:   "restore FILE|DIR",
 		Short: "Check a backup, and replace a stopped node's data with it",
 		Long: "Checks the backup's checksums, each record against its log, each log's root, and the signature\n" +
 			"on the node's receipts. It then replaces the node's data, and keeps the previous files. The exit\n" +
-			"code is 1 if the backup fails a check.",
+			"code is 1 if the backup fails a check. Damaged records are reported, and peers return them later.\n" +
+			"Given a folder, the command restores the newest backup in it.",
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
 	}
 	cmd.Flags().String("identity", "", "the age key file, for an encrypted backup (default: the node's recovery file)")
-	cmd.Flags().String("recovery", "", "on a new machine: a recovery file, whose settings and keys are restored first")
+	cmd.Flags().String("recovery", "", "on a new machine: the recovery file; the settings and keys are then restored too")
 	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")
 	cmd.MarkFlagsMutuallyExclusive("recovery", "dry-run")
 	addCheckFlags(cmd)
@@ -117,7 +155,11 @@ func NewRestoreCommand() *cobra.Command {
 }
 
 func runRestore(cmd *cobra.Command, args []string) error {
-	file, err := os.Open(args[0])
+	path, err := chooseBackup(cmd, args[0])
+	if err != nil {
+		return err
+	}
+	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
@@ -136,6 +178,9 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		}
 		defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
 		report, err := backup.Unpack(cmd.Context(), archive, dir, want)
+		if report.Damage != nil && report.Damage.Lacks() {
+			return printReport(cmd, "the backup can be restored, but has damage", report, err)
+		}
 		return printReport(cmd, "the backup is good", report, err)
 	}
 	folder := restore.Folder(dir)
@@ -157,10 +202,40 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	return noteReview(cmd, folder)
 }
 
-// openBackup decrypts a backup. With --recovery it then restores the files in the recovery file, which
-// has proved by then to belong to an encrypted backup.
+// backupName matches the name of a backup, whose time sorts as text.
+var backupName = regexp.MustCompile(`^[^.].*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
+
+// chooseBackup returns the path of a file, or that of the newest backup in a folder. It skips backups
+// that a wrong clock has dated in the future.
+func chooseBackup(cmd *cobra.Command, path string) (string, error) {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return path, nil //nolint:nilerr // opening the file says what is wrong
+	}
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return "", err
+	}
+	var newest, newestTime string
+	future := time.Now().Add(protocol.ClockSkew).UTC().Format("20060102T150405")
+	for _, entry := range entries {
+		switch match := backupName.FindStringSubmatch(entry.Name()); {
+		case match == nil:
+		case match[1] > future:
+			cli.Note(cmd, "warning: %s is dated in the future, and is skipped.", entry.Name())
+		case match[1] > newestTime:
+			newest, newestTime = filepath.Join(path, entry.Name()), match[1]
+		}
+	}
+	if newest == "" {
+		return "", cli.WithHint("there is no backup in "+path, "If you have renamed the backup, name the file itself.")
+	}
+	cli.Note(cmd, "The newest backup is %s.", newest)
+	return newest, nil
+}
+
+// openBackup decrypts a backup. With --recovery it then restores the settings and the secrets.
 func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
-	var given *recovery
+	var given *recovery.Recovery
 	if path := cli.Flag(cmd, "recovery"); path != "" {
 		if given, err = readRecovery(path); err != nil {
 			return nil, err
@@ -169,23 +244,33 @@ func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
 	var identities []byte
 	switch path := cli.Flag(cmd, "identity"); {
 	case path != "":
-		if identities, err = cli.ReadText(cmd, path, maxRecoveryBytes); err != nil {
+		if identities, err = cli.ReadText(cmd, path, recovery.MaxBytes); err != nil {
 			return nil, err
 		}
 	case given != nil:
-		identities = []byte(given.key.String())
+		identities = []byte(given.Key.String())
 	case cli.ConfigFile(cmd) != "":
 		identities, _ = os.ReadFile(recoveryPath(cli.ConfigFile(cmd))) // the backup may need none
 	}
-	archive, err := backup.Open(file, string(identities))
+	buffered := bufio.NewReader(file)
+	start, _ := buffered.Peek(len("age-"))
+	encrypted := string(start) == "age-"
+	archive, err := backup.Open(buffered, string(identities))
 	switch {
 	case errors.Is(err, backup.ErrEncrypted):
 		return nil, cli.WithHint(err.Error(),
 			"Name your recovery file with --recovery FILE, or the file that age-keygen created with --identity FILE.")
 	case err != nil:
 		return nil, cli.Rejected(err)
-	case given != nil:
-		return archive, given.install(cmd)
+	case given == nil:
+		return archive, nil
+	case !encrypted:
+		return archive, installRecovery(cmd, given, nil)
 	}
-	return archive, nil
+	decrypted := bufio.NewReader(archive)
+	ofBackup, err := recovery.FromBackup(decrypted)
+	if err != nil {
+		return nil, cli.Rejected(err)
+	}
+	return decrypted, installRecovery(cmd, given, ofBackup)
 }

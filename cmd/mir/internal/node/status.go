@@ -120,13 +120,16 @@ func (s *screen) checks() {
 				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
 		}
 		if check.Detail != "" {
-			s.needs(check.Detail, "%s", s.mend(check.Name))
+			s.needs(check.Detail, "%s", s.mend(check.Name, check.Detail))
 		}
 	}
 }
 
 // mend says what to do about a check that fails.
-func (s *screen) mend(check string) string {
+func (s *screen) mend(check, detail string) string {
+	if (check == "store" || check == "coverage") && strings.Contains(detail, "damage") {
+		return damageHint
+	}
 	if check == "coverage" && s.restoreLostRecords() {
 		return "The restore may have lost records. Ask your issuers to sign again what they signed after the backup. " +
 			acknowledgeHint
@@ -256,6 +259,24 @@ func (s *screen) machine() {
 	}
 	if !m.Database {
 		s.backups()
+		s.files()
+	}
+}
+
+const damageHint = "Check the disk. Peers return damaged records by themselves. The manual has the other steps: " +
+	"/manual/guides/runbooks#damaged-data"
+
+// files shows what the last scrub has found, and whether the files should be compacted.
+func (s *screen) files() {
+	if scrub := s.Machine.Scrub; scrub != nil {
+		s.Addf("scrub", "all data was read %s ago", roughly(max(0, s.Node.Time.Sub(scrub.Time))))
+		if len(scrub.Damage) > 0 {
+			s.needs("the last scrub found damage: "+strings.Join(scrub.Damage, "; "), damageHint)
+		}
+	}
+	if unused := s.Machine.ReclaimableBytes; unused > 0 {
+		s.needs("the node's files contain "+inBytes(unused)+" of unused space, which makes backups slower",
+			"Stop the node, and run: mir store compact")
 	}
 }
 
@@ -274,7 +295,7 @@ func (s *screen) backups() {
 	switch {
 	case m.BackupError != "":
 		s.needs("the scheduled backup failed: "+m.BackupError,
-			"Check the backup.dir setting and its folder. Until it works, run: mir backup DIR")
+			"Unless the data is damaged, check the backup.dir setting and its folder. Until it works, run: mir backup DIR")
 	case every == 0 && age > 7*day:
 		s.needs("there has been no backup in the last week", "Set backup.dir, or run: mir backup DIR")
 	case every > 0 && age > 2*every && s.UptimeSeconds > 60:

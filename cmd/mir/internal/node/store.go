@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -40,13 +41,65 @@ func NewStoreCommand() *cobra.Command {
 	}
 	addCheckFlags(check)
 	cli.AddConfigFlag(compact)
-	return cli.Group("store", "Maintain a node's data", check, compact, newCopyCommand())
+	return cli.Group("store", "Maintain a node's data", check, compact, newCopyCommand(), newAcceptLossCommand())
+}
+
+func newAcceptLossCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "accept-loss",
+		Short: "Give up a stopped node's damaged records and state, so that it can go on without them",
+		Long: "Use this only if neither a peer nor a backup has the data. It lists what it gives up, and cannot be\n" +
+			"undone. A lost revocation, denial or block no longer applies until somebody repeats it.",
+		Args: cobra.NoArgs,
+		RunE: runAcceptLoss,
+	}
+	cli.AddConfigFlag(cmd)
+	return cmd
+}
+
+func runAcceptLoss(cmd *cobra.Command, _ []string) error {
+	c, err := loadConfig(cmd)
+	if err != nil {
+		return err
+	}
+	if _, err := becomeOwner("", c.DataDir); err != nil {
+		return err
+	}
+	database := backup.CopyOptions{Synchronous: c.Store.Synchronous, NeverPromoted: c.Store.NeverPromoted}
+	lost, err := backup.AcceptLoss(cmd.Context(), cmp.Or(c.Store.URL, c.DataDir), database)
+	for _, what := range lost {
+		cli.Note(cmd, "Gave up %s.", what)
+	}
+	switch {
+	case err != nil:
+		return storeFailure(err)
+	case cli.WantsJSON(cmd):
+		return cli.PrintJSON(cmd, map[string][]string{"lost": append([]string{}, lost...)})
+	case len(lost) == 0:
+		return cli.Print(cmd, "Nothing had to be given up.\n")
+	}
+	return cli.Print(cmd, "The node can go on. Have any lost revocations, denials and blocks repeated.\n")
+}
+
+func noteDamage(cmd *cobra.Command, lines []string) {
+	for _, line := range lines {
+		cli.Note(cmd, "warning: %s", line)
+	}
 }
 
 func runCompact(cmd *cobra.Command, _ []string) error {
 	dir, _, err := asOwner(cmd)
 	if err != nil {
 		return err
+	}
+	switch view, err := (backup.Source{Dir: dir}).View(cmd.Context(), backup.Expect{}); {
+	case err == nil:
+		view.Close()
+		noteDamage(cmd, view.Damage.Lines())
+	case errors.Is(err, kv.ErrLocked), errors.Is(err, fs.ErrNotExist), cmd.Context().Err() != nil:
+		return storeFailure(err)
+	default: // erased records can be removed all the same
+		cli.Note(cmd, "warning: %v", err)
 	}
 	before := sizeOf(dir)
 	if err := backup.Compact(dir); err != nil {
@@ -123,6 +176,9 @@ func storeFailure(err error) error {
 }
 
 func printReport(cmd *cobra.Command, done string, r backup.Report, err error) error {
+	if err == nil && r.Damage != nil {
+		noteDamage(cmd, r.Damage.Lines())
+	}
 	switch {
 	case err != nil:
 		return storeFailure(err)

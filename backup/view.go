@@ -1,0 +1,173 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"time"
+
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/format/damage"
+	"mirnode/store"
+	"mirnode/store/kv"
+)
+
+// View is one moment of a node's data, which a restore would accept. The files of a running node cannot
+// reuse their pages while it is open, so write or close it soon. It is for one goroutine.
+type View struct {
+	// Damage is what is damaged in the data. A node can run with it.
+	Damage damage.Report
+
+	source  Source
+	files   map[string]kv.Snapshot
+	release []func()
+}
+
+// View reads all of the data, and checks it as a restore would, except for want.Receipts. It changes
+// nothing. The error is kv.ErrLocked if another process has the databases open.
+func (s Source) View(ctx context.Context, want Expect) (*View, error) {
+	v := &View{source: s, files: make(map[string]kv.Snapshot)}
+	if err := v.open(); err != nil {
+		v.Close()
+		return nil, err
+	}
+	if err := v.check(ctx, want); err != nil {
+		v.Close()
+		return nil, fmt.Errorf("a restore would refuse this data: %w", err)
+	}
+	return v, nil
+}
+
+func (v *View) open() error {
+	if path := v.source.KeyPath; path != "" {
+		key, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		v.files[KeyFile] = bytes.NewReader(key)
+	}
+	for _, name := range databases {
+		db := v.source.Open[name]
+		if db == nil {
+			bolt, err := openIfThere(v.source.Dir, name)
+			if err != nil {
+				return err
+			}
+			if bolt == nil {
+				continue
+			}
+			v.release = append(v.release, func() { _ = bolt.Close() }) // it is only read
+			db = bolt
+		}
+		err := db.Begin(func(tx kv.Tx) error {
+			v.release = append(v.release, func() { db.End(tx) })
+			v.files[name] = tx.(kv.Snapshot)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (v *View) check(ctx context.Context, want Expect) (err error) {
+	for _, name := range besideLog {
+		if file, there := v.files[name].(interface{ CheckPages() error }); there {
+			if err := file.CheckPages(); err != nil {
+				return err
+			}
+		}
+	}
+	var logs []store.LogStatus
+	if v.Damage, logs, err = store.Inspect(ctx, v.files[LogFile].(kv.Tx)); err != nil {
+		return err
+	}
+	_, err = want.ownLog(logs)
+	return err
+}
+
+// Close ends the view. A second call does nothing.
+func (v *View) Close() {
+	for _, release := range slices.Backward(v.release) {
+		release()
+	}
+	v.release = nil
+}
+
+const (
+	// A destination that reads straight from a view has this long, and a second for each directRate bytes.
+	directPatience = 10 * time.Minute
+	directRate     = 5 << 20
+)
+
+var errSlow = errors.New("the destination is too slow, and the node's disk has no room to keep the backup meanwhile")
+
+// Write writes the backup, and closes the view. free is the number of free bytes in the data folder. If
+// the data fits there twice, the backup waits in a temporary file, so w may be as slow as it likes.
+// Otherwise the backup of a running node fails after ten minutes and a second for each 5 MiB.
+func (v *View) Write(ctx context.Context, w io.Writer, free uint64) error {
+	defer v.Close()
+	w = untilDone{ctx, w}
+	if len(v.source.Open) == 0 { // nobody writes, so the view costs nothing
+		return pack(w, v.files)
+	}
+	var size int64
+	for _, file := range v.files {
+		size += file.Size()
+	}
+	if free/2 > uint64(size) {
+		if spool, err := os.CreateTemp(v.source.Dir, atomicfile.Unfinished); err == nil {
+			return errors.Join(v.writeThrough(ctx, spool, w), spool.Close())
+		}
+	}
+	return v.writeWithin(directPatience+time.Duration(size/directRate)*time.Second, w)
+}
+
+func (v *View) writeThrough(ctx context.Context, spool *os.File, w io.Writer) error {
+	if err := os.Remove(spool.Name()); err != nil { // so that a crash leaves nothing
+		return err
+	}
+	if err := pack(untilDone{ctx, spool}, v.files); err != nil {
+		return err
+	}
+	v.Close()
+	if _, err := spool.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	_, err := io.Copy(w, spool)
+	return err
+}
+
+// writeWithin closes the view when the time is up, even if w hangs.
+func (v *View) writeWithin(limit time.Duration, w io.Writer) error {
+	out, in := io.Pipe()
+	defer time.AfterFunc(limit, func() { in.CloseWithError(errSlow) }).Stop()
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		defer v.Close()
+		in.CloseWithError(pack(in, v.files))
+	}()
+	_, err := io.Copy(w, out)
+	out.CloseWithError(err)
+	<-closed
+	return err
+}
+
+// untilDone keeps a backup from holding up the node's stop.
+type untilDone struct {
+	ctx context.Context
+	w   io.Writer
+}
+
+func (u untilDone) Write(p []byte) (int, error) {
+	if err := u.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return u.w.Write(p)
+}

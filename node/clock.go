@@ -1,0 +1,19 @@
+package node
+
+import (
+	"fmt"
+
+	"mirnode/store"
+)
+
+// clockInDoubt returns why the node must neither log nor delete anything on its own initiative now. Its
+// peers disagree with its clock, or have not been heard since the start.
+func (p *parts) clockInDoubt() error {
+	if p.federation == nil || len(p.config.Peers.Domains) == 0 {
+		return p.clocks.Disputed()
+	}
+	if !p.clocks.Compared() && p.store.Ready() != nil { // an open log has stopped waiting for peers
+		return fmt.Errorf("%w: no peer has shown its clock yet", store.ErrNotConfirmed)
+	}
+	return p.clocks.Disputed()
+}
