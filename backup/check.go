@@ -180,7 +180,7 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 
 // nearlySigned reports whether a checkpoint is the key's, apart from damage that a start repairs.
 func nearlySigned(log *store.LogStatus, keyPath string) bool {
-	key, err := pemfile.ReadKey(keyPath)
+	key, err := pemfile.ReadPrivateKey(keyPath)
 	if err != nil {
 		return false
 	}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/backup"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -28,8 +29,8 @@ import (
 // keys on disk; and a mirror of other.example with 10 entries, of which 9 are processed. Each later
 // release opened the folder of the one before, appended its claims.txt, and erased the first of
 // them. 3bf0a541 flushed the index after its third claim, and also added private.txt and a key's
-// revocation.
-var releases = []string{"e69e753", "d074ff23", "3bf0a541"}
+// revocation. a419a0c0 flushed in the same way, and added a content code.
+var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0"}
 
 // released unpacks the folder of the first release.
 func released(t *testing.T) (dir string) { return folderOf(t, releases[0]) }
@@ -75,7 +76,7 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		t.Fatal(err)
 	}
 	age := slices.Index(releases, release)
-	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40}[age] {
+	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46}[age] {
 		t.Errorf("the local log has %d entries", local.Size)
 	}
 	checkFirstRelease(t, s)
@@ -97,10 +98,13 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 			t.Errorf("%d claims of %s are listed, want %d", len(found), later, len(list)-1)
 		}
 	}
-	if release != "3bf0a541" {
+	if age >= 3 {
+		wantSimilar(t, s, 1)
+	}
+	if age < 2 {
 		return
 	}
-	private := claimsIn(t, release, "private.txt")[0]
+	private := claimsIn(t, "3bf0a541", "private.txt")[0]
 	if held, err := s.PrivateClaim(t.Context(), "shop", private.SigHash()); err != nil || !bytes.Equal(held.Raw, private.Raw()) {
 		t.Errorf("the private claim: %+v, %v", held, err)
 	}
@@ -182,13 +186,33 @@ func TestFoldersOfAllReleasesOpenWhole(t *testing.T) {
 				t.Fatal(err)
 			}
 			if strings.Count(log.String(), "level=WARN") != strings.Count(log.String(), "building") ||
-				!strings.Contains(log.String(), "the format of an earlier release") {
-				t.Errorf("the start must rebuild the index, and warn of nothing else: %s", log.String())
+				strings.Contains(log.String(), "the format of an earlier release") == (release == "a419a0c0") {
+				t.Errorf("the start must rebuild an index of an earlier format, and warn of nothing else: %s", log.String())
 			}
 			if err := os.Remove(filepath.Join(dir, "index.db")); err != nil { // all of it follows from the log
 				t.Fatal(err)
 			}
 			checkRelease(t, open(t, dir, withLog(store.Options{})), release)
+		})
+	}
+}
+
+// A backup has a release's log.db as it is, so that the release can still read the folder afterwards.
+func TestBackupsOfAllReleasesRestore(t *testing.T) {
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			dir := t.TempDir()
+			succeed(t, os.Rename(folderOf(t, release), filepath.Join(dir, "store")))
+			before := readFile(t, filepath.Join(dir, backup.LogFile))
+			var archive bytes.Buffer
+			succeed(t, backup.Source{Dir: dir}.Write(&archive))
+			if !bytes.Equal(readFile(t, filepath.Join(dir, backup.LogFile)), before) {
+				t.Error("the backup has changed log.db")
+			}
+			if report, _, err := backup.Restore(t.Context(), &archive, dir, backup.Expect{}); err != nil || report.Damage != nil {
+				t.Fatalf("Restore() finds %+v, %v, want no damage", report.Damage, err)
+			}
+			checkRelease(t, open(t, filepath.Join(dir, "store"), withLog(store.Options{})), release)
 		})
 	}
 }

@@ -1,0 +1,284 @@
+package store_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/backup"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/iscc"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/store/kv"
+)
+
+// specimen is a closed store with every kind of record, a mirror and some state.
+type specimen struct {
+	files   map[string][]byte
+	records map[[32]byte]protocol.Record // what a peer has
+	right   map[string]string            // the answers
+}
+
+func newSpecimen(t *testing.T) *specimen {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "store")
+	s := open(t, dir, withLog(store.Options{}))
+	p := &specimen{files: make(map[string][]byte), records: make(map[[32]byte]protocol.Record)}
+	other := newOtherLog("other.example")
+	other.add(claims(t, 0, 40)...)
+	own := append(everyKind(t), claims(t, 30, 60)...)
+	for _, r := range own {
+		appendRecords(t, s, r)
+	}
+	other.mirror(t, s)
+	other.process(t, s, store.Held)
+	for _, r := range append(own, claims(t, 0, 30)...) {
+		p.records[r.RecordHash()] = r
+	}
+	for i := range 9 {
+		succeed(t, s.PutState(t.Context(), "accounts", fmt.Sprint("issuer ", i), fmt.Appendf(nil, "the API keys of issuer %d", i)))
+	}
+	p.right = p.ask(t, s)
+	succeed(t, s.FlushIndex(t.Context()), s.Close(), backup.Compact(filepath.Dir(dir))) // so most damage hits data
+	for _, name := range []string{"log.db", "index.db"} {
+		data := readFile(t, filepath.Join(dir, name))
+		p.files[name] = data[:min(len(data), (usedPages(data)+8)*4096)]
+	}
+	return p
+}
+
+func succeed(t testing.TB, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// damaged returns the folder of a copy of the store, in whose log.db something has changed.
+func (p *specimen) damaged(t *testing.T, withIndex bool, change func(log []byte)) string {
+	t.Helper()
+	dir, log := filepath.Join(t.TempDir(), "store"), bytes.Clone(p.files["log.db"])
+	change(log)
+	succeed(t, os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "log.db"), log, 0o600))
+	if withIndex {
+		succeed(t, os.WriteFile(filepath.Join(dir, "index.db"), p.files["index.db"], 0o600))
+	}
+	return dir
+}
+
+// incomplete stands for an answer that fails, or that the store's mark makes partial.
+const incomplete = "incomplete"
+
+// ask puts every kind of question to a store. Lists come first, since they can hide a missing record.
+func (p *specimen) ask(t *testing.T, s *store.Store) map[string]string {
+	ctx, answers := t.Context(), make(map[string]string)
+	before := s.DamageMark()
+	var lines []string
+	note := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	answer := func(question string, err error) {
+		slices.Sort(lines)
+		answers[question] = strings.Join(lines, "\n")
+		after := s.DamageMark()
+		marked := before.Others || before.Claims && strings.HasPrefix(question, "claim") || after.Found != before.Found
+		if marked || err != nil && !errors.Is(err, store.ErrNotFound) {
+			answers[question] = incomplete
+		}
+		before, lines = after, nil
+	}
+	for artifact := range 3 {
+		_, err := s.VisitArtifact(ctx, artifactOf(artifact), store.ArtifactQuery{}, func(a *store.AssertionState) {
+			note("%s", summary(a))
+		})
+		answer(fmt.Sprint("file ", artifact), err)
+	}
+	for _, kind := range protocol.DeclaredKinds() {
+		answer(string(kind), s.EachDeclaration(ctx, kind, func(d store.LoggedDeclaration) error {
+			byTerm, err := s.Declarations(ctx, kind, d.Terms()[0], 0, 9)
+			note("%x %d", d.RecordHash(), len(byTerm))
+			return err
+		}))
+	}
+	near, err := s.NearCodes(ctx, &iscc.Query{Whole: looks})
+	for _, code := range near {
+		note("%x %d", code.Artifact, code.Distance)
+	}
+	answer("similar files", err)
+	_, issuer, err := s.Issuer(ctx, issuerOf(home.Domain, 0))
+	note("%s", issuer.Raw)
+	answer("issuer", err)
+	state, err := s.State("accounts")
+	note("%s", state)
+	answer("state", err)
+	_, err = s.Visit(ctx, store.Query{Domain: "shop.example.com", Limit: 99}, func(r *store.Record) { note("%x", r.RecordHash) })
+	answer("claims", err)
+	for hash, record := range p.records {
+		held, err := s.Record(ctx, hash)
+		note("%s", held.Raw)
+		for _, position := range held.Positions {
+			note("%v", position)
+		}
+		answer(fmt.Sprintf("%s %x", record.Kind(), hash), err)
+	}
+	return answers
+}
+
+// check compares a store's answers with the right ones.
+func (p *specimen) check(t *testing.T, s *store.Store, when string, mayBeIncomplete bool) {
+	t.Helper()
+	for question, got := range p.ask(t, s) {
+		if want := p.right[question]; got != want && (got != incomplete || !mayBeIncomplete) {
+			t.Fatalf("%s, the answer about %s is\n%s\nwant\n%s", when, question, got, want)
+		}
+	}
+}
+
+// heal does what a mirror does with a peer in reach.
+func (p *specimen) heal(t *testing.T, s *store.Store) {
+	t.Helper()
+	damaged, err := s.Damaged(t.Context(), len(p.records))
+	succeed(t, err)
+	for _, one := range damaged {
+		succeed(t, s.Mend(t.Context(), p.records[one.Hash], store.Provenance{}))
+	}
+}
+
+// restoredCopy backs up an open store, and returns the folder of the restored one.
+func restoredCopy(t *testing.T, s *store.Store) (string, backup.Report) {
+	t.Helper()
+	var archive bytes.Buffer
+	dir := t.TempDir()
+	succeed(t, backup.Source{Dir: dir, Open: map[string]kv.DB{backup.LogFile: s.DB()}}.Write(&archive))
+	report, _, err := backup.Restore(t.Context(), &archive, dir, backup.Expect{})
+	succeed(t, err)
+	return filepath.Join(dir, "store"), report
+}
+
+// rot changes a bit, a run of bytes or a page. loss_test.go has the file's two headers.
+func rot(seed uint64, log []byte) {
+	random := rand.New(rand.NewPCG(seed, 4))
+	at := 0
+	for at == 0 || !slices.ContainsFunc(log[at:at+8], func(b byte) bool { return b != 0 }) { // not in unused space
+		at = 2*4096 + random.IntN(len(log)-2*4096-64)
+	}
+	switch seed % 3 {
+	case 0:
+		log[at] ^= 1 << random.IntN(8)
+	case 1:
+		for i := range 2 + random.IntN(62) {
+			log[at+i] = byte(random.Uint32())
+		}
+	default:
+		clear(log[at/4096*4096:][:4096])
+	}
+}
+
+func TestRandomDamageIsNeverSilent(t *testing.T) {
+	testtier.Long(t)
+	p, options := newSpecimen(t), withLog(store.Options{})
+	if slices.Contains(slices.Collect(maps.Values(p.right)), incomplete) {
+		t.Fatalf("the answers of a whole store are %v, want none that is incomplete", p.right)
+	}
+	var healed, refused int
+	for seed := range rounds(36, 900) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			dir := p.damaged(t, seed%2 == 0, func(log []byte) { rot(seed, log) })
+			s, err := store.Open(dir, options)
+			if err == nil {
+				defer s.Close()
+				if seed%4 < 2 { // otherwise the scrub alone has to find the damage
+					p.check(t, s, "after the damage", true)
+				}
+				_, err = s.Scrub(t.Context())
+			}
+			if err != nil { // only an earlier backup helps, so no new one may take its place
+				refused++
+				if s != nil {
+					p.check(t, s, "after the scrub has failed", true)
+					succeed(t, s.Close())
+				}
+				if (backup.Source{Dir: filepath.Dir(dir)}).Write(new(bytes.Buffer)) == nil {
+					t.Errorf("a backup succeeds, although the store fails with: %v", err)
+				}
+				return
+			}
+			p.heal(t, s)
+			restored, _ := restoredCopy(t, s)
+			p.check(t, open(t, restored, options), "after healing and a restore", false)
+			succeed(t, s.Close(), backup.Compact(filepath.Dir(dir)))
+			p.check(t, open(t, dir, options), "after healing and a compaction", false)
+			healed++
+		})
+	}
+	if t.Logf("%d stores were healed, and %d need a backup", healed, refused); healed < refused {
+		t.Error("want most stores to be healed")
+	}
+}
+
+// overwrite returns a change that damages the end of a text beyond what a checksum mends.
+func overwrite(t *testing.T, text []byte) func([]byte) {
+	return func(log []byte) {
+		if !bytes.Contains(log, text) {
+			t.Fatalf("log.db does not contain %q", text)
+		}
+		copy(log, bytes.ReplaceAll(log, text, append(bytes.Clone(text[:len(text)-6]), "rotten"...)))
+	}
+}
+
+func TestDamageIsKnownUntilItIsMendedOrGivenUp(t *testing.T) {
+	testtier.Long(t)
+	p, options := newSpecimen(t), withLog(store.Options{})
+	stopsClaims := []protocol.Kind{
+		protocol.KindKeyRevocation, protocol.KindKeyCompromise, protocol.KindErasureRequest, protocol.KindDecision,
+	}
+	for _, record := range everyKind(t)[1:] { // a claim is not stored as text
+		t.Run(string(record.Kind()), func(t *testing.T) {
+			dir := p.damaged(t, false, overwrite(t, record.Raw()))
+			s := open(t, dir, options)
+			succeed(t, s.FlushIndex(t.Context())) // from now on, no start and no list reads the record
+			s = reopen(t, s, dir, options)
+			if mark := s.DamageMark(); !mark.Others {
+				t.Errorf("after a restart the mark is %+v, want it to show the damage", mark)
+			}
+			_, err := s.AppendClaim(t.Context(), made{id: 99, domain: "new.example"}.claim(t), store.Provenance{})
+			if want := slices.Contains(stopsClaims, record.Kind()); errors.As(err, new(*store.StoppedError)) != want {
+				t.Errorf("AppendClaim() = %v, want a refusal: %t", err, want)
+			}
+			restored, report := restoredCopy(t, s)
+			if report.Damage == nil || report.Damage.Records != 1 {
+				t.Errorf("the restore reports %+v, want one damaged record", report.Damage)
+			}
+			appendRecords(t, s, record)
+			p.check(t, s, "after the record was submitted again", false)
+
+			lost, err := store.AcceptLoss(t.Context(), restored, store.Options{})
+			if err != nil || len(lost) != 1 || !strings.Contains(lost[0], string(record.Kind())) {
+				t.Fatalf("AcceptLoss() = %q, %v, want the record's kind", lost, err)
+			}
+			s = open(t, restored, options)
+			mustAppend(t, s, made{id: 100}.claim(t))
+			if answers := p.ask(t, s); slices.Contains(slices.Collect(maps.Values(answers)), incomplete) {
+				t.Errorf("after AcceptLoss the answers are %.20q, want none that is incomplete", answers)
+			}
+		})
+	}
+}
+
+func TestDamagedStateFailsTheCheckUntilItIsGivenUp(t *testing.T) {
+	dir := newSpecimen(t).damaged(t, true, overwrite(t, []byte("the API keys of issuer 4")))
+	if _, err := backup.Check(t.Context(), filepath.Dir(dir), backup.Expect{}); !strings.Contains(fmt.Sprint(err), "accept-loss") {
+		t.Errorf("Check() = %v, want an error that names the way on", err)
+	}
+	lost, err := backup.AcceptLoss(t.Context(), filepath.Dir(dir), backup.CopyOptions{})
+	succeed(t, err)
+	if state, err := open(t, dir, store.Options{}).State("accounts"); len(state) != 8 || len(lost) != 1 || err != nil {
+		t.Errorf("after giving up %q, State() = %q, %v, want the other 8 values", lost, state, err)
+	}
+}
