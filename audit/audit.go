@@ -72,6 +72,8 @@ type Options struct {
 	RootEvery time.Duration    // how long a row waits for a public root; default DefaultRootEvery
 	Logger    *slog.Logger     // default: none
 	Now       func() time.Time // default time.Now
+	// Clock returns an error while Now may be wrong. No root is due then, and no row expires. It may be nil.
+	Clock func() error
 }
 
 // Log is an access log.
@@ -225,8 +227,11 @@ func (l *Log) run(ctx context.Context) {
 	l.flush(true)
 }
 
-// upkeep logs a root that is due, and deletes old rows. It reports whether there are more of those.
+// upkeep logs a root that is due, and deletes old rows. It reports whether work is left.
 func (l *Log) upkeep(ctx context.Context) (more bool) {
+	if l.o.Clock != nil && l.o.Clock() != nil {
+		return true
+	}
 	if l.rootDue() {
 		if _, err := l.publish(ctx); err != nil && ctx.Err() == nil {
 			l.o.Logger.Warn("the root of the access log has not been added to the node's log yet", "error", err)

@@ -24,15 +24,23 @@ import (
 // world is an access log, the public log beside it, and their clock.
 type world struct {
 	*audit.Log
-	t     *testing.T
-	path  string
-	ahead atomic.Int64
+	t       *testing.T
+	path    string
+	ahead   atomic.Int64
+	doubted atomic.Bool // peers disagree with the clock
 
 	mu    sync.Mutex
 	roots []store.AuditRoot
 }
 
 func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+
+func (w *world) clock() error {
+	if w.doubted.Load() {
+		return store.ErrNotConfirmed
+	}
+	return nil
+}
 
 func (w *world) AppendAuditRoot(_ context.Context, root translog.Hash) (store.AuditRoot, error) {
 	w.mu.Lock()
@@ -61,7 +69,7 @@ func inWorld(t *testing.T, test func(*testing.T, *world)) {
 
 func (w *world) open() {
 	var err error
-	w.Log, err = audit.Open(audit.Options{Path: w.path, Node: "node.example", Public: w, Now: w.now})
+	w.Log, err = audit.Open(audit.Options{Path: w.path, Node: "node.example", Public: w, Now: w.now, Clock: w.clock})
 	w.must(err)
 }
 
@@ -169,6 +177,22 @@ func TestDeletedRows(t *testing.T) {
 		w.add(1, audit.Row{Issuer: "a"})
 		if w.pass(25 * time.Hour); parsed(w.proved(1)[0]).Event.Sequence != 605 {
 			t.Error("the tree began anew")
+		}
+	})
+}
+
+func TestADoubtedClockDeletesAndLogsNothing(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.doubted.Store(true)
+		w.add(3, audit.Row{Issuer: "a"})
+		w.pass(2 * audit.DefaultKeep)
+		if rows := w.read(audit.Query{Of: []string{"a"}}); len(rows) != 3 || len(w.roots) != 0 {
+			t.Errorf("there are %d rows and %d roots, want 3 and 0", len(rows), len(w.roots))
+		}
+		w.doubted.Store(false)
+		w.pass(time.Minute)
+		if rows := w.read(audit.Query{Of: []string{"a"}}); len(rows) != 0 {
+			t.Errorf("once the clock is believed there are %d rows, want 0", len(rows))
 		}
 	})
 }

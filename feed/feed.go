@@ -76,6 +76,8 @@ type Options struct {
 	WatchEvery time.Duration    // between look-ups of a domain's keys; default DefaultWatchEvery
 	Logger     *slog.Logger     // default: none
 	Now        func() time.Time // default time.Now
+	// Clock returns an error while Now may be wrong. No event expires then. It may be nil.
+	Clock func() error
 
 	// Revocations records removed webhooks, so that a restore cannot bring them back; may be nil.
 	Revocations *restore.Journal

@@ -259,6 +259,9 @@ const maxExpired = 10_000
 
 // expire deletes events that are older than Options.Keep, and reports whether there may be more.
 func (f *Feed) expire() (more bool, err error) {
+	if doubted := f.o.Clock != nil && f.o.Clock() != nil; doubted {
+		return true, nil
+	}
 	oldest := uint64(max(0, f.o.Now().Add(-f.o.Keep).UnixMicro()))
 	var keys [][]byte
 	err = f.db.View(func(tx kv.Tx) error {

@@ -114,6 +114,9 @@ func (f *Federation) judge(ctx context.Context) {
 			signed = max(signed, copies.SignedSize(s.Origin))
 		}
 		_, retired := f.registry.Retired(s.Origin)
+		if f.endsInFuture(s.Origin) {
+			signed, retired = s.Processed, true
+		}
 		change(s.Origin, func(l *coverage.Log) {
 			*l = coverage.Log{
 				Held: true, Processed: s.Processed, Waiting: s.Quarantined + s.Missing, Signed: signed,
@@ -150,6 +153,12 @@ func (f *Federation) judge(ctx context.Context) {
 		change(f.o.Origin.String(), func(l *coverage.Log) { l.Unheld = true })
 	}
 	f.coverage.Judge(facts)
+}
+
+// endsInFuture is [mirror.Mirror.EndsInFuture], unless this node's own clock may be the wrong one.
+func (f *Federation) endsInFuture(origin string) bool {
+	copies, ok := f.mirror.(*mirror.Mirror)
+	return ok && copies.EndsInFuture(origin) && f.o.Clocks.Disputed() == nil
 }
 
 // shownSizes has the size of each peer's own log at its last poll, because the answer to a poll leaves

@@ -3,6 +3,7 @@ package gossip
 import (
 	"context"
 	"crypto/ed25519"
+	"slices"
 
 	"mirnode/gossip/internal/past"
 )
@@ -50,7 +51,7 @@ func (f *Federation) MissingLogs() []MissingLog {
 	if f.past == nil {
 		return nil
 	}
-	return f.past.Missing()
+	return slices.DeleteFunc(f.past.Missing(), func(m MissingLog) bool { return f.endsInFuture(m.Origin) })
 }
 
 // missingByPeer counts the wanted logs that each peer lists or wrote, and that this node does not hold.

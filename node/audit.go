@@ -29,7 +29,7 @@ func (p *parts) openAudit(context.Context) (_ view.Part, err error) {
 	options := audit.Options{
 		DB:   p.sharing.open("audit"),
 		Path: filepath.Join(c.DataDir, "audit.db"), Node: c.Domain, Keep: days(c.Audit.KeepDays),
-		RootEvery: c.Audit.RootEvery, Now: p.now, Logger: p.logger.With("package", "audit"),
+		RootEvery: c.Audit.RootEvery, Now: p.now, Clock: p.clockInDoubt, Logger: p.logger.With("package", "audit"),
 	}
 	if p.key != nil {
 		options.Public = p.store
@@ -63,7 +63,7 @@ func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 		Path: filepath.Join(c.DataDir, "feed.db"), Store: p.store, Node: c.Domain, Keys: p.publishedKeys,
 		Holds: p.holds, DB: p.sharing.open("feed"),
 		Mail: p.mailManagers, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
-		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now,
+		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now, Clock: p.clockInDoubt,
 		Logger: p.logger.With("package", "feed"), Revocations: p.revoking.journal,
 		Describe: p.issuing.directory.Describe,
 	}

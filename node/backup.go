@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/base/initiative"
 	"mirnode/internal/format/damage"
 	"mirnode/internal/view"
 	"mirnode/store/kv"
@@ -60,7 +61,8 @@ func (p *parts) backUp(ctx context.Context, w io.Writer, withKey bool) (found da
 	if !withKey {
 		source.KeyPath = ""
 	}
-	_, _ = p.audit.Publish(ctx) // so that all rows in the copy have their proof, if the log takes entries
+	// This gives all rows in the copy their proof, if the log takes entries.
+	_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
 	data, err := p.scrubbedView(ctx, source)
 	if err != nil {
 		return found, err
@@ -151,6 +153,9 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	}
 	p.noteBackup()
 	p.logger.Info("wrote a backup", "file", path)
+	if p.clockInDoubt() != nil {
+		return incomplete
+	}
 	if found.Lacks() {
 		return errors.Join(incomplete, damaged.Prune(p.now(), keptDamaged))
 	}

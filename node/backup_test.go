@@ -8,8 +8,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,6 +19,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/testkit/traces"
 	"mirnode/node"
 	"mirnode/store/kv"
 )
@@ -111,4 +114,41 @@ func TestScheduledBackups(t *testing.T) {
 	if _, err := backup.Unpack(t.Context(), archive, t.TempDir(), backup.Expect{Origin: network.config.Expect().Origin}); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
+	network, o := newTestNetwork(t), &operated{t: t}
+	network.publish(t, "shop.test")
+	whole := backup.Folder{Dir: t.TempDir(), Name: "node.test-scheduled"}
+	damaged := backup.Folder{Dir: whole.Dir, Name: whole.Name + "-damaged"}
+	list := func(f backup.Folder) []string {
+		paths, _ := f.List(time.Now())
+		return paths
+	}
+	n, rotten := network.run(t), claim(t, "shop.test", 1)
+	submit(t, &child{url: n.URL()}, rotten)
+	o.must(n.stop())
+	good, err := whole.Save(time.Now(), network.config.BackupSource().Write)
+	o.must(err)
+	path := filepath.Join(network.config.DataDir, backup.LogFile)
+	data, err := os.ReadFile(path)
+	o.must(err, os.WriteFile(path, bytes.ReplaceAll(data, traces.Binary(rotten.Sig), make([]byte, 64)), 0o600))
+
+	network.config.Backup = node.Backup{Dir: whole.Dir, Every: 100 * time.Millisecond, Keep: 1}
+	var written atomic.Int32
+	n = network.runWatched(t, func(line string) {
+		if strings.Contains(line, "wrote a backup") {
+			written.Add(1)
+		}
+	})
+	o.until("five backups are written", func() bool { return written.Load() >= 5 })
+	if kept, others := list(whole), list(damaged); !slices.Contains(kept, good) || len(others) == 0 || len(others) > 3 {
+		t.Errorf("the backups are %v and %v, want %s and the latest ones with damage", kept, others, good)
+	}
+	o.says(strings.Join(n.status(t).Machine.Scrub.Damage, ""), "1 record is damaged")
+
+	post(t, n.URL()+"/claims", rotten.Raw())
+	o.until("a whole backup replaces all others", func() bool {
+		return len(list(damaged)) == 0 && !slices.Contains(list(whole), good)
+	})
 }

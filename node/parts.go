@@ -16,6 +16,7 @@ import (
 	"mirnode/feed"
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/initiative"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/budget"
@@ -136,7 +137,9 @@ func openParts(ctx context.Context, e environment, s sharing) (*parts, error) {
 }
 
 // work starts what the node does by itself.
-func (p *parts) work(ctx context.Context) (stop func()) { return p.runtime.Start(ctx) }
+func (p *parts) work(ctx context.Context) (stop func()) {
+	return p.runtime.Start(initiative.Own(ctx, p.clockInDoubt))
+}
 
 func (p *parts) close() error { return p.runtime.Close() }
 

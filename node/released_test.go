@@ -45,6 +45,7 @@ func TestTheBackupAndTheRecoveryFileOfAReleaseRestore(t *testing.T) {
 	c, err := node.Load(node.Sources{File: kept.Files[0].Path})
 	s.must(err)
 	c.Listen, c.Discovery, c.Origin.Epoch = "127.0.0.1:0", network.config.Discovery, 2
+	c.OperatorListen = "127.0.0.1:0"
 	network.config = c
 	n := network.run(t)
 	_, answer := get(t, http.DefaultClient, fmt.Sprintf("%s/assertions?hash=%x", n.URL(), sha256.Sum256([]byte("a fake"))))

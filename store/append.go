@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"mirnode/internal/base/initiative"
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/index"
@@ -145,6 +146,9 @@ func (s *Store) appendEach(ctx context.Context, items []item) ([]Appended, error
 // appendRequest hands a request to append to the committer, and adds the receipts to its answer.
 func (s *Store) appendRequest(ctx context.Context, r *request) ([]Appended, error) {
 	if err := s.Ready(); err != nil {
+		return nil, err
+	}
+	if err := initiative.Held(ctx); err != nil {
 		return nil, err
 	}
 	if err := s.damageRefusesItems(ctx, r.items); err != nil {

@@ -1,10 +1,12 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 
+	"mirnode/internal/base/initiative"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -26,7 +28,7 @@ func (s *Store) AppendAuditRoot(ctx context.Context, root translog.Hash) (logged
 		return logged, fmt.Errorf("%w: the node has no log", ErrInvalid)
 	}
 	err = s.submit(ctx, &request{weight: 1, waitForResult: true, work: func(t *transaction) (refused, failed error) {
-		if err := s.localReady(); err != nil {
+		if err := cmp.Or(s.localReady(), initiative.Held(ctx)); err != nil {
 			return err, nil
 		}
 		p, err := t.appendEntry(protocol.KindAuditRoot, root)

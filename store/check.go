@@ -43,6 +43,9 @@ func (s *Store) Scrub(ctx context.Context) (damage.Report, error) {
 			s.writeMended(log, found.Logs[i].Mended)
 		}
 	}
+	if err := s.placeAgain(ctx, found.Unplaced); err != nil {
+		s.logger.Warn("damaged log positions could not be repaired", "error", err)
+	}
 	if found.Terms {
 		s.db.Damage.NoteDamagedTerms()
 	}

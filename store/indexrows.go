@@ -2,10 +2,12 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
 
+	"mirnode/internal/base/initiative"
 	"mirnode/protocol"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
@@ -83,7 +85,7 @@ func (s *Store) AppendIndexRoot(
 		return fmt.Errorf("%w: the node has no log", ErrInvalid)
 	}
 	return s.submit(ctx, &request{weight: 1, waitForResult: true, work: func(t *transaction) (refused, failed error) {
-		if err := s.localReady(); err != nil {
+		if err := cmp.Or(s.localReady(), initiative.Held(ctx)); err != nil {
 			return err, nil
 		}
 		cursor := local.entries(t.tx).Cursor()

@@ -62,7 +62,7 @@ func TestAHangingDestinationKeepsNoViewOpen(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			dir := t.TempDir()
 			s := open(t, filepath.Join(dir, "store"), store.Options{})
-			appendSingly(t, s, 5)
+			mustAppend(t, s, crashClaims(t, 1_000)...) // more than any buffer on the way holds
 			source := backup.Source{Dir: dir, Open: map[string]kv.DB{backup.LogFile: s.DB()}}
 			view, err := source.View(t.Context(), backup.Expect{})
 			succeed(t, err)

@@ -292,5 +292,5 @@ func (t *transaction) addPositionOfDamaged(seq uint64, st *processing) error {
 		return nil
 	}
 	t.changed = true
-	return positions.Put(key, st.position.Value())
+	return logdb.PutPosition(t.tx, seq, st.position)
 }

@@ -1,8 +1,12 @@
 package store
 
 import (
+	"bytes"
+	"context"
+	"errors"
 	"time"
 
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
@@ -43,7 +47,8 @@ func (t *transaction) positionIn(r *envelope.Decoded, log uint32) (envelope.Posi
 	if !r.Further {
 		return envelope.Position{}, false
 	}
-	return envelope.DecodePosition(log, t.tx.Bucket(logdb.PositionsBucket).Get(logdb.PositionKey(r.Seq, log)))
+	key := logdb.PositionKey(r.Seq, log)
+	return logdb.DecodePosition(key, t.tx.Bucket(logdb.PositionsBucket).Get(key))
 }
 
 // addPosition adds a log position to a record. It keeps the first one in each log, and ignores
@@ -56,7 +61,7 @@ func (t *transaction) addPosition(r *envelope.Decoded, p envelope.Position) erro
 	t.learnDeclaration(r)
 	t.recountIfEarlier(r, p)
 	if r.First.Log != 0 {
-		err := t.tx.Bucket(logdb.PositionsBucket).Put(logdb.PositionKey(r.Seq, p.Log), p.Value())
+		err := logdb.PutPosition(t.tx, r.Seq, p)
 		if err != nil || r.Further {
 			return err
 		}
@@ -79,4 +84,55 @@ func (t *transaction) mayStand(r *envelope.Decoded, p envelope.Position) bool {
 		return true
 	}
 	return t.store.logs.ofOneNode(r.First.Log, p.Log)
+}
+
+// placeAgain searches all logs for the records whose further positions are damaged, and replaces those.
+// unplaced has the records' sequences by their hashes.
+func (s *Store) placeAgain(ctx context.Context, unplaced map[[32]byte]uint64) error {
+	found := make(map[uint64][]envelope.Position)
+	for number := uint32(1); len(unplaced) > 0 && s.logs.numbered(number) != nil; number++ {
+		log := s.logs.numbered(number)
+		for start, end := uint64(0), s.logs.snapshot(log).Processed; start < end; start += MaxEntries {
+			entries, err := s.Entries(ctx, log.name, start, end)
+			if err != nil {
+				return err
+			}
+			for i, entry := range entries {
+				if seq, wanted := unplaced[entry.Record]; wanted {
+					found[seq] = append(found[seq], newIdentity(seq, log, start+uint64(i), entry).Position)
+				}
+			}
+		}
+	}
+	for seq, positions := range found {
+		work := func(t *transaction) (refused, failed error) { return t.replacePositions(seq, positions) }
+		if err := s.mirrorWork(ctx, 0, work); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replacePositions removes a record's damaged positions, and adds those of the given ones that it lacks.
+func (t *transaction) replacePositions(seq uint64, positions []envelope.Position) (refused, failed error) {
+	r, err := t.read(seq)
+	if err != nil {
+		return err, nil
+	}
+	var damaged [][]byte
+	bucket := t.tx.Bucket(logdb.PositionsBucket)
+	cursor := bucket.Cursor()
+	for k, v := cursor.Seek(dbfile.Number(seq)); bytes.HasPrefix(k, dbfile.Number(seq)); k, v = cursor.Next() {
+		if _, whole := logdb.DecodePosition(k, v); !whole {
+			damaged = append(damaged, bytes.Clone(k))
+		}
+	}
+	t.changed = true
+	for _, key := range damaged {
+		failed = errors.Join(failed, bucket.Delete(key))
+	}
+	for _, p := range positions {
+		failed = errors.Join(failed, t.addPosition(&r, p))
+	}
+	return nil, failed
 }

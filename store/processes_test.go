@@ -72,6 +72,7 @@ func TestProcessesOnPostgres(t *testing.T) {
 		"declare": testFollowerLearnsDeclarations,
 		"preload": testFollowerPreloadsCodes,
 		"upgrade": testFollowerLeavesTheUpgradeToTheLeader,
+		"loss":    testLossIsAcceptedInADatabase,
 		"witness": testUnconfirmedLogGetsNoWitness,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, pg.URL(name)) })

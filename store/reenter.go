@@ -12,7 +12,15 @@ import (
 // reenterPage is how many entries of an earlier log are read at once.
 const reenterPage = 1_000
 
-// Reenter appends claims and erasure notices to the local log that an earlier log of this node has
+// reentered are the kinds of records that count in any log, and at any time after they were signed.
+var reentered = []protocol.Kind{
+	protocol.KindClaim, protocol.KindErasure, protocol.KindErasureRequest, protocol.KindKeyRevocation,
+	protocol.KindKeyCompromise, protocol.KindKeySuccession, protocol.KindEndorsement,
+	protocol.KindDirectRevocation, protocol.KindIssuerKeyRevocation,
+}
+
+// Reenter appends claims, erasures and the declarations of domains and issuers to the local log
+// that an earlier log of this node has
 // at a time which is still in the future: peers take them from there only when that time has come.
 // So it does with those just before them that no peer has cosigned. It returns their number.
 // It leaves out records that the local log has already, and those whose
@@ -74,7 +82,7 @@ func (s *Store) reenter(ctx context.Context, log *originLog, from, to uint64, la
 	}
 	var claims []ClaimToAppend
 	for _, e := range entries {
-		if e.Kind != protocol.KindClaim && e.Kind != protocol.KindErasure {
+		if !slices.Contains(reentered, e.Kind) {
 			continue
 		}
 		record, err := s.Record(ctx, e.Record)
@@ -99,6 +107,11 @@ func (s *Store) reenter(ctx context.Context, log *originLog, from, to uint64, la
 				continue
 			}
 			if _, err := s.AppendStatement(ctx, r); err != nil {
+				return count, err
+			}
+			count++
+		default:
+			if _, err := s.AppendRecords(ctx, []RecordToAppend{{Record: r}}); err != nil {
 				return count, err
 			}
 			count++

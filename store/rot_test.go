@@ -282,3 +282,50 @@ func TestDamagedStateFailsTheCheckUntilItIsGivenUp(t *testing.T) {
 		t.Errorf("after giving up %q, State() = %q, %v, want the other 8 values", lost, state, err)
 	}
 }
+
+func TestDamagedLogPositionsAreFoundInTheLogs(t *testing.T) {
+	p := newSpecimen(t)
+	// The last claim of the mirror, log 2, is in the local log too.
+	s := open(t, p.damaged(t, true, overwrite(t, []byte{0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 39, 0, 0, 1})), withLog(store.Options{}))
+	p.check(t, s, "after the damage", true)
+	if report, err := s.Scrub(t.Context()); err != nil || !strings.Contains(fmt.Sprint(report.Harmless), "log position") {
+		t.Errorf("Scrub() = %+v, %v, want a damaged log position", report, err)
+	}
+	p.check(t, s, "after a scrub", false)
+}
+
+func TestADamagedBlockThatAStartMeetsIsRebuilt(t *testing.T) {
+	dir, options := t.TempDir(), withLog(store.Options{})
+	s := open(t, dir, options)
+	var revocations []protocol.Record
+	for i := range 100 {
+		a := assertionKey{artifact: i}.assertion(t)
+		appendRecords(t, s, a)
+		revocations = append(revocations, revoking(t, a.ID(), a.Payload.IssuerID, protocol.ActionRevoke, noon))
+	}
+	held := crashClaims(t, 1_500)
+	mustAppend(t, s, held...)
+	succeed(t, s.FlushIndex(t.Context()))
+	for batch := range slices.Chunk(revocations, store.MaxAppendRecords) { // a start looks their assertions up
+		appendRecords(t, s, batch...)
+	}
+	succeed(t, s.Close())
+	editIndex(t, dir, flipABit)
+	mustHold(t, open(t, dir, options), held)
+}
+
+func testLossIsAcceptedInADatabase(t *testing.T, url string) {
+	s := openProcess(t, url, t.TempDir(), false, withLog(store.Options{})).Store
+	appendRecords(t, s, keyRevocation(t, "a.example", 1), made{id: 1}.claim(t))
+	succeed(t, s.PutState(t.Context(), "accounts", "issuer", []byte("its API keys")))
+	succeed(t, s.DB().Update(func(tx kv.Tx) error {
+		return errors.Join(tx.Bucket([]byte("records")).Put([]byte{7: 1}, []byte("rotten")),
+			tx.Bucket([]byte("state")).Bucket([]byte("accounts")).Put([]byte("issuer"), []byte("rotten")))
+	}), s.Close())
+	if lost, err := backup.AcceptLoss(t.Context(), url, backup.CopyOptions{}); len(lost) != 2 || err != nil {
+		t.Fatalf("AcceptLoss() = %q, %v, want the state and the revocation", lost, err)
+	}
+	s = openProcess(t, url, t.TempDir(), false, withLog(store.Options{})).Store
+	mustAppend(t, s, made{id: 2}.claim(t))
+	succeed(t, s.Check(t.Context()))
+}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/initiative"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -265,6 +266,9 @@ func (m *Mirror) erase(ctx context.Context, hash [32]byte, reason string) error 
 
 // sweep applies the waiting notices to records that have arrived, and drops those that are too old.
 func (m *Mirror) sweep(ctx context.Context) error {
+	if held := initiative.Held(ctx) != nil; held { // their time may only seem to have come
+		return nil
+	}
 	now := m.now()
 	for id, one := range m.notices.due(now) {
 		if err := m.apply(ctx, id, one); err != nil {

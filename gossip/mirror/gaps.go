@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"mirnode/protocol"
 )
 
 // This file reports what a mirror knows that it lacks, for the coverage of answers.
@@ -60,4 +62,31 @@ func (m *Mirror) SignedSize(origin string) uint64 {
 	m.signed.mu.Lock()
 	defer m.signed.mu.Unlock()
 	return m.signed.sizes[origin]
+}
+
+// futureEntry is the first entry of a log that is dated in the future.
+type futureEntry struct {
+	index uint64
+	at    time.Time
+}
+
+// noteFuture remembers an entry that the log has signed, if the log's node has begun a later log.
+func (m *Mirror) noteFuture(origin protocol.Origin, entry futureEntry) {
+	p, admitted := m.registry.Peer(origin.Domain)
+	if ended := admitted && p.Origin.Epoch > origin.Epoch || m.isRetired(origin.String()); !ended {
+		return
+	}
+	if _, known := m.future.Swap(origin.String(), entry); !known {
+		m.log.Info("an earlier log ends with entries that are dated in the future, and count only from then",
+			"origin", origin.String(), "from", entry.at)
+	}
+}
+
+// EndsInFuture reports whether a log has ended, and the mirror lacks only entries that a wrong clock has
+// dated in the future. The log's time counts, so they are not missing before that time has come. The
+// node's next log repeats the records that cannot wait.
+func (m *Mirror) EndsInFuture(origin string) bool {
+	noted, _ := m.future.Load(origin)
+	entry, known := noted.(futureEntry)
+	return known && m.processed(origin) >= entry.index && entry.at.After(m.now())
 }

@@ -193,6 +193,7 @@ type Mirror struct {
 	repairs   repairState
 	clock     latestTime
 	ahead     aheadCheckpoints
+	future    sync.Map // a futureEntry for each origin: see EndsInFuture
 	signed    signedSizes
 	heldBack  heldBackLogs
 	merges    merges

@@ -404,6 +404,7 @@ func (p *activePull) ahead(ctx context.Context, entry *protocol.Entry, index uin
 	if err := p.proveEntry(ctx, entry, index); err != nil {
 		return err
 	}
+	p.m.noteFuture(p.origin, futureEntry{index, entry.IngestedAt})
 	return fmt.Errorf("entry %d of %s: %w", index, p.name, ErrFuture)
 }
 

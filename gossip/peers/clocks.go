@@ -122,6 +122,25 @@ func (c *Clocks) Ready() error {
 	}
 }
 
+// Compared reports whether any named peer has shown its clock.
+func (c *Clocks) Compared() bool {
+	_, clocks := c.disagreeing()
+	return clocks > 1
+}
+
+// Disputed returns a *store.StoppedError while most of the named peers agree on another time. Unlike in
+// Ready, this node has no vote, so a single peer is enough.
+func (c *Clocks) Disputed() error {
+	wrong, clocks := c.disagreeing()
+	if len(wrong) == 0 || 2*len(wrong) < clocks {
+		return nil
+	}
+	return &store.StoppedError{
+		Why: "the clock of this node is " + differences(wrong) + ", so the node logs and deletes nothing by itself",
+		Do:  "Correct the clock that is wrong", After: clockAgain, Kind: store.ErrNotConfirmed,
+	}
+}
+
 // Doubt describes peers with other clocks that are too few to decide which clock is wrong; "" if
 // there are none.
 func (c *Clocks) Doubt() string {

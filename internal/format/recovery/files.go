@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
 	"mirnode/internal/base/atomicfile"
 )
@@ -46,13 +45,7 @@ func keep(path string) (file File, _ error) {
 		return file, fmt.Errorf("%s is not a regular file", path)
 	}
 	file.Mode = info.Mode().Perm()
-	owner := info.Sys().(*syscall.Stat_t)
-	if account, err := user.LookupId(fmt.Sprint(owner.Uid)); err == nil {
-		file.User = account.Username
-	}
-	if group, err := user.LookupGroupId(fmt.Sprint(owner.Gid)); err == nil {
-		file.Group = group.Name
-	}
+	file.User, file.Group = ownerOf(info)
 	if file.Path, err = filepath.Abs(path); err != nil {
 		return file, err
 	}

@@ -1,6 +1,7 @@
 package partial
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/initiative"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -179,7 +181,7 @@ func (k *Keeper) Drop(ctx context.Context) error {
 	if s.Whole() {
 		return nil
 	}
-	if err := k.o.Clock(); err != nil && s.Days > 0 {
+	if err := cmp.Or(k.o.Clock(), initiative.Held(ctx)); err != nil && s.Days > 0 {
 		return err
 	}
 	dropped, err := k.o.Store.DropClaims(ctx, func(domain string, positions []store.LogPosition) bool {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/internal/base/initiative"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -75,6 +76,9 @@ func (w *Worker) Round(ctx context.Context) (pause time.Duration, err error) {
 		} else if w.isDue(r) {
 			due[r.Domain] = append(due[r.Domain], r)
 		}
+	}
+	if err := initiative.Held(ctx); err != nil && q.o.Delay > 0 && len(due) > 0 {
+		return pause, err // the delay may only seem to be over
 	}
 	for domain, requests := range due {
 		failures = append(failures, w.applyAll(ctx, domain, requests))

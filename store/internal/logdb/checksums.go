@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// ChecksumBytes is the length of the checksum that ends a value of the state or of the codes.
+	// ChecksumBytes is the length of the checksum that ends a sealed value.
 	ChecksumBytes = 4
 	// maxMendedValue bounds the values of which each byte is tried, to about a second of work.
 	maxMendedValue = 8 << 10

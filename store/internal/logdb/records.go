@@ -139,16 +139,37 @@ func PositionKey(seq uint64, log uint32) []byte {
 	return binary.BigEndian.AppendUint32(dbfile.Number(seq), log)
 }
 
-// FurtherPositions reads the log positions besides the first.
+// PutPosition writes a further log position of a record, with a checksum.
+func PutPosition(tx kv.Tx, seq uint64, p envelope.Position) error {
+	key := PositionKey(seq, p.Log)
+	return tx.Bucket(PositionsBucket).Put(key, Seal(PositionsBucket, key, p.Value()))
+}
+
+// DecodePosition reads a pair of PositionsBucket, and reports whether it is whole.
+func DecodePosition(key, value []byte) (envelope.Position, bool) {
+	if len(key) != PositionKeyBytes {
+		return envelope.Position{}, false
+	}
+	log := binary.BigEndian.Uint32(key[8:])
+	if p, ok := envelope.DecodePosition(log, value); ok { // it was written before version 8
+		return p, true
+	}
+	return envelope.DecodePosition(log, Unseal(PositionsBucket, key, value))
+}
+
+// FurtherPositions reads the log positions besides the first, of a record that has some.
 func (l *File) FurtherPositions(tx kv.Tx, seq uint64) (positions []envelope.Position, err error) {
 	cursor, prefix := tx.Bucket(PositionsBucket).Cursor(), dbfile.Number(seq)
 	k, v := kv.SeekWithin(cursor, prefix, len(prefix))
 	for ; len(k) == PositionKeyBytes && binary.BigEndian.Uint64(k) == seq; k, v = cursor.Next() {
-		p, ok := envelope.DecodePosition(binary.BigEndian.Uint32(k[8:]), v)
+		p, ok := DecodePosition(k, v)
 		if !ok {
 			return nil, l.Corrupt(seq, errors.New("one of its log positions is invalid"))
 		}
 		positions = append(positions, p)
+	}
+	if positions == nil {
+		return nil, l.Corrupt(seq, errors.New("its further log positions are missing"))
 	}
 	return positions, nil
 }

@@ -232,8 +232,8 @@ func (t *Tree) entryOfRecord(index uint64, leaf translog.Hash) (entry protocol.E
 	}
 	cursor = t.positionsBucket.Cursor()
 	for k, v := cursor.First(); k != nil; k, v = cursor.Next() {
-		p, valid := envelope.DecodePosition(t.log.Number, v)
-		here := valid && len(k) == logdb.PositionKeyBytes && bytes.Equal(k[8:], t.log.key())
+		p, valid := logdb.DecodePosition(k, v)
+		here := valid && p.Log == t.log.Number
 		if here && p.Index == index && try(binary.BigEndian.Uint64(k), p.Ingested) {
 			return entry, true
 		}

@@ -27,6 +27,8 @@ type Findings struct {
 	damage.Report
 	Damaged []uint64 // the sequences of the damaged records
 	Logs    []Log    // in the order of their numbers
+	// Unplaced has the sequences of the records whose further log positions are damaged, by their hashes.
+	Unplaced map[[32]byte]uint64
 	// Terms and Codes say that the bucket of declarations, or that of codes, has to be derived again.
 	Terms, Codes bool
 }
@@ -41,6 +43,7 @@ type scrub struct {
 // logdb.ErrState, dbfile.ErrNewerFormat, and the context's.
 func Run(ctx context.Context, path string, tx kv.Tx) (Findings, error) {
 	s := &scrub{tx: tx}
+	s.Unplaced = make(map[[32]byte]uint64)
 	err := kv.Guard(path, func() (err error) {
 		if s.file, err = logdb.Viewing(path, tx); err != nil {
 			return err
@@ -122,6 +125,12 @@ func (s *scrub) record(r *envelope.Decoded) error {
 	parsed, err := protocol.ParseRecord(r.Kind, r.Raw)
 	if err != nil || parsed.RecordHash() != s.loggedHash(r) {
 		return s.corrupt("record %d is not the one that its log names", r.Seq)
+	}
+	if r.Further {
+		if _, err := s.file.FurtherPositions(s.tx, r.Seq); err != nil {
+			s.Unplaced[r.RecordHash] = r.Seq
+			s.harmless("a log position of record %d has damage that the node repairs", r.Seq)
+		}
 	}
 	switch record := parsed.(type) {
 	case *protocol.ContentCode:
