@@ -47,6 +47,7 @@ type hostedIssuer struct {
 // summary is what the periodic checks need of a record. The record itself is read from the store
 // when it is needed.
 type summary struct {
+	sequence   uint64
 	name       string
 	status     protocol.IssuerStatus
 	verifiedBy string
@@ -72,7 +73,7 @@ func newHostedIssuer(id string, d *document) *hostedIssuer {
 
 func (issuer *hostedIssuer) setSummary(r *protocol.Issuer) {
 	issuer.summary.Store(&summary{
-		name:   r.Name,
+		sequence: r.Sequence, name: r.Name,
 		status: r.Status, verifiedBy: r.VerifiedBy, verifiedAt: r.VerifiedAt, domain: strings.ToLower(r.Domain),
 	})
 }
@@ -107,6 +108,8 @@ func (h *Issuers) load(ctx context.Context) error {
 				h.options.Logger.Warn("cannot remove an issuer's document", "issuer", id, "error", err)
 			}
 			continue
+		} else if store.RecordDamaged(err) {
+			record = new(protocol.Issuer) // Learned brings the record when it is mended
 		} else if err != nil {
 			return fmt.Errorf("issuer %s: %w", id, err)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 const (
@@ -132,6 +133,9 @@ func (h *Issuers) List(ctx context.Context, after string, limit int) ([]Issuer, 
 	page := make([]Issuer, 0, len(ids))
 	for _, id := range ids {
 		one, err := h.Issuer(ctx, id)
+		if store.RecordDamaged(err) {
+			continue // the node has to start, so that a peer can return the record
+		}
 		if err != nil {
 			return nil, err
 		}

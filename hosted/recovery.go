@@ -41,7 +41,16 @@ const (
 // Learned is called with records that the store newly holds. It never blocks.
 func (h *Issuers) Learned(r protocol.Record) {
 	record, ok := r.(*protocol.Issuer)
-	if !ok || record.Home != h.options.Home || h.knows(record.ID) {
+	if !ok || record.Home != h.options.Home {
+		return
+	}
+	h.mu.RLock()
+	issuer := h.byID[record.ID]
+	h.mu.RUnlock()
+	if issuer != nil {
+		if issuer.summary.Load().sequence < record.Sequence { // the start may have missed it
+			issuer.setSummary(record)
+		}
 		return
 	}
 	select {

@@ -85,12 +85,15 @@ func (s *Store) damageRefusesItems(ctx context.Context, items []item) error {
 	return nil
 }
 
-// damagedIssuerRecord returns the error of a damaged issuer record of a home, or nil. The index may
-// lack that record, and a mirror must not judge later records by the one before it.
+// damagedIssuerRecord returns the error of a damaged issuer record of a home, or nil. The home "" stands
+// for all homes, and for records of which nothing is known. The index may lack such a record, and nobody
+// must conclude that the issuer does not exist, or judge later records by the one before it.
 func (s *Store) damagedIssuerRecord(home string) error {
 	classes, _ := s.db.Damage.Classes() // a record that the index lacks was classified when the index was built
-	if seq, damaged := classes[logdb.Class{Kind: protocol.KindIssuer, Home: home}]; damaged {
-		return s.db.Corrupt(seq, logdb.ErrLost)
+	for class, seq := range classes {
+		if (class.Kind == protocol.KindIssuer || class.Kind == "") && (home == "" || class.Home == home) {
+			return s.db.Corrupt(seq, logdb.ErrLost)
+		}
 	}
 	return nil
 }

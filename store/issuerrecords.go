@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,7 +17,8 @@ import (
 const maxIssuerScan = 8
 
 // Issuer returns the issuer record with the highest sequence number that is held of the issuer with
-// this ID, and how it is kept. Errors: ErrNotFound.
+// this ID, and how it is kept. Errors: ErrNotFound, or instead the damage of a record that may be the
+// issuer's.
 func (s *Store) Issuer(ctx context.Context, id string) (issuer *protocol.Issuer, record Record, err error) {
 	if len(id) > maxIssuerID {
 		return nil, Record{}, ErrNotFound
@@ -51,7 +53,7 @@ func (s *Store) Issuer(ctx context.Context, id string) (issuer *protocol.Issuer,
 		kept.IngestedAt, kept.Own, kept.Positions = r.record.IngestedAt, r.record.Own, slices.Clone(r.record.Positions)
 		return issuer, kept, nil
 	}
-	return nil, Record{}, ErrNotFound
+	return nil, Record{}, cmp.Or(s.damagedIssuerRecord(""), ErrNotFound)
 }
 
 // IssuerBefore returns the issuer record that is in force at a position in the log of the issuer's

@@ -181,13 +181,13 @@ func rot(seed uint64, log []byte) {
 }
 
 func TestRandomDamageIsNeverSilent(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	p, options := newSpecimen(t), withLog(store.Options{})
 	if slices.Contains(slices.Collect(maps.Values(p.right)), incomplete) {
 		t.Fatalf("the answers of a whole store are %v, want none that is incomplete", p.right)
 	}
 	var healed, refused int
-	for seed := range rounds(36, 900) {
+	for seed := range rounds(36, 3_000) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			dir := p.damaged(t, seed%2 == 0, func(log []byte) { rot(seed, log) })
 			s, err := store.Open(dir, options)
@@ -233,7 +233,7 @@ func overwrite(t *testing.T, text []byte) func([]byte) {
 }
 
 func TestDamageIsKnownUntilItIsMendedOrGivenUp(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	p, options := newSpecimen(t), withLog(store.Options{})
 	stopsClaims := []protocol.Kind{
 		protocol.KindKeyRevocation, protocol.KindKeyCompromise, protocol.KindErasureRequest, protocol.KindDecision,
@@ -258,14 +258,17 @@ func TestDamageIsKnownUntilItIsMendedOrGivenUp(t *testing.T) {
 			appendRecords(t, s, record)
 			p.check(t, s, "after the record was submitted again", false)
 
-			lost, err := store.AcceptLoss(t.Context(), restored, store.Options{})
-			if err != nil || len(lost) != 1 || !strings.Contains(lost[0], string(record.Kind())) {
-				t.Fatalf("AcceptLoss() = %q, %v, want the record's kind", lost, err)
-			}
-			s = open(t, restored, options)
-			mustAppend(t, s, made{id: 100}.claim(t))
-			if answers := p.ask(t, s); slices.Contains(slices.Collect(maps.Values(answers)), incomplete) {
-				t.Errorf("after AcceptLoss the answers are %.20q, want none that is incomplete", answers)
+			// The restored index lacks the record, and the original one leads to it.
+			for _, dir := range []string{restored, p.damaged(t, true, overwrite(t, record.Raw()))} {
+				lost, err := store.AcceptLoss(t.Context(), dir, store.Options{})
+				if err != nil || len(lost) != 1 || !strings.Contains(lost[0], string(record.Kind())) {
+					t.Fatalf("AcceptLoss() = %q, %v, want the record's kind", lost, err)
+				}
+				s = open(t, dir, options)
+				mustAppend(t, s, made{id: 100}.claim(t))
+				if answers := p.ask(t, s); slices.Contains(slices.Collect(maps.Values(answers)), incomplete) {
+					t.Errorf("after AcceptLoss the answers are %.20q, want none that is incomplete", answers)
+				}
 			}
 		})
 	}

@@ -70,6 +70,9 @@ func (m *Mirror) repair(ctx context.Context, origin protocol.Origin, want []want
 	}
 	logged := make([]time.Time, len(records)) // they were accepted before, so their times are not judged again
 	verified, err := m.verifyRecords(ctx, origin.Domain, retryPatience*m.limits.VerifyTimeout, records, logged)
+	if store.RecordDamaged(err) { // they depend on each other, and the log proves that they were verified once
+		verified, err = make([]store.Outcome, len(records)), nil
+	}
 	if err != nil {
 		return err
 	}

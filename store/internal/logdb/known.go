@@ -43,7 +43,9 @@ func (d *Damage) summarised() *summary {
 	s.mark = damage.Mark{Found: d.findings, Others: d.terms || d.first.Load() != nil}
 	for seq := range d.records {
 		class, classified := d.classes[seq]
-		s.classes[class] = seq
+		if classified {
+			s.classes[class] = seq
+		}
 		s.unclassified = s.unclassified || !classified
 		s.mark.Claims = s.mark.Claims || class.Kind == protocol.KindClaim
 		s.mark.Others = s.mark.Others || class.Kind != protocol.KindClaim
