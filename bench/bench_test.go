@@ -68,7 +68,8 @@ func TestEveryBenchmark(t *testing.T) {
 		t.Error("the start benchmark killed nothing")
 	}
 	for _, m := range measured {
-		if m.Value <= 0 || m.Limit != "" && (m.Bound <= 0 || m.Ratio != m.Value/m.Bound) {
+		mayBeZero := strings.Contains(m.Name, ": growth in ")
+		if m.Value <= 0 && !mayBeZero || m.Limit != "" && (m.Bound <= 0 || m.Ratio != m.Value/m.Bound) {
 			t.Errorf("%+v is no measurement", m)
 		}
 	}
@@ -76,7 +77,7 @@ func TestEveryBenchmark(t *testing.T) {
 	if err := bench.Print(&table, measured); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"verify a claim", "verify claims in batches", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "first history", "three shops at three homes", "Tessera", "gin with a PostgreSQL table", "a whole node: ingestion", "a whole node: catching up", "a whole node: GET /assertions/{id}", "share of all flushes", "3000 claims held: from the start", "first run over 4 photographs", "40 small pictures", "a node with 150 pictures"} {
+	for _, want := range []string{"verify a claim", "verify claims in batches", "ingest in batches", "POST /claims", "POST /events", "beside a greedy one", "during a flood", "GET /claims/{id}", "GET /claims?subject=", "kill -9", "GET /history", "20 subscribers", "an assertions-only node", "assertions made", "proved look-ups", "similar codes among", "GET /assertions?hash=, any", "POST /assertions/lookup of 100, 5 known", "disk for a claim", "slow backup", "first history", "three shops at three homes", "Tessera", "gin with a PostgreSQL table", "a whole node: ingestion", "a whole node: catching up", "a whole node: GET /assertions/{id}", "share of all flushes", "3000 claims held: from the start", "first run over 4 photographs", "40 small pictures", "a node with 150 pictures"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table has no line for %q:\n%s", want, &table)
 		}

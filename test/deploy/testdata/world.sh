@@ -118,7 +118,7 @@ nothing_is_lost() {
 	mir admin forget node.example
 	mir log verify "$MIR_NODE"
 	says '"forks":\[\]' curl -s https://peer.example/log/forks
-	says 'node.recovery is up to date' mir status
+	says 'node.recovery decrypts the backups' mir status
 }
 a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
 upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
