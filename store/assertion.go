@@ -140,7 +140,7 @@ func (s *Store) Assertion(ctx context.Context, id [32]byte) (state AssertionStat
 			return r.state.keep(), nil
 		}
 	}
-	return state, ErrNotFound
+	return state, cmp.Or(s.lostAssertion(), ErrNotFound)
 }
 
 // maxEdits bounds what is read of the edits of one assertion.

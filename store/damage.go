@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/internal/format/damage"
@@ -17,14 +18,21 @@ import (
 // DamageMark returns what the store knows about its damage now. It is cheap enough for every answer.
 func (s *Store) DamageMark() damage.Mark { return s.db.Damage.Mark() }
 
+// The kinds of records that damage can hold up, by whose keys sign them.
+var (
+	signedByDomains = []protocol.Kind{protocol.KindClaim, protocol.KindErasureRequest, protocol.KindKeySuccession}
+	signedByIssuers = []protocol.Kind{
+		protocol.KindAssertion, protocol.KindMetadata, protocol.KindContentCode, protocol.KindFurtherCodes,
+		protocol.KindDetailCode, protocol.KindEndorsement, protocol.KindPredecessor, protocol.KindDomainChange,
+	}
+)
+
 // dependsOn reports whether a damaged record might have forbidden a new record of a kind. own says
 // that the damaged record may be in one of this node's logs. Revocations depend on nothing, because
 // damage must never keep anybody from withdrawing a statement or a key.
 func dependsOn(written, damaged protocol.Kind, own bool) bool {
-	byDomain := written == protocol.KindClaim || written == protocol.KindErasureRequest ||
-		written == protocol.KindKeySuccession || written == protocol.KindEndorsement
-	byIssuer := written == protocol.KindAssertion || written == protocol.KindMetadata ||
-		written == protocol.KindDetailCode || hasCodes(written)
+	byDomain := slices.Contains(signedByDomains, written)
+	byIssuer := slices.Contains(signedByIssuers, written)
 	switch damaged {
 	case protocol.KindKeyRevocation, protocol.KindKeyCompromise:
 		return byDomain || byIssuer || written == protocol.KindKeyCompromise
@@ -92,6 +100,17 @@ func (s *Store) damagedIssuerRecord(home string) error {
 	classes, _ := s.db.Damage.Classes() // a record that the index lacks was classified when the index was built
 	for class, seq := range classes {
 		if (class.Kind == protocol.KindIssuer || class.Kind == "") && (home == "" || class.Home == home) {
+			return s.db.Corrupt(seq, logdb.ErrLost)
+		}
+	}
+	return nil
+}
+
+// lostAssertion returns the error of a damaged assertion whose ID may not be in the index, or nil.
+func (s *Store) lostAssertion() error {
+	classes, _ := s.db.Damage.Classes()
+	for class, seq := range classes {
+		if _, lost := s.db.Damage.Count(); lost > 0 && (class.Kind == protocol.KindAssertion || class.Kind == "") {
 			return s.db.Corrupt(seq, logdb.ErrLost)
 		}
 	}

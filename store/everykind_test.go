@@ -34,6 +34,8 @@ func everyKind(t *testing.T) (all []protocol.Record) {
 		editing(t, denial, node, issuer, 1, protocol.AssertionMetadata{DisplayName: "edited"}),
 	}
 	add(protocol.NewDirectRevocation(revoking(t, direct.ID(), issuer, protocol.ActionRevoke, noon), issuer))
+	add((&protocol.Predecessor{IssuerID: issuer, Previous: subject(2), Until: noon}).WithSignature(signer, sig))
+	add((&protocol.DomainChange{IssuerID: issuer, From: shop, To: "new.example", Issued: noon}).WithSignature(signer, sig))
 	add(protocol.NewEndorsement(issuer, subject(2), signer, sig))
 	add(protocol.NewDetailCode((&protocol.DetailCodePayload{
 		AssertionID: denial.ID(), IssuerID: issuer, Time: noon, Code: []byte{1},

@@ -16,16 +16,16 @@ const reenterPage = 1_000
 var reentered = []protocol.Kind{
 	protocol.KindClaim, protocol.KindErasure, protocol.KindErasureRequest, protocol.KindKeyRevocation,
 	protocol.KindKeyCompromise, protocol.KindKeySuccession, protocol.KindEndorsement,
-	protocol.KindDirectRevocation, protocol.KindIssuerKeyRevocation,
+	protocol.KindDirectRevocation, protocol.KindIssuerKeyRevocation, protocol.KindPredecessor,
+	protocol.KindDomainChange,
 }
 
-// Reenter appends claims, erasures and the declarations of domains and issuers to the local log
-// that an earlier log of this node has
-// at a time which is still in the future: peers take them from there only when that time has come.
-// So it does with those just before them that no peer has cosigned. It returns their number.
-// It leaves out records that the local log has already, and those whose
-// own time is in the future. Assertions and their amendments stay: peers take them only at the time
-// at which they were signed. Errors: those of AppendClaims.
+// Reenter appends claims, erasures and declarations about keys to the local log if an earlier log of
+// this node has them at a time which is still in the future, because peers take them from there only
+// when that time has come. It also appends those just before them that no peer has cosigned, and returns
+// their number. It leaves out records that the local log has already, and those whose own time is in the
+// future. Assertions and their amendments stay: peers take them only at the time at which they were
+// signed. Errors: those of AppendClaims.
 func (s *Store) Reenter(ctx context.Context) (count int, err error) {
 	local := s.logs.local.Load()
 	if local == nil {

@@ -120,6 +120,11 @@ func (p *specimen) ask(t *testing.T, s *store.Store) map[string]string {
 	_, err = s.Visit(ctx, store.Query{Domain: "shop.example.com", Limit: 99}, func(r *store.Record) { note("%x", r.RecordHash) })
 	answer("claims", err)
 	for hash, record := range p.records {
+		if a, ok := record.(*protocol.Assertion); ok { // a 404 has no coverage that could qualify it
+			if _, err := s.Assertion(ctx, a.IDHash()); errors.Is(err, store.ErrNotFound) {
+				answers[a.ID()] = "not found"
+			}
+		}
 		held, err := s.Record(ctx, hash)
 		note("%s", held.Raw)
 		for _, position := range held.Positions {

@@ -29,7 +29,8 @@
 // The formats have packages of their own under internal, each of which explains its bytes: envelope
 // for a record, logdb for log.db, logtree for a log's tree, backlog for quarantined and missing
 // bodies, indexkey, index and runs for index.db, and signedfile for the checkpoints outside of the
-// folder.
+// folder. Package scrub finds damage, damage.go decides what follows from it, and mend.go and repair.go
+// remove it.
 //
 // A [Store] is safe for concurrent use.
 package store

@@ -8,11 +8,10 @@ import (
 	"mirnode/store/internal/logdb"
 )
 
-// Tidy prepares the store in the folder dir for compaction. It removes damaged pages, packs the
-// claims that earlier versions have stored as text, and
-// overwrites the damaged copies of records that were mended. Like [Open], it
-// upgrades log.db first. Every record reads as before, even after an interruption, and the index
-// stays valid.
+// Tidy prepares the store in the folder dir for compaction. It removes damaged pages, packs the claims
+// that earlier versions have stored as text, and overwrites the damaged copies of records that were
+// mended. Like [Open], it upgrades log.db first. Every record reads as before, even after an
+// interruption, and the index stays valid.
 //
 // The store must exist, and must not be open. The errors are those of Open.
 func Tidy(dir string) error {

@@ -89,8 +89,8 @@ func startRecovery(settings string, c *node.Config) (*recovery.Recovery, error) 
 }
 
 // installRecovery puts back the files of a recovery file and of a backup, which may have none. It makes
-// the command use the settings among them. It writes nothing if
-// one of them exists with other content, except for the settings that the package has just brought.
+// the command use the settings among them. It writes nothing if one of them exists with other content,
+// except for the settings that the package has just brought.
 func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 	settings := r.Files[0].Path
 	if ofBackup == nil {
