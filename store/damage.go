@@ -50,23 +50,30 @@ func dependsOn(written, damaged protocol.Kind, own bool) bool {
 	return false
 }
 
-// DamageRefuses returns a *StoppedError while the store refuses new records of a kind, because a
+// damageRefuses returns a *StoppedError while the store refuses new records of a kind, because a
 // damaged record might have forbidden them. Its other errors are those of reading.
-func (s *Store) DamageRefuses(ctx context.Context, kind protocol.Kind) error {
+func (s *Store) damageRefuses(ctx context.Context, kind protocol.Kind) error {
 	classes, err := s.damagedClasses(ctx)
+	if !s.stopsWrites(classes, kind) {
+		return err
+	}
+	return &StoppedError{
+		Why: fmt.Sprintf("a record on this node's disk is damaged, and a new %s may depend on it", kind),
+		Do: "The node resumes when a peer has returned the record. If no peer has it, see " +
+			"/manual/guides/runbooks#damaged-data",
+		After: time.Minute, Kind: ErrNotConfirmed,
+	}
+}
+
+func (s *Store) stopsWrites(damaged map[logdb.Class]uint64, written protocol.Kind) bool {
 	local := s.logs.local.Load()
-	for class := range classes {
+	for class := range damaged {
 		own := local == nil || class.Home == "" || class.Home == local.origin.Domain
-		if dependsOn(kind, class.Kind, own) {
-			return &StoppedError{
-				Why: fmt.Sprintf("a record on this node's disk is damaged, and a new %s may depend on it", kind),
-				Do: "The node resumes when a peer has returned the record. If no peer has it, see " +
-					"/manual/guides/runbooks#damaged-data",
-				After: time.Minute, Kind: ErrNotConfirmed,
-			}
+		if dependsOn(written, class.Kind, own) {
+			return true
 		}
 	}
-	return err
+	return false
 }
 
 // damagedClasses returns the classes of the damaged records, each with the sequence of one of them.
@@ -81,12 +88,12 @@ func (s *Store) damagedClasses(ctx context.Context) (map[logdb.Class]uint64, err
 	}
 }
 
-// damageRefusesItems is DamageRefuses for the items of a request. It lets an item pass that is itself
+// damageRefusesItems is damageRefuses for the items of a request. It lets an item pass that is itself
 // one of the damaged records, because appending it mends that record.
 func (s *Store) damageRefusesItems(ctx context.Context, items []item) error {
 	for i := range items {
 		r := &items[i].record
-		if err := s.DamageRefuses(ctx, r.Kind); err != nil && !s.db.Damage.Is(r.RecordHash) {
+		if err := s.damageRefuses(ctx, r.Kind); err != nil && !s.db.Damage.Is(r.RecordHash) {
 			return err
 		}
 	}

@@ -71,7 +71,7 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 	if err := s.Ready(); err != nil {
 		return nil, err
 	}
-	if err := s.DamageRefuses(ctx, protocol.KindClaim); err != nil {
+	if err := s.damageRefuses(ctx, protocol.KindClaim); err != nil {
 		return nil, err
 	}
 	r := &request{weight: len(claims), waitForResult: true}

@@ -1,6 +1,10 @@
 package store
 
-import "time"
+import (
+	"time"
+
+	"mirnode/protocol"
+)
 
 // BatchBounds are the upper bounds of the classes that Stats.BatchSizes counts commits in; the last
 // class has none.
@@ -37,6 +41,8 @@ type Stats struct {
 	// Damaged are the damaged records that are not mended yet. Lost are those among them that a
 	// look-up by ID does not find.
 	Damaged, Lost int
+	// DamageStopsClaims says that new claims are refused, because they may depend on one of those.
+	DamageStopsClaims bool
 }
 
 // Stats returns the store's figures.
@@ -54,6 +60,8 @@ func (s *Store) Stats() Stats {
 		ReadOnly: s.fault.err() != nil || s.db.Healthy() != nil, Damage: s.db.Damage.Times(),
 	}
 	stats.Damaged, stats.Lost = s.db.Damage.Count()
+	classes, _ := s.db.Damage.Classes()
+	stats.DamageStopsClaims = s.stopsWrites(classes, protocol.KindClaim)
 	stats.Claims = stats.LastSeq - min(stats.Erased+stats.Statements, stats.LastSeq)
 	for i := range stats.BatchSizes {
 		stats.BatchSizes[i] = c.batchSizes[i].Load()

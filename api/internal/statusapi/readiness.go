@@ -12,7 +12,6 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
-	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -45,9 +44,9 @@ const (
 // Readiness runs the checks of /readyz.
 func (a *API) Readiness(ctx context.Context) client.Readiness {
 	check := storeCheck(errors.Join(a.StoreFault(), a.Wire.Damage.Found()))
-	if n := a.Store.Stats().Damaged; check.OK && n > 0 { // other records are readable
-		check.Detail = fmt.Sprintf("damaged records that have not been repaired yet: %d", n)
-		if a.damageRefusesClaims(ctx) {
+	if stats := a.Store.Stats(); check.OK && stats.Damaged > 0 { // other records are readable
+		check.Detail = fmt.Sprintf("damaged records that have not been repaired yet: %d", stats.Damaged)
+		if stats.DamageStopsClaims {
 			check.OK = false
 			check.Detail += "; new claims may depend on one of them"
 		}
@@ -64,11 +63,6 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 		answer.Ready = answer.Ready && check.OK
 	}
 	return answer
-}
-
-func (a *API) damageRefusesClaims(ctx context.Context) bool {
-	s, ok := a.Store.(*store.Store) // the interface is released, so it cannot gain this method
-	return ok && s.DamageRefuses(ctx, protocol.KindClaim) != nil
 }
 
 // otherChecks returns the results of the configured checks, and runs them if the last results are
