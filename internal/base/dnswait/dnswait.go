@@ -11,7 +11,7 @@ import (
 // or zero if that is not known. For an empty answer, it comes from the zone's SOA record (RFC 2308).
 func Advice(ttl time.Duration) string {
 	if ttl <= time.Minute {
-		return "once your DNS provider has published it, the node should see it within a minute"
+		return "the node should see the record within a minute of its publication"
 	}
 	return fmt.Sprintf("the node's resolver remembers its last answer, so it may not see the record for another "+
 		"%.0f minutes", math.Ceil(ttl.Minutes()))
