@@ -45,6 +45,10 @@ func (s *Sighting) age() age {
 	return a
 }
 
+// predatesClaim reports whether this node saw the token long before the time of verification that the
+// home now states. Older homes state a new time after every gap.
+func (s *Sighting) predatesClaim() bool { return s.VerifiedAt.Sub(s.FirstSeen) > sinceTolerance }
+
 // age returns the age of a confirmed check's domain, including what the issuer has inherited.
 func (c *domainCheck) age() age {
 	seen := c.sighting()
@@ -122,10 +126,14 @@ func (d *Directory) claimLogged(
 	return d.options.LoggedAt(ctx, first)
 }
 
-// refreshInherited works out the age of an issuer that has moved, even if nobody looks it up, because
+// refreshInherited works out the age that an issuer inherits, even if nobody looks it up, because
 // that age shows in the namesakes of others.
-func (d *Directory) refreshInherited(ctx context.Context, id string) {
-	if !d.ledger.concerns(id) && !d.options.Anchors.Of(id).HasChanges() {
+func (d *Directory) refreshInherited(ctx context.Context, check *domainCheck) {
+	d.mu.Lock()
+	seen := check.sighting()
+	d.mu.Unlock()
+	id := check.id
+	if !seen.predatesClaim() && !d.ledger.concerns(id) && !d.options.Anchors.Of(id).HasChanges() {
 		return
 	}
 	if _, err := d.Issuer(ctx, id); err != nil && ctx.Err() == nil {

@@ -70,6 +70,7 @@ func (d *Directory) lendAges(states ...*State) {
 					lent[of] = lent[of].joined(offered)
 				}
 			}
+			lent[of] = lent[of].joined(t.kept)
 			t.lent = lent[of]
 			before = t
 			own = next

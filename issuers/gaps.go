@@ -93,6 +93,23 @@ func (d *Directory) awaitAgain() {
 	}
 }
 
+// closeEarlierGaps closes the latest gap of each issuer if an earlier version has left it open.
+func (d *Directory) closeEarlierGaps() {
+	for id, check := range d.byIssuer {
+		before, ended := d.lastEnded(id, check.domain)
+		_, decided := d.past.byIssuer[id].Gaps[check.domain]
+		if !ended || decided || !check.isConfirmed() || check.resumes(before) {
+			continue
+		}
+		sameKeys := len(before.Anchors) == 0 || d.options.Anchors.Of(id).Descends(check.anchors, before.Anchors)
+		if check.firstSeen.Sub(before.End) <= MaxGap && sameKeys && !d.succeeded(id, before) {
+			check.resume(before)
+			d.list(check)
+			d.unsaved.Add(id)
+		}
+	}
+}
+
 // lastEnded returns the latest sighting of an issuer at a domain that this node has watched end.
 // The caller holds mu.
 func (d *Directory) lastEnded(id, domain string) (_ Sighting, found bool) {
@@ -164,16 +181,17 @@ func (c *domainCheck) resumes(s Sighting) bool {
 }
 
 // followKeys decides about a resumed sighting once the domain publishes a key of the issuer again.
-// People restore their records one at a time, so a missing link may still turn up within MaxGap.
-// The caller holds mu.
+// People restore their records one at a time, so the decision stays open for up to MaxGap after the
+// token's return. The caller holds mu.
 func (d *Directory) followKeys(check *domainCheck, now time.Time) {
+	if now.Sub(check.returned) > MaxGap {
+		check.returned = time.Time{} // a key that comes this late is an ordinary change of keys
+	}
 	if check.returned.IsZero() || len(check.anchors) == 0 {
 		return
 	}
 	before, _ := d.lastEnded(check.id, check.domain)
 	switch linked := d.options.Anchors.Of(check.id).Descends(check.anchors, before.Anchors); {
-	case !check.resumes(before) && now.Sub(before.End) > MaxGap:
-		check.returned = time.Time{}
 	case linked:
 		check.resume(before)
 		check.returned = time.Time{}

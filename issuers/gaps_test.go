@@ -3,6 +3,7 @@ package issuers_test
 import (
 	"bytes"
 	"crypto/ed25519"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -184,5 +185,53 @@ func TestAFirstSightGivesNoAgeUnlessTheHomeHasBackdated(t *testing.T) {
 		if !s.Describe().Verification.Recent || s.Namesakes.Issuers[0].OrderUnknown {
 			t.Errorf("a backdated domain is shown as %s, want it new and later than its namesakes", s.JSON)
 		}
+	})
+}
+
+// An older home hands out a new token after a gap, and states a new time of verification.
+func TestAHomeCannotRestartAnAgeThatThisNodeHasSeen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		impostor := i.called("News", 2, "heraid.test")
+		time.Sleep(3 * aDay)
+		i.verify(withDomain(i.latest, "herald.test"))
+		if got := stateOf(t, i.d, impostor.ID).Namesakes.Issuers[0]; !got.Since.Equal(i.first.VerifiedAt) {
+			t.Errorf("the impostor's namesake is %+v, want it verified since %v", got, i.first.VerifiedAt)
+		}
+		i.want(i.first, i.denial, "")
+		got := stateOf(t, i.d, i.first.ID).Describe().Verification
+		if !got.InheritedSince.Equal(i.first.VerifiedAt) || got.Recent || got.FirstSight {
+			t.Errorf("the verification is %+v, want it to inherit %v", got, i.first.VerifiedAt)
+		}
+	})
+}
+
+// The state has the form in which a419a0c0 saved a gap of one day.
+func TestAnUpgradeClosesAnEarlierGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		r := c.store(draft("home.test", 1, "herald.test"))
+		time.Sleep(400 * aDay)
+		on := func(days int) string { return r.VerifiedAt.AddDate(0, 0, days).Format(time.RFC3339) }
+		c.state[r.ID] = fmt.Appendf(nil, `{"home":%q,"domain":%q,"nonce":%q,"since":%[4]q,"seen":%[4]q,"asked":%[4]q}`,
+			r.Home, r.Domain, r.DomainNonce, on(400))
+		c.spaces[[2]string{"issuer-domains", r.ID}] = fmt.Appendf(nil, `{"home":%q,"sightings":[{"domain":%q,`+
+			`"nonce":%q,"verifiedAt":%[4]q,"firstSeen":%[4]q,"lastSeen":%[5]q,"end":%[5]q}]}`,
+			r.Home, r.Domain, r.DomainNonce, on(0), on(399))
+		c.restart()
+		if got := stateOf(t, c.d, r.ID).Since; !got.Equal(r.VerifiedAt) {
+			t.Errorf("after the upgrade the domain is verified since %v, want %v", got, r.VerifiedAt)
+		}
+	})
+}
+
+func TestANewKeyLongAfterAGapCostsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		i.restore()
+		time.Sleep(40 * aDay)
+		i.publishKeys(1)
+		time.Sleep(2 * aDay)
+		i.wantClosed(true)
 	})
 }

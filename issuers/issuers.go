@@ -194,6 +194,7 @@ func New(o Options) (*Directory, error) {
 	}
 	if !d.follows() {
 		d.awaitAgain()
+		d.closeEarlierGaps()
 	}
 	return d, nil
 }
@@ -242,7 +243,9 @@ func (d *Directory) alone(ctx context.Context, id string) (*State, error) {
 		d.askLeader(record, periods)
 	}
 	s := d.render(record, periods, readAt)
-	d.cache.Add(id, s)
+	if check := d.byIssuer[id]; check == nil || check.latest <= record.Sequence {
+		d.cache.Add(id, s) // unless a later record arrived while the store was read
+	}
 	return s, nil
 }
 

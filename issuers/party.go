@@ -106,7 +106,7 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 	}
 	d.mu.Lock()
 	d.lendAges(p.joined...)
-	if last > 0 || present.anchors.HasChanges() {
+	if last > 0 || present.anchors.HasChanges() || !p.joined[last].lent.since.IsZero() {
 		d.inherit(present.Record.ID, present.Domain, ages[present.Domain].joined(p.joined[last].lent))
 	}
 	d.mu.Unlock()

@@ -129,7 +129,7 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)
 			d.refreshAttestation(ctx, record)
-			d.refreshInherited(ctx, record.ID)
+			d.refreshInherited(ctx, check)
 			d.announce(check)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -140,7 +141,8 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 	s.Since = asAnswered(s.Since)
 	s.tenures = d.tenures(record, d.closeGaps(record.ID, periods), d.options.Now())
 	d.keepDropped(s)
-	if s.anchors.HasChanges() && !d.ledger.concerns(record.ID) { // otherwise join does this for all its IDs
+	keepsAge := slices.ContainsFunc(s.tenures, func(t tenure) bool { return !t.kept.since.IsZero() })
+	if (keepsAge || s.anchors.HasChanges()) && !d.ledger.concerns(record.ID) { // otherwise join does this for all its IDs
 		d.lendAges(s)
 		d.inherit(record.ID, s.Domain, s.lent)
 	}

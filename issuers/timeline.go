@@ -130,6 +130,7 @@ func (d *Directory) periodsBefore(id string, oldest period) []period {
 type tenure struct {
 	period
 	windows   []window
+	kept      age    // which this node has seen, although the home has since recorded a later time
 	lent      age    // by an earlier domain; see lendAges
 	change    string // what has happened since, if the issuer no longer holds the domain
 	changedAt time.Time
@@ -186,6 +187,11 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 		held.Since = last.since()
 		t.windows = append(t.windows,
 			window{Holding: held, start: windowStart(last, others), end: last.End, seenBy: last.End})
+	}
+	if last.predatesClaim() && t.verifiedAt.Before(last.VerifiedAt) {
+		original := last
+		original.VerifiedAt = t.verifiedAt
+		t.kept = original.age()
 	}
 	if a := t.attested; a != nil {
 		// This node gets the home's log about as soon as the observers', unless it saw the end itself.
