@@ -1538,7 +1538,7 @@ paths:
       summary: Start verifying a domain
       description: |
         Needs the scope `manage`. The answer contains the TXT record to add to the domain's DNS. The
-        token is valid for 7 days.
+        token is valid for 7 days. Asking again returns the same token, and renews it if it has expired.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerId'}
