@@ -2,6 +2,7 @@ package peer
 
 import (
 	"crypto/ed25519"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,27 +17,45 @@ import (
 // draft, and who signs. A network is changed to one that is not the peer's.
 var descriptors = map[string]struct { // never changed
 	change func(p *Peer, d *protocol.DescriptorDraft)
-	signer string // a name, for another key than the peer's; "": the peer's
-	raw    string // served unchanged instead of a descriptor
+	// members are set after that, for faults that a draft cannot have.
+	members func(d *protocol.DescriptorDraft) map[string]any
+	signer  string // a name, for another key than the peer's; "": the peer's
+	raw     string // served unchanged instead of a descriptor
 }{
 	"expired": {change: func(p *Peer, d *protocol.DescriptorDraft) {
-		d.Issued, d.ExpiresAt = p.now().Add(-2*time.Hour), p.now().Add(-time.Hour)
+		d.Issued, d.ExpiresAt = p.now().Add(-descriptorAge), p.now().Add(-10*time.Minute)
 	}},
 	"future": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.Issued, d.ExpiresAt = p.now().Add(2*time.Hour), p.now().Add(3*time.Hour)
 	}},
 	"other-network": {change: func(_ *Peer, d *protocol.DescriptorDraft) {
-		if d.Origin.Network == protocol.Production {
-			d.Origin.Network = protocol.Staging
-		} else {
-			d.Origin.Network = protocol.Production
-		}
+		d.Origin.Network = otherNetwork(d.Origin.Network)
 	}},
 	"other-domain": {change: func(_ *Peer, d *protocol.DescriptorDraft) {
 		d.Origin.Domain = "other." +
 			d.Origin.Domain
 	}},
 	"wrong-signer": {signer: "stranger"},
+	"forged": {signer: "stranger", members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"keyFingerprint": vectors.Fingerprint(d.LogKey)}
+	}},
+	"long-lived": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"expires": d.Issued.AddDate(1, 0, 3).UTC().Format("2006-01-02T15:04:05.000Z")}
+	}},
+	"foreign-log": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"origin": "other." + d.Origin.String()}
+	}},
+	"other-network-log": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		origin := d.Origin
+		origin.Network = otherNetwork(origin.Network)
+		return map[string]any{"origin": origin.String()}
+	}},
+	"url-with-path": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"url": d.URL + "/node"}
+	}},
+	"url-without-tls": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"url": strings.Replace(d.URL, "https:", "http:", 1)}
+	}},
 	"other-log-key": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.LogKey = vectors.Key("1", "log key "+p.domain).Public().(ed25519.PublicKey)
 	}},
@@ -52,6 +71,13 @@ var descriptors = map[string]struct { // never changed
 
 // Descriptors returns the names of invalid descriptors.
 func Descriptors() []string { return slices.Sorted(maps.Keys(descriptors)) }
+
+// Sequence returns the highest sequence number that [Peer.SetDescriptor] has used.
+func (p *Peer) Sequence() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.sequence
+}
 
 // SetDescriptor makes the descriptor that is served from now on: a valid one (""), or one of
 // Descriptors. Each has a higher sequence than the one before, except the older one.
@@ -85,5 +111,30 @@ func (p *Peer) SetDescriptor(name string) error {
 		return err
 	}
 	p.descriptor = d.Raw()
-	return nil
+	if wrong.members != nil {
+		p.descriptor, err = signAgain(d.Canonical(), wrong.members(&draft), key)
+	}
+	return err
+}
+
+// signAgain changes members of an unsigned descriptor, and signs it without validating it.
+func signAgain(unsigned []byte, changes map[string]any, key ed25519.PrivateKey) ([]byte, error) {
+	var members map[string]any
+	if err := json.Unmarshal(unsigned, &members); err != nil {
+		return nil, err
+	}
+	maps.Copy(members, changes)
+	canonical, err := json.Marshal(members)
+	if err != nil {
+		return nil, err
+	}
+	members["sig"] = vectors.Base64URL(ed25519.Sign(key, canonical))
+	return json.Marshal(members)
+}
+
+func otherNetwork(than protocol.Network) protocol.Network {
+	if than == protocol.Production {
+		return protocol.Staging
+	}
+	return protocol.Production
 }

@@ -22,7 +22,8 @@ const (
 // SignIndex has the peer sign and serve an index head of its log, with the present time. Until it
 // is called, the peer has no index, as a node may. The head is "correct", or "accused" (it is correct,
 // but the peer also reports it as a fault), or it has one of the faults "omits-last" (the index lacks
-// the log's last entry), "other-log-root", "future" and "wrong-signer".
+// the log's last entry), "stale" (the whole head ends before that entry), "other-log-root", "future"
+// and "wrong-signer".
 func (p *Peer) SignIndex(how string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -38,10 +39,18 @@ func (p *Peer) SignIndex(how string) error {
 		head.Millis += time.Hour.Milliseconds()
 	case "omits-last":
 		indexed = indexed[:max(0, len(indexed)-1)]
+	case "stale":
+		indexed = indexed[:max(0, len(indexed)-1)]
+		shorter, err := p.sign(&log{lines: indexed})
+		if err != nil {
+			return err
+		}
+		head.Size = shorter.tree.Size()
+		head.LogRoot = shorter.tree.Root()
 	case "wrong-signer":
 		key = vectors.Key("stranger", p.domain)
 	default:
-		return fmt.Errorf("an index head must be correct, accused, omits-last, other-log-root, future or "+
+		return fmt.Errorf("an index head must be correct, accused, omits-last, stale, other-log-root, future or "+
 			"wrong-signer, not %q", how)
 	}
 	x := index.Index{}

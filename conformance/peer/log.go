@@ -61,6 +61,16 @@ func (l *log) with(at time.Time, records []Record) *log {
 	return grown
 }
 
+// Hashes returns the root of the peer's log, and the leaf hash of its last entry. The leaf hash is
+// zero if the log is empty.
+func (p *Peer) Hashes() (root, lastLeaf [32]byte) {
+	l := p.shown()
+	if len(l.lines) > 0 {
+		lastLeaf = tlog.RecordHash(l.lines[len(l.lines)-1])
+	}
+	return l.tree.Root(), lastLeaf
+}
+
 // line is an entry (docs/spec/receipts.md).
 func line(at time.Time, kind string, record [32]byte) []byte {
 	return fmt.Appendf(nil, `{"ingestedAt":"%s","kind":"%s","record":"%s"}`,

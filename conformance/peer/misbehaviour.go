@@ -44,6 +44,10 @@ var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never ch
 	"wrong-root":       wrongRoot,
 	"wrong-signer":     wrongSigner,
 	"wrong-origin":     wrongOrigin,
+	"extension-line":   rewritten("%s\n%d\n%s\nan extension\n"),
+	"origin-line":      rewritten("%s/2\n%d\n%s\n"),
+	"padded-size":      rewritten("%s\n0%d\n%s\n"),
+	"unknown-cosigner": unknownCosigner,
 	"unsigned":         unsigned,
 	"other-size":       otherSize,
 	"withheld-bodies":  serving(fetchPath, missing),
@@ -125,6 +129,24 @@ func wrongSigner(p *Peer) (*misbehaviour, error) {
 // log.
 func wrongOrigin(p *Peer) (*misbehaviour, error) {
 	return p.checkpointOf("", "other."+p.Origin(), p.log.tree.Size(), p.log.tree.Root())
+}
+
+// rewritten signs the peer's checkpoint correctly, but in a format that takes the origin, the size
+// and the root.
+func rewritten(format string) func(*Peer) (*misbehaviour, error) {
+	return func(p *Peer) (*misbehaviour, error) {
+		root := p.log.tree.Root()
+		text := fmt.Sprintf(format, p.Origin(), p.log.tree.Size(), base64.StdEncoding.EncodeToString(root[:]))
+		signed, err := signNote(p.Origin(), p.key, text)
+		return p.altered(func(l *log) { l.note = signed }), err
+	}
+}
+
+// unknownCosigner adds a cosignature that nobody can verify. The checkpoint stays valid.
+func unknownCosigner(p *Peer) (*misbehaviour, error) {
+	const cosignatureBytes = 4 + 8 + 64 // the key's ID, the time and the signature
+	cosignature := base64.StdEncoding.EncodeToString(make([]byte, cosignatureBytes))
+	return p.altered(func(l *log) { l.note = fmt.Appendf(nil, "%s— unknown-witness %s\n", l.note, cosignature) }), nil
 }
 
 // otherSize: the checkpoint is signed and has the right root, but a size that is one less than that

@@ -31,6 +31,7 @@ type EarlierLog struct {
 	key    ed25519.PrivateKey
 	log    *log
 	longer *log // with the thief's claim
+	forked *log // with the thief's claim in place of the real one
 }
 
 // Earlier returns the peer's earlier logs, the oldest first.
@@ -93,6 +94,9 @@ func (e *EarlierLog) write(at time.Time, shop string, shopKey ed25519.PrivateKey
 		return err
 	}
 	e.LateClaimID = late.ID()
+	if e.forked, err = new(log).with(at, []Record{recordOf(issuer), recordOf(late)}).signedBy(name, e.key); err != nil {
+		return err
+	}
 	e.longer, err = e.log.with(at, []Record{recordOf(late)}).signedBy(name, e.key)
 	return err
 }
@@ -107,6 +111,9 @@ func (p *Peer) keep(logs []EarlierLog, extended bool) {
 	for _, e := range logs {
 		if extended {
 			e.log = e.longer
+		}
+		if p.evidence == otherHistory {
+			e.log = e.forked
 		}
 		p.kept = append(p.kept, e)
 	}
@@ -155,9 +162,13 @@ func (p *Peer) serveList(w http.ResponseWriter) {
 		http.Error(w, "there is no such page", http.StatusNotFound)
 		return
 	}
+	key := p.key
+	if p.evidence == forgedList {
+		key = vectors.Key("stranger", p.domain)
+	}
 	body, err := json.Marshal(map[string]any{"origin": p.Origin(), "logs": logs})
 	if err == nil {
-		body, err = signNote(p.Origin(), p.key, "mir log list v1\n"+string(body)+"\n")
+		body, err = signNote(p.Origin(), key, "mir log list v1\n"+string(body)+"\n")
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)

@@ -121,7 +121,8 @@ type Peer struct {
 	routes sync.Map // the handlers of [Peer.Handle], by path
 	// earlier are its own earlier logs, and kept those that it lists and serves; never changed.
 	earlier, kept []EarlierLog
-	relayed       *Peer // whose current log it lists and serves too; nil: nobody's; never changed
+	relayed       *Peer  // whose current log it lists and serves too; nil: nobody's; never changed
+	evidence      string // see [Plan.Evidence]; never changed
 
 	changing sync.RWMutex // held by Change, so that no request sees half of one
 
@@ -144,7 +145,9 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 		names: n, domain: plan.Domain, key: vectors.Key(o.Seed, "peer "+plan.Domain), now: o.Now, logger: o.Logger,
 		requests: make(map[string]int), callers: make(map[call]bool),
 		origin:   protocol.Origin{Domain: plan.Domain, Network: o.Network, Epoch: 1 + plan.Earlier},
-		sequence: uint64(o.Now().UnixMilli()),
+		evidence: plan.Evidence,
+		// Nodes would not order descriptors by a number that is a Unix time in the future.
+		sequence: uint64(o.Now().Unix()),
 	}
 	empty, err := p.sign(&log{})
 	if err != nil {
@@ -152,6 +155,9 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 	}
 	p.log = empty
 	if err := p.writePast(o.Seed, plan.Earlier); err != nil {
+		return nil, err
+	}
+	if err := p.logEvidence(); err != nil {
 		return nil, err
 	}
 	return p, p.SetDescriptor(plan.Descriptor)
@@ -200,15 +206,20 @@ func (p *Peer) shown() *log {
 
 // Publish publishes the peer's key and address. Start has called it.
 func (p *Peer) Publish() error {
-	public := p.key.Public().(ed25519.PublicKey)
 	created, err := json.Marshal(p.now().Add(-time.Hour).UTC().Format(time.RFC3339))
 	if err != nil {
 		return err
 	}
+	var keys []testnet.Key
+	for _, public := range p.publishedKeys() {
+		keys = append(keys, testnet.Key{
+			Public: vectors.Base64URL(public), Fingerprint: vectors.Fingerprint(public),
+			Created: created, Expires: json.RawMessage("null"),
+		})
+	}
 	return p.names.Publish(p.domain, testnet.Domain{
-		TTL: 3600,
-		Keys: []testnet.Key{{Public: vectors.Base64URL(public), Fingerprint: vectors.Fingerprint(public),
-			Created: created, Expires: json.RawMessage("null")}},
+		TTL:     3600,
+		Keys:    keys,
 		Records: []string{fmt.Sprintf("_mir-node._tcp SRV 0 0 %d %s.", p.names.HTTPS().Port(), p.domain)},
 	})
 }

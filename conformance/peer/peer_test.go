@@ -3,6 +3,7 @@ package peer_test
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -206,7 +207,8 @@ func TestMisbehaviours(t *testing.T) {
 				cancel()
 			}
 			// These leave the log itself readable. The conformance cases show what nodes make of them.
-			readable := slices.Contains([]string{"false-fork", "garbage-list", "unknown-members"}, name)
+			harmless := []string{"false-fork", "garbage-list", "unknown-cosigner", "unknown-members"}
+			readable := slices.Contains(harmless, name)
 			if _, _, err := p.read(ctx); (err == nil) != readable {
 				t.Errorf("reading the log: %v", err)
 			}
@@ -283,6 +285,8 @@ func TestDescriptors(t *testing.T) {
 			return errors.New("not in force")
 		case !bytes.Equal(d.LogKey, p.LogKey().Public):
 			return errors.New("of another log's key")
+		case !ed25519.Verify(p.LogKey().Public, d.Canonical(), d.Signature()):
+			return errors.New("its signature is invalid")
 		case !strings.Contains(d.URL, plan.Domain):
 			return errors.New("it leads elsewhere")
 		}

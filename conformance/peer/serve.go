@@ -110,6 +110,11 @@ func (p *Peer) serveLogs(w http.ResponseWriter, shown *log, extra map[string]any
 	if p.relayed != nil {
 		heads = append(heads, p.relayed.shown().status(p.relayed.Origin()))
 	}
+	if p.evidence == otherHistory {
+		for _, e := range p.kept {
+			heads = append(heads, e.log.status(e.origin.String()))
+		}
+	}
 	serveObject(w, map[string]any{"next": strconv.FormatInt(shown.tree.Size(), 10), "heads": heads}, extra)
 }
 

@@ -162,6 +162,7 @@ func (p *play) sendOnce(ctx context.Context, s sending) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errSteps, err)
 	}
+	p.exchanges.setRoute(request.Method + " " + request.URL.EscapedPath())
 	sent := append(headerText(request.Header), s.body[:min(len(s.body), maxHeld)]...)
 	a, err := p.exchange(request, s)
 	if a == nil {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -21,8 +22,26 @@ type exchanges struct {
 	started time.Time
 	now     func() time.Time
 
-	mu   sync.Mutex
-	kept []cases.Exchange
+	mu    sync.Mutex
+	kept  []cases.Exchange
+	route string // the method and path that the current step used last; "": none
+}
+
+// setRoute notes which route a step is using, so that its failure can name the route.
+func (e *exchanges) setRoute(route string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.route = shorten(route)
+}
+
+// withRoute puts the last route of a failed step in front of its error.
+func (e *exchanges) withRoute(err error) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.route == "" {
+		return err
+	}
+	return fmt.Errorf("after %s: %w", e.route, err)
 }
 
 // add records an exchange.

@@ -47,6 +47,7 @@ func (p *play) hostIssuer(played *peer.Peer, as string) error {
 	o := keyObject(key)
 	o.text, o.held = who.id, who
 	o.parts["id"], o.parts["name"], o.parts["home"] = who.id, p.hostedName(as), who.peerIssuer.home
+	o.parts["nonce"] = who.peerIssuer.nonce
 	o.parts["token"] = protocol.DomainToken(who.id, p.domain(issuersSite), who.peerIssuer.nonce)
 	return p.make(as, o)
 }

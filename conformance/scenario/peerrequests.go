@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -23,6 +24,7 @@ func countRequests(_ context.Context, p *play, args *askedArgs) error {
 	if err != nil {
 		return err
 	}
+	p.exchanges.setRoute("the nodes' requests for " + args.Path)
 	before := 0
 	if args.Since != "" {
 		if before, err = strconv.Atoi(string(args.Since)); err != nil {
@@ -54,7 +56,8 @@ func checkLooked(_ context.Context, p *play, args *lookedArgs) error {
 		want = 1
 	}
 	if got := played.Callers(args.Path); got < want {
-		return fmt.Errorf("only %d of %d nodes have looked at the peer %s", got, want, played.Domain())
+		return fmt.Errorf("only %d of %d nodes have asked the peer %s for %s", got, want, played.Domain(),
+			cmp.Or(args.Path, "/log/checkpoint or /log/heads"))
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"time"
@@ -18,13 +19,18 @@ import (
 type peerArgs struct {
 	// The name by which later steps refer to the peer.
 	As string `json:"as"`
-	// Which of the case's peers to change. Leave it out if the case has only one.
+	// Which of the case's peers to change. Leave it out if the case has only one. A name that
+	// begins with "common" stands for a peer that all cases share, which saves nodes from polling a
+	// peer for each case. Use such a peer only with "issuers" and "append".
 	Name string `json:"name,omitzero"`
 	// An invalid descriptor for the peer to serve, or "good" for a valid one. In the peer's first
 	// step, it applies from the start of the run.
 	Descriptor string `json:"descriptor,omitzero"`
 	// Leaves the peer out of the nodes' settings. Set it in the peer's first step.
 	Stranger bool `json:"stranger,omitzero"`
+	// Leaves the peer out of the settings of all nodes but the first, so that they cannot do the
+	// first node's work for it, such as finding a fork. Set it in the peer's first step.
+	Exclusive bool `json:"exclusive,omitzero"`
 	// The time of the new entries. The default is one minute ago.
 	At string `json:"at,omitzero"`
 	// Cuts the log back to this many entries, so that new entries form a second history.
@@ -38,11 +44,15 @@ type peerArgs struct {
 	// Continues the log in two different ways.
 	Fork *peerFork `json:"fork,omitzero"`
 	// Signs a new index head, which becomes the part "head". The value is correct, omits-last,
-	// other-log-root, future, wrong-signer, or accused for a correct head that the peer also reports
-	// as a fault. The peer has no index until a step sets this.
+	// other-log-root, future, stale (it ends before the last entry), wrong-signer, or accused for a
+	// correct head that the peer also reports as a fault. The peer has no index until a step sets
+	// this.
 	Index string `json:"index,omitzero"`
 	// How the peer misbehaves. An empty text ends the misbehaviour.
 	Lie *string `json:"lie,omitzero"`
+	// Answers that the peer gives from now on, by path. A string is served as it is, and any other
+	// value as JSON.
+	Serve map[string]json.RawMessage `json:"serve,omitzero"`
 	// Sends no hints to the nodes.
 	Quiet bool `json:"quiet,omitzero"`
 	// The size that the hints announce. The default is the log's real size.
@@ -61,6 +71,11 @@ type peerArgs struct {
 	// With "keeps", adds a claim to each of those logs and signs it with the log's key, as a thief
 	// could. The claims' IDs are the parts late1, late2 and so on of the logs' own peer.
 	Extends bool `json:"extends,omitzero"`
+	// Changes the evidence for earlier logs. With "earlier", it is published (the domain still
+	// publishes their keys) or succession (the log links their keys to the current one). With
+	// "keeps", it is forged-list (a stranger signs the log list) or other-history (the copies have
+	// the thief's claim in place of the real one). Set it in the peer's first step.
+	Evidence string `json:"evidence,omitzero"`
 	// A peer from an earlier step, whose current log this peer lists and mirrors. That log starts
 	// with one entry. Set it in the peer's first step.
 	Relays string `json:"relays,omitzero"`
@@ -139,6 +154,8 @@ func (s *peerSigned) record(kind string) (string, error) {
 // playPeer changes one of the suite's peers, and sends hints to all nodes. The result has the parts
 // domain, origin, hash (the origin's hash in hex), size, key, checkpoint (as the peer shows it), last
 // (the record hash of its last entry) and mirror (the path at which nodes serve their mirrors of its log).
+// For documents that a case signs itself, it also has network, url, sequence and pub (as in its
+// descriptor), root (in base64), rootHex and leafHex (the leaf hash of the last entry).
 func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	if p.world.Peers == nil {
 		return fmt.Errorf("%w: the case lacks \"peer\" under needs", errSteps)
@@ -163,6 +180,7 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 		"mirror": "/mirror/" + hash, "head": string(played.IndexHead()), "checkpoint": string(played.Checkpoint()),
 		"last": fmt.Sprintf("%x", played.LastRecord()),
 	}
+	maps.Copy(parts, p.documentParts(played))
 	for i, earlier := range played.Earlier() {
 		parts[fmt.Sprint("claim", i+1)], parts[fmt.Sprint("issuer", i+1)] = earlier.ClaimID, earlier.IssuerID
 		parts[fmt.Sprint("late", i+1)] = earlier.LateClaimID
@@ -252,6 +270,9 @@ func (p *play) changePeer(played *peer.Peer, args *peerArgs, known bool) error {
 		if err := played.SignIndex(args.Index); err != nil {
 			return err
 		}
+	}
+	for path, value := range args.Serve {
+		played.Handle(path, fixedAnswer(value))
 	}
 	if args.Lie == nil {
 		return nil

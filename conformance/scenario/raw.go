@@ -117,6 +117,8 @@ func raw(ctx context.Context, p *play, args *rawArgs) error {
 	if err := p.alive(ctx, node, args.From); err != nil {
 		return err
 	}
+	requestLine, _, _ := strings.Cut(string(results[0].sent), "\r\n")
+	p.exchanges.setRoute(fmt.Sprintf("%.100q", requestLine))
 	return args.Must.check(results)
 }
 

@@ -32,6 +32,7 @@
 //	${upper:TEXT}      a text in upper case
 //	${urlencode:TEXT}  a text that is escaped for use in a URL
 //	${repeat:500:x}    a text that is repeated, here 500 times
+//	${number:12}       a text as a JSON number
 //	${x}               a value that an earlier step has saved
 //	${c1}, ${c1.id}    the result of an earlier step, such as a claim, or one of its parts
 //	$${                a literal ${
@@ -190,11 +191,12 @@ func (w *World) Play(ctx context.Context, c *cases.Case) (found cases.Finding) {
 		if err != nil {
 			return cases.Finding{Message: fmt.Sprintf("step %d: %v", i+1, err)}
 		}
+		p.exchanges.setRoute("")
 		if err := p.step(ctx, s); err != nil {
 			if why, skip := errors.AsType[skipError](err); skip {
 				return cases.Finding{Skipped: string(why)}
 			}
-			return cases.Finding{Message: fmt.Sprintf("step %d (%s): %v", i+1, s.verb, err)}
+			return cases.Finding{Message: fmt.Sprintf("step %d (%s): %v", i+1, s.verb, p.exchanges.withRoute(err))}
 		}
 	}
 	return cases.Finding{Passed: true}

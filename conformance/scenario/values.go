@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
@@ -29,6 +30,7 @@ func functions() map[string]func(p *play, of string) (any, error) {
 		},
 		"urlencode": func(_ *play, of string) (any, error) { return url.QueryEscape(of), nil },
 		"upper":     func(_ *play, of string) (any, error) { return strings.ToUpper(of), nil },
+		"number":    func(_ *play, of string) (any, error) { return json.Number(of), nil },
 		"repeat":    func(_ *play, of string) (any, error) { return repeat(of) },
 	}
 }

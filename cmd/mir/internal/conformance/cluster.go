@@ -189,7 +189,7 @@ func startTestCluster(
 	up.cluster, err = cluster.Start(ctx, cluster.Options{
 		Dir: filepath.Join(up.dir, "cluster"), Nodes: r.cluster, Program: r.program, Logger: log,
 		Flags: func(i int) []string { return flags[i] }, Network: up.names, Accounts: accounts,
-		ProgramNodes: r.programNodes, MorePeers: namedPeers(plans),
+		ProgramNodes: r.programNodes, MorePeers: namedPeers(plans, 0),
 	})
 	if err != nil {
 		return up, err
@@ -251,7 +251,7 @@ func (up *testCluster) nodeFlags(plans []peer.Plan) [][]string {
 				peers = append(peers, fmt.Sprintf("node%d.test", j+1))
 			}
 		}
-		peers = append(peers, namedPeers(plans)...)
+		peers = append(peers, namedPeers(plans, i)...)
 		if i == 0 && up.run.canRelay() && slices.ContainsFunc(plans, func(p peer.Plan) bool { return p.Relays != "" }) {
 			flags[i] = append(flags[i], "--peers-admission="+relayingPolicy)
 		}
@@ -280,10 +280,11 @@ func (r *conformanceRun) canRelay() bool {
 	return r.program == "" || strings.Contains(r.nodeFlags, relayingPolicy)
 }
 
-// namedPeers returns the domains of the suite's peers that the nodes are configured with.
-func namedPeers(plans []peer.Plan) (domains []string) {
+// namedPeers returns the domains of the suite's peers that a node is configured with. The first
+// node has the index 0.
+func namedPeers(plans []peer.Plan, index int) (domains []string) {
 	for _, plan := range plans {
-		if !plan.Stranger {
+		if !plan.Stranger && (index == 0 || !plan.Exclusive) {
 			domains = append(domains, plan.Domain)
 		}
 	}
