@@ -16,7 +16,8 @@
 // All patches go into one program, with `go build -overlay`: the product's own files are not
 // touched, and have no switch for this. SKIP becomes a test of the environment variable [Variable],
 // which is read once when the program starts, and selects the mutant; without it the program has no
-// fault. So one build makes all mutants, and edits of different patches may not overlap.
+// fault. So one build makes all mutants. Two patches cannot replace the same text, but any number
+// of them can add something before or after it.
 //
 // table.json lists the cases that detect each mutant. `make test-system` checks that for a sample of
 // the mutants, and `make soak` for all. `make mutants` runs the whole suite against each mutant and

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/conformance/cases"
 	"mirnode/conformance/mutants"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
@@ -69,6 +70,22 @@ func TestTheTableHasEachMutant(t *testing.T) {
 	}
 }
 
+// TestTheTableNamesRealCases finds a renamed case even if its mutant is not in the sample.
+func TestTheTableNamesRealCases(t *testing.T) {
+	_, table := load(t)
+	all, err := cases.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range table {
+		for _, id := range slices.Concat(row.Cases, row.PeerCases) {
+			if !slices.ContainsFunc(all, func(c cases.Case) bool { return c.ID == id }) {
+				t.Errorf("the row of %s names %s, but there is no such case", row.Mutant, id)
+			}
+		}
+	}
+}
+
 func TestTheListHasEachMutant(t *testing.T) {
 	patches, rows := load(t)
 	list := mutants.Markdown(patches, rows)
@@ -81,12 +98,12 @@ func TestTheListHasEachMutant(t *testing.T) {
 
 // TestEachMutantIsCaught runs each mutant against the cases in its row of the table: it must fail
 // all of them. The same program without a mutant must pass them. Without -all, only a sample of the
-// mutants runs, but every patch must still apply and compile, and every case must pass without one.
+// mutants runs, but every patch must still apply and compile.
 func TestEachMutantIsCaught(t *testing.T) {
 	testtier.Scenario(t)
 	patches, table := load(t)
 	suite := build(t, patches)
-	rows := table
+	rows := slices.Concat(table, peerRows(table))
 	if !*everyMutant {
 		rows = sample(table)
 		t.Logf("running %d of %d mutants; -all runs every one", len(rows), len(table))
@@ -104,7 +121,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 		})
 	}
 	t.Run("none", func(t *testing.T) {
-		for nodes, ids := range casesByNodes(table) {
+		for nodes, ids := range casesByNodes(rows) {
 			statuses, err := suite.Run(t.Context(), "", nodes, ids)
 			if err != nil {
 				t.Error(err)
@@ -131,14 +148,31 @@ func TestEachMutantIsCaught(t *testing.T) {
 	}
 }
 
-// sample returns all mutants of the verifier, which need no cluster, and the first of every
-// sampleEvery others in each area. A mutant's area is the first word of its name.
+// peerRows returns a row of its own for each list of PeerCases.
+func peerRows(table []mutants.Row) (rows []mutants.Row) {
+	for _, row := range table {
+		if len(row.PeerCases) > 0 {
+			rows = append(rows, mutants.Row{Mutant: row.Mutant, Nodes: 2, Cases: row.PeerCases})
+		}
+	}
+	return rows
+}
+
+// sample returns all mutants of the verifier, which need no cluster, and every fifth of the others
+// in each area. It takes longer strides in a large area, so that new mutants add no time to a run.
+// A mutant's area is the first word of its name.
 func sample(rows []mutants.Row) (chosen []mutants.Row) {
-	const sampleEvery = 5
+	const sampleEvery, mostOfArea = 5, 4
+	sizes := make(map[string]int)
+	for _, row := range rows {
+		area, _, _ := strings.Cut(row.Mutant, "-")
+		sizes[area]++
+	}
 	seen := make(map[string]int)
 	for _, row := range rows {
 		area, _, _ := strings.Cut(row.Mutant, "-")
-		if row.Nodes == 0 || seen[area]%sampleEvery == 0 {
+		stride := max(sampleEvery, (sizes[area]+mostOfArea-1)/mostOfArea)
+		if row.Nodes == 0 || seen[area]%stride == 0 {
 			chosen = append(chosen, row)
 		}
 		seen[area]++

@@ -1,6 +1,7 @@
 package mutants
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -53,12 +54,28 @@ func Build(ctx context.Context, root, dir string, patches []Patch) (string, erro
 	return program, nil
 }
 
+// cut replaces the bytes of a file from one offset up to another.
+type cut struct {
+	from, to int
+	text     string
+	by       string // the patch's name
+}
+
+// newCut returns the cut that turns old, which begins at an offset, into text. If text only adds
+// something before or after old, the cut leaves old alone, so that other patches can use it too.
+func newCut(offset int, old, text, by string) cut {
+	end := offset + len(old)
+	if before, ok := strings.CutSuffix(text, old); ok {
+		return cut{offset, offset, before, by}
+	}
+	if after, ok := strings.CutPrefix(text, old); ok {
+		return cut{end, end, after, by}
+	}
+	return cut{offset, end, text, by}
+}
+
 // apply returns the content of each changed file, by its path below root.
 func apply(root string, patches []Patch) (map[string]string, error) {
-	type cut struct {
-		from, to int
-		text, by string
-	}
 	cuts := make(map[string][]cut)
 	sources := make(map[string]string)
 	files := make(map[string]string)
@@ -85,12 +102,12 @@ func apply(root string, patches []Patch) (map[string]string, error) {
 			}
 			from := strings.Index(sources[e.Path], e.Old)
 			text := skipWord.ReplaceAllString(e.New, fmt.Sprintf("mutant.Is(%q)", p.Name))
-			cuts[e.Path] = append(cuts[e.Path], cut{from, from + len(e.Old), text, p.Name})
+			cuts[e.Path] = append(cuts[e.Path], newCut(from, e.Old, text, p.Name))
 		}
 	}
 	for name, list := range cuts {
 		// from the end, so that earlier offsets stay valid
-		slices.SortFunc(list, func(a, b cut) int { return b.from - a.from })
+		slices.SortStableFunc(list, func(a, b cut) int { return cmp.Or(b.from-a.from, b.to-a.to) })
 		text := sources[name]
 		for i, c := range list {
 			if i > 0 && c.to > list[i-1].from {

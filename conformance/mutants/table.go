@@ -19,6 +19,9 @@ type Row struct {
 	Nodes int `json:"nodes"`
 	// Cases are the IDs of cases that the mutant fails; there may be others.
 	Cases []string `json:"cases"`
+	// PeerCases are further cases that it fails as one of two nodes. They show that the peer profile
+	// detects a mutant whose Cases are outside that profile.
+	PeerCases []string `json:"peerCases,omitzero"`
 }
 
 // Table reads table.json: a row for each patch, in the same order.
@@ -39,7 +42,8 @@ func Markdown(patches []Patch, rows []Row) string {
 		if at < 0 {
 			continue
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", p.Name, p.Skips, strings.Join(rows[at].Cases, "`, `"))
+		ids := slices.Concat(rows[at].Cases, rows[at].PeerCases)
+		fmt.Fprintf(&b, "| `%s` | %s | `%s` |\n", p.Name, p.Skips, strings.Join(ids, "`, `"))
 	}
 	return b.String()
 }
