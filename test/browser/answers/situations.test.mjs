@@ -142,7 +142,7 @@ test("a denial is quoted whole or not at all", async () => {
 test("a denial beside the owner's claim is no contradiction", async () => {
   says(wire, "owned", "ISSUED_BY");
   says(herald, "owned", "NOT_ISSUED_BY", "--context", "We did not take this.");
-  const texts = ["wire.test says this file is theirs", "herald.test says this file is not", "can be true"];
+  const texts = ["wire.test says this file is theirs", "herald.test says this file is not", "can both be true"];
   assert.match(await readersSee("owned.png", ...texts), /herald.test says this file is not theirs/);
 });
 
