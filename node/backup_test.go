@@ -152,3 +152,24 @@ func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 		return len(list(damaged)) == 0 && !slices.Contains(list(whole), good)
 	})
 }
+
+func TestStatusAsksToCompactABloatedFile(t *testing.T) {
+	network, s := newTestNetwork(t), newShell(t)
+	status := func() string {
+		n := network.run(t)
+		defer func() { s.must(n.stop()) }()
+		return s.run("status", "--operator", n.Operator())
+	}
+	s.says(status(), "!mir store compact")
+	db, err := kv.OpenBolt(filepath.Join(network.config.DataDir, backup.AuditFile), time.Second)
+	s.must(err)
+	s.must(db.View(func(kv.Tx) error { // which keeps every copy of the value from being overwritten
+		for range 70 {
+			s.must(db.Update(func(tx kv.Tx) error { return tx.Bucket([]byte("meta")).Put([]byte("ballast"), make([]byte, 4<<20)) }))
+		}
+		return nil
+	}), db.Close())
+	s.says(status(), "of unused space", "mir store compact")
+	s.must(backup.Compact(network.config.DataDir))
+	s.says(status(), "!mir store compact")
+}

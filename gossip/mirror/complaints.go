@@ -81,6 +81,7 @@ func (m *Mirror) noteHeldUp(from peers.Peer, origin protocol.Origin, err error, 
 			"origin, so the rest will be fetched later: %w", err))
 	case errors.Is(err, store.ErrFull):
 		m.registry.HeldUp(origin.Domain, fmt.Errorf("no more entries of its log %s are accepted: %w", origin, err))
+	case errors.Is(err, ErrFuture) && m.EndsInFuture(origin.String()): // its operator has begun the next log
 	case errors.Is(err, ErrFuture):
 		m.registry.HeldUp(origin.Domain, err)
 	case answered && status.Code < http.StatusBadRequest && from.Domain == origin.Domain:

@@ -116,7 +116,8 @@ func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 		}
 		cli.Note(cmd, "Restored %s.", file.Path)
 		if original, elsewhere := moved[file.Path]; elsewhere {
-			cli.Note(cmd, "warning: check that file, and move it to %s before you start the node.", cli.Printable(original))
+			cli.Note(cmd, "warning: check that file, and move it to %s before you start the node.",
+				cli.Printable(original))
 		}
 	}
 	if err := cmd.Flags().Set("config", settings); err != nil {

@@ -295,7 +295,8 @@ func (s *screen) backups() {
 	switch {
 	case m.BackupError != "":
 		s.needs("the scheduled backup failed: "+m.BackupError,
-			"Unless the data is damaged, check the backup.dir setting and its folder. Until it works, run: mir backup DIR")
+			"Unless the data is damaged, check the backup.dir setting and its folder. "+
+				"Until it works, run: mir backup DIR")
 	case every == 0 && age > 7*day:
 		s.needs("there has been no backup in the last week", "Set backup.dir, or run: mir backup DIR")
 	case every > 0 && age > 2*every && s.UptimeSeconds > 60:
