@@ -6,12 +6,14 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/rules/checklist"
 	"mirnode/internal/trust/anchors"
 	"mirnode/internal/trust/position"
 	"mirnode/pages/portal"
+	"mirnode/protocol"
 )
 
 // readChecklist works out the checklist from the keys that an earlier part has read. publish is as
@@ -59,6 +61,17 @@ func portalChecklist(a *API, c *gin.Context, v *portal.View) error {
 		// A domain that does not answer leaves the record missing, and "Check now" says why.
 		if found, _ := a.Keys.Publishes(ctx, asker, v.Checklist.Domain, record.Key.Fingerprint); found {
 			record.Status = checklist.Found
+		}
+	}
+	return nil
+}
+
+// portalKeyRecords adds the DNS records of endorsed keys. Such a key needs its record before it can
+// replace the published key that has endorsed it.
+func portalKeyRecords(_ *API, _ *gin.Context, v *portal.View) error {
+	for i := range v.Keys {
+		if key := &v.Keys[i]; key.Anchor == client.AnchorEndorsement && key.Algorithm == protocol.Ed25519 {
+			key.Record = &client.TXTRecord{Name: "_mir-key." + v.Caller.Domain, Value: "mir-key=" + key.Public}
 		}
 	}
 	return nil

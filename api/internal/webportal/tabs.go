@@ -31,7 +31,7 @@ var portalTabs = map[string][]portalPart{
 		portalEvents(1), portalTotals,
 	},
 	"sign":       {portalKeys, portalChecklist},
-	"keys":       {portalKeys, portalChecklist},
+	"keys":       {portalKeys, portalChecklist, portalKeyRecords},
 	"lost":       {portalKeys, portalChecklist, portalLoss},
 	"assertions": {portalKeys, portalList, portalConflicts},
 	"assertion":  {portalKeys, portalAssertion, portalConflicts, portalContesting},
