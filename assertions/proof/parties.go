@@ -129,7 +129,9 @@ func (c *comparison) selectIssuers() (homes []string) {
 			}
 			tokens++
 			matches := func(i *protocol.Issuer) bool {
-				return slices.ContainsFunc(c.meant, func(meant string) bool { return holdsToken(i, meant, []string{token}) })
+				return slices.ContainsFunc(c.meant, func(meant string) bool {
+					return holdsToken(i, meant, []string{token})
+				})
 			}
 			if !add(matches) {
 				c.find(unproved, "%s publishes %s, but the node shows no issuer with that token. Either the node "+

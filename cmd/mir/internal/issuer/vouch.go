@@ -182,13 +182,16 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) {
 
 // repeatSince offers again what a stolen key has vouched for since the theft, which no longer counts.
 func (v *voucher) repeatSince(stolen string, since time.Time) {
-	path := "/declarations/" + string(protocol.KindPredecessor) + "?term=" + protocol.EndorserTerm(v.id.IssuerID, stolen)
+	path := "/declarations/" + string(protocol.KindPredecessor) + "?term=" +
+		protocol.EndorserTerm(v.id.IssuerID, stolen)
 	page, _, err := cli.Get[client.DeclarationPage](v.node, path)
 	if err != nil {
 		return // an older node has none
 	}
 	for _, declared := range page.Declarations {
-		inTime := slices.ContainsFunc(declared.Logs, func(p client.LogPosition) bool { return p.IngestedAt.Before(since) })
+		inTime := slices.ContainsFunc(declared.Logs, func(p client.LogPosition) bool {
+			return p.IngestedAt.Before(since)
+		})
 		p, err := protocol.ParsePredecessor([]byte(declared.Body))
 		if err != nil || inTime {
 			continue
