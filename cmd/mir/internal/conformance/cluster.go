@@ -205,6 +205,9 @@ func startTestCluster(
 			return up, fmt.Errorf("%s: %w", n.Name, err)
 		}
 	}
+	if r.cluster > 1 && len(plans) > 0 {
+		up.awaitAdmission(ctx, plans)
+	}
 	if r.programNodes > 0 && r.programNodes < r.cluster {
 		up.stopHints = passHints(up.cluster.State().Nodes)
 	}
