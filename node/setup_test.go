@@ -160,6 +160,10 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 	for _, year := range []string{"2020", "2999"} { // both sort after the newest backup
 		s.must(os.WriteFile(filepath.Join(s.dir, "node.test-scheduled-"+year+"0101T000000.000Z.tar.zst.age"), nil, 0o600))
 	}
+	s.says(s.run("restore", s.dir, "--recovery", asMailed, "--dry-run"), "the backup is good")
+	if _, err := os.Stat(machine); err == nil {
+		t.Errorf("a dry run has created %s, want it to restore nothing", machine)
+	}
 	s.says(s.run("restore", s.dir, "--recovery", asMailed), "The newest backup is "+archive, "!contains no settings")
 	s.says(read(later), "spam.test")
 	if info, err := os.Stat(masterKey); err != nil || info.Mode().Perm() != 0o600 || read(masterKey) != key {

@@ -119,7 +119,8 @@ func TestANodeWithoutPeersAdmitsItsDamageAndGoesOn(t *testing.T) {
 		d.rot(0, text)
 	}
 	d.Must(d.Start(t.Context(), 0))
-	d.says(0, false, "(?s)new claims may depend on.*#damaged-data", "status")
+	d.says(0, false, "(?s)new claims may depend on.*has no peer.*#damaged-data", "status")
+	d.says(0, true, `test-damaged-\d{8}T`, "backup", "backups")
 	d.says(0, false, "data is damaged", "lookup", "fake.txt")
 	d.wantText(d.Client(0), lookUpOf("a story"), `"damaged"`)
 	d.wantClaimStatus(0, thief, http.StatusServiceUnavailable)
@@ -128,6 +129,8 @@ func TestANodeWithoutPeersAdmitsItsDamageAndGoesOn(t *testing.T) {
 	}
 
 	d.Must(d.Stop(0))
+	d.says(0, true, `test-damaged-\d{8}T`, "backup", "backups", config)
+	d.says(0, true, "(?s)without -damaged in its name.*has damage", "restore", "backups", "--dry-run", config)
 	d.says(0, false, "4 records are damaged", "store", "check", config)
 	d.says(0, true, "4 records are damaged", "store", "compact", config)
 	d.says(0, true, "Gave up the key-revocation record", "store", "accept-loss", config)

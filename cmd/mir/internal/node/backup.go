@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -35,7 +37,8 @@ func NewBackupCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folder.Dir = args[0]
-			write, err := backupWriter(cmd, &folder)
+			var findings []string
+			write, err := backupWriter(cmd, &folder, &findings)
 			if err != nil {
 				return err
 			}
@@ -43,6 +46,10 @@ func NewBackupCommand() *cobra.Command {
 			if errors.Is(err, kv.ErrLocked) {
 				return cli.Unreachable(cli.WithHint("the node is running, but its operator listener does not answer",
 					"Name it with --operator, or stop the node."))
+			}
+			noteDamage(cmd, findings)
+			if err == nil && slices.ContainsFunc(findings, lackingRecords.MatchString) {
+				path, err = markDamaged(path, folder.Name)
 			}
 			if err != nil {
 				return err
@@ -60,7 +67,8 @@ func NewBackupCommand() *cobra.Command {
 }
 
 // backupWriter asks the running node, or else reads its files. It completes the folder by the node's settings.
-func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) error, error) {
+// The function that it returns sets findings to the damage in the data.
+func backupWriter(cmd *cobra.Command, folder *backup.Folder, findings *[]string) (func(io.Writer) error, error) {
 	complete := func(domain string, recipients []string) {
 		if folder.Name = cmp.Or(domain, "node"); folder.Recipients == nil {
 			folder.Recipients = recipients
@@ -81,7 +89,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 				"A node creates its data when it first starts. If this node has run before, check data_dir.")
 		}
 		complete(config.Domain, config.Backup.Recipients)
-		return func(w io.Writer) error { return backUpStopped(cmd, &config, w) }, wrong
+		return func(w io.Writer) error { return backUpStopped(cmd, &config, w, findings) }, wrong
 	}
 	if config, err := loadConfig(cmd); err == nil && !cli.NamesOperator(cmd) && len(config.Backup.Recipients) > 0 {
 		complete("", config.Backup.Recipients) // the node may not have read them yet
@@ -98,18 +106,18 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder) (func(io.Writer) er
 		}
 		_, err = io.Copy(w, body)
 		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
-			noteDamage(cmd, status.Machine.Scrub.Damage)
+			*findings = status.Machine.Scrub.Damage
 		}
 		return errors.Join(err, body.Close())
 	}, err
 }
 
-func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer) error {
+func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer, findings *[]string) error {
 	view, err := config.BackupSource().View(cmd.Context(), config.Expect())
 	if err != nil {
 		return err
 	}
-	noteDamage(cmd, view.Damage.Lines())
+	*findings = view.Damage.Lines()
 	return view.Write(cmd.Context(), w, 0)
 }
 
@@ -150,7 +158,6 @@ func NewRestoreCommand() *cobra.Command {
 	cmd.Flags().String("recovery", "",
 		"on a new machine: the recovery file; the settings and keys are then restored too")
 	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")
-	cmd.MarkFlagsMutuallyExclusive("recovery", "dry-run")
 	addCheckFlags(cmd)
 	return cmd
 }
@@ -231,10 +238,15 @@ func chooseBackup(cmd *cobra.Command, path string) (string, error) {
 		return "", cli.WithHint("there is no backup in "+path, "If you have renamed the backup, name the file itself.")
 	}
 	cli.Note(cmd, "The newest backup is %s.", newest)
+	if strings.Contains(filepath.Base(newest), damagedMark+"-"+newestTime) {
+		cli.Note(cmd, "warning: that backup lacks records. If no peer has them, restore the newest backup "+
+			"without %s in its name instead.", damagedMark)
+	}
 	return newest, nil
 }
 
-// openBackup decrypts a backup. With --recovery it then restores the settings and the secrets.
+// openBackup decrypts a backup. With --recovery it then restores the settings and the secrets,
+// except in a dry run.
 func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
 	var given *recovery.Recovery
 	if path := cli.Flag(cmd, "recovery"); path != "" {
@@ -263,7 +275,7 @@ func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
 			"Name your recovery file with --recovery FILE, or the file that age-keygen created with --identity FILE.")
 	case err != nil:
 		return nil, cli.Rejected(err)
-	case given == nil:
+	case given == nil, cli.Flag(cmd, "dry-run") == "true":
 		return archive, nil
 	case !encrypted:
 		return archive, installRecovery(cmd, given, nil)

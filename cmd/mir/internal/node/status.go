@@ -128,7 +128,7 @@ func (s *screen) checks() {
 // mend says what to do about a check that fails.
 func (s *screen) mend(check, detail string) string {
 	if (check == "store" || check == "coverage") && strings.Contains(detail, "damage") {
-		return damageHint
+		return damageHint(s.recordsStep())
 	}
 	if check == "coverage" && s.restoreLostRecords() {
 		return "The restore may have lost records. Ask your issuers to sign again what they signed after the backup. " +
@@ -263,15 +263,13 @@ func (s *screen) machine() {
 	}
 }
 
-const damageHint = "Check the disk. Peers return damaged records by themselves. The manual has the other steps: " +
-	"/manual/guides/runbooks#damaged-data"
-
 // files shows what the last scrub has found, and whether the files should be compacted.
 func (s *screen) files() {
 	if scrub := s.Machine.Scrub; scrub != nil {
 		s.Addf("scrub", "all data was read %s ago", roughly(max(0, s.Node.Time.Sub(scrub.Time))))
 		if len(scrub.Damage) > 0 {
-			s.needs("the last scrub found damage: "+strings.Join(scrub.Damage, "; "), damageHint)
+			s.needs("the last scrub found damage: "+strings.Join(scrub.Damage, "; "),
+				"%s", damageHint(scrubStep(scrub.Damage)))
 		}
 	}
 	if unused := s.Machine.ReclaimableBytes; unused > 0 {

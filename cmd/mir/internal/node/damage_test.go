@@ -1,0 +1,43 @@
+package node
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/client"
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/damage"
+)
+
+const damagedPage = `page 10 of the bucket "records" is damaged`
+
+func TestFindingsShowWhetherRecordsAreLacking(t *testing.T) {
+	for _, report := range []damage.Report{
+		{Records: 1},
+		{Records: 11},
+		{PrivateClaims: 1},
+		{PrivateClaims: 2},
+		{Harmless: []string{damagedPage, "damaged records were repaired: 1"}},
+	} {
+		if got := slices.ContainsFunc(report.Lines(), lackingRecords.MatchString); got != report.Lacks() {
+			t.Errorf("the findings %q count as lacking records: %v, want %v", report.Lines(), got, report.Lacks())
+		}
+	}
+}
+
+func TestStatusFitsItsAdviceToTheDamage(t *testing.T) {
+	for want, findings := range map[string][]string{
+		"mir store compact":                {damagedPage},
+		"Check the disk. After the repair": {"11 records are damaged", damagedPage},
+		"Peers cannot repair":              {`audit.db is damaged: page 4 of the bucket "rows" is damaged`},
+	} {
+		s := &screen{Page: cli.NewPage(io.Discard), Status: &client.Status{}}
+		s.Machine.Scrub = &client.Scrub{Damage: findings}
+		s.files()
+		if len(s.todo) != 1 || !strings.Contains(s.todo[0], want) {
+			t.Errorf("the advice about %q is %q, want it to contain %q", findings, s.todo, want)
+		}
+	}
+}
