@@ -346,7 +346,8 @@ func (s *State) MayRevoke(signer string, signedAt time.Time, revoker string, now
 }
 
 // DomainsBefore returns the domains that an ID held before it first held the given one, according to
-// its home's records or to this node's memory, oldest first.
+// its home's records or to this node's memory, oldest first. If the issuer has signed every change
+// from its first domain to the given one, the domains that a home has slipped in between are left out.
 func (s *State) DomainsBefore(domain string) (before []string) {
 	var named []string
 	for i := range s.tenures {
@@ -360,6 +361,11 @@ func (s *State) DomainsBefore(domain string) (before []string) {
 			if other != "" && !slices.Contains(before, other) {
 				before = append(before, other)
 			}
+		}
+	}
+	if len(before) > 0 {
+		if signed := s.anchors.Successors(before[0], time.Time{}); slices.Contains(signed, domain) {
+			return append(before[:1], signed[:slices.Index(signed, domain)]...)
 		}
 	}
 	return before
