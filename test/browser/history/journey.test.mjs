@@ -105,6 +105,9 @@ test("a history follows its customer", async () => {
   await look(page, "consent");
   await share(page, "Accept and return");
   await page.waitForURL("https://boots.test/checkout");
+  await page.goto(`${shop}/checkout`);
+  await press(page, "Bring my history");
+  await see(page, "You are already linked");
 
   // At the second shop's home, the customer names their own node.
   await page.goto(JSON.parse(mir("link", "invite", "--json", ...user, ...books.server)).url);
