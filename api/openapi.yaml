@@ -6550,7 +6550,7 @@ components:
         renewBy: {type: string, format: date-time, description: When your signature expires. Send a new invitation before then.}
         code: {type: string}
         reference: {type: string, description: 'The name of the invitation and its link in the events `link.accepted` and `link.ended`.'}
-        warning: {type: string, description: Why some people will not be able to use the code.}
+        warning: {type: string, description: 'For an invitation, why some people will not be able to use the code. For a link, it means that nothing is shared until you renew your signature.'}
         url: {type: string, description: The URL at which the person enters the code.}
         expiresAt: {type: string, format: date-time, description: When the code expires.}
     Link:

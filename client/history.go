@@ -91,7 +91,7 @@ type LinkStatus struct {
 	Code    string    `json:"code,omitempty"`
 	URL     string    `json:"url,omitempty"`
 	Expires time.Time `json:"expiresAt,omitzero"`
-	// Warning says why some people will not be able to use the code.
+	// Warning says why some people will not be able to use the code, or that a link has lapsed.
 	Warning string `json:"warning,omitempty"`
 }
 

@@ -43,7 +43,7 @@ func (a *API) showLinkStatus(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	link, err := a.Links.Status(&caller, person)
+	link, err := a.Links.Status(c.Request.Context(), &caller, person)
 	if err != nil {
 		return err
 	}

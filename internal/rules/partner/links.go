@@ -2,6 +2,7 @@ package partner
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"time"
 
@@ -48,7 +49,7 @@ func (l *Links) Invite(
 		return client.LinkStatus{}, err
 	}
 	if code == "" {
-		return l.status(caller, link.Subject)
+		return l.status(ctx, caller, link.Subject)
 	}
 	return client.LinkStatus{
 		Subject: link.Subject, Code: code, URL: l.Accounts.URL() + "/link?code=" + code,
@@ -118,21 +119,45 @@ func (l *Links) sign(
 	}, key)
 }
 
-// Status tells a partner whether a person has accepted its invitation.
-func (l *Links) Status(caller *hosted.Caller, p client.Person) (client.LinkStatus, error) {
+// Status tells a partner whether a person has accepted its invitation, and warns it if the link has
+// to be renewed.
+func (l *Links) Status(ctx context.Context, caller *hosted.Caller, p client.Person) (client.LinkStatus, error) {
 	subject, err := l.Events.subjectOf(caller, p)
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	return l.status(caller, subject)
+	return l.status(ctx, caller, subject)
 }
 
-func (l *Links) status(caller *hosted.Caller, subject string) (client.LinkStatus, error) {
+func (l *Links) status(ctx context.Context, caller *hosted.Caller, subject string) (client.LinkStatus, error) {
 	linked, err := l.Accounts.LinkedSubjects(caller.Issuer, subject)
 	status := client.LinkStatus{Subject: subject, Linked: len(linked) > 0}
 	if status.Linked {
 		status.ID, status.RenewBy = linked[0].ID, linked[0].Expires
 		status.Reference = sharing.Reference(status.ID)
+		if l.hasLapsed(ctx, linked[0].Signed) {
+			status.Warning = "Nothing is shared through this link, because your signature has expired or its key " +
+				"is no longer valid. Invite the person again to renew it; they need not accept a second time."
+		}
 	}
 	return status, err
+}
+
+// keyWait is how long a link's status waits for the look-up of the partner's key.
+const keyWait = 2 * time.Second
+
+// hasLapsed reports whether a partner's signature of a link is known to be invalid now. A key that
+// cannot be looked up does not count, because renewing the link would not help.
+func (l *Links) hasLapsed(ctx context.Context, signed string) bool {
+	if l.Queries == nil {
+		return false
+	}
+	link, err := protocol.ParseLink([]byte(signed))
+	if err != nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, keyWait)
+	defer cancel()
+	_, refused := errors.AsType[history.Refusal](l.Queries.VerifyLink(ctx, link, l.Node))
+	return refused
 }

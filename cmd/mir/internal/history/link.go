@@ -97,6 +97,9 @@ func printStatus(cmd *cobra.Command, s *client.LinkStatus) error {
 	if !s.Linked {
 		return cli.Print(cmd, "not linked\n")
 	}
+	if s.Warning != "" {
+		return cli.Print(cmd, "linked, but not active\n%s\n", cli.Printable(s.Warning))
+	}
 	return cli.Print(cmd, "linked; invite again by %s to renew your signature\n", cli.FormatDate(s.RenewBy))
 }
 
