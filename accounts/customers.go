@@ -28,10 +28,25 @@ func (a *Accounts) admit(tx kv.Tx, l *link) (may bool, by *Subject, err error) {
 	return by != nil, by, err
 }
 
+// IsCustomer reports whether a session's account may not create organisations, because a shop's
+// code admitted it. An error means that the account could not be read.
+func (a *Accounts) IsCustomer(s *Session) (bool, error) {
+	var customer bool
+	err := a.db.View(func(tx kv.Tx) (err error) {
+		customer, err = a.isCustomer(tx, s.account)
+		return err
+	})
+	return customer, err
+}
+
+func (a *Accounts) isCustomer(tx kv.Tx, id []byte) (bool, error) {
+	owner, err := accountsTable.get(a.keys, tx, id)
+	return owner != nil && owner.Customer && a.o.Signup != SignupOpen, err
+}
+
 // refuseCustomer returns a refusal if an account may not create organisations.
 func (a *Accounts) refuseCustomer(tx kv.Tx, id []byte) error {
-	owner, err := accountsTable.get(a.keys, tx, id)
-	if err != nil || owner == nil || !owner.Customer || a.o.Signup == SignupOpen {
+	if customer, err := a.isCustomer(tx, id); err != nil || !customer {
 		return err
 	}
 	return refuse(Forbidden, "ask the node's operator to invite your email address",

@@ -31,12 +31,17 @@ func (p people) Send(_ context.Context, m *accounts.Mail) error { p.mail <- m; r
 
 func newPeople(t *testing.T, change ...func(*setup)) people {
 	t.Helper()
+	return newPeopleWithSignup(t, accounts.SignupOpen, change...)
+}
+
+func newPeopleWithSignup(t *testing.T, signup accounts.Signup, change ...func(*setup)) people {
+	t.Helper()
 	p := people{t: t, mail: make(chan *accounts.Mail, 100)}
 	dir := t.TempDir()
 	p.fixture = newFixture(t, append(append([]func(*setup){unlimited}, change...), with(func(o *api.Options) {
 		var err error
 		o.Accounts, err = accounts.Open(accounts.Options{
-			Path: filepath.Join(dir, "accounts.db"), KeyFile: filepath.Join(dir, "key"), Signup: accounts.SignupOpen, URL: "https://node.example",
+			Path: filepath.Join(dir, "accounts.db"), KeyFile: filepath.Join(dir, "key"), Signup: signup, URL: "https://node.example",
 			Mailer: p, Now: o.Now,
 		})
 		if err != nil {

@@ -1,9 +1,11 @@
 package api_test
 
 import (
+	"net/url"
 	"strings"
 	"testing"
 
+	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/protocol"
 )
@@ -31,6 +33,12 @@ func TestAnExpiredLinkSharesNothingUntilItIsRenewed(t *testing.T) {
 	p.clock.advance(protocol.MaxLinkLife)
 	expect(t, books.post(t, "/links", user), 200, `"linked":true`)
 	bothCount("with one link expired", 1)
+	for s, want := range map[*seller]bool{boots: true, books: false} {
+		status := decoded[client.LinkStatus](t, s.send(t, "GET", "/links/status?userExternalId=4711", ""))
+		if warns := status.Warning != ""; !status.Linked || warns != want {
+			t.Errorf("with one link expired, a status is %+v, want it linked and warning = %t", status, want)
+		}
+	}
 	anna.logsIn("anna@example.org")
 	expect(t, anna.send("GET", "/account", ""), 200, "This link is no longer active")
 	expect(t, boots.post(t, "/links", user), 200, `"linked":true`)
@@ -57,4 +65,19 @@ func TestAPersonReturnsOnlyToTheShopsDomain(t *testing.T) {
 			t.Errorf("an invitation that returns to %.60s got %d %s, want %d", address, w.Code, w.Body, want)
 		}
 	}
+}
+
+func TestACustomerIsOfferedTeamsOnlyOnceInvited(t *testing.T) {
+	t.Parallel()
+	p := newPeopleWithSignup(t, accounts.SignupInvited, audited)
+	boots := p.partner(t, "boots.example")
+	code := decoded[client.LinkStatus](t, boots.post(t, "/links", `{"userExternalId":"4711"}`)).Code
+	anna := p.browser(browserUA)
+	expect(t, anna.form("/auth/magic-link", url.Values{"email": {"anna@example.org"}, "code": {code}}), 200, "")
+	_, token := p.link()
+	expect(t, anna.form("/auth/magic-link/consume", url.Values{"token": {token}}), 303, "")
+	expect(t, anna.send("GET", "/account", ""), 200, `<section aria-labelledby="organisations-title" hidden>`)
+	_, err := p.api.Accounts.Invite("anna@example.org")
+	must(t, err)
+	expect(t, anna.send("GET", "/account", ""), 200, `<section aria-labelledby="organisations-title">`)
 }

@@ -38,6 +38,7 @@ type Account struct {
 	// Recorded says more than Histories, and takes its place for the links that it has.
 	Recorded map[string]sharing.Recorded
 	Asked    *client.Queries // the latest questions; may be nil
+	Customer bool            // whether the account is barred from creating teams
 }
 
 // recordedAt returns what the platform of a link has recorded.

@@ -113,11 +113,12 @@ func (a *API) accountPage(c *gin.Context) error {
 		return a.LogInFirst(c, err)
 	}
 	var view portal.Account
-	var failed [4]error
+	var failed [5]error
 	view.Person, failed[0] = a.DescribePerson(s)
 	view.Sessions, failed[1] = a.Accounts.Sessions(s)
 	view.Events, failed[2] = a.Accounts.Events(s)
 	view.Links, failed[3] = a.Accounts.Subjects(s)
+	view.Customer, failed[4] = a.Accounts.IsCustomer(s)
 	if err := errors.Join(failed[:]...); err != nil {
 		return a.failPage(c, err)
 	}
