@@ -24,7 +24,9 @@ func noteIdleNotices(cmd *cobra.Command, d protocol.Declaration) {
 		for _, f := range factsIfKnown(cmd, r.Domain) {
 			if f.Fingerprint == r.Compromised && slices.ContainsFunc(f.Compromises, unlinked) {
 				cli.Note(cmd, "This notice flags no claims, because the key that signed it does not continue the "+
-					"stolen key. Nodes only list it. If you have a key that continues the stolen one, sign with that key.")
+					"stolen key. To flag claims, sign with a key that continues the stolen one.")
+				cli.Note(cmd, "For an issuer's assertions, the notice counts if its key has vouched for the stolen one, "+
+					"which `mir issuer key list` shows.")
 			}
 		}
 	case *protocol.KeyRevocation:

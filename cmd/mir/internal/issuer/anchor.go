@@ -174,17 +174,23 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 	}
 }
 
+var errPreviousKeyMissing = errors.New("the previous key's file is missing")
+
 func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endorsed string) error {
 	path, err := id.file(id.KeyFile)
 	if err != nil {
 		return err
 	}
-	key, err := keyfile.ReadSigningKey(cmd, cmp.Or(path, keyfile.DefaultIssuerFile))
+	path = cmp.Or(path, keyfile.DefaultIssuerFile)
+	key, err := keyfile.ReadSigningKey(cmd, path)
+	if err != nil && !cli.Exists(path) {
+		return errPreviousKeyMissing
+	}
 	if err != nil {
 		return err
 	}
 	if own, _ := key.Fingerprint(); own == endorsed { // the new key has taken the name of a lost file
-		return errors.New("the previous key's file is missing")
+		return errPreviousKeyMissing
 	}
 	markOwnKey(id.IssuerID, key)
 	_, err = endorse(home, id.IssuerID, key, endorsed)

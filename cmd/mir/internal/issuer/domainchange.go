@@ -39,6 +39,7 @@ func (v *domainVerification) fromFlag() string {
 // that, so a failure is only reported.
 func (v *domainVerification) signChange() {
 	if v.from == "" {
+		v.offerChange()
 		return
 	}
 	id, err := ReadIdentity(v.cmd)
@@ -55,4 +56,28 @@ func (v *domainVerification) signChange() {
 	cli.Note(v.cmd, "warning: the change of domain was not signed: %s", firstLine(err))
 	cli.Note(v.cmd, "To keep your age and your earlier assertions, run this with a key that both domains "+
 		"vouch for: mir issuer verify-domain %s --check%s", v.domain, v.fromFlag())
+}
+
+// offerChange says how to sign a change that this command has not witnessed, for example because the
+// old domain's verification had already ended. It signs nothing, as the change may be unsigned on purpose.
+func (v *domainVerification) offerChange() {
+	if v.cmd.Flags().Changed(flagFrom) || cli.WantsJSON(v.cmd) {
+		return
+	}
+	page, _, err := cli.Get[client.AssertionPage](v.home, v.issuer+"/assertions")
+	if err != nil {
+		return // the verification holds without this advice
+	}
+	for _, a := range page.Assertions {
+		then := a.DomainWhenLogged
+		if then == nil || then.MovedTo != "" || !a.Issuer.HasAnchoredKey {
+			continue
+		}
+		if former, err := protocol.ParseDomain(then.Domain); err == nil && former != v.domain {
+			cli.Note(v.cmd, "Your assertions from %[1]s are not found under %[2]s yet. To bring them and your age "+
+				"along, publish your key in both domains, and run: mir issuer verify-domain %[2]s --check --from %[1]s%[3]s",
+				former, v.domain, sameFlags(v.cmd))
+			return
+		}
+	}
 }

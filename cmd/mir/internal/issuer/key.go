@@ -82,10 +82,12 @@ func previousState(home *cli.Client, issuer, fingerprint string) string {
 	return "stays valid until you revoke it: mir issuer key revoke " + cmp.Or(fingerprint, "FINGERPRINT")
 }
 
-// nextKeyName returns the first free file name for another key.
+// nextKeyName returns the first free file name for another key. The present key keeps its name even
+// if its file is missing, because a copy that is put back later would overwrite the new key.
 func nextKeyName(id *Identity) string {
+	taken := func(file string) bool { return file == id.KeyFile || cli.Exists(filepath.Join(id.Folder(), file)) }
 	name := keyfile.DefaultIssuerFile
-	for n := 2; cli.Exists(filepath.Join(id.Folder(), filepath.Base(name))); n++ {
+	for n := 2; taken(filepath.Base(name)); n++ {
 		name = strings.TrimSuffix(keyfile.DefaultIssuerFile, ".pem") + fmt.Sprintf("-%d.pem", n)
 	}
 	return name
@@ -95,8 +97,12 @@ func newKeyListCommand() *cobra.Command {
 	return publicCommand(&cobra.Command{
 		Use:   "list [ISSUER-ID]",
 		Short: "List an issuer's keys, including revoked ones",
-	}, func(cmd *cobra.Command, _ *cli.Client, issuer *client.IssuerRecord) error {
-		return printKeys(cmd, issuer.Keys, true)
+	}, func(cmd *cobra.Command, node *cli.Client, issuer *client.IssuerRecord) error {
+		if err := printKeys(cmd, issuer.Keys, true); err != nil {
+			return err
+		}
+		notePredecessors(cmd, node, issuer)
+		return nil
 	})
 }
 

@@ -182,13 +182,7 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) {
 
 // repeatSince offers again what a stolen key has vouched for since the theft, which no longer counts.
 func (v *voucher) repeatSince(stolen string, since time.Time) {
-	path := "/declarations/" + string(protocol.KindPredecessor) + "?term=" +
-		protocol.EndorserTerm(v.id.IssuerID, stolen)
-	page, _, err := cli.Get[client.DeclarationPage](v.node, path)
-	if err != nil {
-		return // an older node has none
-	}
-	for _, declared := range page.Declarations {
+	for _, declared := range predecessors(v.node, protocol.EndorserTerm(v.id.IssuerID, stolen)) {
 		inTime := slices.ContainsFunc(declared.Logs, func(p client.LogPosition) bool {
 			return p.IngestedAt.Before(since)
 		})
@@ -200,6 +194,29 @@ func (v *voucher) repeatSince(stolen string, since time.Time) {
 			v.offer(key, endOf(key))
 		}
 	}
+}
+
+// notePredecessors says which keys have vouched for the past of others. The table of keys shows only
+// who vouches for a key now, which is no longer the domain once the key has left DNS.
+func notePredecessors(cmd *cobra.Command, node *cli.Client, record *client.IssuerRecord) {
+	if !record.Issuer.HasAnchoredKey {
+		return
+	}
+	for _, declared := range predecessors(node, record.Issuer.ID) {
+		if p, err := protocol.ParsePredecessor([]byte(declared.Body)); err == nil {
+			cli.Note(cmd, "The key %.8s has vouched for what %.8s signed until %s.",
+				p.KeyFingerprint, p.Previous, cli.FormatTime(p.Until))
+		}
+	}
+}
+
+// predecessors returns the statements about earlier keys that a node has filed under a term.
+func predecessors(node *cli.Client, term string) []client.Declaration {
+	page, _, err := cli.Get[client.DeclarationPage](node, "/declarations/"+string(protocol.KindPredecessor)+"?term="+term)
+	if err != nil {
+		return nil // an older node has none
+	}
+	return page.Declarations
 }
 
 // isOwn reports whether a key was registered on this machine, or is in the identity's folder. The
