@@ -18,7 +18,7 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 		return aboutExactFile(s, who)
 	}
 	medium := mediumOf(w.Evidence.Similar, s.Found)
-	alike := sentence(keyOf("like", s), who, medium, termOf(s))
+	alike := sentence(w.keyOf("like", s), who, medium, termOf(s))
 	switch {
 	case s.Match == position.MatchAlike:
 		return alike
@@ -33,14 +33,16 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 
 // withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
 func (w wording) withClause(key string, s *position.Said) Sentence {
-	clause := say(keyOf("clause", s), speaker(s.Assertion, ""), termOf(s))
+	clause := say(w.keyOf("clause", s), speaker(s.Assertion, ""), termOf(s))
 	return say(key, clause, wholeMediumOf(w.Evidence.Similar, s.Found))
 }
 
 // keyOf returns the key of a statement's text in one of the tables "like" and "clause".
-func keyOf(table string, s *position.Said) string {
+func (w wording) keyOf(table string, s *position.Said) string {
 	typ := "." + string(s.Assertion.Type)
 	switch {
+	case s.Assertion.Revoked && w.stillStates(s):
+		return table + ".withdrawn.another"
 	case s.Assertion.Revoked && Has(table+".withdrawn"+typ):
 		return table + ".withdrawn" + typ
 	case s.Assertion.Revoked:
@@ -51,6 +53,15 @@ func keyOf(table string, s *position.Said) string {
 		return table + typ
 	}
 	return table + ".other"
+}
+
+// stillStates reports whether the answer shows an active statement with the same domain, file and
+// type as a withdrawn one. The withdrawal must then not seem to end the active statement.
+func (w wording) stillStates(withdrawn *position.Said) bool {
+	return slices.ContainsFunc(w.Shown, func(s *position.Said) bool {
+		sameFile := s.Domain == withdrawn.Domain && s.File == withdrawn.File
+		return sameFile && s.Assertion.Type == withdrawn.Assertion.Type && !s.Assertion.Revoked
+	})
 }
 
 // isKnown is false for a type that is newer than this version.

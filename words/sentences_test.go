@@ -75,6 +75,8 @@ var together = []string{
 	"exact: cheap.test ISSUED_BY recent; copy: wire.test ISSUED_BY older revoked explained",
 	"exact: wire.test ISSUED_BY revoked explained, wire.test ISSUED_BY second newer",
 	"exact: wire.test ISSUED_BY revoked, wire.test ISSUED_BY newer",
+	"copy: wire.test ISSUED_BY revoked explained, wire.test ISSUED_BY newer",
+	"differs: wire.test NOT_ISSUED_BY revoked explained, wire.test NOT_ISSUED_BY newer",
 	"part: herald.test ISSUED_BY newer; copy: herald.test NOT_ISSUED_BY",
 	"copy: herald.test ISSUED_BY; differs: herald.test NOT_ISSUED_BY newer",
 	"alike: herald.test ISSUED_BY newer; alike: herald.test NOT_ISSUED_BY",
