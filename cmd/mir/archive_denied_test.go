@@ -38,11 +38,12 @@ func testLetterhead(t *testing.T, n *newsroom) {
 	genuine := letter(t, 2, 90, none)
 	n.write("forged.jpg", letter(t, 1, 90, none), "in/genuine.jpg", genuine, "in/copy.jpg", letter(t, 1, 60, none),
 		"in/stamped.jpg", letter(t, 1, 90, image.Rect(300, 570, 325, 595)))
-	n.run(0, "mir assert forged.jpg --type NOT_ISSUED_BY")
+	n.run(0, "mir assert forged.jpg --type NOT_ISSUED_BY", "also      "+n.domain+" has been verified for less than")
 	n.run(0, "mir assert in --type ISSUED_BY", "(held back: 3)")
 	n.run(0, "mir assertion match --detail-code forged.jpg")
-	output := n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, held back: 2)")
+	output := n.run(0, "mir assert in --type ISSUED_BY", "(signed: 1, held back: 2)", "FILE --type ISSUED_BY\n")
 	if n.claim(genuine) == nil || strings.Count(output, "but differs from it; if it is yours, name it alone") != 1 {
 		t.Errorf("want the genuine letter signed, and advice for only the stamped one, but got:\n%s", output)
 	}
+	n.run(0, "mir assert in --type ISSUED_BY --detail-code", "FILE --type ISSUED_BY --detail-code\n")
 }

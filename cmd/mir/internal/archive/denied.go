@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"mirnode/client"
 	"mirnode/internal/format/detail"
@@ -40,8 +41,12 @@ func (r *run) compareWithDenied(ctx context.Context, f *file) error {
 		}
 	}
 	if differsFrom != "" {
+		command := "mir assert FILE --type ISSUED_BY"
+		if slices.Contains(r.Codes, protocol.KindDetailCode) {
+			command += " --detail-code" // without it, copies of the fake would match this picture too
+		}
 		r.settle(f, heldBack, fmt.Sprintf("looks like a file that you have denied (%s), but differs from it; if it "+
-			"is yours, name it alone: mir assert FILE --type ISSUED_BY", differsFrom))
+			"is yours, name it alone: %s", differsFrom, command))
 		return nil
 	}
 	f.status.Opposite = nil

@@ -36,10 +36,14 @@ func ChosenName(name string) []cli.Span {
 	return []cli.Span{cli.Untrusted(name), cli.Trusted(" (chosen by the issuer)")}
 }
 
-// AddCautions writes cautions to a page.
+// AddCautions writes cautions to a page. That a domain is new is only a remark.
 func AddCautions(page *cli.Page, cautions []words.Sentence) {
 	for _, caution := range cautions {
-		page.Fact("CAUTION", Spans(page, caution)...)
+		label := "CAUTION"
+		if caution.Calm() {
+			label = "also"
+		}
+		page.Fact(label, Spans(page, caution)...)
 	}
 }
 
