@@ -154,7 +154,7 @@ func (v *View) writeWithin(limit time.Duration, w io.Writer) error {
 		in.CloseWithError(pack(in, v.files))
 	}()
 	_, err := io.Copy(w, out)
-	out.CloseWithError(err)
+	_ = out.CloseWithError(err) // closing a pipe cannot fail
 	<-closed
 	return err
 }

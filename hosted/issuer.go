@@ -102,15 +102,16 @@ func (h *Issuers) load(ctx context.Context) error {
 			return fmt.Errorf("issuer %s: %w", id, err)
 		}
 		record, _, err := h.options.Store.Issuer(ctx, id)
-		if errors.Is(err, store.ErrNotFound) {
+		switch {
+		case errors.Is(err, store.ErrNotFound):
 			h.options.Logger.Info("removing the document of an issuer that was never created", "issuer", id)
 			if err := h.options.Store.PutState(ctx, stateSpace, id, nil); err != nil {
 				h.options.Logger.Warn("cannot remove an issuer's document", "issuer", id, "error", err)
 			}
 			continue
-		} else if store.RecordDamaged(err) {
+		case store.RecordDamaged(err):
 			record = new(protocol.Issuer) // Learned brings the record when it is mended
-		} else if err != nil {
+		case err != nil:
 			return fmt.Errorf("issuer %s: %w", id, err)
 		}
 		issuer := newHostedIssuer(id, d)

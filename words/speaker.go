@@ -72,9 +72,6 @@ func droppedVerification(a *client.Assertion) *client.Verification {
 	}
 }
 
-// party identifies the issuer of an assertion, under all the IDs that it has had.
-func party(a *client.Assertion) string { return a.Issuer.Party() }
-
 // unanchored reports whether only the home vouches for the signing key, although the issuer's domain
 // vouches for other keys. A home that forges a statement leaves this trace.
 func unanchored(a *client.Assertion) bool { return a.Issuer.HasAnchoredKey && a.Anchor == "home" }

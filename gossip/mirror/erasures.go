@@ -266,8 +266,8 @@ func (m *Mirror) erase(ctx context.Context, hash [32]byte, reason string) error 
 
 // sweep applies the waiting notices to records that have arrived, and drops those that are too old.
 func (m *Mirror) sweep(ctx context.Context) error {
-	if held := initiative.Held(ctx) != nil; held { // their time may only seem to have come
-		return nil
+	if initiative.Held(ctx) != nil {
+		return nil //nolint:nilerr // their time may only seem to have come, so the next sweep tries again
 	}
 	now := m.now()
 	for id, one := range m.notices.due(now) {

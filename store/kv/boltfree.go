@@ -68,7 +68,7 @@ func (b *Bolt) saveFreeList() {
 func prepareFreeList(path string, lockTimeout time.Duration) error {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
-		return nil //nolint:nilerr // bbolt creates the file, or reports the error
+		return nil // bbolt creates the file, or reports the error
 	}
 	defer file.Close() //nolint:errcheck // what is written is synced
 	b := &Bolt{path: path, file: file, page: pageBytes}
