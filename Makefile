@@ -161,6 +161,7 @@ soak-storage: test-program
 
 soak-programs: test-program
 	scripts/test-deps soak
+	$(SOAK_TEST) -run TenOrdinaryYears ./test/federation -decade-seeds 4
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
 

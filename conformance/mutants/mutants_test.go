@@ -158,6 +158,9 @@ func peerRows(table []mutants.Row) (rows []mutants.Row) {
 	return rows
 }
 
+// alwaysSampled keeps the checks of a peer's identity in every run, whatever the stride of their area.
+var alwaysSampled = []string{"peer-cosign-unsigned", "peer-key-succession", "peer-own-descriptor"}
+
 // sample returns all mutants of the verifier, which need no cluster, and every fifth of the others
 // in each area. It takes longer strides in a large area, so that new mutants add no time to a run.
 // A mutant's area is the first word of its name.
@@ -172,7 +175,7 @@ func sample(rows []mutants.Row) (chosen []mutants.Row) {
 	for _, row := range rows {
 		area, _, _ := strings.Cut(row.Mutant, "-")
 		stride := max(sampleEvery, (sizes[area]+mostOfArea-1)/mostOfArea)
-		if row.Nodes == 0 || seen[area]%stride == 0 {
+		if row.Nodes == 0 || seen[area]%stride == 0 || slices.Contains(alwaysSampled, row.Mutant) {
 			chosen = append(chosen, row)
 		}
 		seen[area]++
