@@ -66,7 +66,9 @@ func (c *chronicle) restart() {
 func (c *chronicle) VisitIssuerRecords(
 	_ context.Context, id string, limit int, visit func(*protocol.Issuer, uint64),
 ) (more bool, err error) {
-	for seq, r := range slices.Backward(c.arrivals) {
+	var arrivals []*protocol.Issuer
+	c.set(func() { arrivals = c.arrivals })
+	for seq, r := range slices.Backward(arrivals) {
 		if r != nil && r.ID == id {
 			if limit--; limit < 0 {
 				return true, nil
@@ -137,7 +139,7 @@ func (c *chronicle) removeTokens(domain string) {
 
 // assertion lets an assertion arrive that its home dates to the given time.
 func (c *chronicle) assertion(at time.Time) issuers.Logged {
-	c.arrivals = append(c.arrivals, nil)
+	c.set(func() { c.arrivals = append(c.arrivals, nil) })
 	logged := issuers.Logged{Seq: uint64(len(c.arrivals) - 1), At: at, SeenAt: time.Now()}
 	time.Sleep(time.Second)
 	return logged
