@@ -46,7 +46,8 @@ func (w wording) listStatements(r *Reading) {
 	}
 }
 
-// statementOf is StatementOf without what the answer's sentences have said already.
+// statementOf describes a statement for the list below the headline. It avoids repeating a quotation
+// or a note about a new domain that the headline already has.
 func (w wording) statementOf(s *position.Said) Statement {
 	listed := StatementOf(s.Assertion, w.node)
 	listed.Cautions = cautionsAbout(s)
