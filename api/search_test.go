@@ -75,7 +75,7 @@ func TestAClaimShowsBothOfItsTimes(t *testing.T) {
 		f.shop.domain, protocol.Subject(f.shop.domain, "4711")))
 	answered(t, "the claim", f.post(t, "/claims", string(claim.Raw())), 201)
 	answered(t, "its page", f.get(t, "/a/"+claim.ID()), 200,
-		"Dated<dd>4 March 2019, 05:06 UTC", "Recorded<dd>"+start.UTC().Format("2 January 2006"))
+		"Signed<dd>4 March 2019, 05:06 UTC", "Recorded<dd>"+start.UTC().Format("2 January 2006"))
 }
 
 func TestASharedFileIsNeverRead(t *testing.T) {
