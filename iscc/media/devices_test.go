@@ -1,6 +1,7 @@
 package media_test
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
@@ -52,6 +53,18 @@ func join(t *testing.T, to string, percent int, from ...string) {
 	}
 }
 
+// withUnknownCodec writes a complete HEIC file that no version of libheif can decode.
+func withUnknownCodec(t *testing.T, to, from string) {
+	t.Helper()
+	data, err := os.ReadFile(from)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(to, bytes.ReplaceAll(data, []byte("hvc1"), []byte("hvc9")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestPicturesAsDevicesWriteThem(t *testing.T) {
 	testtier.Long(t)
 	script, _ := filepath.Abs("testdata/devices.py")
@@ -65,6 +78,8 @@ func TestPicturesAsDevicesWriteThem(t *testing.T) {
 	join(t, "cut.jpg", 60, "restarts %d.jpg")
 	join(t, "cut.heic", 60, "-phone.heic")
 	join(t, "cut.png", 60, "upright.png")
+	join(t, "DSC_0001.NEF", 100, "jpeg.tif") // like many RAW files, it is a TIFF with JPEG compression
+	withUnknownCodec(t, "future.heic", "-phone.heic")
 	original := codeOf(t, "upright.png", "image/png")
 
 	checkDeviceFiles(t, original, []deviceFile{
@@ -80,6 +95,8 @@ func TestPicturesAsDevicesWriteThem(t *testing.T) {
 		{"jpeg.tif", "image/tiff", "save a copy as JPEG or PNG"},
 		{"cut.jpg", "image/jpeg", "this JPEG picture is cut off"},
 		{"cut.heic", "image/heic", "this HEIC picture is cut off"},
+		{"future.heic", "image/heic", "need libheif 1.18 or later"},
+		{"DSC_0001.NEF", "image/tiff", "it is a camera's RAW file"},
 		{"cut.png", "image/png", "this PNG picture is cut off"},
 		{"upright.ppm", "image/x-portable-pixmap", "its format is not JPEG"},
 	})

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"strings"
 
+	"mirnode/internal/format/likeness"
 	"mirnode/iscc"
 )
 
@@ -35,15 +36,15 @@ func Code(ctx context.Context, path, mediaType string) (c iscc.Code, err error) 
 		err = ErrOther
 	}
 	if err == nil && c.Blank() {
-		return iscc.Code{}, errors.New("it shows too little detail to tell it from other files")
+		return iscc.Code{}, likeness.ErrBlank
 	}
 	return c, err
 }
 
 func fileImageCode(ctx context.Context, path string) (iscc.Code, error) {
-	g, err := readGrey(ctx, path)
+	grey, err := Grey(ctx, path)
 	if err != nil {
 		return iscc.Code{}, err
 	}
-	return g.code(), nil
+	return likeness.OwnCode(grey), nil
 }

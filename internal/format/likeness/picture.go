@@ -1,6 +1,7 @@
 package likeness
 
 import (
+	"errors"
 	"image"
 
 	"mirnode/iscc"
@@ -15,6 +16,12 @@ var (
 	// costs a search, so they are cut only from the entire picture, and are not mirrored.
 	closerMargins = []margins{{0, 0.03}, {0.03, 0}, {0.02, 0.065}, {0.065, 0.02}}
 )
+
+// ErrBlank explains why a file whose own code is blank gets no content code.
+var ErrBlank = errors.New("it shows too little detail to tell it from other files")
+
+// OwnCode returns the Image-Code of a picture that is upright and has no plain border.
+func OwnCode(picture *image.Gray) iscc.Code { return iscc.OfPixels(whole(picture)) }
 
 // Crops returns the codes that a signer publishes beside a picture's own: four inner windows, and
 // the picture without its bars or interface if it has any. There are at most MaxCrops, and none if
@@ -70,7 +77,7 @@ func viewsOf(entire *image.Gray, parts []*image.Gray) (codes []iscc.Code) {
 // those takes.
 func AllCodes(picture *image.Gray) (own iscc.Code, crops, views []iscc.Code) {
 	entire, parts := subjects(picture)
-	return iscc.OfPixels(whole(picture)), cropsOf(entire, parts), viewsOf(entire, parts)
+	return OwnCode(picture), cropsOf(entire, parts), viewsOf(entire, parts)
 }
 
 // subjects returns thumbnails of the entire picture and of its framings. It leaves out those with

@@ -1,10 +1,13 @@
-package media
+package picture
 
 import (
 	"errors"
 	"fmt"
 	"io"
 )
+
+// MaxPixels bounds a picture. One of that size takes up to 2.3 GB while it is read.
+const MaxPixels = 128_000_000
 
 // A decoder allocates the whole picture as soon as it has read the header, so a header alone can
 // exhaust the memory. Large pictures are therefore checked first.

@@ -1,4 +1,4 @@
-package media
+package convert
 
 import (
 	"context"
@@ -8,11 +8,8 @@ import (
 	"strings"
 )
 
-const libheif = "libheif's program heif-dec or heif-convert (the package libheif-examples on Debian and Ubuntu, " +
-	"or libheif in Homebrew)"
-
-// convertWithLibheif writes a HEIC or AVIF picture upright.
-func convertWithLibheif(ctx context.Context, from, to string) error {
+// HEIF writes a HEIC or AVIF picture upright.
+func HEIF(ctx context.Context, from, to string) error {
 	program, err := exec.LookPath("heif-dec")
 	if err != nil {
 		program = "heif-convert" // its name before libheif 1.18

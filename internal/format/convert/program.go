@@ -1,4 +1,8 @@
-package media
+// Package convert runs the programs that read what Go cannot: ffmpeg, libheif and Poppler.
+//
+// All paths must be absolute, and pictures are written as PNG files whose names end in ".png". If a
+// program is not installed, the error wraps [exec.ErrNotFound].
+package convert
 
 import (
 	"cmp"

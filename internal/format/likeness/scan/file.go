@@ -1,0 +1,144 @@
+package scan
+
+import (
+	"context"
+	"image"
+
+	"mirnode/internal/format/detail"
+	"mirnode/internal/format/likeness"
+	"mirnode/internal/format/picture"
+	"mirnode/iscc"
+	"mirnode/iscc/media"
+)
+
+// PDF is the media type of the documents whose first page is treated as their picture.
+const PDF = "application/pdf"
+
+// Has reports whether files of a media type can have codes: pictures, videos and PDFs.
+func Has(mediaType string) bool { return media.Has(mediaType) || mediaType == PDF }
+
+// File makes the codes of one file. It decodes a picture once, on first use, and then holds a megabyte
+// or two of grey values. It is not safe for concurrent use.
+//
+// The errors of its methods say why the file cannot be read and what the user can do. They are
+// media.ErrOther if this kind of file never has what was asked for.
+type File struct {
+	path, mediaType string
+
+	picture picture.Picture
+	err     error // why the picture cannot be decoded
+}
+
+// NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
+func NewFile(path, mediaType string) *File { return &File{path: path, mediaType: mediaType} }
+
+// decode fills in f.picture, unless that was tried before.
+func (f *File) decode(ctx context.Context) error {
+	switch {
+	case f.picture.Whole != nil || f.err != nil:
+	case !Has(f.mediaType) || media.IsVideo(f.mediaType):
+		f.err = media.ErrOther
+	case f.mediaType == PDF:
+		f.picture, f.err = picture.ReadFirstPage(ctx, f.path)
+	default:
+		f.picture, f.err = picture.ReadReduced(ctx, f.path)
+	}
+	return f.err
+}
+
+// Picture returns the picture upright and with its border, as [picture.ReadReduced] does. The caller
+// must not change it. A video has none.
+func (f *File) Picture(ctx context.Context) (*image.Gray, error) {
+	err := f.decode(ctx)
+	return f.picture.Whole, err
+}
+
+// Code returns the file's own content code, or likeness.ErrBlank. For a large picture, it can differ
+// from the exact code of media.Code by a few bits.
+func (f *File) Code(ctx context.Context) (iscc.Code, error) {
+	if media.IsVideo(f.mediaType) {
+		return media.Code(ctx, f.path, f.mediaType)
+	}
+	if err := f.decode(ctx); err != nil {
+		return iscc.Code{}, err
+	}
+	code := likeness.OwnCode(f.picture.Cropped)
+	if code.Blank() {
+		return iscc.Code{}, likeness.ErrBlank
+	}
+	return code, nil
+}
+
+// Publish returns the further codes that a signer publishes.
+func (f *File) Publish(ctx context.Context) (Codes, error) {
+	if !media.IsVideo(f.mediaType) {
+		return f.pictureCodes(ctx, likeness.Crops)
+	}
+	film, err := f.film(ctx)
+	if err != nil {
+		return Codes{}, err
+	}
+	return Codes{Video: true, List: film.KeyFrames()}, nil
+}
+
+// Ask returns the further codes that a reader looks up.
+func (f *File) Ask(ctx context.Context) (Codes, error) {
+	if !media.IsVideo(f.mediaType) {
+		return f.pictureCodes(ctx, likeness.Views)
+	}
+	film, err := f.film(ctx)
+	if err != nil {
+		return Codes{}, err
+	}
+	codes := askedOf(film)
+	for _, other := range film.Reframed() {
+		if next := askedOf(other); len(next.List) > 0 {
+			codes.Reframed = append(codes.Reframed, next)
+		}
+	}
+	return codes, nil
+}
+
+// All returns what Code, Publish and Ask return, in less time and without a video's other framings. A
+// picture with too little detail is no error here: its own code is blank.
+func (f *File) All(ctx context.Context) (own iscc.Code, published, asked Codes, err error) {
+	if !media.IsVideo(f.mediaType) {
+		if err = f.decode(ctx); err == nil {
+			own, published.List, asked.List = likeness.AllCodes(f.picture.Cropped)
+		}
+		return own, published, asked, err
+	}
+	if own, err = f.Code(ctx); err != nil {
+		return own, published, asked, err
+	}
+	film, err := f.film(ctx)
+	if err != nil {
+		return own, published, asked, err
+	}
+	return own, Codes{Video: true, List: film.KeyFrames()}, askedOf(film), nil
+}
+
+// Detail returns the picture's detail code. A video has none.
+func (f *File) Detail(ctx context.Context) ([]byte, error) {
+	if err := f.decode(ctx); err != nil {
+		return nil, err
+	}
+	return detail.Encode(f.picture.Whole)
+}
+
+func (f *File) pictureCodes(ctx context.Context, choose func(*image.Gray) []iscc.Code) (Codes, error) {
+	if err := f.decode(ctx); err != nil {
+		return Codes{}, err
+	}
+	return Codes{List: choose(f.picture.Cropped)}, nil
+}
+
+func (f *File) film(ctx context.Context) (*likeness.Film, error) {
+	film := new(likeness.Film)
+	return film, media.Frames(ctx, f.path, f.mediaType, likeness.FramesPerSecond, likeness.FrameSide, film.Add)
+}
+
+func askedOf(film *likeness.Film) Codes {
+	frames, timeline, seconds := film.Timeline()
+	return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
+}
