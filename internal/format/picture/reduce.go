@@ -3,6 +3,11 @@ package picture
 import (
 	"context"
 	"image"
+	"image/jpeg"
+	"io"
+	"os"
+
+	"mirnode/internal/format/picture/smalljpeg"
 )
 
 // leastSide is how many pixels a reduced picture keeps on its shorter side. That leaves enough to
@@ -13,11 +18,51 @@ const leastSide = 640
 // that the shorter one has 640 to 1,279 pixels. Its codes can then differ from the exact ones by a few
 // bits. A smaller picture keeps its exact values.
 func ReadReduced(ctx context.Context, path string) (Picture, error) {
+	if small, ok := readSmallJPEG(path); ok {
+		return small.reduced(), nil
+	}
 	full, err := Read(ctx, path)
 	if err != nil {
 		return Picture{}, err
 	}
 	return full.reduced(), nil
+}
+
+// readSmallJPEG decodes a large JPEG picture at a half or a quarter of its size. It reports no errors,
+// because Read takes every other file and says what is wrong with it.
+func readSmallJPEG(path string) (_ Picture, ok bool) {
+	const maxBytesPerPixel = 4 // more than noise takes at the best quality
+	file, err := os.Open(path)
+	if err != nil {
+		return Picture{}, false
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	size, err := jpeg.DecodeConfig(file)
+	shorter := min(size.Width, size.Height)
+	if err != nil || shorter < 2*leastSide || checkSize(file, size.Width, size.Height) != nil {
+		return Picture{}, false
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return Picture{}, false
+	}
+	pixels := size.Width * size.Height
+	data := make([]byte, min(info.Size(), maxBytesPerPixel*int64(pixels)))
+	if _, err := file.ReadAt(data, 0); err != nil {
+		return Picture{}, false
+	}
+	scale := smalljpeg.Half
+	if shorter >= 4*leastSide {
+		scale = smalljpeg.Quarter
+	}
+	stored, err := smalljpeg.Decode(data, scale, pixels)
+	if err != nil {
+		return Picture{}, false
+	}
+	small := greyOf(stored, stored.Rect, readMetadata(io.NewSectionReader(file, 0, info.Size())).orientation)
+	// A border ends at the first pixel that differs at all, and reducing hides faint specks. Only the
+	// full picture shows where the standard crops it, and a different crop would give another code.
+	return small, small.Cropped == small.Whole
 }
 
 func (p Picture) reduced() Picture {
