@@ -36,22 +36,30 @@ func planeOf(picture *image.Gray, factor int) plane {
 	return reduce(picture.Pix, picture.Stride, picture.Rect.Dx(), picture.Rect.Dy(), factor)
 }
 
-func (p plane) reduced(factor int) plane { return reduce(p.values, p.width, p.width, p.height, factor) }
+// reduced returns the plane itself if the factor is 1.
+func (p plane) reduced(factor int) plane {
+	if factor == 1 {
+		return p
+	}
+	return reduce(p.values, p.width, p.width, p.height, factor)
+}
 
 // reduce returns the means of squares of factor by factor values.
 func reduce[T byte | float64](values []T, stride, width, height, factor int) plane {
 	out, share := newPlane(width/factor, height/factor), 1/float64(factor*factor)
 	for y := range out.height * factor {
-		from, to := values[y*stride:], out.row(y/factor)
-		for x := range to {
-			sum := 0.0
-			for _, value := range from[x*factor:][:factor] {
-				sum += float64(value)
-			}
-			to[x] += sum * share
+		for i := range factor {
+			addEvery(out.row(y/factor), values[y*stride+i:], factor, share)
 		}
 	}
 	return out
+}
+
+// addEvery adds a share of every so many values to a row.
+func addEvery[T byte | float64](row []float64, values []T, step int, share float64) {
+	for x := range row {
+		row[x] += share * float64(values[x*step])
+	}
 }
 
 func (p plane) mirrored() plane {
@@ -100,21 +108,39 @@ func (p plane) sample(part Box, width, height int, sigma float64) plane {
 	out, line := newPlane(width, height), make([]float64, p.width)
 	across := kernels(width, part.X, part.Width, p.width, sigma)
 	for y, down := range kernels(height, part.Y, part.Height, p.height, sigma) {
-		clear(line)
-		for j, weight := range down.weights {
-			for x, value := range p.row(down.first + j) {
-				line[x] += weight * value
-			}
-		}
-		for x, k := range across {
-			sum := 0.0
-			for j, weight := range k.weights {
-				sum += weight * line[k.first+j]
-			}
-			out.values[y*width+x] = sum
-		}
+		p.weighRows(line, down)
+		weighColumns(out.row(y), line, across)
 	}
 	return out
+}
+
+// weighRows writes the weighted sum of some rows. It takes four at a time, because most of an
+// alignment's time goes here.
+func (p plane) weighRows(line []float64, k kernel) {
+	clear(line)
+	y, weights := k.first, k.weights
+	for ; len(weights) >= 4; y, weights = y+4, weights[4:] {
+		a, b, c, d := p.row(y)[:len(line)], p.row(y + 1)[:len(line)], p.row(y + 2)[:len(line)], p.row(y + 3)[:len(line)]
+		wa, wb, wc, wd := weights[0], weights[1], weights[2], weights[3]
+		for x := range line {
+			line[x] += wa*a[x] + wb*b[x] + wc*c[x] + wd*d[x]
+		}
+	}
+	for j, weight := range weights {
+		for x, value := range p.row(y + j)[:len(line)] {
+			line[x] += weight * value
+		}
+	}
+}
+
+func weighColumns(out, line []float64, across []kernel) {
+	for x, k := range across {
+		sum := 0.0
+		for j, value := range line[k.first:][:len(k.weights)] {
+			sum += k.weights[j] * value
+		}
+		out[x] = sum
+	}
 }
 
 // blurred returns the mean of each 3 by 3 values, with the edges repeated.

@@ -21,7 +21,7 @@ const (
 	// probesAtOnce is how many cells are added up before that is checked.
 	probesAtOnce = 16
 	maxGuesses   = 3
-	// levels bounds the values of the copy's sketch. They are whole numbers, so that a browser can keep them in bytes.
+	// levels bounds the values of the copy's sketch. They are whole numbers, so that they fit into bytes.
 	levels = 127
 )
 
@@ -85,8 +85,8 @@ type searcher struct {
 
 	// sketch has the small picture's own sketch for a cell of side pixels at every pixel.
 	// It is surrounded by a margin of zeros.
-	sketch       plane
-	side, margin int
+	sketch               []int8
+	stride, side, margin int
 }
 
 // summed returns the sum of all values above and to the left of each corner between pixels.
@@ -102,20 +102,29 @@ func summed(p plane) plane {
 	return sums
 }
 
-// mean returns the mean of the part of a square that lies inside the small picture.
-func (s *searcher) mean(x, y, side int) float64 {
-	left, right, top, bottom := max(x, 0), min(x+side, s.width), max(y, 0), min(y+side, s.height)
+// means writes the means of the squares whose upper left corners are at x, y and to the right of it.
+// It takes only the part of each square that lies inside the small picture.
+func (s *searcher) means(out []float64, x, y, side int) {
+	top, bottom := max(y, 0), min(y+side, s.height)
 	above, below := s.sums.row(top), s.sums.row(bottom)
-	return (below[right] - below[left] - above[right] + above[left]) / float64((right-left)*(bottom-top))
+	for i := range out {
+		left, right := max(x+i, 0), min(x+i+side, s.width)
+		out[i] = (below[right] - below[left] - above[right] + above[left]) / float64((right-left)*(bottom-top))
+	}
 }
 
 func (s *searcher) drawSketch(side int) {
-	s.side, s.sketch = side, newPlane(s.width+2*s.margin, s.height+2*s.margin)
+	s.side = side
+	s.stride = s.width + 2*s.margin
+	s.sketch = make([]int8, s.stride*(s.height+2*s.margin))
+	inner, outer := make([]float64, s.width-side+1), make([]float64, s.width-side+1)
 	for y := range s.height - side + 1 {
-		row := s.sketch.row(y + s.margin)[s.margin:]
-		for x := range s.width - side + 1 {
-			lighter := s.mean(x, y, side) - s.mean(x-side, y-side, 3*side)
-			row[x] = math.Trunc(levels * lighter / (math.Abs(lighter) + s.sketchUnit/2))
+		s.means(inner, 0, y, side)
+		s.means(outer, -side, y-side, 3*side)
+		row := s.sketch[(y+s.margin)*s.stride+s.margin:]
+		for x := range inner {
+			lighter := inner[x] - outer[x]
+			row[x] = int8(levels * lighter / (math.Abs(lighter) + s.sketchUnit/2))
 		}
 	}
 }
@@ -128,7 +137,7 @@ func (s *searcher) atScale(cellWidth float64) (best guess) {
 	width := cellWidth * float64(s.columns)
 	height := width / s.aspect
 	cellHeight := height / float64(s.rows)
-	offsets, signs := make([]int, len(s.cells)), make([]float64, len(s.cells))
+	offsets, signs := make([]int, len(s.cells)), make([]int, len(s.cells))
 	for _, mirrored := range []bool{false, true} {
 		for i, cell := range s.cells {
 			column := cell % s.columns
@@ -137,12 +146,12 @@ func (s *searcher) atScale(cellWidth float64) (best guess) {
 			}
 			x := int((float64(column)+0.5)*cellWidth - float64(s.side)/2 + 0.5)
 			y := int((float64(cell/s.columns)+0.5)*cellHeight - float64(s.side)/2 + 0.5)
-			offsets[i], signs[i] = (y+s.margin)*s.sketch.width+x+s.margin, s.sign(perCell*cell)
+			offsets[i], signs[i] = (y+s.margin)*s.stride+x+s.margin, int(s.sign(perCell*cell))
 		}
 		across := positions(width, cellWidth, s.width)
 		for _, y := range positions(height, cellHeight, s.height) {
 			for _, x := range across {
-				if score := s.score(y*s.sketch.width+x, offsets, signs); score > best.score {
+				if score := s.score(y*s.stride+x, offsets, signs); score > best.score {
 					best = guess{Box{float64(x), float64(y), width, height}, mirrored, score}
 					s.floor = max(s.floor, nearBest*score)
 				}
@@ -165,14 +174,18 @@ func positions(length, cell float64, size int) (all []int) {
 
 // score returns how well the probes agree with the copy at a position, up to 1. It returns 0 as soon
 // as they have fallen further behind the floor than chance explains.
-func (s *searcher) score(at int, offsets []int, signs []float64) float64 {
+func (s *searcher) score(at int, offsets, signs []int) float64 {
 	const chance = 1.3
-	sum := 0.0
+	sum, sketch := 0, s.sketch
+	signs = signs[:len(offsets)]
 	for i, offset := range offsets {
-		sum += signs[i] * s.sketch.values[at+offset]
-		if n := float64(i + 1); (i+1)%probesAtOnce == 0 && sum < levels*(n*s.floor-chance*math.Sqrt(n)) {
+		sum += signs[i] * int(sketch[at+offset])
+		if (i+1)%probesAtOnce != 0 {
+			continue
+		}
+		if n := float64(i + 1); float64(sum) < levels*(n*s.floor-chance*math.Sqrt(n)) {
 			return 0
 		}
 	}
-	return sum / float64(levels*len(offsets))
+	return float64(sum) / float64(levels*len(offsets))
 }

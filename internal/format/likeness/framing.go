@@ -22,11 +22,12 @@ var plainPercents = []int{97, 60}
 // framings returns up to seven guesses at where the picture proper lies: between bars, inside the
 // interface of an app, or on a blurred backdrop. Each guess assumes another background.
 func framings(picture *image.Gray) (boxes []image.Rectangle) {
-	first, second, _ := commonestShades(picture, picture.Rect)
-	for _, shade := range []int{first, second, anyShade} {
+	plainIn := plainCounter(picture)
+	for shade := range len(plainCounts{}) {
 		for _, percent := range plainPercents {
-			around := background{shade, percent}
-			box := content(picture.Rect, func(line image.Rectangle) bool { return !around.fills(picture, line) })
+			box := content(picture.Rect, func(line image.Rectangle) bool {
+				return 100*plainIn(line)[shade] < percent*line.Dx()*line.Dy()
+			})
 			large := smallestFraming*box.Dx()*box.Dy() >= picture.Rect.Dx()*picture.Rect.Dy()
 			if large && box != picture.Rect && !slices.Contains(boxes, box) {
 				boxes = append(boxes, box)
@@ -39,6 +40,27 @@ func framings(picture *image.Gray) (boxes []image.Rectangle) {
 		boxes = slices.Insert(boxes, 0, box)
 	}
 	return boxes
+}
+
+// plainCounts says how many pixels of a line have the picture's commonest shade, its second
+// commonest shade, and the line's own commonest shade.
+type plainCounts [3]int
+
+// plainCounter returns a function that counts each line only once, since most guesses try the same lines.
+func plainCounter(picture *image.Gray) func(line image.Rectangle) plainCounts {
+	first, second, _ := commonestShades(picture, picture.Rect)
+	known := make(map[image.Rectangle]plainCounts, picture.Rect.Dx()+picture.Rect.Dy())
+	return func(line image.Rectangle) plainCounts {
+		plain, ok := known[line]
+		if !ok {
+			var counts histogram
+			counts.add(picture, line)
+			_, own := counts.peak()
+			plain = plainCounts{counts.near(first), counts.near(second), own}
+			known[line] = plain
+		}
+		return plain
+	}
 }
 
 // commonestShades returns the two commonest shades in a box that are clearly apart, and how many
@@ -57,21 +79,12 @@ type background struct{ shade, percent int }
 
 func (b background) fills(picture *image.Gray, area image.Rectangle) bool {
 	needed := b.percent * area.Dx() * area.Dy()
+	var counts histogram
+	counts.add(picture, area)
 	if b.shade == anyShade {
-		var counts histogram
-		counts.add(picture, area)
-		_, plain := counts.peak()
-		return 100*plain >= needed
+		b.shade, _ = counts.peak()
 	}
-	possible := area.Dx() * area.Dy() // most lines of a photograph are ruled out after a few pixels
-	for y := area.Min.Y; y < area.Max.Y && 100*possible >= needed; y++ {
-		for _, value := range picture.Pix[picture.PixOffset(area.Min.X, y):][:area.Dx()] {
-			if max(int(value)-b.shade, b.shade-int(value)) > shadeTolerance {
-				possible--
-			}
-		}
-	}
-	return 100*possible >= needed
+	return 100*counts.near(b.shade) >= needed
 }
 
 // content returns the largest block within a box whose rows and columns all show something. A second
@@ -105,6 +118,13 @@ func longestRun(from, to int, inside func(int) bool) (first, end int) {
 type histogram [256]int
 
 func (h *histogram) add(picture *image.Gray, box image.Rectangle) {
+	if box.Dx() == 1 { // a column, for which a loop over each row would cost more than the counting
+		first := picture.PixOffset(box.Min.X, box.Min.Y)
+		for y := range box.Dy() {
+			h[picture.Pix[first+y*picture.Stride]]++
+		}
+		return
+	}
 	for y := box.Min.Y; y < box.Max.Y; y++ {
 		for _, value := range picture.Pix[picture.PixOffset(box.Min.X, y):][:box.Dx()] {
 			h[value]++

@@ -50,7 +50,7 @@ function bestGuess(code, small) {
 }
 
 /** Aligns and measures a copy. @param {Code} code @param {Plane} whole @param {import("./search.js").Guess} guess */
-function refine(code, whole, { frame: guessed, mirrored }) {
+export function refine(code, whole, { frame: guessed, mirrored }) {
   const factor = reduction((guessed.width * whole.width) / code.columns);
   const grey = reduced(whole, factor);
   const width = whole.width / factor;
@@ -119,7 +119,7 @@ function clipped(box) {
 }
 
 /** @param {Code} code @param {Aligned} aligned @returns {Result} */
-function judge(code, aligned) {
+export function judge(code, aligned) {
   const scores = scoresOf(code, aligned);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
