@@ -34,7 +34,7 @@ var layers = [][]string{
 		"observer",
 	},
 	{"internal/rules"},
-	{"api", "docs", "pages", "words"},
+	{"api", "docs", "pages", "words", "internal/reading", "reader"},
 	{"node"},
 	{"internal/testkit", "bench", "cluster", "configs", "conformance"},
 	{"cmd", "test"},

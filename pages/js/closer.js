@@ -1,6 +1,5 @@
-// The second check: compares a reader's copy with the detail codes in an answer, and marks where it differs.
+// Marks where a reader's copy differs from the detail codes in an answer.
 import { element, find, say } from "./dom.js";
-import { comparePicture } from "./files.js";
 import { uprightPicture } from "./upright.js";
 
 /** @typedef {import("./detail/compare.js").Result} Result */
@@ -59,7 +58,7 @@ function shownIn(reading) {
  * Share, which has to stay on a phone's first screen.
  * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by code
  */
-async function addFigures(reading, file, results) {
+export async function addFigures(reading, file, results) {
   const shown = shownIn(reading);
   const picture = await uprightPicture(file);
   for (const statement of statementsIn(reading)) {
@@ -75,26 +74,3 @@ async function addFigures(reading, file, results) {
 const statementsIn = (reading) => [
   .../** @type {NodeListOf<HTMLElement>} */ (reading.querySelectorAll("[data-detail]")),
 ];
-
-/** Returns an outcome, with the share of the copy that was compared. @param {Result} [result] */
-function outcomeOf(result) {
-  const share = result?.frame ? result.frame.width * result.frame.height : 0;
-  return `${result?.outcome}:${share.toFixed(3)}`;
-}
-
-/**
- * Returns the answer as it is worded after the comparison, with the marked pictures. The node learns the
- * outcomes and how much was compared, but neither the copy nor the regions.
- * @param {HTMLElement} reading @param {File} file
- * @param {(outcomes: string[]) => Promise<HTMLElement>} askAgain
- */
-export async function lookCloser(reading, file, askAgain) {
-  const statements = statementsIn(reading).map(({ dataset }) => ({ id: dataset.alike, code: dataset.detail ?? "" }));
-  const codes = [...new Set(statements.map(({ code }) => code))];
-  const found = await comparePicture(file, codes);
-  if (!found) throw new Error("the comparison failed");
-  const results = new Map(codes.map((code, i) => [code, found[i]]));
-  const reworded = await askAgain(statements.map(({ id, code }) => `${id}:${outcomeOf(results.get(code))}`));
-  await addFigures(reworded, file, results);
-  return reworded;
-}

@@ -1,7 +1,9 @@
 // What is on record about a file, cut out of its share page.
 import { searchFor } from "./alike.js";
 import { element, fetchText, find, parseHTML, reason, say } from "./dom.js";
+import { gatherEvidence, queryOf } from "./evidence.js";
 import { sendsOnlyHash } from "./exact.js";
+import { comparePicture } from "./files.js";
 
 /** @typedef {(...progress: (Node | string)[]) => void} Status replaces what a waiting reader sees */
 
@@ -9,24 +11,25 @@ import { sendsOnlyHash } from "./exact.js";
 export const failed = (error) => element("p", "caution", ...say("js.file.failed", reason(error)));
 
 /**
- * @param {string} id of a claim, or a file's hash @param {object} [codes] to find similar files too
- * @param {string[]} [compared] the outcomes of comparing the file with their detail codes
- * @param {"" | "failed" | "unsupported"} [search] why there are no codes, unless the reader chose to send none
+ * @param {string} id of a claim, or a file's hash
+ * @param {import("./evidence.js").Question} [question] to find similar files too
  */
-export async function onRecord(id, codes, compared = [], search = "") {
-  const domain = new URLSearchParams(location.search).get("domain");
-  const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
-  if (domain) parameters.set("domain", domain);
-  if (search) parameters.set("search", search);
-  const query = String(parameters) && `?${parameters}`;
-  return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, codes)));
+export async function onRecord(id, question = {}) {
+  const query = queryOf(question, new URLSearchParams(location.search).get("domain"));
+  return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, question.body)));
 }
 
-const STRONG = 2;
-
-/** Returns STRONG for an answer with a strong match, 1 for one with weak matches, and 0 otherwise. @param {HTMLElement} reading */
-const likenessIn = (reading) =>
-  reading.querySelector("[data-alike]:not([data-weak])") ? STRONG : Number(reading.matches(":has([data-alike])"));
+/** Asks for the answer as a part of a page. @param {string} hash @param {import("./evidence.js").Question} question */
+async function ask(hash, question) {
+  const answer = await onRecord(hash, question);
+  const listed = /** @type {NodeListOf<HTMLElement>} */ (answer.querySelectorAll("[data-alike]"));
+  const candidates = [...listed].map(({ dataset }) => ({
+    ...dataset,
+    id: `${dataset.alike}`,
+    weak: "weak" in dataset,
+  }));
+  return { answer, candidates };
+}
 
 /**
  * aboutFile asks by hash, and by appearance too if it can and may.
@@ -35,32 +38,31 @@ const likenessIn = (reading) =>
 export async function aboutFile(file, hash, status = () => {}) {
   const exact = sendsOnlyHash();
   /** @type {import("./alike.js").Search} */
-  let {
-    body,
-    reframed = [],
-    skipped,
-    checked,
-    cautions,
-  } = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
+  let { body, reframed, skipped, checked, cautions } = exact
+    ? { checked: [], cautions: [] }
+    : await searchFor(file, status);
   const withoutCodes = cautions.length > 0 ? "failed" : "unsupported";
-  let reading = await onRecord(hash, body, [], body || exact || skipped ? "" : withoutCodes).catch((error) => {
+  /** @type {import("./evidence.js").Copy} */
+  const copy = {
+    body,
+    reframed,
+    search: body || exact || skipped ? undefined : withoutCodes,
+    compare(codes) {
+      status(...say("js.detail.running"));
+      return comparePicture(file, codes);
+    },
+  };
+  const found = await gatherEvidence(copy, (question) => ask(hash, question)).catch((error) => {
     if (!body) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
-    return onRecord(hash, undefined, [], "failed");
+    return gatherEvidence({ search: "failed" }, (question) => ask(hash, question));
   });
-  for (const other of reframed) {
-    if (likenessIn(reading) === STRONG) break;
-    const next = await onRecord(hash, other).catch(() => reading);
-    if (likenessIn(next) > likenessIn(reading)) reading = next;
-  }
-  if (reading.querySelector("[data-detail]")) {
-    status(...say("js.detail.running"));
-    try {
-      const { lookCloser } = await import("./closer.js");
-      reading = await lookCloser(reading, file, (outcomes) => onRecord(hash, body, outcomes));
-    } catch {
-      cautions = say("js.detail.failed");
-    }
+  const reading = found.answer;
+  try {
+    if (found.uncompared) throw found.uncompared;
+    if (found.results) await (await import("./closer.js")).addFigures(reading, file, found.results);
+  } catch {
+    cautions = say("js.detail.failed");
   }
   const headline = find(".headline div", reading);
   if (checked.length > 0) find(".id", reading).after(element("p", "quiet", ...checked));

@@ -10,19 +10,15 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/reading/gather"
 	"mirnode/protocol"
 	"mirnode/words"
 )
 
 // checkIDs refuses an answer with invalid IDs, since people copy them into command lines.
 func checkIDs(list ...client.Assertion) error {
-	for _, a := range list {
-		for _, id := range []string{a.ID, cmp.Or(a.Signed.Disputes, a.ID), cmp.Or(a.Signed.Supersedes, a.ID),
-			cmp.Or(a.SupersededBy, a.ID)} {
-			if _, err := protocol.ParseAssertionID(id); err != nil {
-				return cli.WrongAnswer("%q is not an assertion ID", id)
-			}
-		}
+	if err := gather.CheckIDs(list...); err != nil {
+		return cli.WrongAnswer("%w", err)
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/mediatype"
 	"mirnode/protocol"
 )
 
@@ -97,7 +98,7 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	a := &artifact{path: path, mime: mediaType(path, start[:min(len(start), sniffBytes)])}
+	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
 	a.digest, a.digestError = findDigest(start)
 	a.placeholder, a.pointer = placeholder(path, start, a.mime)
 	h := sha256.New()

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"mirnode/internal/format/mediatype"
 	"mirnode/protocol"
 )
 
@@ -39,7 +40,7 @@ func TestMediaType(t *testing.T) {
 		{"x.md", "\x00\x01\x02\x03", "application/octet-stream"},
 		{"empty.txt", "", "text/plain"},
 	} {
-		if got := mediaType(test.name, []byte(test.content)); got != test.want {
+		if got := mediatype.Of(test.name, []byte(test.content)); got != test.want {
 			t.Errorf("%s with %q is %s, want %s", test.name, test.content, got, test.want)
 		}
 	}
@@ -70,7 +71,7 @@ func TestPlaceholder(t *testing.T) {
 		{"x", "Not Found", ""},
 		{"x.url", "urls", ""},
 	} {
-		got, _ := placeholder(test.name, []byte(test.content), mediaType(test.name, []byte(test.content)))
+		got, _ := placeholder(test.name, []byte(test.content), mediatype.Of(test.name, []byte(test.content)))
 		if !strings.HasPrefix(got, test.want) || test.want == "" && got != "" {
 			t.Errorf("%s with %q %s, want %q", test.name, test.content, got, test.want)
 		}
@@ -81,7 +82,7 @@ func TestPlaceholder(t *testing.T) {
 func TestMediaTypeIsOne(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		name, newest := rapid.String().Draw(t, "name"), rapid.SliceOfN(rapid.Byte(), 0, 600).Draw(t, "head")
-		m := protocol.AssertionMetadata{ArtifactMimeType: mediaType(name, newest)}
+		m := protocol.AssertionMetadata{ArtifactMimeType: mediatype.Of(name, newest)}
 		if err := m.Check(); err != nil {
 			t.Fatalf("%q: %v", m.ArtifactMimeType, err)
 		}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +14,6 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -30,7 +28,9 @@ func NewCodeCommand() *cobra.Command {
 		Use:   "code FILE...",
 		Short: "Print the content code of pictures and videos, by which re-encoded copies are found",
 		Long: "Prints the Image-Code or Video-Code of ISO 24138 (ISCC), with 256 bits. Videos need ffmpeg. The exit " +
-			"code is 1 if a file has none.",
+			"code is 1 if a file has none.\n\n" +
+			"With --json, it also prints a picture's views or a video's frames, which a search needs for a strong\n" +
+			"match. Without the member \"file\", that object is the body of POST /assertions/similar.",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (failed error) {
 			for _, name := range args {
@@ -54,7 +54,13 @@ func printCode(cmd *cobra.Command, name string) error {
 		return fmt.Errorf("no content code: %w", err)
 	}
 	if cli.WantsJSON(cmd) {
-		return printWith(cmd, []byte("{}"), [2]string{"code", code.String()}, [2]string{"file", name})
+		codes := a.searchable(cmd).Codes()
+		codes.Code = "" // it comes first
+		further, err := json.Marshal(codes)
+		if err != nil {
+			return err
+		}
+		return printWith(cmd, further, [2]string{"code", code.String()}, [2]string{"file", name})
 	}
 	return cli.Print(cmd, "%s  %s\n", code.String(), name)
 }
@@ -138,49 +144,6 @@ func reportCode(cmd *cobra.Command, a *artifact, err error) error {
 func unsignedCodes(codesAre, flags string, a *artifact, err error) error {
 	return cli.WithHint(fmt.Sprintf("the file is signed, but its %s not published: %v", codesAre, err),
 		"Once the vault can sign, add what is missing with: mir assertion match "+flags+cli.ShellQuote(a.path))
-}
-
-// addSimilar asks by content code too, whatever the hash found. Older nodes refuse that.
-func (l *lookup) addSimilar(cmd *cobra.Command, node *cli.Client, q *artifact) error {
-	code, ok := q.wantedCode(cmd)
-	if !ok {
-		l.search = q.whyUnsearched(cmd)
-		return nil
-	}
-	found, raw, err := askInAllFramings(node, code, q.askedCodes(cmd), l.filter)
-	if err != nil {
-		l.search = position.SearchFailed
-		cli.Note(cmd, "warning: the node did not look for files like %s: %s", q.path, cli.FaultOf(err).Message)
-		return nil
-	}
-	for _, m := range found.All() {
-		if _, ok := hashArgument(m.ArtifactHash); !ok {
-			return cli.WrongAnswer("a similar file has no hash")
-		}
-		if err := checkIDs(m.Assertions...); err != nil {
-			return err
-		}
-	}
-	var members struct{ Similar, Withdrawn json.RawMessage }
-	err = json.Unmarshal(raw, &members)
-	l.similar = *found
-	l.raw = slices.Concat(l.raw[:len(l.raw)-1], fmt.Appendf(nil,
-		`,"similarTo":"%s","views":%d,"frames":%d,"similar":%s}`, code, found.Views, found.Frames, members.Similar))
-	if members.Withdrawn != nil {
-		l.raw = fmt.Appendf(l.raw[:len(l.raw)-1], `,"withdrawn":%s}`, members.Withdrawn)
-	}
-	return err
-}
-
-// whyUnsearched says why a file has no code with which to search for copies.
-func (a *artifact) whyUnsearched(cmd *cobra.Command) position.Search {
-	switch {
-	case a.remote || cli.Flag(cmd, flagNoCode) == "true":
-		return position.SearchSkipped
-	case media.Has(a.mime):
-		return position.SearchFailed
-	}
-	return position.SearchUnsupported
 }
 
 func describeLikeness(page *cli.Page, like *words.Likeness) {

@@ -11,9 +11,8 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/format/likeness"
 	"mirnode/internal/format/likeness/scan"
-	"mirnode/iscc"
+	"mirnode/internal/reading/gather"
 	"mirnode/protocol"
 )
 
@@ -95,7 +94,7 @@ func (m *matching) addFurther(a *artifact, id string) (int, error) {
 	if count == 0 {
 		return 0, nil
 	}
-	found, _, err := sendCodes(m.home, queryOf(scan.Codes(further)), client.Filter{Issuer: m.issuer})
+	found, _, err := sendCodes(m.home, gather.QueryOf(scan.Codes(further)), client.Filter{Issuer: m.issuer})
 	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
 		return like.ArtifactHash == a.hash && like.Matched != client.MatchedWhole
 	}) {
@@ -111,93 +110,6 @@ func (m *matching) addFurther(a *artifact, id string) (int, error) {
 		return 0, reportFurther(m.cmd, a, err)
 	}
 	return count, nil
-}
-
-// queryOf returns further codes as a look-up has them.
-func queryOf(codes scan.Codes) client.Codes {
-	if codes.Video {
-		return client.Codes{Frames: iscc.Strings(codes.List), Timeline: codes.Timeline, Seconds: codes.Seconds}
-	}
-	return client.Codes{Views: iscc.Strings(codes.List)}
-}
-
-// askedCodes returns the further codes by which a reader looks for files like this one.
-func (a *artifact) askedCodes(cmd *cobra.Command) scan.Codes {
-	made, err := scan.Ask(cmd.Context(), a.path, a.mime)
-	if err != nil {
-		cli.Note(cmd, "warning: %s is compared only as a whole: %v.", a.path, err)
-	}
-	return made
-}
-
-// askInAllFramings is askAndGrade, which it repeats with a video's other framings until one has a strong
-// match. Without one, the first answer with any match stands.
-func askInAllFramings(
-	node *cli.Client, whole iscc.Code, further scan.Codes, f client.Filter,
-) (*client.Similar, json.RawMessage, error) {
-	isStrong := func(m *client.Match) bool { return !m.Weak() }
-	found, raw, err := askAndGrade(node, whole, further, f)
-	for _, other := range further.Reframed {
-		if err != nil || slices.ContainsFunc(found.All(), isStrong) {
-			break
-		}
-		next, nextRaw, failed := askAndGrade(node, whole, other, f)
-		if failed == nil && (slices.ContainsFunc(next.All(), isStrong) || len(found.All()) == 0 && len(next.All()) > 0) {
-			found, raw = next, nextRaw
-		}
-	}
-	return found, raw, err
-}
-
-// askAndGrade looks up a file by all its codes. If the node is too old to grade its matches, the same
-// rule is applied here to the records in its answer.
-func askAndGrade(
-	node *cli.Client, whole iscc.Code, further scan.Codes, f client.Filter,
-) (*client.Similar, json.RawMessage, error) {
-	codes := queryOf(further)
-	codes.Code = whole.String()
-	found, raw, err := askAlike(node, codes, f)
-	if err != nil {
-		return nil, nil, err
-	}
-	for i := range found.Matches {
-		if m := &found.Matches[i]; m.Grade == "" {
-			gradeHere(m, further.Query(whole))
-		}
-	}
-	return found, raw, nil
-}
-
-func gradeHere(m *client.Match, q *iscc.Query) {
-	parse := protocol.ParseFurtherCodes
-	if m.Matched == "" || m.Matched == client.MatchedWhole {
-		parse = protocol.ParseContentCode
-	}
-	m.Grade = client.GradeWeak
-	if record, err := parse([]byte(m.Record)); err == nil {
-		grade, seconds := likeness.GradeOf(q, record.Codes())
-		m.Grade, m.SharedSeconds = client.Grade(grade), seconds
-	}
-}
-
-// askAlike looks up the codes of one file. An older node lacks the route, and is asked about the
-// code of the whole file. Its answer then counts no views or frames, which tells the reader so.
-func askAlike(node *cli.Client, codes client.Codes, f client.Filter) (*client.Similar, json.RawMessage, error) {
-	found, raw, err := sendCodes(node, codes, f)
-	if err != nil && codes.Timeline != nil {
-		if refusal := cli.FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusBadRequest {
-			codes.Timeline, codes.Seconds = nil, 0 // an older node has the route, but not these members
-			found, raw, err = sendCodes(node, codes, f)
-		}
-	}
-	if err == nil {
-		return found, raw, nil
-	}
-	if refusal := cli.FaultOf(err).Refusal; refusal == nil ||
-		refusal.Status != http.StatusNotFound && refusal.Status != http.StatusMethodNotAllowed {
-		return nil, nil, err
-	}
-	return cli.Get[client.Similar](node, "/assertions?similar="+codes.Code+filterQuery(f))
 }
 
 func sendCodes(node *cli.Client, codes client.Codes, f client.Filter) (*client.Similar, json.RawMessage, error) {

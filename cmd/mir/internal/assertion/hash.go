@@ -20,6 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/mediatype"
 )
 
 // NewHashCommand returns `mir hash`.
@@ -100,9 +101,9 @@ func hashSmall(names []string) (block []*artifact) {
 			continue
 		}
 		// Detecting the type takes longer than hashing, and only a text contradicts a name.
-		if start := data[:min(len(data), sniffBytes)]; utf8.Valid(start[:min(len(start), 16)]) &&
+		if start := data[:min(len(data), mediatype.SniffBytes)]; utf8.Valid(start[:min(len(start), 16)]) &&
 			slices.Contains(mediaExtensions(), strings.ToLower(filepath.Ext(name))) {
-			a.mime = mediaType(name, start)
+			a.mime = mediatype.Of(name, start)
 		}
 		sum := sha256.Sum256(data)
 		a.hash = hex.EncodeToString(sum[:])

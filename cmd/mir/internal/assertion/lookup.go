@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"net/http"
 	"net/url"
@@ -15,7 +16,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/format/labels"
-	"mirnode/internal/trust/position"
+	"mirnode/internal/reading/gather"
 )
 
 // NewLookupCommand returns `mir lookup`.
@@ -39,7 +40,8 @@ func NewLookupCommand() *cobra.Command {
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID`\n" +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
-			"evidence of anything; similar files do not count. 3: the node does not answer.",
+			"evidence of anything; similar files do not count. 3: no node answers, or the search for copies\n" +
+			"has failed there.",
 		Example: "  mir lookup photo.jpg\n  mir lookup " +
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args: cobra.MinimumNArgs(1),
@@ -87,13 +89,11 @@ func NewLookupCommand() *cobra.Command {
 // lookup is a node's answer about one file.
 type lookup struct {
 	client.Lookup
-	raw      json.RawMessage
-	similar  client.Similar
-	search   position.Search // why similar is empty, if there was no search
-	compared []compared      // the similar files that have a detail code
-	filter   client.Filter   // that the node applied
-	site     string          // the node's URL, for a link to the answer; "" for none
-	labels   labels.Labels   // of the file itself, if nothing is on record
+	raw    json.RawMessage
+	copies gather.Found
+	filter client.Filter // that the node applied
+	site   string        // the node's URL, for a link to the answer; "" for none
+	labels labels.Labels // of the file itself, if nothing is on record
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -127,12 +127,11 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			return err
 		}
 		for i, answer := range answers {
-			if err := answer.addSimilar(cmd, node, questions[i]); err != nil {
-				return err
+			failed := answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
+			if failed != nil && (len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
+				return failed
 			}
-			if err := answer.compareDetails(cmd, questions[i]); err != nil {
-				return err
-			}
+			answer.site = strings.TrimSuffix(node.Base.String(), "/")
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
 				nothing, answer.labels = true, questions[i].labels(cmd)
@@ -140,12 +139,11 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 				first = answer.Assertions[0].ID
 			}
 			if cli.WantsJSON(cmd) {
-				err = printWith(cmd, answer.raw, [2]string{"file", questions[i].path})
+				err = answer.printJSON(cmd, node.Base.Host, questions[i])
 			} else {
-				answer.site = strings.TrimSuffix(node.Base.String(), "/")
 				err = answer.print(cmd.OutOrStdout(), node.Base.Host, questions[i], i+1 < len(questions))
 			}
-			if err != nil {
+			if err := cmp.Or(err, failed); err != nil {
 				return err
 			}
 		}

@@ -1,7 +1,6 @@
 package assertion
 
 import (
-	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -18,10 +17,7 @@ import (
 // print writes the answer as text. The assertions are sorted for display. A blank line follows if
 // there is more.
 func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
-	answer := position.Weigh(position.Evidence{
-		Lookup: &l.Lookup, Similar: &l.similar, Search: l.search,
-		Asked: strings.ToLower(l.filter.Domain), Only: cmp.Or(l.filter.Issuer, l.filter.Domain),
-	})
+	answer := l.copies.Weigh(&l.Lookup, l.filter)
 	reading, alike := words.ReadAnswer(answer, node)
 	page := cli.NewPage(out)
 	page.Text(page.Bold(cli.Printable(q.path)))
@@ -47,7 +43,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	for _, byline := range reading.Bylines {
 		page.Sentence(issuer.Spans(page, byline)...)
 	}
-	if checked := words.Checked(&l.similar); checked != "" {
+	if checked := words.Checked(&l.copies.Similar); checked != "" {
 		page.Sentence(cli.Trusted(checked))
 	}
 	for i := range alike {
@@ -124,7 +120,7 @@ func (l *lookup) guidance(a *position.Answer) string {
 	guidance := l.Guidance
 	switch {
 	case a.State == position.StateSimilar || a.State == position.StateNone && len(a.Listed) > 0:
-		guidance = l.similar.Guidance
+		guidance = l.copies.Similar.Guidance
 	case l.Conflicts && a.Dispute == "": // the node would call a correction, or two true statements, a disagreement
 		return ""
 	}

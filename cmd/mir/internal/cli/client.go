@@ -163,6 +163,18 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 	}
 }
 
+// Do is Ask for code that also works with package client. It uses the command's context.
+func (c *Client) Do(_ context.Context, r client.Request) (*client.Answer, error) {
+	if len(r.Query) > 0 {
+		r.Path += "?" + r.Query.Encode()
+	}
+	answer, err := c.Ask(r.Method, r.Path, r.ContentType, r.Body) //nolint:contextcheck // see above
+	if err != nil {
+		return nil, err
+	}
+	return &answer.Answer, nil
+}
+
 // isDown reports whether the outcome of a request is that of a node that is restarting: there is no answer,
 // or only that of its proxy.
 func (c *Client) isDown(got *client.Answer, err error) bool {

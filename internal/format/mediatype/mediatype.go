@@ -1,4 +1,5 @@
-package assertion
+// Package mediatype tells the media type of a file, in the same way on every machine.
+package mediatype
 
 import (
 	"bytes"
@@ -9,8 +10,8 @@ import (
 )
 
 const (
-	// sniffBytes is how many bytes of a file decide its type: the library's default.
-	sniffBytes = 3072
+	// SniffBytes is how many bytes of a file decide its type: the library's default.
+	SniffBytes = 3072
 
 	unknownMediaType = "application/octet-stream"
 	transportStream  = "video/mp2t"
@@ -49,9 +50,9 @@ func namedMediaTypes(found string) map[string]string {
 	return nil
 }
 
-// mediaType returns the type of a file without parameters, from its first bytes, and from its name
+// Of returns the type of a file without parameters, from its first bytes, and from its name
 // if these are not specific.
-func mediaType(name string, start []byte) string {
+func Of(name string, start []byte) string {
 	found, _, _ := strings.Cut(mimetype.Detect(start).String(), ";")
 	if found == unknownMediaType {
 		found = broadcastMediaType(start)

@@ -1,0 +1,79 @@
+package assertion
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/strictjson"
+	"mirnode/internal/reading/gather"
+	"mirnode/internal/reading/report"
+)
+
+// This file connects `mir lookup` with package gather, which searches for a file's copies.
+
+// searchable returns the file with its codes, unless a flag says no. It tells why a picture has none.
+func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
+	if a.remote || cli.Flag(cmd, flagNoCode) == "true" {
+		return new(gather.File)
+	}
+	path := a.path
+	if path == cli.StdinName {
+		path = ""
+	}
+	file := gather.Read(cmd.Context(), path, a.mime)
+	if file.Unreadable != nil {
+		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, file.Unreadable)
+	}
+	return file
+}
+
+// addCopies searches for copies, whatever the hash has found. Its error has exit code 3.
+func (l *lookup) addCopies(cmd *cobra.Command, node *cli.Client, q *artifact, file *gather.File) (err error) {
+	l.copies, err = file.Ask(cmd.Context(), node, q.hash, l.filter)
+	for _, warning := range l.copies.Warnings {
+		cli.Note(cmd, "warning: %s", warning)
+	}
+	if err == nil {
+		return nil
+	}
+	if _, explained := errors.AsType[*cli.Exit](err); !explained {
+		err = node.Explain(err)
+	}
+	failure := *cli.FaultOf(err)
+	failure.Message = fmt.Sprintf("the search for copies of %s failed: %s", cli.Printable(q.path), failure.Message)
+	failure.Hint = "Try again, or ask another node. To look up only the exact file, add --" + flagNoCode + "."
+	return cli.Unreachable(&failure)
+}
+
+// searchMembers are the members that --json takes from the node's answer to a search.
+type searchMembers struct {
+	Code      string          `json:"similarTo"`
+	Views     int             `json:"views"`
+	Frames    int             `json:"frames"`
+	Similar   json.RawMessage `json:"similar"`
+	Withdrawn json.RawMessage `json:"withdrawn,omitempty"`
+}
+
+// printJSON prints the node's answers as one object, and adds what was worked out here.
+func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
+	var search *searchMembers
+	if l.copies.Raw != nil {
+		if err := json.Unmarshal(l.copies.Raw, &search); err != nil {
+			return cli.WrongAnswer("%w", err)
+		}
+	}
+	added, err := strictjson.MarshalAnswer(struct {
+		*searchMembers
+		Compared []gather.Compared `json:"compared,omitempty"`
+		Answer   report.Report     `json:"answer"`
+	}{search, l.copies.Compared, report.New(l.copies.Weigh(&l.Lookup, l.filter), l.site, node)})
+	if err != nil {
+		return err
+	}
+	return printWith(cmd, slices.Concat(l.raw[:len(l.raw)-1], []byte(","), added[1:]), [2]string{"file", q.path})
+}

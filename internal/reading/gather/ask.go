@@ -1,0 +1,66 @@
+package gather
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/protocol"
+)
+
+// Node sends requests to one node, as [client.Client.Do] does.
+type Node interface {
+	Do(ctx context.Context, r client.Request) (*client.Answer, error)
+}
+
+// Found is what the search for a file's copies has found. The zero value stands for no search.
+type Found struct {
+	Similar  client.Similar
+	Raw      json.RawMessage // the node's answer to the search, or nil
+	Compared []Compared      // the similar files that have a detail code
+	Warnings []string        // sentences about steps that were left out
+
+	unsearched position.Search
+}
+
+// Ask searches a node for the file's copies, and compares the file with them. If that fails, it returns
+// the error together with a result that says so, with which the exact file can still be weighed.
+func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Filter) (Found, error) {
+	if f.whole.Bits == 0 {
+		return Found{unsearched: f.unsearched}, nil
+	}
+	found, err := f.searchAllFramings(ctx, node, filter)
+	if err == nil {
+		found.Warnings = slices.Clone(f.warnings)
+		err = f.compare(ctx, hash, &found)
+	}
+	if err != nil {
+		return Found{unsearched: position.SearchFailed}, err
+	}
+	return found, nil
+}
+
+// Weigh returns the answer, given the same node's statements about the exact file.
+func (found *Found) Weigh(exact *client.Lookup, filter client.Filter) *position.Answer {
+	return position.Weigh(position.Evidence{
+		Lookup: exact, Similar: &found.Similar, Search: found.unsearched,
+		Asked: strings.ToLower(filter.Domain), Only: cmp.Or(filter.Issuer, filter.Domain),
+	})
+}
+
+// CheckIDs returns an error for an invalid ID, since people copy IDs into command lines and links.
+func CheckIDs(list ...client.Assertion) error {
+	for _, a := range list {
+		for _, id := range []string{a.ID, a.Signed.Disputes, a.Signed.Supersedes, a.SupersededBy} {
+			if _, err := protocol.ParseAssertionID(cmp.Or(id, a.ID)); err != nil {
+				return fmt.Errorf("%q is not an assertion ID", id)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,85 @@
+// Package gather leads from a reader's file to the answer about it. `mir lookup` and package reader
+// both use it, and pages/js/evidence.js takes the same steps in JavaScript.
+//
+//  1. [Read] makes the file's content codes. This needs no node, so it is done once, however many
+//     nodes are tried.
+//  2. [File.Ask] sends the codes to one node (search.go), and compares the file with the detail codes of
+//     the matches (compare.go).
+//  3. [Found.Weigh] adds the statements about the exact file, and has package position decide.
+//
+// The node learns the hash and the codes, but neither the file nor the outcome of a comparison.
+package gather
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"mirnode/client"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/trust/position"
+	"mirnode/iscc"
+)
+
+// File is a reader's file, ready to be looked up. The zero value stands for a file of which only the
+// hash is sent.
+type File struct {
+	// Unreadable says why a picture or a video has no codes. It is nil for other kinds of file.
+	Unreadable error
+
+	path, mediaType string
+	decoded         *scan.File
+	whole           iscc.Code // it has no bits if there is no search
+	further         scan.Codes
+	unsearched      position.Search // why there is no search
+	warnings        []string
+}
+
+// Read makes the codes of a file with a media type like image/jpeg. The path is "" for a file that
+// cannot be read again. A file without codes can still be looked up by its hash.
+func Read(ctx context.Context, path, mediaType string) *File {
+	if !scan.Has(mediaType) {
+		return &File{unsearched: position.SearchUnsupported}
+	}
+	f := &File{path: path, mediaType: mediaType, decoded: scan.NewFile(path, mediaType)}
+	if err := f.makeCodes(ctx); err != nil {
+		return &File{Unreadable: err, unsearched: position.SearchFailed}
+	}
+	return f
+}
+
+func (f *File) makeCodes(ctx context.Context) (err error) {
+	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
+		return errors.New("it comes from a pipe: name the file instead")
+	}
+	if f.whole, err = f.decoded.Code(ctx); err != nil {
+		return err
+	}
+	if f.further, err = f.decoded.Ask(ctx); err != nil {
+		f.warnings = append(f.warnings, fmt.Sprintf("%s is compared only as a whole: %v.", f.path, err))
+	}
+	return nil
+}
+
+// Codes returns the codes that a search sends first, or the zero value if the file has none.
+func (f *File) Codes() client.Codes {
+	if f.whole.Bits == 0 {
+		return client.Codes{}
+	}
+	return f.codesWith(f.further)
+}
+
+func (f *File) codesWith(further scan.Codes) client.Codes {
+	codes := QueryOf(further)
+	codes.Code = f.whole.String()
+	return codes
+}
+
+// QueryOf returns views or frames in the form that a search has.
+func QueryOf(codes scan.Codes) client.Codes {
+	if codes.Video {
+		return client.Codes{Frames: iscc.Strings(codes.List), Timeline: codes.Timeline, Seconds: codes.Seconds}
+	}
+	return client.Codes{Views: iscc.Strings(codes.List)}
+}

@@ -1,0 +1,124 @@
+package gather
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/format/likeness"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
+
+// searchAllFramings searches with each framing of a video until one has a strong match. Without a
+// strong match, the first answer with any match stands. A picture has only one framing.
+func (f *File) searchAllFramings(ctx context.Context, node Node, filter client.Filter) (best Found, _ error) {
+	for i, framing := range slices.Concat([]scan.Codes{f.further}, f.further.Reframed) {
+		next, err := f.search(ctx, node, framing, filter)
+		if err != nil {
+			return Found{}, err
+		}
+		matches := next.Similar.All()
+		if slices.ContainsFunc(matches, func(m *client.Match) bool { return !m.Weak() }) {
+			return next, nil
+		}
+		if i == 0 || len(best.Similar.All()) == 0 && len(matches) > 0 {
+			best = next
+		}
+	}
+	return best, nil
+}
+
+// search looks up one framing. It sends less to an older node that refuses the request. That node's
+// answer then counts no views or frames, which tells the reader so.
+func (f *File) search(ctx context.Context, node Node, framing scan.Codes, filter client.Filter) (Found, error) {
+	codes := f.codesWith(framing)
+	found, err := sendCodes(ctx, node, codes, filter)
+	if codes.Timeline != nil && refusedWith(err, http.StatusBadRequest) {
+		codes.Timeline, codes.Seconds = nil, 0
+		found, err = sendCodes(ctx, node, codes, filter)
+	}
+	if refusedWith(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
+		found, err = sendWholeCode(ctx, node, codes.Code, filter)
+	}
+	for i := range found.Similar.Matches {
+		if m := &found.Similar.Matches[i]; m.Grade == "" {
+			grade(m, framing.Query(f.whole))
+		}
+	}
+	return found, err
+}
+
+func refusedWith(err error, statuses ...int) bool {
+	refusal, refused := errors.AsType[*client.Error](err)
+	return refused && slices.Contains(statuses, refusal.Status)
+}
+
+// grade applies a node's rule to a match from a node that is too old to grade it.
+func grade(m *client.Match, q *iscc.Query) {
+	parse := protocol.ParseFurtherCodes
+	if m.Matched == "" || m.Matched == client.MatchedWhole {
+		parse = protocol.ParseContentCode
+	}
+	m.Grade = client.GradeWeak
+	if record, err := parse([]byte(m.Record)); err == nil {
+		grade, seconds := likeness.GradeOf(q, record.Codes())
+		m.Grade, m.SharedSeconds = client.Grade(grade), seconds
+	}
+}
+
+func sendCodes(ctx context.Context, node Node, codes client.Codes, filter client.Filter) (Found, error) {
+	body, err := json.Marshal(struct {
+		client.Codes
+		Domain string `json:"domain,omitempty"`
+		Issuer string `json:"issuer,omitempty"`
+	}{codes, filter.Domain, filter.Issuer})
+	if err != nil {
+		return Found{}, err
+	}
+	return send(ctx, node, client.Request{Method: http.MethodPost, Path: "/assertions/similar", Body: body})
+}
+
+func sendWholeCode(ctx context.Context, node Node, code string, filter client.Filter) (Found, error) {
+	query := url.Values{"similar": {code}}
+	if filter.Domain != "" {
+		query.Set("domain", filter.Domain)
+	}
+	if filter.Issuer != "" {
+		query.Set("issuer", filter.Issuer)
+	}
+	return send(ctx, node, client.Request{Method: http.MethodGet, Path: "/assertions", Query: query})
+}
+
+// send sends a search, and checks the form of the answer.
+func send(ctx context.Context, node Node, r client.Request) (Found, error) {
+	answer, err := node.Do(ctx, r)
+	if err != nil {
+		return Found{}, err
+	}
+	if err := answer.Err(); err != nil {
+		return Found{}, err
+	}
+	found := Found{Raw: answer.Body}
+	if err := client.Decode(answer.Body, &found.Similar); err != nil {
+		return Found{}, fmt.Errorf("%w: %w", client.ErrAnswer, err)
+	}
+	for _, m := range found.Similar.All() {
+		if !hashPattern.MatchString(m.ArtifactHash) {
+			return Found{}, fmt.Errorf("%w: a similar file has no hash", client.ErrAnswer)
+		}
+		if err := CheckIDs(m.Assertions...); err != nil {
+			return Found{}, fmt.Errorf("%w: %w", client.ErrAnswer, err)
+		}
+	}
+	return found, nil
+}

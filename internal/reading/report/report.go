@@ -1,0 +1,66 @@
+// Package report has the form in which programs get the answer about a file. The Go library, `mir
+// lookup --json` and the route that the JavaScript library calls all return it.
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/words"
+)
+
+// Report is an answer with its sentences.
+type Report struct {
+	position.Answer
+
+	Headline string `json:"headline"` // the text of the first sentence
+	// Sentences are those of the page, in its order. There is at least one.
+	Sentences []Sentence `json:"sentences"`
+	Caveat    string     `json:"caveat"` // what the answer does not mean, and what it leaves out
+	// Coverage says which logs the answer draws on. It is nil if the node does not say.
+	Coverage *client.Coverage `json:"coverage,omitempty"`
+	Node     string           `json:"node"` // the URL of the node that answered
+	Link     string           `json:"link"` // the page at that node that shows this answer
+}
+
+// Sentence is one sentence of an answer, with everything that belongs under it. All of it is plain text.
+type Sentence struct {
+	Text     string   `json:"text"`
+	Cautions []string `json:"cautions,omitempty"` // show them wherever you show the text
+	// About introduces a quote that is about another picture than the reader's.
+	About  string `json:"about,omitzero"`
+	Quote  string `json:"quote,omitzero"`  // the issuer's own words
+	Source string `json:"source,omitzero"` // an https address on the issuer's verified domain
+}
+
+// New puts an answer into words. The node has a URL without a final slash, and a name for sentences.
+func New(a *position.Answer, nodeURL, nodeName string) Report {
+	reading, _ := words.ReadAnswer(a, nodeName)
+	r := Report{
+		Answer: *a, Headline: reading.Headline.String(), Coverage: a.Evidence.Lookup.Coverage,
+		Caveat: strings.TrimSpace(reading.Caveat + " " + reading.Others),
+		Node:   nodeURL, Link: nodeURL + "/a/" + a.Hash + reading.Query(),
+	}
+	if ofSearch := a.Evidence.Similar.Coverage; ofSearch.Incomplete() && !r.Coverage.Incomplete() {
+		r.Coverage = ofSearch
+	}
+	lead := words.Addition{Says: reading.Headline, Cautions: reading.Cautions, Quotes: reading.Quotes}
+	for _, said := range slices.Concat([]words.Addition{lead}, reading.Additions, reading.Related) {
+		r.Sentences = append(r.Sentences, sentenceOf(said))
+	}
+	return r
+}
+
+func sentenceOf(said words.Addition) Sentence {
+	s := Sentence{Text: said.Says.String()}
+	for _, caution := range said.Cautions {
+		s.Cautions = append(s.Cautions, caution.String())
+	}
+	if len(said.Quotes) > 0 { // a statement has at most one
+		quote := said.Quotes[0]
+		s.About, s.Quote, s.Source = quote.About, quote.Text, quote.Link
+	}
+	return s
+}

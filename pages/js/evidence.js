@@ -1,0 +1,67 @@
+// The steps from a reader's codes to the answer, for both the page and the library. The Go package
+// internal/reading/gather takes the same steps. Here the node weighs the evidence, so it learns the
+// outcome of each comparison, but neither the copy nor where it differs.
+
+/** @typedef {import("./detail/compare.js").Result} Result */
+/** @typedef {{id: string, weak?: boolean, detail?: string}} Candidate a statement about a similar file */
+/**
+ * @typedef {object} Question
+ * @property {object} [body] the codes to send
+ * @property {string[]} [compared] the outcomes of comparing the file with detail codes
+ * @property {"failed" | "unsupported"} [search] why there are no codes, unless the reader chose to send none
+ */
+/**
+ * @typedef {object} Copy
+ * @property {object} [body]
+ * @property {object[]} [reframed] the codes to send next, if the first have no strong match
+ * @property {Question["search"]} [search]
+ * @property {(codes: string[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
+ */
+
+const STRONG = 2;
+
+/** Returns STRONG for a strong match, 1 for weak matches, and 0 for none. @param {{candidates: Candidate[]}} reply */
+const likenessIn = ({ candidates }) => (candidates.some(({ weak }) => !weak) ? STRONG : Math.min(candidates.length, 1));
+
+/** Returns an outcome, with the share of the copy that was compared. @param {Result} [result] */
+function outcomeOf(result) {
+  const share = result?.frame ? result.frame.width * result.frame.height : 0;
+  return `${result?.outcome}:${share.toFixed(3)}`;
+}
+
+/** Returns the query of a question with its "?", or "". @param {Question} question @param {string | null} [domain] */
+export function queryOf({ compared = [], search }, domain) {
+  const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
+  if (domain) parameters.set("domain", domain);
+  if (search) parameters.set("search", search);
+  return String(parameters) && `?${parameters}`;
+}
+
+/**
+ * Searches, compares, and asks again with the outcomes. It rejects if a search fails. If only the
+ * comparison fails, it returns the earlier answer, with the error in `uncompared`.
+ * @template T
+ * @param {Copy} copy
+ * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[]}>} ask asks one node
+ * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by detail code
+ */
+export async function gatherEvidence({ body, reframed = [], search, compare }, ask) {
+  let reply = await ask({ body, search });
+  for (const other of reframed) {
+    if (likenessIn(reply) === STRONG) break;
+    const next = await ask({ body: other });
+    if (likenessIn(next) > likenessIn(reply)) reply = next;
+  }
+  const detailed = reply.candidates.flatMap(({ id, detail }) => (detail ? [{ id, detail }] : []));
+  if (detailed.length === 0 || !compare) return { answer: reply.answer };
+  try {
+    const codes = [...new Set(detailed.map(({ detail }) => detail))];
+    const found = await compare(codes);
+    if (!found) throw new Error("the comparison failed");
+    const results = new Map(codes.map((code, i) => [code, found[i]]));
+    const compared = detailed.map(({ id, detail }) => `${id}:${outcomeOf(results.get(detail))}`);
+    return { answer: (await ask({ body, compared })).answer, results };
+  } catch (uncompared) {
+    return { answer: reply.answer, uncompared };
+  }
+}
