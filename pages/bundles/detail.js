@@ -1,6 +1,9 @@
 // Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
 // Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
+// js/detail.js
+import { decoded } from "./decoded.js";
+
 // js/detail/plane.js
 var clamp = (value, least, most) => Math.min(Math.max(value, least), most);
 var median = (values) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
@@ -622,10 +625,9 @@ function revealedBy(code) {
 }
 
 // js/detail.js
-import { readGrey } from "./iscc.js";
 async function uncropped(file) {
-  const grey = await readGrey(file);
-  return grey && { values: grey.values, width: grey.down, height: grey.values.length / grey.down };
+  const grey = (await decoded(file)).whole;
+  return grey ? { values: grey.values, width: grey.width, height: grey.height } : null;
 }
 async function detailOf(file) {
   const picture = await uncropped(file);

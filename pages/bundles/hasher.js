@@ -84,8 +84,19 @@ async function* pieces(file) {
 }
 
 // js/hasher.js
+var KEPT_FILES = 8;
+var recent = /* @__PURE__ */ new Map();
+function firstSeen({ file, number }) {
+  if (!recent.has(number)) recent.set(number, file);
+  if (recent.size > KEPT_FILES) recent.delete([...recent.keys()][0]);
+  return recent.get(number);
+}
 async function work({ file, role, codes }) {
   if (!role) return hashFile(file, (bytes) => postMessage({ bytes }));
+  if (role === "preview" || role === "self-check") {
+    const { decoded, drawsCorrectly } = await import("./decoded.js");
+    return role === "preview" ? (await decoded(file)).preview : drawsCorrectly();
+  }
   if (role === "detail") {
     const { compareWith, detailOf } = await import("./detail.js");
     return codes ? compareWith(file, codes) : detailOf(file);
@@ -93,4 +104,7 @@ async function work({ file, role, codes }) {
   const { pictureCodes } = await import("./picture.js");
   return pictureCodes(file, role);
 }
-self.onmessage = async ({ data }) => postMessage({ result: await work(data).catch(() => "") });
+self.onmessage = async ({ data }) => {
+  const result = await work({ ...data, file: firstSeen(data) }).catch(() => "");
+  postMessage({ result });
+};

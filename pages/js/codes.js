@@ -1,6 +1,6 @@
 // The content codes of a picture or a video, for signers and for readers. The file stays on the device.
 import { say } from "./dom.js";
-import { codesOfPicture } from "./files.js";
+import { codesOfPicture, failedSelfCheck } from "./files.js";
 
 /**
  * @typedef {object} Codes
@@ -82,5 +82,8 @@ export async function codesOf(file, role, progress, signal) {
   const made = await codesOfPicture(file, role).catch(() => "");
   if (typeof made !== "string" && made.code) return { ...made, video: false, caution: "" };
   const unreadable = file.type.startsWith("image/");
+  if (unreadable && (await failedSelfCheck(file)))
+    return { code: "", list: [], video: false, caution: text("js.code.faulty") };
+  if (file.type === "application/pdf") return { code: "", list: [], video: false, caution: text("js.code.pdf") };
   return { code: "", list: [], video: false, caution: unreadable ? text("js.code.image") : "", unreadable };
 }

@@ -1,15 +1,15 @@
 // The detail codes of picture files. This module works in a worker, and is served as one bundle.
+import { decoded } from "./decoded.js";
 import { encode, parse } from "./detail/code.js";
 import { compare } from "./detail/compare.js";
 import { revealedBy } from "./detail/reveal.js";
-import { readGrey } from "./iscc.js";
 
 /** @typedef {{code: string, revealed: ImageData}} Detail a code in base64url, and what it shows of its picture */
 
 /** Returns a picture with its borders, or null if this browser cannot read it. @param {Blob} file */
 async function uncropped(file) {
-  const grey = await readGrey(file);
-  return grey && { values: grey.values, width: grey.down, height: grey.values.length / grey.down };
+  const grey = (await decoded(file)).whole;
+  return grey ? { values: grey.values, width: grey.width, height: grey.height } : null;
 }
 
 /** Returns null for a file that gets no detail code. @param {Blob} file @returns {Promise<Detail | null>} */

@@ -7,12 +7,26 @@ let worker;
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
 
-/** The worker takes one file after the other. @template T @param {object} task @param {HTMLProgressElement} [progress] @returns {Promise<T>} */
+/** @type {WeakMap<File, number>} */
+const numbers = new WeakMap();
+let count = 0;
+
+/** Returns the number by which the worker recognises a file that it has decoded. @param {File} file */
+function numberOf(file) {
+  if (!numbers.has(file)) numbers.set(file, ++count);
+  return numbers.get(file);
+}
+
+/**
+ * The worker takes one file after the other.
+ * @template T @param {{file: File} & Record<string, unknown>} task @param {HTMLProgressElement} [progress]
+ * @returns {Promise<T>}
+ */
 const work = (task, progress) => (queue = queue.catch(() => {}).then(() => new Promise((resolve, reject) => {
   worker ??= new Worker("/js/hasher.js", { type: "module" });
   worker.onmessage = ({ data }) => ("result" in data ? resolve(data.result) : progress && (progress.value = data.bytes));
   worker.onerror = () => ((worker = undefined), reject(new Error(say("js.unreachable").join(""))));
-  worker.postMessage(task);
+  worker.postMessage({ ...task, number: numberOf(task.file) });
 })));
 
 /** hash gives a file's SHA-256, or "" for what cannot be read. @param {File} file @param {HTMLProgressElement} progress @returns {Promise<string>} */
@@ -32,6 +46,19 @@ export const detailOfPicture = (file) => work({ file, role: "detail" });
  * @param {File} file @param {string[]} codes @returns {Promise<import("./detail/compare.js").Result[] | "">}
  */
 export const comparePicture = (file, codes) => work({ file, role: "detail", codes });
+
+/**
+ * Returns a picture upright and at most 900 pixels long. It throws if this browser cannot read the file.
+ * @param {File} file @returns {Promise<ImageBitmap>}
+ */
+export async function previewOf(file) {
+  const preview = await work({ file, role: "preview" });
+  if (!(preview instanceof ImageBitmap)) throw new Error("this browser cannot read the picture");
+  return preview;
+}
+
+/** Reports whether a file got no codes because the browser has failed its self-check. @param {File} file */
+export const failedSelfCheck = (file) => work({ file, role: "self-check" }).then((passed) => passed === false, () => false);
 
 /** @param {File} file */
 export const progressOf = (file) =>

@@ -1,11 +1,8 @@
-// The Image-Code of ISO 24138, with 256 bits. The Go packages iscc and iscc/media take the same
-// steps, and explain them.
-import { uprightPicture } from "./upright.js";
+// The Image-Code of ISO 24138, with 256 bits. The Go packages iscc and internal/format/likeness take
+// the same steps, and explain them.
 
 /** The width and the height of a normalised picture. */
 export const SIDE = 32;
-const MAX_PIXELS = 128_000_000;
-const STRIP = 128;
 
 /**
  * A view of grey values, in which the value of x, y is at first + x + y * down.
@@ -13,7 +10,11 @@ const STRIP = 128;
  */
 
 /** @template T @param {number} length @param {(i: number) => T} make */
-export const times = (length, make) => Array.from({ length }, (_, i) => make(i));
+export function times(length, make) {
+  const all = [];
+  for (let i = 0; i < length; i++) all.push(make(i));
+  return all;
+}
 
 /** The divisors of each step of the transform, by the number of its values. */
 const DIVISORS = times(SIDE + 1, (n) => times(n >> 1, (i) => 2 * Math.cos(((i + 0.5) * Math.PI) / n)));
@@ -89,54 +90,38 @@ export function newCanvas(width, rows) {
   return context;
 }
 
-/** Fills a row with the grey values of the pixels from a first one on. @param {Uint8ClampedArray} row @param {Uint8ClampedArray} data @param {number} first */
-function greyRow(row, data, first) {
-  for (let x = 0; x < row.length; x++) row[x] = greyAt(data, first + x);
-}
-
-/** Returns the range of a row's pixels without the border at its ends. @param {Int32Array} row @param {number} border */
-function insideBorder(row, border) {
-  let start = 0;
-  let end = row.length;
-  while (end > 0 && row[end - 1] === border) end--;
-  while (start < end && row[start] === border) start++;
-  return { start, end };
-}
-
-/**
- * Puts a picture on white and cuts off its plain border. It draws strips, because phones have small
- * canvases. The result is null if the picture has only one colour.
- * @param {ImageBitmap} picture
- * @returns {Grey | null}
- */
-function greyOf(picture) {
-  const { width, height } = picture;
-  const values = new Uint8ClampedArray(width * height);
-  const context = newCanvas(width, STRIP);
-  let [left, right, top, bottom] = [width, 0, height, 0];
-  let border;
-  for (let from = 0; from < height; from += STRIP) {
-    context.fillRect(0, 0, width, STRIP + 1);
-    const rows = Math.min(STRIP, height - from); // WebKit loses a strip that overhangs the picture
-    context.drawImage(picture, 0, from, width, rows, 0, 0, width, rows);
-    const data = pixelsOf(context);
-    const pixels = new Int32Array(data.buffer);
-    border ??= pixels[0];
-    for (let y = from, i = 0; y < from + rows; y++, i += width) {
-      greyRow(values.subarray(y * width, (y + 1) * width), data, i);
-      const { start, end } = insideBorder(pixels.subarray(i, i + width), border);
-      if (end === 0) continue;
-      left = Math.min(left, start);
-      right = Math.max(right, end);
-      top = Math.min(top, y);
-      bottom = y + 1;
-    }
-  }
-  return right ? { values, width: right - left, height: bottom - top, first: top * width + left, down: width } : null;
-}
-
 /** The kernel of Catmull and Rom, from 0 to 2. @param {number} t */
 const cubic = (t) => (t < 1 ? (1.5 * t - 2.5) * t * t + 1 : ((-0.5 * t + 2.5) * t - 4) * t + 2);
+
+/**
+ * Writes the weighted sums of four rows from y on, or of as many as there are. Summing them side by
+ * side keeps the processor busy.
+ * @param {Uint8ClampedArray} out @param {Grey} grey @param {number} y
+ * @param {{from: number, weights: Float64Array, total: number}[]} kernels
+ */
+function weighRows(out, { values, height, first, down }, y, kernels) {
+  const second = Math.min(1, height - 1 - y);
+  const third = Math.min(2, height - 1 - y);
+  const fourth = Math.min(3, height - 1 - y);
+  for (let x = 0, to = y; x < kernels.length; x++, to += height) {
+    const { from, weights, total } = kernels[x];
+    let a = 0;
+    let b = 0;
+    let c = 0;
+    let d = 0;
+    for (let i = 0, at = first + y * down + from; i < weights.length; i++, at++) {
+      const weight = weights[i];
+      a += weight * values[at];
+      b += weight * values[at + second * down];
+      c += weight * values[at + third * down];
+      d += weight * values[at + fourth * down];
+    }
+    out[to] = (a / total + 0.5) | 0;
+    out[to + second] = (b / total + 0.5) | 0;
+    out[to + third] = (c / total + 0.5) | 0;
+    out[to + fourth] = (d / total + 0.5) | 0;
+  }
+}
 
 /**
  * Scales each row to n values and makes it a column, so two calls scale a picture in both directions.
@@ -145,48 +130,27 @@ const cubic = (t) => (t < 1 ? (1.5 * t - 2.5) * t * t + 1 : ((-0.5 * t + 2.5) * 
  * @param {number[]} [margins] the shares of the width to leave out on the left and on the right
  * @returns {Grey}
  */
-export function resample({ values, width, height, first, down }, n, [before, after] = [0, 0]) {
+export function resample(grey, n, [before, after] = [0, 0]) {
+  const { width, height } = grey;
   const out = new Uint8ClampedArray(n * height);
   const [left, right] = [before * width, (1 - after) * width];
   const scale = (right - left) / n;
   const stretch = Math.max(scale, 1);
-  for (let x = 0; x < n; x++) {
+  const kernels = times(n, (x) => {
     const centre = left + (x + 0.5) * scale;
     const from = Math.round(Math.max(centre - 2 * stretch, left));
     const to = Math.round(Math.min(centre + 2 * stretch, right));
-    const weights = times(to - from, (i) => cubic(Math.abs(from + i + 0.5 - centre) / stretch));
-    const total = weights.reduce((a, b) => a + b);
-    for (let y = 0; y < height; y++) {
-      let sum = 0;
-      for (let i = 0, at = first + y * down + from; i < weights.length; i++) sum += weights[i] * values[at + i];
-      out[x * height + y] = Math.round(sum / total);
+    const weights = new Float64Array(to - from);
+    let total = 0;
+    for (let i = 0; i < weights.length; i++) {
+      weights[i] = cubic(Math.abs(from + i + 0.5 - centre) / stretch);
+      total += weights[i];
     }
-  }
+    return { from, weights, total };
+  });
+  for (let y = 0; y < height; y += 4) weighRows(out, grey, y, kernels);
   return { values: out, width: height, height: n, first: 0, down: height };
 }
 
 /** Returns the 32 by 32 values of which a picture's code is made. @param {Grey} grey */
 export const normalised = (grey) => resample(resample(grey, SIDE), SIDE).values;
-
-/**
- * Returns the picture in a file as its code sees it, or null if this browser cannot read it as one.
- * @param {Blob} file
- */
-export async function readGrey(file) {
-  if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return null; // it would be read into memory
-  let picture;
-  try {
-    picture = await uprightPicture(file);
-    return picture.width * picture.height <= MAX_PIXELS ? greyOf(picture) : null;
-  } catch {
-    return null;
-  } finally {
-    picture?.close();
-  }
-}
-
-/** Returns the code of a picture, or "" if this browser cannot read the file as one. @param {Blob} file */
-export async function imageCode(file) {
-  const grey = await readGrey(file);
-  return grey ? ofPixels(normalised(grey)) : "";
-}

@@ -181,15 +181,37 @@ function content({ left, top, width, height }, shows) {
   return { left, top, width, height };
 }
 
+/**
+ * Returns a function that says how many pixels of a line have the picture's commonest shade, its second
+ * commonest shade, and the line's own commonest shade. It counts each line only once.
+ * @param {Grey} grey
+ */
+function plainCounter(grey) {
+  const { first, second } = commonestShades(grey);
+  /** @type {Map<number, number[]>} */
+  const known = new Map();
+  const base = WORKING_SIDE + 1;
+  return (/** @type {Box} */ line) => {
+    const key = ((line.left * base + line.top) * base + line.width) * base + line.height;
+    let plain = known.get(key);
+    if (!plain) {
+      const counts = histogram(partOf(grey, line), lineCounts);
+      plain = [near(counts, first), near(counts, second), near(counts, peak(counts))];
+      known.set(key, plain);
+    }
+    return plain;
+  };
+}
+
 /** Returns guesses at where the picture proper lies, between bars or in an app. @param {Grey} grey */
 function framings(grey) {
-  const { first, second } = commonestShades(grey);
+  const plainIn = plainCounter(grey);
   const area = grey.width * grey.height;
   /** @type {Map<string, Box>} */
   const boxes = new Map();
-  for (const shade of [first, second, ANY_SHADE]) {
+  for (const shade of [0, 1, 2]) {
     for (const percent of PLAIN_PERCENTS) {
-      const box = content(boundsOf(grey), (line) => !isPlain(partOf(grey, line), shade, percent));
+      const box = content(boundsOf(grey), (line) => 100 * plainIn(line)[shade] < percent * line.width * line.height);
       const covered = box.width * box.height;
       if (SMALLEST_FRAMING * covered >= area && covered < area) boxes.set(JSON.stringify(box), box);
     }

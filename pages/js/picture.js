@@ -1,5 +1,6 @@
 // All content codes of a picture. This module also works in a worker.
-import { normalised, ofPixels, readGrey } from "./iscc.js";
+import { decoded } from "./decoded.js";
+import { normalised, ofPixels } from "./iscc.js";
 import { crops, views } from "./likeness.js";
 
 /**
@@ -11,7 +12,7 @@ import { crops, views } from "./likeness.js";
  * @returns {Promise<{code: string, list: string[]}>}
  */
 export async function pictureCodes(file, role) {
-  const grey = await readGrey(file);
+  const { cropped: grey } = await decoded(file);
   if (!grey) return { code: "", list: [] };
   return { code: ofPixels(normalised(grey)), list: role === "publish" ? crops(grey) : views(grey) };
 }

@@ -1,5 +1,6 @@
 // A small picture of a chosen file, so that readers see which file an answer is about.
 import { element } from "./dom.js";
+import { previewOf } from "./files.js";
 
 const SIDE = 192; // pixels, enough for the thumbnail on a dense screen
 const MAX_PICTURE_BYTES = 64 << 20; // a picture is decoded as a whole
@@ -20,7 +21,7 @@ function draw(source, width, height) {
 
 /** @param {File} file */
 async function ofPicture(file) {
-  const picture = await createImageBitmap(file);
+  const picture = await previewOf(file);
   try {
     return draw(picture, picture.width, picture.height);
   } finally {

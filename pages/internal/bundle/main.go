@@ -43,7 +43,7 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 	result := esbuild.Build(esbuild.BuildOptions{
 		AbsWorkingDir: dir,
 		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js"},
-		External:      []string{"./picture.js", "./detail.js", "./iscc.js"}, // the worker loads them on demand
+		External:      []string{"./picture.js", "./detail.js", "./decoded.js"}, // the worker loads them on demand
 		Outdir:        "bundles",
 		Bundle:        true,
 		Format:        esbuild.FormatESModule,

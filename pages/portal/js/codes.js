@@ -7,8 +7,11 @@ import { patiently } from "./many.js";
 /** @typedef {(members: object) => Promise<object>} Sign */
 /** @typedef {{value?: string, crops?: string[], frames?: string[]}} Part what one record says about a file */
 
+/** JPEG decoders differ, which moves the code of one file by up to so many bits. */
+const DECODER_BITS = 10;
+
 /** Returns the records to publish: the file's own code, and its crops or frames. @param {Codes} codes */
-function partsOf({ code, list, video }) {
+export function partsOf({ code, list, video }) {
   /** @type {Part[]} */
   const parts = code ? [{ value: code }] : [];
   if (list.length > 0) parts.push(video ? { frames: list } : { crops: list });
@@ -25,8 +28,9 @@ export const publishPart = (sign, id, artifactHash, part) =>
   );
 
 /** Says what readers can find by these codes. @param {Codes} codes */
-function published({ code, list, video }) {
-  if (list.length === 0) return code ? `${text("do.code.done")} ${text("do.code.plain")}` : "";
+function published({ code, list, video, caution }) {
+  if (list.length === 0 && !code) return caution ? "" : text("do.code.exact");
+  if (list.length === 0) return `${text("do.code.done")} ${text("do.code.plain")}`;
   const key = video ? "do.code.frames" : "do.code.crops";
   return `${code ? text("do.code.done") : ""} ${text(list.length === 1 ? `${key}.1` : key, list.length)}`;
 }
@@ -46,16 +50,18 @@ export async function publishCodes(sign, id, artifactHash, codes) {
 }
 
 /**
- * Returns the records that the issuer has yet to publish, which are those whose codes do not find the file.
+ * Returns the records that the issuer has yet to publish, because they are missing or have wrong codes.
+ * If a picture's own code is wrong, the codes of its crops are wrong too.
  * @param {string} artifactHash @param {Codes} codes
  */
 export async function missingParts(artifactHash, codes) {
   const missing = [];
   for (const part of partsOf(codes)) {
     const asked = { code: part.value, views: part.crops, frames: part.frames, issuer };
-    /** @type {{similar: {artifactHash: string, matched: string}[]}} */
+    /** @type {{similar: {artifactHash: string, matched: string, distance: number}[]}} */
     const { similar } = await patiently(() => ask("POST", "/assertions/similar", asked));
-    const found = similar.some((m) => m.artifactHash === artifactHash && (m.matched === "whole") === "value" in part);
+    const found = similar.find((m) => m.artifactHash === artifactHash && (m.matched === "whole") === "value" in part);
+    if (part.value && (!found || found.distance > DECODER_BITS)) return partsOf(codes);
     if (!found) missing.push(part);
   }
   return missing;

@@ -1,7 +1,7 @@
 // The question whether pictures are already public. If they are, their detail codes are published,
 // and the signer first sees what those reveal.
 import { element as make, reason } from "../../js/dom.js";
-import { detailOfPicture, nameOf } from "../../js/files.js";
+import { comparePicture, detailOfPicture, nameOf } from "../../js/files.js";
 import { ask, element, issuer, run, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
@@ -68,15 +68,44 @@ export async function publishDetail(sign, assertionId, file) {
 }
 
 /**
+ * Returns the detail code that readers get for one of the issuer's pictures, or "".
+ * @param {string} hash @param {string} code the picture's content code @returns {Promise<string>}
+ */
+async function publishedDetail(hash, code) {
+  /** @type {{similar: {artifactHash: string, detail?: string}[]}} */
+  const { similar } = await patiently(() => ask("POST", "/assertions/similar", { code, issuer }));
+  const record = similar.find((match) => match.artifactHash === hash && match.detail)?.detail;
+  return record ? JSON.parse(JSON.parse(record).payload).detail : "";
+}
+
+/**
+ * Reports whether a picture differs from its own published detail code.
+ * @param {{file: File, hash: string, code: string}} picture with its content code
+ */
+export async function hasWrongDetail({ file, hash, code }) {
+  const published = await publishedDetail(hash, code);
+  const [result] = (published && (await comparePicture(file, [published]))) || [];
+  return result?.outcome === "different" || result?.outcome === "layout";
+}
+
+/**
+ * Replaces a wrong detail code. It never adds one to a picture for which the signer has published none.
+ * @param {{file: File, hash: string, code: string, assertionId: string}} picture with its content code
+ */
+export async function replaceWrongDetail(picture) {
+  if (!(await hasWrongDetail(picture))) return;
+  const detail = await detailOf(picture.file);
+  if (detail.code) await send(await signer(), picture.assertionId, detail.code);
+}
+
+/**
  * Offers to add the detail code of a picture that is already signed, unless readers get one already.
  * @param {HTMLElement} place where the offer is appended
  * @param {{file: File, hash: string, code: string, assertionId: string}} picture with its content code
  * @param {() => Promise<void>} publishCodes publishes any missing content codes, without which nobody finds it
  */
 export async function offerDetail(place, { file, hash, code, assertionId }, publishCodes) {
-  /** @type {{similar: {artifactHash: string, detail?: string}[]}} */
-  const { similar } = await patiently(() => ask("POST", "/assertions/similar", { code, issuer }));
-  if (similar.some((match) => match.artifactHash === hash && match.detail)) return;
+  if (await publishedDetail(hash, code)) return;
   const detail = await detailOf(file);
   if (!detail.code) return;
   const button = make("button", "", text("do.public.add"));

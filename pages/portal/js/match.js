@@ -1,10 +1,10 @@
-// Match file: finds the issuer's assertions about files, and fills in what they lack.
+// Match file: finds the issuer's assertions about files, fills in what they lack, and replaces wrong codes.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
-import { lacking, missingParts, publishPart } from "./codes.js";
+import { lacking, missingParts, partsOf, publishPart } from "./codes.js";
 import { ask, element, linkTo, pageOf, run, text } from "./common.js";
-import { offerDetail } from "./detail.js";
+import { hasWrongDetail, offerDetail, replaceWrongDetail } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
@@ -21,15 +21,18 @@ async function match(file, found, progress) {
     if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
   }
   const active = own.find((a) => !a.revoked);
-  const uncoded = active ? await missingParts(artifactHash, made) : [];
+  const picture = active && made.code && { file, hash: artifactHash, code: made.code, assertionId: active.id };
+  const wrong = picture && (await hasWrongDetail(picture));
+  const missing = active ? await missingParts(artifactHash, made) : [];
+  const uncoded = wrong ? partsOf(made) : missing;
   found.append(make("small", "", uncoded.length > 0 ? text("do.code.missing") : lacking(made)));
   const publishCodes = async () => {
     for (const part of uncoded) await publishPart(await signer(), active.id, artifactHash, part);
   };
   if (uncoded.length > 0) mends.push(publishCodes);
-  if (active && made.code && !made.video) {
-    await offerDetail(found, { file, hash: artifactHash, code: made.code, assertionId: active.id }, publishCodes);
-  }
+  // A detail code can only be checked once the right content code leads to it.
+  if (uncoded.length > 0 && picture) mends.push(() => replaceWrongDetail(picture));
+  if (picture) await offerDetail(found, picture, publishCodes);
   if (mends.length === 0) return;
   const button = make("button", "", text("do.match.fill"));
   button.addEventListener("click", () => run(button, async () => {

@@ -134,8 +134,7 @@ class Chosen {
   }
 
   /** Returns how readers will find this file's copies, as the parameter `copies` of the preview. */
-  async copies() {
-    const data = new FormData(form);
+  async copies(data = new FormData(form)) {
     if (data.has("exact")) return "none";
     const { code, list, video } = await (await this.captured).codes;
     if (video) return list.length > 0 ? "frames" : "none";
@@ -191,6 +190,7 @@ class Chosen {
     );
     const coded = data.has("exact") ? "" : await publishCodes(sign, assertion.id, artifactHash, await codes);
     const detailed = data.get("public") === "yes" ? await publishDetail(sign, assertion.id, this.file) : "";
+    const weak = (await this.copies(data)) === "layout" ? text("do.code.weak") : "";
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const done = make(
@@ -199,7 +199,7 @@ class Chosen {
       title,
       " ",
       make("b", "", text(`portal.type.${saying.type}`)),
-      make("small", "", `${coded} ${detailed}`.trim()),
+      make("small", "", `${coded} ${detailed || weak}`.trim()),
     );
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));

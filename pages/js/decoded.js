@@ -1,0 +1,167 @@
+// Decodes a picture file once, for all its codes and its previews. This module runs in the worker. The
+// Go package internal/format/picture takes the same steps.
+import { newCanvas, normalised, ofPixels, pixelsOf } from "./iscc.js";
+import { uprightPicture } from "./upright.js";
+
+/** @typedef {import("./iscc.js").Grey} Grey */
+/**
+ * @typedef {object} Decoded
+ * @property {Grey} [whole] the picture with its border, as detail codes see it
+ * @property {Grey} [cropped] the picture without a plain border, as content codes see it
+ * @property {ImageBitmap} [preview] the picture in colour
+ */
+
+const MAX_PIXELS = 128_000_000;
+const STRIP = 128;
+/** How many pixels a reduced picture keeps on its shorter side. */
+const LEAST_SIDE = 640;
+/** The most pixels on a preview's longer side. */
+const PREVIEW_SIDE = 900;
+
+/** A PNG of coloured blocks that ends in the middle of its second strip, and the code that `mir code` gives it. */
+const KNOWN_PICTURE =
+  "iVBORw0KGgoAAAANSUhEUgAAACAAAADMAgMAAABvkkmeAAAADFBMVEUUFFrIHh4ovkb65qBL9xJMAAAAV0lEQVR42s3U0Q0AIAxCQZZkyS6J" +
+  "4BRPY7xP0lZlX6SceEhiG4fGs64bhy2fcJB7ZX2Foaf5zjh0/G8VxGGM/9TB0La2fjws3J4ADg1XLyoM+2jb19DwALBJVIExsuxHAAAAAElF" +
+  "TkSuQmCC";
+const KNOWN_CODE = "ISCC:EED67DMEH2GSNAD53YMAQ7A2JQANVDOEH2GSNEL5NQMQS7I3JUA7XWI";
+/** Some browsers add faint noise to a canvas, which may change so many letters of a code. */
+const HARMLESS_LETTERS = 8;
+
+/**
+ * Fills a row with the grey values of the pixels from a first one on, by BT.601. Red is the lowest byte.
+ * @param {Uint8ClampedArray} row @param {Int32Array} pixels @param {number} first
+ */
+function greyRow(row, pixels, first) {
+  for (let x = 0; x < row.length; x++) {
+    const pixel = pixels[first + x];
+    row[x] = (19595 * (pixel & 255) + 38470 * ((pixel >> 8) & 255) + 7471 * ((pixel >> 16) & 255) + 32768) >> 16;
+  }
+}
+
+/** Returns the range of a row's pixels without the border at its ends. @param {Int32Array} row @param {number} border */
+function insideBorder(row, border) {
+  let start = 0;
+  let end = row.length;
+  while (end > 0 && row[end - 1] === border) end--;
+  while (start < end && row[start] === border) start++;
+  return { start, end };
+}
+
+/**
+ * Puts a picture on white and cuts off its plain border. It draws strips, because phones have small
+ * canvases. The result is null if the picture has only one colour.
+ * @param {ImageBitmap} picture
+ * @returns {Grey | null}
+ */
+function greyOf(picture) {
+  const { width, height } = picture;
+  const values = new Uint8ClampedArray(width * height);
+  const context = newCanvas(width, STRIP);
+  let [left, right, top, bottom] = [width, 0, height, 0];
+  let border;
+  for (let from = 0; from < height; from += STRIP) {
+    context.fillRect(0, 0, width, STRIP + 1);
+    const rows = Math.min(STRIP, height - from); // WebKit loses a strip that overhangs the picture
+    context.drawImage(picture, 0, from, width, rows, 0, 0, width, rows);
+    const pixels = new Int32Array(pixelsOf(context).buffer);
+    border ??= pixels[0];
+    for (let y = from, i = 0; y < from + rows; y++, i += width) {
+      greyRow(values.subarray(y * width, (y + 1) * width), pixels, i);
+      const { start, end } = insideBorder(pixels.subarray(i, i + width), border);
+      if (end === 0) continue;
+      left = Math.min(left, start);
+      right = Math.max(right, end);
+      top = Math.min(top, y);
+      bottom = y + 1;
+    }
+  }
+  return right ? { values, width: right - left, height: bottom - top, first: top * width + left, down: width } : null;
+}
+
+/** @param {Uint8ClampedArray} row @param {Grey} grey @param {number} y @param {number} factor */
+function reduceRow(row, { values, first, down }, y, factor) {
+  const share = 1 / (factor * factor);
+  for (let x = 0, corner = first + y * factor * down; x < row.length; x++, corner += factor) {
+    let sum = 0;
+    for (let i = 0, at = corner; i < factor; i++, at += down) {
+      for (let j = 0; j < factor; j++) sum += values[at + j];
+    }
+    row[x] = (sum * share + 0.5) | 0;
+  }
+}
+
+/** Divides a large picture's sides by a whole factor. @param {Grey} grey @returns {Grey} */
+function reduce(grey) {
+  const factor = Math.floor(Math.min(grey.width, grey.height) / LEAST_SIDE);
+  if (factor < 2) return grey;
+  const width = Math.floor(grey.width / factor);
+  const height = Math.floor(grey.height / factor);
+  const values = new Uint8ClampedArray(width * height);
+  for (let y = 0; y < height; y++) reduceRow(values.subarray(y * width, (y + 1) * width), grey, y, factor);
+  return { values, width, height, first: 0, down: width };
+}
+
+/** @param {ImageBitmap} picture @returns {Decoded} */
+function greysOf(picture) {
+  const grey = greyOf(picture);
+  if (!grey) return {};
+  const { width, height } = picture;
+  const whole = reduce({ values: grey.values, width, height, first: 0, down: width });
+  return { whole, cropped: grey.width === width && grey.height === height ? whole : reduce(grey) };
+}
+
+/** @param {ImageBitmap} picture */
+function previewOf(picture) {
+  const scale = Math.min(PREVIEW_SIDE / Math.max(picture.width, picture.height), 1);
+  const canvas = new OffscreenCanvas(Math.ceil(picture.width * scale), Math.ceil(picture.height * scale));
+  const context = /** @type {OffscreenCanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  context.imageSmoothingQuality = "medium";
+  context.drawImage(picture, 0, 0, canvas.width, canvas.height);
+  return canvas.transferToImageBitmap();
+}
+
+async function checkKnownPicture() {
+  const bytes = Uint8Array.from(atob(KNOWN_PICTURE), (letter) => letter.charCodeAt(0));
+  const { cropped } = greysOf(await uprightPicture(new Blob([bytes], { type: "image/png" })));
+  const code = cropped ? ofPixels(normalised(cropped)) : "";
+  return [...KNOWN_CODE].filter((letter, i) => letter !== code[i]).length <= HARMLESS_LETTERS;
+}
+
+/** @type {Promise<boolean> | undefined} */
+let checked;
+
+/**
+ * Reports whether this browser gives a known picture its known code. If it does not, no picture gets
+ * any code, because wrong codes would mislead readers and stay in a signer's log.
+ */
+export function drawsCorrectly() {
+  checked ??= checkKnownPicture().catch(() => false);
+  return checked;
+}
+
+/** @param {Blob} file @returns {Promise<Decoded>} */
+async function decode(file) {
+  if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return {}; // it would be read into memory
+  const picture = await uprightPicture(file);
+  try {
+    if (picture.width * picture.height > MAX_PIXELS) return {};
+    const greys = (await drawsCorrectly()) ? greysOf(picture) : {};
+    return { ...greys, preview: previewOf(picture) };
+  } finally {
+    picture.close();
+  }
+}
+
+/** @type {WeakMap<Blob, Promise<Decoded>>} */
+const known = new WeakMap();
+
+/**
+ * Returns the picture in a file, which must not be changed. The result is empty if this browser cannot
+ * read the file. It has only a preview if the picture is blank, or if the browser draws incorrectly.
+ * @param {Blob} file @returns {Promise<Decoded>}
+ */
+export function decoded(file) {
+  const picture = known.get(file) ?? decode(file).catch(() => ({}));
+  known.set(file, picture);
+  return picture;
+}
