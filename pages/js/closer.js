@@ -1,6 +1,6 @@
 // Marks where a reader's copy differs from the detail codes in an answer.
 import { element, find, say } from "./dom.js";
-import { uprightPicture } from "./upright.js";
+import { previewOf } from "./files.js";
 
 /** @typedef {import("./detail/compare.js").Result} Result */
 /** @typedef {import("./detail/plane.js").Box} Box */
@@ -60,7 +60,7 @@ function shownIn(reading) {
  */
 export async function addFigures(reading, file, results) {
   const shown = shownIn(reading);
-  const picture = await uprightPicture(file);
+  const picture = await previewOf(file);
   for (const statement of statementsIn(reading)) {
     const result = results.get(statement.dataset.detail ?? "");
     if (!result?.frame) continue;

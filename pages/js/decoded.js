@@ -1,9 +1,12 @@
-// Decodes a picture file once, for all its codes and its previews. This module runs in the worker. The
+// Decodes a picture file once, for all its codes and its previews. Pages run this in their worker. The
 // Go package internal/format/picture takes the same steps.
 import { newCanvas, normalised, ofPixels, pixelsOf } from "./iscc.js";
 import { uprightPicture } from "./upright.js";
 
 /** @typedef {import("./iscc.js").Grey} Grey */
+/** @typedef {{data: Uint8Array | Uint8ClampedArray, width: number, height: number}} Pixels upright, as RGBA */
+/** @typedef {Blob | Pixels} Source a file, or a picture that a program has decoded itself */
+/** @typedef {(from: number, rows: number) => Uint8ClampedArray} Strips returns some rows on white, as RGBA */
 /**
  * @typedef {object} Decoded
  * @property {Grey} [whole] the picture with its border, as detail codes see it
@@ -47,23 +50,45 @@ function insideBorder(row, border) {
   return { start, end };
 }
 
+/** Returns a reader of strips, because phones have small canvases. @param {ImageBitmap} picture @returns {Strips} */
+function stripsOfBitmap(picture) {
+  const { width } = picture;
+  const context = newCanvas(width, STRIP);
+  return (from, rows) => {
+    context.fillRect(0, 0, width, STRIP + 1);
+    context.drawImage(picture, 0, from, width, rows, 0, 0, width, rows);
+    return pixelsOf(context);
+  };
+}
+
+/** @param {Pixels} picture @returns {Strips} */
+function stripsOfPixels({ data, width }) {
+  const strip = new Uint8ClampedArray(4 * width * STRIP);
+  return (from, rows) => {
+    strip.set(data.subarray(4 * width * from, 4 * width * (from + rows)));
+    for (let alpha = 3; alpha < strip.length; alpha += 4) {
+      if (strip[alpha] === 255) continue;
+      for (let i = alpha - 3; i < alpha; i++) strip[i] = 255 - ((255 - strip[i]) * strip[alpha]) / 255;
+      strip[alpha] = 255;
+    }
+    return strip;
+  };
+}
+
 /**
- * Puts a picture on white and cuts off its plain border. It draws strips, because phones have small
- * canvases. The result is null if the picture has only one colour.
- * @param {ImageBitmap} picture
+ * Puts a picture on white and cuts off its plain border. The result is null if it has only one colour.
+ * @param {ImageBitmap | Pixels} picture
  * @returns {Grey | null}
  */
 function greyOf(picture) {
   const { width, height } = picture;
   const values = new Uint8ClampedArray(width * height);
-  const context = newCanvas(width, STRIP);
+  const strips = "data" in picture ? stripsOfPixels(picture) : stripsOfBitmap(picture);
   let [left, right, top, bottom] = [width, 0, height, 0];
   let border;
   for (let from = 0; from < height; from += STRIP) {
-    context.fillRect(0, 0, width, STRIP + 1);
     const rows = Math.min(STRIP, height - from); // WebKit loses a strip that overhangs the picture
-    context.drawImage(picture, 0, from, width, rows, 0, 0, width, rows);
-    const pixels = new Int32Array(pixelsOf(context).buffer);
+    const pixels = new Int32Array(strips(from, rows).buffer);
     border ??= pixels[0];
     for (let y = from, i = 0; y < from + rows; y++, i += width) {
       greyRow(values.subarray(y * width, (y + 1) * width), pixels, i);
@@ -101,7 +126,7 @@ function reduce(grey) {
   return { values, width, height, first: 0, down: width };
 }
 
-/** @param {ImageBitmap} picture @returns {Decoded} */
+/** @param {ImageBitmap | Pixels} picture @returns {Decoded} */
 function greysOf(picture) {
   const grey = greyOf(picture);
   if (!grey) return {};
@@ -139,8 +164,9 @@ export function drawsCorrectly() {
   return checked;
 }
 
-/** @param {Blob} file @returns {Promise<Decoded>} */
+/** @param {Source} file @returns {Promise<Decoded>} */
 async function decode(file) {
+  if ("data" in file) return file.data.length === 4 * file.width * file.height ? greysOf(file) : {};
   if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return {}; // it would be read into memory
   const picture = await uprightPicture(file);
   try {
@@ -152,13 +178,13 @@ async function decode(file) {
   }
 }
 
-/** @type {WeakMap<Blob, Promise<Decoded>>} */
+/** @type {WeakMap<Source, Promise<Decoded>>} */
 const known = new WeakMap();
 
 /**
  * Returns the picture in a file, which must not be changed. The result is empty if this browser cannot
  * read the file. It has only a preview if the picture is blank, or if the browser draws incorrectly.
- * @param {Blob} file @returns {Promise<Decoded>}
+ * @param {Source} file @returns {Promise<Decoded>}
  */
 export function decoded(file) {
   const picture = known.get(file) ?? decode(file).catch(() => ({}));

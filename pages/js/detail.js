@@ -4,15 +4,16 @@ import { encode, parse } from "./detail/code.js";
 import { compare } from "./detail/compare.js";
 import { revealedBy } from "./detail/reveal.js";
 
+/** @typedef {import("./decoded.js").Source} Source */
 /** @typedef {{code: string, revealed: ImageData}} Detail a code in base64url, and what it shows of its picture */
 
-/** Returns a picture with its borders, or null if this browser cannot read it. @param {Blob} file */
+/** Returns a picture with its borders, or null if this browser cannot read it. @param {Source} file */
 async function uncropped(file) {
   const grey = (await decoded(file)).whole;
   return grey ? { values: grey.values, width: grey.width, height: grey.height } : null;
 }
 
-/** Returns null for a file that gets no detail code. @param {Blob} file @returns {Promise<Detail | null>} */
+/** Returns null for a file that gets no detail code. @param {Source} file @returns {Promise<Detail | null>} */
 export async function detailOf(file) {
   const picture = await uncropped(file);
   const bytes = picture && encode(picture);
@@ -24,7 +25,7 @@ export async function detailOf(file) {
 
 /**
  * Compares a copy with each of some codes in base64url.
- * @param {Blob} file @param {string[]} codes @returns {Promise<import("./detail/compare.js").Result[]>}
+ * @param {Source} file @param {string[]} codes @returns {Promise<import("./detail/compare.js").Result[]>}
  */
 export async function compareWith(file, codes) {
   const picture = await uncropped(file);

@@ -3,11 +3,13 @@ import { decoded } from "./decoded.js";
 import { normalised, ofPixels } from "./iscc.js";
 import { crops, views } from "./likeness.js";
 
+/** @typedef {import("./decoded.js").Source} Source */
+
 /**
  * Returns a picture's own code, and the further codes that a signer publishes or a reader asks for.
  * The code is "" if this browser cannot read the file. The list is empty if the picture shows too
  * little detail.
- * @param {Blob} file
+ * @param {Source} file
  * @param {"publish" | "ask"} role
  * @returns {Promise<{code: string, list: string[]}>}
  */

@@ -11,3 +11,4 @@ import "./detail.mjs";
 import "./forwarded.mjs";
 import "./attention.mjs";
 import "./handover.mjs";
+import "./wrongcodes.mjs";
