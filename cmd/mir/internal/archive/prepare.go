@@ -120,7 +120,7 @@ func (r *run) missingCodes(f *file) []protocol.Kind {
 	facts := f.cached.Facts
 	return slices.DeleteFunc(slices.Clone(r.Codes), func(kind protocol.Kind) bool {
 		published := f.status.Assertion != "" && !slices.Contains(f.status.Lacks, kind)
-		impossible := !media.Has(facts.Type) || kind == protocol.KindDetailCode && media.IsVideo(facts.Type)
+		impossible := !scan.Has(facts.Type) || kind == protocol.KindDetailCode && media.IsVideo(facts.Type)
 		return published || impossible || slices.Contains(facts.Without, kind)
 	})
 }
@@ -137,33 +137,36 @@ func (r *run) code(ctx context.Context, f *file) error {
 	if err := r.fetchAgain(ctx, f); err != nil {
 		return err
 	}
+	scanned := scan.NewFile(f.path, f.cached.Facts.Type)
 	if needsContent {
-		if err := r.codeContent(ctx, f); err != nil {
+		if err := r.codeContent(ctx, f, scanned); err != nil {
 			return err
 		}
 	}
 	if needsDetail && f.uncoded == nil {
-		r.codeDetail(ctx, f)
+		r.codeDetail(ctx, f, scanned)
 	}
 	f.dirty = f.dirty || f.uncoded == nil
 	return f.checkUnchanged()
 }
 
 // codeDetail computes a picture's detail code. A picture that has none is signed without it.
-func (r *run) codeDetail(ctx context.Context, f *file) {
+func (r *run) codeDetail(ctx context.Context, f *file, scanned *scan.File) {
 	facts := f.cached.Facts
 	var err error
-	if facts.Detail, err = scan.Detail(ctx, f.path, facts.Type); err != nil && ctx.Err() == nil {
+	if facts.Detail, err = scanned.Detail(ctx); err != nil && ctx.Err() == nil {
 		facts.Without = append(facts.Without, protocol.KindDetailCode)
 		r.report.note("warning: %s has no detail code: %v.", f.name, err)
 	}
 }
 
 // codeContent computes a file's own code, its further codes, and those by which similar files are found.
-func (r *run) codeContent(ctx context.Context, f *file) error {
+func (r *run) codeContent(ctx context.Context, f *file, scanned *scan.File) error {
 	facts := f.cached.Facts
-	own, published, asked, err := scan.All(ctx, f.path, facts.Type)
+	own, published, asked, err := scanned.All(ctx)
 	switch {
+	case err != nil && facts.Type == scan.PDF: // many computers have no pdftoppm
+		f.uncoded = err
 	case err != nil && r.Type == protocol.IssuedBy && f.status.Assertion == "":
 		// An archive also holds the fakes that a newsroom has corrected, so nothing is claimed unseen.
 		return fmt.Errorf("it cannot be compared with the files that you have denied (to sign it anyway, name "+

@@ -20,6 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/mediatype"
 	"mirnode/protocol"
 )
@@ -32,6 +33,9 @@ type artifact struct {
 	node   string // URL of the node in the look-up link that named the file; "" if no link did
 	size   uint64
 	mime   string // type/subtype
+
+	// scanned keeps the decoded picture from wantedCode until forgetPicture.
+	scanned *scan.File
 
 	// What a short text is, or a file that its owner may take for another one.
 	digest      string // the SHA-256 in the text

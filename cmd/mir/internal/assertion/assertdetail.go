@@ -8,21 +8,23 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
-	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 
+const noDetailForVideo = "warning: %s gets no detail code, because it is a video."
+
 // publishDetail is --detail-code for a named file. The error is that of [unsignedCodes].
 func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
-	code, err := scan.Detail(signer.cmd.Context(), a.path, a.mime)
+	code, err := a.scanned.Detail(signer.cmd.Context())
 	done := "would be published"
 	if err == nil && !signer.flags.dryRun {
 		done = "is published"
 		_, err = signer.sendDetail(id, code)
 	}
 	switch {
-	case errors.Is(err, media.ErrOther): // only pictures have one
+	case errors.Is(err, media.ErrOther):
+		cli.Note(signer.cmd, noDetailForVideo, a.path)
 	case errors.Is(err, keyfile.ErrSigner):
 		return unsignedCodes("detail code is", "--detail-code ", a, err)
 	case err != nil:

@@ -14,6 +14,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -65,28 +66,55 @@ func printCode(cmd *cobra.Command, name string) error {
 	return cli.Print(cmd, "%s  %s\n", code.String(), name)
 }
 
-// code reads the file again, which a pipe does not allow.
+// code returns the exact code of the standard. A PDF gets that of its first page.
 func (a *artifact) code(cmd *cobra.Command) (iscc.Code, error) {
-	if a.remote || !media.Has(a.mime) {
-		return iscc.Code{}, media.ErrOther
+	if err := a.checkCodable(); err != nil {
+		return iscc.Code{}, err
 	}
-	if info, err := os.Stat(a.path); a.path == cli.StdinName || err != nil || !info.Mode().IsRegular() {
-		return iscc.Code{}, errors.New("it comes from a pipe: name the file instead")
+	if a.mime == scan.PDF {
+		return scan.NewFile(a.path, a.mime).Code(cmd.Context())
 	}
 	return media.Code(cmd.Context(), a.path, a.mime)
 }
 
-// wantedCode returns the file's code, unless a flag says no. It tells why a picture or a video has none.
-func (a *artifact) wantedCode(cmd *cobra.Command) (_ iscc.Code, ok bool) {
-	if without, _ := cmd.Flags().GetBool(flagNoCode); without {
-		return iscc.Code{}, false
+// checkCodable returns an error unless the file is of a kind that has codes, and can be read again.
+func (a *artifact) checkCodable() error {
+	if a.remote || !scan.Has(a.mime) {
+		return media.ErrOther
 	}
-	code, err := a.code(cmd)
-	if err != nil && !errors.Is(err, media.ErrOther) {
+	if info, err := os.Stat(a.path); a.path == cli.StdinName || err != nil || !info.Mode().IsRegular() {
+		return errors.New("it comes from a pipe: name the file instead")
+	}
+	return nil
+}
+
+// wantedCode returns the code that a signer publishes, unless a flag says no. If the file has none, it
+// tells the signer that only the exact file will be found.
+func (a *artifact) wantedCode(cmd *cobra.Command) (code iscc.Code, ok bool) {
+	if without, _ := cmd.Flags().GetBool(flagNoCode); without {
+		return code, false
+	}
+	err := a.checkCodable()
+	if err == nil {
+		a.scanned = scan.NewFile(a.path, a.mime)
+		code, err = a.scanned.Code(cmd.Context())
+	}
+	withDetail, _ := cmd.Flags().GetBool("detail-code")
+	switch {
+	case err == nil:
+	case !errors.Is(err, media.ErrOther):
 		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, err)
+	case withDetail:
+		cli.Note(cmd, "warning: %s gets no detail code, which needs a picture or a PDF. Readers will find only "+
+			"this exact file.", a.path)
+	case !a.remote && !cli.WantsJSON(cmd):
+		cli.Note(cmd, "Readers will find only exact copies of %s, because it is not a picture, a video or a PDF.", a.path)
 	}
 	return code, err == nil
 }
+
+// forgetPicture frees the decoded picture, since one command can name thousands of files.
+func (a *artifact) forgetPicture() { a.scanned = nil }
 
 // addCodes signs and sends the code or the further codes of an assertion's file, after completing the
 // payload. It returns how many codes it has sent, which is fewer if the key's vault cannot sign them all.
@@ -108,6 +136,7 @@ func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.Conte
 // error is that of [unsignedCodes]. Any other failure is only a warning, because the assertion stands
 // and older nodes accept no codes.
 func (signer *assertionSigner) publishCode(id string, a *artifact) error {
+	defer a.forgetPicture()
 	code, ok := a.wantedCode(signer.cmd)
 	if !ok {
 		return nil
@@ -122,6 +151,9 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) error {
 	if !cli.WantsJSON(signer.cmd) {
 		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done,
 			code.String())
+	}
+	if a.mime == scan.PDF && !cli.WantsJSON(signer.cmd) {
+		cli.Note(signer.cmd, "Its codes describe only its first page. To cover another page, sign a picture of that page.")
 	}
 	if err := signer.publishFurther(id, a); err != nil || !signer.flags.detail {
 		return err

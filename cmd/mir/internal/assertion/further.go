@@ -39,14 +39,19 @@ func (f furtherCodes) words() (part, copies string) {
 
 // furtherCodes returns the codes to publish. If there are none, it tells why.
 func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
-	made, err := scan.Publish(cmd.Context(), a.path, a.mime)
+	made, err := a.scanned.Publish(cmd.Context())
+	withDetail, _ := cmd.Flags().GetBool("detail-code")
 	switch _, copies := furtherCodes(made).words(); {
 	case err != nil:
 		cli.Note(cmd, "warning: %s has no codes of crops or frames, so only whole copies are found: %v.", a.path, err)
 		return furtherCodes{}
-	case len(made.List) == 0 && !cli.WantsJSON(cmd):
+	case len(made.List) > 0 || cli.WantsJSON(cmd):
+	case withDetail || made.Video:
+		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found.", a.path, copies)
+	default:
 		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found. Readers who look "+
-			"up a copy will see it only as possibly related, unless it has a detail code.", a.path, copies)
+			"up a copy will see it only as possibly related, unless it has a detail code (--detail-code).",
+			a.path, copies)
 	}
 	return furtherCodes(made)
 }
@@ -87,15 +92,17 @@ func reportFurther(cmd *cobra.Command, a *artifact, err error) error {
 }
 
 // addFurther publishes the file's further codes unless they find the assertion already, and returns
-// how many it has published. The error is that of [unsignedCodes].
-func (m *matching) addFurther(a *artifact, id string) (int, error) {
+// how many it has published. A picture with a new content code always gets new crops, because any
+// earlier ones were made together with a wrong code. The error is that of [unsignedCodes].
+func (m *matching) addFurther(a *artifact, id string, newCode bool) (int, error) {
 	further := a.furtherCodes(m.cmd)
 	count := len(further.List)
 	if count == 0 {
 		return 0, nil
 	}
 	found, _, err := sendCodes(m.home, gather.QueryOf(scan.Codes(further)), client.Filter{Issuer: m.issuer})
-	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
+	replace := newCode && !further.Video
+	if err == nil && !replace && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
 		return like.ArtifactHash == a.hash && like.Matched != client.MatchedWhole
 	}) {
 		return 0, nil

@@ -143,6 +143,7 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 
 // addMissingCodes publishes the codes that an assertion lacks, and notes them in its result.
 func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
+	defer a.forgetPicture()
 	code, ok := a.wantedCode(m.cmd)
 	if !ok {
 		return nil
@@ -150,19 +151,23 @@ func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
 	if result.ContentCode, err = m.addCode(a, result.AssertionID, code); err != nil {
 		return err
 	}
-	if result.FurtherCodes, err = m.addFurther(a, result.AssertionID); err != nil {
+	if result.FurtherCodes, err = m.addFurther(a, result.AssertionID, result.ContentCode != ""); err != nil {
 		return err
 	}
 	result.DetailCode, err = m.addDetail(a, result.AssertionID)
 	return err
 }
 
-// addCode publishes the file's content code unless it finds the assertion already, and returns it then.
+// decoderBits is how far the code of one picture can move, because JPEG decoders differ.
+const decoderBits = 10
+
+// addCode publishes and returns the file's content code, unless the assertion has the right one already.
 // The error is that of [unsignedCodes].
 func (m *matching) addCode(a *artifact, id string, code iscc.Code) (string, error) {
 	found, _, err := cli.Get[client.Similar](m.home, "/assertions?similar="+code.String())
 	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
-		return slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
+		right := code.Medium != iscc.Image || like.Distance <= decoderBits
+		return right && slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
 	}) {
 		return "", nil
 	}

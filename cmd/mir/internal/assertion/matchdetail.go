@@ -6,7 +6,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc/media"
 )
 
@@ -16,9 +15,10 @@ func (m *matching) addDetail(a *artifact, id string) (isNew bool, _ error) {
 	if !m.withDetail {
 		return false, nil
 	}
-	code, err := scan.Detail(m.cmd.Context(), a.path, a.mime)
+	code, err := a.scanned.Detail(m.cmd.Context())
 	switch {
 	case errors.Is(err, media.ErrOther):
+		cli.Note(m.cmd, noDetailForVideo, a.path)
 		return false, nil
 	case err != nil:
 		cli.Note(m.cmd, "%s has no detail code: %v.", a.path, err)

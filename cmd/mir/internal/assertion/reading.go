@@ -7,8 +7,8 @@ import (
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/trust/position"
-	"mirnode/iscc/media"
 	"mirnode/words"
 )
 
@@ -27,7 +27,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Text(conflict)
 	}
 	if reading.State == words.None {
-		if answer.Search == position.SearchSkipped && media.Has(q.mime) {
+		if answer.Search == position.SearchSkipped && scan.Has(q.mime) {
 			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
 		}
 		describeMiss(page, l.labels, q.mime)

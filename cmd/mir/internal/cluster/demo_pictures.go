@@ -99,12 +99,13 @@ func (d *demo) signPicture(
 func (d *demo) publishCodes(
 	ctx context.Context, issuer demoPublisher, path string, picture signedPicture,
 ) (iscc.Code, error) {
-	code, crops, _, err := scan.All(ctx, path, pictureType)
+	file := scan.NewFile(path, pictureType)
+	code, crops, _, err := file.All(ctx)
 	if err != nil {
 		return code, err
 	}
 	detail := protocol.DetailCodePayload{AssertionID: picture.assertion, IssuerID: issuer.ID, Time: time.Now()}
-	if detail.Code, err = scan.Detail(ctx, path, pictureType); err != nil {
+	if detail.Code, err = file.Detail(ctx); err != nil {
 		return code, err
 	}
 	now := time.Now().UTC().Format(cli.AnswerTime)
