@@ -20,13 +20,16 @@ const keysPerToken = 8
 
 // indexHeads is GET /log/index.
 func (a *API) indexHeads(c *gin.Context) error {
-	values, err := wire.Parameters(c, "logs")
+	values, err := wire.Parameters(c, "logs", "since")
 	if err != nil {
 		return err
 	}
 	origins, err := wire.Origins(values, "logs")
 	if err != nil {
 		return err
+	}
+	if origins == nil {
+		return wire.WriteValue(c, http.StatusOK, a.Index.Changes(c.Request.Context(), values.Get("since")))
 	}
 	return wire.WriteValue(c, http.StatusOK, a.Index.Heads(c.Request.Context(), origins))
 }

@@ -35,6 +35,8 @@ type network struct {
 	t     *testing.T
 	nodes sync.Map     // *node by domain
 	ahead atomic.Int64 // of the clock, in nanoseconds
+
+	answers, sent atomic.Int64 // the number of answers with heads, and their bytes
 }
 
 // node is a store with its index. It asks only the nodes in peers.
@@ -45,12 +47,14 @@ type node struct {
 	dir     string
 	shared  *store.SharedOptions
 	options logindex.Options
+	older   bool // it knows no cursors
 
 	store *store.Store
 	index *logindex.Service
 	stop  func()
 
 	withholds atomic.Bool                      // it hands out no bodies
+	hides     atomic.Bool                      // it answers, but never has a head
 	lies      atomic.Bool                      // it gives wrong keys
 	head      atomic.Pointer[client.IndexHead] // it serves this in place of its heads
 	asked     atomic.Int64                     // for heads
@@ -154,7 +158,15 @@ func (n *network) Get(ctx context.Context, p peers.Peer, path string, _ int64) (
 		if head := to.head.Load(); head != nil {
 			return json.Marshal(client.IndexHeads{Heads: []client.IndexHead{*head}})
 		}
-		return json.Marshal(to.index.Heads(ctx, query["logs"]))
+		switch {
+		case to.older && query.Has("since"):
+			n.t.Errorf("%s was sent a cursor, although it has never given one", p.Domain)
+		case to.hides.Load():
+			return json.Marshal(logindex.Changes{Next: "nothing"})
+		case !to.older && !query.Has("logs"):
+			return n.send(to.index.Changes(ctx, query.Get("since")))
+		}
+		return n.send(to.index.Heads(ctx, query["logs"]))
 	}
 	var indexes []uint64
 	for text := range strings.SplitSeq(query.Get("entries"), ",") {
@@ -169,6 +181,14 @@ func (n *network) Get(ctx context.Context, p peers.Peer, path string, _ int64) (
 		answer.Entries[0].Keys = nil
 	}
 	return json.Marshal(answer)
+}
+
+// send encodes an answer with heads, and counts it.
+func (n *network) send(answer any) ([]byte, error) {
+	data, err := json.Marshal(answer)
+	n.answers.Add(1)
+	n.sent.Add(int64(len(data)))
+	return data, err
 }
 
 func (n *network) Post(ctx context.Context, p peers.Peer, _, _ string, body []byte, _ int64) (lines []byte, err error) {

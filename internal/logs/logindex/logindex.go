@@ -9,7 +9,7 @@
 //  2. The rows are saved in log.db (rows.go), so a start reads no bodies, and a record keeps its keys
 //     after its body has been purged. A crash loses only rows that are scanned again.
 //  3. A head is found (heads.go). The node signs those of its own logs, and asks its peers for the
-//     others.
+//     others (poll.go). They send only what has changed (changes.go).
 //  4. The rows up to the head's size are added to a tree in memory. The tree therefore always
 //     belongs to one head, however far the log has grown since.
 //  5. A mirror compares the roots. If they are equal, it signs a check and serves proofs (prove.go).
@@ -41,7 +41,7 @@ import (
 )
 
 const (
-	// DefaultHeartbeat is how often an idle log's head is signed again, and asked for by mirrors.
+	// DefaultHeartbeat is how often an idle log's head is signed again.
 	DefaultHeartbeat = 30 * time.Second
 	// DefaultRootEvery is the least time between two entries of the kind index-root.
 	DefaultRootEvery = 10 * time.Minute
@@ -88,6 +88,7 @@ type Service struct {
 	logs   atomic.Pointer[[]*log] // sorted by origin; replaced, never changed
 	saved  map[string]savedState  // as it was at the start
 
+	versions   versions
 	selections *lru.Cache[question, asked]
 	issuers    *lru.Cache[vindex.Hash, *protocol.Issuer] // parsed records, by their hashes
 }
@@ -101,22 +102,23 @@ type log struct {
 	succeeded atomic.Int64
 
 	// turn has a token while somebody works on the log, and guards the fields up to mu.
-	turn      chan struct{}
-	loaded    bool
-	scanned   uint64       // the number of entries that have been turned into rows
-	applied   uint64       // the number of entries whose rows are in the tree
-	pending   []row        // the rows between these two
-	borrowed  bool         // the tree has keys that a peer has stated
-	distrust  bool         // the next load must forget such keys
-	logged    vindex.Hash  // the root in the latest index-root entry
-	rootDue   time.Time    // when the next such entry may be written
-	savedAt   time.Time    // when the rows and the head were last saved
-	savedHead *vindex.Head // nil if there is none
-	announced savedState   // as followers were last told
-	asking    backoff
-	failing   backoff
-	source    int       // counts through the peers that are asked besides the origin
-	accusedAt time.Time // when a fault that a peer reported was last examined
+	turn       chan struct{}
+	loaded     bool
+	scanned    uint64       // the number of entries that have been turned into rows
+	applied    uint64       // the number of entries whose rows are in the tree
+	pending    []row        // the rows between these two
+	borrowed   bool         // the tree has keys that a peer has stated
+	distrust   bool         // the next load must forget such keys
+	logged     vindex.Hash  // the root in the latest index-root entry
+	rootDue    time.Time    // when the next such entry may be written
+	savedAt    time.Time    // when the rows and the head were last saved
+	savedHead  *vindex.Head // nil if there is none
+	announced  savedState   // as followers were last told
+	asking     backoff
+	failing    backoff
+	source     int       // counts through the peers that are asked besides the origin
+	searchedAt time.Time // when those peers last had no newer head
+	accusedAt  time.Time // when a fault that a peer reported was last examined
 
 	// mu guards the rest. Only the holder of the turn changes the tree, the head and the rows.
 	mu      sync.RWMutex
@@ -131,6 +133,8 @@ type log struct {
 	led     *offer // at a follower, the head of an own log that the leader has announced
 	unsaved []row
 	stored  uint64 // the number of entries whose rows are saved
+
+	deliveredAt time.Time // when a poll last brought a newer head
 }
 
 // backoff spaces attempts by the machine's monotonic clock.

@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -20,7 +19,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
-	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 )
@@ -65,73 +63,6 @@ func (s *Service) sources(l *log) (list []peers.Peer) {
 		}
 	}
 	return list
-}
-
-// mustAsk reports whether it is time to ask for a mirrored log's head. That is soon if the index has
-// changed, or lacks a head by its node's latest key, which is the one that readers can get. Otherwise
-// it is once for each heartbeat. The caller holds mu and the turn.
-func (s *Service) mustAsk(l *log) bool {
-	if len(l.offers) == 0 && (l.head == nil || len(l.pending) > 0 || int64(l.signer) < l.succeeded.Load()) {
-		return l.asking.due()
-	}
-	return time.Since(l.asking.last) >= s.o.Heartbeat
-}
-
-// ask fetches a log's head from its own node, or from other peers if that node does not answer.
-// Other peers are asked for all their heads, so one request serves every log that they relay.
-func (s *Service) ask(ctx context.Context, l *log) {
-	sources := s.sources(l)
-	if len(sources) == 0 {
-		l.asking.last, l.asking.pause = time.Now(), time.Second
-		return
-	}
-	defer l.asking.note(s.o.Heartbeat)
-	for _, p := range sources {
-		home := p.Domain == l.origin.Domain
-		isNew, err := s.fetchHeads(ctx, p, l, home)
-		status, refused := errors.AsType[*peers.StatusError](err)
-		if isNew || home && (err == nil || refused && status.Code == http.StatusNotFound) {
-			return
-		}
-	}
-	l.source += otherSources
-}
-
-// exchange asks one peer after the other for all their heads, at the pace of the heartbeat. That is
-// how a log's node collects checks, and how a fault that only one mirror was shown reaches the rest.
-func (s *Service) exchange(ctx context.Context) {
-	if s.o.Registry == nil {
-		return
-	}
-	for turn := 0; wait.For(ctx, s.o.Heartbeat); turn++ {
-		if all := s.o.Registry.Admitted(); len(all) > 0 {
-			_, _ = s.fetchHeads(ctx, all[turn%len(all)], nil, false) // the client has reported a failure
-		}
-	}
-}
-
-// fetchHeads passes a peer's heads to their logs, and reports whether there was a new one for wanted.
-func (s *Service) fetchHeads(ctx context.Context, p peers.Peer, wanted *log, only bool) (isNew bool, err error) {
-	path, logs := "/log/index", s.all()
-	if only {
-		path += "?logs=" + url.QueryEscape(wanted.name)
-	}
-	var answer client.IndexHeads
-	if err := s.get(ctx, p, path, &answer); err != nil {
-		return false, err
-	}
-	seen := map[*log]bool{nil: true} // a peer cannot have a log's signatures verified again and again
-	for i := range answer.Heads {
-		if l := find(logs, answer.Heads[i].Origin); !seen[l] {
-			seen[l] = true
-			taken, invalid := s.receive(l, &answer.Heads[i])
-			if invalid != nil && p.Domain == l.origin.Domain { // a mirror may know the log under another key
-				s.o.Registry.Complain(p.Domain, fmt.Errorf("the index head of %s is refused: %w", l.name, invalid))
-			}
-			isNew = isNew || taken && l == wanted
-		}
-	}
-	return isNew, nil
 }
 
 func (s *Service) get(ctx context.Context, p peers.Peer, path string, into any) error {

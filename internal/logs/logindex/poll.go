@@ -1,0 +1,190 @@
+package logindex
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"mirnode/gossip/peers"
+	"mirnode/internal/base/wait"
+)
+
+// Every log signs a new head at each heartbeat, and every node needs it. To keep that cheap, a node
+// polls a few steady partners for whatever has changed, so the number of its requests does not grow
+// with the federation. It asks for a single log only if readers are waiting for the head, or if the
+// partners do not deliver it. So partners cannot keep a head from a node.
+const (
+	maxPartners       = 3
+	pollsPerHeartbeat = 6
+	// surveyEvery is the number of polls after which one more peer is asked for all its heads. That
+	// repairs anything that was missed, and spreads the faults of a mirror that is nobody's partner.
+	surveyEvery    = 60
+	maxCursorBytes = 64
+)
+
+// polled is what a node remembers of its last poll of a peer.
+type polled struct {
+	at     time.Time
+	cursor string // "" if the peer can only send all its heads
+	failed bool
+}
+
+// exchange polls the partners in turn until ctx ends.
+func (s *Service) exchange(ctx context.Context) {
+	if s.o.Registry == nil {
+		return
+	}
+	last := make(map[string]polled) // by domain
+	for turn := 1; wait.For(ctx, s.o.Heartbeat/pollsPerHeartbeat); turn++ {
+		maps.DeleteFunc(last, func(_ string, p polled) bool { return time.Since(p.at) > maxPause })
+		ranked := s.rankPeers(last)
+		if len(ranked) == 0 {
+			continue
+		}
+		partner := ranked[turn%min(len(ranked), maxPartners)]
+		if before := last[partner.Domain]; before.cursor != "" || time.Since(before.at) >= s.askEvery() {
+			last[partner.Domain] = s.poll(ctx, partner, before.cursor)
+		}
+		if turn%surveyEvery == 0 {
+			p := ranked[turn/surveyEvery%len(ranked)]
+			last[p.Domain] = s.poll(ctx, p, "")
+		}
+	}
+}
+
+// rankPeers returns the peers with the best partners first. Those that answer come before those that
+// do not, and named ones before strangers. Beyond that, each node has a fixed order of its own, so
+// that the partners of all nodes form a random graph, in which paths are short.
+func (s *Service) rankPeers(last map[string]polled) []peers.Peer {
+	ranked := slices.Clone(s.o.Registry.Admitted())
+	ranks := make(map[string][]byte, len(ranked))
+	for _, p := range ranked {
+		rank := sha256.Sum256([]byte(s.o.Origin.Domain + " " + p.Domain))
+		switch {
+		case last[p.Domain].failed:
+			rank[0] = 2
+		case !p.Configured:
+			rank[0] = 1
+		default:
+			rank[0] = 0
+		}
+		ranks[p.Domain] = rank[:]
+	}
+	slices.SortFunc(ranked, func(a, b peers.Peer) int { return bytes.Compare(ranks[a.Domain], ranks[b.Domain]) })
+	return ranked
+}
+
+// poll fetches the heads that have changed at a peer since the cursor, or all of them if it is "".
+func (s *Service) poll(ctx context.Context, p peers.Peer, cursor string) polled {
+	query := ""
+	if cursor != "" { // older nodes refuse the parameter
+		query = "?since=" + url.QueryEscape(cursor)
+	}
+	fresh, next, err := s.fetchHeads(ctx, p, query)
+	if err != nil || len(next) > maxCursorBytes { // the client has reported a failed request
+		return polled{at: time.Now(), failed: true}
+	}
+	for _, l := range fresh {
+		l.mu.Lock()
+		l.deliveredAt = time.Now()
+		l.mu.Unlock()
+	}
+	return polled{at: time.Now(), cursor: next}
+}
+
+// askEvery is the time between two requests for a head that no partner delivers. It is a little less
+// than a heartbeat. Otherwise the requests could stay just ahead of the partners for ever.
+func (s *Service) askEvery() time.Duration {
+	return s.o.Heartbeat - s.o.Heartbeat/pollsPerHeartbeat
+}
+
+// mustAsk reports whether it is time to ask for a mirrored log's head. That is soon if the index has
+// changed, or lacks a head by its node's latest key, which is the one that readers can get. Otherwise
+// it is only when the partners are late with the next heartbeat. The caller holds mu and the turn.
+func (s *Service) mustAsk(l *log) bool {
+	if l.needsHead() {
+		return l.asking.due()
+	}
+	late := time.Since(l.deliveredAt) > s.o.Heartbeat*4/3
+	return late && time.Since(l.asking.last) >= s.askEvery()
+}
+
+// needsHead reports whether more than the time of a log's head is out of date. The caller holds mu
+// and the turn.
+func (l *log) needsHead() bool {
+	return len(l.offers) == 0 && (l.head == nil || len(l.pending) > 0 || int64(l.signer) < l.succeeded.Load())
+}
+
+// ask fetches a log's head from its own node, or from other peers if that node does not answer.
+func (s *Service) ask(ctx context.Context, l *log) {
+	sources := s.sources(l)
+	if len(sources) == 0 {
+		l.asking.last, l.asking.pause = time.Now(), time.Second
+		return
+	}
+	defer l.asking.note(s.o.Heartbeat)
+	resting := s.isResting(l)
+	for _, p := range sources {
+		home := p.Domain == l.origin.Domain
+		if !home && resting {
+			return
+		}
+		fresh, _, err := s.fetchHeads(ctx, p, "?logs="+url.QueryEscape(l.name))
+		status, refused := errors.AsType[*peers.StatusError](err)
+		if slices.Contains(fresh, l) || home && (err == nil || refused && status.Code == http.StatusNotFound) {
+			return
+		}
+	}
+	l.source += otherSources
+	l.searchedAt = time.Now()
+}
+
+// isResting reports whether a log has been silent for so long that its node has probably closed, and
+// other peers have recently been asked in vain. The caller has the turn.
+func (s *Service) isResting(l *log) bool {
+	const longSilence = 24 * time.Hour
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	silent := l.head != nil && s.o.Now().Sub(l.head.Time) > longSilence
+	return silent && !l.needsHead() && time.Since(l.searchedAt) < maxPause
+}
+
+// fetchHeads passes a peer's heads to their logs. It returns the logs that got a newer head, and the
+// peer's cursor.
+func (s *Service) fetchHeads(ctx context.Context, p peers.Peer, query string) (fresh []*log, next string, _ error) {
+	var answer Changes
+	if err := s.get(ctx, p, "/log/index"+query, &answer); err != nil {
+		return nil, "", err
+	}
+	logs := s.all()
+	seen := map[*log]bool{nil: true} // a peer cannot have a log's signatures verified again and again
+	for i := range answer.Heads {
+		l := find(logs, answer.Heads[i].Origin)
+		if seen[l] {
+			continue
+		}
+		seen[l] = true
+		isNew, invalid := s.receive(l, &answer.Heads[i])
+		if invalid != nil && p.Domain == l.origin.Domain { // a mirror may know the log under another key
+			s.o.Registry.Complain(p.Domain, fmt.Errorf("the index head of %s is refused: %w", l.name, invalid))
+		}
+		if isNew {
+			fresh = append(fresh, l)
+		}
+	}
+	for origin, end := range answer.Renewed {
+		if l := find(logs, origin); !seen[l] {
+			if isNew, _ := s.receive(l, l.renewed(end)); isNew { // the peer may have renewed another head
+				fresh = append(fresh, l)
+			}
+		}
+	}
+	return fresh, answer.Next, nil
+}

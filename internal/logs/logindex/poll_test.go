@@ -1,0 +1,120 @@
+package logindex_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirnode/internal/logs/logindex"
+	"mirnode/store"
+)
+
+// idleFederation starts nodes that hold each other's logs. The function linked says which are peers.
+func idleFederation(n *network, size int, linked func(a, b int) bool, prepare func(int, *node)) []*node {
+	nodes := make([]*node, size)
+	for i := range nodes {
+		var peers []string
+		for other := range size {
+			if other != i && (linked(i, other) || linked(other, i)) {
+				peers = append(peers, fmt.Sprintf("node%d.test", other))
+			}
+		}
+		nodes[i] = n.add(fmt.Sprintf("node%d.test", i), peers...).open()
+		nodes[i].options.RootEvery = 24 * time.Hour
+		nodes[i].deny("fake")
+	}
+	for i, mirror := range nodes {
+		for _, home := range slices.Concat(nodes[:i], nodes[i+1:]) {
+			mirror.mirror(home, store.Held)
+		}
+		if prepare != nil {
+			prepare(i, mirror)
+		}
+		mirror.run()
+		time.Sleep(7 * time.Second) // on synctest's clock, so that the heartbeats are spread out
+	}
+	return nodes
+}
+
+func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
+	const size, heartbeats = 10, 4
+	everybody := func(int, int) bool { return true }
+	ring := func(a, b int) bool { return (a+1)%size == b }
+	for name, c := range map[string]struct {
+		linked  func(a, b int) bool
+		prepare func(i int, n *node)
+		// The bounds are for one node and one heartbeat.
+		requests, bytes int64
+		oldest          time.Duration
+	}{
+		"all are peers": {linked: everybody, requests: 8, bytes: 6_000, oldest: 70 * time.Second},
+		"a ring":        {linked: ring, requests: 7, bytes: 5_000, oldest: 80 * time.Second},
+		"a star": {
+			linked: func(a, _ int) bool { return a == 0 }, requests: 8, bytes: 5_000, oldest: 65 * time.Second,
+		},
+		"half are older": {
+			linked: everybody, prepare: func(i int, n *node) { n.older = i%2 == 0 },
+			requests: 10, bytes: 20_000, oldest: 90 * time.Second,
+		},
+		"the others hide the heads": {
+			linked: everybody, prepare: func(i int, n *node) { n.hides.Store(i > 0) },
+			requests: 4, bytes: 2_000, oldest: 60 * time.Second,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := &network{t: t}
+				nodes := idleFederation(n, size, c.linked, c.prepare)
+				time.Sleep(2 * time.Minute)
+				n.answers.Store(0)
+				n.sent.Store(0)
+				for range heartbeats * 3 {
+					time.Sleep(logindex.DefaultHeartbeat / 3)
+					for _, mirror := range nodes {
+						if _, head := mirror.read(nodes[0].origin, "fake"); time.Since(head.Time) > c.oldest {
+							t.Errorf("the head at %s is %v old, want at most %v",
+								mirror.origin.Domain, time.Since(head.Time), c.oldest)
+						}
+					}
+				}
+				requests, bytes := n.answers.Load()/size/heartbeats, n.sent.Load()/size/heartbeats
+				if requests > c.requests || bytes > c.bytes {
+					t.Errorf("a heartbeat cost each node %d requests and %d bytes, want at most %d and %d",
+						requests, bytes, c.requests, c.bytes)
+				}
+			})
+		})
+	}
+}
+
+func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		home := (&network{t: t}).add("home.test").run()
+		var last logindex.Changes
+		expect := func(when string, heads, renewed int) {
+			t.Helper()
+			time.Sleep(time.Second) // on synctest's clock
+			last = home.index.Changes(t.Context(), last.Next)
+			if len(last.Heads) != heads || len(last.Renewed) != renewed {
+				t.Fatalf("the changes %s are %+v, want %d whole and %d renewed heads", when, last, heads, renewed)
+			}
+		}
+		expect("at first", 1, 0)
+		expect("a moment later", 0, 0)
+		time.Sleep(logindex.DefaultHeartbeat)
+		expect("after a heartbeat", 0, 1)
+		whole := home.index.Heads(t.Context(), nil).Heads[0]
+		if got, want := last.Renewed[whole.Origin], strings.SplitN(whole.Head, "\n", 6)[5]; got != want {
+			t.Errorf("the renewed head is %q, want %q", got, want)
+		}
+		home.deny("fake")
+		expect("after a write", 1, 0)
+		home.restart(func() {})
+		expect("after a restart", 1, 0)
+		last.Next += "99"
+		expect("for a cursor that was never given", 1, 0)
+	})
+}
