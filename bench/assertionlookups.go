@@ -1,19 +1,12 @@
 package bench
 
 import (
-	"context"
 	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
 	"strings"
 
-	"mirnode/api"
 	"mirnode/assertions"
-	"mirnode/hosted"
-	"mirnode/internal/logs/logindex"
-	"mirnode/issuers"
-	"mirnode/protocol"
-	"mirnode/store"
 )
 
 const (
@@ -23,61 +16,11 @@ const (
 	zipfExponent = 1.1 // of the choice where few artifacts are asked for most often
 )
 
-// assertionNode is the node's API over a store with assertions, without limits.
+// assertionNode is a node that holds a corpus of assertions.
 type assertionNode struct {
 	corpus  *assertionCorpus
 	address string
-	apiKey  string
-	stop    func() error
-}
-
-// noAnswer takes the place of DNS and of the domains' keys. Nobody answers, so that issuers have
-// the status that their home gives them.
-type noAnswer struct{}
-
-// TXT always reports that the name is unreachable.
-func (noAnswer) TXT(_ context.Context, name string) ([]string, error) {
-	return nil, &protocol.UnreachableError{Domain: name}
-}
-
-// FindKey always reports that the domain is unreachable.
-func (noAnswer) FindKey(_ context.Context, domain, _ string) (protocol.FoundKey, error) {
-	return protocol.FoundKey{}, &protocol.UnreachableError{Domain: domain}
-}
-
-// openAssertions serves the API of a node with issuers, and makes an issuer for the API key that
-// batches need. The index may be nil.
-func (w *suite) openAssertions(
-	ctx context.Context, over *store.Store, corpus *assertionCorpus, index *logindex.Service,
-) (*assertionNode, error) {
-	home := benchOrigin()
-	directory, err := issuers.New(issuers.Options{Store: over, DNS: noAnswer{}, Keys: noAnswer{}, Home: home.Domain})
-	if err != nil {
-		return nil, err
-	}
-	own, err := hosted.New(ctx, hosted.Options{
-		Store: over, Directory: directory, DNS: noAnswer{}, Home: home.Domain, Network: home.Network,
-		Sign: func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(corpus.node) },
-	})
-	if err != nil {
-		return nil, err
-	}
-	_, apiKey, err := own.Create(ctx, "Client of batches")
-	if err != nil {
-		return nil, err
-	}
-	service, err := assertions.New(assertions.Options{
-		Store: over, Issuers: directory, Hosted: own, Home: home.Domain, Network: home.Network,
-		Sign: func(draft protocol.MetadataEditDraft) (*protocol.MetadataEdit, error) { return draft.Sign(corpus.node) },
-	})
-	if err != nil {
-		return nil, err
-	}
-	d := &assertionNode{corpus: corpus, apiKey: apiKey}
-	d.address, d.stop, err = w.serveStore(ctx, api.Options{
-		Store: over, Assertions: service, Issuers: directory, Hosted: own, Index: index,
-	})
-	return d, err
+	apiKey  string // for batches
 }
 
 // comparisons returns the comparisons, with so many requests a round.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -27,12 +26,11 @@ func benchAssertions(ctx context.Context, w *suite) (all []Measurement, err erro
 	if err != nil {
 		return nil, err
 	}
-	over, err := openStore(filepath.Join(w.dir, "assertions"))
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, over.Close()) }()
-	rate, err := w.fillAssertions(ctx, over, corpus)
+	var rate float64
+	err = w.withStore("assertions", func(s *store.Store) (err error) {
+		rate, err = w.fillAssertions(ctx, s, corpus)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -40,15 +38,16 @@ func benchAssertions(ctx context.Context, w *suite) (all []Measurement, err erro
 		Name: fmt.Sprintf("assertions made, signed and appended in sixteens, %d", w.Assertions), Value: rate,
 		Unit: "/s", Met: true,
 	})
-	if err := waitProcessed(ctx, over); err != nil {
-		return nil, err
-	}
-	issuer, err := w.openAssertions(ctx, over, corpus, nil)
+	node, err := w.startNode(ctx, "assertions")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, issuer.stop()) }()
-	measured, err := compare(ctx, issuer.comparisons(w.Requests)...)
+	defer func() { err = errors.Join(err, node.close()) }()
+	asked := assertionNode{corpus: corpus, address: node.address}
+	if _, asked.apiKey, err = node.operator.CreateIssuer(ctx, "Client of batches"); err != nil {
+		return nil, err
+	}
+	measured, err := compare(ctx, asked.comparisons(w.Requests)...)
 	return append(all, measured...), err
 }
 

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -16,16 +15,31 @@ const historyConnections = 256
 // benchAudit measures what the access log costs: look-ups with an API key, and histories. The limit is a
 // look-up without a key at the same node. They take turns.
 func benchAudit(ctx context.Context, w *suite) (all []Measurement, err error) {
-	dir, err := w.hold(ctx)
+	if _, err := w.hold(ctx); err != nil {
+		return nil, err
+	}
+	err = w.withNode(ctx, heldNode, func(node *wholeNode) (err error) {
+		all, err = w.loggedLookUps(ctx, node)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
-	node, err := w.openPartnerNode(ctx, dir)
+	err = w.withStore(heldNode, func(s *store.Store) error {
+		counts, err := w.countsBesideLookup(ctx, s)
+		all = append(all, counts)
+		return err
+	})
+	return all, err
+}
+
+func (w *suite) loggedLookUps(ctx context.Context, node *wholeNode) (all []Measurement, _ error) {
+	shop, err := newPartner(ctx, node.operator, node.public, w.dir, "reader.example.com")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, node.close()) }()
-	if err := waitProcessed(ctx, node.store); err != nil {
+	apiKey, err := shop.keyFor(ctx, "lookup", "history")
+	if err != nil {
 		return nil, err
 	}
 	for _, c := range []struct {
@@ -43,14 +57,14 @@ func benchAudit(ctx context.Context, w *suite) (all []Measurement, err error) {
 			for i := range requests {
 				subject := w.corpus.subject((round*w.Requests + i) % w.Held)
 				if requests[i] = get("/claims?subject=" + subject); keyed == 1 {
-					requests[i] = get(c.path+subject, "x-api-key: "+node.apiKey)
+					requests[i] = get(c.path+subject, "x-api-key: "+apiKey)
 				}
 			}
 			result, err := load{
 				address: node.address, connections: c.connections, total: len(requests), want: http.StatusOK,
 				request: func(i int) []byte { return requests[i] },
 			}.run(ctx)
-			if err = errors.Join(err, node.audit.Sync(ctx)); err != nil {
+			if err != nil {
 				return nil, err
 			}
 			rates[keyed] = append(rates[keyed], result.rate)
@@ -59,8 +73,7 @@ func benchAudit(ctx context.Context, w *suite) (all []Measurement, err error) {
 		m := Measurement{Name: name, Value: median(rates[1]), Unit: "/s"}
 		all = append(all, against(m, "GET /claims?subject= without", median(rates[0]), c.target, 0, c.ratio))
 	}
-	counts, err := w.countsBesideLookup(ctx, node.store)
-	return append(all, counts), err
+	return all, nil
 }
 
 // countsBesideLookup measures the store alone, without the sync that each history waits for. Each subject is

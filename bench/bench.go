@@ -17,12 +17,14 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"mirnode/cluster"
 )
 
 // Options say what is measured and on how much.
 type Options struct {
 	// Names are the benchmarks to run, of Names(); empty: all but those that end in "scale",
-	// which need ten times the data.
+	// which need far more data or time.
 	Names []string
 	// Held is how many claims the store holds already when the large cases are measured.
 	Held int
@@ -33,7 +35,8 @@ type Options struct {
 	Requests int
 	// Spread is how many claims are followed from one node to all others.
 	Spread int
-	// Nodes are the sizes of the federations that they are followed in.
+	// Nodes are the sizes of the federations that they are followed in, and whose idle traffic is
+	// measured.
 	Nodes []int
 	// Missed is how many claims arrive while a node is down.
 	Missed int
@@ -45,7 +48,8 @@ type Options struct {
 	Photographs int
 	// Subscribers is how many connections read one feed.
 	Subscribers int
-	// Interval is how long each side of the verification benchmark runs in a round.
+	// Interval is how long each side of the verification benchmark runs in a round. An idle
+	// federation is watched for a thousand times as long.
 	Interval time.Duration
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
 	// Empty: the system's temporary folder.
@@ -127,6 +131,7 @@ var benchmarks = []struct {
 	{"scale", benchScale},
 	{"archive-scale", benchArchiveScale},
 	{"idle-scale", benchIdleScale},
+	{"traffic-scale", benchIdleTraffic},
 }
 
 // Names lists the benchmarks.
@@ -157,6 +162,11 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	w := &suite{Options: o, dir: dir, corpus: newCorpus(), size: o.Held}
+	defer func() {
+		if w.names != nil {
+			err = errors.Join(err, w.names.Close())
+		}
+	}()
 	var all []Measurement
 	for _, b := range benchmarks {
 		if !slices.Contains(o.Names, b.name) && (len(o.Names) > 0 || strings.HasSuffix(b.name, "scale")) {
@@ -180,7 +190,8 @@ type suite struct {
 	size   int    // Options.Held as it was given; Held grows as benchmarks add to their store
 	held   string // folder of the store that holds Options.Held claims, once a benchmark has built it
 
-	emptyRate float64 // POST /claims on an empty store, once measured
+	names     *cluster.Names // nil until a node in this process needs them
+	emptyRate float64        // POST /claims on an empty store, once measured
 }
 
 func (w *suite) print(format string, args ...any) {

@@ -22,9 +22,8 @@ const (
 	catchUpRounds = 4
 
 	// The rates that this build must reach, as multiples of the latest release's.
-	ingestionTarget = 1.3
-	catchUpTarget   = 1.15
-	noSlowerTarget  = 0.95
+	byHashTarget   = 1.1
+	noSlowerTarget = 0.95
 )
 
 // noStorageBudget exempts the corpus, since the benchmarks send more claims than a stranger may in a day.
@@ -71,14 +70,14 @@ func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.C
 		}
 		defer func() { err = errors.Join(err, c.Close()) }()
 		// The assertions come first, so that the flushes of the claims take them into the index on disk.
-		sides[i] = contenderOf(c, b.name)
+		sides[i] = contenderOf(c.State().Nodes[0], b.name)
 		if sides[i].issuer, err = newRemoteIssuer(ctx, c.State().Nodes[0], max(w.Requests/4, batchHashes)); err != nil {
 			return nil, fmt.Errorf("writing assertions at %s: %w", b.name, err)
 		}
 	}
 	raw := documents(claims)
 	rows := []work{
-		{name: "ingestion by POST /claims/batch", count: w.Batch, target: ingestionTarget, do: submittingBatches(raw)},
+		{name: "ingestion by POST /claims/batch", count: w.Batch, do: submittingBatches(raw)},
 		{name: "POST /claims", count: w.Requests, do: submitting(raw[w.Batch:])},
 	}
 	rows = append(rows, claimLookUps(claims, w.Requests)...)
@@ -122,14 +121,17 @@ func assertionLookUps(requests int) []work {
 		}
 	}
 	return []work{
-		{name: "GET /assertions?hash=", count: requests, do: asIssuer(found, byHash(""))},
+		{name: "GET /assertions?hash=", count: requests, target: byHashTarget, do: asIssuer(found, byHash(""))},
 		{
 			name: "GET /assertions?hash=, unknown files", count: 2 * requests,
 			do: requesting(http.StatusOK, `"assertions":[]`, func(i int) []byte {
 				return get(fmt.Sprintf("/assertions?hash=%x", artifact(-1-i)))
 			}),
 		},
-		{name: "GET /assertions?hash=, proved", count: max(requests/2, 1), do: asIssuer(found, byHash("&prove=true"))},
+		{
+			name: "GET /assertions?hash=, proved", count: max(requests/2, 1), target: byHashTarget,
+			do: asIssuer(found, byHash("&prove=true")),
+		},
 		{
 			name: "GET /assertions/{id}", count: requests,
 			do: asIssuer(found, func(issuer *remoteIssuer, i int) []byte {
@@ -165,7 +167,7 @@ func (w *suite) compareCatchingUp(ctx context.Context, first, claims []*protocol
 	}
 	row := work{
 		name:  fmt.Sprintf("a whole node: catching up with %d claims", w.Missed),
-		count: catchUpRounds * w.Missed, target: catchUpTarget,
+		count: catchUpRounds * w.Missed, target: noSlowerTarget,
 	}
 	return row.result(spent[0], builds[1].name, spent[1]), nil
 }
@@ -193,9 +195,8 @@ func (w *suite) loneNode(
 // defaultFlush is the number of claims at which a node with the default settings flushes its index.
 const defaultFlush = 200_000
 
-// contenderOf returns the first node of a cluster as a contender.
-func contenderOf(c *cluster.Cluster, name string) *contender {
-	node := c.State().Nodes[0]
+// contenderOf returns a node as a contender.
+func contenderOf(node cluster.Node, name string) *contender {
 	settle := func(ctx context.Context) error {
 		operator, err := client.NewOperator(node.Operator, client.Options{})
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/cluster"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -107,8 +108,24 @@ func (c *corpus) publicKeys() map[string]ed25519.PublicKey {
 	return keys
 }
 
-// verifier returns a verifier that knows all keys of the corpus, and further ones.
-func (c *corpus) verifier(keys ...protocol.DomainKey) *verifier.Verifier {
+// publish adds the domains and their keys to the names of a test network.
+func (c *corpus) publish(p *cluster.Published) error {
+	for d, key := range c.keys {
+		publishKey(p, c.domain(d), key)
+	}
+	return nil
+}
+
+func publishKey(p *cluster.Published, domain string, key ed25519.PrivateKey) {
+	p.Domain(domain).SetKey(cluster.Key{
+		Public:   protocol.EncodePublicKey(key.Public().(ed25519.PublicKey)),
+		Channels: []protocol.Channel{protocol.DNS, protocol.WellKnown},
+	})
+}
+
+// verifier returns a verifier that knows all keys of the corpus.
+func (c *corpus) verifier() *verifier.Verifier {
+	var keys []protocol.DomainKey
 	for _, private := range c.keys {
 		public := private.Public().(ed25519.PublicKey)
 		keys = append(keys, protocol.DomainKey{

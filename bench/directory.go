@@ -7,13 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"time"
 
-	"mirnode/api"
-	"mirnode/assertions"
-	"mirnode/issuers"
+	"mirnode/cluster"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -35,15 +32,15 @@ const (
 func benchDirectory(ctx context.Context, w *suite) (all []Measurement, err error) {
 	others := max(w.Assertions/listedShare, fewListed)
 	large, err := w.openNewsroom(ctx, "large", others, max(w.Held, fewListed))
+	if err != nil {
+		return nil, err
+	}
 	defer func() { err = errors.Join(err, large.close()) }()
-	if err != nil {
-		return nil, err
-	}
 	small, err := w.openNewsroom(ctx, "small", fewListed, fewListed)
-	defer func() { err = errors.Join(err, small.close()) }()
 	if err != nil {
 		return nil, err
 	}
+	defer func() { err = errors.Join(err, small.close()) }()
 	const denial = "Denial 29"
 	for _, page := range []struct{ name, path, whole string }{
 		{fmt.Sprintf("an issuer's page, %d assertions", others), "/issuers/" + large.issuer.record.ID, denial},
@@ -97,44 +94,29 @@ func ratesOfPage(ctx context.Context, request []byte, whole string, count int, n
 
 // newsroom is a node that holds the records of one issuer and its domain.
 type newsroom struct {
-	issuer  corpusIssuer
-	address string
-	closers []func() error // in the order in which they are called
+	*wholeNode
+	issuer corpusIssuer
 }
 
-func (n *newsroom) close() (err error) {
-	for _, closer := range n.closers {
-		err = errors.Join(err, closer())
-	}
-	return err
-}
-
-// openNewsroom builds and serves a newsroom. The result must be closed, even after an error.
+// openNewsroom builds a newsroom, publishes the records of its domain, and starts its node.
 func (w *suite) openNewsroom(ctx context.Context, name string, others, claims int) (*newsroom, error) {
-	n, home := new(newsroom), benchOrigin()
-	over, err := openStore(filepath.Join(w.dir, "directory-"+name))
+	n := new(newsroom)
+	err := w.withStore(name, func(s *store.Store) error { return w.fillNewsroom(ctx, n, s, others, claims) })
 	if err != nil {
-		return n, err
+		return nil, err
 	}
-	n.closers = []func() error{over.Close}
-	if err := w.fillNewsroom(ctx, n, over, others, claims); err != nil {
-		return n, err
+	if err := w.startNames(); err != nil {
+		return nil, err
 	}
-	known, err := issuers.New(issuers.Options{Store: over, DNS: noAnswer{}, Keys: noAnswer{}, Home: home.Domain})
+	err = cluster.UpdatePublished(w.dir, func(p *cluster.Published) error {
+		token := protocol.DomainToken(n.issuer.record.ID, newsroomDomain, n.issuer.record.DomainNonce)
+		p.Domain(newsroomDomain).SetText(protocol.VerifyLabel+newsroomDomain, token)
+		return nil
+	})
 	if err != nil {
-		return n, err
+		return nil, err
 	}
-	record := n.issuer.record
-	known.Learned(record)
-	known.Confirmed(record.ID, record.Domain, record.DomainNonce, record.VerifiedAt)
-	service, err := assertions.New(assertions.Options{Store: over, Issuers: known, Network: home.Network})
-	if err != nil {
-		return n, err
-	}
-	address, stop, err := w.serveStore(ctx, api.Options{Store: over, Assertions: service, Issuers: known})
-	if err == nil {
-		n.address, n.closers = address, []func() error{stop, over.Close}
-	}
+	n.wholeNode, err = w.startNode(ctx, name)
 	return n, err
 }
 

@@ -5,18 +5,28 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"time"
 )
 
 // benchEvents measures POST /events. The limit is POST /claims at the same node, for which clients sign
 // themselves. The two take turns.
 func benchEvents(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	node, err := w.openPartnerNode(ctx, filepath.Join(w.dir, "events"))
+	node, err := w.startNode(ctx, "events")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, node.close()) }()
+	shop, err := newPartner(ctx, node.operator, node.public, w.dir, "events.example.com")
+	if err != nil {
+		return nil, err
+	}
+	if err := shop.enableEvents(ctx, node.operator); err != nil {
+		return nil, err
+	}
+	apiKey, err := shop.keyFor(ctx, "events")
+	if err != nil {
+		return nil, err
+	}
 
 	each := max(1, w.Requests/lookupRounds)
 	claims, err := w.corpus.claims(ctx, 0, each*lookupRounds)
@@ -35,7 +45,7 @@ func benchEvents(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		if err != nil {
 			return nil, err
 		}
-		result, err := send(func(i int) []byte { return post("/events", w.event(i), "x-api-key: "+node.apiKey) })
+		result, err := send(func(i int) []byte { return post("/events", w.event(i), "x-api-key: "+apiKey) })
 		if err != nil {
 			return nil, err
 		}

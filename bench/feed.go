@@ -16,7 +16,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirnode/client"
-	"mirnode/cluster"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
@@ -43,7 +42,11 @@ func benchFeed(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	if err != nil {
 		return nil, err
 	}
-	home, apiKey, err := w.watchedIssuer(ctx, c, operator)
+	home, err := client.New(c.State().Nodes[0].URL, client.Options{Patience: feedPatience})
+	if err != nil {
+		return nil, err
+	}
+	shop, err := newPartner(ctx, operator, home, c.State().Dir, w.corpus.domain(0))
 	if err != nil {
 		return nil, err
 	}
@@ -59,12 +62,12 @@ func benchFeed(ctx context.Context, w *suite) (_ []Measurement, err error) {
 			return nil, err
 		}
 		context.AfterFunc(ctx, func() { _ = s.Close() })
-		if err := s.subscribe(apiKey); err != nil {
+		if err := s.subscribe(shop.apiKey); err != nil {
 			return nil, err
 		}
 		group.Go(func() error { return s.readEvents(arrived[i][:]) })
 	}
-	answered, err := w.submitWatched(reading, home)
+	answered, err := w.submitWatched(reading, shop.home)
 	if err != nil {
 		cancel()
 	}
@@ -88,36 +91,6 @@ func benchFeed(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		{Name: "median of these", Value: milliseconds(share(0.5, times)), Unit: "ms", Met: true},
 		{Name: "the node's memory for each", Value: max(1, busy-idle) / float64(w.Subscribers), Unit: "KB", Met: true},
 	}, err
-}
-
-// watchedIssuer makes an issuer that verified the corpus's first domain.
-func (w *suite) watchedIssuer(
-	ctx context.Context, c *cluster.Cluster, operator *client.Operator,
-) (home *client.Client, apiKey string, err error) {
-	issuer, apiKey, err := operator.CreateIssuer(ctx, "Shop")
-	if err != nil {
-		return nil, "", err
-	}
-	if home, err = client.New(c.State().Nodes[0].URL,
-		client.Options{APIKey: apiKey, Patience: feedPatience}); err != nil {
-		return nil, "", err
-	}
-	task, err := home.StartDomain(ctx, issuer.ID, w.corpus.domain(0))
-	if err != nil {
-		return nil, "", err
-	}
-	err = cluster.UpdatePublished(c.State().Dir, func(p *cluster.Published) error {
-		p.Domain(w.corpus.domain(0)).SetText(task.Name, task.Value)
-		return nil
-	})
-	if err != nil {
-		return nil, "", err
-	}
-	check, err := home.CheckDomain(ctx, issuer.ID)
-	if err == nil && !check.Verified {
-		err = fmt.Errorf("the domain is not verified: %s", check.Detail)
-	}
-	return home, apiKey, err
 }
 
 // submitWatched submits claims of that domain one after the other, and returns when each was answered.

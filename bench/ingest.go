@@ -31,7 +31,7 @@ func (w *suite) hold(ctx context.Context) (string, error) {
 	if w.held != "" {
 		return w.held, nil
 	}
-	dir := filepath.Join(w.dir, "held")
+	dir := w.storeDir(heldNode)
 	held, err := openStore(dir)
 	if err != nil {
 		return "", err

@@ -2,121 +2,77 @@ package bench
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
-	"slices"
-	"time"
+	"net/http"
 
-	"mirnode/api"
-	"mirnode/audit"
-	"mirnode/events"
-	"mirnode/feed"
-	"mirnode/hosted"
-	"mirnode/issuers"
-	"mirnode/protocol"
-	"mirnode/store"
+	"mirnode/client"
+	"mirnode/cluster"
 )
 
-// eventDomain is the domain for which a partnerNode signs events.
-const eventDomain = "events.example.com"
-
-// oneRecord takes the place of DNS: each name has the same TXT record.
-type oneRecord struct{ value string }
-
-func (r *oneRecord) TXT(context.Context, string) ([]string, error) { return []string{r.value}, nil }
-
-// partnerNode is the API of a node with one partner, its access log and its feed, without limits.
-type partnerNode struct {
-	address, apiKey string
-	store           *store.Store
-	audit           *audit.Log
-	closers         []func() error
+// partner is an issuer that has verified a domain at its home node.
+type partner struct {
+	id, domain string
+	home       *client.Client // it sends apiKey
+	apiKey     string
+	names      string // the folder of the servers that publish the domain
 }
 
-func (n *partnerNode) close() (err error) {
-	for _, closer := range slices.Backward(n.closers) {
-		err = errors.Join(err, closer())
+// newPartner creates an issuer through a node's API, and verifies its domain.
+func newPartner(
+	ctx context.Context, operator *client.Operator, home *client.Client, names, domain string,
+) (*partner, error) {
+	issuer, apiKey, err := operator.CreateIssuer(ctx, "Shop")
+	if err != nil {
+		return nil, err
 	}
+	p := &partner{id: issuer.ID, domain: domain, home: home.WithAPIKey(apiKey), apiKey: apiKey, names: names}
+	task, err := p.home.StartDomain(ctx, p.id, domain)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.publish(task.Name, task.Value); err != nil {
+		return nil, err
+	}
+	check, err := p.home.CheckDomain(ctx, p.id)
+	if err == nil && !check.Verified {
+		err = fmt.Errorf("the domain is not verified: %s", check.Detail)
+	}
+	return p, err
+}
+
+// publish adds a TXT record to the partner's domain.
+func (p *partner) publish(name, value string) error {
+	return cluster.UpdatePublished(p.names, func(published *cluster.Published) error {
+		published.Domain(p.domain).SetText(name, value)
+		return nil
+	})
+}
+
+// keyFor returns a new API key with these scopes.
+func (p *partner) keyFor(ctx context.Context, scopes ...string) (string, error) {
+	key, err := p.home.NewAPIKey(ctx, p.id, client.NewAPIKey{Label: "benchmark", Scopes: scopes})
+	if err != nil {
+		return "", err
+	}
+	return key.Secret, nil
+}
+
+// enableEvents has the home create a key for the partner's public events, and publishes it.
+func (p *partner) enableEvents(ctx context.Context, operator *client.Operator) error {
+	answer, err := p.home.Do(ctx, client.Request{
+		Method: http.MethodPost, Path: "/issuers/" + p.id + "/events/key", Body: []byte(`{"visibility":"public"}`),
+	})
+	if err != nil {
+		return err
+	}
+	var created client.EventKeys
+	if json.Unmarshal(answer.Body, &created) != nil || len(created.Keys) == 0 {
+		return fmt.Errorf("the node has created no key for events: %.300s", answer.Body)
+	}
+	if err := p.publish(created.Keys[0].Name, created.Keys[0].Value); err != nil {
+		return err
+	}
+	_, err = operator.Do(ctx, client.Request{Method: http.MethodPost, Path: "/admin/domains/" + p.domain + "/forget"})
 	return err
-}
-
-// openPartnerNode serves the store in dir.
-func (w *suite) openPartnerNode(ctx context.Context, dir string) (_ *partnerNode, err error) {
-	n, home := new(partnerNode), benchOrigin().Domain
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, n.close())
-		}
-	}()
-	if n.store, err = openStore(dir); err != nil {
-		return nil, err
-	}
-	n.closers = append(n.closers, n.store.Close)
-	if n.audit, err = audit.Open(audit.Options{Path: dir + ".audit", Node: home, Public: n.store}); err != nil {
-		return nil, err
-	}
-	n.closers = append(n.closers, n.audit.Close)
-	o := api.Options{Store: n.store, Audit: n.audit}
-	o.Feed, err = feed.Open(feed.Options{
-		Path: dir + ".feed", Store: n.store, Node: home, Holds: func(_, _, _ string) bool { return true },
-		Keys: func(context.Context, string) ([]protocol.DomainKey, error) { return nil, nil },
-	})
-	if err != nil {
-		return nil, err
-	}
-	n.closers = append(n.closers, o.Feed.Close)
-	id, err := n.addPartner(ctx, &o)
-	if err != nil {
-		return nil, err
-	}
-	if o.Events, err = events.Open(events.Options{Store: n.store, KeyFile: dir + ".key"}); err != nil {
-		return nil, err
-	}
-	if err := o.Events.Begin(ctx, id, eventDomain); err != nil {
-		return nil, err
-	}
-	key := o.Events.Keys(id, eventDomain)[0]
-	public, _, err := protocol.ParseKeyRecord(key.Value)
-	if err != nil {
-		return nil, err
-	}
-	address, stop, err := w.serveStore(ctx, o,
-		protocol.DomainKey{Public: public, Fingerprint: key.Fingerprint, Channels: []protocol.Channel{protocol.DNS}})
-	if err == nil {
-		n.address, n.closers = address, append(n.closers, stop)
-	}
-	return n, err
-}
-
-// addPartner makes an issuer that verified eventDomain.
-func (n *partnerNode) addPartner(ctx context.Context, o *api.Options) (id string, err error) {
-	home, dns := benchOrigin(), new(oneRecord)
-	directory, err := issuers.New(issuers.Options{Store: n.store, DNS: dns, Keys: noAnswer{}, Home: home.Domain})
-	if err != nil {
-		return "", err
-	}
-	own, err := hosted.New(ctx, hosted.Options{
-		Store: n.store, Directory: directory, DNS: dns, Home: home.Domain, Network: home.Network,
-		Sign: func(draft protocol.IssuerDraft) (*protocol.Issuer, error) { return draft.Sign(nodeKey()) },
-	})
-	if err != nil {
-		return "", err
-	}
-	shop, _, err := own.Create(ctx, "Shop")
-	if err != nil {
-		return "", err
-	}
-	id, o.Issuers, o.Hosted = shop.Record.ID, directory, own
-	if n.apiKey, _, err = own.NewAPIKey(ctx, id, "all", hosted.Scopes(), time.Time{}); err != nil {
-		return "", err
-	}
-	task, err := own.StartDomain(ctx, id, eventDomain)
-	if err != nil {
-		return "", err
-	}
-	dns.value = task.Value
-	if check, err := own.CheckDomain(ctx, id); err != nil || !check.Verified {
-		return "", fmt.Errorf("the domain is not verified: %s: %w", check.Detail, err)
-	}
-	return id, nil
 }

@@ -71,7 +71,13 @@ func (w *suite) besideTessera(
 	tessera := &contender{name: "Tessera's POSIX log", ingest: func(ctx context.Context, raw [][]byte) error {
 		return inBatches(ctx, raw, add)
 	}}
-	err = w.withEngine(ctx, name, nil, func(node *contender, s *store.Store) (err error) {
+	err = w.withStore(name, func(s *store.Store) (err error) {
+		check := w.corpus.verifier()
+		node := &contender{
+			name:   name,
+			ingest: func(ctx context.Context, raw [][]byte) error { return ingest(ctx, s, check, raw) },
+			settle: func(ctx context.Context) error { return waitProcessed(ctx, s) },
+		}
 		if parsed != nil {
 			node.ingest = func(ctx context.Context, raw [][]byte) error {
 				next := parsed[:len(raw)]
@@ -116,16 +122,16 @@ func benchTable(ctx context.Context, w *suite) (all []Measurement, err error) {
 	table := &contender{name: "gin with a PostgreSQL table", address: address}
 	raw, held := documents(claims), fmt.Sprintf(", %d claims held", len(claims))
 	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
-	err = w.withEngine(ctx, "beside-table", nil, func(node *contender, _ *store.Store) (err error) {
-		all, err = contest{node, table, lookupRounds}.run(ctx,
-			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 2, do: submittingBatches(raw)},
-			work{name: "POST /claims, 64 connections", count: w.Requests, do: submitting(raw[w.Batch:])},
+	err = w.withNode(ctx, "beside-table", func(node *wholeNode) (err error) {
+		all, err = contest{node.contender, table, lookupRounds}.run(ctx,
+			work{name: "POST /claims/batch of 1,000", count: w.Batch, target: 2.5, do: submittingBatches(raw)},
+			work{name: "POST /claims, 64 connections", count: w.Requests, target: 2, do: submitting(raw[w.Batch:])},
 			work{
-				name: "GET /claims/{id}" + held, count: w.Requests,
+				name: "GET /claims/{id}" + held, count: w.Requests, target: 1.5,
 				do: finding(func(i int) string { return "/claims/" + some(i).ID() }),
 			},
 			work{
-				name: "GET /claims?subject=" + held, count: w.Requests,
+				name: "GET /claims?subject=" + held, count: w.Requests, target: 1.5,
 				do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
 			})
 		return err

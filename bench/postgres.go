@@ -3,11 +3,8 @@ package bench
 import (
 	"context"
 	"errors"
-	"path/filepath"
 
-	"mirnode/api"
 	"mirnode/protocol"
-	"mirnode/store"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )
@@ -35,7 +32,11 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, db("log").Clear(), db("index").Clear()) }()
+	defer func() {
+		for _, name := range []string{"log", "index", "audit", "feed"} {
+			err = errors.Join(err, db(name).Clear())
+		}
+	}()
 	claims, err := w.corpus.claims(ctx, 0, w.Batch+lookupRounds*w.Requests)
 	if err != nil {
 		return nil, err
@@ -43,7 +44,7 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 	raw := documents(claims)
 	some := func(i int) *protocol.Claim { return claims[i*(len(claims)/w.Requests)] }
 	rows := []work{
-		{name: "PostgreSQL: ingest in batches of 1,000", count: w.Batch, target: 0.5, do: ingesting(raw)},
+		{name: "PostgreSQL: POST /claims/batch of 1,000", count: w.Batch, target: 0.5, do: submittingBatches(raw)},
 		{
 			name: "PostgreSQL: POST /claims, 64 connections", count: len(claims) - w.Batch, target: 0.6,
 			do: submitting(raw[w.Batch:]),
@@ -57,34 +58,11 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 			do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
 		},
 	}
-	err = w.withEngine(ctx, "bbolt", nil, func(bolt *contender, _ *store.Store) error {
-		shared := &store.SharedOptions{DB: db}
-		return w.withEngine(ctx, "postgres", shared, func(pg *contender, _ *store.Store) (err error) {
-			all, err = contest{pg, bolt, lookupRounds}.run(ctx, rows...)
+	err = w.withNode(ctx, "bbolt", func(bolt *wholeNode) error {
+		return w.withNode(ctx, "postgres", func(pg *wholeNode) (err error) {
+			all, err = contest{pg.contender, bolt.contender, lookupRounds}.run(ctx, rows...)
 			return err
-		})
+		}, "store.url="+w.Database)
 	})
 	return all, err
-}
-
-// withEngine serves a new store of that name while use runs. It is in files if shared is nil.
-func (w *suite) withEngine(
-	ctx context.Context, name string, shared *store.SharedOptions, use func(*contender, *store.Store) error,
-) (err error) {
-	s, err := openStoreOn(filepath.Join(w.dir, name), shared)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	address, stop, err := w.serveStore(ctx, api.Options{Store: s})
-	if err != nil {
-		return err
-	}
-	check := w.corpus.verifier()
-	node := &contender{
-		name: name, address: address,
-		ingest: func(ctx context.Context, raw [][]byte) error { return ingest(ctx, s, check, raw) },
-		settle: func(ctx context.Context) error { return waitProcessed(ctx, s) },
-	}
-	return errors.Join(use(node, s), stop())
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"sync"
@@ -50,7 +49,21 @@ func benchProofs(ctx context.Context, w *suite) (all []Measurement, err error) {
 		Value: count / indexed.Seconds(), Unit: "/s",
 	}
 	all = append(all, against(writes, "without the index", count/plain.Seconds(), "≥ 0.85 ×", 0, 0.85))
+	loading, err := w.loadIndex(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = w.withNode(ctx, "proofs-indexed", func(node *wholeNode) error {
+		asked := assertionNode{corpus: corpus, address: node.address}
+		measured, err := asked.measureProofs(ctx, w.Requests)
+		all = slices.Concat(all, loading, measured)
+		return err
+	}, fmt.Sprint("origin.epoch=", provedLogs))
+	return all, err
+}
 
+// loadIndex measures the time and the memory that the index alone needs at a start.
+func (w *suite) loadIndex(ctx context.Context) (_ []Measurement, err error) {
 	over, options, err := w.openEpoch("indexed", provedLogs)
 	if err != nil {
 		return nil, err
@@ -68,16 +81,10 @@ func benchProofs(ctx context.Context, w *suite) (all []Measurement, err error) {
 		}
 	}
 	took := time.Since(start)
-	all = append(all,
-		Measurement{Name: "from a start until the index proves all logs", Value: took.Seconds(), Unit: "s", Met: true},
-		Measurement{Name: "memory of the index", Value: max(heapBytes()-before, 1) / 1e6, Unit: "MB", Met: true})
-	node, err := w.openAssertions(ctx, over, corpus, index)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, node.stop()) }()
-	measured, err := node.measureProofs(ctx, w.Requests)
-	return append(all, measured...), err
+	return []Measurement{
+		{Name: "from a start until the index proves all logs", Value: took.Seconds(), Unit: "s", Met: true},
+		{Name: "memory of the index", Value: max(heapBytes()-before, 1) / 1e6, Unit: "MB", Met: true},
+	}, nil
 }
 
 func heapBytes() float64 {
@@ -96,7 +103,7 @@ func (w *suite) openEpoch(name string, epoch int) (*store.Store, logindex.Option
 	if err != nil {
 		return nil, logindex.Options{}, err
 	}
-	dir := filepath.Join(w.dir, "proofs-"+name)
+	dir := w.storeDir("proofs-" + name)
 	opened, err := store.Open(dir, store.Options{
 		Log: &store.LogOptions{Origin: origin, Signer: signer, SignedFile: dir + ".signed"},
 	})

@@ -109,7 +109,8 @@ func (w *suite) atSize(
 	if err := warmUp(ctx, nodes, signed[:spreadFirst]); err != nil {
 		return nil, err
 	}
-	node, raw, n := contenderOf(c, "the node"), documents(signed[spreadFirst:]), w.Requests
+	node := contenderOf(c.State().Nodes[0], "the node")
+	raw, n := documents(signed[spreadFirst:]), w.Requests
 	for _, row := range []work{
 		{name: "GET /claims/{id}", count: n, do: finding(func(i int) string { return "/claims/" + known[i].ID() })},
 		{
@@ -145,17 +146,23 @@ func timeStart(ctx context.Context, c *cluster.Cluster, nodes []*client.Client) 
 	if err := ready(ctx, nodes); err != nil {
 		return nil, err
 	}
-	untilReady, pid := time.Since(began), c.State().Nodes[0].PID
+	untilReady := time.Since(began)
+	idle, err := awaitIdle(ctx, c.State().Nodes[0].PID)
+	return []Measurement{
+		{Name: "from the start until ready", Value: untilReady.Seconds(), Unit: "s"},
+		{Name: "from the start until idle", Value: idle.Sub(began).Seconds(), Unit: "s"},
+	}, err
+}
+
+// awaitIdle waits until a process does next to nothing, and returns since when that is so.
+func awaitIdle(ctx context.Context, pid int) (time.Time, error) {
 	for {
-		untilIdle, before := time.Since(began), processorTime(pid)
+		since, before := time.Now(), processorTime(pid)
 		if !wait.For(ctx, idleLook) {
-			return nil, ctx.Err()
+			return since, ctx.Err()
 		}
 		if processorTime(pid)-before < idleLook/10 {
-			return []Measurement{
-				{Name: "from the start until ready", Value: untilReady.Seconds(), Unit: "s"},
-				{Name: "from the start until idle", Value: untilIdle.Seconds(), Unit: "s"},
-			}, nil
+			return since, nil
 		}
 	}
 }

@@ -4,14 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
-	"path/filepath"
 	"time"
 
-	"mirnode/api"
-	"mirnode/discovery"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -20,20 +16,9 @@ import (
 const (
 	serveConnections = 64 // connections that submit or look up at once
 	lookupRounds     = 5  // in which the node and the limit take turns
+
+	heldNode = "held" // the name of the node whose store holds Options.Held claims
 )
-
-// knownKeys takes the place of discovery where all keys are known already.
-type knownKeys struct{}
-
-func (knownKeys) Keys(context.Context, string) (*discovery.Report, error) {
-	return nil, errors.New("the benchmark looks nothing up")
-}
-func (knownKeys) FindKey(context.Context, string, string) (protocol.FoundKey, error) {
-	return protocol.FoundKey{}, nil
-}
-func (knownKeys) Known(string, string) bool { return true }
-func (knownKeys) Forget(string)             {}
-func (knownKeys) Stats() discovery.Stats    { return discovery.Stats{} }
 
 // serve serves a handler on a loopback port until stop is called.
 func serve(ctx context.Context, handler http.Handler) (address string, stop func() error, err error) {
@@ -53,66 +38,27 @@ func serve(ctx context.Context, handler http.Handler) (address string, stop func
 	}, nil
 }
 
-// serveStore serves the node's API over a store, with keys known and without limits.
-func (w *suite) serveStore(
-	ctx context.Context, o api.Options, keys ...protocol.DomainKey,
-) (address string, stop func() error, err error) {
-	home := benchOrigin()
-	o.Keys, o.Verifier, o.Logger, o.Now = knownKeys{}, w.corpus.verifier(keys...), slog.New(slog.DiscardHandler), time.Now
-	o.Network, o.Domain, o.Origin, o.Requests = string(home.Network), home.Domain, home, api.LogNone
-	node, err := api.New(o)
-	if err != nil {
-		return "", nil, err
-	}
-	return serve(ctx, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s, ok := o.Store.(*store.Store); ok && r.Method == http.MethodGet {
-			_ = s.Refresh() // as a node on a database does; the look-up fails too
-		}
-		node.Handler().ServeHTTP(w, r)
-	}))
-}
-
-// withNode serves the store in dir while use runs.
-func (w *suite) withNode(
-	ctx context.Context, dir string, use func(over *store.Store, address string) error,
-) (err error) {
-	over, err := openStore(dir)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, over.Close()) }()
-	address, stop, err := w.serveStore(ctx, api.Options{Store: over})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, stop()) }()
-	return use(over, address)
-}
-
-// submit sends claims [from, from+n) to the store in dir, one a request, and returns what the
+// submit sends claims [from, from+n) to the node of that name, one a request, and returns what the
 // clients saw.
-func (w *suite) submit(
-	ctx context.Context, dir string, from, n int,
-) (result loadResult, stats store.Stats, err error) {
+func (w *suite) submit(ctx context.Context, name string, from, n int) (result loadResult, err error) {
 	claims, err := w.corpus.claims(ctx, from, from+n)
 	if err != nil {
-		return result, stats, err
+		return result, err
 	}
-	err = w.withNode(ctx, dir, func(over *store.Store, address string) (err error) {
+	raw := documents(claims)
+	err = w.withNode(ctx, name, func(node *wholeNode) (err error) {
 		result, err = profiled(ctx, load{
-			address: address, connections: serveConnections, total: n, want: http.StatusCreated,
-			request: func(i int) []byte { return post("/claims", claims[i].Raw()) },
+			address: node.address, connections: serveConnections, total: n, want: http.StatusCreated,
+			request: func(i int) []byte { return post("/claims", raw[i]) },
 		}.run)
-		stats = over.Stats()
-		w.print("  %d claims a commit", uint64(n)/max(1, stats.Commits))
 		return err
 	})
-	return result, stats, err
+	return result, err
 }
 
 // benchSubmitEmpty measures POST /claims on an empty store.
 func benchSubmitEmpty(ctx context.Context, w *suite) ([]Measurement, error) {
-	result, _, err := w.submit(ctx, filepath.Join(w.dir, "empty"), 0, w.Requests)
+	result, err := w.submit(ctx, "empty", 0, w.Requests)
 	if err != nil {
 		return nil, err
 	}
@@ -127,8 +73,7 @@ func benchSubmitEmpty(ctx context.Context, w *suite) ([]Measurement, error) {
 // benchSubmitHeld measures POST /claims with w.Held claims held, long enough for the indexes to be
 // flushed meanwhile. The limit is the rate with an empty store.
 func benchSubmitHeld(ctx context.Context, w *suite) ([]Measurement, error) {
-	dir, err := w.hold(ctx)
-	if err != nil {
+	if _, err := w.hold(ctx); err != nil {
 		return nil, err
 	}
 	if w.emptyRate == 0 {
@@ -136,11 +81,10 @@ func benchSubmitHeld(ctx context.Context, w *suite) ([]Measurement, error) {
 			return nil, err
 		}
 	}
-	result, stats, err := w.submit(ctx, dir, w.Held, w.Batch)
+	result, err := w.submit(ctx, heldNode, w.Held, w.Batch)
 	if err != nil {
 		return nil, err
 	}
-	w.print("  %d flushes of the indexes, the last in %v", stats.Flushes, stats.LastFlush.Round(time.Millisecond))
 	m := Measurement{
 		Name:  fmt.Sprintf("POST /claims, 64 connections, %d claims held, indexes merging", w.Held),
 		Value: result.rate, Unit: "/s",
@@ -164,18 +108,15 @@ func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Mi
 // benchLookup measures look-ups by claim ID and by subject. The limit is a gin handler that returns
 // such answers from memory.
 func benchLookup(ctx context.Context, w *suite) (all []Measurement, err error) {
-	dir, err := w.hold(ctx)
-	if err != nil {
+	if _, err := w.hold(ctx); err != nil {
 		return nil, err
 	}
 	known, err := w.corpus.claims(ctx, 0, min(5_000, w.Held))
 	if err != nil {
 		return nil, err
 	}
-	err = w.withNode(ctx, dir, func(over *store.Store, address string) error {
-		if err := waitProcessed(ctx, over); err != nil {
-			return err
-		}
+	err = w.withNode(ctx, heldNode, func(node *wholeNode) error {
+		address := node.address
 		lookUp := func(name string, target float64, path func(c *protocol.Claim) string) comparison {
 			return comparison{
 				name: fmt.Sprintf("%s, %d claims held", name, w.Held), address: address, whole: `"claimId":"claim_`,

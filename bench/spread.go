@@ -2,7 +2,6 @@ package bench
 
 import (
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
@@ -47,30 +46,21 @@ func (w *suite) federationOf(
 ) (*cluster.Cluster, error) {
 	c, err := cluster.Start(ctx, cluster.Options{
 		Dir: filepath.Join(w.dir, name), Nodes: nodes, Program: program,
-		// A cluster's nodes forget keys after a second; those on the internet keep them for an
-		// hour.
-		Flags: func(int) []string {
-			return append([]string{
-				"--discovery-max-ttl", "1h", "--discovery-default-ttl", "1h", "--discovery-min-ttl", "1h",
-			}, flags...)
-		},
+		Flags: func(int) []string { return append(keysForAnHour(), flags...) },
 	})
 	if err != nil {
 		return nil, err
 	}
-	err = cluster.UpdatePublished(c.State().Dir, func(p *cluster.Published) error {
-		for d, key := range w.corpus.keys {
-			p.Domain(w.corpus.domain(d)).SetKey(cluster.Key{
-				Public:   protocol.EncodePublicKey(key.Public().(ed25519.PublicKey)),
-				Channels: []protocol.Channel{protocol.DNS, protocol.WellKnown},
-			})
-		}
-		return nil
-	})
-	if err != nil {
+	if err := cluster.UpdatePublished(c.State().Dir, w.corpus.publish); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
+}
+
+// keysForAnHour returns the flags with which nodes keep keys as long as they do on the internet. A
+// cluster's nodes would forget them after a second.
+func keysForAnHour() []string {
+	return []string{"--discovery-max-ttl=1h", "--discovery-default-ttl=1h", "--discovery-min-ttl=1h"}
 }
 
 // benchSpread measures how long it takes until a claim that one node accepted can be read at all

@@ -3,6 +3,7 @@ package bench
 import (
 	"crypto/ed25519"
 	"crypto/sha256"
+	"errors"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -13,17 +14,23 @@ import (
 
 // openStore opens a store as a node does: with a local log, so that each claim gets an entry, a
 // proof and a receipt.
-func openStore(dir string) (*store.Store, error) { return openStoreOn(dir, nil) }
-
-func openStoreOn(dir string, shared *store.SharedOptions) (*store.Store, error) {
+func openStore(dir string) (*store.Store, error) {
 	signer, err := benchSigner()
 	if err != nil {
 		return nil, err
 	}
 	return store.Open(dir, store.Options{
-		Shared: shared,
-		Log:    &store.LogOptions{Origin: benchOrigin(), Signer: signer, SignedFile: dir + ".signed"},
+		Log: &store.LogOptions{Origin: benchOrigin(), Signer: signer, SignedFile: dir + ".signed"},
 	})
+}
+
+// withStore opens the store of a node that is not running, for as long as use runs.
+func (w *suite) withStore(name string, use func(*store.Store) error) error {
+	s, err := openStore(w.storeDir(name))
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(s), s.Close())
 }
 
 func benchSigner() (note.Signer, error) { return translog.NewSigner(benchOrigin().String(), nodeKey()) }

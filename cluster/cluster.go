@@ -63,6 +63,9 @@ func startLimit(nodes int) time.Duration {
 // should run.
 const MaxNodes = 64
 
+// maxLargeNodes is the bound with Options.Large. The nodes' addresses differ only in their last byte.
+const maxLargeNodes = 250
+
 // Options configure Start.
 type Options struct {
 	Dir     string // the cluster's folder; created if missing
@@ -88,6 +91,8 @@ type Options struct {
 	// Idle lists nodes (from 0) that are configured and published, but not started before
 	// Cluster.Start is called for them.
 	Idle []int
+	// Large allows up to 250 nodes instead of MaxNodes, for a machine that has the memory.
+	Large bool
 }
 
 // Cluster is a running cluster. Its methods may be called from several goroutines.
@@ -143,8 +148,12 @@ func (o *Options) complete() error {
 	if o.Nodes == 0 {
 		o.Nodes = 1
 	}
-	if o.Nodes < 1 || o.Nodes > MaxNodes {
-		return fmt.Errorf("a cluster cannot have %d nodes: it has 1 to %d", o.Nodes, MaxNodes)
+	most := MaxNodes
+	if o.Large {
+		most = maxLargeNodes
+	}
+	if o.Nodes < 1 || o.Nodes > most {
+		return fmt.Errorf("a cluster cannot have %d nodes: it has 1 to %d", o.Nodes, most)
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -261,6 +270,10 @@ func (c *Cluster) State() State {
 	return c.snapshot()
 }
 
+// Traffic returns the bytes that have passed between the nodes so far. It includes TLS and gossip,
+// but not the headers of packets.
+func (c *Cluster) Traffic() int64 { return c.links.traffic.Load() }
+
 // Certificate returns a certificate of the cluster's authority for a host name: for tests that play a
 // peer, whose address they publish with UpdatePublished.
 func (c *Cluster) Certificate(host string) (*tls.Certificate, error) {
@@ -332,7 +345,7 @@ func removeStale(ctx context.Context, dir string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, takeOverTimeout)
 	defer cancel()
-	for i := range MaxNodes {
+	for i := range maxLargeNodes {
 		awaitGone(ctx, newNode(dir, i))
 	}
 	return nil

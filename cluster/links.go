@@ -89,6 +89,8 @@ type links struct {
 	n       int
 	pairs   []*link // n × n; [a*n+b] and [b*n+a] are the same one
 	outside *link   // of clients that are no nodes; never cut
+
+	traffic atomic.Int64 // see Cluster.Traffic
 }
 
 func newLinks(n int) *links {

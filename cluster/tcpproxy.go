@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/internal/base/wait"
@@ -211,11 +212,8 @@ type outerConnection interface {
 
 // handshake makes the TLS handshake, if the proxy speaks TLS.
 func (s *stream) handshake(first []byte) (outerConnection, error) {
-	begun := &replayedConn{TCPConn: s.outer, first: first}
+	begun := &replayedConn{TCPConn: s.outer, first: first, traffic: &s.proxy.proxy.links.traffic}
 	if s.proxy.tls == nil {
-		if len(first) == 0 {
-			return s.outer, nil
-		}
 		return begun, nil
 	}
 	outer := tls.Server(begun, s.proxy.tls)
@@ -245,17 +243,26 @@ func (s *stream) dial() (*net.TCPConn, error) {
 	return inner, nil
 }
 
-// replayedConn is a connection whose first bytes were read already.
+// replayedConn is a connection whose first bytes were read already. It counts the bytes that pass.
 type replayedConn struct {
 	*net.TCPConn
-	first []byte
+	first   []byte
+	traffic *atomic.Int64
 }
 
-func (c *replayedConn) Read(into []byte) (int, error) {
+func (c *replayedConn) Read(into []byte) (n int, err error) {
 	if len(c.first) == 0 {
-		return c.TCPConn.Read(into)
+		n, err = c.TCPConn.Read(into)
+	} else {
+		n = copy(into, c.first)
+		c.first = c.first[n:]
 	}
-	n := copy(into, c.first)
-	c.first = c.first[n:]
-	return n, nil
+	c.traffic.Add(int64(n))
+	return n, err
+}
+
+func (c *replayedConn) Write(data []byte) (int, error) {
+	n, err := c.TCPConn.Write(data)
+	c.traffic.Add(int64(n))
+	return n, err
 }

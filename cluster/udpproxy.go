@@ -46,6 +46,7 @@ func (r *udpProxy) run() {
 		if err != nil {
 			continue // an earlier packet was refused: the node is down
 		}
+		r.proxy.links.traffic.Add(int64(n))
 		caller := nodeAt(from.Addr(), r.proxy.links.n)
 		switch now := r.proxy.links.between(caller, r.proxy.node).now.Load(); {
 		case now.cut:

@@ -53,6 +53,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Requests, "requests", options.Requests, "requests in one round of an HTTP case")
 	cmd.Flags().IntVar(&options.Spread, "spread", options.Spread,
 		"claims for measuring the time from one node to all others")
+	cmd.Flags().IntSliceVar(&options.Nodes, "nodes", options.Nodes,
+		"sizes of the federations of the benchmarks spread and traffic-scale")
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
@@ -67,7 +69,8 @@ func NewCommand() *cobra.Command {
 		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks postgres and table")
-	cmd.Flags().StringVar(&options.Against, "against", "", "another build of mir, for the benchmark builds")
+	cmd.Flags().StringVar(&options.Against, "against", "",
+		"another build of mir, for the benchmarks builds and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }

@@ -1,0 +1,171 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/internal/base/wait"
+	"mirnode/internal/format/vindex"
+)
+
+const (
+	// idleIntervals is for how many times Options.Interval an idle federation is watched. By default
+	// that is five minutes, in which every regular exchange but the reading of descriptors takes place.
+	idleIntervals = 1000
+	ageSamples    = 23 // a prime, so that the samples fall at different points of a heartbeat
+	// idleTargetNodes may move idleTargetMB each in an hour, and more nodes proportionally more.
+	idleTargetNodes, idleTargetMB = 24, 6
+	joinPatience                  = 30 * time.Minute
+)
+
+// benchIdleTraffic measures the traffic of real nodes that have nothing to do, and how old their proofs
+// are meanwhile. It includes HTTP, TLS and memberlist, but not DNS or the headers of packets.
+func benchIdleTraffic(ctx context.Context, w *suite) (all []Measurement, _ error) {
+	for _, size := range w.Nodes {
+		sides := w.builds()
+		ours, err := w.watchIdle(ctx, sides[0], size)
+		if err != nil {
+			return nil, err
+		}
+		if w.Against != "" {
+			theirs, err := w.watchIdle(ctx, sides[1], size)
+			if err != nil {
+				return nil, err
+			}
+			for i := range ours {
+				ours[i] = atLeast(ours[i], sides[1].name, theirs[i].Value, 0)
+			}
+		}
+		most := idleTargetMB * max(1, float64(size)/idleTargetNodes)
+		ours[0].Target = fmt.Sprintf("≤ %.0f MB", most)
+		ours[0].Met = ours[0].Value <= most
+		all = append(all, ours...)
+	}
+	return all, nil
+}
+
+// watchIdle runs a federation of one build, and returns its traffic and the ages of its heads.
+func (w *suite) watchIdle(ctx context.Context, b build, size int) (_ []Measurement, err error) {
+	named := threePeersEach(size)
+	c, err := cluster.Start(ctx, cluster.Options{
+		Dir: filepath.Join(w.dir, fmt.Sprint(b.folder, size)), Nodes: size, Program: b.program, Large: true,
+		Flags: func(i int) []string {
+			return append(keysForAnHour(), "--peers-admission=transitive", "--peers-poll-every=10s",
+				"--peers-domains="+strings.Join(named[i], ","))
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, c.Close()) }()
+	nodes, closeIdle, err := clientsOf(c)
+	if err != nil {
+		return nil, err
+	}
+	defer closeIdle()
+	if err := w.joinUp(ctx, c, nodes); err != nil {
+		return nil, err
+	}
+	w.print("  each of %d nodes of %s proves all logs", size, b.name)
+	window := idleIntervals * w.Interval
+	if !wait.For(ctx, window/2) { // checks and cosignatures are still spreading
+		return nil, ctx.Err()
+	}
+	var ages []time.Duration
+	began, before := time.Now(), c.Traffic()
+	for i := 0; i < ageSamples || c.Traffic() == before; i++ {
+		if !wait.For(ctx, window/ageSamples) {
+			return nil, ctx.Err()
+		}
+		sample, err := headAges(ctx, nodes)
+		if err != nil {
+			return nil, err
+		}
+		ages = append(ages, sample...)
+	}
+	// One node sends each byte, and another receives it.
+	moved := 2 * float64(c.Traffic()-before) / float64(size) / time.Since(began).Hours()
+	slices.Sort(ages)
+	name := fmt.Sprintf("%d idle nodes: ", size)
+	return []Measurement{
+		{Name: name + "sent and received by each in an hour", Value: moved / 1e6, Unit: "MB"},
+		{Name: name + "age of a log's proofs, median", Value: share(0.5, ages).Seconds(), Unit: "s", Met: true},
+		{Name: name + "age of a log's proofs, p99", Value: share(0.99, ages).Seconds(), Unit: "s", Met: true},
+	}, nil
+}
+
+// threePeersEach returns the domains that each node names: its neighbours in a ring, and usually one
+// more that is drawn at random. The other logs are relayed.
+func threePeersEach(size int) [][]string {
+	named := make([][]string, size)
+	name := func(node, peer int) {
+		if domain := fmt.Sprintf("node%d.test", peer+1); node != peer && !slices.Contains(named[node], domain) {
+			named[node] = append(named[node], domain)
+		}
+	}
+	drawn := rand.New(rand.NewPCG(1, 0)).Perm(size) //nolint:gosec // the same in every run
+	for i := range size {
+		name(i, (i+1)%size)
+		name(i, (i+size-1)%size)
+		if pair := i ^ 1; pair < size {
+			name(drawn[i], drawn[pair])
+		}
+	}
+	return named
+}
+
+// joinUp gives each log a claim, and waits until every node can prove answers from every log.
+func (w *suite) joinUp(ctx context.Context, c *cluster.Cluster, nodes []*client.Client) error {
+	ctx, cancel := context.WithTimeout(ctx, joinPatience)
+	defer cancel()
+	if err := cluster.UpdatePublished(c.State().Dir, w.corpus.publish); err != nil {
+		return err
+	}
+	claims, err := w.corpus.claims(ctx, 0, len(nodes))
+	if err != nil {
+		return err
+	}
+	for i, node := range nodes {
+		if err := ready(ctx, nodes[i:i+1]); err != nil {
+			return err
+		}
+		if _, err := node.SubmitClaim(ctx, claims[i].Raw()); err != nil {
+			return err
+		}
+	}
+	for {
+		ages, err := headAges(ctx, nodes)
+		if err != nil || len(ages) == len(nodes)*len(nodes) {
+			return err
+		}
+		if !wait.For(ctx, time.Duration(len(nodes))*100*time.Millisecond) {
+			return fmt.Errorf("the nodes have only %d of %d heads: %w", len(ages), len(nodes)*len(nodes), ctx.Err())
+		}
+	}
+}
+
+// headAges returns the age of each index head at each node.
+func headAges(ctx context.Context, nodes []*client.Client) (ages []time.Duration, _ error) {
+	for _, node := range nodes {
+		answer, err := node.IndexHeads(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, listed := range answer.Heads {
+			head, _, err := vindex.ReadHead([]byte(listed.Head))
+			if err != nil {
+				return nil, err
+			}
+			ages = append(ages, time.Since(head.Time))
+		}
+	}
+	return ages, nil
+}
