@@ -4140,6 +4140,10 @@ paths:
         with the checks that mirrors have signed. Logs without a head are left out.
       parameters:
         - {$ref: '#/components/parameters/ProvedLogs'}
+        - name: since
+          in: query
+          schema: {type: string}
+          description: The `next` of an earlier answer, to get only what has changed. It is ignored with `logs`.
       responses:
         '200':
           description: The heads.
@@ -7173,6 +7177,11 @@ components:
               head: {$ref: '#/components/schemas/IndexHead'}
               checks: {$ref: '#/components/schemas/IndexChecks'}
               fault: {type: string, description: A head of the log whose root this node has found to be wrong}
+        renewed:
+          type: object
+          additionalProperties: {type: string}
+          description: The heads of which only the time has changed, from their sixth line on, by origin.
+        next: {type: string, description: The cursor for `since`.}
     IndexedEntries:
       type: object
       required: [entries]
