@@ -105,7 +105,7 @@ func (o *outage) catchUp(ctx context.Context, missed []*protocol.Claim) (time.Du
 			return 0, err
 		}
 	}
-	if err := contenderOf(o.cluster, "the first node").settle(ctx); err != nil {
+	if err := contenderOf(o.cluster.State().Nodes[0], "the first node").settle(ctx); err != nil {
 		return 0, err
 	}
 	if err := o.cluster.Start(ctx, last); err != nil {
