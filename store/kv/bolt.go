@@ -13,13 +13,8 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 )
 
-const (
-	// pageBytes is the page size of new files. An existing file keeps its own.
-	pageBytes = 4096
-	// mapBytes is how much address space a file's memory map takes at once. It costs no memory, and
-	// saves the stop of all readers that growing the map would be.
-	mapBytes = 64 << 30
-)
+// pageBytes is the page size of new files. An existing file keeps its own.
+const pageBytes = 4096
 
 // Bolt is a DB in one bbolt file. It stands between bbolt and damage. bbolt panics on a damaged
 // file, and where it does so while it holds its locks, it holds them for good, and the next caller
@@ -59,6 +54,7 @@ func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 		},
 	}
 	err := Guard(path, func() (err error) {
+		trimPadding(path)
 		if err := prepareFreeList(path, lockTimeout); err != nil {
 			return err
 		}

@@ -16,7 +16,8 @@
 //
 // A query over UDP without an answer is repeated until the resolver's time-out.
 //
-// Without configured resolvers the usable nameservers of resolv.conf are queried.
+// Without configured resolvers the usable nameservers of resolv.conf are queried, or on Windows
+// those of the network adapters.
 //
 // # Answers
 //
@@ -63,7 +64,7 @@ const (
 // Options has the resolvers of a Client and its time-outs.
 type Options struct {
 	Resolvers  []string       // in order of preference; empty: the nameservers of ResolvConf
-	ResolvConf string         // "": /etc/resolv.conf
+	ResolvConf string         // "": the system's resolvers
 	Roots      *x509.CertPool // authorities for tls:// resolvers; nil: the system's
 	TryTimeout time.Duration  // 0: DefaultTryTimeout
 	Timeout    time.Duration  // 0: DefaultTimeout
@@ -132,7 +133,11 @@ func New(o Options) (*Client, error) {
 	}
 	if len(o.Resolvers) == 0 {
 		var err error
-		c.resolvers, err = systemResolvers(o.ResolvConf, o.Logger)
+		if o.ResolvConf == "" {
+			c.resolvers, err = systemResolvers(o.Logger)
+		} else {
+			c.resolvers, err = readResolvConf(o.ResolvConf, o.Logger)
+		}
 		return c, err
 	}
 	sessions := tls.NewLRUClientSessionCache(maxResolvers)

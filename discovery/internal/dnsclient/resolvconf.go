@@ -12,19 +12,14 @@ import (
 )
 
 const (
-	resolvConf = "/etc/resolv.conf"
 	// maxNameservers is the number of nameservers that are used from resolv.conf (MAXNS in
 	// resolv.conf(5)).
 	maxNameservers = 3
 	nameOne        = "name one, such as udp://127.0.0.1:53"
 )
 
-// systemResolvers reads the nameservers of resolv.conf; an empty path means the system's file. It
-// skips unusable ones with a warning.
-func systemResolvers(path string, logger *slog.Logger) ([]resolver, error) {
-	if path == "" {
-		path = resolvConf
-	}
+// readResolvConf reads the nameservers of a resolv.conf. It skips unusable ones with a warning.
+func readResolvConf(path string, logger *slog.Logger) ([]resolver, error) {
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
 	}

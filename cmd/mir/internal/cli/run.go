@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"slices"
 	"syscall"
 
@@ -23,6 +24,9 @@ type Streams struct {
 // Run executes one command line and returns the program's exit code.
 func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
+	if runtime.GOOS == "windows" {
+		ExpandWildcards(root)
+	}
 	var unknown error
 	refuseHelp(root, &unknown)
 	err := root.ExecuteContext(ctx)

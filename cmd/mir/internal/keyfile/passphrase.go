@@ -115,12 +115,17 @@ var errNoTerminal = cli.WithHint("the key needs a passphrase, and there is no te
 // askPassphrase asks on the terminal, even if the standard streams are redirected, and does not
 // echo. On an interrupt it restores the terminal.
 func askPassphrase(ctx context.Context, prompt string) ([]byte, error) {
-	terminal, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
+	keyboard, err := os.OpenFile(terminalInput, os.O_RDWR, 0)
+	if err != nil {
+		return nil, errNoTerminal
+	}
+	defer keyboard.Close() //nolint:errcheck // it is only read
+	terminal, err := os.OpenFile(terminalOutput, os.O_RDWR, 0)
 	if err != nil {
 		return nil, errNoTerminal
 	}
 	defer terminal.Close() //nolint:errcheck // what was written is a prompt
-	fd := int(terminal.Fd())
+	fd := int(keyboard.Fd())
 	before, err := term.GetState(fd)
 	if err != nil {
 		return nil, err
