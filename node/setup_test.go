@@ -32,8 +32,9 @@ func freeAddress(t *testing.T) string {
 }
 
 // startPebble runs Let's Encrypt's test authority, which validates names at the node's port. It sets the
-// node's tls.acme, and returns the root of the certificates that it issues.
-func (network *testNetwork) startPebble(t *testing.T, o *operated) *x509.CertPool {
+// node's tls.acme, and returns the root of the certificates that it issues. If front is not nil, the
+// node's requests pass through it.
+func (network *testNetwork) startPebble(t *testing.T, o *operated, front relay) *x509.CertPool {
 	ca := tlstest.NewCA(t)
 	certificate, key := ca.PEM(t, tlstest.Leaf{IPs: []net.IP{net.IPv4(127, 0, 0, 1)}})
 	c, listen, management := &network.config, freeAddress(t), freeAddress(t)
@@ -56,6 +57,11 @@ func (network *testNetwork) startPebble(t *testing.T, o *operated) *x509.CertPoo
 			return err == nil && connection.Close() == nil
 		})
 	}
+	if front != nil {
+		pair, err := tls.X509KeyPair(certificate, key)
+		o.must(err)
+		c.TLS.ACME = front.start(t, pair, listen, ca.Pool()) + "/dir"
+	}
 	_, root := get(t, client, "https://"+management+"/roots/0")
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(root))
@@ -67,7 +73,7 @@ func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
 	network, s := newTestNetwork(t), newShell(t)
 	c := &network.config
 	c.Listen = freeAddress(t)
-	roots := network.startPebble(t, s.operated)
+	roots := network.startPebble(t, s.operated, nil)
 	serial := func(other string) (found string) {
 		s.until("the node has a certificate other than "+other, func() bool {
 			connection, err := tls.Dial("tcp", c.Listen, &tls.Config{RootCAs: roots, ServerName: "node.test"})

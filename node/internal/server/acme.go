@@ -2,21 +2,14 @@ package server
 
 import (
 	"context"
-	"crypto"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
@@ -28,9 +21,12 @@ import (
 const (
 	// orderTimeout bounds one attempt to get a certificate.
 	orderTimeout = 5 * time.Minute
-	// The pause after a failed attempt doubles from firstRetry to lastRetry, because authorities limit
-	// failed validations.
-	firstRetry, lastRetry = time.Minute, 32 * time.Minute
+	// The pause after a failed attempt grows by retryGrowth from firstRetry to lastRetry. Let's Encrypt
+	// allows five failed validations in an hour, and asks for one attempt a day in the long run.
+	firstRetry, lastRetry = time.Minute, 24 * time.Hour
+	retryGrowth           = 4
+	// maxRetryAfter bounds the pause that an authority can ask for.
+	maxRetryAfter = 7 * 24 * time.Hour
 	// renewalCheck is the pause while the certificate is good.
 	renewalCheck = time.Hour
 )
@@ -42,7 +38,7 @@ const (
 type Authority struct {
 	Directory string // the URL of the authority's directory
 	Host      string // the name to certify
-	Folder    string // keeps the account's key and the certificate
+	Folder    string // keeps the account's key, the certificate and the pending order
 	HTTP      *http.Client
 	Now       func() time.Time
 }
@@ -53,6 +49,7 @@ type ordering struct {
 	challenge atomic.Pointer[tls.Certificate] // answers a validation that is under way (RFC 8737)
 	fault     atomic.Pointer[error]           // of the last attempt
 	retry     chan struct{}                   // capacity 1: the operator wants another attempt now
+	pending   pendingOrder                    // only keepOrdering uses it
 }
 
 // OrderCertificates returns Certificates that Watch gets from an authority, and renews. It sends nothing,
@@ -82,14 +79,17 @@ func (c *Certificates) Doubt() string {
 func (c *Certificates) keepOrdering(ctx context.Context) {
 	o := c.ordering
 	defer o.HTTP.CloseIdleConnections()
+	o.loadPending()
 	for retry := firstRetry; ; {
 		pause := renewalCheck
 		switch err := c.renewIfDue(ctx); {
 		case ctx.Err() != nil:
 			return
 		case err != nil:
-			pause, retry = retry, min(2*retry, lastRetry)
-			o.fault.Store(&err)
+			pause = max(retry, retryAfter(err, o.Now()))
+			retry = min(retryGrowth*retry, c.longestRetry())
+			next := o.Now().Add(pause).UTC().Format(time.DateTime)
+			o.fault.Store(new(fmt.Errorf("%w (the next attempt is at %s UTC)", err, next)))
 			c.logger.Error("cannot get a certificate", "host", o.Host, "error", err, "retry", pause)
 		default:
 			retry = firstRetry
@@ -102,6 +102,31 @@ func (c *Certificates) keepOrdering(ctx context.Context) {
 		case <-time.After(pause):
 		}
 	}
+}
+
+// longestRetry returns the limit of the pause between attempts. It leaves a short-lived certificate
+// about ten attempts in the last third of its lifetime.
+func (c *Certificates) longestRetry() time.Duration {
+	current := c.current.Load()
+	if current == nil {
+		return lastRetry
+	}
+	lifetime := current.pair.Leaf.NotAfter.Sub(current.pair.Leaf.NotBefore)
+	return min(max(lifetime/30, firstRetry), lastRetry)
+}
+
+// retryAfter returns how long the authority has asked the node to wait, or 0 if it has not.
+func retryAfter(err error, now time.Time) time.Duration {
+	refusal, ok := errors.AsType[*acme.Error](err)
+	if !ok {
+		return 0
+	}
+	header := refusal.Header.Get("Retry-After")
+	if date, err := http.ParseTime(header); err == nil {
+		return min(date.Sub(now), maxRetryAfter)
+	}
+	seconds, _ := strconv.ParseInt(header, 10, 32) // anything but a number gives 0
+	return min(time.Duration(seconds)*time.Second, maxRetryAfter)
 }
 
 // renewIfDue orders a certificate if there is none, or if two thirds of its lifetime have passed.
@@ -118,102 +143,16 @@ func (c *Certificates) renewIfDue(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.ordering.pending = pendingOrder{}
 	pair, err := tls.X509KeyPair(text, text)
 	if err != nil {
 		return err
 	}
 	c.current.Store(&loadedCertificate{pair: pair}) // first, so that a full disk cannot let it expire
 	c.logger.Info("got a certificate", "host", c.ordering.Host, "until", pair.Leaf.NotAfter)
-	return atomicfile.WriteFile(c.certFile, text, 0o600)
-}
-
-// order returns a new key and its certificate chain in PEM.
-func (o *ordering) order(ctx context.Context) ([]byte, error) {
-	account, err := o.accountKey()
-	if err != nil {
-		return nil, err
+	if err := atomicfile.WriteFile(c.certFile, text, 0o600); err != nil {
+		return err // the order's file stays, so a restart fetches the same certificate again
 	}
-	client := &acme.Client{Key: account, DirectoryURL: o.Directory, HTTPClient: o.HTTP, UserAgent: "mirnode"}
-	_, err = client.Register(ctx, &acme.Account{}, acme.AcceptTOS)
-	if err != nil && !errors.Is(err, acme.ErrAccountAlreadyExists) {
-		return nil, err
-	}
-	order, err := client.AuthorizeOrder(ctx, acme.DomainIDs(o.Host))
-	if err != nil {
-		return nil, err
-	}
-	for _, address := range order.AuthzURLs {
-		if err := o.validate(ctx, client, address); err != nil {
-			return nil, err
-		}
-	}
-	if _, err := client.WaitOrder(ctx, order.URI); err != nil {
-		return nil, err
-	}
-	key, text, err := newKey()
-	if err != nil {
-		return nil, err
-	}
-	request, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{DNSNames: []string{o.Host}}, key)
-	if err != nil {
-		return nil, err
-	}
-	chain, _, err := client.CreateCertFromOrder(ctx, order, request, true)
-	for _, der := range chain {
-		text = append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
-	}
-	return text, err
-}
-
-// validate proves that the host leads to this node's port 443, unless the authority knows that already.
-func (o *ordering) validate(ctx context.Context, client *acme.Client, address string) error {
-	authorization, err := client.GetAuthorization(ctx, address)
-	if err != nil || authorization.Status == acme.StatusValid {
-		return err
-	}
-	i := slices.IndexFunc(authorization.Challenges, func(c *acme.Challenge) bool { return c.Type == "tls-alpn-01" })
-	if i < 0 {
-		return errors.New("the authority does not offer the challenge tls-alpn-01")
-	}
-	answer, err := client.TLSALPN01ChallengeCert(authorization.Challenges[i].Token, o.Host)
-	if err != nil {
-		return err
-	}
-	o.challenge.Store(&answer)
-	defer o.challenge.Store(nil)
-	if _, err := client.Accept(ctx, authorization.Challenges[i]); err != nil {
-		return err
-	}
-	_, err = client.WaitAuthorization(ctx, address)
-	return err
-}
-
-// accountKey reads the key of the node's account at the authority. An account is free, so a key that is
-// missing or damaged is replaced.
-func (o *ordering) accountKey() (crypto.Signer, error) {
-	path := filepath.Join(o.Folder, "account.key")
-	text, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	if block, _ := pem.Decode(text); block != nil {
-		if key, err := x509.ParseECPrivateKey(block.Bytes); err == nil {
-			return key, nil
-		}
-	}
-	key, text, err := newKey()
-	if err := errors.Join(err, os.MkdirAll(o.Folder, 0o700)); err != nil {
-		return nil, err
-	}
-	return key, atomicfile.WriteFile(path, text, 0o600)
-}
-
-// newKey returns a new P-256 key, also in PEM.
-func newKey() (*ecdsa.PrivateKey, []byte, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, nil, err
-	}
-	der, err := x509.MarshalECPrivateKey(key)
-	return key, pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), err
+	_ = os.Remove(c.ordering.orderFile()) // a file that stays is ignored after orderLifetime
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"time"
 
 	"mirnode/discovery"
 	"mirnode/node/internal/server"
@@ -14,6 +15,10 @@ import (
 
 // maxAuthorityBytes bounds an answer of the certificate authority.
 const maxAuthorityBytes = 1 << 20
+
+// authorityTimeout bounds the wait for one answer. An authority may issue the certificate, and submit
+// it to transparency logs, before it answers.
+const authorityTimeout = time.Minute
 
 // servesHTTPS reports whether the node has a certificate of its own.
 func (c *Config) servesHTTPS() bool { return c.TLS.Cert != "" || c.TLS.ACME != "" }
@@ -50,7 +55,12 @@ func (c Effective) Certificates(logger *slog.Logger) (*server.Certificates, erro
 	if err := errors.Join(err, invalid); err != nil {
 		return nil, err
 	}
-	outside, err := c.NewOutside(logger)
+	config, err := c.DiscoveryConfig(logger)
+	if err != nil {
+		return nil, err
+	}
+	outside, err := discovery.NewPeerClient(config,
+		discovery.PeerOptions{HeaderTimeout: authorityTimeout, StallTimeout: authorityTimeout})
 	if err != nil {
 		return nil, err
 	}
