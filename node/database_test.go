@@ -63,3 +63,21 @@ func TestNamedReplicaDoesNotPreventTheStart(t *testing.T) {
 	p := s.ready(s.process(0, "MIR_STORE_NEVER_PROMOTED=walreceiver,archive"))
 	submit(t, p, claim(t, "shop.test", 0))
 }
+
+func TestReadersAreAnsweredAfterAPromotion(t *testing.T) {
+	s := newShared(t)
+	both := []*child{s.ready(s.process(0)), s.ready(s.process(1))}
+	kept := claim(t, "shop.test", 1)
+	submit(t, both[0], kept)
+	s.pg.PromoteRunning()
+	for _, p := range both {
+		s.awaitText(p.url+"/readyz", "standby does not confirm")
+		s.awaitText(p.url+"/claims/"+kept.ID(), kept.Subject)
+		s.awaitText(p.url+"/assertions?hash="+strings.Repeat("ab", 32), `"assertions":[]`)
+	}
+	s.pg.AddStandby()
+	s.await("a claim is taken", func() bool {
+		status, _, _ := post(t, both[1].url+"/claims", claim(t, "shop.test", 2).Raw())
+		return status/100 == 2
+	})
+}

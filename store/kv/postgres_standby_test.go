@@ -28,7 +28,27 @@ func mentions(err error, text string) bool { return strings.Contains(fmt.Sprint(
 func TestCrashedBackendShowsNoUnconfirmedCommit(t *testing.T) {
 	t.Parallel()
 	pg := pgtest.Start(t)
-	db := connect(t, pg, "a").DB("log", 0)
+	checkUnconfirmedCommitStaysHidden(t, pg, pg.KillStandby, func() { pg.CrashBackend("wait_event = 'SyncRep'") })
+}
+
+func TestPromotedServerShowsNoUnconfirmedCommit(t *testing.T) {
+	t.Parallel()
+	for name, restart := range map[string]func(*pgtest.Pair){
+		"a backend crashes":    func(pg *pgtest.Pair) { pg.CrashBackend("wait_event = 'SyncRep'") },
+		"it is promoted again": (*pgtest.Pair).RestartAndPromote,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pg := pgtest.Start(t)
+			checkUnconfirmedCommitStaysHidden(t, pg, pg.PromoteRunning, func() { restart(pg) })
+		})
+	}
+}
+
+// checkUnconfirmedCommitStaysHidden leaves a commit waiting for the standby, and then restarts the server.
+func checkUnconfirmedCommitStaysHidden(t *testing.T, pg *pgtest.Pair, loseStandby, restart func()) {
+	server := connect(t, pg, "a")
+	db := server.DB("log", 0)
 	mustPut(t, db, "a", "confirmed")
 	read := func() (value string, err error) {
 		err = db.Glance(func(tx kv.Tx) error {
@@ -37,7 +57,11 @@ func TestCrashedBackendShowsNoUnconfirmedCommit(t *testing.T) {
 		})
 		return value, err
 	}
-	pg.KillStandby()
+	loseStandby()
+	eventually(t, "the writer has a connection", func() bool {
+		_, err := server.Lease()
+		return err == nil
+	})
 	done := make(chan error, 1)
 	go func() { done <- put(db, "unconfirmed") }()
 	pg.Await("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
@@ -45,7 +69,7 @@ func TestCrashedBackendShowsNoUnconfirmedCommit(t *testing.T) {
 		t.Fatalf("without a restart, reads must go on: %q, %v", value, err)
 	}
 
-	pg.CrashBackend("wait_event = 'SyncRep'")
+	restart()
 	eventually(t, "reads are refused", func() bool {
 		value, err := read()
 		if err == nil {

@@ -134,14 +134,16 @@ func (p *Pair) Set(name, value string) {
 }
 
 // Await returns when a condition is true on the primary.
-func (p *Pair) Await(condition string) {
+func (p *Pair) Await(condition string) { p.awaitAt(p.plainURL(), condition) }
+
+func (p *Pair) awaitAt(address, condition string) {
 	p.t.Helper()
 	var out []byte
 	for end := time.Now().Add(patience.Scale(time.Minute)); string(out) != "t\n"; {
 		if !wait.For(p.t.Context(), 20*time.Millisecond) || time.Now().After(end) {
 			p.t.Fatalf("%s: %s", condition, out)
 		}
-		out, _ = p.command("psql", "-At", "-c", "SELECT "+condition, p.plainURL()).CombinedOutput()
+		out, _ = p.command("psql", "-At", "-c", "SELECT "+condition, address).CombinedOutput()
 	}
 }
 
@@ -176,6 +178,35 @@ func (p *Pair) Promote() {
 	p.primary = 1 - p.primary
 	p.must(os.Remove(filepath.Join(p.dir, strconv.Itoa(p.primary), "standby.signal")))
 	p.start(p.primary, "-c", "synchronous_standby_names=walreceiver")
+	p.Await("true")
+}
+
+// PromoteRunning kills the primary, and promotes the standby without a restart, as an operator does. Its
+// commits wait.
+func (p *Pair) PromoteRunning() {
+	p.kill(p.primary)
+	p.primary = 1 - p.primary
+	p.promote()
+}
+
+// RestartAndPromote kills the primary, starts it as the standby of a server that is gone, and promotes
+// it again, as a failover manager may.
+func (p *Pair) RestartAndPromote() {
+	p.kill(p.primary)
+	p.must(os.WriteFile(filepath.Join(p.dir, strconv.Itoa(p.primary), "standby.signal"), nil, 0o644)) //nolint:gosec // empty
+	p.start(p.primary, "-c", "primary_conninfo=host="+p.dir+" port=1")
+	p.awaitAt(p.ownURL(), "pg_last_wal_receive_lsn() IS NOT NULL")
+	p.promote()
+}
+
+// ownURL names the primary even while it is in recovery.
+func (p *Pair) ownURL() string {
+	return "postgres:///postgres?user=mir&host=" + p.dir + "&port=" + strconv.Itoa(5430+p.primary)
+}
+
+func (p *Pair) promote() {
+	p.run("psql", "-c", "ALTER SYSTEM SET synchronous_standby_names = walreceiver", "-c", "SELECT pg_reload_conf()",
+		"-c", "SELECT pg_promote()", p.ownURL())
 	p.Await("true")
 }
 

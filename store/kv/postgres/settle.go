@@ -13,8 +13,8 @@ import (
 // A server that has restarted shows the commits that were still waiting for the standby. The same
 // happens after the crash of a single backend, which leaves the server's start time unchanged. So
 // every new connection assumes a restart, and is not used before one more commit has reached the
-// standby. The only exception is a connection that finds an already settled session still running,
-// since no session survives a restart.
+// standby. There are two exceptions: a connection that finds an already settled session still running,
+// since no session survives a restart, and a connection to a standby that has just been promoted.
 
 // sessionID names a row of pg_stat_activity. A process ID alone may be used again.
 const sessionID = `pid || ' ' || extract(epoch FROM backend_start)`
@@ -59,13 +59,31 @@ func (s *Server) settle(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil && !withheld(err) {
 		return err
 	}
-	if !survivor {
+	if !survivor && !isPromotedStandby(ctx, conn) {
 		if err := awaitStandby(ctx, conn); err != nil {
 			return err
 		}
 	}
 	s.settled.add(id)
 	return nil
+}
+
+// promotedQuery asks whether the server has received the end of its replayed WAL from another server.
+// A restart or a crash forgets the position. A former primary that restarts as a standby without
+// receiving anything reports the start of a segment, and segments are multiples of a mebibyte. The
+// last condition excludes settings such as "ANY 2 (a, b, c)", under which one copy is not enough.
+const promotedQuery = `SELECT coalesce(pg_last_wal_receive_lsn() >= pg_last_wal_replay_lsn()
+	AND (pg_last_wal_receive_lsn() - '0/0') % 1048576 <> 0, false)
+	AND coalesce(substring(current_setting('synchronous_standby_names') FROM '(\d+)\s*\('), '1') = '1'`
+
+// isPromotedStandby reports whether the server was promoted and has run ever since. Such a server shows
+// only commits that have reached a standby: the earlier ones have reached the server itself, and its
+// own stay invisible while they wait. Readers therefore need not wait for a new standby. A server that
+// does not answer the question counts as restarted.
+func isPromotedStandby(ctx context.Context, conn *pgx.Conn) bool {
+	var promoted bool
+	err := conn.QueryRow(ctx, promotedQuery).Scan(&promoted)
+	return err == nil && promoted
 }
 
 // awaitStandby commits a change, which waits until the standby has all earlier commits too. Its
