@@ -15,7 +15,7 @@ RUN go mod download
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -tags nomsgpack -o /image/mir ./cmd/mir
 # A new volume inherits its owner from the folder that it is mounted on, so the folders must exist.
-RUN mkdir -p /folders/data /folders/signed /folders/keys /folders/identity /folders/names/node1.test /folders/names/node2.test /folders/names/node3.test
+RUN mkdir -p /folders/tmp /folders/data /folders/signed /folders/keys /folders/identity /folders/names/node1.test /folders/names/node2.test /folders/names/node3.test
 
 FROM scratch
 # The node needs these certificate authorities to verify other domains' web servers.
@@ -26,5 +26,7 @@ USER 65532:65532
 ENV MIR_DATA_DIR=/data MIR_LISTEN=:8080
 EXPOSE 8080
 VOLUME /data
+# `mir restore --dry-run` unpacks a whole backup here, even if the container is read-only.
+VOLUME /tmp
 ENTRYPOINT ["/mir"]
 CMD ["node"]

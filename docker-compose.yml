@@ -12,8 +12,7 @@
 
 # Every service runs as an unprivileged user, in a read-only image without a shell.
 x-service: &service
-  build: .
-  image: mirnode
+  build: . # each service gets its own tag, because parallel builds of one tag can collide
   user: "65532:65532"
   read_only: true
   cap_drop: [ALL]

@@ -8,6 +8,9 @@
 #   docker compose exec node /mir setup
 #   docker compose cp node:/data/node.recovery ~
 #
+# To let people sign files in a browser, give `setup` the flag --accounts, and invite them with
+# `docker compose exec node /mir admin account invite EMAIL`.
+#
 # The node cannot validate DNSSEC through Docker's resolver, so give `setup` one that you trust:
 # --resolver tls://ADDR:853#NAME
 #
@@ -22,6 +25,14 @@
 #   export COMPOSE_FILE=node-compose.yml
 #   sudo chown -R 65532 ~/restore
 #   docker compose run --rm -v ~/restore:/in:ro node restore /in/backup.age --recovery /in/node.recovery
+#   docker compose up --detach
+#
+# To upgrade, read docs/guides/upgrade-a-node.md, and check out the new release. Then make a backup, and
+# replace the container. The data stays in its volume:
+#
+#   docker compose exec node /mir backup /data/backups
+#   docker compose build
+#   docker compose down
 #   docker compose up --detach
 
 services:
@@ -48,6 +59,15 @@ services:
     healthcheck:
       test: [CMD, /mir, status, --json]
       start_period: 60s
+
+# Without IPv6 in this network, Docker would relay all IPv6 readers from one address, and they would share
+# one client's limits. Before Docker Engine 27, also put {"experimental": true, "ip6tables": true} into
+# /etc/docker/daemon.json. If the host has no IPv6, remove this section.
+networks:
+  default:
+    enable_ipv6: true
+    ipam:
+      config: [{ subnet: "fd6d:6972:9c41::/64" }]
 
 volumes:
   data:

@@ -7,8 +7,7 @@
 # Add NETWORK=production to join the real network. Run the operator's commands in either container,
 # as in `docker compose -f postgres-compose.yml exec one /mir status`.
 x-node: &node
-  build: ..
-  image: mirnode
+  build: .. # each service gets its own tag, because parallel builds of one tag can collide
   read_only: true
   cap_drop: [ALL]
   restart: unless-stopped # this also retries until the database is ready

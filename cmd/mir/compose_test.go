@@ -36,7 +36,7 @@ func loadComposeFile(t *testing.T, path string) *types.Project {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files.Environment = types.Mapping{}
+	files.Environment = types.Mapping{"DOMAIN": "node.test"}
 	project, err := loader.LoadWithContext(t.Context(), *files, func(o *loader.Options) { o.SetProjectName("mirnode", true) })
 	if err != nil {
 		t.Fatal(err)
@@ -67,6 +67,22 @@ func TestComposeForOneNode(t *testing.T) {
 	if port := fmt.Sprint(":", service.Ports[0].Target); err != nil || !strings.HasSuffix(config.Listen, port) ||
 		config.DataDir != filepath.Join(volume, "data") || config.TLS.ACME == "" {
 		t.Errorf("the node listens on %s, keeps its data in %s and has %+v (%v)", config.Listen, config.DataDir, config.TLS, err)
+	}
+}
+
+// Compose builds in parallel, and two builds that export one tag can fail with "already exists".
+func TestComposeBuildsNoTagTwice(t *testing.T) {
+	for _, file := range []string{"docker-compose.yml", "deploy/postgres-compose.yml"} {
+		builders := map[string]string{}
+		for name, s := range loadComposeFile(t, filepath.Join(root, file)).Services {
+			if s.Build == nil || s.Image == "" {
+				continue
+			}
+			if other, found := builders[s.Image]; found {
+				t.Errorf("%s: both %s and %s build the tag %s, want at most one", file, other, name, s.Image)
+			}
+			builders[s.Image] = name
+		}
 	}
 }
 

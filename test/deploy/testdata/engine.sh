@@ -8,7 +8,7 @@ ip link set lo up
 export DOCKER_HOST=unix:///run/engine.sock DOCKER_BUILDKIT=0 COMPOSE_PROJECT_NAME=test
 soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 0.2; done; "$@"; }
 compose() { if command -v docker-compose >/dev/null; then docker-compose "$@"; else docker compose "$@"; fi; }
-dockerd --storage-driver vfs --data-root "$PWD/engine" -H $DOCKER_HOST >engine.log 2>&1 &
+dockerd ${ENGINE_FLAGS:-} --storage-driver vfs --data-root "$PWD/engine" -H $DOCKER_HOST >engine.log 2>&1 &
 engine_log=$PWD/engine.log
 trap '[ $? = 0 ] || { set +e; tail "$engine_log"; compose logs --tail 10; }; compose down --volumes -t 1; kill $(jobs -p); wait' EXIT
 soon docker info

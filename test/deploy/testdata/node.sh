@@ -1,4 +1,5 @@
 # Runs deploy/node-compose.yml, in namespaces of its own: node.sh PROGRAM FOLDER.
+ENGINE_FLAGS='--experimental --ip6tables'
 . testdata/engine.sh
 export HOME=$2
 mkdir -p source/deploy
@@ -57,7 +58,7 @@ typed() {
 sudo() { "$@"; }
 cd source/deploy
 mapfile -t commands < <(sed -n 's/^#   //p' node-compose.yml | sed 's/docker compose/typed/')
-test ${#commands[@]} = 10
+test ${#commands[@]} = 14
 line() { for number; do eval "${commands[number - 1]}"; done; }
 at() { fetch --cacert ~/roots.pem "https://node.example$1" "${@:2}"; }
 
@@ -70,9 +71,19 @@ soon at /readyz
 line 4 5
 issuer=$(typed exec node /mir admin issuer new Newsroom | grep -oP 'issuer_\w+' | sed -n 1p)
 backup=$(typed exec node /mir backup /data/backups | grep -o '[^/]*\.age')
+typed exec node /mir restore "/data/backups/$backup" --dry-run
 line 6
 healthy() { docker ps -q -f health=healthy | grep .; }
 soon healthy
+
+# The node sees an IPv6 reader's own address, and not that of Docker's proxy.
+ip address add 2001:db8::1/128 dev lo
+exec 3<>/dev/tcp/2001:db8::1/443
+nsenter --net --target "$(docker inspect -f '{{.State.Pid}}' "$(typed ps -q node)")" ss -Htn | grep -F '[2001:db8::1]'
+exec 3>&-
+
+line 11 12 13 14
+soon at "/issuers/$issuer"
 
 # The host is lost.
 typed down --volumes -t 1
