@@ -50,7 +50,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint fuzz bench simulate soak mutants clean
-.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race
+.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race soak-windows
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -146,7 +146,7 @@ soak: test-program ## run the long versions of the tests, and inject a thousand 
 	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage soak-windows
 
 soak-faults: test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
@@ -164,6 +164,10 @@ soak-programs: test-program
 	$(SOAK_TEST) -run TenOrdinaryYears ./test/federation -decade-seeds 4
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
+
+soak-windows: test-program
+	GOOS=windows GOARCH=amd64 $(RELEASE) -o bin/test/mir.exe ./cmd/mir
+	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -exec $(CURDIR)/scripts/with-wine ./test/windows -exe $(CURDIR)/bin/test/mir.exe
 
 soak-mutants: test-program
 	$(SOAK_TEST) ./conformance/mutants -all
