@@ -97,15 +97,23 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 	return id, owner, invitationsTable.remove(tx, key)
 }
 
+var errHasAccount = refuse(Invalid, "its owner can log in", "this address already has an account")
+
+// parseInvitee returns the address that the operator wants to invite, unless sign-up is closed.
+func (a *Accounts) parseInvitee(text string) (string, error) {
+	email, err := parseAddress(text)
+	if err == nil && a.o.Signup == SignupClosed {
+		return "", refuse(Forbidden, "set accounts.signup to invited", "this node does not allow new accounts")
+	}
+	return email, err
+}
+
 // Invite lets an address sign up, also again, and returns until when. It sends no mail. If a shop's
 // code has admitted the address, its account becomes a full one.
 func (a *Accounts) Invite(email string) (until time.Time, _ error) {
-	email, err := parseAddress(email)
+	email, err := a.parseInvitee(email)
 	if err != nil {
 		return until, err
-	}
-	if a.o.Signup == SignupClosed {
-		return until, refuse(Forbidden, "set accounts.signup to invited", "this node does not allow new accounts")
 	}
 	err = a.db.Update(func(tx kv.Tx) error {
 		id, owner, err := a.find(tx, email)
@@ -114,7 +122,7 @@ func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 			return accountsTable.put(a.keys, tx, id, owner)
 		}
 		if err != nil || id != nil {
-			return cmp.Or[error](err, refuse(Invalid, "its owner can log in", "this address already has an account"))
+			return cmp.Or[error](err, errHasAccount)
 		}
 		return a.invite(tx, email, nil)
 	})
@@ -143,6 +151,6 @@ func (a *Accounts) WithdrawInvitation(email string) error {
 			return errors.Join(err, refuse(NotFound, "`mir admin account invitations` lists them",
 				"this address has not been invited"))
 		}
-		return a.forgetInvitation(tx, key)
+		return errors.Join(a.forgetInvitation(tx, key), a.removeInvitationLinks(tx, strings.TrimSpace(email)))
 	})
 }

@@ -15,6 +15,9 @@
 // for one use within ten minutes, in the browser that asked for it and on the device where it runs.
 // Used elsewhere, it is spent, remembered as an [Event] of the account, and its owner is told by mail.
 //
+// By invitation: [Accounts.InviteByLink] returns a link that the operator passes on. It works once in
+// any browser, and can only create an account, whose owner then adds a passkey.
+//
 // # Mail
 //
 // Links and invitations wait in memory, and are retried for about as long as a link is valid. Security
@@ -70,7 +73,7 @@ type Options struct {
 	Signup  Signup // default SignupClosed
 	// URL is the origin at which people reach the pages, as in https://node.example. Links lead there.
 	URL    string
-	Mailer Mailer
+	Mailer Mailer           // default: none, so people sign up with [Accounts.InviteByLink] and log in with passkeys
 	Logger *slog.Logger     // default: none
 	Now    func() time.Time // default time.Now
 	// Revocations records what is revoked or deleted, so that a restore cannot undo it; may be nil.
@@ -138,7 +141,9 @@ func Open(o Options) (*Accounts, error) {
 		return nil, errors.Join(err, db.Close())
 	}
 	a.queue = newMailQueue(a.courier)
-	a.courier.start(a.runOutbox)
+	if a.SendsMail() {
+		a.courier.start(a.runOutbox)
+	}
 	return a, nil
 }
 

@@ -119,6 +119,12 @@ func openCourier(o *Options, db kv.DB, k *keys) (*courier, error) {
 	if err := c.loadFailure(); err != nil {
 		return nil, err
 	}
+	if server, ok := o.Mailer.(*SMTP); ok {
+		if err := server.CheckSecret(); err != nil { // the operator should not have to wait for the first mail
+			c.log.Error("no email can be sent", "error", err)
+			c.count(err)
+		}
+	}
 	c.closing, c.beginClose = context.WithCancel(context.Background())
 	c.sending, c.abort = context.WithCancel(context.Background())
 	return c, nil

@@ -81,7 +81,7 @@ func (a *Accounts) InviteMember(s *Session, id, email string, role Role) error {
 		o.Invited = append(o.Invited, invitedTo{email, role, now.Add(InvitationLifetime), s.account})
 		return errors.Join(a.invite(tx, email, raw), organisationsTable.put(a.keys, tx, raw, o))
 	})
-	if err != nil {
+	if err != nil || !a.SendsMail() {
 		return err
 	}
 	return a.queue.add(func() (*Mail, error) { return a.invitationMail(email, name), nil })

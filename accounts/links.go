@@ -23,6 +23,8 @@ type link struct {
 	Refused bool `json:"refused,omitempty"`
 	// Offer is the key of the offer whose code came with the request, and may admit a customer.
 	Offer []byte `json:"offer,omitempty"`
+	// Invitation marks a link of InviteByLink, which is bound to no browser and only creates an account.
+	Invitation bool `json:"invitation,omitzero"`
 }
 
 // LinkRequest asks for a link.
@@ -42,6 +44,9 @@ type LinkRequest struct {
 // same whether it may or not, and so is the time that it takes: all else happens afterwards. A refusal
 // of kind TooMany means that too many links were requested for the address, with or without an account.
 func (a *Accounts) RequestLink(r LinkRequest) error {
+	if !a.SendsMail() {
+		return errNoMail
+	}
 	email, err := parseAddress(r.Email)
 	if err != nil {
 		return err
@@ -90,6 +95,9 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 // RequestConfirmation mails a link that confirms a session, for sensitive actions. Confirmations have
 // their own budget, which requests for log-in links do not touch.
 func (a *Accounts) RequestConfirmation(s *Session, nonce string, d Device) error {
+	if !a.SendsMail() {
+		return errNoMail
+	}
 	if err := a.spendMail(s.Email, confirmationPool, s.ID); err != nil {
 		return err
 	}
@@ -154,6 +162,10 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 	err := a.db.Update(func(tx kv.Tx) error {
 		l, err := linksTable.get(a.keys, tx, hashOf(secret))
 		if err != nil {
+			return err
+		}
+		if l != nil && l.Invitation {
+			opened, err = a.useInvitationLink(tx, hashOf(secret), d)
 			return err
 		}
 		if l == nil || !a.o.Now().Before(l.Expires) {

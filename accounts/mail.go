@@ -14,6 +14,12 @@ type Mailer interface {
 	Send(ctx context.Context, m *Mail) error
 }
 
+// SendsMail reports whether the node has a way to send email. Without one, it refuses requests for
+// links, and sends no invitations or security alerts.
+func (a *Accounts) SendsMail() bool { return a.o.Mailer != nil }
+
+var errNoMail = refuse(Forbidden, "use a passkey, or ask the node's operator for help", "this node does not send email")
+
 // linkMail has the link in a line of its own, so that every program makes it one.
 func (a *Accounts) linkMail(l *link, token string, d Device) *Mail {
 	use := "log in"
@@ -53,6 +59,9 @@ your mailbox, and add a passkey to your account.
 // attempt, which counts in [Accounts.MailStatus]. The error is a [*Refusal] for an invalid address, and
 // otherwise describes the failure without any address.
 func (a *Accounts) SendTestMail(ctx context.Context, to string) error {
+	if !a.SendsMail() {
+		return refuse(Forbidden, "set accounts.smtp and accounts.from", "this node has no mail server")
+	}
 	to, err := parseAddress(to)
 	if err != nil {
 		return err

@@ -40,6 +40,9 @@ type storedAlert struct {
 // transaction is committed. The alert survives restarts and outages of the mail server. Alerts that
 // follow each other closely are sent together as one digest.
 func (a *Accounts) alert(tx kv.Tx, account []byte, subject, text string) error {
+	if !a.SendsMail() {
+		return nil
+	}
 	added := &storedAlert{
 		Time:    a.o.Now().UTC(),
 		Subject: untrusted.Printable(subject, maxAlertSubject),

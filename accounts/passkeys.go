@@ -194,7 +194,8 @@ func (a *Accounts) notePasskey(tx kv.Tx, who *person, used *webauthn.Credential)
 
 // BeginNewPasskey asks the browser to make a passkey for a session's account.
 func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
-	if err := a.fresh(s); err != nil {
+	// Without email, a person who has no passkey yet has no way to confirm the session.
+	if err := a.fresh(s); err != nil && a.SendsMail() {
 		return nil, err
 	}
 	var who *person

@@ -43,6 +43,9 @@ type SMTPOptions struct {
 	// TokenCommand is a line for /bin/sh that prints an OAuth 2.0 access token. If it is set, it runs before
 	// each mail, and the log-in uses XOAUTH2 instead of Password and Mechanism.
 	TokenCommand string
+	// PasswordFile replaces Password, and TokenFile replaces TokenCommand. The file is read before each
+	// mail, so its content may change, and a file that cannot be read only delays mail.
+	PasswordFile, TokenFile string
 }
 
 // NewSMTP returns a Mailer. It does not connect yet.
@@ -112,9 +115,15 @@ func (s *SMTP) Send(ctx context.Context, m *Mail) error {
 // connect returns a connection that is encrypted and logged in. Each mechanism gets a new connection,
 // because the library ends one whose log-in was refused.
 func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, error) {
-	if s.o.TokenCommand != "" {
+	if s.o.TokenCommand != "" || s.o.TokenFile != "" {
 		return s.connectWithToken(ctx, client)
 	}
+	password, err := s.password()
+	if err != nil {
+		return nil, err
+	}
+	credentials := s.o
+	credentials.Password = password
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the mail server: %w", err)
@@ -130,7 +139,7 @@ func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, 
 				break
 			}
 		}
-		if err = conn.Auth(m.auth(&s.o)); err == nil {
+		if err = conn.Auth(m.auth(&credentials)); err == nil {
 			s.worked.Store(m)
 			return conn, nil
 		}

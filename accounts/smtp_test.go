@@ -252,4 +252,23 @@ func TestLoggingInWithAToken(t *testing.T) {
 			t.Errorf("%s: the error is %v, want %q and no token", command, err, want)
 		}
 	}
+
+	file := filepath.Join(t.TempDir(), "token")
+	mailer, err := accounts.NewSMTP(accounts.SMTPOptions{
+		Host: "localhost", Port: listener.Addr().(*net.TCPAddr).Port, TLS: true, From: "node@node.test",
+		Username: "node", TokenFile: file, Config: &tls.Config{RootCAs: known, ServerName: "localhost"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"eyJ0.expired", `{"access_token": "eyJ0.good-token"}`, "eyJ0.good-token\r\n"} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		err = mailer.Send(t.Context(), &accounts.Mail{To: "anna@example.org", Subject: "Your link", Text: "a link\n"})
+		good := strings.HasPrefix(text, "eyJ0.good")
+		if (err == nil) != good || err != nil && strings.Contains(err.Error(), "eyJ0") {
+			t.Errorf("with %q in the token file, Send returned %v; want success: %t, and no token", text, err, good)
+		}
+	}
 }

@@ -24,12 +24,12 @@ const (
 // bearerToken matches the form of an access token (RFC 6750, section 2.1).
 var bearerToken = regexp.MustCompile(`^[\w.~+/-]+=*$`)
 
-// connectWithToken connects to the mail server and logs in with XOAUTH2. It runs the token command for
+// connectWithToken connects to the mail server and logs in with XOAUTH2. It gets the token anew for
 // every connection, because access tokens expire. No error contains the token.
 func (s *SMTP) connectWithToken(ctx context.Context, client *mail.Client) (*smtp.Client, error) {
-	token, err := runTokenCommand(ctx, s.o.TokenCommand)
+	token, err := s.token(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the command for the mail server's token %w", err)
+		return nil, err
 	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {

@@ -159,6 +159,7 @@ func useAll(n *node) {
 	_, err = n.Invite("cleo@example.org")
 	must(err)
 	must(n.MailManagers(shop.ID, neverSent, "This alert stays in the outbox."))
+	n.invitesByLink("editor@example.org")
 }
 
 // documents passes every document of a closed accounts.db to visit, opened with the master key.

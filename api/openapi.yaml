@@ -2721,6 +2721,12 @@ paths:
         find. Only the page's button uses it.
       parameters:
         - {name: token, in: query, description: The token from the email., schema: {type: string}}
+        - name: invitation
+          in: query
+          description: |
+            The token of a link that the operator has printed. It works once in any browser, and only
+            creates an account. The page sends it to `POST /auth/magic-link/consume`.
+          schema: {type: string}
       responses:
         '200':
           description: The page.
@@ -2730,7 +2736,18 @@ paths:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
             text/html: {schema: {type: string}}
-        '404': {$ref: '#/components/responses/NoAccounts'}
+        '404':
+          description: The invitation link does not work, or this node does not offer accounts.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            text/html: {schema: {type: string}}
+            application/json:
+              schema: {$ref: '#/components/schemas/Error'}
+              examples:
+                none: {value: {error: this node does not offer accounts}}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -2743,6 +2760,7 @@ paths:
         The answer is the same whether the address has an account, is allowed to create one, or
         neither. If the address can log in, the link is sent to the address as it was typed when the
         account was created. The letters A to Z in an address are not case-sensitive.
+        A node without a mail server answers 403.
 
         The link is valid for ten minutes and can be used once. It works only on the same device and
         in the browser that requested it. The answer gives that browser a cookie with a nonce, which
@@ -6316,7 +6334,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
-            none: {value: {error: this node does not offer accounts, hint: the node's operator can turn accounts on with accounts.url}}
+            none: {value: {error: this node does not offer accounts, hint: "the node's operator can turn accounts on with `mir setup --accounts`, which sets accounts.url"}}
     NoSignUp:
       description: Either nobody is logged in, or the node has no accounts and its operator creates the issuers.
       headers:

@@ -39,6 +39,8 @@ func (s Server) Settings() string {
 	changes := []string{
 		"# domain: node.example", "domain: " + s.Domain, "network: production", "network: " + s.Network,
 		"# publish: {node.example: /etc/mirnode/mir.json}", fmt.Sprintf("publish: {%s: %q}", s.Domain, s.Document),
+		"Set url, signup, smtp and from to let people log in and sign files in a browser.",
+		"`mir setup --accounts` lets people log in. To send them email, set smtp and from.",
 	}
 	const files = "# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}"
 	switch {

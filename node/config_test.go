@@ -145,7 +145,7 @@ func TestRefusedSettings(t *testing.T) {
 			"smtp_username: a, smtp_password_file: p, smtp_auth: md5}", "", "cram-md5"},
 		{"a name at the mail server without a password", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: a@node.example, smtp_username: a}", "",
 			"name the file with the password"},
-		{"accounts without mails", "accounts: {url: 'https://node.example'}", "", "name a mail server"},
+		{"open sign-up without mail", "accounts: {signup: open, url: 'https://node.example'}", "", "need a mail server"},
 		{"mails in clear text", "accounts: {url: 'https://node.example', smtp: 'mail.example:25'}", "", "write smtps://HOST:465"},
 		{"mails from nobody", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example'}", "", "name the sender"},
 		{"accounts for some", "accounts: {url: 'https://node.example', mail_dir: m, signup: friends}", "", "closed, invited, open"},

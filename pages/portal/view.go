@@ -25,6 +25,8 @@ type Person struct {
 
 	Fresh bool // the session was confirmed lately, by a link or a passkey
 	Old   bool // a link confirms it, though the account has passkeys
+	// NoMail is set if the node sends no email, so that only a passkey can confirm the session.
+	NoMail bool
 }
 
 // Account is what the page of an account shows.

@@ -74,9 +74,9 @@ func TestEmptyServer(t *testing.T) {
 		`--keep-unit --link-journal=no --console=passive systemd.run=/pages systemd.show_status=no; cat "$0/out"; grep -qx "all is well" "$0/out"`, root)
 }
 
-// TestTheWayToALiveNodeIsShort counts the commands that come before the guide's first claim.
+// TestTheWayToALiveNodeIsShort counts the commands that come before the guide's first signature.
 func TestTheWayToALiveNodeIsShort(t *testing.T) {
-	steps, _, found := strings.Cut(run(t, "cat", "../../docs/guides/install-a-node.md"), "\n## 4. A first claim")
+	steps, _, found := strings.Cut(run(t, "cat", "../../docs/guides/install-a-node.md"), "\n## 4. Sign something")
 	var commands []string
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)\n```").FindAllStringSubmatch(steps, -1) {
 		commands = append(commands, strings.Split(block[1], "\n")...)

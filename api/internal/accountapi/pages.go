@@ -19,6 +19,7 @@ const (
 	pageLogIn   = "login.html"
 	pageSent    = "sent.html"
 	pageLink    = "link.html"
+	pageJoin    = "join.html"
 	pageAccount = "account.html"
 	pageQueries = "queries.html"
 	pageRefused = "refused.html"
@@ -53,6 +54,11 @@ type logInView struct {
 	Wanted  string // the page that has sent the person here, if any
 	Email   string // as it was typed
 	Refused *refusedPage
+	NoMail  bool // the node sends no email
+}
+
+func (a *API) newLogInView(c *gin.Context) logInView {
+	return logInView{Signup: a.Accounts.Signup(), Wanted: auth.WantedPage(c), NoMail: !a.Accounts.SendsMail()}
 }
 
 // logInPage is GET /login. Who is logged in goes on.
@@ -62,18 +68,21 @@ func (a *API) logInPage(c *gin.Context) error {
 		return nil
 	}
 	auth.Nonce(c) // two tabs that ask at once have the same then
-	return a.WritePage(c, http.StatusOK, pageLogIn, logInView{Signup: a.Accounts.Signup(), Wanted: auth.WantedPage(c)})
+	return a.WritePage(c, http.StatusOK, pageLogIn, a.newLogInView(c))
 }
 
 // logInAgain shows what is wrong beside the address that was typed.
 func (a *API) logInAgain(c *gin.Context, email string, err error) error {
 	status, refused := a.refusal(c, err)
-	return a.WritePage(c, status, pageLogIn, logInView{a.Accounts.Signup(), auth.WantedPage(c), email, refused})
+	view := a.newLogInView(c)
+	view.Email = email
+	view.Refused = refused
+	return a.WritePage(c, status, pageLogIn, view)
 }
 
 // DescribePerson returns what every page shows of the person who is logged in.
 func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
-	p := portal.Person{Session: s, Fresh: a.Accounts.IsFresh(s), Old: a.Accounts.IsOld(s)}
+	p := portal.Person{Session: s, Fresh: a.Accounts.IsFresh(s), Old: a.Accounts.IsOld(s), NoMail: !a.Accounts.SendsMail()}
 	var failed [3]error
 	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
 	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
@@ -148,11 +157,24 @@ func currentFirst(a, b accounts.Session) int {
 // linkPage is GET /auth/link?token=: the page of a link in a mail. It uses no link: programs that scan
 // mails open every link in them. Its button does.
 func (a *API) linkPage(c *gin.Context) error {
+	if token, invited := c.GetQuery("invitation"); invited {
+		return a.joinPage(c, token)
+	}
 	view := struct {
 		Token string
 		Known bool // the browser asked for a link lately
 	}{c.Query("token"), auth.ReadCookie(c, auth.BrowserCookie) != ""}
 	return a.WritePage(c, http.StatusOK, pageLink, view)
+}
+
+// joinPage is GET /auth/link?invitation=. It shows the address, so that nobody is led into an account
+// that was meant for somebody else.
+func (a *API) joinPage(c *gin.Context, token string) error {
+	email, err := a.Accounts.InvitedAddress(token)
+	if err != nil {
+		return a.failPage(c, err)
+	}
+	return a.WritePage(c, http.StatusOK, pageJoin, struct{ Token, Email string }{token, email})
 }
 
 // accountFile is GET /auth/ui/{file}: the scripts and styles of the pages.

@@ -26,7 +26,8 @@ func (a *Authenticator) WithAccounts(h wire.Handler) wire.Handler {
 			return refusal.ErrAccountsSealed
 		}
 		if a.Accounts == nil {
-			return wire.Refuse(http.StatusNotFound, "the node's operator can turn accounts on with accounts.url",
+			return wire.Refuse(http.StatusNotFound,
+				"the node's operator can turn accounts on with `mir setup --accounts`, which sets accounts.url",
 				"this node does not offer accounts")
 		}
 		c.Writer.Header().Del("Access-Control-Allow-Origin")

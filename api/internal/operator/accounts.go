@@ -69,13 +69,24 @@ func readEmail(r *http.Request) (email string, err error) {
 	return email, err
 }
 
+// adminInvite is POST /admin/accounts/invite. At a node that sends no email, a link is the only way to
+// sign up, so the answer has one by default.
 func (a *API) adminInvite(r *http.Request) (any, error) {
-	email, err := readEmail(r)
+	invited := client.Invited{URL: a.Accounts.URL() + "/login"}
+	withLink := !a.Accounts.SendsMail()
+	err := readOrder(r, `{"email":"name@example.org"}`, wire.Shape{
+		{Name: "email", Required: true, Take: wire.TakeText(&invited.Email)},
+		{Name: "link", Take: wire.TakeBool(&withLink)},
+	})
 	if err != nil {
 		return nil, err
 	}
-	until, err := a.Accounts.Invite(email)
-	return client.Invited{Email: email, Expires: until, URL: a.Accounts.URL() + "/login"}, err
+	if withLink {
+		invited.URL, invited.Expires, err = a.Accounts.InviteByLink(invited.Email)
+	} else {
+		invited.Expires, err = a.Accounts.Invite(invited.Email)
+	}
+	return invited, err
 }
 
 func (a *API) adminInvitations(*http.Request) (any, error) {

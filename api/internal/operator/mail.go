@@ -9,7 +9,7 @@ import (
 
 // mailStatus returns nil for a node that sends no mail.
 func (a *API) mailStatus() *client.MailStatus {
-	if a.Accounts == nil {
+	if a.Accounts == nil || !a.Accounts.SendsMail() {
 		return nil
 	}
 	return new(client.MailStatus(a.Accounts.MailStatus()))

@@ -61,7 +61,7 @@ func (l *Links) Invite(
 // warning says why a new customer could not use a code at this node, or returns "".
 func (l *Links) warning() string {
 	switch {
-	case l.Accounts.Signup() == accounts.SignupClosed:
+	case l.Accounts.Signup() == accounts.SignupClosed, !l.Accounts.SendsMail():
 		return "This node does not accept new accounts, so the code works only for people who have an account " +
 			"here or at one of its named peers."
 	case !l.Accounts.MailStatus().FailingSince.IsZero():

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -13,7 +12,6 @@ import (
 	"mirnode/accounts"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/base/textfile"
 )
 
 // AccountsFile returns the file that holds the accounts of a node without a database.
@@ -30,7 +28,7 @@ func (c *Config) checkAccountFiles() error {
 	var err error
 	switch {
 	case c.Accounts.URL != "":
-		_, err = c.effective().Mailer()
+		err = c.checkMailer()
 	case c.Accounts.KeyFile == "": // made beside data_dir once an issuer has events signed
 		return nil
 	}
@@ -38,6 +36,23 @@ func (c *Config) checkAccountFiles() error {
 		err = errors.Join(err, fmt.Errorf("accounts.key_file: %w", keyErr))
 	}
 	return err
+}
+
+// checkMailer also reads the password or the token, without which a node starts but sends no mail.
+func (c *Config) checkMailer() error {
+	mailer, err := c.effective().Mailer()
+	server, ok := mailer.(*accounts.SMTP)
+	if !ok {
+		return err
+	}
+	switch err := server.CheckSecret(); {
+	case err == nil:
+		return nil
+	case c.Accounts.TokenFile != "":
+		return fmt.Errorf("accounts.smtp_token_file: %w", err)
+	default:
+		return fmt.Errorf("accounts.smtp_password_file: %w", err)
+	}
 }
 
 // checkAccountKey checks that the master key is there, or that the first start can write it.
@@ -67,7 +82,7 @@ func (c *Config) checkAccountKey() error {
 	return checkDataDir(folder)
 }
 
-// Mailer returns what sends the mails to people who log in.
+// Mailer returns what sends the mails to people who log in, or nil if the node sends none.
 func (c Effective) Mailer() (accounts.Mailer, error) {
 	a := &c.Accounts
 	if info, err := os.Stat(a.MailDir); err == nil && !info.IsDir() {
@@ -76,22 +91,16 @@ func (c Effective) Mailer() (accounts.Mailer, error) {
 	if a.MailDir != "" {
 		return accounts.Mailbox{Folder: a.MailDir}, nil
 	}
+	if a.SMTP == "" {
+		return nil, nil
+	}
 	o, err := readSMTP(a.SMTP)
 	if err != nil {
 		return nil, fmt.Errorf("accounts.smtp: %w", err)
 	}
 	o.From, o.Username = a.From, a.Username
 	o.Mechanism, o.TokenCommand = a.Mechanism, a.TokenCommand
-	if a.PasswordFile != "" {
-		password, err := textfile.Read(a.PasswordFile, textfile.MaxSmall)
-		if err != nil {
-			return nil, fmt.Errorf("accounts.smtp_password_file: %w", err)
-		}
-		o.Password = string(bytes.TrimRight(password, "\r\n"))
-		if o.Password == "" {
-			return nil, fmt.Errorf("accounts.smtp_password_file: %s is empty", a.PasswordFile)
-		}
-	}
+	o.PasswordFile, o.TokenFile = a.PasswordFile, a.TokenFile
 	authorities, err := pemfile.ReadCertificates(c.Discovery.ExtraCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("discovery.extra_ca_file: %w", err)

@@ -20,6 +20,8 @@ type Accounts struct {
 	Mechanism string
 	// TokenCommand prints an access token with which the node logs in instead of a password.
 	TokenCommand string
+	// TokenFile holds such a token, which another program keeps fresh.
+	TokenFile string
 }
 
 // accountSettings returns the settings of accounts.
@@ -41,6 +43,8 @@ func (c *Config) accountSettings() []Setting {
 		path("accounts.smtp_password_file", "FILE", "a file with the password for the mail server", &a.PasswordFile),
 		text("accounts.smtp_token_command", "COMMAND", "a shell command that prints an OAuth 2.0 access token, with "+
 			"which the node logs in to the mail server by XOAUTH2 instead of a password", &a.TokenCommand),
+		path("accounts.smtp_token_file", "FILE", "a file with an OAuth 2.0 access token for the mail server, which "+
+			"another program keeps fresh; unlike the command, it needs no shell", &a.TokenFile),
 		text("accounts.smtp_auth", "MECHANISM", "how the node logs in to the mail server: "+
 			strings.Join(accounts.Mechanisms(), ", ")+"; auto tries those that the server offers, in this order",
 			&a.Mechanism),
@@ -70,8 +74,9 @@ func (c *Config) checkAccounts() error {
 			fault("accounts.smtp_auth: the node logs in to the mail server only if accounts.smtp_username is set")
 		}
 	}
+	describesSender := a.From+a.Username+a.PasswordFile+a.TokenCommand+a.TokenFile != ""
 	if a.URL == "" {
-		if a.SMTP+a.From+a.Username+a.PasswordFile+a.TokenCommand+a.MailDir != "" || a.Signup != string(accounts.SignupClosed) {
+		if a.SMTP+a.MailDir != "" || describesSender || a.Signup != string(accounts.SignupClosed) {
 			fault("accounts.url: nobody can log in without it: set it, as in https://node.example, or leave the other settings out")
 		}
 		return errors.Join(faults...)
@@ -87,8 +92,9 @@ func (c *Config) checkAccounts() error {
 		fault("accounts.mail_dir: emails are written there and never sent: remove either this setting or accounts.smtp")
 	case a.MailDir != "" && c.Network == Production:
 		fault("accounts.mail_dir: it is only for development: set accounts.smtp instead")
-	case a.MailDir == "" && a.SMTP == "":
-		fault("accounts.smtp: people log in with links in emails: name a mail server, as in smtps://mail.example:465")
+	case a.MailDir == "" && a.SMTP == "" && (describesSender || a.Signup == string(accounts.SignupOpen)):
+		fault("accounts.smtp: open sign-up and the other mail settings need a mail server: name one, as in " +
+			"smtps://mail.example:465")
 	case a.SMTP != "":
 		if _, err := readSMTP(a.SMTP); err != nil {
 			fault("accounts.smtp: %w", err)
@@ -99,13 +105,17 @@ func (c *Config) checkAccounts() error {
 		if a.Username == "" && a.PasswordFile != "" {
 			fault("accounts.smtp_username: name the user whose password is in accounts.smtp_password_file")
 		}
-		if a.Username != "" && a.PasswordFile+a.TokenCommand == "" {
+		if a.Username != "" && a.PasswordFile+a.TokenCommand+a.TokenFile == "" {
 			fault("accounts.smtp_password_file: name the file with the password of accounts.smtp_username")
 		}
 		chosen := cmp.Or(a.Mechanism, accounts.AutoMechanism) != accounts.AutoMechanism
 		if a.TokenCommand != "" && (a.Username == "" || a.PasswordFile != "" || chosen) {
 			fault("accounts.smtp_token_command: set accounts.smtp_username with it, and leave out " +
 				"accounts.smtp_password_file and accounts.smtp_auth")
+		}
+		if a.TokenFile != "" && (a.Username == "" || a.PasswordFile+a.TokenCommand != "" || chosen) {
+			fault("accounts.smtp_token_file: set accounts.smtp_username with it, and leave out " +
+				"accounts.smtp_password_file, accounts.smtp_token_command and accounts.smtp_auth")
 		}
 	}
 	return errors.Join(faults...)

@@ -75,8 +75,8 @@ func (c Effective) CheckRestored() error {
 }
 
 // notRecovered are the settings whose files a recovery file leaves out. An old copy of the first two
-// would do harm, and a certificate would have expired.
-var notRecovered = []string{"origin.signed_file", "ready_file", "tls.cert", "tls.key"}
+// would do harm, and a certificate or a token would have expired.
+var notRecovered = []string{"origin.signed_file", "ready_file", "tls.cert", "tls.key", "accounts.smtp_token_file"}
 
 // Recovery reads the file with these settings and the files that they name, for a recovery file or an
 // encrypted backup. If only some of them can be read, it returns those along with the error.

@@ -83,6 +83,15 @@ publish_node_key() {
 	soon says '\.age$' ls /var/backups/mirnode
 }
 
+# TestTheInstallGuideLeadsToADenial of test/browser goes on from here, with a passkey.
+the_editor_signs_up() {
+	local link
+	link=$(mir admin account invite editor@news.example | grep '^https://node.example/')
+	says editor@news.example curl -fs "$link"
+	curl -fs -c cookies -d "token=${link#*=}" https://node.example/auth/magic-link/consume
+	says 'Public name' curl -fsL -b cookies https://node.example/sign
+}
+
 start_peer() {
 	cp /usr/bin/mir /opt/mir
 	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -97,12 +98,29 @@ func errNoAccount() error {
 }
 
 func newInviteCommand() *cobra.Command {
-	return orderEmail("invite EMAIL",
-		"Allow an email address to sign up within 14 days; you must tell the person yourself", "/invite",
-		func(cmd *cobra.Command, done *client.Invited) error {
-			cli.Note(cmd, "Tell them to sign up at %s by %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
-			return cli.Print(cmd, "invited: %s\n", done.Email)
+	var withLink bool
+	cmd := operate("invite EMAIL", "Allow an email address to sign up within 14 days; you must tell the person yourself",
+		cobra.ExactArgs(1), func(cmd *cobra.Command, operator *cli.Client, args []string) error {
+			request := map[string]any{"email": args[0]}
+			if withLink {
+				request["link"] = true
+			}
+			return cli.Show(operator, http.MethodPost, adminAccounts+"/invite", request,
+				func(done *client.Invited) error { return printInvitation(cmd, done) })
 		})
+	cmd.Flags().BoolVar(&withLink, "link", false, "print a link that creates the account without email, and works "+
+		"once within an hour (the default if the node has no mail server)")
+	return cmd
+}
+
+func printInvitation(cmd *cobra.Command, done *client.Invited) error {
+	if strings.HasSuffix(done.URL, "/login") {
+		cli.Note(cmd, "Tell them to sign up at %s by %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
+		return cli.Print(cmd, "invited: %s\n", done.Email)
+	}
+	cli.Note(cmd, "Send them this link privately, because whoever uses it gets the account. It works once, until %s.",
+		done.Expires.Local().Format("15:04 MST"))
+	return cli.Print(cmd, "invited: %s\n%s\n", done.Email, done.URL)
 }
 
 func newUninviteCommand() *cobra.Command {

@@ -17,8 +17,13 @@ import (
 )
 
 // addToSetting adds a plain value to a list such as peers.domains in a valid file of settings, unless the
-// list has it. The file keeps its comments, its owner and its permissions.
+// list has it.
 func addToSetting(file, group, name, value string) error {
+	return editSettings(file, func(text []byte) ([]byte, error) { return withListItem(text, group, name, value) })
+}
+
+// editSettings replaces the text of a file of settings, which keeps its owner and its permissions.
+func editSettings(file string, edit func(text []byte) ([]byte, error)) error {
 	file, err := filepath.EvalSymlinks(file)
 	if err != nil {
 		return err
@@ -31,7 +36,7 @@ func addToSetting(file, group, name, value string) error {
 	if err != nil {
 		return err
 	}
-	if text, err = withListItem(text, group, name, value); err != nil {
+	if text, err = edit(text); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	if err := atomicfile.WriteFile(file, text, info.Mode().Perm()); err != nil {
@@ -44,12 +49,9 @@ func addToSetting(file, group, name, value string) error {
 // withListItem changes only the line of a list that is written as [a, b]. In any other case the
 // document is written anew, which can change its white space.
 func withListItem(text []byte, group, name, value string) ([]byte, error) {
-	var document yaml.Node
-	if err := yaml.Unmarshal(text, &document); err != nil {
+	document, err := parseSettings(text)
+	if err != nil {
 		return nil, err
-	}
-	if len(document.Content) == 0 || document.Content[0].Kind != yaml.MappingNode {
-		return nil, errors.New("the file has no settings")
 	}
 	list := entryOf(document.Content[0], group+"."+name)
 	if list == nil {
@@ -72,10 +74,48 @@ func withListItem(text []byte, group, name, value string) ([]byte, error) {
 		return insertAfterBracket(text, list, value), nil
 	}
 	list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: value})
+	return encodeSettings(document)
+}
+
+// withValue gives a setting a value. It only inserts a line if the setting is new and its group is
+// written as an indented block. Otherwise the document is written anew, with its comments.
+func withValue(text []byte, group, name, value string) ([]byte, error) {
+	document, err := parseSettings(text)
+	if err != nil {
+		return nil, err
+	}
+	entry := entryOf(document.Content[0], group+"."+name)
+	if entry == nil {
+		block := needEntry(document.Content[0], group)
+		if block.Kind == yaml.MappingNode && block.Style != yaml.FlowStyle && entryOf(block, name) == nil {
+			first := block.Content[0]
+			line := fmt.Sprintf("%s%s: %q\n", strings.Repeat(" ", first.Column-1), name, value)
+			lines := slices.Insert(strings.SplitAfter(string(text), "\n"), first.Line-1, line)
+			return []byte(strings.Join(lines, "")), nil
+		}
+		entry = needEntry(block, name)
+	}
+	*entry = yaml.Node{Kind: yaml.ScalarNode, Value: value, LineComment: entry.LineComment}
+	return encodeSettings(document)
+}
+
+// parseSettings returns a document whose first node is a mapping.
+func parseSettings(text []byte) (*yaml.Node, error) {
+	var document yaml.Node
+	if err := yaml.Unmarshal(text, &document); err != nil {
+		return nil, err
+	}
+	if len(document.Content) == 0 || document.Content[0].Kind != yaml.MappingNode {
+		return nil, errors.New("the file has no settings")
+	}
+	return &document, nil
+}
+
+func encodeSettings(document *yaml.Node) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := yaml.NewEncoder(&out)
 	encoder.SetIndent(2)
-	err := errors.Join(encoder.Encode(&document), encoder.Close())
+	err := errors.Join(encoder.Encode(document), encoder.Close())
 	return out.Bytes(), err
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/accounts"
 	"mirnode/backup"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/configs"
@@ -27,9 +28,15 @@ import (
 // letsEncrypt is the authority of --acme without a URL.
 const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory"
 
+// setupAnswers has what the operator has chosen, with flags or in the interview.
+type setupAnswers struct {
+	configs.Server
+	accounts bool
+}
+
 // NewSetupCommand returns `mir setup`.
 func NewSetupCommand() *cobra.Command {
-	var server configs.Server
+	var server setupAnswers
 	cmd := &cobra.Command{
 		Use:   "setup",
 		Short: "Set up a node on this server, and list what is still missing",
@@ -37,7 +44,7 @@ func NewSetupCommand() *cobra.Command {
 			"any value that you do not give as a flag. It then checks each step towards a live node. You can run\n" +
 			"it again at any time, because it only adds what is missing and updates the recovery file. Its exit\n" +
 			"code is then 1 as long as something is missing.",
-		Example: "  mir setup\n  mir setup --domain node.example --acme --resolver 127.0.0.1",
+		Example: "  mir setup\n  mir setup --domain node.example --acme --resolver 127.0.0.1 --accounts",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
 	}
@@ -53,13 +60,15 @@ func NewSetupCommand() *cobra.Command {
 		"(default: the system's)")
 	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
 	f.StringVar(&server.Dir, "dir", "", "keep everything in this folder, instead of /etc and /var")
+	f.BoolVar(&server.accounts, "accounts", false, "let people whom you invite log in and sign files in a browser; "+
+		"this needs no mail server, and also works for an existing node")
 	f.Bool("recovery", false, "give an existing node a recovery file, and encrypt its backups for that file")
 	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert", "acme")
 	cli.AddConfigFlag(cmd)
 	return cmd
 }
 
-func runSetup(cmd *cobra.Command, server *configs.Server) error {
+func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 	file := cmp.Or(cli.ConfigFile(cmd), cli.ServerConfig)
 	if server.Dir != "" {
 		file = filepath.Join(server.Dir, "node.yaml")
@@ -82,6 +91,12 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 		return err
 	}
 	config, err := loadConfig(cmd)
+	if err == nil && server.accounts && config.Accounts.URL == "" {
+		err = enableAccounts(file, &config)
+		if err == nil && !fresh {
+			cli.Note(cmd, "Turned accounts on in %s. Restart the node, so that people can log in.", file)
+		}
+	}
 	newKey := err == nil && !cli.Exists(config.Expect().KeyPath)
 	if err == nil {
 		err = makeFiles(serviceOf(file), &config)
@@ -97,6 +112,22 @@ func runSetup(cmd *cobra.Command, server *configs.Server) error {
 		return cli.Rejected(nil)
 	}
 	return err
+}
+
+// enableAccounts lets invited people log in at the node's own address. It changes both c and its file.
+func enableAccounts(file string, c *node.Config) error {
+	c.Accounts.URL = cmp.Or(c.PublicURL, "https://"+c.Domain)
+	c.Accounts.Signup = string(accounts.SignupInvited)
+	if err := c.Validate(); err != nil {
+		return err
+	}
+	return editSettings(file, func(text []byte) ([]byte, error) {
+		text, err := withValue(text, "accounts", "signup", c.Accounts.Signup)
+		if err != nil {
+			return nil, err
+		}
+		return withValue(text, "accounts", "url", c.Accounts.URL)
+	})
 }
 
 // prepareRecovery writes or updates the recovery file. A new node gets its master key now, so that the
@@ -124,7 +155,7 @@ func prepareRecovery(cmd *cobra.Command, file string, c *node.Config, fresh bool
 }
 
 // interview asks for what the flags left open, unless they said all that is needed.
-func interview(cmd *cobra.Command, s *configs.Server) {
+func interview(cmd *cobra.Command, s *setupAnswers) {
 	if s.Domain != "" && (s.Proxy || s.Cert+s.ACME != "") {
 		return
 	}
@@ -152,10 +183,15 @@ func interview(cmd *cobra.Command, s *configs.Server) {
 	}
 	ask(&s.Resolver,
 		"The address of a validating resolver (127.0.0.1 for a local unbound; leave empty for the system's)")
+	if !s.accounts {
+		var answer string
+		ask(&answer, "Should people whom you invite be able to log in and sign files in a browser? (y/N)")
+		s.accounts = strings.HasPrefix(strings.ToLower(answer), "y")
+	}
 }
 
 // writeSettings writes only settings that are valid.
-func writeSettings(cmd *cobra.Command, s *configs.Server, file string) (err error) {
+func writeSettings(cmd *cobra.Command, s *setupAnswers, file string) (err error) {
 	if interview(cmd, s); s.Domain == "" || !s.Proxy && s.ACME == "" && (s.Cert == "" || s.Key == "") {
 		return cli.WithHint("an answer is missing", "Give --domain, and one of --acme, --proxy, or --tls-cert with --tls-key.")
 	}

@@ -107,6 +107,18 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	}
 }
 
+// adviceOnAccounts says how a live node gets its first editor.
+func adviceOnAccounts(c *node.Config) string {
+	if c.Accounts.URL == "" {
+		return "Accounts are off, so nobody can sign files in a browser. To turn them on, run: mir setup --accounts"
+	}
+	advice := "To invite somebody to sign files, run: mir admin account invite EMAIL"
+	if c.Accounts.SMTP+c.Accounts.MailDir == "" {
+		advice += "\nThe node has no mail server, so it sends no security alerts, and people log in only with passkeys."
+	}
+	return advice
+}
+
 // printSteps checks them live, and reports whether any is not done.
 func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (missing bool, _ error) {
 	key, err := pemfile.ReadPublicKey(c.Expect().KeyPath)
@@ -138,6 +150,9 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (m
 	}
 	page.Text(map[bool]string{true: "\nThen run this command again.",
 		false: "\nThe node is live. From now on, check it with: mir status"}[missing])
+	if !missing {
+		page.Text(adviceOnAccounts(c))
+	}
 	for _, warning := range c.Warnings() {
 		cli.Note(cmd, "warning: %s", warning)
 	}
