@@ -28,7 +28,7 @@ func (s *Store) Check(ctx context.Context) error {
 
 // Scrub reads everything, mends what needs no peer, and reports the damage that it has found. Records
 // that stay damaged are known from then on, so that mirrors fetch them. An error other than the
-// context's means that a node could not start from the data, and a *CorruptError also ends all writes.
+// context's means that a restore would refuse the data, and a *CorruptError also ends all writes.
 func (s *Store) Scrub(ctx context.Context) (damage.Report, error) {
 	var found scrub.Findings
 	err := s.view(ctx, func(tx kv.Tx) (err error) {
@@ -37,6 +37,9 @@ func (s *Store) Scrub(ctx context.Context) (damage.Report, error) {
 	})
 	for _, seq := range found.Damaged {
 		_, _ = s.db.Record(seq) // which notes the damage, unless the record has been mended meanwhile
+	}
+	for _, span := range found.Lost {
+		s.logs.rebuilt.SetLost(span, true)
 	}
 	for i := range found.Logs {
 		if log := s.logs.numbered(found.Logs[i].Number); log != nil {

@@ -266,6 +266,9 @@ func (t *transaction) appendEntry(kind protocol.Kind, record [32]byte) (envelope
 		t.local.state.Processed++
 	}
 	t.changed = true
+	if err := t.keepSpare(local, p.Index, entry); err != nil {
+		return p, err
+	}
 	return p, kv.Insert(t.local.entries(t), t.numberKey(p.Index), logdb.EncodeEntry(entry))
 }
 
@@ -319,6 +322,11 @@ func (t *transaction) finish() error {
 	}
 	if err := t.writeNote(); err != nil {
 		return err
+	}
+	if t.seq > t.store.lastSeq && t.store.options.Shared == nil {
+		if err := logdb.NoteEnd(t.records, t.seq); err != nil {
+			return err
+		}
 	}
 	counts, meta := &t.store.counts, t.tx.Bucket(dbfile.MetaBucket)
 	if t.erased > 0 {

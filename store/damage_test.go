@@ -139,28 +139,15 @@ func TestADamagedLogIsAnErrorAndNoPanic(t *testing.T) {
 	}
 }
 
-// Damage of more than records ends all writes, and nothing else: what is lost there a backup alone
-// has.
-func TestDamageOfALogsEntries(t *testing.T) {
+// Damage that only a backup repairs ends all writes, and nothing else.
+func TestDamageOfALogsEntriesAndTheirTile(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, withLog(crashOptions))
-	claims := make([]*protocol.Claim, 300)
-	for id := range claims {
-		claims[id] = crashClaim(uint64(id)).claim(t)
-	}
+	claims := crashClaims(t, 300)
 	mustAppend(t, s, claims...)
-	hash := claims[7].RecordHash()
-	spoil(t, filepath.Join(dir, "log.db"), func(data []byte) {
-		for at := 0; ; at++ {
-			next := bytes.Index(data[at:], hash[:])
-			if next < 0 {
-				return
-			}
-			if at += next; data[at-12] != 2 || data[at-11] != 1 { // no envelope
-				clear(data[at/4096*4096:][:4096])
-			}
-		}
-	})
+	tree := treeOf(t, s, home)
+	zeroPagesWith(t, dir, entryAt(t, s, &tree, 7))
+	spoil(t, filepath.Join(dir, "log.db"), overwrite(t, tree.leaves[7][:]))
 	var corrupt *store.CorruptError
 	if _, err := s.Entries(t.Context(), home.String(), 0, 10); !errors.As(err, &corrupt) || corrupt.Record != 0 {
 		t.Errorf("Entries: %v", err)

@@ -3,7 +3,7 @@ package store
 import (
 	"bytes"
 	"context"
-	"encoding/hex"
+	"errors"
 	"fmt"
 
 	"mirnode/protocol"
@@ -114,39 +114,12 @@ func (s *Store) readTree(log *originLog, read func(*logtree.Tree) error) error {
 	t := logtree.New(s.db.Path, trusted, s.logs.rebuilt)
 	err := s.db.Read(func(tx kv.Tx) error {
 		t.Use(tx)
-		if err := read(t); err != nil {
+		err := read(t)
+		if err != nil && !errors.Is(err, logtree.ErrLost) {
 			return &CorruptError{File: s.db.Path, Reason: fmt.Sprintf("the log %s: %v", log.name, err)}
 		}
-		return nil
+		return err
 	})
 	s.writeMended(log, t.Mended())
 	return err
-}
-
-// writeMended has the committer write what was mended, and logs it. It does not wait: what cannot
-// be written now is found again.
-func (s *Store) writeMended(log *originLog, found []logtree.Mended) {
-	if len(found) == 0 {
-		return
-	}
-	r := &request{ctx: noContext, answer: make(chan answer, 1), mirror: true, weight: 1}
-	r.work = func(t *transaction) (refused, failed error) {
-		for _, m := range found {
-			bucket := t.tx.Bucket(m.Bucket).Bucket(log.key())
-			if is := bucket.Get(m.Key); len(is) != len(m.Value) || bytes.Equal(is, m.Value) {
-				continue // it was mended already
-			}
-			if err := bucket.Put(m.Key, m.Value); err != nil {
-				return nil, err
-			}
-			t.changed = true
-			s.logger.Warn("damage in the tree of a log was repaired; check the disk",
-				"log", log.name, "in", string(m.Bucket), "key", hex.EncodeToString(m.Key))
-		}
-		return nil, nil
-	}
-	select {
-	case s.mirrored <- r:
-	default:
-	}
 }

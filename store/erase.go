@@ -13,6 +13,7 @@ import (
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/internal/tally"
+	"mirnode/store/kv"
 )
 
 const (
@@ -166,7 +167,20 @@ func (t *transaction) addTombstone(hash [32]byte, reason string) (refused, faile
 	}
 	t.tombstones++
 	value := encodeTombstone(&ErasedError{At: t.store.options.Now(), Reason: reason})
+	value = logdb.Seal(logdb.TombstonesBucket, hash[:], value)
 	return nil, t.putCounted(t.tx.Bucket(logdb.TombstonesBucket), hash[:], value)
+}
+
+// readTombstone returns the erasure of a record that was not held, or nil. A damaged one still counts.
+func readTombstone(tombstones kv.Bucket, hash []byte) *ErasedError {
+	sealed := tombstones.Get(hash)
+	if sealed == nil {
+		return nil
+	}
+	if erased := decodeTombstone(logdb.UnsealMended(logdb.TombstonesBucket, hash, sealed)); erased != nil {
+		return erased
+	}
+	return &ErasedError{At: time.UnixMilli(0).UTC(), Reason: "the time and the reason are damaged on this node"}
 }
 
 func encodeTombstone(e *ErasedError) []byte {

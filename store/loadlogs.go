@@ -16,7 +16,7 @@ func (s *Store) loadLogs() error {
 		return kv.Each(tx.Bucket(logdb.LogsBucket), func(k, v []byte) error {
 			log, err := s.loadLog(tx, uint32(len(read)+1), k, v)
 			if err != nil {
-				reason := fmt.Sprintf("log %d: %v; %s", len(read)+1, err, logdb.PutBack)
+				reason := fmt.Sprintf("log %d: %v", len(read)+1, err)
 				return &CorruptError{File: s.db.Path, Reason: reason}
 			}
 			read = append(read, log)

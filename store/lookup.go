@@ -142,7 +142,7 @@ func (s *Store) erasedByNotice(hashes [][32]byte) (map[[32]byte]*ErasedError, er
 		}
 		kv.Expect(tombstones, keys...)
 		for _, hash := range hashes {
-			if e := decodeTombstone(tombstones.Get(hash[:])); e != nil {
+			if e := readTombstone(tombstones, hash[:]); e != nil {
 				erased[hash] = e
 			}
 		}
@@ -155,7 +155,7 @@ func (t *transaction) tombstone(hash *[32]byte) (erased *ErasedError, yes bool) 
 	if t.store.logs.tombstones.Load()+uint64(t.tombstones) == 0 {
 		return nil, false
 	}
-	erased = decodeTombstone(t.tx.Bucket(logdb.TombstonesBucket).Get(hash[:]))
+	erased = readTombstone(t.tx.Bucket(logdb.TombstonesBucket), hash[:])
 	return erased, erased != nil
 }
 

@@ -145,6 +145,9 @@ func (s *Store) extend(
 			c := t.change(log)
 			bucket := c.entries(t)
 			for i, e := range encoded {
+				if err := t.keepSpare(log, start+uint64(i), entries[i]); err != nil {
+					return nil, err
+				}
 				if err := bucket.Put(t.numberKey(start+uint64(i)), e); err != nil {
 					return nil, err
 				}

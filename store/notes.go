@@ -25,14 +25,19 @@ func (s *Store) PutNote(ctx context.Context, id [32]byte, note string) error {
 	}
 	return s.submit(ctx, &request{weight: 1, bytes: int64(len(note)),
 		work: func(t *transaction) (refused, failed error) {
-			return t.setCounted(t.tx.Bucket(logdb.NotesBucket), id[:], []byte(note), MaxNotes, "notes")
+			sealed := logdb.Seal(logdb.NotesBucket, id[:], []byte(note))
+			return t.setCounted(t.tx.Bucket(logdb.NotesBucket), id[:], sealed, MaxNotes, "notes")
 		}}).err
 }
 
-// Note returns the note on the assertion whose ID has this hash, "" if there is none.
+// Note returns the note on the assertion whose ID has this hash, "" if there is none. A damaged note
+// is an error.
 func (s *Store) Note(ctx context.Context, id [32]byte) (note string, err error) {
 	err = s.view(ctx, func(tx kv.Tx) error {
-		note = string(tx.Bucket(logdb.NotesBucket).Get(id[:]))
+		sealed := tx.Bucket(logdb.NotesBucket).Get(id[:])
+		if note = string(logdb.UnsealMended(logdb.NotesBucket, id[:], sealed)); note == "" && sealed != nil {
+			return fmt.Errorf("the note on the assertion %x is damaged, and the next start deletes it", id)
+		}
 		return nil
 	})
 	return note, err

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/boltfile"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/logtree"
 	"mirnode/store/kv"
 )
 
@@ -22,6 +24,9 @@ const deriveBatch = 10_000
 // and repairs what it can. It also derives the codes again if an earlier run has found them damaged.
 // Every step can be repeated after a crash.
 func (s *Store) repair() error {
+	if err := s.repairEnds(); err != nil {
+		return err
+	}
 	var spaces []logdb.Space
 	var underived bool
 	look := func(tx kv.Tx) (err error) {
@@ -36,7 +41,7 @@ func (s *Store) repair() error {
 	if err := s.db.Read(look); err != nil || s.options.follower() || !underived && len(spaces) == 0 {
 		return err
 	}
-	if err := s.db.Salvage(); err != nil {
+	if err := salvageLog(s.db, false); err != nil {
 		return err
 	}
 	if err := s.db.Read(look); err != nil {
@@ -53,6 +58,48 @@ func (s *Store) repair() error {
 	return nil
 }
 
+// repairEnds salvages a file that has damage in the pages to which appends write.
+func (s *Store) repairEnds() error {
+	if s.options.Shared != nil {
+		return nil
+	}
+	torn, mended, err := inspectEnds(s.db)
+	if err != nil || !torn && !mended {
+		return err
+	}
+	return salvageLog(s.db, torn)
+}
+
+// inspectEnds reports whether the last page of the records or of a log is damaged, and whether the
+// edge of a log's tree needed a correction, in which case its page may be damaged.
+func inspectEnds(db *logdb.File) (torn, mended bool, _ error) {
+	err := db.Read(func(tx kv.Tx) error {
+		end, err := db.ExtentIn(tx)
+		if err != nil {
+			return err
+		}
+		torn = end.Torn || !logdb.SparesWhole(tx)
+		logs, err := logtree.LoadAll(db.Path, tx)
+		for i := range logs {
+			torn = torn || logs[i].Torn
+			mended = mended || len(logs[i].Mended) > 0
+		}
+		return err
+	})
+	return torn, mended, err
+}
+
+// salvageLog calls [logdb.File.Salvage] with the logs as their signed trees prove them.
+func salvageLog(db *logdb.File, torn bool) error {
+	return db.Salvage(torn, func(tx kv.Tx, add func(boltfile.Item) error) error {
+		logs, err := logtree.LoadAll(db.Path, tx)
+		for i := 0; i < len(logs) && err == nil; i++ {
+			err = logs[i].Copy(db.Path, tx, add)
+		}
+		return err
+	})
+}
+
 func (s *Store) repairSpace(space *logdb.Space) error {
 	if err := space.Err(); err != nil {
 		if s.options.acceptLoss == nil {
@@ -60,7 +107,8 @@ func (s *Store) repairSpace(space *logdb.Space) error {
 		}
 		s.options.acceptLoss(fmt.Sprintf("a part of the state %q", space.Name))
 	}
-	s.logger.Warn("repairing damage in the node's state; check the disk", "space", space.Name)
+	s.logger.Warn("repairing damage in the node's state; check the disk", "space", space.Name,
+		"values_lost", space.Lacking)
 	return s.db.Write(space.Rewrite)
 }
 

@@ -18,6 +18,7 @@ import (
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
+	"mirnode/translog"
 )
 
 // specimen is a closed store with every kind of record, a mirror and some state.
@@ -25,6 +26,10 @@ type specimen struct {
 	files   map[string][]byte
 	records map[[32]byte]protocol.Record // what a peer has
 	right   map[string]string            // the answers
+
+	backup     []byte           // from before the last claims of the local log
+	later      []protocol.Entry // their entries, as a peer has them
+	checkpoint translog.Checkpoint
 }
 
 func newSpecimen(t *testing.T) *specimen {
@@ -34,18 +39,28 @@ func newSpecimen(t *testing.T) *specimen {
 	p := &specimen{files: make(map[string][]byte), records: make(map[[32]byte]protocol.Record)}
 	other := newOtherLog("other.example")
 	other.add(claims(t, 0, 40)...)
-	own := append(everyKind(t), claims(t, 30, 60)...)
+	own := append(everyKind(t), claims(t, 30, 55)...)
 	for _, r := range own {
 		appendRecords(t, s, r)
 	}
 	other.mirror(t, s)
 	other.process(t, s, store.Held)
-	for _, r := range append(own, claims(t, 0, 30)...) {
+	for _, r := range append(own, claims(t, 0, 60)...) {
 		p.records[r.RecordHash()] = r
 	}
 	for i := range 9 {
 		succeed(t, s.PutState(t.Context(), "accounts", fmt.Sprint("issuer ", i), fmt.Appendf(nil, "the API keys of issuer %d", i)))
 	}
+	var archive bytes.Buffer
+	succeed(t, backup.Source{Dir: t.TempDir(), Open: map[string]kv.DB{backup.LogFile: s.DB()}}.Write(&archive))
+	p.backup = archive.Bytes()
+	for _, r := range claims(t, 55, 60) {
+		appendRecords(t, s, r)
+	}
+	local, _ := s.Own()
+	later, err := s.Entries(t.Context(), home.String(), uint64(len(own)), local.Size)
+	succeed(t, err)
+	p.later, p.checkpoint = later, local.Checkpoint
 	p.right = p.ask(t, s)
 	succeed(t, s.FlushIndex(t.Context()), s.Close(), backup.Compact(filepath.Dir(dir))) // so most damage hits data
 	for _, name := range []string{"log.db", "index.db"} {
@@ -119,6 +134,11 @@ func (p *specimen) ask(t *testing.T, s *store.Store) map[string]string {
 	answer("state", err)
 	_, err = s.Visit(ctx, store.Query{Domain: "shop.example.com", Limit: 99}, func(r *store.Record) { note("%x", r.RecordHash) })
 	answer("claims", err)
+	for _, origin := range []protocol.Origin{home, originOf("other.example", 1)} {
+		entries, err := s.Entries(ctx, origin.String(), 0, p.checkpoint.Size)
+		note("%v", entries)
+		answer(origin.String(), err)
+	}
 	for hash, record := range p.records {
 		if a, ok := record.(*protocol.Assertion); ok { // a 404 has no coverage that could qualify it
 			if _, err := s.Assertion(ctx, a.IDHash()); errors.Is(err, store.ErrNotFound) {
@@ -153,6 +173,24 @@ func (p *specimen) heal(t *testing.T, s *store.Store) {
 	for _, one := range damaged {
 		succeed(t, s.Mend(t.Context(), p.records[one.Hash], store.Provenance{}))
 	}
+}
+
+// restore puts the earlier backup in the place of a store, and has the peer return the rest of its log.
+func (p *specimen) restore(t *testing.T, dir string) *store.Store {
+	t.Helper()
+	_, _, err := backup.Restore(t.Context(), bytes.NewReader(p.backup), filepath.Dir(dir), backup.Expect{})
+	succeed(t, err)
+	options := withLog(store.Options{})
+	options.Log.Confirm = true
+	s := open(t, dir, options)
+	start := p.checkpoint.Size - uint64(len(p.later))
+	var outcomes []store.Outcome
+	for i, entry := range p.later {
+		outcomes = append(outcomes, store.Outcome{Index: start + uint64(i), State: store.Held, Record: p.records[entry.Record]})
+	}
+	succeed(t, s.RelearnEntries(t.Context(), start, p.later, p.checkpoint.Root, &p.checkpoint),
+		s.Process(t.Context(), home.String(), start, outcomes))
+	return s
 }
 
 // restoredCopy backs up an open store, and returns the folder of the restored one.
@@ -212,18 +250,24 @@ func TestRandomDamageIsNeverSilent(t *testing.T) {
 				if (backup.Source{Dir: filepath.Dir(dir)}).Write(new(bytes.Buffer)) == nil {
 					t.Errorf("a backup succeeds, although the store fails with: %v", err)
 				}
+				if t.Log(err); !strings.Contains(err.Error(), "`mir restore BACKUP`") {
+					t.Error("the error does not name the command that restores a backup")
+				}
+				p.check(t, p.restore(t, dir), "after the advised restore", false)
 				return
 			}
 			p.heal(t, s)
 			restored, _ := restoredCopy(t, s)
 			p.check(t, open(t, restored, options), "after healing and a restore", false)
 			succeed(t, s.Close(), backup.Compact(filepath.Dir(dir)))
-			p.check(t, open(t, dir, options), "after healing and a compaction", false)
+			s = open(t, dir, options)
+			p.check(t, s, "after healing and a compaction", false)
+			checkReceipt(t, mustAppend(t, s, made{id: 99}.claim(t))[0])
 			healed++
 		})
 	}
-	if t.Logf("%d stores were healed, and %d need a backup", healed, refused); healed < refused {
-		t.Error("want most stores to be healed")
+	if t.Logf("%d stores were healed, and %d need a backup", healed, refused); healed < 5*refused {
+		t.Error("want five in six stores to be healed")
 	}
 }
 

@@ -43,6 +43,8 @@ type Stats struct {
 	Damaged, Lost int
 	// DamageStopsClaims says that new claims are refused, because they may depend on one of those.
 	DamageStopsClaims bool
+	// DamagedSpans is the number of runs of log entries that only a peer can repair: see Store.MendEntries.
+	DamagedSpans int
 }
 
 // Stats returns the store's figures.
@@ -81,6 +83,7 @@ func (s *Store) Stats() Stats {
 	if s.state.Flushing != nil {
 		stats.FlushingClaims = s.state.Flushing.Size()
 	}
+	stats.DamagedSpans = len(s.logs.rebuilt.Lost())
 	return stats
 }
 

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/salvage"
 )
 
 // Tidy prepares the store in the folder dir for compaction. It removes damaged pages, packs the claims
@@ -27,5 +28,19 @@ func Tidy(dir string) error {
 	if err != nil {
 		return logdb.Advised(path, err)
 	}
-	return errors.Join(db.Tidy(), db.Close())
+	torn, _, err := inspectEnds(db)
+	if err == nil {
+		err = salvageLog(db, torn)
+	}
+	if err == nil {
+		err = db.Tidy()
+	}
+	return errors.Join(logdb.Advised(path, err), db.Close())
+}
+
+// SalvageFile copies what can be read of a damaged bbolt file without nested buckets, such as audit.db,
+// into a new file. It leaves out the pairs for which keep returns false. Neither file may be open. The
+// error is a *CorruptError if nothing can be read.
+func SalvageFile(from, to string, keep func(bucket string, key, value []byte) bool) error {
+	return salvage.Flat(from, to, keep)
 }

@@ -33,13 +33,14 @@ type repairState struct {
 func (m *Mirror) repairDamaged(ctx context.Context) error {
 	m.repairs.mu.Lock()
 	defer m.repairs.mu.Unlock()
-	now, damaged := m.now(), m.store.Stats().Damaged
+	now, damaged := m.now(), m.countDamage()
 	if damaged > m.repairs.left {
 		m.repairs.tries = 0
 	} else if damaged == 0 || now.Before(m.repairs.next) {
 		m.repairs.left = damaged
 		return nil
 	}
+	entriesErr := m.repairEntries(ctx) // first, because the entries identify damaged records
 	list, err := m.store.Damaged(ctx, repairBatch)
 	logs := make(map[protocol.Origin][]wanted)
 	for _, one := range list {
@@ -51,9 +52,32 @@ func (m *Mirror) repairDamaged(ctx context.Context) error {
 		}
 	}
 	m.repairs.next = now.Add(backoff(firstRepairWait, 2, m.repairs.tries, maxRepairWait))
-	m.repairs.left = m.store.Stats().Damaged
+	m.repairs.left = m.countDamage()
 	m.repairs.tries++
-	return storeFailure("repairing damaged records", err)
+	return storeFailure("repairing damaged records", errors.Join(entriesErr, err))
+}
+
+func (m *Mirror) countDamage() int {
+	stats := m.store.Stats()
+	return stats.Damaged + stats.DamagedSpans
+}
+
+// repairEntries asks the peers for damaged log entries. The store checks them against the log's tree.
+func (m *Mirror) repairEntries(ctx context.Context) error {
+	bounded, cancel := context.WithTimeout(ctx, retryLogTime)
+	defer cancel()
+	return m.store.MendEntries(ctx, func(log protocol.Origin, start, end uint64, offer func([]protocol.Entry) bool) {
+		home, _ := m.registry.Peer(log.Domain)
+		for _, p := range m.sources(home, log) {
+			call, cancel := context.WithTimeout(bounded, m.limits.CallTimeout/sourcePatience)
+			entries, err := m.remote(p, log, nil).entries(call, start, end)
+			cancel()
+			m.noteInvalid(err)
+			if err == nil && offer(entries) {
+				return
+			}
+		}
+	})
 }
 
 // repair fetches and verifies records that a log names, and stores them again.

@@ -20,18 +20,23 @@ import (
 // damage overwrites a part of each of these claims in a store's file.
 func damage(t *testing.T, dir string, list ...*protocol.Claim) {
 	t.Helper()
+	for _, claim := range list {
+		overwrite(t, dir, traces.Binary(claim.Sig))
+	}
+}
+
+// overwrite damages every copy of a text in a store's file.
+func overwrite(t *testing.T, dir string, text []byte) {
+	t.Helper()
 	path := filepath.Join(dir, "log.db")
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, claim := range list {
-		sig := traces.Binary(claim.Sig)
-		if !bytes.Contains(data, sig) {
-			t.Fatalf("%s is not in the file", claim.ID())
-		}
-		data = bytes.ReplaceAll(data, sig, bytes.Repeat([]byte("x"), len(sig)))
+	if !bytes.Contains(data, text) {
+		t.Fatalf("%x is not in the file", text)
 	}
+	data = bytes.ReplaceAll(data, text, bytes.Repeat([]byte("x"), len(text)))
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -144,4 +149,31 @@ func TestDamagedCheckpointsAreFetchedAgain(t *testing.T) {
 			}
 		})
 	}
+}
+
+// An entry and its record are both damaged, so neither can be made from the other.
+func TestDamagedEntriesAreFetchedFromPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, dir := newWorld(t), t.TempDir()
+		one := w.nodeAt(protocol.Origin{Domain: "node1.test", Network: protocol.Development, Epoch: 1}, dir, true)
+		own := claims(t, 0, 260)
+		one.takes(own...)
+		two := w.node("node2.test")
+		two.takes(claims(t, 260, 261)...)
+		two.pull(one, one.origin)
+		one.pull(two, two.origin)
+		hash := own[3].RecordHash()
+		overwrite(t, dir, hash[:])
+		for range 2 { // the first scrub finds the entry, and the second its record
+			if one.store.Check(t.Context()) == nil {
+				t.Fatal("Check() finds no damage")
+			}
+			if _, _, err := one.mirror.RetryMissing(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := one.store.Check(t.Context()); err != nil {
+			t.Errorf("after the peer was asked, Check() = %v, want no damage", err)
+		}
+	})
 }

@@ -32,6 +32,7 @@ type Bolt struct {
 	closing     bool
 
 	lost    atomic.Bool
+	damaged atomic.Bool
 	size    atomic.Int64 // before the last write
 	written atomic.Int64
 }
@@ -106,7 +107,7 @@ func (b *Bolt) truncated(has, needs int64) error {
 
 // View reads in a transaction.
 func (b *Bolt) View(read func(Tx) error) error {
-	return closedError(Guard(b.path, func() error {
+	return b.outcome(Guard(b.path, func() error {
 		if err := b.usable(); err != nil {
 			return err
 		}
@@ -121,7 +122,7 @@ func (b *Bolt) View(read func(Tx) error) error {
 
 // Begin opens a view that stays open.
 func (b *Bolt) Begin(use func(Tx) error) error {
-	return closedError(Guard(b.path, func() error {
+	return b.outcome(Guard(b.path, func() error {
 		if err := b.usable(); err != nil {
 			return err
 		}
@@ -153,7 +154,7 @@ func (b *Bolt) Update(write func(Tx) error) error {
 			b.lost.Store(true)
 		}
 	}()
-	return closedError(Guard(b.path, func() error {
+	return b.outcome(Guard(b.path, func() error {
 		if err := b.usable(); err != nil {
 			ended = true
 			return err
@@ -217,8 +218,14 @@ func (b *Bolt) usable() error {
 	return &CorruptError{File: b.path, Reason: "neither of its headers is valid"}
 }
 
-// closedError returns ErrClosed for bbolt's own.
-func closedError(err error) error {
+// Damaged reports whether a transaction has met damage since the file was opened.
+func (b *Bolt) Damaged() bool { return b.damaged.Load() }
+
+// outcome notes damage in the error of a transaction, and returns ErrClosed for bbolt's own.
+func (b *Bolt) outcome(err error) error {
+	if corrupt, ok := errors.AsType[*CorruptError](err); ok && corrupt.File == b.path {
+		b.damaged.Store(true)
+	}
 	if errors.Is(err, berrors.ErrDatabaseNotOpen) {
 		return ErrClosed
 	}

@@ -1,7 +1,16 @@
 // Package damage describes what is damaged in a node's data, for the parts that have to say so.
 package damage
 
-import "fmt"
+import (
+	"fmt"
+)
+
+const (
+	// Restore is the advice for damage that only a backup repairs.
+	Restore = "restore the newest backup with `mir restore BACKUP`"
+	// KeptMark follows the name of a damaged file that has been replaced by what could be read of it.
+	KeptMark = ".damaged-"
+)
 
 // Mark is what a store knows about its damage at one moment. The zero value means that it has
 // never found any.
@@ -18,12 +27,14 @@ type Mark struct {
 type Report struct {
 	Records       int `json:"records"`       // damaged records, which a peer can return
 	PrivateClaims int `json:"privateClaims"` // damaged private claims, which only a backup has
+	// Files names the damaged files that a node can do without, which are audit.db and feed.db.
+	Files []string `json:"files,omitempty"`
 	// Harmless describes damage by which nothing is lost, such as a page whose records have been mended.
 	Harmless []string `json:"harmless,omitempty"`
 }
 
 // Lacks reports whether the store lacks something that an earlier copy of it may have.
-func (r Report) Lacks() bool { return r.Records+r.PrivateClaims > 0 }
+func (r Report) Lacks() bool { return r.Records+r.PrivateClaims+len(r.Files) > 0 }
 
 // Lines describes the damage for an operator. It returns nil if there is none.
 func (r Report) Lines() (lines []string) {
@@ -36,6 +47,9 @@ func (r Report) Lines() (lines []string) {
 	}
 	count(r.Records, "record")
 	count(r.PrivateClaims, "private claim")
+	for _, name := range r.Files {
+		lines = append(lines, "a part of "+name+" is damaged")
+	}
 	return append(lines, r.Harmless...)
 }
 

@@ -39,7 +39,11 @@ func (f *File) Upgrade(format Format) error {
 			if done = version == newest; done {
 				return ErrNothingToDo
 			}
-			if err := format.Steps[version+1-format.First](tx); err != nil {
+			err = format.Steps[version+1-format.First](tx)
+			if errors.Is(err, ErrUnfinished) {
+				return nil
+			}
+			if err != nil {
 				return fmt.Errorf("upgrading %s from version %d: %w", f.Path, version, err)
 			}
 			return tx.Bucket(MetaBucket).Put(versionKey, Number(version+1))
@@ -64,7 +68,7 @@ func (f *File) CheckVersion(tx kv.Tx, format Format) (uint64, error) {
 	case version == 0:
 		return 0, &kv.CorruptError{File: f.Path, Reason: "it has no format version"}
 	case version < format.First:
-		return 0, fmt.Errorf("%s has version %d, which no release wrote", f.Path, version)
+		return 0, fmt.Errorf("%s has version %d, %w", f.Path, version, ErrOlderFormat)
 	case version > format.newest():
 		return 0, fmt.Errorf("%w: %s has version %d, but this program supports up to %d",
 			ErrNewerFormat, f.Path, version, format.newest())
@@ -95,3 +99,9 @@ func (f *File) Outdated(format Format) (outdated bool, err error) {
 
 // ErrNothingToDo rolls back a transaction that found nothing to write.
 var ErrNothingToDo = errors.New("nothing to do")
+
+// ErrUnfinished has the work of a [Step] committed, and the step called again. The step notes its progress.
+var ErrUnfinished = errors.New("the step needs another transaction")
+
+// ErrOlderFormat completes the error about a version before the first of a format.
+var ErrOlderFormat = errors.New("which no release wrote")

@@ -51,6 +51,17 @@ func Unseal(bucket, key, sealed []byte) []byte {
 	return sealed[:end]
 }
 
+// UnsealMended is Unseal, but corrects a single changed byte of the value, and returns a copy.
+func UnsealMended(bucket, key, sealed []byte) []byte {
+	if len(sealed) == 0 {
+		return nil
+	}
+	if rightKey, value := unsealMending(bucket, key, sealed); bytes.Equal(rightKey, key) {
+		return value
+	}
+	return nil
+}
+
 // unsealMending is Unseal for a pair in which one byte may have changed. It returns copies.
 func unsealMending(bucket, key, sealed []byte) (rightKey, value []byte) {
 	if len(key)+len(sealed) > maxMendedValue && Unseal(bucket, key, sealed) == nil {
@@ -102,8 +113,7 @@ func sumOfTerms(bucket kv.Bucket) (sum uint64) {
 	return sum
 }
 
-// addChecksums is the step to version 8 of log.db. It leaves the codes as they are, because there may be
-// millions. A value's length shows whether it has a checksum, and a scrub compares all with their records.
+// addChecksums is the step to version 8 of log.db.
 func addChecksums(tx kv.Tx) error {
 	for _, space := range spaces(tx) {
 		bucket := tx.Bucket(StateBucket).Bucket(space)

@@ -97,7 +97,8 @@ func (l *File) Noted(err error) error {
 		l.Damage.mu.Lock()
 		l.Damage.noteFinding()
 		l.Damage.mu.Unlock()
-		l.Damage.logger.Error("read-only: log.db is damaged; restore it from a backup", "why", corrupt.Reason)
+		l.Damage.logger.Error("read-only: log.db is damaged; stop the node and run `mir store compact`, "+
+			"which repairs the file or says that you need a backup", "why", corrupt.Reason)
 	}
 	return err
 }

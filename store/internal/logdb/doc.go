@@ -10,6 +10,7 @@
 //	logs     number of a log, from 1 → its [Header] in JSON
 //	entries  number of a log → a bucket of index (8) → the entry: see [EntryBytes]
 //	tiles    number of a log → a bucket of [TileKey] → hashes of its Merkle tree
+//	spare entries  number of a log, index → a second copy of the entry: see [PutSpareEntry]
 //	mended   sequence → an envelope that replaces the one in records
 //	damaged  sequence → 1 if the index lacks that damaged record too, else 0
 //

@@ -69,7 +69,9 @@ func EachEntry(bucket kv.Bucket, start, end uint64, visit func(index uint64, val
 		if err := visit(next, v); err != nil {
 			return err
 		}
-		next++
+		if next++; next == end {
+			break // the next page may be damaged
+		}
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/format/damage"
 	"mirnode/store/internal/backlog"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
@@ -74,6 +75,9 @@ func Open(path string, options Options) (*File, error) {
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
+	if !l.shared {
+		l.catchUpEnd()
+	}
 	return l, nil
 }
 
@@ -131,9 +135,9 @@ func (l *File) upgrade(follower bool) error {
 
 // Advice for the operator whose log.db lacks records which were answered. Only index.db knows of them.
 const (
-	PutBack    = "stop here and restore the newest complete copy of the folder"
-	acceptLoss = PutBack + ", log.db and " + IndexName + " together. If there is none, remove " + IndexName +
-		" and start again: "
+	PutBack    = damage.Restore
+	acceptLoss = PutBack + ", or put back a copy of log.db and " + IndexName + " together. " +
+		"If there is none, remove " + IndexName + " and start again: "
 )
 
 // openWhole opens log.db, unless its last commit may be missing.
@@ -210,6 +214,7 @@ type Extent struct {
 	Seq                    uint64 // of the last record; 0 when there is none
 	Erased                 uint64
 	Statements, Tombstones uint64
+	Torn                   bool // the last page of records is damaged, so the file must be salvaged before an append
 }
 
 // Extent returns where the file ends now.
@@ -222,7 +227,7 @@ func (l *File) Extent() (end Extent, err error) {
 }
 
 // ExtentIn returns where the file ends in a transaction.
-func (l *File) ExtentIn(tx kv.Tx) (end Extent, _ error) {
+func (l *File) ExtentIn(tx kv.Tx) (end Extent, err error) {
 	if erased := tx.Bucket(dbfile.MetaBucket).Get(ErasedKey); len(erased) == 8 {
 		end.Erased = binary.BigEndian.Uint64(erased)
 	}
@@ -230,16 +235,8 @@ func (l *File) ExtentIn(tx kv.Tx) (end Extent, _ error) {
 		end.Statements = binary.BigEndian.Uint64(statements)
 	}
 	end.Tombstones = tx.Bucket(TombstonesBucket).Sequence()
-	records := tx.Bucket(RecordsBucket)
-	k, v := records.Cursor().Last()
-	if k == nil {
-		return end, nil
-	}
-	if len(k) != 8 || !mayBeLast(records, binary.BigEndian.Uint64(k), v) {
-		return end, &kv.CorruptError{File: l.Path, Reason: "its last record is invalid"}
-	}
-	end.Seq = binary.BigEndian.Uint64(k)
-	return end, nil
+	end.Seq, end.Torn, err = l.lastRecord(tx)
+	return end, err
 }
 
 // mayBeLast reports whether the last key of the records can be believed. If the record is damaged, its key
@@ -271,13 +268,16 @@ func (l *File) Fingerprint() []byte {
 // Backlog returns the quarantined and the missing bodies, as a transaction of this file has them.
 func (l *File) Backlog(tx kv.Tx) backlog.Backlog { return backlog.In(tx, l.Path) }
 
-// Advised adds advice to an error of opening log.db that has none.
+// Advised adds advice to an error of opening or scrubbing log.db that has none.
 func Advised(path string, err error) error {
+	if errors.Is(err, dbfile.ErrNewerFormat) || errors.Is(err, dbfile.ErrOlderFormat) {
+		return fmt.Errorf("%w; if no other version has used the file, it is damaged, so %s", err, PutBack)
+	}
 	corrupt, ok := errors.AsType[*kv.CorruptError](err)
-	if !ok || corrupt.File != path || strings.Contains(corrupt.Reason, PutBack) {
+	if !ok || corrupt.File != path && corrupt.File != Name || strings.Contains(err.Error(), PutBack) {
 		return err
 	}
-	return fmt.Errorf("%w; %s", err, PutBack)
+	return fmt.Errorf("%w; neither the node nor its peers can repair this, so %s", err, PutBack)
 }
 
 // Lacks describes what log.db lacks if it does not have the record with this sequence and hash; ""

@@ -79,7 +79,7 @@ func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, nu
 
 // format is the history of log.db: docs/spec/storage.md names the commit of each version.
 var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
-	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums,
+	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums, sealOlder,
 }}
 
 func createBuckets(tx kv.Tx) error {

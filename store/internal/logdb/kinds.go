@@ -20,6 +20,14 @@ var DeclarationsBucket = []byte("declarations")
 // kindsKey has the kinds of declarations that the entries were processed with, separated by spaces.
 var kindsKey = []byte("kinds")
 
+// kindsSumKey has the checksum of that list, so that a changed byte is not taken for a newer kind.
+var kindsSumKey = []byte("kinds checksum")
+
+func putKinds(meta kv.Bucket, list []byte) error {
+	sum := Seal(dbfile.MetaBucket, kindsKey, list)[len(list):]
+	return errors.Join(meta.Put(kindsKey, list), meta.Put(kindsSumKey, sum))
+}
+
 // TermPrefix returns the 16 bytes with which the keys of a kind's declarations with this term begin.
 func TermPrefix(kind protocol.Kind, term string) []byte {
 	sum := sha256.Sum256([]byte(string(kind) + " " + term))
@@ -53,7 +61,7 @@ func (l *File) learnKinds() error {
 		if err := missSkipped(tx, added...); err != nil {
 			return err
 		}
-		return tx.Bucket(dbfile.MetaBucket).Put(kindsKey, []byte(strings.Join(names, " ")))
+		return putKinds(tx.Bucket(dbfile.MetaBucket), []byte(strings.Join(names, " ")))
 	})
 	if errors.Is(err, dbfile.ErrNothingToDo) {
 		return nil
@@ -64,7 +72,13 @@ func (l *File) learnKinds() error {
 // usedKinds returns the kinds of declarations that the file was used with, if this program knows them all.
 func (l *File) usedKinds(tx kv.Tx) ([]string, error) {
 	meta := tx.Bucket(dbfile.MetaBucket)
-	names := strings.Fields(string(meta.Get(kindsKey)))
+	list := meta.Get(kindsKey)
+	if sum := meta.Get(kindsSumKey); len(sum) == ChecksumBytes && len(list) < maxMendedValue {
+		if mended := UnsealMended(dbfile.MetaBucket, kindsKey, slices.Concat(list, sum)); mended != nil {
+			list = mended
+		}
+	}
+	names := strings.Fields(string(list))
 	for _, name := range names {
 		if !protocol.Kind(name).Declared() {
 			return nil, fmt.Errorf("%w: %s was used with records of the kind %.32q, which this program does not know",

@@ -13,8 +13,12 @@ import (
 	"mirnode/store/internal/boltfile"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
+	"mirnode/store/internal/salvage"
 	"mirnode/store/kv"
 )
+
+// flatBuckets contain no further buckets, and each of their values can be checked.
+var flatBuckets = [][]byte{RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, NotesBucket, sparesBucket}
 
 // DamagedPages returns the damaged pages whose contents have a check of their own, and can be mended.
 // Any other damaged page is a *kv.CorruptError. A database has no pages.
@@ -25,8 +29,8 @@ func (l *File) DamagedPages(ctx context.Context, tx kv.Tx) ([]boltfile.Fault, er
 	}
 	faults, err := view.WalkPages(func(boltfile.Item) error { return ctx.Err() })
 	for _, fault := range faults {
-		mendable := within(fault.Path, 1, RecordsBucket, CodesBucket, DeclarationsBucket) ||
-			within(fault.Path, 2, TilesBucket, StateBucket)
+		mendable := within(fault.Path, 1, flatBuckets...) || within(fault.Path, 1, EntriesBucket, TilesBucket) ||
+			within(fault.Path, 2, StateBucket)
 		if !mendable {
 			return nil, &kv.CorruptError{File: l.Path, Reason: fault.String()}
 		}
@@ -42,15 +46,21 @@ func within(path [][]byte, depth int, buckets ...[]byte) bool {
 // Salvage replaces a file that has damaged pages by a copy of everything that can be read, because
 // bbolt can neither write to such a page nor free it. Damaged records stay damaged. Nothing else may use
 // the file meanwhile, and a crash leaves either the old file or the new one.
-func (l *File) Salvage() error {
+//
+// torn has the file copied even if all pages look whole. copyLogs supplies the entries and the tiles.
+func (l *File) Salvage(torn bool, copyLogs func(kv.Tx, func(boltfile.Item) error) error) error {
+	if l.shared {
+		return nil
+	}
 	var faults []boltfile.Fault
 	err := l.View(func(tx kv.Tx) (err error) {
 		faults, err = l.DamagedPages(context.Background(), tx)
 		return err
 	})
-	if err != nil || len(faults) == 0 {
+	if err != nil || len(faults) == 0 && !torn {
 		return err
 	}
+	l.Damage.logger.Warn("copying log.db without its damaged pages; check the disk")
 	unfinished := l.Path + ".compact"
 	_ = os.Remove(unfinished)   // of an attempt that was killed
 	defer os.Remove(unfinished) //nolint:errcheck // it is gone after a success
@@ -58,9 +68,14 @@ func (l *File) Salvage() error {
 	if err != nil {
 		return err
 	}
-	c := &copier{to: target}
-	err = l.View(func(tx kv.Tx) error { return l.copyReadable(tx, c, faults) })
-	if err := errors.Join(err, c.flush(), target.Close()); err != nil {
+	c := &salvage.Copier{To: target}
+	err = l.View(func(tx kv.Tx) error {
+		if err := l.copyReadable(tx, c, faults); err != nil {
+			return err
+		}
+		return copyLogs(tx, c.Add)
+	})
+	if err := errors.Join(err, c.Flush(), target.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(unfinished, l.Path); err != nil {
@@ -75,14 +90,17 @@ func (l *File) Salvage() error {
 	return errors.Join(dbfile.SyncDir(filepath.Dir(l.Path)), old.Close())
 }
 
-func (l *File) copyReadable(tx kv.Tx, c *copier, faults []boltfile.Fault) error {
+func (l *File) copyReadable(tx kv.Tx, c *salvage.Copier, faults []boltfile.Fault) error {
 	end, err := l.ExtentIn(tx)
 	if err != nil {
 		return err
 	}
 	copied := make([]bool, end.Seq+1)
 	_, err = tx.(boltfile.View).WalkPages(func(item boltfile.Item) error {
-		nested := len(item.Path) > 1 || within(item.Path, 1, RecordsBucket, CodesBucket, DeclarationsBucket)
+		if within(item.Path, 1, EntriesBucket, TilesBucket) {
+			return nil
+		}
+		nested := len(item.Path) > 1 || within(item.Path, 1, flatBuckets...)
 		if item.Bucket && nested { // only damage makes a bucket here
 			return nil
 		}
@@ -93,17 +111,21 @@ func (l *File) copyReadable(tx kv.Tx, c *copier, faults []boltfile.Fault) error 
 			}
 			copied[seq] = true
 		}
-		return c.add(item)
+		return c.Add(item)
 	})
+	lost := 0
 	for seq := uint64(1); seq <= end.Seq && err == nil; seq++ {
 		if !copied[seq] { // what is left of the record may identify it
+			if lost++; lost > maxDamaged {
+				return &kv.CorruptError{File: l.Path, Reason: "too many of its records cannot be read"}
+			}
 			left := l.RawEnvelope(tx, seq)
-			err = c.add(boltfile.Item{Path: [][]byte{RecordsBucket}, Key: dbfile.Number(seq), Value: left})
+			err = c.Add(boltfile.Item{Path: [][]byte{RecordsBucket}, Key: dbfile.Number(seq), Value: left})
 		}
 	}
 	derived := func(f boltfile.Fault) bool { return within(f.Path, 1, CodesBucket, DeclarationsBucket) }
 	if err == nil && slices.ContainsFunc(faults, derived) {
-		err = c.add(boltfile.Item{Path: [][]byte{dbfile.MetaBucket}, Key: DeriveKey, Value: []byte{1}})
+		err = c.Add(boltfile.Item{Path: [][]byte{dbfile.MetaBucket}, Key: DeriveKey, Value: []byte{1}})
 	}
 	return err
 }
@@ -117,48 +139,4 @@ func sealedRecord(item boltfile.Item) uint64 {
 		return seq
 	}
 	return 0
-}
-
-// copier writes items to a DB in transactions of about rewriteBytes.
-type copier struct {
-	to      kv.DB
-	pending []boltfile.Item
-	bytes   int
-}
-
-func (c *copier) add(item boltfile.Item) error {
-	c.pending = append(c.pending, item)
-	if c.bytes += len(item.Key) + len(item.Value); c.bytes < rewriteBytes {
-		return nil
-	}
-	return c.flush()
-}
-
-func (c *copier) flush() error {
-	items := c.pending
-	c.pending, c.bytes = nil, 0
-	return c.to.Update(func(tx kv.Tx) error {
-		for _, item := range items {
-			if err := put(tx, item); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-func put(tx kv.Tx, item boltfile.Item) error {
-	path := item.Path
-	if item.Bucket {
-		path = append(slices.Clip(path), item.Key)
-	}
-	bucket, err := tx.CreateBucket(path...)
-	if err != nil {
-		return err
-	}
-	if item.Bucket {
-		return bucket.SetSequence(item.Sequence)
-	}
-	kv.Ascending(bucket)
-	return bucket.Put(item.Key, item.Value)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirnode/store/internal/boltfile"
+	"mirnode/store/internal/dbfile"
 	"mirnode/store/kv"
 )
 
@@ -19,7 +20,8 @@ var renewedSpaces = []string{
 }
 
 // ErrState means that a value of the state is damaged, and that the node cannot find it out again.
-var ErrState = errors.New("no peer has a copy, so restore a backup, or give it up with `mir store accept-loss`")
+var ErrState = errors.New("no peer has a copy, so " + PutBack +
+	", or give it up with `mir store accept-loss`")
 
 // spaces returns the names of the state's spaces.
 func spaces(tx kv.Tx) (names [][]byte) {
@@ -41,6 +43,7 @@ func spaces(tx kv.Tx) (names [][]byte) {
 // Space is what can be read of a space of the state.
 type Space struct {
 	Name    string
+	outside bool // it is the bucket of notes or of tombstones, which have the form of a space
 	Values  map[string][]byte
 	Damaged bool // the file differs from Values
 	Lacking bool // some values could not be corrected
@@ -48,9 +51,37 @@ type Space struct {
 
 // ReadSpace reads a space, and corrects single changed bytes. A space that does not exist is empty.
 func ReadSpace(tx kv.Tx, name string) Space {
-	s := Space{Name: name, Values: make(map[string][]byte)}
+	return readSpace(tx, Space{Name: name})
+}
+
+func (s *Space) bucket(tx kv.Tx) kv.Bucket {
+	if s.outside {
+		return tx.Bucket([]byte(s.Name))
+	}
+	return tx.Bucket(StateBucket).Bucket([]byte(s.Name))
+}
+
+// allSealed reports whether a counted bucket has all of its values, without keeping them in memory.
+func allSealed(tx kv.Tx, name []byte) (whole bool) {
+	_ = kv.Guard(Name, func() error {
+		var count uint64
+		err := kv.Each(tx.Bucket(name), func(key, value []byte) error {
+			if Unseal(name, key, value) == nil {
+				return ErrState
+			}
+			count++
+			return nil
+		})
+		whole = err == nil && count == tx.Bucket(name).Sequence()
+		return nil
+	})
+	return whole
+}
+
+func readSpace(tx kv.Tx, s Space) Space {
+	s.Values = make(map[string][]byte)
 	unreadable := kv.Guard(Name, func() error {
-		bucket := tx.Bucket(StateBucket).Bucket([]byte(name))
+		bucket := s.bucket(tx)
 		if bucket == nil {
 			return nil
 		}
@@ -83,9 +114,13 @@ func (s *Space) add(key, stored []byte, sealed bool) {
 	s.Values[string(key)] = bytes.Clone(value)
 }
 
+// IsNotes reports whether this is the bucket of notes. Nothing depends on a note, so a start deletes one
+// that it cannot correct.
+func (s *Space) IsNotes() bool { return s.outside && s.Name == string(NotesBucket) }
+
 // Err wraps ErrState if the space lacks a value that the node needs.
 func (s *Space) Err() error {
-	if !s.Lacking || slices.Contains(renewedSpaces, s.Name) {
+	if !s.Lacking || s.IsNotes() || slices.Contains(renewedSpaces, s.Name) {
 		return nil
 	}
 	return fmt.Errorf("a part of the state %.40q in %s is damaged; %w", s.Name, Name, ErrState)
@@ -97,12 +132,7 @@ func StateValue(tx kv.Tx, space, key string) []byte {
 	if bucket == nil {
 		return nil
 	}
-	sealed := bucket.Get([]byte(key))
-	if sealed == nil {
-		return nil
-	}
-	_, value := unsealMending([]byte(space), []byte(key), sealed)
-	return value
+	return UnsealMended([]byte(space), []byte(key), bucket.Get([]byte(key)))
 }
 
 // DamagedSpaces reads the whole state, and returns the spaces with damage. The error means that the
@@ -119,15 +149,17 @@ func (l *File) DamagedSpaces(tx kv.Tx) (damaged []Space, _ error) {
 			damaged = append(damaged, space)
 		}
 	}
+	for _, name := range [][]byte{TombstonesBucket, NotesBucket} {
+		if dbfile.Version(tx) >= sealedVersion && !allSealed(tx, name) {
+			damaged = append(damaged, readSpace(tx, Space{Name: string(name), outside: true}))
+		}
+	}
 	return damaged, nil
 }
 
 // Rewrite replaces a space by the values that could be read. Its pages must be whole.
 func (s *Space) Rewrite(tx kv.Tx) error {
-	bucket, err := tx.CreateBucket(StateBucket, []byte(s.Name))
-	if err != nil {
-		return err
-	}
+	bucket := s.bucket(tx)
 	if _, err := DeleteKeys(bucket, -1); err != nil {
 		return err
 	}

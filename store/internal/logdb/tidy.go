@@ -12,16 +12,13 @@ import (
 // rewriteBytes is how much one transaction of Tidy reads.
 const rewriteBytes = 4 << 20
 
-// Tidy removes damaged pages, and packs the claims that are stored as text. It also moves mended records
+// Tidy packs the claims that a salvaged file has stored as text. It also moves mended records
 // back to their places, whose damaged bytes could otherwise outlive an erasure. It leaves records that
 // are still damaged as they are.
 //
 // Nothing else may use the file meanwhile. Each transaction leaves the same records readable, so a
 // call that was interrupted can be repeated.
 func (l *File) Tidy() error {
-	if err := l.Salvage(); err != nil {
-		return err
-	}
 	if err := l.Write(returnMended); err != nil {
 		return err
 	}

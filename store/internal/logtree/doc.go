@@ -9,11 +9,11 @@
 //
 // # Use
 //
-// At the start, [ReadEdge] reads the right edge and checks it against the signed root. From then on
+// At the start, [Load] reads the right edge and checks it against the signed root. From then on
 // the edge is in memory, and a [Tree] checks each tile against the one above it, and each entry
 // against its tile.
 //
 // A damaged tile is computed again from the entries. A damaged entry is corrected by its hash in the
-// tiles, or made again from its record. The package writes nothing: it returns each correction as a
-// [Mended] value, which the caller stores.
+// tiles, or taken from its spare copy, its record or a peer. The package writes nothing: it returns each
+// correction as a [Mended] value, which the caller stores.
 package logtree

@@ -3,32 +3,24 @@ package logtree
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 
-	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )
 
-// ReadEdge returns the right edge of a tree of this size, from the log's buckets of entries and tiles,
-// and the damaged values that it corrected. root is the signed root, or nil if no checkpoint has this
-// size. It fails if the file cannot be made to match the root. path names the file in errors.
-func ReadEdge(
-	path string, entries, tiles kv.Bucket, size uint64, root []byte,
-) (translog.PartialTiles, []Mended, error) {
-	e := rightEdge{file: tilesIn{entries, tiles, size}, path: path, root: root}
-	edge, err := e.read()
-	return edge, e.mended, err
-}
-
 // rightEdge reads the partial tiles of a tree at the start. What is read of the tree later is
 // checked against them.
 type rightEdge struct {
+	tx     kv.Tx
+	log    uint32
 	file   tilesIn
 	path   string // of the file
 	root   []byte // the signed root of the tree; nil if no checkpoint has this size
 	mended []Mended
+	torn   bool // a page of the last entries is damaged
 
 	values [][]byte // entries of the last tile of the lowest level, as they are in the file
 	leaves []byte   // and their hashes
@@ -50,30 +42,70 @@ func (e *rightEdge) ReadTile(ctx context.Context, tile translog.Tile) (hashes []
 // entries. A damaged entry among the last ones is found by the root itself.
 func (e *rightEdge) read() (translog.PartialTiles, error) {
 	size := e.file.size
-	err := logdb.EachEntry(e.file.entries, size-size%translog.TileWidth, size, func(_ uint64, value []byte) error {
-		var leaf translog.Hash
-		if entry, ok := logdb.DecodeEntry(value); ok {
-			leaf = Leaf(entry)
-		}
-		e.values, e.leaves = append(e.values, bytes.Clone(value)), append(e.leaves, leaf[:]...)
-		return nil
-	})
-	if err != nil {
-		return translog.PartialTiles{}, err
+	values, inOrder := storedEntries(e.file.entries, size-size%translog.TileWidth, size)
+	if !inOrder && e.root == nil {
+		return translog.PartialTiles{}, errors.New("its last entries are damaged")
 	}
+	e.torn = !inOrder
+	e.use(values)
 	partialTiles, err := translog.ReadPartialTiles(context.Background(), e, size)
 	if err == nil && e.fits(&partialTiles) {
 		return partialTiles, nil
 	}
-	rebuilt, failed := translog.ReadPartialTiles(context.Background(), entryTiles{e.file.entries}, size)
+	var rebuilt translog.PartialTiles
+	failed := kv.Guard(e.path, func() (err error) {
+		rebuilt, err = translog.ReadPartialTiles(context.Background(), entryTiles{e.file.entries}, size)
+		return err
+	})
 	if failed == nil && (e.root == nil || e.fits(&rebuilt)) {
 		e.remember(&partialTiles, &rebuilt)
 		return rebuilt, nil
 	}
-	if err == nil && e.root != nil && e.mendEntry() {
+	if err == nil && e.root != nil && (e.deriveEntries() || inOrder && e.mendEntry()) {
 		return translog.ReadPartialTiles(context.Background(), e, size)
 	}
 	return partialTiles, fmt.Errorf("its tree of %d entries does not match its checkpoint", size)
+}
+
+// use takes these values as the entries of the last tile.
+func (e *rightEdge) use(values [][]byte) {
+	e.values = values
+	e.leaves = nil
+	for _, value := range values {
+		var leaf translog.Hash
+		if entry, ok := logdb.DecodeEntry(value); ok {
+			leaf = Leaf(entry)
+		}
+		e.leaves = append(e.leaves, leaf[:]...)
+	}
+}
+
+// deriveEntries replaces the last entries by what their spare copies and their records say, if the tree
+// then has the signed root.
+func (e *rightEdge) deriveEntries() bool {
+	stored := e.values
+	first := e.file.size - uint64(len(stored))
+	derived := logdb.EntriesOfRecords(e.tx, e.log, first, e.file.size)
+	var mended []Mended
+	for i := range derived {
+		index := first + uint64(i)
+		if spare := logdb.SpareEntry(e.tx, e.log, index); spare != nil {
+			derived[i] = spare
+		}
+		if derived[i] == nil {
+			derived[i] = stored[i]
+		}
+		if !bytes.Equal(derived[i], stored[i]) {
+			mended = append(mended, mendedEntry(index, derived[i], e.torn || len(derived[i]) != len(stored[i])))
+		}
+	}
+	e.use(derived)
+	if edge, err := translog.ReadPartialTiles(context.Background(), e, e.file.size); err != nil || !e.fits(&edge) {
+		e.use(stored)
+		return false
+	}
+	e.mended = append(e.mended, mended...)
+	return true
 }
 
 // fits reports whether these are the tree's partial tiles. Without a signed root they must agree
@@ -102,7 +134,7 @@ func (e *rightEdge) remember(was, is *translog.PartialTiles) {
 	for level := 1; e.file.size>>(level*translog.TileHeight) > 0; level++ {
 		if hashes := is.Tile(level); !bytes.Equal(hashes, was.Tile(level)) {
 			key := logdb.TileKey(level, e.file.size>>((level+1)*translog.TileHeight))
-			e.mended = append(e.mended, Mended{logdb.TilesBucket, key, hashes})
+			e.mended = append(e.mended, Mended{Bucket: logdb.TilesBucket, Key: key, Value: hashes})
 		}
 	}
 }
@@ -138,7 +170,7 @@ func (e *rightEdge) mendEntry() bool {
 			return false
 		}
 		copy(e.leaves[i*translog.HashSize:], leaf[:])
-		e.mended = append(e.mended, Mended{logdb.EntriesBucket, dbfile.Number(first + uint64(i)), bytes.Clone(value)})
+		e.mended = append(e.mended, mendedEntry(first+uint64(i), bytes.Clone(value), false))
 		return true
 	})
 }

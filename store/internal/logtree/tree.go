@@ -3,15 +3,11 @@ package logtree
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"fmt"
 	"log/slog"
 	"sync"
-	"time"
 
 	"mirnode/protocol"
-	"mirnode/store/internal/dbfile"
-	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -22,10 +18,10 @@ import (
 // memory and has the signed root. It computes damaged tiles from the entries, and finds a damaged
 // byte of an entry by its hash in the tiles.
 type Tree struct {
-	path                     string    // of the file
-	entries, tiles           kv.Bucket // of the log
-	records, positionsBucket kv.Bucket
-	mended                   []Mended
+	path           string    // of the file
+	entries, tiles kv.Bucket // of the log; nil if they cannot be read
+	tx             kv.Tx
+	mended         []Mended
 
 	log     Log
 	rebuilt *Rebuilt
@@ -36,7 +32,7 @@ type Log struct {
 	Number uint32 // in this store
 	Name   string
 	Size   uint64
-	Edge   *translog.PartialTiles // the right edge: see ReadEdge
+	Edge   *translog.PartialTiles // the right edge: see Load
 }
 
 func (l *Log) key() []byte { return logdb.LogKey(l.Number) }
@@ -48,9 +44,18 @@ func New(path string, log Log, rebuilt *Rebuilt) *Tree {
 
 // Use sets the transaction of log.db that the tree is read in. It must be called before any read.
 func (t *Tree) Use(tx kv.Tx) {
-	t.entries = tx.Bucket(logdb.EntriesBucket).Bucket(t.log.key())
-	t.tiles = tx.Bucket(logdb.TilesBucket).Bucket(t.log.key())
-	t.records, t.positionsBucket = tx.Bucket(logdb.RecordsBucket), tx.Bucket(logdb.PositionsBucket)
+	t.tx = tx
+	t.entries = t.log.bucket(tx, logdb.EntriesBucket)
+	t.tiles = t.log.bucket(tx, logdb.TilesBucket)
+}
+
+// bucket returns the log's bucket within the one of this name, or nil if it cannot be read.
+func (l *Log) bucket(tx kv.Tx, name []byte) (bucket kv.Bucket) {
+	_ = kv.Guard(logdb.Name, func() error {
+		bucket = tx.Bucket(name).Bucket(l.key())
+		return nil
+	})
+	return bucket
 }
 
 // Mended returns the damaged values that reading has found and corrected so far.
@@ -64,18 +69,26 @@ const maxRebuilt = 1_024
 type Rebuilt struct {
 	mu     sync.Mutex // held while a tile is computed, so that no other goroutine computes it too
 	tiles  map[string][]byte
-	lost   map[string]bool // entries that no record has
 	logger *slog.Logger
+
+	// derived has the entries that the last search of the records has made. It is guarded by mu.
+	derived     [][]byte
+	derivedFrom Span
+
+	lostMu sync.Mutex
+	lost   map[Span]bool
 }
 
 // NewRebuilt returns the memory for the trees of one store. It is safe for concurrent use.
 func NewRebuilt(logger *slog.Logger) *Rebuilt {
-	return &Rebuilt{tiles: make(map[string][]byte), lost: make(map[string]bool), logger: logger}
+	return &Rebuilt{tiles: make(map[string][]byte), lost: make(map[Span]bool), logger: logger}
 }
 
 // Mended is the right value of a key that is damaged in the file. Bucket is the one that holds the log's.
 type Mended struct {
 	Bucket, Key, Value []byte
+	// Aside means that an entry's page must not be written to: see logdb.PutSpareEntry.
+	Aside bool
 }
 
 // Tile returns the full tile of that level and index.
@@ -114,10 +127,10 @@ func (t *Tree) Tile(level int, index uint64) ([]byte, error) {
 		t.rebuilt.tiles[name] = hashes
 	}
 	if found {
-		t.mended = append(t.mended, Mended{logdb.TilesBucket, logdb.TileKey(level, index), hashes})
+		t.mended = append(t.mended, Mended{Bucket: logdb.TilesBucket, Key: logdb.TileKey(level, index), Value: hashes})
 	} else { // its page is damaged, and must not be written to
 		t.rebuilt.logger.Error("a page with tiles of a log is damaged, so the tiles are computed from the log's "+
-			"entries; check the disk, and restore a backup", "log", t.log.Name, "level", level, "index", index)
+			"entries; check the disk, and run `mir store compact`", "log", t.log.Name, "level", level, "index", index)
 	}
 	return hashes, nil
 }
@@ -138,108 +151,6 @@ func fullTile(level int, index uint64) translog.Tile {
 // hashAt returns the hash of the node with this index from its tile.
 func hashAt(tile []byte, index uint64) translog.Hash {
 	return translog.Hash(tile[index%translog.TileWidth*translog.HashSize:])
-}
-
-// Entries returns the entries from start to end, exclusive.
-func (t *Tree) Entries(start, end uint64) ([]protocol.Entry, error) {
-	entries := make([]protocol.Entry, 0, end-start)
-	var leaves []byte
-	checked := false // against the tree, and not only read
-	var buffer [protocol.MaxEntryBytes]byte
-	err := logdb.EachEntry(t.entries, start, end, func(index uint64, value []byte) (err error) {
-		if leaves == nil || index%translog.TileWidth == 0 {
-			leaves, checked = t.leaves(index)
-		}
-		entry, ok := logdb.DecodeEntry(value)
-		if ok && len(leaves) > 0 && translog.LeafHash(entry.AppendCanonical(buffer[:0])) == hashAt(leaves, index) {
-			entries = append(entries, entry)
-			return nil
-		}
-		if !checked {
-			if leaves, err = t.Tile(0, index/translog.TileWidth); err != nil {
-				return err
-			}
-			checked = true
-		}
-		if entry, ok = t.mendEntry(index, value, hashAt(leaves, index)); !ok {
-			return fmt.Errorf("entry %d is damaged", index)
-		}
-		entries = append(entries, entry)
-		return nil
-	})
-	return entries, err
-}
-
-// leaves returns the tile with the leaf of this index: from the right edge, which is checked, or as
-// it is in the file.
-func (t *Tree) leaves(index uint64) (hashes []byte, checked bool) {
-	if index/translog.TileWidth == t.log.Size/translog.TileWidth {
-		return t.log.Edge.Tile(0), true
-	}
-	if hashes = t.UncheckedTile(0, index/translog.TileWidth); len(hashes) != translog.TileWidth*translog.HashSize {
-		return nil, false
-	}
-	return hashes, false
-}
-
-// mendEntry returns the entry that has this hash in the tree, if at most one byte of it was
-// changed, or if its record is held.
-func (t *Tree) mendEntry(index uint64, value []byte, leaf translog.Hash) (entry protocol.Entry, ok bool) {
-	if entry, ok = logdb.DecodeEntry(value); ok && Leaf(entry) == leaf {
-		return entry, true // its tile was damaged
-	}
-	value = bytes.Clone(value)
-	ok = kv.MendByte(value, func(int) bool {
-		entry, ok = logdb.DecodeEntry(value)
-		return ok && Leaf(entry) == leaf
-	})
-	if !ok {
-		if entry, ok = t.entryOfRecord(index, leaf); ok {
-			value = logdb.EncodeEntry(entry)
-		}
-	}
-	if ok {
-		t.mended = append(t.mended, Mended{logdb.EntriesBucket, dbfile.Number(index), value})
-	}
-	return entry, ok
-}
-
-// entryOfRecord makes an entry again from the record with this log position. It searches all
-// records, once for each entry.
-func (t *Tree) entryOfRecord(index uint64, leaf translog.Hash) (entry protocol.Entry, ok bool) {
-	t.rebuilt.mu.Lock()
-	defer t.rebuilt.mu.Unlock()
-	name := string(append(t.log.key(), dbfile.Number(index)...))
-	if t.rebuilt.lost[name] {
-		return entry, false
-	}
-	try := func(seq uint64, ingested int64) bool {
-		if r, err := envelope.Decode(seq, t.records.Get(dbfile.Number(seq)), false); err == nil {
-			entry = protocol.Entry{IngestedAt: time.UnixMilli(ingested).UTC(), Kind: r.Kind, Record: r.RecordHash}
-			ok = Leaf(entry) == leaf
-		}
-		return ok
-	}
-	cursor := t.records.Cursor()
-	for k, v := cursor.First(); k != nil; k, v = cursor.Next() {
-		if len(k) != 8 || len(v) < envelope.FixedBytes {
-			continue
-		}
-		p := envelope.PositionIn(v)
-		if p.Log == t.log.Number && p.Index == index && try(binary.BigEndian.Uint64(k), p.Ingested) {
-			return entry, true
-		}
-	}
-	cursor = t.positionsBucket.Cursor()
-	for k, v := cursor.First(); k != nil; k, v = cursor.Next() {
-		p, valid := logdb.DecodePosition(k, v)
-		here := valid && p.Log == t.log.Number
-		if here && p.Index == index && try(binary.BigEndian.Uint64(k), p.Ingested) {
-			return entry, true
-		}
-	}
-	t.rebuilt.lost[name] = true
-	return entry, false
 }
 
 // Leaf returns an entry's hash in the tree.

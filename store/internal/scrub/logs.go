@@ -1,7 +1,9 @@
 package scrub
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 
@@ -16,12 +18,12 @@ import (
 // Log is a log whose entries produce the root of its checkpoint.
 type Log struct {
 	logtree.Stored
-	entries   kv.Bucket
+	entries   kv.Bucket         // nil until it is needed
 	corrected map[string][]byte // the right values of damaged entries, by key
 }
 
 func (s *scrub) logs(ctx context.Context) error {
-	return kv.Each(s.tx.Bucket(logdb.LogsBucket), func(key, value []byte) error {
+	err := kv.Each(s.tx.Bucket(logdb.LogsBucket), func(key, value []byte) error {
 		number := uint32(len(s.Logs) + 1)
 		stored, err := logtree.Load(s.file.Path, s.tx, number, key, value)
 		if err == nil {
@@ -33,7 +35,7 @@ func (s *scrub) logs(ctx context.Context) error {
 		if err != nil {
 			return s.corrupt("log %d: %v", number, err)
 		}
-		log := Log{stored, s.tx.Bucket(logdb.EntriesBucket).Bucket(key), make(map[string][]byte)}
+		log := Log{Stored: stored, corrected: make(map[string][]byte)}
 		for _, m := range stored.Mended {
 			log.corrected[string(m.Key)] = m.Value // the keys of tiles are longer than those of entries
 		}
@@ -43,6 +45,7 @@ func (s *scrub) logs(ctx context.Context) error {
 		s.Logs = append(s.Logs, log)
 		return nil
 	})
+	return cmp.Or(err, s.lost)
 }
 
 // tree checks every tile against the tree's edge, and every entry against its tile.
@@ -60,6 +63,12 @@ func (s *scrub) tree(ctx context.Context, log *logtree.Stored) error {
 			}
 		}
 		entries, err := tree.Entries(start, end)
+		if errors.Is(err, logtree.ErrLost) { // go on, so that peers are asked for all lost entries
+			s.Lost = append(s.Lost, logtree.Span{Log: log.Number, Start: start})
+			s.lost = err
+			shorter = false
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -92,6 +101,9 @@ func (s *scrub) loggedHash(r *envelope.Decoded) [32]byte {
 	key := dbfile.Number(r.First.Index)
 	value, damaged := log.corrected[string(key)]
 	if !damaged {
+		if log.entries == nil {
+			log.entries = s.tx.Bucket(logdb.EntriesBucket).Bucket(logdb.LogKey(log.Number))
+		}
 		value = log.entries.Get(key)
 	}
 	entry, _ := logdb.DecodeEntry(value)

@@ -15,6 +15,7 @@ import (
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/logdb"
+	"mirnode/store/internal/logtree"
 	"mirnode/store/internal/privatedb"
 	"mirnode/store/kv"
 )
@@ -25,8 +26,9 @@ const maxHarmless = 16
 // Findings are the result of a scrub.
 type Findings struct {
 	damage.Report
-	Damaged []uint64 // the sequences of the damaged records
-	Logs    []Log    // in the order of their numbers
+	Damaged []uint64       // the sequences of the damaged records
+	Logs    []Log          // in the order of their numbers
+	Lost    []logtree.Span // the entries that only a peer can return
 	// Unplaced has the sequences of the records whose further log positions are damaged, by their hashes.
 	Unplaced map[[32]byte]uint64
 	// Terms and Codes say that the bucket of declarations, or that of codes, has to be derived again.
@@ -37,10 +39,11 @@ type scrub struct {
 	Findings
 	file *logdb.File
 	tx   kv.Tx
+	lost error // about one of the lost entries
 }
 
 // Run scrubs a view of the log.db with this path. It verifies no signatures. Errors: *kv.CorruptError,
-// logdb.ErrState, dbfile.ErrNewerFormat, and the context's.
+// logtree.ErrLost, logdb.ErrState, dbfile.ErrNewerFormat, and the context's.
 func Run(ctx context.Context, path string, tx kv.Tx) (Findings, error) {
 	s := &scrub{tx: tx}
 	s.Unplaced = make(map[[32]byte]uint64)
@@ -55,7 +58,7 @@ func Run(ctx context.Context, path string, tx kv.Tx) (Findings, error) {
 		}
 		return nil
 	})
-	return s.Findings, err
+	return s.Findings, logdb.Advised(path, err)
 }
 
 func (s *scrub) harmless(format string, args ...any) {
@@ -81,6 +84,10 @@ func (s *scrub) state(context.Context) error {
 	for _, space := range spaces {
 		if err := space.Err(); err != nil {
 			return err
+		}
+		if space.IsNotes() && space.Lacking {
+			s.harmless("an issuer's note on an assertion is damaged, and the next start deletes it")
+			continue
 		}
 		s.harmless("the state %q has damage that the next start repairs", space.Name)
 	}
