@@ -37,16 +37,18 @@ func (l *Log) load() error {
 	err := l.db.View(func(tx kv.Tx) (err error) {
 		rows := tx.Bucket(rowsBucket)
 		if l.tree, err = translog.ReadPartialTiles(context.Background(), tiles{tx}, rows.Sequence()); err != nil {
-			return err
+			return &kv.CorruptError{File: l.o.Path, Reason: err.Error()}
 		}
 		l.frontier, l.rootKept = l.tree.Frontier(), true
 		if _, value := tx.Bucket(rootsBucket).Cursor().Last(); value != nil {
-			err = json.Unmarshal(value, &l.root)
+			if err := json.Unmarshal(value, &l.root); err != nil {
+				return &kv.CorruptError{File: l.o.Path, Reason: "its last root: " + err.Error()}
+			}
 		}
 		if _, value := rows.Cursor().Seek(number(l.root.Size)); value != nil {
 			l.unrooted = stored(value).time()
 		}
-		return err
+		return nil
 	})
 	if err != nil || l.o.Public == nil {
 		return err

@@ -51,36 +51,51 @@ func each(dir string, use func(*kv.Bolt) error, names ...string) error {
 }
 
 // Compact rewrites the databases of a stopped node without their free pages, which may hold what was erased. It
-// first upgrades the store and packs its claims: see [store.Tidy].
+// first upgrades the store and packs its claims: see [store.Tidy]. It calls [Salvage] where necessary.
 func Compact(dir string) error {
 	if err := store.Tidy(filepath.Join(dir, filepath.Dir(LogFile))); err != nil {
 		return err
 	}
 	err := each(dir, (*kv.Bolt).Compact, indexFile)
-	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged {
+	if isDamage(err) {
 		err = os.Remove(filepath.Join(dir, indexFile)) // the next start rebuilds it
 	}
 	if err != nil {
 		return err
 	}
-	return each(dir, (*kv.Bolt).Compact, databases...)
+	var damaged []string
+	for _, name := range databases {
+		if err := sortOut(&damaged, name, each(dir, (*kv.Bolt).Compact, name)); err != nil {
+			return err
+		}
+	}
+	for _, name := range damaged {
+		err = errors.Join(err, Salvage(dir, name))
+	}
+	return err
 }
 
 // Check reads all of a stopped node's data. Like a start, it upgrades the store, builds a missing index and
 // mends what needs no peer. It fails if a record stays damaged.
 func Check(ctx context.Context, dir string, want Expect) (Report, error) {
 	r, err := checkUsable(ctx, dir, want)
-	if err == nil && r.Damage != nil && r.Damage.Lacks() {
-		return r, fmt.Errorf("%s. The node can start, and its peers return damaged records. Without peers, restore "+
-			"a backup or run `mir store accept-loss`", strings.Join(r.Damage.Lines(), "; "))
+	if err != nil || r.Damage == nil || !r.Damage.Lacks() {
+		return r, err
 	}
-	return r, err
+	advice := "its peers return damaged records. Without peers, restore a backup or run `mir store accept-loss`"
+	if r.Damage.Records+r.Damage.PrivateClaims == 0 {
+		advice = "`mir store compact` keeps what can still be read. Only a backup has the rest"
+	}
+	return r, fmt.Errorf("%s. The node can start, and %s", strings.Join(r.Damage.Lines(), "; "), advice)
 }
 
 // checkUsable is Check, but accepts all damage with which a node can run.
 func checkUsable(ctx context.Context, dir string, want Expect) (r Report, err error) {
-	if err := each(dir, (*kv.Bolt).Walk, besideLog...); err != nil {
-		return r, err
+	var damagedFiles []string
+	for _, name := range besideLog {
+		if err := sortOut(&damagedFiles, name, each(dir, (*kv.Bolt).Walk, name)); err != nil {
+			return r, err
+		}
 	}
 	s, err := store.Open(filepath.Join(dir, filepath.Dir(LogFile)), store.Options{})
 	if err != nil {
@@ -93,6 +108,7 @@ func checkUsable(ctx context.Context, dir string, want Expect) (r Report, err er
 	if err != nil {
 		return r, err
 	}
+	found.Files = damagedFiles
 	if found.Lines() != nil {
 		r.Damage = &found
 	}

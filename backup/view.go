@@ -51,42 +51,44 @@ func (v *View) open() error {
 		v.files[KeyFile] = bytes.NewReader(key)
 	}
 	for _, name := range databases {
-		db := v.source.Open[name]
-		if db == nil {
-			bolt, err := openIfThere(v.source.Dir, name)
-			if err != nil {
-				return err
-			}
-			if bolt == nil {
-				continue
-			}
-			v.release = append(v.release, func() { _ = bolt.Close() }) // it is only read
-			db = bolt
-		}
-		err := db.Begin(func(tx kv.Tx) error {
-			v.release = append(v.release, func() { db.End(tx) })
-			v.files[name] = tx.(kv.Snapshot)
-			return nil
-		})
-		if err != nil {
+		if err := sortOut(&v.Damage.Files, name, v.openDatabase(name)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+func (v *View) openDatabase(name string) error {
+	db := v.source.Open[name]
+	if db == nil {
+		bolt, err := openIfThere(v.source.Dir, name)
+		if bolt == nil {
+			return err
+		}
+		v.release = append(v.release, func() { _ = bolt.Close() }) // it is only read
+		db = bolt
+	}
+	return db.Begin(func(tx kv.Tx) error {
+		v.release = append(v.release, func() { db.End(tx) })
+		v.files[name] = tx.(kv.Snapshot)
+		return nil
+	})
+}
+
 func (v *View) check(ctx context.Context, want Expect) (err error) {
 	for _, name := range besideLog {
 		if file, there := v.files[name].(interface{ CheckPages() error }); there {
-			if err := file.CheckPages(); err != nil {
+			if err := sortOut(&v.Damage.Files, name, file.CheckPages()); err != nil {
 				return err
 			}
 		}
 	}
-	var logs []store.LogStatus
-	if v.Damage, logs, err = store.Inspect(ctx, v.files[LogFile].(kv.Tx)); err != nil {
+	found, logs, err := store.Inspect(ctx, v.files[LogFile].(kv.Tx))
+	if err != nil {
 		return err
 	}
+	found.Files = v.Damage.Files
+	v.Damage = found
 	_, err = want.ownLog(logs)
 	return err
 }

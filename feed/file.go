@@ -99,12 +99,15 @@ func (f *Feed) load() error {
 			w := new(watch)
 			err := json.Unmarshal(value, w)
 			f.setWatch(string(issuer), w)
-			return err
+			return f.undecodable(err)
 		})
 	})
 	last := f.o.Store.Stats().LastSeq
-	if f.read = next - 1; err != nil || next > 0 && f.read <= last {
+	if err != nil {
 		return err
+	}
+	if f.read = next - 1; next > 0 && f.read <= last {
+		return f.change((*change).watchAgain)
 	}
 	return f.change(func(c *change) error { // the file is new, or the store is an older copy
 		c.read, c.assessed, c.save = last, min(c.assessed, last), true
@@ -113,6 +116,28 @@ func (f *Feed) load() error {
 		}
 		return nil
 	})
+}
+
+// watchAgain restores the watches that a salvaged file has lost. It leaves out issuers whose latest record
+// the feed has yet to follow.
+func (c *change) watchAgain() error {
+	for _, issuer := range c.f.o.Issuers {
+		if c.f.watches[issuer.ID] != nil {
+			continue
+		}
+		if _, record, err := c.f.o.Store.Issuer(c.f.ctx, issuer.ID); err == nil && record.Seq <= c.read {
+			c.issuer(issuer)
+		}
+	}
+	return nil
+}
+
+// undecodable turns an error of decoding a stored value into a *kv.CorruptError. Nil stays nil.
+func (f *Feed) undecodable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &kv.CorruptError{File: f.o.Path, Reason: err.Error()}
 }
 
 func (f *Feed) setWatch(issuer string, w *watch) {

@@ -111,7 +111,7 @@ func readHooks(tx kv.Tx, issuer string) (all []hook, err error) {
 func (f *Feed) hooksOf(issuer string) (all []hook, err error) {
 	err = f.db.View(func(tx kv.Tx) error {
 		all, err = readHooks(tx, issuer)
-		return err
+		return f.undecodable(err)
 	})
 	return all, err
 }

@@ -4,20 +4,19 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"mirnode/api"
 	"mirnode/audit"
+	"mirnode/backup"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
 	"mirnode/hosted"
 	"mirnode/internal/view"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // days returns a duration; more than a hundred years would overflow it.
@@ -34,16 +33,11 @@ func (p *parts) openAudit(context.Context) (_ view.Part, err error) {
 	if p.key != nil {
 		options.Public = p.store
 	}
-	p.audit, err = audit.Open(options)
-	return view.Part{Close: p.audit.Close}, adviseOnDamage(err)
-}
-
-// adviseOnDamage adds to the error of a damaged file what the operator can do.
-func adviseOnDamage(err error) error {
-	if _, damaged := errors.AsType[*store.CorruptError](err); damaged {
-		return fmt.Errorf("%w; restore it from a backup, or move it away to start a new one", err)
-	}
-	return err
+	err = p.openSalvaging(backup.AuditFile, func() (err error) {
+		p.audit, err = audit.Open(options)
+		return err
+	})
+	return view.Part{Close: p.audit.Close}, err
 }
 
 // openMonitor makes the discoverer of [parts.publishedKeys].
@@ -75,9 +69,12 @@ func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 	options.KeyFile, faults[1] = c.MasterKeyFile()
 	options.Issuers, faults[2] = p.hostedRecords(ctx)
 	if err = errors.Join(faults[:]...); err == nil {
-		p.feed, err = feed.Open(options)
+		err = p.openSalvaging(backup.FeedFile, func() (err error) {
+			p.feed, err = feed.Open(options)
+			return err
+		})
 	}
-	return view.Part{Close: p.feed.Close}, adviseOnDamage(err)
+	return view.Part{Close: p.feed.Close}, err
 }
 
 func (p *parts) hostedRecords(ctx context.Context) (records []*protocol.Issuer, _ error) {
@@ -127,6 +124,7 @@ func (p *parts) addAudit(o *api.Options) {
 			}
 			return "the access log cannot be written, so /history is refused; the node's log has the cause"
 		}})
+	p.addSalvageCheck(o)
 	if exchange := p.histories.exchange; exchange != nil {
 		o.Sharing, o.Queries = exchange, exchange.Queries
 	}

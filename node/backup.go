@@ -82,11 +82,7 @@ func (p *parts) scrubbedView(ctx context.Context, source backup.Source) (*backup
 		data.Close()
 	}
 	_ = p.scrub(ctx) // the next view meets the same error
-	data, err = source.View(ctx, p.config.Expect())
-	if corrupt, damaged := errors.AsType[*kv.CorruptError](err); damaged { // perhaps of another file
-		p.noteScrub(damage.Report{}, corrupt)
-	}
-	return data, err
+	return source.View(ctx, p.config.Expect())
 }
 
 // The pauses between two looks at whether a scheduled backup is due.

@@ -2,9 +2,12 @@ package node
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"time"
 
+	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/internal/format/damage"
 	"mirnode/internal/view"
@@ -15,33 +18,78 @@ const (
 	// scrubEvery is the longest time without a read of all the data. It is a little over a day, so that a
 	// daily backup, which is such a read, comes first.
 	scrubEvery = 25 * time.Hour
-	// scrubPause is the time between two looks at whether a scrub is due, and before the first.
-	scrubPause = time.Hour
+	// firstScrub is the time from the start to the first scrub, unless damage is met earlier.
+	firstScrub = time.Hour
+	// scrubPause is the time between two looks at whether a scrub is due.
+	scrubPause = time.Minute
 	// bloatBytes is the unused space from which a file is worth compacting, if that is most of the file.
 	bloatBytes = 256 << 20
 )
 
-// openScrub finds damage that no request has met, even if the node makes no backups.
+// knownDamage changes when the node meets new damage, and when its peers have repaired all of it.
+type knownDamage struct {
+	records damage.Mark
+	entries bool
+	files   int
+}
+
+func (p *parts) knownDamage() knownDamage {
+	known := knownDamage{records: p.store.DamageMark(), entries: p.store.Stats().DamagedSpans > 0}
+	for _, db := range p.databases() {
+		if file, ok := db.(*kv.Bolt); ok && file.Damaged() {
+			known.files++
+		}
+	}
+	return known
+}
+
+// openScrub finds damage that no request has met, even if the node makes no backups. A scrub also follows
+// when a request has met damage, which seldom affects only one record, and after the repair.
 func (p *parts) openScrub(context.Context) (view.Part, error) {
+	started := time.Now()
+	var seen knownDamage
 	step := func(ctx context.Context) error {
-		if last := p.scrubbed.Load(); last != nil && p.now().Sub(last.Time).Abs() < scrubEvery {
+		due := time.Since(started) >= firstScrub
+		if last := p.scrubbed.Load(); last != nil {
+			due = p.now().Sub(last.Time).Abs() >= scrubEvery
+		}
+		if !due && p.knownDamage() == seen {
 			return nil
 		}
-		return p.scrub(ctx)
+		err := p.scrub(ctx)
+		seen = p.knownDamage()
+		return err
 	}
 	return view.Part{Jobs: []view.Job{{
-		Failure: "the node could not start again from its data", Level: slog.LevelError,
+		Failure: "a restore would refuse the node's data", Level: slog.LevelError,
 		Step: view.Every(scrubPause, step), Delay: scrubPause,
 	}}}, nil
 }
 
-// scrub reads the whole store, which mends what it finds or has peers do so.
+// scrub reads all of the data. The store mends what it finds or has peers do so.
 func (p *parts) scrub(ctx context.Context) error {
 	report, err := p.store.Scrub(ctx)
+	open := p.databases()
+	for _, name := range []string{backup.AuditFile, backup.FeedFile} {
+		if damagedPage(open[name]) != nil {
+			report.Files = append(report.Files, name)
+		}
+	}
+	if corrupt := damagedPage(open[backup.AccountsFile]); corrupt != nil && err == nil {
+		err = fmt.Errorf("%w; %s", corrupt, damage.Restore)
+	}
 	if ctx.Err() == nil {
 		p.noteScrub(report, err)
 	}
 	return err
+}
+
+// damagedPage reads all pages of a file, and returns the first damage. db may be nil.
+func damagedPage(db kv.DB) (corrupt *kv.CorruptError) {
+	if file, ok := db.(*kv.Bolt); ok {
+		corrupt, _ = errors.AsType[*kv.CorruptError](file.Walk())
+	}
+	return corrupt
 }
 
 // noteScrub keeps the result of a read of all the data for the status and the metrics.

@@ -5,11 +5,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"mirnode/internal/format/damage"
 )
 
 // lackingRecords matches the findings of a scrub that mean that the data lacks something. A running
 // node reports its findings only in words.
-var lackingRecords = regexp.MustCompile(`^\d+ (?:record|private claim)s? (?:is|are) damaged`)
+var lackingRecords = regexp.MustCompile(`^(?:\d+ (?:record|private claim)s?|a part of \w+\.db) (?:is|are) damaged`)
 
 // damagedMark precedes the time in the name of a backup that lacks a record.
 const damagedMark = "-damaged"
@@ -39,10 +41,13 @@ func (s *screen) recordsStep() string {
 // scrubStep says what to do about the findings of a scrub, which list missing records first.
 func scrubStep(findings []string) string {
 	const recheck = "After the repair, make a backup, which checks the data again."
-	switch first := findings[0]; {
-	case strings.Contains(findings[len(findings)-1], ".db is damaged"): // the error that ended the scrub
-		return "Peers cannot repair this damage, and backups fail until you do."
-	case !lackingRecords.MatchString(first) && strings.Contains(first, `of the bucket "records"`):
+	first, last := findings[0], findings[len(findings)-1] // an error that ends the scrub comes last
+	switch {
+	case strings.Contains(last, damage.Restore), strings.Contains(last, ".db is damaged:"):
+		return "Backups fail until this damage is repaired."
+	case strings.HasPrefix(first, "a part of"):
+		return "To go on with what can be read, stop the node and run `mir store compact`. Only a backup has the rest."
+	case strings.HasPrefix(first, "page "):
 		return "To remove the page, stop the node and run `mir store compact`. " + recheck
 	}
 	return recheck

@@ -107,6 +107,8 @@ var mends = map[string]string{
 	"key":      "See what to publish: mir setup",
 	"certificate": "Point the domain's A and AAAA records at this server, and open port 443. The node keeps trying, " +
 		"and tries at once when you restart it.",
+	"files": damageHint("Rows of the access log, feed events or webhooks may be lost. Restore a backup, or accept " +
+		"the loss. Then delete the damaged copy from data_dir."),
 	"clock":     "Synchronise it: timedatectl set-ntp true",
 	"witnesses": "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm",
 	"coverage": "Check the links to the peers. Remove a peer that has closed from peers.domains. For a log that " +
@@ -137,6 +139,10 @@ func (s *screen) mend(check, detail string) string {
 	if b := s.Machine.Budgets; check == "coverage" && b != nil && b.Postponed > 0 {
 		return "The node has postponed records that did not fit on its disk or into its storage budgets, and fetches " +
 			"them once they fit. The manual has more: /manual/reference/budgets"
+	}
+	if check == "coverage" && len(s.Peers) == 0 {
+		return "This node has no peers at the moment. The manual explains each reason: " +
+			"/manual/reference/coverage#why-an-answer-is-partial"
 	}
 	return cmp.Or(mends[check], "The node's output has more. If you installed the package, run: journalctl -e -u mirnode")
 }

@@ -30,6 +30,10 @@ func NewStoreCommand() *cobra.Command {
 				return err
 			}
 			report, err := backup.Check(cmd.Context(), dir, want)
+			if err == nil && report.Damage != nil {
+				defer cli.Note(cmd, "Check the disk, and run `mir store compact` to remove any damaged pages.")
+				return printReport(cmd, dir+" has damage, but no record is lost", report, nil)
+			}
 			return printReport(cmd, dir+" is whole", report, err)
 		},
 	}
@@ -96,6 +100,9 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 	case err == nil:
 		view.Close()
 		noteDamage(cmd, view.Damage.Lines())
+		for _, name := range view.Damage.Files {
+			cli.Note(cmd, "The damaged %s is kept under another name, with any erased data, until you delete it.", name)
+		}
 	case errors.Is(err, kv.ErrLocked), errors.Is(err, fs.ErrNotExist), cmd.Context().Err() != nil:
 		return storeFailure(err)
 	default: // erased records can be removed all the same

@@ -1,0 +1,73 @@
+package node_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/backup"
+	"mirnode/store/kv"
+)
+
+func TestADamagedFeedOrAccessLogStopsNeitherStartsNorBackups(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	dir := network.config.DataDir
+	feedPath, auditPath := filepath.Join(dir, backup.FeedFile), filepath.Join(dir, backup.AuditFile)
+	edit := func(path string, change func(kv.Tx)) {
+		db, err := kv.OpenBolt(path, time.Second)
+		s.must(err)
+		s.must(db.Update(func(tx kv.Tx) error {
+			change(tx)
+			return nil
+		}), db.Close())
+	}
+	s.must(network.run(t).stop())
+	edit(feedPath, func(tx kv.Tx) {
+		s.must(tx.Bucket([]byte("watches")).Put([]byte("issuer"), []byte(`{"rotten`)),
+			tx.Bucket([]byte("forks")).Put([]byte("a log"), []byte{1}))
+	})
+	term := bytes.Repeat([]byte("a term"), 300) // which gets a page of its own that no start reads
+	edit(auditPath, func(tx kv.Tx) { s.must(tx.Bucket([]byte("terms")).Put(term, nil)) })
+	data, err := os.ReadFile(auditPath)
+	s.must(err)
+	clear(data[bytes.Index(data, term)/4096*4096:][:4096])
+	s.must(os.WriteFile(auditPath, data, 0o600))
+
+	n := network.run(t)
+	_, archive := get(t, http.DefaultClient, n.Operator()+"/admin/backup")
+	report, err := backup.Unpack(t.Context(), strings.NewReader(archive), t.TempDir(), backup.Expect{})
+	if err != nil || report.Damage == nil || !slices.Equal(report.Damage.Files, []string{backup.AuditFile}) {
+		t.Errorf("Unpack() reports %+v, %v, want only a damaged audit.db", report.Damage, err)
+	}
+	status, _ := s.try("status", "--operator", n.Operator())
+	s.says(strings.Join(strings.Fields(status), " "), "feed.db.damaged-", "a part of audit.db is damaged", "mir store compact")
+	s.must(n.stop(), backup.Compact(dir))
+	_, err = backup.Check(t.Context(), dir, backup.Expect{})
+	s.must(err)
+	edit(feedPath, func(tx kv.Tx) {
+		if tx.Bucket([]byte("forks")).Get([]byte("a log")) == nil {
+			t.Error("the salvaged feed lacks a value that was whole")
+		}
+	})
+
+	for _, path := range []string{feedPath, auditPath} {
+		s.must(os.WriteFile(path, bytes.Repeat([]byte("nothing is left "), 2_000), 0o600))
+	}
+	s.must(network.config.BackupSource().Write(io.Discard))
+	n = network.run(t)
+	kept, _ := filepath.Glob(filepath.Join(dir, "*.damaged-*"))
+	if len(kept) != 4 {
+		t.Errorf("the node has kept %q, want all four damaged files", kept)
+	}
+	for _, path := range kept {
+		s.must(os.Remove(path))
+	}
+	s.says(s.run("status", "--operator", n.Operator()), "!damaged")
+}
