@@ -20,13 +20,7 @@ import (
 func TestTheBackupAndTheRecoveryFileOfAReleaseRestore(t *testing.T) {
 	t.Parallel()
 	network, s := newTestNetwork(t), newShell(t)
-	read := func(name string) []byte {
-		text, err := os.ReadFile(filepath.Join("testdata", "a419a0c0", name+".txt"))
-		s.must(err)
-		data, err := base64.StdEncoding.AppendDecode(nil, text)
-		s.must(err)
-		return data
-	}
+	read := func(name string) []byte { return releasedFile(s, "a419a0c0", name) }
 	kept, err := recovery.Parse(read("node.recovery"))
 	s.must(err)
 	if !bytes.Equal(kept.Encode(), read("node.recovery")) {
@@ -56,4 +50,32 @@ func TestTheBackupAndTheRecoveryFileOfAReleaseRestore(t *testing.T) {
 	s.must(n.stop(), os.CopyFS(filepath.Join(s.dir, "fetched"), os.DirFS(c.Backup.Dir)), os.RemoveAll(machine))
 	s.says(s.run("restore", "fetched", "--recovery", writeFile(t, "node.recovery", string(kept.Encode()))),
 		"!contains no settings", "node.test/mir-dev/2")
+}
+
+func releasedFile(s *shell, release, name string) []byte {
+	text, err := os.ReadFile(filepath.Join("testdata", release, name+".txt"))
+	s.must(err)
+	data, err := base64.StdEncoding.AppendDecode(nil, text)
+	s.must(err)
+	return data
+}
+
+// These releases had no recovery files. Each backed up a running node like the one above, and encrypted
+// the backup for the key in that node's recovery file.
+func TestTheBackupsOfEarlierReleasesRestore(t *testing.T) {
+	for _, release := range []string{"d074ff23", "3bf0a541"} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			network, s := newTestNetwork(t), newShell(t)
+			settings := fmt.Sprintf("domain: node.test\nnetwork: development\ndata_dir: %q\n", network.config.DataDir)
+			s.says(s.run("restore", writeFile(t, "backup", string(releasedFile(s, release, "backup.tar.zst.age"))),
+				"--identity", writeFile(t, "key", string(releasedFile(s, "a419a0c0", "node.recovery"))),
+				"--config", writeFile(t, "node.yaml", settings)), "restored into", "!is damaged", "!are damaged")
+			network.config.Network, network.config.Origin.Epoch = "development", 2
+			n := network.run(t)
+			lookUp := fmt.Sprintf("%s/assertions?hash=%x", n.URL(), sha256.Sum256([]byte("a fake")))
+			_, answer := get(t, http.DefaultClient, lookUp)
+			s.says(answer, "NOT_ISSUED_BY", "Example News")
+		})
+	}
 }

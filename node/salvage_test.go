@@ -47,7 +47,8 @@ func TestADamagedFeedOrAccessLogStopsNeitherStartsNorBackups(t *testing.T) {
 		t.Errorf("Unpack() reports %+v, %v, want only a damaged audit.db", report.Damage, err)
 	}
 	status, _ := s.try("status", "--operator", n.Operator())
-	s.says(strings.Join(strings.Fields(status), " "), "feed.db.damaged-", "a part of audit.db is damaged", "mir store compact")
+	s.says(strings.Join(strings.Fields(status), " "),
+		"feed.db.damaged-", "a part of audit.db is damaged", "mir store compact")
 	s.must(n.stop(), backup.Compact(dir))
 	_, err = backup.Check(t.Context(), dir, backup.Expect{})
 	s.must(err)

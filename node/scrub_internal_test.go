@@ -12,11 +12,13 @@ import (
 
 	"mirnode/audit"
 	"mirnode/internal/format/damage"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/view"
 	"mirnode/store"
 )
 
 func TestScrubsRunDailyAndSoonAfterDamage(t *testing.T) {
+	testtier.Scenario(t)
 	synctest.Test(t, func(t *testing.T) {
 		must := func(err error) {
 			t.Helper()
@@ -33,6 +35,7 @@ func TestScrubsRunDailyAndSoonAfterDamage(t *testing.T) {
 		defer accesses.Close()
 		p := &parts{store: records, audit: accesses}
 		p.logger = slog.New(slog.DiscardHandler)
+		p.config.Config = new(Config)
 		part, err := p.openScrub(t.Context())
 		must(err)
 		ctx, stop := context.WithCancel(t.Context())

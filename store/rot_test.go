@@ -186,7 +186,8 @@ func (p *specimen) restore(t *testing.T, dir string) *store.Store {
 	start := p.checkpoint.Size - uint64(len(p.later))
 	var outcomes []store.Outcome
 	for i, entry := range p.later {
-		outcomes = append(outcomes, store.Outcome{Index: start + uint64(i), State: store.Held, Record: p.records[entry.Record]})
+		record := p.records[entry.Record]
+		outcomes = append(outcomes, store.Outcome{Index: start + uint64(i), State: store.Held, Record: record})
 	}
 	succeed(t, s.RelearnEntries(t.Context(), start, p.later, p.checkpoint.Root, &p.checkpoint),
 		s.Process(t.Context(), home.String(), start, outcomes))
