@@ -11,7 +11,7 @@ import (
 // benchEvents measures POST /events. The limit is POST /claims at the same node, for which clients sign
 // themselves. The two take turns.
 func benchEvents(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	node, err := w.startNode(ctx, "events")
+	node, err := w.startNode(ctx, "events", "discovery.refetch_age=10ms", "discovery.refetch_every=10ms")
 	if err != nil {
 		return nil, err
 	}
@@ -20,7 +20,7 @@ func benchEvents(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := shop.enableEvents(ctx, node.operator); err != nil {
+	if err := shop.enableEvents(ctx); err != nil {
 		return nil, err
 	}
 	apiKey, err := shop.keyFor(ctx, "events")

@@ -133,8 +133,10 @@ func (w *suite) joinUp(ctx context.Context, c *cluster.Cluster, nodes []*client.
 	if err != nil {
 		return err
 	}
-	for i, node := range nodes {
-		if err := ready(ctx, nodes[i:i+1]); err != nil {
+	for i, started := range c.State().Nodes {
+		// So many starting nodes overload a small machine, and then ask their clients to wait.
+		node, err := client.New(started.URL, client.Options{Patience: joinPatience})
+		if err != nil {
 			return err
 		}
 		if _, err := node.SubmitClaim(ctx, claims[i].Raw()); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/base/wait"
 )
 
 // partner is an issuer that has verified a domain at its home node.
@@ -58,21 +59,34 @@ func (p *partner) keyFor(ctx context.Context, scopes ...string) (string, error) 
 	return key.Secret, nil
 }
 
-// enableEvents has the home create a key for the partner's public events, and publishes it.
-func (p *partner) enableEvents(ctx context.Context, operator *client.Operator) error {
-	answer, err := p.home.Do(ctx, client.Request{
-		Method: http.MethodPost, Path: "/issuers/" + p.id + "/events/key", Body: []byte(`{"visibility":"public"}`),
-	})
+// enableEvents has the home create a key for the partner's public events, publishes the key, and waits
+// until the home has found it.
+func (p *partner) enableEvents(ctx context.Context) error {
+	key, err := p.eventKey(ctx, http.MethodPost, []byte(`{"visibility":"public"}`))
 	if err != nil {
 		return err
 	}
-	var created client.EventKeys
-	if json.Unmarshal(answer.Body, &created) != nil || len(created.Keys) == 0 {
-		return fmt.Errorf("the node has created no key for events: %.300s", answer.Body)
-	}
-	if err := p.publish(created.Keys[0].Name, created.Keys[0].Value); err != nil {
+	if err := p.publish(key.Name, key.Value); err != nil {
 		return err
 	}
-	_, err = operator.Do(ctx, client.Request{Method: http.MethodPost, Path: "/admin/domains/" + p.domain + "/forget"})
-	return err
+	ctx, cancel := context.WithTimeout(ctx, spreadPatience)
+	defer cancel()
+	for wait.For(ctx, idleLook) {
+		if key, err = p.eventKey(ctx, http.MethodGet, nil); err != nil || key.State == "published" {
+			return err
+		}
+	}
+	return fmt.Errorf("the node does not find the key for events: %w", ctx.Err())
+}
+
+func (p *partner) eventKey(ctx context.Context, method string, body []byte) (*client.EventKey, error) {
+	answer, err := p.home.Do(ctx, client.Request{Method: method, Path: "/issuers/" + p.id + "/events/key", Body: body})
+	if err != nil {
+		return nil, err
+	}
+	var listed client.EventKeys
+	if json.Unmarshal(answer.Body, &listed) != nil || len(listed.Keys) == 0 {
+		return nil, fmt.Errorf("the node has no key for events: %.300s", answer.Body)
+	}
+	return &listed.Keys[0], nil
 }

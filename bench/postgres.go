@@ -3,7 +3,9 @@ package bench
 import (
 	"context"
 	"errors"
+	"path/filepath"
 
+	"mirnode/internal/base/masterkey"
 	"mirnode/protocol"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
@@ -58,11 +60,15 @@ func benchPostgres(ctx context.Context, w *suite) (all []Measurement, err error)
 			do: finding(func(i int) string { return "/claims?subject=" + some(i).Subject }),
 		},
 	}
+	keyFile := filepath.Join(w.dir, "master.key")
+	if _, err := masterkey.Read(keyFile, true); err != nil {
+		return nil, err
+	}
 	err = w.withNode(ctx, "bbolt", func(bolt *wholeNode) error {
 		return w.withNode(ctx, "postgres", func(pg *wholeNode) (err error) {
 			all, err = contest{pg.contender, bolt.contender, lookupRounds}.run(ctx, rows...)
 			return err
-		}, "store.url="+w.Database)
+		}, "store.url="+w.Database, "accounts.key_file="+keyFile)
 	})
 	return all, err
 }
