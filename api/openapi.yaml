@@ -5645,6 +5645,7 @@ paths:
       description: |
         Any node answers, and no API key is needed, so an issuer can find out what its own home node
         has done. The events are `signing-key.added`, `signing-key.endorsed`, `signing-key.revoked`,
+        `signing-key.vouched`, `domain.changed`,
         `assertion.revoked` and `feed.gap`. An unknown issuer has no events.
       security: [{}]
       parameters:
@@ -6650,10 +6651,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.vouched`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `domain.changed`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, formerDomain: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     Attention:
       type: object
       required: [items, more, asOf]

@@ -15,6 +15,8 @@ const (
 	FeedKeyRevoked       = "signing-key.revoked"    // one of its signing keys was revoked
 	FeedKeyUnanchored    = "signing-key.unanchored" // its domain no longer vouches for one of its signing keys
 	FeedKeyEndorsed      = "signing-key.endorsed"   // one of its signing keys endorsed another
+	FeedKeyVouched       = "signing-key.vouched"    // one of its signing keys vouched for the past of another
+	FeedDomainChanged    = "domain.changed"         // one of its signing keys signed a change of domain
 	FeedAssertionRevoked = "assertion.revoked"      // one of its assertions was revoked or superseded
 )
 

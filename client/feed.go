@@ -52,8 +52,10 @@ type FeedData struct {
 	Artifact    string `json:"artifactHash,omitempty"`
 	Yours       string `json:"yourAssertionId,omitempty"`
 
-	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed the one in Fingerprint
+	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed or vouched for the one in Fingerprint
 	ErasureID  string `json:"erasureId,omitempty"`  // the request that the key in Fingerprint signed
+
+	FormerDomain string `json:"formerDomain,omitempty"` // the domain that the issuer has left for Domain
 
 	Reference string `json:"reference,omitempty"` // of a link, as in [LinkStatus]
 

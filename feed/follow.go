@@ -89,6 +89,10 @@ func (c *change) follow() (more bool, err error) {
 			err = c.keyChanges(of, r)
 		case *protocol.Endorsement:
 			c.endorsement(of)
+		case *protocol.Predecessor:
+			c.predecessor(of)
+		case *protocol.DomainChange:
+			c.signedChange(of)
 		case *protocol.Revocation:
 			err = c.revocation(of)
 		}

@@ -17,7 +17,10 @@ import (
 // for all issuers, in a second feed that anybody may read. They only repeat public records.
 
 // ownKinds are the kinds of records that cause these events.
-var ownKinds = []protocol.Kind{protocol.KindIssuer, protocol.KindRevocation, protocol.KindEndorsement}
+var ownKinds = []protocol.Kind{
+	protocol.KindIssuer, protocol.KindRevocation, protocol.KindEndorsement, protocol.KindPredecessor,
+	protocol.KindDomainChange,
+}
 
 // publicFeed returns the name under which an issuer's public events are kept. It has the length of
 // an issuer's ID, as eventKey requires.
@@ -61,6 +64,9 @@ If not, revoke the key with "mir issuer key revoke" and replace your API keys.
 Then check with "mir assertion get" whether the assertion is still active.
 `
 )
+
+// mailTime is the layout of a time in these mails.
+const mailTime = "2 January 2006 at 15:04 UTC"
 
 // whereKeysAre ends a mail about a signing key.
 func (f *Feed) whereKeysAre(issuer string) string {
@@ -118,8 +124,7 @@ func (c *change) keyRevoked(issuer string, key *protocol.IssuerKey) {
 	if !key.CompromisedAt.IsZero() {
 		c.raise(issuer, keyItem(client.AttentionLostKey, fingerprint))
 		alert.Subject = "A signing key of your issuer was revoked as lost or stolen"
-		alert.Text += "\nSomebody else may have had it since " +
-			key.CompromisedAt.UTC().Format("2 January 2006 at 15:04 UTC") + "."
+		alert.Text += "\nSomebody else may have had it since " + key.CompromisedAt.UTC().Format(mailTime) + "."
 		alert.Advice = lostKeyAdvice + c.f.whereToLook(issuer)
 	}
 	c.announce(issuer, alert)
@@ -130,6 +135,28 @@ func (c *change) endorsement(e *protocol.Endorsement) {
 		Type: client.FeedKeyEndorsed, Data: client.FeedData{Fingerprint: e.Endorsed, EndorsedBy: e.KeyFingerprint},
 		Subject: "A signing key of your issuer was endorsed", Advice: keyAdvice + c.f.whereKeysAre(e.IssuerID),
 		Text: fmt.Sprintf("The key\n%s\nhas endorsed the key\n%s", e.KeyFingerprint, e.Endorsed),
+	})
+}
+
+func (c *change) predecessor(p *protocol.Predecessor) {
+	c.announce(p.IssuerID, Alert{
+		Type: client.FeedKeyVouched, Data: client.FeedData{Fingerprint: p.Previous, EndorsedBy: p.KeyFingerprint},
+		Subject: "A signing key of your issuer vouched for an earlier key",
+		Text: fmt.Sprintf("The key\n%s\nhas vouched for everything that the key\n%s\nsigned before %s.",
+			p.KeyFingerprint, p.Previous, p.Until.UTC().Format(mailTime)),
+		Advice: keyAdvice + c.f.whereKeysAre(p.IssuerID),
+	})
+}
+
+// signedChange reports a change of domain, whether or not both domains vouch for its key.
+func (c *change) signedChange(d *protocol.DomainChange) {
+	c.announce(d.IssuerID, Alert{
+		Type:    client.FeedDomainChanged,
+		Data:    client.FeedData{Domain: d.To, FormerDomain: d.From, Fingerprint: d.KeyFingerprint},
+		Subject: "A change of your issuer's domain was signed",
+		Text: fmt.Sprintf("The key\n%s\nhas signed a change from %s to %s.\nIf both domains vouch for this key, the new "+
+			"domain's keys can withdraw your\nearlier statements.", d.KeyFingerprint, d.From, d.To),
+		Advice: keyAdvice + c.f.whereKeysAre(d.IssuerID),
 	})
 }
 

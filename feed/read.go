@@ -27,7 +27,7 @@ var types = []string{
 	client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 	client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
 	client.FeedAssertionRevoked, client.FeedErasure, client.FeedLinkAccepted, client.FeedLinkEnded,
-	client.FeedDomainFailing, client.FeedDomainLost,
+	client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged, client.FeedKeyVouched,
 }
 
 // Filter selects events. Tests and gaps pass every filter.

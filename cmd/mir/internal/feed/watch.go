@@ -19,8 +19,8 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedClaim, client.FeedKey, client.FeedAssertion, client.FeedDispute, client.FeedFork,
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
-		client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
-		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost}, ", "))
+		client.FeedKeyVouched, client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
+		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
@@ -121,7 +121,7 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
 	case client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyUnanchored:
 		text = d.Fingerprint
-	case client.FeedKeyEndorsed:
+	case client.FeedKeyEndorsed, client.FeedKeyVouched:
 		text = d.Fingerprint + ", by the key " + d.EndorsedBy
 	case client.FeedAssertionRevoked:
 		text = d.AssertionID + ", by the key " + d.Fingerprint
@@ -133,6 +133,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = d.Domain + ", verified by " + d.Issuer
 	case client.FeedDomainFailing, client.FeedDomainLost:
 		text = d.Domain
+	case client.FeedDomainChanged:
+		text = fmt.Sprintf("from %s to %s, by the key %s", d.FormerDomain, d.Domain, d.Fingerprint)
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:
