@@ -6,6 +6,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/client"
 	"mirnode/pages/portal"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -22,7 +23,7 @@ func portalEvents(limit int) portalPart {
 		if a.Events == nil || v.Caller.Domain == "" {
 			return nil
 		}
-		keys, err := a.Events.CheckKeys(c.Request.Context(), a.Wire.ClientKey(c), v.Issuer.ID, v.Caller.Domain)
+		keys, err := a.eventKeys(c, v)
 		if err != nil {
 			return err
 		}
@@ -72,4 +73,13 @@ func (a *API) visitEvents(
 		take(page[i].Raw, page[i].Salt != nil)
 	}
 	return cursor, err
+}
+
+// eventKeys describes the keys that sign the issuer's events. It asks the domain, unless the page has
+// only just shown the record.
+func (a *API) eventKeys(c *gin.Context, v *portal.View) (*client.EventKeys, error) {
+	if v.Query.Has("unchecked") {
+		return a.Events.KnownKeys(v.Issuer.ID, v.Caller.Domain), nil
+	}
+	return a.Events.CheckKeys(c.Request.Context(), a.Wire.ClientKey(c), v.Issuer.ID, v.Caller.Domain)
 }

@@ -32,8 +32,12 @@ func (e *Events) Begin(
 	if err != nil {
 		return nil, err
 	}
+	isFirst := len(e.Service.Keys(issuer, domain)) == 0
 	if err := e.Service.BeginAs(ctx, issuer, domain, chosen); err != nil {
 		return nil, err
+	}
+	if isFirst {
+		return e.KnownKeys(issuer, domain), nil
 	}
 	return e.CheckKeys(ctx, asker, issuer, domain)
 }
@@ -130,6 +134,20 @@ func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain
 	if err != nil {
 		return nil, err
 	}
+	return e.describeKeys(issuer, domain, published, silent), nil
+}
+
+// KnownKeys describes the keys as the node last saw them, without asking the domain. Use it while a
+// key is too new to be published, because the resolver would remember that its record is missing.
+func (e *Events) KnownKeys(issuer, domain string) *client.EventKeys {
+	published := map[string]bool{}
+	for _, key := range e.Service.Keys(issuer, domain) {
+		published[key.Fingerprint] = !key.Seen.IsZero()
+	}
+	return e.describeKeys(issuer, domain, published, false)
+}
+
+func (e *Events) describeKeys(issuer, domain string, published map[string]bool, silent bool) *client.EventKeys {
 	keys := e.Service.Keys(issuer, domain)
 	answer := &client.EventKeys{
 		IssuerID: issuer, Domain: domain, Keys: make([]client.EventKey, len(keys)),
@@ -145,7 +163,7 @@ func (e *Events) CheckKeys(ctx context.Context, asker netip.Addr, issuer, domain
 	if _, sealed := e.Service.Signer(issuer, domain); sealed != nil && len(keys) > 0 {
 		answer.Next = sealed.Error() // nothing helps until the master key is back
 	}
-	return answer, nil
+	return answer
 }
 
 func describeKey(k *events.Key, published map[string]bool) client.EventKey {

@@ -4,7 +4,7 @@ import { define, refresh } from "./actions.js";
 import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
 import { form, listReader, open, remember } from "./eventlist.js";
 import { patiently, withProgress } from "./many.js";
-import { membersOf } from "./portal.js";
+import { allowChecks, membersOf } from "./portal.js";
 
 const BATCH = 200;
 
@@ -75,7 +75,12 @@ define({
     const { duplicate } = await ask("POST", "/events", membersOf(one));
     return text(duplicate ? "do.event.known" : "do.event.made");
   },
+  async "start-events"(_, __, choice) {
+    await ask("POST", `/issuers/${issuer}/events/key`, membersOf(choice));
+    history.replaceState(null, "", `?${new URLSearchParams({ issuer, unchecked: "1" })}`);
+  },
   async "check-key"() {
+    allowChecks();
     await refresh();
     return text(document.querySelector("[data-repeat]") ? "do.missing" : "do.event.ready");
   },

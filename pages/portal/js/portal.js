@@ -85,7 +85,7 @@ define({
 // page nor the node looks for new records. That ends when the person asks for a check, or comes
 // back from another tab.
 const unchecked = () => new URLSearchParams(location.search).has("unchecked");
-function allowChecks() {
+export function allowChecks() {
   if (!unchecked()) return;
   const address = new URL(location.href);
   address.searchParams.delete("unchecked");

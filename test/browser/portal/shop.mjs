@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { enter, look, mir, see } from "../harness.mjs";
-import { addRecords, arrive, choose, connectDomain, copy, file, follow, loading, makeIssuer, pick, push, save, type } from "./steps.mjs";
+import { addRecords, arrive, choose, comeBack, connectDomain, copy, file, follow, loading, makeIssuer, pick, push, save, type } from "./steps.mjs";
 
 const orders = Array.from({ length: 100 }, (_, i) => `${4700 + i};16.02.2026 ${i % 24}:30:12;"M\xfcller; A.";49,00\r\n`);
 
@@ -16,6 +16,8 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await push(page, "Show the second record");
   addRecords("boots.test", [`${await copy(page, "Name")}=${await copy(page, "Value")}`]);
   await see(page, "New events are private");
+  await page.waitForURL(/unchecked/);
+  await comeBack(page);
   await see(page, "You can send events");
   const list = file("orders.csv", Buffer.from(`Bestellungen;;;\r\nKunde;Bezahlt am;Name;Betrag\r\n${orders.join("")}Summe;;;4900,00\r\n`, "latin1"));
   await choose(page, "Choose a CSV", list);

@@ -18,7 +18,7 @@ func newVerifyDomainCommand() *cobra.Command {
 		Use:   "verify-domain DOMAIN [--check | --wait DURATION]",
 		Short: "Prove with a TXT record that a domain belongs to the issuer",
 		Long: "Without a flag, prints the TXT record to set in the domain's DNS. The record never changes.\n" +
-			"Once you have added it, --check makes the node look for it, and --wait repeats the check. Keep the\n" +
+			"Once you have added it, --check makes the node look for it, and --wait waits for it. Keep the\n" +
 			"record, because the node checks it every day, and so do other nodes. An issuer has one domain. A new\n" +
 			"one replaces it. If your key is anchored, it signs that change, so that earlier assertions are found\n" +
 			"under both domains.\n\n" +
@@ -50,16 +50,21 @@ func newVerifyDomainCommand() *cobra.Command {
 			if err := v.readFrom(); err != nil {
 				return err
 			}
-			if wait > 0 && !check {
+			deadline := time.Now().Add(wait)
+			if wait > 0 && v.verified {
 				found, _, err := v.look()
 				check = err == nil && found.Verified // an older home would hand out a new token
 			}
 			if !check {
-				if err := v.start(wait == 0); err != nil || wait == 0 {
+				task, err := v.start(wait == 0)
+				if err != nil || wait == 0 {
+					return err
+				}
+				if err := v.awaitPropagation(task, deadline); err != nil {
 					return err
 				}
 			}
-			if err := v.check(wait); err != nil {
+			if err := v.check(deadline); err != nil {
 				return err
 			}
 			v.signChange()
@@ -68,11 +73,12 @@ func newVerifyDomainCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	AddSigningFlags(cmd)
+	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().String(flagFrom, "",
 		`sign the change from this earlier domain, or from none with "" (default: the domain that is replaced)`)
 	cmd.Flags().BoolVar(&check, "check", false, "look now")
 	cmd.Flags().BoolVar(&anchor, "anchor", true, "also show the DNS record that anchors the signing key in the domain")
-	cmd.Flags().DurationVar(&wait, "wait", 0, "repeat the check for up to this long")
+	cmd.Flags().DurationVar(&wait, "wait", 0, "wait this long for the record to reach the domain's name servers")
 	cmd.MarkFlagsMutuallyExclusive("check", "wait")
 	return cmd
 }
@@ -103,16 +109,16 @@ func (v *domainVerification) presentDomain() string {
 }
 
 // start gets the DNS record and prints it: as the command's output if nothing follows.
-func (v *domainVerification) start(last bool) error {
+func (v *domainVerification) start(last bool) (*client.DomainTask, error) {
 	task, raw, err := cli.Send[client.DomainTask](v.home, http.MethodPost, v.issuer+"/domain",
 		map[string]string{"domain": v.domain})
 	switch {
 	case err != nil:
-		return err
+		return nil, err
 	case cli.WantsJSON(v.cmd) && last:
-		return cli.PrintRaw(v.cmd, raw)
+		return task, cli.PrintRaw(v.cmd, raw)
 	case cli.WantsJSON(v.cmd):
-		return nil
+		return task, nil
 	}
 	if v.replaced != "" {
 		cli.Note(v.cmd, "warning: an issuer has one domain. Once %[1]s is verified, it replaces %[2]s. Earlier assertions "+
@@ -137,7 +143,7 @@ func (v *domainVerification) start(last bool) error {
 	if last {
 		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s%s", v.domain, v.fromFlag(), sameFlags(v.cmd))
 	}
-	return err
+	return task, err
 }
 
 // look makes the node check the domain now.
@@ -165,8 +171,7 @@ func (v *domainVerification) look() (found *client.DomainCheck, raw []byte, err 
 }
 
 // check makes the node check the domain until the record is there or the time is up.
-func (v *domainVerification) check(wait time.Duration) error {
-	deadline := time.Now().Add(wait)
+func (v *domainVerification) check(deadline time.Time) error {
 	for pause := cli.FirstPoll; ; pause = min(pause*2, cli.SlowestPoll) {
 		found, raw, err := v.look()
 		left := time.Until(deadline)
