@@ -75,6 +75,8 @@ type domainState struct {
 	SilentSince time.Time `json:"silentSince,omitzero"` // when the domain stopped answering
 	// Paused is the verification that ended because its token went missing, while the token may return.
 	Paused verification `json:"paused,omitzero"`
+	// Dropped means that the operator has ended the verification, so the node does not wait for its token.
+	Dropped bool `json:"dropped,omitzero"`
 }
 
 // activity is what the counts of the issuer's assertions found.

@@ -295,6 +295,9 @@ func (h *Issuers) recheck(ctx context.Context, id string, lenient bool) (DomainC
 	if err != nil {
 		return DomainCheck{}, err
 	}
+	if err := h.recoverGap(ctx, issuer, record); err != nil {
+		return DomainCheck{}, err
+	}
 	if paused, ok := issuer.awaited(); ok {
 		return h.lookAgain(ctx, issuer, paused)
 	}

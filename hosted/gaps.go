@@ -43,20 +43,28 @@ func (issuer *hostedIssuer) awaited() (_ verification, ok bool) {
 // the log, so it also works after the document was lost.
 func (h *Issuers) lastVerification(
 	ctx context.Context, issuer *hostedIssuer, record *protocol.Issuer, domain string,
-) (last verification, _ error) {
+) (verification, error) {
 	if record.Domain == domain {
 		return verificationIn(record, time.Time{}), nil
 	}
 	if paused, ok := issuer.awaited(); ok && paused.Domain == domain {
 		return paused, nil
 	}
+	return h.endedVerification(ctx, issuer.id, func(named string) bool { return named == domain })
+}
+
+// endedVerification searches an issuer's records for the latest verification of a domain that matches.
+// It returns the zero value if there is none.
+func (h *Issuers) endedVerification(
+	ctx context.Context, id string, matches func(domain string) bool,
+) (last verification, _ error) {
 	history, ok := h.options.Store.(issuers.History)
 	if !ok {
 		return last, nil
 	}
 	var next time.Time // when the record after the visited one was issued
-	_, err := history.VisitIssuerRecords(ctx, issuer.id, maxRecordsSearched, func(r *protocol.Issuer, _ uint64) {
-		if last.Domain == "" && r.Domain == domain {
+	_, err := history.VisitIssuerRecords(ctx, id, maxRecordsSearched, func(r *protocol.Issuer, _ uint64) {
+		if last.Domain == "" && matches(r.Domain) {
 			last = verificationIn(r, next)
 		}
 		next = r.Issued
@@ -65,6 +73,56 @@ func (h *Issuers) lastVerification(
 		return last, fmt.Errorf("reading the issuer's earlier records: %w", err)
 	}
 	return last, nil
+}
+
+// mayHaveForgottenGap reports whether an issuer lacks a domain for a reason that its document does not
+// give, and recoverGap has yet to look into that.
+func (issuer *hostedIssuer) mayHaveForgottenGap() bool {
+	latest := issuer.summary.Load()
+	state := issuer.document.Load().Domain
+	explained := latest.domain != "" || state.Dropped || state.Paused.Domain != ""
+	return !explained && latest.sequence > max(1, issuer.searched.Load())
+}
+
+// recoverGap starts the wait for a token if only the log knows of the gap. That happens if an earlier
+// version has ended the verification, or if the document comes from a backup.
+//
+// The log does not say whether the operator has ended a verification, and the node must not undo such a
+// decision. So it needs a sign that the token went missing: the token is still missing, or the document
+// has no results of checks, which earlier versions cleared only for that reason.
+func (h *Issuers) recoverGap(ctx context.Context, issuer *hostedIssuer, record *protocol.Issuer) error {
+	if record.Domain != "" || !issuer.mayHaveForgottenGap() {
+		return nil
+	}
+	last, err := h.endedVerification(ctx, issuer.id, func(domain string) bool { return domain != "" })
+	if err != nil {
+		return err
+	}
+	saved := issuer.document.Load()
+	inGap := h.options.Now().Before(last.pending().Expires)
+	// A backup from before the verification has no results either, but it also lacks the later records.
+	cleared := saved.Domain.Asked.IsZero() && !saved.Created.IsZero() && issuer.loaded == record.Sequence
+	if inGap && !cleared {
+		looking, cancel := context.WithTimeout(ctx, checkTimeout)
+		defer cancel()
+		_, result := h.lookUp(looking, taskOf(issuer.id, last.pending()))
+		if result == resolverDown {
+			return nil // the next tick tries again
+		}
+		inGap = result != tokenFound
+	}
+	if !inGap {
+		issuer.searched.Store(record.Sequence)
+		return nil
+	}
+	if err := issuer.acquire(ctx); err != nil {
+		return err
+	}
+	defer issuer.release()
+	if !issuer.mayHaveForgottenGap() { // the operator or the issuer has acted in the meantime
+		return nil
+	}
+	return h.rewrite(ctx, issuer, func(d *document) { d.Domain = domainState{Paused: last} })
 }
 
 // ownership is implemented by a [Directory] that can tell when a domain has a new owner.

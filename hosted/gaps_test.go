@@ -2,6 +2,8 @@ package hosted_test
 
 import (
 	"context"
+	"regexp"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -78,6 +80,69 @@ func TestAVerificationResumesWhenItsTokenReturns(t *testing.T) {
 				f.verify(t, h, id, "news.example")
 				if got := issuerOf(t, h, id).Record.VerifiedAt; got.Equal(since) != c.oldAge {
 					t.Errorf("verified since %v, and at first since %v; want the same time: %t", got, since, c.oldAge)
+				}
+			})
+		})
+	}
+}
+
+// storeWithHistory also shows the earlier records of its only issuer, as the real store does.
+type storeWithHistory struct{ *fakes }
+
+func (s storeWithHistory) VisitIssuerRecords(
+	_ context.Context, _ string, _ int, visit func(*protocol.Issuer, uint64),
+) (more bool, _ error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, record := range slices.Backward(s.log) {
+		visit(record, record.Sequence)
+	}
+	return false, nil
+}
+
+func TestAGapOutlastsAnUpgradeAndARestore(t *testing.T) {
+	for name, c := range map[string]struct{ upgraded, restored, operatorEnds, tokenMissing, want bool }{
+		"an upgrade":                              {upgraded: true, tokenMissing: true, want: true},
+		"an upgrade after the token's return":     {upgraded: true, want: true},
+		"a restore":                               {restored: true, tokenMissing: true, want: true},
+		"a restore after the operator's decision": {restored: true, operatorEnds: true},
+		"a restart after the operator's decision": {operatorEnds: true, tokenMissing: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFakes(t)
+				h := f.open(t)
+				id, _ := create(t, h, "News")
+				txt := f.verify(t, h, id, "news.example")
+				since := issuerOf(t, h, id).Record.VerifiedAt
+				records := f.txt[txt]
+				backup := f.state[id]
+				time.Sleep(time.Hour)
+				delete(f.txt, txt)
+				var err error
+				if c.operatorEnds {
+					_, err = h.SetStatus(t.Context(), id, protocol.IssuerUnverified, "")
+				} else {
+					_, err = h.RecheckDomain(t.Context(), id)
+				}
+				if err != nil {
+					t.Fatal(err)
+				}
+				if c.upgraded { // earlier versions left nothing about the domain in the document
+					f.state[id] = regexp.MustCompile(`,"domain":\{.*?\}`).ReplaceAll(backup, nil)
+				} else if c.restored {
+					f.state[id] = backup
+				}
+				if !c.tokenMissing {
+					f.txt[txt] = records
+				}
+				h = f.open(t, func(o *hosted.Options) { o.Store = storeWithHistory{f} })
+				run(t, h)
+				time.Sleep(time.Hour)
+				f.set(func() { f.txt[txt] = records })
+				time.Sleep(time.Hour)
+				if got := issuerOf(t, h, id).Record.VerifiedAt; got.Equal(since) != c.want {
+					t.Errorf("verified since %v, and at first since %v; want the same time: %t", got, since, c.want)
 				}
 			})
 		})

@@ -34,6 +34,9 @@ type hostedIssuer struct {
 
 	tokenMissed atomic.Bool  // the last periodic check found no token, so the next one decides
 	looked      atomic.Int64 // Unix seconds of the last look for an awaited token; not kept over a restart
+	// searched is the sequence of the record that recoverGap has last dealt with; not kept over a restart.
+	searched atomic.Uint64
+	loaded   uint64 // the sequence of the record that the store had at the start
 
 	counted atomic.Int64 // Unix seconds of Run's last count of its assertions; not kept over a restart
 
@@ -115,6 +118,7 @@ func (h *Issuers) load(ctx context.Context) error {
 			return fmt.Errorf("issuer %s: %w", id, err)
 		}
 		issuer := newHostedIssuer(id, d)
+		issuer.loaded = record.Sequence
 		issuer.setSummary(record)
 		h.insert(issuer)
 	}

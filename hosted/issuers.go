@@ -207,7 +207,7 @@ func (h *Issuers) SetStatus(
 	return record, h.rewrite(ctx, issuer, func(d *document) {
 		d.Reason = reason
 		if status == protocol.IssuerUnverified {
-			d.Domain.Paused = verification{} // the node must not undo the operator's decision
+			d.Domain = domainState{Dropped: true} // the node must not undo the operator's decision
 		}
 	})
 }

@@ -48,8 +48,11 @@ func (h *Issuers) Learned(r protocol.Record) {
 	issuer := h.byID[record.ID]
 	h.mu.RUnlock()
 	if issuer != nil {
-		if issuer.summary.Load().sequence < record.Sequence { // the start may have missed it
+		if known := issuer.summary.Load(); known.sequence < record.Sequence { // the start may have missed it
 			issuer.setSummary(record)
+			if known.domain != "" && issuer.mayHaveForgottenGap() {
+				h.RecheckSoon(issuer.id)
+			}
 		}
 		return
 	}

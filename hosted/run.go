@@ -83,7 +83,7 @@ func (h *Issuers) recheckDue(ctx context.Context) (logClosed bool) {
 	now := h.options.Now()
 	list := h.due(func(issuer *hostedIssuer, b *summary) bool {
 		if b.verifiedBy != protocol.ByDomain {
-			return issuer.lookIsDue(now)
+			return issuer.lookIsDue(now) || issuer.mayHaveForgottenGap()
 		}
 		return !now.Before(h.nextCheck(issuer.document.Load(), b.verifiedAt))
 	})
