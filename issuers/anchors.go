@@ -64,14 +64,28 @@ func (s *State) HasAnchoredKey() bool { return s.anchors != nil }
 // first. It includes those that the issuer no longer holds.
 func (s *State) AnchorDomains() []string { return s.anchors.Domains() }
 
+// warnedLooks is how many times more often a node looks for a key while readers are warned about it.
+const warnedLooks = 16
+
 // awaitKey returns when to look again for a key that the domain could publish and does not. People
 // often publish a key shortly after they have added it or verified the domain, so the wait starts
-// short and grows with the age of the record.
-func awaitKey(record *protocol.Issuer, published []string, now time.Time) (wait time.Duration, awaited bool) {
-	awaited = slices.ContainsFunc(record.Keys, func(k protocol.IssuerKey) bool {
-		return k.Algorithm == protocol.Ed25519 && k.RevokedAt.IsZero() && !slices.Contains(published, k.Fingerprint)
-	})
-	return max(firstRetry, now.Sub(record.Issued)), awaited
+// short and grows with the age of the record. It grows more slowly if the issuer has had anchors and
+// this key has none, because the key's statements do not count as the domain's until it is found.
+func (d *Directory) awaitKey(
+	record *protocol.Issuer, published []string, now time.Time,
+) (wait time.Duration, awaited bool) {
+	known := d.options.Anchors.Of(record.ID)
+	age := now.Sub(record.Issued)
+	for _, k := range record.Keys {
+		if k.Algorithm != protocol.Ed25519 || !k.RevokedAt.IsZero() || slices.Contains(published, k.Fingerprint) {
+			continue
+		}
+		if known != nil && !known.Vouched(record.Domain, k.Fingerprint, anchors.FromNowOn) {
+			return max(firstRetry, age/warnedLooks), true
+		}
+		awaited = true
+	}
+	return max(firstRetry, age), awaited
 }
 
 // Anchors returns all that this node knows about the domains that vouch for the issuer's keys. The

@@ -153,3 +153,36 @@ func TestCheckKeysNoticesAReplacedRecordAtOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestAKeyThatFollowsAChangeOfDomainIsFoundSoon(t *testing.T) {
+	const atOnce = 0 // because the home has seen the key
+	waits := map[time.Duration]time.Duration{9 * time.Minute: time.Minute, 9 * time.Hour: time.Hour, 90 * time.Hour: atOnce}
+	for late, within := range waits {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFakes()
+			key := newKey(t, 1)
+			f.keys["news.example"] = map[string]protocol.DomainKey{key.Fingerprint: {}}
+			f.keys["courier.example"] = map[string]protocol.DomainKey{}
+			d := f.directory(t)
+			next := draft("home.test", 1, "news.example")
+			next.Keys = []protocol.IssuerKey{key}
+			r := f.add(t, next)
+			f.publish(r)
+			stateAfterCheck(t, d, r.ID)
+			next.Sequence++
+			next.Domain = "courier.example"
+			r = f.add(t, next)
+			f.publish(r)
+			d.Learned(r)
+			time.Sleep(late)
+			f.set(func() { f.keys["courier.example"] = f.keys["news.example"] })
+			if within == atOnce {
+				d.Learned(&protocol.Observation{Observer: r.Home, Domain: r.Domain, Key: protocol.DomainKey{Fingerprint: key.Fingerprint}})
+			}
+			time.Sleep(within + time.Second)
+			if !stateOf(t, d, r.ID).Anchored(key.Fingerprint) {
+				t.Errorf("a key that was published %v after the change is not anchored, want it within %v", late, within)
+			}
+		})
+	}
+}

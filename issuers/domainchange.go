@@ -35,6 +35,22 @@ func (s *State) MovedTo(l Logged, fingerprint string) string {
 	return domain
 }
 
+// adoptingTenure returns the tenure that answers for a record which was logged in the tenure i. That is
+// the same one, unless this node never saw its domain confirm the issuer, and a later domain has taken
+// the record over by a signed change. A proof names that later domain too.
+func (s *State) adoptingTenure(i int, l Logged) *tenure {
+	own := &s.tenures[i]
+	if len(own.windows) > 0 || !s.anchors.HasChanges() {
+		return own
+	}
+	for j := i + 1; j < len(s.tenures); j++ {
+		if t := &s.tenures[j]; t.holding(l).Confirmed && s.anchors.Adopts(t.domain, own.domain, l.At) {
+			return t
+		}
+	}
+	return own
+}
+
 // successorOf returns the domain to which this ID has moved from a domain since a record was logged,
 // or else that domain itself.
 func (s *State) successorOf(domain string, l Logged) string {
@@ -110,9 +126,9 @@ func (d *Directory) imitates(s *State, from string, offered age, to string, own 
 	})
 }
 
-// changedDomain has an issuer's domain checked at once, which also brings its age up to date in the
-// namesakes of others.
-func (d *Directory) changedDomain(id string) {
+// handedOver has the domain checked at once when an issuer has replaced a key or a domain. That finds
+// a newly published key, and brings the issuer's age up to date in the namesakes of others.
+func (d *Directory) handedOver(id string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if check := d.byIssuer[id]; check != nil && check.isConfirmed() && !d.follows() {

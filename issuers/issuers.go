@@ -269,15 +269,20 @@ func (d *Directory) read(ctx context.Context, id string, cached *State) (*protoc
 }
 
 // Learned takes a record that the store newly holds, verified and in log order, and ignores all but
-// issuer records, sightings and changes of domain. It is the store's hook, so it does no I/O and does
-// not wait.
+// issuer records, sightings, observations, predecessors and changes of domain. It is the store's hook,
+// so it does no I/O and does not wait.
 func (d *Directory) Learned(r protocol.Record) {
 	_, sightings := sightingsIn(r)
 	for _, s := range sightings {
 		d.reread(s.IssuerID)
 	}
-	if change, ok := r.(*protocol.DomainChange); ok {
-		d.changedDomain(change.IssuerID)
+	switch declared := r.(type) {
+	case *protocol.DomainChange:
+		d.handedOver(declared.IssuerID)
+	case *protocol.Predecessor:
+		d.handedOver(declared.IssuerID)
+	case *protocol.Observation:
+		d.keyObserved(declared)
 	}
 	record, ok := r.(*protocol.Issuer)
 	if !ok {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 )
@@ -40,6 +41,24 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 	}
 	d.updateKeys(ctx, check, record)
 	return nil
+}
+
+// keyObserved has a domain checked at once if an issuer's home has seen it publish a key of that issuer
+// which this node has not found yet. The observation is only a hint, and the node's own check decides.
+func (d *Directory) keyObserved(o *protocol.Observation) {
+	if o.Gone || o.Observer == d.own || d.follows() {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	key := o.Key.Fingerprint
+	for _, check := range d.byZone[lookalike.Zone(o.Domain)][o.Domain] {
+		if check.home == o.Observer && slices.Contains(check.keys, key) && !slices.Contains(check.anchors, key) {
+			check.due = earlier(check.due, d.options.Now())
+			d.reorder(check)
+			d.wake.Send()
+		}
+	}
 }
 
 // updateKeys looks up which of the record's keys the domain publishes, and records and returns them.

@@ -270,7 +270,7 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if unreachable {
 			check.due, check.sequence = now.Add(min(time.Hour, every)), 0
 		}
-		if wait, awaited := awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
+		if wait, awaited := d.awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
 			check.due = now.Add(wait)
 		}
 		d.attestLasting(check)

@@ -253,7 +253,7 @@ func (s *State) tenureAt(l Logged) *tenure {
 	for i > 0 && (s.tenures[i].seq > l.Seq || s.tenures[i].from.After(l.At)) {
 		i--
 	}
-	return &s.tenures[i]
+	return s.adoptingTenure(i, l)
 }
 
 func (t *tenure) holding(l Logged) Holding {

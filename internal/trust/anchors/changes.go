@@ -45,6 +45,12 @@ func (s *Set) Successors(domain string, since time.Time) []string {
 	return position.Successors(domain, since, s.changes(), s.counts)
 }
 
+// Adopts reports whether a domain's own keys have signed that it continues a former domain since a time.
+// That commits only the adopting domain, and says nothing about the former one.
+func (s *Set) Adopts(domain, former string, since time.Time) bool {
+	return s.HasChanges() && s.ownKeyring(domain).Adopts(domain, former, since, s.changes())
+}
+
 // HasChanges reports whether the issuer has signed any change of domain, whether or not it counts.
 func (s *Set) HasChanges() bool { return s != nil && len(s.facts.Changes) > 0 }
 

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -19,6 +20,13 @@ type Change struct {
 func (k *Keyring) Speaks(s Signature) bool {
 	by, _ := k.Anchor(s)
 	return by != client.AnchorHome && !k.Barred(s)
+}
+
+// Adopts reports whether the keyring's domain has signed the changes that lead to it from a former
+// domain since a time. It serves when the former domain can no longer be asked.
+func (k *Keyring) Adopts(domain, former string, since time.Time, changes []Change) bool {
+	path := Successors(former, since, changes, func(c Change) bool { return k.Speaks(c.Signature) })
+	return slices.Contains(path, domain)
 }
 
 // Successors returns the domains to which an issuer has moved from a domain since a time, in order.
