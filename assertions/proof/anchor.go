@@ -76,7 +76,11 @@ func (c *check) decide() {
 		s.revocations = []revocation{{v.Reported, v.ReportedAt.At}}
 	}
 	err := d.identify(resolver{o.Domains, o.Keys}, "")
-	s.attribute(indexed.domainAt(v.Issuer.ID, v.Logged), false)
+	held, _ := indexed.domainAt(v.Issuer.ID, v.Logged)
+	s.attribute(held, false)
+	if s.adoptedFrom != "" {
+		c.open("that the issuer held %s at the time: that domain no longer confirms it", s.adoptedFrom)
+	}
 	d = s.by
 	if d.issuer.Domain == "" && (err != nil || o.Domains == nil || dropped != "") {
 		return

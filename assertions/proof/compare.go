@@ -124,8 +124,12 @@ func (c *comparison) compareDomain(s *statement, shown *client.Assertion) {
 	}
 	if shown.DomainWhenLogged != nil && !shown.DomainWhenLogged.Unconfirmed {
 		then = shown.DomainWhenLogged.Domain
-		if moved := shown.DomainWhenLogged.MovedTo; moved != "" && moved == s.finding.Domain {
-			then = moved // the old domain no longer confirms the statement, but the new one does
+		if then != "" && then == s.adoptedFrom && shown.DomainWhenLogged.MovedTo == s.finding.Domain {
+			if c.result.FormerDomains == nil {
+				c.result.FormerDomains = map[string]string{}
+			}
+			c.result.FormerDomains[s.ID()] = then
+			then = s.finding.Domain
 		}
 	}
 	f := Finding{Verdict: Unproved, Origin: s.at.Origin}

@@ -79,6 +79,10 @@ type Completeness struct {
 	// Unproved are those of Uncovered whose log could not be verified, for example because its node has
 	// closed. Show them as the answering node's word.
 	Unproved []string `json:"unproved,omitzero"`
+	// FormerDomains has, by the ID of an assertion, the domain under which the node shows it, if that
+	// domain no longer confirms it. Positions then name the domain to which the issuer has moved with its
+	// own signature. Show the former domain as the answering node's word.
+	FormerDomains map[string]string `json:"formerDomains,omitempty"`
 	// Positions say what each domain says, in reading order, and Assertions are the statements behind
 	// them. Both follow from the proved records and the reader's own look-ups. Only the order of several
 	// domains is the node's, and is marked as unknown. Unless the verdict is Complete, records may be missing.
@@ -99,7 +103,8 @@ type LogVerdict struct {
 	// because the proof cannot show all the others. No other node checks that, so CheckedBy is empty.
 	Selected bool `json:"selected,omitzero"`
 	// Closed means that the selected issuers have left this home, and that the proof covers all that it
-	// logged before. Its age then does not matter.
+	// logged before. Its age then does not matter. Without a filter, this applies to a log that would
+	// otherwise be set aside, and the selected issuers are those who have spoken about the file.
 	Closed bool `json:"closed,omitzero"`
 	// SetAside means that the log is not proved, but does not count for the node's coverage either. The
 	// verdict says nothing about it. This happens only if neither a filter nor nodes are given, and the

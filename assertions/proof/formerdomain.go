@@ -3,6 +3,7 @@ package proof
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/trust/position"
@@ -11,28 +12,35 @@ import (
 
 // This file finds out whose statement an assertion is if its issuer has had several domains. The
 // statement stays with the domain under which it was logged, for as long as that domain confirms it.
+// After that, a proof can name only the domain that has adopted the statement, because anybody with a
+// home of their own could claim to have held any domain in the past.
 // pages/js/mir/formerdomain.js does the same.
 
 // maxFormerDomains bounds the further domains that are asked about one issuer.
 const maxFormerDomains = 4
 
 // domainAt returns the domain that the home's logs gave an ID at an entry, or else the first that
-// they gave it afterwards. It returns "" if the proof shows no record with a domain.
-func (c *comparison) domainAt(id string, at Logged) (domain string) {
+// they gave it afterwards. It returns "" if the proof shows no record with a domain. certain
+// means that the proof shows every record from the one with that domain up to the entry.
+func (c *comparison) domainAt(id string, at Logged) (domain string, certain bool) {
 	passed := false // the entry's log
 	for _, log := range c.logs {
 		for _, item := range log.keys[vindex.KeyOf(vindex.Issuer, id)].Items {
 			later := passed || log.Origin == at.Origin && item.Index > at.Index
 			if later && domain != "" {
-				return domain
+				return domain, certain
 			}
-			if record := c.byHash[item.Record]; record != nil && record.Home == log.domain {
-				domain = cmp.Or(record.Domain, domain)
+			switch record := c.byHash[item.Record]; {
+			case record == nil && item.Kind == protocol.KindIssuer:
+				certain = false
+			case record != nil && record.Home == log.domain && record.Domain != "":
+				domain = record.Domain
+				certain = !later
 			}
 		}
 		passed = passed || log.Origin == at.Origin
 	}
-	return domain
+	return domain, certain
 }
 
 // under returns the dossier with what one of the issuer's domains publishes. The result has no domain
@@ -69,6 +77,16 @@ func (d *dossier) changes() (valid []position.Change) {
 	return valid
 }
 
+// hasLeftFor reports whether the dossier's domain has signed that the issuer left it, on a way that
+// leads to another domain. What the issuer says there is no longer this domain's.
+func (d *dossier) hasLeftFor(domain string) bool {
+	left := d.issuer.Domain
+	path := position.Successors(left, time.Time{}, d.changes(), func(c position.Change) bool {
+		return d.keyring.Speaks(c.Signature) || d.under(c.From).keyring.Speaks(c.Signature)
+	})
+	return d.records[0].Domain != left && slices.Contains(path, domain)
+}
+
 // attribute gives a statement to the domain under which it was logged. asked reports whether the
 // reader has asked about the domain of the statement's dossier.
 func (s *statement) attribute(held string, asked bool) {
@@ -84,6 +102,9 @@ func (s *statement) attribute(held string, asked bool) {
 	// one that would accept the home's own revocation.
 	weaker := !then.keyring.HasPublished() && d.keyring.HasPublished()
 	if then.issuer.Domain == "" || s.elsewhere != "" && (held == d.records[0].Domain || weaker) {
+		if d.keyring.Adopts(d.issuer.Domain, held, s.signature().Logged, d.changes()) {
+			s.adoptedFrom = held
+		}
 		return
 	}
 	s.by = then

@@ -9,7 +9,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -25,7 +24,7 @@ func (c *comparison) gather(hash string) (statements []*statement) {
 	seen := map[string]bool{}
 	for _, log := range c.logs {
 		for _, item := range c.assertionItems(log, hash) {
-			if log.left != nil && !log.left.Covers(log.Origin, item.Index) {
+			if c.options.Filter != (client.Filter{}) && log.left != nil && !log.left.Covers(log.Origin, item.Index) {
 				continue
 			}
 			c.require(log)
@@ -58,8 +57,16 @@ func (c *comparison) statementOf(log *indexedLog, item client.IndexItem, a *prot
 		return nil
 	}
 	at := Logged{Origin: log.Origin, Index: item.Index, Size: log.Size, At: log.times[item.Record]}
+	held, certain := c.domainAt(id, at)
+	asked := c.options.Filter.Domain != ""
+	if asked && certain && d.hasLeftFor(held) {
+		return nil
+	}
 	s := &statement{Assertion: a, by: d, at: at, afterMove: afterMove, revocations: c.revocationsOf(a, d)}
-	s.attribute(c.domainAt(id, at), c.options.Filter.Domain != "")
+	s.attribute(held, asked)
+	if !s.by.keyring.HasPublished() { // a former domain may never have heard of the issuer's present home
+		c.checkMoves(s.by, id)
+	}
 	return s
 }
 
@@ -90,17 +97,7 @@ func (c *comparison) dossierOf(id string) *dossier {
 	if d.identify(dns, asked) != nil {
 		c.find(doubt, "The domain of %s did not answer, so its keys are not known.", id)
 	}
-	// A home can move an issuer to a puppet, with a key of its own. That would cut off the true log.
-	tokens := slices.Concat(d.tokens, c.options.Tokens)
-	arrived := slices.ContainsFunc(d.claimed, func(record *protocol.Issuer) bool {
-		return record.ID == d.issuer.ID && holdsToken(record, d.issuer.Domain, tokens)
-	})
-	for _, move := range d.moves {
-		vouched := d.keyring.Vouched(position.Signature{Key: move.KeyFingerprint, Logged: move.Time})
-		if d.keyring.HasPublished() && !arrived && !vouched {
-			c.find(doubt, "There is no sign that %s vouches for the move of %s.", d.issuer.Domain, move.IssuerID)
-		}
-	}
+	c.checkMoves(d, id)
 	return d
 }
 

@@ -44,6 +44,37 @@ func (s *scene) changeDomain(by string) {
 	s.options.Tokens = []string{protocol.DomainToken(record.ID, courier, record.DomainNonce)}
 }
 
+// denyAfterChange logs the denial only after the change. The reader asks about the old domain, and the
+// node finds nothing there.
+func (s *scene) denyAfterChange(by string) {
+	s.logs[oldHome+"/mir-dev"] = []protocol.Record{s.issuer}
+	s.changeDomain(by)
+	s.log(oldHome, s.denial)
+	s.askDomain(s.issuer)
+	s.showNothing()
+}
+
+// leaveClosedHome moves the issuer away from a home whose key is gone. The reader gives no filter.
+func (s *scene) leaveClosedHome() {
+	s.move()
+	s.options.Filter = client.Filter{}
+	s.options.Tokens = nil
+	s.gone = oldHome
+	s.checker = newHome
+	s.proofOf(oldHome).Optional = true
+}
+
+// inventFormerHome replaces the home's log with one that no key of the home confirms. That log lacks the
+// denial, and lists the key with which the answering node moves the issuer to itself.
+func (s *scene) inventFormerHome() {
+	invented := issuerAt(oldHome, liar)
+	s.logs[oldHome+"/mir-dev"] = []protocol.Record{invented, invented}
+	puppet := issuerAt(liar, liar)
+	s.log(liar, puppet, s.moveTo(puppet, liar))
+	s.gone = oldHome
+	s.showNothing()
+}
+
 // handovers are answers about a denial whose key, domain or home has gone. The text has the leading
 // position's domain, and whether that position is unconfirmed and withdrawn.
 var handovers = []answerCase{
@@ -73,7 +104,32 @@ var handovers = []answerCase{
 	{"a signed change from a domain that is gone", func(s *scene) {
 		s.changeDomain("desk")
 		s.published = nil
-	}, proof.Complete, "courier.test false false"},
+	}, proof.Complete, "courier.test false false, formerly herald.test"},
+	{"a forger who is younger than the domain that is gone", func(s *scene) {
+		s.changeDomain("desk")
+		s.claimFirst()
+		s.published = nil
+		s.options.Filter.Domain = ""
+	}, proof.Complete, "courier.test false false, formerly herald.test"},
+	{"a former domain that the node has invented", func(s *scene) {
+		s.changeDomain("desk")
+		s.published = nil
+		s.shown().DomainWhenLogged.Domain = "famous.test"
+	}, proof.Unproved, "courier.test false false"},
+	{"the old domain after a signed change", func(s *scene) { s.denyAfterChange("desk") }, proof.Complete, "0 unproved"},
+	{"the old domain after the home's change", func(s *scene) { s.denyAfterChange("spare") }, proof.Unproved, "herald.test false false"},
+	{"the old domain, with a hidden return to it", func(s *scene) {
+		s.denyAfterChange("desk")
+		s.logs[oldHome+"/mir-dev"] = s.logs[oldHome+"/mir-dev"][:3]
+		back := s.issuer.Draft()
+		back.Sequence = 3
+		away := back
+		away.Sequence = 4
+		away.Domain = courier
+		hidden := must(back.Sign(keyOf(oldHome)))
+		s.log(oldHome, hidden, s.denial, must(away.Sign(keyOf(oldHome))))
+		s.recordOf(hidden).Body = ""
+	}, proof.Unproved, "herald.test false false"},
 	{"a signed change that the node does not know", func(s *scene) {
 		s.changeDomain("desk")
 		s.showNothing()
@@ -101,6 +157,29 @@ var handovers = []answerCase{
 		s.gone = oldHome
 		s.proofOf(oldHome).Optional = true
 	}, proof.Unproved, "1 unproved"},
+	{"a closed home that the issuer has left", (*scene).leaveClosedHome, proof.Complete, "herald.test false false"},
+	{"a silent home that the issuer has left", func(s *scene) {
+		s.later()
+		s.leaveClosedHome()
+		s.gone = ""
+		s.proofOf(liar).Optional = true
+	}, proof.Complete, "herald.test false false"},
+	{"a hidden denial at a closed home", func(s *scene) {
+		s.leaveClosedHome()
+		s.showNothing()
+	}, proof.Incomplete, "herald.test false false"},
+	{"a closed home that the new one has not checked", func(s *scene) {
+		s.leaveClosedHome()
+		s.proofOf(oldHome).Checks = nil
+	}, proof.Unproved, "1 unproved"},
+	{"an invented former home of a domain", func(s *scene) {
+		s.inventFormerHome()
+		s.askDomain(s.issuer)
+	}, proof.Unproved, "0 unproved"},
+	{"an invented former home of an ID", func(s *scene) {
+		s.inventFormerHome()
+		s.options.Filter.Issuer = s.issuer.ID
+	}, proof.Unproved, "0 unproved"},
 }
 
 func TestADenialOutlastsItsKeyItsDomainAndItsHome(t *testing.T) {
@@ -110,6 +189,9 @@ func TestADenialOutlastsItsKeyItsDomainAndItsHome(t *testing.T) {
 		if len(got.Positions) > 0 {
 			p := got.Positions[0]
 			lead = fmt.Sprint(p.Domain, " ", p.Unconfirmed, p.Withdrawn)
+		}
+		for _, former := range got.FormerDomains {
+			lead += ", formerly " + former
 		}
 		if got.Verdict != c.want || lead != c.text {
 			t.Errorf("%s: got %s and %q, want %s and %q: %+v", c.name, got.Verdict, lead, c.want, c.text, got.Findings)

@@ -32,6 +32,8 @@ type indexedLog struct {
 	optional bool           // it is set aside if it cannot be proved
 	excused  []Finding      // the reasons for which it is set aside
 	left     *protocol.Move // with which the last of the selected issuers has left this home, or nil
+	// inherited means that no key of the log's own node confirms its head, but the issuers' present homes do.
+	inherited bool
 
 	// The rest is empty unless the head and all paths are valid.
 	keys       map[vindex.Key]client.IndexKey
@@ -77,6 +79,9 @@ func (c *comparison) chooseLogs() {
 	}
 	for _, domain := range slices.Sorted(maps.Keys(epochs)) {
 		last, left := epochs[domain], c.leftHome(domain)
+		if o.Filter == (client.Filter{}) {
+			left = nil // anybody else could still speak at that home
+		}
 		if left != nil {
 			last = left.Log.Epoch
 		}
@@ -90,52 +95,14 @@ func (c *comparison) chooseLogs() {
 			log.optional, log.left = everyLog && listed[origin].Optional, left
 			c.logs = append(c.logs, log)
 			c.verifyLog(log, listed[origin])
+			if log.SetAside {
+				c.retryAsFormerHome(log, listed[origin])
+			}
 		}
 	}
 	for _, id := range c.result.Issuers {
 		c.checkIssuer(id)
 	}
-}
-
-// leftHome returns the move with which the last of the selected issuers has left a home. It is nil if
-// one of them is still there, or if the reader has asked for that node's logs.
-func (c *comparison) leftHome(domain string) (last *protocol.Move) {
-	if slices.ContainsFunc(c.options.Nodes, func(node string) bool { return strings.EqualFold(node, domain) }) {
-		return nil
-	}
-	for _, id := range c.result.Issuers {
-		if issuer := c.issuers[id]; issuer != nil && issuer.Home != domain {
-			continue
-		}
-		at := slices.IndexFunc(c.moves, func(m *protocol.Move) bool {
-			return m.IssuerID == id && m.Log.Domain == domain
-		})
-		if at < 0 {
-			return nil
-		}
-		if move := c.moves[at]; last == nil || move.Covers(last.Log.String(), last.LogSize) {
-			last = move
-		}
-	}
-	return last
-}
-
-// closes reports whether a head covers all that a log had when the selected issuers left its node.
-func (log *indexedLog) closes(head vindex.Head, signer string) bool {
-	if log.left == nil {
-		return false
-	}
-	if log.left.Log.String() == log.Origin {
-		return head.Size >= log.left.LogSize
-	}
-	return signer != log.Origin // a later key signs only the final head of an earlier log
-}
-
-// vouchedByPresentHome reports whether one of the nodes is the present home of a selected issuer.
-func (c *comparison) vouchedByPresentHome(nodes []string) bool {
-	return slices.ContainsFunc(c.result.Issuers, func(id string) bool {
-		return c.issuers[id] != nil && !c.left(id) && slices.Contains(nodes, c.issuers[id].Home)
-	})
 }
 
 // excuses has the reasons that a node can give for having no proof of a log.
@@ -165,14 +132,20 @@ func (c *comparison) verifyLog(log *indexedLog, given client.IndexedLog) {
 	}
 	closed, checkedBy := log.closes(head, signer), c.checkedBy(log, head, given.Checks)
 	// A former home's key may be gone with it. The present home has then checked the size and the roots.
-	inherited := closed && log.left.Log.String() == log.Origin && c.vouchedByPresentHome(checkedBy)
+	vouched := closed && log.left.Log.String() == log.Origin && c.vouchedByPresentHomes(log.domain, checkedBy)
 	keys, err := c.options.Keys(log.domain)
 	switch {
-	case inherited:
+	case err == nil && signedNote(head.Note, signer, keys):
+	case vouched:
+		log.inherited = true
+		if id := strings.ToLower(c.options.Filter.Issuer); c.left(id) {
+			c.find(unproved, "No key of %s confirms that %s has moved. Ask about its domain or its present ID.",
+				log.domain, id)
+		}
 	case err != nil:
 		c.find(unproved, "The keys of %s could not be looked up.", log.domain)
 		return
-	case !signedNote(head.Note, signer, keys):
+	default:
 		// The node may have changed its key since, so this is no evidence of a forgery.
 		c.find(unproved, "The head of %s is not signed by a known key of %s.", log.Origin, log.domain)
 		return

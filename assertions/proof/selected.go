@@ -14,9 +14,7 @@ func (c *comparison) assertionItems(log *indexedLog, hash string) []client.Index
 	if c.options.Filter == (client.Filter{}) {
 		return c.items(log, vindex.Artifact, hash)
 	}
-	residents := slices.DeleteFunc(slices.Clone(c.result.Issuers), func(id string) bool {
-		return c.issuers[id] != nil && c.issuers[id].Home != log.domain
-	})
+	residents := c.residentsOf(log.domain)
 	if len(residents) == 0 {
 		return nil // only a home's log has an issuer's assertions
 	}

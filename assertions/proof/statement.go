@@ -23,6 +23,8 @@ type statement struct {
 	revocations []revocation // in the order of the logs
 	// elsewhere is the domain under which it was logged, if the reader has asked about another one.
 	elsewhere string
+	// adoptedFrom is the domain under which it was logged, if only a later domain confirms it now.
+	adoptedFrom string
 
 	finding position.Finding // set by decide
 }
@@ -160,7 +162,11 @@ func borrowOrder(statements []*statement, answer []client.Assertion) {
 		if at < 0 {
 			continue
 		}
-		if shown := position.FindingOf(&answer[at], nil); shown.Domain != "" && shown.Domain == s.by.issuer.Domain {
+		given := answer[at]
+		if s.adoptedFrom != "" { // the present domain's age counts, with whatever it has inherited
+			given.DomainWhenLogged = nil
+		}
+		if shown := position.FindingOf(&given, nil); shown.Domain != "" && shown.Domain == s.by.issuer.Domain {
 			s.by.issuer.Since, s.by.issuer.FirstSight = shown.Since, true
 		}
 	}

@@ -1082,6 +1082,38 @@ async function lookUp(dns, domain) {
   }
 }
 
+// js/mir/formerhome.js
+function residentsOf({ filtered, selected, parties: { issuers } }, domain) {
+  const ids = filtered ? selected : [...issuers.keys()].sort();
+  return ids.filter((id) => (issuers.get(id)?.home ?? domain) === domain);
+}
+function leftHome(c, domain) {
+  if (c.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
+  let last = null;
+  for (const id of residentsOf(c, domain)) {
+    const move = c.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
+    if (!move) return null;
+    if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
+  }
+  return last;
+}
+function vouchedByPresentHomes(c, former, nodes) {
+  const vouches = (id) => !c.parties.left(id) && nodes.includes(c.parties.issuers.get(id)?.home);
+  return residentsOf(c, former).every((id) => c.parties.partyOf(id).some(vouches));
+}
+function checkMoves(c, d, id) {
+  const { domain = "" } = d.issuer;
+  const tokens = [...d.tokens, ...c.options.tokens ?? []];
+  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
+  const inherited = c.logs.some((log) => log.inherited && d.records.some(({ home }) => home === log.domain));
+  if (arrived || !inherited && !d.keyring.hasPublished()) return;
+  for (const move of d.moves) {
+    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
+    const text = `There is no sign that ${domain || "the issuer's domain"} vouches for the move of ${move.issuerId}.`;
+    c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
+  }
+}
+
 // js/mir/indexed.js
 var SPACES = ["artifact", "assertion", "issuer"];
 var MAX_ITEMS = 256;
@@ -1215,6 +1247,8 @@ var Comparison = class {
   dossiers = /* @__PURE__ */ new Map();
   /** How many of the dossiers have a domain to ask. */
   identified = 0;
+  /** @type {Record<string, string>} by the ID of an assertion; see verifyLookup */
+  formerDomains = {};
   #checked = /* @__PURE__ */ new Set();
   /** @param {LookupOptions} options */
   constructor(options) {
@@ -1265,7 +1299,7 @@ var Comparison = class {
       }
     }
     for (const domain of [...epochs.keys()].sort()) {
-      const left = this.#leftHome(domain);
+      const left = this.filtered ? leftHome(this, domain) : null;
       const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
       for (let epoch = 1; epoch <= last; epoch++) {
         if (this.logs.length === MAX_LOGS) {
@@ -1283,6 +1317,7 @@ var Comparison = class {
         };
         this.logs.push(log);
         await this.#verifyLog(log, listed.get(origin) ?? {});
+        if (log.setAside) await this.#retryAsFormerHome(log, listed.get(origin) ?? {});
       }
     }
     for (const id of this.selected) this.checkIssuer(id);
@@ -1314,17 +1349,16 @@ var Comparison = class {
     }
     return homes;
   }
-  /** leftHome returns the move with which the last selected issuer has left a home, or null. @param {string} domain */
-  #leftHome(domain) {
-    if (this.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
-    let last = null;
-    for (const id of this.selected) {
-      if ((this.parties.issuers.get(id)?.home ?? domain) !== domain) continue;
-      const move = this.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
-      if (!move) return null;
-      if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
-    }
-    return last;
+  /**
+   * retryAsFormerHome verifies a log that was set aside again, if all its issuers in the proof have left.
+   * @param {Log} log @param {any} given
+   */
+  async #retryAsFormerHome(log, given) {
+    const left = leftHome(this, log.domain);
+    if (!left) return;
+    Object.assign(log, { verdict: "complete", setAside: void 0, excused: [], left });
+    await this.#verifyLog(log, given);
+    if (log.closed) this.require(log);
   }
   /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
   homeLog(id) {
@@ -1366,12 +1400,15 @@ var Comparison = class {
     const checkedBy = await this.#checkedBy(domain, head.checkText, given.checks);
     const leftHere = log.left?.log === origin;
     const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
-    const present2 = this.selected.filter((id) => !this.parties.left(id)).map((id) => this.parties.issuers.get(id)?.home);
-    if (!(closed && leftHere && checkedBy.some((mirror) => present2.includes(mirror)))) {
-      const keys = await this.keysOf(domain);
-      if (keys === null) return find2("unproved", `The keys of ${domain} could not be looked up.`);
-      if (!await signsNote(keys, head.text, head.line)) {
-        return find2("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    const vouched = closed && leftHere && vouchedByPresentHomes(this, domain, checkedBy);
+    const keys = await this.keysOf(domain);
+    if (keys === null || !await signsNote(keys, head.text, head.line)) {
+      if (!vouched && keys === null) return find2("unproved", `The keys of ${domain} could not be looked up.`);
+      if (!vouched) return find2("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      log.inherited = true;
+      const id = this.options.issuer?.toLowerCase() ?? "";
+      if (this.parties.left(id)) {
+        find2("unproved", `No key of ${domain} confirms that ${id} has moved. Ask about its domain or its present ID.`);
       }
     }
     const proofs = listOf(given.keys);
@@ -1472,7 +1509,8 @@ var Comparison = class {
       asOf: times.length > 0 ? new Date(Math.min(...times)) : null,
       logs,
       findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
-      issuers: this.selected
+      issuers: this.selected,
+      formerDomains: this.formerDomains
     };
   }
 };
@@ -1649,8 +1687,9 @@ function heldDomain({ issuer, domainWhenLogged }) {
 }
 function borrowOrder(statements, answer) {
   if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
-  for (const { id, by } of statements) {
-    const { domain, since } = heldDomain(answer.find((shown) => shown.id === id) ?? {});
+  for (const { id, by, adoptedFrom } of statements) {
+    const given = answer.find((shown) => shown.id === id) ?? {};
+    const { domain, since } = heldDomain(adoptedFrom ? { issuer: given.issuer } : given);
     if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
   }
 }
@@ -1696,17 +1735,22 @@ function doubtsOf(s, finding) {
 // js/mir/formerdomain.js
 function domainAt(c, id, at) {
   let domain = "";
+  let certain = false;
   let passed = false;
   for (const log of c.logs) {
     for (const item of log.keys?.get(hex(keyOf("issuer", id)))?.items ?? []) {
       const later = passed || log.origin === at.origin && item.index > at.index;
-      if (later && domain) return domain;
+      if (later && domain) return { domain, certain };
       const record = readIssuer(c.records.get(item.record)?.body);
-      if (record?.home === log.domain) domain = record.domain || domain;
+      if (!record && item.kind === "issuer") certain = false;
+      if (record?.home === log.domain && record.domain) {
+        domain = record.domain;
+        certain = !later;
+      }
     }
     passed ||= log.origin === at.origin;
   }
-  return domain;
+  return { domain, certain };
 }
 async function changesOf(d) {
   const valid = [];
@@ -1719,16 +1763,24 @@ async function changesOf(d) {
   }
   return valid;
 }
-async function successorOf(domain, since, changes, counts) {
+async function successorsOf(domain, since, changes, counts) {
   let last = { to: domain, logged: since };
+  const path = [];
   for (; ; ) {
     const from = last.to;
     for (const c of changes) {
       if (c.from === from && millis(c.logged) > millis(last.logged) && await counts(c)) last = c;
     }
-    if (last.to === domain) return "";
-    if (last.to === from) return from;
+    if (last.to === domain) return [];
+    if (last.to === from) return path;
+    path.push(last.to);
   }
+}
+async function hasLeftFor(d, domain) {
+  const left = d.issuer.domain ?? "";
+  const counts = async (change) => d.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
+  const path = await successorsOf(left, 1, await changesOf(d), counts);
+  return d.records[0].domain !== left && path.includes(domain);
 }
 async function attribute(s, held, asked) {
   const d = s.by;
@@ -1736,12 +1788,19 @@ async function attribute(s, held, asked) {
   if (asked && held !== d.issuer.domain) s.elsewhere = held;
   const former = await d.under(held);
   const weaker = !former.keyring.hasPublished() && d.keyring.hasPublished();
-  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) return;
-  const arrived = await successorOf(held, signatureOf(s).logged, await changesOf(d), async (change) => {
+  const changes = await changesOf(d);
+  const { logged } = signatureOf(s);
+  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) {
+    const adopting = await successorsOf(held, logged, changes, async (change) => d.keyring.speaks(change));
+    if (adopting.includes(d.issuer.domain ?? "")) s.adoptedFrom = held;
+    return;
+  }
+  const path = await successorsOf(held, logged, changes, async (change) => {
     const { keyring } = await d.under(change.to);
     const left = former.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
     return left && (keyring.hasPublished() ? keyring : d.keyring).speaks(change);
   });
+  const arrived = path.at(-1);
   const present2 = arrived ? await d.under(arrived) : void 0;
   s.by = present2?.keyring.vouched(signatureOf(s)) ? former.continuedBy(present2) : former;
 }
@@ -1763,7 +1822,7 @@ async function gather(c, hash) {
   const statements = /* @__PURE__ */ new Map();
   for (const log of c.logs) {
     for (const item of await assertionItems(c, log, hash)) {
-      if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
+      if (c.filtered && log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
       c.require(log);
       const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
       if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
@@ -1776,7 +1835,7 @@ async function gather(c, hash) {
 }
 async function assertionItems(c, log, hash) {
   if (!c.filtered) return c.items(log, "artifact", hash);
-  const residents = c.selected.filter((id) => (c.parties.issuers.get(id)?.home ?? log.domain) === log.domain);
+  const residents = residentsOf(c, log.domain);
   if (residents.length === 0) return [];
   const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
   const { selected, size } = await selectedItems(c, log, hash, residents);
@@ -1808,6 +1867,9 @@ async function statementOf(c, log, item, { id, record, payload }) {
     c.find({ verdict: "unproved", origin: log.origin }, text);
     return null;
   }
+  const held = domainAt(c, issuerId, at);
+  const asked = Boolean(c.options.domain);
+  if (asked && held.certain && await hasLeftFor(by, held.domain)) return null;
   const revocations = await revocationsOf(c, id, issuerId, by);
   const statement = {
     id,
@@ -1819,7 +1881,8 @@ async function statementOf(c, log, item, { id, record, payload }) {
     afterMove,
     revocations
   };
-  await attribute(statement, domainAt(c, issuerId, at), Boolean(c.options.domain));
+  await attribute(statement, held.domain, asked);
+  if (!statement.by.keyring.hasPublished()) checkMoves(c, statement.by, issuerId);
   return statement;
 }
 async function dossierOf(c, id) {
@@ -1838,13 +1901,7 @@ async function dossierOf(c, id) {
   if (!await d.identify(dns, asked ?? c.meant[0] ?? "")) {
     doubt(`The domain of ${id} did not answer, so its keys are not known.`);
   }
-  const { domain = "" } = d.issuer;
-  const tokens = [...d.tokens, ...c.options.tokens ?? []];
-  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
-  for (const move of d.keyring.hasPublished() && !arrived ? d.moves : []) {
-    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
-    doubt(`There is no sign that ${domain} vouches for the move of ${move.issuerId}.`);
-  }
+  checkMoves(c, d, id);
   return d;
 }
 async function recordsOf(c, id) {
@@ -2001,8 +2058,11 @@ function compareKey(c, { id, key, by, at, afterMove }, shown) {
 function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   const find2 = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
   const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
-  const moved = domainWhenLogged?.movedTo === domain && domain;
-  const then = !domainWhenLogged?.unconfirmed && (moved || domainWhenLogged?.domain);
+  let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  if (then && then === s.adoptedFrom && domainWhenLogged.movedTo === domain) {
+    c.formerDomains[s.id] = then;
+    then = domain;
+  }
   if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
   if (domain && ((then || now) !== domain || issuer?.afterMove)) {
     find2(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);
@@ -2178,13 +2238,16 @@ async function decided(verified, { assertion, proof }, evidence, index, trust) {
     afterMove,
     revocations
   };
-  await attribute(statement, domainAt(indexed, issuer.id, logged), false);
+  await attribute(statement, domainAt(indexed, issuer.id, logged).domain, false);
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
   const doubts = doubtsOf(statement, finding);
   if (statement.by.undated(statement)) {
     doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  }
+  if (statement.adoptedFrom) {
+    doubts.push(`The issuer's former domain, ${statement.adoptedFrom}, no longer confirms ${id}.`);
   }
   return { ...finding, withdrawnAt, doubts };
 }

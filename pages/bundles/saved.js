@@ -1094,6 +1094,26 @@ async function lookUp(dns, domain) {
   }
 }
 
+// js/mir/formerhome.js
+function residentsOf({ filtered, selected, parties: { issuers } }, domain) {
+  const ids = filtered ? selected : [...issuers.keys()].sort();
+  return ids.filter((id) => (issuers.get(id)?.home ?? domain) === domain);
+}
+function leftHome(c, domain) {
+  if (c.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
+  let last = null;
+  for (const id of residentsOf(c, domain)) {
+    const move = c.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
+    if (!move) return null;
+    if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
+  }
+  return last;
+}
+function vouchedByPresentHomes(c, former, nodes) {
+  const vouches = (id) => !c.parties.left(id) && nodes.includes(c.parties.issuers.get(id)?.home);
+  return residentsOf(c, former).every((id) => c.parties.partyOf(id).some(vouches));
+}
+
 // js/mir/indexed.js
 var SPACES = ["artifact", "assertion", "issuer"];
 var MAX_ITEMS = 256;
@@ -1215,6 +1235,8 @@ var Comparison = class {
   dossiers = /* @__PURE__ */ new Map();
   /** How many of the dossiers have a domain to ask. */
   identified = 0;
+  /** @type {Record<string, string>} by the ID of an assertion; see verifyLookup */
+  formerDomains = {};
   #checked = /* @__PURE__ */ new Set();
   /** @param {LookupOptions} options */
   constructor(options) {
@@ -1265,7 +1287,7 @@ var Comparison = class {
       }
     }
     for (const domain of [...epochs.keys()].sort()) {
-      const left = this.#leftHome(domain);
+      const left = this.filtered ? leftHome(this, domain) : null;
       const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
       for (let epoch = 1; epoch <= last; epoch++) {
         if (this.logs.length === MAX_LOGS) {
@@ -1283,6 +1305,7 @@ var Comparison = class {
         };
         this.logs.push(log);
         await this.#verifyLog(log, listed.get(origin) ?? {});
+        if (log.setAside) await this.#retryAsFormerHome(log, listed.get(origin) ?? {});
       }
     }
     for (const id of this.selected) this.checkIssuer(id);
@@ -1314,17 +1337,16 @@ var Comparison = class {
     }
     return homes;
   }
-  /** leftHome returns the move with which the last selected issuer has left a home, or null. @param {string} domain */
-  #leftHome(domain) {
-    if (this.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
-    let last = null;
-    for (const id of this.selected) {
-      if ((this.parties.issuers.get(id)?.home ?? domain) !== domain) continue;
-      const move = this.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
-      if (!move) return null;
-      if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
-    }
-    return last;
+  /**
+   * retryAsFormerHome verifies a log that was set aside again, if all its issuers in the proof have left.
+   * @param {Log} log @param {any} given
+   */
+  async #retryAsFormerHome(log, given) {
+    const left = leftHome(this, log.domain);
+    if (!left) return;
+    Object.assign(log, { verdict: "complete", setAside: void 0, excused: [], left });
+    await this.#verifyLog(log, given);
+    if (log.closed) this.require(log);
   }
   /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
   homeLog(id) {
@@ -1366,12 +1388,15 @@ var Comparison = class {
     const checkedBy = await this.#checkedBy(domain, head.checkText, given.checks);
     const leftHere = log.left?.log === origin;
     const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
-    const present2 = this.selected.filter((id) => !this.parties.left(id)).map((id) => this.parties.issuers.get(id)?.home);
-    if (!(closed && leftHere && checkedBy.some((mirror) => present2.includes(mirror)))) {
-      const keys = await this.keysOf(domain);
-      if (keys === null) return find3("unproved", `The keys of ${domain} could not be looked up.`);
-      if (!await signsNote(keys, head.text, head.line)) {
-        return find3("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    const vouched = closed && leftHere && vouchedByPresentHomes(this, domain, checkedBy);
+    const keys = await this.keysOf(domain);
+    if (keys === null || !await signsNote(keys, head.text, head.line)) {
+      if (!vouched && keys === null) return find3("unproved", `The keys of ${domain} could not be looked up.`);
+      if (!vouched) return find3("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      log.inherited = true;
+      const id = this.options.issuer?.toLowerCase() ?? "";
+      if (this.parties.left(id)) {
+        find3("unproved", `No key of ${domain} confirms that ${id} has moved. Ask about its domain or its present ID.`);
       }
     }
     const proofs = listOf(given.keys);
@@ -1472,7 +1497,8 @@ var Comparison = class {
       asOf: times.length > 0 ? new Date(Math.min(...times)) : null,
       logs,
       findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
-      issuers: this.selected
+      issuers: this.selected,
+      formerDomains: this.formerDomains
     };
   }
 };
@@ -1689,17 +1715,22 @@ function doubtsOf(s, finding) {
 // js/mir/formerdomain.js
 function domainAt(c, id, at) {
   let domain = "";
+  let certain = false;
   let passed = false;
   for (const log of c.logs) {
     for (const item of log.keys?.get(hex(keyOf("issuer", id)))?.items ?? []) {
       const later = passed || log.origin === at.origin && item.index > at.index;
-      if (later && domain) return domain;
+      if (later && domain) return { domain, certain };
       const record = readIssuer(c.records.get(item.record)?.body);
-      if (record?.home === log.domain) domain = record.domain || domain;
+      if (!record && item.kind === "issuer") certain = false;
+      if (record?.home === log.domain && record.domain) {
+        domain = record.domain;
+        certain = !later;
+      }
     }
     passed ||= log.origin === at.origin;
   }
-  return domain;
+  return { domain, certain };
 }
 async function changesOf(d) {
   const valid = [];
@@ -1712,15 +1743,17 @@ async function changesOf(d) {
   }
   return valid;
 }
-async function successorOf(domain, since, changes, counts) {
+async function successorsOf(domain, since, changes, counts) {
   let last = { to: domain, logged: since };
+  const path = [];
   for (; ; ) {
     const from = last.to;
     for (const c of changes) {
       if (c.from === from && millis(c.logged) > millis(last.logged) && await counts(c)) last = c;
     }
-    if (last.to === domain) return "";
-    if (last.to === from) return from;
+    if (last.to === domain) return [];
+    if (last.to === from) return path;
+    path.push(last.to);
   }
 }
 async function attribute(s, held, asked) {
@@ -1729,12 +1762,19 @@ async function attribute(s, held, asked) {
   if (asked && held !== d.issuer.domain) s.elsewhere = held;
   const former = await d.under(held);
   const weaker = !former.keyring.hasPublished() && d.keyring.hasPublished();
-  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) return;
-  const arrived = await successorOf(held, signatureOf(s).logged, await changesOf(d), async (change) => {
+  const changes = await changesOf(d);
+  const { logged } = signatureOf(s);
+  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) {
+    const adopting = await successorsOf(held, logged, changes, async (change) => d.keyring.speaks(change));
+    if (adopting.includes(d.issuer.domain ?? "")) s.adoptedFrom = held;
+    return;
+  }
+  const path = await successorsOf(held, logged, changes, async (change) => {
     const { keyring } = await d.under(change.to);
     const left = former.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
     return left && (keyring.hasPublished() ? keyring : d.keyring).speaks(change);
   });
+  const arrived = path.at(-1);
   const present2 = arrived ? await d.under(arrived) : void 0;
   s.by = present2?.keyring.vouched(signatureOf(s)) ? former.continuedBy(present2) : former;
 }
@@ -1862,13 +1902,16 @@ async function decided(verified, { assertion, proof }, evidence, index, trust) {
     afterMove,
     revocations
   };
-  await attribute(statement, domainAt(indexed, issuer.id, logged), false);
+  await attribute(statement, domainAt(indexed, issuer.id, logged).domain, false);
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
   const doubts = doubtsOf(statement, finding);
   if (statement.by.undated(statement)) {
     doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  }
+  if (statement.adoptedFrom) {
+    doubts.push(`The issuer's former domain, ${statement.adoptedFrom}, no longer confirms ${id}.`);
   }
   return { ...finding, withdrawnAt, doubts };
 }

@@ -56,6 +56,9 @@ export async function showCompleteness(box, reading, hash) {
       ...logSteps(result),
     );
     if (uncovered.length > 0) steps.append(element("li", "open", ...say("js.whole.uncovered", uncovered.length)));
+    for (const former of new Set(Object.values(result.formerDomains))) {
+      steps.append(element("li", "open", ...say("js.whole.former", former)));
+    }
     const key = verdict === "complete" && answer.assertions.length === 0 ? "none" : verdict;
     const headline = say(`js.whole.${key}`, asOf && minute(asOf.toISOString()));
     show(OUTCOMES[verdict] ?? "unknown", headline, steps, element("p", "quiet", ...say("js.whole.limits")));

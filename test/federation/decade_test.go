@@ -70,6 +70,8 @@ const (
 	loneNode   = newcomer // runs only now and then, and names one peer
 )
 
+const firstDomain = "herald.test"
+
 const day = 24 * time.Hour
 
 // decade is one run. The newsroom is story.herald, with its present ID, domain and key.
@@ -93,7 +95,7 @@ func newDecade(t *testing.T, seed uint64) *decade {
 	s := &story{offset: -12 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{0, 1, firstHome}}
 	s.world = startWorld(t, cluster.Options{Nodes: loneNode + 1, Idle: []int{lateMember, loneNode}, Flags: s.flags})
 	d := &decade{story: s, desk: &moving{Cluster: s.Cluster, t: t}, random: rand.New(rand.NewPCG(seed, 0)), home: firstHome}
-	d.herald = d.newPublisher(firstHome, "The Daily Herald", "herald.test", newIssuerKey("herald"))
+	d.herald = d.newPublisher(firstHome, "The Daily Herald", firstDomain, newIssuerKey("herald"))
 	record, err := d.herald.home.Issuer(t.Context(), d.herald.id)
 	d.Must(err)
 	d.since = record.Issuer.Verification.Since

@@ -1,10 +1,13 @@
 package federation_test
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -25,6 +28,7 @@ var domainActs = []act{
 var nodeActs = []act{
 	{"the home's resolver is down for eight days", theHomesResolverIsDown},
 	{"a node is restored from a backup", aNodeIsRestored},
+	{"the home is restored during a gap", theHomeIsRestoredDuringAGap},
 	{"a node joins", func(d *decade) {
 		d.together(d.nodes, d.Stop) // so that they name it too
 		d.nodes = append(d.nodes, lateMember)
@@ -133,14 +137,34 @@ func theHomesResolverIsDown(d *decade) {
 
 // aNodeIsRestored has a node, which may be the home, forget a whole gap.
 func aNodeIsRestored(d *decade) {
-	node := d.nodes[d.random.IntN(len(d.nodes))]
+	restore := d.backUp(d.nodes[d.random.IntN(len(d.nodes))])
+	d.interrupt(0, d.verifyAgain)
+	restore()
+}
+
+func theHomeIsRestoredDuringAGap(d *decade) {
+	restore := d.backUp(d.home)
+	d.interrupt(0, restore)
+	d.Await("the home waits for the record again", func(ctx context.Context) error {
+		answer, err := d.Operator(d.home).Do(ctx, client.Request{Path: "/admin/issuers/" + d.herald.id})
+		if err == nil && !strings.Contains(string(answer.Body), d.herald.token) {
+			return fmt.Errorf("it answers %s, want the pending token", answer.Body)
+		}
+		return err
+	})
+	d.waitForTheNodes()
+}
+
+// backUp copies a node's data, and returns the function that puts the copy back.
+func (d *decade) backUp(node int) (restore func()) {
 	data, saved := d.Node(node).DataDir, filepath.Join(d.t.TempDir(), "backup")
 	d.Must(d.Stop(node), os.CopyFS(saved, os.DirFS(data)))
 	d.startNodes(node)
-	d.interrupt(0, d.verifyAgain)
-	d.awaitSameLogs()
-	d.Must(d.Stop(node), os.RemoveAll(data), os.CopyFS(data, os.DirFS(saved)))
-	d.startNodes(node)
+	return func() {
+		d.awaitSameLogs()
+		d.Must(d.Stop(node), os.RemoveAll(data), os.CopyFS(data, os.DirFS(saved)))
+		d.startNodes(node)
+	}
 }
 
 func theFirstHomeCloses(d *decade) {

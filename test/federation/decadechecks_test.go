@@ -1,6 +1,7 @@
 package federation_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/base64"
@@ -99,7 +100,7 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 func (d *decade) checkProofs(node int) {
 	d.t.Helper()
 	for _, signed := range d.denials {
-		for _, filter := range []client.Filter{{}, {Domain: d.herald.domain}} {
+		for _, filter := range slices.Compact([]client.Filter{{}, {Domain: d.herald.domain}, {Domain: firstDomain}}) {
 			what := fmt.Sprintf("%s proves the denial of %q with %+v", d.Node(node).Name, signed.file, filter)
 			d.Await(what, func(ctx context.Context) error { return d.proves(ctx, node, signed, filter) })
 		}
@@ -111,8 +112,12 @@ func (d *decade) proves(ctx context.Context, node int, signed denial, filter cli
 	if err != nil {
 		return err
 	}
+	asked, err := d.published(filter.Domain)
+	if err != nil {
+		return err
+	}
 	result := proof.VerifyLookup(answer, hashOfFile(signed.file), proof.LookupOptions{
-		Network: protocol.Development, Now: d.now(), Filter: filter, Tokens: []string{d.herald.token},
+		Network: protocol.Development, Now: d.now(), Filter: filter, Tokens: asked.Tokens,
 		MaxAge:  20 * year, // after a jump of the clocks, a quiet log takes half a minute to show a new head
 		Domains: d.published, Keys: func(domain string) (keys []ed25519.PublicKey, _ error) {
 			published, err := d.published(domain)
@@ -122,17 +127,23 @@ func (d *decade) proves(ctx context.Context, node int, signed denial, filter cli
 			return keys, err
 		},
 	})
-	// No reader can check a closed home's key, or rule out that a forged statement has an endorsement.
-	unprovable := !slices.Contains(d.nodes, firstHome) || slices.Contains(d.misused, signed.file)
+	// No reader can ask a domain that was given up, or rule out that a forged statement has an endorsement.
+	unprovable := filter.Domain != "" && len(asked.Tokens) == 0 || slices.Contains(d.misused, signed.file)
+	if result.Verdict != proof.Complete && (result.Verdict != proof.Unproved || !unprovable) {
+		return fmt.Errorf("the result is %s, want a complete proof", asJSON(result))
+	}
 	isDenial := func(a client.Assertion) bool { return a.ID == signed.id }
-	shown := slices.ContainsFunc(result.Assertions, isDenial) || slices.Contains(result.Unproved, signed.id)
-	if result.Verdict == proof.Unproved && unprovable && shown {
+	plain := slices.ContainsFunc(answer.Assertions, isDenial)
+	proved := slices.ContainsFunc(result.Assertions, isDenial) || slices.Contains(result.Unproved, signed.id)
+	want := filter.Domain != firstDomain || signed.domain == firstDomain
+	if plain != want || proved != want {
+		return fmt.Errorf("the denial is in the answer: %t, and in the proof: %t, want %t: %s", plain, proved, want, asJSON(result))
+	}
+	if !want || result.Verdict != proof.Complete {
 		return nil
 	}
-	if result.Verdict != proof.Complete || len(result.Positions) == 0 {
-		return fmt.Errorf("the result is %s, want a complete proof of the denial", asJSON(result))
-	}
-	if lead := result.Positions[0]; lead.Assertion != signed.id || lead.Domain == "" || lead.Unconfirmed {
+	lead := result.Positions[0]
+	if lead.Assertion != signed.id || cmp.Or(result.FormerDomains[signed.id], lead.Domain) != signed.domain || lead.Unconfirmed {
 		return fmt.Errorf("the proof leads with %+v, want the denial by %s", lead, signed.domain)
 	}
 	return nil

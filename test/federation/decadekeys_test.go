@@ -13,6 +13,12 @@ var keyActs = []act{
 	{"the newsroom replaces its key", func(d *decade) { d.replaceKey(time.Time{}) }},
 	{"the newsroom loses the device with its key", func(d *decade) { d.loseDevice(func() {}) }},
 	{"the newsroom changes its domain", (*decade).changeDomain},
+	{"the newsroom gives up its first domain", func(d *decade) {
+		d.changeDomain()
+		d.pass(2 * day)
+		d.expire(firstDomain)
+		d.pass(2 * day)
+	}},
 	{"the first home closes", theFirstHomeCloses},
 }
 
@@ -51,9 +57,13 @@ func (d *decade) loseDevice(meanwhile func()) {
 	d.declare(d.home, record, err)
 }
 
-// changeDomain changes only the suffix, so the impostor resembles the new domain too.
+// changeDomain changes only the suffix, so the impostor resembles the new domain too. It does nothing
+// if the newsroom has already left its first domain.
 func (d *decade) changeDomain() {
 	h := d.herald
+	if h.domain != firstDomain {
+		return
+	}
 	draft := protocol.DomainChange{IssuerID: h.id, From: h.domain, To: "herald.example", Issued: d.now()}
 	h.domain = draft.To
 	d.Publish(h.domain, h.key.public())

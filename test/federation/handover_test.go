@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -95,6 +96,7 @@ func TestStatementsOutlastTheirKey(t *testing.T) {
 	e.do("", "issuer", "key", "revoke", e.key)
 	e.dns("unpublish", "herald.test", "--key", firstKey)
 	e.reads(1, true, denies+`.*`+isProved, "fake", "--prove", "--domain", "herald.test")
+	e.awaitAlert(client.FeedKeyVouched, e.key+", by the key "+second)
 
 	// The second key is stolen, and revoked before it has a successor.
 	e.sign("NOT_ISSUED_BY", "second fake")
@@ -155,10 +157,69 @@ func TestStatementsFollowASignedChangeOfDomain(t *testing.T) {
 	e.says(1, true, ".", "proof", hashOfText("fake"), "--out", "proof.html")
 	e.do("The domain herald.test vouches for the key", "assertion", "verify", "proof.html")
 
+	e.sign("NOT_ISSUED_BY", "later fake")
+	e.reads(1, true, `courier.test says.*`+isProved, "later fake", "--prove", "--domain", "courier.test")
+	e.reads(1, false, isProved+`nothing is on record from herald.test`, "later fake", "--prove", "--domain", "herald.test")
+	e.awaitAlert(client.FeedDomainChanged, "from herald.test to courier.test, by the key "+e.key)
+
 	e.openNewsdesk("The Tribune", "tribune.test")
 	e.verifyDomain("tribvne.test")
 	e.reads(1, true, denies+`.*since moved to tribvne.test`, "fake", "--domain", "tribvne.test")
 	e.awaitInherited("tribvne.test", time.Time{})
+}
+
+// awaitAlert waits until the second node, which is not the home, has an alert, and then reads it at the home.
+func (e *editor) awaitAlert(kind, text string) {
+	e.t.Helper()
+	e.Await("the alert "+kind, func(ctx context.Context) error {
+		page, err := e.Client(1).IssuerAlerts(ctx, e.issuer, "0")
+		if err == nil && !slices.ContainsFunc(page.Events, func(event client.FeedEvent) bool { return event.Type == kind }) {
+			return fmt.Errorf("the alerts are %s", asJSON(page))
+		}
+		return err
+	})
+	e.do("ALERT "+kind+"  "+text, "watch", "--cursor", "0", "--type", kind, "--count", "1")
+}
+
+func TestStatementsOutlastTheirFormerDomain(t *testing.T) {
+	e := startEditor(t)
+	e.openNewsdesk("The Herald", "heraid.test")
+	e.verifyDomain("courier.test")
+	e.reads(1, true, denies+`.*since moved to courier.test`, "fake")
+	e.expire("herald.test")
+	e.restart(lateNode)
+	const adopted = `courier.test says[^\n]* not theirs.*`
+	for _, flags := range [][]string{nil, {"--domain", "courier.test"}} {
+		e.reads(lateNode, true, adopted, "fake", flags...)
+		flags = append(flags, "--prove")
+		e.reads(lateNode, true, adopted+isProved, "fake", flags...)
+		out := e.reads(1, true, adopted+isProved+`.*the issuer held herald.test`, "fake", flags...)
+		if strings.Contains(out, "verified earlier") {
+			t.Errorf("mir lookup %v calls the younger namesake older:\n%s", flags, out)
+		}
+	}
+}
+
+// moveToSecondNode follows the guide to moving an issuer. Later commands must name that node.
+func (e *editor) moveToSecondNode() {
+	e.t.Helper()
+	to := e.says(1, true, `issuer_\w+`, "admin", "issuer", "new", "The Herald", "--api-key-file", "new.key")
+	migrate := []string{"issuer", "migrate", "--to", to, "--node", e.Node(1).URL, "--api-key-file", "new.key"}
+	e.dns("publish", "herald.test", "--record", e.says(1, false, `(?m)^_mir-verify.*`, migrate...))
+	e.says(1, true, ".", migrate...)
+}
+
+func TestALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {
+	e := startEditor(t)
+	e.moveToSecondNode()
+	e.says(1, true, ".", "issuer", "key", "new", "--out", "second.pem")
+	e.dns("publish", "herald.test", "--key", "second.pem")
+	e.says(1, true, "vouched", "issuer", "key", "revoke", e.key)
+	e.dns("unpublish", "herald.test", "--key", firstKey)
+	e.restart(lateNode)
+	e.reads(lateNode, true, `"movedTo"`, "fake", "--json")
+	e.reads(lateNode, true, denies, "fake", "--domain", "herald.test")
+	e.reads(lateNode, true, denies+`.*`+isProved, "fake", "--prove", "--domain", "herald.test")
 }
 
 // awaitInherited waits until the second node shows the newsroom with a domain and an inherited age.
@@ -225,6 +286,12 @@ func TestAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
 		return nil
 	})
 	e.reads(lateNode, false, `lacks some records`, "fake")
+
+	e.moveToSecondNode()
+	e.says(1, true, ".", "assert", "--hash", hashOfText("later fake"), "--type", "NOT_ISSUED_BY")
+	for _, file := range []string{"fake", "later fake"} {
+		e.reads(1, true, denies+`.*`+isProved+`.*up to the move`, file, "--prove")
+	}
 }
 
 func TestARemovedKeyIsNamedAsTheCause(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
@@ -137,10 +138,18 @@ func (s *Service) parseIssuer(held *store.Record) (*protocol.Issuer, error) {
 // addDomainRecords adds those of an issuer's records in one log that begin to name a domain, unless the
 // latest one says it all. They tell the reader under which domain an assertion was logged, and have
 // the nonce that is needed to recognise the token of a domain which the home has dropped.
+//
+// A reader who asks about a domain that the issuer has left gets all the records. Only that shows that
+// the issuer had not come back when it made a later statement.
 func (p *prover) addDomainRecords(ctx context.Context, records []vindex.Item, latest *protocol.Issuer) error {
+	records = records[max(0, len(records)-maxEarlierRecords):]
+	asked := p.query.Domain
+	if asked != "" && latest.Domain != "" && !slices.Contains(lookalike.Meant(asked), latest.Domain) {
+		return p.addRecords(ctx, records)
+	}
 	var firsts []vindex.Item
 	named := new(protocol.Issuer)
-	for _, item := range records[max(0, len(records)-maxEarlierRecords):] {
+	for _, item := range records {
 		record, err := p.issuerRecord(ctx, item)
 		if err != nil {
 			return err
@@ -156,7 +165,11 @@ func (p *prover) addDomainRecords(ctx context.Context, records []vindex.Item, la
 	if len(firsts) == 1 && latest.Domain != "" && !p.hasEarlierLog(latest.Home) {
 		return nil
 	}
-	for _, item := range firsts[max(0, len(firsts)-maxDomainRecords):] {
+	return p.addRecords(ctx, firsts[max(0, len(firsts)-maxDomainRecords):])
+}
+
+func (p *prover) addRecords(ctx context.Context, items []vindex.Item) error {
+	for _, item := range items {
 		if _, err := p.addRecord(ctx, item, maxBodyBytes); err != nil {
 			return err
 		}

@@ -2,8 +2,8 @@
 // assertions/proof does the same in Go, and explains the rules.
 import { hex } from "./bytes.js";
 import { holdsToken, readEvidence } from "./dossier.js";
+import { leftHome, vouchedByPresentHomes } from "./formerhome.js";
 import { keyOf, readHead, rootOf, signsNote, timeOf } from "./indexed.js";
-import { covers } from "./migration.js";
 import { Parties } from "./parties.js";
 import { readOrigin } from "./receipt.js";
 import { sha256 } from "./sha256.js";
@@ -43,7 +43,7 @@ import { sha256 } from "./sha256.js";
  */
 /**
  * @typedef {LogVerdict & {domain: string, optional: boolean, excused: Finding[], left: any, selections?: unknown[],
- *   keys?: Map<string, import("./indexed.js").IndexKey>, times?: Map<string, number>}} Log
+ *   keys?: Map<string, import("./indexed.js").IndexKey>, times?: Map<string, number>, inherited?: boolean}} Log
  */
 
 /** @type {Verdict[]} */
@@ -92,6 +92,8 @@ export class Comparison {
   dossiers = new Map();
   /** How many of the dossiers have a domain to ask. */
   identified = 0;
+  /** @type {Record<string, string>} by the ID of an assertion; see verifyLookup */
+  formerDomains = {};
   #checked = new Set();
 
   /** @param {LookupOptions} options */
@@ -148,7 +150,7 @@ export class Comparison {
       }
     }
     for (const domain of [...epochs.keys()].sort()) {
-      const left = this.#leftHome(domain);
+      const left = this.filtered ? leftHome(this, domain) : null;
       const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
       for (let epoch = 1; epoch <= last; epoch++) {
         if (this.logs.length === MAX_LOGS) {
@@ -167,6 +169,7 @@ export class Comparison {
         };
         this.logs.push(log);
         await this.#verifyLog(log, listed.get(origin) ?? {});
+        if (log.setAside) await this.#retryAsFormerHome(log, listed.get(origin) ?? {});
       }
     }
     for (const id of this.selected) this.checkIssuer(id);
@@ -203,17 +206,16 @@ export class Comparison {
     return homes;
   }
 
-  /** leftHome returns the move with which the last selected issuer has left a home, or null. @param {string} domain */
-  #leftHome(domain) {
-    if (this.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
-    let last = null;
-    for (const id of this.selected) {
-      if ((this.parties.issuers.get(id)?.home ?? domain) !== domain) continue;
-      const move = this.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
-      if (!move) return null;
-      if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
-    }
-    return last;
+  /**
+   * retryAsFormerHome verifies a log that was set aside again, if all its issuers in the proof have left.
+   * @param {Log} log @param {any} given
+   */
+  async #retryAsFormerHome(log, given) {
+    const left = leftHome(this, log.domain);
+    if (!left) return;
+    Object.assign(log, { verdict: "complete", setAside: undefined, excused: [], left });
+    await this.#verifyLog(log, given);
+    if (log.closed) this.require(log);
   }
 
   /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
@@ -262,14 +264,15 @@ export class Comparison {
     const leftHere = log.left?.log === origin;
     const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
     // A former home's key may be gone with it. The present home has then checked the size and the roots.
-    const present = this.selected
-      .filter((id) => !this.parties.left(id))
-      .map((id) => this.parties.issuers.get(id)?.home);
-    if (!(closed && leftHere && checkedBy.some((mirror) => present.includes(mirror)))) {
-      const keys = await this.keysOf(domain);
-      if (keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
-      if (!(await signsNote(keys, head.text, head.line))) {
-        return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+    const vouched = closed && leftHere && vouchedByPresentHomes(this, domain, checkedBy);
+    const keys = await this.keysOf(domain);
+    if (keys === null || !(await signsNote(keys, head.text, head.line))) {
+      if (!vouched && keys === null) return find("unproved", `The keys of ${domain} could not be looked up.`);
+      if (!vouched) return find("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
+      log.inherited = true;
+      const id = this.options.issuer?.toLowerCase() ?? "";
+      if (this.parties.left(id)) {
+        find("unproved", `No key of ${domain} confirms that ${id} has moved. Ask about its domain or its present ID.`);
       }
     }
     const proofs = listOf(given.keys);
@@ -376,6 +379,7 @@ export class Comparison {
       logs,
       findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
       issuers: this.selected,
+      formerDomains: this.formerDomains,
     };
   }
 }

@@ -17,6 +17,8 @@ const withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
  * every such assertion, with its true type, issuer and domain, and that it hides no revocation and invents nothing.
  * Only the verdict "complete" means that it does. `uncovered` lists the answer's assertions about which the proof
  * says nothing. `unproved` lists those of them whose log could not be verified: show them as the node's word.
+ * Do the same with `formerDomains`, which has by ID the domains that issuers have left, and that no longer confirm
+ * their assertions.
  * @param {any} answer of GET /assertions?hash=…&prove=true, parsed
  * @param {string} hash the file's SHA-256 in hex, as you have computed it
  * @param {import("./comparison.js").LookupOptions} options
@@ -168,9 +170,11 @@ function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   /** @param {string} text */
   const find = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
   const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
-  // The old domain may no longer confirm the statement, while the new one does.
-  const moved = domainWhenLogged?.movedTo === domain && domain;
-  const then = !domainWhenLogged?.unconfirmed && (moved || domainWhenLogged?.domain);
+  let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  if (then && then === s.adoptedFrom && domainWhenLogged.movedTo === domain) {
+    c.formerDomains[s.id] = then;
+    then = domain;
+  }
   if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
   if (domain && ((then || now) !== domain || issuer?.afterMove)) {
     find(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);

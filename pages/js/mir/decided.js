@@ -53,6 +53,7 @@ export async function decided(verified, { assertion, proof }, evidence, index, t
     const at = revocation && ending.record.mirRevocation ? Date.parse(revocation.logged.at) : undefined;
     revocations.push({ key: ending.record.keyFingerprint, payload: ending.payload, logged: at });
   }
+  /** @type {import("./statement.js").Statement & {logged: number}} */
   const statement = {
     id,
     key: key.fingerprint,
@@ -63,13 +64,16 @@ export async function decided(verified, { assertion, proof }, evidence, index, t
     afterMove,
     revocations,
   };
-  await attribute(statement, domainAt(indexed, issuer.id, logged), false);
+  await attribute(statement, domainAt(indexed, issuer.id, logged).domain, false);
   const [finding] = decideOn([statement], "").findings;
   const [last] = revocations;
   const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
   const doubts = doubtsOf(statement, finding);
   if (statement.by.undated(statement)) {
     doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  }
+  if (statement.adoptedFrom) {
+    doubts.push(`The issuer's former domain, ${statement.adoptedFrom}, no longer confirms ${id}.`);
   }
   return { ...finding, withdrawnAt, doubts };
 }

@@ -12,21 +12,27 @@ import { signatureOf, timely } from "./statement.js";
 
 /**
  * domainAt returns the domain that the home's logs gave an ID at an entry, or else the first one afterwards, or "".
+ * It is certain if the proof shows every record from the one with that domain up to the entry.
  * @param {Comparison} c @param {string} id @param {{origin: string, index: number}} at
  */
 export function domainAt(c, id, at) {
   let domain = "";
+  let certain = false;
   let passed = false; // the entry's log
   for (const log of c.logs) {
     for (const item of log.keys?.get(hex(keyOf("issuer", id)))?.items ?? []) {
       const later = passed || (log.origin === at.origin && item.index > at.index);
-      if (later && domain) return domain;
+      if (later && domain) return { domain, certain };
       const record = readIssuer(c.records.get(item.record)?.body);
-      if (record?.home === log.domain) domain = record.domain || domain;
+      if (!record && item.kind === "issuer") certain = false;
+      if (record?.home === log.domain && record.domain) {
+        domain = record.domain;
+        certain = !later;
+      }
     }
     passed ||= log.origin === at.origin;
   }
-  return domain;
+  return { domain, certain };
 }
 
 /** changesOf returns the changes of domain that are valid and timely. @param {import("./dossier.js").Dossier} d */
@@ -44,20 +50,34 @@ async function changesOf(d) {
 }
 
 /**
- * successorOf returns the domain at which an issuer has arrived since a time, or "" if it is where it began.
+ * successorsOf returns the domains to which an issuer has moved since a time, or none if it is where it began.
  * @param {string} domain @param {number} since @param {Change[]} changes @param {(c: Change) => Promise<boolean>} counts
  */
-async function successorOf(domain, since, changes, counts) {
+async function successorsOf(domain, since, changes, counts) {
   /** @type {Pick<Change, "to" | "logged">} */
   let last = { to: domain, logged: since };
+  const path = [];
   for (;;) {
     const from = last.to;
     for (const c of changes) {
       if (c.from === from && millis(c.logged) > millis(last.logged) && (await counts(c))) last = c;
     }
-    if (last.to === domain) return "";
-    if (last.to === from) return from;
+    if (last.to === domain) return [];
+    if (last.to === from) return path;
+    path.push(last.to);
   }
+}
+
+/**
+ * hasLeftFor reports whether a dossier's domain has signed that the issuer left it, on a way that leads to another.
+ * @param {import("./dossier.js").Dossier} d @param {string} domain
+ */
+export async function hasLeftFor(d, domain) {
+  const left = d.issuer.domain ?? "";
+  /** @param {Change} change */
+  const counts = async (change) => d.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
+  const path = await successorsOf(left, 1, await changesOf(d), counts);
+  return d.records[0].domain !== left && path.includes(domain);
 }
 
 /**
@@ -70,12 +90,19 @@ export async function attribute(s, held, asked) {
   if (asked && held !== d.issuer.domain) s.elsewhere = held;
   const former = await d.under(held);
   const weaker = !former.keyring.hasPublished() && d.keyring.hasPublished();
-  if (!former.issuer.domain || (s.elsewhere && (held === d.records[0].domain || weaker))) return;
-  const arrived = await successorOf(held, signatureOf(s).logged, await changesOf(d), async (change) => {
+  const changes = await changesOf(d);
+  const { logged } = signatureOf(s);
+  if (!former.issuer.domain || (s.elsewhere && (held === d.records[0].domain || weaker))) {
+    const adopting = await successorsOf(held, logged, changes, async (change) => d.keyring.speaks(change));
+    if (adopting.includes(d.issuer.domain ?? "")) s.adoptedFrom = held;
+    return;
+  }
+  const path = await successorsOf(held, logged, changes, async (change) => {
     const { keyring } = await d.under(change.to);
     const left = former.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
     return left && (keyring.hasPublished() ? keyring : d.keyring).speaks(change);
   });
+  const arrived = path.at(-1);
   const present = arrived ? await d.under(arrived) : undefined;
   s.by = present?.keyring.vouched(signatureOf(s)) ? former.continuedBy(present) : former;
 }

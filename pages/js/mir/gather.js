@@ -3,7 +3,8 @@
 import { TYPES } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { Dossier, holdsToken, NOTHING_PUBLISHED } from "./dossier.js";
-import { attribute, domainAt } from "./formerdomain.js";
+import { attribute, domainAt, hasLeftFor } from "./formerdomain.js";
+import { checkMoves, residentsOf } from "./formerhome.js";
 import { keyOf, readSelection, signsNote } from "./indexed.js";
 import { covers } from "./migration.js";
 import { readSigned } from "./parties.js";
@@ -25,7 +26,7 @@ export async function gather(c, hash) {
   const statements = new Map();
   for (const log of c.logs) {
     for (const item of await assertionItems(c, log, hash)) {
-      if (log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
+      if (c.filtered && log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
       c.require(log);
       const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
       if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
@@ -40,7 +41,7 @@ export async function gather(c, hash) {
 /** assertionItems returns the entries of a log that may be assertions in question. @param {Comparison} c @param {Log} log @param {string} hash */
 async function assertionItems(c, log, hash) {
   if (!c.filtered) return c.items(log, "artifact", hash);
-  const residents = c.selected.filter((id) => (c.parties.issuers.get(id)?.home ?? log.domain) === log.domain);
+  const residents = residentsOf(c, log.domain);
   if (residents.length === 0) return [];
   const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
   const { selected, size } = await selectedItems(c, log, hash, residents);
@@ -84,6 +85,9 @@ async function statementOf(c, log, item, { id, record, payload }) {
     c.find({ verdict: "unproved", origin: log.origin }, text);
     return null;
   }
+  const held = domainAt(c, issuerId, at);
+  const asked = Boolean(c.options.domain);
+  if (asked && held.certain && (await hasLeftFor(by, held.domain))) return null;
   const revocations = await revocationsOf(c, id, issuerId, by);
   const statement = {
     id,
@@ -95,7 +99,8 @@ async function statementOf(c, log, item, { id, record, payload }) {
     afterMove,
     revocations,
   };
-  await attribute(statement, domainAt(c, issuerId, at), Boolean(c.options.domain));
+  await attribute(statement, held.domain, asked);
+  if (!statement.by.keyring.hasPublished()) checkMoves(c, statement.by, issuerId);
   return statement;
 }
 
@@ -118,14 +123,7 @@ async function dossierOf(c, id) {
   if (!(await d.identify(dns, asked ?? c.meant[0] ?? ""))) {
     doubt(`The domain of ${id} did not answer, so its keys are not known.`);
   }
-  // A home can move an issuer to a puppet, with a key of its own. That would cut off the true log.
-  const { domain = "" } = d.issuer;
-  const tokens = [...d.tokens, ...(c.options.tokens ?? [])];
-  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
-  for (const move of d.keyring.hasPublished() && !arrived ? d.moves : []) {
-    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
-    doubt(`There is no sign that ${domain} vouches for the move of ${move.issuerId}.`);
-  }
+  checkMoves(c, d, id);
   return d;
 }
 

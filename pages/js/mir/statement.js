@@ -6,8 +6,9 @@ import { decide } from "./position.js";
 /** @typedef {{key: string, payload: any, logged?: number}} Act a verified signature; logged is absent unless it is proved */
 /**
  * @typedef {Act & {id: string, by: Dossier, at: {origin: string, index: number}, afterMove: boolean, revocations: Act[],
- *   elsewhere?: string}} Statement an assertion with the revocations that its issuer's keys have signed; elsewhere is
- *   the domain under which it was logged, if the reader has asked about another one
+ *   elsewhere?: string, adoptedFrom?: string}} Statement an assertion with the revocations that its issuer's keys have
+ *   signed. The domain under which it was logged is in elsewhere if the reader has asked about another one, and in
+ *   adoptedFrom if only a later domain confirms it now.
  */
 
 const CLOCKS_DIFFER = 300_000; // milliseconds
@@ -43,8 +44,9 @@ export function heldDomain({ issuer, domainWhenLogged }) {
 /** borrowOrder takes the order of several domains from the node's answer. @param {Statement[]} statements @param {any[]} answer */
 export function borrowOrder(statements, answer) {
   if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
-  for (const { id, by } of statements) {
-    const { domain, since } = heldDomain(answer.find((shown) => shown.id === id) ?? {});
+  for (const { id, by, adoptedFrom } of statements) {
+    const given = answer.find((shown) => shown.id === id) ?? {};
+    const { domain, since } = heldDomain(adoptedFrom ? { issuer: given.issuer } : given);
     if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
   }
 }

@@ -11,6 +11,7 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
 
@@ -58,6 +59,12 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		}
 		why := whyUncovered(answer.Assertions, id, overflowing)
 		page.Add("limit", "The proof does not cover "+id+", "+why+". It is not shown.")
+	}
+	for _, a := range r.Assertions {
+		if former := r.FormerDomains[a.ID]; former != "" {
+			page.Add("unproved", "According to the node, the issuer held "+former+" when it made "+a.ID+". That domain "+
+				"no longer confirms this, so the proof names the domain to which the issuer has moved.")
+		}
 	}
 	for _, warning := range namesakeWarnings(r.Assertions, answer.Assertions) {
 		page.Add("unproved", warning)
@@ -153,6 +160,11 @@ func namesakeWarnings(proved, answer []client.Assertion) (warnings []string) {
 		}
 		known, shown, verification := words.Cautions(&a), &answer[at].Issuer, *a.Issuer.Verification
 		verification.Since, verification.FirstSight = shown.Verification.Since, shown.Verification.FirstSight
+		verification.InheritedSince = shown.Verification.InheritedSince
+		if then := answer[at].DomainWhenLogged; then != nil && then.Domain == position.FindingOf(&a, nil).Domain {
+			a.DomainWhenLogged = then // for the age of that domain
+			known = words.Cautions(&a)
+		}
 		a.Issuer.Verification, a.Issuer.Namesakes = &verification, shown.Namesakes
 		for _, caution := range words.Cautions(&a) {
 			same := func(other words.Sentence) bool { return other.String() == caution.String() }
@@ -187,6 +199,8 @@ func scopeOf(cmd *cobra.Command, filter client.Filter, r *proof.Completeness) st
 		return " in the logs that you named"
 	case slices.ContainsFunc(r.Logs, func(log proof.LogVerdict) bool { return log.SetAside }):
 		return " in the logs that are not set aside"
+	case slices.ContainsFunc(r.Logs, func(log proof.LogVerdict) bool { return log.Closed }):
+		return " in the logs that are still open"
 	}
 	return ""
 }
