@@ -147,6 +147,7 @@ func TestPartsOfTheAPIKeepApart(t *testing.T) {
 
 // mayAssert lists the functions of the API that may contain a type assertion, with the reason.
 var mayAssert = map[string]string{
+	"api.as":              "the parts of a YAML document have no type",
 	"api.findOptional":    "it resolves the optional methods of the released interfaces",
 	"api.recovered":       "a panic can have any value",
 	"auth.accessOf":       "the values of a gin.Context have no type",

@@ -38,7 +38,7 @@ type documents struct {
 var loadDocuments = sync.OnceValues(readDocuments)
 
 func readDocuments() (*documents, error) {
-	description, err := openAPIJSON(openAPISource)
+	description, err := openAPIJSON(openAPISource, openAnswers)
 	if err != nil {
 		return nil, err
 	}
@@ -84,12 +84,13 @@ func (d *documents) addSwaggerUI(name string) error {
 	return nil
 }
 
-// openAPIJSON converts the document from YAML to the JSON that is served.
-func openAPIJSON(source []byte) ([]byte, error) {
-	var document any
+// openAPIJSON converts the document from YAML to JSON, after a change.
+func openAPIJSON(source []byte, change func(map[string]any)) ([]byte, error) {
+	var document map[string]any
 	if err := yaml.Unmarshal(source, &document); err != nil {
 		return nil, fmt.Errorf("openapi.yaml: %w", err)
 	}
+	change(document)
 	description, err := strictjson.Marshal(document)
 	if err != nil {
 		return nil, fmt.Errorf("openapi.yaml: %w", err)

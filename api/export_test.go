@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"sync"
 
 	"mirnode/api/internal/wire"
 )
@@ -17,8 +18,16 @@ func (a *API) Routes() []string {
 	return routes
 }
 
-// OpenAPIJSON is the document as it is served.
-func (a *API) OpenAPIJSON() []byte { return a.documents.openAPI.Body }
+// OpenAPIJSON is the document with closed answers, so that an undocumented member fails a test.
+func (a *API) OpenAPIJSON() []byte { return closedDocument() }
+
+var closedDocument = sync.OnceValue(func() []byte {
+	document, err := openAPIJSON(openAPISource, func(map[string]any) {})
+	if err != nil {
+		panic(err)
+	}
+	return document
+})
 
 // Route returns the properties of a request's route.
 func (a *API) Route(r *http.Request) *wire.Route { return a.wire.Find(r) }

@@ -101,3 +101,49 @@ func TestExampleClaimVerifies(t *testing.T) {
 		t.Errorf("the example's claim ID is %v, want %s", kept["claimId"], verdict.Claim.ID())
 	}
 }
+
+// A client that was generated from the published document must accept a newer node's answers.
+func TestPublishedAnswersAreOpen(t *testing.T) {
+	f := newFixture(t)
+	published, err := openapi3.NewLoader().LoadFromData(f.get(t, "/openapi.json").Body.Bytes())
+	must(t, err)
+	must(t, published.Validate(t.Context(), openapi3.EnableExamplesValidation()))
+	seen := map[*openapi3.Schema]bool{}
+	var check func(where string, schema *openapi3.SchemaRef)
+	check = func(where string, schema *openapi3.SchemaRef) {
+		if schema == nil || seen[schema.Value] {
+			return
+		}
+		s := schema.Value
+		seen[s] = true
+		if allowed := s.AdditionalProperties.Has; allowed != nil && !*allowed {
+			t.Errorf("%s forbids further members", where)
+		}
+		for name, member := range s.Properties {
+			check(where+"."+name, member)
+		}
+		for _, part := range append(slices.Concat(s.OneOf, s.AnyOf, s.AllOf), s.Items, s.AdditionalProperties.Schema) {
+			check(where, part)
+		}
+	}
+	for _, item := range published.Paths.Map() {
+		for _, operation := range item.Operations() {
+			for _, answer := range operation.Responses.Map() {
+				for _, content := range answer.Value.Content {
+					check(operation.OperationID, content.Schema)
+				}
+			}
+		}
+	}
+	newer := map[string]any{"state": "a new state", "logs": 1.0, "aNewMember": true}
+	if err := published.Components.Schemas["Coverage"].Value.VisitJSON(newer); err != nil {
+		t.Errorf("the published document refuses the coverage %v: %v", newer, err)
+	}
+	if loadDocument(t, f.api).Components.Schemas["Coverage"].Value.VisitJSON(newer) == nil {
+		t.Errorf("the tests' document accepts the coverage %v", newer)
+	}
+	request := published.Paths.Value("/assertions/similar").Post.RequestBody.Value.Content["application/json"]
+	if request.Schema.Value.VisitJSON(map[string]any{"code": imageCode, "typo": true}) == nil {
+		t.Error("the published document accepts an unknown member in a request, which the node refuses")
+	}
+}
