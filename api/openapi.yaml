@@ -13,6 +13,9 @@ info:
     are refused. Reads need no key and no log-in. `HEAD` is answered wherever `GET` is. Any web page
     may call the API (CORS, without credentials).
 
+    **Answers.** A newer node may add members, and values to a list of known ones, so ignore what
+    you do not know.
+
     **Errors.** Every error has the form `{"error","hint"}`, which says what is wrong and what to do
     about it. An error also has a `code` if the protocol defines one. After a 4xx, correct the
     request. After a 5xx, you can send the same request again. A repeated submission is not an
@@ -803,6 +806,53 @@ paths:
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /assertions/changes:
+    get:
+      operationId: listChanges
+      tags: [assertions]
+      summary: List new denials, disputes and labels, and their withdrawals
+      description: |
+        Lists the statements of verified domains in the order in which this node has received them.
+        A statement appears again when it is withdrawn or gains codes, and is shown as it is now.
+        Continue while `more` is true, even after an empty page. A cursor survives a restart. It is
+        refused by other nodes, and after a restore from an older backup. A page counts as 100 reads.
+      parameters:
+        - {name: cursor, in: query, description: 'The `cursor` of the previous page, or `now` to skip the past. Without it, the list begins with the oldest change.', schema: {type: string, maxLength: 512}}
+        - {name: limit, in: query, description: 'The page ends with the record that brings it to this many statements.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: One page of changes.
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [changes, cursor, more]
+                additionalProperties: false
+                properties:
+                  changes:
+                    type: array
+                    items:
+                      type: object
+                      required: [domain, assertion, codes]
+                      additionalProperties: false
+                      properties:
+                        domain: {type: string, description: The verified domain for which the statement speaks}
+                        assertion: {$ref: '#/components/schemas/Assertion'}
+                        codes: {type: array, items: {type: string}, description: 'The content codes of the file, and of its crops or frames'}
+                  cursor: {type: string}
+                  more: {type: boolean, description: Whether the next page is ready now}
+                  blocked: {$ref: '#/components/schemas/Blocks'}
+                  coverage: {$ref: '#/components/schemas/Coverage'}
+              examples:
+                none: {value: {changes: [], cursor: AQAAAaK3bF2QAAAAAAAAABEn1m0Yx5Zk0cQ7pLw2T9sb, more: false}}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -5104,7 +5154,7 @@ paths:
       description: >-
         The look-up page sends the codes of the file, as for `POST /assertions/similar`. The request
         costs the same as that route, and changes nothing.
-      parameters:
+      parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `different`, `layout` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
       requestBody:
@@ -5124,6 +5174,84 @@ paths:
           headers: *requestId
           content:
             text/html: {schema: {type: string}}
+  /a/{id}/answer:
+    get:
+      operationId: exactAnswer
+      tags: [assertions]
+      summary: Get the page's answer about a file, by its hash alone
+      parameters:
+        - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
+        - {name: domain, in: query, description: The domain whose position comes first., schema: {type: string}}
+        - {name: search, in: query, description: 'Why you have not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
+      responses:
+        <<: *pageRefusals
+        '200': &answered
+          description: The answer, as `/manual/reference/answers` describes it.
+          headers: *requestId
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [answer, candidates]
+                properties:
+                  answer:
+                    type: object
+                    required: [artifactHash, state, search, headline, sentences, caveat, node, link]
+                    properties:
+                      artifactHash: {type: string}
+                      state: {type: string, enum: [theirs, not-theirs, shared, disagree, version, described, withdrawn, similar, withheld, blocked, none]}
+                      shown:
+                        type: array
+                        description: The statements behind the sentences, in order
+                        items: &said
+                          type: object
+                          required: [topic, file, match, assertion]
+                          properties:
+                            topic: {type: string, enum: [whose, else]}
+                            domain: {type: string}
+                            unconfirmed: {type: boolean, description: The domain has not confirmed the signing key}
+                            label: {type: string, description: 'A standard term, such as `ai` or `satire`'}
+                            file: {type: string, description: The hash of the file that the statement is about}
+                            match: {type: string, description: 'How well that file matches, such as `exact`, `copy`, `alike` or `differs`'}
+                            assertion: {type: object, required: [id, type, revoked], description: 'An `Assertion`, in which a missing text is empty', properties: {id: {type: string}, type: {type: string}, revoked: {type: boolean}}}
+                      related: *said
+                      counted: {type: array, items: *said}
+                      search: {type: string, enum: [complete, partial, failed, unsupported, skipped]}
+                      incomplete: {type: boolean, description: Statements about the exact file may be missing}
+                      headline: {type: string}
+                      sentences: {type: array, items: {type: object, required: [text], additionalProperties: false, properties: {text: {type: string}, cautions: {type: array, items: {type: string}}, about: {type: string}, quote: {type: string}, source: {type: string}}}}
+                      caveat: {type: string}
+                      coverage: {$ref: '#/components/schemas/Coverage'}
+                      node: {type: string}
+                      link: {type: string}
+                  candidates:
+                    type: array
+                    description: The statements about similar files, with the codes that a copy can be compared with
+                    items: {type: object, required: [id], properties: {id: {type: string}, weak: {type: boolean}, detail: {type: string}}}
+              examples:
+                none: {value: {candidates: [], answer: {artifactHash: 2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881, state: none, search: complete, headline: Nobody has said anything about this file, sentences: [{text: Nobody has said anything about this file}], caveat: No record does not mean that the file is fake., node: 'https://node.example', link: 'https://node.example/a/2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881'}}}
+    post:
+      operationId: alikeAnswer
+      tags: [assertions]
+      summary: Get the page's answer about a file and its copies
+      description: >-
+        Send the codes that `mir code --json` prints, without its member `file`. The libraries for Go
+        and JavaScript compute them, and also compare your copy in detail. The request costs the same
+        as `POST /assertions/similar`, and changes nothing.
+      parameters: *alikeParameters
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, additionalProperties: false, properties: *askedCodes}
+            examples:
+              picture: {value: {code: 'ISCC:EED4GQZQTY6J5DTHQ2DWCPDZHQOM6QZQTY6J5DTFZ2DWCPDZHQOMXDI'}}
+      responses:
+        <<: *pageRefusals
+        '408': *pageRefusal
+        '413': *pageRefusal
+        '415': *pageRefusal
+        '200': *answered
   /a/{id}/qr.svg:
     get:
       operationId: qrCode

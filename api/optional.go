@@ -37,6 +37,7 @@ type optional struct {
 	typed      typedAssertions // or decoding, if the node keeps assertions
 	filtered   assertionapi.FilteredLookups
 	alike      assertionapi.AlikeLookups
+	changes    assertionapi.ChangeLister
 	statements directory.Assertions
 
 	importLookups imports.Lookups
@@ -65,6 +66,7 @@ var _ = optional{
 	typed:       (*assertions.Service)(nil),
 	filtered:    (*assertions.Service)(nil),
 	alike:       (*assertions.Service)(nil),
+	changes:     (*assertions.Service)(nil),
 	statements:  (*assertions.Service)(nil),
 	profiles:    (*issuers.Directory)(nil),
 	anchors:     (*issuers.Directory)(nil),
@@ -87,6 +89,7 @@ func findOptional(o *Options) (found optional) {
 	found.typed, _ = o.Assertions.(typedAssertions)
 	found.filtered, _ = o.Assertions.(assertionapi.FilteredLookups)
 	found.alike, _ = o.Assertions.(assertionapi.AlikeLookups)
+	found.changes, _ = o.Assertions.(assertionapi.ChangeLister)
 	found.statements, _ = o.Assertions.(directory.Assertions)
 	found.codes, _ = o.Store.(imports.Codes)
 	found.importLookups, _ = o.Assertions.(imports.Lookups)

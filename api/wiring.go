@@ -70,7 +70,7 @@ func (a *API) build() []wire.Route {
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
 		Lookups: o.Assertions, Reader: o.Assertions, Homes: o.Assertions, Writer: o.Assertions, Editor: o.Assertions,
-		Filtered: has.filtered, Alike: has.alike, Index: o.Index, Storage: o.Storage,
+		Filtered: has.filtered, Alike: has.alike, Changes: has.changes, Index: o.Index, Storage: o.Storage,
 	}
 	if has.importLookups != nil && has.codes != nil {
 		assertions.Checker = &imports.Checker{Lookups: has.importLookups, Codes: has.codes}

@@ -73,6 +73,7 @@ type API struct {
 	// These are also nil if the implementation of api.Assertions lacks their methods.
 	Filtered FilteredLookups
 	Alike    AlikeLookups
+	Changes  ChangeLister
 	Checker  *imports.Checker
 
 	Storage *budget.Ledger // counts the bytes of batches; nil for no limit

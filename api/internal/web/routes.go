@@ -15,6 +15,8 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /", Handle: page(a.lookupPage), Compress: wire.Always},
 		{Pattern: "GET /a/:id", Handle: page(a.SharePage), Compress: wire.Always},
 		{Pattern: "POST /a/:id", Handle: page(a.alikePage), Body: assertionapi.MaxAlikeBody, Compress: wire.Always},
+		{Pattern: "GET /a/:id/answer", Handle: a.exactAnswer, Compress: wire.Always},
+		{Pattern: "POST /a/:id/answer", Handle: a.alikeAnswer, Body: assertionapi.MaxAlikeBody, Compress: wire.Always},
 		{Pattern: "GET /a/:id/qr.svg", Handle: page(a.qrCode), Compress: wire.Always},
 		{Pattern: "GET /a/:id/preview.png", Handle: page(a.preview), Compress: wire.Always},
 		{Pattern: "GET /proof/:id", Handle: page(a.savedProof), Compress: wire.Always},

@@ -32,6 +32,7 @@ type shared struct {
 	pages.Share
 	claim  *protocol.Claim
 	lookup client.Lookup
+	answer *position.Answer // nil for a claim
 	only   string           // the ID of the assertion by which the file was named; "" for none
 	named  client.Assertion // that assertion
 	asked  string           // the domain that the reader asked about; "" for none
@@ -41,8 +42,8 @@ type shared struct {
 // read words the look-up together with an answer about similar files.
 func (s *shared) read(similar *client.Similar) {
 	lookup := s.lookup // a later page replaces it
-	answer := position.Weigh(position.Evidence{Lookup: &lookup, Similar: similar, Search: s.search, Asked: s.asked})
-	s.Reading, s.Alike = words.ReadAnswer(answer, s.Name)
+	s.answer = position.Weigh(position.Evidence{Lookup: &lookup, Similar: similar, Search: s.search, Asked: s.asked})
+	s.Reading, s.Alike = words.ReadAnswer(s.answer, s.Name)
 }
 
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores

@@ -3,10 +3,12 @@
 package report
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
@@ -63,4 +65,15 @@ func sentenceOf(said words.Addition) Sentence {
 		s.About, s.Quote, s.Source = quote.About, quote.Text, quote.Link
 	}
 	return s
+}
+
+// zeroTime matches a member such as revokedAt if it has no value. Quotes in strings are escaped, so no
+// issuer's text can match.
+var zeroTime = regexp.MustCompile(`(?P<name>"\w*(?:At|[Ss]ince)":)"0001-01-01T00:00:00\.000Z"`)
+
+// Marshal encodes a value that contains a report. As in the API's other answers, a time that is not set
+// is null, so that no program takes an active statement for one that was revoked in the year 1.
+func Marshal(value any) ([]byte, error) {
+	text, err := strictjson.MarshalAnswer(value)
+	return zeroTime.ReplaceAll(text, []byte("${name}null")), err
 }

@@ -1,0 +1,46 @@
+package web
+
+import (
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/internal/reading/report"
+)
+
+// This file gives programs what a file's page gives people. The JavaScript library calls it.
+
+// answered is the JSON form of a file's page.
+type answered struct {
+	Answer     report.Report `json:"answer"`
+	Candidates []candidate   `json:"candidates"`
+}
+
+// candidate is a statement about a similar file, with what the reader needs to compare its copy.
+type candidate struct {
+	ID     string `json:"id"`
+	Weak   bool   `json:"weak,omitzero"`
+	Detail string `json:"detail,omitzero"`
+}
+
+// exactAnswer is GET /a/{id}/answer.
+func (a *API) exactAnswer(c *gin.Context) error {
+	return a.writeShared(c, wire.JSONType[0], (*shared).appendAnswer)
+}
+
+// alikeAnswer is POST /a/{id}/answer.
+func (a *API) alikeAnswer(c *gin.Context) error {
+	return a.writeAlike(c, wire.JSONType[0], (*shared).appendAnswer)
+}
+
+func (s *shared) appendAnswer(b []byte) ([]byte, error) {
+	if !s.OfFile() {
+		return b, errNoFile
+	}
+	page := answered{Answer: report.New(s.answer, s.URL, s.Name)}
+	for i := range s.Alike {
+		like := &s.Alike[i]
+		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak, Detail: like.Detail})
+	}
+	text, err := report.Marshal(page)
+	return append(b, text...), err
+}
