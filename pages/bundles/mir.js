@@ -651,6 +651,125 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home")
   return { ...signed, type, artifactHash, issuer: issuer.value, present: present2, afterMove, revocation, successor };
 }
 
+// js/mir/grade.js
+var MAX_BITS = 256;
+var MAX_FRAMES = 64;
+var SIMILAR_BITS = 32;
+var SIMILAR_FIRST_BITS = 11;
+var KEY_FRAME_BITS = 24;
+var ENOUGH_FRAMES = 3;
+var MOST_DOUBT = 19;
+var ENOUGH_TWISTS = 80;
+var AGREEING_BITS = 24;
+var CONFIRMING_BITS = 64;
+var SUPPORTING_BITS = 28;
+var UNSUPPORTED_DOUBT = 6;
+var SHORTEST_EXCERPT = 4;
+var NEAR_VIDEO_BITS = 8;
+var LONGEST_GAP_SECONDS = 2;
+var LONGEST_GAP_MOMENTS = 2;
+var BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+function parse2(given) {
+  const text = given.toUpperCase();
+  const letters = /^ISCC:(?<letters>E[EM][A-Z2-7]+)$/.exec(text)?.groups?.letters ?? "";
+  const binary = Array.from(letters, (letter) => BASE32.indexOf(letter).toString(2).padStart(5, "0")).join("");
+  const length = 32 * (Number.parseInt(binary.slice(8, 16), 2) + 1);
+  if (![64, 128, 192, MAX_BITS].includes(length) || letters.length !== Math.ceil((16 + length) / 5)) {
+    throw new TypeError(`${given} is not the content code of a picture or a video`);
+  }
+  return { text, video: letters[1] === "M", bits: Array.from(binary.slice(16, 16 + length), Number) };
+}
+function distance(a, b, length = Math.min(a.bits.length, b.bits.length)) {
+  let count = 0;
+  for (let i = 0; i < length; i++) count += a.bits[i] ^ b.bits[i];
+  return count;
+}
+var isBlank = ({ bits }) => bits.filter(Boolean).length < bits.length / 4;
+var similar = (asked, published) => distance(asked, published, 64) <= SIMILAR_FIRST_BITS && distance(asked, published) <= SIMILAR_BITS && !isBlank(asked);
+var twists = ({ bits }) => bits.filter((bit, i) => i % 8 > 0 && i % 64 >= 8 && bit ^ bits[i - 1] ^ bits[i - 8] ^ bits[i - 9]).length;
+function nearestPair(asked, published) {
+  let best = { view: 0, code: 0, distance: MAX_BITS, doubt: MAX_BITS };
+  for (const [i, view] of asked.entries()) {
+    for (const [j, code] of published.entries()) {
+      const bits = distance(view, code);
+      if (bits >= best.distance) continue;
+      const missing = Math.max(ENOUGH_TWISTS - Math.min(twists(view), twists(code)), 0);
+      best = { view: i, code: j, distance: bits, doubt: bits + Math.floor(missing / 2) };
+    }
+  }
+  return best;
+}
+function gradePicture(own, further, published) {
+  const others = further.filter((view) => view.text !== own?.text);
+  const views = own ? [own, ...others] : others;
+  const best = nearestPair(views, published);
+  const rest = views.filter((_, i) => i !== best.view);
+  const second = nearestPair(rest, published).distance;
+  if (views.length === 0 || views[best.view] === own && second > CONFIRMING_BITS) return "layout";
+  const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
+  const otherCodes = published.filter((_, j) => j !== best.code);
+  const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);
+  const unsupported = Math.min(Math.floor(beyond / 2), UNSUPPORTED_DOUBT);
+  return best.doubt + unconfirmed + unsupported <= MOST_DOUBT ? "strong" : "weak";
+}
+function countDistinct(frames) {
+  const list = [];
+  for (const frame of frames) {
+    if (!isBlank(frame) && list.every((other) => distance(frame, other) > KEY_FRAME_BITS)) list.push(frame);
+  }
+  return list.length;
+}
+function agreeing(asked, published) {
+  const found = asked.filter((frame) => published.some((other) => similar(frame, other)));
+  const shown = published.filter((other) => asked.some((frame) => similar(frame, other)));
+  const frames = Math.min(countDistinct(found), countDistinct(shown));
+  return frames < ENOUGH_FRAMES && 2 * found.length < asked.length ? 0 : frames;
+}
+function secondsShared(frames, timeline, seconds, published) {
+  if (timeline.length === 0) return 0;
+  const interval = seconds / timeline.length;
+  const sparse = published.length > MAX_FRAMES / 2;
+  let moments = 0;
+  let last = { moment: -1, frame: -1 };
+  for (const [moment, shown] of timeline.entries()) {
+    const frame = frames[shown] ? published.findIndex((other) => similar(frames[shown], other)) : -1;
+    if (frame < 0) continue;
+    const gap = moment - last.moment - 1;
+    const short = gap <= LONGEST_GAP_MOMENTS || gap * interval <= LONGEST_GAP_SECONDS;
+    if (last.moment >= 0 && (short || sparse && frame === last.frame + 1)) moments += gap;
+    moments++;
+    last = { moment, frame };
+  }
+  return Math.round(10 * moments * interval) / 10;
+}
+function isFootage(asked, published, seconds) {
+  const frames = agreeing(asked, published);
+  const long = seconds >= SHORTEST_EXCERPT || 2 * frames > published.length;
+  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_DOUBT);
+}
+function gradeMatch({ code, views = [], frames = [], timeline = [], seconds = 0 }, signed) {
+  const published = signed.map(parse2);
+  const given = code ? parse2(code) : void 0;
+  const own = given?.bits.length === MAX_BITS ? given : void 0;
+  if (published.length === 0) return { grade: "weak", sharedSeconds: 0 };
+  if (published[0].video) {
+    const near = frames.length > 0 && own?.video && distance(own, published[0]) <= NEAR_VIDEO_BITS;
+    return { grade: near ? "strong" : "weak", sharedSeconds: 0 };
+  }
+  if (frames.length === 0) return { grade: gradePicture(own, views.map(parse2), published), sharedSeconds: 0 };
+  const asked = frames.map(parse2);
+  const sharedSeconds = secondsShared(asked, timeline, seconds, published);
+  const strong = 2 * sharedSeconds > seconds && isFootage(asked, published, sharedSeconds);
+  return { grade: strong ? "strong" : "weak", sharedSeconds };
+}
+
+// js/mir/changes.js
+function concerns(change, { artifactHash, codes }) {
+  if (change.assertion.artifactHash === artifactHash) return true;
+  const published = change.codes.map(parse2);
+  return codes.map(parse2).some((own) => published.some((other) => own.video === other.video && similar(own, other)));
+}
+
 // js/mir/keyring.js
 var millis = (time2) => new Date(time2).getTime();
 var end = (time2) => time2 ? millis(time2) : Infinity;
@@ -2071,118 +2190,6 @@ function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
   }
 }
 
-// js/mir/grade.js
-var MAX_BITS = 256;
-var MAX_FRAMES = 64;
-var SIMILAR_BITS = 32;
-var SIMILAR_FIRST_BITS = 11;
-var KEY_FRAME_BITS = 24;
-var ENOUGH_FRAMES = 3;
-var MOST_DOUBT = 19;
-var ENOUGH_TWISTS = 80;
-var AGREEING_BITS = 24;
-var CONFIRMING_BITS = 64;
-var SUPPORTING_BITS = 28;
-var UNSUPPORTED_DOUBT = 6;
-var SHORTEST_EXCERPT = 4;
-var NEAR_VIDEO_BITS = 8;
-var LONGEST_GAP_SECONDS = 2;
-var LONGEST_GAP_MOMENTS = 2;
-var BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-function parse2(given) {
-  const text = given.toUpperCase();
-  const letters = /^ISCC:(?<letters>E[EM][A-Z2-7]+)$/.exec(text)?.groups?.letters ?? "";
-  const binary = Array.from(letters, (letter) => BASE32.indexOf(letter).toString(2).padStart(5, "0")).join("");
-  const length = 32 * (Number.parseInt(binary.slice(8, 16), 2) + 1);
-  if (![64, 128, 192, MAX_BITS].includes(length) || letters.length !== Math.ceil((16 + length) / 5)) {
-    throw new TypeError(`${given} is not the content code of a picture or a video`);
-  }
-  return { text, video: letters[1] === "M", bits: Array.from(binary.slice(16, 16 + length), Number) };
-}
-function distance(a, b, length = Math.min(a.bits.length, b.bits.length)) {
-  let count = 0;
-  for (let i = 0; i < length; i++) count += a.bits[i] ^ b.bits[i];
-  return count;
-}
-var isBlank = ({ bits }) => bits.filter(Boolean).length < bits.length / 4;
-var similar = (asked, published) => distance(asked, published, 64) <= SIMILAR_FIRST_BITS && distance(asked, published) <= SIMILAR_BITS && !isBlank(asked);
-var twists = ({ bits }) => bits.filter((bit, i) => i % 8 > 0 && i % 64 >= 8 && bit ^ bits[i - 1] ^ bits[i - 8] ^ bits[i - 9]).length;
-function nearestPair(asked, published) {
-  let best = { view: 0, code: 0, distance: MAX_BITS, doubt: MAX_BITS };
-  for (const [i, view] of asked.entries()) {
-    for (const [j, code] of published.entries()) {
-      const bits = distance(view, code);
-      if (bits >= best.distance) continue;
-      const missing = Math.max(ENOUGH_TWISTS - Math.min(twists(view), twists(code)), 0);
-      best = { view: i, code: j, distance: bits, doubt: bits + Math.floor(missing / 2) };
-    }
-  }
-  return best;
-}
-function gradePicture(own, further, published) {
-  const others = further.filter((view) => view.text !== own?.text);
-  const views = own ? [own, ...others] : others;
-  const best = nearestPair(views, published);
-  const rest = views.filter((_, i) => i !== best.view);
-  const second = nearestPair(rest, published).distance;
-  if (views.length === 0 || views[best.view] === own && second > CONFIRMING_BITS) return "layout";
-  const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
-  const otherCodes = published.filter((_, j) => j !== best.code);
-  const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);
-  const unsupported = Math.min(Math.floor(beyond / 2), UNSUPPORTED_DOUBT);
-  return best.doubt + unconfirmed + unsupported <= MOST_DOUBT ? "strong" : "weak";
-}
-function countDistinct(frames) {
-  const list = [];
-  for (const frame of frames) {
-    if (!isBlank(frame) && list.every((other) => distance(frame, other) > KEY_FRAME_BITS)) list.push(frame);
-  }
-  return list.length;
-}
-function agreeing(asked, published) {
-  const found = asked.filter((frame) => published.some((other) => similar(frame, other)));
-  const shown = published.filter((other) => asked.some((frame) => similar(frame, other)));
-  const frames = Math.min(countDistinct(found), countDistinct(shown));
-  return frames < ENOUGH_FRAMES && 2 * found.length < asked.length ? 0 : frames;
-}
-function secondsShared(frames, timeline, seconds, published) {
-  if (timeline.length === 0) return 0;
-  const interval = seconds / timeline.length;
-  const sparse = published.length > MAX_FRAMES / 2;
-  let moments = 0;
-  let last = { moment: -1, frame: -1 };
-  for (const [moment, shown] of timeline.entries()) {
-    const frame = frames[shown] ? published.findIndex((other) => similar(frames[shown], other)) : -1;
-    if (frame < 0) continue;
-    const gap = moment - last.moment - 1;
-    const short = gap <= LONGEST_GAP_MOMENTS || gap * interval <= LONGEST_GAP_SECONDS;
-    if (last.moment >= 0 && (short || sparse && frame === last.frame + 1)) moments += gap;
-    moments++;
-    last = { moment, frame };
-  }
-  return Math.round(10 * moments * interval) / 10;
-}
-function isFootage(asked, published, seconds) {
-  const frames = agreeing(asked, published);
-  const long = seconds >= SHORTEST_EXCERPT || 2 * frames > published.length;
-  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_DOUBT);
-}
-function gradeMatch({ code, views = [], frames = [], timeline = [], seconds = 0 }, signed) {
-  const published = signed.map(parse2);
-  const given = code ? parse2(code) : void 0;
-  const own = given?.bits.length === MAX_BITS ? given : void 0;
-  if (published.length === 0) return { grade: "weak", sharedSeconds: 0 };
-  if (published[0].video) {
-    const near = frames.length > 0 && own?.video && distance(own, published[0]) <= NEAR_VIDEO_BITS;
-    return { grade: near ? "strong" : "weak", sharedSeconds: 0 };
-  }
-  if (frames.length === 0) return { grade: gradePicture(own, views.map(parse2), published), sharedSeconds: 0 };
-  const asked = frames.map(parse2);
-  const sharedSeconds = secondsShared(asked, timeline, seconds, published);
-  const strong = 2 * sharedSeconds > seconds && isFootage(asked, published, sharedSeconds);
-  return { grade: strong ? "strong" : "weak", sharedSeconds };
-}
-
 // js/mir/node.js
 function keysAt(node) {
   const found = /* @__PURE__ */ new Map();
@@ -2300,13 +2307,14 @@ async function verifySaved(page, trust) {
 
 // js/mir/client.js
 var NodeError = class extends Error {
-  /** @param {Response} response @param {{error?: string, hint?: string, code?: string}} answer */
+  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
   constructor(response, answer) {
     super(answer.error ?? `the node answered with status ${response.status}`);
     this.name = "NodeError";
     this.status = response.status;
     this.code = answer.code;
     this.hint = answer.hint;
+    this.withheld = answer.withheld;
     this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
   }
 };
@@ -2375,14 +2383,22 @@ var Client = class {
   history(person) {
     return this.request("POST", "/resolve", person);
   }
-  /** Lists the assertions about a file. @param {string} hash @returns {Promise<{assertions: Assertion[]}>} */
+  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
   lookUp(hash) {
     return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
   }
   /**
+   * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+   * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
+   * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+   */
+  changes(cursor = "") {
+    return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);
+  }
+  /**
    * Returns an assertion with its proof, for `verifyAssertion`.
    * @param {string} id
-   * @returns {Promise<{assertion: Assertion, proof: unknown}>}
+   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
    */
   assertion(id) {
     return this.request("GET", `/assertions/${encodeURIComponent(id)}`);
@@ -2723,6 +2739,7 @@ export {
   MAX_SAVED_BYTES,
   NodeError,
   Rejection,
+  concerns,
   deriveSubject,
   externalKey,
   generateKey,

@@ -2,6 +2,7 @@
 // files of any size and calls a node, in browsers and in Node.js 20 or later. A node serves this module and its parts
 // as one file, and `npm pack` makes a package of them. The manual: /manual/reference/javascript.
 export { verifyAssertion } from "./mir/assertion.js";
+export { concerns } from "./mir/changes.js";
 export { verifyClaim } from "./mir/claim.js";
 export { verifyLookup } from "./mir/complete.js";
 export { gradeMatch } from "./mir/grade.js";

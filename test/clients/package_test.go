@@ -12,8 +12,19 @@ import (
 	"testing"
 
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
+
+func TestPackageTypesAreCurrent(t *testing.T) {
+	proctest.NodeProgram(t)
+	fresh := t.TempDir()
+	compare := proctest.Command(t.Context(), t, "sh", "-c", `scripts/npm-types "$0" && diff -r pages/js/types "$0"`, fresh)
+	compare.Dir = filepath.Join("..", "..")
+	if out, err := compare.CombinedOutput(); err != nil {
+		t.Errorf("pages/js/types is out of date (%v): run scripts/npm-types\n%s", err, out)
+	}
+}
 
 // testPackage installs the tarball of `npm pack` into an empty project without a network, checks the
 // types of a program against it, and runs that program against a node.
@@ -25,7 +36,7 @@ func testPackage(t *testing.T, nodes *clustertest.Cluster) {
 	npm := func(dir string, args ...string) {
 		run(t, dir, nil, "npm", append(args, "--offline", "--no-update-notifier", "--cache", filepath.Join(scratch, "cache"))...)
 	}
-	npm(filepath.Join(root, "pages", "js"), "pack", "--pack-destination", scratch)
+	npm(root, "pack", "--pack-destination", scratch)
 	tarballs, err := filepath.Glob(filepath.Join(scratch, "*.tgz"))
 	nodes.Must(err, os.CopyFS(project, os.DirFS(filepath.Join("testdata", "package"))),
 		os.WriteFile(filepath.Join(project, "package.json"), []byte("{}"), 0o600))

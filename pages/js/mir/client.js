@@ -23,11 +23,49 @@ import { keysAt } from "./node.js";
  * @property {string} createdAt
  * @property {boolean} revoked
  * @property {{id: string, name: string}} issuer
+ * @property {string | null} [scope]
+ * @property {string | null} [context]
  */
+/**
+ * @typedef {object} Coverage which logs an answer draws on; see /manual/reference/coverage
+ * @property {string} state "current", "stale" or "partial"
+ * @property {number} logs
+ * @property {string} [currentAsOf]
+ * @property {number} [stale]
+ * @property {number} [missing]
+ * @property {number} [setAside]
+ * @property {number} [lacking]
+ * @property {string[]} [reasons]
+ * @property {string[]} [staleHomes]
+ */
+/**
+ * @typedef {object} Position what one domain says about a file
+ * @property {string} [domain]
+ * @property {boolean} [unconfirmed]
+ * @property {string} assertion its ID
+ * @property {string} type
+ * @property {boolean} [withdrawn]
+ * @property {string} [similar]
+ * @property {string} [also]
+ * @property {boolean} [caution]
+ * @property {boolean} [leading]
+ * @property {boolean} [contradicts]
+ * @property {boolean} [orderUnknown]
+ */
+/**
+ * @typedef {object} Lookup
+ * @property {string} artifactHash
+ * @property {Assertion[]} assertions
+ * @property {boolean} conflicts
+ * @property {boolean} [truncated]
+ * @property {Position[]} [positions]
+ * @property {Coverage} [coverage]
+ */
+/** @typedef {{domain: string, assertion: Assertion, codes: string[]}} Change */
 
 /** A node's refusal of a request. */
 export class NodeError extends Error {
-  /** @param {Response} response @param {{error?: string, hint?: string, code?: string}} answer */
+  /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
   constructor(response, answer) {
     super(answer.error ?? `the node answered with status ${response.status}`);
     this.name = "NodeError";
@@ -36,6 +74,8 @@ export class NodeError extends Error {
     this.code = answer.code;
     /** What to do about it. */
     this.hint = answer.hint;
+    /** The operator's notice, if the node withholds the record. */
+    this.withheld = answer.withheld;
     /** The seconds after which the same request may succeed, if the node says so. */
     this.retryAfter = Number(response.headers.get("Retry-After")) || undefined;
   }
@@ -114,15 +154,24 @@ export class Client {
     return this.request("POST", "/resolve", person);
   }
 
-  /** Lists the assertions about a file. @param {string} hash @returns {Promise<{assertions: Assertion[]}>} */
+  /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
   lookUp(hash) {
     return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
   }
 
   /**
+   * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+   * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
+   * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+   */
+  changes(cursor = "") {
+    return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);
+  }
+
+  /**
    * Returns an assertion with its proof, for `verifyAssertion`.
    * @param {string} id
-   * @returns {Promise<{assertion: Assertion, proof: unknown}>}
+   * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
    */
   assertion(id) {
     return this.request("GET", `/assertions/${encodeURIComponent(id)}`);

@@ -30,7 +30,7 @@ const LONGEST_GAP_MOMENTS = 2;
 const BASE32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
 /** @param {string} given @returns {Code} */
-function parse(given) {
+export function parse(given) {
   const text = given.toUpperCase();
   const letters = /^ISCC:(?<letters>E[EM][A-Z2-7]+)$/.exec(text)?.groups?.letters ?? "";
   const binary = Array.from(letters, (letter) => BASE32.indexOf(letter).toString(2).padStart(5, "0")).join("");
@@ -52,7 +52,7 @@ function distance(a, b, length = Math.min(a.bits.length, b.bits.length)) {
 const isBlank = ({ bits }) => bits.filter(Boolean).length < bits.length / 4;
 
 /** @param {Code} asked @param {Code} published */
-const similar = (asked, published) =>
+export const similar = (asked, published) =>
   distance(asked, published, 64) <= SIMILAR_FIRST_BITS && distance(asked, published) <= SIMILAR_BITS && !isBlank(asked);
 
 /** Measures a picture's detail by its code. @param {Code} code */

@@ -24,4 +24,25 @@ test("each example gets its answer, at another node than the signer's", async (t
     assert.equal(await result.locator(".headline h2").textContent(), headline);
   }
   await see(page, "The red boxes show where your copy differs: bottom");
+
+  const ofLibrary = await page.locator(".samples img").evaluateAll(async (images) => {
+    const { Reader } = await import("/js/reader.js");
+    const nodes = new Reader(location.origin);
+    return Promise.all(images.map(async ({ src }) => (await nodes.check(await (await fetch(src)).blob())).headline));
+  });
+  assert.deepEqual(ofLibrary, Object.values(headlines));
+});
+
+test("the API's description begins with the first steps, and has a search", async (t) => {
+  const context = await newBrowser();
+  t.after(() => context.close());
+  const page = await context.newPage();
+  await page.goto("/docs");
+  await page.locator(".opblock-tag").first().getByText("Check files").waitFor();
+  await page.getByLabel("Search the operations").fill("list withdrawals");
+  await page.locator('[data-tag="claims"]').waitFor({ state: "detached" });
+  const paths = await page.locator(".opblock-summary-path").evaluateAll((all) => all.map((e) => e.dataset.path));
+  assert.deepEqual([...new Set(paths)], ["/assertions/changes"]);
+  await page.locator(".opblock-summary").first().click();
+  await page.getByText("A cursor survives a restart").first().waitFor();
 });

@@ -19,6 +19,7 @@ import {
   verifyLookup,
   verifyReceipt,
 } from "mirnode";
+import { Reader } from "mirnode/reader";
 
 // The project has no types of Node.js, so that the package is shown not to need them.
 declare const process: { argv: string[] };
@@ -27,6 +28,12 @@ const { url, apiKey, issuerId, domain, pem } = JSON.parse(process.argv[2]);
 function check(condition: unknown, what: string): asserts condition {
   if (!condition) throw new Error(`not so: ${what}`);
 }
+const nodes = new Reader(url);
+const unknown = await nodes.check(new Blob(["nobody has signed this"]));
+check(unknown.state === "none" && unknown.node === url, "an unknown file has no record");
+const { answer: miss } = await nodes.ask((client) => client.lookUp(unknown.artifactHash));
+check(miss.coverage?.logs && !miss.positions?.length, "a miss has a coverage and no positions");
+
 const failure = (promise: Promise<unknown>) => promise.then(() => null).catch((error: unknown) => error);
 
 const node = new Client(url, { apiKey });

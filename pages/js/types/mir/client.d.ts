@@ -1,0 +1,254 @@
+export type Signed = import("./sign.js").Signed;
+export type Submitted = {
+    claimId: string;
+    sigHash: string;
+    ingestedAt: string;
+    duplicate: boolean;
+    receipt?: string;
+};
+export type UserEvent = {
+    userExternalId: string;
+    eventType: string;
+    occurredAt: string | Date;
+};
+export type History = {
+    subject: string;
+    tier: number;
+    events: number;
+    days: number;
+    linked: boolean;
+    firstSeen?: string;
+    lastSeen?: string;
+    counts: {
+        domain: string;
+        type: string;
+        events: number;
+    }[];
+};
+export type Assertion = {
+    id: string;
+    type: string;
+    artifactHash: string;
+    createdAt: string;
+    revoked: boolean;
+    issuer: {
+        id: string;
+        name: string;
+    };
+    scope?: string | null;
+    context?: string | null;
+};
+export type Coverage = {
+    /**
+     * "current", "stale" or "partial"
+     */
+    state: string;
+    logs: number;
+    currentAsOf?: string;
+    stale?: number;
+    missing?: number;
+    setAside?: number;
+    lacking?: number;
+    reasons?: string[];
+    staleHomes?: string[];
+};
+export type Position = {
+    domain?: string;
+    unconfirmed?: boolean;
+    /**
+     * its ID
+     */
+    assertion: string;
+    type: string;
+    withdrawn?: boolean;
+    similar?: string;
+    also?: string;
+    caution?: boolean;
+    leading?: boolean;
+    contradicts?: boolean;
+    orderUnknown?: boolean;
+};
+export type Lookup = {
+    artifactHash: string;
+    assertions: Assertion[];
+    conflicts: boolean;
+    truncated?: boolean;
+    positions?: Position[];
+    coverage?: Coverage;
+};
+export type Change = {
+    domain: string;
+    assertion: Assertion;
+    codes: string[];
+};
+/** @typedef {import("./sign.js").Signed} Signed */
+/** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
+/** @typedef {{userExternalId: string, eventType: string, occurredAt: string | Date}} UserEvent */
+/**
+ * @typedef {object} History
+ * @property {string} subject
+ * @property {number} tier
+ * @property {number} events
+ * @property {number} days
+ * @property {boolean} linked
+ * @property {string} [firstSeen]
+ * @property {string} [lastSeen]
+ * @property {{domain: string, type: string, events: number}[]} counts
+ */
+/**
+ * @typedef {object} Assertion what a node says about an assertion; `verifyAssertion` returns what is proved
+ * @property {string} id
+ * @property {string} type
+ * @property {string} artifactHash
+ * @property {string} createdAt
+ * @property {boolean} revoked
+ * @property {{id: string, name: string}} issuer
+ * @property {string | null} [scope]
+ * @property {string | null} [context]
+ */
+/**
+ * @typedef {object} Coverage which logs an answer draws on; see /manual/reference/coverage
+ * @property {string} state "current", "stale" or "partial"
+ * @property {number} logs
+ * @property {string} [currentAsOf]
+ * @property {number} [stale]
+ * @property {number} [missing]
+ * @property {number} [setAside]
+ * @property {number} [lacking]
+ * @property {string[]} [reasons]
+ * @property {string[]} [staleHomes]
+ */
+/**
+ * @typedef {object} Position what one domain says about a file
+ * @property {string} [domain]
+ * @property {boolean} [unconfirmed]
+ * @property {string} assertion its ID
+ * @property {string} type
+ * @property {boolean} [withdrawn]
+ * @property {string} [similar]
+ * @property {string} [also]
+ * @property {boolean} [caution]
+ * @property {boolean} [leading]
+ * @property {boolean} [contradicts]
+ * @property {boolean} [orderUnknown]
+ */
+/**
+ * @typedef {object} Lookup
+ * @property {string} artifactHash
+ * @property {Assertion[]} assertions
+ * @property {boolean} conflicts
+ * @property {boolean} [truncated]
+ * @property {Position[]} [positions]
+ * @property {Coverage} [coverage]
+ */
+/** @typedef {{domain: string, assertion: Assertion, codes: string[]}} Change */
+/** A node's refusal of a request. */
+export declare class NodeError extends Error {
+    status: number;
+    /** The protocol's code, if there is one for this refusal. */
+    code: string | undefined;
+    /** What to do about it. */
+    hint: string | undefined;
+    /** The operator's notice, if the node withholds the record. */
+    withheld: object | undefined;
+    /** The seconds after which the same request may succeed, if the node says so. */
+    retryAfter: number | undefined;
+    /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
+    constructor(response: Response, answer: {
+        error?: string;
+        hint?: string;
+        code?: string;
+        withheld?: object;
+    });
+}
+/** Calls one node. Its methods throw a NodeError if the node refuses, and never repeat a request. */
+export declare class Client {
+    #private;
+    /**
+     * @param {string | URL} url such as https://node.example
+     * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
+     */
+    constructor(url: string | URL, { apiKey, timeout }?: {
+        apiKey?: string;
+        timeout?: number;
+    });
+    /**
+     * Returns the `keys` option of the functions that verify. The node is trusted for those keys, and is asked once for
+     * each domain, so call this again for each piece of work.
+     */
+    keys(): import("./keys.js").Keys;
+    /**
+     * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+     * @param {string} method
+     * @param {string} path begins with a slash
+     * @param {object | string} [body] a string is sent unchanged
+     * @returns {Promise<any>}
+     */
+    request(method: string, path: string, body?: object | string): Promise<any>;
+    /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
+    submitClaim(claim: string): Promise<Submitted>;
+    /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
+    sendEvent(event: UserEvent): Promise<Submitted>;
+    /**
+     * Returns how many events a user has. The user can see that you asked.
+     * @param {{userExternalId: string} | {subject: string}} person
+     * @returns {Promise<History>}
+     */
+    history(person: {
+        userExternalId: string;
+    } | {
+        subject: string;
+    }): Promise<History>;
+    /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
+    lookUp(hash: string): Promise<Lookup>;
+    /**
+     * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+     * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
+     * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+     */
+    changes(cursor?: string): Promise<{
+        changes: Change[];
+        cursor: string;
+        more: boolean;
+        coverage?: Coverage;
+    }>;
+    /**
+     * Returns an assertion with its proof, for `verifyAssertion`.
+     * @param {string} id
+     * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
+     */
+    assertion(id: string): Promise<{
+        assertion: Assertion;
+        proof: unknown;
+        coverage?: Coverage;
+    }>;
+    /**
+     * Publishes an assertion at the issuer's home.
+     * @param {Signed} signed from `signAssertion`
+     * @param {{displayName?: string, originalFilename?: string, tags?: string[], note?: string}} [metadata] not signed
+     * @returns {Promise<{assertion: Assertion}>}
+     */
+    createAssertion(signed: Signed, metadata?: {
+        displayName?: string;
+        originalFilename?: string;
+        tags?: string[];
+        note?: string;
+    }): Promise<{
+        assertion: Assertion;
+    }>;
+    /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
+    revokeAssertion(signed: Signed): Promise<{
+        assertion: Assertion;
+    }>;
+    /**
+     * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
+     * @param {string} issuerId
+     * @param {import("./signingkey.js").SigningKey} key
+     * @returns {Promise<{key: {fingerprint: string}}>}
+     */
+    registerKey(issuerId: string, key: import("./signingkey.js").SigningKey): Promise<{
+        key: {
+            fingerprint: string;
+        };
+    }>;
+}
