@@ -56,7 +56,7 @@ func newGetCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := cli.NewClient(cmd)
+			node, err := cli.NewReader(cmd)
 			if err != nil {
 				return err
 			}
@@ -96,7 +96,7 @@ func newGetCommand() *cobra.Command {
 // addReadFlags adds the flags that choose the node to read from.
 func addReadFlags(cmd *cobra.Command) {
 	issuer.AddIdentityFlag(cmd)
-	cli.AddNodeFlags(cmd)
+	cli.AddReaderFlags(cmd)
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", issuer.APIKeyUsage)
 }
 
@@ -118,7 +118,7 @@ func newListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := cli.NewClient(cmd)
+			node, err := cli.NewReader(cmd)
 			if err != nil {
 				return err
 			}

@@ -8,9 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/gather"
+	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
 )
 
@@ -50,13 +51,33 @@ func (l *lookup) addCopies(cmd *cobra.Command, node *cli.Client, q *artifact, fi
 	return cli.Unreachable(&failure)
 }
 
+// askBest is askFiltered at the best of the named nodes. With several nodes there is no API key, and so only
+// one file. Its copies are then added here, because both requests have to succeed at the same node.
+func askBest(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+	if !node.Several() {
+		return askFiltered(node, questions, filter)
+	}
+	file := questions[0].searchable(cmd)
+	return cli.AskAny(node, func(one *cli.Client) (reply nearby.Reply[[]lookup], err error) {
+		if reply.Value, err = askFiltered(one, questions, filter); err != nil {
+			return reply, err
+		}
+		l := &reply.Value[0]
+		err = l.addCopies(cmd, one, questions[0], file)
+		reply.Coverage = l.Coverage
+		reply.Lacks = l.copies.Weigh(&l.Lookup, filter).Incomplete
+		return reply, err
+	})
+}
+
 // searchMembers are the members that --json takes from the node's answer to a search.
 type searchMembers struct {
-	Code      string          `json:"similarTo"`
-	Views     int             `json:"views"`
-	Frames    int             `json:"frames"`
-	Similar   json.RawMessage `json:"similar"`
-	Withdrawn json.RawMessage `json:"withdrawn,omitempty"`
+	Code       string          `json:"similarTo"`
+	Views      int             `json:"views"`
+	Frames     int             `json:"frames"`
+	Similar    json.RawMessage `json:"similar"`
+	Withdrawn  json.RawMessage `json:"withdrawn,omitempty"`
+	Candidates json.RawMessage `json:"candidates,omitempty"`
 }
 
 // printJSON prints the node's answers as one object, and adds what was worked out here.
@@ -67,7 +88,7 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 			return cli.WrongAnswer("%w", err)
 		}
 	}
-	added, err := strictjson.MarshalAnswer(struct {
+	added, err := report.Marshal(struct {
 		*searchMembers
 		Compared []gather.Compared `json:"compared,omitempty"`
 		Answer   report.Report     `json:"answer"`

@@ -37,6 +37,8 @@ func NewLookupCommand() *cobra.Command {
 			"node.\n\n" +
 			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
 			"cropped, mirrored or an excerpt.\n\n" +
+			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
+			"busy or not current. With --json, the member \"answer\" has the sentences and names the node.\n\n" +
 			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID`\n" +
 			"verifies an assertion here.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
@@ -119,7 +121,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		if node.APIKey != "" {
 			n = min(len(questions), client.MaxHashes)
 		}
-		answers, err := askFiltered(node, questions[:n], filter)
+		answers, err := askBest(cmd, node, questions[:n], filter)
 		if n > 1 && node.APIKey == "" && err != nil {
 			continue // the node refuses the API key: continue one by one, as anyone can
 		}
@@ -127,7 +129,10 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			return err
 		}
 		for i, answer := range answers {
-			failed := answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
+			var failed error
+			if !node.Several() {
+				failed = answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
+			}
 			if failed != nil && (len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
 				return failed
 			}

@@ -34,7 +34,7 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 		}
 		return client, err
 	}
-	client, err := cli.NewClient(cmd)
+	client, err := cli.NewReader(cmd)
 	if err != nil || len(questions) < 2 {
 		return client, err
 	}
@@ -49,6 +49,9 @@ func namesNode(cmd *cobra.Command) bool {
 // maybeAPIKey is issuer.WithAPIKey for public data: an API key that is set up but cannot be read is
 // only a warning. One that a flag names must be readable.
 func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
+	if client.Several() {
+		return nil
+	}
 	client.Public = true
 	err := issuer.WithAPIKey(cmd, client)
 	if err == nil || errors.Is(err, cli.ErrInterrupted) || cmd.Flags().Changed(cli.FlagAPIKeyFile) ||

@@ -95,7 +95,7 @@ func newVerifyCommand() *cobra.Command {
 // answerToVerify reads a saved answer, or fetches the one of an ID.
 func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
 	if id, err := assertionArgument(name); err == nil {
-		node, err := cli.NewClient(cmd)
+		node, err := cli.NewReader(cmd)
 		if err != nil {
 			return nil, err
 		}

@@ -48,7 +48,7 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 	if notID != nil && (!named || keys.Given != nil) {
 		return o, nil
 	}
-	node, err := cli.NewClient(cmd)
+	node, err := cli.NewReader(cmd)
 	if err != nil {
 		return o, err
 	}

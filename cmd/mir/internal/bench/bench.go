@@ -58,9 +58,9 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
-		"assertions for the look-ups, and pictures at the node of the benchmark pictures")
+		"assertions for the look-ups, and pictures at the node of the benchmarks pictures and uploads")
 	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
-		"files that archive signs; archive-scale signs as many, and then ten times as many")
+		"files that archive signs and uploads checks; archive-scale signs as many, and then ten times as many")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
 		"issuers of these assertions, and domains of a simulated idle federation")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")

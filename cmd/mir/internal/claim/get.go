@@ -31,7 +31,7 @@ func newClaimGetCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&verify, "verify", false, "verify the claim here")
-	cli.AddNodeFlags(cmd)
+	cli.AddReaderFlags(cmd)
 	keysource.AddFlags(cmd)
 	return cmd
 }
@@ -42,7 +42,7 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 		return cli.WithHint(fmt.Sprintf("%q is not a claim ID", id),
 			"A claim ID is claim_ followed by 64 hex digits, as `mir claim submit` and `mir claim list` print it.")
 	}
-	node, err := cli.NewClient(cmd)
+	node, err := cli.NewReader(cmd)
 	if err != nil {
 		return err
 	}

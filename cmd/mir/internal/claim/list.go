@@ -38,25 +38,29 @@ func newClaimListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := cli.NewClient(cmd)
+			node, err := cli.NewReader(cmd)
 			if err != nil {
 				return err
 			}
 			var warned bool
-			return cli.PrintList(&list, node, "/claims", query, func(page *client.ClaimPage) ([][]string, string, error) {
+			err = cli.PrintList(&list, node, "/claims", query, func(page *client.ClaimPage) ([][]string, string, error) {
 				if !warned && page.Coverage.Incomplete() {
 					cli.NoteCoverage(cmd, page.Coverage)
 					warned = true
 				}
 				return rows(page)
 			})
+			if err == nil && node.Several() {
+				cli.Note(cmd, "Answered by the node at %s", node.Base)
+			}
+			return err
 		},
 	}
 	for _, f := range listFilters {
 		cmd.Flags().String(f.name, "", f.usage)
 	}
 	list.AddFlags(cmd)
-	cli.AddNodeFlags(cmd)
+	cli.AddReaderFlags(cmd)
 	return cmd
 }
 

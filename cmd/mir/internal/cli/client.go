@@ -19,6 +19,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/reading/nearby"
 	"mirnode/protocol"
 )
 
@@ -60,7 +61,8 @@ type Client struct {
 	// for requests that are safe to repeat.
 	WaitForRestart bool
 
-	cmd *cobra.Command
+	cmd   *cobra.Command
+	nodes *nearby.Nodes // nil unless a reader has named several
 	// How errors describe a node that does not answer; "" for the node at Base.
 	what, shown, hint string
 	From              string // the identity file that names Base; "" if something else does
@@ -78,9 +80,20 @@ func NewClientOf(cmd *cobra.Command, text string) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	authorities, err := extraAuthorities(cmd)
+	c, transport, err := newUnaddressed(cmd)
 	if err != nil {
 		return nil, err
+	}
+	c.Base = base
+	waitForListener(cmd, c.HTTP, transport)
+	return c, nil
+}
+
+// newUnaddressed returns a client without a Base, and its transport.
+func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
+	authorities, err := extraAuthorities(cmd)
+	if err != nil {
+		return nil, nil, err
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	if len(authorities) > 0 {
@@ -95,19 +108,22 @@ func NewClientOf(cmd *cobra.Command, text string) (*Client, error) {
 	}
 	if resolvers := ListSetting(cmd, flagResolver, envResolvers); len(resolvers) > 0 {
 		if err := resolveBy(transport, resolvers); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	c := &Client{cmd: cmd, Base: base, HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout}}
-	waitForListener(cmd, c.HTTP, transport)
+	c := &Client{cmd: cmd, HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout}}
 	if cmd.Flags().Changed(FlagCAFile) {
 		c.CAFile = Setting(cmd, FlagCAFile, envCAFile)
 	}
-	return c, nil
+	return c, transport, nil
 }
 
 // nodeURL parses the URL of a node.
 func nodeURL(text string) (*url.URL, error) {
+	if strings.Contains(text, ",") {
+		return nil, WithHint("this command works with one node, and several are named",
+			"Give the URL of that node with --"+FlagNode+".")
+	}
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, fmt.Errorf("--%s %q is not a node's URL: write it like %s", FlagNode, text, DefaultNode)
@@ -136,6 +152,9 @@ type Answer struct {
 // Ask sends a request. It waits and repeats it while the node is busy, as far as Patience allows.
 // An error means that there is no answer, and ends the program with exit code 3.
 func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, error) {
+	if c.Several() {
+		return c.askSeveral(method, path, contentType, body)
+	}
 	patience := Retries{c.Patience}
 	for pause := time.Second; ; pause = min(2*pause, slowestRestartPoll) {
 		node, err := c.Node(0)

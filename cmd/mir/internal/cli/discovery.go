@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"crypto/x509"
 	"fmt"
 	"os"
@@ -63,7 +64,7 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 		}
 		cfg.AllowRanges = append(cfg.AllowRanges, prefix)
 	}
-	text := Setting(cmd, flagWellKnownPort, envWellKnownPort)
+	text := cmp.Or(Setting(cmd, flagWellKnownPort, envWellKnownPort), "0") // some commands have only the variable
 	if text != "0" || cmd.Flags().Changed(flagWellKnownPort) {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil || port == 0 {

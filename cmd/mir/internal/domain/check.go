@@ -90,7 +90,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 		return nil, err
 	}
 	if cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != "" {
-		named, err := cli.NewClient(cmd)
+		named, err := cli.NewReader(cmd)
 		if err != nil {
 			return nil, err
 		}

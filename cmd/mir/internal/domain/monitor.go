@@ -128,7 +128,7 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 		return nil, fmt.Errorf("%d nodes: the maximum is %d", len(urls), maxMonitored)
 	}
 	for _, text := range urls {
-		node, err := cli.NewClientOf(cmd, text)
+		node, err := cli.FindNode(cmd, text)
 		if err != nil {
 			return nil, err
 		}

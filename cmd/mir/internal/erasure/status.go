@@ -35,7 +35,7 @@ func newStatusCommand() *cobra.Command {
 			if _, err := protocol.ParseErasureID(args[0]); err != nil {
 				return cli.WithoutCode(err)
 			}
-			node, err := cli.NewClient(cmd)
+			node, err := cli.NewReader(cmd)
 			if err != nil {
 				return err
 			}
@@ -43,7 +43,7 @@ func newStatusCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&patience, "wait", 0, waitUsage)
-	cli.AddNodeFlags(cmd)
+	cli.AddReaderFlags(cmd)
 	return cmd
 }
 

@@ -43,7 +43,7 @@ func logCommand(
 				return err
 			}
 		}
-		node, err := cli.NewClient(cmd)
+		node, err := cli.FindNode(cmd, cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,168 @@
+// Package reader gives a program the answer that a person gets from a node's page: who has said what
+// about a file, or about the file that it is a copy of.
+//
+//	nodes, err := reader.New("https://mir.example.com,news.example", reader.Options{})
+//	if err != nil { … }
+//	result, err := nodes.Check(ctx, "upload.jpg")
+//	if err != nil { … } // this never means that nothing is on record
+//	fmt.Println(result.Headline)
+//
+// The file stays on this machine. Its hash and its content codes go to one of the named nodes at a
+// time, and no credentials are sent. docs/guides/check-uploads.md has a whole example.
+//
+// This package contains picture decoders. A program that only calls the API needs just package client.
+package reader
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/discovery"
+	"mirnode/internal/format/mediatype"
+	"mirnode/internal/reading/gather"
+	"mirnode/internal/reading/nearby"
+	"mirnode/internal/reading/report"
+)
+
+// ErrUnreadable is wrapped by the error for a picture or a video whose copies cannot be searched for,
+// because it is damaged, blank, or needs a program that is not installed. Trying again does not help.
+var ErrUnreadable = errors.New("the file has no content code")
+
+// Options are the settings of a [Reader]. The zero value is ready for use.
+type Options struct {
+	// HTTP reaches the nodes that are named by address. If it is nil, a request may take ten seconds.
+	HTTP *http.Client
+	// Discovery has the resolvers, authorities and private address ranges for nodes that are named by
+	// domain.
+	Discovery discovery.Config
+	// OnlyHash sends nothing but the file's hash, so only the exact file is found.
+	OnlyHash bool
+}
+
+// Reader asks the fastest of some nodes. It moves on when a node is down, busy, not current, or does
+// not keep a record. It is safe for concurrent use. Keep one for the life of the program, since it
+// remembers which nodes answer well.
+type Reader struct {
+	nodes    *nearby.Nodes
+	onlyHash bool
+}
+
+// New returns a reader of up to 16 nodes, whose addresses or domains are separated by commas. It sends
+// nothing.
+func New(nodes string, o Options) (*Reader, error) {
+	named, err := nearby.New(nodes, o.HTTP, o.Discovery)
+	if err != nil {
+		return nil, err
+	}
+	return &Reader{named, o.OnlyHash}, nil
+}
+
+// Result is the answer about a file. Show people its Headline, or all its Sentences and the Caveat. Let
+// programs decide by Shown, which has each statement with its Domain, its Assertion and its Match. Node
+// and Coverage say who answered, and how current that node is. docs/reference/answers.md describes
+// every field.
+type Result struct {
+	report.Report
+
+	// Codes are the file's content codes. Keep them with its Hash for [client.Change.Concerns].
+	Codes []string `json:"codes"`
+	// Warnings name the steps of the search that were left out.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Check hashes a file, searches for the files that it may be a copy of, compares it with them, and
+// returns the answer. If no node has a complete answer, it returns the best one, whose sentences say so.
+//
+// A search that fails is an error. If nodes have refused, the error wraps a *[client.Error], which says
+// when to try again. Only with [ErrUnreadable] is there a result too, which covers the exact file.
+func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
+	hash, mediaType, err := identify(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	file := new(gather.File)
+	if !r.onlyHash {
+		file = gather.Read(ctx, path, mediaType)
+	}
+	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
+		result, err := checkAt(ctx, node, hash, file)
+		if err != nil {
+			return nearby.Reply[*Result]{}, err
+		}
+		return nearby.Reply[*Result]{Value: result, Coverage: result.Coverage, Lacks: result.Incomplete}, nil
+	})
+	if err == nil && file.Unreadable != nil {
+		err = fmt.Errorf("%s: %w: %w", path, ErrUnreadable, file.Unreadable)
+	}
+	return reply.Value, err
+}
+
+// checkAt takes all the evidence from one node, so that the answer has one coverage.
+func checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.File) (*Result, error) {
+	address, err := url.Parse(node.URL)
+	if err != nil {
+		return nil, err
+	}
+	exact, err := node.Client.LookUp(ctx, hash, "")
+	if err != nil {
+		return nil, err
+	}
+	if exact.ArtifactHash != hash {
+		return nil, fmt.Errorf("%w: it contains nothing about %s", client.ErrAnswer, hash)
+	}
+	if err := gather.CheckIDs(exact.Assertions...); err != nil {
+		return nil, fmt.Errorf("%w: %w", client.ErrAnswer, err)
+	}
+	found, err := file.Ask(ctx, node.Client, hash, client.Filter{})
+	if err != nil {
+		return nil, err
+	}
+	answer := found.Weigh(exact, client.Filter{})
+	result := &Result{Report: report.New(answer, node.URL, address.Host), Codes: []string{}, Warnings: found.Warnings}
+	if codes := file.Codes(); codes.Code != "" {
+		result.Codes = slices.Concat([]string{codes.Code}, codes.Views, codes.Frames)
+	}
+	return result, nil
+}
+
+// identify returns a file's SHA-256 and its media type.
+func identify(ctx context.Context, path string) (hash, mediaType string, _ error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", "", err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	// Closing the file is what interrupts the hashing of a long video.
+	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
+	sum := sha256.New()
+	start, err := io.ReadAll(io.TeeReader(io.LimitReader(file, mediatype.SniffBytes), sum))
+	if err == nil {
+		_, err = io.Copy(sum, file)
+	}
+	if err != nil {
+		return "", "", errors.Join(ctx.Err(), err)
+	}
+	return hex.EncodeToString(sum.Sum(nil)), mediatype.Of(path, start), nil
+}
+
+// Ask reads anything else, such as a claim, from the first node that has a current answer. It returns
+// that answer and the node's URL. The question returns the answer's coverage too, or nil. It may be called
+// for several nodes in turn, so it must not write. The errors are those of [Reader.Check].
+func Ask[T any](
+	ctx context.Context, r *Reader, question func(*client.Client) (T, *client.Coverage, error),
+) (answer T, node string, err error) {
+	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[T], error) {
+		value, coverage, err := question(node.Client)
+		return nearby.Reply[T]{Value: value, Coverage: coverage}, err
+	})
+	return reply.Value, reply.Node.URL, err
+}
