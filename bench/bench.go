@@ -44,7 +44,7 @@ type Options struct {
 	Partial int
 	// Assertions are made for the look-ups of assertions, by so many Issuers.
 	Assertions, Issuers int
-	// Photographs is how many files the folder has that the benchmark archive signs.
+	// Photographs is how many files the folder has that the benchmark archive signs, and uploads checks.
 	Photographs int
 	// Subscribers is how many connections read one feed.
 	Subscribers int
@@ -118,6 +118,7 @@ var benchmarks = []struct {
 	{"similar", benchSimilar},
 	{"pictures", benchPictures},
 	{"archive", benchArchive},
+	{"uploads", benchUploads},
 	{"directory", benchDirectory},
 	{"spread", benchSpread},
 	{"sharing", benchSharing},
