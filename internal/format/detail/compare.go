@@ -37,8 +37,11 @@ const (
 	hopelessFit, clearlyBetter = 0.4, 0.02
 	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
 	toleratedLevels, toleratedShare = 1.0, 0.25
-	// A cell differs if its score exceeds leastPeak and noiseGain times the usual score, up to mostNoise.
-	leastPeak, noiseGain, mostNoise = 12, 4, 10
+	// The tolerance is exactly that for a copy with usualPixels along a cell's side. It narrows as the copy
+	// grows, up to mostPixels.
+	usualPixels, mostPixels = 8, 24
+	// If the usual score is above mostNoise, more than half of the cells differ.
+	mostNoise = 52
 )
 
 // aligned is a copy as it is measured in one frame.
@@ -133,10 +136,10 @@ func (c *Code) judge(a *aligned) Result {
 		return Result{Outcome: Unknown}
 	}
 	noise := median(usual)
-	peak := leastPeak + noiseGain*min(noise, mostNoise)
-	if c.fit(a.alignment) < leastFit || noise > peak { // more than half of those cells differ
+	if c.fit(a.alignment) < leastFit || noise > mostNoise {
 		return Result{Outcome: Layout}
 	}
+	peak := toleratedScore(noise, a.pixels)
 	changed := make([]bool, len(scores))
 	for cell, score := range scores {
 		changed[cell] = a.seen[cell] && score > peak
@@ -148,6 +151,19 @@ func (c *Code) judge(a *aligned) Result {
 	return r
 }
 
+// toleratedScore returns the score above which a cell differs.
+//
+// The coarser of the two pictures must set the tolerance, but a code does not say how large or how
+// compressed its picture was, and a large copy may have been enlarged from a thumbnail. The usual score,
+// or noise, measures all of that: it is near zero only if both pictures are sharp. An honest copy's
+// worst cell scores a few dozen times the noise, and a changed word hundreds of times. The allowance is
+// bounded, so that added grain cannot hide a clear change. A large copy may need more of it, because
+// its scores assume a narrow tolerance.
+func toleratedScore(noise, pixels float64) float64 {
+	const leastPeak, noiseGain, mostPerPixel = 12, 24, 5
+	return leastPeak + min(noiseGain*noise, mostPerPixel*min(max(pixels, usualPixels), mostPixels))
+}
+
 // scores says for each cell how badly it and its neighbours miss their intervals. A small copy has
 // lost more, so it gets a wider tolerance.
 func (c *Code) scores(a *aligned) []float64 {
@@ -155,7 +171,7 @@ func (c *Code) scores(a *aligned) []float64 {
 	own := newPlane(c.columns, c.rows)
 	for i, value := range a.values {
 		if cell := i / perCell; a.seen[cell] {
-			tolerance := (toleratedLevels + toleratedShare*a.contrast[cell]) * 8 / min(max(a.pixels, 1), 24)
+			tolerance := (toleratedLevels + toleratedShare*a.contrast[cell]) * usualPixels / min(max(a.pixels, 1), mostPixels)
 			miss := min(math.Abs(c.miss(i, value))/tolerance, worstMiss)
 			own.values[cell] += 9 * miss * miss // blurred divides by nine
 		}

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"flag"
 	"image"
+	"image/draw"
+	"image/jpeg"
 	"math"
 	"os"
 	"slices"
@@ -43,6 +45,14 @@ func drawn(width, height int, shade func(x, y int) byte) *image.Gray {
 	return picture
 }
 
+// compressed returns a picture as it comes out of a JPEG file.
+func compressed(picture *image.Gray) *image.Gray {
+	var file bytes.Buffer
+	jpeg.Encode(&file, picture, &jpeg.Options{Quality: 60})
+	decoded, _ := jpeg.Decode(&file)
+	return decoded.(*image.Gray)
+}
+
 type copyCase struct {
 	name    string
 	picture *image.Gray
@@ -73,6 +83,7 @@ func drawCopies() []copyCase {
 			return byte(sum / (by * by))
 		})
 	}
+	coarse := compressed(smaller(2))
 	none := image.Point{}
 	return []copyCase{
 		{"half size", smaller(2), detail.NoDifference, none},
@@ -84,6 +95,8 @@ func drawCopies() []copyCase {
 			detail.Different, image.Pt(379, 240)},
 		{"patched and four times as large", drawn(1920, 1280, func(x, y int) byte { return patched(x/4, y/4) }),
 			detail.Different, image.Pt(400, 960)},
+		{"enlarged from a thumbnail", drawn(1200, 800, func(x, y int) byte { return coarse.GrayAt(x/5, y/5).Y }),
+			detail.NoDifference, none},
 		{"another picture", other, detail.Layout, none},
 		{"a blank picture", drawn(480, 320, func(int, int) byte { return 200 }), detail.Layout, none},
 		{"a thumbnail", smaller(4), detail.Unknown, none},
@@ -130,6 +143,23 @@ func TestChangesAreFoundWhereTheyAre(t *testing.T) {
 		if len(got.Regions) != 1 || x < r.X || x > r.X+r.Width || y < r.Y || y > r.Y+r.Height || r.Width*r.Height > 0.05 {
 			t.Errorf("%s: got the regions %+v, want a small one around %.2f, %.2f", c.name, got.Regions, x, y)
 		}
+	}
+}
+
+// The code does not say that its picture was small and compressed, so the comparison has to notice.
+func TestALargeCopyOfACoarseOriginal(t *testing.T) {
+	data, _ := detail.Encode(compressed(copies()[0].picture))
+	code, err := detail.Parse(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	large := drawn(1440, 960, func(x, y int) byte { return original().GrayAt(x/3, y/3).Y })
+	if got := code.Compare(large); got.Outcome != detail.NoDifference {
+		t.Errorf("Compare(an honest copy) = %+v, want no difference", got)
+	}
+	draw.Draw(large, image.Rect(300, 600, 400, 700), large, image.Pt(900, 100), draw.Src)
+	if got := code.Compare(large); len(got.Regions) != 1 {
+		t.Errorf("Compare(a patched copy) = %+v, want one region", got)
 	}
 }
 
