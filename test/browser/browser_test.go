@@ -43,6 +43,12 @@ func TestPortal(t *testing.T) {
 	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
 }
 
+// TestOtherEngines has the journeys in Firefox and WebKit, which draw pictures in their own ways.
+func TestOtherEngines(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "engines/*.test.mjs", cluster.Options{Nodes: 1, Accounts: true})
+}
+
 // receiver returns the address of a webhook's receiver at boots.test.
 func receiver(t *testing.T, c *clustertest.Cluster) string {
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -1,0 +1,130 @@
+// One reader's and one signer's journey in each of the other browser engines. The command line plays the
+// other part, so a browser cannot pass by making the same mistake twice.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { files, mir, newIssuer, nextLink, otherNode, site } from "../harness.mjs";
+import { passphrase } from "../portal/steps.mjs";
+import { firefox, until, webKit } from "./drivers.mjs";
+
+/** @typedef {import("./drivers.mjs").Driver} Driver */
+
+/**
+ * Draws a large photograph that is stored on its side, as a phone stores it, a small copy, and a copy with a
+ * change near the bottom. No height is a multiple of the strips in which the page reads a picture.
+ * @param {string} name
+ */
+function photographs(name) {
+  const script = `
+import random, sys
+from PIL import Image
+name = sys.argv[1]
+random.seed(name)
+clouds = lambda n: Image.frombytes("RGB", (3 * n, 2 * n), random.randbytes(18 * n * n)).resize((750, 500), Image.BICUBIC)
+photo = Image.blend(clouds(5), clouds(24), 0.3)
+exif = Image.Exif()
+exif[0x112] = 6
+photo.resize((2100, 1400)).transpose(Image.ROTATE_90).save(name + ".jpg", exif=exif)
+photo.save(name + "-copy.jpg")
+photo.paste(clouds(40).crop((0, 0, 90, 60)), (330, 410))
+photo.save(name + "-changed.jpg")`;
+  execFileSync("/usr/bin/python3", ["-c", script, name], { cwd: files });
+  const [photo, copy, changed] = ["", "-copy", "-changed"].map((suffix) => join(files, `${name}${suffix}.jpg`));
+  return { photo, copy, changed };
+}
+
+/** Waits until the page has loaded and shows an element, and returns its text. @param {Driver} browser @param {string} selector */
+async function shown(browser, selector) {
+  const script = `const found = document.readyState === "complete" && document.querySelector(arguments[0]);
+    return found && found.getClientRects().length > 0 && { text: found.textContent };`;
+  try {
+    // A script fails if the browser leaves the page at that moment.
+    return (await until(selector, () => browser.run(script, [selector]).catch(() => null))).text;
+  } catch (cause) {
+    const page = await browser.run("return document.body.innerText", []);
+    throw new Error(`the page has no ${selector}, but says:\n${page}`, { cause });
+  }
+}
+
+/** @param {Driver} browser @param {string} selector */
+async function press(browser, selector) {
+  await shown(browser, selector);
+  await browser.run("document.querySelector(arguments[0]).click()", [selector]);
+}
+
+/** Fills in a form's fields by their names, and sends it. @param {Driver} browser @param {string} form @param {Record<string, string>} fields */
+async function submit(browser, form, fields) {
+  await shown(browser, form);
+  const script = `const form = document.querySelector(arguments[0]);
+    for (const [name, value] of Object.entries(arguments[1])) form.elements[name].value = value;`;
+  await browser.run(script, [form, fields]);
+  await press(browser, `${form} button:not([type=button])`);
+}
+
+/** @param {Driver} browser @param {string} name */
+async function read(browser, name) {
+  const { photo, copy, changed } = photographs(`${name}-read`);
+  mkdirSync(join(files, name));
+  const identity = ["--identity", `${name}/issuer.json`];
+  mir("issuer", "new", ...newIssuer(`${name} News`, `${name}.test`), ...identity);
+  mir("assert", copy, "--type", "ISSUED_BY", "--detail-code", ...identity);
+  /** @param {string} path */
+  const headlineOf = async (path) => {
+    await browser.open(otherNode);
+    await shown(browser, ".drop");
+    await browser.type("#files", path);
+    return shown(browser, ".result .headline h2");
+  };
+  assert.match(await headlineOf(photo), new RegExp(`${name}.test has published .*no difference was found`));
+  await shown(browser, ".result .thumbnail");
+  assert.match(await headlineOf(changed), /differs/);
+  assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
+}
+
+/** Returns the outcomes of the comparisons that `mir lookup` makes. @param {string} path */
+function outcomesOf(path) {
+  let printed;
+  try {
+    printed = mir("lookup", path, "--json");
+  } catch (error) {
+    printed = error.stdout; // the exit code counts only exact matches
+  }
+  const { similar, compared = [] } = JSON.parse(printed);
+  return { distance: similar[0]?.distance, outcomes: compared.map(({ outcome }) => outcome) };
+}
+
+/** @param {Driver} browser @param {string} name */
+async function sign(browser, name) {
+  const { photo, copy, changed } = photographs(`${name}-signed`);
+  const email = `desk@${name}.example`;
+  await browser.open(`${site}/sign`);
+  await submit(browser, "form:has(#email)", { email });
+  await browser.open(await nextLink(email));
+  await submit(browser, "main form", {});
+  await submit(browser, "[data-do=new-issuer]", { name: `${name} Desk` });
+  await submit(browser, "[open] > [data-do=make-key]", { passphrase, again: passphrase });
+  await until("the key", async () => (await shown(browser, "main")).includes("The key is ready."));
+
+  await browser.type("#files", photo);
+  await press(browser, "#public [value=yes]");
+  await shown(browser, "#revealed canvas");
+  await press(browser, "[name=choice][value=NOT_ISSUED_BY]");
+  await press(browser, "[data-do=sign] > button.main");
+  assert.match(await shown(browser, "#signed li"), /The detail code is published too/);
+
+  const { distance, outcomes } = outcomesOf(copy);
+  assert(distance <= 8, `the copy's code is ${distance} bits from the published one, want at most 8`);
+  assert.deepEqual(outcomes, ["no-difference"]);
+  assert.deepEqual(outcomesOf(changed).outcomes, ["different"]);
+}
+
+for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
+  const skip = name === "webkit" && process.platform !== "linux" && "WebKitGTK runs only on Linux";
+  test(name, { skip }, async (t) => {
+    const browser = await launch(t);
+    await read(browser, name);
+    await sign(browser, name);
+  });
+}
