@@ -492,8 +492,11 @@ var CLEARLY_BETTER = 0.02;
 var TOLERATED_LEVELS = 1;
 var TOLERATED_SHARE = 0.25;
 var LEAST_PEAK = 12;
-var NOISE_GAIN = 4;
-var MOST_NOISE = 10;
+var NOISE_GAIN = 24;
+var MOST_PER_PIXEL = 5;
+var MOST_NOISE = 52;
+var USUAL_PIXELS = 8;
+var MOST_PIXELS = 24;
 function bestGuess(code, small) {
   const { width, height } = small;
   let goal = HOPELESS_FIT;
@@ -537,7 +540,7 @@ function scoresOf(code, { values, contrast, seen, pixels }) {
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
-    const tolerance = (TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * 8 / clamp(pixels, 1, 24);
+    const tolerance = (TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
     const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
@@ -581,8 +584,8 @@ function judge(code, aligned) {
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
   const noise = median(detailed.map((cell) => scores[cell]));
-  const peak = LEAST_PEAK + NOISE_GAIN * Math.min(noise, MOST_NOISE);
-  if (aligned.fit < LEAST_FIT || noise > peak) return { outcome: "layout", regions: [] };
+  const peak = LEAST_PEAK + Math.min(NOISE_GAIN * noise, MOST_PER_PIXEL * clamp(aligned.pixels, USUAL_PIXELS, MOST_PIXELS));
+  if (aligned.fit < LEAST_FIT || noise > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
