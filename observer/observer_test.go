@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -485,5 +486,25 @@ func TestNilObserver(t *testing.T) {
 	cancel()
 	if err := ob.Run(ctx); err != nil {
 		t.Error(err)
+	}
+}
+
+// A start's wait for peers must not hide that the clock is wrong.
+func TestEachRemedyIsLoggedOnce(t *testing.T) {
+	var log bytes.Buffer
+	synctest.Test(t, func(t *testing.T) {
+		w := newFixture(t)
+		w.refuse = errors.New("not confirmed yet")
+		ob := w.start(func(o *observer.Options) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+		w.report(shop, published{seed: 2, channels: inDNS})
+		ob.Accepted(accepted(shop))
+		time.Sleep(12 * time.Second)
+		w.mu.Lock()
+		w.refuse = &store.StoppedError{Why: "clocks differ", Do: "Correct the clock", Kind: store.ErrNotConfirmed}
+		w.mu.Unlock()
+		time.Sleep(time.Minute)
+	})
+	if got := strings.Count(log.String(), "level=WARN"); got != 2 {
+		t.Errorf("the observer warns %d times, want once for each of two reasons:\n%s", got, &log)
 	}
 }

@@ -2,6 +2,7 @@ package observer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -9,6 +10,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
+	"mirnode/store"
 )
 
 // task is a domain to observe. Without a report, discovery's cached one is used.
@@ -26,6 +28,7 @@ type shard struct {
 	domains  *lru.Cache[string, *domainKeys] // owned by run
 	retry    map[string]*discovery.Report    // owned by run; the latest reports that could not be logged
 	failing  bool                            // owned by run; the last append failed
+	remedy   string                          // owned by run; what that failure asked the operator to do
 }
 
 func newShard(o *Observer) (*shard, error) {
@@ -94,10 +97,15 @@ func (s *shard) do(ctx context.Context, t task) {
 		return
 	}
 	level := slog.LevelWarn
-	if s.failing { // warn only once
+	remedy := ""
+	if stopped, ok := errors.AsType[*store.StoppedError](err); ok {
+		remedy = stopped.Do
+	}
+	if s.failing && remedy == s.remedy { // warn again only if the operator has something else to do
 		level = slog.LevelDebug
 	}
 	s.failing = true
+	s.remedy = remedy
 	o.stats.failed.Add(1)
 	o.options.Logger.Log(ctx, level, "could not log observations of a domain's keys; retrying", "domain",
 		t.domain, "error", err)
