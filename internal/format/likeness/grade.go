@@ -18,8 +18,9 @@ const (
 	Layout Grade = "layout" // the picture's own code is similar, and no other view confirms it
 )
 
-// MostDoubt is the greatest [Doubt] of a strong match.
-const MostDoubt = 19
+// MostDoubt is the greatest [Doubt] of a strong match between two pictures. Portraits of different people
+// in one pose come surprisingly close to it.
+const MostDoubt = 10
 
 const (
 	// A code has enough detail with this many twists. Two missing twists add one to the doubt.
@@ -35,6 +36,8 @@ const (
 
 	// shortestExcerpt is how many seconds a video must share, unless it shows most of the other one.
 	shortestExcerpt = 4
+	// mostFrameDoubt is the greatest doubt at which one pair of frames is enough for two videos.
+	mostFrameDoubt = 19
 	// nearVideoBits is the distance up to which two Video-Codes alone are a strong match.
 	nearVideoBits = 8
 )
@@ -83,7 +86,7 @@ func Doubt(q *iscc.Query, published []iscc.Code) int {
 func isFootage(asked, published []iscc.Code, seconds float64) bool {
 	agreeing := Agreeing(asked, published)
 	long := seconds >= shortestExcerpt || 2*agreeing > len(published)
-	return long && (agreeing >= enoughFrames || nearestPair(asked, published).doubt <= MostDoubt)
+	return long && (agreeing >= enoughFrames || nearestPair(asked, published).doubt <= mostFrameDoubt)
 }
 
 // allViews returns a picture's own code, if it has all bits, and its other views.

@@ -17,7 +17,8 @@ const SIMILAR_BITS = 32;
 const SIMILAR_FIRST_BITS = 11;
 const KEY_FRAME_BITS = 24;
 const ENOUGH_FRAMES = 3;
-const MOST_DOUBT = 19;
+const MOST_DOUBT = 10;
+const MOST_FRAME_DOUBT = 19;
 const ENOUGH_TWISTS = 80;
 const AGREEING_BITS = 24;
 const CONFIRMING_BITS = 64;
@@ -129,7 +130,7 @@ function secondsShared(frames, timeline, seconds, published) {
 function isFootage(asked, published, seconds) {
   const frames = agreeing(asked, published);
   const long = seconds >= SHORTEST_EXCERPT || 2 * frames > published.length;
-  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_DOUBT);
+  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_FRAME_DOUBT);
 }
 
 /**
