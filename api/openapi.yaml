@@ -1110,7 +1110,8 @@ paths:
       summary: Find files that look alike, including by their crops and frames
       description: |
         Send the codes of one picture or one video. The request needs no API key and changes
-        nothing. It counts as ten reads, plus two for each view or frame. A picture matches if its
+        nothing. It counts as ten reads, plus two for each view or frame, and one for every eight
+        keypoints. A picture matches if its
         code or one of its views is similar to a published picture, crop or frame. A video matches
         if its code is similar to that of a published video, or if enough frames agree.
       requestBody:
@@ -1127,6 +1128,7 @@ paths:
                   frames: {type: array, maxItems: 128, items: {type: string}, description: '256-bit Image-Codes of a video''s frames, in order'}
                   timeline: {type: array, maxItems: 128, items: {type: integer, minimum: -1}, description: 'For evenly spaced moments of the video, the position in `frames` of what it shows, or -1 for a frame without a code. Without it, a match by frames is weak'}
                   seconds: {type: number, exclusiveMinimum: 0, maximum: 604800, description: 'The length of the video, which is required with `timeline`'}
+                  keypoints: {type: string, maxLength: 1366, description: 'The words of up to 128 keypoints of a picture, with 8 bytes each, in base64url without padding. They ask for `candidates`. Older nodes refuse this member'}
                 domain: {type: string, description: Selects only assertions from this verified domain}
                 issuer: {type: string, description: Selects only assertions from the issuer with this ID}
                 cursor: {type: string, description: 'The `cursor` of the previous answer, for the same codes and the same filters'}
@@ -1161,11 +1163,12 @@ paths:
         or `frames` in place of `value` publishes further codes, which `POST /assertions/similar`
         finds. A new code replaces the previous code, and a new set of further codes replaces the
         previous set. A payload with `detail` publishes the assertion's detail code, which amounts to
-        a rough thumbnail of the picture. That payload must be signed in canonical form.
+        a rough thumbnail of the picture. A payload with `attachment` adds named data, such as the
+        picture's keypoints. These two payloads must be signed in canonical form.
 
         Codes have their own rate limit, which is as high as the limit for assertions, and do not
         count against any quota. Further codes have a separate limit of the same size, in which
-        every 16 codes count as one request.
+        every 16 codes count as one request. Attachments have a third such limit.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/AssertionId'}
@@ -1195,6 +1198,17 @@ paths:
                         frames: {type: array, minItems: 1, maxItems: 64, uniqueItems: true, items: {type: string, pattern: '^ISCC:EED[A-Z2-7]{52}$'}, description: 'Image-Codes of the video''s frames, in order'}
                         issuerId: {type: string}
                         timestamp: {type: string}
+                    - type: object
+                      required: [version, assertionId, assertionType, attachment, data, issuerId, timestamp]
+                      additionalProperties: false
+                      properties:
+                        version: {type: integer, const: 1}
+                        assertionId: {type: string, description: The assertion in the path}
+                        assertionType: {type: string, description: The type of that assertion}
+                        attachment: {type: string, pattern: '^[a-z][a-z0-9.-]{0,31}$', description: 'The name, such as `keypoints`. A node keeps and ignores a name that it does not know'}
+                        data: {type: string, maxLength: 2731, description: 'Up to 2,048 bytes, in base64url without padding'}
+                        issuerId: {type: string}
+                        timestamp: {type: string, description: 'In UTC, with milliseconds'}
                     - type: object
                       required: [version, assertionId, detail, issuerId, timestamp]
                       additionalProperties: false
@@ -5156,7 +5170,7 @@ paths:
         costs the same as that route, and changes nothing.
       parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
-        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `different`, `layout` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
+        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
         content:
@@ -8157,6 +8171,7 @@ components:
         threshold: {type: integer, description: The greatest distance that counts as a match}
         views: {type: integer, minimum: 1, description: "How many views of a picture were compared, including the picture itself"}
         frames: {type: integer, minimum: 1, description: How many frames of a video were compared}
+        keypoints: {type: integer, minimum: 1, description: How many keypoints were searched for}
         truncated: {type: boolean, description: There may be more matches}
         cursor: {type: string, description: 'To get more matches, send this cursor with the same codes and filters'}
         more: {type: integer, minimum: 1, description: 'How many more matches the cursor leads to. If there are thousands of similar codes, the number also includes some whose assertions were revoked'}
@@ -8176,7 +8191,7 @@ components:
               artifactHash: {$ref: '#/components/schemas/Hash'}
               distance: {type: integer, description: The number of bits that differ}
               code: {type: string, description: 'The content code, as stated by the issuer'}
-              matched: {type: string, enum: [whole, crop, frame, frames], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request'}
+              matched: {type: string, enum: [whole, crop, frame, frames, keypoints], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request. Only a candidate can have `keypoints`: its `record` is then the attachment, its `code` is empty and its `distance` is 0'}
               frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
               keyStolen: {type: boolean, const: true, description: The code was logged while its key is reported to have been stolen}
               grade: {type: string, enum: [strong, weak, layout], description: 'Only a `strong` match gives its issuer a position. `weak` means possibly related, and `layout` that only the layout is known to be alike. Older nodes leave it out'}
@@ -8186,12 +8201,22 @@ components:
               receipt: {type: [string, 'null']}
               assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: 'The active assertions of the issuer that signed the code, or under `withdrawn` its revoked ones'}
               detail: {type: string, description: 'The record of the picture''s detail code, if the issuer has published one. The reader compares its copy with it'}
+              keypoints: {type: string, description: 'The record of the attachment with the picture''s keypoints, if it has those and a detail code'}
+              more: {type: integer, minimum: 1, description: 'How many similar files of the same domain are neither matches nor candidates. Only the first page of a search with keypoints has it'}
         withdrawn:
           type: array
           maxItems: 10
           description: >-
             Similar files with the assertions that a verified domain has revoked without a successor.
             Only the first page has this member, and only if there are any.
+          items: *similarFile
+        candidates:
+          type: array
+          maxItems: 40
+          description: >-
+            Pictures that count only once the reader has compared its copy with their detail codes: up
+            to 30 similar ones that did not fit, and up to ten that may share a part with the copy.
+            Only the first page of a search with keypoints has this member.
           items: *similarFile
     Lookup:
       type: object
@@ -8455,7 +8480,7 @@ components:
       properties:
         hash: {$ref: '#/components/schemas/AnyCaseHash'}
         assertion: {type: string, description: The ID of the issuer's active assertion of the type}
-        lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion}
+        lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion. `attachment` stands for the keypoints}
         revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
         opposite: {$ref: '#/components/schemas/RelatedAssertion'}
         denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'All similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, if one of them has no detail code, or if there are more than ten'}

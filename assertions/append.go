@@ -3,6 +3,7 @@ package assertions
 import (
 	"context"
 	"errors"
+	"time"
 
 	"mirnode/internal/moderation/lost"
 	"mirnode/protocol"
@@ -43,7 +44,7 @@ func (s *Service) append(
 	}
 	var rules []store.Rule
 	switch records[0].(type) {
-	case *protocol.ContentCode, *protocol.DetailCode: // of codes the latest counts, in whatever order
+	case *protocol.ContentCode, *protocol.DetailCode, *protocol.Attachment: // the latest counts, in any order
 	default:
 		rules = append(rules, store.CheckPreconditions)
 	}
@@ -98,21 +99,27 @@ func (s *Service) verify(ctx context.Context, issuerID string, record protocol.R
 	if issuer, err = s.asKnown(ctx, issuer); err != nil {
 		return err
 	}
-	var refusal *protocol.Error
+	if refusal := verifySigned(record, issuer, s.now()); refusal != nil {
+		return refusal
+	}
+	return nil
+}
+
+// verifySigned checks the issuer's signature of a record that is logged at a time, if it has one.
+func verifySigned(record protocol.Record, issuer *protocol.Issuer, logged time.Time) *protocol.Error {
 	switch of := record.(type) {
 	case *protocol.Assertion:
-		refusal = verifier.Assertion(of, issuer, s.now())
+		return verifier.Assertion(of, issuer, logged)
 	case *protocol.ContentCode:
-		refusal = verifier.ContentCode(of, issuer, s.now())
+		return verifier.ContentCode(of, issuer, logged)
 	case *protocol.DetailCode:
-		refusal = verifier.DetailCode(of, issuer, s.now())
+		return verifier.DetailCode(of, issuer, logged)
+	case *protocol.Attachment:
+		return verifier.Attachment(of, issuer, logged)
 	case *protocol.Revocation:
-		refusal = verifier.Revocation(of, issuer, s.now())
+		return verifier.Revocation(of, issuer, logged)
 	case *protocol.DirectRevocation:
-		refusal = verifier.Revocation(&of.Revocation, issuer, s.now())
-	}
-	if refusal != nil {
-		return refusal
+		return verifier.Revocation(&of.Revocation, issuer, logged)
 	}
 	return nil
 }

@@ -12,11 +12,14 @@ import (
 
 // AddCode accepts the content code of an active assertion's artifact, or its further codes. They
 // count for all that the issuer asserts about the artifact, and replace an earlier record of the same
-// kind. The same codes by the same key are a duplicate. It also accepts the assertion's detail code.
-// Errors are those of Create.
+// kind. The same codes by the same key are a duplicate. It also accepts the assertion's detail code
+// and its attachments. Errors are those of Create.
 func (s *Service) AddCode(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
-	if hasDetail(in.Payload) {
-		return s.addDetail(ctx, caller, id, in)
+	switch a, err := parseAttached(in.Payload); {
+	case err != nil:
+		return nil, err
+	case a != nil:
+		return s.attach(ctx, caller, id, a, in)
 	}
 	p, err := protocol.ParseContentCodePayload(in.Payload)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"mirnode/client"
 	"mirnode/internal/format/likeness"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
@@ -193,30 +194,50 @@ func (r *ranking) matchOf(
 	if !matches {
 		return nil, nil
 	}
-	p.prepare(code.Artifact)
-	p.begin(len(p.entries)-1, room)
-	err = s.store.VisitHeadings(ctx, sequencesOf(own), func(a *store.AssertionState) {
-		if (a.Revocation != nil) == own[0].Revoked {
-			p.add(a)
-		}
-	}, p.damaged)
-	if e := p.entry(); err != nil || e.first == e.last {
+	if listed, err := r.listOwn(ctx, p, code.Artifact, own, room); !listed {
 		return nil, err
 	}
-	p.sortNewestFirst(p.entry())
 	proved, err := s.proved(ctx, code.Raw(), code.RecordHash())
 	if err != nil {
 		return nil, err
 	}
 	found.ProvenRecord = *proved
-	if found.Detail, err = s.detailIn(ctx, p); err != nil {
+	if err := s.addAttached(ctx, p, &found); err != nil {
 		return nil, err
 	}
 	signed := codeSignature(c.code)
 	found.KeyStolen = reportedStolen(c.issuer, signed) || keyringOf(c.issuer, own[0].piece(), signed.Key).Stolen(signed)
-	size := len(p.text) - before + len(found.Record) + len(found.Receipt) + len(found.Detail)
+	size := len(p.text) - before + len(found.Record) + len(found.Receipt) + len(found.Detail) + len(found.Keypoints)
 	return &match{
-		Match: found, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order,
+		Match: found, of: c, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order,
 		bytes: size + batchOverhead*(1+p.entry().last-p.entry().first),
 	}, nil
+}
+
+// listOwn adds an entry with some assertions about a file, up to room bytes. They are either all active
+// or all withdrawn. It reports whether any of them still is.
+func (r *ranking) listOwn(ctx context.Context, p *page, artifact [32]byte, own []*candidate, room int) (bool, error) {
+	p.prepare(artifact)
+	p.begin(len(p.entries)-1, room)
+	err := r.service.store.VisitHeadings(ctx, sequencesOf(own), func(a *store.AssertionState) {
+		if (a.Revocation != nil) == own[0].Revoked {
+			p.add(a)
+		}
+	}, p.damaged)
+	if e := p.entry(); err != nil || e.first == e.last {
+		return false, err
+	}
+	p.sortNewestFirst(p.entry())
+	return true, nil
+}
+
+// addAttached gives a match the detail code of the page's current entry, and the keypoints that go with it.
+func (s *Service) addAttached(ctx context.Context, p *page, m *client.Match) error {
+	code, err := s.attachedIn(ctx, p, detailSlot)
+	if code.record == nil {
+		return err
+	}
+	points, err := s.attachedIn(ctx, p, keypointSlot)
+	m.Detail, m.Keypoints = code.text(), points.text()
+	return err
 }

@@ -33,16 +33,19 @@ type match struct {
 	verified     bool // its issuer is VERIFIED
 	order        int  // among the codes that the store found
 	bytes        int  // about how much room it takes in the answer
+
+	of *candidate // nil if keypoints have found it
 }
 
 // similarFiles is one answer about similar files.
 type similarFiles struct {
-	matches   []match
-	withdrawn []match
-	truncated bool
-	cursor    string
-	more      int
-	blocks    []client.Block // because of which content codes are missing here
+	matches    []match
+	withdrawn  []match
+	candidates []match
+	truncated  bool
+	cursor     string
+	more       int
+	blocks     []client.Block // because of which content codes are missing here
 }
 
 // search is one question about similar files.
@@ -121,12 +124,18 @@ func (s *Service) appendSimilar(ctx context.Context, b []byte, asked search) ([]
 	}
 	q, code := asked.query, asked.query.First()
 	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,`, code, code.Bits, code.Threshold())
+	b = appendCount(b, "keypoints", len(q.Keypoints))
 	b = append(appendCount(appendCount(b, "views", len(q.Views)), "frames", len(q.Frames)), `"similar":`...)
 	if b, err = s.appendMatches(ctx, b, p, found.matches); err != nil {
 		return b, err
 	}
 	if len(found.withdrawn) > 0 {
 		if b, err = s.appendMatches(ctx, append(b, `,"withdrawn":`...), p, found.withdrawn); err != nil {
+			return b, err
+		}
+	}
+	if len(found.candidates) > 0 {
+		if b, err = s.appendMatches(ctx, append(b, `,"candidates":`...), p, found.candidates); err != nil {
 			return b, err
 		}
 	}
@@ -156,7 +165,7 @@ func (s *Service) appendMatches(ctx context.Context, b []byte, p *page, matches 
 		if m.KeyStolen {
 			b = append(b, `"keyStolen":true,`...)
 		}
-		b = fmt.Appendf(b, `"grade":"%s",`, m.Grade)
+		b = fmt.Appendf(appendCount(b, "more", m.More), `"grade":"%s",`, m.Grade)
 		if m.SharedSeconds > 0 {
 			b = fmt.Appendf(b, `"sharedSeconds":%g,`, m.SharedSeconds)
 		}
@@ -167,6 +176,9 @@ func (s *Service) appendMatches(ctx context.Context, b []byte, p *page, matches 
 		}
 		if b = append(b, ']'); m.Detail != "" {
 			b = strictjson.AppendString(append(b, `,"detail":`...), m.Detail)
+		}
+		if m.Keypoints != "" {
+			b = strictjson.AppendString(append(b, `,"keypoints":`...), m.Keypoints)
 		}
 		b = append(b, "},"...)
 	}
@@ -218,6 +230,12 @@ func (s *Service) findSimilar(ctx context.Context, p *page, asked search) (found
 	}
 	if found.withdrawn, err = r.findWithdrawn(ctx, p, asked); err != nil {
 		return found, err
+	}
+	// Keypoints show only a shared part, which must never hold a file back from signing.
+	if len(q.Keypoints) > 0 && asked.cursor == "" && asked.claimant == "" {
+		if err := r.addCandidates(ctx, p, asked, &found, rest); err != nil {
+			return found, err
+		}
 	}
 	found.blocks, err = s.blocks.About(ctx, store.AnyContentCode())
 	return found, err

@@ -69,19 +69,17 @@ func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, er
 	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
 		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
-		Blocked: found.blocks, Views: len(q.Views), Frames: len(q.Frames),
+		Blocked: found.blocks, Views: len(q.Views), Frames: len(q.Frames), Keypoints: len(q.Keypoints),
 	}
-	for _, m := range found.matches {
-		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {
-			return nil, err
+	for to, from := range map[*[]client.Match][]match{
+		&similar.Matches: found.matches, &similar.Withdrawn: found.withdrawn, &similar.Candidates: found.candidates,
+	} {
+		for _, m := range from {
+			if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {
+				return nil, err
+			}
+			*to = append(*to, m.Match)
 		}
-		similar.Matches = append(similar.Matches, m.Match)
-	}
-	for _, m := range found.withdrawn {
-		if m.Assertions, err = s.valuesOf(ctx, p, &p.entries[m.entry]); err != nil {
-			return nil, err
-		}
-		similar.Withdrawn = append(similar.Withdrawn, m.Match)
 	}
 	similar.Positions, err = s.positionsOfSimilar(ctx, p, found.matches)
 	return similar, err

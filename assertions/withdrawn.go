@@ -59,15 +59,8 @@ func (r *ranking) findWithdrawn(ctx context.Context, p *page, asked search) (fou
 	slices.SortStableFunc(r.withdrawn, func(a, b *candidate) int {
 		return cmp.Or(a.domain.since.Compare(b.domain.since), trueFirst(!a.weak, !b.weak), a.distance()-b.distance())
 	})
-	turns := map[string]int{}
-	for _, c := range r.withdrawn {
-		c.turn = turns[c.domain.share()]
-		turns[c.domain.share()]++
-	}
-	slices.SortStableFunc(r.withdrawn, func(a, b *candidate) int { return a.turn - b.turn })
-
 	room := asked.room / withdrawnRoom
-	for _, c := range r.withdrawn {
+	for _, c := range inTurns(r.withdrawn, func(c *candidate) string { return c.domain.share() }) {
 		if len(found) == MaxSimilar || room <= 0 {
 			break
 		}

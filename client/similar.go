@@ -24,13 +24,18 @@ type Similar struct {
 	// Withdrawn has up to ten similar files with the assertions that a verified domain has withdrawn.
 	// Later pages and older nodes have none.
 	Withdrawn []Match `json:"withdrawn,omitempty"`
+	// Keypoints is how many keypoints were searched for. Older nodes search for none.
+	Keypoints int `json:"keypoints,omitzero"`
+	// Candidates has up to 40 pictures that count only once the reader has compared its copy with them.
+	// Only the first page of a search with keypoints has any.
+	Candidates []Match `json:"candidates,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
 }
 
-// All returns pointers to the elements of Matches, and then to those of Withdrawn.
+// All returns pointers to the elements of Matches, Withdrawn and Candidates, in that order.
 func (s *Similar) All() (all []*Match) {
-	for _, list := range [][]Match{s.Matches, s.Withdrawn} {
+	for _, list := range [][]Match{s.Matches, s.Withdrawn, s.Candidates} {
 		for i := range list {
 			all = append(all, &list[i])
 		}
@@ -47,6 +52,9 @@ const (
 	MatchedCrop   Matched = "crop"   // the code of a part of the picture
 	MatchedFrame  Matched = "frame"  // a frame of the video, which looks like the asked picture
 	MatchedFrames Matched = "frames" // frames of the video, which look like frames of the asked video
+	// MatchedKeypoints occurs only among the candidates. Record is then the attachment, and there is
+	// neither a Code nor a Distance.
+	MatchedKeypoints Matched = "keypoints"
 )
 
 // Grade says how much a match shows. Only a strong match gives its issuer a position.
@@ -82,6 +90,11 @@ type Match struct {
 	// Detail is the record of the picture's detail code, which protocol.ParseDetailCode reads. It is empty
 	// unless the issuer has chosen to publish one.
 	Detail string `json:"detail,omitzero"`
+	// Keypoints is the attachment that goes with Detail, which protocol.ParseAttachment reads, or "".
+	Keypoints string `json:"keypoints,omitzero"`
+	// More is how many similar files of the same domain are neither matches nor candidates. Only the first
+	// page of a search with keypoints says so.
+	More int `json:"more,omitzero"`
 	// Compared is what the reader has found by comparing its copy with that code. No node sets it.
 	Compared Comparison `json:"-"`
 	// ComparedShare is how much of the copy's area that comparison has covered, up to 1. Zero counts as 1.
@@ -97,15 +110,22 @@ const (
 	ComparedDifferent    Comparison = "different"     // in some regions
 	ComparedLayout       Comparison = "layout"        // at most the layout is alike
 	ComparedUnknown      Comparison = "unknown"       // the copy is too small, or shows too little
+	ComparedCropped      Comparison = "cropped"       // no difference, but the copy lacks a part of the picture
+	ComparedSharedPart   Comparison = "shared-part"   // the two have a part in common, and no more is known
+	ComparedUnconfirmed  Comparison = "unconfirmed"   // the codes are similar, but the keypoints disagree
 )
 
 // Weak reports whether the match has a grade below [GradeStrong].
-// A comparison with the detail code overrules the grade if it finds no difference, or only the layout.
+// A comparison with the detail code overrules the grade unless it finds differences, or cannot tell.
 func (m *Match) Weak() bool {
-	if m.Compared == ComparedNoDifference || m.Compared == ComparedLayout {
-		return m.Compared == ComparedLayout
+	switch m.Compared {
+	case ComparedNoDifference, ComparedCropped:
+		return false
+	case ComparedLayout, ComparedSharedPart, ComparedUnconfirmed:
+		return true
+	default:
+		return m.Grade != "" && m.Grade != GradeStrong
 	}
-	return m.Grade != "" && m.Grade != GradeStrong
 }
 
 // Codes are the content codes of one file. Send at most 128 views or frames, but not both.
@@ -118,6 +138,8 @@ type Codes struct {
 	// which older nodes refuse.
 	Timeline []int   `json:"timeline,omitempty"`
 	Seconds  float64 `json:"seconds,omitzero"`
+	// Keypoints has the words of up to 128 keypoints of a picture, in base64url. Older nodes refuse it.
+	Keypoints string `json:"keypoints,omitzero"`
 }
 
 // LookUpAlike is [Client.LookUpSimilarFiltered] for all codes of a file. It also finds cropped
@@ -143,8 +165,8 @@ func (c *Client) LookUpSimilarFiltered(ctx context.Context, code string, f Filte
 		query("similar", code, "domain", f.Domain, "issuer", f.Issuer, "cursor", cursor))
 }
 
-// AddContentCode adds a protocol.ContentCodePayload or a protocol.DetailCodePayload to an active
-// assertion. It needs the scope "write".
+// AddContentCode adds a protocol.ContentCodePayload, a protocol.DetailCodePayload or a
+// protocol.AttachmentPayload to an active assertion. It needs the scope "write".
 func (c *Client) AddContentCode(ctx context.Context, id string, code Signed) (*Written, error) {
 	return post[Written](ctx, c, path("assertions", id, "content-code"), code)
 }

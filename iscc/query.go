@@ -19,6 +19,9 @@ type Query struct {
 	// found, but nothing shows how much of the video is shared.
 	Timeline []int
 	Seconds  float64
+	// Keypoints has the words of up to MaxAsked keypoints of a picture. They find the pictures that may
+	// share a part with it.
+	Keypoints []uint64
 }
 
 // First returns the code that stands for the query in an answer.

@@ -65,6 +65,7 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 	}
 	if p.issuing.assertions, err = assertions.New(options); err == nil {
 		p.declarations.Register(protocol.KindDetailCode, p.issuing.assertions.DetailRule())
+		p.declarations.Register(protocol.KindAttachment, p.issuing.assertions.DetailRule())
 	}
 	return view.Part{}, err
 }

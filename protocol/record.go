@@ -130,6 +130,7 @@ var declarations = map[Kind]parser{
 	KindMove:                parserOf(ParseMove),
 
 	KindDetailCode: parserOf(ParseDetailCode),
+	KindAttachment: parserOf(ParseAttachment),
 }
 
 // ParseRecord parses a record of a kind. The error is an [*Error]: that of the kind's parser, or

@@ -31,11 +31,14 @@ type codeIndex struct {
 	// after every maxSignedCodes additions.
 	signed      sync.Map
 	signedAdded atomic.Uint64
+
+	keypoints keypointIndex // has its own locks
 }
 
 // open says where the index keeps its files.
 func (x *codeIndex) open(folder *mapped.Folder) {
 	x.files.index.Folder, x.frames.index.Folder = folder, folder
+	x.keypoints.index.KeepIn(folder)
 }
 
 // close frees the files. Searches find nothing from then on.
@@ -44,6 +47,7 @@ func (x *codeIndex) close() {
 	defer x.Unlock()
 	x.files.clear()
 	x.frames.clear()
+	x.keypoints.close()
 }
 
 // hasCodes reports whether the records of a kind are a [protocol.ContentCode].
@@ -92,7 +96,7 @@ func (x *codeIndex) add(seq uint64, value []byte) {
 func (s *Store) PreloadCodes() {
 	s.routines.Go(func() {
 		began := time.Now()
-		switch err := s.catchUpCodes(noContext); {
+		switch err := errors.Join(s.catchUpCodes(noContext), s.catchUpKeypoints(noContext)); {
 		case errors.Is(err, ErrClosed):
 		case err != nil:
 			s.logger.Warn("the content codes could not be loaded, so the next search will try again", "error", err)

@@ -24,6 +24,7 @@ var (
 	signedByIssuers = []protocol.Kind{
 		protocol.KindAssertion, protocol.KindMetadata, protocol.KindContentCode, protocol.KindFurtherCodes,
 		protocol.KindDetailCode, protocol.KindEndorsement, protocol.KindPredecessor, protocol.KindDomainChange,
+		protocol.KindAttachment,
 	}
 )
 

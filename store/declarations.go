@@ -31,6 +31,7 @@ func (t *transaction) putDeclaration(d protocol.Declaration, seq uint64) error {
 	keys := logdb.TermKeys(d, seq)
 	if seq <= t.store.lastSeq { // it was mended
 		keys = slices.DeleteFunc(keys, func(key []byte) bool { return logdb.Has(bucket, key) })
+		t.store.codes.keypoints.addMended(seq, d)
 	}
 	if err := logdb.PutTerms(bucket, keys); err != nil {
 		return err

@@ -40,6 +40,10 @@ func everyKind(t *testing.T) (all []protocol.Record) {
 	add(protocol.NewDetailCode((&protocol.DetailCodePayload{
 		AssertionID: denial.ID(), IssuerID: issuer, Time: noon, Code: []byte{1},
 	}).Encode(), signer, sig))
+	add(protocol.NewAttachment((&protocol.AttachmentPayload{
+		AssertionID: denial.ID(), AssertionType: protocol.NotIssuedBy, IssuerID: issuer, Time: noon,
+		Name: "keypoints", Data: []byte{1},
+	}).Encode(), signer, sig))
 	add(protocol.NewIssuerKeyRevocation((&protocol.IssuerKeyRevocationPayload{
 		IssuerID: issuer, Fingerprint: subject(2), Time: noon,
 	}).Encode(), signer, sig))

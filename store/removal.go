@@ -117,6 +117,10 @@ func removable(r *envelope.Decoded) (_ Removable, ok bool) {
 		if code, err := parseCodes(r.Kind, r.Raw); err == nil {
 			found.Issuer = code.IssuerID
 		}
+	case protocol.KindAttachment:
+		if attachment, err := protocol.ParseAttachment(r.Raw); err == nil {
+			found.Issuer = attachment.IssuerID
+		}
 	case protocol.KindDetailCode:
 		if code, err := protocol.ParseDetailCode(r.Raw); err == nil {
 			found.Issuer = code.IssuerID

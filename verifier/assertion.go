@@ -44,6 +44,15 @@ func DetailCode(d *protocol.DetailCode, issuer *protocol.Issuer, ingestedAt time
 	}, issuer, ingestedAt)
 }
 
+// Attachment verifies an attachment as [Assertion] does. The caller must check that the assertion is
+// by the same issuer, and has the stated type.
+func Attachment(a *protocol.Attachment, issuer *protocol.Issuer, ingestedAt time.Time) *protocol.Error {
+	return signedByIssuer(&signedPart{
+		what: "the attachment", issuerID: a.IssuerID, fingerprint: a.KeyFingerprint, timestamp: a.Time,
+		message: a.Signed, signature: a.Signature(),
+	}, issuer, ingestedAt)
+}
+
 // signedPart holds what the records of issuers have in common.
 type signedPart struct {
 	what, issuerID, fingerprint string

@@ -70,23 +70,30 @@ func (h *homeRecords) skipBlocked(ctx context.Context, p *pendingRecord) error {
 	return nil
 }
 
-// skipBlockedDetail skips the detail code of a blocked issuer, as skipBlocked does with its other records.
+// skipBlockedDetail skips a blocked issuer's detail code or attachment, as skipBlocked does with its
+// other records.
 func (m *Mirror) skipBlockedDetail(ctx context.Context, o *store.Outcome, at []store.LogPosition) (bool, error) {
-	d, ok := o.Record.(*protocol.DetailCode)
-	if !ok || m.blocks == nil || len(at) == 0 {
+	issuerID := ""
+	switch r := o.Record.(type) {
+	case *protocol.DetailCode:
+		issuerID = r.IssuerID
+	case *protocol.Attachment:
+		issuerID = r.IssuerID
+	}
+	if issuerID == "" || m.blocks == nil || len(at) == 0 {
 		return false, nil
 	}
 	domain := ""
-	switch issuer, _, err := m.store.Issuer(ctx, d.IssuerID); {
+	switch issuer, _, err := m.store.Issuer(ctx, issuerID); {
 	case err == nil:
 		domain = strings.ToLower(issuer.Domain)
 	case !errors.Is(err, store.ErrNotFound):
 		return false, storeFailure("reading an issuer's record", err)
 	}
-	target := m.blockOf(domainOf(at[0].Origin), d.IssuerID, domain)
+	target := m.blockOf(domainOf(at[0].Origin), issuerID, domain)
 	if target != "" {
 		index := o.Index
-		*o = skippedFor(target, d)
+		*o = skippedFor(target, o.Record)
 		o.Index = index
 	}
 	return target != "", nil

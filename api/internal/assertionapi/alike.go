@@ -11,6 +11,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/strictjson"
 	"mirnode/iscc"
 )
@@ -20,6 +21,8 @@ const (
 	MaxAlikeBody = 32 << 10
 	// furtherRead is how many reads each view or frame counts as, on top of similarRead.
 	furtherRead = 2
+	// keypointsPerRead is how many keypoints count as one further read.
+	keypointsPerRead = 8
 
 	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} ` +
 		`for a video, with at most 128 views or frames`
@@ -79,7 +82,8 @@ func (a *API) askedCodes(c *gin.Context, others wire.Shape) (*iscc.Query, error)
 	if err != nil {
 		return nil, err
 	}
-	return q, a.Wire.Charge(c, a.Limit.Read, similarRead-1+furtherRead*(len(q.Views)+len(q.Frames)))
+	further := furtherRead*(len(q.Views)+len(q.Frames)) + len(q.Keypoints)/keypointsPerRead
+	return q, a.Wire.Charge(c, a.Limit.Read, similarRead-1+further)
 }
 
 // decodeCodes parses a body with the codes of one file, and with the other members of a shape.
@@ -91,6 +95,7 @@ func decodeCodes(document []byte, others wire.Shape) (*iscc.Query, error) {
 		{Name: "frames", Take: takeImageCodes(&q.Frames)},
 		{Name: "timeline", Take: takeTimeline(&q.Timeline)},
 		{Name: "seconds", Take: takeSeconds(&q.Seconds)},
+		{Name: "keypoints", Take: takeKeypoints(&q.Keypoints)},
 	}, others))
 	switch {
 	case errors.Is(err, strictjson.ErrTooMany):
@@ -120,6 +125,18 @@ func takeCode(to *iscc.Code) func(strictjson.Value, string) error {
 			*to, err = parseCode(v.Text())
 		}
 		return err
+	}
+}
+
+func takeKeypoints(to *[]uint64) func(strictjson.Value, string) error {
+	return func(v strictjson.Value, where string) (err error) {
+		if err := wire.Needs(v, strictjson.String, where); err != nil {
+			return err
+		}
+		if *to, err = keypoint.ParseWords(v.Text()); err != nil {
+			return wire.BadRequest("`mir lookup FILE` computes and sends them", "%s: %v", where, err)
+		}
+		return nil
 	}
 }
 

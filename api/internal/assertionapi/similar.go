@@ -101,6 +101,7 @@ func (a *API) lookUpSimilar(c *gin.Context) error {
 // addContentCode is POST /assertions/{assertionId}/content-code. Content codes have a budget of their
 // own, as large as that of assertions, and no quota: else each picture would count twice. Further
 // codes have another such budget, in which every codesPerWrite of them count as one write.
+// Attachments have a third, so that keypoints do not slow an archive down.
 func (a *API) addContentCode(id [32]byte, document []byte) (assertionWrite, error) {
 	var code assertions.Signed
 	err := wire.ReadShape(document, AssertionLimits, submissionHint, signedShape(&code))
@@ -110,6 +111,9 @@ func (a *API) addContentCode(id [32]byte, document []byte) (assertionWrite, erro
 			bucket, writes := " codes", 1
 			if p, err := protocol.ParseContentCodePayload(code.Payload); err == nil && p.Further != nil {
 				bucket, writes = " further codes", (len(p.Codes())+codesPerWrite-1)/codesPerWrite
+			}
+			if _, err := protocol.ParseAttachmentPayload(code.Payload); err == nil {
+				bucket = " attachments"
 			}
 			return a.Limit.BudgetFor(caller, hosted.UseWrites).Charge(c.Writer.Header(), caller.Payer+bucket, writes)
 		},

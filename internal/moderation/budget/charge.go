@@ -75,13 +75,15 @@ func ofClaim(claim *protocol.Claim, sent time.Time) Charge {
 }
 
 // OfMirrored returns the charge for a record in the log of the node with the domain home. It returns
-// false for a declaration other than a detail code or a confirmation: anybody can bring one to that
-// node, and the rule of its kind bounds them.
+// false for a declaration other than a detail code, an attachment or a confirmation: anybody can bring
+// one to that node, and the rule of its kind bounds them.
 func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, bool) {
 	if claim, ok := record.(*protocol.Claim); ok {
 		return ofClaim(claim, logged), true
 	}
-	if kind := record.Kind(); kind.Declared() && kind != protocol.KindDetailCode && kind != protocol.KindConfirmation {
+	kind := record.Kind()
+	onlyByHome := kind == protocol.KindDetailCode || kind == protocol.KindAttachment || kind == protocol.KindConfirmation
+	if kind.Declared() && !onlyByHome {
 		return Charge{}, false
 	}
 	c := newCharge(record, home)
@@ -91,6 +93,8 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 	case *protocol.ContentCode:
 		c.issuer = r.IssuerID
 	case *protocol.DetailCode:
+		c.issuer = r.IssuerID
+	case *protocol.Attachment:
 		c.issuer = r.IssuerID
 	case *protocol.MetadataEdit:
 		c.issuer = r.IssuerID

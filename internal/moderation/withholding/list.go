@@ -182,6 +182,8 @@ func (l *List) Record(kind protocol.Kind, raw []byte) *client.Withheld {
 		return l.Assertion(r.AssertionHash(), []byte(r.IssuerID))
 	case *protocol.DetailCode:
 		return l.Assertion(r.AssertionHash(), []byte(r.IssuerID))
+	case *protocol.Attachment:
+		return l.Assertion(r.AssertionHash(), []byte(r.IssuerID))
 	case *protocol.Revocation:
 		return l.revocation(r)
 	case *protocol.DirectRevocation:
@@ -193,7 +195,7 @@ func (l *List) Record(kind protocol.Kind, raw []byte) *client.Withheld {
 func hasFreeContent(kind protocol.Kind) bool {
 	switch kind {
 	case protocol.KindIssuer, protocol.KindAssertion, protocol.KindMetadata, protocol.KindRevocation,
-		protocol.KindDirectRevocation, protocol.KindDetailCode:
+		protocol.KindDirectRevocation, protocol.KindDetailCode, protocol.KindAttachment:
 		return true
 	default:
 		return false

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/format/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -69,6 +70,7 @@ func (c *Checker) Check(
 }
 
 // lackingCodes returns the kinds of code that an issuer has not published for its assertion about a file.
+// An attachment stands for the picture's keypoints.
 func (c *Checker) lackingCodes(
 	ctx context.Context, issuer, assertion string, hash [32]byte,
 ) (lacks []protocol.Kind, _ error) {
@@ -89,7 +91,19 @@ func (c *Checker) lackingCodes(
 	if len(details) == 0 {
 		lacks = append(lacks, protocol.KindDetailCode)
 	}
+	if err != nil {
+		return nil, err
+	}
+	attachments, err := c.Codes.Declarations(ctx, protocol.KindAttachment, assertion, 0, store.MaxLimit)
+	if !slices.ContainsFunc(attachments, hasKeypoints) {
+		lacks = append(lacks, protocol.KindAttachment)
+	}
 	return lacks, err
+}
+
+func hasKeypoints(d store.LoggedDeclaration) bool {
+	a, ok := d.Declaration.(*protocol.Attachment)
+	return ok && a.Name == keypoint.Attachment
 }
 
 // survey collects the status of one file.
