@@ -15,6 +15,7 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		denied     = uncompared + " (no difference was found)"
 		published  = " has published a picture that looks like this one (no difference was found)"
 		notDenied  = "This picture differs from a similar one that a.test says is not theirs"
+		cropOf     = "This picture matches only part of a larger one that a.test "
 		altered    = "a.test has published a picture like this one, but your copy differs from it"
 	)
 	// Each file has its statement, its grade and the outcome of its comparison.
@@ -30,6 +31,14 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		"a.test NOT_ISSUED_BY/layout/no-difference": "a.test" + denied,
 		"a.test NOT_ISSUED_BY/layout/different":     notDenied,
 		"a.test NOT_ISSUED_BY/strong/layout":        "Only a possible match was found",
+
+		// Another person's portrait, and a card whose own day has no detail code.
+		"a.test NOT_ISSUED_BY/strong/unconfirmed":                     "Only a possible match was found",
+		"a.test ISSUED_BY/layout/different; a.test ISSUED_BY/layout/": "Only a possible match was found",
+
+		// A genuine photograph is a part of the forgery that was made from it.
+		"a.test NOT_ISSUED_BY/strong/cropped; a.test ISSUED_BY/weak/no-difference": "a.test" + published,
+		"a.test NOT_ISSUED_BY/strong/cropped; a.test ISSUED_BY/weak/cropped":       cropOf + "has published|" + cropOf + "says is not theirs",
 
 		// A later domain gets one sentence, about the file that the copy matches.
 		"a.test ISSUED_BY older/strong/no-difference; new.test NOT_ISSUED_BY/strong/no-difference; new.test ISSUED_BY/strong/different": "a.test" + published + "|new.test" + denied,
@@ -71,6 +80,46 @@ func TestAPublishedFileIsNotShownWithTheDenialOfItsDoctoredVersion(t *testing.T)
 		if len(r.Additions) != want || len(listed) != 1 {
 			t.Errorf("after the comparison %q, %d sentences are added and %d files are listed, want %d and 1",
 				compared, len(r.Additions), len(listed), want)
+		}
+	}
+}
+
+func TestACopyDoesNotDifferWhileItsDomainHasUncomparedPictures(t *testing.T) {
+	differing := func(more int) []client.Match {
+		return []client.Match{{
+			ArtifactHash: "1", Assertions: said("a.test ISSUED_BY"), Compared: client.ComparedDifferent, More: more,
+		}}
+	}
+	for name, test := range map[string]struct {
+		similar client.Similar
+		differs bool
+	}{
+		"the domain has more":           {client.Similar{Matches: differing(3), More: 33, Keypoints: 128}, false},
+		"only others have more":         {client.Similar{Matches: differing(0), More: 33, Keypoints: 128}, true},
+		"an older node has left it out": {client.Similar{Matches: differing(0), More: 1}, false},
+	} {
+		test.similar.Code = "ISCC:EE"
+		r, _ := words.ReadSimilar(&client.Lookup{}, &test.similar, "node.example")
+		if strings.Contains(r.Headline.String(), "differs") != test.differs {
+			t.Errorf("%s: the headline is %q, want it to say \"differs\": %t", name, r.Headline, test.differs)
+		}
+	}
+}
+
+func TestACandidateCountsOnlyAfterItsComparison(t *testing.T) {
+	for compared, want := range map[client.Comparison]string{
+		"": "", client.ComparedLayout: "", client.ComparedUnknown: "",
+		client.ComparedSharedPart: "overlap", client.ComparedCropped: "crop", client.ComparedNoDifference: "copy",
+	} {
+		similar := &client.Similar{Code: "ISCC:EE", Candidates: []client.Match{{
+			ArtifactHash: "1", Assertions: said("a.test NOT_ISSUED_BY"), Matched: client.MatchedKeypoints, Compared: compared,
+		}}}
+		got := ""
+		if _, listed := words.ReadSimilar(&client.Lookup{}, similar, "node.example"); len(listed) > 0 {
+			got = listed[0].Match
+		}
+		if got != want {
+			t.Errorf("after the comparison %q, the candidate is listed as %q, want %q", compared, got, want)
 		}
 	}
 }

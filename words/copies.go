@@ -39,6 +39,8 @@ func howAlike(similar *client.Similar, m *client.Match) string {
 	switch {
 	case isLinked(similar):
 		return Text("like.linked.how")
+	case m.Matched == client.MatchedKeypoints:
+		return Text("like.matched.keypoints")
 	case m.SharedSeconds > 0:
 		return sharedTime(m) + " " + distance
 	case m.Matched == client.MatchedFrames:

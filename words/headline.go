@@ -106,9 +106,9 @@ func (w wording) headline(lead *position.Said) *Reading {
 // colourOfMatch never returns the blue of a file that is theirs, because a copy may have been altered.
 func colourOfMatch(s *position.Said) string {
 	switch {
-	case s.Denies() && s.Match != position.MatchDiffers:
+	case s.DeniesThis():
 		return looks[NotTheirs].colour
-	case s.Claims() && (s.Match == position.MatchDiffers || s.Match == position.MatchPart):
+	case s.Claims() && (s.Match == position.MatchDiffers || s.Partial()):
 		return looks[Disagree].colour
 	case s.Claims():
 		return looks[Version].colour
@@ -138,7 +138,7 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 	}
 	added := Addition{
 		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(cautionsAbout(s), r.cautions), Quotes: quotesOf(s),
-		Denial: s.Denies() && s.Match != position.MatchDiffers,
+		Denial: s.DeniesThis(),
 	}
 	if isOfCopy(s) {
 		added.Hash = s.File
@@ -175,7 +175,7 @@ func (w wording) addRelated(r *Reading) {
 	r.Related = []Addition{{
 		Says: w.sentenceOf(s, ""), Cautions: cautionsAbout(s), Quotes: linksOf(quotesOf(s)), Hash: s.File,
 	}}
-	if s.Match == position.MatchRelated && !w.Linked {
+	if s.Match == position.MatchOverlap || s.Match == position.MatchRelated && !w.Linked {
 		r.remark(caveatOfMatch(s))
 	}
 }

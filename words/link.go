@@ -52,7 +52,7 @@ func (r *Reading) Preview() *Reading {
 	if isOfCopy(lead) {
 		preview.Colour = grey
 	}
-	if lead.Match == position.MatchDiffers || lead.Match == position.MatchPart || lead.Match == position.MatchLayout {
+	if lead.Match.Limited() {
 		preview.Caveat += " " + Text("caveat.unchecked.differs")
 	}
 	return &preview

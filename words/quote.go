@@ -66,7 +66,7 @@ func quotesOf(s *position.Said) []Quote {
 	if q.Text == "" && q.Link == "" {
 		return nil
 	}
-	if q.Text != "" && (s.Match == position.MatchDiffers || s.Match == position.MatchPart) {
+	if q.Text != "" && s.Match.Limited() && !s.Match.Weak() {
 		q.About = Text("quote.about")
 	}
 	q.Folded = !s.Own && utf8.RuneCountInString(q.Text) > mostUnfolded

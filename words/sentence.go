@@ -24,6 +24,8 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 		return alike
 	case s.Match == position.MatchCopy:
 		return say("match.copy", alike)
+	case s.Match == position.MatchCrop && s.Partial():
+		return w.withClause("match.crop.part", s)
 	case s.Match == position.MatchDiffers && s.Claims():
 		return sentence("match.differs.published", who, medium)
 	}
@@ -91,6 +93,10 @@ func aboutExactFile(s *position.Said, who Sentence) Sentence {
 // layout needs no caveat, and must not be passed.
 func caveatOfMatch(s *position.Said) string {
 	switch {
+	case s.Uncompared:
+		return Text("caveat.uncompared")
+	case s.Match == position.MatchCrop && !s.Claims():
+		return Text("caveat.crop.warned")
 	case s.Partial():
 		return Text("caveat.part", max(5*math.Round(20*s.Share), 5)) // to the nearest five per cent
 	case s.Match == position.MatchRelated:

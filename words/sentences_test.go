@@ -23,10 +23,12 @@ var matches = map[string]client.Match{
 	"part":    {Compared: client.ComparedNoDifference, ComparedShare: 0.42},
 	"alike":   {Grade: client.GradeStrong},
 	"related": {Grade: client.GradeWeak},
+	"crop":    {Compared: client.ComparedCropped},
+	"overlap": {Compared: client.ComparedSharedPart},
 	"layout":  {Compared: client.ComparedLayout},
 }
 
-var kindsOfMatch = []string{"exact", "copy", "differs", "part", "alike", "related", "layout"}
+var kindsOfMatch = []string{"exact", "copy", "differs", "part", "alike", "related", "layout", "crop", "overlap"}
 
 // evidence reads files that are separated by semicolons. Each has its kind of match, a colon, and
 // statements as for said.

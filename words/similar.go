@@ -14,7 +14,7 @@ type Likeness struct {
 	Weak bool   // the other file is only possibly related
 	// Detail is the other file's detail code in base64url, or "".
 	Detail string
-	// Match says how well that file matches: copy, differs, part, alike, related or layout.
+	// Match says how well that file matches: copy, differs, part, crop, alike, related, layout or overlap.
 	Match string
 }
 

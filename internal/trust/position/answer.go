@@ -122,6 +122,9 @@ type Said struct {
 	// Share is how much of the reader's picture was compared with that file, up to 1. It is 0 if there
 	// was no comparison.
 	Share float64 `json:"share,omitzero"`
+	// Uncompared means that the speaker has further similar files, which were not compared. That is why
+	// this file is only said to share a part, although it differs.
+	Uncompared bool `json:"uncompared,omitzero"`
 
 	Assertion *client.Assertion `json:"assertion"`
 	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file
@@ -132,6 +135,12 @@ func (s *Said) Claims() bool { return s.Topic == TopicWhose && s.Assertion.Type 
 
 // Denies reports whether the statement is an active denial.
 func (s *Said) Denies() bool { return s.Topic == TopicWhose && !s.Claims() }
+
+// DeniesThis reports whether the statement is an active denial that may well be about the reader's file.
+// A picture that differs from the denied one, or lacks a part of it, may be the genuine original.
+func (s *Said) DeniesThis() bool {
+	return s.Denies() && s.Match != MatchDiffers && s.Match != MatchCrop
+}
 
 // State returns the state of an answer that has only this statement, about the exact file.
 func (s *Said) State() State {

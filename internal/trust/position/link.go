@@ -64,6 +64,8 @@ func (a *Answer) Link() url.Values {
 
 func (s *Said) linkSuffix() string {
 	switch {
+	case s.Match == MatchCrop && s.Partial():
+		return fmt.Sprintf("-crop%d", max(int(100*s.Share), 1))
 	case s.Partial():
 		return fmt.Sprintf("-part%d", max(int(100*s.Share), 1))
 	case s.Match == MatchAlike || s.Match == MatchDiffers:
@@ -72,19 +74,23 @@ func (s *Said) linkSuffix() string {
 	return "-" + string(s.Match)
 }
 
-var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part)(?P<percent>\d{0,2})`)
+var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part|crop|overlap)(?P<percent>\d{0,2})`)
 
 // NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
 // differs says whether the link also names the statement under differs.
 func NoteLinked(m *client.Match, like string, differs bool) {
 	if found := linkSuffix.FindStringSubmatch(like); found != nil {
+		percent, _ := strconv.Atoi(found[linkSuffix.SubexpIndex("percent")]) // 0 if the link has none
 		switch Match(found[linkSuffix.SubexpIndex("match")]) {
 		case MatchRelated:
 			m.Grade = client.GradeWeak
 		case MatchLayout:
 			m.Compared = client.ComparedLayout
+		case MatchOverlap:
+			m.Compared = client.ComparedSharedPart
+		case MatchCrop:
+			m.Compared, m.ComparedShare = client.ComparedCropped, float64(percent)/100
 		case MatchPart:
-			percent, _ := strconv.Atoi(found[linkSuffix.SubexpIndex("percent")]) // 0 if the link was cut off
 			m.Compared, m.ComparedShare = client.ComparedNoDifference, float64(max(percent, 1))/100
 		default:
 			m.Compared = client.ComparedNoDifference

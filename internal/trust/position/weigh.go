@@ -78,14 +78,16 @@ func (a *Answer) list() (good, weak []Finding) {
 	for i := range a.Evidence.Lookup.Assertions {
 		add(&a.Evidence.Lookup.Assertions[i], nil)
 	}
-	for _, m := range a.Evidence.Similar.All() {
+	for _, m := range counting(a.Evidence.Similar) {
 		for i := range m.Assertions {
 			if m.ArtifactHash != a.Hash && m.Assertions[i].Revocation != superseded {
 				add(&m.Assertions[i], m)
 			}
 		}
 	}
-	shareComparisons(all[len(a.Evidence.Lookup.Assertions):])
+	similar := all[len(a.Evidence.Lookup.Assertions):]
+	shareComparisons(similar)
+	withholdDifferences(similar, a.Evidence.Similar)
 	for _, f := range all {
 		a.Listed = append(a.Listed, f.said)
 		switch {

@@ -156,6 +156,8 @@ func TestAKnownDifferenceIsAlwaysInTheSentence(t *testing.T) {
 			var want string
 			switch m := s.Found; {
 			case m == nil:
+			case s.Uncompared:
+				want = "a part in common"
 			case m.Compared == client.ComparedDifferent:
 				want = "differs from"
 			case m.Compared == client.ComparedLayout:
