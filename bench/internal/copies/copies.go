@@ -41,6 +41,12 @@ type Options struct {
 	Layouts string
 	// Cache is a file that keeps the codes of the pictures in those two folders, by their paths.
 	Cache string
+
+	// Pairs is a file with lines of "SIGNED COPY KIND", which name real copies among the JPEG and PNG
+	// pictures. No copies are made then, and the options above are ignored.
+	Pairs string
+	// Distinct says that those pictures all differ. Each is looked up as it is, to count wrong matches.
+	Distinct bool
 }
 
 // sample is an original with the codes that its signer publishes, or a copy with the codes that its
@@ -63,6 +69,9 @@ type source struct {
 // Measure writes the table for the files *.jpg and *.mp4 below dir. Originals of both halves can be
 // matched wrongly, but only those of the selected half are copied.
 func Measure(ctx context.Context, out io.Writer, dir string, options Options) error {
+	if options.Pairs != "" || options.Distinct {
+		return measureReal(ctx, out, dir, options)
+	}
 	sources, err := findSources(dir, options)
 	if err != nil {
 		return err
@@ -103,7 +112,7 @@ func Measure(ctx context.Context, out io.Writer, dir string, options Options) er
 	if _, err := fmt.Fprint(out, details); err != nil {
 		return err
 	}
-	return writeAims(ctx, out, rows, details, options)
+	return writeSummary(ctx, out, rows, details, options)
 }
 
 func findSources(dir string, options Options) (sources []source, _ error) {

@@ -50,11 +50,11 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 		"| mirrored picture | 1 | 1 | 0 | 0 | 0 | 0 |",
 		"| post with a changed word | 4 | 0 | 4 | 4 | 0 | 0 |",
 		"There are 11 originals.",
-		"| 98 %; 85 % | 100.0 %; ",
+		"cropped by up to 10 % | 100.0 %; ",
 		// The mirror image has the same texture, but it is another file.
-		"too few pairs to extrapolate; counted: 0 of 2 pairs",
+		"unrelated pictures | 0 of 2 pairs",
 		"1 unrelated pictures were looked up among 3, leaving out 1 related pairs.",
-		"| none | 0 for 4 drawn documents; 1 for 1 real ones |",
+		"| 0 for 4 drawn documents; 1 for 1 real ones |",
 	} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, &table)

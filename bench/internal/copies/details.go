@@ -190,12 +190,12 @@ func (t *detailTable) share(group int, count func(*detailRow) int) string {
 	return shareOf(hits, copies)
 }
 
-// aims returns the rows for the table of aims.
-func (t *detailTable) aims() string {
+// summary returns the rows for the table of summary.
+func (t *detailTable) summary() string {
 	unchanged := func(r *detailRow) int { return r.outcomes[detail.NoDifference] }
-	return fmt.Sprintf("| with a detail code: honest copies with no difference found, documents included | 99 %% | %s |\n"+
-		"| with a detail code: a changed word in a post or caption, or a patch of 1 %%, is marked | 95 %% | %s |\n"+
-		"| with a detail code: other words in the same layout, with no difference found | none | %s |\n",
+	return fmt.Sprintf("| with a detail code: honest copies with no difference found, documents included | %s |\n"+
+		"| with a detail code: a changed word in a post or caption, or a patch of 1 %%, is marked | %s |\n"+
+		"| with a detail code: other words in the same layout, with no difference found | %s |\n",
 		t.share(honestCopy, unchanged), t.share(changedCopy, func(r *detailRow) int { return r.marked }),
 		t.share(otherWords, unchanged))
 }

@@ -4,14 +4,8 @@ import (
 	"math/bits"
 	"slices"
 
+	"mirnode/internal/format/hamming"
 	"mirnode/iscc"
-)
-
-// The tail is measured among codes that are further apart than a node would find, because there are
-// too few nearer ones to show its slope.
-const (
-	widestDistance = 44
-	widestFirst    = 15 // of the first 64 bits
 )
 
 // shelf has all codes that the signers of many pictures would publish.
@@ -32,11 +26,11 @@ func newShelf(pictures []archived) (s shelf) {
 	return s
 }
 
-// near returns the pictures that have a code within widestDistance of one of a reader's.
+// near returns the pictures that have a code similar to one of a reader's.
 func (s shelf) near(reader archived) (owners []int) {
 	for _, code := range append([]iscc.Code{reader.Own}, reader.Views...) {
 		for i := nextNear(s.firsts, code.Body[0]); i < len(s.firsts); i += 1 + nextNear(s.firsts[i+1:], code.Body[0]) {
-			if code.Distance(s.codes[i]) <= widestDistance && !slices.Contains(owners, s.owners[i]) {
+			if code.Similar(s.codes[i]) && !slices.Contains(owners, s.owners[i]) {
 				owners = append(owners, s.owners[i])
 			}
 		}
@@ -44,12 +38,12 @@ func (s shelf) near(reader archived) (owners []int) {
 	return owners
 }
 
-// nextNear returns the position of the first word within widestFirst of one, or the number of words.
+// nextNear returns the position of the first word within hamming.Radius of one, or the number of words.
 //
 //go:noinline
 func nextNear(words []uint64, word uint64) int {
 	for i, other := range words {
-		if bits.OnesCount64(word^other) <= widestFirst {
+		if bits.OnesCount64(word^other) <= hamming.Radius {
 			return i
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"math"
 	"os"
 	"slices"
 	"strings"
@@ -13,21 +12,12 @@ import (
 	"mirnode/iscc"
 )
 
-const (
-	// The slope of the tail is taken between these two values of likeness.Doubt. Doubt is never less
-	// than distance, so widestDistance leaves out no pair within them.
-	nearDoubt, farDoubt = 36, widestDistance
-	// fewestPairs is how many pairs within nearDoubt an extrapolation needs.
-	fewestPairs = 5
-)
-
 // tail counts how often pictures that have nothing to do with each other match.
 type tail struct {
 	pictures, readers int
-	related           int // pairs that were left out
-	listed, strong    int // pairs that a node would find, and those that it would put in a headline
-	doubts            []int
-	examples          []string // of the pairs within nearDoubt, so that people can look at them
+	related           int      // pairs that were left out
+	listed, strong    int      // pairs that a node would find, and those that it would put in a headline
+	examples          []string // of the listed pairs, so that people can look at them
 }
 
 // measureTail looks up the selected half of the pictures below a folder among all of them. For
@@ -70,23 +60,18 @@ func (t *tail) count(reader, signer archived, related func(a, b archived) (bool,
 	own := []iscc.Code{signer.Own}
 	doubt := min(likeness.Doubt(q, own), likeness.Doubt(q, signer.Crops))
 	listed, strong := judge(q, own, signer.Crops)
-	if reader.Path == signer.Path || !listed && doubt > farDoubt {
+	if reader.Path == signer.Path || !listed {
 		return nil
 	}
 	if same, err := related(reader, signer); same || err != nil {
 		t.related++
 		return err
 	}
-	t.doubts = append(t.doubts, doubt)
-	if listed {
-		t.listed++
-	}
+	t.listed++
 	if strong {
 		t.strong++
 	}
-	if doubt <= nearDoubt {
-		t.examples = append(t.examples, fmt.Sprintf("%s and %s have a doubt of %d.", reader.Path, signer.Path, doubt))
-	}
+	t.examples = append(t.examples, fmt.Sprintf("%s and %s have a doubt of %d.", reader.Path, signer.Path, doubt))
 	return nil
 }
 
@@ -132,43 +117,11 @@ func sameScene(ctx context.Context) func(a, b archived) (bool, error) {
 	}
 }
 
-func (t *tail) within(doubt int) (pairs int) {
-	for _, d := range t.doubts {
-		if d <= doubt {
-			pairs++
-		}
-	}
-	return pairs
-}
-
-// perThousand returns how many of 1,000 look-ups among a million pictures would have a wrong match,
-// if so many of the measured pairs were one.
-func (t *tail) perThousand(pairs float64) float64 {
-	return 1e3 * 1e6 * pairs / float64(t.readers) / float64(t.pictures-1)
-}
-
-// extrapolated continues the tail to likeness.MostDoubt, assuming that each bit divides the number of
-// pairs by the same factor.
-func (t *tail) extrapolated() string {
-	near, far := float64(t.within(nearDoubt)), float64(t.within(farDoubt))
-	counted := fmt.Sprintf("counted: %d of %d pairs, or %.1f in 1,000", t.strong, t.readers*(t.pictures-1),
-		t.perThousand(float64(t.strong)))
-	if near < fewestPairs {
-		return "too few pairs to extrapolate; " + counted
-	}
-	pairs := near * math.Pow(near/far, float64(nearDoubt-likeness.MostDoubt)/(farDoubt-nearDoubt))
-	return fmt.Sprintf("%.2f in 1,000 look-ups; %s", t.perThousand(pairs), counted)
-}
-
 // describe says what the figures of a tail rest on.
 func (t *tail) describe(kind string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "\n%d %s were looked up among %d, leaving out %d related pairs.\n%d wrong pairs were listed.",
 		t.readers, kind, t.pictures, t.related, t.listed)
-	text.WriteString(" Wrong pairs by their greatest doubt:")
-	for doubt := farDoubt; doubt >= likeness.MostDoubt; doubt -= 4 {
-		fmt.Fprintf(&text, " %d: %d.", doubt, t.within(doubt))
-	}
 	for _, example := range t.examples {
 		text.WriteString("\n" + example)
 	}

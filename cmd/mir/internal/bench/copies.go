@@ -25,5 +25,8 @@ func newCopiesCommand() *cobra.Command {
 	flags.StringVar(&options.Unrelated, "unrelated", "", "count wrong matches among the photographs in this folder")
 	flags.StringVar(&options.Layouts, "layouts", "", "count wrong matches among the real documents in this folder")
 	flags.StringVar(&options.Cache, "cache", "", "keep the codes of those two folders in this file for the next run")
+	flags.StringVar(&options.Pairs, "pairs", "", "look up the real copies that this file lists as SIGNED COPY KIND instead")
+	flags.BoolVar(&options.Distinct, "distinct", false, "look up each picture as it is instead, and count wrong matches")
+	cmd.MarkFlagsMutuallyExclusive("pairs", "distinct")
 	return cmd
 }

@@ -8,16 +8,16 @@ import (
 	"strings"
 )
 
-// writeAims writes the figures by which the grades are judged: how often a wrong file reaches the
+// writeSummary writes the figures by which the grades are judged: how often a wrong file reaches the
 // headline, and how often the right one does.
-func writeAims(ctx context.Context, out io.Writer, rows []*row, details *detailTable, options Options) error {
+func writeSummary(ctx context.Context, out io.Writer, rows []*row, details *detailTable, options Options) error {
 	unrelated, notes := "not measured without --unrelated", ""
 	if options.Unrelated != "" {
 		t, err := measureTail(ctx, options.Unrelated, options, sameScene(ctx))
 		if err != nil {
 			return err
 		}
-		unrelated, notes = t.extrapolated(), t.describe("unrelated pictures")
+		unrelated, notes = fmt.Sprintf("%d of %d pairs", t.strong, t.readers*(t.pictures-1)), t.describe("unrelated pictures")
 	}
 	headlines, documents, wrong := map[string]string{}, 0, 0
 	for _, r := range rows {
@@ -41,12 +41,11 @@ func writeAims(ctx context.Context, out io.Writer, rows []*row, details *detailT
 	if headlines[halvedRow] != "" {
 		honest = headlines[halvedRow] + "; " + headlines[croppedRow]
 	}
-	_, err := fmt.Fprintf(out, "\n| case | aim | measured |\n|---|---|---|\n"+
-		"| wrong headline among a million pictures | under 1 in 1,000 look-ups | %s |\n"+
-		"| other words in the same layout, reaching the headline | none | %s |\n"+
-		"| honest copies of photographs that reach the headline: re-encoded; cropped by up to 10 %% | "+
-		"98 %%; 85 %% | %s |\n%s"+
-		"| caption bar; blurred background | 90 %%; 80 %% | %s; %s |\n%s", unrelated, layouts, honest, details.aims(),
+	_, err := fmt.Fprintf(out, "\n| case | measured |\n|---|---|\n"+
+		"| wrong headlines among unrelated pictures | %s |\n"+
+		"| other words in the same layout, reaching the headline | %s |\n"+
+		"| honest copies of photographs that reach the headline: re-encoded; cropped by up to 10 %% | %s |\n%s"+
+		"| caption bar; blurred background | %s; %s |\n%s", unrelated, layouts, honest, details.summary(),
 		foundIn(rows, captionRow), foundIn(rows, storyRow, backdropRow), notes)
 	return err
 }
