@@ -41,7 +41,7 @@ export async function searchFor(file, status) {
   const { code, list, timeline, seconds, video, caution, unreadable } = codes;
   const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
   if (!code && list.length === 0) return { checked: [], cautions, skipped: skipping.signal.aborted };
-  const body = video ? { frames: list, timeline, seconds } : { code, views: list };
+  const body = video ? { frames: list, timeline, seconds } : { code, views: list, keypoints: codes.keypoints };
   const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
   return { body, reframed, checked: checked(codes), cautions };
 }

@@ -56,13 +56,13 @@ function shownIn(reading) {
 /**
  * Adds a marked picture for each result that has one. If its statement is in the answer, it goes right below
  * Share, which has to stay on a phone's first screen.
- * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by code
+ * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by statement
  */
 export async function addFigures(reading, file, results) {
   const shown = shownIn(reading);
   const picture = await previewOf(file);
   for (const statement of statementsIn(reading)) {
-    const result = results.get(statement.dataset.detail ?? "");
+    const result = results.get(statement.dataset.alike ?? "");
     if (!result?.frame) continue;
     if (!shown.includes(statement.dataset.alike ?? "")) statement.append(figureOf(picture, result));
     else find(".how", reading).before(figureOf(picture, result, shown.length > 1 ? statement : undefined));
@@ -72,5 +72,5 @@ export async function addFigures(reading, file, results) {
 
 /** @param {HTMLElement} reading */
 const statementsIn = (reading) => [
-  .../** @type {NodeListOf<HTMLElement>} */ (reading.querySelectorAll("[data-detail]")),
+  .../** @type {NodeListOf<HTMLElement>} */ (reading.querySelectorAll("[data-alike]")),
 ];

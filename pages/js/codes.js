@@ -6,6 +6,7 @@ import { codesOfPicture, failedSelfCheck } from "./files.js";
  * @typedef {object} Codes
  * @property {string} code that of the whole file, or "". A browser cannot make one for a video.
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
+ * @property {string} [keypoints] the words of a reader's picture
  * @property {boolean} video
  * @property {number[]} [timeline] which code in the list a reader's video shows at evenly spaced moments
  * @property {{list: string[], timeline: number[]}[]} [reframed] the same for other guesses at where the video lies

@@ -7,10 +7,10 @@ import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "possibly" | "unsent" | "other"} Outcome */
+/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "crop" | "possibly" | "unsent" | "other"} Outcome */
 
 /** @type {Record<string, Outcome>} the outcome for each kind of good match in the node's answer */
-const OUTCOMES = { copy: "no-difference", differs: "different", part: "part", alike: "alike" };
+const OUTCOMES = { copy: "no-difference", differs: "different", part: "part", crop: "crop", alike: "alike" };
 
 /** @param {Outcome} outcome */
 function outcomeBox(outcome) {

@@ -2,8 +2,9 @@
 // internal/reading/gather takes the same steps. Here the node weighs the evidence, so it learns the
 // outcome of each comparison, but neither the copy nor where it differs.
 
-/** @typedef {import("./detail/compare.js").Result} Result */
-/** @typedef {{id: string, weak?: boolean, detail?: string}} Candidate a statement about a similar file */
+/** @typedef {import("./detail.js").Result} Result */
+/** @typedef {{id: string, weak?: boolean}} Candidate a statement about a similar file */
+/** @typedef {import("./detail.js").Signed & {id: string}} Comparable a statement whose picture has a detail code */
 /**
  * @typedef {object} Question
  * @property {object} [body] the codes to send
@@ -15,7 +16,7 @@
  * @property {object} [body]
  * @property {object[]} [reframed] the codes to send next, if the first have no strong match
  * @property {Question["search"]} [search]
- * @property {(codes: string[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
+ * @property {(pictures: Comparable[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
  */
 
 const STRONG = 2;
@@ -26,7 +27,7 @@ const likenessIn = ({ candidates }) => (candidates.some(({ weak }) => !weak) ? S
 /** Returns an outcome, with the share of the copy that was compared. @param {Result} [result] */
 function outcomeOf(result) {
   const share = result?.frame ? result.frame.width * result.frame.height : 0;
-  return `${result?.outcome}:${share.toFixed(3)}`;
+  return `${result?.caveat ?? result?.outcome}:${share.toFixed(3)}`;
 }
 
 /** Returns the query of a question with its "?", or "". @param {Question} question @param {string | null} [domain] */
@@ -42,8 +43,8 @@ export function queryOf({ compared = [], search }, domain) {
  * comparison fails, it returns the earlier answer, with the error in `uncompared`.
  * @template T
  * @param {Copy} copy
- * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[]}>} ask asks one node
- * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by detail code
+ * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[], comparables?: Comparable[]}>} ask
+ * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by statement
  */
 export async function gatherEvidence({ body, reframed = [], search, compare }, ask) {
   let reply = await ask({ body, search });
@@ -52,14 +53,17 @@ export async function gatherEvidence({ body, reframed = [], search, compare }, a
     const next = await ask({ body: other });
     if (likenessIn(next) > likenessIn(reply)) reply = next;
   }
-  const detailed = reply.candidates.flatMap(({ id, detail }) => (detail ? [{ id, detail }] : []));
-  if (detailed.length === 0 || !compare) return { answer: reply.answer };
+  const { comparables = [] } = reply;
+  if (comparables.length === 0 || !compare) return { answer: reply.answer };
   try {
-    const codes = [...new Set(detailed.map(({ detail }) => detail))];
-    const found = await compare(codes);
+    const found = await compare(comparables);
     if (!found) throw new Error("the comparison failed");
-    const results = new Map(codes.map((code, i) => [code, found[i]]));
-    const compared = detailed.map(({ id, detail }) => `${id}:${outcomeOf(results.get(detail))}`);
+    const results = new Map(comparables.map(({ id }, i) => [id, found[i]]));
+    // The node leaves out a candidate without an outcome, so it need not hear of those that do not count.
+    const compared = comparables
+      .filter(({ role }, i) => !role || found[i].outcome === "no-difference" || found[i].caveat === "shared-part")
+      .map(({ id }) => `${id}:${outcomeOf(results.get(id))}`);
+    if (compared.length === 0) return { answer: reply.answer };
     return { answer: (await ask({ body, compared })).answer, results };
   } catch (uncompared) {
     return { answer: reply.answer, uncompared };

@@ -43,7 +43,7 @@ export const detailOfPicture = (file) => work({ file, role: "detail" });
 
 /**
  * comparePicture is compareWith of detail.js in the worker. It gives "" if that fails.
- * @param {File} file @param {string[]} codes @returns {Promise<import("./detail/compare.js").Result[] | "">}
+ * @param {File} file @param {import("./detail.js").Signed[]} codes @returns {Promise<import("./detail.js").Result[] | "">}
  */
 export const comparePicture = (file, codes) => work({ file, role: "detail", codes });
 

@@ -18,7 +18,7 @@ function firstSeen({ file, number }) {
   return recent.get(number);
 }
 
-/** @param {{file: File, role?: "publish" | "ask" | "detail" | "preview" | "self-check", codes?: string[]}} task */
+/** @param {{file: File, role?: "publish" | "ask" | "detail" | "preview" | "self-check", codes?: import("./detail.js").Signed[]}} task */
 async function work({ file, role, codes }) {
   if (!role) return hashFile(file, (bytes) => postMessage({ bytes }));
   if (role === "preview" || role === "self-check") {

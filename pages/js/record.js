@@ -23,12 +23,14 @@ export async function onRecord(id, question = {}) {
 async function ask(hash, question) {
   const answer = await onRecord(hash, question);
   const listed = /** @type {NodeListOf<HTMLElement>} */ (answer.querySelectorAll("[data-alike]"));
-  const candidates = [...listed].map(({ dataset }) => ({
+  const candidates = [...listed].map(({ dataset }) => ({ id: `${dataset.alike}`, weak: "weak" in dataset }));
+  const offered = /** @type {NodeListOf<HTMLElement>} */ (answer.querySelectorAll("[data-comparable]"));
+  const comparables = [...offered].map(({ dataset }) => ({
     ...dataset,
-    id: `${dataset.alike}`,
-    weak: "weak" in dataset,
+    id: `${dataset.comparable}`,
+    detail: `${dataset.detail}`,
   }));
-  return { answer, candidates };
+  return { answer, candidates, comparables };
 }
 
 /**

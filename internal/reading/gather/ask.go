@@ -37,7 +37,7 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 	found, err := f.searchAllFramings(ctx, node, filter)
 	if err == nil {
 		found.Warnings = slices.Clone(f.warnings)
-		err = f.compare(ctx, hash, &found)
+		err = f.compare(hash, &found)
 	}
 	if err != nil {
 		return Found{unsearched: position.SearchFailed}, err

@@ -1,13 +1,11 @@
 package gather
 
 import (
-	"context"
 	"fmt"
-	"slices"
 
 	"mirnode/client"
 	"mirnode/internal/format/detail"
-	"mirnode/iscc/media"
+	"mirnode/internal/format/keypoint"
 	"mirnode/protocol"
 )
 
@@ -15,37 +13,53 @@ import (
 type Compared struct {
 	ArtifactHash string `json:"artifactHash"`
 	AssertionID  string `json:"assertionId"`
-	detail.Result
+	keypoint.Result
 
 	// Match has the code. A successor inherits a detail code, so its assertions may lack AssertionID.
 	Match *client.Match `json:"-"`
 }
 
-// compare compares a picture with the detail codes of its matches, and notes the outcomes in them.
-func (f *File) compare(ctx context.Context, hash string, found *Found) error {
-	matches := slices.DeleteFunc(found.Similar.All(), func(m *client.Match) bool {
-		return m.Detail == "" || m.ArtifactHash == hash || len(m.Assertions) == 0
-	})
-	if media.IsVideo(f.mediaType) || len(matches) == 0 {
-		return nil
-	}
-	picture, err := f.decoded.Picture(ctx)
-	if err != nil {
-		found.Warnings = append(found.Warnings, fmt.Sprintf("%s is not compared in detail: %v.", f.path, err))
-		return nil
-	}
-	for _, m := range matches {
-		record, err := protocol.ParseDetailCode([]byte(m.Detail))
+// compare compares a picture with its matches and candidates, and notes the outcomes in them. Once it
+// has found the picture in an issuer's series, it skips that issuer's further candidates.
+func (f *File) compare(hash string, found *Found) error {
+	all := found.Similar.All()
+	settled := map[string]bool{} // by issuer
+	for i, m := range all {
+		if f.picture == nil || m.Detail == "" || m.ArtifactHash == hash || len(m.Assertions) == 0 {
+			continue
+		}
+		issuer := m.Assertions[0].Issuer.ID
+		isFurther := i >= len(all)-len(found.Similar.Candidates) && m.Matched != client.MatchedKeypoints
+		if isFurther && settled[issuer] {
+			continue
+		}
+		c, err := f.compareWith(m)
 		if err != nil {
-			return fmt.Errorf("%w: a detail code is malformed", client.ErrAnswer)
+			return err
 		}
-		result := detail.Result{Outcome: detail.Unknown}
-		if code, err := detail.Parse(record.Code); err == nil {
-			result = code.Compare(picture)
-		}
-		m.Compared = client.Comparison(result.Outcome)
-		m.ComparedShare = result.Frame.Width * result.Frame.Height
-		found.Compared = append(found.Compared, Compared{m.ArtifactHash, record.AssertionID, result, m})
+		m.Compared = client.Comparison(c.Comparison())
+		m.ComparedShare = c.Frame.Width * c.Frame.Height
+		settled[issuer] = settled[issuer] || m.Compared == client.ComparedNoDifference
+		found.Compared = append(found.Compared, c)
 	}
 	return nil
+}
+
+// compareWith compares the picture with one match. An issuer's own mistakes are no error: a malformed
+// code gives no outcome, and malformed keypoints count as none.
+func (f *File) compareWith(m *client.Match) (Compared, error) {
+	record, err := protocol.ParseDetailCode([]byte(m.Detail))
+	if err != nil {
+		return Compared{}, fmt.Errorf("%w: a detail code is malformed", client.ErrAnswer)
+	}
+	var signed *keypoint.Set
+	if attachment, err := protocol.ParseAttachment([]byte(m.Keypoints)); err == nil {
+		signed, _ = keypoint.Parse(attachment.Data)
+	}
+	c := Compared{ArtifactHash: m.ArtifactHash, AssertionID: record.AssertionID, Match: m}
+	c.Outcome = detail.Unknown
+	if code, err := detail.Parse(record.Code); err == nil {
+		c.Result = f.picture.Compare(code, signed, m.Matched != client.MatchedKeypoints)
+	}
+	return c, nil
 }

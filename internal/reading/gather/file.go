@@ -7,7 +7,8 @@
 //     the matches (compare.go).
 //  3. [Found.Weigh] adds the statements about the exact file, and has package position decide.
 //
-// The node learns the hash and the codes, but neither the file nor the outcome of a comparison.
+// The node learns the hash, the codes and the words of a picture's keypoints, but neither the file
+// nor the outcome of a comparison.
 package gather
 
 import (
@@ -17,6 +18,7 @@ import (
 	"os"
 
 	"mirnode/client"
+	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
@@ -28,12 +30,12 @@ type File struct {
 	// Unreadable says why a picture or a video has no codes. It is nil for other kinds of file.
 	Unreadable error
 
-	path, mediaType string
-	decoded         *scan.File
-	whole           iscc.Code // it has no bits if there is no search
-	further         scan.Codes
-	unsearched      position.Search // why there is no search
-	warnings        []string
+	path       string
+	picture    *keypoint.Copy // nil for a video
+	whole      iscc.Code      // it has no bits if there is no search
+	further    scan.Codes
+	unsearched position.Search // why there is no search
+	warnings   []string
 }
 
 // Read makes the codes of a file with a media type like image/jpeg. The path is "" for a file that
@@ -42,22 +44,25 @@ func Read(ctx context.Context, path, mediaType string) *File {
 	if !scan.Has(mediaType) {
 		return &File{unsearched: position.SearchUnsupported}
 	}
-	f := &File{path: path, mediaType: mediaType, decoded: scan.NewFile(path, mediaType)}
-	if err := f.makeCodes(ctx); err != nil {
+	f := &File{path: path}
+	if err := f.makeCodes(ctx, scan.NewFile(path, mediaType)); err != nil {
 		return &File{Unreadable: err, unsearched: position.SearchFailed}
 	}
 	return f
 }
 
-func (f *File) makeCodes(ctx context.Context) (err error) {
+func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
 	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
 		return errors.New("it comes from a pipe: name the file instead")
 	}
-	if f.whole, err = f.decoded.Code(ctx); err != nil {
+	if f.whole, err = decoded.Code(ctx); err != nil {
 		return err
 	}
-	if f.further, err = f.decoded.Ask(ctx); err != nil {
+	if f.further, err = decoded.Ask(ctx); err != nil {
 		f.warnings = append(f.warnings, fmt.Sprintf("%s is compared only as a whole: %v.", f.path, err))
+	}
+	if picture, err := decoded.Picture(ctx); err == nil { // by now, only a video has an error
+		f.picture = keypoint.NewCopy(picture)
 	}
 	return nil
 }
@@ -73,6 +78,9 @@ func (f *File) Codes() client.Codes {
 func (f *File) codesWith(further scan.Codes) client.Codes {
 	codes := QueryOf(further)
 	codes.Code = f.whole.String()
+	if f.picture != nil {
+		codes.Keypoints = keypoint.FormatWords(f.picture.Words())
+	}
 	return codes
 }
 

@@ -43,8 +43,9 @@ func (f *File) searchAllFramings(ctx context.Context, node Node, filter client.F
 func (f *File) search(ctx context.Context, node Node, framing scan.Codes, filter client.Filter) (Found, error) {
 	codes := f.codesWith(framing)
 	found, err := sendCodes(ctx, node, codes, filter)
-	if codes.Timeline != nil && refusedWith(err, http.StatusBadRequest) {
+	if (codes.Timeline != nil || codes.Keypoints != "") && refusedWith(err, http.StatusBadRequest) {
 		codes.Timeline, codes.Seconds = nil, 0
+		codes.Keypoints = ""
 		found, err = sendCodes(ctx, node, codes, filter)
 	}
 	if refusedWith(err, http.StatusNotFound, http.StatusMethodNotAllowed) {

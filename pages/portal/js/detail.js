@@ -6,7 +6,10 @@ import { ask, element, issuer, run, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
-/** Each file's code, and the figure that shows it. @type {WeakMap<File, Promise<{code: string, figure: HTMLElement}>>} */
+/** @typedef {{code: string, keypoints?: string, figure: HTMLElement}} Detail with the figure that shows the code */
+/** @typedef {{id: string, type: string}} Assertion */
+
+/** @type {WeakMap<File, Promise<Detail>>} */
 const made = new WeakMap();
 /** Counts the calls of askWhetherPublic, so that a slow one does not undo a later one. */
 let turns = 0;
@@ -19,7 +22,7 @@ async function describe(file) {
   const canvas = Object.assign(make("canvas", ""), { width, height, ariaHidden: "true" });
   canvas.getContext("2d")?.putImageData(detail.revealed, 0, 0);
   const caption = make("figcaption", "", text("do.detail.reveals", nameOf(file)));
-  return { code: detail.code, figure: make("figure", "marked", canvas, caption) };
+  return { code: detail.code, keypoints: detail.keypoints, figure: make("figure", "marked", canvas, caption) };
 }
 
 /** Returns a file's detail code, which is "" if it gets none, and a view of what it reveals. @param {File} file */
@@ -48,19 +51,24 @@ export async function askWhetherPublic(pictures) {
   if (turn === turns) element("#revealed").replaceChildren(...details.map(({ figure }) => figure));
 }
 
-/** @param {import("./codes.js").Sign} sign @param {string} assertionId @param {string} detail */
-const send = (sign, assertionId, detail) =>
-  patiently(async () => ask("POST", `/assertions/${assertionId}/content-code`, await sign({ assertionId, detail })));
+/** @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {Detail} detail */
+async function send(sign, { id, type }, { code, keypoints }) {
+  /** @param {Record<string, string>} members */
+  const attach = (members) =>
+    patiently(async () => ask("POST", `/assertions/${id}/content-code`, await sign({ assertionId: id, ...members })));
+  await attach({ detail: code });
+  if (keypoints) await attach({ assertionType: type, attachment: "keypoints", data: keypoints });
+}
 
 /**
  * Publishes a picture's detail code, and returns a sentence about the outcome, or "" if the file gets none.
- * @param {import("./codes.js").Sign} sign @param {string} assertionId @param {File} file
+ * @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {File} file
  */
-export async function publishDetail(sign, assertionId, file) {
-  const { code } = await detailOf(file);
-  if (!code) return "";
+export async function publishDetail(sign, assertion, file) {
+  const detail = await detailOf(file);
+  if (!detail.code) return "";
   try {
-    await send(sign, assertionId, code);
+    await send(sign, assertion, detail);
     return text("do.detail.done");
   } catch (error) {
     return text("do.detail.failed", reason(error));
@@ -68,14 +76,16 @@ export async function publishDetail(sign, assertionId, file) {
 }
 
 /**
- * Returns the detail code that readers get for one of the issuer's pictures, or "".
- * @param {string} hash @param {string} code the picture's content code @returns {Promise<string>}
+ * Returns the detail code that readers get for one of the issuer's pictures, and whether they get
+ * keypoints too. It returns null if they get no detail code.
+ * @param {string} hash @param {string} code the picture's content code
  */
 async function publishedDetail(hash, code) {
-  /** @type {{similar: {artifactHash: string, detail?: string}[]}} */
+  /** @type {{similar: {artifactHash: string, detail?: string, keypoints?: string}[]}} */
   const { similar } = await patiently(() => ask("POST", "/assertions/similar", { code, issuer }));
-  const record = similar.find((match) => match.artifactHash === hash && match.detail)?.detail;
-  return record ? JSON.parse(JSON.parse(record).payload).detail : "";
+  const own = similar.find((match) => match.artifactHash === hash && match.detail);
+  if (!own?.detail) return null;
+  return { detail: `${JSON.parse(JSON.parse(own.detail).payload).detail}`, hasKeypoints: Boolean(own.keypoints) };
 }
 
 /**
@@ -90,31 +100,32 @@ export async function hasWrongDetail({ file, hash, code }) {
 
 /**
  * Replaces a wrong detail code. It never adds one to a picture for which the signer has published none.
- * @param {{file: File, hash: string, code: string, assertionId: string}} picture with its content code
+ * @param {{file: File, hash: string, code: string, assertion: Assertion}} picture with its content code
  */
 export async function replaceWrongDetail(picture) {
   if (!(await hasWrongDetail(picture))) return;
   const detail = await detailOf(picture.file);
-  if (detail.code) await send(await signer(), picture.assertionId, detail.code);
+  if (detail.code) await send(await signer(), picture.assertion, detail);
 }
 
 /**
- * Offers to add the detail code of a picture that is already signed, unless readers get one already.
+ * Offers to add the detail code and the keypoints of a signed picture, unless readers get both already.
  * @param {HTMLElement} place where the offer is appended
- * @param {{file: File, hash: string, code: string, assertionId: string}} picture with its content code
+ * @param {{file: File, hash: string, code: string, assertion: Assertion}} picture with its content code
  * @param {() => Promise<void>} publishCodes publishes any missing content codes, without which nobody finds it
  */
-export async function offerDetail(place, { file, hash, code, assertionId }, publishCodes) {
-  if (await publishedDetail(hash, code)) return;
+export async function offerDetail(place, { file, hash, code, assertion }, publishCodes) {
+  const published = await publishedDetail(hash, code);
+  if (published?.hasKeypoints) return;
   const detail = await detailOf(file);
-  if (!detail.code) return;
+  if (!detail.code || (published && !detail.keypoints)) return;
   const button = make("button", "", text("do.public.add"));
   const effect = make("p", "hint", text("do.public.effect"));
   const offer = make("details", "", make("summary", "", text("do.public")), effect, detail.figure, button);
   button.addEventListener("click", () =>
     run(button, async () => {
       await publishCodes();
-      await send(await signer(), assertionId, detail.code);
+      await send(await signer(), assertion, detail);
       place.querySelector("a")?.focus();
       offer.remove();
       return text("do.detail.added");

@@ -21,7 +21,7 @@ async function match(file, found, progress) {
     if (!a.revoked && missing.length > 0) mends.push(() => ask("PATCH", `/assertions/${a.id}`, Object.fromEntries(missing)));
   }
   const active = own.find((a) => !a.revoked);
-  const picture = active && made.code && { file, hash: artifactHash, code: made.code, assertionId: active.id };
+  const picture = active && made.code && { file, hash: artifactHash, code: made.code, assertion: active };
   const wrong = picture && (await hasWrongDetail(picture));
   const missing = active ? await missingParts(artifactHash, made) : [];
   const uncoded = wrong ? partsOf(made) : missing;

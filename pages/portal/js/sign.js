@@ -189,7 +189,7 @@ class Chosen {
       ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
     );
     const coded = data.has("exact") ? "" : await publishCodes(sign, assertion.id, artifactHash, await codes);
-    const detailed = data.get("public") === "yes" ? await publishDetail(sign, assertion.id, this.file) : "";
+    const detailed = data.get("public") === "yes" ? await publishDetail(sign, assertion, this.file) : "";
     const weak = (await this.copies(data)) === "layout" ? text("do.code.weak") : "";
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);

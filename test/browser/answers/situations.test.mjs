@@ -111,6 +111,12 @@ test("a reworded denial keeps its detail code and its link", async () => {
   assert.equal(await phone.locator(".headline .source a").getAttribute("href"), "https://herald.test/fix");
 });
 
+test("a crop leads to the denial, but is not said to be the denied picture", async () => {
+  says(herald, "uncropped", "NOT_ISSUED_BY");
+  await readersSee("square-copy.jpg", "This picture matches only part of a larger one that herald.test says is not");
+  await readersSee("meme-copy.jpg", "Only a possible match", "has a part in common with one that herald.test says");
+});
+
 test("a weak match is not called nothing", async () => {
   says(herald, "captioned", "ISSUED_BY");
   herald("assert", "post.png", "--type", "NOT_ISSUED_BY");

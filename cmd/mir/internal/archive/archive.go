@@ -21,6 +21,7 @@ import (
 	"context"
 	"os"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -88,6 +89,8 @@ type Facts struct {
 	Without []protocol.Kind `json:"without,omitempty"` // the kinds of code for which it has too little detail
 	Codes   *codes          `json:"codes,omitzero"`    // kept only until they are published
 	Detail  []byte          `json:"detail,omitempty"`  // its detail code, likewise
+	// Keypoints go with the detail code.
+	Keypoints []byte `json:"keypoints,omitempty"`
 }
 
 // file is one file on its way through a run.
@@ -120,6 +123,8 @@ type run struct {
 	home    *home
 	cores   chan struct{}   // has a value for each file that is being read or coded
 	listed  map[string]bool // the hashes that a dry run has listed
+
+	keypointsRefused sync.Once // gives the warning about an older home
 }
 
 // A source passes each of its files to found, until that fails.

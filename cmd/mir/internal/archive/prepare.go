@@ -118,19 +118,30 @@ func (f *file) allCredits() []string { return slices.Concat(f.cached.Facts.Credi
 // missingCodes returns the kinds of code that the run should publish for a file.
 func (r *run) missingCodes(f *file) []protocol.Kind {
 	facts := f.cached.Facts
-	return slices.DeleteFunc(slices.Clone(r.Codes), func(kind protocol.Kind) bool {
-		published := f.status.Assertion != "" && !slices.Contains(f.status.Lacks, kind)
-		impossible := !scan.Has(facts.Type) || kind == protocol.KindDetailCode && media.IsVideo(facts.Type)
-		return published || impossible || slices.Contains(facts.Without, kind)
+	return slices.DeleteFunc(withKeypoints(r.Codes), func(kind protocol.Kind) bool {
+		published := f.status.Assertion != "" && !slices.Contains(withKeypoints(f.status.Lacks), kind)
+		impossible := !scan.Has(facts.Type) || isDetail(kind) && media.IsVideo(facts.Type)
+		return published || impossible || slices.Contains(withKeypoints(facts.Without), kind)
 	})
+}
+
+// withKeypoints returns a copy of a list, in which a detail code brings the attachment with its keypoints.
+func withKeypoints(kinds []protocol.Kind) []protocol.Kind {
+	if slices.Contains(kinds, protocol.KindDetailCode) {
+		return append(slices.Clone(kinds), protocol.KindAttachment)
+	}
+	return slices.Clone(kinds)
+}
+
+func isDetail(kind protocol.Kind) bool {
+	return kind == protocol.KindDetailCode || kind == protocol.KindAttachment
 }
 
 // code computes the codes that a file needs, unless the cache has them.
 func (r *run) code(ctx context.Context, f *file) error {
-	missing := r.missingCodes(f)
-	needsDetail := f.cached.Facts.Detail == nil && slices.Contains(missing, protocol.KindDetailCode)
-	needsContent := f.cached.Facts.Codes == nil &&
-		slices.ContainsFunc(missing, func(kind protocol.Kind) bool { return kind != protocol.KindDetailCode })
+	missing := slices.DeleteFunc(r.missingCodes(f), f.cached.Facts.has)
+	needsDetail := slices.ContainsFunc(missing, isDetail)
+	needsContent := slices.ContainsFunc(missing, func(kind protocol.Kind) bool { return !isDetail(kind) })
 	if !needsDetail && !needsContent {
 		return nil
 	}
@@ -150,13 +161,19 @@ func (r *run) code(ctx context.Context, f *file) error {
 	return f.checkUnchanged()
 }
 
-// codeDetail computes a picture's detail code. A picture that has none is signed without it.
+// codeDetail computes a picture's detail code and keypoints. A picture that has none is signed anyway.
 func (r *run) codeDetail(ctx context.Context, f *file, scanned *scan.File) {
 	facts := f.cached.Facts
 	var err error
 	if facts.Detail, err = scanned.Detail(ctx); err != nil && ctx.Err() == nil {
 		facts.Without = append(facts.Without, protocol.KindDetailCode)
 		r.report.note("warning: %s has no detail code: %v.", f.name, err)
+	}
+	if err != nil {
+		return
+	}
+	if facts.Keypoints = scanned.Keypoints(ctx); facts.Keypoints == nil {
+		facts.Without = append(facts.Without, protocol.KindAttachment)
 	}
 }
 

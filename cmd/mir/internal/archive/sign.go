@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"encoding/hex"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/keypoint"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -27,7 +29,7 @@ func (r *run) sign(files []*file) error {
 				"exact copies of it are found: %v.", f.name, f.uncoded)
 		}
 		switch hash := f.cached.Facts.Hash; {
-		case f.status.Assertion != "" && len(r.codeWrites(f)) == 0:
+		case f.status.Assertion != "" && !slices.ContainsFunc(r.missingCodes(f), f.cached.Facts.has):
 			r.settle(f, signedBefore, "")
 		case !r.DryRun && f.status.Assertion == "":
 			assertions = append(assertions, r.assertionWrite(f))
@@ -139,14 +141,17 @@ func (r *run) sendCodes(files []*file) error {
 	var writes []*write
 	refused := map[*file]error{}
 	for _, f := range files {
-		for _, w := range r.codeWrites(f) {
-			w.done = func(_ *client.WriteResult, err error) {
-				if err != nil {
-					refused[f] = err
-				}
+		writes = append(writes, r.codeWrites(f, func(kind protocol.Kind, err error) {
+			refusal := cli.FaultOf(err).Refusal
+			if kind != protocol.KindAttachment || refusal == nil || refusal.Status != http.StatusBadRequest {
+				refused[f] = err
+				return
 			}
-			writes = append(writes, w)
-		}
+			r.keypointsRefused.Do(func() {
+				r.report.note("warning: the keypoints are not published (%s). Older nodes do not accept them. "+
+					"Run this command again once yours is upgraded.", cli.FaultOf(err).Message)
+			})
+		})...)
 	}
 	if err := r.home.send(writes, nil); err != nil {
 		return err
@@ -157,7 +162,8 @@ func (r *run) sendCodes(files []*file) error {
 			continue
 		}
 		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil {
-			facts.Codes, facts.Detail, f.dirty = nil, nil, true
+			facts.Codes, facts.Detail, facts.Keypoints = nil, nil, nil
+			f.dirty = true
 		}
 		if !f.created {
 			r.settle(f, completed, "")
@@ -167,12 +173,17 @@ func (r *run) sendCodes(files []*file) error {
 }
 
 // codeWrites returns a write for each code that a signed file lacks, and that has been computed.
-func (r *run) codeWrites(f *file) (writes []*write) {
+func (r *run) codeWrites(f *file, failed func(protocol.Kind, error)) (writes []*write) {
 	for _, kind := range r.missingCodes(f) {
 		if !f.cached.Facts.has(kind) {
 			continue
 		}
-		writes = append(writes, &write{file: f, sign: func() (request writeRequest, err error) {
+		done := func(_ *client.WriteResult, err error) {
+			if err != nil {
+				failed(kind, err)
+			}
+		}
+		writes = append(writes, &write{file: f, done: done, sign: func() (request writeRequest, err error) {
 			payload, err := r.codePayload(f, kind)
 			if err != nil {
 				return request, err
@@ -187,10 +198,14 @@ func (r *run) codeWrites(f *file) (writes []*write) {
 
 // has reports whether the codes of a kind have been computed.
 func (f *Facts) has(kind protocol.Kind) bool {
-	if kind == protocol.KindDetailCode {
+	switch kind {
+	case protocol.KindDetailCode:
 		return f.Detail != nil
+	case protocol.KindAttachment:
+		return f.Keypoints != nil
+	default:
+		return f.Codes != nil
 	}
-	return f.Codes != nil
 }
 
 // codePayload returns what is signed for one kind of code.
@@ -199,6 +214,13 @@ func (r *run) codePayload(f *file, kind protocol.Kind) ([]byte, error) {
 	if kind == protocol.KindDetailCode {
 		p := protocol.DetailCodePayload{
 			AssertionID: f.status.Assertion, IssuerID: r.Issuer, Time: time.Now(), Code: facts.Detail,
+		}
+		return p.Encode(), nil
+	}
+	if kind == protocol.KindAttachment {
+		p := protocol.AttachmentPayload{
+			AssertionID: f.status.Assertion, AssertionType: r.Type, IssuerID: r.Issuer, Time: time.Now(),
+			Name: keypoint.Attachment, Data: facts.Keypoints,
 		}
 		return p.Encode(), nil
 	}

@@ -154,7 +154,7 @@ func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
 	if result.FurtherCodes, err = m.addFurther(a, result.AssertionID, result.ContentCode != ""); err != nil {
 		return err
 	}
-	result.DetailCode, err = m.addDetail(a, result.AssertionID)
+	result.DetailCode, err = m.addDetail(a, result.AssertionID, protocol.AssertionType(result.Type))
 	return err
 }
 

@@ -7,11 +7,12 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/iscc/media"
+	"mirnode/protocol"
 )
 
-// addDetail publishes a picture's detail code if the user has asked for that, and reports whether it is
-// new. A dry run reports whether the picture would get one.
-func (m *matching) addDetail(a *artifact, id string) (isNew bool, _ error) {
+// addDetail publishes a picture's detail code and keypoints if the user has asked for that, and reports
+// whether either is new. A dry run reports whether the picture would get a detail code.
+func (m *matching) addDetail(a *artifact, id string, kind protocol.AssertionType) (isNew bool, _ error) {
 	if !m.withDetail {
 		return false, nil
 	}
@@ -34,5 +35,6 @@ func (m *matching) addDetail(a *artifact, id string) (isNew bool, _ error) {
 	if err != nil {
 		return false, fmt.Errorf("the detail code of %s is not published: %w", a.path, err)
 	}
-	return !written.Duplicate, nil
+	isNew, err = signer.addKeypoints(id, kind, a)
+	return isNew || !written.Duplicate, err
 }
