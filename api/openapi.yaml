@@ -2811,7 +2811,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                none: {value: {error: this node does not offer accounts}}
+                none: {value: {error: this node does not offer accounts, hint: "the node's operator can turn accounts on with `mir setup --accounts`"}}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -5147,7 +5147,7 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
         - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
-        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-related`, `-layout`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
+        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
         - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
       responses:
@@ -5240,8 +5240,20 @@ paths:
                       link: {type: string}
                   candidates:
                     type: array
-                    description: The statements about similar files, with the codes that a copy can be compared with
-                    items: {type: object, required: [id], properties: {id: {type: string}, weak: {type: boolean}, detail: {type: string}}}
+                    description: The statements about similar files
+                    items: {type: object, required: [id], properties: {id: {type: string}, weak: {type: boolean}}}
+                  comparables:
+                    type: array
+                    description: The statements whose pictures the reader should compare with its copy, unless it has sent `compared`
+                    items:
+                      type: object
+                      required: [id, issuer, detail]
+                      properties:
+                        id: {type: string}
+                        issuer: {type: string}
+                        detail: {type: string, description: 'The detail code, in base64url'}
+                        keypoints: {type: string, description: 'The keypoints, in base64url'}
+                        role: {type: string, description: 'Set if the statement counts only after the comparison: `further` if the content codes are similar, and `sharing` if only keypoints have found it'}
               examples:
                 none: {value: {candidates: [], answer: {artifactHash: 2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881, state: none, search: complete, headline: Nobody has said anything about this file, sentences: [{text: Nobody has said anything about this file}], caveat: No record does not mean that the file is fake., node: 'https://node.example', link: 'https://node.example/a/2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881'}}}
     post:

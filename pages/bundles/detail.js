@@ -228,14 +228,14 @@ function parse(data) {
   if (cells.some((cell) => cell >= 3 * 81) || Math.min(sketchUnit, checkUnit) < LEAST_UNIT) return null;
   const low = new Float64Array(PER_CELL * cells.length);
   const high = new Float64Array(low.length);
-  const place2 = (i, step, steps, unit) => {
+  const place3 = (i, step, steps, unit) => {
     low[i] = (steps[step - 1] ?? -Infinity) * unit / 4;
     high[i] = (steps[step] ?? Infinity) * unit / 4;
   };
   for (const [i, cell] of cells.entries()) {
-    place2(PER_CELL * i, Math.floor(cell / 81), SKETCH_STEPS, sketchUnit);
-    place2(PER_CELL * i + 1, Math.floor(cell / 9) % 9, CHECK_STEPS, checkUnit);
-    place2(PER_CELL * i + 2, cell % 9, CHECK_STEPS, checkUnit);
+    place3(PER_CELL * i, Math.floor(cell / 81), SKETCH_STEPS, sketchUnit);
+    place3(PER_CELL * i + 1, Math.floor(cell / 9) % 9, CHECK_STEPS, checkUnit);
+    place3(PER_CELL * i + 2, cell % 9, CHECK_STEPS, checkUnit);
   }
   return { columns, rows, aspect, sketchUnit: sketchUnit / 4, low, high };
 }
@@ -250,6 +250,26 @@ function probesOf(code) {
     const inner = x > 0 && y > 0 && x < code.columns - 1 && y < code.rows - 1;
     return inner && signOf(code, PER_CELL * cell) !== 0;
   });
+}
+
+// js/detail/reveal.js
+var ROUNDS = 60;
+var SPREAD = 0.96;
+var PIXELS_PER_CELL = 6;
+function revealedBy(code) {
+  const { columns, rows } = code;
+  let means = newPlane(columns, rows);
+  for (let round = 0; round < ROUNDS; round++) {
+    means = blurred(means);
+    means.values = means.values.map((around, cell) => SPREAD * around + signOf(code, PER_CELL * cell));
+  }
+  const deviation = Math.hypot(...means.values) / Math.sqrt(columns * rows);
+  const all = { x: 0, y: 0, width: columns, height: rows };
+  const { values, width, height } = sample(means, all, PIXELS_PER_CELL * columns, PIXELS_PER_CELL * rows);
+  const picture = new ImageData(width, height);
+  picture.data.fill(255);
+  for (const [i, value] of values.entries()) picture.data.fill(128 + 56 * value / deviation, 4 * i, 4 * i + 3);
+  return picture;
 }
 
 // js/detail/align.js
@@ -508,12 +528,12 @@ function bestGuess(code, small) {
       scaled(guess.frame, width, height),
       true
     );
-    const fit = fitOf(code, alignment);
-    if (fit > goal) {
+    const fit2 = fitOf(code, alignment);
+    if (fit2 > goal) {
       best = { ...guess, frame: scaled(alignment.frame, 1 / width, 1 / height) };
-      goal = fit + CLEARLY_BETTER;
+      goal = fit2 + CLEARLY_BETTER;
     }
-    if (fit <= HOPELESS_FIT || goal >= 1) break;
+    if (fit2 <= HOPELESS_FIT || goal >= 1) break;
   }
   return best;
 }
@@ -607,27 +627,331 @@ function compare(code, picture) {
   return judge(code, { ...best, frame, pixels: best.pixels * factor });
 }
 
-// js/detail/reveal.js
-var ROUNDS = 60;
-var SPREAD = 0.96;
-var PIXELS_PER_CELL = 6;
-function revealedBy(code) {
-  const { columns, rows } = code;
-  let means = newPlane(columns, rows);
-  for (let round = 0; round < ROUNDS; round++) {
-    means = blurred(means);
-    means.values = means.values.map((around, cell) => SPREAD * around + signOf(code, PER_CELL * cell));
+// js/detail/at.js
+function compareAt(code, picture, box, mirrored) {
+  const { x, y, width, height } = scaled(box, picture.width, picture.height);
+  const across = width / (code.columns + 1);
+  const down = height / (code.rows + 1);
+  const shortest = Math.min(picture.width, picture.height);
+  const square = across < 1.5 * down && down < 1.5 * across;
+  if (across < LEAST_PIXELS || across > shortest || !square || probesOf(code).length < LEAST_DETAIL) {
+    return { outcome: "unknown", regions: [] };
   }
-  const deviation = Math.hypot(...means.values) / Math.sqrt(columns * rows);
-  const all = { x: 0, y: 0, width: columns, height: rows };
-  const { values, width, height } = sample(means, all, PIXELS_PER_CELL * columns, PIXELS_PER_CELL * rows);
-  const picture = new ImageData(width, height);
-  picture.data.fill(255);
-  for (const [i, value] of values.entries()) picture.data.fill(128 + 56 * value / deviation, 4 * i, 4 * i + 3);
-  return picture;
+  const factor = reduction(across);
+  const grey = reduced(picture, factor);
+  const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
+  const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
+  const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });
+  return judge(code, { ...best, pixels: best.pixels * factor });
 }
 
+// js/keypoint/set.js
+var WORKING_SIDE = 320;
+var MOST_ASPECT = 12;
+var LEAST_SIGNED = 12;
+var MOST_SIGNED = 48;
+var NEAR_BITS = 11;
+var HEADER_BYTES2 = 2;
+var WORD_BYTES = 8;
+var POINT_BYTES = 11;
+var newSet = (aspect) => ({
+  width: WORKING_SIDE * Math.sqrt(aspect),
+  height: WORKING_SIDE / Math.sqrt(aspect),
+  points: []
+});
+function countOnes(bits) {
+  let count = 0;
+  for (let rest = bits; rest !== 0; rest &= rest - 1) count++;
+  return count;
+}
+var distance = (a, b) => countOnes(a.high ^ b.high) + countOnes(a.low ^ b.low);
+var isNear = (a, b) => distance(a, b) <= NEAR_BITS;
+var wordOf = ({ high, low }) => BigInt(high >>> 0) << 32n | BigInt(low >>> 0);
+function encodeSet({ width, height, points }) {
+  const bytes = new Uint8Array(HEADER_BYTES2 + POINT_BYTES * points.length);
+  const view = new DataView(bytes.buffer);
+  view.setUint16(0, 32768.5 + 4096 * Math.log(width / height));
+  for (const [i, point] of points.entries()) {
+    const at = HEADER_BYTES2 + POINT_BYTES * i;
+    const place3 = [255 * point.x / width, 255 * point.y / height, 32 * Math.log2(point.size)];
+    view.setBigUint64(at, wordOf(point));
+    bytes.set(place3.map(Math.round), at + WORD_BYTES);
+  }
+  return bytes;
+}
+function parseSet(bytes) {
+  const count = (bytes.length - HEADER_BYTES2) / POINT_BYTES;
+  if (!Number.isInteger(count) || count < LEAST_SIGNED || count > MOST_SIGNED) return null;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  const aspect = Math.exp((view.getUint16(0) - 32768) / 4096);
+  if (Math.max(aspect, 1 / aspect) > MOST_ASPECT) return null;
+  const set = newSet(aspect);
+  for (let at = HEADER_BYTES2; at < bytes.length; at += POINT_BYTES) {
+    const [x, y, size] = bytes.subarray(at + WORD_BYTES);
+    const point = {
+      x: x * set.width / 255,
+      y: y * set.height / 255,
+      size: 2 ** (size / 32),
+      high: view.getInt32(at),
+      low: view.getInt32(at + 4)
+    };
+    if (set.points.some((other) => isNear(point, other))) return null;
+    set.points.push(point);
+  }
+  return set;
+}
+function encodeWords({ points }) {
+  const words = BigUint64Array.from(new Set(points.map(wordOf))).sort();
+  const view = new DataView(new ArrayBuffer(WORD_BYTES * words.length));
+  for (const [i, word] of words.entries()) view.setBigUint64(WORD_BYTES * i, word);
+  return new Uint8Array(view.buffer);
+}
+
+// js/keypoint/place.js
+var ENOUGH_AGREEING = 6;
+var SEED_PAIRS = 24;
+var SLACK = 0.012 * WORKING_SIDE;
+var SAME_PLACE = 8;
+var MOST_SCALE = 8;
+var MIRROR_BITS = 2863311530;
+function meansOf(pairs, axis) {
+  const mean = (term) => pairs.reduce((sum, pair) => sum + term(pair), 0) / pairs.length;
+  const from = mean(({ signed }) => signed[axis]);
+  const to = mean(({ asked }) => asked[axis]);
+  const covariance = mean(({ signed, asked }) => signed[axis] * asked[axis]) - from * to;
+  return { from, to, covariance, variance: mean(({ signed }) => signed[axis] ** 2) - from * from };
+}
+function fit(pairs, stretch = false) {
+  const x = meansOf(pairs, "x");
+  const y = meansOf(pairs, "y");
+  const scale = (x.covariance + y.covariance) / (x.variance + y.variance);
+  const across = stretch ? x.covariance / x.variance : scale;
+  const down = stretch ? y.covariance / y.variance : scale;
+  return { across, down, x: x.to - across * x.from, y: y.to - down * y.from, agreeing: pairs.length };
+}
+function holds({ across, down, x, y }, { signed, asked }) {
+  const scale = (across + down) / 2;
+  const size = scale * signed.size / asked.size;
+  const squaredMiss = (across * signed.x + x - asked.x) ** 2 + (down * signed.y + y - asked.y) ** 2;
+  return size > 0.8 && size < 1.25 && squaredMiss < (SLACK * scale) ** 2;
+}
+function supporters(placement, pairs) {
+  const found = [];
+  for (const pair of pairs) {
+    const beside = ({ signed }) => Math.abs(signed.x - pair.signed.x) + Math.abs(signed.y - pair.signed.y) < SAME_PLACE;
+    if (holds(placement, pair) && !found.some(beside)) found.push(pair);
+  }
+  return found;
+}
+function place2(ofSigner, ofReader) {
+  const pairs = ofSigner.flatMap((signed) => ofReader.filter((asked) => isNear(signed, asked)).map((asked) => ({ signed, asked }))).sort((a, b) => distance(a.signed, a.asked) - distance(b.signed, b.asked));
+  let best = { across: 0, down: 0, x: 0, y: 0, agreeing: 0 };
+  for (const [i, first] of pairs.slice(0, SEED_PAIRS).entries()) {
+    for (const second of pairs.slice(0, i)) {
+      const guess = fit([first, second]);
+      if (!holds(guess, first) || !holds(guess, second)) continue;
+      const agreeing = supporters(guess, pairs);
+      if (agreeing.length > Math.max(best.agreeing, 1)) best = fit(agreeing);
+    }
+  }
+  while (best.agreeing >= ENOUGH_AGREEING) {
+    const wider = supporters(fit(supporters(best, pairs), true), pairs);
+    if (wider.length <= best.agreeing) break;
+    best = fit(wider, true);
+  }
+  return best;
+}
+var mirrorPoints = ({ width, points }) => points.map((p) => ({ ...p, x: width - p.x, high: p.high ^ MIRROR_BITS, low: p.low ^ MIRROR_BITS }));
+function locate(signed, asked) {
+  const straight = place2(signed.points, asked.points);
+  const reversed = place2(signed.points, mirrorPoints(asked));
+  const mirrored = reversed.agreeing > straight.agreeing;
+  const { across, down, x, y, agreeing } = mirrored ? reversed : straight;
+  const scale = (across + down) / 2;
+  const found = agreeing >= ENOUGH_AGREEING && scale < MOST_SCALE && scale > 1 / MOST_SCALE;
+  const width = across * signed.width / asked.width;
+  const height = down * signed.height / asked.height;
+  return found ? { box: { x: x / asked.width, y: y / asked.height, width, height }, mirrored } : null;
+}
+
+// js/keypoint/compare.js
+var WHOLE_COVER = 0.9;
+var LEAST_COVER = 0.5;
+function byCover(result) {
+  const { outcome, covered = 1 } = result;
+  if (outcome === "different" || covered < LEAST_COVER) return { ...result, caveat: "shared-part" };
+  return covered < WHOLE_COVER ? { ...result, caveat: "cropped" } : result;
+}
+function compareCopy({ picture, set }, code, signed, alike) {
+  const unknown = { outcome: "unknown", regions: [] };
+  const place3 = signed && locate(signed, set);
+  const placed = place3 ? compareAt(code, picture, place3.box, place3.mirrored) : unknown;
+  if (!alike || placed.outcome === "no-difference") return byCover(placed);
+  const searched = compare(code, picture);
+  if (searched.outcome === "no-difference") return byCover(searched);
+  if (signed && !place3 && searched.outcome !== "layout") return { ...unknown, caveat: "unconfirmed" };
+  return searched.outcome !== "different" && placed.outcome === "different" ? byCover(placed) : searched;
+}
+
+// js/keypoint/detect.js
+var SMALLEST_SIDE = 20;
+var FIRST_SIGMA = 1.3;
+var LEVEL_RATIO = 1.259921;
+var PATCH_REACH = 4;
+var PATCH_SIDE = 20;
+var CROWDING_PIXELS = 30;
+var CROWDING_FACTOR = 0.75;
+var SIGNED_SIZE = 2.8;
+var MOST_ASKED = 128;
+var COSINES = Array.from(
+  { length: 8 },
+  (_, frequency) => Float64Array.from({ length: PATCH_SIDE }, (_2, i) => Math.cos(Math.PI * frequency * (i + 0.5) / PATCH_SIDE))
+);
+var sigmaOf = (level) => FIRST_SIGMA * LEVEL_RATIO ** level;
+var blurAfter = (level) => sigmaOf(level) * Math.sqrt(LEVEL_RATIO ** 2 - 1);
+function sampled(plane, step, sigma) {
+  const ASSUMED_VARIANCE = 0.15;
+  const width = Math.floor(plane.width / step);
+  const height = Math.floor(plane.height / step);
+  const part = { x: 0, y: 0, width: width * step, height: height * step };
+  return sample(plane, part, width, height, Math.sqrt(sigma * sigma + ASSUMED_VARIANCE) / step);
+}
+function subtract(a, b) {
+  const out = new Float64Array(a.length);
+  for (let i = 0; i < out.length; i++) out[i] = a[i] - b[i];
+  return out;
+}
+function newOctave(grey, step) {
+  const levels = [grey];
+  const differences = [];
+  for (let i = 0; i < 5; i++) {
+    levels.push(sampled(levels[i], 1, blurAfter(i)));
+    differences.push(subtract(levels[i].values, levels[i + 1].values));
+  }
+  return { levels, differences, width: grey.width, step };
+}
+function isExtreme({ differences, width }, level, at) {
+  const value = differences[level][at];
+  for (let i = level - 1; i <= level + 1; i++) {
+    const d = differences[i];
+    for (let row = at - width; row <= at + width; row += width) {
+      if (Math.max(value * d[row - 1], value * d[row], value * d[row + 1]) > value * value) return false;
+    }
+  }
+  return true;
+}
+function spotAt({ levels, differences, width, step }, level, at) {
+  const d = differences[level];
+  const dx = (d[at + 1] - d[at - 1]) / 2;
+  const dy = (d[at + width] - d[at - width]) / 2;
+  const xx = d[at + 1] + d[at - 1] - 2 * d[at];
+  const yy = d[at + width] + d[at - width] - 2 * d[at];
+  const xy = (d[at + width + 1] + d[at - width - 1] - d[at + width - 1] - d[at - width + 1]) / 4;
+  const determinant = xx * yy - xy * xy;
+  const squaredTrace = (xx + yy) ** 2;
+  const finer = differences[level - 1][at];
+  const coarser = differences[level + 1][at];
+  const bend = finer + coarser - 2 * d[at];
+  if (12 * determinant <= squaredTrace || bend === 0) return null;
+  const size = sigmaOf(level + (finer - coarser) / (2 * bend)) * step;
+  return {
+    x: (at % width + 0.5 - (yy * dx - xy * dy) / determinant) * step,
+    y: (Math.floor(at / width) + 0.5 - (xx * dy - xy * dx) / determinant) * step,
+    size,
+    strength: Math.sqrt(d[at] * d[at] * determinant / squaredTrace * size),
+    level: levels[level - 1],
+    step
+  };
+}
+function addSpots(spots, octave, level) {
+  const d = octave.differences[level];
+  for (let at = octave.width + 1; at < d.length - octave.width - 1; at++) {
+    const square = d[at] * d[at];
+    const standsOut = square >= 0.5 && d[at] * d[at - 1] <= square && d[at] * d[at + 1] <= square;
+    const spot = standsOut && isExtreme(octave, level, at) && spotAt(octave, level, at);
+    if (spot) spots.push(spot);
+  }
+}
+function detect(picture) {
+  const spots = [];
+  const { width, height } = picture;
+  const shorter = Math.min(width, height);
+  if (shorter < SMALLEST_SIDE || Math.max(width, height) >= MOST_ASPECT * shorter) return { set: newSet(1), spots };
+  const set = newSet(width / height);
+  const factor = Math.max(Math.floor(width / set.width), 1);
+  const scale = width / set.width / factor;
+  let grey = sampled(reduced(picture, factor), scale, Math.sqrt(Math.max((FIRST_SIGMA * scale) ** 2 - 0.25, 0.25)));
+  for (let step = 1; Math.min(grey.width, grey.height) >= SMALLEST_SIDE; step *= 2) {
+    const octave = newOctave(grey, step);
+    for (const level of [1, 2, 3]) addSpots(spots, octave, level);
+    grey = sampled(octave.levels[2], 2, blurAfter(2));
+  }
+  const isInside = ({ x, y, size }) => Math.min(x, y, set.width - x, set.height - y) > 0.8 * PATCH_REACH * size;
+  return { set, spots: spots.filter(isInside) };
+}
+function valueAt({ values, width, height }, across, along) {
+  const x = clamp(across - 0.5, 0, width - 1.001);
+  const y = clamp(along - 0.5, 0, height - 1.001);
+  const right = x - Math.floor(x);
+  const down = y - Math.floor(y);
+  const at = Math.floor(y) * width + Math.floor(x);
+  const above = values[at] * (1 - right) + values[at + 1] * right;
+  const below = values[at + width] * (1 - right) + values[at + width + 1] * right;
+  return above * (1 - down) + below * down;
+}
+function coefficient(lines, line, frequency) {
+  const cosine = COSINES[frequency];
+  let sum = 0;
+  for (let i = 0; i < PATCH_SIDE; i++) sum += lines[line * PATCH_SIDE + i] * cosine[i];
+  return sum;
+}
+function described({ x, y, size, level, step }) {
+  const offset = (i) => ((2 * i + 1) / PATCH_SIDE - 1) * PATCH_REACH * size;
+  const line = new Float64Array(PATCH_SIDE);
+  const rows = new Float64Array(8 * PATCH_SIDE);
+  for (let j = 0; j < PATCH_SIDE; j++) {
+    for (let i = 0; i < PATCH_SIDE; i++) line[i] = valueAt(level, (x + offset(i)) / step, (y + offset(j)) / step);
+    for (let k = 0; k < 8; k++) rows[k * PATCH_SIDE + j] = coefficient(line, 0, k);
+  }
+  const halves = [0, 0];
+  for (let bit = 0; bit < 64; bit++) {
+    if (coefficient(rows, bit % 8, bit >> 3) > 0) halves[bit >> 5] |= 1 << bit % 32;
+  }
+  return { x, y, size, high: halves[1], low: halves[0] };
+}
+function choose(spots, count, distinct) {
+  const chosen = [];
+  while (chosen.length < count && spots.length > 0) {
+    const best = spots.reduce((a, b) => b.strength > a.strength ? b : a);
+    spots.splice(spots.indexOf(best), 1);
+    const point = described(best);
+    if (distinct && chosen.some((other) => isNear(point, other))) continue;
+    chosen.push(point);
+    for (const spot of spots) {
+      if ((spot.x - point.x) ** 2 + (spot.y - point.y) ** 2 < CROWDING_PIXELS ** 2) spot.strength *= CROWDING_FACTOR;
+    }
+  }
+  return chosen;
+}
+function signedSet(picture) {
+  const { set, spots } = detect(picture);
+  const large = spots.filter(({ size }) => size >= SIGNED_SIZE);
+  const points = choose(large, MOST_SIGNED, true);
+  return points.length < LEAST_SIGNED ? null : { ...set, points };
+}
+function askedSet(picture) {
+  const { set, spots } = detect(picture);
+  return { ...set, points: choose(spots, MOST_ASKED, false) };
+}
+
+// js/mir/bytes.js
+var latin1 = (bytes) => Array.from(bytes, (b) => String.fromCharCode(b)).join("");
+var toBase64 = (bytes) => btoa(latin1(bytes));
+var toBase64url = (bytes) => toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+
 // js/detail.js
+var askedSets = /* @__PURE__ */ new WeakMap();
+var fromBase64url = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
 async function uncropped(file) {
   const grey = (await decoded(file)).whole;
   return grey ? { values: grey.values, width: grey.width, height: grey.height } : null;
@@ -637,19 +961,34 @@ async function detailOf(file) {
   const bytes = picture && encode(picture);
   const code = bytes && parse(bytes);
   if (!code) return null;
-  const base64 = btoa(String.fromCharCode(...bytes));
-  return { code: base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", ""), revealed: revealedBy(code) };
+  const set = signedSet(picture);
+  return { code: toBase64url(bytes), keypoints: set ? toBase64url(encodeSet(set)) : "", revealed: revealedBy(code) };
 }
-async function compareWith(file, codes) {
+async function copyOf(file) {
   const picture = await uncropped(file);
   if (!picture) throw new Error("this browser cannot read the picture");
-  return codes.map((text) => {
-    const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
-    const code = parse(Uint8Array.from(binary, (letter) => letter.charCodeAt(0)));
-    return code ? compare(code, picture) : { outcome: "unknown", regions: [] };
+  const set = askedSets.get(file) ?? askedSet(picture);
+  askedSets.set(file, set);
+  return { picture, set };
+}
+var keypointsOf = async (file) => toBase64url(encodeWords((await copyOf(file)).set));
+async function compareWith(file, pictures) {
+  const copy = await copyOf(file);
+  const settled = /* @__PURE__ */ new Set();
+  const known = /* @__PURE__ */ new Map();
+  return pictures.map(({ detail, keypoints = "", issuer, role }) => {
+    const code = parse(fromBase64url(detail));
+    const key = [detail, keypoints, role].join();
+    if (code && !known.has(key) && !(role === "further" && settled.has(issuer))) {
+      known.set(key, compareCopy(copy, code, parseSet(fromBase64url(keypoints)), role !== "sharing"));
+    }
+    const result = known.get(key) ?? { outcome: "unknown", regions: [] };
+    if (result.outcome === "no-difference" && !result.caveat) settled.add(issuer);
+    return result;
   });
 }
 export {
   compareWith,
-  detailOf
+  detailOf,
+  keypointsOf
 };

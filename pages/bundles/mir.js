@@ -658,7 +658,8 @@ var SIMILAR_BITS = 32;
 var SIMILAR_FIRST_BITS = 11;
 var KEY_FRAME_BITS = 24;
 var ENOUGH_FRAMES = 3;
-var MOST_DOUBT = 19;
+var MOST_DOUBT = 10;
+var MOST_FRAME_DOUBT = 19;
 var ENOUGH_TWISTS = 80;
 var AGREEING_BITS = 24;
 var CONFIRMING_BITS = 64;
@@ -745,7 +746,7 @@ function secondsShared(frames, timeline, seconds, published) {
 function isFootage(asked, published, seconds) {
   const frames = agreeing(asked, published);
   const long = seconds >= SHORTEST_EXCERPT || 2 * frames > published.length;
-  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_DOUBT);
+  return long && (frames >= ENOUGH_FRAMES || nearestPair(asked, published).doubt <= MOST_FRAME_DOUBT);
 }
 function gradeMatch({ code, views = [], frames = [], timeline = [], seconds = 0 }, signed) {
   const published = signed.map(parse2);

@@ -39,7 +39,8 @@ export async function prepare(file, pixels) {
   }
   // Pictures are cached by identity, and a caller may fill one object again and again.
   const source = pixels ? { data: pixels.data, width: pixels.width, height: pixels.height } : file;
-  const { code, list } = await pictureCodes(source, "ask");
+  const { code, list, keypoints } = await pictureCodes(source, "ask");
   if (!code) throw new TypeError("the picture has no content code, because it is damaged or blank");
-  return { body: { code, views: list }, codes: [code, ...list], compare: (codes) => compareWith(source, codes) };
+  const body = { code, views: list, keypoints };
+  return { body, codes: [code, ...list], compare: (pictures) => compareWith(source, pictures) };
 }

@@ -5,21 +5,22 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/internal/reading/report"
+	"mirnode/words"
 )
 
 // This file gives programs what a file's page gives people. The JavaScript library calls it.
 
 // answered is the JSON form of a file's page.
 type answered struct {
-	Answer     report.Report `json:"answer"`
-	Candidates []candidate   `json:"candidates"`
+	Answer      report.Report      `json:"answer"`
+	Candidates  []candidate        `json:"candidates"`
+	Comparables []words.Comparable `json:"comparables,omitempty"`
 }
 
-// candidate is a statement about a similar file, with what the reader needs to compare its copy.
+// candidate is a statement about a similar file.
 type candidate struct {
-	ID     string `json:"id"`
-	Weak   bool   `json:"weak,omitzero"`
-	Detail string `json:"detail,omitzero"`
+	ID   string `json:"id"`
+	Weak bool   `json:"weak,omitzero"`
 }
 
 // exactAnswer is GET /a/{id}/answer.
@@ -36,10 +37,10 @@ func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 	if !s.OfFile() {
 		return b, errNoFile
 	}
-	page := answered{Answer: report.New(s.answer, s.URL, s.Name)}
+	page := answered{Answer: report.New(s.answer, s.URL, s.Name), Comparables: s.Comparables()}
 	for i := range s.Alike {
 		like := &s.Alike[i]
-		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak, Detail: like.Detail})
+		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})
 	}
 	text, err := report.Marshal(page)
 	return append(b, text...), err
