@@ -117,7 +117,11 @@ func (e *exporter) declare(object types.Object) {
 	case *types.Var:
 		e.add("var %s %s", e.name(object), e.text(object.Type()))
 	case *types.Func:
-		e.add("func %s%s", e.name(object), e.signature(object.Type()))
+		body := ""
+		if object.Signature().TypeParams().Len() > 0 {
+			body = " { panic(0) }" // only a generic function must have one
+		}
+		e.add("func %s%s%s", e.name(object), e.signature(object.Type()), body)
 	case *types.TypeName:
 		target := types.Unalias(object.Type())
 		switch named, _ := target.(*types.Named); {

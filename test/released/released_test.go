@@ -127,6 +127,10 @@ func compare(before, after *types.Package) (breaks, added []string) {
 	return breaks, added
 }
 
+// newPackage is the one importable package that the next release adds. It cannot be a part of package
+// client, whose programs must not get its picture decoders. Each of its names still has to be listed.
+const newPackage = "reader"
+
 // unlisted describes the new packages, the additions that the list lacks, and the faults of the
 // list.
 func unlisted(before *types.Package, added []string, list string) (found []string) {
@@ -152,7 +156,7 @@ func unlisted(before *types.Package, added []string, list string) (found []strin
 	}
 	for _, name := range added {
 		switch {
-		case !released[packageOf(name)]:
+		case !released[packageOf(name)] && packageOf(name) != newPackage:
 			newPackages[packageOf(name)] = true
 		case !listed[name]:
 			found = append(found, fmt.Sprintf("%s is new: keep it internal, or list it in additions.txt", name))
