@@ -225,10 +225,10 @@ func (s *Service) changeOf(ctx context.Context, id [32]byte, arrived *protocol.C
 		return nil, nil
 	}
 	finding := position.FindingOf(a, nil)
-	if finding.Domain == "" {
-		return nil, s.checkDomainSettled(ctx, state, a.Issuer.Verification != nil)
+	if finding.Unconfirmed || finding.Domain == "" && a.Issuer.Verification == nil {
+		return nil, s.checkDomainSettled(ctx, state)
 	}
-	if finding.Unconfirmed {
+	if finding.Domain == "" {
 		return nil, nil
 	}
 	c := &changed{state: state, domain: finding.Domain}
@@ -237,9 +237,9 @@ func (s *Service) changeOf(ctx context.Context, id [32]byte, arrived *protocol.C
 }
 
 // checkDomainSettled returns errDomainPending for a new assertion whose issuer's record names a domain,
-// if this node had not verified the issuer when it read the assertion.
-func (s *Service) checkDomainSettled(ctx context.Context, state *store.AssertionState, verified bool) error {
-	if verified || s.now().Sub(state.IngestedAt).Abs() >= awaitDomain {
+// since this node may be about to find the issuer's token or key there.
+func (s *Service) checkDomainSettled(ctx context.Context, state *store.AssertionState) error {
+	if s.now().Sub(state.IngestedAt).Abs() >= awaitDomain {
 		return nil
 	}
 	issuer, err := s.knownIssuer(ctx, string(state.Issuer))
