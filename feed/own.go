@@ -154,8 +154,8 @@ func (c *change) signedChange(d *protocol.DomainChange) {
 		Type:    client.FeedDomainChanged,
 		Data:    client.FeedData{Domain: d.To, FormerDomain: d.From, Fingerprint: d.KeyFingerprint},
 		Subject: "A change of your issuer's domain was signed",
-		Text: fmt.Sprintf("The key\n%s\nhas signed a change from %s to %s.\nIf both domains vouch for this key, the new "+
-			"domain's keys can withdraw your\nearlier statements.", d.KeyFingerprint, d.From, d.To),
+		Text: fmt.Sprintf("The key\n%s\nhas signed a change from %s to %s.\nIf both domains vouch for this key, "+
+			"the new domain's keys can withdraw your\nearlier statements.", d.KeyFingerprint, d.From, d.To),
 		Advice: keyAdvice + c.f.whereKeysAre(d.IssuerID),
 	})
 }

@@ -93,13 +93,16 @@ func (c *comparison) checkMoves(d *dossier, id string) {
 	arrived := slices.ContainsFunc(d.claimed, func(record *protocol.Issuer) bool {
 		return record.ID == d.issuer.ID && holdsToken(record, d.issuer.Domain, tokens)
 	})
-	inherited := slices.ContainsFunc(c.logs, func(log *indexedLog) bool { return log.inherited && d.livesAt(log.domain) })
+	inherited := slices.ContainsFunc(c.logs, func(log *indexedLog) bool {
+		return log.inherited && d.livesAt(log.domain)
+	})
 	if arrived || !inherited && !d.keyring.HasPublished() {
 		return
 	}
 	for _, move := range d.moves {
 		if !d.keyring.Vouched(position.Signature{Key: move.KeyFingerprint, Logged: move.Time}) {
-			c.find(Finding{Verdict: Unproved, Origin: c.homeLog(id)}, "There is no sign that %s vouches for the move of %s.",
+			c.find(Finding{Verdict: Unproved, Origin: c.homeLog(id)},
+				"There is no sign that %s vouches for the move of %s.",
 				cmp.Or(d.issuer.Domain, "the issuer's domain"), move.IssuerID)
 		}
 	}

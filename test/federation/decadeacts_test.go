@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/vindex"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
@@ -114,11 +115,20 @@ func (d *decade) verifyAgain() {
 	d.desk.changeTokens(d.herald.domain, func([]string) []string { return []string{d.herald.token} })
 }
 
-// moveHome moves the newsroom to one of the nodes that never close.
+// moveHome moves the newsroom to one of the nodes that never close. Like `mir issuer migrate`, it
+// recognises the old log up to the head of its index, which has all the newsroom's statements.
 func (d *decade) moveHome() {
+	if slices.Contains(d.nodes, d.home) {
+		d.checkProofs(0)
+	}
 	d.awaitSameLogs()
 	next := (d.home + 1) % 2
-	d.herald = d.move(d.herald, d.origin(d.home), next, d.now)
+	log := d.origin(d.home)
+	proved, err := d.Client(0).LookUpProved(d.t.Context(), hashOfFile(""), client.Filter{}, log.String())
+	d.Must(err)
+	head, _, err := vindex.ReadHead([]byte(proved.Index.Logs[0].Head))
+	d.Must(err)
+	d.herald = d.moveUpTo(d.herald, log, head.Size, next, d.now)
 	d.home = next
 }
 
@@ -168,6 +178,7 @@ func (d *decade) backUp(node int) (restore func()) {
 }
 
 func theFirstHomeCloses(d *decade) {
+	d.checkProofs(0) // so that the last statement is in a signed index
 	d.awaitSameLogs()
 	d.Must(d.Stop(firstHome))
 	d.expire(d.Node(firstHome).Domain)

@@ -260,6 +260,9 @@ func TestAHomeCannotMoveStatementsToItsDomain(t *testing.T) {
 
 func TestAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
 	e := startEditor(t)
+	last := e.claims(1)[0] // the home closes before its mirror has an index with this entry
+	e.submit(0, last)
+	e.says(1, true, ".", "claim", "get", last.ID())
 	e.Must(e.Stop(0), e.Stop(1), e.SetFlags(1, "--peers-domains=node3.test", "--origin-start-alone"))
 	e.Must(cluster.UpdatePublished(e.State().Dir, func(p *cluster.Published) error {
 		delete(p.Domains, e.Node(0).Domain)

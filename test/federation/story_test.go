@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -379,11 +380,17 @@ func (s *story) moveIssuer() {
 // then publishes only the new token.
 func (w *world) move(old *publisher, log protocol.Origin, to int, now func() time.Time) *publisher {
 	w.t.Helper()
+	return w.moveUpTo(old, log, math.MaxUint64, to, now)
+}
+
+// moveUpTo moves an issuer to a node, and recognises at most size entries of the old home's log.
+func (w *world) moveUpTo(old *publisher, log protocol.Origin, size uint64, to int, now func() time.Time) *publisher {
+	w.t.Helper()
 	next := w.newPublisher(to, "Moved from "+log.Domain, old.domain, old.key)
 	logs, err := w.logs(w.t.Context(), to)
 	w.Must(err)
 	payload := (&protocol.MovePayload{
-		IssuerID: old.id, To: next.id, Domain: old.domain, Time: now(), Log: log, LogSize: logs[log.String()].Size,
+		IssuerID: old.id, To: next.id, Domain: old.domain, Time: now(), Log: log, LogSize: min(size, logs[log.String()].Size),
 	}).Encode()
 	move, err := protocol.NewMove(payload, old.key.fingerprint(), old.key.sign(payload))
 	w.declare(to, move, err)

@@ -1,6 +1,6 @@
 // Moves an issuer from another home to this one, with a key that both have.
 import { define } from "./actions.js";
-import { ask, issuer, nodeTime, Refusal, text } from "./common.js";
+import { ask, issuer, nodeTime, Refusal, request, text } from "./common.js";
 import { fromHex, toBase64, toHex } from "./keyfile.js";
 import { heldKeys, unlock } from "./keyring.js";
 
@@ -17,6 +17,23 @@ function normalised(algorithm, signature) {
   if (algorithm === "ES256" && s > P256_ORDER / 2n)
     digits = digits.slice(0, 64) + (P256_ORDER - s).toString(16).padStart(64, "0");
   return toBase64(fromHex(digits)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+const ROUTINE_ENTRY =
+  /"kind":"(?:claim|private-claim|key-observation|domain-sighting|confirmation|node|audit-root|index-root)"/g;
+
+/**
+ * Returns the size of a log's signed index if only routine entries follow, and otherwise that of the log.
+ * cmd/mir/internal/issuer/provablesize.go does the same, and explains why.
+ * @param {{origin: string, size: number}} log
+ */
+async function provableSize({ origin, size }) {
+  const { heads } = await ask("GET", `/log/index?logs=${encodeURIComponent(origin)}`);
+  const indexed = Number(heads[0]?.head?.split("\n")[2] ?? size); // the size follows the version and the origin
+  if (indexed >= size) return size;
+  const hash = toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(origin))));
+  const tail = await (await request("GET", `/mirror/${hash}/entries?start=${indexed}&end=${size}`)).text();
+  return tail.match(ROUTINE_ENTRY)?.length === size - indexed ? indexed : size;
 }
 
 /** Returns the newest log of a node, as far as this node has it. @param {string} home */
@@ -50,7 +67,7 @@ define({
       domain,
       issuerId: from,
       log: log.origin,
-      logSize: log.size,
+      logSize: await provableSize(log).catch(() => log.size),
       timestamp: nodeTime().toISOString(),
       to: issuer,
       version: 1,

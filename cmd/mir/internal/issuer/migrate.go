@@ -43,6 +43,7 @@ func newMigrateCommand() *cobra.Command {
 	}
 	AddIssuerFlags(cmd)
 	AddSigningFlags(cmd)
+	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().Lookup(cli.FlagNode).Usage = "URL of the new home node"
 	cmd.Flags().Lookup(cli.FlagAPIKeyFile).Usage = "file with the API key of the issuer at the new home"
 	cmd.Flags().StringVar(&m.move.To, "to", "", "ID of the issuer that the new home has created for you")
@@ -175,8 +176,10 @@ func (m *migration) prepare() error {
 // verifyDomain has the new home look for its TXT record, and prints the record if it is not there.
 func (m *migration) verifyDomain(path string) error {
 	v := &domainVerification{cmd: m.cmd, home: m.home, issuer: path, domain: m.move.Domain}
-	if found, _, err := v.look(); err == nil && found.Verified {
-		return nil
+	if m.wait == 0 { // otherwise the record may not exist yet
+		if found, _, err := v.look(); err == nil && found.Verified {
+			return nil
+		}
 	}
 	task, raw, err := cli.Send[client.DomainTask](m.home, http.MethodPost, path+"/domain",
 		map[string]string{"domain": m.move.Domain})
@@ -195,16 +198,28 @@ func (m *migration) verifyDomain(path string) error {
 	if err != nil {
 		return err
 	}
-	for deadline, pause := time.Now().Add(m.wait), cli.FirstPoll; time.Now().Before(deadline); {
-		if !cli.Sleep(m.cmd.Context(), min(pause, time.Until(deadline))) {
-			return cli.ErrInterrupted
-		}
+	if m.wait == 0 {
+		return notMovedYet()
+	}
+	deadline := time.Now().Add(m.wait)
+	if err := v.awaitPropagation(task, deadline); err != nil {
+		return err
+	}
+	for pause := cli.FirstPoll; ; pause = min(pause*2, cli.SlowestPoll) {
 		found, _, err := v.look()
 		if err != nil && !client.Busy(statusOf(err)) || err == nil && found.Verified {
 			return err
 		}
-		pause = min(pause*2, cli.SlowestPoll)
+		if time.Now().After(deadline) {
+			return notMovedYet()
+		}
+		if !cli.Sleep(m.cmd.Context(), min(pause, time.Until(deadline))) {
+			return cli.ErrInterrupted
+		}
 	}
+}
+
+func notMovedYet() error {
 	return cli.Rejected(cli.WithHint("the issuer has not moved yet, because the new home has not found its TXT record",
 		"Add the record, and run the same command again."))
 }
@@ -226,7 +241,9 @@ func (m *migration) chooseLog(oldHome string) error {
 		return cli.Rejected(cli.WithHint("the new home has no copy of the log of "+oldHome,
 			"Choose a home that mirrors that log, or ask its operator to fetch the log from a peer."))
 	}
-	m.move.LogSize = cmp.Or(m.move.LogSize, size)
+	if m.move.LogSize == 0 {
+		m.move.LogSize = m.provableSize(size)
+	}
 	return nil
 }
 

@@ -30,7 +30,7 @@ func (v *domainVerification) awaitPropagation(task *client.DomainTask, deadline 
 		}
 		if first {
 			cli.Note(v.cmd, "Waiting until the name servers of %s have the record. If you have already added it, "+
-				"--check tells you what is wrong.", v.domain)
+				"check its name and its value.", v.domain)
 		}
 		if !cli.Sleep(ctx, pause) {
 			break
