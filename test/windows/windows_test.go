@@ -12,7 +12,6 @@ import (
 	"io"
 	"io/fs"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -42,12 +41,13 @@ func newDesktop(t *testing.T) *desktop {
 	d := &desktop{Cluster: clustertest.Start(t, cluster.Options{Nodes: 1}), dir: prefix}
 	d.env = append(os.Environ(), "WINEPREFIX="+prefix, "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml=",
 		"LANG=C.UTF-8")
+	d.Must(d.Announce()) // so that `mir cluster publish` waits for the change
 	state := d.State()
 	for _, setting := range state.Environment() {
 		name, value := setting[0], setting[1]
 		switch name {
-		case "MIR_RESOLVERS": // the program has to find the system's
-			relayDNS(t, strings.TrimPrefix(value, "udp://"))
+		case "MIR_RESOLVERS": // Wine 10 lacks an option that Go sets on every UDP socket
+			d.env = append(d.env, name+"="+strings.Replace(value, "udp://", "tcp://", 1))
 		case "MIR_CA_FILE":
 			d.env = append(d.env, name+"=Z:"+value)
 		default:
@@ -59,35 +59,6 @@ func newDesktop(t *testing.T) *desktop {
 	d.dir = filepath.Join(prefix, "drive_c", "News desk")
 	d.Must(os.MkdirAll(filepath.Join(d.dir, "photos"), 0o700))
 	return d
-}
-
-// relayDNS makes the cluster's name server the resolver of the system that scripts/with-wine provides.
-func relayDNS(t *testing.T, server string) {
-	listener, err := net.ListenPacket("udp", "127.0.0.1:53")
-	if err != nil {
-		t.Fatal(err)
-	}
-	upstream, err := net.Dial("udp", server)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		listener.Close()
-		upstream.Close()
-	})
-	go func() {
-		message := make([]byte, 4096)
-		for {
-			n, client, err := listener.ReadFrom(message)
-			if err != nil {
-				return
-			}
-			upstream.Write(message[:n])
-			if n, err := upstream.Read(message); err == nil {
-				listener.WriteTo(message[:n], client)
-			}
-		}
-	}()
 }
 
 func (d *desktop) command(t *testing.T, program string, args ...string) *exec.Cmd {
@@ -186,29 +157,45 @@ func (d *desktop) signClaim(t *testing.T) {
 	d.mir(t, "claim verify claim.json")
 	d.write(t, "answer.json", d.mir(t, "claim submit --json claim.json"))
 	d.mir(t, "receipt verify answer.json --claim claim.json")
+
+	// The system's resolver gives no answer here, but the error shows that the program has found it.
+	verify := d.command(t, "wine", *exe, "claim", "verify", "claim.json")
+	verify.Env = append(verify.Environ(), "MIR_RESOLVERS=")
+	if out, _ := verify.CombinedOutput(); !bytes.Contains(out, []byte("shop.test: udp://127.0.0.1:53")) {
+		t.Errorf("without a configured resolver, mir claim verify printed:\n%s\nwant it to ask the system's", out)
+	}
 }
 
 // typePassphrase uses script(1), whose terminal Wine turns into a console.
 func (d *desktop) typePassphrase(t *testing.T) {
 	const passphrase = "grüne Fähre im Hafen"
 	must := d.In(t).Must
-	console := d.command(t, "script", "-qec", "wine '"+*exe+"' key new --out locked.pem --passphrase", os.DevNull)
+	d.mir(t, "key new --out locked.pem")
+	console := d.command(t, "script", "-qec", "tty >tty.txt; wine '"+*exe+"' key passphrase locked.pem", os.DevNull)
 	keyboard, err := console.StdinPipe()
 	must(err)
 	output, err := console.StdoutPipe()
 	must(err, console.Start())
-	screen := bufio.NewReader(io.TeeReader(output, t.Output()))
+	var transcript strings.Builder
+	screen := bufio.NewReader(io.TeeReader(output, &transcript))
 	for _, prompt := range []string{"New", "Repeat"} {
 		for shown := ""; !strings.Contains(shown, prompt); {
 			if shown, err = screen.ReadString(':'); err != nil {
-				t.Fatalf("mir key new ended with %v, want a prompt that begins with %q", console.Wait(), prompt)
+				t.Fatalf("mir key passphrase ended with %v, want the prompt %q in %q", console.Wait(), prompt, &transcript)
 			}
 		}
+		d.In(t).Await("Wine has taken over the terminal", func(context.Context) error {
+			return d.command(t, "sh", "-c", `stty -F "$(cat tty.txt)" | grep -e -icanon`).Run()
+		})
 		_, err := io.WriteString(keyboard, passphrase+"\r")
 		must(err)
 	}
 	_, err = io.Copy(io.Discard, screen)
 	must(err, console.Wait())
+	if strings.Contains(transcript.String(), "Hafen") {
+		t.Errorf("the console showed %q, want it to hide the passphrase", &transcript)
+	}
+	d.run(t, "grep", "ENCRYPTED", "locked.pem")
 	d.write(t, "passphrase.txt", passphrase+"\r\n")
 	d.mir(t, "key passphrase locked.pem --remove --passphrase-file passphrase.txt")
 }
