@@ -46,33 +46,37 @@ func TestAccountsPage(t *testing.T) {
 	}
 	page, dir := string(data), t.TempDir()
 	blocks := regexp.MustCompile("(?s)```(?:sh|yaml)\n(.*?)```").FindAllStringSubmatch(page, -1)
-	if len(blocks) != 3 {
+	if len(blocks) != 5 {
 		t.Fatalf("the page has %d blocks of settings and commands: mend this test", len(blocks))
 	}
+	accounts, manage := blocks[0][1], blocks[1][1]
+	withMail, testMail := blocks[2][1], blocks[3][1]
 	here := strings.NewReplacer("/var/lib/mirnode-keys", dir, "/var/lib/mirnode", filepath.Join(dir, "data"))
-	settings := regexp.MustCompile(`(?m)^  (smtp|from).*\n`).ReplaceAllString(here.Replace(blocks[0][1]), "") + `  mail_dir: mail
+	settings := accounts + `  key_file: accounts
+  mail_dir: mail
 listen: 127.0.0.1:0
 operator_listen: unix:operator
 data_dir: data
 ready_file: ready.json
 `
-	whole := "domain: node.example\nnetwork: production\ndata_dir: production\n" + strings.ReplaceAll(here.Replace(blocks[0][1]), "/etc/mirnode", dir)
+	whole := "domain: node.example\nnetwork: production\ndata_dir: production\n" + strings.ReplaceAll(withMail, "/etc/mirnode", dir)
 	for name, text := range map[string]string{"node.yaml": settings, "whole.yaml": whole, "smtp-password": "secret\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	steps := here.Replace(blocks[2][1]) + `systemctl restart mirnode
+	steps := here.Replace(blocks[4][1]) + `systemctl restart mirnode
 test $(wc -l < accounts) = 1
 grep -c "sealed under the new master key" node.log
 mir admin account list
+mir admin account invite cleo@example.org --link
 mv accounts lost
 systemctl restart mirnode
 curl -sS "$SITE/login"
 mv lost accounts
 systemctl restart mirnode
 `
-	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", atHome+invited+blocks[1][1]+invited+steps+"signs_up anna@example.org\n")
+	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", atHome+invited+testMail+manage+invited+steps+"signs_up anna@example.org\n")
 	shell.Dir = dir
 	shell.Env = append(asUser(t, dir), "MIR_OPERATOR=unix:operator")
 	out, err := shell.CombinedOutput()
@@ -83,7 +87,8 @@ systemctl restart mirnode
 	for _, want := range []string{
 		`"email":"anna@example.org"`, "sent a test email to you@example.org",
 		"acc_", "invited: ben@example.org", "logged out everywhere: anna@example.org", "deleted: anna@example.org",
-		"anna@example.org", "1\n", "  anna@example.org  ", "nobody can log in at this node right now", `"email":"anna@example.org"`,
+		"anna@example.org", "1\n", "  anna@example.org  ", "https://node.example/auth/link?invitation=",
+		"nobody can log in at this node right now", `"email":"anna@example.org"`,
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
