@@ -105,7 +105,7 @@ func (c *comparison) compareEnd(f Finding, shown, proved *client.Assertion) {
 // compareKey requires that the answer warns of a revoked or stolen key, and of an assertion that an
 // old home logged after the issuer had left.
 func (c *comparison) compareKey(f Finding, s *statement, shown *client.Assertion) {
-	revoked, stolen := s.by.ended(s.KeyFingerprint)
+	revoked, stolen := s.by.seenFrom(s.Payload.IssuerID).ended(s.KeyFingerprint)
 	silent := !revoked.IsZero() && shown.KeyRevokedAt.IsZero() || !stolen.IsZero() && shown.KeyCompromisedAt.IsZero()
 	switch {
 	case s.afterMove && !shown.Issuer.AfterMove:

@@ -107,3 +107,12 @@ func (c *comparison) checkMoves(d *dossier, id string) {
 		}
 	}
 }
+
+// seenFrom returns the dossier in which an ID's own record comes right after the present one. Nodes apply
+// a former home's revocations of keys only to the ID at that home, so an answer need not show any others.
+func (d *dossier) seenFrom(id string) *dossier {
+	own := slices.DeleteFunc(slices.Clone(d.records), func(record *protocol.Issuer) bool { return record.ID != id })
+	view := *d
+	view.records = slices.Concat(d.records[:1], own, d.records[1:])
+	return &view
+}

@@ -172,6 +172,20 @@ var handovers = []answerCase{
 		s.leaveClosedHome()
 		s.proofOf(oldHome).Checks = nil
 	}, proof.Unproved, "1 unproved"},
+	{"a key that was revoked between two moves", func(s *scene) {
+		draft := issuerAt(newHome, "desk", "spare").Draft()
+		draft.Keys[0].RevokedAt = noon
+		between := must(draft.Sign(keyOf(newHome)))
+		s.log(newHome, between, s.moveTo(between, "desk"))
+		present := issuerAt(liar, "spare")
+		onward := protocol.MovePayload{
+			IssuerID: between.ID, To: present.ID, Domain: herald, LogSize: 2, Time: noon,
+			Log: protocol.Origin{Domain: newHome, Network: protocol.Development, Epoch: 1},
+		}
+		s.log(liar, present, must(protocol.NewMove(signed("spare", onward.Encode()))))
+		s.askDomain(present)
+		s.dated = true
+	}, proof.Complete, "herald.test false false"},
 	{"an invented former home of a domain", func(s *scene) {
 		s.inventFormerHome()
 		s.askDomain(s.issuer)

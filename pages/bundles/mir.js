@@ -1100,9 +1100,13 @@ var Dossier = class _Dossier {
   #listed(fingerprint) {
     return this.records.map((record) => keyIn(record, fingerprint)).find(Boolean);
   }
-  /** ended returns when a key was revoked, and since when others may have had it; Infinity is never. @param {string} fingerprint */
-  ended(fingerprint) {
-    const key = this.#listed(fingerprint);
+  /**
+   * ended returns when a key was revoked, and since when others may have had it; Infinity is never.
+   * @param {string} fingerprint @param {string} [seenFrom] an ID whose record comes before those of other former homes
+   */
+  ended(fingerprint, seenFrom) {
+    const first = this.records.filter(({ id }, i) => i === 0 || id === seenFrom);
+    const key = [...first, ...this.records].map((record) => keyIn(record, fingerprint)).find(Boolean);
     const own = this.#keyRevocations.filter((payload) => payload.fingerprint === fingerprint);
     return {
       revoked: Math.min(end(key?.revokedAt), ...own.map(({ timestamp: timestamp2 }) => end(timestamp2))),
@@ -2168,9 +2172,9 @@ function compareEnd(c, { id, at: { origin } }, shown, withdrawn) {
     c.find({ verdict: "incomplete", origin }, `The answer shows ${id} as active, but its issuer has revoked it.`);
   }
 }
-function compareKey(c, { id, key, by, at, afterMove }, shown) {
+function compareKey(c, { id, key, by, at, afterMove, payload }, shown) {
   const find2 = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
-  const { revoked, compromised } = by.ended(key);
+  const { revoked, compromised } = by.ended(key, payload.issuerId);
   const silent = revoked < Infinity && !shown.keyRevokedAt || compromised < Infinity && !shown.keyCompromisedAt;
   if (afterMove && !shown.issuer?.afterMove) find2(`${id} was logged after its issuer had left that home`);
   if (!afterMove && !shown.revoked && silent) find2(`the key which signed ${id} has been revoked or stolen`);

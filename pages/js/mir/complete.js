@@ -153,10 +153,10 @@ function compareEnd(c, { id, at: { origin } }, shown, withdrawn) {
  * old home logged after the issuer had left.
  * @param {Comparison} c @param {Statement} s @param {any} shown
  */
-function compareKey(c, { id, key, by, at, afterMove }, shown) {
+function compareKey(c, { id, key, by, at, afterMove, payload }, shown) {
   /** @param {string} what */
   const find = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
-  const { revoked, compromised } = by.ended(key);
+  const { revoked, compromised } = by.ended(key, payload.issuerId);
   const silent = (revoked < Infinity && !shown.keyRevokedAt) || (compromised < Infinity && !shown.keyCompromisedAt);
   if (afterMove && !shown.issuer?.afterMove) find(`${id} was logged after its issuer had left that home`);
   if (!afterMove && !shown.revoked && silent) find(`the key which signed ${id} has been revoked or stolen`);

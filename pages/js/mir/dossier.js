@@ -153,9 +153,13 @@ export class Dossier {
     return this.records.map((record) => keyIn(record, fingerprint)).find(Boolean);
   }
 
-  /** ended returns when a key was revoked, and since when others may have had it; Infinity is never. @param {string} fingerprint */
-  ended(fingerprint) {
-    const key = this.#listed(fingerprint);
+  /**
+   * ended returns when a key was revoked, and since when others may have had it; Infinity is never.
+   * @param {string} fingerprint @param {string} [seenFrom] an ID whose record comes before those of other former homes
+   */
+  ended(fingerprint, seenFrom) {
+    const first = this.records.filter(({ id }, i) => i === 0 || id === seenFrom);
+    const key = [...first, ...this.records].map((record) => keyIn(record, fingerprint)).find(Boolean);
     const own = this.#keyRevocations.filter((payload) => payload.fingerprint === fingerprint);
     return {
       revoked: Math.min(end(key?.revokedAt), ...own.map(({ timestamp }) => end(timestamp))),

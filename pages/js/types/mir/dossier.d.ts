@@ -71,8 +71,11 @@ export declare class Dossier {
     has(id: string): boolean;
     /** signed reports whether one of the issuer's keys has signed a record's payload. @param {string} id @param {any} record */
     signed(id: string, record: any): Promise<boolean>;
-    /** ended returns when a key was revoked, and since when others may have had it; Infinity is never. @param {string} fingerprint */
-    ended(fingerprint: string): {
+    /**
+     * ended returns when a key was revoked, and since when others may have had it; Infinity is never.
+     * @param {string} fingerprint @param {string} [seenFrom] an ID whose record comes before those of other former homes
+     */
+    ended(fingerprint: string, seenFrom?: string): {
         revoked: number;
         compromised: number;
     };
