@@ -215,7 +215,7 @@ func timeCoding(ctx context.Context, files []string) (time.Duration, error) {
 			return err
 		}
 		_ = sha256.Sum256(content)
-		_, _, _, err = scan.All(ctx, files[i], "image/jpeg")
+		_, _, _, err = scan.NewFile(files[i], "image/jpeg").All(ctx)
 		return err
 	})
 	return time.Since(began), err

@@ -19,7 +19,6 @@ import (
 
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
-	"mirnode/iscc/media"
 )
 
 // Options change what Measure does.
@@ -47,6 +46,8 @@ type Options struct {
 	Pairs string
 	// Distinct says that those pictures all differ. Each is looked up as it is, to count wrong matches.
 	Distinct bool
+	// Speed measures how long each picture takes to sign and to look up, instead of counting matches.
+	Speed bool
 }
 
 // sample is an original with the codes that its signer publishes, or a copy with the codes that its
@@ -69,6 +70,9 @@ type source struct {
 // Measure writes the table for the files *.jpg and *.mp4 below dir. Originals of both halves can be
 // matched wrongly, but only those of the selected half are copied.
 func Measure(ctx context.Context, out io.Writer, dir string, options Options) error {
+	if options.Speed {
+		return measureSpeed(ctx, out, dir)
+	}
 	if options.Pairs != "" || options.Distinct {
 		return measureReal(ctx, out, dir, options)
 	}
@@ -156,7 +160,7 @@ func readAll(
 	for i, s := range sources {
 		group.Go(func() (err error) {
 			originals[i] = sample{source: s.path, path: s.path}
-			if err := originals[i].read(ctx, scan.Publish); err != nil || !s.measured {
+			if err := originals[i].read(ctx, (*scan.File).Publish); err != nil || !s.measured {
 				return err
 			}
 			name := filepath.Base(s.path)
@@ -166,7 +170,7 @@ func readAll(
 			}
 			for j := range made[i] {
 				made[i][j].source = s.path
-				if err := made[i][j].read(ctx, scan.Ask); err != nil {
+				if err := made[i][j].read(ctx, (*scan.File).Ask); err != nil {
 					return err
 				}
 			}
@@ -177,17 +181,18 @@ func readAll(
 	return originals, slices.Concat(made...), err
 }
 
-func (s *sample) read(ctx context.Context, further func(context.Context, string, string) (scan.Codes, error)) error {
+func (s *sample) read(ctx context.Context, further func(*scan.File, context.Context) (scan.Codes, error)) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	mediaType, err := mimetype.DetectFile(s.path)
-	if err == nil {
-		s.further, err = further(ctx, s.path, mediaType.String())
-	}
 	if err != nil {
+		return err
+	}
+	file := scan.NewFile(s.path, mediaType.String())
+	if s.further, err = further(file, ctx); err != nil {
 		return fmt.Errorf("%s: %w", s.path, err)
 	}
-	s.own, _ = media.Code(ctx, s.path, mediaType.String()) // a readable file only lacks one if it is blank
+	s.own, _ = file.Code(ctx) // a readable file only lacks one if it is blank
 	return nil
 }

@@ -75,7 +75,7 @@ func TestChromiumSeesTheFramesThatFFmpegSees(t *testing.T) {
 	if said, err := turn.CombinedOutput(); err != nil {
 		t.Fatalf("ffmpeg: %v: %s", err, said)
 	}
-	want, err := scan.Ask(t.Context(), video.path, "video/mp4")
+	want, err := scan.NewFile(video.path, "video/mp4").Ask(t.Context())
 	if err != nil || len(want.List) < 8 {
 		t.Fatalf("the command line has %d frames: %v", len(want.List), err)
 	}

@@ -25,6 +25,7 @@ func TestRealPicturesAreCountedWithAndWithoutDetailCodes(t *testing.T) {
 		{Pairs: filepath.Join(dir, "pairs.txt")}: {
 			"| all | with | 2 | 1 | 1 | 0 | 0 | 0 | 1 |", "| crop | without | 1 | 0 |", "other.jpg does not lead to photo.jpg",
 		},
+		{Speed: true}:    {"| photo.jpg | 0.1 | ", "broken.jpg: its format is not JPEG"},
 		{Distinct: true}: {"| wrong | with | 2 | 2 | 2 | 0 | 0 | 1 | 1 |", "Each of 3 pictures", "broken.jpg"},
 	} {
 		var table strings.Builder

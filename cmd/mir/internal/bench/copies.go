@@ -27,6 +27,7 @@ func newCopiesCommand() *cobra.Command {
 	flags.StringVar(&options.Cache, "cache", "", "keep the codes of those two folders in this file for the next run")
 	flags.StringVar(&options.Pairs, "pairs", "", "look up the real copies that this file lists as SIGNED COPY KIND instead")
 	flags.BoolVar(&options.Distinct, "distinct", false, "look up each picture as it is instead, and count wrong matches")
-	cmd.MarkFlagsMutuallyExclusive("pairs", "distinct")
+	flags.BoolVar(&options.Speed, "speed", false, "measure how long each picture takes to sign and to look up instead")
+	cmd.MarkFlagsMutuallyExclusive("pairs", "distinct", "speed")
 	return cmd
 }

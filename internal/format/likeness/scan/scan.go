@@ -2,11 +2,7 @@
 // never use this package.
 package scan
 
-import (
-	"context"
-
-	"mirnode/iscc"
-)
+import "mirnode/iscc"
 
 // Codes are the further codes of one file. The file's own code is made by [File.Code].
 type Codes struct {
@@ -27,24 +23,4 @@ func (c Codes) Query(own iscc.Code) *iscc.Query {
 		return &iscc.Query{Whole: own, Frames: c.List, Timeline: c.Timeline, Seconds: c.Seconds}
 	}
 	return &iscc.Query{Whole: own, Views: c.List}
-}
-
-// Publish is [File.Publish] for a file of which nothing else is needed.
-func Publish(ctx context.Context, path, mediaType string) (Codes, error) {
-	return NewFile(path, mediaType).Publish(ctx)
-}
-
-// Ask is [File.Ask] for a file of which nothing else is needed.
-func Ask(ctx context.Context, path, mediaType string) (Codes, error) {
-	return NewFile(path, mediaType).Ask(ctx)
-}
-
-// Detail is [File.Detail] for a file of which nothing else is needed.
-func Detail(ctx context.Context, path, mediaType string) ([]byte, error) {
-	return NewFile(path, mediaType).Detail(ctx)
-}
-
-// All is [File.All] for a file of which nothing else is needed.
-func All(ctx context.Context, path, mediaType string) (own iscc.Code, published, asked Codes, err error) {
-	return NewFile(path, mediaType).All(ctx)
 }
