@@ -919,17 +919,26 @@ function described({ x, y, size, level, step }) {
   }
   return { x, y, size, high: halves[1], low: halves[0] };
 }
+function strongestOf(spots) {
+  let best = 0;
+  for (let i = 1; i < spots.length; i++) if (spots[i].strength > spots[best].strength) best = i;
+  return best;
+}
+function weakenAround(spots, x, y) {
+  for (let i = 0; i < spots.length; i++) {
+    const across = spots[i].x - x;
+    const down = spots[i].y - y;
+    if (across * across + down * down < CROWDING_PIXELS * CROWDING_PIXELS) spots[i].strength *= CROWDING_FACTOR;
+  }
+}
 function choose(spots, count, distinct) {
   const chosen = [];
   while (chosen.length < count && spots.length > 0) {
-    const best = spots.reduce((a, b) => b.strength > a.strength ? b : a);
-    spots.splice(spots.indexOf(best), 1);
+    const [best] = spots.splice(strongestOf(spots), 1);
     const point = described(best);
     if (distinct && chosen.some((other) => isNear(point, other))) continue;
     chosen.push(point);
-    for (const spot of spots) {
-      if ((spot.x - point.x) ** 2 + (spot.y - point.y) ** 2 < CROWDING_PIXELS ** 2) spot.strength *= CROWDING_FACTOR;
-    }
+    weakenAround(spots, point.x, point.y);
   }
   return chosen;
 }

@@ -22,7 +22,7 @@ function marked(picture, { frame, regions }) {
   const [width, height] = [Math.ceil(picture.width * scale), Math.ceil(picture.height * scale)];
   Object.assign(canvas, { width, height, ariaHidden: "true" }); // the caption says the same
   const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
-  Object.assign(pen, { fillStyle: "#fff", imageSmoothingQuality: "high" });
+  pen.fillStyle = "#fff";
   pen.fillRect(0, 0, width, height);
   pen.drawImage(picture, 0, 0, width, height);
   /** A white edge keeps the line visible on any ground. @param {Box} box @param {string} colour @param {number} line @param {number[]} dashes */

@@ -15,17 +15,19 @@ import { uprightPicture } from "./upright.js";
  */
 
 const MAX_PIXELS = 128_000_000;
+/** The largest canvas on an iPhone. */
+const MAX_CANVAS_PIXELS = 4096 * 4096;
 const STRIP = 128;
 /** How many pixels a reduced picture keeps on its shorter side. */
 const LEAST_SIDE = 640;
 /** The most pixels on a preview's longer side. */
 const PREVIEW_SIDE = 900;
 
-/** A PNG of coloured blocks that ends in the middle of its second strip, and the code that `mir code` gives it. */
+/** A PNG of coloured blocks, and its code at half the size, at which it ends in the middle of the second strip. */
 const KNOWN_PICTURE =
-  "iVBORw0KGgoAAAANSUhEUgAAACAAAADMAgMAAABvkkmeAAAADFBMVEUUFFrIHh4ovkb65qBL9xJMAAAAV0lEQVR42s3U0Q0AIAxCQZZkyS6J" +
-  "4BRPY7xP0lZlX6SceEhiG4fGs64bhy2fcJB7ZX2Foaf5zjh0/G8VxGGM/9TB0La2fjws3J4ADg1XLyoM+2jb19DwALBJVIExsuxHAAAAAElF" +
-  "TkSuQmCC";
+  "iVBORw0KGgoAAAANSUhEUgAAAEAAAAGYAgMAAACPHQy7AAAADFBMVEUUFFrIHh4ovkb65qBL9xJMAAAAiklEQVR42u3YQRLAIAhDUS7pJbkk" +
+  "BaLdZ/+ZaatvnUFsnK7MquiqygwAsKG2zhYAeKAw9SI6TvMAgAmvpjltZwIAAyZO2syhtgEDAAP0UZwy91gDAANmMVs1pI4UAFgwfWk2E6t/" +
+  "UgIAAzRc63IPAC68a1ncqRoAPFCQxDdjAGDA+8Go463fAODAB6CMUhBLpN5PAAAAAElFTkSuQmCC";
 const KNOWN_CODE = "ISCC:EED67DMEH2GSNAD53YMAQ7A2JQANVDOEH2GSNEL5NQMQS7I3JUA7XWI";
 /** Some browsers add faint noise to a canvas, which may change so many letters of a code. */
 const HARMLESS_LETTERS = 8;
@@ -135,19 +137,42 @@ function greysOf(picture) {
   return { whole, cropped: grey.width === width && grey.height === height ? whole : reduce(grey) };
 }
 
-/** @param {ImageBitmap} picture */
-function previewOf(picture) {
-  const scale = Math.min(PREVIEW_SIDE / Math.max(picture.width, picture.height), 1);
-  const canvas = new OffscreenCanvas(Math.ceil(picture.width * scale), Math.ceil(picture.height * scale));
-  const context = /** @type {OffscreenCanvasRenderingContext2D} */ (canvas.getContext("2d"));
-  context.imageSmoothingQuality = "medium";
-  context.drawImage(picture, 0, 0, canvas.width, canvas.height);
+/**
+ * Returns a picture at another scale, with its sides rounded down. At exactly a half, every browser gives
+ * the mean of four pixels.
+ * @param {ImageBitmap} picture @param {number} scale
+ */
+function scaled(picture, scale) {
+  const [width, height] = [picture.width * scale, picture.height * scale];
+  const canvas = new OffscreenCanvas(Math.max(Math.floor(width), 1), Math.max(Math.floor(height), 1));
+  const context = /** @type {OffscreenCanvasRenderingContext2D} */ (
+    canvas.getContext("2d", { willReadFrequently: true })
+  );
+  context.imageSmoothingQuality = scale < 0.5 ? "medium" : "low";
+  context.drawImage(picture, 0, 0, width, height);
   return canvas.transferToImageBitmap();
+}
+
+/**
+ * Has the browser halve a large picture until it is small, which is much faster than reading every pixel.
+ * The result may be the picture itself, which stays open.
+ * @param {ImageBitmap} picture
+ */
+function halved(picture) {
+  if (picture.width * picture.height > 4 * MAX_CANVAS_PIXELS) return picture;
+  let small = picture;
+  while (Math.min(small.width, small.height) >= 2 * LEAST_SIDE) {
+    const larger = small;
+    small = scaled(larger, 0.5);
+    if (larger !== picture) larger.close();
+  }
+  return small;
 }
 
 async function checkKnownPicture() {
   const bytes = Uint8Array.from(atob(KNOWN_PICTURE), (letter) => letter.charCodeAt(0));
-  const { cropped } = greysOf(await uprightPicture(new Blob([bytes], { type: "image/png" })));
+  const picture = await uprightPicture(new Blob([bytes], { type: "image/png" }));
+  const { cropped } = greysOf(scaled(picture, 0.5));
   const code = cropped ? ofPixels(normalised(cropped)) : "";
   return [...KNOWN_CODE].filter((letter, i) => letter !== code[i]).length <= HARMLESS_LETTERS;
 }
@@ -169,11 +194,18 @@ async function decode(file) {
   if ("data" in file) return file.data.length === 4 * file.width * file.height ? greysOf(file) : {};
   if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return {}; // it would be read into memory
   const picture = await uprightPicture(file);
+  let small = picture;
   try {
     if (picture.width * picture.height > MAX_PIXELS) return {};
-    const greys = (await drawsCorrectly()) ? greysOf(picture) : {};
-    return { ...greys, preview: previewOf(picture) };
+    small = halved(picture);
+    const preview = scaled(small, Math.min(PREVIEW_SIDE / Math.max(small.width, small.height), 1));
+    if (!(await drawsCorrectly())) return { preview };
+    const greys = greysOf(small);
+    // Only the full picture shows exactly where a border ends.
+    const needsEveryPixel = small !== picture && greys.cropped !== greys.whole;
+    return { ...(needsEveryPixel ? greysOf(picture) : greys), preview };
   } finally {
+    small.close();
     picture.close();
   }
 }

@@ -19,21 +19,24 @@ export function times(length, make) {
 /** The divisors of each step of the transform, by the number of its values. */
 const DIVISORS = times(SIDE + 1, (n) => times(n >> 1, (i) => 2 * Math.cos(((i + 0.5) * Math.PI) / n)));
 
-/** The DCT-II by Lee's method. @param {number[]} v @returns {number[]} */
-function transform(v) {
-  const n = v.length;
-  if (n === 1) return v;
-  const even = [];
-  const odd = [];
-  for (let i = 0; i < n / 2; i++) {
-    even.push(v[i] + v[n - 1 - i]);
-    odd.push((v[i] - v[n - 1 - i]) / DIVISORS[n][i]);
+/**
+ * The DCT-II by Lee's method, of n values from a first one on. It overwrites them, and the same part of spare.
+ * @param {Float64Array} v @param {Float64Array} spare @param {number} first @param {number} n
+ */
+function transform(v, spare, first, n) {
+  if (n === 1) return;
+  const half = n >> 1;
+  const odds = first + half;
+  for (let i = 0; i < half; i++) {
+    spare[first + i] = v[first + i] + v[first + n - 1 - i];
+    spare[odds + i] = (v[first + i] - v[first + n - 1 - i]) / DIVISORS[n][i];
   }
-  const evens = transform(even);
-  const odds = transform(odd);
-  const result = [];
-  for (let i = 0; i < n / 2; i++) result.push(evens[i], odds[i] + (odds[i + 1] ?? 0));
-  return result;
+  transform(spare, v, first, half);
+  transform(spare, v, odds, half);
+  for (let i = 0; i < half; i++) {
+    v[first + 2 * i] = spare[first + i];
+    v[first + 2 * i + 1] = spare[odds + i] + (i + 1 < half ? spare[odds + i + 1] : 0);
+  }
 }
 
 /**
@@ -41,13 +44,21 @@ function transform(v) {
  * @param {ArrayLike<number>} grey
  */
 export function bitsOf(grey) {
-  const rows = times(SIDE, (y) => transform(times(SIDE, (x) => grey[y * SIDE + x])));
-  const columns = times(9, (x) => transform(rows.map((row) => row[x])));
-  const bits = times(4, (n) => {
-    const block = times(64, (i) => columns[(n % 2) + (i % 8)][(n >> 1) + (i >> 3)]);
-    const sorted = block.toSorted((a, b) => a - b);
-    return block.map((value) => Number(value > (sorted[31] + sorted[32]) / 2));
-  }).flat();
+  const rows = new Float64Array(grey);
+  const spare = new Float64Array(SIDE * SIDE);
+  for (let y = 0; y < SIDE; y++) transform(rows, spare, y * SIDE, SIDE);
+  const columns = new Float64Array(9 * SIDE);
+  for (let x = 0; x < 9; x++) {
+    for (let y = 0; y < SIDE; y++) columns[x * SIDE + y] = rows[y * SIDE + x];
+    transform(columns, spare, x * SIDE, SIDE);
+  }
+  const bits = [];
+  const block = new Float64Array(64);
+  for (let n = 0; n < 4; n++) {
+    for (let i = 0; i < 64; i++) block[i] = columns[((n % 2) + (i % 8)) * SIDE + (n >> 1) + (i >> 3)];
+    const sorted = block.toSorted();
+    for (const value of block) bits.push(Number(value > (sorted[31] + sorted[32]) / 2));
+  }
   return bits.filter(Boolean).length < 64 ? [] : bits;
 }
 

@@ -83,12 +83,20 @@ const windows = (grey, cuts) =>
 /** @param {Uint8ClampedArray} pixels */
 const mirrored = (pixels) => pixels.map((_, i) => pixels[i - (i % SIDE) + SIDE - 1 - (i % SIDE)]);
 
+/**
+ * Counts the pixels of a row or a column. Browsers optimise such a small function sooner than a nested loop.
+ * @param {Uint32Array} counts @param {Uint8ClampedArray} values
+ * @param {number} first @param {number} length @param {number} step
+ */
+function countLine(counts, values, first, length, step) {
+  for (let i = 0, at = first; i < length; i++, at += step) counts[values[at]]++;
+}
+
 /** Counts pixels by their grey value, into counts. @param {Grey} grey */
 function histogram({ values, width, height, first, down }, counts = new Uint32Array(256)) {
   counts.fill(0);
-  for (let y = 0; y < height; y++) {
-    for (let x = 0; x < width; x++) counts[values[first + y * down + x]]++;
-  }
+  if (width === 1) countLine(counts, values, first, height, down);
+  else for (let y = 0; y < height; y++) countLine(counts, values, first + y * down, width, 1);
   return counts;
 }
 

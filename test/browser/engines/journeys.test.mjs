@@ -83,7 +83,7 @@ async function read(browser, name) {
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
 }
 
-/** Returns the outcomes of the comparisons that `mir lookup` makes. @param {string} path */
+/** Returns the best match, with the outcomes of the comparisons that `mir lookup` makes. @param {string} path */
 function outcomesOf(path) {
   let printed;
   try {
@@ -92,7 +92,7 @@ function outcomesOf(path) {
     printed = error.stdout; // the exit code counts only exact matches
   }
   const { similar, compared = [] } = JSON.parse(printed);
-  return { distance: similar[0]?.distance, outcomes: compared.map(({ outcome }) => outcome) };
+  return { ...similar[0], outcomes: compared.map(({ outcome }) => outcome) };
 }
 
 /** @param {Driver} browser @param {string} name */
@@ -114,8 +114,9 @@ async function sign(browser, name) {
   await press(browser, "[data-do=sign] > button.main");
   assert.match(await shown(browser, "#signed li"), /The detail code is published too/);
 
-  const { distance, outcomes } = outcomesOf(copy);
+  const { distance, keypoints, outcomes } = outcomesOf(copy);
   assert(distance <= 8, `the copy's code is ${distance} bits from the published one, want at most 8`);
+  assert(keypoints, "the denial has no keypoints");
   assert.deepEqual(outcomes, ["no-difference"]);
   assert.deepEqual(outcomesOf(changed).outcomes, ["different"]);
 }
