@@ -111,6 +111,14 @@ function blurred(plane) {
   for (let y = 0; y < plane.height; y++) blurRow(out.values, plane, y);
   return out;
 }
+function thinned(picture, factor) {
+  const SIGMA = 0.5;
+  const plane = reduced(picture, 1);
+  if (factor === 1) return plane;
+  const width = Math.floor(plane.width / factor);
+  const height = Math.floor(plane.height / factor);
+  return sample(plane, { x: 0, y: 0, width: width * factor, height: height * factor }, width, height, SIGMA);
+}
 
 // js/detail/measure.js
 var MAX_CELLS = 1500;
@@ -202,7 +210,7 @@ function encode(picture) {
   const columns = Math.max(Math.round(picture.width / cell), 1);
   const rows = Math.floor(MAX_CELLS / columns);
   if (cell < LEAST_PIXELS || !isGrid(columns, rows)) return null;
-  const grey = reduced(picture, reduction(cell));
+  const grey = thinned(picture, reduction(cell));
   const width = grey.width * columns / (columns + 1);
   const height = grey.height * rows / (rows + 1);
   const frame = { x: (grey.width - width) / 2, y: (grey.height - height) / 2, width, height };
@@ -539,7 +547,7 @@ function bestGuess(code, small) {
 }
 function refine(code, whole, { frame: guessed, mirrored }) {
   const factor = reduction(guessed.width * whole.width / code.columns);
-  const grey = reduced(whole, factor);
+  const grey = thinned(whole, factor);
   const width = whole.width / factor;
   const height = whole.height / factor;
   const alignment = align(code, mirrored ? mirrorImage(grey) : grey, scaled(guessed, width, height), false);
@@ -619,7 +627,7 @@ function compare(code, picture) {
   if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
     return { outcome: "unknown", regions: [] };
   const factor = reduction(SMALLEST_SCALE * cell);
-  const grey = reduced(picture, factor);
+  const grey = thinned(picture, factor);
   const guess = bestGuess(code, shrunk(code, grey));
   if (!guess) return { outcome: "layout", regions: [] };
   const best = refine(code, grey, guess);
@@ -638,7 +646,7 @@ function compareAt(code, picture, box, mirrored) {
     return { outcome: "unknown", regions: [] };
   }
   const factor = reduction(across);
-  const grey = reduced(picture, factor);
+  const grey = thinned(picture, factor);
   const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
   const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
   const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });

@@ -98,7 +98,7 @@ func (c *Code) bestGuess(small plane) (best guess, found bool) {
 // refine aligns and measures a copy. The frame of the result refers to the copy as it is, even if mirrored.
 func (c *Code) refine(whole plane, g guess) *aligned {
 	factor := reduction(g.frame.Width * float64(whole.width) / float64(c.columns))
-	grey := whole.reduced(factor)
+	grey := whole.thinned(factor)
 	if g.mirrored {
 		grey = grey.mirrored()
 	}

@@ -84,6 +84,13 @@ func drawCopies() []copyCase {
 		})
 	}
 	coarse := compressed(smaller(2))
+	striped := func(x, y int) byte {
+		if !image.Pt(x, y).In(image.Rect(300, 200, 500, 400)) {
+			return at(x/2, y/2)
+		}
+		fade := math.Sin(math.Pi*float64(x-300)/200) * math.Sin(math.Pi*float64(y-200)/200)
+		return byte(float64(at(x/2, y/2)) + 0.5 + 50*fade*math.Sin(2.85*float64(x)))
+	}
 	none := image.Point{}
 	return []copyCase{
 		{"half size", smaller(2), detail.NoDifference, none},
@@ -97,6 +104,7 @@ func drawCopies() []copyCase {
 			detail.Different, image.Pt(400, 960)},
 		{"enlarged from a thumbnail", drawn(1200, 800, func(x, y int) byte { return coarse.GrayAt(x/5, y/5).Y }),
 			detail.NoDifference, none},
+		{"with stripes that the original is too small to show", drawn(960, 640, striped), detail.NoDifference, none},
 		{"another picture", other, detail.Layout, none},
 		{"a blank picture", drawn(480, 320, func(int, int) byte { return 200 }), detail.Layout, none},
 		{"a thumbnail", smaller(4), detail.Unknown, none},

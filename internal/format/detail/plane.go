@@ -33,33 +33,40 @@ func reduction(cell float64) int { return max(int(cell/9), 1) }
 
 // planeOf returns a picture that is reduced by a whole factor.
 func planeOf(picture *image.Gray, factor int) plane {
-	return reduce(picture.Pix, picture.Stride, picture.Rect.Dx(), picture.Rect.Dy(), factor)
+	p := newPlane(picture.Rect.Dx(), picture.Rect.Dy())
+	for y := range p.height {
+		row := p.row(y)
+		for x, value := range picture.Pix[y*picture.Stride:][:len(row)] {
+			row[x] = float64(value)
+		}
+	}
+	return p.thinned(factor)
 }
 
-// reduced returns the plane itself if the factor is 1.
-func (p plane) reduced(factor int) plane {
+// thinned reduces a picture by a whole factor, and returns the plane itself if that is 1. It blurs
+// slightly, because plain means turn fine stripes, as in cloth or in an engraving, into a moiré
+// pattern that a copy of another size does not have.
+func (p plane) thinned(factor int) plane {
+	const sigma = 0.5
 	if factor == 1 {
 		return p
 	}
-	return reduce(p.values, p.width, p.width, p.height, factor)
+	width, height := p.width/factor, p.height/factor
+	return p.sample(Box{Width: float64(width * factor), Height: float64(height * factor)}, width, height, sigma)
 }
 
-// reduce returns the means of squares of factor by factor values.
-func reduce[T byte | float64](values []T, stride, width, height, factor int) plane {
-	out, share := newPlane(width/factor, height/factor), 1/float64(factor*factor)
+// reduced returns the means of squares of factor by factor values.
+func (p plane) reduced(factor int) plane {
+	out, share := newPlane(p.width/factor, p.height/factor), 1/float64(factor*factor)
 	for y := range out.height * factor {
-		for i := range factor {
-			addEvery(out.row(y/factor), values[y*stride+i:], factor, share)
+		from, to := p.row(y), out.row(y/factor)
+		for x := range to {
+			for _, value := range from[x*factor:][:factor] {
+				to[x] += share * value
+			}
 		}
 	}
 	return out
-}
-
-// addEvery adds a share of every so many values to a row.
-func addEvery[T byte | float64](row []float64, values []T, step int, share float64) {
-	for x := range row {
-		row[x] += share * float64(values[x*step])
-	}
 }
 
 func (p plane) mirrored() plane {

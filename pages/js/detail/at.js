@@ -2,7 +2,7 @@
 import { align } from "./align.js";
 import { LEAST_DETAIL, LEAST_PIXELS, probesOf } from "./code.js";
 import { judge, refine } from "./compare.js";
-import { mirrorImage, reduced, reduction, scaled } from "./plane.js";
+import { mirrorImage, reduction, scaled, thinned } from "./plane.js";
 
 /**
  * @param {import("./code.js").Code} code
@@ -21,7 +21,7 @@ export function compareAt(code, picture, box, mirrored) {
     return { outcome: "unknown", regions: [] };
   }
   const factor = reduction(across);
-  const grey = reduced(picture, factor);
+  const grey = thinned(picture, factor);
   const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
   const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
   const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });

@@ -1,6 +1,6 @@
 // Writing and reading a detail code.
 import { MAX_CELLS, measure, PER_CELL } from "./measure.js";
-import { clamp, median, reduced, reduction } from "./plane.js";
+import { clamp, median, reduction, thinned } from "./plane.js";
 
 /**
  * @typedef {object} Code
@@ -43,7 +43,7 @@ export function encode(picture) {
   const columns = Math.max(Math.round(picture.width / cell), 1);
   const rows = Math.floor(MAX_CELLS / columns);
   if (cell < LEAST_PIXELS || !isGrid(columns, rows)) return null;
-  const grey = reduced(picture, reduction(cell));
+  const grey = thinned(picture, reduction(cell));
   const width = (grey.width * columns) / (columns + 1);
   const height = (grey.height * rows) / (rows + 1);
   const frame = { x: (grey.width - width) / 2, y: (grey.height - height) / 2, width, height };

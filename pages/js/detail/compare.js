@@ -2,7 +2,7 @@
 import { align, fitOf } from "./align.js";
 import { LEAST_DETAIL, LEAST_PIXELS, missOf, probesOf, signOf } from "./code.js";
 import { PER_CELL } from "./measure.js";
-import { blurred, clamp, median, mirrorImage, newPlane, reduced, reduction, scaled } from "./plane.js";
+import { blurred, clamp, median, mirrorImage, newPlane, reduction, scaled, thinned } from "./plane.js";
 import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
 
 /** @typedef {import("./code.js").Code} Code */
@@ -55,7 +55,7 @@ function bestGuess(code, small) {
 /** Aligns and measures a copy. @param {Code} code @param {Plane} whole @param {import("./search.js").Guess} guess */
 export function refine(code, whole, { frame: guessed, mirrored }) {
   const factor = reduction((guessed.width * whole.width) / code.columns);
-  const grey = reduced(whole, factor);
+  const grey = thinned(whole, factor);
   const width = whole.width / factor;
   const height = whole.height / factor;
   const alignment = align(code, mirrored ? mirrorImage(grey) : grey, scaled(guessed, width, height), false);
@@ -152,7 +152,7 @@ export function compare(code, picture) {
   if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
     return { outcome: "unknown", regions: [] };
   const factor = reduction(SMALLEST_SCALE * cell);
-  const grey = reduced(picture, factor);
+  const grey = thinned(picture, factor);
   const guess = bestGuess(code, shrunk(code, grey));
   if (!guess) return { outcome: "layout", regions: [] };
   const best = refine(code, grey, guess);

@@ -163,3 +163,13 @@ export function blurred(plane) {
   for (let y = 0; y < plane.height; y++) blurRow(out.values, plane, y);
   return out;
 }
+
+/** Reduces a picture by a whole factor, with a slight blur that prevents moiré. @param {Picture} picture @param {number} factor */
+export function thinned(picture, factor) {
+  const SIGMA = 0.5;
+  const plane = reduced(picture, 1);
+  if (factor === 1) return plane;
+  const width = Math.floor(plane.width / factor);
+  const height = Math.floor(plane.height / factor);
+  return sample(plane, { x: 0, y: 0, width: width * factor, height: height * factor }, width, height, SIGMA);
+}
