@@ -19,6 +19,14 @@ var (
 		`discount|coupon|voucher|gift|shipping|balance|commissi|adjust|rounding|profit|margin|cost|line ?item|` +
 		`quantity|weight|points|latitude|longitude|offset|gebühr|rabatt|gutschein|steuer|versand|guthaben|saldo|` +
 		`frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting`)
+	// besideFeeName matches the names of amounts that only mention a fee, such as "Avant commission".
+	besideFeeName = regexp.MustCompile(
+		`^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)`)
+	// quantityName matches the names of how many items a row is about, unless otherCountName matches too.
+	quantityName = regexp.MustCompile(
+		`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +
+			`\bantal|ilość|количество|数量|수량`)
+	otherCountName = regexp.MustCompile(`stock|inventory|available|on hand|remaining|bestand|lager|voorraad|discount|rabatt`)
 )
 
 var (
@@ -74,7 +82,12 @@ func (c *Columns) findAmounts() {
 	var lesser []int
 	for i, name := range c.words {
 		switch {
-		case !c.describes(i), otherNumberName.MatchString(name), undone.MatchString(name):
+		case !c.describes(i), undone.MatchString(name):
+		case besideFeeName.MatchString(name):
+			c.amounts = append(c.amounts, i)
+		case quantityName.MatchString(name) && !otherCountName.MatchString(name):
+			c.quantities = append(c.quantities, i)
+		case otherNumberName.MatchString(name):
 		case lesserAmountName.MatchString(name):
 			lesser = append(lesser, i)
 		case mainAmountName.MatchString(name):
@@ -88,8 +101,14 @@ func (c *Columns) findAmounts() {
 
 // negativeIn returns the column that shows that a row's amount is negative, or -1. The first amount
 // that is not zero decides. If no column with a known name has one, any that looks like money does,
-// as do the columns in money, which a workbook shows as such.
+// as do the columns in money, which a workbook shows as such. A negative quantity is a return, whatever
+// its price.
 func (c *Columns) negativeIn(cells []string, money []int) int {
+	for _, i := range c.quantities {
+		if a, _ := readAmount(cellAt(cells, i)); a.sign < 0 && !c.decided(i) {
+			return i
+		}
+	}
 	named := false
 	for n, columns := range [][]int{c.amounts, c.unnamedAmounts} {
 		for _, i := range columns {
@@ -109,6 +128,11 @@ func (c *Columns) negativeIn(cells []string, money []int) int {
 		}
 	}
 	return -1
+}
+
+// isDebit reports whether a folded value only repeats that its row's amount is negative.
+func (c *Columns) isDebit(value string, cells []string) bool {
+	return slices.Contains([]string{"debit", "débit", "débito", "soll"}, value) && c.negativeIn(cells, nil) >= 0
 }
 
 // isFree reports whether a row's amount is zero.

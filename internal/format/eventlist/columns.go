@@ -110,6 +110,7 @@ type Columns struct {
 	// amounts may say what a row is worth, the best one first. So may unnamedAmounts, although their
 	// names do not show it.
 	amounts, unnamedAmounts []int
+	quantities              []int // how many items a row is about
 
 	namedZone   string                    // the zone in the name of the time's column
 	zones       map[string]*time.Location // see statedZone

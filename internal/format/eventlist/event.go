@@ -109,6 +109,9 @@ func (c *Columns) checkPurchase(cells []string, money []int) *Fault {
 	// A list with only one status raises no question when it is opened, but that status may be "failed".
 	for _, i := range c.undecided {
 		status := cellAt(cells, i)
+		if c.isDebit(fold(status), cells) {
+			continue
+		}
 		if unfinished.MatchString(fold(status)) || c.export != nil && slices.Contains(c.export.refunded, fold(status)) {
 			hint := "Choose the rows with --status VALUE=TYPE."
 			if i != c.status {

@@ -96,11 +96,27 @@ func TestVectors(t *testing.T) {
 			if faultOf(err).Reason != v.Error || v.Error == "" && err != nil || !slices.Equal(rows, v.Rows) {
 				t.Errorf("%s (pipe: %v): error %v, want %q\ngot  %q\nwant %q", v.Name, pipe, err, v.Error, rows, v.Rows)
 			}
-			if p, hint := v.Proposal, faultOf(err).Hint; p != nil &&
+			hint := strings.ReplaceAll(faultOf(err).Hint, `'\''`, "'") // as a shell reads it
+			if p := v.Proposal; p != nil &&
 				(!strings.Contains(hint, p[0]) || !strings.Contains(hint, "user="+p[1]+",timestamp="+p[2])) {
 				t.Errorf("%s: the hint %q does not propose %q", v.Name, hint, p)
 			}
 		}
+	}
+}
+
+func TestADebitNeedsNoChoice(t *testing.T) {
+	const list = `Date,Heure,Fuseau horaire,Type,État,Avant commission,De l'adresse email,Numéro de transaction,Impact sur le solde
+14/04/2026,11:00:00,CEST,Paiement sur site marchand,Terminé,"30,00",a@example.org,T1,Crédit
+15/04/2026,12:00:00,CEST,Paiement sur site marchand,Terminé,"-75,00",shop@example.org,T2,Débit
+`
+	got, err := read([]byte(list), eventlist.Options{
+		Type: "transaction.completed", TimeZone: "Europe/Paris",
+		Columns: map[string]string{"user": "De l'adresse email", "timestamp": "Date"},
+	}, false)
+	want := []string{"2 a@example.org transaction.completed 2026-04-14T09:00:00Z", "3 negative"}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("PayPal's French export gives %q (%v), want %q", got, err, want)
 	}
 }
 

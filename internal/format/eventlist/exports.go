@@ -64,8 +64,8 @@ var exports = []export{
 	},
 	{
 		product:   "PayPal",
-		signature: [][]string{{"adresseemaildel'expéditeur", "de"}, {"numérodetransaction"}, {"date"}},
-		user:      []string{"adresseemaildel'expéditeur", "de"},
+		signature: [][]string{{"adresseemaildel'expéditeur", "del'adresseemail", "de"}, {"numérodetransaction"}, {"date"}},
+		user:      []string{"adresseemaildel'expéditeur", "del'adresseemail", "de"},
 		timestamp: []string{"date"},
 		choices:   [][]string{{"état", "etat"}, {"type", "description"}, {"impactsurlesolde"}},
 		paid:      "Terminé",

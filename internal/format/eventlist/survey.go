@@ -108,6 +108,9 @@ func (t *Table) observe(row *Row) {
 		if value == "" && when == "" { // a further line item
 			continue
 		}
+		if isPurchase(t.rules.options.Type) && t.isDebit(value, row.Cells) { // it is left out in any case
+			continue
+		}
 		if _, known := s.values[n][value]; known || len(s.values[n]) < maxNamed {
 			s.values[n][strings.Clone(value)]++
 		}

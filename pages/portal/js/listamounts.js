@@ -15,6 +15,14 @@ const otherNumberName = new RegExp(
     "quantity|weight|points|latitude|longitude|offset|gebühr|rabatt|gutschein|steuer|versand|guthaben|saldo|" +
     "frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting",
 );
+/** Matches the names of amounts that only mention a fee, such as "Avant commission". */
+const besideFeeName = /^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)/;
+/** Matches the names of how many items a row is about, unless otherCountName matches too. */
+const quantityName = new RegExp(
+  String.raw`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +
+    String.raw`\bantal|ilość|количество|数量|수량`,
+);
+const otherCountName = /stock|inventory|available|on hand|remaining|bestand|lager|voorraad|discount|rabatt/;
 const amountText =
   /^(?<before>\D{0,8})(?<digits>\d(?:[\d.,'’ \u00a0\u202f]*\d)?)(?:[Ee][+-]?\d{1,3})?(?<after>\D{0,8})$/;
 
@@ -41,11 +49,14 @@ export function readAmount(cell) {
  */
 export function amountReader(names, details) {
   /** @type {Record<string, number[]>} */
-  const { main, lesser, unnamed } = { main: [], lesser: [], unnamed: [] };
+  const { main, lesser, unnamed, quantities } = { main: [], lesser: [], unnamed: [], quantities: [] };
   for (const column of details) {
     const name = words(names[column]);
-    if (otherNumberName.test(name) || undone.test(name)) continue;
-    if (lesserAmountName.test(name)) lesser.push(column);
+    if (undone.test(name)) continue;
+    if (besideFeeName.test(name)) main.push(column);
+    else if (quantityName.test(name) && !otherCountName.test(name)) quantities.push(column);
+    else if (otherNumberName.test(name)) continue;
+    else if (lesserAmountName.test(name)) lesser.push(column);
     else if (mainAmountName.test(name)) main.push(column);
     else unnamed.push(column);
   }
@@ -60,9 +71,12 @@ export function amountReader(names, details) {
     /**
      * Returns the column that shows that the amount is negative, or -1. The first amount that is not
      * zero decides. If no column with a known name has one, any that looks like money does.
+     * A negative quantity is a return, whatever its price.
      * @param {(column: number) => string} at
      */
     negativeIn(at) {
+      const returned = amountsIn(quantities, at).find(({ sign }) => sign < 0);
+      if (returned) return returned.column;
       const known = amountsIn(named, at);
       const amounts = known.length > 0 ? known : amountsIn(unnamed, at).filter(({ money }) => money);
       const first = amounts.find(({ sign }) => sign !== 0);

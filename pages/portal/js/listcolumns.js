@@ -43,8 +43,8 @@ const knownExports = [
   },
   {
     product: "PayPal",
-    signature: ["adresseemaildel'expéditeur de", "numérodetransaction", "date"],
-    user: "adresseemaildel'expéditeur de",
+    signature: ["adresseemaildel'expéditeur del'adresseemail de", "numérodetransaction", "date"],
+    user: "adresseemaildel'expéditeur del'adresseemail de",
     time: "date",
     choices: ["état etat", "type description", "impactsurlesolde"],
   },
@@ -89,6 +89,7 @@ export function words(name) {
 /** Matches the stems of the words for cancelling, refunding and disputing. */
 export const undone = new RegExp(
   String.raw`cancel|refund|disput|chargeback|voided|storn|erstatt|rückzahl|annul|\banul|rembours|litige|reembols|` +
+    String.raw`\breturned\b|^(is )?returns?$|retourn[ié]|` +
     "rimbors|terugbeta|zwrot|возврат|отмен|キャンセル|返金|取消|退款|취소|환불",
 );
 

@@ -25,12 +25,13 @@ const undoneWords = new Set(
   storno, storniert, stornierung, rückzahlung, erstattung, rückerstattung, erstattet, rückbuchung, abgelehnt,
   remboursement, remboursé, remboursée, annulé, annulée, annulation, refusé, refusée, litige, reembolso, reembolsado,
   cancelado, anulado, rechazado, denegado, estorno, rimborso, rimborsato, annullato, rifiutato, terugbetaling,
-  terugbetaald, geannuleerd, geweigerd`.split(/,\s+/),
+  terugbetaald, geannuleerd, geweigerd, return, returned, retour, retoure, retourné, retournée,
+  retourniert, rücksendung, rückgabe, devolución, devuelto, devolução, devolvido, reso, geretourneerd`.split(/,\s+/),
 );
 
 /** The words around one of undoneWords that do not change what it says, as in "Refund issued". */
 const qualifiers =
-  /^(partial(ly)?|full|fully|payment|order)[ _-]|[ _-](issued|processed|completed|pending|requested)$/g;
+  /^(partial(ly)?|full|fully|payment|order|sales?|customer|item)[ _-]|[ _-](issued|processed|completed|pending|requested)$/g;
 
 /** @param {string} value a folded cell */
 const isUndone = (value) => undoneWords.has(value.replace(qualifiers, ""));
