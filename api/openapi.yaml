@@ -868,8 +868,8 @@ paths:
         says the opposite, and which other verified domains claim the file.
 
         For the type `ISSUED_BY`, `codes` extends the check to similar files. Any match with a file
-        that you have denied counts, but only a strong match with another domain's file. A request
-        can have 1,000 codes in all.
+        that you have denied counts, but only a strong match with another domain's file. For
+        `NOT_ISSUED_BY`, it finds your own claims to similar files. A request can have 1,000 codes in all.
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -949,11 +949,12 @@ paths:
                   maxItems: 100
                   items:
                     type: object
-                    oneOf: [{required: [assertion]}, {required: [assertionId, contentCode]}, {required: [assertionId, revocation]}]
+                    oneOf: [{required: [assertion]}, {required: [assertionId, contentCode]}, {required: [assertionId, revocation]}, {required: [assertionId, supersession]}]
                     additionalProperties: false
                     properties:
                       assertion: {$ref: '#/components/schemas/NewAssertion'}
                       assertionId: {$ref: '#/components/schemas/AssertionId'}
+                      supersession: {type: object, description: 'The body of `POST /assertions/{assertionId}/supersede`'}
                       contentCode: {type: object, description: 'The body of `POST /assertions/{assertionId}/content-code`'}
                       revocation: {$ref: '#/components/schemas/SignedRevocation'}
             examples:
@@ -8495,7 +8496,9 @@ components:
         lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion. `attachment` stands for the keypoints}
         revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
         opposite: {$ref: '#/components/schemas/RelatedAssertion'}
-        denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'All similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, if one of them has no detail code, or if there are more than ten'}
+        denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'The most similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, or if more than ten match strongly'}
+        claimed: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'Similar files that the issuer or its domain has claimed, if the type is NOT_ISSUED_BY or if there is `denied`'}
+        context: {type: string, description: The signed context of `assertion`}
         claims: {type: array, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: An active ISSUED_BY of each other verified domain}
     RelatedAssertion:
       type: object
@@ -8505,8 +8508,11 @@ components:
         id: {$ref: '#/components/schemas/AssertionId'}
         domain: {type: string, description: The verified domain of its issuer}
         similar: {type: string, description: 'The hash of its file, if that is only a similar one'}
-        grade: {type: string, enum: [strong, weak, layout], description: 'Under `denied`, the grade of the match'}
-        detail: {type: string, description: 'Under `denied`, the record of the detail code'}
+        grade: {type: string, enum: [strong, weak, layout], description: 'The grade of the match, except under `opposite` and for a domain with several claims'}
+        distance: {type: integer, description: 'With `grade`, how many bits differ. It is left out if none do'}
+        title: {type: string, description: 'Under `claimed`, the display name'}
+        newcomer: {type: boolean, description: 'Under `claims`, the domain has been verified for less than 30 days, and readers would see your claim first'}
+        detail: {type: string, description: 'With `grade`, the record of the detail code'}
     AssertionPage:
       type: object
       required: [issuerId, assertions, nextCursor]

@@ -30,17 +30,21 @@ type FileStatus struct {
 	// Lacks has the kinds of code that the issuer has not published for that assertion. It is empty if
 	// the issuer made the assertion at an earlier home, where the codes would have to go.
 	Lacks []protocol.Kind `json:"lacks,omitempty"`
+	// Context is the signed context of that assertion.
+	Context string `json:"context,omitzero"`
 
-	// The other members are set only if Assertion is not.
+	// Apart from Claimed, the other members are set only if Assertion is not.
 
 	// Revoked is the ID of an assertion of the type that the issuer has revoked, or "".
 	Revoked string `json:"revoked,omitzero"`
 	// Opposite is an active assertion of the issuer, or of its domain, that the new one would contradict.
 	Opposite *RelatedAssertion `json:"opposite,omitzero"`
-	// Denied has all similar files that the issuer or its domain has denied, so that the caller can compare
-	// them in detail. It is empty if the file itself is denied, if one of them has no detail code, or if there
-	// are more than ten.
+	// Denied has up to ten similar files that the issuer or its domain has denied, so that the caller can
+	// compare them in detail. It is empty if the file itself is denied, or if more than ten match strongly.
 	Denied []RelatedAssertion `json:"denied,omitempty"`
+	// Claimed has up to ten similar files that the issuer or its domain has claimed, if the type is
+	// NOT_ISSUED_BY or if Denied is not empty.
+	Claimed []RelatedAssertion `json:"claimed,omitempty"`
 	// Claims has an active ISSUED_BY of each other verified domain, if the type is ISSUED_BY.
 	Claims []RelatedAssertion `json:"claims,omitempty"`
 }
@@ -50,7 +54,14 @@ type RelatedAssertion struct {
 	ID      string `json:"id"`
 	Domain  string `json:"domain,omitzero"`  // "" for an issuer without a verified domain
 	Similar string `json:"similar,omitzero"` // the hash of its file, if that is only a similar one
-	// Grade and Detail are as in [Match]. Only the elements of FileStatus.Denied have them.
-	Grade  Grade  `json:"grade,omitzero"`
-	Detail string `json:"detail,omitzero"`
+	// Grade, Distance and Detail are as in [Match]. FileStatus.Opposite lacks them, and so does the
+	// claim of a domain that has several.
+	Grade    Grade  `json:"grade,omitzero"`
+	Distance int    `json:"distance,omitzero"`
+	Detail   string `json:"detail,omitzero"`
+	// Title is the display name of an element of FileStatus.Claimed.
+	Title string `json:"title,omitzero"`
+	// Newcomer means that Domain has been verified for less than 30 days, and that readers would see the
+	// issuer's claim first.
+	Newcomer bool `json:"newcomer,omitzero"`
 }

@@ -24,11 +24,11 @@ const (
 	// batchWriters is how many writes of a batch wait for the disk at once. They share one sync.
 	batchWriters = 50
 
-	batchHint = `send {"writes":[…]} with up to 100 of {"assertion":{…}}, {"assertionId":"…","contentCode":{…}} ` +
-		`and {"assertionId":"…","revocation":{…}}`
+	batchHint = `send {"writes":[…]} with up to 100 of {"assertion":{…}}, {"assertionId":"…","contentCode":{…}}, ` +
+		`{"assertionId":"…","revocation":{…}} and {"assertionId":"…","supersession":{…}}`
 )
 
-var batchLimits = strictjson.Limits{Depth: 6, Values: MaxHashes * AssertionLimits.Values}
+var batchLimits = strictjson.Limits{Depth: 7, Values: MaxHashes * AssertionLimits.Values}
 
 // batchItem is one write of a batch.
 type batchItem struct {
@@ -117,12 +117,14 @@ func (a *API) decodeItem(v strictjson.Value, where string) (*batchItem, error) {
 	err := wire.Shape{
 		{Name: "assertionId", Take: wire.TakeText(&named)}, body("assertion", a.createAssertion),
 		body("contentCode", a.addContentCode), body("revocation", a.revokeAssertion),
+		body("supersession", a.supersedeAssertion),
 	}.Read(v, where, batchHint)
 	if err != nil {
 		return nil, err
 	}
 	if len(decoders) != 1 {
-		return nil, wire.BadRequest(batchHint, "%s must have exactly one of assertion, contentCode and revocation", where)
+		return nil, wire.BadRequest(batchHint,
+			"%s must have exactly one of assertion, contentCode, revocation and supersession", where)
 	}
 	id, invalid := protocol.ParseAssertionID(named)
 	item.assertionWrite, item.err = decoders[0](id, item.document)

@@ -4,16 +4,19 @@
 package imports
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
+	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -33,10 +36,16 @@ type Codes interface {
 		limit int) ([]store.LoggedDeclaration, error)
 }
 
+// Issuers finds what the node knows about an issuer, as package issuers does.
+type Issuers interface {
+	Issuer(ctx context.Context, id string) (*issuers.State, error)
+}
+
 // Checker answers POST /assertions/check. It is safe for concurrent use.
 type Checker struct {
 	Lookups Lookups
 	Codes   Codes
+	Issuers Issuers // if it is nil, no domain is called a newcomer
 }
 
 // File is a file that an issuer is about to sign.
@@ -50,6 +59,13 @@ func (c *Checker) Check(
 	ctx context.Context, caller *hosted.Caller, kind protocol.AssertionType, file File,
 ) (client.FileStatus, error) {
 	s := survey{caller: caller, kind: kind}
+	if c.Issuers != nil {
+		state, err := c.Issuers.Issuer(ctx, caller.Issuer)
+		if err != nil {
+			return client.FileStatus{}, err
+		}
+		s.issuer = state.Describe()
+	}
 	s.Hash = hex.EncodeToString(file.Hash[:])
 	err := s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
 		return c.Lookups.AppendLookupFiltered(ctx, nil, file.Hash, f, cursor)
@@ -57,7 +73,7 @@ func (c *Checker) Check(
 	switch {
 	case err != nil:
 	case s.Assertion != "":
-		s.FileStatus = client.FileStatus{Hash: s.Hash, Assertion: s.Assertion}
+		s.FileStatus = client.FileStatus{Hash: s.Hash, Assertion: s.Assertion, Context: s.Context}
 		if !s.signedElsewhere {
 			s.Lacks, err = c.lackingCodes(ctx, caller.Issuer, s.Assertion, file.Hash)
 		}
@@ -65,6 +81,14 @@ func (c *Checker) Check(
 		err = s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
 			return c.Lookups.AppendAlikeForClaim(ctx, nil, file.Codes, caller.Issuer, f, cursor)
 		})
+	}
+	if err == nil && file.Codes != nil && (kind == protocol.NotIssuedBy || len(s.Denied) > 0) {
+		own := client.Filter{Domain: caller.Domain}
+		if caller.Domain == "" {
+			own.Issuer = caller.Issuer
+		}
+		s.wantsClaimed = true
+		_, err = s.readPage(c.Lookups.AppendAlikeForClaim(ctx, nil, file.Codes, "", own, ""))
 	}
 	return s.FileStatus, err
 }
@@ -110,6 +134,8 @@ func hasKeypoints(d store.LoggedDeclaration) bool {
 type survey struct {
 	client.FileStatus
 	caller          *hosted.Caller
+	issuer          client.Issuer
+	wantsClaimed    bool // the page that is being read is for Claimed
 	kind            protocol.AssertionType
 	signedElsewhere bool // Assertion is from before the issuer moved here
 	barred          bool // Opposite stands, whatever a closer comparison would find
@@ -164,10 +190,10 @@ func (s *survey) readPage(answer []byte, err error) (cursor string, _ error) {
 	return p.Cursor, nil
 }
 
-// maxDenied bounds the detail codes in the status of one file.
+// maxDenied bounds the denials in the status of one file, and also the issuer's own claims.
 const maxDenied = 10
 
-// noteOpposite keeps the first opposite statement, and the detail codes of all of them if they all have one.
+// noteOpposite keeps the first opposite statement, and the denials of the most similar files.
 func (s *survey) noteOpposite(related client.RelatedAssertion, match *client.Match) {
 	if s.Opposite == nil {
 		s.Opposite = new(related)
@@ -175,26 +201,43 @@ func (s *survey) noteOpposite(related client.RelatedAssertion, match *client.Mat
 	known := slices.ContainsFunc(s.Denied, func(r client.RelatedAssertion) bool { return r.ID == related.ID })
 	switch {
 	case s.barred || known:
-	case match == nil || match.Detail == "" || len(s.Denied) == maxDenied:
-		s.barred, s.Denied = true, nil
+	case match != nil:
+		s.Denied = append(s.Denied, withMatch(related, match))
+		slices.SortStableFunc(s.Denied, func(a, b client.RelatedAssertion) int { return remoteness(a) - remoteness(b) })
+		if len(s.Denied) > maxDenied && s.Denied[maxDenied].Grade == client.GradeStrong {
+			s.barred, s.Denied = true, nil
+		}
+		s.Denied = s.Denied[:min(len(s.Denied), maxDenied)]
 	default:
-		related.Grade, related.Detail = match.Grade, match.Detail
-		s.Denied = append(s.Denied, related)
+		s.barred, s.Denied = true, nil
 	}
 }
 
-// note considers an assertion about the file itself, or about the similar file of a match. Any likeness
-// to a file that the issuer has denied counts, but only a strong likeness to another domain's file.
-func (s *survey) note(a *client.Assertion, match *client.Match) {
-	related := client.RelatedAssertion{ID: a.ID}
-	if finding := position.FindingOf(a, nil); !finding.Unconfirmed {
-		related.Domain = finding.Domain
+// remoteness orders matches: the strong ones first, and then by their distance.
+func remoteness(r client.RelatedAssertion) int {
+	if r.Grade == client.GradeStrong {
+		return r.Distance
 	}
+	return iscc.MaxBits + r.Distance
+}
+
+// withMatch adds what a closer comparison needs. The match is nil for the file itself.
+func withMatch(related client.RelatedAssertion, match *client.Match) client.RelatedAssertion {
 	if match != nil {
-		related.Similar = match.ArtifactHash
+		related.Grade, related.Detail = match.Grade, match.Detail
+		related.Distance = match.Distance
 	}
+	return related
+}
+
+// note considers an assertion about the file itself, or about the similar file of a match. Any likeness
+// to a file that the issuer has denied is reported, but only a strong likeness to another domain's file. As
+// for readers, a statement whose key the domain has not confirmed is not the domain's.
+func (s *survey) note(a *client.Assertion, match *client.Match) {
+	finding := position.FindingOf(a, match)
+	related := client.RelatedAssertion{ID: a.ID, Domain: finding.Domain, Similar: finding.Similar}
 	own := a.Issuer.Party() == s.caller.Issuer
-	ours := own || related.Domain != "" && related.Domain == s.caller.Domain
+	ours := own || s.caller.Domain != "" && finding.SpeaksFor(s.caller.Domain)
 	same := own && match == nil && a.Type == s.kind
 	claim := a.Type == protocol.IssuedBy && s.kind == protocol.IssuedBy && (match == nil || !match.Weak())
 	switch {
@@ -202,12 +245,42 @@ func (s *survey) note(a *client.Assertion, match *client.Match) {
 		s.Revoked = a.ID
 	case same:
 		s.Assertion, s.signedElsewhere = a.ID, a.Issuer.ID != s.caller.Issuer
-	case a.Revoked:
+		s.Context = a.Signed.Context
+	case a.Revoked, finding.Unconfirmed:
+	case s.wantsClaimed:
+		if ours && a.Type == protocol.IssuedBy && related.Similar != s.Hash && len(s.Claimed) < maxDenied {
+			related.Title = cmp.Or(a.Metadata, &client.Metadata{}).DisplayName
+			s.Claimed = append(s.Claimed, withMatch(related, match))
+		}
 	case ours && position.Opposite(a.Type, s.kind):
 		s.noteOpposite(related, match)
 	case claim && !ours && related.Domain != "":
-		if !slices.ContainsFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == related.Domain }) {
-			s.Claims = append(s.Claims, related)
-		}
+		related.Newcomer = s.isNewcomer(a)
+		s.noteClaim(withMatch(related, match))
 	}
+}
+
+// noteClaim keeps the first claim of each domain. A comparison with one of several would prove nothing.
+func (s *survey) noteClaim(claim client.RelatedAssertion) {
+	i := slices.IndexFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == claim.Domain })
+	if i < 0 {
+		s.Claims = append(s.Claims, claim)
+	} else if known := &s.Claims[i]; known.ID != claim.ID {
+		known.Grade, known.Detail = "", ""
+		known.Distance = 0
+		known.Newcomer = known.Newcomer && claim.Newcomer
+	}
+}
+
+// isNewcomer reports whether readers would see another domain's claim after the issuer's, and be told that
+// the domain is new. The order alone is not enough, because an agency may have joined after its customer.
+func (s *survey) isNewcomer(other *client.Assertion) bool {
+	if v := other.Issuer.Verification; v == nil || !v.Recent {
+		return false
+	}
+	planned := client.Assertion{
+		Type: protocol.IssuedBy, Issuer: s.issuer, Anchor: client.AnchorDomain, CreatedAt: other.CreatedAt.Add(time.Second),
+	}
+	answer := position.Weigh(position.Evidence{Lookup: &client.Lookup{Assertions: []client.Assertion{*other, planned}}})
+	return answer.Shown[0].Assertion.ID != other.ID && !answer.OrderUnknown
 }
