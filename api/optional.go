@@ -8,6 +8,7 @@ import (
 	"mirnode/api/internal/operator"
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/web"
+	"mirnode/api/internal/webportal"
 	"mirnode/assertions"
 	"mirnode/events"
 	"mirnode/gossip"
@@ -41,6 +42,7 @@ type optional struct {
 	statements directory.Assertions
 
 	importLookups imports.Lookups
+	portalLists   webportal.Lists
 
 	// These come from Options.Issuers.
 	profiles directory.Issuers
@@ -79,6 +81,7 @@ var _ = optional{
 	checkpoints: (*gossip.Federation)(nil),
 
 	codes:         (*store.Store)(nil),
+	portalLists:   (*assertions.Service)(nil),
 	importLookups: (*assertions.Service)(nil),
 }
 
@@ -93,6 +96,7 @@ func findOptional(o *Options) (found optional) {
 	found.statements, _ = o.Assertions.(directory.Assertions)
 	found.codes, _ = o.Store.(imports.Codes)
 	found.importLookups, _ = o.Assertions.(imports.Lookups)
+	found.portalLists, _ = o.Assertions.(webportal.Lists)
 	found.profiles, _ = o.Issuers.(directory.Issuers)
 	found.anchors, _ = o.Issuers.(issuerapi.Anchors)
 	found.names, _ = o.Hosted.(issuerapi.Names)

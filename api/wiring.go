@@ -73,7 +73,7 @@ func (a *API) build() []wire.Route {
 		Filtered: has.filtered, Alike: has.alike, Changes: has.changes, Index: o.Index, Storage: o.Storage,
 	}
 	if has.importLookups != nil && has.codes != nil {
-		assertions.Checker = &imports.Checker{Lookups: has.importLookups, Codes: has.codes}
+		assertions.Checker = &imports.Checker{Lookups: has.importLookups, Codes: has.codes, Issuers: o.Issuers}
 	}
 	feeds := &feedapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Feed: o.Feed, Domains: rules.events}
 	rows := &auditapi.API{
@@ -132,7 +132,7 @@ func (a *API) build() []wire.Route {
 	status.Coverage, pages.Coverage = o.Coverage, o.Coverage
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
-		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Claims: o.Store,
+		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Lists: has.portalLists, Claims: o.Store,
 		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed, Keys: rules.keys,
 	}
 	if o.Events != nil {

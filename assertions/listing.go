@@ -53,6 +53,13 @@ func (s *Service) Listed(ctx context.Context, l Listing) (_ []client.Assertion, 
 	}), next, err
 }
 
+// CountListed returns how many assertions a listing has on all its pages, up to most. Withheld ones count
+// too, so the number is for the issuer and not for the public. The error is the store's.
+func (s *Service) CountListed(ctx context.Context, l Listing, most int) (int, error) {
+	q := store.IssuersQuery{Issuers: listedIDs(l.Issuers), SkipDenials: !l.Denials, SkipOthers: l.Denials}
+	return s.store.CountIssuers(ctx, q, most)
+}
+
 // listedIDs returns the present IDs of issuers, and then their earlier ones. An earlier ID ends with
 // its move, so that the old home cannot bury the issuer's assertions under newer ones.
 func listedIDs(parties []*issuers.State) []store.ListedIssuer {

@@ -94,20 +94,28 @@ func (s *Store) VisitIssuers(
 // maxIssuerID bounds the ID of an issuer that is looked up: none is longer.
 const maxIssuerID = 64
 
-// collectIssuers finds the entries of one page, and reports whether there are more.
-func (r *reader) collectIssuers(q *IssuersQuery, after indexkey.Sort) (more bool) {
-	r.found = r.found[:0]
+// startsOf returns the keys after which the entries of a query follow in the index.
+func (r *reader) startsOf(q *IssuersQuery, after indexkey.Sort) (keys []indexkey.Key) {
 	for _, issuer := range q.Issuers {
 		start := after
 		if end := indexkey.At(issuer.Before, 0); !issuer.Before.IsZero() && end.Compare(start) > 0 {
 			start = end
 		}
 		if !q.SkipDenials {
-			r.collectAfter(indexkey.Key{IndexKey: r.store.indexKeys.Denials(issuer.ID), At: start}, q.Limit+1)
+			keys = append(keys, indexkey.Key{IndexKey: r.store.indexKeys.Denials(issuer.ID), At: start})
 		}
 		if !q.SkipOthers {
-			r.collectAfter(indexkey.Key{IndexKey: r.store.indexKeys.Issuer(issuer.ID), At: start}, q.Limit+1)
+			keys = append(keys, indexkey.Key{IndexKey: r.store.indexKeys.Issuer(issuer.ID), At: start})
 		}
+	}
+	return keys
+}
+
+// collectIssuers finds the entries of one page, and reports whether there are more.
+func (r *reader) collectIssuers(q *IssuersQuery, after indexkey.Sort) (more bool) {
+	r.found = r.found[:0]
+	for _, key := range r.startsOf(q, after) {
+		r.collectAfter(key, q.Limit+1)
 	}
 	slices.SortFunc(r.found, func(a, b indexkey.Entry) int { return a.At.Compare(b.At) })
 	more = len(r.found) > q.Limit

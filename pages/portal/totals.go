@@ -8,10 +8,13 @@ import (
 	"mirnode/protocol"
 )
 
-// Totals counts a shop's events by their type. The zero value is ready to use.
+// Totals counts a shop's events by their type, or an issuer's statements. The zero value is ready to use.
 type Totals struct {
 	Events  int  // how many were counted
-	Partial bool // there are older events, which were not counted
+	Partial bool // there are older ones, which were not counted
+
+	// Statements includes Denials, and both include those that have ended.
+	Statements, Denials int
 
 	bySubject map[string]map[string]int // events by type, and then by subject
 }

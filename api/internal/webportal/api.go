@@ -68,6 +68,7 @@ type API struct {
 	Hosted     Hosted // nil for a node without issuers of its own
 	Issuers    Issuers
 	Assertions Assertions // nil for a node that keeps no assertions
+	Lists      Lists      // nil if Assertions has no such lists
 	Claims     Claims
 	Keys       *metered.Keys
 

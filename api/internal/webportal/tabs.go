@@ -33,7 +33,7 @@ var portalTabs = map[string][]portalPart{
 	"sign":       {portalKeys, portalChecklist},
 	"keys":       {portalKeys, portalChecklist, portalKeyRecords},
 	"lost":       {portalKeys, portalChecklist, portalLoss},
-	"assertions": {portalKeys, portalList, portalConflicts},
+	"assertions": {portalKeys, portalList, portalConflicts, portalCounts},
 	"assertion":  {portalKeys, portalAssertion, portalConflicts, portalContesting},
 	"events":     {portalKeys, portalChecklist, portalEvents(100)},
 	"customers":  {portalTotals},
@@ -51,13 +51,13 @@ func portalAssertions(limit int) portalPart {
 	return func(a *API, c *gin.Context, v *portal.View) error {
 		v.Cursor = v.Query.Get("cursor")
 		for range maxSearched / limit {
-			page, err := a.Assertions.List(c.Request.Context(), v.Issuer.ID, limit, v.Cursor, &v.Caller)
+			page, next, err := a.nextStatements(c, v, limit)
 			if err != nil {
 				return err
 			}
 			v.Assertions = append(v.Assertions,
-				slices.DeleteFunc(page.Assertions, func(one client.Assertion) bool { return !v.Wants(&one) })...)
-			if v.Cursor = page.NextCursor; v.Cursor == "" || len(v.Assertions) >= limit {
+				slices.DeleteFunc(page, func(one client.Assertion) bool { return !v.Wants(&one) })...)
+			if v.Cursor = next; v.Cursor == "" || len(v.Assertions) >= limit {
 				break
 			}
 		}
