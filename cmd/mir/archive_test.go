@@ -34,9 +34,10 @@ func TestArchives(t *testing.T) {
 		name string
 		run  func(*testing.T, *newsroom)
 	}{
-		{"guide", testArchiveGuide}, {"folder", testFolder}, {"others", testOthersFiles}, {"ghost", testGhost},
+		{"guide", testArchiveGuide}, {"folder", testFolder}, {"agency", testOthersFiles}, {"ghost", testGhost},
 		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault}, {"credits", testCredits},
-		{"letterhead", testLetterhead},
+		{"letterhead", testLetterhead}, {"choice", testOnlyOurPictures}, {"nightly", testNightlyRuns},
+		{"dates", testDates}, {"share", testSharedFolder}, {"review", testFirstRunAsks},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -54,7 +55,7 @@ func testArchiveGuide(t *testing.T, n *newsroom) {
 	script = strings.ReplaceAll(script, "mir assert https", "mir assert --delay 0s https")
 	script = strings.ReplaceAll(script, "mir assertion verify", fmt.Sprintf("MIR_WELL_KNOWN_PORT=%d mir assertion verify", n.cluster.State().WellKnownPort))
 	own, draft, wire := photo(1, 300, "Ada Marsh/EXAMPLE NEWS"), photo(2, 300, "Example News"), photo(3, 300, "Wire")
-	large, small, fake, today := photo(1, 240, ""), photo(1, 150, ""), photo(4, 240, ""), photo(5, 240, "")
+	large, small, fake, today := photo(1, 240, "Example News"), photo(1, 150, ""), photo(4, 240, ""), photo(5, 240, "Example News")
 	n.write("photos/2024/harbour.jpg", own, "photos/drafts/embargo.jpg", draft, "photos/2024/summit.jpg", wire)
 	post := func(body string) string {
 		return `<!doctype html><body><div class="wp-site-blocks"><header><img src="SITE/logo.png"></header><main class="wp-block-group">` +
@@ -135,8 +136,8 @@ func testFolder(t *testing.T, n *newsroom) {
 	n.run(2, "mir assert in --type ISSUED_BY --include '[a'", "is not a pattern")
 }
 
-func testOthersFiles(t *testing.T, n *newsroom) {
-	agency := newNewsroom(t, n.cluster, "agency.test")
+func testOthersFiles(t *testing.T, agency *newsroom) {
+	n := newNewsroom(t, agency.cluster, "others.test")
 	agency.write("wire.jpg", photo(20, 300, ""))
 	agency.run(0, "mir assert wire.jpg --type ISSUED_BY --detail-code --link https://other.test/", "detail code is published",
 		"not on your verified domain")
@@ -149,6 +150,9 @@ func testOthersFiles(t *testing.T, n *newsroom) {
 		"in/wire-small.jpg looks like a file that agency.test has claimed")
 	n.run(0, "mir assert in --type ISSUED_BY --also-claimed-by Agency.test", "(signed: 2, already signed: 1, held back: 2)")
 	n.run(0, "mir assert in --type NOT_ISSUED_BY --dry-run", "in/ours.jpg is a file that you have claimed")
+
+	agency.write("in/taken.jpg", photo(22, 300, ""))
+	agency.run(0, "mir assert in --type ISSUED_BY", "(signed: 1)", "also claimed by others.test, a new domain")
 
 	const named = "mir assert in/fake.jpg in/fake-small.jpg --type ISSUED_BY"
 	n.run(0, named+" --skip-signed", "(held back: 2)")
@@ -203,7 +207,7 @@ func testGhost(t *testing.T, n *newsroom) {
 	}
 	n.publish("/sitemap-posts.xml", sitemap("2020-02-02T00:00:00.000Z"), "/content/images/storm.jpg", edited)
 	n.run(0, sign, "(signed: 1, already signed: 2)")
-	if got, want := n.asked(), "200 /storm/, 200 /content/images/storm.jpg, 304 /content/images/size/w200/storm.jpg"; !strings.Contains(got, want) {
+	if got, want := n.asked(), "200 /storm/, "+strings.Repeat("304 /content/images/size/w200/storm.jpg, ", 2)+"200 /content/images/storm.jpg"; !strings.Contains(got, want) {
 		t.Errorf("a run over an edited article asks for %s, want %s", got, want)
 	}
 	n.run(0, "mir assert https://$DOMAIN/rss/ --type ISSUED_BY --delay 0s", "(already signed: 3)")

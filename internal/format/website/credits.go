@@ -1,30 +1,230 @@
 package website
 
-import "slices"
+import (
+	"regexp"
+	"strings"
+	"unicode"
 
-// ShareCredits gives each file of one article the credits of all sizes of its picture, because a feed
-// credits only one size. The list may have an address more than once.
-func ShareCredits(media []Media) {
-	byAddress, byPicture := map[string][]string{}, map[string][]string{}
-	for _, m := range media {
-		byAddress[m.URL] = firstCredits(byAddress[m.URL], m.Credits)
+	"golang.org/x/net/html"
+)
+
+// This file reads what a page says beside a picture.
+
+const (
+	captionLetters = 700 // the most text that is taken for a caption without markup that says so
+	creditLetters  = 120
+	boxElements    = 300 // the most elements in the box around one picture
+)
+
+var (
+	creditWords  = set("credit credits copyright attribution photographer photocredit source")
+	captionWords = set("caption figcaption cutline legend legende bildunterschrift")
+	textName     = regexp.MustCompile(`^(alt|title|aria-label)$|caption|description`)
+	creditName   = regexp.MustCompile(`credit|copyright|attribution`)
+
+	pictureWord = regexp.MustCompile(`(?i)\b((ph|f)oto|image|picture|illustration|bild)`)
+
+	// creditMark matches what introduces a credit in a caption.
+	creditMark = regexp.MustCompile(`(?i)(?:\b(?:(?:ph|f)oto(?:graph|grafía|grafie)?|image[nm]?|picture|illustration|` +
+		`graphic|video|bild|beeld|cr[eé]dito?|source|quelle)s?|фото|写真|撮影)(?: credits?)?\s*(?:[:：]|by\b)|` +
+		`©|\(c\)|\bcopyright\b|\bcourtesy(?: of)?\b`)
+	// endOfCaption matches the last words of a caption, if they are in brackets or are not a sentence.
+	endOfCaption = regexp.MustCompile(`[(\[（](?P<bracketed>[^()\[\]（）]+)[)\]）]\.?$|(?:^|[.!?|–—]["”]? )` +
+		`(?P<bare>[^.!?|–—()\[\]]+)$`)
+)
+
+func isCaption(n *html.Node) bool {
+	return n.Data == "figcaption" || n.Data == "cite" || isNamed(n, captionWords) || isNamed(n, creditWords)
+}
+
+// boxesAround returns the elements around a picture that hold little else, from the inside out.
+func (d *document) boxesAround(n *html.Node) (boxes []*html.Node) {
+	inner := d.extents[n]
+	for box := range n.Ancestors() {
+		e := d.extents[box]
+		isWhole := d.holds(box, d.body) || d.holds(box, d.headline) || box.Data == "body"
+		isLong := e.text > captionLetters && box.Data != "figure"
+		hasOthers := inner.text > 0 && e.media > inner.media
+		if isWhole || isLong || hasOthers || e.last-e.first > boxElements {
+			break
+		}
+		boxes = append(boxes, box)
+		inner = e
 	}
-	sizes := slices.DeleteFunc(slices.Clone(media), func(m Media) bool { return m.Picture == "" })
-	for _, m := range sizes {
-		byPicture[m.Picture] = firstCredits(byPicture[m.Picture], byAddress[m.URL])
+	return boxes
+}
+
+// describe gives a picture the texts of its element, of the boxes around it, and of a caption that follows.
+func (d *document) describe(p *Picture, n *html.Node) {
+	p.readAttributes(n)
+	d.walk(n, func(inner *html.Node, _ *extent) bool {
+		p.readAttributes(inner)
+		return n.Data == "picture"
+	})
+	outer, captioned := n, false
+	for _, box := range d.boxesAround(n) {
+		if d.alternates(box) {
+			break
+		}
+		p.readAttributes(box)
+		captioned = d.readCaptions(p, box)
+		if !captioned && d.extents[box].text > d.extents[outer].text {
+			p.addCaption(textOf(box))
+		}
+		outer = box
 	}
-	for _, m := range sizes {
-		byAddress[m.URL] = firstCredits(byAddress[m.URL], byPicture[m.Picture])
-	}
-	for i := range media {
-		media[i].Credits = byAddress[media[i].URL]
+	d.readFollowing(p, outer, captioned)
+	// A gallery may have one credit for all its pictures.
+	for box := range outer.Ancestors() {
+		if d.holds(box, d.body) || len(p.Credits) > 0 || d.alternates(box) && box.Data != "figure" {
+			break
+		}
+		d.walk(box, func(child *html.Node, e *extent) bool {
+			if e.media == 0 && e.text > 0 && isCaption(child) {
+				d.readCaptions(p, child)
+			}
+			return false
+		})
 	}
 }
 
-// firstCredits returns the known credits, or the others if none are known.
-func firstCredits(known, others []string) []string {
-	if len(known) > 0 {
-		return known
+// readDetached gives the first picture the credits that belong to no other. Many layouts put the credit of
+// the leading picture under the headline, or at the end of the article.
+func (d *document) readDetached(pictures []Picture) {
+	if len(pictures) == 0 || len(pictures[0].Credits) > 0 {
+		return
 	}
-	return others
+	var taken []string
+	for _, p := range pictures {
+		taken = append(append(taken, p.Credits...), p.Captions...)
+	}
+	known := letters(strings.Join(taken, ""))
+	d.walk(d.root, func(n *html.Node, e *extent) bool {
+		if e.media > 0 || e.text > captionLetters || e.loose == 0 || !d.isInArticle(n) {
+			return !surroundingElements[n.Data] && n.Data != "figure"
+		}
+		text := textOf(n)
+		isCredit := isCaption(n) || isCaption(n.Parent) || len(text) < creditLetters && pictureWord.MatchString(text)
+		if isCredit && len(pictures[0].Captions) < maxTexts && !strings.Contains(known, letters(text)) {
+			pictures[0].Captions = addText(pictures[0].Captions, text)
+		}
+		return !isCredit
+	})
+}
+
+// alternates reports whether a box has several pictures that are each followed by a text of their own.
+func (d *document) alternates(box *html.Node) bool {
+	texts, afterPicture := 0, false
+	d.walk(box, func(_ *html.Node, e *extent) bool {
+		switch {
+		case e.media > 0:
+			afterPicture = true
+		case e.text > 0 && afterPicture:
+			afterPicture = false
+			texts++
+		}
+		return false
+	})
+	return texts > 1
+}
+
+// readFollowing reads the texts after a picture's box, as far as they look like a caption or a credit.
+func (d *document) readFollowing(p *Picture, box *html.Node, captioned bool) {
+	const mostNodes = 8
+	next := box.NextSibling
+	for i := 0; i < mostNodes && next != nil; i, next = i+1, next.NextSibling {
+		e := d.extents[next]
+		if e != nil && (e.media > 0 && next.Data != "noscript" || e.text > 2*captionLetters || headings[next.Data]) {
+			return
+		}
+		text := textOf(next)
+		switch {
+		case text == "", advertLabel.MatchString(text):
+		case e != nil && d.readCaptions(p, next):
+			captioned = true
+		case captioned && !creditMark.MatchString(text), len(text) > captionLetters:
+			return
+		case creditMark.MatchString(text), creditIn(text) != "" && len(text) < 2*creditLetters && (e == nil || !e.around):
+			p.addCaption(text)
+		case len(text) < paragraphLetters:
+			p.Captions = addText(p.Captions, text)
+		default:
+			return
+		}
+	}
+}
+
+// readCaptions reads the elements in a box that are marked as captions or credits, and reports whether any are.
+func (d *document) readCaptions(p *Picture, box *html.Node) (found bool) {
+	read := func(n *html.Node, e *extent) bool {
+		if n.Data == "meta" && isNamed(n, creditWords) {
+			p.addCredit(attribute(n, "content"))
+		}
+		if e.text == 0 || e.text > 4*captionLetters || !isCaption(n) {
+			return true
+		}
+		found = true
+		text := textOf(n)
+		if (n.Data == "cite" || isNamed(n, creditWords)) && !creditMark.MatchString(text) {
+			p.addCredit(text)
+		} else {
+			p.addCaption(text)
+		}
+		return true
+	}
+	read(box, d.extents[box])
+	d.walk(box, read)
+	return found
+}
+
+func (p *Picture) readAttributes(n *html.Node) {
+	for _, a := range n.Attr {
+		switch {
+		case creditName.MatchString(a.Key):
+			p.addCredit(plainText(a.Val))
+		case !textName.MatchString(a.Key):
+		case creditMark.MatchString(a.Val), strings.HasSuffix(a.Val, ")"):
+			p.addCaption(plainText(a.Val))
+		default: // a name here is usually that of the person in the picture
+			p.Captions = addText(p.Captions, plainText(a.Val))
+		}
+	}
+}
+
+func (p *Picture) addCaption(text string) {
+	p.Captions = addText(p.Captions, text)
+	p.addCredit(creditIn(text))
+}
+
+func (p *Picture) addCredit(text string) {
+	if len(text) > creditLetters {
+		p.Captions = addText(p.Captions, text)
+		return
+	}
+	p.Credits = addText(p.Credits, strings.Trim(text, " .,:;|()[]©"))
+}
+
+// creditIn returns the part of a caption that credits somebody, or "".
+func creditIn(caption string) string {
+	if mark := creditMark.FindStringIndex(caption); mark != nil {
+		credit, _, _ := strings.Cut(caption[mark[1]:], ")")
+		return credit
+	}
+	end := endOfCaption.FindStringSubmatch(caption)
+	if end == nil {
+		return ""
+	}
+	credit := end[endOfCaption.SubexpIndex("bracketed")] + end[endOfCaption.SubexpIndex("bare")]
+	words := strings.FieldsFunc(credit, isPunctuation)
+	names := 0
+	for _, word := range words {
+		if strings.ContainsFunc(word, unicode.IsUpper) {
+			names++
+		}
+	}
+	const mostWords = 9
+	if len(words) > mostWords || 3*names < 2*len(words) {
+		return ""
+	}
+	return credit
 }

@@ -1,5 +1,9 @@
 // Package website reads what a website says about itself: its sitemaps and feeds (list.go), the
-// pictures and videos on its pages (page.go), and its robots.txt (robots.go).
+// articles on its pages (page.go), and its robots.txt (robots.go).
+//
+// A page is read in five steps: what it declares to programs (declared.go), where its article is
+// (outline.go), which pictures that part shows (shown.go), what is written beside each (credits.go), and
+// when it was published (date.go). picture.go recognises the sizes and formats of one picture.
 //
 // It reads sitemaps in XML and in plain text (sitemaps.org, with Google's extensions for images and
 // videos), RSS 1.0 and 2.0, and Atom, the feeds with Media RSS. Elements are recognised by their local
@@ -17,15 +21,17 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"golang.org/x/net/html/charset"
+	"golang.org/x/net/html"
 
 	"mirnode/internal/base/textfile"
 )
 
 // MaxListBytes is the size of the largest sitemap that sitemaps.org allows, once it is unpacked.
 const MaxListBytes = 50 << 20
+
+// MaxElements bounds the elements in one entry of a list. A sitemap's entry may name 1,000 pictures.
+const MaxElements = 10_000
 
 // ErrNoList is the error for a document that is neither a sitemap nor a feed.
 var ErrNoList = errors.New("it is not a sitemap or a feed")
@@ -40,41 +46,60 @@ type List struct {
 type Entry struct {
 	URL string `json:"url"`
 	// Version changes when the page does. It is a sitemap's lastmod, a digest of a feed's item, or "".
-	Version string  `json:"version,omitzero"`
-	Media   []Media `json:"media,omitempty"` // what the list itself names
-}
+	Version string `json:"version,omitzero"`
 
-// Media is the address of a picture or a video.
-type Media struct {
-	URL     string   `json:"url"`
-	Credits []string `json:"credits,omitempty"` // from Media RSS
-	// Picture is the same for all sizes that one HTML element offers, and is "" outside such an element.
-	Picture string `json:"picture,omitzero"`
+	// These are what the list itself says about an article, as in [Page].
+	Headline  string    `json:"headline,omitzero"`
+	Published string    `json:"published,omitzero"`
+	Pictures  []Picture `json:"pictures,omitempty"`
+	// TooLarge means that the entry has more than MaxElements elements, so that only its address was read.
+	TooLarge bool `json:"tooLarge,omitzero"`
 }
 
 // element is an XML element with everything in it.
 type element struct {
 	XMLName    xml.Name
-	Attributes []xml.Attr `xml:",any,attr"`
-	Text       string     `xml:",chardata"`
-	Children   []element  `xml:",any"`
+	Attributes []xml.Attr
+	Text       string
+	Children   []element
 }
 
-// ParseList parses a sitemap or a feed that was found at base. The error is ErrNoList, or says why the
-// XML cannot be read.
-func ParseList(document []byte, base *url.URL) (*List, error) {
-	document = bytes.TrimSpace(textfile.Decode(document))
+// read reads the rest of an element. It counts room down for each element in it, and skips those beyond zero.
+func (e *element) read(decoder *xml.Decoder, room *int) error {
+	var text strings.Builder
+	for {
+		token, err := decoder.Token()
+		switch token := token.(type) {
+		case xml.CharData:
+			text.Write(token)
+		case xml.EndElement:
+			e.Text = text.String()
+			return nil
+		case xml.StartElement:
+			if *room--; *room < 0 {
+				err = decoder.Skip()
+				break
+			}
+			child := element{XMLName: token.Name, Attributes: token.Attr}
+			err = child.read(decoder, room)
+			e.Children = append(e.Children, child)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// ParseList parses a sitemap or a feed that was found at base. contentType is the header's value, which may
+// name the encoding. The error is ErrNoList, or says why the XML cannot be read.
+func ParseList(document []byte, contentType string, base *url.URL) (*List, error) {
+	document = bytes.TrimSpace(repaired(textfile.Decode(document), contentType))
 	if bytes.HasPrefix(document, []byte("http")) {
 		return parseText(string(document), base)
 	}
 	decoder := xml.NewDecoder(bytes.NewReader(document))
 	decoder.Strict, decoder.Entity = false, xml.HTMLEntity // feeds often have a bare & or an &nbsp;
-	decoder.CharsetReader = func(label string, in io.Reader) (io.Reader, error) {
-		if utf8.Valid(document) { // whatever it declares
-			return in, nil
-		}
-		return charset.NewReaderLabel(label, in)
-	}
+	decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
 	list, root := new(List), ""
 	for {
 		token, err := decoder.Token()
@@ -91,9 +116,9 @@ func ParseList(document []byte, base *url.URL) (*List, error) {
 				return nil, ErrNoList
 			}
 		case start.Name.Local == entryOf[root]:
-			var e element
-			if err = decoder.DecodeElement(&e, &start); err == nil {
-				list.add(&e, base)
+			e, room := element{XMLName: start.Name}, MaxElements
+			if err = e.read(decoder, &room); err == nil {
+				list.add(&e, base, room < 0)
 			}
 		}
 		if err != nil {
@@ -120,7 +145,7 @@ func parseText(document string, base *url.URL) (*List, error) {
 	return list, nil
 }
 
-func (l *List) add(e *element, base *url.URL) {
+func (l *List) add(e *element, base *url.URL, tooLarge bool) {
 	entry := Entry{URL: resolve(base, e.textOf("loc")), Version: e.textOf("lastmod")}
 	if name := e.XMLName.Local; name == "item" || name == "entry" {
 		// An item's date often stays the same when its article is edited.
@@ -131,12 +156,26 @@ func (l *List) add(e *element, base *url.URL) {
 	case entry.URL == "" || err != nil:
 	case e.XMLName.Local == "sitemap":
 		l.Sitemaps = append(l.Sitemaps, entry)
+	case tooLarge:
+		l.Pages = append(l.Pages, Entry{URL: entry.URL, TooLarge: true})
 	default:
-		found := finder{page: page, base: page}
-		found.inElement(e, nil)
-		entry.Media = found.media
+		found := albumOf(nil)
+		e.findPictures(page, Picture{}, found.add)
+		entry.Pictures = found.list()
+		entry.Headline, entry.Published = e.publication()
 		l.Pages = append(l.Pages, entry)
 	}
+}
+
+// publication returns the headline and the day that a feed or a news sitemap gives for an article.
+func (e *element) publication() (headline, published string) {
+	for i := range e.Children {
+		if e.Children[i].XMLName.Local == "news" {
+			return e.Children[i].publication()
+		}
+	}
+	day, _ := findDay(cmp.Or(e.textOf("pubDate"), e.textOf("published"), e.textOf("publication_date"), e.textOf("date")))
+	return plainText(e.textOf("title")), formatDay(day)
 }
 
 // article returns the address of the article of a feed's item.
@@ -158,32 +197,74 @@ func (e *element) article() string {
 	return guid
 }
 
-// inElement finds the media in an entry. As in Media RSS, the nearest credits apply.
-func (f *finder) inElement(e *element, credits []string) {
+// findPictures passes the pictures in an entry to found. p has the credits of the enclosing elements, and
+// as in Media RSS, the nearest ones apply.
+func (e *element) findPictures(page *url.URL, p Picture, found func(Picture)) {
 	if own := slices.Concat(e.textsOf("credit"), e.textsOf("copyright")); len(own) > 0 {
-		credits = own
+		p.FeedCredits = addText(nil, own...)
 	}
-	kind := cmp.Or(e.attribute("medium"), e.attribute("type"))
-	visual := kind == "" || strings.HasPrefix(kind, "image") || strings.HasPrefix(kind, "video")
-	switch name := e.XMLName.Local; {
-	case e.attribute("url") != "": // media:content, media:thumbnail or an enclosure
-		if visual && (name == "content" || name == "thumbnail" || name == "enclosure") {
-			f.add(e.attribute("url"), credits)
+	inherited := p
+	name := e.XMLName.Local
+	switch {
+	case p.addFile(page, e.mediaAddress()):
+		for _, caption := range slices.Concat(e.textsOf("caption"), e.textsOf("description")) {
+			p.addCaption(plainText(caption))
 		}
-	case name == "link" && e.attribute("rel") == "enclosure" && visual:
-		f.add(e.attribute("href"), credits)
-	case name == "image":
-		f.add(e.textOf("loc"), credits)
-	case name == "content_loc", name == "thumbnail_loc":
-		f.add(e.Text, credits)
-	case name == "img": // in Atom's XHTML
-		f.add(e.attribute("src"), nil)
+		found(p)
 	case name == "encoded", name == "description", name == "content", name == "summary":
-		f.inHTML(strings.NewReader(e.Text))
+		// HTML that cannot be parsed is on the article's page too, where it is reported.
+		if d, err := parseDocument(strings.NewReader(e.asHTML()), page); err == nil {
+			for _, shown := range d.pictures() {
+				found(shown)
+			}
+		}
 	}
 	for i := range e.Children {
-		f.inElement(&e.Children[i], credits)
+		if e.attribute("type") != "xhtml" {
+			e.Children[i].findPictures(page, inherited, found)
+		}
 	}
+}
+
+// mediaAddress returns the address of the picture or the video that an element names, or "".
+func (e *element) mediaAddress() string {
+	kind := cmp.Or(e.attribute("medium"), e.attribute("type"))
+	switch name := e.XMLName.Local; {
+	case kind != "" && !strings.HasPrefix(kind, "image") && !strings.HasPrefix(kind, "video"):
+	case name == "content", name == "thumbnail", name == "enclosure":
+		return e.attribute("url")
+	case name == "link" && e.attribute("rel") == "enclosure":
+		return e.attribute("href")
+	case name == "image":
+		return e.textOf("loc")
+	case name == "content_loc", name == "thumbnail_loc":
+		return e.Text
+	case name == "img": // in HTML that a feed has not escaped
+		return e.attribute("src")
+	}
+	return ""
+}
+
+// asHTML returns the HTML in an element, which is its text except in Atom's XHTML.
+func (e *element) asHTML() string {
+	if e.attribute("type") != "xhtml" {
+		return e.Text
+	}
+	var text strings.Builder
+	e.writeHTML(&text)
+	return text.String()
+}
+
+func (e *element) writeHTML(w io.Writer) {
+	fmt.Fprintf(w, "<%s", e.XMLName.Local)
+	for _, a := range e.Attributes {
+		fmt.Fprintf(w, ` %s="%s"`, a.Name.Local, html.EscapeString(a.Value))
+	}
+	fmt.Fprintf(w, ">%s", html.EscapeString(e.Text))
+	for i := range e.Children {
+		e.Children[i].writeHTML(w)
+	}
+	fmt.Fprintf(w, "</%s>", e.XMLName.Local)
 }
 
 func (e *element) attribute(name string) string {

@@ -3,187 +3,120 @@ package website
 import (
 	"bytes"
 	"cmp"
+	"errors"
+	"fmt"
 	"io"
 	"net/url"
-	"path"
-	"slices"
-	"strconv"
+	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/charset"
 )
 
-// iconPixels is the width up to which a picture is taken for an icon, an avatar or a counter.
-const iconPixels = 64
-
-// mediaExtensions are those of the files that a link in an article may lead to.
-var mediaExtensions = []string{
-	".avif", ".gif", ".heic", ".jpeg", ".jpg", ".png", ".tif", ".tiff", ".webp", ".m4v", ".mov", ".mp4", ".webm",
+// Page is what a page says about its article.
+type Page struct {
+	Kind      Kind      `json:"kind"`
+	Headline  string    `json:"headline,omitzero"`
+	Published string    `json:"published,omitzero"` // as in 2013-03-14; "" if it is not stated, or in doubt
+	InDoubt   bool      `json:"inDoubt,omitzero"`   // the page states dates that contradict each other
+	Canonical string    `json:"canonical,omitzero"` // the address of the original article, if the page names one
+	Pictures  []Picture `json:"pictures,omitempty"`
 }
 
-// PageMedia returns the pictures and videos of the article on a page, in every size that the page offers.
-// It leaves out what surrounds the article, such as the site's logo, icons and the teasers of other
-// articles, because a statement links to the page on which its file was found. contentType is the
-// header's value, which may name the encoding.
-func PageMedia(document []byte, contentType string, page *url.URL) []Media {
-	f := finder{page: page, base: page}
-	if decoded, err := charset.NewReader(bytes.NewReader(document), contentType); err == nil {
-		f.inHTML(decoded)
+// Kind says whether a page is an article.
+type Kind string
+
+// The values of [Kind].
+const (
+	Article  Kind = "article"
+	Wall     Kind = "wall"     // it asks for consent, a login or a proof that the reader is a person
+	Unlisted Kind = "unlisted" // it is no article, and asks search engines to ignore it
+	Other    Kind = "other"    // such as a front page or a gallery
+)
+
+// articleLetters is how much prose makes a page an article even if its markup does not say so.
+const articleLetters = 400
+
+var wallWords = regexp.MustCompile(`(?i)consent|cookie|captcha|paywall|\b(log|sign)[ -]?in\b|subscribe|` +
+	`your (privacy|choices)|before you continue|just a moment|access denied|attention required|are you (a )?(human|robot)|` +
+	`(under|for) maintenance|^maintenance$|enable javascript|zustimm|einwillig|anmeld|connexion|toestemming|privacy-?gate`)
+
+// NamesWall reports whether an address is named like a page that asks for consent or a login.
+func NamesWall(address string) bool { return wallWords.MatchString(address) }
+
+// ParsePage reads the page that was found at an address. It leaves out the pictures that surround the
+// article, such as logos, advertisements and the teasers of other articles. contentType is the header's
+// value, which may name the encoding. The error says why the page cannot be parsed.
+func ParsePage(content []byte, contentType string, at *url.URL) (*Page, error) {
+	if len(bytes.TrimSpace(content)) == 0 {
+		return nil, errors.New("the page is empty")
 	}
-	return f.media
-}
-
-// IsMedia reports whether an address ends like that of a picture or a video.
-func IsMedia(u *url.URL) bool { return slices.Contains(mediaExtensions, extension(u)) }
-
-func extension(u *url.URL) string { return strings.ToLower(path.Ext(u.Path)) }
-
-// finder collects the media of one page.
-type finder struct {
-	page  *url.URL
-	base  *url.URL // of relative addresses
-	media []Media
-	seen  map[string]int // the position of each address in media
-}
-
-// add notes a file, which may be known already. It returns the file, or nil if the address is of no use.
-func (f *finder) add(address string, credits []string) *Media {
-	address = resolve(f.base, address)
-	u, err := url.Parse(address)
-	if address == "" || err != nil || extension(u) == ".svg" {
-		return nil
+	var decoded io.Reader = bytes.NewReader(content)
+	if !utf8.Valid(content) {
+		encoding, _, _ := charset.DetermineEncoding(content, contentType)
+		decoded = encoding.NewDecoder().Reader(decoded)
 	}
-	if f.seen == nil {
-		f.seen = map[string]int{}
-	}
-	if _, known := f.seen[address]; !known {
-		f.seen[address] = len(f.media)
-		f.media = append(f.media, Media{URL: address})
-	}
-	file := &f.media[f.seen[address]]
-	file.Credits = firstCredits(file.Credits, credits)
-	return file
-}
-
-// inHTML finds the media in a page or in a fragment of one.
-func (f *finder) inHTML(document io.Reader) {
-	// Without scripts, the parser also reads the pictures that a page loads lazily.
-	root, err := html.ParseWithOptions(document, html.ParseOptionEnableScripting(false))
+	d, err := parseDocument(decoded, at)
 	if err != nil {
-		return
+		return nil, fmt.Errorf("the page cannot be parsed: %w", err)
 	}
-	content, previews, isArticle := root, []string(nil), true
-	for n := range root.Descendants() {
-		switch property := attribute(n, "property") + attribute(n, "name"); {
-		case n.Type != html.ElementNode:
-		case n.Data == "base":
-			if base, err := f.page.Parse(attribute(n, "href")); err == nil {
-				f.base = base
-			}
-		case n.Data == "main" && content == root:
-			content = n
-		case n.Data != "meta":
-		case property == "og:type":
-			isArticle = !slices.Contains([]string{"website", "profile"}, attribute(n, "content"))
-		case property == "og:image", property == "twitter:image":
-			previews = append(previews, attribute(n, "content"))
-		}
-	}
-	if isArticle { // the preview of any other page is the site's logo, or another article's picture
-		for _, address := range previews {
-			f.add(address, nil)
-		}
-	}
-	f.inNode(content, content != root)
+	d.findArticle()
+	page := &Page{Headline: d.headlineText(), Canonical: d.canonical, Kind: d.kind()}
+	page.Published, page.InDoubt = d.published()
+	page.Pictures = d.withDeclared(d.pictures())
+	d.readDetached(page.Pictures)
+	return page, nil
 }
 
-// inNode finds the media in an element. inContent says that a header there is not that of the site.
-func (f *finder) inNode(n *html.Node, inContent bool) {
+// document is a parsed page, or the HTML in a feed's item.
+type document struct {
+	declared
+	page    *url.URL
+	base    *url.URL // of relative addresses
+	root    *html.Node
+	extents map[*html.Node]*extent
+
+	headline *html.Node // nil if the page has none
+	body     *html.Node // holds most of the article's prose
+	frame    *html.Node // the <article> around the body, or else the body
+}
+
+func parseDocument(content io.Reader, at *url.URL) (*document, error) {
+	// Without scripts, the parser also reads the pictures that a page loads lazily.
+	root, err := html.ParseWithOptions(content, html.ParseOptionEnableScripting(false))
+	if err != nil {
+		return nil, err
+	}
+	d := &document{page: at, base: at, root: root, body: root, frame: root, extents: map[*html.Node]*extent{}}
+	d.readDeclarations()
+	d.measure(root, 0)
+	return d, nil
+}
+
+func (d *document) kind() Kind {
+	marked := d.frame.Data == "article" || d.meta["og:type"] == "article"
+	unlisted := strings.Contains(strings.ToLower(d.meta["robots"]), "noindex")
+	long := d.extents[d.body].prose >= articleLetters
+	asks := wallWords.MatchString(d.title) || wallWords.MatchString(textOf(d.headline))
 	switch {
-	case n.Type != html.ElementNode:
-	case slices.Contains([]string{"nav", "aside", "footer", "audio", "template"}, n.Data),
-		n.Data == "header" && !inContent, n.Data == "article" && f.isTeaser(n), f.leadsElsewhere(n):
-		return
-	case n.Data == "article":
-		inContent = true
-	case n.Data == "a":
-		if target, err := f.base.Parse(attribute(n, "href")); err == nil && IsMedia(target) {
-			f.add(target.String(), nil)
-		}
-	case n.Data == "img", n.Data == "source", n.Data == "video":
-		f.inMediaElement(n)
+	case len(d.dates) > 0:
+		return Article
+	case asks && (unlisted || !marked && d.extents[d.body].prose < 4*articleLetters):
+		return Wall
+	case marked, long && !unlisted:
+		return Article
+	case unlisted:
+		return Unlisted
 	}
-	for child := range n.ChildNodes() {
-		f.inNode(child, inContent)
-	}
+	return Other
 }
 
-func (f *finder) inMediaElement(n *html.Node) {
-	if width, err := strconv.Atoi(attribute(n, "width")); err == nil && width <= iconPixels {
-		return
-	}
-	var addresses []string
-	for _, a := range n.Attr {
-		switch strings.TrimPrefix(strings.TrimPrefix(a.Key, "data-"), "lazy-") {
-		case "src", "poster":
-			addresses = append(addresses, a.Val)
-		case "srcset":
-			addresses = append(addresses, candidates(a.Val)...)
-		}
-	}
-	// A file that an earlier element has shown may be a placeholder, so it names no further picture.
-	var picture string
-	for _, address := range addresses {
-		if file := f.add(address, nil); file != nil && file.Picture == "" {
-			picture = cmp.Or(picture, file.URL)
-			file.Picture = picture
-		}
-	}
-}
-
-// isTeaser reports whether the main heading of an article links to another page.
-func (f *finder) isTeaser(article *html.Node) bool {
-	var main *html.Node
-	for n := range article.Descendants() {
-		isHeading := n.Type == html.ElementNode && slices.Contains([]string{"h1", "h2", "h3", "h4"}, n.Data)
-		if isHeading && (main == nil || n.Data < main.Data) {
-			main = n
-		}
-	}
-	return main != nil && slices.ContainsFunc(slices.Collect(main.Descendants()), f.leadsElsewhere)
-}
-
-// leadsElsewhere reports whether a node is a link to another page. A page below this one, such as the
-// page that WordPress has for each attachment, counts as this one.
-func (f *finder) leadsElsewhere(n *html.Node) bool {
-	if n.Type != html.ElementNode || n.Data != "a" {
-		return false
-	}
-	target, err := f.base.Parse(attribute(n, "href"))
-	if err != nil || IsMedia(target) || target.Query().Has("attachment_id") {
-		return false
-	}
-	own := strings.TrimSuffix(f.page.Path, "/")
-	same := strings.TrimSuffix(target.Path, "/") == own && (own != "" || target.RawQuery == f.page.RawQuery)
-	below := own != "" && strings.HasPrefix(target.Path, own+"/")
-	return target.Hostname() != f.page.Hostname() || !same && !below
-}
-
-// candidates returns the addresses in a srcset. An address may contain commas, but not end with one.
-func candidates(srcset string) (addresses []string) {
-	const space = " \t\r\n\f"
-	for {
-		if srcset = strings.TrimLeft(srcset, space+","); srcset == "" {
-			return addresses
-		}
-		end := strings.IndexAny(srcset+" ", space)
-		address := srcset[:end]
-		if srcset = srcset[end:]; !strings.HasSuffix(address, ",") {
-			_, srcset, _ = strings.Cut(srcset, ",") // its width or density
-		}
-		addresses = append(addresses, strings.TrimRight(address, ","))
-	}
+// headlineText prefers the headline that readers see. The <title> is no substitute, because it is often
+// only the name of the site.
+func (d *document) headlineText() string {
+	return cmp.Or(textOf(d.headline), plainText(d.statedHeadline), plainText(d.meta["og:title"]))
 }
 
 func attribute(n *html.Node, name string) string {
@@ -193,4 +126,50 @@ func attribute(n *html.Node, name string) string {
 		}
 	}
 	return ""
+}
+
+// set returns the words of a list as a set.
+func set(list string) map[string]bool {
+	words := map[string]bool{}
+	for word := range strings.FieldsSeq(list) {
+		words[word] = true
+	}
+	return words
+}
+
+var (
+	unreadElements = set("script style template svg head select textarea iframe noembed audio")
+	phraseElements = set("a b i u em strong sub sup abbr mark wbr")
+	markup         = regexp.MustCompile(`</?[a-zA-Z][^<>]*>`)
+)
+
+// textOf returns the text in a node on one line. The node may be nil.
+func textOf(n *html.Node) string {
+	var text strings.Builder
+	var write func(*html.Node)
+	write = func(n *html.Node) {
+		switch {
+		case n.Type == html.TextNode:
+			text.WriteString(n.Data)
+		case !unreadElements[n.Data]:
+			gap := " "
+			if phraseElements[n.Data] || n.Type == html.CommentNode {
+				gap = ""
+			}
+			text.WriteString(gap)
+			for child := range n.ChildNodes() {
+				write(child)
+			}
+			text.WriteString(gap)
+		}
+	}
+	if n != nil {
+		write(n)
+	}
+	return strings.Join(strings.Fields(text.String()), " ")
+}
+
+// plainText returns a value that may contain HTML as one line of text.
+func plainText(value string) string {
+	return strings.Join(strings.Fields(html.UnescapeString(markup.ReplaceAllString(value, " "))), " ")
 }

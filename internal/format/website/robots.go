@@ -23,6 +23,7 @@ type robotRule struct {
 	pattern *regexp.Regexp
 	length  int // the longest matching rule decides
 	allows  bool
+	written string
 }
 
 // ParseRobots returns the rules for the program with this name in lower case, or else those for all.
@@ -67,30 +68,51 @@ func (r *Robots) add(name, value string) {
 		}
 		return
 	}
-	text, anchored := strings.CutSuffix(unescaped(value), "$")
+	text, anchored := strings.CutSuffix(normalised(value), "$")
+	text = strings.ReplaceAll(text, "$", "%24")
 	expression := "^" + strings.ReplaceAll(regexp.QuoteMeta(text), `\*`, ".*")
 	if anchored {
 		expression += "$"
 	}
 	if pattern, err := regexp.Compile(expression); err == nil && value != "" {
-		r.rules = append(r.rules, robotRule{pattern, len(value), name == "allow"})
+		r.rules = append(r.rules, robotRule{pattern, len(normalised(value)), name == "allow", value})
 	}
 }
 
-// Allows reports whether the program may fetch an address.
-func (r *Robots) Allows(u *url.URL) bool {
-	target, best := unescaped(u.RequestURI()), robotRule{allows: true}
+// Forbidding returns the rule that forbids the program to fetch an address, or "" if it may.
+func (r *Robots) Forbidding(u *url.URL) string {
+	target := literalSigns.Replace(normalised(u.RequestURI()))
+	best := robotRule{allows: true}
 	for _, rule := range r.rules {
 		if (rule.length > best.length || rule.length == best.length && rule.allows) && rule.pattern.MatchString(target) {
 			best = rule
 		}
 	}
-	return best.allows
+	if best.allows {
+		return ""
+	}
+	return best.written
 }
 
-func unescaped(text string) string {
-	if plain, err := url.PathUnescape(text); err == nil {
-		return plain
-	}
-	return text
+// literalSigns writes the signs in an address as a rule has to, for which they have a meaning.
+var literalSigns = strings.NewReplacer("*", "%2A", "$", "%24")
+
+var (
+	escapable  = regexp.MustCompile(`%[0-9A-Fa-f]{2}|[^!-~]`)
+	unreserved = regexp.MustCompile(`^[A-Za-z0-9._~-]$`)
+)
+
+// normalised returns a path in the form in which RFC 9309 compares it: unreserved characters are decoded,
+// reserved ones stay as they are written, and everything beyond ASCII is encoded.
+func normalised(path string) string {
+	return escapable.ReplaceAllStringFunc(path, func(written string) string {
+		plain, err := url.PathUnescape(written)
+		switch {
+		case err != nil, plain == written:
+			return url.PathEscape(written)
+		case unreserved.MatchString(plain):
+			return plain
+		}
+		return strings.ToUpper(written)
+	})
 }

@@ -3,6 +3,7 @@ package website_test
 import (
 	"errors"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,11 +20,12 @@ func address(t *testing.T, text string) *url.URL {
 	return u
 }
 
-// short writes media as paths, each with its credits.
-func short(media []website.Media) string {
+// short writes pictures as the paths of their files, each picture with its credits.
+func short(pictures []website.Picture) string {
 	var all []string
-	for _, m := range media {
-		all = append(all, strings.Join(append([]string{strings.TrimPrefix(m.URL, "https://n.test")}, m.Credits...), "©"))
+	for _, p := range pictures {
+		files := strings.ReplaceAll(strings.Join(p.Files, "+"), "https://n.test", "")
+		all = append(all, strings.Join(slices.Concat([]string{files}, p.FeedCredits, p.Credits), "©"))
 	}
 	return strings.Join(all, " ")
 }
@@ -53,9 +55,11 @@ func TestLists(t *testing.T) {
 		"a mark and a blank line": {"\xef\xbb\xbf\n<?xml version=\"1.0\"?>" + plain, "/caf%C3%A9 ;"},
 		"UTF-16":                  {utf16, "/caf%C3%A9 ;"},
 		"Latin-1":                 {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
+		"control characters":      {"<rss><item><title>a\b&#8;&#x1F;\uFFFE</title><link>/a?b&#38;c</link></item></rss>", "/a?b&c ;"},
+		"a stray byte":            {"<rss><item><title>Caf\xe9</title><link>/é</link></item></rss>", "/%C3%A9 ;"},
 		"other schemes":           {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
 	} {
-		list, err := website.ParseList([]byte(c.document), address(t, "https://n.test/list.xml"))
+		list, err := website.ParseList([]byte(c.document), "", address(t, "https://n.test/list.xml"))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -65,7 +69,7 @@ func TestLists(t *testing.T) {
 			got += "sitemap " + e.URL + ";"
 		}
 		for _, e := range list.Pages {
-			got += e.URL + " " + short(e.Media) + ";"
+			got += e.URL + " " + short(e.Pictures) + ";"
 		}
 		if got = strings.ReplaceAll(got, "https://n.test", ""); got != c.want {
 			t.Errorf("%s gives %q, want %q", name, got, c.want)
@@ -76,11 +80,11 @@ func TestLists(t *testing.T) {
 func TestWhatIsNoList(t *testing.T) {
 	base := address(t, "https://n.test/")
 	for _, document := range []string{"", "Not found", "<!DOCTYPE html><html><body>Hello", `{"items":[]}`} {
-		if _, err := website.ParseList([]byte(document), base); !errors.Is(err, website.ErrNoList) {
+		if _, err := website.ParseList([]byte(document), "", base); !errors.Is(err, website.ErrNoList) {
 			t.Errorf("%q gives %v, want ErrNoList", document, err)
 		}
 	}
-	if _, err := website.ParseList([]byte(`<urlset><url><loc>/a</loc></url>`), base); err == nil || !strings.Contains(err.Error(), "cut off") {
+	if _, err := website.ParseList([]byte(`<urlset><url><loc>/a</loc></url>`), "", base); err == nil || !strings.Contains(err.Error(), "cut off") {
 		t.Errorf("half a sitemap gives %v, want an error that says so", err)
 	}
 }
@@ -95,25 +99,34 @@ func TestAPageGivesOnlyTheMediaOfItsArticle(t *testing.T) {
 		<video poster="/poster.jpg"><source src="/film.mp4"></video><audio><source src="/talk.mp3"></audio>
 		<img src="/avatar.jpg" width="48"><img src="/chart.svg"></article>
 		<article><img src="/card.jpg"><h2><a href="/other/">Other</a></h2></article><aside><img src="/advert.jpg"></aside></main>`
-	const want = "/lead.jpg /w_300,h_200/lead.jpg /600.jpg /900.jpg /1200.jpg /full.JPG /lazy.jpg /plain.jpg /attached.jpg " +
-		"/a.webp /a.jpg /poster.jpg /film.mp4"
-	at := address(t, "https://n.test/harbour/")
-	if got := short(website.PageMedia([]byte(page), "text/html", at)); got != "/og.jpg "+want {
-		t.Errorf("an article gives\n%s, want\n/og.jpg %s", got, want)
+	const want = "/lead.jpg+/w_300,h_200/lead.jpg+/600.jpg+/900.jpg+/1200.jpg /full.JPG+/lazy.jpg /plain.jpg /attached.jpg " +
+		"/a.webp+/a.jpg /poster.jpg+/film.mp4"
+	if got := short(parse(t, page).Pictures); got != want+" /og.jpg" {
+		t.Errorf("an article gives\n%s, want\n%s /og.jpg", got, want)
 	}
-	if got := short(website.PageMedia([]byte(strings.Replace(page, `"article"`, `"website"`, 1)), "", at)); got != want {
+	if got := short(parse(t, strings.Replace(page, `"article"`, `"website"`, 1)).Pictures); got != want {
 		t.Errorf("a page that is no article gives\n%s, want\n%s", got, want)
+	}
+}
+
+func TestAFeedIsReadInItsEncodingAndWithinItsLimit(t *testing.T) {
+	feed := "<rss><item><link>/large</link>" + strings.Repeat("<a/>", website.MaxElements) + "</item>" +
+		"<item><link>/a</link><title>\xcc\xe8\xf0</title><pubDate>Thu, 14 Mar 2013 23:30:00 -0500</pubDate></item></rss>"
+	list, err := website.ParseList([]byte(feed), "text/xml; charset=windows-1251", address(t, "https://n.test/"))
+	if err != nil || !list.Pages[0].TooLarge || list.Pages[1].Headline != "Мир" || list.Pages[1].Published != "2013-03-14" {
+		t.Errorf("ParseList = %+v, %v, want one entry that is too large, and Мир of 2013-03-14", list, err)
 	}
 }
 
 func TestRobots(t *testing.T) {
 	const document = "User-agent: other\nDisallow: /\n\nUser-agent: *\r\nCrawl-delay: 1.5\r\nDisallow: /wp-admin/ # private\n" +
-		"Allow: /wp-admin/open\nDisallow: /*.png$\nDisallow: /caf%C3%A9\nDisallow:\n"
+		"Allow: /wp-admin/open\nDisallow: /*.png$\nDisallow: /caf%C3%A9\nDisallow:\nDisallow: /*%2A\nDisallow: /%7eold%2fa\n"
 	rules := website.ParseRobots([]byte(document), "mir")
 	for path, want := range map[string]bool{
 		"/": true, "/wp-admin/x": false, "/wp-admin/open.php": true, "/a/b.png": false, "/a/b.png?w=1": true, "/café/a": false,
+		"/a*": false, "/a%2a": false, "/~old%2Fa": false, "/~old/a": true,
 	} {
-		if got := rules.Allows(address(t, "https://n.test"+path)); got != want {
+		if got := rules.Forbidding(address(t, "https://n.test"+path)) == ""; got != want {
 			t.Errorf("%s is allowed: %t, want %t", path, got, want)
 		}
 	}
@@ -121,7 +134,7 @@ func TestRobots(t *testing.T) {
 		t.Errorf("the delay is %v, want 1.5s", rules.Delay)
 	}
 	own := website.ParseRobots([]byte(document+"User-agent: MIR\nAllow: /\n"), "mir")
-	if !own.Allows(address(t, "https://n.test/wp-admin/x")) {
+	if own.Forbidding(address(t, "https://n.test/wp-admin/x")) != "" {
 		t.Error("a group for mir does not replace the group for all")
 	}
 }

@@ -1,11 +1,12 @@
 // Package archive signs all files in folders and on websites, and undoes such a run. `mir assert` and
 // `mir assertion revoke --run` use it.
 //
-// A run works on batches of up to 100 files, and prepares the next ones while it sends one:
+// A run works on batches of about 100 files, and prepares the next ones while it sends one:
 //
-//  1. A source finds the files (folder.go, site.go). The cache says which of them are unchanged, and
-//     those are neither read nor downloaded again (cache.go).
-//  2. The others are hashed, and the home node says which files are signed already (prepare.go).
+//  1. A source finds the files (folder.go, site.go), and which of them are sizes of one picture
+//     (sidecar.go, pictures.go). Unchanged files are neither read nor downloaded again (cache.go).
+//  2. The others are hashed, each picture is chosen by all its credits (whose.go), and the home node says
+//     which files are signed already (prepare.go).
 //  3. The codes that are needed are computed, on all cores.
 //  4. The home compares the codes with the issuer's denials and with other domains' claims (sign.go).
 //  5. The IDs of the new assertions are synced to the run's list (journal.go). After a crash, that list
@@ -13,7 +14,9 @@
 //  6. The assertions are sent, and then their codes (home.go). After a crash, the next run learns
 //     from the home what is missing, and fetches the receipts that were not saved (receipts.go).
 //
-// The home alone says what is signed. The cache only saves work, and can be deleted.
+// At a terminal, a first run begins with a dry run, and asks whether to go on (review.go).
+//
+// The home alone says what is signed. The cache saves work and remembers earlier articles, and can be deleted.
 package archive
 
 import (
@@ -45,8 +48,10 @@ const (
 type Signer interface {
 	// Read hashes the file at a path. name is what the file is called, which may differ for a download.
 	Read(path, name string) (*Facts, error)
-	// Assertion returns the body of a new assertion, and its ID. article is the file's web page, or "".
-	Assertion(name, article string, facts *Facts) (body any, id string, err error)
+	// Assertion returns the body of a new assertion, and its ID.
+	Assertion(name string, article Article, facts *Facts) (body any, id string, err error)
+	// Redate returns the body that supersedes an assertion with one that has the article's date, and the new ID.
+	Redate(old string, article Article) (body any, id string, err error)
 	// Sign returns the body that consists of a payload and its signature.
 	Sign(payload []byte) (body any, err error)
 }
@@ -74,6 +79,9 @@ type Options struct {
 	AlsoClaimedBy []string // domains whose claims do not hold a file back
 	AlsoRevoked   bool     // sign a file again whose assertion the issuer has revoked
 	AsIs          bool     // sign empty files and placeholders too
+	AddDates      bool     // replace the claims that lack their article's date
+	FailOnHeld    bool     // end with exit code 1 if a file is held back for the first time
+	Yes           bool     // do not ask before a first run
 	DryRun        bool
 }
 
@@ -84,6 +92,7 @@ type Facts struct {
 	Type string `json:"type"` // as in image/jpeg
 	// Placeholder says what the file is instead of the real one, as in "is empty", or is "".
 	Placeholder string `json:"placeholder,omitzero"`
+	Icon        bool   `json:"icon,omitzero"` // it is too small to be an article's picture
 
 	Credits []string        `json:"credits,omitempty"`
 	Without []protocol.Kind `json:"without,omitempty"` // the kinds of code for which it has too little detail
@@ -96,8 +105,8 @@ type Facts struct {
 // file is one file on its way through a run.
 type file struct {
 	name    string   // its path or its address
-	article string   // the page on which it was found, or ""
-	credits []string // from a feed
+	picture *picture // never nil, even for a file that is no picture
+	warning string   // what the issuer should know if the file is signed
 
 	key    string // in the cache
 	cached entry
@@ -116,19 +125,27 @@ type file struct {
 // run is one run of `mir assert` over folders and websites.
 type run struct {
 	Options
-	cmd     *cobra.Command
-	report  *report
-	cache   *cache
-	journal *journal
-	home    *home
-	cores   chan struct{}   // has a value for each file that is being read or coded
-	listed  map[string]bool // the hashes that a dry run has listed
+	cmd      *cobra.Command
+	report   *report
+	cache    *cache
+	journal  *journal
+	home     *home
+	cores    chan struct{}   // has a value for each file that is being read or coded
+	listed   map[string]bool // the hashes that a dry run has listed
+	approved map[string]bool // the hashes that a person has agreed to sign, or nil if nobody was asked
 
 	keypointsRefused sync.Once // gives the warning about an older home
 }
 
-// A source passes each of its files to found, until that fails.
-type source func(ctx context.Context, found func(*file) error) error
+func newRun(cmd *cobra.Command, o Options, c *cache) *run {
+	return &run{
+		Options: o, cmd: cmd, cache: c, home: newHome(cmd, o.Home), journal: &journal{folder: o.Folder, issuer: o.Issuer},
+		listed: map[string]bool{}, cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
+	}
+}
+
+// A source passes its files to found, until that fails. It passes those of one picture together.
+type source func(ctx context.Context, found func(...*file) error) error
 
 // Sign signs the files that the arguments name: folders, the addresses of sitemaps and feeds, and single
 // files. It prints a summary, and returns the error that ends the command.
@@ -136,17 +153,23 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err := o.compile(); err != nil {
 		return err
 	}
-	r := &run{
-		Options: o, cmd: cmd, journal: &journal{folder: o.Folder, issuer: o.Issuer}, listed: map[string]bool{},
-		cores: make(chan struct{}, runtime.GOMAXPROCS(0)),
-	}
-	r.report = newReport(cmd, o.DryRun)
-	defer r.report.stop()
-	r.home = newHome(cmd, o.Home)
-	if r.cache, err = openCache(o.Folder); err != nil {
+	c, err := openCache(o.Folder)
+	if err != nil {
 		return err
 	}
-	defer func() { err = cli.JoinCleanup(err, r.cache.close()) }()
+	defer func() { err = cli.JoinCleanup(err, c.close()) }()
+	r := newRun(cmd, o, c)
+	first := r.firstSources(args)
+	if len(first) > 0 && !o.DryRun && !o.Yes && cli.Attended(cmd) && !cli.WantsJSON(cmd) {
+		stream := cmd.ErrOrStderr()
+		if err := r.ask(args); err != nil {
+			return err
+		}
+		cmd.SetErr(stream)
+	}
+	r.report = newReport(cmd, o.DryRun)
+	r.report.failOnHeld = o.FailOnHeld
+	defer r.report.stop()
 	sources, err := r.sourcesOf(args)
 	if err != nil {
 		return err
@@ -156,13 +179,14 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 			"denied or that others have claimed.")
 	}
 	err = r.signAll(sources)
-	if err == nil && o.DryRun { // a nightly run often has nothing to exclude
-		for _, unused := range r.unusedExclusions() {
-			r.report.note("warning: --exclude %s matches nothing.", cli.ShellQuote(unused))
-		}
+	if err == nil && (o.DryRun || len(first) > 0) { // a nightly run often has nothing to exclude
+		r.warnOfUnmatched()
+	}
+	if !o.DryRun && r.report.count(signed)+r.report.count(signedBefore) > 0 {
+		err = cmp.Or(err, c.put(first))
 	}
 	if err = cmp.Or(err, r.journal.close(err == nil)); err == nil && !o.DryRun {
-		err = r.recoverReceipts()
+		err = cmp.Or(r.recoverReceipts(), c.put(r.report.newlyHeld))
 	}
 	return r.report.finish(r.journal, err)
 }
@@ -186,6 +210,9 @@ func (r *run) sourcesOf(args []string) (sources []source, err error) {
 			return nil, err
 		}
 		sources = append(sources, next)
+	}
+	if web != nil {
+		sources = append(sources, web.passOn)
 	}
 	return sources, nil
 }
@@ -227,9 +254,12 @@ func inBatches(ctx context.Context, sources []source, take func([]*file) error) 
 		return take(full)
 	}
 	for _, next := range sources {
-		err := next(ctx, func(f *file) error {
-			batch, bytes = append(batch, f), bytes+f.bytes
-			if len(batch) == client.MaxHashes || bytes >= batchBytes || time.Since(began) >= batchTime {
+		err := next(ctx, func(files ...*file) error {
+			batch = append(batch, files...)
+			for _, f := range files {
+				bytes += f.bytes
+			}
+			if len(batch) >= client.MaxHashes || bytes >= batchBytes || time.Since(began) >= batchTime {
 				return flush()
 			}
 			return nil

@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/store/kv"
 )
+
+// entriesAtOnce bounds the entries that are collected for one transaction.
+const entriesAtOnce = 5000
 
 var cacheBucket = []byte("entries")
 
@@ -31,11 +35,25 @@ type entry struct {
 	LastModified string `json:"lastModified,omitzero"`
 	Fetched      string `json:"fetched,omitzero"`
 	// Negotiated means that the site gave a modern format only because the request asked for one.
-	Negotiated bool `json:"negotiated,omitzero"`
+	Negotiated bool   `json:"negotiated,omitzero"`
+	Served     string `json:"served,omitzero"` // the media type in the site's answer
 
 	Facts   *Facts          `json:"facts,omitzero"`   // of a file
 	Content json.RawMessage `json:"content,omitzero"` // what was found in a page or a sitemap
 }
+
+// format returns a picture's format, such as "webp".
+func (e *entry) format() string {
+	if e.Served == "" && e.Facts != nil { // an older version has written the entry
+		return strings.TrimPrefix(e.Facts.Type, "image/")
+	}
+	return strings.TrimPrefix(e.Served, "image/")
+}
+
+func today() string { return time.Now().UTC().Format(time.DateOnly) }
+
+// heldKey is the key of the entry which says that a run has reported a file as held back.
+func heldKey(hash string) string { return "held " + hash }
 
 func openCache(folder string) (*cache, error) {
 	c := &cache{path: filepath.Join(folder, "imports.db"), downloads: filepath.Join(folder, "downloads")}

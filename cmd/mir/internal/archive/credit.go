@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"image"
 	"os"
 	"slices"
 	"strings"
@@ -8,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/bep/imagemeta"
+
+	"mirnode/internal/format/website"
 )
 
 // creditTags name who made or owns a picture, in IPTC, EXIF and XMP, in lower case.
@@ -47,6 +50,18 @@ func readCredits(path, mediaType string) (credits []string) {
 		},
 	})
 	return credits
+}
+
+// isIcon reports whether a picture is as small as an icon, or as thin as a spacer.
+func isIcon(path string) bool {
+	const thinPixels = 8
+	picture, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer picture.Close() //nolint:errcheck // it was only read
+	size, _, err := image.DecodeConfig(picture)
+	return err == nil && (max(size.Width, size.Height) <= website.IconPixels || min(size.Width, size.Height) <= thinPixels)
 }
 
 // ungarbled repairs UTF-8 that has been read as Latin-1, as happens to IPTC data that does not declare its

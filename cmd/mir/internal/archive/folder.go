@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,25 @@ import (
 var systemNames = []string{
 	"thumbs.db", "desktop.ini", "$recycle.bin", "system volume information", "__macosx", "@eadir", "#recycle",
 	"lost+found",
+}
+
+// unpublished matches the names of the folders in which storage servers and photo programs keep deleted files,
+// old versions and previews.
+var unpublished = regexp.MustCompile(`(?i)^(` +
+	`[@#$~_](recycle|recycle[ ._]?bin|trash|(recently-)?snapshots?|sharesnap|transcode|tmp|__thumb|syno[^/]*)|` +
+	`recycle[rd]|recycle ?bin|trashbox|network trash folder|temporary items|@gmt-[^/]*|dfsrprivate|` +
+	`files_(trashbin|versions)|backups\.backupdb|captureone|(adobe )?(bridge|media) cache( files)?|` +
+	`[^/]*\.(lrdata|lrcat-data|lrlibrary|photos?library|migratedphotolibrary|aplibrary|cocatalog|fcpbundle|imovielibrary)` +
+	`)$`)
+
+// isUnpublished reports whether a folder is a recycle bin, a snapshot or a program's store.
+func isUnpublished(path string) bool {
+	name := filepath.Base(path)
+	if strings.EqualFold(name, "trash") { // it may as well have the pictures of a story about waste
+		sessions, _ := fs.Glob(os.DirFS(filepath.Dir(path)), "*.cosessiondb")
+		return len(sessions) > 0
+	}
+	return unpublished.MatchString(name)
 }
 
 // folderSource returns the source for a folder, or for a single file.
@@ -40,7 +60,8 @@ func (r *run) folderSource(name string) (source, error) {
 		return nil, err
 	}
 	w := &walker{Selection: selection, name: name, root: root, own: own}
-	return func(ctx context.Context, found func(*file) error) error {
+	return func(ctx context.Context, found func(...*file) error) error {
+		beside := &neighbours{cache: r.cache, folders: map[string]map[string][]string{}}
 		if r.report.showsProgress() {
 			go w.count(ctx, r.report)
 		}
@@ -51,6 +72,10 @@ func (r *run) folderSource(name string) (source, error) {
 				return nil
 			}
 			f := &file{name: name, path: path, key: path, cached: r.cache.get(path)}
+			if f.picture, err = beside.pictureOf(path); err != nil {
+				r.report.add(failure(name, errors.New("its sidecar cannot be read: "+failure(name, err).Reason)))
+				return nil
+			}
 			if version := versionOf(info); f.cached.Version != version || f.cached.Facts == nil {
 				f.cached, f.bytes = entry{Version: version}, info.Size()
 			}
@@ -100,6 +125,10 @@ func (w *walker) walk(ctx context.Context, leave func(outcome), visit func(name,
 			return skip(d)
 		case d.IsDir() && inner != "" && w.excludes(relative):
 			leave(outcome{File: name + string(filepath.Separator), Outcome: unselected, Reason: "is excluded"})
+			return fs.SkipDir
+		case d.IsDir() && inner != "" && isUnpublished(path):
+			leave(outcome{File: name + string(filepath.Separator), Outcome: leftOut,
+				Reason: "is a recycle bin, a snapshot or a program's own store; to sign its files, name it as the folder"})
 			return fs.SkipDir
 		case d.IsDir():
 		case !w.choosesPath(cmp.Or(relative, d.Name())):

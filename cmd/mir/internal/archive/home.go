@@ -3,6 +3,7 @@ package archive
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -46,6 +47,10 @@ func post[T any](h *home, path string, body any) (*T, error) {
 		return nil, cli.Rejected(cli.WithHint("the issuer's home node is too old to accept batches",
 			"Ask its operator to upgrade it. Until then, name each file."))
 	}
+	if fault := cli.FaultOf(err); fault.Refusal != nil && strings.Contains(fault.Message, "supersession") {
+		return nil, cli.Rejected(cli.WithHint("the issuer's home node is too old for --add-dates",
+			"Ask its operator to upgrade it."))
+	}
 	return nil, err
 }
 
@@ -82,7 +87,7 @@ func fitting(questions []question) int {
 		if q.Codes != nil {
 			total += 1 + len(q.Codes.Views) + len(q.Codes.Frames)
 		}
-		if total > maxCheckedCodes {
+		if total > maxCheckedCodes || i == client.MaxHashes {
 			return i
 		}
 	}
@@ -91,10 +96,11 @@ func fitting(questions []question) int {
 
 // writeRequest is a write in a request to POST /assertions/batch.
 type writeRequest struct {
-	Assertion   any    `json:"assertion,omitzero"`
-	AssertionID string `json:"assertionId,omitzero"`
-	ContentCode any    `json:"contentCode,omitzero"`
-	Revocation  any    `json:"revocation,omitzero"`
+	Assertion    any    `json:"assertion,omitzero"`
+	AssertionID  string `json:"assertionId,omitzero"`
+	ContentCode  any    `json:"contentCode,omitzero"`
+	Revocation   any    `json:"revocation,omitzero"`
+	Supersession any    `json:"supersession,omitzero"`
 }
 
 // write is a statement to sign and send.
@@ -104,6 +110,8 @@ type write struct {
 	done func(result *client.WriteResult, err error)
 	file *file
 	id   string // of a new assertion, once it is signed
+	// replaces means that the new assertion only adds a date to an earlier one.
+	replaces bool
 
 	request  writeRequest
 	signedAt time.Time // zero if it has to be signed

@@ -19,6 +19,8 @@ import (
 const (
 	runsFolder = "runs"
 	listSuffix = ".txt"
+	// datedMark begins the line of an assertion that only adds a date. Undoing the run leaves it alone.
+	datedMark = "dated:"
 	// unfinishedSuffix is followed by the issuer's ID, because several identities can share a folder.
 	unfinishedSuffix = ".unfinished-"
 )
@@ -81,6 +83,9 @@ func (j *journal) add(writes []*write) error {
 	}
 	var lines []byte
 	for _, w := range writes {
+		if w.replaces {
+			lines = append(lines, datedMark...)
+		}
 		lines = fmt.Appendf(lines, "%s %s %s\n", w.id, w.file.cached.Facts.Hash, cli.Printable(w.file.name))
 	}
 	_, err := j.list.Write(lines)

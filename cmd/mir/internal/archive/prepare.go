@@ -7,11 +7,11 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"mirnode/client"
 	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/format/website"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -32,6 +32,9 @@ func (r *run) prepare(ctx context.Context, files []*file) error {
 		}
 	}()
 	r.onAllCores(ctx, files, r.read)
+	if err := shareCredits(ctx, files); err != nil {
+		return err
+	}
 	first := map[string]*file{}
 	for _, f := range unsettled(files) {
 		if ctx.Err() != nil {
@@ -86,13 +89,14 @@ func (r *run) read(_ context.Context, f *file) error {
 		return err
 	}
 	facts.Credits = readCredits(f.path, facts.Type)
+	facts.Icon = f.download != nil && isIcon(f.path)
 	f.cached.Facts, f.dirty = facts, true
 	return f.checkUnchanged()
 }
 
 // baseName returns the name that a file's assertion shows.
 func (f *file) baseName() string {
-	if u, err := url.Parse(f.name); err == nil && f.download != nil {
+	if u, err := url.Parse(website.Origin(f.name)); err == nil && f.download != nil {
 		return path.Base(u.Path)
 	}
 	return f.name
@@ -100,20 +104,22 @@ func (f *file) baseName() string {
 
 // choose settles a file whose content shows that it is not to be signed.
 func (r *run) choose(f *file) {
+	refusal := r.refusal(f.picture)
 	switch facts := f.cached.Facts; {
 	case facts.Placeholder != "" && !r.AsIs:
 		r.settle(f, leftOut, facts.Placeholder)
+	case f.download != nil && facts.Type == "text/html":
+		r.settle(f, leftOut, "gives a web page instead of a picture, so the next run will ask again")
 	case f.download != nil && (!media.Has(facts.Type) || facts.Type == "image/svg+xml"):
 		r.settle(f, unselected, "is not a picture or a video")
-	case r.choosesCredits(f.allCredits()):
-	case len(f.allCredits()) == 0:
-		r.settle(f, unselected, "has no credit")
-	default:
-		r.settle(f, unselected, "is credited to "+strings.Join(f.allCredits(), "; "))
+	case facts.Icon:
+		r.settle(f, unselected, "is as small as an icon")
+	case refusal != "":
+		r.settle(f, unselected, refusal)
+	case f.picture.incomplete && len(r.ExcludeCredit) > 0 && len(f.picture.named()) == 0:
+		r.settle(f, leftOut, "has to wait for another size of its picture, which may have the credit")
 	}
 }
-
-func (f *file) allCredits() []string { return slices.Concat(f.cached.Facts.Credits, f.credits) }
 
 // missingCodes returns the kinds of code that the run should publish for a file.
 func (r *run) missingCodes(f *file) []protocol.Kind {
@@ -233,9 +239,22 @@ func queryOf(own iscc.Code, asked scan.Codes) client.Codes {
 
 // settle reports what has become of a file.
 func (r *run) settle(f *file, what kind, reason string) {
-	o := outcome{File: f.name, Outcome: what, Reason: reason, Article: f.article, Assertion: f.status.Assertion}
+	article := f.picture.article
+	o := outcome{
+		File: f.name, Outcome: what, Reason: reason, Article: article.URL, Published: article.Published,
+		Assertion: f.status.Assertion,
+	}
 	if f.cached.Facts != nil {
-		o.Hash, o.Credits = f.cached.Facts.Hash, f.allCredits()
+		o.Hash, o.Credits = f.cached.Facts.Hash, f.picture.named()
+		o.mediaType = f.cached.Facts.Type
+	}
+	switch what {
+	case signed:
+		o.Warning = f.warning
+	case signedBefore:
+		o.undated = f.status.Context != "" && r.lacksDate(f) // an older home does not give the context
+	case heldBack:
+		o.New = r.cache.get(heldKey(o.Hash)).Fetched == ""
 	}
 	if f.download == nil && !f.settled {
 		r.report.done.Add(1)

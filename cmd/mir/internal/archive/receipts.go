@@ -65,7 +65,7 @@ func (j *journal) complete(fetch func(id string) (json.RawMessage, error)) (fetc
 		}
 		lines := bufio.NewScanner(list)
 		for lines.Scan() {
-			o, whole := parseListed(lines.Text())
+			o, whole := parseListed(strings.TrimPrefix(lines.Text(), datedMark))
 			if !whole || saved[o.Assertion] {
 				continue
 			}

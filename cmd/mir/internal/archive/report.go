@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/likeness/scan"
 )
 
 // kind is what has become of a file. Its value is that of the member "outcome" in JSON.
@@ -25,6 +26,7 @@ type kind string
 const (
 	signed        kind = "signed"
 	completed     kind = "codes-added"
+	dated         kind = "date-added"
 	signedBefore  kind = "already-signed"
 	repeated      kind = "duplicate"
 	revoked       kind = "revoked"
@@ -43,7 +45,7 @@ var labels = []struct {
 	done, dry string
 }{
 	{signed, "signed", "would sign"}, {completed, "codes added", "would add codes"},
-	{signedBefore, "already signed", ""}, {repeated, "duplicate", ""},
+	{dated, "date added", "would add date"}, {signedBefore, "already signed", ""}, {repeated, "duplicate", ""},
 	{revoked, "revoked", "would revoke"}, {revokedBefore, "already revoked", ""}, {neverArrived, "never signed", ""},
 	{unselected, "not selected", ""}, {otherHost, "on another host", ""}, {leftOut, "left out", ""},
 	{heldBack, "held back", ""}, {failed, "failed", ""},
@@ -58,8 +60,14 @@ type outcome struct {
 	Assertion string   `json:"assertion,omitzero"`
 	Article   string   `json:"article,omitzero"`
 	Credits   []string `json:"credits,omitempty"`
+	Published string   `json:"published,omitzero"` // the day of Article
+	Warning   string   `json:"warning,omitzero"`
+	New       bool     `json:"new,omitzero"` // no earlier run has held the file back
 
-	host string // for otherHost
+	host      string // for otherHost
+	closed    *disallowedError
+	mediaType string
+	undated   bool // --add-dates would change its statement
 }
 
 func failure(name string, err error) outcome {
@@ -73,19 +81,26 @@ func failure(name string, err error) outcome {
 type report struct {
 	done, total atomic.Int64 // files of folders, and pages of websites
 
-	cmd      *cobra.Command
-	dryRun   bool
-	undoes   string // the name of the run that is being undone, or ""
-	terminal bool
-	stop     func() // ends the progress bar
+	cmd        *cobra.Command
+	dryRun     bool
+	undoes     string // the name of the run that is being undone, or ""
+	quiet      bool   // only count the outcomes
+	failOnHeld bool
+	terminal   bool
+	stop       func() // ends the progress bar
 
-	mu       sync.Mutex
-	errors   io.Writer
-	meter    *cli.Meter
-	counts   map[kind]int
-	hosts    map[string]bool
-	finished bool
-	broken   error // why the output cannot be written
+	mu        sync.Mutex
+	errors    io.Writer
+	meter     *cli.Meter
+	counts    map[kind]int
+	hosts     map[string]bool
+	review    *review
+	closed    map[string][]string // by host, the rules of its robots.txt that were in the way
+	newlyHeld map[string]entry    // for the cache
+	undated   int
+	uncoded   string // a signed file whose copies cannot be found
+	finished  bool
+	broken    error // why the output cannot be written
 }
 
 // newReport starts the progress bar. Until stop is called, every message on the command's error stream
@@ -93,7 +108,8 @@ type report struct {
 func newReport(cmd *cobra.Command, dryRun bool) *report {
 	r := &report{
 		cmd: cmd, dryRun: dryRun, errors: cmd.ErrOrStderr(), meter: cli.NewMeter(cmd),
-		counts: map[kind]int{}, hosts: map[string]bool{},
+		counts: map[kind]int{}, hosts: map[string]bool{}, review: newReview(), closed: map[string][]string{},
+		newlyHeld: map[string]entry{},
 	}
 	_, r.terminal = cli.Terminal(r.errors)
 	ctx, cancel := context.WithCancel(cmd.Context())
@@ -174,12 +190,9 @@ func (r *report) add(o outcome) {
 	if r.finished { // a batch that was still being prepared
 		return
 	}
-	r.counts[o.Outcome]++
-	if o.host != "" {
-		r.hosts[o.host] = true
-	}
-	notable := slices.Contains([]kind{leftOut, heldBack, failed}, o.Outcome)
-	if o.Outcome == signedBefore || !notable && !r.dryRun && !cli.WantsJSON(r.cmd) {
+	r.tally(&o)
+	notable := slices.Contains([]kind{leftOut, heldBack, failed}, o.Outcome) || o.Warning != ""
+	if r.quiet && o.Warning == "" || o.Outcome == signedBefore || !notable && !r.dryRun && !cli.WantsJSON(r.cmd) {
 		return
 	}
 	r.meter.Clear()
@@ -198,16 +211,48 @@ func (r *report) add(o outcome) {
 	}
 }
 
+// tally notes what the summary says about an outcome.
+func (r *report) tally(o *outcome) {
+	r.counts[o.Outcome]++
+	r.review.add(o)
+	if o.Outcome == signed && !scan.Has(o.mediaType) {
+		r.uncoded = cmp.Or(r.uncoded, o.File)
+	}
+	switch {
+	case o.host != "":
+		r.hosts[o.host] = true
+	case o.New:
+		r.newlyHeld[heldKey(o.Hash)] = entry{Fetched: today()}
+	case o.undated:
+		r.undated++
+	case o.closed != nil:
+		const mostRules = 10
+		known := r.closed[o.closed.host]
+		if len(known) < mostRules && !slices.Contains(known, o.closed.rule) {
+			r.closed[o.closed.host] = append(known, o.closed.rule)
+		}
+	}
+}
+
+func (r *report) count(of kind) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.counts[of]
+}
+
 func (o *outcome) describe() string {
 	text := o.File
-	if o.Reason != "" {
-		return text + " " + o.Reason
+	if remark := cmp.Or(o.Reason, o.Warning); remark != "" {
+		return text + " " + remark
 	}
 	if len(o.Credits) > 0 {
 		text += ", credited to " + strings.Join(o.Credits, "; ")
 	}
 	if o.Article != "" {
 		text += ", in " + o.Article
+	}
+	if o.Published != "" {
+		text += " of " + o.Published
 	}
 	return text
 }
@@ -237,6 +282,9 @@ func (r *report) finish(j *journal, stopped error) error {
 		return stopped
 	case err != nil || r.counts[failed] > 0:
 		return cli.Rejected(err)
+	case r.failOnHeld && len(r.newlyHeld) > 0:
+		return cli.Rejected(cli.WithHint("this run has held back "+cli.Plural(len(r.newlyHeld), "new file"),
+			"Check the lines that begin with \"held back\". The same files will not make another run fail."))
 	}
 	return nil
 }
@@ -248,9 +296,13 @@ func (r *report) printJSON(j *journal, complete bool) error {
 		DryRun   bool         `json:"dryRun,omitzero"`
 		Run      string       `json:"run,omitzero"`
 		Receipts string       `json:"receiptFile,omitzero"`
+		Review   *review      `json:"review,omitzero"`
 	}{Counts: r.counts, Complete: complete, DryRun: r.dryRun, Run: cmp.Or(j.name, r.undoes)}
 	if j.name != "" {
 		summary.Receipts = j.receiptsPath()
+	}
+	if r.dryRun && r.undoes == "" {
+		summary.Review = r.review
 	}
 	return cli.PrintJSON(r.cmd, summary)
 }
@@ -265,6 +317,9 @@ func (r *report) printText(j *journal, complete bool) error {
 	}
 	took := time.Duration(r.meter.Seconds() * float64(time.Second)).Round(100 * time.Millisecond)
 	text := fmt.Sprintf("%s after %v (%s).\n", heading, took, r.summary())
+	if r.dryRun {
+		text = r.review.String() + text
+	}
 	if r.undoes != "" {
 		text += "These assertions are from the run " + cli.Printable(r.undoes) + ".\n"
 	}
@@ -272,12 +327,28 @@ func (r *report) printText(j *journal, complete bool) error {
 		text += "If another host is yours, add --host NAME. The others were: " +
 			cli.Printable(strings.Join(hosts[:min(len(hosts), 10)], ", ")) + "\n"
 	}
+	for _, host := range slices.Sorted(maps.Keys(r.closed)) {
+		text += "To let this program in, add these lines to https://" + cli.Printable(host) + "/robots.txt. For mir, they " +
+			"replace the rules for all robots:\n  User-agent: " + robotName + "\n"
+		for _, rule := range r.closed[host] {
+			text += "  Allow: " + cli.Printable(rule) + "\n"
+		}
+	}
+	if r.uncoded != "" {
+		text += "Readers will find only exact copies of files that are not pictures, videos or PDFs, such as " +
+			cli.Printable(r.uncoded) + ".\n"
+	}
+	if r.undated > 0 {
+		text += "To add the date of publication to " + cli.Plural(r.undated, "earlier statement") + ", use --add-dates.\n"
+	}
 	if !complete && (len(r.counts) > 0 || j.name != "") {
 		text += "Run the same command again to continue.\n"
 	}
 	if j.name != "" {
-		text += "The receipts are in " + cli.Printable(j.receiptsPath()) + ".\n" +
-			"To undo this run: mir assertion revoke" + cli.SameFlags(r.cmd, "identity") + " --run " + j.name + "\n"
+		text += "The receipts are in " + cli.Printable(j.receiptsPath()) + ".\n"
+	}
+	if j.name != "" && (r.counts[signed] > 0 || r.counts[dated] == 0) {
+		text += "To undo this run: mir assertion revoke" + cli.SameFlags(r.cmd, "identity") + " --run " + j.name + "\n"
 	}
 	_, err := io.WriteString(r.cmd.OutOrStdout(), text)
 	return err

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/text/unicode/norm"
+
+	"mirnode/cmd/mir/internal/cli"
 )
 
 // Selection chooses files by their paths and their credits. Upper and lower case are the same to it. The
@@ -22,7 +24,8 @@ type Selection struct {
 	// Credit and ExcludeCredit are texts that a credit may contain.
 	Credit, ExcludeCredit []string
 
-	include, exclude []pattern
+	include, exclude      []pattern
+	credit, excludeCredit []pattern // without expressions
 }
 
 // pattern is a compiled pattern.
@@ -37,6 +40,12 @@ func (s *Selection) compile() (err error) {
 		if strings.TrimSpace(text) == "" {
 			return fmt.Errorf("the credit %q is empty, and would match every credit", text)
 		}
+	}
+	for _, text := range s.Credit {
+		s.credit = append(s.credit, pattern{given: text, matched: new(atomic.Bool)})
+	}
+	for _, text := range s.ExcludeCredit {
+		s.excludeCredit = append(s.excludeCredit, pattern{given: text, matched: new(atomic.Bool)})
 	}
 	if s.include, err = compilePatterns(s.Include); err != nil {
 		return err
@@ -130,26 +139,22 @@ func matches(patterns []pattern, paths ...string) (found bool) {
 
 func (s *Selection) excludes(paths ...string) bool { return matches(s.exclude, paths...) }
 
-// unusedExclusions returns the patterns that have not excluded anything so far.
-func (s *Selection) unusedExclusions() (unused []string) {
-	for _, p := range s.exclude {
-		if !p.matched.Load() {
-			unused = append(unused, p.given)
+// unmatched returns the options that have not matched anything so far, as they are typed.
+func (s *Selection) unmatched() (options []string) {
+	for flag, patterns := range map[string][]pattern{
+		"--include": s.include, "--exclude": s.exclude, "--credit": s.credit, "--exclude-credit": s.excludeCredit,
+	} {
+		for _, p := range patterns {
+			if !p.matched.Load() {
+				options = append(options, flag+" "+cli.ShellQuote(p.given))
+			}
 		}
 	}
-	return unused
+	slices.Sort(options)
+	return options
 }
 
 // choosesPath reports whether a file is chosen. A file on a website has two paths: its own and its page's.
 func (s *Selection) choosesPath(paths ...string) bool {
 	return !s.excludes(paths...) && (len(s.include) == 0 || matches(s.include, paths...))
-}
-
-// choosesCredits reports whether a file with these credits is chosen.
-func (s *Selection) choosesCredits(credits []string) bool {
-	fold := func(text string) string { return strings.ToLower(norm.NFC.String(strings.TrimSpace(text))) }
-	all := fold(strings.Join(credits, "\n"))
-	credited := func(text string) bool { return strings.Contains(all, fold(text)) }
-	included := len(s.Credit) == 0 || slices.ContainsFunc(s.Credit, credited)
-	return included && !slices.ContainsFunc(s.ExcludeCredit, credited)
 }

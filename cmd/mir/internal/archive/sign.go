@@ -28,7 +28,18 @@ func (r *run) sign(files []*file) error {
 			r.report.note("warning: %s has no content code, so it is not compared with other files, and only "+
 				"exact copies of it are found: %v.", f.name, f.uncoded)
 		}
+		if r.Type == protocol.NotIssuedBy {
+			for _, warning := range claimWarnings(r.cmd, f.name, f.status.Claimed) {
+				r.report.note("%s", warning)
+			}
+		}
 		switch hash := f.cached.Facts.Hash; {
+		case r.AddDates && r.lacksDate(f) && r.DryRun:
+			r.settle(f, dated, "")
+		case r.AddDates && r.lacksDate(f):
+			assertions = append(assertions, r.dateWrite(f))
+		case r.approved != nil && f.status.Assertion == "" && !r.approved[hash]:
+			r.settle(f, leftOut, "was not in the summary that you agreed to")
 		case f.status.Assertion != "" && !slices.ContainsFunc(r.missingCodes(f), f.cached.Facts.has):
 			r.settle(f, signedBefore, "")
 		case !r.DryRun && f.status.Assertion == "":
@@ -54,7 +65,8 @@ func (r *run) check(files []*file, withCodes bool) error {
 	questions := make([]question, len(files))
 	for i, f := range files {
 		questions[i].Hash = f.cached.Facts.Hash
-		compared := withCodes && len(r.Codes) > 0 && r.Type == protocol.IssuedBy && f.status.Assertion == ""
+		saysWhose := r.Type == protocol.IssuedBy || r.Type == protocol.NotIssuedBy
+		compared := withCodes && len(r.Codes) > 0 && saysWhose && f.status.Assertion == ""
 		if compared && f.cached.Facts.Codes != nil {
 			questions[i].Codes = &f.cached.Facts.Codes.Asked
 		}
@@ -65,13 +77,22 @@ func (r *run) check(files []*file, withCodes bool) error {
 	}
 	for i, f := range files {
 		f.status = statuses[i]
+		f.status.Claims = slices.DeleteFunc(f.status.Claims, func(claim client.RelatedAssertion) bool {
+			accepted := slices.Contains(r.AlsoClaimedBy, claim.Domain)
+			if claim.Newcomer && !accepted {
+				f.warning = "or a file like it is also claimed by " + claim.Domain + ", a new domain that readers see after yours"
+			}
+			return accepted || claim.Newcomer
+		})
 	}
-	resembling := slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return len(f.status.Denied) == 0 })
-	r.onAllCores(r.cmd.Context(), resembling, r.compareWithDenied)
+	resembling := slices.DeleteFunc(slices.Clone(files), func(f *file) bool {
+		return len(f.status.Denied)+len(f.status.Claims) == 0
+	})
+	r.onAllCores(r.cmd.Context(), resembling, r.compareRelated)
 	for _, f := range unsettled(files) {
 		if reason := r.objection(&f.status); reason != "" {
 			r.settle(f, heldBack, reason)
-		} else if f.status.Assertion != "" && len(r.missingCodes(f)) == 0 {
+		} else if f.status.Assertion != "" && len(r.missingCodes(f)) == 0 && (!r.AddDates || !r.lacksDate(f)) {
 			r.settle(f, signedBefore, "")
 		}
 	}
@@ -86,9 +107,6 @@ func (r *run) objection(s *client.FileStatus) string {
 		}
 		return "is a file that"
 	}
-	claim := slices.IndexFunc(s.Claims, func(c client.RelatedAssertion) bool {
-		return !slices.Contains(r.AlsoClaimedBy, c.Domain)
-	})
 	switch {
 	case s.Opposite != nil && r.Type == protocol.IssuedBy:
 		return fmt.Sprintf("%s you have denied (%s)", subject(s.Opposite), s.Opposite.ID)
@@ -96,9 +114,9 @@ func (r *run) objection(s *client.FileStatus) string {
 		return fmt.Sprintf("is a file that you have claimed (%s)", s.Opposite.ID)
 	case s.Revoked != "" && !r.AlsoRevoked:
 		return "had an assertion that you revoked; --also-revoked signs it again"
-	case claim >= 0:
-		return fmt.Sprintf("%s %s has claimed; --also-claimed-by %[2]s signs it anyway", subject(&s.Claims[claim]),
-			s.Claims[claim].Domain)
+	case len(s.Claims) > 0:
+		return fmt.Sprintf("%s %s has claimed; --also-claimed-by %[2]s signs it anyway", subject(&s.Claims[0]),
+			s.Claims[0].Domain)
 	}
 	return ""
 }
@@ -107,7 +125,7 @@ func (r *run) objection(s *client.FileStatus) string {
 func (r *run) assertionWrite(f *file) *write {
 	w := &write{file: f}
 	w.sign = func() (request writeRequest, err error) {
-		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.article, f.cached.Facts)
+		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts)
 		return request, err
 	}
 	w.done = func(result *client.WriteResult, err error) {

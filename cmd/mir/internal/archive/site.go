@@ -1,18 +1,12 @@
 package archive
 
 import (
-	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +14,6 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
-	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/website"
 )
 
@@ -29,11 +22,13 @@ const (
 	maxFileBytes = 8 << 30
 	// maxDepth is how deep sitemap indexes may be nested.
 	maxDepth = 3
-	// maxSilence is after how many requests in a row without an answer the run gives up.
+	// maxSilence is after how many requests in a row without an answer the run checks on the host.
 	maxSilence = 10
 
-	// Many sites choose a picture's format by the header Accept. These are a browser's and a program's.
+	// Many sites choose a picture's format by the header Accept. These are a browser's, an older
+	// browser's and a program's.
 	acceptModern = "image/avif,image/webp,image/*,*/*;q=0.8"
+	acceptWebP   = "image/webp,image/*,*/*;q=0.8"
 	acceptAny    = "*/*"
 )
 
@@ -43,15 +38,18 @@ func IsAddress(arg string) bool {
 	return strings.HasPrefix(arg, "https://") || strings.HasPrefix(arg, "http://")
 }
 
-// site finds the pictures and videos of the articles that sitemaps and feeds list.
+// site finds the pictures and videos of the articles that sitemaps and feeds list. It first reads
+// all articles, and then fetches their files (pictures.go).
 type site struct {
 	*run
 	browser *browser
 	seen    map[[16]byte]bool // digests of the sitemaps and files that the run has met
-	silence int               // how many requests in a row had no answer
+	silence map[string]int    // by host, how many requests in a row had no answer
+	start   string            // the address that the user has named
 
-	start string // the address that the user has named
-	found func(*file) error
+	articles map[string]bool // the addresses of those that the run has read
+	showings []*showing
+	families map[string][]*showing // by [website.Family]
 }
 
 // newSite asks the home for the issuer's verified domain, which decides which hosts may be asked.
@@ -73,13 +71,17 @@ func (r *run) newSite() (*site, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &site{run: r, seen: map[[16]byte]bool{}, browser: &browser{
-		client: guarded, domain: verification.Domain, hosts: r.Hosts, port: config.WellKnownPort, delay: r.Delay,
-		robots: map[string]*website.Robots{},
-	}}, nil
+	return &site{
+		run: r, seen: map[[16]byte]bool{}, silence: map[string]int{}, articles: map[string]bool{},
+		families: map[string][]*showing{},
+		browser: &browser{
+			client: guarded, domain: verification.Domain, hosts: r.Hosts, port: config.WellKnownPort, delay: r.Delay,
+			robots: map[string]*website.Robots{}, down: map[string]bool{},
+		},
+	}, nil
 }
 
-// source returns the source for the address of a sitemap or a feed.
+// source returns the source for the address of a sitemap or a feed. It leaves the files to passOn.
 func (s *site) source(address string) (source, error) {
 	u, err := s.browser.permit(strings.TrimSpace(address))
 	if other, ok := errors.AsType[*otherHostError](err); ok {
@@ -89,8 +91,8 @@ func (s *site) source(address string) (source, error) {
 	if err != nil { // not shown: it may contain a password
 		return nil, errors.New("this is not a valid web address")
 	}
-	return func(ctx context.Context, found func(*file) error) error {
-		s.start, s.found = u.String(), found
+	return func(ctx context.Context, _ func(...*file) error) error {
+		s.start = u.String()
 		return s.readList(ctx, website.Entry{URL: s.start}, 0)
 	}, nil
 }
@@ -109,10 +111,7 @@ func (s *site) readList(ctx context.Context, of website.Entry, depth int) error 
 	if !s.isNew(of.URL) {
 		return nil
 	}
-	list, _, err := fetchDocument(ctx, s, of, website.MaxListBytes,
-		func(document []byte, _ string, at *url.URL) (*website.List, error) {
-			return website.ParseList(document, at)
-		})
+	list, _, err := fetchDocument(ctx, s, of, website.MaxListBytes, website.ParseList)
 	switch {
 	case err != nil && depth == 0:
 		return explainStart(of.URL, err)
@@ -155,66 +154,129 @@ func explainStart(address string, err error) error {
 // passOver reports an address that cannot be read. It returns an error only if the run has to end.
 func (s *site) passOver(ctx context.Context, address string, err error) error {
 	other, elsewhere := errors.AsType[*otherHostError](err)
+	closed, _ := errors.AsType[*disallowedError](err)
 	_, fatal := errors.AsType[*cli.Exit](err)
 	switch {
 	case ctx.Err() != nil || fatal:
 		return cmp.Or(ctx.Err(), err)
 	case elsewhere:
 		s.report.add(outcome{File: address, Outcome: otherHost, host: other.host})
-	case errors.Is(err, errGone), errors.Is(err, errDisallowed):
-		s.report.add(outcome{File: address, Outcome: leftOut, Reason: err.Error()})
+	case errors.Is(err, errGone), errors.Is(err, errUnlisted), closed != nil:
+		s.report.add(outcome{File: address, Outcome: leftOut, Reason: err.Error(), closed: closed})
 	default:
 		s.report.add(failure(address, err))
 	}
 	if errors.Is(err, errSiteDown) {
-		if s.silence++; s.silence == maxSilence {
-			return cli.Unreachable(fmt.Errorf("%d requests in a row have failed: %w", maxSilence, err))
-		}
+		return s.noteSilence(ctx, address, err)
 	}
 	return nil
 }
 
-// readPage finds the files of one article: those that the list names, and those that the page shows.
-func (s *site) readPage(ctx context.Context, page website.Entry) error {
-	article, err := s.browser.permit(page.URL)
+// noteSilence counts a failed request, and returns an error if the site itself has stopped answering. Broken
+// pictures are no reason to give up, and neither is another host.
+func (s *site) noteSilence(ctx context.Context, address string, cause error) error {
+	u, err := url.Parse(address)
 	if err != nil {
-		return s.passOver(ctx, page.URL, err)
+		return err
 	}
-	if website.IsMedia(article) { // a sitemap may list a file itself
-		return s.readFile(ctx, website.Media{URL: page.URL}, &url.URL{}, true)
-	}
-	if s.leavesOut(page, article.Path) {
+	if s.silence[u.Host]++; s.silence[u.Host] < maxSilence {
 		return nil
 	}
-	shown, changed, err := fetchDocument(ctx, s, page, maxPageBytes, parsePage)
-	if err == nil && s.leavesOut(page, shown.Path) {
+	delete(s.silence, u.Host)
+	root := "https://" + u.Host + "/"
+	if !strings.HasPrefix(s.start, root) {
+		s.browser.hasStopped(ctx, u.Host, root+"robots.txt")
+	} else if s.browser.hasStopped(ctx, u.Host, s.start) {
+		return cli.Unreachable(fmt.Errorf("%d requests in a row have failed, and so has %s: %w", maxSilence, s.start, cause))
+	}
+	return nil
+}
+
+// readPage notes the pictures of one article: those that the list names, and those that the page shows.
+func (s *site) readPage(ctx context.Context, listed website.Entry) error {
+	address, err := s.browser.permit(listed.URL)
+	switch {
+	case err != nil:
+		return s.passOver(ctx, listed.URL, err)
+	case website.IsMedia(address): // a sitemap may list a file itself
+		s.note(&Article{}, []website.Picture{{Files: []string{listed.URL}}}, true)
 		return nil
+	case s.leavesOut(listed, address.Path):
+		return nil
+	case listed.TooLarge: // its credits are not known
+		return s.passOver(ctx, listed.URL, fmt.Errorf("its entry in the list has over %d elements", website.MaxElements))
+	}
+	page, changed, err := fetchDocument(ctx, s, listed, maxPageBytes, s.pageParser(address))
+	if other, ok := errors.AsType[*otherHostError](err); ok && website.NamesWall(other.host) {
+		err = wallError(other.host)
 	}
 	if err != nil {
-		// A page behind a paywall cannot be read, but the files that the list names may still be public.
-		if stop := s.passOver(ctx, page.URL, err); stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) {
+		// A page behind a paywall cannot be read, but the files that the list names may still be public. They
+		// have to wait if the page may have a credit that excludes them.
+		stop := s.passOver(ctx, listed.URL, err)
+		if stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) || len(s.ExcludeCredit) > 0 {
 			return stop
 		}
+	} else if s.leavesOut(listed, page.Path) || s.isRepublished(listed, page.Canonical) {
+		return nil
 	}
-	dropTracking(article)
-	files := slices.Concat(page.Media, shown.Media)
-	website.ShareCredits(files)
-	for _, media := range files {
-		if err := s.readFile(ctx, media, article, changed); err != nil {
-			return err
-		}
-	}
+	dropTracking(address)
+	article := &Article{URL: address.String(), Headline: cmp.Or(page.Headline, listed.Headline)}
+	article.Published = page.PublishedWith(&listed, time.Now())
+	s.note(article, website.Merge(page.Pictures, listed.Pictures), changed)
 	return nil
 }
 
 // shownPage is what the cache keeps of an article.
 type shownPage struct {
-	Path  string          `json:"path"` // after any redirects
-	Media []website.Media `json:"media"`
+	website.Page
+	Path string `json:"path"` // after any redirects
 }
 
-func parsePage(document []byte, contentType string, at *url.URL) (shownPage, error) {
-	return shownPage{at.Path, website.PageMedia(document, contentType, at)}, nil
+// isProvisional reports whether a page has to be fetched again although its list calls it unchanged. Whatever
+// is not an article may be an error page that stood in for one.
+func (p shownPage) isProvisional() bool { return p.Kind != website.Article }
+
+var errUnlisted = errors.New("is not an article, and asks robots to ignore it")
+
+func wallError(shown string) error {
+	return fmt.Errorf("the site shows %s instead of the article; let the user agent %q past any page that asks for "+
+		"consent or a login", shown, robotName)
+}
+
+// pageParser returns the parser for the page at an address. It refuses a page that stands in for the article.
+func (s *site) pageParser(asked *url.URL) func([]byte, string, *url.URL) (shownPage, error) {
+	return func(document []byte, contentType string, at *url.URL) (shownPage, error) {
+		page, err := website.ParsePage(document, contentType, at)
+		if err != nil {
+			return shownPage{}, err
+		}
+		moved := strings.Trim(at.Path, "/") != strings.Trim(asked.Path, "/")
+		sendsBack := strings.Contains(at.Query().Encode(), url.QueryEscape(asked.Path))
+		switch {
+		case s.excludes(at.Path):
+		case moved && strings.Trim(at.RequestURI(), "/") == "":
+			return shownPage{}, errGone
+		case moved && page.Published == "" && (sendsBack || page.Kind != website.Article && website.NamesWall(at.Path)),
+			moved && (page.Kind == website.Wall || page.Kind == website.Unlisted):
+			return shownPage{}, wallError(at.Path)
+		case page.Kind == website.Wall && !website.NamesWall(asked.Path): // a site may list its own login page
+			return shownPage{}, wallError(fmt.Sprintf("%q", cmp.Or(page.Headline, "another page")))
+		case page.Kind == website.Unlisted:
+			return shownPage{}, errUnlisted
+		}
+		return shownPage{*page, at.Path}, nil
+	}
+}
+
+// isRepublished reports whether a page names an original on another site, and tells the user if it does.
+func (s *site) isRepublished(listed website.Entry, canonical string) bool {
+	_, err := s.browser.permit(cmp.Or(canonical, listed.URL))
+	other, elsewhere := errors.AsType[*otherHostError](err)
+	if elsewhere {
+		s.report.add(outcome{File: listed.URL, Outcome: otherHost, Reason: "is a copy of " + canonical, host: other.host})
+	}
+	return elsewhere
 }
 
 // leavesOut reports whether a path of a page is excluded, and tells the user if it is.
@@ -231,146 +293,4 @@ func dropTracking(u *url.URL) {
 	u.RawQuery = strings.Join(slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(parameter string) bool {
 		return strings.HasPrefix(parameter, "utm_")
 	}), "&")
-}
-
-// readFile passes a file on, in each format that the site has for it. It asks the site about a known file
-// only if its page has changed.
-func (s *site) readFile(ctx context.Context, media website.Media, article *url.URL, pageChanged bool) error {
-	u, err := s.browser.permit(media.URL)
-	switch {
-	case err == nil && !s.choosesPath(u.Path, article.Path):
-		s.report.add(outcome{File: media.URL, Outcome: unselected, Reason: "is ruled out by --include or --exclude"})
-		return nil
-	case !s.isNew(media.URL):
-		return nil
-	case err != nil:
-		return s.passOver(ctx, media.URL, err)
-	}
-	for _, accept := range []string{acceptModern, acceptAny} {
-		f := &file{name: u.String(), article: article.String(), credits: media.Credits, key: u.String() + " " + accept}
-		f.cached = s.cache.get(f.key)
-		f.download = func(ctx context.Context) error { return s.download(ctx, f, accept) }
-		if f.cached.Facts == nil || pageChanged {
-			if err := f.download(ctx); err != nil {
-				return s.passOver(ctx, f.name, err)
-			}
-			s.silence = 0
-		}
-		negotiated := f.cached.Negotiated
-		if err := s.found(f); err != nil || !negotiated {
-			return err
-		}
-	}
-	return nil
-}
-
-// download saves a file, unless the site says that it is still the one in the cache.
-func (s *site) download(ctx context.Context, f *file, accept string) error {
-	header := http.Header{"Accept": {accept}}
-	if f.cached.Facts != nil {
-		f.cached.addConditions(header)
-	}
-	save := func(answer *http.Response, _ *url.URL) error {
-		if answer.StatusCode == http.StatusNotModified && f.cached.Facts != nil {
-			return nil
-		}
-		if err := os.MkdirAll(s.cache.downloads, 0o700); err != nil {
-			return err
-		}
-		saved, err := os.CreateTemp(s.cache.downloads, "")
-		if err != nil {
-			return err
-		}
-		f.path, f.cached = saved.Name(), entryOf(answer)
-		f.bytes, err = io.Copy(saved, answer.Body)
-		if err = errors.Join(err, saved.Close()); err != nil {
-			f.discardDownload()
-		}
-		return err
-	}
-	return s.browser.get(ctx, fetch{address: f.name, header: header, limit: maxFileBytes, read: save})
-}
-
-// fetchDocument returns what parse makes of a page or a list, and whether that was fetched anew. It comes
-// from the cache if the list gives the same version as last time, or if the site says that it is unchanged.
-func fetchDocument[T any](
-	ctx context.Context, s *site, of website.Entry, limit int64,
-	parse func(document []byte, contentType string, at *url.URL) (T, error),
-) (content T, changed bool, _ error) {
-	key := s.start + " " + of.URL // a feed and a sitemap give the same page different versions
-	cached, header := s.cache.get(key), http.Header{"Accept-Encoding": {"gzip"}}
-	known := json.Unmarshal(cached.Content, &content) == nil
-	if known && cached.hasVersion(of.Version) {
-		return content, false, nil
-	}
-	if known {
-		cached.addConditions(header)
-	}
-	read := func(answer *http.Response, at *url.URL) error {
-		if answer.StatusCode == http.StatusNotModified && known {
-			return nil
-		}
-		document, err := readUnpacked(answer.Body, limit)
-		if err != nil {
-			return err
-		}
-		if content, err = parse(document, answer.Header.Get("Content-Type"), at); err != nil {
-			return err
-		}
-		cached, changed = entryOf(answer), true
-		cached.Content, err = json.Marshal(content)
-		return err
-	}
-	err := s.browser.get(ctx, fetch{address: of.URL, header: header, limit: limit, named: of.URL == s.start, read: read})
-	if err != nil {
-		return content, false, err
-	}
-	s.silence = 0
-	cached.Version, cached.Fetched = of.Version, time.Now().UTC().Format(time.DateOnly)
-	return content, changed, s.cache.put(map[string]entry{key: cached})
-}
-
-// readUnpacked reads a document that may be compressed: for the transfer, as a .gz file, or both.
-func readUnpacked(body io.Reader, limit int64) ([]byte, error) {
-	document, err := textfile.ReadBounded(body, limit)
-	for range 2 {
-		if err != nil || !bytes.HasPrefix(document, []byte("\x1f\x8b")) {
-			break
-		}
-		if body, err = gzip.NewReader(bytes.NewReader(document)); err == nil {
-			document, err = textfile.ReadBounded(body, limit)
-		}
-	}
-	return document, err
-}
-
-func entryOf(answer *http.Response) entry {
-	h := answer.Header
-	modern := slices.Contains([]string{"image/avif", "image/webp"}, h.Get("Content-Type"))
-	varies := strings.FieldsFunc(strings.ToLower(strings.Join(h.Values("Vary"), ",")), func(r rune) bool {
-		return r == ',' || r == ' '
-	})
-	return entry{
-		ETag: h.Get("ETag"), LastModified: h.Get("Last-Modified"), Negotiated: modern && slices.Contains(varies, "accept"),
-	}
-}
-
-// addConditions lets the site answer that nothing has changed.
-func (e *entry) addConditions(h http.Header) {
-	if e.ETag != "" {
-		h.Set("If-None-Match", e.ETag)
-	}
-	if e.LastModified != "" {
-		h.Set("If-Modified-Since", e.LastModified)
-	}
-}
-
-// hasVersion reports whether a page is known to be unchanged. A version that is only a date proves nothing
-// about a page that was fetched before that day had ended everywhere.
-func (e *entry) hasVersion(version string) bool {
-	day, err := time.Parse(time.DateOnly, version)
-	if err == nil && e.Fetched <= day.AddDate(0, 0, 1).Format(time.DateOnly) {
-		return false
-	}
-	return version != "" && version == e.Version
 }

@@ -34,6 +34,7 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 	report, node := newReport(cmd, dryRun), newHome(cmd, account.Home)
 	defer report.stop()
 	report.undoes = strings.TrimSuffix(filepath.Base(list.Name()), listSuffix)
+	u := &undoing{home: node, revoke: revoke, report: report}
 	var writes []*write
 	lines := bufio.NewScanner(list)
 	for err == nil && lines.Scan() {
@@ -46,23 +47,50 @@ func Undo(cmd *cobra.Command, account Account, name string, revoke Revoker, dryR
 			report.add(o)
 			continue
 		}
-		if writes = append(writes, revocationWrite(o, revoke, report)); len(writes) == client.MaxHashes {
+		if writes = append(writes, u.revocationWrite(o)); len(writes) == client.MaxHashes {
 			err, writes = node.send(writes, nil), nil
 		}
 	}
 	if err == nil {
 		err = cmp.Or(node.send(writes, nil), cli.JoinCleanup(nil, lines.Err()))
 	}
+	if err == nil {
+		err = node.send(u.successors, nil)
+	}
 	return report.finish(&journal{}, err)
 }
 
-func revocationWrite(o outcome, revoke Revoker, report *report) *write {
+// undoing revokes the assertions of a run.
+type undoing struct {
+	home       *home
+	revoke     Revoker
+	report     *report
+	successors []*write // for the assertions to which a later run has added a date
+}
+
+// datedSuccessor returns the ID of the assertion with which a run has replaced this one, or "".
+func (u *undoing) datedSuccessor(id string) string {
+	old, _, err := cli.Get[client.ProvenAssertion](u.home.node, "/assertions/"+id)
+	if err != nil || old.Assertion.RevocationReason != DateReason {
+		return ""
+	}
+	return old.Assertion.SupersededBy
+}
+
+func (u *undoing) revocationWrite(o outcome) *write {
 	return &write{
 		sign: func() (writeRequest, error) {
-			body, err := revoke(o.Assertion)
+			body, err := u.revoke(o.Assertion)
 			return writeRequest{AssertionID: o.Assertion, Revocation: body}, err
 		},
 		done: func(result *client.WriteResult, err error) {
+			if result != nil && result.Status == http.StatusBadRequest {
+				if next := u.datedSuccessor(o.Assertion); next != "" {
+					o.Assertion = next
+					u.successors = append(u.successors, u.revocationWrite(o))
+					return
+				}
+			}
 			var after client.ProvenAssertion
 			if err == nil {
 				err = client.Decode(result.Proven, &after)
@@ -78,9 +106,24 @@ func revocationWrite(o outcome, revoke Revoker, report *report) *write {
 			case result.Status == http.StatusOK:
 				o.Outcome = revokedBefore
 			}
-			report.add(o)
+			u.report.add(o)
 		},
 	}
+}
+
+// onlyAddedDates reports whether the list of a run has nothing to undo, because it has only added dates.
+func onlyAddedDates(path string) (only bool) {
+	list, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer list.Close() //nolint:errcheck // it was only read
+	for lines := bufio.NewScanner(list); lines.Scan(); only = true {
+		if !strings.HasPrefix(lines.Text(), datedMark) {
+			return false
+		}
+	}
+	return only
 }
 
 // openRun opens the list of a run. The error for an unknown run names the latest ones.
@@ -92,7 +135,7 @@ func openRun(folder, name string) (*os.File, error) {
 	}
 	var names []string // oldest first
 	for _, e := range entries {
-		if run, isList := strings.CutSuffix(e.Name(), listSuffix); isList {
+		if run, isList := strings.CutSuffix(e.Name(), listSuffix); isList && !onlyAddedDates(filepath.Join(folder, e.Name())) {
 			names = append(names, run)
 		}
 	}

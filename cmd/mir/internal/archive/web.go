@@ -44,6 +44,12 @@ type otherHostError struct{ host string }
 
 func (e *otherHostError) Error() string { return "is on the host " + e.host }
 
+// disallowedError is errDisallowed with its cause.
+type disallowedError struct{ host, rule string }
+
+func (e *disallowedError) Error() string { return errDisallowed.Error() }
+func (e *disallowedError) Unwrap() error { return errDisallowed }
+
 // browser fetches from the issuer's own websites: one request at a time, with a pause between requests, and
 // only what robots.txt allows. It uses the guarded client, which connects only to public addresses. It is
 // safe for concurrent use.
@@ -56,7 +62,8 @@ type browser struct {
 
 	mu     sync.Mutex // held for a whole fetch, and guards the rest
 	robots map[string]*website.Robots
-	next   time.Time // when the next request may be sent
+	down   map[string]bool // the hosts that have stopped answering
+	next   time.Time       // when the next request may be sent
 }
 
 // fetch is a request to a website.
@@ -91,12 +98,25 @@ func (b *browser) get(ctx context.Context, f fetch) error {
 	return b.follow(ctx, f)
 }
 
+// hasStopped reports whether a host fails to answer at an address that it should know. It is then not asked again.
+func (b *browser) hasStopped(ctx context.Context, host, address string) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	ignore := func(*http.Response, *url.URL) error { return nil }
+	err := b.follow(ctx, fetch{address: address, limit: website.MaxListBytes, named: true, read: ignore})
+	b.down[host] = errors.Is(err, errSiteDown)
+	return b.down[host]
+}
+
 // follow applies the rules for hosts and robots to the address and to each redirect.
 func (b *browser) follow(ctx context.Context, f fetch) error {
 	for range maxRedirects + 1 {
 		u, err := b.permit(f.address)
 		if err != nil {
 			return err
+		}
+		if b.down[u.Host] {
+			return errSiteDown
 		}
 		if !f.named {
 			if err := b.checkRobots(ctx, u); err != nil {
@@ -207,8 +227,8 @@ func (b *browser) checkRobots(ctx context.Context, u *url.URL) error {
 		}
 		b.robots[u.Host] = &rules
 	}
-	if !b.robots[u.Host].Allows(u) {
-		return errDisallowed
+	if rule := b.robots[u.Host].Forbidding(u); rule != "" {
+		return &disallowedError{u.Host, rule}
 	}
 	return nil
 }

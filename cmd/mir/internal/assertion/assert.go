@@ -43,7 +43,8 @@ func NewAssertCommand() *cobra.Command {
 			"For a folder, or the URL of your website's sitemap or feed, it signs every file that is not signed\n" +
 			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
 			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
-			"it would sign, and `mir assertion revoke --run` undoes it.\n\n" + assertionTypesHelp(),
+			"it would sign, and `mir assertion revoke --run` undoes it. At a terminal, the first run shows a\n" +
+			"summary and asks before it signs.\n\n" + assertionTypesHelp(),
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
 			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +

@@ -14,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/protocol"
 )
@@ -37,15 +38,19 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.StringArrayVar(&i.Exclude, "exclude", nil,
 		"leave out the files, folders and articles that match this pattern; may be repeated")
 	f.StringArrayVar(&i.Credit, "credit", nil,
-		"sign only pictures whose credit, creator or copyright contains this text; may be repeated")
+		"sign only pictures that their metadata, sidecar, feed or page credits to this name; may be repeated")
 	f.StringArrayVar(&i.ExcludeCredit, "exclude-credit", nil,
-		"leave out pictures whose credit, creator or copyright contains this text; may be repeated")
+		"leave out pictures whose credits or captions contain this name; may be repeated")
 	f.StringArrayVar(&i.AlsoClaimedBy, "also-claimed-by", nil,
 		"also sign files that this other domain has claimed; may be repeated")
 	f.BoolVar(&i.AlsoRevoked, "also-revoked", false, "also sign files whose assertion you have revoked")
 	f.StringArrayVar(&i.Hosts, "host", nil,
 		"also fetch from this host, besides your verified domain and its subdomains; may be repeated")
 	f.DurationVar(&i.Delay, "delay", 250*time.Millisecond, "the pause between two requests to a website")
+	f.BoolVar(&i.AddDates, "add-dates", false,
+		"replace your earlier claims to a website's files with ones that say when they were published")
+	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
+	cmd.Flags().BoolVar(&i.Yes, "yes", false, "do not ask before the first run over a folder or a website")
 	i.set = f
 	cmd.Flags().AddFlagSet(f)
 	cli.AddDiscoveryFlags(cmd)
@@ -104,7 +109,7 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	}
 	// A mistake in a flag is reported once, and not for each file.
 	many := &importSigner{assertionSigner: signer, kind: o.Type}
-	if _, _, err := many.Assertion("file", "", &archive.Facts{Hash: emptySHA256}); err != nil {
+	if _, _, err := many.Assertion("file", archive.Article{}, &archive.Facts{Hash: emptySHA256}); err != nil {
 		return err
 	}
 	if a.link != "" { // before anything is signed, and also in a dry run
@@ -148,26 +153,60 @@ func (s *importSigner) Read(path, name string) (*archive.Facts, error) {
 }
 
 // Assertion implements archive.Signer.
-func (s *importSigner) Assertion(name, article string, facts *archive.Facts) (body any, id string, _ error) {
+func (s *importSigner) Assertion(
+	name string, article archive.Article, facts *archive.Facts,
+) (body any, id string, _ error) {
 	a := &artifact{path: name, hash: facts.Hash, size: facts.Size, mime: facts.Type}
 	draft, err := s.draft(s.kind, a)
 	if err != nil {
 		return nil, "", err
 	}
 	if s.flags.link == "" {
-		if linked, err := sourcelink.Attach(draft.Context, article); err == nil {
+		if linked, err := sourcelink.Attach(draft.Context, article.URL); err == nil {
 			draft.Context = linked
 		} else {
 			s.unlinked.Do(func() {
-				cli.Note(s.cmd, "warning: some statements do not link to their articles, such as %s: %v.", article, err)
+				cli.Note(s.cmd, "warning: some statements do not link to their articles, such as %s: %v.",
+					article.URL, err)
 			})
 		}
+	}
+	if s.kind == protocol.IssuedBy {
+		draft.Context = article.Dated(draft.Context)
 	}
 	request, payload, err := s.request(draft, s.metadata(a))
 	if err != nil {
 		return nil, "", err
 	}
 	return request, payload.ID(), nil
+}
+
+// Redate implements archive.Signer. Everything else stays as it is, whatever flags the run has.
+func (s *importSigner) Redate(old string, article archive.Article) (body any, id string, _ error) {
+	before, record, err := askAssertion(s.home, old)
+	if err != nil {
+		return nil, "", err
+	}
+	draft, beside := unchangedSuccessor(record, before)
+	if draft.Context == "" && beside.Context != "" {
+		return nil, "", errors.New("a signed date would hide its unsigned context")
+	}
+	draft.Context = article.Redated(draft.Context)
+	draft.IssuerID, draft.Supersedes = s.id.IssuerID, old
+	request, payload, err := s.request(draft, beside)
+	if err != nil {
+		return nil, "", err
+	}
+	revocation, err := s.revocation(protocol.ActionSupersede, old, archive.DateReason)
+	return supersession{revocation, *request}, payload.ID(), err
+}
+
+// warnOfClaims names the issuer's claims to files that resemble one which it has denied.
+func (signer *assertionSigner) warnOfClaims(a *artifact) {
+	private, _ := signer.cmd.Flags().GetBool(flagNoCode)
+	if !private && !a.remote && a.path != cli.StdinName && scan.Has(a.mime) {
+		archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, scan.NewFile(a.path, a.mime))
+	}
 }
 
 // Sign implements archive.Signer. Of a list of codes, it signs as many as the key's vault allows.

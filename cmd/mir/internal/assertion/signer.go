@@ -103,6 +103,9 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if !signer.flags.dryRun {
 		signer.warnOfContradiction(payload)
 	}
+	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
+		defer signer.warnOfClaims(a) // last, where it is seen
+	}
 	return signer.publishCode(payload.ID(), a)
 }
 

@@ -96,11 +96,10 @@ func sameContent(
 	return bytes.Equal(same.Encode(), record.Payload.Encode()) && reflect.DeepEqual(&old, beside)
 }
 
-// successor returns the flags and the artifact of the assertion that replaces an old one: the old
-// values, unless flags or the file change them.
-func (signer *assertionSigner) successor(
-	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
-) (*protocol.AssertionPayload, metadataPart, string, error) {
+// unchangedSuccessor returns a new assertion with the content of an old one.
+func unchangedSuccessor(
+	record *protocol.Assertion, before *client.ProvenAssertion,
+) (*protocol.AssertionPayload, metadataPart) {
 	old := record.Payload
 	draft := &protocol.AssertionPayload{Artifact: old.Artifact, Type: old.Type, IssuerID: old.IssuerID,
 		Timestamp: timestampNow(), Context: old.Context, Scope: old.Scope,
@@ -110,6 +109,16 @@ func (signer *assertionSigner) successor(
 		beside.Metadata = *m
 	}
 	beside.Note = before.Note
+	return draft, beside
+}
+
+// successor returns the flags and the artifact of the assertion that replaces an old one: the old
+// values, unless flags or the file change them.
+func (signer *assertionSigner) successor(
+	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
+) (*protocol.AssertionPayload, metadataPart, string, error) {
+	old := record.Payload
+	draft, beside := unchangedSuccessor(record, before)
 	file := fmt.Sprintf("%x", old.Artifact)
 	if len(files) > 0 {
 		file = files[0]

@@ -1,7 +1,6 @@
 package claim
 
 import (
-	"bufio"
 	"fmt"
 	"strings"
 
@@ -32,29 +31,12 @@ func showGroups(cmd *cobra.Command, table *eventlist.Table) error {
 		cli.Note(cmd, "  %.80s: %s", d.Column, strings.Join(counts, ", "))
 	}
 	cli.Note(cmd, "If a group does not belong, such as refunds, choose the other rows with --where COLUMN=VALUE.")
-	_, typed := cli.Terminal(cmd.InOrStdin())
-	_, shown := cli.Terminal(cmd.OutOrStdout())
-	if DryRun(cmd) || !typed || !shown {
+	if DryRun(cmd) || !cli.Attended(cmd) {
 		return nil
 	}
-	return askToGoOn(cmd)
-}
-
-// askToGoOn returns an error unless the person at the terminal answers yes.
-func askToGoOn(cmd *cobra.Command) error {
-	fmt.Fprint(cmd.ErrOrStderr(), "Claims are permanent. Sign the events of all these groups? [y/N] ")
-	answers := make(chan string, 1)
-	go func() { // a terminal read cannot be cancelled, so the goroutine may stay
-		answer, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // no answer means no
-		answers <- strings.ToLower(strings.TrimSpace(answer))
-	}()
-	select {
-	case <-cmd.Context().Done():
-		return cli.ErrInterrupted
-	case answer := <-answers:
-		if answer == "y" || answer == "yes" {
-			return nil
-		}
+	agreed, err := cli.Confirm(cmd, "Claims are permanent. Sign the events of all these groups?")
+	if err != nil || agreed {
+		return err
 	}
 	return cli.Rejected(cli.WithHint("nothing was signed",
 		"Choose the rows with --where, or sign all of them without this question with --"+flagYes+"."))

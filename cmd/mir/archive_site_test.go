@@ -1,0 +1,176 @@
+//go:build !windows
+
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"mirnode/internal/testkit/testtier"
+)
+
+const signSite = "mir assert https://$DOMAIN/sitemap.xml --type ISSUED_BY --delay 0s "
+
+func story(body string) string {
+	return `<!doctype html><main><article><h1>The harbour reopens</h1>` + body + `</article></main>`
+}
+
+func captioned(path, caption string) string {
+	return `<figure><img src="` + path + `"><figcaption>` + caption + `</figcaption></figure>`
+}
+
+func sitemapOf(paths ...string) string {
+	text := "<urlset>"
+	for _, path := range paths {
+		text += "<url><loc>SITE" + path + "</loc><lastmod>" + longAgo + "</lastmod></url>"
+	}
+	return text + "</urlset>"
+}
+
+// publishPhotos publishes a different picture without a credit at each path, beginning with a scene.
+func (n *newsroom) publishPhotos(scene int, paths ...string) {
+	for i, path := range paths {
+		n.publish(path, photo(scene+i, 120, ""))
+	}
+}
+
+// wantChosen expects a dry run over the site to list exactly these paths.
+func (n *newsroom) wantChosen(flags, want string, prints ...string) {
+	n.t.Helper()
+	var paths []string
+	output := n.run(0, signSite+"--dry-run --no-content-code "+flags, prints...)
+	for line := range strings.Lines(output) {
+		if strings.HasPrefix(line, "would sign") {
+			paths = append(paths, strings.TrimSuffix(strings.TrimPrefix(strings.Fields(line)[2], "https://"+n.domain), ","))
+		}
+	}
+	if got := strings.Join(paths, " "); got != want {
+		n.t.Errorf("%s chooses %q, want %q:\n%s", flags, got, want, output)
+	}
+}
+
+func testOnlyOurPictures(_ *testing.T, n *newsroom) {
+	const promo, resized = `<div><img src="/app.jpg"></div>`, "/resize?url=https%3A%2F%2Fother.test%2Fa.jpg"
+	n.publishPhotos(300, "/ferry.jpg", "/summit.jpg", "/summit-90x60.jpg", "/map.jpg", "/c2.jpg", "/f2.jpg", "/crop.jpg",
+		"/strike.jpg as WebP", "/theirs.jpg", "/app.jpg", resized, "/gull.jpg", "/gull.avif", "/gull.webp")
+	n.publish("/sitemap.xml", sitemapOf("/reuse", "/captions", "/sizes", "/around", "/copy"),
+		"/robots.txt", "User-agent: *\nDisallow: /cdn-cgi/\n",
+		"/reuse", story(`<img src="/summit-90x60.jpg">`+promo),
+		"/captions", story(captioned("/ferry.jpg", "Photo: Example News")+captioned("/summit.jpg", "Photo: AP")+
+			captioned("/map.jpg", "This map imitates Example News.")+promo),
+		"/sizes", `<meta property="og:image" content="/crop.jpg">`+
+			story(`<img src="/flood.jpg" srcset="/f2.jpg 2x"><img src="/crane.jpg" srcset="/c2.jpg 2x"><img src="/strike.jpg">`+promo),
+		"/around", story(`<img src="/dot.jpg"><img src="`+resized+`"><img src="/cdn-cgi/a.jpg"><img src="/gull.jpg">`+promo),
+		"/copy", `<link rel="canonical" href="https://other.test/story">`+story(`<img src="/theirs.jpg">`),
+		"/crane.jpg", photo(320, 120, "Example News"), "/flood.jpg", photo(321, 120, "AP"), "/strike.jpg", photo(322, 120, "AP"),
+		"/dot.jpg", photo(323, 3, ""))
+	n.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for _, format := range []string{"avif", "webp"} { // converted without the header Vary
+			if r.URL.Path == "/gull.jpg" && strings.Contains(r.Header.Get("Accept"), format) {
+				w.Header().Set("Content-Type", "image/"+format)
+				r.URL.Path = "/gull." + format
+			}
+		}
+		n.ServeHTTP(w, r)
+	}))
+	n.wantChosen("--exclude-credit AP --exclude-credit Wirre", "/ferry.jpg /map.jpg /crane.jpg /c2.jpg /gull.jpg /gull.jpg /gull.jpg",
+		"--exclude-credit Wirre matches nothing", "3  Example News", "4  (no credit)", "6  AP", "7  image/jpeg",
+		"  User-agent: mir\n  Allow: /cdn-cgi/\n")
+	n.wantChosen("--credit 'Example News'", "/ferry.jpg /crane.jpg /c2.jpg")
+	n.publish("/sitemap.xml", sitemapOf("/reuse")) // the credit is now only in an article that was read before
+	n.wantChosen("--exclude-credit AP", "")
+}
+
+func testNightlyRuns(_ *testing.T, n *newsroom) {
+	gallery := ""
+	for i := range 10 {
+		gallery += fmt.Sprintf(`<img src="/lost/%d.jpg">`, i)
+	}
+	n.publishPhotos(330, "/dawn.jpg", "/lock.jpg", "/dusk.jpg", "/biscuit.jpg")
+	n.publish("/sitemap.xml", "<sitemapindex><sitemap><loc>SITE/part.xml</loc><lastmod>"+longAgo+"</lastmod></sitemap></sitemapindex>",
+		"/part.xml", sitemapOf("/gallery", "/dawn", "/walled", "/deep"), "/gallery", story(gallery),
+		"/dawn", story(`<img src="/dawn.jpg">`), "/dusk", story(`<img src="/dusk.jpg">`), "/deep", strings.Repeat("<div>", 600),
+		"/walled", "redirect /consent", "/consent", `<h1>Accept cookies to go on</h1><img src="/biscuit.jpg">`)
+	var fragile, down atomic.Bool
+	n.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if down.Load() || strings.HasPrefix(r.URL.Path, "/lost/") {
+			down.Store(fragile.Load())
+			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		n.ServeHTTP(w, r)
+	}))
+	n.run(1, signSite, "(signed: 1, failed: 12)", "/walled: the site shows /consent instead", "/deep: the page cannot be parsed")
+	n.publish("/part.xml", sitemapOf("/walled", "/dusk"), "/walled", story(`<img src="/lock.jpg">`))
+	n.run(0, signSite, "(signed: 2)")
+
+	claim := n.claim(photo(332, 120, "")).ID
+	n.write("fake.jpg", photo(332, 300, ""), "fakes/a.jpg", photo(332, 200, ""))
+	n.run(0, "mir assert fake.jpg --type NOT_ISSUED_BY", "looks like dusk.jpg, which you have claimed", "mir assertion revoke "+claim)
+	n.run(0, "mir assert fakes --type NOT_ISSUED_BY --dry-run", "mir assertion revoke "+claim)
+	n.run(0, "mir assertion revoke "+claim)
+	n.run(0, signSite+"--dry-run", "held back: 1")
+	n.run(1, signSite+"--fail-on-held", "has held back 1 new file")
+	n.run(0, signSite+"--fail-on-held", "held back: 1")
+
+	fragile.Store(true)
+	n.publish("/part.xml", sitemapOf("/gallery"))
+	n.run(3, signSite, "10 requests in a row have failed")
+}
+
+func testDates(t *testing.T, n *newsroom) {
+	n.publishPhotos(340, "/a.jpg", "/b.jpg")
+	n.publish("/sitemap.xml", sitemapOf("/undated"), "/undated", story(`<img src="/a.jpg">`),
+		"/new", story(`<time>1 May 2020</time><img src="/b.jpg">`),
+		"/old", story(`<time>14 March 2013</time><img src="/a.jpg"><img src="/b.jpg">`))
+	n.serve(n)
+	n.run(0, signSite+"--tag boats --detail-code", "(signed: 1)")
+	n.publish("/sitemap.xml", sitemapOf("/undated", "/new", "/old"))
+	n.run(0, signSite, "(signed: 1, already signed: 1)", "to 1 earlier statement, use --add-dates")
+	n.run(0, signSite+"--add-dates --dry-run", "(would add date: 1, already signed: 1)")
+	n.run(0, signSite+"--add-dates", "(date added: 1, already signed: 1)")
+	n.run(0, signSite+"--add-dates", "(already signed: 2)")
+	const words = "Published on 14 March 2013 in “The harbour reopens”."
+	for scene, tags := range map[int]int{340: 1, 341: 0} {
+		got, want := n.claim(photo(scene, 120, "")), words+" https://"+n.domain+"/old"
+		if got.Signed.Context != want || len(got.Metadata.Tags) != tags {
+			t.Errorf("picture %d has the context %q and the tags %q, want %q and %d", scene, got.Signed.Context, got.Metadata.Tags, want, tags)
+		}
+	}
+	n.write("copy.jpg", photo(340, 200, ""))
+	n.run(1, "mir lookup copy.jpg", "Published on 14 March 2013")
+	n.run(0, "mir assertion revoke --run last --dry-run", "/b.jpg", "(would revoke: 1)")
+	n.run(0, `mir assertion revoke --run "$(ls .mir/runs | sed -n '1s/.txt//p')"`, "(revoked: 1)")
+	n.wantLinks(map[string]string{photo(340, 120, ""): ""})
+}
+
+func testSharedFolder(_ *testing.T, n *newsroom) {
+	for i, name := range []string{
+		"harbour.jpg", "side.jpg", "Two.JPG", "wire-90x60.jpg", "@Recycle/a.jpg", "@Recently-Snapshot/1/a.jpg", "#snapshot/1/a.jpg",
+		"Catalog Previews.lrdata/0/a", "Photos Library.photoslibrary/originals/a.jpeg", "Session/CaptureOne/Cache/a.cot",
+	} {
+		n.write("in/"+name, photo(350+i, 120, ""))
+	}
+	n.write("in/wire.jpg", photo(370, 120, "Wire"), "in/side.xmp", `<rdf:Description photoshop:Credit="Wire"/>`,
+		"in/Two.JPG.xmp", `<dc:creator><rdf:Seq><rdf:li>Ada/Wire</rdf:li></rdf:Seq></dc:creator>`)
+	n.run(0, "mir assert in --type ISSUED_BY --exclude-credit Wire", "(signed: 1, not selected: 6, left out: 6)")
+	n.run(0, "mir assert in/@Recycle --type ISSUED_BY --dry-run --json", `"kinds":{"image/jpeg":1}`)
+}
+
+func testFirstRunAsks(t *testing.T, n *newsroom) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the flags of script are those of util-linux")
+	}
+	testtier.Program(t, "script")
+	const atTerminal = " | script -qec 'mir assert in --type ISSUED_BY' /dev/null"
+	n.write("in/a.jpg", photo(380, 120, "Example News"), "in/source.txt", "not for publication")
+	n.run(1, "echo n"+atTerminal, "1  Example News", "text/plain, such as in/source.txt", "Sign 2 files? [y/N]", "nothing was signed")
+	n.run(0, "rm in/source.txt; echo y"+atTerminal, "Sign 1 file?", "(signed: 1)")
+	n.write("in/b.jpg", photo(381, 120, ""))
+	n.run(0, "true"+atTerminal, "(signed: 1, already signed: 1)")
+	n.wantLinks(map[string]string{"not for publication": ""})
+}
