@@ -164,9 +164,9 @@ func TestACheckFindsWhatStandsInTheWay(t *testing.T) {
 		{"NOT_ISSUED_BY", "ours", "", client.FileStatus{Opposite: &related{ID: signed, Domain: "news.example"}}},
 		{"ISSUED_BY", "copy of the fake", codes[1],
 			client.FileStatus{Opposite: &related{ID: denied, Domain: "news.example", Similar: file("fake")},
-				Denied: []related{{ID: denied, Domain: "news.example", Similar: file("fake"), Grade: client.GradeWeak}}}},
+				Denied: []related{{ID: denied, Domain: "news.example", Similar: file("fake"), Grade: client.GradeLayout}}}},
 		{"NOT_ISSUED_BY", "our copy", codes[0],
-			client.FileStatus{Claimed: []related{{ID: signed, Domain: "news.example", Similar: file("ours"), Grade: client.GradeWeak}}}},
+			client.FileStatus{Claimed: []related{{ID: signed, Domain: "news.example", Similar: file("ours"), Grade: client.GradeLayout}}}},
 		{"ISSUED_BY", "wire", "", client.FileStatus{Claims: []related{{ID: claimed, Domain: "agency.example"}}}},
 		{"ISSUED_BY", "a picture with the wire's layout", codes[2], client.FileStatus{}}, // one code is no strong match
 	} {

@@ -11,7 +11,8 @@ import (
 
 func TestThePortalListsDenialsApartAndCountsStatements(t *testing.T) {
 	w := newTeam(t, unlimited)
-	news, anna := w.newIssuer(accounts.RoleOwner, "News"), w.members[accounts.RoleOwner]
+	anna := w.members[accounts.RoleOwner]
+	news := anna.approvedKey(t, w.newIssuer(accounts.RoleOwner, "News"), "desk")
 	news.writes(t, news.newAssertions(60)...)
 	w.clock.advance(time.Second)
 	var denials []object

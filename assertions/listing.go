@@ -53,8 +53,8 @@ func (s *Service) Listed(ctx context.Context, l Listing) (_ []client.Assertion, 
 	}), next, err
 }
 
-// CountListed returns how many assertions a listing has on all its pages, up to most. Withheld ones count
-// too, so the number is for the issuer and not for the public. The error is the store's.
+// CountListed returns how many assertions a listing has on all its pages, up to most. Withheld ones
+// count too, so the number is for the issuer and not for the public. The error is the store's.
 func (s *Service) CountListed(ctx context.Context, l Listing, most int) (int, error) {
 	q := store.IssuersQuery{Issuers: listedIDs(l.Issuers), SkipDenials: !l.Denials, SkipOthers: l.Denials}
 	return s.store.CountIssuers(ctx, q, most)

@@ -39,8 +39,9 @@ type FileStatus struct {
 	Revoked string `json:"revoked,omitzero"`
 	// Opposite is an active assertion of the issuer, or of its domain, that the new one would contradict.
 	Opposite *RelatedAssertion `json:"opposite,omitzero"`
-	// Denied has up to ten similar files that the issuer or its domain has denied, so that the caller can
-	// compare them in detail. It is empty if the file itself is denied, or if more than ten match strongly.
+	// Denied has up to ten similar files that the issuer or its domain has denied, so that the
+	// caller can compare them in detail. It is empty if the file itself is denied, or if more than
+	// ten match strongly.
 	Denied []RelatedAssertion `json:"denied,omitempty"`
 	// Claimed has up to ten similar files that the issuer or its domain has claimed, if the type is
 	// NOT_ISSUED_BY or if Denied is not empty.
@@ -61,7 +62,7 @@ type RelatedAssertion struct {
 	Detail   string `json:"detail,omitzero"`
 	// Title is the display name of an element of FileStatus.Claimed.
 	Title string `json:"title,omitzero"`
-	// Newcomer means that Domain has been verified for less than 30 days, and that readers would see the
-	// issuer's claim first.
+	// Newcomer means that Domain has been verified for less than 30 days, and that readers would
+	// see the issuer's claim first.
 	Newcomer bool `json:"newcomer,omitzero"`
 }

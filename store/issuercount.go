@@ -6,8 +6,9 @@ import (
 	"mirnode/store/internal/indexkey"
 )
 
-// CountIssuers returns how many assertions [Store.VisitIssuers] would list on all pages, up to most. It
-// ignores the query's limit and cursor. It reads only the index, so damaged assertions count too.
+// CountIssuers returns how many assertions [Store.VisitIssuers] would list on all pages, up to
+// most. It ignores the query's limit and cursor. It reads only the index, so damaged assertions
+// count too.
 func (s *Store) CountIssuers(ctx context.Context, q IssuersQuery, most int) (count int, err error) {
 	r, err := s.read(ctx)
 	if err != nil {

@@ -31,7 +31,8 @@ func sitemapOf(paths ...string) string {
 	return text + "</urlset>"
 }
 
-// publishPhotos publishes a different picture without a credit at each path, beginning with a scene.
+// publishPhotos publishes a different picture without a credit at each path, beginning with a
+// scene.
 func (n *newsroom) publishPhotos(scene int, paths ...string) {
 	for i, path := range paths {
 		n.publish(path, photo(scene+i, 120, ""))

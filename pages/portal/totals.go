@@ -8,7 +8,8 @@ import (
 	"mirnode/protocol"
 )
 
-// Totals counts a shop's events by their type, or an issuer's statements. The zero value is ready to use.
+// Totals counts a shop's events by their type, or an issuer's statements. The zero value is ready
+// to use.
 type Totals struct {
 	Events  int  // how many were counted
 	Partial bool // there are older ones, which were not counted

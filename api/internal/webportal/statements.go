@@ -26,8 +26,8 @@ func (a *API) listingOf(ctx context.Context, v *portal.View) (assertions.Listing
 	return assertions.Listing{Name: v.Issuer.ID, Issuers: []*issuers.State{state}}, err
 }
 
-// nextStatements returns the page of statements at the view's cursor, and the next cursor. Denials come from
-// their own list, so that no archive can bury them.
+// nextStatements returns the page of statements at the view's cursor, and the next cursor. Denials
+// come from their own list, so that no archive can bury them.
 func (a *API) nextStatements(c *gin.Context, v *portal.View, limit int) ([]client.Assertion, string, error) {
 	ctx := c.Request.Context()
 	if a.Lists == nil || v.Query.Get("type") != string(protocol.NotIssuedBy) {

@@ -19,10 +19,12 @@ var (
 		`discount|coupon|voucher|gift|shipping|balance|commissi|adjust|rounding|profit|margin|cost|line ?item|` +
 		`quantity|weight|points|latitude|longitude|offset|gebühr|rabatt|gutschein|steuer|versand|guthaben|saldo|` +
 		`frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting`)
-	// besideFeeName matches the names of amounts that only mention a fee, such as "Avant commission".
+	// besideFeeName matches the names of amounts that only mention a fee, such as "Avant
+	// commission".
 	besideFeeName = regexp.MustCompile(
 		`^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)`)
-	// quantityName matches the names of how many items a row is about, unless otherCountName matches too.
+	// quantityName matches the names of how many items a row is about, unless otherCountName
+	// matches too.
 	quantityName = regexp.MustCompile(
 		`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +
 			`\bantal|ilość|количество|数量|수량`)
@@ -101,8 +103,8 @@ func (c *Columns) findAmounts() {
 
 // negativeIn returns the column that shows that a row's amount is negative, or -1. The first amount
 // that is not zero decides. If no column with a known name has one, any that looks like money does,
-// as do the columns in money, which a workbook shows as such. A negative quantity is a return, whatever
-// its price.
+// as do the columns in money, which a workbook shows as such. A negative quantity is a return,
+// whatever its price.
 func (c *Columns) negativeIn(cells []string, money []int) int {
 	for _, i := range c.quantities {
 		if a, _ := readAmount(cellAt(cells, i)); a.sign < 0 && !c.decided(i) {

@@ -28,7 +28,8 @@ var (
 	creditMark = regexp.MustCompile(`(?i)(?:\b(?:(?:ph|f)oto(?:graph|grafía|grafie)?|image[nm]?|picture|illustration|` +
 		`graphic|video|bild|beeld|cr[eé]dito?|source|quelle)s?|фото|写真|撮影)(?: credits?)?\s*(?:[:：]|by\b)|` +
 		`©|\(c\)|\bcopyright\b|\bcourtesy(?: of)?\b`)
-	// endOfCaption matches the last words of a caption, if they are in brackets or are not a sentence.
+	// endOfCaption matches the last words of a caption, if they are in brackets or are not a
+	// sentence.
 	endOfCaption = regexp.MustCompile(`[(\[（](?P<bracketed>[^()\[\]（）]+)[)\]）]\.?$|(?:^|[.!?|–—]["”]? )` +
 		`(?P<bare>[^.!?|–—()\[\]]+)$`)
 )
@@ -54,7 +55,8 @@ func (d *document) boxesAround(n *html.Node) (boxes []*html.Node) {
 	return boxes
 }
 
-// describe gives a picture the texts of its element, of the boxes around it, and of a caption that follows.
+// describe gives a picture the texts of its element, of the boxes around it, and of a caption that
+// follows.
 func (d *document) describe(p *Picture, n *html.Node) {
 	p.readAttributes(n)
 	d.walk(n, func(inner *html.Node, _ *extent) bool {
@@ -88,8 +90,8 @@ func (d *document) describe(p *Picture, n *html.Node) {
 	}
 }
 
-// readDetached gives the first picture the credits that belong to no other. Many layouts put the credit of
-// the leading picture under the headline, or at the end of the article.
+// readDetached gives the first picture the credits that belong to no other. Many layouts put the
+// credit of the leading picture under the headline, or at the end of the article.
 func (d *document) readDetached(pictures []Picture) {
 	if len(pictures) == 0 || len(pictures[0].Credits) > 0 {
 		return
@@ -112,7 +114,8 @@ func (d *document) readDetached(pictures []Picture) {
 	})
 }
 
-// alternates reports whether a box has several pictures that are each followed by a text of their own.
+// alternates reports whether a box has several pictures that are each followed by a text of their
+// own.
 func (d *document) alternates(box *html.Node) bool {
 	texts, afterPicture := 0, false
 	d.walk(box, func(_ *html.Node, e *extent) bool {
@@ -128,7 +131,8 @@ func (d *document) alternates(box *html.Node) bool {
 	return texts > 1
 }
 
-// readFollowing reads the texts after a picture's box, as far as they look like a caption or a credit.
+// readFollowing reads the texts after a picture's box, as far as they look like a caption or a
+// credit.
 func (d *document) readFollowing(p *Picture, box *html.Node, captioned bool) {
 	const mostNodes = 8
 	next := box.NextSibling
@@ -154,7 +158,8 @@ func (d *document) readFollowing(p *Picture, box *html.Node, captioned bool) {
 	}
 }
 
-// readCaptions reads the elements in a box that are marked as captions or credits, and reports whether any are.
+// readCaptions reads the elements in a box that are marked as captions or credits, and reports
+// whether any are.
 func (d *document) readCaptions(p *Picture, box *html.Node) (found bool) {
 	read := func(n *html.Node, e *extent) bool {
 		if n.Data == "meta" && isNamed(n, creditWords) {

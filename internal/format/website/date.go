@@ -11,10 +11,11 @@ import (
 	"golang.org/x/net/html"
 )
 
-// This file finds the day on which an article was published. The day is signed for good, so any doubt
-// leaves it out.
+// This file finds the day on which an article was published. The day is signed for good, so any
+// doubt leaves it out.
 
-// months has the names of each month in English, German, French, Spanish, Portuguese, Italian and Dutch.
+// months has the names of each month in English, German, French, Spanish, Portuguese, Italian and
+// Dutch.
 var months = []map[string]bool{ //nolint:misspell // other languages
 	set("jan january januar janvier janv enero janeiro gennaio januari"),
 	set("feb february februar février févr febrero fevereiro febbraio februari"),
@@ -47,8 +48,8 @@ var (
 	otherDayWords = set("comment comments related tweet teaser recirc sidebar today current masthead")
 )
 
-// findDay returns the first date in a text as it is written there, whatever its time zone, and the text
-// before it. The day is the zero time if there is none.
+// findDay returns the first date in a text as it is written there, whatever its time zone, and the
+// text before it. The day is the zero time if there is none.
 func findDay(text string) (day time.Time, before string) {
 	before = text
 	for _, form := range dateForms {
@@ -83,8 +84,8 @@ func formatDay(day time.Time) string {
 	return day.Format(time.DateOnly)
 }
 
-// published returns the day of publication. What the page declares and what its address says must agree. The
-// dateline decides between neighbouring days, because it is in the newsroom's time zone.
+// published returns the day of publication. What the page declares and what its address says must
+// agree. The dateline decides between neighbouring days, because it is in the newsroom's time zone.
 func (d *document) published() (_ string, inDoubt bool) {
 	var stated []time.Time
 	for _, text := range append(slices.Clone(d.dates), d.page.Path) {
@@ -108,8 +109,9 @@ func (d *document) published() (_ string, inDoubt bool) {
 	return formatDay(stated[0]), false
 }
 
-// PublishedWith returns the day of publication, given the page's entry in a list, or "". A list may date an
-// article later, because it has been updated, but an earlier date or one in the future raises a doubt.
+// PublishedWith returns the day of publication, given the page's entry in a list, or "". A list may
+// date an article later, because it has been updated, but an earlier date or one in the future
+// raises a doubt.
 func (p *Page) PublishedWith(listed *Entry, now time.Time) string {
 	day, _ := findDay(cmp.Or(p.Published, listed.Published))
 	other, _ := findDay(listed.Published)
@@ -158,14 +160,16 @@ func (d *document) dateline() (nearest time.Time) {
 	return nearest
 }
 
-// isBareDate reports whether an element has a short text of its own, and no sentence about some event.
+// isBareDate reports whether an element has a short text of its own, and no sentence about some
+// event.
 func isBareDate(n *html.Node, e *extent) bool {
 	return e.loose > 0 && e.loose <= paragraphLetters && !strings.HasSuffix(textOf(n), ".")
 }
 
 func isPublicationTime(n *html.Node) bool { return slices.Contains(nameWords(n), "published") }
 
-// hasOtherDates reports whether a date in an element would be that of something other than the article.
+// hasOtherDates reports whether a date in an element would be that of something other than the
+// article.
 func (d *document) hasOtherDates(n *html.Node) bool {
 	switch n.Data {
 	case "nav", "figure", "blockquote":

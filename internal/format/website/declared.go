@@ -27,7 +27,8 @@ var (
 		`date[._-]?published|issued|release_date)$|^((dc|dcterms)\.)?date$`)
 	cdataMark   = regexp.MustCompile(`^[/* ]*<!\[CDATA\[[/* ]*|[/* ]*\]\]>[/* ]*$`)
 	articleType = regexp.MustCompile(`Article|Posting|Report|Review|Recipe`)
-	// defaultPreview matches the names of the previews that a site gives to articles without a picture.
+	// defaultPreview matches the names of the previews that a site gives to articles without a
+	// picture.
 	defaultPreview = regexp.MustCompile(`(?i)logo|default|fallback|placeholder|favicon|(^|[^a-z])icon([^a-z]|$)|` +
 		`^(fb|facebook|twitter|social|share|media|image|card|[_-])+$`)
 )
@@ -79,8 +80,8 @@ func (d *document) addPreview(address string) {
 	}
 }
 
-// readStructured reads a value of JSON-LD. Only an object at the top describes the page itself, whereas
-// a nested article is a related or a reviewed one.
+// readStructured reads a value of JSON-LD. Only an object at the top describes the page itself,
+// whereas a nested article is a related or a reviewed one.
 func (d *document) readStructured(value any, top bool) {
 	switch value := value.(type) {
 	case []any:
@@ -140,12 +141,14 @@ func textsIn(value any, members ...string) (texts []string) {
 	return texts
 }
 
-// hasOwnPreview is false for a front page or a profile, whose preview is a logo or an article's picture.
+// hasOwnPreview is false for a front page or a profile, whose preview is a logo or an article's
+// picture.
 func (d *document) hasOwnPreview() bool {
 	return d.meta["og:type"] != "website" && d.meta["og:type"] != "profile" || len(d.dates) > 0
 }
 
-// withDeclared adds the previews, and the credits of the structured data, to the pictures that a page shows.
+// withDeclared adds the previews, and the credits of the structured data, to the pictures that a
+// page shows.
 func (d *document) withDeclared(shown []Picture) []Picture {
 	all := albumOf(shown)
 	for _, p := range d.previews {

@@ -2,8 +2,9 @@
 // articles on its pages (page.go), and its robots.txt (robots.go).
 //
 // A page is read in five steps: what it declares to programs (declared.go), where its article is
-// (outline.go), which pictures that part shows (shown.go), what is written beside each (credits.go), and
-// when it was published (date.go). picture.go recognises the sizes and formats of one picture.
+// (outline.go), which pictures that part shows (shown.go), what is written beside each
+// (credits.go), and when it was published (date.go). picture.go recognises the sizes and formats of
+// one picture.
 //
 // It reads sitemaps in XML and in plain text (sitemaps.org, with Google's extensions for images and
 // videos), RSS 1.0 and 2.0, and Atom, the feeds with Media RSS. Elements are recognised by their local
@@ -30,7 +31,8 @@ import (
 // MaxListBytes is the size of the largest sitemap that sitemaps.org allows, once it is unpacked.
 const MaxListBytes = 50 << 20
 
-// MaxElements bounds the elements in one entry of a list. A sitemap's entry may name 1,000 pictures.
+// MaxElements bounds the elements in one entry of a list. A sitemap's entry may name 1,000
+// pictures.
 const MaxElements = 10_000
 
 // ErrNoList is the error for a document that is neither a sitemap nor a feed.
@@ -52,7 +54,8 @@ type Entry struct {
 	Headline  string    `json:"headline,omitzero"`
 	Published string    `json:"published,omitzero"`
 	Pictures  []Picture `json:"pictures,omitempty"`
-	// TooLarge means that the entry has more than MaxElements elements, so that only its address was read.
+	// TooLarge means that the entry has more than MaxElements elements, so that only its address
+	// was read.
 	TooLarge bool `json:"tooLarge,omitzero"`
 }
 
@@ -64,7 +67,8 @@ type element struct {
 	Children   []element
 }
 
-// read reads the rest of an element. It counts room down for each element in it, and skips those beyond zero.
+// read reads the rest of an element. It counts room down for each element in it, and skips those
+// beyond zero.
 func (e *element) read(decoder *xml.Decoder, room *int) error {
 	var text strings.Builder
 	for {
@@ -90,8 +94,8 @@ func (e *element) read(decoder *xml.Decoder, room *int) error {
 	}
 }
 
-// ParseList parses a sitemap or a feed that was found at base. contentType is the header's value, which may
-// name the encoding. The error is ErrNoList, or says why the XML cannot be read.
+// ParseList parses a sitemap or a feed that was found at base. contentType is the header's value,
+// which may name the encoding. The error is ErrNoList, or says why the XML cannot be read.
 func ParseList(document []byte, contentType string, base *url.URL) (*List, error) {
 	document = bytes.TrimSpace(repaired(textfile.Decode(document), contentType))
 	if bytes.HasPrefix(document, []byte("http")) {
@@ -197,8 +201,8 @@ func (e *element) article() string {
 	return guid
 }
 
-// findPictures passes the pictures in an entry to found. p has the credits of the enclosing elements, and
-// as in Media RSS, the nearest ones apply.
+// findPictures passes the pictures in an entry to found. p has the credits of the enclosing
+// elements, and as in Media RSS, the nearest ones apply.
 func (e *element) findPictures(page *url.URL, p Picture, found func(Picture)) {
 	if own := slices.Concat(e.textsOf("credit"), e.textsOf("copyright")); len(own) > 0 {
 		p.FeedCredits = addText(nil, own...)

@@ -9,9 +9,10 @@ import (
 	"golang.org/x/net/html"
 )
 
-// This file finds the article on a page. Its body is the smallest element that holds most of the prose, and
-// it reaches from the headline to the end of that element, or of the <article> around it. Lengths are in
-// bytes of UTF-8, which gives a Chinese or Japanese character about the weight that it has in a sentence.
+// This file finds the article on a page. Its body is the smallest element that holds most of the
+// prose, and it reaches from the headline to the end of that element, or of the <article> around
+// it. Lengths are in bytes of UTF-8, which gives a Chinese or Japanese character about the weight
+// that it has in a sentence.
 
 const (
 	paragraphLetters = 60   // the least text that counts as prose
@@ -44,7 +45,8 @@ var (
 		nav navigation navbar menu breadcrumb breadcrumbs pagination sidebar rail footer masthead tweet twitter
 		instagram tiktok facebook bluesky mastodon werbung anzeige publicite publicidad kommentare autor auteur`)
 	commentWords = set("comment comments commentlist replies disqus kommentare")
-	// stateName matches the class names that only say something about an element, such as "has-sidebar".
+	// stateName matches the class names that only say something about an element, such as
+	// "has-sidebar".
 	stateName = regexp.MustCompile(`^(has|with|no|is|tag|category)[-_]`)
 	nameWord  = regexp.MustCompile(`[A-Z]?[a-z0-9]+|[A-Z]+`)
 )
@@ -99,7 +101,8 @@ func (d *document) measure(n *html.Node, offset int) *extent {
 	return e
 }
 
-// walk visits the measured elements in n, in the order of the page. It enters those for which visit is true.
+// walk visits the measured elements in n, in the order of the page. It enters those for which visit
+// is true.
 func (d *document) walk(n *html.Node, visit func(*html.Node, *extent) bool) {
 	for child := range n.ChildNodes() {
 		if e := d.extents[child]; e != nil && visit(child, e) {
@@ -180,8 +183,8 @@ func ancestor(n *html.Node, name string) *html.Node {
 	return nil
 }
 
-// weigh notes the prose of an element and of those in it, and returns how much of it counts for the parent.
-// The surroundings count a little, because a class name can mislead.
+// weigh notes the prose of an element and of those in it, and returns how much of it counts for the
+// parent. The surroundings count a little, because a class name can mislead.
 func (d *document) weigh(n *html.Node) int {
 	e := d.extents[n]
 	if e.loose >= paragraphLetters && !inlineElements[n.Data] && !headings[n.Data] {
@@ -207,7 +210,8 @@ func (d *document) weightOf(n *html.Node) int {
 	}
 }
 
-// mainPart returns the child of an element that holds the article's body, or nil if no single child does.
+// mainPart returns the child of an element that holds the article's body, or nil if no single child
+// does.
 func (d *document) mainPart(n *html.Node) (main *html.Node) {
 	whole := d.extents[n].prose
 	marked := d.markedArticle()

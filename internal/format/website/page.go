@@ -46,9 +46,9 @@ var wallWords = regexp.MustCompile(`(?i)consent|cookie|captcha|paywall|\b(log|si
 // NamesWall reports whether an address is named like a page that asks for consent or a login.
 func NamesWall(address string) bool { return wallWords.MatchString(address) }
 
-// ParsePage reads the page that was found at an address. It leaves out the pictures that surround the
-// article, such as logos, advertisements and the teasers of other articles. contentType is the header's
-// value, which may name the encoding. The error says why the page cannot be parsed.
+// ParsePage reads the page that was found at an address. It leaves out the pictures that surround
+// the article, such as logos, advertisements and the teasers of other articles. contentType is the
+// header's value, which may name the encoding. The error says why the page cannot be parsed.
 func ParsePage(content []byte, contentType string, at *url.URL) (*Page, error) {
 	if len(bytes.TrimSpace(content)) == 0 {
 		return nil, errors.New("the page is empty")
@@ -113,8 +113,8 @@ func (d *document) kind() Kind {
 	return Other
 }
 
-// headlineText prefers the headline that readers see. The <title> is no substitute, because it is often
-// only the name of the site.
+// headlineText prefers the headline that readers see. The <title> is no substitute, because it is
+// often only the name of the site.
 func (d *document) headlineText() string {
 	return cmp.Or(textOf(d.headline), plainText(d.statedHeadline), plainText(d.meta["og:title"]))
 }

@@ -19,14 +19,14 @@ const (
 // Picture is a picture or a video, in all the sizes and formats that an article offers.
 type Picture struct {
 	Files []string `json:"files,omitempty"` // absolute addresses
-	// FeedCredits come from Media RSS, and Credits from the page. Captions are all other texts about the
-	// picture, which may name its owner too.
+	// FeedCredits come from Media RSS, and Credits from the page. Captions are all other texts
+	// about the picture, which may name its owner too.
 	FeedCredits []string `json:"feedCredits,omitempty"`
 	Credits     []string `json:"credits,omitempty"`
 	Captions    []string `json:"captions,omitempty"`
 	Link        string   `json:"link,omitzero"` // the other page to which it links
-	// Unseen means that only a preview or a list names the picture. It is then usually a crop of the
-	// article's first picture under another name.
+	// Unseen means that only a preview or a list names the picture. It is then usually a crop of
+	// the article's first picture under another name.
 	Unseen bool `json:"unseen,omitzero"`
 }
 
@@ -67,7 +67,8 @@ func shortened(text string) string {
 	return strings.ToValidUTF8(text[max(0, len(text)-maxTextBytes):], "")
 }
 
-// Merge returns the pictures of an article, given those of its page and those of its entry in a list.
+// Merge returns the pictures of an article, given those of its page and those of its entry in a
+// list.
 func Merge(shown, listed []Picture) []Picture {
 	all := albumOf(shown)
 	for _, p := range listed {
@@ -91,7 +92,8 @@ func albumOf(pictures []Picture) *album {
 	return a
 }
 
-// add adds a picture, or further sizes of a known one. It drops a placeholder that two pictures share.
+// add adds a picture, or further sizes of a known one. It drops a placeholder that two pictures
+// share.
 func (a *album) add(p Picture) {
 	for _, address := range p.Files {
 		known := a.byFamily[Family(address)]
@@ -110,7 +112,8 @@ func (a *album) add(p Picture) {
 	a.put(nil, p)
 }
 
-// hasOnlyOthers reports whether a picture has files besides this one, none of which is named like it.
+// hasOnlyOthers reports whether a picture has files besides this one, none of which is named like
+// it.
 func (p *Picture) hasOnlyOthers(address string) (found bool) {
 	stem := stemOf(nameOf(address))
 	for _, other := range p.Files {
@@ -122,8 +125,8 @@ func (p *Picture) hasOnlyOthers(address string) (found bool) {
 	return found
 }
 
-// SameAs reports whether two pictures that both have a file are the same. If each has other files with other
-// names, and they share no further one, that file is only a placeholder.
+// SameAs reports whether two pictures that both have a file are the same. If each has other files
+// with other names, and they share no further one, that file is only a placeholder.
 func (p *Picture) SameAs(other *Picture, shared string) bool {
 	isFurther := func(address string) bool { return address != shared && slices.Contains(other.Files, address) }
 	return slices.ContainsFunc(p.Files, isFurther) || !p.hasOnlyOthers(shared) || !other.hasOnlyOthers(shared)
@@ -177,7 +180,8 @@ var (
 	mediaExtensions = set(".avif .gif .heic .jpeg .jpg .png .tif .tiff .webp .m4v .mov .mp4 .webm")
 	commonNames     = set("image index original photo picture thumb thumbnail default large medium small full master")
 
-	// These match how WordPress, Ghost, Drupal and the usual image services ask for a size or a format.
+	// These match how WordPress, Ghost, Drupal and the usual image services ask for a size or a
+	// format.
 	sizeInName     = regexp.MustCompile(`(?i)(?:[-_]\d{2,4}x\d{2,4}|-scaled|@\dx|\.(?:jpe?g|png|gif|webp|avif|tiff?))+$`)
 	sizeInPath     = regexp.MustCompile(`/(?:size/w\d+(?:h\d+)?(?:/format/\w+)?|styles/[^/]+/public|cdn-cgi/image/[^/]+)/`)
 	sizeParameters = set("w h width height resize fit crop q quality format fm auto dpr ssl strip itok")
@@ -196,7 +200,8 @@ func namesMedia(address string) bool {
 	return err == nil && IsMedia(u) && !strings.ContainsAny(address, "{<")
 }
 
-// Origin returns the address from which a resizing service gets a picture, or else the address itself.
+// Origin returns the address from which a resizing service gets a picture, or else the address
+// itself.
 func Origin(address string) string {
 	const mostServices = 3
 	for range mostServices {
@@ -230,7 +235,8 @@ func resizedFrom(address string) string {
 	return ""
 }
 
-// Family returns a text that is the same for addresses which differ only in a picture's size or format.
+// Family returns a text that is the same for addresses which differ only in a picture's size or
+// format.
 func Family(address string) string {
 	u, err := url.Parse(Origin(address))
 	if err != nil {
@@ -243,7 +249,8 @@ func Family(address string) string {
 	return u.Host + WithoutSize(sizeInPath.ReplaceAllString(u.Path, "/")) + "?" + strings.Join(query, "&")
 }
 
-// WithoutSize returns a file's name without the size and the format of a picture: "a" for "a-300x200.jpg".
+// WithoutSize returns a file's name without the size and the format of a picture: "a" for
+// "a-300x200.jpg".
 func WithoutSize(name string) string { return sizeInName.ReplaceAllString(name, "") }
 
 // nameOf returns the name of the file at an address, without its size and its format.
@@ -255,5 +262,6 @@ func nameOf(address string) string {
 	return strings.ToLower(WithoutSize(path.Base(u.Path)))
 }
 
-// stemOf also removes a last number from a name, which may be a width but may as well count pictures.
+// stemOf also removes a last number from a name, which may be a width but may as well count
+// pictures.
 func stemOf(name string) string { return widthInName.ReplaceAllString(name, "") }

@@ -17,8 +17,9 @@ var (
 	numberedSign     = regexp.MustCompile(`&#(?:x[0-9a-fA-F]+|\d+);`)
 )
 
-// repaired returns XML in UTF-8 and without the characters that XML forbids, so that one byte which was
-// pasted into a headline does not hide all other articles. It takes a stray byte for Windows-1252.
+// repaired returns XML in UTF-8 and without the characters that XML forbids, so that one byte which
+// was pasted into a headline does not hide all other articles. It takes a stray byte for
+// Windows-1252.
 func repaired(document []byte, contentType string) []byte {
 	if !utf8.Valid(document) { // valid UTF-8 is UTF-8, whatever it declares
 		document = decoded(document, contentType)
@@ -47,7 +48,8 @@ func repaired(document []byte, contentType string) []byte {
 	})
 }
 
-// decoded converts a document from the encoding that it declares, or else from the one in its header.
+// decoded converts a document from the encoding that it declares, or else from the one in its
+// header.
 func decoded(document []byte, contentType string) []byte {
 	var labels []string
 	if found := declaredEncoding.FindSubmatch(document); found != nil {

@@ -102,8 +102,8 @@ var (
 	unreserved = regexp.MustCompile(`^[A-Za-z0-9._~-]$`)
 )
 
-// normalised returns a path in the form in which RFC 9309 compares it: unreserved characters are decoded,
-// reserved ones stay as they are written, and everything beyond ASCII is encoded.
+// normalised returns a path in the form in which RFC 9309 compares it: unreserved characters are
+// decoded, reserved ones stay as they are written, and everything beyond ASCII is encoded.
 func normalised(path string) string {
 	return escapable.ReplaceAllStringFunc(path, func(written string) string {
 		plain, err := url.PathUnescape(written)

@@ -17,7 +17,8 @@ const IconPixels = 64
 
 var (
 	mediaElements = set("img amp-img amp-anim picture video amp-video")
-	// lazyAttribute matches the attributes from which scripts load a picture in place of its placeholder.
+	// lazyAttribute matches the attributes from which scripts load a picture in place of its
+	// placeholder.
 	lazyAttribute   = regexp.MustCompile(`^data-(.*-)?(src|srcset|original|lazy|lazyload|echo)$`)
 	placeholderName = regexp.MustCompile(`(?i)^(blank|spacer?|spin|spinner|pixel|transparent|loading|loader|1x1|clear)$|placeholder`)
 	logoName        = regexp.MustCompile(`(?i)logo|(^|[^a-z])(icon|btn|button|banner|avatar)s?([^a-z]|$)`)
@@ -30,7 +31,8 @@ var (
 		`werbung|publicité|publicidade?|pubblicità|advertentie|reklama|pr)\W*$|^(広告|广告|Реклама)$`)
 )
 
-// showsMedia reports whether an element shows a picture or a video, or a script will make it show one.
+// showsMedia reports whether an element shows a picture or a video, or a script will make it show
+// one.
 func showsMedia(n *html.Node) bool {
 	return mediaElements[n.Data] || n.Data != "source" && slices.ContainsFunc(n.Attr, func(a html.Attribute) bool {
 		return lazyAttribute.MatchString(a.Key) && namesMedia(a.Val)
@@ -137,7 +139,8 @@ func addressesOf(n *html.Node) (addresses []string) {
 	return slices.DeleteFunc(addresses, func(address string) bool { return placeholderName.MatchString(nameOf(address)) })
 }
 
-// candidates returns the addresses in a srcset. An address may contain commas, but not end with one.
+// candidates returns the addresses in a srcset. An address may contain commas, but not end with
+// one.
 func candidates(srcset string) (addresses []string) {
 	const space = " \t\r\n\f"
 	for len(addresses) < maxFiles {
@@ -154,8 +157,8 @@ func candidates(srcset string) (addresses []string) {
 	return addresses
 }
 
-// isForeign reports whether a picture in the article's part of the page is a teaser, an advertisement, an
-// embedded post or a logo. It notes where the picture links to.
+// isForeign reports whether a picture in the article's part of the page is a teaser, an
+// advertisement, an embedded post or a logo. It notes where the picture links to.
 func (d *document) isForeign(p *Picture, n *html.Node) bool {
 	credited := len(p.Credits) > 0
 	if !credited && !isInside(n, "figure") && d.isDecoration(p, n) {
@@ -218,8 +221,9 @@ func (d *document) linkAround(n *html.Node) *html.Node {
 	return nil
 }
 
-// isCard reports whether a box presents another page: its heading or most of its text links there, or some
-// text links to the same page as the picture. A link in a caption only names the picture's source.
+// isCard reports whether a box presents another page: its heading or most of its text links there,
+// or some text links to the same page as the picture. A link in a caption only names the picture's
+// source.
 func (d *document) isCard(box *html.Node, pictureLink string) (found bool) {
 	whole := d.extents[box]
 	d.walk(box, func(n *html.Node, e *extent) bool {
@@ -238,8 +242,8 @@ func (d *document) isCard(box *html.Node, pictureLink string) (found bool) {
 	return found
 }
 
-// leadsElsewhere reports whether a node is a link to another page. A page below this one, such as the
-// page that WordPress has for each attachment, counts as this one.
+// leadsElsewhere reports whether a node is a link to another page. A page below this one, such as
+// the page that WordPress has for each attachment, counts as this one.
 func (d *document) leadsElsewhere(n *html.Node) bool {
 	if n.Data != "a" {
 		return false

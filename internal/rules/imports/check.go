@@ -230,9 +230,10 @@ func withMatch(related client.RelatedAssertion, match *client.Match) client.Rela
 	return related
 }
 
-// note considers an assertion about the file itself, or about the similar file of a match. Any likeness
-// to a file that the issuer has denied is reported, but only a strong likeness to another domain's file. As
-// for readers, a statement whose key the domain has not confirmed is not the domain's.
+// note considers an assertion about the file itself, or about the similar file of a match. Any
+// likeness to a file that the issuer has denied is reported, but only a strong likeness to another
+// domain's file. As for readers, a statement whose key the domain has not confirmed is not the
+// domain's.
 func (s *survey) note(a *client.Assertion, match *client.Match) {
 	finding := position.FindingOf(a, match)
 	related := client.RelatedAssertion{ID: a.ID, Domain: finding.Domain, Similar: finding.Similar}
@@ -260,7 +261,8 @@ func (s *survey) note(a *client.Assertion, match *client.Match) {
 	}
 }
 
-// noteClaim keeps the first claim of each domain. A comparison with one of several would prove nothing.
+// noteClaim keeps the first claim of each domain. A comparison with one of several would prove
+// nothing.
 func (s *survey) noteClaim(claim client.RelatedAssertion) {
 	i := slices.IndexFunc(s.Claims, func(r client.RelatedAssertion) bool { return r.Domain == claim.Domain })
 	if i < 0 {
@@ -272,8 +274,9 @@ func (s *survey) noteClaim(claim client.RelatedAssertion) {
 	}
 }
 
-// isNewcomer reports whether readers would see another domain's claim after the issuer's, and be told that
-// the domain is new. The order alone is not enough, because an agency may have joined after its customer.
+// isNewcomer reports whether readers would see another domain's claim after the issuer's, and be
+// told that the domain is new. The order alone is not enough, because an agency may have joined
+// after its customer.
 func (s *survey) isNewcomer(other *client.Assertion) bool {
 	if v := other.Issuer.Verification; v == nil || !v.Recent {
 		return false

@@ -16,7 +16,8 @@
 //
 // At a terminal, a first run begins with a dry run, and asks whether to go on (review.go).
 //
-// The home alone says what is signed. The cache saves work and remembers earlier articles, and can be deleted.
+// The home alone says what is signed. The cache saves work and remembers earlier articles, and can
+// be deleted.
 package archive
 
 import (
@@ -50,7 +51,8 @@ type Signer interface {
 	Read(path, name string) (*Facts, error)
 	// Assertion returns the body of a new assertion, and its ID.
 	Assertion(name string, article Article, facts *Facts) (body any, id string, err error)
-	// Redate returns the body that supersedes an assertion with one that has the article's date, and the new ID.
+	// Redate returns the body that supersedes an assertion with one that has the article's date,
+	// and the new ID.
 	Redate(old string, article Article) (body any, id string, err error)
 	// Sign returns the body that consists of a payload and its signature.
 	Sign(payload []byte) (body any, err error)

@@ -25,13 +25,13 @@ type Article struct {
 
 var publishedWords = regexp.MustCompile(`Published on \d\d? \pL+ \d{4}`)
 
-// Dated returns a context that begins with the day and the headline of the article, in plain words that every
-// node shows to readers:
+// Dated returns a context that begins with the day and the headline of the article, in plain words
+// that every node shows to readers:
 //
 //	Published on 14 March 2013 in “The harbour reopens”. https://news.example/harbour
 //
-// The headline is shortened if it has to be. The context stays as it is if the day is not known, or if the
-// context has one already or has no room for it.
+// The headline is shortened if it has to be. The context stays as it is if the day is not known, or
+// if the context has one already or has no room for it.
 func (a Article) Dated(context string) string {
 	const leastRoom, mostLetters = 20, 160 // for a headline
 	day, err := time.Parse(time.DateOnly, a.Published)
@@ -61,8 +61,8 @@ func (r *run) lacksDate(f *file) bool {
 	return r.Type == protocol.IssuedBy && f.status.Assertion != "" && f.picture.article.Dated(context) != context
 }
 
-// Redated is [Article.Dated] for the context of an earlier statement. A context that is only a link was
-// written by a run, and may lead to a later article, so that link is replaced.
+// Redated is [Article.Dated] for the context of an earlier statement. A context that is only a link
+// was written by a run, and may lead to a later article, so that link is replaced.
 func (a Article) Redated(context string) string {
 	if words, link := sourcelink.Split(context); words == "" || link == "" {
 		if linked, err := sourcelink.Attach(words, a.URL); err == nil && a.Dated(linked) != linked {

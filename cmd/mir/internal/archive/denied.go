@@ -18,14 +18,16 @@ import (
 	"mirnode/protocol"
 )
 
-// sameCodeBits is the distance up to which two content codes are as near as those of a file and its copy.
-// Resizing a letter can change 12 bits, whereas two weather maps of one series rarely come within 16.
+// sameCodeBits is the distance up to which two content codes are as near as those of a file and its
+// copy. Resizing a letter can change 12 bits, whereas two weather maps of one series rarely come
+// within 16.
 const sameCodeBits = 16
 
-// compareRelated takes a closer look at a file that resembles others which are denied or claimed, and drops
-// each objection that a reader of the file would not be shown. Every letter on a letterhead resembles a
-// forged one. If a picture differs from a denied one only in places, it may be the fake with a sticker, and
-// a person has to decide. Keypoints play no part, because every forgery shares some with its original.
+// compareRelated takes a closer look at a file that resembles others which are denied or claimed,
+// and drops each objection that a reader of the file would not be shown. Every letter on a
+// letterhead resembles a forged one. If a picture differs from a denied one only in places, it may
+// be the fake with a sticker, and a person has to decide. Keypoints play no part, because every
+// forgery shares some with its original.
 func (r *run) compareRelated(ctx context.Context, f *file) error {
 	defer f.discardDownload()
 	s := &f.status
@@ -46,7 +48,8 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 	})
 	switch i := slices.IndexFunc(shown, (*position.Said).Denies); {
 	case i < 0 && len(undecided) > 0 && undecided[0].Distance <= sameCodeBits:
-		// A document has too little detail for a strong match, so even a plain copy is only possibly related.
+		// A document has too little detail for a strong match, so even a plain copy is only
+		// possibly related.
 		r.settle(f, heldBack, fmt.Sprintf("cannot be told from a file that you have denied (%s); if it is yours, name "+
 			"it alone, or give that denial a detail code: mir assertion match --detail-code FAKE", undecided[0].ID))
 		return nil
@@ -82,8 +85,8 @@ func (r *run) pictureToCompare(ctx context.Context, f *file) (*image.Gray, error
 	return scan.NewFile(f.path, f.cached.Facts.Type).Picture(ctx)
 }
 
-// matchesOf returns statements of one domain as the results of a reader's search, compared with the picture
-// unless that is nil. It leaves out the weak matches about which a comparison says nothing.
+// matchesOf returns statements of one domain as the results of a reader's search, compared with the
+// picture unless that is nil. It leaves out the weak matches about which a comparison says nothing.
 func matchesOf(kind protocol.AssertionType, picture *image.Gray, related ...client.RelatedAssertion) []client.Match {
 	// The home has checked whose statements they are, so the name of the domain does not matter.
 	issuer := client.Issuer{Verification: &client.Verification{By: protocol.ByDomain, Domain: "issuer.invalid"}}
@@ -93,7 +96,7 @@ func matchesOf(kind protocol.AssertionType, picture *image.Gray, related ...clie
 			ArtifactHash: a.Similar, Grade: a.Grade, Assertions: []client.Assertion{{ID: a.ID, Type: kind, Issuer: issuer}},
 		}
 		if code := parseDetail(a.Detail); code != nil && picture != nil {
-			if result := code.Compare(picture); result.Outcome != detail.Unknown {
+			if result := code.Compare(picture); result.Outcome != detail.Unknown && !isOfSameSeries(a, result) {
 				m.Compared = client.Comparison(result.Outcome)
 				m.ComparedShare = result.Frame.Width * result.Frame.Height
 			}
@@ -105,13 +108,24 @@ func matchesOf(kind protocol.AssertionType, picture *image.Gray, related ...clie
 	return matches
 }
 
+// isOfSameSeries reports whether a picture is another one of a template, such as the next day's
+// map. Its codes match only weakly, and it differs in far more than a sticker would cover.
+func isOfSameSeries(a client.RelatedAssertion, result detail.Result) bool {
+	const mostCovered = 0.25
+	area := 0.0
+	for _, region := range result.Regions {
+		area += region.Width * region.Height
+	}
+	return a.Grade != client.GradeStrong && a.Distance > sameCodeBits && area > mostCovered
+}
+
 // shownOf returns the statements about similar files that a reader would get a sentence for.
 func shownOf(matches []client.Match) []*position.Said {
 	return position.Weigh(position.Evidence{Lookup: &client.Lookup{}, Similar: &client.Similar{Matches: matches}}).Shown
 }
 
-// WarnOfClaims names the issuer's own claims to files that resemble one which it has just denied. The denial
-// stands in any case, so a failure is only a warning.
+// WarnOfClaims names the issuer's own claims to files that resemble one which it has just denied.
+// The denial stands in any case, so a failure is only a warning.
 func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file *scan.File) {
 	own, _, asked, err := file.All(cmd.Context())
 	if err != nil || own.Blank() { // the signer has been told that the file has no codes

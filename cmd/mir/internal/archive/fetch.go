@@ -47,14 +47,16 @@ func (s *site) download(ctx context.Context, f *file, accept string) error {
 	return s.browser.get(ctx, fetch{address: f.name, header: header, limit: maxFileBytes, read: save})
 }
 
-// fetchDocument returns what parse makes of a page or a list, and whether that was fetched anew. It comes
-// from the cache if the site says that it is unchanged, or if the list gives an article the same version as last
-// time. The version of a sitemap proves nothing, because many indexes do not keep it up to date.
+// fetchDocument returns what parse makes of a page or a list, and whether that was fetched anew. It
+// comes from the cache if the site says that it is unchanged, or if the list gives an article the
+// same version as last time. The version of a sitemap proves nothing, because many indexes do not
+// keep it up to date.
 func fetchDocument[T any](
 	ctx context.Context, s *site, of website.Entry, limit int64,
 	parse func(document []byte, contentType string, at *url.URL) (T, error),
 ) (content T, changed bool, _ error) {
-	// A feed and a sitemap give the same page different versions. The first word changes when more is read.
+	// A feed and a sitemap give the same page different versions. The first word changes when more
+	// is read.
 	key := "document2 " + s.start + " " + of.URL
 	cached, header := s.cache.get(key), http.Header{"Accept-Encoding": {"gzip"}}
 	known := json.Unmarshal(cached.Content, &content) == nil
@@ -128,8 +130,8 @@ func (e *entry) addConditions(h http.Header) {
 	}
 }
 
-// hasVersion reports whether a page is known to be unchanged. A version that is only a date proves nothing
-// about a page that was fetched before that day had ended everywhere.
+// hasVersion reports whether a page is known to be unchanged. A version that is only a date proves
+// nothing about a page that was fetched before that day had ended everywhere.
 func (e *entry) hasVersion(version string) bool {
 	day, err := time.Parse(time.DateOnly, version)
 	if err == nil && e.Fetched <= day.AddDate(0, 0, 1).Format(time.DateOnly) {

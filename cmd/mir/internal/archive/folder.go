@@ -21,8 +21,8 @@ var systemNames = []string{
 	"lost+found",
 }
 
-// unpublished matches the names of the folders in which storage servers and photo programs keep deleted files,
-// old versions and previews.
+// unpublished matches the names of the folders in which storage servers and photo programs keep
+// deleted files, old versions and previews.
 var unpublished = regexp.MustCompile(`(?i)^(` +
 	`[@#$~_](recycle|recycle[ ._]?bin|trash|(recently-)?snapshots?|sharesnap|transcode|tmp|__thumb|syno[^/]*)|` +
 	`recycle[rd]|recycle ?bin|trashbox|network trash folder|temporary items|@gmt-[^/]*|dfsrprivate|` +

@@ -19,7 +19,8 @@ import (
 const (
 	runsFolder = "runs"
 	listSuffix = ".txt"
-	// datedMark begins the line of an assertion that only adds a date. Undoing the run leaves it alone.
+	// datedMark begins the line of an assertion that only adds a date. Undoing the run leaves it
+	// alone.
 	datedMark = "dated:"
 	// unfinishedSuffix is followed by the issuer's ID, because several identities can share a folder.
 	unfinishedSuffix = ".unfinished-"

@@ -13,12 +13,12 @@ import (
 	"mirnode/internal/format/website"
 )
 
-// This file decides once about each picture of a website, from all the articles that show it. Its credit may
-// be in only one of them, and its statement names the earliest.
+// This file decides once about each picture of a website, from all the articles that show it. Its
+// credit may be in only one of them, and its statement names the earliest.
 
 const (
-	// A picture without a credit is a part of the site's design if manyArticles show it, or if at least
-	// severalArticles do and they are a quarter of the run's.
+	// A picture without a credit is a part of the site's design if manyArticles show it, or if at
+	// least severalArticles do and they are a quarter of the run's.
 	severalArticles = 4
 	manyArticles    = 20
 	// mostCompared bounds the work for a placeholder that every article has.
@@ -56,8 +56,8 @@ func (s *site) note(article *Article, pictures []website.Picture, changed bool) 
 	}
 }
 
-// recall adds what earlier runs have read in articles that this one has not, and saves the result. A feed
-// lists only the newest articles, which may reuse an old picture without its credit.
+// recall adds what earlier runs have read in articles that this one has not, and saves the result.
+// A feed lists only the newest articles, which may reuse an old picture without its credit.
 func (s *site) recall() error {
 	changed := map[string]entry{}
 	for family, all := range s.families {
@@ -98,7 +98,8 @@ func byPublication(a, b *showing) int {
 	return cmp.Compare(cmp.Or(a.Article.Published, unknown), cmp.Or(b.Article.Published, unknown))
 }
 
-// recurs reports whether so many articles show a picture without crediting it that it belongs to none.
+// recurs reports whether so many articles show a picture without crediting it that it belongs to
+// none.
 func (s *site) recurs(all []*showing) bool {
 	articles := map[string]bool{}
 	for _, shown := range all {
@@ -147,7 +148,8 @@ func (s *site) passOn(ctx context.Context, found func(...*file) error) error {
 	return nil
 }
 
-// gather returns a picture with what all articles say about it, and its showings from the earliest on.
+// gather returns a picture with what all articles say about it, and its showings from the earliest
+// on.
 func (s *site) gather(first *showing) (*picture, []*showing) {
 	p := newPicture()
 	if first.lead != nil {
@@ -218,8 +220,8 @@ func pathOf(address string) string {
 	return u.Path
 }
 
-// readFile adds a file to a picture, in each format that the site gives to browsers. It asks the site about a
-// known file only if one of its articles has changed.
+// readFile adds a file to a picture, in each format that the site gives to browsers. It asks the
+// site about a known file only if one of its articles has changed.
 func (s *site) readFile(ctx context.Context, p *picture, address string, changed bool) error {
 	u, err := s.browser.permit(address)
 	if err != nil {

@@ -80,7 +80,8 @@ func (v *review) String() string {
 	return text.String()
 }
 
-// firstSources returns the cache's entries for those folders and websites that no run has signed yet.
+// firstSources returns the cache's entries for those folders and websites that no run has signed
+// yet.
 func (r *run) firstSources(args []string) map[string]entry {
 	first := map[string]entry{}
 	for _, arg := range args {
@@ -97,8 +98,8 @@ func (r *run) firstSources(args []string) map[string]entry {
 	return first
 }
 
-// ask does a dry run, shows its summary, and asks whether to go on. The cache keeps the codes that the dry run
-// computes. The error ends the command.
+// ask does a dry run, shows its summary, and asks whether to go on. The cache keeps the codes that
+// the dry run computes. The error ends the command.
 func (r *run) ask(args []string) error {
 	options := r.Options
 	options.DryRun = true

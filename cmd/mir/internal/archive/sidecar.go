@@ -16,7 +16,8 @@ import (
 // maxSidecarBytes is how much of a sidecar is read.
 const maxSidecarBytes = 16 << 20
 
-// pictureTypes has the endings of pictures and videos, with the type under which their metadata can be read.
+// pictureTypes has the endings of pictures and videos, with the type under which their metadata can
+// be read.
 var pictureTypes = map[string]string{
 	".jpg": "image/jpeg", ".jpeg": "image/jpeg", ".png": "image/png", ".webp": "image/webp", ".avif": "image/avif",
 	".heic": "image/heic", ".heif": "image/heif", ".tif": "image/tiff", ".tiff": "image/tiff", ".dng": "image/tiff",
@@ -26,8 +27,8 @@ var pictureTypes = map[string]string{
 
 func extensionOf(name string) string { return strings.ToLower(filepath.Ext(name)) }
 
-// familyOf returns what the names of a picture's sizes, formats and sidecars have in common, such as
-// "a" for a.jpg, a-300x200.webp, a.xmp and a.jpg.xmp. It is "" for any other kind of file.
+// familyOf returns what the names of a picture's sizes, formats and sidecars have in common, such
+// as "a" for a.jpg, a-300x200.webp, a.xmp and a.jpg.xmp. It is "" for any other kind of file.
 func familyOf(name string) string {
 	name, isSidecar := strings.CutSuffix(strings.ToLower(name), ".xmp")
 	if _, isPicture := pictureTypes[extensionOf(name)]; isPicture {
@@ -38,15 +39,16 @@ func familyOf(name string) string {
 	return website.WithoutSize(name)
 }
 
-// neighbours finds the credits that the other files in a folder give to a picture. It also reads those that
-// the patterns leave out.
+// neighbours finds the credits that the other files in a folder give to a picture. It also reads
+// those that the patterns leave out.
 type neighbours struct {
 	cache *cache
 	// folders has the names in each family, for the folder of the latest file and those above it.
 	folders map[string]map[string][]string
 }
 
-// pictureOf returns the picture of the file at a path. An error means that a sidecar cannot be read.
+// pictureOf returns the picture of the file at a path. An error means that a sidecar cannot be
+// read.
 func (n *neighbours) pictureOf(path string) (*picture, error) {
 	folder, own := filepath.Split(path)
 	var found []string

@@ -172,8 +172,8 @@ func (s *site) passOver(ctx context.Context, address string, err error) error {
 	return nil
 }
 
-// noteSilence counts a failed request, and returns an error if the site itself has stopped answering. Broken
-// pictures are no reason to give up, and neither is another host.
+// noteSilence counts a failed request, and returns an error if the site itself has stopped
+// answering. Broken pictures are no reason to give up, and neither is another host.
 func (s *site) noteSilence(ctx context.Context, address string, cause error) error {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -192,7 +192,8 @@ func (s *site) noteSilence(ctx context.Context, address string, cause error) err
 	return nil
 }
 
-// readPage notes the pictures of one article: those that the list names, and those that the page shows.
+// readPage notes the pictures of one article: those that the list names, and those that the page
+// shows.
 func (s *site) readPage(ctx context.Context, listed website.Entry) error {
 	address, err := s.browser.permit(listed.URL)
 	switch {
@@ -211,8 +212,8 @@ func (s *site) readPage(ctx context.Context, listed website.Entry) error {
 		err = wallError(other.host)
 	}
 	if err != nil {
-		// A page behind a paywall cannot be read, but the files that the list names may still be public. They
-		// have to wait if the page may have a credit that excludes them.
+		// A page behind a paywall cannot be read, but the files that the list names may still be
+		// public. They have to wait if the page may have a credit that excludes them.
 		stop := s.passOver(ctx, listed.URL, err)
 		if stop != nil || errors.Is(err, errGone) || errors.Is(err, errDisallowed) || len(s.ExcludeCredit) > 0 {
 			return stop
@@ -233,8 +234,8 @@ type shownPage struct {
 	Path string `json:"path"` // after any redirects
 }
 
-// isProvisional reports whether a page has to be fetched again although its list calls it unchanged. Whatever
-// is not an article may be an error page that stood in for one.
+// isProvisional reports whether a page has to be fetched again although its list calls it
+// unchanged. Whatever is not an article may be an error page that stood in for one.
 func (p shownPage) isProvisional() bool { return p.Kind != website.Article }
 
 var errUnlisted = errors.New("is not an article, and asks robots to ignore it")
@@ -244,7 +245,8 @@ func wallError(shown string) error {
 		"consent or a login", shown, robotName)
 }
 
-// pageParser returns the parser for the page at an address. It refuses a page that stands in for the article.
+// pageParser returns the parser for the page at an address. It refuses a page that stands in for
+// the article.
 func (s *site) pageParser(asked *url.URL) func([]byte, string, *url.URL) (shownPage, error) {
 	return func(document []byte, contentType string, at *url.URL) (shownPage, error) {
 		page, err := website.ParsePage(document, contentType, at)
@@ -269,7 +271,8 @@ func (s *site) pageParser(asked *url.URL) func([]byte, string, *url.URL) (shownP
 	}
 }
 
-// isRepublished reports whether a page names an original on another site, and tells the user if it does.
+// isRepublished reports whether a page names an original on another site, and tells the user if it
+// does.
 func (s *site) isRepublished(listed website.Entry, canonical string) bool {
 	_, err := s.browser.permit(cmp.Or(canonical, listed.URL))
 	other, elsewhere := errors.AsType[*otherHostError](err)

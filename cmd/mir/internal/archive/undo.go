@@ -111,7 +111,8 @@ func (u *undoing) revocationWrite(o outcome) *write {
 	}
 }
 
-// onlyAddedDates reports whether the list of a run has nothing to undo, because it has only added dates.
+// onlyAddedDates reports whether the list of a run has nothing to undo, because it has only added
+// dates.
 func onlyAddedDates(path string) (only bool) {
 	list, err := os.Open(path)
 	if err != nil {

@@ -98,7 +98,8 @@ func (b *browser) get(ctx context.Context, f fetch) error {
 	return b.follow(ctx, f)
 }
 
-// hasStopped reports whether a host fails to answer at an address that it should know. It is then not asked again.
+// hasStopped reports whether a host fails to answer at an address that it should know. It is then
+// not asked again.
 func (b *browser) hasStopped(ctx context.Context, host, address string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 type credits struct {
 	fields []string // from metadata, sidecars and feeds; any part of one can match
 	lines  []string // from pages; only whole words match, since "AP" occurs inside many others
-	// captions are the other texts about the picture. They can only exclude it, because the caption of a
-	// fake may well mention the newsroom.
+	// captions are the other texts about the picture. They can only exclude it, because the caption
+	// of a fake may well mention the newsroom.
 	captions []string
 }
 
@@ -71,7 +71,8 @@ func hasWords(texts []string, name string) bool {
 	}
 }
 
-// picture is what the sizes and formats of one picture have in common. They are all in the same batch.
+// picture is what the sizes and formats of one picture have in common. They are all in the same
+// batch.
 type picture struct {
 	credits
 	article Article // the earliest that shows it
@@ -85,8 +86,8 @@ type picture struct {
 
 func newPicture() *picture { return &picture{known: make(chan struct{})} }
 
-// shareCredits gives each picture of a batch the credits of all its files, and waits for those of the
-// pictures that they are previews of, which may be in an earlier batch.
+// shareCredits gives each picture of a batch the credits of all its files, and waits for those of
+// the pictures that they are previews of, which may be in an earlier batch.
 func shareCredits(ctx context.Context, files []*file) error {
 	pictures := map[*picture]bool{}
 	for _, f := range files {
