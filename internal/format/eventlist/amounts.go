@@ -28,7 +28,8 @@ var (
 	quantityName = regexp.MustCompile(
 		`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +
 			`\bantal|ilość|количество|数量|수량`)
-	otherCountName = regexp.MustCompile(`stock|inventory|available|on hand|remaining|bestand|lager|voorraad|discount|rabatt`)
+	otherCountName = regexp.MustCompile(
+		`stock|inventory|available|on hand|remaining|bestand|lager|voorraad|discount|rabatt`)
 )
 
 var (

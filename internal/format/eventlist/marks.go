@@ -37,13 +37,15 @@ var undoneWords = wordSet(`refund, refunded, reversal, cancelled, canceled, canc
 	disputed, chargeback, declined, storno, storniert, stornierung, rückzahlung, erstattung, rückerstattung,
 	erstattet, rückbuchung, abgelehnt, remboursement, remboursé, remboursée, annulé, annulée, annulation, refusé,
 	refusée, litige, reembolso, reembolsado, cancelado, anulado, rechazado, denegado, estorno, rimborso, rimborsato,
-	annullato, rifiutato, terugbetaling, terugbetaald, geannuleerd, geweigerd, return, returned, retour, retoure, retourné, retournée,
+	annullato, rifiutato, terugbetaling, terugbetaald, geannuleerd, geweigerd,
+	return, returned, retour, retoure, retourné, retournée,
 	retourniert, rücksendung, rückgabe, devolución, devuelto, devolução, devolvido, reso, geretourneerd`)
 
 // qualifiers matches the words around one of undoneWords that do not change what it says, as in
 // "partially_refunded" and "Refund issued".
 var qualifiers = regexp.MustCompile(
-	`^(partial(ly)?|full|fully|payment|order|sales?|customer|item)[ _-]|[ _-](issued|processed|completed|pending|requested)$`)
+	`^(partial(ly)?|full|fully|payment|order|sales?|customer|item)[ _-]|` +
+		`[ _-](issued|processed|completed|pending|requested)$`)
 
 // isUndone reports whether a cell marks its row in whatever column it is.
 func isUndone(cell string) bool { return undoneWords[qualifiers.ReplaceAllString(fold(cell), "")] }

@@ -36,7 +36,8 @@ var (
 		regexp.MustCompile(`\b(?P<year>\d{4}) ?[-/.年년] ?(?P<month>\d\d?) ?[-/.月월] ?(?P<day>\d\d?)(?:\D|$)`),
 		regexp.MustCompile(`^(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)(?:$|T|\d{4,6}$)`),
 		regexp.MustCompile(`(?P<month>\pL{3,})\.? (?P<day>\d\d?)(?:st|nd|rd|th)?,? (?P<year>\d{4})\b`),
-		regexp.MustCompile(`\b(?P<day>\d\d?)(?:st|nd|rd|th|er|\.)? (?:de )?(?P<month>\pL{3,})\.?,? (?:de )?(?P<year>\d{4})\b`),
+		regexp.MustCompile(
+			`\b(?P<day>\d\d?)(?:st|nd|rd|th|er|\.)? (?:de )?(?P<month>\pL{3,})\.?,? (?:de )?(?P<year>\d{4})\b`),
 		regexp.MustCompile(`\b(?P<day>\d\d?)\.(?P<month>\d\d?)\.(?P<year>\d{4})\b`),
 		// With slashes, only a day after the 12th shows which number is the month.
 		regexp.MustCompile(`\b(?P<day>1[3-9]|[23]\d)/(?P<month>\d\d?)/(?P<year>\d{4})\b`),

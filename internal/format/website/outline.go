@@ -261,7 +261,8 @@ func (d *document) isAround(n *html.Node) bool {
 		return e.around || !isInside(n, "article") && !isInside(n, "main")
 	case n.Data == "article" && !d.holds(d.frame, n):
 		return true
-	case d.holds(d.body, n) && e.prose >= articleLetters && 3*e.prose > d.extents[d.body].prose && !isNamed(n, commentWords):
+	case d.holds(d.body, n) && e.prose >= max(articleLetters, d.extents[d.body].prose/3+1) &&
+		!isNamed(n, commentWords):
 		return surroundingElements[n.Data] // a large part of the text, with a misleading class name
 	}
 	return e.around

@@ -40,7 +40,8 @@ const (
 const articleLetters = 400
 
 var wallWords = regexp.MustCompile(`(?i)consent|cookie|captcha|paywall|\b(log|sign)[ -]?in\b|subscribe|` +
-	`your (privacy|choices)|before you continue|just a moment|access denied|attention required|are you (a )?(human|robot)|` +
+	`your (privacy|choices)|before you continue|just a moment|access denied|attention required|` +
+	`are you (a )?(human|robot)|` +
 	`(under|for) maintenance|^maintenance$|enable javascript|zustimm|einwillig|anmeld|connexion|toestemming|privacy-?gate`)
 
 // NamesWall reports whether an address is named like a page that asks for consent or a login.

@@ -20,14 +20,18 @@ var (
 	// lazyAttribute matches the attributes from which scripts load a picture in place of its
 	// placeholder.
 	lazyAttribute   = regexp.MustCompile(`^data-(.*-)?(src|srcset|original|lazy|lazyload|echo)$`)
-	placeholderName = regexp.MustCompile(`(?i)^(blank|spacer?|spin|spinner|pixel|transparent|loading|loader|1x1|clear)$|placeholder`)
-	logoName        = regexp.MustCompile(`(?i)logo|(^|[^a-z])(icon|btn|button|banner|avatar)s?([^a-z]|$)`)
-	hiddenStyle     = regexp.MustCompile(`display: ?none|(^|[; ])width: ?[01]px`)
-	themePath       = regexp.MustCompile(`/(themes?|plugins|skins?|icons?|emoji|avatars?|ads|banners?)/`)
-	galleryPath     = regexp.MustCompile(`(?i)/(galer|galler|slideshow|lightbox|zoom|attachment|(ph|f)otos?/|images?/|img[/.])`)
-	enlargingWords  = set("lightbox fancybox colorbox zoom enlarge")
-	leadWords       = set("lead lede hero featured feature cover opener image img photo picture media thumbnail gallery slide")
-	advertLabel     = regexp.MustCompile(`(?i)^\W*(ad|advert(isement|ising)?|sponsored( .*)?|paid (content|post)|anzeige|` +
+	placeholderName = regexp.MustCompile(
+		`(?i)^(blank|spacer?|spin|spinner|pixel|transparent|loading|loader|1x1|clear)$|placeholder`)
+	logoName    = regexp.MustCompile(`(?i)logo|(^|[^a-z])(icon|btn|button|banner|avatar)s?([^a-z]|$)`)
+	hiddenStyle = regexp.MustCompile(`display: ?none|(^|[; ])width: ?[01]px`)
+	themePath   = regexp.MustCompile(`/(themes?|plugins|skins?|icons?|emoji|avatars?|ads|banners?)/`)
+	galleryPath = regexp.MustCompile(
+		`(?i)/(galer|galler|slideshow|lightbox|zoom|attachment|(ph|f)otos?/|images?/|img[/.])`)
+	enlargingWords = set("lightbox fancybox colorbox zoom enlarge")
+	leadWords      = set(
+		"lead lede hero featured feature cover opener image img photo picture media thumbnail gallery slide")
+	advertLabel = regexp.MustCompile(`(?i)^\W*(ad|advert(isement|ising)?|sponsored( .*)?|` +
+		`paid (content|post)|anzeige|` +
 		`werbung|publicité|publicidade?|pubblicità|advertentie|reklama|pr)\W*$|^(広告|广告|Реклама)$`)
 )
 

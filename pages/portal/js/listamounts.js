@@ -16,7 +16,8 @@ const otherNumberName = new RegExp(
     "frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting",
 );
 /** Matches the names of amounts that only mention a fee, such as "Avant commission". */
-const besideFeeName = /^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)/;
+const besideFeeName =
+  /^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)/;
 /** Matches the names of how many items a row is about, unless otherCountName matches too. */
 const quantityName = new RegExp(
   String.raw`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +

@@ -27,8 +27,8 @@ var unpublished = regexp.MustCompile(`(?i)^(` +
 	`[@#$~_](recycle|recycle[ ._]?bin|trash|(recently-)?snapshots?|sharesnap|transcode|tmp|__thumb|syno[^/]*)|` +
 	`recycle[rd]|recycle ?bin|trashbox|network trash folder|temporary items|@gmt-[^/]*|dfsrprivate|` +
 	`files_(trashbin|versions)|backups\.backupdb|captureone|(adobe )?(bridge|media) cache( files)?|` +
-	`[^/]*\.(lrdata|lrcat-data|lrlibrary|photos?library|migratedphotolibrary|aplibrary|cocatalog|fcpbundle|imovielibrary)` +
-	`)$`)
+	`[^/]*\.(lrdata|lrcat-data|lrlibrary|photos?library|migratedphotolibrary|aplibrary|cocatalog|` +
+	`fcpbundle|imovielibrary))$`)
 
 // isUnpublished reports whether a folder is a recycle bin, a snapshot or a program's store.
 func isUnpublished(path string) bool {

@@ -136,7 +136,8 @@ func openRun(folder, name string) (*os.File, error) {
 	}
 	var names []string // oldest first
 	for _, e := range entries {
-		if run, isList := strings.CutSuffix(e.Name(), listSuffix); isList && !onlyAddedDates(filepath.Join(folder, e.Name())) {
+		run, isList := strings.CutSuffix(e.Name(), listSuffix)
+		if isList && !onlyAddedDates(filepath.Join(folder, e.Name())) {
 			names = append(names, run)
 		}
 	}
