@@ -117,7 +117,6 @@ dist: ## build Linux packages, tarballs for Linux, macOS and Windows, and their 
 	deploy/dist $(VERSION) env $(RELEASE)
 
 npm: ## build the JavaScript package, in dist; needs only Node.js and npm
-	[ -d test/browser/node_modules/typescript ] || npm ci --prefix test/browser --ignore-scripts --no-audit --no-fund
 	mkdir -p dist
 	cd pages/js && npm pack --pack-destination ../../dist
 

@@ -14,6 +14,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
+	"mirnode/protocol"
 )
 
 const (
@@ -129,17 +130,21 @@ func (w *suite) joinUp(ctx context.Context, c *cluster.Cluster, nodes []*client.
 	if err := cluster.UpdatePublished(c.State().Dir, w.corpus.publish); err != nil {
 		return err
 	}
-	claims, err := w.corpus.claims(ctx, 0, len(nodes))
-	if err != nil {
-		return err
-	}
 	for i, started := range c.State().Nodes {
 		// So many starting nodes overload a small machine, and then ask their clients to wait.
 		node, err := client.New(started.URL, client.Options{Patience: joinPatience})
 		if err != nil {
 			return err
 		}
-		if _, err := node.SubmitClaim(ctx, claims[i].Raw()); err != nil {
+		draft := protocol.Draft{
+			Type: w.corpus.types[0], Domain: w.corpus.domain(0), Subject: w.corpus.subject(i),
+			Timestamp: w.corpus.start.Add(time.Duration(i) * time.Second).Format(time.RFC3339),
+		}
+		claim, err := draft.Sign(w.corpus.keys[0])
+		if err != nil {
+			return err
+		}
+		if _, err := node.SubmitClaim(ctx, claim.Raw()); err != nil {
 			return err
 		}
 	}

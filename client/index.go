@@ -165,6 +165,11 @@ type IndexHead struct {
 // IndexHeads is the answer of GET /log/index.
 type IndexHeads struct {
 	Heads []IndexHead `json:"heads" answer:"required"`
+	// Renewed has the heads of which only the time and the signature have changed since the request's
+	// cursor. It maps a log's origin to the end of its head, from the line with the time on.
+	Renewed map[string]string `json:"renewed,omitempty"`
+	// Next is the cursor for the parameter "since" of the next request. Older nodes send none.
+	Next string `json:"next,omitempty"`
 }
 
 // IndexHeads returns the heads of the logs that a node holds, its own one included.

@@ -11,16 +11,6 @@ import (
 	"mirnode/client"
 )
 
-// Changes is the answer of GET /log/index, which has the heads that have changed since a cursor.
-type Changes struct {
-	client.IndexHeads
-	// Renewed has the heads of which only the time and the signature have changed. It maps a log's
-	// origin to the end of its head, from the line with the time on.
-	Renewed map[string]string `json:"renewed,omitempty"`
-	// Next is the cursor for the next request. Older nodes send none.
-	Next string `json:"next,omitempty"`
-}
-
 // versions remembers when each head last changed. It finds that out by comparing the heads whenever
 // somebody asks, so the code that changes them does not have to report it. The zero value is ready.
 type versions struct {
@@ -38,15 +28,15 @@ type versionedHead struct {
 
 // Changes returns what has changed since the answer that had the cursor. For any other cursor,
 // including "", it returns all heads. A nil Service has none.
-func (s *Service) Changes(ctx context.Context, cursor string) Changes {
+func (s *Service) Changes(ctx context.Context, cursor string) client.IndexHeads {
 	all := s.Heads(ctx, nil)
 	if s == nil {
-		return Changes{IndexHeads: all}
+		return all
 	}
 	return s.versions.since(cursor, all.Heads)
 }
 
-func (v *versions) since(cursor string, heads []client.IndexHead) Changes {
+func (v *versions) since(cursor string, heads []client.IndexHead) client.IndexHeads {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.heads == nil {
@@ -59,7 +49,7 @@ func (v *versions) since(cursor string, heads []client.IndexHead) Changes {
 			seen = parsed
 		}
 	}
-	answer := Changes{IndexHeads: client.IndexHeads{Heads: []client.IndexHead{}}, Renewed: map[string]string{}}
+	answer := client.IndexHeads{Heads: []client.IndexHead{}, Renewed: map[string]string{}}
 	for _, head := range heads {
 		// A fault is repeated, because the peer may not have been able to examine it the last time.
 		switch known := v.update(head); {

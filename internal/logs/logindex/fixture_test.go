@@ -162,7 +162,7 @@ func (n *network) Get(ctx context.Context, p peers.Peer, path string, _ int64) (
 		case to.older && query.Has("since"):
 			n.t.Errorf("%s was sent a cursor, although it has never given one", p.Domain)
 		case to.hides.Load():
-			return json.Marshal(logindex.Changes{Next: "nothing"})
+			return json.Marshal(client.IndexHeads{Next: "nothing"})
 		case !to.older && !query.Has("logs"):
 			return n.send(to.index.Changes(ctx, query.Get("since")))
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/wait"
 )
@@ -159,7 +160,7 @@ func (s *Service) isResting(l *log) bool {
 // fetchHeads passes a peer's heads to their logs. It returns the logs that got a newer head, and the
 // peer's cursor.
 func (s *Service) fetchHeads(ctx context.Context, p peers.Peer, query string) (fresh []*log, next string, _ error) {
-	var answer Changes
+	var answer client.IndexHeads
 	if err := s.get(ctx, p, "/log/index"+query, &answer); err != nil {
 		return nil, "", err
 	}

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/logs/logindex"
 	"mirnode/store"
 )
@@ -93,7 +94,7 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		home := (&network{t: t}).add("home.test").run()
-		var last logindex.Changes
+		var last client.IndexHeads
 		expect := func(when string, heads, renewed int) {
 			t.Helper()
 			time.Sleep(time.Second) // on synctest's clock
