@@ -3,11 +3,14 @@ package federation_test
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/keypoint"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -22,6 +25,36 @@ func (i *crowdIssuer) attachDetail(id string, cell byte) []byte {
 	_, err := i.home.AddContentCode(i.w.t.Context(), id, i.signed(p.Encode()))
 	i.w.Must(err)
 	return p.Code
+}
+
+// attachKeypoints adds random keypoints to a denial, and returns the words that a reader would send.
+func (i *crowdIssuer) attachKeypoints(id string, seed uint64) string {
+	i.w.t.Helper()
+	p := protocol.AttachmentPayload{
+		AssertionID: id, AssertionType: protocol.NotIssuedBy, IssuerID: i.id, Time: time.Now(),
+		Name: keypoint.Attachment, Data: []byte{0x80, 0},
+	}
+	random, words := rand.New(rand.NewPCG(seed, 0)), make([]uint64, 12)
+	for n := range words {
+		words[n] = random.Uint64()
+		p.Data = append(binary.BigEndian.AppendUint64(p.Data, words[n]), 1, 2, 60)
+	}
+	_, err := i.home.AddContentCode(i.w.t.Context(), id, i.signed(p.Encode()))
+	i.w.Must(err)
+	return keypoint.FormatWords(words)
+}
+
+// awaitCandidates waits until the second node offers so many candidates for some words.
+func (w *world) awaitCandidates(words string, want int) {
+	w.t.Helper()
+	codes := client.Codes{Code: looksOf(fileOf(w, "collage")).String(), Keypoints: words}
+	w.Await("the keypoints are searched", func(ctx context.Context) error {
+		found, err := w.Client(1).LookUpAlike(ctx, codes, client.Filter{}, "")
+		if err == nil && len(found.Candidates) != want {
+			return fmt.Errorf("got %d candidates, want %d", len(found.Candidates), want)
+		}
+		return err
+	})
 }
 
 // awaitDetail waits until a node's search for a content code gives a match with a detail code.
@@ -85,10 +118,14 @@ func aSuccessorInheritsTheDetailCode(w *world) {
 	news, fake := w.newNewsroom("bulletin.test"), fileOf(w, "fake")
 	denial := news.deny(fake, looksOf(fake))
 	genuine := news.attachDetail(denial, 1)
-	news.withAnotherKey().attachDetail(denial, 2) // the home's code does not count for a successor either
+	home := news.withAnotherKey()
+	home.attachDetail(denial, 2) // the home's code does not count for a successor either
+	ownWords, homesWords := news.attachKeypoints(denial, 1), home.attachKeypoints(denial, 2)
 	for _, text := range []string{"This is a fake.", "This is a fake, and the police know."} {
 		denial = news.reword(denial, fake, text)
 		w.awaitDetail(1, looksOf(fake), genuine)
+		w.awaitCandidates(ownWords, 1)
+		w.awaitCandidates(homesWords, 0)
 	}
 	w.awaitDetail(1, looksOf(fake), news.attachDetail(denial, 3))
 }

@@ -50,7 +50,9 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 		"| mirrored picture | 1 | 1 | 0 | 0 | 0 | 0 |",
 		"| post with a changed word | 4 | 0 | 4 | 4 | 0 | 0 |",
 		"There are 11 originals.",
-		"cropped by up to 10 % | 100.0 %; ",
+		// Copies of so small a picture leave too much doubt for a headline, unless they keep its pixels.
+		"cropped by up to 10 % | 0.0 %; ",
+		"| 100.0 % | 1 |\n| phone screenshot", // the end of the row for a border
 		// The mirror image has the same texture, but it is another file.
 		"unrelated pictures | 0 of 2 pairs",
 		"1 unrelated pictures were looked up among 3, leaving out 1 related pairs.",
