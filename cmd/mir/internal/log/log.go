@@ -43,7 +43,11 @@ func logCommand(
 				return err
 			}
 		}
-		node, err := cli.FindNode(cmd, cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
+		connect := cli.FindNode
+		if len(args) > 0 { // the argument is always a URL
+			connect = cli.NewClientOf
+		}
+		node, err := connect(cmd, cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
 		if err != nil {
 			return err
 		}
