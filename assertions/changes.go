@@ -39,7 +39,7 @@ var (
 	}
 	changingKinds = []protocol.Kind{
 		protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation,
-		protocol.KindContentCode, protocol.KindFurtherCodes, protocol.KindDetailCode,
+		protocol.KindContentCode, protocol.KindFurtherCodes, protocol.KindDetailCode, protocol.KindAttachment,
 	}
 	errDomainPending = errors.New("the issuer's domain has not been checked yet")
 )
