@@ -18,6 +18,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -158,12 +159,15 @@ func (n *newsroom) claim(content string) *client.Assertion {
 	return nil
 }
 
+// dateWords matches what a context says before its link if the article has a date.
+var dateWords = regexp.MustCompile(`^Published on \d+ \w+ \d{4} in “.+”\. `)
+
 // wantLinks expects each file, by its content, to be claimed with a link to the path, or not at all for "".
 func (n *newsroom) wantLinks(links map[string]string) {
 	n.t.Helper()
 	for content, path := range links {
 		claim := n.claim(content)
-		if claim == nil && path != "" || claim != nil && claim.Signed.Context != "https://"+n.domain+path {
+		if claim == nil && path != "" || claim != nil && dateWords.ReplaceAllString(claim.Signed.Context, "") != "https://"+n.domain+path {
 			n.t.Errorf("a file of %d bytes has the claim %+v, want a link to %q", len(content), claim, path)
 		}
 	}
