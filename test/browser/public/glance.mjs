@@ -128,7 +128,7 @@ test("the result about a copy answers at a glance, and can be shared", async (t)
   const [forged, genuine, doctored, claimed] = ["forgery", "genuine", "doctored", "claimed"].map((name, i) =>
     picture(name, i + 1),
   );
-  ffmpeg("-i", doctored.path, "-vf", "drawbox=y=380:w=80:h=10:c=black@0.2:t=fill", "recaptioned.png");
+  ffmpeg("-i", doctored.path, "-vf", "drawbox=y=380:w=8:h=4:c=black@0.2:t=fill", "recaptioned.png");
   const id = says(news, forged, "NOT_ISSUED_BY", `${denial} https://harbour.test/corrections/19`);
   says(news, genuine, "ISSUED_BY", "The quay at dawn. https://harbour.test/photos/quay");
   says(news, doctored, "ISSUED_BY", "https://harbour.test/photos/march");
