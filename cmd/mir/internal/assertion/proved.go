@@ -16,8 +16,8 @@ import (
 )
 
 // printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
-// statements whose log cannot be proved, the IDs of any others that the proof does not cover, and the
-// warnings about namesakes.
+// statements whose log cannot be proved, the IDs of any others that the proof does not cover, the
+// former domains and the warnings about namesakes.
 func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
 	page := cli.NewPage(cmd.OutOrStdout())
 	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
@@ -65,6 +65,10 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 			page.Add("unproved", "According to the node, the issuer held "+former+" when it made "+a.ID+". That domain "+
 				"no longer confirms this, so the proof names the domain to which the issuer has moved.")
 		}
+		if lapsed := lapsedDomain(&a, answer.Assertions); lapsed != "" {
+			page.Add("unproved", "According to the node, the issuer held "+lapsed+" when it made "+a.ID+". That domain "+
+				"does not confirm this at present, so the proof shows the statement without a domain.")
+		}
 	}
 	for _, warning := range namesakeWarnings(r.Assertions, answer.Assertions) {
 		page.Add("unproved", warning)
@@ -105,6 +109,20 @@ func describeUnproved(page *cli.Page, answer []client.Assertion, ids []string) {
 		}
 		page.Line()
 	}
+}
+
+// lapsedDomain returns the domain that a node remembers for an assertion which the proof shows without
+// one, or "". A proof sees only the present DNS, so it loses the domain while the record is missing.
+func lapsedDomain(proved *client.Assertion, answer []client.Assertion) string {
+	at := slices.IndexFunc(answer, func(shown client.Assertion) bool { return shown.ID == proved.ID })
+	if at < 0 || position.FindingOf(proved, nil).Domain != "" {
+		return ""
+	}
+	then := answer[at].DomainWhenLogged
+	if then == nil || then.Unconfirmed {
+		return ""
+	}
+	return cli.Printable(then.Domain)
 }
 
 // hideReasons removes the reasons of revocations that the node's answer does not show, such as those of

@@ -63,3 +63,28 @@ func TestACrowdedFileIsNoEvidenceAgainstTheNode(t *testing.T) {
 		}
 	}
 }
+
+func TestAProofNamesALapsedDomainAsTheNodesWord(t *testing.T) {
+	const note = "According to the node, the issuer held herald.test"
+	verified := &client.Verification{By: protocol.ByDomain, Domain: "herald.test"}
+	for _, c := range []struct {
+		name        string
+		proved      client.Issuer
+		unconfirmed bool
+		want        bool
+	}{
+		{name: "the record is missing", want: true},
+		{name: "only the home names the domain", unconfirmed: true},
+		{name: "the record has returned", proved: client.Issuer{Verified: true, Verification: verified}},
+	} {
+		proved := client.Assertion{ID: protocol.AssertionID([32]byte{}), Type: protocol.NotIssuedBy, Issuer: c.proved}
+		shown := client.Assertion{
+			ID: proved.ID, DomainWhenLogged: &client.LoggedDomain{Domain: "herald.test", Unconfirmed: c.unconfirmed},
+		}
+		out := printedProof(t, "", client.Lookup{Assertions: []client.Assertion{shown}},
+			&proof.Completeness{Verdict: proof.Complete, Assertions: []client.Assertion{proved}})
+		if got := strings.Contains(out, note); got != c.want {
+			t.Errorf("%s: the output has %q: %t, want %t:\n%s", c.name, note, got, c.want, out)
+		}
+	}
+}
