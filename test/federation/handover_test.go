@@ -222,6 +222,35 @@ func TestALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {
 	e.reads(lateNode, true, denies+`.*`+isProved, "fake", "--prove", "--domain", "herald.test")
 }
 
+func TestATheftOutlastsASecondMove(t *testing.T) {
+	e := startEditor(t)
+	e.moveToSecondNode()
+	e.says(1, true, ".", "issuer", "key", "new", "--out", "second.pem")
+	e.dns("publish", "herald.test", "--key", "second.pem")
+	e.says(1, true, "verified", "issuer", "verify-domain", "herald.test", "--check")
+
+	// This request has no signature, so only the home records the theft.
+	middle, err := e.Client(1).Issuer(t.Context(), e.issuer)
+	e.Must(err)
+	apiKey, err := os.ReadFile(filepath.Join(e.dir, "new.key"))
+	e.Must(err)
+	home, err := client.New(e.Node(1).URL, client.Options{APIKey: strings.TrimSpace(string(apiKey))})
+	e.Must(err)
+	_, err = home.RevokeKey(t.Context(), middle.Issuer.Party(), e.key, time.Now().Add(-time.Hour))
+	e.Must(err)
+	e.reads(0, true, `"keyCompromisedAt"`, "fake", "--json")
+
+	to := e.do(`issuer_\w+`, "admin", "issuer", "new", "The Herald", "--api-key-file", "third.key")
+	migrate := []string{"issuer", "migrate", "--to", to, "--node", e.Node(0).URL, "--api-key-file", "third.key"}
+	advice := e.says(0, false, `issuer key revoke .*`, migrate...)
+	e.says(0, true, "revoked", strings.Fields(advice)...)
+	e.dns("publish", "herald.test", "--record", e.says(0, false, `(?m)^_mir-verify.*`, migrate...))
+	e.says(0, true, ".", migrate...)
+	if out := e.reads(0, true, to, "fake", "--json"); !strings.Contains(out, `"keyCompromisedAt"`) {
+		t.Errorf("after the second move, the first statement is %s, want keyCompromisedAt", out)
+	}
+}
+
 // awaitInherited waits until the second node shows the newsroom with a domain and an inherited age.
 func (e *editor) awaitInherited(domain string, want time.Time) {
 	e.t.Helper()

@@ -122,6 +122,9 @@ func (m *migration) signMove(old *client.IssuerRecord) error {
 	if m.key, err = m.id.Key(m.cmd); err != nil {
 		return err
 	}
+	if old.Issuer.MovedFrom != nil {
+		m.noteStolenKeys(record)
+	}
 	if err := m.prepare(); err != nil {
 		return err
 	}
@@ -141,6 +144,22 @@ func (m *migration) signMove(old *client.IssuerRecord) error {
 		if !cli.Sleep(m.cmd.Context(), cli.FirstPoll) {
 			return cli.ErrInterrupted
 		}
+	}
+}
+
+// noteStolenKeys says how to keep the warnings about stolen keys through a further move. A home's word
+// counts only for its own ID once the issuer has left. The command does not sign that word by itself,
+// because the issuer may be leaving a home that has invented the theft.
+func (m *migration) noteStolenKeys(record *protocol.Issuer) {
+	for i := range record.Keys {
+		key := &record.Keys[i]
+		if key.CompromisedAt.IsZero() {
+			continue
+		}
+		cli.Note(m.cmd, "warning: %s lists the key %.8s as stolen. After the move, that home's word no longer counts "+
+			"for statements from earlier homes. If the key was stolen, sign its revocation before you add the TXT "+
+			"record: mir issuer key revoke %s --compromised-at %s --node %s",
+			record.Home, key.Fingerprint, key.Fingerprint, cli.FormatTime(key.CompromisedAt), m.home.Base)
 	}
 }
 
