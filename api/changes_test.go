@@ -84,10 +84,16 @@ func TestChangesRespectWithholding(t *testing.T) {
 	muted := news.says(t, "DISPUTE", file("one"), abuse)
 	f.withhold(t, muted, "text", false)
 	f.withhold(t, news.says(t, "DISPUTE", file("two"), abuse), "record", true)
-	(&changesReader{f: f}).expect(t, "withholding a text and a record", changed(muted, false, 0))
+	appealed := news.says(t, "DISPUTE", file("three"), abuse)
+	f.withhold(t, appealed, "record", false)
+	list := changesReader{f: f}
+	list.expect(t, "withholding a text and two records", changed(muted, false, 0))
 	if body := f.get(t, "/assertions/changes").Body.String(); strings.Contains(body, abuse) {
 		t.Errorf("the list has a withheld text: %s", body)
 	}
+	f.lift(t, appealed)
+	list.expect(t, "lifting one withholding", changed(appealed, false, 0))
+	list.expect(t, "no change")
 }
 
 func TestChangesRefuseACursorThatWouldSkipRecords(t *testing.T) {

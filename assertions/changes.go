@@ -2,7 +2,6 @@ package assertions
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
@@ -17,7 +16,8 @@ import (
 )
 
 // This file has the list of what is new. It keeps no state: it reads the store's records in their order
-// of arrival, and shows the present state of each statement that a record touches.
+// of arrival, and shows the present state of each statement that a record touches. The cursor
+// remembers the statements that could not be shown yet (changescursor.go).
 
 const (
 	// A page reads records in steps, and ends after scannedForChanges of them. Claims are cheap to pass
@@ -27,10 +27,9 @@ const (
 	parsedForChanges  = 1_000
 
 	// awaitDomain is how long the list waits at a statement whose domain this node has yet to check.
-	// Records arrive from a peer before that check, and a cursor that had passed them would lose them.
+	// Records arrive from a peer before that check, and a node that joins a federation gets more new
+	// domains at once than a cursor can remember.
 	awaitDomain = 2 * time.Minute
-
-	changesQuery = "changes"
 )
 
 var (
@@ -49,6 +48,7 @@ type changed struct {
 	state  *store.AssertionState
 	domain string
 	codes  []string
+	hidden obstacle // the statement is left out unless this is the zero value
 }
 
 // AppendChanges appends a page of the list that client.Changes describes. The page ends with the record
@@ -57,15 +57,17 @@ func (s *Service) AppendChanges(ctx context.Context, b []byte, limit int, cursor
 	if limit < 1 || limit > MaxListed {
 		return b, invalid("ask for fewer at a time", "limit is %d, but must be 1 to %d", limit, MaxListed)
 	}
-	after, err := s.openChangesCursor(ctx, cursor)
+	at, err := s.openChangesCursor(ctx, cursor)
 	if err != nil {
 		return b, err
 	}
-	changes, last, err := s.changesAfter(ctx, after, limit)
+	if err := s.reviewSkipped(ctx, at); err != nil {
+		return b, err
+	}
+	changes, more, err := s.nextChanges(ctx, at, limit)
 	if err != nil && !errors.Is(err, errDomainPending) {
 		return b, err
 	}
-	more := err == nil && last.beforeEnd
 	b = append(b, `{"changes":[`...)
 	for i, c := range changes {
 		if i > 0 {
@@ -78,86 +80,56 @@ func (s *Service) AppendChanges(ctx context.Context, b []byte, limit int, cursor
 		codes, _ := strictjson.Marshal(slices.Compact(slices.Sorted(slices.Values(c.codes)))) // texts cannot fail
 		b = fmt.Appendf(b, `,"codes":%s}`, codes)
 	}
-	mark, _, err := s.markOf(ctx, last.seq)
+	next, err := s.sealChangesCursor(ctx, at)
 	if err != nil {
 		return b, err
 	}
-	b = fmt.Appendf(b, `],"cursor":"%s","more":%t`, s.store.SealCursor(mark, changesQuery), more)
+	b = fmt.Appendf(b, `],"cursor":"%s","more":%t`, next, more)
 	blocks, err := s.blocks.About(ctx, store.AnyContentCode())
 	return append(appendBlocks(b, blocks), '}'), err
 }
 
-// markOf returns what a cursor says about a record: its sequence and its time of arrival. A restored
-// store gives the same sequences to other records, which the time reveals. readable is false, and the
-// time zero, if the record is erased or damaged.
-func (s *Service) markOf(ctx context.Context, seq uint64) (mark [16]byte, readable bool, _ error) {
-	if seq == 0 {
-		return mark, false, nil
-	}
-	binary.BigEndian.PutUint64(mark[8:], seq)
-	records, _, err := s.store.Follow(ctx, seq-1, 1, func(protocol.Kind, []byte) bool { return true })
-	if len(records) > 0 {
-		binary.BigEndian.PutUint64(mark[:8], uint64(records[0].IngestedAt.UnixMilli()))
-	}
-	return mark, len(records) > 0, err
-}
-
-// openChangesCursor returns the sequence of the last record that a cursor has passed.
-func (s *Service) openChangesCursor(ctx context.Context, cursor string) (uint64, error) {
-	const hint = "read the list again from its beginning, without a cursor"
-	newest := s.store.Stats().LastSeq
-	switch cursor {
-	case "":
-		return 0, nil
-	case "now":
-		return newest, nil
-	}
-	given, err := s.store.OpenCursor(cursor, changesQuery)
-	if err != nil {
-		return 0, invalid(hint, "the cursor does not belong to this node's list")
-	}
-	seq := binary.BigEndian.Uint64(given[8:])
-	mark, readable, err := s.markOf(ctx, min(seq, newest))
-	replaced := readable && binary.BigEndian.Uint64(given[:8]) != 0 && mark != given
-	if seq > newest || replaced {
-		return 0, invalid(hint, "this node has been restored from a backup that is older than the cursor")
-	}
-	return seq, err
-}
-
-// passed is the last record that a page has dealt with.
-type passed struct {
-	seq       uint64
-	beforeEnd bool
-}
-
-// changesAfter returns one page. With errDomainPending, the results are valid too.
-func (s *Service) changesAfter(ctx context.Context, after uint64, limit int) (page []changed, _ passed, _ error) {
+// nextChanges returns one page, and moves the cursor past it. With errDomainPending, the results are
+// valid too.
+func (s *Service) nextChanges(ctx context.Context, at *changesCursor, limit int) (page []changed, more bool, _ error) {
 	wanted := func(kind protocol.Kind, _ []byte) bool { return slices.Contains(changingKinds, kind) }
-	newest := s.store.Stats().LastSeq
-	end := min(newest, after+scannedForChanges)
-	for parsed := 0; after < end && parsed < parsedForChanges; {
-		records, last, err := s.store.Follow(ctx, after, changesStep, wanted)
+	passed := &at.after
+	goal := s.store.Stats().LastSeq
+	replaying := at.replay.from != 0
+	if replaying {
+		passed = &at.replay.after
+		goal = at.after
+	}
+	end := min(goal, *passed+scannedForChanges)
+	for parsed := 0; *passed < end && parsed < parsedForChanges; {
+		records, last, err := s.store.Follow(ctx, *passed, int(min(changesStep, end-*passed)), wanted)
 		if err != nil {
-			return nil, passed{}, err
+			return nil, false, err
 		}
 		for i := range records {
-			before := passed{records[i].Seq - 1, true}
+			*passed = records[i].Seq - 1
 			if len(page) >= limit {
-				return page, before, nil
+				return page, true, nil
 			}
-			if page, err = s.addChanges(ctx, page, &records[i]); err != nil {
-				return page, before, err
+			if page, err = s.addChanges(ctx, at, page, &records[i]); err != nil {
+				return page, false, err
 			}
 		}
 		parsed += len(records)
-		after = last
+		*passed = last
 	}
-	return page, passed{after, after < newest}, nil
+	if *passed < goal {
+		return page, true, nil
+	}
+	at.replay = replay{}
+	return page, replaying, nil
 }
 
-// addChanges adds the statements that a record touches to a page, which has each statement once.
-func (s *Service) addChanges(ctx context.Context, page []changed, r *store.Record) ([]changed, error) {
+// addChanges adds the statements that a record touches to a page, which has each statement once. It
+// notes the hidden ones in the cursor.
+func (s *Service) addChanges(
+	ctx context.Context, cursor *changesCursor, page []changed, r *store.Record,
+) ([]changed, error) {
 	record, err := protocol.ParseRecord(r.Kind, r.Raw)
 	if err != nil {
 		return page, err
@@ -172,7 +144,14 @@ func (s *Service) addChanges(ctx context.Context, page []changed, r *store.Recor
 		if err != nil && !store.RecordDamaged(err) {
 			return page, err
 		}
-		if c == nil {
+		if c == nil || !cursor.replay.includes(c.state) {
+			continue
+		}
+		if s.awaitsDomain(c) {
+			return page, errDomainPending
+		}
+		if c.hidden.reason != notHidden {
+			cursor.skip(c.state.Seq, c.hidden)
 			continue
 		}
 		if at := slices.IndexFunc(page, func(earlier changed) bool { return earlier.state.IDHash == id }); at >= 0 {
@@ -204,11 +183,11 @@ func (s *Service) touchedBy(ctx context.Context, record protocol.Record, own [32
 	return ids, err
 }
 
-// changeOf returns an assertion as the list shows it, or nil if the list leaves it out. arrived is the
-// record of codes that has touched it, or nil.
+// changeOf returns an assertion as the list shows or hides it, or nil if it does not belong in the list.
+// arrived is the record of codes that has touched it, or nil.
 func (s *Service) changeOf(ctx context.Context, id [32]byte, arrived *protocol.ContentCode) (*changed, error) {
 	state, err := s.held(ctx, id)
-	if state == nil {
+	if state == nil || !slices.Contains(warningTypes, protocol.AssertionType(state.Type)) {
 		return nil, err
 	}
 	p := s.openTypedPage()
@@ -219,34 +198,36 @@ func (s *Service) changeOf(ctx context.Context, id [32]byte, arrived *protocol.C
 		return nil, err
 	}
 	a := &values[0]
-	// A statement that is withheld as a whole has no type. A blocked issuer's withdrawals are still listed,
-	// because a platform may have acted on the statement before the block.
-	if !slices.Contains(warningTypes, a.Type) || !a.Revoked && s.blocks.Silences(state.Issuer) {
-		return nil, nil
-	}
 	finding := position.FindingOf(a, nil)
-	if finding.Unconfirmed || finding.Domain == "" && a.Issuer.Verification == nil {
-		return nil, s.checkDomainSettled(ctx, state)
-	}
-	if finding.Domain == "" {
-		return nil, nil
-	}
 	c := &changed{state: state, domain: finding.Domain}
-	c.codes, err = s.codesFor(ctx, state, &p.pieces[0], arrived)
+	issuerID := string(state.Issuer)
+	switch {
+	case a.Withheld.Whole():
+		c.hidden = obstacle{hiddenByWithholding, issuerID, a.Withheld.ID}
+	case !a.Revoked && s.blocks.Silences(state.Issuer):
+		// Withdrawals are still listed, because a platform may have acted on the statement before the block.
+		c.hidden = obstacle{hiddenByBlock, issuerID, ""}
+	case finding.Unconfirmed:
+		c.hidden = obstacle{hiddenByKey, issuerID, string(state.KeyFingerprint)}
+	case finding.Domain != "":
+		c.codes, err = s.codesFor(ctx, state, &p.pieces[0], arrived)
+	case a.Issuer.Verification != nil:
+		return nil, nil
+	default:
+		issuer, err := s.knownIssuer(ctx, issuerID)
+		if issuer == nil || issuer.Record.Domain == "" {
+			return nil, err
+		}
+		c.hidden = obstacle{hiddenByDomain, issuerID, ""}
+	}
 	return c, err
 }
 
-// checkDomainSettled returns errDomainPending for a new assertion whose issuer's record names a domain,
-// since this node may be about to find the issuer's token or key there.
-func (s *Service) checkDomainSettled(ctx context.Context, state *store.AssertionState) error {
-	if s.now().Sub(state.IngestedAt).Abs() >= awaitDomain {
-		return nil
-	}
-	issuer, err := s.knownIssuer(ctx, string(state.Issuer))
-	if issuer != nil && issuer.Record.Domain != "" {
-		return errDomainPending
-	}
-	return err
+// awaitsDomain reports whether a statement is so new that this node may be about to find its issuer's
+// token or key at the domain.
+func (s *Service) awaitsDomain(c *changed) bool {
+	unchecked := c.hidden.reason == hiddenByDomain || c.hidden.reason == hiddenByKey
+	return unchecked && s.now().Sub(c.state.IngestedAt).Abs() < awaitDomain
 }
 
 // codesFor returns the codes of an assertion's file whose keys are as good as the assertion's own.
