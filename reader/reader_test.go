@@ -32,13 +32,14 @@ type behaviour struct {
 	search  int    // the status of a search, if it fails
 	dies    bool   // it drops the connection
 	staleAt string // the year until which it was current
+	stale   int    // how many of its logs are stale
 	blocks  bool
 }
 
 func (b behaviour) answer(w http.ResponseWriter, r *http.Request) {
 	coverage, blocked := `{"state":"current"}`, "[]"
 	if b.staleAt != "" {
-		coverage = `{"state":"stale","currentAsOf":"` + b.staleAt + `-01-01T00:00:00.000Z"}`
+		coverage = fmt.Sprintf(`{"state":"stale","stale":%d,"currentAsOf":"%s-01-01T00:00:00.000Z"}`, b.stale, b.staleAt)
 	}
 	if b.blocks {
 		blocked = `[{"target":"spam.test","reason":"spam"}]`
@@ -128,6 +129,8 @@ func testChoice(t *testing.T, check func(t *testing.T, nodes, file string) strin
 		"it blocks":            {fast: behaviour{blocks: true}, want: "slow"},
 		"it is the more stale": {behaviour{staleAt: "2025"}, behaviour{staleAt: "2026"}, "slow"},
 		"it is the less stale": {behaviour{staleAt: "2026"}, behaviour{staleAt: "2025"}, "fast"},
+		"it is cut off":        {behaviour{staleAt: "2026", stale: 2}, behaviour{staleAt: "2025", stale: 1}, "slow"},
+		"the other is cut off": {behaviour{staleAt: "2025", stale: 1}, behaviour{staleAt: "2026", stale: 2}, "fast"},
 		"no search succeeds":   {busy, busy, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,9 +16,16 @@ const isDomain = (name) => /^(?:[a-z0-9-]+\.)+[a-z][a-z0-9-]*$/i.test(name);
 /** @param {{coverage?: Coverage}} reply */
 const isCurrent = ({ coverage }) => !coverage || coverage.state === "current";
 
+/** @param {{coverage?: Coverage}} reply */
+const logsBehind = ({ coverage }) => (coverage?.stale ?? 0) + (coverage?.missing ?? 0);
+
 /** @param {Reply<unknown>} reply @param {Reply<unknown>} than */
-const isBetter = (reply, than) =>
-  !isCurrent(than) && (isCurrent(reply) || (reply.coverage?.currentAsOf ?? "") > (than.coverage?.currentAsOf ?? ""));
+function isBetter(reply, than) {
+  if (isCurrent(than)) return false;
+  if (isCurrent(reply)) return true;
+  if (logsBehind(reply) !== logsBehind(than)) return logsBehind(reply) < logsBehind(than);
+  return (reply.coverage?.currentAsOf ?? "") > (than.coverage?.currentAsOf ?? "");
+}
 
 /** Tells whether an error is about the node, and not about the question. @param {unknown} error */
 const isOutage = (error) => !(error instanceof NodeError) || error.status === 429 || error.status >= 500;

@@ -195,12 +195,21 @@ type Reply[T any] struct {
 	Node     Node             // Ask sets it
 }
 
-// isBetter orders incomplete replies: a current node comes first, and then the most recent knowledge.
+// isBetter orders incomplete replies: a current node comes first, then the node that is behind with
+// the fewest logs, and then the most recent knowledge. The time alone cannot tell which node is cut
+// off, because both sides of a cut stop being current at the same moment.
 func (r *Reply[T]) isBetter(than *Reply[T]) bool {
 	if than == nil || !than.Coverage.Incomplete() {
 		return than == nil
 	}
-	return !r.Coverage.Incomplete() || r.Coverage.CurrentAsOf.After(than.Coverage.CurrentAsOf)
+	if !r.Coverage.Incomplete() {
+		return true
+	}
+	behind := r.Coverage.Stale + r.Coverage.Missing
+	if other := than.Coverage.Stale + than.Coverage.Missing; behind != other {
+		return behind < other
+	}
+	return r.Coverage.CurrentAsOf.After(than.Coverage.CurrentAsOf)
 }
 
 // Ask puts a question to one node after another. It returns the first complete reply, or else the best
