@@ -41,6 +41,9 @@ type Attestations struct {
 	// Published returns the time during which a quorum of them saw a domain publish a key, or zero
 	// times. If it is nil, only the anchors that this node has seen itself count.
 	Published func(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error)
+	// KeyEnded reports whether a domain is known to have withdrawn or revoked a key. If it is nil, every
+	// key ends at the time that Published returns.
+	KeyEnded func(ctx context.Context, domain, fingerprint string) (bool, error)
 	// Quorum is how many observers must agree. At least 2 must. Observers below one registrable domain
 	// count as one, and so do those below the suffix of one company, such as github.io.
 	Quorum int

@@ -2,6 +2,7 @@ package issuers
 
 import (
 	"context"
+	"time"
 
 	"mirnode/protocol"
 )
@@ -30,11 +31,31 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 			}
 			// A key that the domain published only under another owner says nothing about this issuer.
 			if until.After(p.attested.since.Add(-sinceTolerance)) && (lasts || since.Before(p.attested.until)) {
+				if p.domain != record.Domain {
+					if until, err = d.formerKeyEnd(ctx, p, fingerprint, until); err != nil {
+						return err
+					}
+				}
 				d.options.Anchors.Witnessed(record.ID, record.Home, p.domain, fingerprint, until)
 			}
 		}
 	}
 	return nil
+}
+
+// formerKeyEnd returns until when a key counts for a domain that the issuer no longer has. Observers
+// look about once a day, so their last sight of the key can precede the issuer's last statements and
+// its signed change of domain. Unless they have seen the key end, it therefore counts for a day longer
+// than they saw either the key or the issuer's token.
+func (d *Directory) formerKeyEnd(ctx context.Context, p period, key string, witnessed time.Time) (time.Time, error) {
+	if d.options.Attestations.KeyEnded == nil {
+		return witnessed, nil
+	}
+	ended, err := d.options.Attestations.KeyEnded(ctx, p.domain, key)
+	if err != nil || ended {
+		return witnessed, err
+	}
+	return later(witnessed, p.attested.until).Add(protocol.ObservationRefresh), nil
 }
 
 // isConfirmed reports whether this node finds an issuer's token at its present domain.

@@ -100,6 +100,7 @@ func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 		Attestations: &issuers.Attestations{
 			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
 			Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
+			KeyEnded: p.keyFacts.History.Ended,
 		},
 	})
 	if err != nil {

@@ -40,6 +40,23 @@ func TestTenOrdinaryYearsWithVillains(t *testing.T) {
 	playDecades(t, slices.Concat(honestActs(), villainActs, keyVillainActs))
 }
 
+// The peers last saw the key before the change, and a domain that does not answer withdraws nothing.
+func TestALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
+	testtier.Scenario(t)
+	t.Parallel()
+	d := newDecade(t, 0)
+	d.changeDomain()
+	d.Must(cluster.UpdatePublished(d.State().Dir, func(p *cluster.Published) error {
+		p.Domain(firstDomain).Rcode = "SERVFAIL"
+		return nil
+	}))
+	d.deny()
+	d.check(d.nodes...)
+	d.pass(2 * day)
+	aNodeJoins(d)
+	d.check(lateMember)
+}
+
 func playDecades(t *testing.T, acts []act) {
 	testtier.Scenario(t)
 	t.Parallel()

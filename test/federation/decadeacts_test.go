@@ -30,11 +30,7 @@ var nodeActs = []act{
 	{"the home's resolver is down for eight days", theHomesResolverIsDown},
 	{"a node is restored from a backup", aNodeIsRestored},
 	{"the home is restored during a gap", theHomeIsRestoredDuringAGap},
-	{"a node joins", func(d *decade) {
-		d.together(d.nodes, d.Stop) // so that they name it too
-		d.nodes = append(d.nodes, lateMember)
-		d.startNodes(d.nodes...)
-	}},
+	{"a node joins", aNodeJoins},
 	{"a node with one peer starts", aNodeWithOnePeerStarts},
 }
 
@@ -188,6 +184,12 @@ func theFirstHomeCloses(d *decade) {
 		d.check(d.nodes...)
 		d.moveHome()
 	}
+}
+
+func aNodeJoins(d *decade) {
+	d.together(d.nodes, d.Stop) // so that they name it too
+	d.nodes = append(d.nodes, lateMember)
+	d.startNodes(d.nodes...)
 }
 
 func aNodeWithOnePeerStarts(d *decade) {
