@@ -1,6 +1,7 @@
 package website
 
 import (
+	"encoding/json"
 	"regexp"
 	"strings"
 	"unicode"
@@ -32,6 +33,8 @@ var (
 	// sentence.
 	endOfCaption = regexp.MustCompile(`[(\[（](?P<bracketed>[^()\[\]（）]+)[)\]）]\.?$|(?:^|[.!?|–—]["”]? )` +
 		`(?P<bare>[^.!?|–—()\[\]]+)$`)
+	// laterSentences matches the sentences that follow a name, but not those after an initial.
+	laterSentences = regexp.MustCompile(`\pL\pL(?P<sentences>\. \p{Lu}.*[.!?])$`)
 )
 
 func isCaption(n *html.Node) bool {
@@ -187,6 +190,15 @@ func (p *Picture) readAttributes(n *html.Node) {
 		switch {
 		case creditName.MatchString(a.Key):
 			p.addCredit(plainText(a.Val))
+		case a.Key == "data-image-meta": // WordPress copies the file's metadata here
+			var meta struct {
+				Credit    string `json:"credit"`
+				Copyright string `json:"copyright"`
+			}
+			if json.Unmarshal([]byte(a.Val), &meta) == nil {
+				p.addCredit(plainText(meta.Credit))
+				p.addCredit(plainText(meta.Copyright))
+			}
 		case !textName.MatchString(a.Key):
 		case creditMark.MatchString(a.Val), strings.HasSuffix(a.Val, ")"):
 			p.addCaption(plainText(a.Val))
@@ -213,14 +225,36 @@ func (p *Picture) addCredit(text string) {
 func creditIn(caption string) string {
 	if mark := creditMark.FindStringIndex(caption); mark != nil {
 		credit, _, _ := strings.Cut(caption[mark[1]:], ")")
-		return credit
+		return withoutDescription(credit)
 	}
 	end := endOfCaption.FindStringSubmatch(caption)
 	if end == nil {
 		return ""
 	}
 	credit := end[endOfCaption.SubexpIndex("bracketed")] + end[endOfCaption.SubexpIndex("bare")]
-	words := strings.FieldsFunc(credit, isPunctuation)
+	if !isMostlyNames(credit) {
+		return ""
+	}
+	return credit
+}
+
+// withoutDescription removes the sentences that follow a credit at the start of a caption. They
+// may mention the newsroom, which does not make the picture its own.
+func withoutDescription(credit string) string {
+	found := laterSentences.FindStringSubmatch(credit)
+	if found == nil {
+		return credit
+	}
+	sentences := found[laterSentences.SubexpIndex("sentences")]
+	if isMostlyNames(sentences) || creditMark.MatchString(sentences) {
+		return credit
+	}
+	return strings.TrimSuffix(credit, sentences)
+}
+
+// isMostlyNames reports whether a text is short, and at least two thirds of its words have capitals.
+func isMostlyNames(text string) bool {
+	words := strings.FieldsFunc(text, isPunctuation)
 	names := 0
 	for _, word := range words {
 		if strings.ContainsFunc(word, unicode.IsUpper) {
@@ -228,8 +262,5 @@ func creditIn(caption string) string {
 		}
 	}
 	const mostWords = 9
-	if len(words) > mostWords || 3*names < 2*len(words) {
-		return ""
-	}
-	return credit
+	return len(words) <= mostWords && 3*names >= 2*len(words)
 }

@@ -38,6 +38,10 @@ func TestPicturesAndTheirCredits(t *testing.T) {
 		`<meta property="og:image" content="/social/summit-600.jpg">` + article(`<img src="/summit.jpg">`):                      "/summit.jpg+/social/summit-600.jpg",
 		`<meta property="og:image" content="/logo.png">` + article(`<img src="/IMG_1001.jpg"><img src="/IMG_1002.jpg">`):        "/IMG_1001.jpg /IMG_1002.jpg",
 
+		article(`<img src="/a.jpg" data-image-meta='{"iso":100,"credit":"Ada","copyright":"Wire"}'>`): "/a.jpg©Ada©Wire",
+		article(`<img src="/a.jpg" alt="Photo: Wire. The editor of Desk speaks.">`):                   "/a.jpg©Wire",
+		article(`<img src="/a.jpg" alt="Photo: Ada St. John for Desk.">`):                             "/a.jpg©Ada St. John for Desk",
+
 		article(`<img src="/grey-8.png" data-original="/a.jpg"><amp-img src="/b.jpg"></amp-img><img data-flickity-lazyload="/c.jpg">`): "/a.jpg /b.jpg /c.jpg",
 		article(`<img src="/grey.png" srcset="/a.jpg 2x"><img src="/grey.png" srcset="/b.jpg 2x">`):                                    "/a.jpg /b.jpg",
 		article(`<figure><a href="/gallery/7"><img src="/a.jpg"></a></figure><div>Advertisement</div>`):                                "/a.jpg",

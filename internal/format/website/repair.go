@@ -15,11 +15,15 @@ import (
 var (
 	declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*encoding=["'](?P<label>[\w-]+)`)
 	numberedSign     = regexp.MustCompile(`&#(?:x[0-9a-fA-F]+|\d+);`)
+	// phpWarnings matches what a faulty plug-in prints before the XML declaration.
+	phpWarnings = regexp.MustCompile(`^(?:\s*<br />\s*<b>\w+</b>:.*<br />)+`)
+	// lessThan matches a "<" that begins no tag, or a whole CDATA section, in which that is allowed.
+	lessThan = regexp.MustCompile(`<(?:(?s:!\[CDATA\[.*?(?:\]\]>|$))|[\s\d=])`)
 )
 
 // repaired returns XML in UTF-8 and without the characters that XML forbids, so that one byte which
 // was pasted into a headline does not hide all other articles. It takes a stray byte for
-// Windows-1252.
+// Windows-1252, escapes a stray "<", and drops PHP's warnings at the start.
 func repaired(document []byte, contentType string) []byte {
 	if !utf8.Valid(document) { // valid UTF-8 is UTF-8, whatever it declares
 		document = decoded(document, contentType)
@@ -35,6 +39,13 @@ func repaired(document []byte, contentType string) []byte {
 		}
 		document = document[size:]
 	}
+	clean = clean[len(phpWarnings.Find(clean)):]
+	clean = lessThan.ReplaceAllFunc(clean, func(found []byte) []byte {
+		if bytes.HasPrefix(found, []byte("<![CDATA[")) {
+			return found
+		}
+		return append([]byte("&lt;"), found[1:]...)
+	})
 	return numberedSign.ReplaceAllFunc(clean, func(reference []byte) []byte {
 		digits, isHex := strings.CutPrefix(string(bytes.Trim(reference, "&#;")), "x")
 		base := 10

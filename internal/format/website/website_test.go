@@ -57,6 +57,8 @@ func TestLists(t *testing.T) {
 		"Latin-1":                 {`<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.Replace(plain, "é", "\xe9", 1), "/caf%C3%A9 ;"},
 		"control characters":      {"<rss><item><title>a\b&#8;&#x1F;\uFFFE</title><link>/a?b&#38;c</link></item></rss>", "/a?b&c ;"},
 		"a stray byte":            {"<rss><item><title>Caf\xe9</title><link>/é</link></item></rss>", "/%C3%A9 ;"},
+		"a stray less-than sign":  {"<rss><item><title>a < b, <3</title><link><![CDATA[/a<3]]></link></item></rss>", "/a%3C3 ;"},
+		"a warning from PHP":      {"<br />\n<b>Warning</b>:  Undefined in <b>a.php</b> on line <b>7</b><br />\n" + plain, "/caf%C3%A9 ;"},
 		"other schemes":           {`<urlset><url><loc>file:///photo.jpg</loc></url></urlset>`, ""},
 	} {
 		list, err := website.ParseList([]byte(c.document), "", address(t, "https://n.test/list.xml"))
