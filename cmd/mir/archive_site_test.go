@@ -153,6 +153,7 @@ func testSharedFolder(_ *testing.T, n *newsroom) {
 	for i, name := range []string{
 		"harbour.jpg", "side.jpg", "Two.JPG", "wire-90x60.jpg", "@Recycle/a.jpg", "@Recently-Snapshot/1/a.jpg", "#snapshot/1/a.jpg",
 		"Catalog Previews.lrdata/0/a", "Photos Library.photoslibrary/originals/a.jpeg", "Session/CaptureOne/Cache/a.cot",
+		"~$source.docx",
 	} {
 		n.write("in/"+name, photo(350+i, 120, ""))
 	}

@@ -149,7 +149,7 @@ func (w *walker) isHidden(d fs.DirEntry) bool {
 		return true
 	}
 	if !d.IsDir() {
-		return false
+		return strings.HasPrefix(d.Name(), "~$") // Microsoft Office hides this lock on an open document
 	}
 	info, err := d.Info()
 	return err == nil && os.SameFile(info, w.own)
