@@ -604,6 +604,10 @@ function clipped(box) {
   const y = Math.max(box.y, 0);
   return { x, y, width: Math.min(box.x + box.width, 1) - x, height: Math.min(box.y + box.height, 1) - y };
 }
+function cutOffAlong(start, length, cells) {
+  const margin = length / cells / 2;
+  return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
+}
 function judge(code, aligned) {
   const scores = scoresOf(code, aligned);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
@@ -617,7 +621,9 @@ function judge(code, aligned) {
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, regions };
+  const { x, y, width, height } = aligned.frame;
+  const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, regions };
 }
 function compare(code, picture) {
   const { width, height } = picture;
@@ -650,7 +656,8 @@ function compareAt(code, picture, box, mirrored) {
   const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
   const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
   const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });
-  return judge(code, { ...best, pixels: best.pixels * factor });
+  const inCopy = scaled(best.frame, grey.width * factor / picture.width, grey.height * factor / picture.height);
+  return judge(code, { ...best, frame: inCopy, pixels: best.pixels * factor });
 }
 
 // js/keypoint/set.js
@@ -783,12 +790,12 @@ function locate(signed, asked) {
 }
 
 // js/keypoint/compare.js
-var WHOLE_COVER = 0.9;
+var MOST_CUT_OFF = 0.01;
 var LEAST_COVER = 0.5;
 function byCover(result) {
-  const { outcome, covered = 1 } = result;
+  const { outcome, covered = 1, cutOff = 0 } = result;
   if (outcome === "different" || covered < LEAST_COVER) return { ...result, caveat: "shared-part" };
-  return covered < WHOLE_COVER ? { ...result, caveat: "cropped" } : result;
+  return cutOff > MOST_CUT_OFF ? { ...result, caveat: "cropped" } : result;
 }
 function compareCopy({ picture, set }, code, signed, alike) {
   const unknown = { outcome: "unknown", regions: [] };

@@ -23,5 +23,8 @@ func (c *Code) CompareAt(picture *image.Gray, box Box, mirrored bool) Result {
 	width, height := float64(grey.width), float64(grey.height)
 	best := c.refine(grey, guess{frame: frame.scaled(1/width, 1/height), mirrored: mirrored})
 	best.pixels *= float64(factor)
+	// The reduction has dropped the last few rows and columns, which the copy does not lack.
+	best.frame = best.frame.scaled(float64(grey.width*factor)/float64(picture.Rect.Dx()),
+		float64(grey.height*factor)/float64(picture.Rect.Dy()))
 	return c.judge(best)
 }

@@ -23,6 +23,9 @@ type Result struct {
 	Frame Box `json:"frame,omitzero"`
 	// Covered is the share of the signed picture that was compared, for the same outcomes.
 	Covered float64 `json:"covered,omitzero"`
+	// CutOff is the largest share of the signed picture's width or height that lies beyond one edge of
+	// the copy, for the same outcomes. Unlike Covered, it is exact to a small fraction of a cell.
+	CutOff float64 `json:"-"`
 	// Regions are where the copy differs, from the top down.
 	Regions []Box `json:"regions,omitempty"`
 }
@@ -145,10 +148,18 @@ func (c *Code) judge(a *aligned) Result {
 		changed[cell] = a.seen[cell] && score > peak
 	}
 	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
+	r.CutOff = max(cutOff(a.frame.X, a.frame.Width, c.columns), cutOff(a.frame.Y, a.frame.Height, c.rows))
 	for _, cells := range c.clusters(changed) {
 		r.Outcome, r.Regions = Different, append(r.Regions, a.place(cells, c.grid))
 	}
 	return r
+}
+
+// cutOff returns [Result.CutOff] along one axis, for a frame in shares of the copy. The signed picture
+// reaches half a cell beyond each end of the frame.
+func cutOff(start, length float64, cells int) float64 {
+	margin := length / float64(cells) / 2
+	return max(margin-start, start+length+margin-1, 0) / (length + 2*margin)
 }
 
 // toleratedScore returns the score above which a cell differs.

@@ -20,8 +20,13 @@ const (
 	Unconfirmed Caveat = "unconfirmed"
 )
 
-// A copy is whole if it shows wholeCover of the signed picture, and a crop if it shows leastCover.
-const wholeCover, leastCover = 0.9, 0.5
+const (
+	// mostCutOff is the share of the signed picture that a whole copy may lack at any edge. It allows for
+	// rounding, which costs plain copies up to 0.2 %, but not for a forger's caption bar.
+	mostCutOff = 0.01
+	// leastCover is the share of the signed picture that a crop must show.
+	leastCover = 0.5
+)
 
 // Result is what a reader has found out about one signed picture.
 type Result struct {
@@ -87,7 +92,7 @@ func byCover(r detail.Result) Result {
 	switch unchanged := r.Outcome == detail.NoDifference; {
 	case r.Outcome == detail.Different, unchanged && r.Covered < leastCover:
 		return Result{r, SharedPart}
-	case unchanged && r.Covered < wholeCover:
+	case unchanged && r.CutOff > mostCutOff:
 		return Result{r, Cropped}
 	}
 	return Result{Result: r}

@@ -36,6 +36,13 @@ func drawCopies() []copyCase {
 		{"a square crop", photo.Cropped(100, 0, 320, 320), false, "cropped"},
 		{"a mirrored crop", photo.Cropped(10, 20, 380, 290).Mirrored(), false, "cropped"},
 		{"without its bottom tenth", photo.Cropped(0, 0, 480, 288), true, "cropped"},
+		// A genuine photograph lacks only the strip that a forger has added to it.
+		{"without a thin strip at the bottom", photo.Cropped(0, 0, 480, 304), true, "cropped"},
+		{"without a thin strip at the top", photo.Cropped(0, 6, 480, 314), true, "cropped"},
+		{"without a thin strip on the right", photo.Cropped(0, 0, 470, 320), false, "cropped"},
+		{"mirrored, without a thin strip", photo.Cropped(0, 0, 470, 320).Mirrored(), true, "cropped"},
+		{"without one pixel on each side", photo.Cropped(1, 1, 478, 318), true, "no-difference"},
+		{"smaller, with rounded dimensions", photo.Scaled(317, 211), true, "no-difference"},
 		{"less than half", photo.Cropped(100, 40, 280, 230), false, "shared-part"},
 		{"patched", patched, true, "different"},
 		{"patched, and found only by keypoints", patched, false, "shared-part"},

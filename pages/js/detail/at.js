@@ -25,5 +25,7 @@ export function compareAt(code, picture, box, mirrored) {
   const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
   const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
   const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });
-  return judge(code, { ...best, pixels: best.pixels * factor });
+  // The reduction has dropped the last few rows and columns, which the copy does not lack.
+  const inCopy = scaled(best.frame, (grey.width * factor) / picture.width, (grey.height * factor) / picture.height);
+  return judge(code, { ...best, frame: inCopy, pixels: best.pixels * factor });
 }

@@ -14,6 +14,7 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
  * @property {"no-difference" | "different" | "layout" | "unknown"} outcome
  * @property {Box} [frame] the part of the copy that was compared
  * @property {number} [covered] the share of the signed picture that was compared
+ * @property {number} [cutOff] the largest share of its width or height that lies beyond one edge of the copy
  * @property {Box[]} regions where the copy differs
  */
 
@@ -122,6 +123,15 @@ function clipped(box) {
   return { x, y, width: Math.min(box.x + box.width, 1) - x, height: Math.min(box.y + box.height, 1) - y };
 }
 
+/**
+ * Returns a result's cutOff along one axis. The signed picture reaches half a cell beyond each end of the frame.
+ * @param {number} start @param {number} length @param {number} cells
+ */
+function cutOffAlong(start, length, cells) {
+  const margin = length / cells / 2;
+  return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
+}
+
 /** @param {Code} code @param {Aligned} aligned @returns {Result} */
 export function judge(code, aligned) {
   const scores = scoresOf(code, aligned);
@@ -137,7 +147,9 @@ export function judge(code, aligned) {
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, regions };
+  const { x, y, width, height } = aligned.frame;
+  const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, regions };
 }
 
 /**

@@ -6,7 +6,7 @@ import { locate } from "./place.js";
 /** @typedef {import("./set.js").PointSet} PointSet */
 /** @typedef {import("../detail/compare.js").Result & {caveat?: "cropped" | "shared-part" | "unconfirmed"}} Result */
 
-const WHOLE_COVER = 0.9;
+const MOST_CUT_OFF = 0.01;
 const LEAST_COVER = 0.5;
 
 /**
@@ -14,9 +14,9 @@ const LEAST_COVER = 0.5;
  * @param {Result} result @returns {Result}
  */
 function byCover(result) {
-  const { outcome, covered = 1 } = result;
+  const { outcome, covered = 1, cutOff = 0 } = result;
   if (outcome === "different" || covered < LEAST_COVER) return { ...result, caveat: "shared-part" };
-  return covered < WHOLE_COVER ? { ...result, caveat: "cropped" } : result;
+  return cutOff > MOST_CUT_OFF ? { ...result, caveat: "cropped" } : result;
 }
 
 /**
