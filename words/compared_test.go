@@ -84,6 +84,30 @@ func TestAPublishedFileIsNotShownWithTheDenialOfItsDoctoredVersion(t *testing.T)
 	}
 }
 
+func TestATrimmedForgeryDoesNotPassForThePhotographInIt(t *testing.T) {
+	for name, test := range map[string]struct {
+		photograph, forgery float64 // the shares of the reader's picture that they match
+		additions           int
+	}{
+		"the forgery with most of its bar":    {0.91, 0.96, 1},
+		"the photograph without the bar":      {0.95, 0.96, 0},
+		"the photograph without a wide frame": {0.95, 1, 0},
+	} {
+		both := said("a.test ISSUED_BY, a.test NOT_ISSUED_BY")
+		similar := &client.Similar{Code: "ISCC:EE", Matches: []client.Match{
+			{ArtifactHash: "1", Assertions: both[:1], Compared: client.ComparedNoDifference, ComparedShare: test.photograph},
+			{ArtifactHash: "2", Assertions: both[1:], Compared: client.ComparedCropped, ComparedShare: test.forgery},
+		}}
+		r, _ := words.ReadSimilar(&client.Lookup{}, similar, "node.example")
+		if len(r.Additions) != test.additions {
+			t.Errorf("%s: %d sentences follow %q, want %d", name, len(r.Additions), r.Headline, test.additions)
+		}
+		if want := test.additions > 0; strings.Contains(r.Query(), "-part9") != want {
+			t.Errorf("%s: the link has the query %q, want it to have the photograph's share: %t", name, r.Query(), want)
+		}
+	}
+}
+
 func TestACopyDoesNotDifferWhileItsDomainHasUncomparedPictures(t *testing.T) {
 	differing := func(more int) []client.Match {
 		return []client.Match{{

@@ -43,6 +43,7 @@ func (a *Answer) Link() url.Values {
 	if a.Search == SearchFailed && a.State == StateNone {
 		query.Set("search", string(a.Search))
 	}
+	hasCrop := slices.ContainsFunc(a.Shown, func(s *Said) bool { return s.Match == MatchCrop })
 	named := map[[2]string]bool{}
 	for _, s := range slices.Concat(a.Grounds(), a.Counted) {
 		if s.Match == MatchExact {
@@ -54,7 +55,7 @@ func (a *Answer) Link() url.Values {
 		}
 		named[file] = true
 		id := strings.TrimPrefix(s.Assertion.ID, "assertion_")
-		query.Add("like", id+s.linkSuffix())
+		query.Add("like", id+s.linkSuffix(hasCrop))
 		if s.Match == MatchDiffers {
 			query.Add("differs", id)
 		}
@@ -62,11 +63,13 @@ func (a *Answer) Link() url.Values {
 	return query
 }
 
-func (s *Said) linkSuffix() string {
+// linkSuffix says how well the file matched. Beside a crop, a nearly whole copy keeps its share,
+// because it would otherwise rule that crop out.
+func (s *Said) linkSuffix(besideCrop bool) string {
 	switch {
 	case s.Match == MatchCrop && s.Partial():
 		return fmt.Sprintf("-crop%d", max(int(100*s.Share), 1))
-	case s.Partial():
+	case s.Partial(), besideCrop && s.leavesStrip():
 		return fmt.Sprintf("-part%d", max(int(100*s.Share), 1))
 	case s.Match == MatchAlike || s.Match == MatchDiffers:
 		return ""

@@ -137,7 +137,20 @@ func (f *Finding) tiesWith(other *Finding) bool {
 // rulesOut reports whether the reader's file is known to match f's, and to differ from the other's.
 func (f *Finding) rulesOut(other *Finding) bool {
 	if f.is(MatchExact) || f.is(MatchCopy) {
-		return other.is(MatchDiffers) || other.is(MatchCrop)
+		return other.is(MatchDiffers) || other.is(MatchCrop) && !other.reachesBeyond(f)
 	}
 	return other.is(MatchDiffers) && (f.is(MatchPart) || f.is(MatchCrop))
+}
+
+// reachesBeyond reports whether f's file also matches a strip of the reader's picture that the other's
+// lacks. That is so for a trimmed forgery which still shows some of its caption bar.
+func (f *Finding) reachesBeyond(other *Finding) bool {
+	const margin = 0.025 // what the other's comparison may have left out at one edge
+	return other.said != nil && other.said.leavesStrip() && f.said.Share > other.said.Share+margin
+}
+
+// leavesStrip reports whether a copy counts as whole, but has room for a thin strip beside the file.
+func (s *Said) leavesStrip() bool {
+	const fullShare = 0.94
+	return s.Match == MatchCopy && s.Share < fullShare
 }
