@@ -44,11 +44,12 @@ export async function aboutFile(file, hash, status = () => {}) {
     ? { checked: [], cautions: [] }
     : await searchFor(file, status);
   const withoutCodes = cautions.length > 0 ? "failed" : "unsupported";
+  const isPDF = file.type === "application/pdf"; // no search is tried, and its caution says what to do instead
   /** @type {import("./evidence.js").Copy} */
   const copy = {
     body,
     reframed,
-    search: body || exact || skipped ? undefined : withoutCodes,
+    search: body || exact || skipped || isPDF ? undefined : withoutCodes,
     compare(codes) {
       status(...say("js.detail.running"));
       return comparePicture(file, codes);

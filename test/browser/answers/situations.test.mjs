@@ -159,6 +159,13 @@ test("a domain that corrects itself through a second issuer is in no conflict", 
   await commandSays(["corrected.png", "--prove"], ["herald.test says this file is not theirs"]);
 });
 
+test("a reader with a PDF is asked for a screenshot, and is not told of a failure", async () => {
+  writeFileSync(join(files, "unknown.pdf"), "%PDF-1.7");
+  await lookUp("unknown.pdf");
+  const shown = oneLine(await phone.locator(".reading .headline").innerText());
+  assert.match(shown, /^Nobody has said anything about this exact file.*Take a screenshot/);
+});
+
 test("a search that cannot be made is not called nothing", async () => {
   const failed = ["This exact file is not on record, and the search for copies failed"];
   writeFileSync(join(files, "voice.opus"), "OggS\0\x02 OpusHead");
