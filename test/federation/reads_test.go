@@ -157,6 +157,7 @@ func (r *readers) publish() {
 
 	kept := r.assert(herald, "photo", protocol.IssuedBy)
 	r.sees("/assertions?hash="+hashOfFile("photo"), kept)
+	r.sees("/assertions/changes", `"changes":[`)
 	r.assert(namesake, "photo", protocol.NotIssuedBy)
 	r.assert(spammer, "photo", protocol.IssuedBy)
 	revoked := r.assert(seller, "photo", protocol.IssuedBy) // the newest, so its revocation changes the order

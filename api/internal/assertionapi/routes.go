@@ -17,10 +17,9 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /assertions/:assertionId", Handle: a.getAssertion},
 		{Pattern: "GET /issuers/:issuerId/assertions", Handle: a.listAssertions, Deadline: deadline,
 			Compress: wire.Always},
-	}), []wire.Route{
-		// The leader serves this list, because a follower that lags would take a new cursor for a lost one.
-		{Pattern: "GET /assertions/changes", Handle: a.listChanges, Budget: read, Deadline: deadline,
+		{Pattern: "GET /assertions/changes", Handle: a.listChanges, Deadline: deadline,
 			Cache: wire.Briefly, Compress: wire.Always},
+	}), []wire.Route{
 		{Pattern: "POST /assertions/lookup", Handle: a.lookUpMany, Deadline: deadline, Body: MaxLookupBody,
 			Compress: wire.Always},
 		{Pattern: "POST /assertions/similar", Handle: a.lookUpAlike, Budget: read, Deadline: deadline,
