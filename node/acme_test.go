@@ -49,7 +49,7 @@ func TestANodeWaitsForASlowAuthority(t *testing.T) {
 	network, o := newTestNetwork(t), &operated{t: t}
 	network.config.Listen = freeAddress(t)
 	network.startPebble(t, o, func(w http.ResponseWriter, r *http.Request, authority http.Handler) {
-		if strings.HasPrefix(r.URL.Path, "/finalize-order/") {
+		if strings.HasPrefix(r.URL.Path, "/finalize-order/") { //nolint:misspell // ACME's word
 			<-time.After(discovery.DefaultPeerHeaderTimeout + time.Second)
 		}
 		authority.ServeHTTP(w, r)
@@ -60,7 +60,7 @@ func TestANodeWaitsForASlowAuthority(t *testing.T) {
 
 func TestALostAnswerCostsNoSecondOrder(t *testing.T) {
 	t.Parallel()
-	for _, step := range []string{"authZ", "finalize-order", "certZ"} {
+	for _, step := range []string{"authZ", "finalize-order", "certZ"} { //nolint:misspell // ACME's word
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
 			network, o := newTestNetwork(t), &operated{t: t}

@@ -165,6 +165,7 @@ func TestALargeCopyOfACoarseOriginal(t *testing.T) {
 	if got := code.Compare(large); got.Outcome != detail.NoDifference {
 		t.Errorf("Compare(an honest copy) = %+v, want no difference", got)
 	}
+	//nolint:gocritic // one part of the picture is copied over another
 	draw.Draw(large, image.Rect(300, 600, 400, 700), large, image.Pt(900, 100), draw.Src)
 	if got := code.Compare(large); len(got.Regions) != 1 {
 		t.Errorf("Compare(a patched copy) = %+v, want one region", got)

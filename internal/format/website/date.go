@@ -16,7 +16,7 @@ import (
 
 // months has the names of each month in English, German, French, Spanish, Portuguese, Italian and
 // Dutch.
-var months = []map[string]bool{ //nolint:misspell // other languages
+var months = []map[string]bool{
 	set("jan january januar janvier janv enero janeiro gennaio januari"),
 	set("feb february februar février févr febrero fevereiro febbraio februari"),
 	set("mar march märz mars marzo março maart"),

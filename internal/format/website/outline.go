@@ -38,6 +38,7 @@ var (
 	surroundingElements = set("nav aside footer dialog ins")
 	surroundingRoles    = set("navigation complementary contentinfo dialog search")
 	// surroundingWords occur in the class names of what surrounds an article, or is embedded in it.
+	//nolint:misspell // some are in other languages
 	surroundingWords = set(`ad ads advert advertisement advertising adslot dfp sponsor sponsored promo promotion affiliate
 		outbrain taboola related relatedposts recommended recommendations recirc teaser trending popular ranking playlist
 		comment comments commentlist replies disqus author authors byline avatar headshot bio profile contributor

@@ -151,6 +151,7 @@ func (c *Client) askSeveral(method, path, contentType string, body []byte) (*Ans
 		}
 		// Anything but a JSON object is probably a proxy's page, so another node gets its turn.
 		lacks := json.Unmarshal(answer.Body, &gaps) != nil || len(gaps.Blocked) > 0
+		//nolint:nilerr // the caller reports a malformed answer if no node has a better one
 		return nearby.Reply[*Answer]{Value: answer, Coverage: gaps.Coverage, Lacks: lacks}, nil
 	})
 }

@@ -95,7 +95,7 @@ func TestEveryLayoutGivesTheSamePixels(t *testing.T) {
 	for _, scale := range scales {
 		want := checkMeans(t, cjpeg(t, picture, ""), scale, picture)
 		for _, layout := range []string{
-			"-optimize", "-grayscale", "-sample 1x1", "-sample 2x1", "-sample 1x2", "-sample 4x1", "-restart 3B",
+			"-optimise", "-grayscale", "-sample 1x1", "-sample 2x1", "-sample 1x2", "-sample 4x1", "-restart 3B",
 		} {
 			for _, options := range []string{layout, layout + " -progressive"} {
 				t.Run(options, func(t *testing.T) {
