@@ -79,7 +79,7 @@ func benchArchiveScale(ctx context.Context, w *suite) (_ []Measurement, err erro
 	}
 	defer func() { err = errors.Join(err, desk.cluster.Close()) }()
 	few := max(w.Photographs, 2)
-	var runs [2]importRun
+	var runs [2]commandCost
 	for i, count := range []int{few, scaleFactor * few} {
 		folder := fmt.Sprint(count)
 		if _, err := writePhotographs(ctx, filepath.Join(desk.dir, folder), i*few, count, thumbnailSize); err != nil {
@@ -146,8 +146,8 @@ func (w *suite) openPictureDesk(ctx context.Context, name string) (_ *pictureDes
 	return n, nil
 }
 
-// run runs the program, and returns its output and the most memory that it had, or 0 if that is unknown.
-func (n *pictureDesk) run(ctx context.Context, args ...string) (output []byte, memory int64, _ error) {
+// run runs the program, and returns its output and what it has cost.
+func (n *pictureDesk) run(ctx context.Context, args ...string) (output []byte, used commandCost, _ error) {
 	var stdout, stderr bytes.Buffer
 	command, state := exec.CommandContext(ctx, n.program, args...), n.cluster.State() //nolint:gosec // our own program
 	command.Dir, command.Stdout, command.Stderr = n.dir, &stdout, &stderr
@@ -155,8 +155,9 @@ func (n *pictureDesk) run(ctx context.Context, args ...string) (output []byte, m
 	for _, variable := range state.Environment() {
 		command.Env = append(command.Env, variable[0]+"="+variable[1])
 	}
+	began := time.Now()
 	if err := command.Start(); err != nil {
-		return nil, 0, err
+		return nil, used, err
 	}
 	ended, looks := make(chan error), time.NewTicker(20*time.Millisecond)
 	defer looks.Stop()
@@ -164,27 +165,28 @@ func (n *pictureDesk) run(ctx context.Context, args ...string) (output []byte, m
 	for {
 		select {
 		case <-looks.C:
-			memory = max(memory, ownMemory(command.Process.Pid))
+			used.memory = max(used.memory, ownMemory(command.Process.Pid))
 		case err := <-ended:
 			if err != nil {
 				err = fmt.Errorf("mir %s: %w: %s", strings.Join(args, " "), err, &stderr)
 			}
-			return stdout.Bytes(), memory, err
+			used.took = time.Since(began)
+			used.busy = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
+			return stdout.Bytes(), used, err
 		}
 	}
 }
 
-// importRun is what one run of `mir assert` has cost.
-type importRun struct {
+// commandCost is what one run of the program has cost.
+type commandCost struct {
 	took   time.Duration
-	memory int64 // bytes
+	busy   time.Duration // processor time
+	memory int64         // the most bytes that it had, or 0 if that is unknown
 }
 
 // sign signs a folder, and fails unless all its files have the expected outcome.
-func (n *pictureDesk) sign(ctx context.Context, folder, outcome string, count int) (importRun, error) {
-	began := time.Now()
-	output, memory, err := n.run(ctx, "assert", folder, "--type", "ISSUED_BY", "--json")
-	run := importRun{time.Since(began), memory}
+func (n *pictureDesk) sign(ctx context.Context, folder, outcome string, count int) (commandCost, error) {
+	output, run, err := n.run(ctx, "assert", folder, "--type", "ISSUED_BY", "--json")
 	if err != nil {
 		return run, err
 	}

@@ -20,5 +20,8 @@ func Copies(ctx context.Context, out io.Writer, dir string) error {
 // folder, each of which must show something different. It writes a table in Markdown of how many
 // copies find their original, and how many find another file. Videos need ffmpeg.
 func MeasureCopies(ctx context.Context, out io.Writer, dir string, options CopiesOptions) error {
+	if options.Against != "" {
+		return comparePictures(ctx, out, dir, options)
+	}
 	return copies.Measure(ctx, out, dir, options)
 }

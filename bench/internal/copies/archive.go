@@ -27,8 +27,8 @@ type archived struct {
 	Crops, Views []iscc.Code
 }
 
-// findPictures returns the JPEG and PNG files below a folder, in lexical order.
-func findPictures(dir string) (paths []string, _ error) {
+// FindPictures returns the JPEG and PNG files below a folder, in lexical order.
+func FindPictures(dir string) (paths []string, _ error) {
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if slices.Contains([]string{".jpg", ".jpeg", ".png"}, strings.ToLower(filepath.Ext(path))) {
 			paths = append(paths, path)
@@ -41,7 +41,7 @@ func findPictures(dir string) (paths []string, _ error) {
 // readArchive returns the codes of the pictures below a folder. If cache names a file, it reads only
 // the pictures whose paths that file lacks, and then saves all codes there.
 func readArchive(ctx context.Context, dir, cache string) ([]archived, error) {
-	paths, err := findPictures(dir)
+	paths, err := FindPictures(dir)
 	if err != nil {
 		return nil, err
 	}

@@ -72,21 +72,41 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 	secret := "/" + rand.Text() // keeps the videos from the machine's other users
 	server := httptest.NewServer(http.StripPrefix(secret, browserHandler(videos, results)))
 	defer server.Close()
-	profile, err := os.MkdirTemp("", "mir-browser-")
+	// The page ends each video within two minutes, so this only stops a browser that hangs.
+	limit := time.Duration(1+len(videos)) * 2 * time.Minute
+	result, err := openPage(ctx, browser, server.URL+secret+"/", limit, results)
 	if err != nil {
 		return nil, err
+	}
+	if len(result.Lists) != len(videos) {
+		return nil, fmt.Errorf("it read %d of %d videos: %s", len(result.Lists), len(videos), result.Error)
+	}
+	for i := range videos {
+		if i < len(result.Timelines) {
+			videos[i].further.Timeline = result.Timelines[i]
+		}
+	}
+	return result.Lists, nil
+}
+
+// openPage shows an address in a new Chromium, until a result arrives or the time limit has passed.
+func openPage[T any](
+	ctx context.Context, browser, address string, limit time.Duration, results <-chan T,
+) (none T, _ error) {
+	profile, err := os.MkdirTemp("", "mir-browser-")
+	if err != nil {
+		return none, err
 	}
 	defer os.RemoveAll(profile) //nolint:errcheck // a temporary folder
 	args := []string{
 		"--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking",
 		"--disable-component-update", "--user-data-dir=" + profile,
-		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", server.URL + secret + "/",
+		"--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", address,
 	}
 	if os.Geteuid() == 0 {
 		args = append(args, "--no-sandbox") // Chromium refuses to start as root with its sandbox
 	}
-	// The page ends each video within two minutes, so this only stops a browser that hangs.
-	ctx, stop := context.WithTimeout(ctx, time.Duration(1+len(videos))*2*time.Minute)
+	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
 	chromium := exec.CommandContext(ctx, browser, args...) //nolint:gosec // the user names the program
 	chromium.Cancel = func() error { return chromium.Process.Signal(os.Interrupt) }
@@ -95,19 +115,11 @@ func runBrowser(ctx context.Context, browser string, videos []*sample) ([][]stri
 	go func() { ended <- chromium.Run() }()
 	select {
 	case err := <-ended:
-		return nil, errors.Join(errors.New("the browser ended without a result"), err)
+		return none, errors.Join(errors.New("the browser ended without a result"), err)
 	case result := <-results:
 		stop()
 		<-ended //nolint:errcheck // the browser was stopped on purpose
-		if len(result.Lists) != len(videos) {
-			return nil, fmt.Errorf("it read %d of %d videos: %s", len(result.Lists), len(videos), result.Error)
-		}
-		for i := range videos {
-			if i < len(result.Timelines) {
-				videos[i].further.Timeline = result.Timelines[i]
-			}
-		}
-		return result.Lists, nil
+		return result, nil
 	}
 }
 

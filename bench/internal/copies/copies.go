@@ -48,6 +48,9 @@ type Options struct {
 	Distinct bool
 	// Speed measures how long each picture takes to sign and to look up, instead of counting matches.
 	Speed bool
+	// Against is another build of mir. If it is set, bench.MeasureCopies compares the speed of its commands
+	// with those of the running program, and with Browser also the speed of its page.
+	Against string
 }
 
 // sample is an original with the codes that its signer publishes, or a copy with the codes that its

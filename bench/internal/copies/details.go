@@ -62,7 +62,7 @@ func measureDetails(ctx context.Context, sources []source, options Options) (*de
 	if options.Layouts == "" {
 		return t, ctx.Err()
 	}
-	paths, err := findPictures(options.Layouts)
+	paths, err := FindPictures(options.Layouts)
 	for i := 0; i < len(paths) && err == nil; i++ {
 		if options.selects(i) {
 			err = cmp.Or(ctx.Err(), t.addReal(options.random("details of "+filepath.Base(paths[i])), paths[i]))

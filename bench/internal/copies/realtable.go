@@ -68,7 +68,7 @@ func measureReal(ctx context.Context, out io.Writer, dir string, options Options
 
 // read returns the pictures below a folder, and notes those that cannot be read.
 func (t *realTable) read(ctx context.Context, dir string) (pictures []*realPicture, _ error) {
-	paths, err := findPictures(dir)
+	paths, err := FindPictures(dir)
 	if err != nil {
 		return nil, err
 	}

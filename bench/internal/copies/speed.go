@@ -30,7 +30,7 @@ type timedPicture struct {
 
 // measureSpeed writes the table for Options.Speed.
 func measureSpeed(ctx context.Context, out io.Writer, dir string) error {
-	paths, err := findPictures(dir)
+	paths, err := FindPictures(dir)
 	if err != nil {
 		return err
 	}
