@@ -79,7 +79,10 @@ test("a video that is denied at one node is found by its excerpt at another", as
     "herald.test says a video with a frame like this one is not theirs",
     "herald.test says a video like this one is not theirs",
   ]);
-  const values = sent.flatMap(({ timeline, seconds, ...codes }) => Object.values(codes).flat());
+  const described = sent.flatMap(({ keypoints }) => keypoints ?? []);
+  assert.equal(described.length, 1, "only the still has keypoints");
+  assert(Buffer.from(described[0], "base64url").length <= 128 * 8, "more than the keypoints' descriptions was sent");
+  const values = sent.flatMap(({ timeline, seconds, keypoints, ...codes }) => Object.values(codes).flat());
   assert(sent.length >= 3 && sent.length <= 7, `${sent.length} searches were sent`); // up to three for each video
   assert.deepEqual(
     values.filter((value) => !/^ISCC:\w{55}$/.test(value)),
