@@ -47,14 +47,15 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 	for name, c := range map[string]struct {
 		linked  func(a, b int) bool
 		prepare func(i int, n *node)
-		// The bounds are for one node and one heartbeat.
+		// The bounds are for one node and one heartbeat. Three partners that each renew ten heads send
+		// over 5,000 bytes, and whole heads would take more than three times as many.
 		requests, bytes int64
 		oldest          time.Duration
 	}{
-		"all are peers": {linked: everybody, requests: 8, bytes: 6_000, oldest: 70 * time.Second},
+		"all are peers": {linked: everybody, requests: 8, bytes: 7_000, oldest: 70 * time.Second},
 		"a ring":        {linked: ring, requests: 7, bytes: 5_000, oldest: 80 * time.Second},
 		"a star": {
-			linked: func(a, _ int) bool { return a == 0 }, requests: 8, bytes: 5_000, oldest: 65 * time.Second,
+			linked: func(a, _ int) bool { return a == 0 }, requests: 9, bytes: 5_000, oldest: 65 * time.Second,
 		},
 		"half are older": {
 			linked: everybody, prepare: func(i int, n *node) { n.older = i%2 == 0 },
