@@ -40,13 +40,13 @@ RACE_FIRST    := ./api ./gossip/mirror ./assertions
 BOTH_WAYS     := ./store ./node
 # These tests repeat the store's tests or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
-# These tests fill a store from a single goroutine. `make test` runs them, and only `make soak` adds the race detector.
-BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInTheFirstAnswer|NoNumberOfCodesHidesADenial)$$
+# These tests fill a store or simulate many nodes. `make test` runs them, and only `make soak` adds the race detector.
+BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInTheFirstAnswer|NoNumberOfCodesHidesADenial|IdleNodesKeepHeadsFreshWithFewRequests)$$
 # Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
-	./gossip/sim ./internal/format/likeness,$(PACKAGES)))
+	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint,$(PACKAGES)))
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint fuzz bench simulate soak mutants clean
@@ -172,7 +172,7 @@ soak-mutants: test-program
 	$(SOAK_TEST) ./conformance/mutants -all
 
 soak-race: test-program
-	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 $(PLAIN) $(BOTH_WAYS) ./assertions
+	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 $(PLAIN) $(BOTH_WAYS) ./assertions ./internal/logs/logindex
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)
 	$(ISOLATED) $(GO) run ./conformance/mutants/matrix
