@@ -109,7 +109,15 @@ func openPage[T any](
 	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
 	chromium := exec.CommandContext(ctx, browser, args...) //nolint:gosec // the user names the program
-	chromium.Cancel = func() error { return chromium.Process.Signal(os.Interrupt) }
+	chromium.Cancel = func() error {
+		// Debian's chromium-headless-shell is a script that does not pass signals on to the browser.
+		for _, pid := range processesWith(address) {
+			if process, err := os.FindProcess(pid); err == nil && pid != chromium.Process.Pid {
+				_ = process.Signal(os.Interrupt) // it may have ended already
+			}
+		}
+		return chromium.Process.Signal(os.Interrupt)
+	}
 	chromium.WaitDelay = 5 * time.Second
 	ended := make(chan error, 1)
 	go func() { ended <- chromium.Run() }()
