@@ -114,7 +114,11 @@ func (l *log) mustSave() bool {
 }
 
 // save writes the rows and then the head, so that a saved head always has its rows.
+// It writes nothing while the log is not loaded, because the rows in memory are then incomplete.
 func (s *Service) save(ctx context.Context, l *log) error {
+	if !l.loaded {
+		return nil
+	}
 	l.savedAt = time.Now()
 	if err := s.saveRows(ctx, l); err != nil || l.head == nil || l.head == l.savedHead {
 		return err
@@ -211,8 +215,12 @@ func (s *Service) load(ctx context.Context, l *log) error {
 	l.mu.Unlock()
 	l.scanned, l.applied, l.pending, l.borrowed, l.logged = 0, 0, nil, false, vindex.EmptyRoot()
 	status, _ := s.o.Store.LogStatus(l.name)
-	err := s.eachSegment(ctx, l, func(end uint64, rows []row) bool {
-		if end > status.Size || l.distrust && anyBorrowed(rows) {
+	lost, err := s.forgetLostRows(ctx, l)
+	if err != nil {
+		return err
+	}
+	err = s.eachSegment(ctx, l, func(end uint64, rows []row) bool {
+		if lost || end > status.Size || l.distrust && anyBorrowed(rows) {
 			return false
 		}
 		l.scanned, l.pending = end, append(l.pending, rows...)
