@@ -60,22 +60,56 @@ func (s *Store) Declarations(
 	if limit < 1 || limit > MaxLimit {
 		return nil, fmt.Errorf("%w: the limit is %d, must be 1 to %d", ErrInvalid, limit, MaxLimit)
 	}
-	prefix := logdb.TermPrefix(kind, term)
-	err = s.view(ctx, func(tx kv.Tx) error {
-		records, cursor := s.db.Records(tx), tx.Bucket(logdb.DeclarationsBucket).Cursor()
-		k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
-		for ; len(found) < limit && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
-			d, err := s.declarationAt(tx, records, beUint64(k[len(prefix):]))
-			// Records of which nothing was left may have changed places when they were mended.
-			if d != nil && d.Kind() == kind && (term == "" || slices.Contains(d.Terms(), term)) {
-				found = append(found, *d)
-			} else if err != nil && s.db.PassOver(err) != nil {
-				return err
-			}
-		}
-		return nil
+	err = s.view(ctx, func(tx kv.Tx) (err error) {
+		found, err = s.declarationsIn(tx, s.db.Records(tx), DeclarationQuery{kind, term, limit}, after)
+		return err
 	})
 	return found, err
+}
+
+// DeclarationQuery selects the first Limit declarations of a kind that have a term.
+type DeclarationQuery struct {
+	Kind  protocol.Kind
+	Term  string
+	Limit int
+}
+
+// DeclarationsOf returns the results of several queries, one after the other, without damaged records.
+// It is faster than [Store.Declarations], because it uses the views that look-ups keep open. Like a
+// look-up, it therefore fails while the index is being rebuilt.
+func (s *Store) DeclarationsOf(ctx context.Context, queries []DeclarationQuery) (all []LoggedDeclaration, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	for _, q := range queries {
+		found, err := s.declarationsIn(r.db, r.records, q, 0)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, found...)
+	}
+	return all, nil
+}
+
+// declarationsIn returns the declarations that a query selects among those after a Seq.
+func (s *Store) declarationsIn(
+	tx kv.Tx, records *logdb.Cursor, q DeclarationQuery, after uint64,
+) (found []LoggedDeclaration, _ error) {
+	prefix := logdb.TermPrefix(q.Kind, q.Term)
+	cursor := tx.Bucket(logdb.DeclarationsBucket).Cursor()
+	k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
+	for ; len(found) < q.Limit && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
+		d, err := s.declarationAt(tx, records, beUint64(k[len(prefix):]))
+		// Records of which nothing was left may have changed places when they were mended.
+		if d != nil && d.Kind() == q.Kind && (q.Term == "" || slices.Contains(d.Terms(), q.Term)) {
+			found = append(found, *d)
+		} else if err != nil && s.db.PassOver(err) != nil {
+			return found, err
+		}
+	}
+	return found, nil
 }
 
 // declarationAt reads a declaration. It returns nil for one that was erased.

@@ -69,6 +69,24 @@ func (s *Store) receipt(
 	return s.receiptUnder(ctx, log, state.checkpoint, index, entry)
 }
 
+// ProveEntry returns an entry of a checkpoint's log, and its receipt under that checkpoint, which must
+// be of the history that the store holds. Errors: ErrNotFound unless the store has all the checkpoint's
+// entries and the index is among them, and those of reading.
+func (s *Store) ProveEntry(
+	ctx context.Context, checkpoint translog.Checkpoint, index uint64,
+) (protocol.Entry, translog.Receipt, error) {
+	log, held := s.logs.find(checkpoint.Origin)
+	if !held || index >= checkpoint.Size || checkpoint.Size > s.logs.snapshot(log).size {
+		return protocol.Entry{}, translog.Receipt{}, fmt.Errorf("%w: entry %d of %s", ErrNotFound, index, checkpoint.Origin)
+	}
+	entries, err := s.entries(log, index, index+1)
+	if err != nil {
+		return protocol.Entry{}, translog.Receipt{}, err
+	}
+	receipt, err := s.receiptUnder(ctx, log, checkpoint, index, entries[0])
+	return entries[0], receipt, err
+}
+
 func (s *Store) receiptUnder(
 	ctx context.Context, log *originLog, checkpoint translog.Checkpoint, index uint64, entry protocol.Entry,
 ) (translog.Receipt, error) {

@@ -197,33 +197,25 @@ func (p *prover) issuerRecord(ctx context.Context, item vindex.Item) (*protocol.
 // Evidence returns the records about an issuer's keys that the index does not file: what they have
 // declared, and the revocations and compromise notices that name them. The errors are those of the
 // store. A nil Service has none.
-func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) (found []store.LoggedDeclaration, err error) {
+func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) ([]store.LoggedDeclaration, error) {
 	if s == nil {
 		return nil, nil
 	}
+	queries := make([]store.DeclarationQuery, 0, 8) // enough for most issuers
 	for _, kind := range anchors.Kinds() {
-		if len(issuer.Keys) < 2 && kind != protocol.KindDomainChange {
-			continue
+		if len(issuer.Keys) > 1 || kind == protocol.KindDomainChange {
+			queries = append(queries, store.DeclarationQuery{Kind: kind, Term: issuer.ID, Limit: maxEndorsements})
 		}
-		declared, err := s.o.Store.Declarations(ctx, kind, issuer.ID, 0, maxEndorsements)
-		if err != nil {
-			return nil, err
-		}
-		found = append(found, declared...)
 	}
 	for _, key := range issuer.Keys {
 		if key.Algorithm != protocol.Ed25519 { // a domain cannot publish it
 			continue
 		}
 		for _, kind := range []protocol.Kind{protocol.KindKeyRevocation, protocol.KindKeyCompromise} {
-			notices, err := s.o.Store.Declarations(ctx, kind, key.Fingerprint, 0, maxNotices)
-			if err != nil {
-				return nil, err
-			}
-			found = append(found, notices...)
+			queries = append(queries, store.DeclarationQuery{Kind: kind, Term: key.Fingerprint, Limit: maxNotices})
 		}
 	}
-	return found, nil
+	return s.o.Store.DeclarationsOf(ctx, queries)
 }
 
 func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error {
@@ -284,16 +276,13 @@ func (p *prover) addTime(ctx context.Context, l *log, item *client.IndexItem) er
 	if !slices.Contains(datedKinds, item.Kind) || !p.shows(vindex.Hash(record)) {
 		return nil
 	}
-	entries, err := p.o.Store.Entries(ctx, l.name, item.Index, item.Index+1)
-	if err != nil || len(entries) == 0 {
-		return err
-	}
-	path, err := translog.InclusionProof(ctx, p.o.Store.Tiles(l.name), item.Index, l.head.Size)
+	head := translog.Checkpoint{Origin: l.name, Size: l.head.Size, Root: l.head.LogRoot}
+	entry, receipt, err := p.o.Store.ProveEntry(ctx, head, item.Index)
 	if err != nil {
 		return err
 	}
-	item.Logged = &client.ItemTime{At: entries[0].IngestedAt}
-	for _, hash := range path {
+	item.Logged = &client.ItemTime{At: entry.IngestedAt}
+	for _, hash := range receipt.Proof {
 		item.Logged.Path = append(item.Logged.Path, hash[:]...)
 	}
 	return nil

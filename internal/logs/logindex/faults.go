@@ -34,12 +34,7 @@ func (s *Service) wrongEntry(ctx context.Context, l *log, index uint64, right vi
 	status, _ := s.o.Store.LogStatus(l.name)
 	f := &fault{Epoch: l.origin.Epoch}
 	if index < status.Checkpoint.Size { // a mirror that is catching up has no checkpoint for it yet
-		entries, err := s.o.Store.Entries(ctx, l.name, index, index+1)
-		if err != nil {
-			return err
-		}
-		receipt := translog.Receipt{Index: index, Entry: entries[0].Canonical(), Checkpoint: status.Checkpoint.Note}
-		receipt.Proof, err = translog.InclusionProof(ctx, s.o.Store.Tiles(l.name), index, status.Checkpoint.Size)
+		_, receipt, err := s.o.Store.ProveEntry(ctx, status.Checkpoint, index)
 		if err != nil {
 			return err
 		}
