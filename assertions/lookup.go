@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/store"
 )
@@ -236,10 +237,6 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if err != nil {
 		return b, err
 	}
-	positions, err := s.positionsOf(ctx, p, e)
-	if err != nil {
-		return b, err
-	}
 	conflicts := e.summary.Conflicts()
 	b = strconv.AppendBool(append(b, `],"conflicts":`...), conflicts)
 	if batch {
@@ -257,17 +254,22 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	if n := len(e.damaged); n > 0 {
 		b = strconv.AppendInt(append(b, `,"damaged":`...), int64(n), 10)
 	}
-	return append(appendPositions(b, positions), '}'), nil
+	if !e.continued {
+		b = appendPositions(b, position.Arrange(p.findings, ""))
+	}
+	return append(b, '}'), nil
 }
 
 // appendPieces writes assertions with their issuers, separated by commas. It records in the page
-// whether the key of an active one was compromised.
+// whether the key of an active one was compromised, and the findings about those that are not withheld.
 func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []piece) ([]byte, error) {
 	if p.err != nil {
 		return b, p.err
 	}
 	p.compromised = false
+	p.findings = p.findings[:0]
 	var issuer *issuers.State
+	var issuerID string
 	for i := range pieces {
 		at := &pieces[i]
 		if i > 0 {
@@ -275,21 +277,23 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 		}
 		b = append(b, p.text[at.start:at.issuer]...)
 		id := p.issuerID(at)
-		if i == 0 || string(id) != string(p.issuerID(&pieces[i-1])) {
+		if i == 0 || string(id) != issuerID {
+			issuerID = string(id)
 			var err error
-			issuer, err = s.issuerState(ctx, string(id))
-			if err != nil && !store.RecordDamaged(err) { // a damaged issuer record counts as unknown
+			if issuer, err = s.knownIssuer(ctx, issuerID); err != nil {
 				return b, err
 			}
 		}
 		issuer := at.speaker(issuer)
 		b = appendIssuer(b, issuer, id)
 		b = append(b, p.text[at.issuerEnd:at.keyEnd]...)
-		var facts client.Assertion
-		setKeyFacts(&facts, issuer, at, p.fingerprint(at))
+		facts := factsOf(issuer, issuerID, at, p.fingerprint(at))
+		if !at.whollyWithheld {
+			p.findings = append(p.findings, p.findingFrom(&facts, at))
+		}
 		b = appendKeyFacts(b, &facts)
 		p.compromised = p.compromised || at.active && signedDuringTheft(&facts, at)
-		b = appendLoggedDomain(b, domainWhenLogged(issuer, at, p.fingerprint(at)))
+		b = appendLoggedDomain(b, facts.DomainWhenLogged)
 		b = appendLoggedName(b, issuer, at)
 		b = append(b, p.text[at.keyEnd:at.end]...)
 	}

@@ -35,7 +35,7 @@ type page struct {
 
 	withheld *withholding.List
 	blocks   *block.List
-	findings []position.Finding // room that positionsOf uses again
+	findings []position.Finding // about the assertions that appendPieces wrote last
 
 	visit   func(*store.AssertionState) // add, bound once
 	damaged func(seq uint64)            // addDamaged, bound once

@@ -20,6 +20,12 @@ import (
 // answer has, so that a reader who repeats the decision from the answer gets the same result. The
 // issuer may be nil.
 func findingOf(issuer *issuers.State, id string, at *piece, fingerprint []byte) position.Finding {
+	a := factsOf(issuer, id, at, fingerprint)
+	return position.FindingOf(&a, nil)
+}
+
+// factsOf returns the members of an assertion's answer on which its position depends.
+func factsOf(issuer *issuers.State, id string, at *piece, fingerprint []byte) client.Assertion {
 	a := client.Assertion{
 		Issuer: client.Issuer{ID: id}, CreatedAt: asAnswered(at.ingestedAt), Revoked: !at.active,
 		Signed: client.SignedMembers{Disputes: at.disputes}, DomainWhenLogged: domainWhenLogged(issuer, at, fingerprint),
@@ -28,7 +34,15 @@ func findingOf(issuer *issuers.State, id string, at *piece, fingerprint []byte) 
 		a.Issuer = issuer.Describe()
 	}
 	setKeyFacts(&a, issuer, at, fingerprint)
-	return position.FindingOf(&a, nil)
+	return a
+}
+
+// findingFrom returns the finding about one of a page's assertions, given its facts.
+func (p *page) findingFrom(facts *client.Assertion, at *piece) position.Finding {
+	f := position.FindingOf(facts, nil)
+	f.ID = protocol.AssertionID(at.id)
+	f.Type = protocol.AssertionType(p.typeOf(at))
+	return f
 }
 
 // disputedBy returns the ID of the assertion that a DISPUTE names, or "".
@@ -57,20 +71,18 @@ func (s *Service) findingsOf(
 		if err != nil {
 			return nil, err
 		}
-		f := findingOf(at.speaker(issuer), id, at, p.fingerprint(at))
-		f.ID, f.Type = protocol.AssertionID(at.id), protocol.AssertionType(p.typeOf(at))
-		to = append(to, f)
+		facts := factsOf(at.speaker(issuer), id, at, p.fingerprint(at))
+		to = append(to, p.findingFrom(&facts, at))
 	}
 	return to, nil
 }
 
 // positionsOf returns the positions in the answer about an artifact, or nil for a later page.
 func (s *Service) positionsOf(ctx context.Context, p *page, e *entry) ([]client.Position, error) {
-	if e.continued || e.first == e.last {
+	if e.continued {
 		return nil, nil
 	}
-	findings, err := s.findingsOf(ctx, p.findings[:0], p, e)
-	p.findings = findings
+	findings, err := s.findingsOf(ctx, nil, p, e)
 	return position.Arrange(findings, ""), err
 }
 

@@ -217,6 +217,14 @@ func OriginOf(r *translog.Receipt) string {
 	return string(line)
 }
 
+// needsEscape marks the bytes that a JSON string cannot have as they are.
+var needsEscape = func() (marks [256]bool) {
+	for c := range marks {
+		marks[c] = c < ' ' || c == '"' || c == '\\'
+	}
+	return marks
+}()
+
 // AppendDocument appends a JSON document as a JSON string. The document is valid UTF-8, since it
 // was parsed before it was stored.
 func AppendDocument[T string | []byte](b []byte, document T) []byte {
@@ -225,7 +233,7 @@ func AppendDocument[T string | []byte](b []byte, document T) []byte {
 	from := 0
 	for i := 0; i < len(document); i++ {
 		c := document[i]
-		if c >= ' ' && c != '"' && c != '\\' {
+		if !needsEscape[c] {
 			continue
 		}
 		b = append(b, document[from:i]...)

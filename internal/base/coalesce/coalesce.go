@@ -1,8 +1,8 @@
 // Package coalesce sends an HTTP/1 answer of a few kilobytes with one system call.
 //
 // net/http has a fixed buffer of 4 KB. It sends a longer answer in two writes, so the client is woken
-// twice, and a proved look-up takes about a tenth longer. The first of these writes happens because the
-// buffer has overflowed, so a second one always follows, and the first can safely wait for it.
+// twice. The first of these writes happens because the buffer has overflowed, so a second one always
+// follows, and the first can safely wait for it.
 //
 // Connections with TLS are left alone, since most of them use HTTP/2.
 package coalesce

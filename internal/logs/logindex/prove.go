@@ -21,6 +21,12 @@ const (
 	maxBodyBytes = 1 << 20
 )
 
+// The proof about a file with one assertion has so many names and records.
+const (
+	usualNames   = 3
+	usualRecords = 2
+)
+
 // Query says what to prove. The proof also covers the assertions that any of the logs has about the
 // artifact, their issuers, and the IDs that those issuers have moved to or from. If the query names
 // issuers or a domain, it covers only the assertions of those issuers.
@@ -81,15 +87,16 @@ func (s *Service) Prove(ctx context.Context, q Query) (*client.IndexProof, error
 func (s *Service) proveOnce(ctx context.Context, q Query) (*client.IndexProof, []question, error) {
 	logs, unknown := s.choose(ctx, q.Logs)
 	p := prover{Service: s, query: q, records: map[vindex.Hash]int{}, proof: &client.IndexProof{
-		Logs: make([]client.IndexedLog, 0, len(logs)+len(unknown)), Records: []client.Record{},
+		Logs: make([]client.IndexedLog, 0, len(logs)+len(unknown)), Records: make([]client.Record, 0, usualRecords),
 	}}
+	p.names = make([]vindex.Name, 0, usualNames)
 	for _, l := range logs { // always in the order of their names, and a writer holds only one
 		l.mu.RLock()
 		defer l.mu.RUnlock()
 		indexed := client.IndexedLog{Origin: l.name, Unproved: s.unproved(l)}
 		if indexed.Unproved == "" {
 			indexed.Head, indexed.Checks = l.note, l.checks
-			indexed.Keys = make([]client.IndexKey, 0, 3) // as many as a file with one assertion needs
+			indexed.Keys = make([]client.IndexKey, 0, usualNames)
 		}
 		p.proof.Logs = append(p.proof.Logs, indexed)
 		p.logs = append(p.logs, provedLog{log: l, proved: indexed.Unproved == ""})
