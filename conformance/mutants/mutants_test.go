@@ -18,7 +18,10 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
 
-var everyMutant = flag.Bool("all", false, "run every mutant, as make soak does, instead of a sample")
+var (
+	everyMutant  = flag.Bool("all", false, "run every mutant, as make soak does, instead of a sample")
+	namedMutants = flag.String("mutants", "", "run the mutants with these comma-separated names instead of a sample")
+)
 
 // fail is the status of a case that the target failed.
 const fail = "fail"
@@ -102,12 +105,15 @@ func TestTheListHasEachMutant(t *testing.T) {
 func TestEachMutantIsCaught(t *testing.T) {
 	testtier.Scenario(t)
 	patches, table := load(t)
-	suite := build(t, patches)
 	rows := slices.Concat(table, peerRows(table))
-	if !*everyMutant {
+	switch {
+	case *namedMutants != "":
+		rows = named(t, rows, strings.Split(*namedMutants, ","))
+	case !*everyMutant:
 		rows = sample(table)
 		t.Logf("running %d of %d mutants; -all runs every one", len(rows), len(table))
 	}
+	suite := build(t, patches)
 	// t.Parallel is not used: its bound is the number of processors.
 	results := make([]result, len(rows))
 	slots := make(chan struct{}, atOnce*runtime.GOMAXPROCS(0))
@@ -146,6 +152,17 @@ func TestEachMutantIsCaught(t *testing.T) {
 			}
 		})
 	}
+}
+
+// named returns the rows of the mutants with these names.
+func named(t *testing.T, rows []mutants.Row, names []string) []mutants.Row {
+	t.Helper()
+	for _, name := range names {
+		if !slices.ContainsFunc(rows, func(row mutants.Row) bool { return row.Mutant == name }) {
+			t.Fatalf("-mutants names %q, but the table has no such mutant", name)
+		}
+	}
+	return slices.DeleteFunc(rows, func(row mutants.Row) bool { return !slices.Contains(names, row.Mutant) })
 }
 
 // peerRows returns a row of its own for each list of PeerCases.
