@@ -15,6 +15,7 @@ import (
 var pages = map[string]string{
 	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "reference/federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
 	"Audit": "guides/read-histories.md", "Feeds": "guides/watch-a-domain.md", "Peers": "spec/peers.md",
+	"Answers":              "reference/answers.md",
 	"Histories":            "spec/histories.md",
 	"Erasure":              "guides/erase-claims.md",
 	"OpenAPI":              "../api/openapi.yaml",

@@ -20,23 +20,42 @@ const (
 )
 
 // SignIndex has the peer sign and serve an index head of its log, with the present time. Until it
-// is called, the peer has no index, as a node may. The head is "correct", or "accused" (it is correct,
-// but the peer also reports it as a fault), or it has one of the faults "omits-last" (the index lacks
-// the log's last entry), "stale" (the whole head ends before that entry), "other-log-root", "future"
-// and "wrong-signer".
+// is called, the peer has no index, as a node may. These values of how give a valid head:
+//
+//   - "correct" gives an ordinary head.
+//   - "accused" also reports that head as a fault.
+//   - "slightly-ahead" dates it three minutes ahead.
+//   - "earlier-log" gives the head of the peer's first log, signed with its current key.
+//   - "earlier-log-and-key" signs that head with the first log's own key.
+//
+// The faulty heads are "omits-last" (the index lacks the log's last entry), "stale" (the whole head
+// ends before that entry), "other-log-root", "future" (by ten minutes), "wrong-signer" and
+// "earlier-key" (the key of the peer's first log signs it).
 func (p *Peer) SignIndex(how string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	indexed, key := p.log.lines, p.key
+	if strings.HasPrefix(how, "earlier-") && len(p.earlier) == 0 {
+		return fmt.Errorf("the index head %q needs a peer with an earlier log", how)
+	}
+	origin, subject := p.Origin(), p.log
+	if strings.HasPrefix(how, "earlier-log") {
+		origin, subject = p.earlier[0].origin.String(), p.earlier[0].log
+	}
+	signer, key := p.Origin(), p.key
+	indexed := subject.lines
 	head := index.Head{
-		Origin: p.Origin(), Size: p.log.tree.Size(), LogRoot: p.log.tree.Root(), Millis: p.now().UnixMilli(),
+		Origin: origin, Size: subject.tree.Size(), LogRoot: subject.tree.Root(), Millis: p.now().UnixMilli(),
 	}
 	switch how {
-	case "correct", "accused":
+	case "correct", "accused", "earlier-log":
+	case "earlier-key", "earlier-log-and-key":
+		signer, key = p.earlier[0].origin.String(), p.earlier[0].key
+	case "slightly-ahead":
+		head.Millis += 3 * time.Minute.Milliseconds()
 	case "other-log-root":
 		head.LogRoot[0]++
 	case "future":
-		head.Millis += time.Hour.Milliseconds()
+		head.Millis += 10 * time.Minute.Milliseconds()
 	case "omits-last":
 		indexed = indexed[:max(0, len(indexed)-1)]
 	case "stale":
@@ -50,16 +69,16 @@ func (p *Peer) SignIndex(how string) error {
 	case "wrong-signer":
 		key = vectors.Key("stranger", p.domain)
 	default:
-		return fmt.Errorf("an index head must be correct, accused, omits-last, stale, other-log-root, future or "+
-			"wrong-signer, not %q", how)
+		return fmt.Errorf("an index head must be correct, accused, omits-last, stale, other-log-root, future, "+
+			"slightly-ahead, wrong-signer, earlier-key, earlier-log or earlier-log-and-key, not %q", how)
 	}
 	x := index.Index{}
 	for i := range indexed {
-		x.Add(p.log.filed(i))
+		x.Add(subject.filed(i))
 	}
 	head.Root = x.Root()
 	var err error
-	p.indexHead, err = signNote(p.Origin(), key, head.Text())
+	p.indexHead, err = signNote(signer, key, head.Text())
 	if p.indexFault = nil; how == "accused" {
 		p.indexFault = p.indexHead
 	}
@@ -91,7 +110,8 @@ func (p *Peer) serveIndex(w http.ResponseWriter, r *http.Request, shown *log) {
 	}
 	type object = map[string]any
 	if r.URL.Path == indexPath {
-		ofLog := object{"origin": p.Origin(), "head": string(head)}
+		origin := strings.Split(string(head), "\n")[1]
+		ofLog := object{"origin": origin, "head": string(head)}
 		if fault != nil {
 			ofLog["fault"] = string(fault)
 		}

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -52,6 +53,7 @@ var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never ch
 	"other-size":       otherSize,
 	"withheld-bodies":  serving(fetchPath, missing),
 	"withheld-entries": withheldEntries,
+	"single-entries":   singleEntries,
 	"false-fork":       falseFork,
 	"unknown-members":  unknownMembers,
 	"garbage-list":     serving(listPath, garbage),
@@ -178,6 +180,17 @@ func withheldEntries(*Peer) (*misbehaviour, error) {
 		}
 		return withheld
 	}}, nil
+}
+
+// singleEntries answers each request for entries with only the first. That is no fault.
+func singleEntries(p *Peer) (*misbehaviour, error) {
+	shown := p.log
+	return &misbehaviour{serve: at(entriesPath, func(w http.ResponseWriter, r *http.Request) {
+		start, _ := strconv.ParseInt(r.URL.Query().Get("start"), 10, 32)
+		for _, entry := range shown.entries(start, start+1) {
+			_, _ = w.Write(slices.Concat(entry, []byte("\n")))
+		}
+	})}, nil
 }
 
 // falseFork: the peer says that its own log is frozen, and shows a proof whose second checkpoint a

@@ -34,6 +34,11 @@ type EarlierLog struct {
 	forked *log // with the thief's claim in place of the real one
 }
 
+// Listing returns the log's key and its signed checkpoint, as a log list has them.
+func (e *EarlierLog) Listing() (key logread.Key, checkpoint string) {
+	return logread.Key{Origin: e.origin.String(), Public: e.key.Public().(ed25519.PublicKey)}, string(e.log.note)
+}
+
 // Earlier returns the peer's earlier logs, the oldest first.
 func (p *Peer) Earlier() []EarlierLog { return p.earlier }
 
@@ -152,8 +157,8 @@ func (p *Peer) mirrorOf(r *http.Request) (*log, *http.Request) {
 func (p *Peer) serveList(w http.ResponseWriter) {
 	var logs []map[string]string
 	for _, e := range p.kept {
-		key := logread.Key{Origin: e.origin.String(), Public: e.key.Public().(ed25519.PublicKey)}
-		logs = append(logs, map[string]string{"key": key.String(), "checkpoint": string(e.log.note)})
+		key, checkpoint := e.Listing()
+		logs = append(logs, map[string]string{"key": key.String(), "checkpoint": checkpoint})
 	}
 	if other := p.relayed; other != nil {
 		logs = append(logs, map[string]string{"key": other.LogKey().String(), "checkpoint": string(other.Checkpoint())})

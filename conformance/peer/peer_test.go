@@ -207,7 +207,7 @@ func TestMisbehaviours(t *testing.T) {
 				cancel()
 			}
 			// These leave the log itself readable. The conformance cases show what nodes make of them.
-			harmless := []string{"false-fork", "garbage-list", "unknown-cosigner", "unknown-members"}
+			harmless := []string{"false-fork", "garbage-list", "single-entries", "unknown-cosigner", "unknown-members"}
 			readable := slices.Contains(harmless, name)
 			if _, _, err := p.read(ctx); (err == nil) != readable {
 				t.Errorf("reading the log: %v", err)

@@ -19,8 +19,11 @@ type hostedIssuer struct {
 	created  time.Time
 }
 
-// issuersSite is the short name of the domain that such issuers can verify.
-const issuersSite = "site"
+// The short names of the domains that such issuers can verify, with their parts token and oldToken.
+const (
+	issuersSite    = "site"
+	issuersOldSite = "site-old"
+)
 
 // keyLead is how long ago the keys of such issuers were registered: long before the entries of the
 // peer's log.
@@ -49,6 +52,7 @@ func (p *play) hostIssuer(played *peer.Peer, as string) error {
 	o.parts["id"], o.parts["name"], o.parts["home"] = who.id, p.hostedName(as), who.peerIssuer.home
 	o.parts["nonce"] = who.peerIssuer.nonce
 	o.parts["token"] = protocol.DomainToken(who.id, p.domain(issuersSite), who.peerIssuer.nonce)
+	o.parts["oldToken"] = protocol.DomainToken(who.id, p.domain(issuersOldSite), who.peerIssuer.nonce)
 	return p.make(as, o)
 }
 
@@ -81,7 +85,8 @@ type issuerStatement struct {
 	// The default is UNVERIFIED. VERIFIED means verified by activity, which the home decides.
 	Status string `json:"status,omitzero"`
 	// States that the issuer has verified the case's domain "site". That domain proves it by
-	// publishing the issuer's part token at _mir-verify.
+	// publishing the issuer's part token at _mir-verify. The part oldToken does the same for the
+	// domain "site-old", in a record that the case signs itself.
 	Domain bool `json:"domain,omitzero"`
 }
 

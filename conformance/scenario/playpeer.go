@@ -44,9 +44,10 @@ type peerArgs struct {
 	// Continues the log in two different ways.
 	Fork *peerFork `json:"fork,omitzero"`
 	// Signs a new index head, which becomes the part "head". The value is correct, omits-last,
-	// other-log-root, future, stale (it ends before the last entry), wrong-signer, or accused for a
-	// correct head that the peer also reports as a fault. The peer has no index until a step sets
-	// this.
+	// other-log-root, future, slightly-ahead, stale (it ends before the last entry), wrong-signer, or
+	// accused for a correct head that the peer also reports as a fault. With "earlier", it can also
+	// be earlier-log (the head is of the first log), earlier-key (the first log's key signs) or
+	// earlier-log-and-key. The peer has no index until a step sets this.
 	Index string `json:"index,omitzero"`
 	// How the peer misbehaves. An empty text ends the misbehaviour.
 	Lie *string `json:"lie,omitzero"`
@@ -58,8 +59,9 @@ type peerArgs struct {
 	// The size that the hints announce. The default is the log's real size.
 	Hinted int64 `json:"hinted,omitzero"`
 	// The number of earlier logs, whose keys are lost. Set it in the peer's first step. Each log
-	// has a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The case is
-	// skipped for nodes that have no log list.
+	// has a claim and an issuer, whose IDs are the parts claim1, issuer1 and so on. The parts
+	// origin1, key1 and checkpoint1 describe the log itself. The case is skipped for nodes that have
+	// no log list.
 	Earlier int `json:"earlier,omitzero"`
 	// Removes the peer's domain, so that only its earlier logs are left. Set it in the peer's first
 	// step.
@@ -184,6 +186,10 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	for i, earlier := range played.Earlier() {
 		parts[fmt.Sprint("claim", i+1)], parts[fmt.Sprint("issuer", i+1)] = earlier.ClaimID, earlier.IssuerID
 		parts[fmt.Sprint("late", i+1)] = earlier.LateClaimID
+		key, checkpoint := earlier.Listing()
+		parts[fmt.Sprint("origin", i+1)] = key.Origin
+		parts[fmt.Sprint("key", i+1)] = key.String()
+		parts[fmt.Sprint("checkpoint", i+1)] = checkpoint
 	}
 	if err := p.make(args.As, &object{text: played.Domain(), parts: parts}); err != nil {
 		return err

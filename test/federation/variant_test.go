@@ -53,7 +53,7 @@ func TestThePeerProfilePassesAVariant(t *testing.T) {
 	}
 	for _, o := range report.Outcomes {
 		want := "pass"
-		if strings.Contains(o.Case.ID, "cosign") {
+		if strings.Contains(o.Case.ID, "cosign") || o.Case.ID == "federation/tail" {
 			want = "skip"
 		}
 		if o.Status != want {
