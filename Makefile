@@ -22,6 +22,8 @@ PLAIN_TEST     = $(IN_MEMORY) CGO_ENABLED=0 $(ISOLATED) $(GO) test -vet=off -tim
 RACE_TEST      = $(IN_MEMORY) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test -race -vet=off -timeout 40m
 # Unlike the other targets, `make soak` keeps its files on a real disk.
 SOAK_FLAGS    := -vet=off -count=1 -timeout 0
+# `make soak SEED=N` plays other faults.
+SEED          ?= 1
 SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
 # `make test-system TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
@@ -148,10 +150,10 @@ soak-others:
 	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage soak-windows
 
 soak-faults: test-program
-	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-state "$(CURDIR)/.soak.json"
+	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-seed $(SEED) -soak-state "$(CURDIR)/.soak.json"
 
 soak-postgres: test-program
-	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-state "$(CURDIR)/.soak-postgres.json"
+	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-seed $(SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
 
 soak-storage: test-program
 	$(SOAK_TEST) ./store -thorough -rapid.checks 300
