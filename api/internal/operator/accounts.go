@@ -20,7 +20,8 @@ func (a *API) withAccounts(order orderHandler) orderHandler {
 				"the accounts cannot be read, because the master key is missing or wrong")
 		}
 		if a.Accounts == nil {
-			return nil, wire.Refuse(http.StatusNotFound, "set accounts.url to turn accounts on",
+			return nil, wire.Refuse(http.StatusNotFound,
+				"run `mir setup --accounts` or set accounts.url, and restart the node",
 				"this node does not offer accounts")
 		}
 		return order(r)
