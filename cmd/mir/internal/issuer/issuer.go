@@ -34,7 +34,7 @@ func NewCommand() *cobra.Command {
 }
 
 func newNewCommand() *cobra.Command {
-	var making keyFlags
+	making := keyFlags{acceptRegistered: true}
 	cmd := &cobra.Command{
 		Use:   "new --issuer ISSUER-ID --api-key-file FILE --node URL",
 		Short: "Set up an issuer on this machine: create its signing key and register it",
@@ -132,7 +132,11 @@ func (id *Identity) keepAPIKey(home *cli.Client) (err error) {
 }
 
 // keyFlags says how to create a key, or which one to use.
-type keyFlags struct{ algorithm, out, taken string }
+type keyFlags struct {
+	algorithm, out, taken string
+	// acceptRegistered allows a key that the issuer already has, such as a browser's backup.
+	acceptRegistered bool
+}
 
 func (k *keyFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&k.algorithm, "algorithm", string(protocol.Ed25519),
@@ -189,6 +193,12 @@ func (k *keyFlags) register(
 		}
 	}
 	registered, err := registerKey(home, id.IssuerID, key, asked.Challenge)
+	exit, failed := errors.AsType[*cli.Exit](err)
+	if k.acceptRegistered && failed && exit.Code == cli.ExitRejected {
+		if existing := findActiveKey(home, id.IssuerID, key); existing != nil {
+			registered, err = existing, nil
+		}
+	}
 	if err != nil && k.taken == "" {
 		cli.Note(cmd, "The private key is in %s, and not registered: try again with --%s %s", path,
 			keyfile.FlagIssuerKey, cli.ShellQuote(path))
@@ -197,6 +207,26 @@ func (k *keyFlags) register(
 		markOwnKey(id.IssuerID, key)
 	}
 	return registered, path, err
+}
+
+// findActiveKey returns the key's entry in the issuer's record. It returns nil if the key is not
+// listed or has been revoked, or if the record cannot be read.
+func findActiveKey(home *cli.Client, issuer string, key keyfile.SigningKey) *client.IssuerKey {
+	fingerprint, err := key.Fingerprint()
+	if err != nil {
+		return nil
+	}
+	record, _, err := cli.Get[client.IssuerRecord](home, "/issuers/"+issuer)
+	if err != nil {
+		return nil
+	}
+	for i := range record.Keys {
+		listed := &record.Keys[i]
+		if listed.Fingerprint == fingerprint && listed.RevokedAt.IsZero() {
+			return listed
+		}
+	}
+	return nil
 }
 
 var challengePattern = regexp.MustCompile(`^[A-Za-z0-9_-]{16,128}$`)
