@@ -47,10 +47,13 @@ func (s *Suite) Run(
 		args = append(args, "--only", pattern)
 	}
 	command := exec.CommandContext(ctx, s.Program, args...) //nolint:gosec // the project's own program
-	command.Env = append(os.Environ(), Variable+"="+mutant)
-	if mutant == "" { // a mutant often fails a case by letting a limit run out, so it gets no extra time
-		command.Env = append(command.Env, patience.Setting())
+	setting := patience.Setting()
+	if mutant != "" {
+		// A mutant often fails a case by letting a limit run out, so it gets no extra time, whatever
+		// the environment says.
+		setting = patience.Variable + "=1"
 	}
+	command.Env = append(os.Environ(), Variable+"="+mutant, setting)
 	var out, output bytes.Buffer
 	command.Stdout, command.Stderr = &out, &output
 	failed := command.Run()
