@@ -8,10 +8,14 @@ import (
 	"github.com/klauspost/compress/gzhttp"
 
 	"mirnode/api/internal/wire"
+	"mirnode/gossip/peers"
 )
 
-// minCompressed is the smallest answer that is compressed, in bytes.
-const minCompressed = 2048
+// The sizes of the smallest answers that are compressed, in bytes.
+const (
+	minCompressed     = 2048
+	minCompressedPoll = 300
+)
 
 // publicHandler builds the handler of the public routes.
 func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
@@ -33,14 +37,27 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
+	compressPolls, err := gzhttp.NewWrapper(gzhttp.MinSize(minCompressedPoll))
+	if err != nil {
+		return nil, err
+	}
 	compressing := compress(a.engine)
+	compressingPolls := compressPolls(a.engine)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if a.compresses(r) {
-			compressing.ServeHTTP(w, r) // it sets Vary
-		} else {
+		switch {
+		case !a.compresses(r):
 			a.engine.ServeHTTP(w, r) // those that caches may keep have their own Vary
+		case a.isPoll(r):
+			compressingPolls.ServeHTTP(w, r)
+		default:
+			compressing.ServeHTTP(w, r) // it sets Vary
 		}
 	}), nil
+}
+
+// isPoll reports whether another node asks for a route that has [wire.Route.Polled].
+func (a *API) isPoll(r *http.Request) bool {
+	return peers.IsNodeAgent(r.UserAgent()) && a.wire.Find(r).Polled
 }
 
 // compresses reports whether the client accepts a compressed answer, and the route's can be large.

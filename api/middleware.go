@@ -39,20 +39,15 @@ func (a *API) middleware(c *gin.Context) {
 	id := wire.NewRequestID()
 	h := c.Writer.Header()
 	h["X-Request-Id"] = []string{id}
-	h["Content-Security-Policy"] = wire.StrictCSP
-	h["X-Content-Type-Options"] = wire.NoSniff
-	h["Referrer-Policy"] = noReferrer
-	h["Access-Control-Allow-Origin"] = anyOrigin
 	h["Cache-Control"] = wire.NoStore // for answers without caching of their own
-	if a.pinsHTTPS(c.Request) {
-		h["Strict-Transport-Security"] = httpsForAYear
+	if !a.isPoll(c.Request) {
+		a.setBrowserHeaders(h, c.Request)
 	}
 	if c.Request.ProtoMajor == 1 && len(c.Request.TransferEncoding) > 0 {
 		// The request may have had a Content-Length too, which net/http removes. Then what follows
 		// on the connection cannot be trusted (RFC 9112 section 6.1).
 		h["Connection"] = []string{"close"}
 	}
-	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
 	a.metrics.InFlight.Inc()
 	request := c.Request
 	defer func() {
@@ -72,6 +67,18 @@ func (a *API) middleware(c *gin.Context) {
 		a.wire.Fail(c, refused)
 	}
 	c.Next()
+}
+
+// setBrowserHeaders sets the headers that only browsers read.
+func (a *API) setBrowserHeaders(h http.Header, r *http.Request) {
+	h["Content-Security-Policy"] = wire.StrictCSP
+	h["X-Content-Type-Options"] = wire.NoSniff
+	h["Referrer-Policy"] = noReferrer
+	h["Access-Control-Allow-Origin"] = anyOrigin
+	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
+	if a.pinsHTTPS(r) {
+		h["Strict-Transport-Security"] = httpsForAYear
+	}
 }
 
 // pinsHTTPS reports whether an answer tells browsers to use only HTTPS for this host (RFC 6797). A

@@ -8,7 +8,7 @@ func (a *API) Routes() []wire.Route {
 	return []wire.Route{
 		{Pattern: "GET /node", Handle: a.describeNode, Budget: a.Limit.Read, Follower: wire.Public},
 		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always, Follower: wire.Public},
-		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always,
+		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always, Polled: true,
 			Follower: wire.Public},
 		{Pattern: "GET /healthz", Handle: a.healthz, Follower: wire.Served(wire.AtOnce)},
 		{Pattern: "GET /readyz", Handle: a.readyz, Deadline: a.Limit.Work.Deadline,
