@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/gossip/mirror"
+	"mirnode/gossip/planner"
 )
 
 // Intervals of periodic work. Each varies at random by up to a fifth.
@@ -156,19 +157,21 @@ func (f *Federation) keepObserved(ctx context.Context) {
 	}
 }
 
-// keepForks asks each peer in turn for fork proofs.
+// keepForks asks the peers in turn for fork proofs. One at a time is enough, because polls also
+// show which logs a peer has frozen, and every node passes a proof on.
 func (f *Federation) keepForks(ctx context.Context) {
-	for sleep(ctx, jitter(forksEvery), nil) {
-		for _, p := range f.registry.Admitted() {
-			bounded, cancel := context.WithTimeout(ctx, forkTimeout)
-			_, err := f.mirror.LearnForks(bounded, p)
-			cancel()
-			if err != nil {
-				f.log.Debug("fork proofs cannot be read", "peer", p.Domain, "error", err)
-			}
-			if ctx.Err() != nil {
-				return
-			}
+	first := rand.IntN(planner.MaxPeers) //nolint:gosec // so that not all nodes ask the same peer
+	for turn := first; sleep(ctx, jitter(forksEvery), nil); turn++ {
+		admitted := f.registry.Admitted()
+		if len(admitted) == 0 {
+			continue
+		}
+		p := admitted[turn%len(admitted)]
+		bounded, cancel := context.WithTimeout(ctx, forkTimeout)
+		_, err := f.mirror.LearnForks(bounded, p)
+		cancel()
+		if err != nil {
+			f.log.Debug("fork proofs cannot be read", "peer", p.Domain, "error", err)
 		}
 	}
 }

@@ -17,7 +17,6 @@ package past
 import (
 	"context"
 	"crypto/ed25519"
-	"hash/maphash"
 	"log/slog"
 	"slices"
 	"sync"
@@ -37,6 +36,9 @@ import (
 const (
 	// After the peers have changed, the pause between surveys doubles from surveySoon to surveyEvery.
 	surveySoon, surveyEvery = time.Second, 10 * time.Minute
+	// surveyPerPeer lengthens that pause beyond 24 named peers. Each of them lists every log, so the
+	// traffic would otherwise grow with the square of their number.
+	surveyPerPeer = surveyEvery / 24
 	// watchEvery is how often the Keeper checks whether the peers have changed.
 	watchEvery = 250 * time.Millisecond
 	// requestTimeout bounds reading one list, comparing two checkpoints, or looking up one key.
@@ -94,17 +96,16 @@ type Keeper struct {
 	taken     map[string][]time.Time   // when logs of peers that are not named were retired, by domain
 
 	mu      sync.Mutex
-	missing []MissingLog      // owned by mu; replaced, never changed
-	follows map[string]uint64 // owned by mu; a hash of the logs that each named peer follows, by domain
-	seed    maphash.Seed
-	news    atomic.Bool // those logs have changed since the last survey
+	missing []MissingLog        // owned by mu; replaced, never changed
+	follows map[string][]string // owned by mu; the logs that Follows has noted, by the peer's domain
+	news    atomic.Bool         // those logs have changed since the last survey
 }
 
 // New returns a Keeper. It sends nothing.
 func New(o Options) *Keeper {
 	return &Keeper{
 		o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time),
-		follows: make(map[string]uint64), seed: maphash.MakeSeed(),
+		follows: make(map[string][]string),
 	}
 }
 
@@ -128,7 +129,8 @@ func (k *Keeper) Run(ctx context.Context) {
 		if k.survey(ctx) {
 			pause = surveySoon
 		}
-		due, pause = time.Now().Add(pause), min(2*pause, surveyEvery)
+		longest := max(surveyEvery, surveyPerPeer*time.Duration(len(k.o.Registry.Named())))
+		due, pause = time.Now().Add(pause), min(2*pause, longest)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
@@ -31,14 +30,21 @@ type Coverage interface {
 }
 
 // Follows notes the logs that a named peer follows. If they have changed, a survey is due at once.
+// The current logs of this node's own peers do not count, because it follows those anyway. Otherwise
+// each peer's report of one new node would have this node read the lists of all peers again.
 func (k *Keeper) Follows(peer string, origins []string) {
-	sum := maphash.String(k.seed, strings.Join(origins, "\n"))
+	direct := map[string]bool{k.o.Origin.String(): true}
+	for _, p := range k.o.Registry.Admitted() {
+		direct[p.Origin.String()] = true
+	}
+	isDirect := func(origin string) bool { return direct[origin] }
+	others := slices.DeleteFunc(slices.Clone(origins), isDirect)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.follows[peer] != sum {
-		k.follows[peer] = sum
+	if before := slices.DeleteFunc(k.follows[peer], isDirect); !slices.Equal(before, others) {
 		k.news.Store(true)
 	}
+	k.follows[peer] = others
 }
 
 // considerRelayed decides about the logs of a node that is not a peer, under the transitive policy. It
