@@ -67,8 +67,7 @@ func (s *Service) sign(ctx context.Context, l *log) error {
 		return nil
 	}
 	old := l.head
-	if old != nil && old.Size == status.Size && now.Sub(old.Time).Abs() < s.o.Heartbeat &&
-		l.signer == s.o.Origin.Epoch {
+	if old != nil && old.Size == status.Size && s.sameBeat(old.Time, now) && l.signer == s.o.Origin.Epoch {
 		return nil
 	}
 	l.mu.RLock()

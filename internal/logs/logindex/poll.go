@@ -21,12 +21,19 @@ import (
 // polls a few steady partners for whatever has changed, so the number of its requests does not grow
 // with the federation. It asks for a single log only if readers are waiting for the head, or if the
 // partners do not deliver it. So partners cannot keep a head from a node.
+//
+// All nodes sign at the same moments by their clocks (sameBeat), and a node polls quickly only while
+// it expects a head. A few polls in a row therefore carry all heads across the federation. A log that
+// is out of step, such as that of an older node, travels just as fast, but costs further polls.
 const (
-	maxPartners       = 3
-	pollsPerHeartbeat = 6
-	// surveyEvery is the number of polls after which one more peer is asked for all its heads. That
+	maxPartners = 3
+	// A heartbeat is divided into steps. A node polls at each step while it expects a head, and
+	// otherwise after quietSteps, for checks, faults and the heads that come at other times.
+	stepsPerHeartbeat = 30
+	quietSteps        = 10
+	// surveyEvery is the number of steps after which one more peer is asked for all its heads. That
 	// repairs anything that was missed, and spreads the faults of a mirror that is nobody's partner.
-	surveyEvery    = 60
+	surveyEvery    = 10 * stepsPerHeartbeat
 	maxCursorBytes = 64
 )
 
@@ -43,7 +50,15 @@ func (s *Service) exchange(ctx context.Context) {
 		return
 	}
 	last := make(map[string]polled) // by domain
-	for turn := 1; wait.For(ctx, s.o.Heartbeat/pollsPerHeartbeat); turn++ {
+	turn := 0
+	dueStep := quietSteps
+	for step := 1; wait.For(ctx, s.o.Heartbeat/stepsPerHeartbeat); step++ {
+		surveying := step%surveyEvery == 0
+		if step < dueStep && !surveying && !slices.ContainsFunc(s.all(), s.expectsHead) {
+			continue
+		}
+		dueStep = step + quietSteps
+		turn++
 		maps.DeleteFunc(last, func(_ string, p polled) bool { return time.Since(p.at) > maxPause })
 		ranked := s.rankPeers(last)
 		if len(ranked) == 0 {
@@ -53,11 +68,28 @@ func (s *Service) exchange(ctx context.Context) {
 		if before := last[partner.Domain]; before.cursor != "" || time.Since(before.at) >= s.askEvery() {
 			last[partner.Domain] = s.poll(ctx, partner, before.cursor)
 		}
-		if turn%surveyEvery == 0 {
-			p := ranked[turn/surveyEvery%len(ranked)]
+		if surveying {
+			p := ranked[step/surveyEvery%len(ranked)]
 			last[p.Domain] = s.poll(ctx, p, "")
 		}
 	}
+}
+
+// sameBeat reports whether no heartbeat lies between two times.
+func (s *Service) sameBeat(a, b time.Time) bool {
+	return a.Truncate(s.o.Heartbeat).Equal(b.Truncate(s.o.Heartbeat))
+}
+
+// expectsHead reports whether a mirrored log's next head should be on its way. It gives up after half
+// a heartbeat, so that a node that is down does not keep all others polling.
+func (s *Service) expectsHead(l *log) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if l.own || l.head == nil || len(l.offers) > 0 {
+		return false
+	}
+	overdue := s.o.Now().Sub(l.head.Time) - s.o.Heartbeat
+	return overdue > 0 && overdue < s.o.Heartbeat/2
 }
 
 // rankPeers returns the peers with the best partners first. Those that answer come before those that
@@ -103,7 +135,7 @@ func (s *Service) poll(ctx context.Context, p peers.Peer, cursor string) polled 
 // askEvery is the time between two requests for a head that no partner delivers. It is a little less
 // than a heartbeat. Otherwise the requests could stay just ahead of the partners for ever.
 func (s *Service) askEvery() time.Duration {
-	return s.o.Heartbeat - s.o.Heartbeat/pollsPerHeartbeat
+	return s.o.Heartbeat * 5 / 6
 }
 
 // mustAsk reports whether it is time to ask for a mirrored log's head. That is soon if the index has

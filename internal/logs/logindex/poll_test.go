@@ -35,7 +35,7 @@ func idleFederation(n *network, size int, linked func(a, b int) bool, prepare fu
 			prepare(i, mirror)
 		}
 		mirror.run()
-		time.Sleep(7 * time.Second) // on synctest's clock, so that the heartbeats are spread out
+		time.Sleep(7130 * time.Millisecond) // on synctest's clock, so that the nodes do not start in step
 	}
 	return nodes
 }
@@ -52,10 +52,10 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 		requests, bytes int64
 		oldest          time.Duration
 	}{
-		"all are peers": {linked: everybody, requests: 8, bytes: 7_000, oldest: 70 * time.Second},
-		"a ring":        {linked: ring, requests: 7, bytes: 5_000, oldest: 80 * time.Second},
+		"all are peers": {linked: everybody, requests: 16, bytes: 7_000, oldest: 40 * time.Second},
+		"a ring":        {linked: ring, requests: 9, bytes: 5_000, oldest: 40 * time.Second},
 		"a star": {
-			linked: func(a, _ int) bool { return a == 0 }, requests: 9, bytes: 5_000, oldest: 65 * time.Second,
+			linked: func(a, _ int) bool { return a == 0 }, requests: 19, bytes: 5_000, oldest: 40 * time.Second,
 		},
 		"half are older": {
 			linked: everybody, prepare: func(i int, n *node) { n.older = i%2 == 0 },
@@ -73,8 +73,8 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 				time.Sleep(2 * time.Minute)
 				n.answers.Store(0)
 				n.sent.Store(0)
-				for range heartbeats * 3 {
-					time.Sleep(logindex.DefaultHeartbeat / 3)
+				for range heartbeats * 10 {
+					time.Sleep(logindex.DefaultHeartbeat / 10)
 					for _, mirror := range nodes {
 						if _, head := mirror.read(nodes[0].origin, "fake"); time.Since(head.Time) > c.oldest {
 							t.Errorf("the head at %s is %v old, want at most %v",
