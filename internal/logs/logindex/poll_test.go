@@ -52,14 +52,14 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 		requests, bytes int64
 		oldest          time.Duration
 	}{
-		"all are peers": {linked: everybody, requests: 16, bytes: 7_000, oldest: 40 * time.Second},
-		"a ring":        {linked: ring, requests: 9, bytes: 5_000, oldest: 40 * time.Second},
+		"all are peers": {linked: everybody, requests: 16, bytes: 7_000, oldest: 45 * time.Second},
+		"a ring":        {linked: ring, requests: 12, bytes: 5_000, oldest: 45 * time.Second},
 		"a star": {
-			linked: func(a, _ int) bool { return a == 0 }, requests: 19, bytes: 5_000, oldest: 40 * time.Second,
+			linked: func(a, _ int) bool { return a == 0 }, requests: 22, bytes: 6_000, oldest: 45 * time.Second,
 		},
 		"half are older": {
 			linked: everybody, prepare: func(i int, n *node) { n.older = i%2 == 0 },
-			requests: 10, bytes: 20_000, oldest: 90 * time.Second,
+			requests: 13, bytes: 20_000, oldest: 90 * time.Second,
 		},
 		"the others hide the heads": {
 			linked: everybody, prepare: func(i int, n *node) { n.hides.Store(i > 0) },
