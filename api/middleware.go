@@ -39,8 +39,11 @@ func (a *API) middleware(c *gin.Context) {
 	id := wire.NewRequestID()
 	h := c.Writer.Header()
 	h["X-Request-Id"] = []string{id}
+	h["X-Content-Type-Options"] = wire.NoSniff
 	h["Cache-Control"] = wire.NoStore // for answers without caching of their own
-	if !a.isPoll(c.Request) {
+	if a.isPoll(c.Request) {
+		delete(h, "Vary") // no cache keeps the answer
+	} else {
 		a.setBrowserHeaders(h, c.Request)
 	}
 	if c.Request.ProtoMajor == 1 && len(c.Request.TransferEncoding) > 0 {
@@ -69,10 +72,9 @@ func (a *API) middleware(c *gin.Context) {
 	c.Next()
 }
 
-// setBrowserHeaders sets the headers that only browsers read.
+// setBrowserHeaders sets the policies that only browsers follow.
 func (a *API) setBrowserHeaders(h http.Header, r *http.Request) {
 	h["Content-Security-Policy"] = wire.StrictCSP
-	h["X-Content-Type-Options"] = wire.NoSniff
 	h["Referrer-Policy"] = noReferrer
 	h["Access-Control-Allow-Origin"] = anyOrigin
 	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary

@@ -34,8 +34,8 @@ type Route struct {
 	// Compress reports whether the answer can be large enough to be worth compressing; nil for
 	// never.
 	Compress func(*http.Request) bool
-	// Polled marks a route that nodes ask all day, even when nothing happens. A node then gets no
-	// headers that only browsers read, and even short answers are compressed. Anybody can claim to be
+	// Polled marks a route that nodes ask all day, even when nothing happens. A node then gets fewer
+	// of the headers for browsers, and even short answers are compressed. Anybody can claim to be
 	// a node, so the route's answers must be ones that no cache may keep.
 	Polled bool
 	// Follower says how a process that does not lead serves the request; nil for [ByLeader].
