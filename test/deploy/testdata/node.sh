@@ -78,8 +78,13 @@ soon healthy
 
 # The node sees an IPv6 reader's own address, and not that of Docker's proxy.
 ip address add 2001:db8::1/128 dev lo
+# The kernel sets up a new IPv6 address in the background, and uses another source address until it has finished.
+usable() { ip -6 route get 2001:db8::1 | grep '^local .* src 2001:db8::1 '; }
+soon usable
+node=$(docker inspect -f '{{.State.Pid}}' "$(typed ps -q node)")
 exec 3<>/dev/tcp/2001:db8::1/443
-nsenter --net --target "$(docker inspect -f '{{.State.Pid}}' "$(typed ps -q node)")" ss -Htn | grep -F '[2001:db8::1]'
+connections=$(nsenter --net --target "$node" ss -Htn state connected)
+grep -F '[2001:db8::1]' <<<"$connections"
 exec 3>&-
 
 line 11 12 13 14
