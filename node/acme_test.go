@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/proxied"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -24,7 +25,7 @@ func (front relay) start(t *testing.T, pair tls.Certificate, pebble string, root
 	authority := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: pebble})
 	authority.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		front(w, r, authority)
+		front(w, r, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxied.Serve(authority, w, r) }))
 	}))
 	server.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
 	server.StartTLS()

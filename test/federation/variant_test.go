@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/patience"
+	"mirnode/internal/base/proxied"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/node"
@@ -137,7 +138,7 @@ func variantProxy(to string) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if variantRoutes.MatchString(r.URL.Path) {
-			proxy.ServeHTTP(w, r)
+			proxied.Serve(proxy, w, r)
 		} else {
 			w.WriteHeader(http.StatusNotFound)
 		}

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/proxied"
 	"mirnode/internal/base/wait"
 )
 
@@ -47,7 +48,7 @@ func PageCost(ctx context.Context, browser, node, path string, used func(pid int
 	var before atomic.Int64
 	results := make(chan time.Duration, 1)
 	mux := http.NewServeMux()
-	mux.Handle("/", proxy)
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { proxied.Serve(proxy, w, r) })
 	mux.HandleFunc(secret+"/{$}", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(timingPage) })
 	mux.HandleFunc(secret+"/picture", func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, path) })
 	mux.HandleFunc(secret+"/start", func(_ http.ResponseWriter, r *http.Request) {

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
+
+	"mirnode/internal/base/proxied"
 )
 
 // These headers describe the connection on which a forwarded request first arrived.
@@ -120,7 +122,7 @@ func (relay *Relay) Forward(w http.ResponseWriter, r *http.Request, from Listene
 	if r.ContentLength == 0 {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Time{}) // it would end a stream
 	}
-	relay.proxy.ServeHTTP(streamWriter{w}, r)
+	proxied.Serve(relay.proxy, streamWriter{w}, r)
 }
 
 // Visit sends a GET request for a public path to the process whose relay listens at address, and
