@@ -173,3 +173,22 @@ func TestStatusAsksToCompactABloatedFile(t *testing.T) {
 	s.must(backup.Compact(network.config.DataDir))
 	s.says(status(), "!mir store compact")
 }
+
+func TestALostMasterKeyIsNotLeftOutSilently(t *testing.T) {
+	data := t.TempDir()
+	key := filepath.Join(t.TempDir(), "master")
+	settings := writeFile(t, "node.yaml", "data_dir: "+data+"\naccounts: {key_file: "+key+"}")
+	config, err := node.Load(node.Sources{File: settings})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := config.Recovery(settings); err != nil {
+		t.Errorf("before the key is needed, got %v, want no error", err)
+	}
+	if err := os.WriteFile(filepath.Join(data, "accounts.db"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if files, err := config.Recovery(settings); files == nil || !strings.Contains(textOf(err), key) {
+		t.Errorf("with accounts, got the error %v, want one that names %s, and the other files", err, key)
+	}
+}

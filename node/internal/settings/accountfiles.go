@@ -72,14 +72,27 @@ func (c *Config) checkAccountKey() error {
 	if !errors.Is(missing, fs.ErrNotExist) {
 		return missing
 	}
-	if _, err := os.Stat(c.effective().AccountsFile()); err == nil {
-		return fmt.Errorf("%w, and the accounts in data_dir are sealed under this key", missing)
+	if err := c.checkKeyNotLost(); err != nil {
+		return err
 	}
 	folder := filepath.Dir(key)
 	if _, err := os.Stat(folder); err != nil {
 		return err
 	}
 	return checkDataDir(folder)
+}
+
+// checkKeyNotLost fails if there are accounts, but the file with their master key does not exist.
+func (c *Config) checkKeyNotLost() error {
+	key, err := c.effective().MasterKeyFile()
+	if err != nil {
+		return err
+	}
+	_, missing := os.Stat(key)
+	if _, err := os.Stat(c.effective().AccountsFile()); err == nil && errors.Is(missing, fs.ErrNotExist) {
+		return fmt.Errorf("%w, and the accounts in data_dir are sealed under this key", missing)
+	}
+	return nil
 }
 
 // Mailer returns what sends the mails to people who log in, or nil if the node sends none.

@@ -93,7 +93,8 @@ func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
 	for _, domain := range slices.Sorted(maps.Keys(c.Publish)) {
 		paths = append(paths, c.Publish[domain]...) // a public key among them names no file
 	}
-	return recovery.Collect(c.Domain, paths)
+	files, err := recovery.Collect(c.Domain, paths)
+	return files, errors.Join(err, c.checkKeyNotLost())
 }
 
 // PresentRecovery is Recovery for the settings as their file has them now, which the next start would
