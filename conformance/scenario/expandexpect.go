@@ -23,13 +23,13 @@ func (p *play) expandExpectation(e *expectation) (*expectation, error) {
 		return nil, err
 	}
 	for _, one := range []struct{ from, to *texts }{{&e.Contains, &expanded.Contains}, {&e.Lacks, &expanded.Lacks},
-		{(*texts)(&e.Absent), (*texts)(&expanded.Absent)}} {
+		{&e.InOrder, &expanded.InOrder}, {(*texts)(&e.Absent), (*texts)(&expanded.Absent)}} {
 		for _, s := range *one.from {
 			s, err := p.expandText(s, 0)
 			if err != nil {
 				return nil, err
 			}
-			if s == "" && one.from == &e.Contains {
+			if s == "" && (one.from == &e.Contains || one.from == &e.InOrder) {
 				return nil, errEmpty
 			}
 			*one.to = append(*one.to, s)

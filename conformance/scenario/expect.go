@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -22,6 +23,8 @@ type expectation struct {
 	Body map[string]json.RawMessage `json:"body,omitzero"`
 	// Texts that the raw body must contain.
 	Contains texts `json:"contains,omitzero"`
+	// Texts that the raw body must contain one after the other.
+	InOrder texts `json:"inOrder,omitzero"`
 	// Texts that the raw body must not contain.
 	Lacks texts `json:"lacks,omitzero"`
 	// Paths that must not exist in the body.
@@ -68,6 +71,7 @@ func (e *expectation) faults(a *answer) []string {
 		}
 		add("header "+name, match(e.Headers[name], got, present))
 	}
+	add("body", containsInOrder(a.body, e.InOrder))
 	fault := errors.New("not looked at")
 	if len(e.Body)+len(e.Absent) > 0 {
 		fault = a.read()
@@ -188,6 +192,18 @@ func expectSame(_ context.Context, p *play, list *[]string) error {
 		} else if !equal(first, v) {
 			return fmt.Errorf("%s and %s differ: %s and %s", (*list)[0], name, show(first), show(v))
 		}
+	}
+	return nil
+}
+
+// containsInOrder returns an error unless the body has each text after the one before it.
+func containsInOrder(body []byte, wanted texts) error {
+	for _, text := range wanted {
+		_, rest, found := bytes.Cut(body, []byte(text))
+		if !found {
+			return fmt.Errorf("%q is missing or out of order", text)
+		}
+		body = rest
 	}
 	return nil
 }

@@ -114,6 +114,7 @@ func TestFailures(t *testing.T) {
 		"should be absent, but is":   get(`{"absent":["path"]}`),
 		"the exact bytes":            get(`{"contains":"nowhere"}`),
 		"the body contains":          get(`{"lacks":["\"path\""]}`),
+		"missing or out of order":    get(`{"inOrder":["2,3]","[1,"]}`),
 		"header x-y: is absent":      get(`{"headers":{"x-y":{"exists":true}}}`),
 		"9007199254740992, but":      get(`{"body":{"big":9007199254740992}}`),
 		"inside: is absent":          get(`{"body":{".":{"has":{"inside":1}}}}`),
