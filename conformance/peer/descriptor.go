@@ -13,6 +13,10 @@ import (
 	"mirnode/protocol"
 )
 
+// lentAddress, as a plan's descriptor, makes the peer the correct node of another domain, which no
+// node has admitted. Unlike the invalid descriptors, it lasts for the whole run.
+const lentAddress = "lent-address"
+
 // descriptors are the invalid descriptors that a peer can serve, by name: what is changed in the
 // draft, and who signs. A network is changed to one that is not the peer's.
 var descriptors = map[string]struct { // never changed

@@ -33,6 +33,8 @@ type misbehaviour struct {
 	size int64 // in hints; 0: the log's
 	// members are added to the answers in JSON.
 	members map[string]any
+	// gzipped compresses every answer except the descriptor.
+	gzipped bool
 	// serve answers a request instead of the peer, or returns false; nil: never.
 	serve func(w http.ResponseWriter, r *http.Request) bool
 }
@@ -61,8 +63,8 @@ var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never ch
 	"endless-line":     serving(entriesPath, endlessly("{")),
 	"endless-entries":  endlessEntries,
 	"endless-records":  serving(fetchPath, endlessly("{")),
-	"compressed":       serving("", compressed),
-	"redirect":         serving("", redirected),
+	"compressed":       compressed,
+	"redirect":         redirected,
 	"garbage":          serving("", garbage),
 	"slow":             serving("", slow),
 	"server-error":     serving("", broken),
@@ -103,12 +105,12 @@ func alteredTile(p *Peer) (*misbehaviour, error) {
 	}), nil
 }
 
-func (p *Peer) checkpointOf(key string, origin string, size int64, root logread.Hash) (*misbehaviour, error) {
+func (p *Peer) checkpointOf(key string, size int64, root logread.Hash) (*misbehaviour, error) {
 	signer := p.key
 	if key != "" {
 		signer = vectors.Key("1", key+" "+p.domain)
 	}
-	note, err := checkpointNote(origin, signer, size, root)
+	note, err := checkpointNote(p.Origin(), signer, size, root)
 	if err != nil {
 		return nil, err
 	}
@@ -119,18 +121,19 @@ func (p *Peer) checkpointOf(key string, origin string, size int64, root logread.
 
 // wrongRoot: the checkpoint is signed, and its root matches no entries.
 func wrongRoot(p *Peer) (*misbehaviour, error) {
-	return p.checkpointOf("", p.Origin(), p.log.tree.Size(), sha256.Sum256([]byte("no tree's root")))
+	return p.checkpointOf("", p.log.tree.Size(), sha256.Sum256([]byte("no tree's root")))
 }
 
 // wrongSigner: the checkpoint is right, but signed with another key under the log's name.
 func wrongSigner(p *Peer) (*misbehaviour, error) {
-	return p.checkpointOf("stranger", p.Origin(), p.log.tree.Size(), p.log.tree.Root())
+	return p.checkpointOf("stranger", p.log.tree.Size(), p.log.tree.Root())
 }
 
-// wrongOrigin: the checkpoint is right and signed with the right key, but under the name of another
-// log.
+// wrongOrigin signs the correct text with the correct key, but the signature line names another log.
 func wrongOrigin(p *Peer) (*misbehaviour, error) {
-	return p.checkpointOf("", "other."+p.Origin(), p.log.tree.Size(), p.log.tree.Root())
+	text, _, _ := strings.Cut(string(p.log.note), "\n\n")
+	signed, err := signNote("other."+p.Origin(), p.key, text+"\n")
+	return p.altered(func(l *log) { l.note = signed }), err
 }
 
 // rewritten signs the peer's checkpoint correctly, but in a format that takes the origin, the size
@@ -157,7 +160,7 @@ func otherSize(p *Peer) (*misbehaviour, error) {
 	if p.log.tree.Size() < 2 {
 		return nil, fmt.Errorf("the log has fewer than two entries")
 	}
-	return p.checkpointOf("", p.Origin(), p.log.tree.Size()-1, p.log.tree.Root())
+	return p.checkpointOf("", p.log.tree.Size()-1, p.log.tree.Root())
 }
 
 // unsigned: the signature's bytes are zero.
@@ -268,19 +271,30 @@ func missing(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// compressed sends a megabyte of zeros, compressed although nobody asked for that.
-func compressed(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Encoding", "gzip")
-	packed := gzip.NewWriter(w)
-	defer func() { _ = packed.Close() }() // the client may be gone
-	_, _ = packed.Write(make([]byte, 1<<20))
+// compressed sends the correct answers in gzip, whether or not the request allows that.
+func compressed(*Peer) (*misbehaviour, error) { return &misbehaviour{gzipped: true}, nil }
+
+// gzipResponse compresses the body of an answer.
+type gzipResponse struct {
+	http.ResponseWriter
+	packed *gzip.Writer
 }
 
-// redirected leads to a loopback address that nodes under test are not allowed to reach, so that a
-// node which follows it stays on its own machine.
-func redirected(w http.ResponseWriter, r *http.Request) {
-	forbidden := "https://127.10.2.3:9" + r.URL.Path
-	http.Redirect(w, r, forbidden, http.StatusFound) //nolint:gosec // the redirect is the misbehaviour
+// Write implements io.Writer.
+func (g gzipResponse) Write(data []byte) (int, error) { return g.packed.Write(data) }
+
+// redirected sends each request on to another URL of the same peer, which has the correct answer.
+func redirected(*Peer) (*misbehaviour, error) {
+	const marker = "redirected"
+	redirect := at("", func(w http.ResponseWriter, r *http.Request) {
+		query := r.URL.Query()
+		query.Set(marker, "true")
+		w.Header().Set("Location", "?"+query.Encode())
+		w.WriteHeader(http.StatusTemporaryRedirect) // unlike 302, this keeps the body of a POST
+	})
+	return &misbehaviour{serve: func(w http.ResponseWriter, r *http.Request) bool {
+		return !r.URL.Query().Has(marker) && redirect(w, r)
+	}}, nil
 }
 
 func garbage(w http.ResponseWriter, r *http.Request) {

@@ -149,6 +149,10 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 		// Nodes would not order descriptors by a number that is a Unix time in the future.
 		sequence: uint64(o.Now().Unix()),
 	}
+	if plan.Descriptor == lentAddress {
+		plan.Descriptor = ""
+		p.origin.Domain = "other." + p.domain
+	}
 	empty, err := p.sign(&log{})
 	if err != nil {
 		return nil, err
@@ -216,6 +220,11 @@ func (p *Peer) Publish() error {
 			Public: vectors.Base64URL(public), Fingerprint: vectors.Fingerprint(public),
 			Created: created, Expires: json.RawMessage("null"),
 		})
+	}
+	if p.origin.Domain != p.domain {
+		if err := p.names.Publish(p.origin.Domain, testnet.Domain{TTL: 3600, Keys: keys}); err != nil {
+			return err
+		}
 	}
 	return p.names.Publish(p.domain, testnet.Domain{
 		TTL:     3600,

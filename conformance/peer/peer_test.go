@@ -225,6 +225,29 @@ func TestMisbehaviours(t *testing.T) {
 	}
 }
 
+// TestRedirectedAndCompressedAnswersAreOtherwiseValid reads the log with a client that tolerates both.
+func TestRedirectedAndCompressedAnswersAreOtherwiseValid(t *testing.T) {
+	for _, name := range []string{"compressed", "redirect"} {
+		t.Run(name, func(t *testing.T) {
+			p := play(t, plan)
+			if err := errors.Join(p.Append(time.UnixMilli(1000), record(1)), p.Misbehave(name)); err != nil {
+				t.Fatal(err)
+			}
+			log, err := logread.Open(logread.Options{URL: p.server.URL + "/log", Key: p.LogKey(), Client: p.server.Client()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			checkpoint, err := log.Checkpoint(t.Context())
+			if err != nil {
+				t.Fatalf("Checkpoint() = %v, want no error", err)
+			}
+			if entries, err := log.CheckAll(t.Context(), checkpoint); err != nil || len(entries) != 1 {
+				t.Errorf("CheckAll() = %d entries, %v; want 1 entry", len(entries), err)
+			}
+		})
+	}
+}
+
 // TestFork: a peer serves two histories to two addresses, each of which verifies, and a third one
 // when it is rewound.
 func TestFork(t *testing.T) {

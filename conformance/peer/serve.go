@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"compress/gzip"
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
@@ -35,6 +36,17 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if told != nil && told.serve != nil && told.serve(w, r) {
 		return
 	}
+	if told != nil && told.gzipped && r.URL.Path != wellKnown {
+		w.Header().Set("Content-Encoding", "gzip")
+		packed := gzip.NewWriter(w)
+		defer func() { _ = packed.Close() }() // the client may be gone
+		w = gzipResponse{w, packed}
+	}
+	p.answer(w, r, shown, told, descriptor)
+}
+
+// answer serves a request that no misbehaviour has answered. told is nil for a correct peer.
+func (p *Peer) answer(w http.ResponseWriter, r *http.Request, shown *log, told *misbehaviour, descriptor []byte) {
 	if handler, ok := p.routes.Load(r.URL.Path); ok {
 		handler.(http.HandlerFunc)(w, r)
 		return
