@@ -135,7 +135,7 @@ $(GOLANGCI_LINT):
 fuzz: ## run every fuzz target for FUZZTIME (20s)
 	@scripts/fuzz $(FUZZTIME)
 
-bench: ## measure the speeds in docs/reference/performance.md (about half an hour); BENCH takes names and flags of `mir bench`
+bench: ## measure the speeds in docs/reference/performance.md (about 50 minutes); BENCH takes names and flags of `mir bench`
 	scripts/with-postgres $(GO) run -tags nomsgpack,peers ./cmd/mir bench $(BENCH)
 
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)

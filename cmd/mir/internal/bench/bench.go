@@ -29,7 +29,7 @@ func NewCommand() *cobra.Command {
 		Long: "Measures verification, ingestion, submission, look-ups and start-up on this machine, with temporary " +
 			"data.\nBenchmarks: " + strings.Join(bench.Names(), ", ") +
 			".\n" +
-			"If you name none, all except those that end in scale are run, which takes about half an hour and " +
+			"If you name none, all except those that end in scale are run, which takes about 50 minutes and " +
 			"12 GB of disk. The benchmarks tessera and table need a program that was built with the tag peers.",
 		Args: benchNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
