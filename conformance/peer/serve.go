@@ -81,6 +81,7 @@ func (p *Peer) answer(w http.ResponseWriter, r *http.Request, shown *log, told *
 		end, _ := strconv.ParseInt(r.URL.Query().Get("end"), 10, 64)
 		start = min(max(0, start), int64(len(shown.lines))) // limited before it is added to, to avoid an overflow
 		for _, line := range shown.entries(start, min(end, start+perAnswer)) {
+			//nolint:gosec // the request chooses only the range of entries
 			_, _ = w.Write(append(line[:len(line):len(line)], '\n')) // the slice is shared between requests
 		}
 	case fetchPath:
@@ -169,6 +170,7 @@ func serveBundle(w http.ResponseWriter, path string, shown *log) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	for _, line := range shown.entries(tile.N*256, tile.N*256+int64(tile.W)) {
+		//nolint:gosec // the request chooses only the range of entries
 		_, _ = w.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(line))), line...))
 	}
 }
