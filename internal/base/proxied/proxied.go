@@ -10,7 +10,8 @@ import (
 	"net/http"
 )
 
-// Serve is proxy.ServeHTTP(w, r), except that the body of r is never read beyond its stated length.
+// Serve passes a request to a reverse proxy, and stops it from reading beyond the body's stated length.
+// Such a read fails once the server has closed the body, which would cut off the answer.
 func Serve(proxy http.Handler, w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength > 0 {
 		r = r.WithContext(r.Context()) // a copy, because the server still needs the original body

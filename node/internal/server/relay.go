@@ -145,8 +145,10 @@ func (relay *Relay) Visit(ctx context.Context, address, path string) bool {
 // streamWriter bounds each write instead of the whole answer, which the leader bounds.
 type streamWriter struct{ http.ResponseWriter }
 
+// Unwrap lets http.ResponseController flush the underlying writer.
 func (s streamWriter) Unwrap() http.ResponseWriter { return s.ResponseWriter }
 
+// Write fails if the client does not accept the data within writeTime.
 func (s streamWriter) Write(data []byte) (int, error) {
 	_ = http.NewResponseController(s.ResponseWriter).SetWriteDeadline(time.Now().Add(writeTime))
 	return s.ResponseWriter.Write(data)
