@@ -110,19 +110,25 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 	}}}, nil
 }
 
-// keptDamaged is how many scheduled backups with damage are kept.
-const keptDamaged = 2
+// A scheduled backup that lacks something has one of these marks in its name. Each mark has a
+// rotation of its own, so that such backups never push a whole one out.
+const (
+	markDamaged    = "-damaged"    // it lacks a record
+	markIncomplete = "-incomplete" // it has all records, but lacks settings or secrets
+)
 
-// damagedSeries returns where the scheduled backups go that lack a record. They have a name and a
-// rotation of their own, so that they never push a whole backup out.
-func damagedSeries(whole backup.Folder) backup.Folder {
-	whole.Name += "-damaged"
+// keptMarked is how many scheduled backups are kept with each mark.
+const keptMarked = 2
+
+// marked returns the series of the backups with a mark. The empty mark gives the whole backups.
+func marked(whole backup.Folder, mark string) backup.Folder {
+	whole.Name += mark
 	return whole
 }
 
 func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
-	for _, series := range []backup.Folder{folder, damagedSeries(folder)} {
-		if _, last := series.List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
+	for _, mark := range []string{"", markDamaged, markIncomplete} {
+		if _, last := marked(folder, mark).List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
 			return nil
 		}
 	}
@@ -137,11 +143,16 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 		found, err = p.backUp(ctx, w, true)
 		return err
 	})
-	path, err := folder.Save(p.now(), write)
-	damaged := damagedSeries(folder)
+	series := folder
+	if incomplete != nil {
+		series = marked(folder, markIncomplete)
+	}
+	path, err := series.Save(p.now(), write)
 	if err == nil && found.Lacks() {
 		saved := path
-		path = filepath.Join(folder.Dir, strings.Replace(filepath.Base(saved), folder.Name, damaged.Name, 1))
+		ending := strings.TrimPrefix(filepath.Base(saved), series.Name)
+		series = marked(folder, markDamaged)
+		path = filepath.Join(series.Dir, series.Name+ending)
 		err = os.Rename(saved, path)
 	}
 	if err != nil {
@@ -152,10 +163,14 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	if p.clockInDoubt() != nil {
 		return incomplete
 	}
-	if found.Lacks() {
-		return errors.Join(incomplete, damaged.Prune(p.now(), keptDamaged))
+	if series.Name != folder.Name {
+		return errors.Join(incomplete, series.Prune(p.now(), keptMarked))
 	}
-	return errors.Join(incomplete, folder.Prune(p.now(), p.config.Backup.Keep), damaged.Prune(p.now(), 0))
+	return errors.Join(
+		folder.Prune(p.now(), p.config.Backup.Keep),
+		marked(folder, markDamaged).Prune(p.now(), 0),
+		marked(folder, markIncomplete).Prune(p.now(), 0),
+	)
 }
 
 // withSettings adds the settings and the secrets to a backup that is encrypted. The function that it

@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -150,6 +151,49 @@ func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 	post(t, n.URL()+"/claims", rotten.Raw())
 	o.until("a whole backup replaces all others", func() bool {
 		return len(list(damaged)) == 0 && !slices.Contains(list(whole), good)
+	})
+}
+
+func TestBackupsWithoutTheSettingsPushNoWholeOneOut(t *testing.T) {
+	network, o := newTestNetwork(t), &operated{t: t}
+	identity, err := age.GenerateX25519Identity()
+	o.must(err)
+	whole := backup.Folder{Dir: t.TempDir(), Name: "node.test-scheduled"}
+	incomplete := backup.Folder{Dir: whole.Dir, Name: whole.Name + "-incomplete"}
+	list := func(f backup.Folder) []string {
+		paths, _ := f.List(time.Now())
+		return paths
+	}
+	good, err := whole.Save(time.Now(), func(io.Writer) error { return nil })
+	o.must(err)
+
+	settings := fmt.Sprintf("domain: node.test\ndata_dir: %q\nbackup: {dir: %q, keep: 1, recipients: %s}\n",
+		network.config.DataDir, whole.Dir, identity.Recipient())
+	file := writeFile(t, "node.yaml", settings)
+	config, err := node.Load(node.Sources{File: file})
+	o.must(err)
+	config.Listen = network.config.Listen
+	config.OperatorListen = network.config.OperatorListen
+	config.Discovery = network.config.Discovery
+	config.Backup.Every = 100 * time.Millisecond
+	network.config = config
+	o.must(os.Rename(file, file+".moved"))
+
+	var written atomic.Int32
+	n := network.runWatched(t, func(line string) {
+		if strings.Contains(line, "wrote a backup") {
+			written.Add(1)
+		}
+	})
+	o.until("five backups are written", func() bool { return written.Load() >= 5 })
+	if kept, others := list(whole), list(incomplete); !slices.Contains(kept, good) || len(others) == 0 || len(others) > 3 {
+		t.Errorf("the backups are %v and %v, want %s and the latest incomplete ones", kept, others, good)
+	}
+	o.says(n.status(t).Machine.BackupError, "not all of the settings and secrets")
+
+	o.must(os.Rename(file+".moved", file))
+	o.until("a whole backup replaces all others", func() bool {
+		return len(list(incomplete)) == 0 && !slices.Contains(list(whole), good)
 	})
 }
 
