@@ -40,6 +40,7 @@ var descriptors = map[string]struct { // never changed
 			d.Origin.Domain
 	}},
 	"wrong-signer": {signer: "stranger"},
+	"expired-key":  {signer: expiredSigner},
 	"forged": {signer: "stranger", members: func(d *protocol.DescriptorDraft) map[string]any {
 		return map[string]any{"keyFingerprint": vectors.Fingerprint(d.LogKey)}
 	}},
@@ -59,6 +60,15 @@ var descriptors = map[string]struct { // never changed
 	}},
 	"url-without-tls": {members: func(d *protocol.DescriptorDraft) map[string]any {
 		return map[string]any{"url": strings.Replace(d.URL, "https:", "http:", 1)}
+	}},
+	"url-with-user": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"url": strings.Replace(d.URL, "//", "//user@", 1)}
+	}},
+	"sequence-zero": {members: func(*protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"sequence": 0}
+	}},
+	"gossip-without-port": {members: func(d *protocol.DescriptorDraft) map[string]any {
+		return map[string]any{"gossip": d.Origin.Domain}
 	}},
 	"other-log-key": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.LogKey = vectors.Key("1", "log key "+p.domain).Public().(ed25519.PublicKey)

@@ -43,6 +43,8 @@ type misbehaviour struct {
 // held.
 var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never changed
 	"altered-entry":    alteredEntry,
+	"spaced-entry":     malformedEntry(spaced),
+	"entry-in-seconds": malformedEntry(inSeconds),
 	"altered-tile":     alteredTile,
 	"wrong-root":       wrongRoot,
 	"wrong-signer":     wrongSigner,
@@ -84,6 +86,13 @@ func (p *Peer) altered(change func(l *log)) *misbehaviour {
 // alteredEntry: the last entry has a time that is a millisecond later than what the checkpoint
 // commits to.
 func alteredEntry(p *Peer) (*misbehaviour, error) {
+	return p.withLastEntry(func(e logread.Entry) []byte {
+		return line(e.IngestedAt.Add(time.Millisecond), e.Kind, e.Record)
+	})
+}
+
+// withLastEntry shows the peer's log with another last entry, but with the same checkpoint.
+func (p *Peer) withLastEntry(write func(logread.Entry) []byte) (*misbehaviour, error) {
 	if len(p.log.lines) == 0 {
 		return nil, fmt.Errorf("the log has no entry to alter")
 	}
@@ -92,7 +101,27 @@ func alteredEntry(p *Peer) (*misbehaviour, error) {
 	if err != nil {
 		return nil, err
 	}
-	return p.altered(func(l *log) { l.lines[last] = line(e.IngestedAt.Add(time.Millisecond), e.Kind, e.Record) }), nil
+	return p.altered(func(l *log) { l.lines[last] = write(e) }), nil
+}
+
+// malformedEntry writes the last entry in another form, and signs the resulting log correctly.
+func malformedEntry(write func(logread.Entry) []byte) func(*Peer) (*misbehaviour, error) {
+	return func(p *Peer) (*misbehaviour, error) {
+		shown, err := p.withLastEntry(write)
+		if err != nil {
+			return nil, err
+		}
+		shown.log, err = p.sign(shown.log)
+		return shown, err
+	}
+}
+
+func spaced(e logread.Entry) []byte { return bytes.Replace(e.Line, []byte("{"), []byte("{ "), 1) }
+
+// inSeconds rounds the time up, so that the entry is not dated before the previous one.
+func inSeconds(e logread.Entry) []byte {
+	rounded := line(e.IngestedAt.Truncate(time.Second).Add(time.Second), e.Kind, e.Record)
+	return bytes.Replace(rounded, []byte(".000Z"), []byte("Z"), 1)
 }
 
 // alteredTile: the tiles are of other entries than the checkpoint.

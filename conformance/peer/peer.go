@@ -221,6 +221,12 @@ func (p *Peer) Publish() error {
 			Created: created, Expires: json.RawMessage("null"),
 		})
 	}
+	expired := p.ExpiredKey().Public().(ed25519.PublicKey)
+	keys = append(keys, testnet.Key{
+		Public: vectors.Base64URL(expired), Fingerprint: vectors.Fingerprint(expired), Created: created,
+		Expires:  fmt.Appendf(nil, "%q", p.now().Add(-30*time.Minute).UTC().Format(time.RFC3339)),
+		Channels: []string{string(protocol.WellKnown)}, // a TXT record has no expiry
+	})
 	if p.origin.Domain != p.domain {
 		if err := p.names.Publish(p.origin.Domain, testnet.Domain{TTL: 3600, Keys: keys}); err != nil {
 			return err

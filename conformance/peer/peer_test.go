@@ -146,8 +146,8 @@ func TestCorrectPeer(t *testing.T) {
 		t.Errorf("asked %d times for its head", p.Requests("/log/checkpoint"))
 	}
 	d := p.names.domains[plan.Domain]
-	if len(d.Keys) != 1 || len(d.Records) != 1 || !strings.Contains(d.Records[0], "SRV 0 0 8443 "+plan.Domain) {
-		t.Errorf("it publishes %+v", d)
+	if len(d.Keys) != 2 || len(d.Records) != 1 || !strings.Contains(d.Records[0], "SRV 0 0 8443 "+plan.Domain) {
+		t.Errorf("the peer publishes %+v, want its key, its expired key and an SRV record", d)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // recordArgs are the members of "record".
@@ -15,7 +16,8 @@ type recordArgs struct {
 	// An earlier record whose members, payload, signed text and key are the defaults. Use it to
 	// make a record that differs from a valid one in a single respect.
 	Like string `json:"like,omitzero"`
-	// The name of the key, issuer or peer that signs. Its fingerprint becomes keyFingerprint.
+	// The name of the key, issuer or peer that signs. Its fingerprint becomes keyFingerprint. A peer's
+	// name followed by ".expired" stands for a key that the peer's domain lists as expired.
 	With string `json:"with,omitzero"`
 	// The name of a different key to sign with. The record still has the fingerprint of "with".
 	SignWith string `json:"signWith,omitzero"`
@@ -127,6 +129,11 @@ func (p *play) signRecord(draft recordDraft, args *recordArgs) (members, error) 
 func (p *play) anyKey(name string) *keypair {
 	if key, err := p.keypair(name); err == nil {
 		return key
+	}
+	if owner, expired := strings.CutSuffix(name, ".expired"); expired {
+		if played, err := p.peerOf(owner); err == nil {
+			return &keypair{algorithm: algorithmEd25519, private: played.ExpiredKey()}
+		}
 	}
 	return &keypair{algorithm: algorithmEd25519, private: p.signingKey(name)}
 }
