@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -126,7 +127,7 @@ func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, 
 	credentials.Password = password
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("connecting to the mail server: %w", err)
+		return nil, s.connectionError(ctx, err)
 	}
 	if s.o.Username == "" {
 		return conn, nil
@@ -153,6 +154,25 @@ func (s *SMTP) connect(ctx context.Context, client *mail.Client) (*smtp.Client, 
 			"the mail server offers the log-in mechanisms %q, and none of them matches %q", offered, s.o.Mechanism)}
 	}
 	return nil, refusal
+}
+
+// connectionError explains why connecting failed, with advice for the usual mistakes in the settings.
+func (s *SMTP) connectionError(ctx context.Context, err error) error {
+	timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) ||
+		errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+	switch {
+	case timedOut:
+		// The deadline closes the connection, so err may only say that it was closed.
+		err = errors.New("it did not answer in time")
+		if !s.o.TLS {
+			err = fmt.Errorf("%w; if its port expects TLS from the start, as 465 does, use smtps://", err)
+		}
+	case s.o.TLS && errors.As(err, new(tls.RecordHeaderError)):
+		err = fmt.Errorf("%w; try smtp:// instead of smtps://, because this port may expect STARTTLS", err)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		err = fmt.Errorf("%w; if you use a private authority, add it to discovery.extra_ca_file", err)
+	}
+	return fmt.Errorf("connecting to the mail server: %w", err)
 }
 
 // domainOf returns what stands behind an address's @, so that the machine's name is in no mail.

@@ -2,6 +2,7 @@ package accounts_test
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -74,12 +75,15 @@ func TestSMTP(t *testing.T) {
 		password      string
 		known         *x509.CertPool
 		sent          bool
+		wrongScheme   bool   // the client expects TLS from the beginning, but the server does not
+		advice        string // part of the error
 	}{
 		{name: "TLS", direct: true, password: "secret", known: known, sent: true},
 		{name: "STARTTLS", password: "secret", known: known, sent: true},
 		{name: "a server without TLS", plain: true, password: "secret", known: known},
 		{name: "a wrong password", password: "guess", known: known},
-		{name: "an unknown certificate", password: "secret", known: x509.NewCertPool()},
+		{name: "an unknown certificate", password: "secret", known: x509.NewCertPool(), advice: "extra_ca_file"},
+		{name: "smtps at a STARTTLS port", wrongScheme: true, known: known, advice: "try smtp://"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			backend := post{make(chan string, 1)}
@@ -105,7 +109,8 @@ func TestSMTP(t *testing.T) {
 				<-ended
 			}()
 			mailer, err := accounts.NewSMTP(accounts.SMTPOptions{
-				Host: "localhost", Port: port, TLS: c.direct, From: "node@node.test", Username: "node", Password: c.password,
+				Host: "localhost", Port: port, TLS: c.direct || c.wrongScheme,
+				From: "node@node.test", Username: "node", Password: c.password,
 				Config: &tls.Config{RootCAs: c.known, ServerName: "localhost"},
 			})
 			if err != nil {
@@ -115,12 +120,38 @@ func TestSMTP(t *testing.T) {
 			if (err == nil) != c.sent || len(backend.got) > 0 != c.sent {
 				t.Fatalf("%v, and the server got %d mails", err, len(backend.got))
 			}
+			if err != nil && !strings.Contains(err.Error(), c.advice) {
+				t.Errorf("Send() = %v, want an error with %q", err, c.advice)
+			}
 			if c.sent {
 				if got := <-backend.got; !strings.HasPrefix(got, "anna@example.org\n") || !strings.Contains(got, "a link") {
 					t.Error(got)
 				}
 			}
 		})
+	}
+}
+
+// TestSilentMailServer uses STARTTLS at a port that sends no greeting, as one that expects TLS does.
+func TestSilentMailServer(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	mailer, err := accounts.NewSMTP(accounts.SMTPOptions{
+		Host: "127.0.0.1", Port: listener.Addr().(*net.TCPAddr).Port, From: "node@node.test",
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	err = mailer.Send(ctx, &accounts.Mail{To: "anna@example.org"})
+	for _, want := range []string{"did not answer in time", "smtps://"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("Send() = %v, want an error with %q", err, want)
+		}
 	}
 }
 

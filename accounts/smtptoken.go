@@ -33,7 +33,7 @@ func (s *SMTP) connectWithToken(ctx context.Context, client *mail.Client) (*smtp
 	}
 	conn, err := client.DialToSMTPClientWithContext(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("connecting to the mail server: %w", err)
+		return nil, s.connectionError(ctx, err)
 	}
 	if err := conn.Auth(smtp.XOAuth2Auth(s.o.Username, token)); err != nil {
 		return nil, fmt.Errorf("logging in to the mail server with XOAUTH2: %w", err)
