@@ -70,7 +70,9 @@ func (a *Accounts) named(tx kv.Tx, name string) (id []byte, owner *account, err 
 		owner, err = accountsTable.get(a.keys, tx, id)
 	}
 	if err == nil && owner == nil {
-		err = refuse(NotFound, "", "there is no account %s", name)
+		const hint = "`mir admin account list` shows the accounts, and `mir admin account invitations` " +
+			"shows who has not signed up yet"
+		err = refuse(NotFound, hint, "there is no account %s", name)
 	}
 	return id, owner, err
 }
