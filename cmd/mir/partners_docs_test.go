@@ -46,9 +46,12 @@ func TestAuditPages(t *testing.T) {
 		pages += string(page)
 	}
 	pages += "```sh\nmir audit export --out shop.pem || grep PRIVATE shop.pem\nmir audit export --key-id key_0\n```"
+	pages += "```sh\nmir watch --alerts --type link.ended --cursor 0 --count 1\n" +
+		"! mir webhook add not-a-url --alerts --type link.accepted --api-key-file owner.key\n```"
 	runClusterPage(t, t.TempDir(), pages, "1 event over 0 days", `"events":1`, "enters this code", "not linked", "enters this code",
 		"POST /resolve", "is entry", "ACCEPT", "feed.test", "key.published", "claim.logged", `"type":"claim.logged"`, "known, has signed",
-		"will not be overwritten", "BEGIN PRIVATE KEY", "No row matches")
+		"will not be overwritten", "BEGIN PRIVATE KEY", "No row matches",
+		"link.ended is never an alert", "link.accepted is never an alert")
 }
 
 // runClusterPage runs the shell commands of a page, which must print these texts in this order.

@@ -25,6 +25,16 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
 
+// warnAboutFilter warns if --alerts excludes every event of a type that --type asks for. A test event
+// passes any filter, so `mir watch test` would not reveal the mistake.
+func warnAboutFilter(cmd *cobra.Command, q client.FeedQuery) {
+	for _, name := range q.Types {
+		if q.Alerts && (name == client.FeedLinkAccepted || name == client.FeedLinkEnded) {
+			cli.Note(cmd, "warning: %s is never an alert. To receive it, leave out --alerts.", name)
+		}
+	}
+}
+
 // NewWatchCommand returns `mir watch`.
 func NewWatchCommand() *cobra.Command {
 	var q client.FeedQuery
@@ -76,6 +86,7 @@ func NewWatchCommand() *cobra.Command {
 }
 
 func watch(cmd *cobra.Command, home *cli.Client, q client.FeedQuery, count uint) error {
+	warnAboutFilter(cmd, q)
 	// A node that is not there at the start is a wrong address more often than one that will come back.
 	watched, _, err := cli.Get[client.WatchedKeys](home, "/feed/keys")
 	if err != nil {

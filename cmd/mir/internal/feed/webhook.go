@@ -25,6 +25,7 @@ func NewWebhookCommand() *cobra.Command {
 			"Webhooks. Use `mir watch test` to send a test event.",
 		Args: cobra.ExactArgs(1),
 	}, func(cmd *cobra.Command, home *cli.Client, args []string) error {
+		warnAboutFilter(cmd, q)
 		request := map[string]any{"url": args[0], "types": q.Types, "alerts": q.Alerts}
 		return cli.Show(home, http.MethodPost, "/webhooks", request, func(w *client.Webhook) error {
 			cli.Note(cmd, "Added %s. Its secret is only shown once:", cli.Printable(w.ID))
