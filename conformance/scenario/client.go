@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -130,12 +131,12 @@ func (p *play) get(ctx context.Context, url string) (*answer, error) {
 	return p.ask(ctx, sending{method: http.MethodGet, url: url})
 }
 
-// ask sends a request and reads the answer, both bounded, and records them for the report. After a
-// 429 it waits and repeats, as long as the case lasts. Safe for concurrent use.
+// ask sends a request and reads the answer, both bounded, and records them for the report. If the
+// node is busy, it waits and repeats, as long as the case lasts. Safe for concurrent use.
 func (p *play) ask(ctx context.Context, s sending) (*answer, error) {
 	for try := 0; ; try++ {
 		a, err := p.sendOnce(ctx, s)
-		if err != nil || s.limited || a.status != http.StatusTooManyRequests {
+		if err != nil || s.limited || !a.busy(s.url) {
 			return a, err
 		}
 		after := a.retryAfter(p.world.Now(), try)
@@ -144,6 +145,18 @@ func (p *play) ask(ctx context.Context, s sending) (*answer, error) {
 			return a, nil
 		}
 	}
+}
+
+// mirroringRoute matches the URLs at which 503 can only mean that the node is busy. At others, such
+// as those for claims and cosignatures, that status is an answer which cases check.
+var mirroringRoute = regexp.MustCompile(`^https?://[^/]+/(?:hint|log/|mirror/|peers/descriptors|records/fetch)`)
+
+// busy reports whether the answer to a request for this URL only says to try again later.
+func (a *answer) busy(url string) bool {
+	if a.status == http.StatusServiceUnavailable {
+		return a.header.Get("Retry-After") != "" && mirroringRoute.MatchString(url)
+	}
+	return a.status == http.StatusTooManyRequests
 }
 
 // timeLeft is the time until a context's deadline; a minute if it has none.

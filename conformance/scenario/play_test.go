@@ -152,6 +152,25 @@ func TestLimited(t *testing.T) {
 	}
 }
 
+func TestABusyPeerIsAskedAgain(t *testing.T) {
+	for _, c := range []struct{ path, retryAfter, want string }{
+		{"/hint", "0", "200"},
+		{"/records/fetch", "0", "200"},
+		{"/hint", "", "503"},
+		{"/claims", "0", "503"},
+		{"/witness/add-checkpoint", "0", "503"},
+	} {
+		var first sync.Once
+		w := testWorld(t, 1, func(w http.ResponseWriter, _ *http.Request) {
+			first.Do(func() {
+				w.Header().Set("Retry-After", c.retryAfter)
+				w.WriteHeader(http.StatusServiceUnavailable)
+			})
+		})
+		passes(t, w, `{"request":{"path":"`+c.path+`"},"expect":{"status":`+c.want+`}}`)
+	}
+}
+
 func TestNeeds(t *testing.T) {
 	w := testWorld(t, 1, mirror)
 	w.Addresses = netip.Prefix{}
