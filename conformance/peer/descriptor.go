@@ -17,6 +17,9 @@ import (
 // node has admitted. Unlike the invalid descriptors, it lasts for the whole run.
 const lentAddress = "lent-address"
 
+// withoutSRV, as a plan's descriptor, gives the peer a valid descriptor but no SRV record.
+const withoutSRV = "without-srv"
+
 // descriptors are the invalid descriptors that a peer can serve, by name: what is changed in the
 // draft, and who signs. A network is changed to one that is not the peer's.
 var descriptors = map[string]struct { // never changed
@@ -66,9 +69,6 @@ var descriptors = map[string]struct { // never changed
 	}},
 	"sequence-zero": {members: func(*protocol.DescriptorDraft) map[string]any {
 		return map[string]any{"sequence": 0}
-	}},
-	"gossip-without-port": {members: func(d *protocol.DescriptorDraft) map[string]any {
-		return map[string]any{"gossip": d.Origin.Domain}
 	}},
 	"other-log-key": {change: func(p *Peer, d *protocol.DescriptorDraft) {
 		d.LogKey = vectors.Key("1", "log key "+p.domain).Public().(ed25519.PublicKey)

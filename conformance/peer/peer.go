@@ -123,6 +123,7 @@ type Peer struct {
 	earlier, kept []EarlierLog
 	relayed       *Peer  // whose current log it lists and serves too; nil: nobody's; never changed
 	evidence      string // see [Plan.Evidence]; never changed
+	noSRV         bool   // its domain has no SRV record; never changed
 
 	changing sync.RWMutex // held by Change, so that no request sees half of one
 
@@ -149,7 +150,11 @@ func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
 		// Nodes would not order descriptors by a number that is a Unix time in the future.
 		sequence: uint64(o.Now().Unix()),
 	}
-	if plan.Descriptor == lentAddress {
+	switch plan.Descriptor {
+	case withoutSRV:
+		plan.Descriptor = ""
+		p.noSRV = true
+	case lentAddress:
 		plan.Descriptor = ""
 		p.origin.Domain = "other." + p.domain
 	}
@@ -232,11 +237,11 @@ func (p *Peer) Publish() error {
 			return err
 		}
 	}
-	return p.names.Publish(p.domain, testnet.Domain{
-		TTL:     3600,
-		Keys:    keys,
-		Records: []string{fmt.Sprintf("_mir-node._tcp SRV 0 0 %d %s.", p.names.HTTPS().Port(), p.domain)},
-	})
+	published := testnet.Domain{TTL: 3600, Keys: keys}
+	if !p.noSRV {
+		published.Records = []string{fmt.Sprintf("_mir-node._tcp SRV 0 0 %d %s.", p.names.HTTPS().Port(), p.domain)}
+	}
+	return p.names.Publish(p.domain, published)
 }
 
 // Append appends records to the peer's log, with the given time as that of their arrival, and signs

@@ -25,7 +25,8 @@ type peerArgs struct {
 	Name string `json:"name,omitzero"`
 	// An invalid descriptor for the peer to serve, or "good" for a valid one. In the peer's first
 	// step, it applies from the start of the run. That step may also say "lent-address", which makes
-	// the peer serve the valid descriptor and log of "other." followed by its domain.
+	// the peer serve the valid descriptor and log of "other." followed by its domain, or
+	// "without-srv", which leaves out the domain's SRV record.
 	Descriptor string `json:"descriptor,omitzero"`
 	// Leaves the peer out of the nodes' settings. Set it in the peer's first step.
 	Stranger bool `json:"stranger,omitzero"`
