@@ -14,7 +14,9 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/base/initiative"
+	"mirnode/internal/base/masterkey"
 	"mirnode/internal/format/damage"
+	"mirnode/internal/format/recovery"
 	"mirnode/internal/view"
 	"mirnode/store/kv"
 )
@@ -95,6 +97,9 @@ const (
 // openBackups writes the scheduled backups. It writes none while the store accepts no writes, because
 // copies of a damaged or an empty store must not push the good ones out.
 func (p *parts) openBackups(context.Context) (view.Part, error) {
+	if path, err := p.config.MasterKeyFile(); err == nil && p.accounts != nil {
+		p.accountsKey, _ = masterkey.Read(path, false) // each backup reports a file that it cannot read
+	}
 	c := p.config.Backup
 	folder := backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
 	pause := min(backupSoon, c.Every)
@@ -126,9 +131,19 @@ func marked(whole backup.Folder, mark string) backup.Folder {
 	return whole
 }
 
+// backUpIfDue writes a backup unless there is a recent one. An incomplete backup counts only for as
+// long as a new one would be incomplete too.
 func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
-	for _, mark := range []string{"", markDamaged, markIncomplete} {
-		if _, last := marked(folder, mark).List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
+	recent := func(mark string) bool {
+		_, last := marked(folder, mark).List(p.now())
+		return p.now().Sub(last) < p.config.Backup.Every
+	}
+	if recent("") || recent(markDamaged) {
+		return nil
+	}
+	if recent(markIncomplete) {
+		if _, incomplete := p.withSettings(nil); incomplete != nil {
+			p.backupFault.Store(&incomplete) // the node may have restarted since that backup
 			return nil
 		}
 	}
@@ -183,8 +198,33 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if files != nil {
 		write = files.Before(write)
 	}
+	if err == nil && files != nil {
+		err = p.checkMasterKey()
+	}
 	if err != nil {
-		return write, fmt.Errorf("it has the data, but not all of the settings and secrets: %w", err)
+		return write, fmt.Errorf("%w: %w", recovery.ErrIncomplete, err)
 	}
 	return write, nil
+}
+
+// checkMasterKey fails if the file of the master key would not open the accounts in a backup. A missing
+// file is left to PresentRecovery, because the settings may name another one by now.
+func (p *parts) checkMasterKey() error {
+	if p.accountsKey == nil {
+		return p.accountsSealed
+	}
+	path, err := p.config.MasterKeyFile()
+	if err != nil {
+		return err
+	}
+	present, err := masterkey.Read(path, false)
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		return nil
+	case err != nil:
+		return fmt.Errorf("%s: %w", path, err)
+	case !present.Includes(p.accountsKey):
+		return fmt.Errorf("%s no longer contains the master key of the accounts", path)
+	}
+	return nil
 }

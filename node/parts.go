@@ -17,6 +17,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/initiative"
+	"mirnode/internal/base/masterkey"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/budget"
@@ -67,6 +68,8 @@ type parts struct {
 	accounts *accounts.Accounts // nil if people cannot log in here
 	// accountsSealed is why the accounts cannot be read. It is nil if they can, or if there are none.
 	accountsSealed error
+	// accountsKey is the master key of the open accounts. It is nil without scheduled backups.
+	accountsKey *masterkey.Key
 
 	// A node without a domain also lacks these, since it has no log and no peers.
 	key        ed25519.PrivateKey

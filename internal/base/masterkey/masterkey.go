@@ -36,6 +36,17 @@ type Key struct {
 // Former returns the key that this one replaces; nil if the file has no more.
 func (k *Key) Former() *Key { return k.former }
 
+// Includes reports whether this key or one of its former keys is the first key of other, so that
+// whatever is sealed under other can still be opened.
+func (k *Key) Includes(other *Key) bool {
+	for ; k != nil; k = k.former {
+		if bytes.Equal(k.secret, other.secret) {
+			return true
+		}
+	}
+	return false
+}
+
 // Read reads a key file: 64 hex digits a line. A missing one is made if create is set: the caller sets it
 // only if nothing is sealed yet, so that a lost key is never replaced in silence.
 func Read(path string, create bool) (*Key, error) {

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 )
@@ -11,6 +12,10 @@ import (
 // frameMagic begins a skippable frame of Zstandard (RFC 8878), which decompressors ignore. The length
 // of its content follows in four little-endian bytes.
 var frameMagic = []byte{0x5d, 0x2a, 0x4d, 0x18}
+
+// ErrIncomplete describes a backup that was written without some of the files. A node's status has
+// only the text of an error, so `mir status` recognises such a backup by these words.
+var ErrIncomplete = errors.New("it has the data, but not all of the settings and secrets")
 
 // Before returns a function that writes the files, without the key, and then a backup's archive. The
 // files are secret, so the result must be encrypted.

@@ -42,14 +42,21 @@ func NewBackupCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			path, err := folder.Save(time.Now(), withSettings(cmd, folder, write))
+			write, incomplete := withSettings(cmd, folder, write)
+			if incomplete != nil {
+				cli.Note(cmd, "warning: this backup does not include all of the node's settings and secrets: %v",
+					incomplete)
+			}
+			path, err := folder.Save(time.Now(), write)
 			if errors.Is(err, kv.ErrLocked) {
 				return cli.Unreachable(cli.WithHint("the node is running, but its operator listener does not answer",
 					"Name it with --operator, or stop the node."))
 			}
 			noteDamage(cmd, findings)
 			if err == nil && slices.ContainsFunc(findings, lackingRecords.MatchString) {
-				path, err = markDamaged(path, folder.Name)
+				path, err = markBackup(path, folder.Name, damagedMark)
+			} else if err == nil && incomplete != nil {
+				path, err = markBackup(path, folder.Name, incompleteMark)
 			}
 			if err != nil {
 				return err
@@ -122,24 +129,27 @@ func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer, finding
 }
 
 // withSettings adds the node's settings and secrets to a backup that is encrypted. They are read here,
-// because the operator's listener never hands them out.
-func withSettings(cmd *cobra.Command, folder backup.Folder, write func(io.Writer) error) func(io.Writer) error {
+// because the operator's listener never hands them out. The error says which of them cannot be read,
+// and the function is worth using even then.
+func withSettings(
+	cmd *cobra.Command, folder backup.Folder, write func(io.Writer) error,
+) (func(io.Writer) error, error) {
 	if len(folder.Recipients) == 0 {
-		return write
+		return write, nil
 	}
 	config, err := loadConfig(cmd)
-	if err != nil || cli.ConfigFile(cmd) == "" || cmp.Or(config.Domain, "node") != folder.Name {
+	if err != nil {
+		return write, err
+	}
+	if cli.ConfigFile(cmd) == "" || cmp.Or(config.Domain, "node") != folder.Name {
 		cli.Note(cmd, "warning: this backup does not include the node's settings. Name their file with --config.")
-		return write
+		return write, nil
 	}
 	files, err := config.Recovery(cli.ConfigFile(cmd))
-	if err != nil {
-		cli.Note(cmd, "warning: this backup does not include all of the node's settings and secrets: %v", err)
-	}
 	if files == nil {
-		return write
+		return write, err
 	}
-	return files.Before(write)
+	return files.Before(write), err
 }
 
 // NewRestoreCommand returns `mir restore`.
@@ -166,6 +176,10 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	path, err := chooseBackup(cmd, args[0])
 	if err != nil {
 		return err
+	}
+	if incompleteName.MatchString(filepath.Base(path)) {
+		cli.Note(cmd, "warning: this backup lacks some of the settings or secrets. To take them from an earlier "+
+			"backup, see \"An incomplete backup\" in docs/reference/operations.md.")
 	}
 	file, err := os.Open(path)
 	if err != nil {
@@ -212,6 +226,9 @@ func runRestore(cmd *cobra.Command, args []string) error {
 
 // backupName matches the name of a backup, whose time sorts as text.
 var backupName = regexp.MustCompile(`^[^.].*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
+
+// incompleteName matches the name of a backup that lacks settings or secrets.
+var incompleteName = regexp.MustCompile(incompleteMark + `-\d{8}T`)
 
 // chooseBackup returns the path of a file, or that of the newest backup in a folder. It skips backups
 // that a wrong clock has dated in the future.
@@ -275,15 +292,22 @@ func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
 			"Name your recovery file with --recovery FILE, or the file that age-keygen created with --identity FILE.")
 	case err != nil:
 		return nil, cli.Rejected(err)
-	case given == nil, cli.Flag(cmd, "dry-run") == "true":
+	case given == nil:
 		return archive, nil
-	case !encrypted:
-		return archive, installRecovery(cmd, given, nil)
 	}
 	decrypted := bufio.NewReader(archive)
-	ofBackup, err := recovery.FromBackup(decrypted)
-	if err != nil {
-		return nil, cli.Rejected(err)
+	var ofBackup *recovery.Recovery
+	if encrypted {
+		if ofBackup, err = recovery.FromBackup(decrypted); err != nil {
+			return nil, cli.Rejected(err)
+		}
+	}
+	if ofBackup == nil {
+		cli.Note(cmd, "warning: this backup contains no settings, so the node gets those in the recovery file. Repeat "+
+			"any changes that you made after copying that file, such as new peers, a mail server or published keys.")
+	}
+	if cli.Flag(cmd, "dry-run") == "true" {
+		return decrypted, nil
 	}
 	return decrypted, installRecovery(cmd, given, ofBackup)
 }

@@ -16,11 +16,14 @@ var lackingRecords = regexp.MustCompile(`^(?:\d+ (?:record|private claim)s?|a pa
 // damagedMark precedes the time in the name of a backup that lacks a record.
 const damagedMark = "-damaged"
 
-// markDamaged renames a backup of the given series, so that nobody takes it for a whole one, and
+// incompleteMark does the same for a backup that has all records, but lacks settings or secrets.
+const incompleteMark = "-incomplete"
+
+// markBackup renames a backup of the given series, so that nobody takes it for a whole one, and
 // returns its new path.
-func markDamaged(path, series string) (string, error) {
+func markBackup(path, series, mark string) (string, error) {
 	dir, name := filepath.Split(path)
-	marked := dir + series + damagedMark + strings.TrimPrefix(name, series)
+	marked := dir + series + mark + strings.TrimPrefix(name, series)
 	return marked, os.Rename(path, marked)
 }
 

@@ -95,8 +95,6 @@ func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 	settings := r.Files[0].Path
 	if ofBackup == nil {
 		ofBackup = r
-		cli.Note(cmd, "warning: this backup contains no settings, so the node gets those in the recovery file. Repeat "+
-			"any changes that you made after copying that file, such as new peers, a mail server or published keys.")
 	}
 	files, moved := r.With(ofBackup)
 	files = append(files, recovery.File{Path: recoveryPath(settings), Mode: 0o600, Data: r.Encode()})
@@ -145,6 +143,9 @@ func (s *screen) recovery(settings string, c *node.Config) {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		s.Add("recovery", "only the owner of "+path+" can check it")
+	case errors.Is(err, fs.ErrNotExist): // other missing files are no error
+		s.needs("the master key is missing: "+err.Error(),
+			"Put it back, or follow the steps at /manual/guides/manage-accounts#if-the-master-key-is-lost-or-leaked")
 	case err != nil:
 		s.needs("the recovery file cannot be checked: "+err.Error(), "If it is damaged, put your copy back.")
 	case s.Machine.Database && !bytes.Equal(current.Encode(), kept.Encode()):

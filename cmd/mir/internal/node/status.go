@@ -12,6 +12,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/format/recovery"
 )
 
 // NewStatusCommand returns `mir status`.
@@ -297,6 +298,9 @@ func (s *screen) backups() {
 			"Run `mir setup --recovery` or set backup.recipients, and restart the node.")
 	}
 	switch {
+	case strings.HasPrefix(m.BackupError, recovery.ErrIncomplete.Error()):
+		s.needs("the last scheduled backup is incomplete: "+m.BackupError,
+			"Correct that file, or put it back. The node then makes a whole backup within 15 minutes.")
 	case m.BackupError != "":
 		s.needs("the scheduled backup failed: "+m.BackupError,
 			"Unless the data is damaged, check the backup.dir setting and its folder. "+
