@@ -144,7 +144,7 @@ func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
 	if recent(markIncomplete) {
 		if _, incomplete := p.withSettings(nil); incomplete != nil {
 			p.backupFault.Store(&incomplete) // the node may have restarted since that backup
-			return nil
+			return incomplete
 		}
 	}
 	err := p.saveScheduled(ctx, folder)
