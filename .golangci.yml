@@ -50,5 +50,10 @@ linters:
     rules:
       - path: _test\.go|^internal/testkit/clustertest/
         linters: [gosec, noctx, bodyclose, unparam, errcheck]
+      # The suite's peers serve logs to nodes, and never pages. Unrelated edits change which of their
+      # writes the check for cross-site scripting reports, so comments on those lines would go stale.
+      - path: ^conformance/peer/
+        linters: [gosec]
+        text: G705
 formatters:
   enable: [gofmt]

@@ -329,7 +329,7 @@ func redirected(*Peer) (*misbehaviour, error) {
 func garbage(w http.ResponseWriter, r *http.Request) {
 	block := sha256.Sum256([]byte(r.URL.Path))
 	for range 128 {
-		_, _ = w.Write(block[:]) //nolint:gosec // the garbage is the misbehaviour
+		_, _ = w.Write(block[:])
 		block = sha256.Sum256(block[:])
 	}
 }

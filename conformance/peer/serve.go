@@ -81,7 +81,6 @@ func (p *Peer) answer(w http.ResponseWriter, r *http.Request, shown *log, told *
 		end, _ := strconv.ParseInt(r.URL.Query().Get("end"), 10, 64)
 		start = min(max(0, start), int64(len(shown.lines))) // limited before it is added to, to avoid an overflow
 		for _, line := range shown.entries(start, min(end, start+perAnswer)) {
-			//nolint:gosec // the request chooses only the range of entries
 			_, _ = w.Write(append(line[:len(line):len(line)], '\n')) // the slice is shared between requests
 		}
 	case fetchPath:
@@ -157,7 +156,7 @@ func serveTile(w http.ResponseWriter, r *http.Request, shown *log) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
-	_, _ = w.Write(data) //nolint:gosec // hashes, declared as binary data
+	_, _ = w.Write(data)
 }
 
 // serveBundle answers for entries in bundles (C2SP tlog-tiles).
@@ -170,7 +169,6 @@ func serveBundle(w http.ResponseWriter, path string, shown *log) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	for _, line := range shown.entries(tile.N*256, tile.N*256+int64(tile.W)) {
-		//nolint:gosec // the request chooses only the range of entries
 		_, _ = w.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(line))), line...))
 	}
 }
