@@ -122,8 +122,8 @@ const (
 	markIncomplete = "-incomplete" // it has all records, but lacks settings or secrets
 )
 
-// keptMarked is how many scheduled backups are kept with each mark.
-const keptMarked = 2
+// keptDamaged is how many scheduled backups with damage are kept.
+const keptDamaged = 2
 
 // marked returns the series of the backups with a mark. The empty mark gives the whole backups.
 func marked(whole backup.Folder, mark string) backup.Folder {
@@ -178,13 +178,27 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	if p.clockInDoubt() != nil {
 		return incomplete
 	}
-	if series.Name != folder.Name {
-		return errors.Join(incomplete, series.Prune(p.now(), keptMarked))
+	switch {
+	case found.Lacks():
+		return errors.Join(incomplete, series.Prune(p.now(), keptDamaged))
+	case incomplete != nil:
+		return errors.Join(incomplete, series.Prune(p.now(), p.config.Backup.Keep))
 	}
+	return pruneAfterWhole(folder, p.now(), p.config.Backup.Keep)
+}
+
+// pruneAfterWhole deletes old backups once a whole one has been written. Incomplete backups have all
+// the data of their day, so each new whole backup replaces only one of them.
+func pruneAfterWhole(whole backup.Folder, now time.Time, keep int) error {
+	incomplete := marked(whole, markIncomplete)
+	_, lastIncomplete := incomplete.List(now)
+	all, _ := whole.List(now)
+	older, _ := whole.List(lastIncomplete)
+	newer := len(all) - len(older)
 	return errors.Join(
-		folder.Prune(p.now(), p.config.Backup.Keep),
-		marked(folder, markDamaged).Prune(p.now(), 0),
-		marked(folder, markIncomplete).Prune(p.now(), 0),
+		whole.Prune(now, keep),
+		incomplete.Prune(now, max(0, keep-newer)),
+		marked(whole, markDamaged).Prune(now, 0),
 	)
 }
 

@@ -167,7 +167,7 @@ func TestBackupsWithoutTheSettingsPushNoWholeOneOut(t *testing.T) {
 	good, err := whole.Save(time.Now(), func(io.Writer) error { return nil })
 	o.must(err)
 
-	settings := fmt.Sprintf("domain: node.test\ndata_dir: %q\nbackup: {dir: %q, keep: 1, recipients: %s}\n",
+	settings := fmt.Sprintf("domain: node.test\ndata_dir: %q\nbackup: {dir: %q, keep: 4, recipients: %s}\n",
 		network.config.DataDir, whole.Dir, identity.Recipient())
 	file := writeFile(t, "node.yaml", settings)
 	config, err := node.Load(node.Sources{File: file})
@@ -186,13 +186,13 @@ func TestBackupsWithoutTheSettingsPushNoWholeOneOut(t *testing.T) {
 		}
 	})
 	o.until("five backups are written", func() bool { return written.Load() >= 5 })
-	if kept, others := list(whole), list(incomplete); !slices.Contains(kept, good) || len(others) == 0 || len(others) > 3 {
-		t.Errorf("the backups are %v and %v, want %s and the latest incomplete ones", kept, others, good)
+	if kept, others := list(whole), list(incomplete); !slices.Contains(kept, good) || len(others) < 4 || len(others) > 5 {
+		t.Errorf("the backups are %v and %v, want %s and the latest four incomplete ones", kept, others, good)
 	}
 	o.says(n.status(t).Machine.BackupError, "not all of the settings and secrets")
 
 	o.must(os.Rename(file+".moved", file))
-	o.until("a whole backup replaces all others", func() bool {
+	o.until("new whole backups replace all others", func() bool {
 		return len(list(incomplete)) == 0 && !slices.Contains(list(whole), good)
 	})
 }

@@ -63,7 +63,7 @@ func (b *backedUp) untilIncomplete(t *testing.T, n running, why string) {
 	})
 }
 
-func TestAnIncompleteBackupIsReportedUntilItIsReplaced(t *testing.T) {
+func TestAnIncompleteBackupIsReportedUntilAWholeOneFollows(t *testing.T) {
 	testtier.Scenario(t)
 	t.Parallel()
 	b := newBackedUp(t)
@@ -82,10 +82,12 @@ func TestAnIncompleteBackupIsReportedUntilItIsReplaced(t *testing.T) {
 	repair()
 	b.says(b.run("restore", incomplete[0], "--recovery", b.recovery, "--dry-run"), "contains no settings")
 
-	b.network.run(t)
-	b.until("a whole backup replaces the incomplete one on the same day", func() bool {
-		return len(b.scheduled("")) == 1 && len(b.scheduled("-incomplete")) == 0
-	})
+	n := b.network.run(t)
+	b.until("a whole backup is written on the same day", func() bool { return len(b.scheduled("")) == 1 })
+	b.must(n.stop())
+	if kept := b.scheduled("-incomplete"); len(kept) != 1 {
+		t.Errorf("after one whole backup, the incomplete ones are %v, want %v", kept, incomplete)
+	}
 }
 
 func TestAWrongMasterKeyMakesBackupsIncomplete(t *testing.T) {
@@ -109,7 +111,7 @@ func TestAWrongMasterKeyMakesBackupsIncomplete(t *testing.T) {
 	b.must(n.stop())
 	repair()
 	b.network.run(t)
-	b.until("a whole backup replaces the incomplete ones", whole)
+	b.until("whole backups replace the incomplete ones", whole)
 }
 
 func TestCommandsPointOutAnIncompleteBackup(t *testing.T) {
