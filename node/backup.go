@@ -221,8 +221,8 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	return write, nil
 }
 
-// checkMasterKey fails if the file of the master key would not open the accounts in a backup. A missing
-// file is left to PresentRecovery, because the settings may name another one by now.
+// checkMasterKey fails if the master key's file no longer has the key that decrypts the accounts. It
+// ignores a missing file, because the operator may have moved the key and updated the settings.
 func (p *parts) checkMasterKey() error {
 	if p.accountsKey == nil {
 		return p.accountsSealed

@@ -7,7 +7,7 @@ import (
 	"mirnode/protocol"
 )
 
-// expiredSigner is the name from which [Peer.ExpiredKey] is derived.
+// expiredSigner is the label that, together with a peer's domain, seeds that peer's expired key.
 const expiredSigner = "expired"
 
 // Key is the private key whose public half the peer's domain publishes: it signs the peer's

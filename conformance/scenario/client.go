@@ -132,7 +132,7 @@ func (p *play) get(ctx context.Context, url string) (*answer, error) {
 }
 
 // ask sends a request and reads the answer, both bounded, and records them for the report. If the
-// node is busy, it waits and repeats, as long as the case lasts. Safe for concurrent use.
+// node is busy, ask waits and tries again until the case runs out of time. It is safe for concurrent use.
 func (p *play) ask(ctx context.Context, s sending) (*answer, error) {
 	for try := 0; ; try++ {
 		a, err := p.sendOnce(ctx, s)

@@ -36,8 +36,8 @@ type Key struct {
 // Former returns the key that this one replaces; nil if the file has no more.
 func (k *Key) Former() *Key { return k.former }
 
-// Includes reports whether this key or one of its former keys is the first key of other, so that
-// whatever is sealed under other can still be opened.
+// Includes reports whether k can decrypt data that was encrypted with the current key of other. That
+// is so if k has the same key, either as its current key or as a former one.
 func (k *Key) Includes(other *Key) bool {
 	for ; k != nil; k = k.former {
 		if bytes.Equal(k.secret, other.secret) {
