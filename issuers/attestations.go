@@ -2,25 +2,17 @@ package issuers
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
-	"mirnode/internal/base/wait"
 	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
-const (
-	// maxUnattested bounds this node's sightings that wait for its log.
-	maxUnattested = 1_024
-	// maxAttestations bounds the logged sightings of one issuer by one observer that are read. An
-	// honest observer logs two for each sighting that it keeps, and one for each gap that has closed.
-	maxAttestations = 200
-	// firstLogRetry is the first wait after the log has refused a sighting.
-	firstLogRetry = 250 * time.Millisecond
-)
+// maxAttestations bounds the logged sightings of one issuer by one observer that are read. An
+// honest observer logs two for each sighting that it keeps, and one for each gap that has closed.
+const maxAttestations = 200
 
 // Attestations is how nodes share their sightings. DNS has no memory, so a node that joins late
 // cannot see that an issuer once held a domain, or since when. Each node therefore logs a sighting
@@ -53,88 +45,6 @@ type Attestations struct {
 type attestation struct {
 	since, until time.Time
 	received     time.Time // when the latest of their statements reached this node
-}
-
-// queuedSighting waits for this node's log.
-type queuedSighting struct {
-	draft protocol.DomainSightingDraft
-	lasts bool
-}
-
-// attest queues a sighting for this node's log, and reports whether there was room.
-func (d *Directory) attest(id string, s Sighting, until time.Time, lasts bool) bool {
-	if d.options.Attestations == nil || d.follows() {
-		return false
-	}
-	draft := protocol.DomainSightingDraft{IssuerID: id, Domain: s.Domain, Since: s.known(), Until: until}
-	select {
-	case d.unattested <- queuedSighting{draft, lasts}:
-		return true
-	default:
-		return false
-	}
-}
-
-// attestLasting queues a confirmed check's sighting once, when it has lasted long enough for other
-// nodes to doubt the home's time. The caller holds mu.
-func (d *Directory) attestLasting(check *domainCheck) {
-	lasted := check.lastSeen.Sub(check.firstSeen) >= sinceTolerance/2
-	if lasted && !check.logged && !check.queued && len(d.byZone[check.zone]) <= maxPastOfZone {
-		check.queued = d.attest(check.id, check.sighting(), check.lastSeen, true)
-	}
-}
-
-// maxAttestPause is the longest wait after a sighting could not be logged.
-const maxAttestPause = 30 * time.Second
-
-// attestLoop logs the queued sightings until the context ends.
-func (d *Directory) attestLoop(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case queued := <-d.unattested:
-			d.logSighting(ctx, queued)
-		}
-	}
-}
-
-// logSighting tries again while the log takes no entries, for example just after a start.
-func (d *Directory) logSighting(ctx context.Context, queued queuedSighting) {
-	draft := queued.draft
-	for pause := firstLogRetry; ; pause = min(2*pause, maxAttestPause) {
-		err := d.options.Attestations.logOrDefer(ctx, queued)
-		if err == nil {
-			d.markLogged(draft)
-		}
-		if err == nil || ctx.Err() != nil {
-			return
-		}
-		d.options.Logger.Warn("cannot log a sighting of a domain", "issuer", draft.IssuerID, "error", err)
-		if _, invalid := errors.AsType[*protocol.Error](err); invalid || !wait.For(ctx, pause) {
-			return
-		}
-	}
-}
-
-// logOrDefer never defers a sighting that has ended, because older nodes cannot do without it.
-func (a *Attestations) logOrDefer(ctx context.Context, queued queuedSighting) error {
-	if queued.lasts && a.Defer != nil {
-		if deferred, err := a.Defer(ctx, queued.draft); deferred || err != nil {
-			return err
-		}
-	}
-	return a.Log(ctx, queued.draft)
-}
-
-// markLogged remembers that a check's sighting is in the log. Until then, a restart queues it again.
-func (d *Directory) markLogged(draft protocol.DomainSightingDraft) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if check := d.byIssuer[draft.IssuerID]; check != nil && check.queued && check.domain == draft.Domain {
-		check.logged, check.queued = true, false
-		d.unsaved.Add(check.id)
-	}
 }
 
 // withAttestations returns a copy of the periods with what observers say about those whose start

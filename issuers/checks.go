@@ -57,7 +57,6 @@ type domainCheck struct {
 	returned            time.Time // when the token returned after a gap, until Directory.followKeys has decided
 	inherited           age       // see Directory.inherit
 	logged              bool      // this node has logged the sighting, or is about to
-	queued              bool      // its sighting waits for the log; not saved
 	attempted           bool      // attemptSpace has the check, or is about to
 
 	due       time.Time  // when the next check is due

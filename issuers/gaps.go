@@ -44,8 +44,8 @@ type gap struct {
 	Renamed   time.Time  `json:"renamed,omitzero"`
 	UsedNames []usedName `json:"usedNames,omitempty"`
 
-	Endings   int       `json:"endings,omitempty"` // how many ends this node has logged
-	LoggedEnd time.Time `json:"loggedEnd,omitzero"`
+	Endings   int       `json:"endings,omitempty"`  // how many ends this node has chosen to log
+	LoggedEnd time.Time `json:"loggedEnd,omitzero"` // the latest of them, which may still wait for the log
 }
 
 // openGap records the gap after a check's sighting, which has just been added to the past, and

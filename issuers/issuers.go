@@ -141,7 +141,8 @@ type Directory struct {
 	ledger  ledger
 	parties *lru.Cache[string, *party] // by the issuer's first ID
 
-	unattested chan queuedSighting // for attestLoop
+	unattested *view.Pending[string] // issuers with sightings that the log may lack
+	wakeAttest view.Signal           // of unattested
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
@@ -173,10 +174,8 @@ func New(o Options) (*Directory, error) {
 			return nil, err
 		}
 	}
-	d := &Directory{
-		options: o, domainChecks: newDomainChecks(o.Home), past: newPastSightings(),
-		unattested: make(chan queuedSighting, maxUnattested),
-	}
+	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home), past: newPastSightings()}
+	d.unattested = view.NewPending[string](&d.wakeAttest)
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
 	}
@@ -195,6 +194,7 @@ func New(o Options) (*Directory, error) {
 	if !d.follows() {
 		d.awaitAgain()
 		d.closeEarlierGaps()
+		d.attestAgain()
 	}
 	return d, nil
 }

@@ -42,7 +42,7 @@ func (d *Directory) Run(ctx context.Context) error {
 	startDue := func(ctx context.Context) (time.Duration, error) { return d.startDue(ctx, &running, slots), nil }
 	view.Run(ctx, d.options.Logger,
 		d.tables.Job(),
-		view.Job{Step: view.Once(view.Infallible(d.attestLoop))},
+		d.attestJob(),
 		view.Job{Step: startDue, Wake: &d.wake},
 	)
 	return nil
@@ -231,7 +231,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		lost = true
 		check.firstSeen, check.lastSeen, check.missingSince, check.absent = time.Time{}, time.Time{}, now, time.Time{}
 		check.anchors, check.sequence, check.misses = nil, 0, 0
-		check.attested, check.logged, check.queued = time.Time{}, false, false
+		check.attested, check.logged = time.Time{}, false
 		check.due, check.failures = now.Add(d.backoff(0)), 1
 		d.unsaved.Add(check.id)
 	})
@@ -273,7 +273,9 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if wait, awaited := d.awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
 			check.due = now.Add(wait)
 		}
-		d.attestLasting(check)
+		if d.owesLasting(check) {
+			d.attestSoon(check.id)
+		}
 		if check.doubted { // since the token was found
 			check.due = now
 		}

@@ -156,7 +156,7 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 		d.past.unsaved.Add(check.id)
 		d.generation.Add(1)
 		if s.watched() && d.openGap(check, now) {
-			d.attest(check.id, s, now, false)
+			d.attestSoon(check.id)
 		}
 	}
 }

@@ -28,6 +28,7 @@ type chronicle struct {
 	lost      []string
 	sightings []store.LoggedDeclaration // of all nodes
 	warned    []string                  // "issuer ← domain"
+	logClosed bool                      // the node's own log takes no entries
 }
 
 func newChronicle(t *testing.T) *chronicle {
@@ -43,8 +44,7 @@ func (c *chronicle) restart() {
 	d, err := issuers.New(issuers.Options{
 		Store: c, DNS: c, Keys: c, Home: ownDomain,
 		Attestations: &issuers.Attestations{
-			Log:  func(_ context.Context, d protocol.DomainSightingDraft) error { return c.attest(ownDomain, d) },
-			Read: c.declarations, Defer: c.deferSighting,
+			Log: c.logSighting, Read: c.declarations, Defer: c.deferSighting,
 			Observers: func() []string {
 				return []string{"a.test", "www.a.test", "b.test", "a.github.io", "b.github.io"}
 			},
@@ -59,8 +59,8 @@ func (c *chronicle) restart() {
 	}
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var running sync.WaitGroup
-	running.Go(func() { _ = d.Run(ctx) }) // it always returns nil
 	c.d, c.stop = d, func() { cancel(); running.Wait() }
+	running.Go(func() { _ = d.Run(ctx) }) // it always returns nil
 }
 
 func (c *chronicle) VisitIssuerRecords(
