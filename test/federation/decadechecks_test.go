@@ -68,7 +68,8 @@ func (d *decade) asBefore(found *client.Lookup, signed denial) error {
 		return fmt.Errorf("the newsroom has the cautions %s, want none about its age", got)
 	}
 	if got := cautionsAbout(forged); !strings.Contains(got, "which was verified earlier") {
-		return fmt.Errorf("the impostor has the cautions %s, want one about the older newsroom", got)
+		return fmt.Errorf("the impostor has the cautions %s, want one about the older newsroom; the claim is %s",
+			got, asJSON(forged))
 	}
 	return nil
 }
