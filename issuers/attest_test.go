@@ -3,6 +3,7 @@ package issuers_test
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,8 @@ import (
 	"mirnode/protocol"
 	"mirnode/store"
 )
+
+// These tests run under synctest, where time.Sleep only advances a simulated clock.
 
 // logSighting appends a sighting to the node's own log.
 func (c *chronicle) logSighting(_ context.Context, d protocol.DomainSightingDraft) error {
@@ -69,6 +72,7 @@ func TestARestartLosesNoSightingThatWaitsForTheLog(t *testing.T) {
 				time.Sleep(30 * time.Hour)
 				test.meanwhile(c, r)
 				c.restart()
+				synctest.Wait() // the first attempt fails, so the node must retry
 				c.set(func() { c.logClosed = false })
 				for _, when := range []string{"after a restart", "after another restart"} {
 					if got := c.loggedDays(); !slices.Equal(got, test.want) {
@@ -93,6 +97,28 @@ func TestARestartLogsNoEndsBeyondTheLimit(t *testing.T) {
 		}
 		if got := len(i.loggedDays()); got != 17 {
 			t.Errorf("21 gaps leave %d logged sightings, want one after the first day and 16 ends", got)
+		}
+	})
+}
+
+// The saved sighting ends in the future, as it does after the clock has been set back.
+func TestASightingThatCannotBeSignedDoesNotBlockOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChronicle(t)
+		r := c.verify(draft("home.test", 1, "herald.test"))
+		on := func(days int) string { return r.VerifiedAt.AddDate(0, 0, days).Format(time.RFC3339) }
+		saved := fmt.Appendf(nil, `{"home":%q,"sightings":[{"domain":"old.test","firstSeen":%q,"end":%q}]}`,
+			r.Home, on(-5), on(5))
+		c.set(func() { c.spaces[[2]string{"issuer-domains", r.ID}] = saved })
+		c.restart()
+		time.Sleep(30 * time.Hour)
+		if got, want := c.loggedDays(), []int{1}; !slices.Equal(got, want) {
+			t.Errorf("the log has sightings of %v days, want %v", got, want)
+		}
+		time.Sleep(5 * aDay)
+		c.restart()
+		if got, want := c.loggedDays(), []int{1, 10}; !slices.Equal(got, want) {
+			t.Errorf("once the clock has caught up, the log has sightings of %v days, want %v", got, want)
 		}
 	})
 }
