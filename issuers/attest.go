@@ -14,10 +14,10 @@ import (
 // stop during that time. So only the IDs of issuers wait in memory. What is to be logged follows from
 // the saved sightings and from the log itself.
 
-// attestRetry is the pause after the log has refused a sighting.
+// attestRetry is how long the node waits before it tries again to append a sighting to its log.
 const attestRetry = 5 * time.Second
 
-// attestSoon has those of an issuer's sightings logged that the log lacks.
+// attestSoon asks the background job to log any of an issuer's sightings that are not in the log yet.
 func (d *Directory) attestSoon(id string) {
 	if d.options.Attestations != nil && !d.follows() {
 		d.unattested.Add(id)
@@ -83,8 +83,9 @@ func (d *Directory) attestEnded(ctx context.Context, id string) error {
 	return nil
 }
 
-// endedDrafts returns what the log should say about an issuer's ended sightings. They count only up to
-// the latest end that openGap has allowed. A single look back has no length, and is left out.
+// endedDrafts returns what the log should say about an issuer's ended sightings. Ends are rate-limited,
+// so no draft goes beyond the latest end that was within the limit. A sighting that consists of a single
+// DNS query is left out.
 func (d *Directory) endedDrafts(id string) (drafts []protocol.DomainSightingDraft) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -300,7 +300,7 @@ func (s *screen) backups() {
 	switch {
 	case strings.HasPrefix(m.BackupError, recovery.ErrIncomplete.Error()):
 		s.needs("the last scheduled backup is incomplete: "+m.BackupError,
-			"Correct that file, or put it back. The node then makes a whole backup within 15 minutes.")
+			"Correct that file, or put it back. The node then makes a complete backup within 15 minutes.")
 	case m.BackupError != "":
 		s.needs("the scheduled backup failed: "+m.BackupError,
 			"Unless the data is damaged, check the backup.dir setting and its folder. "+
