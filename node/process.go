@@ -253,7 +253,10 @@ func (p *process) Closed(epoch int64) string {
 	if r == nil || r.epoch != epoch {
 		return lease.Starting
 	}
-	if err := r.parts.store.Ready(); err != nil {
+	switch err := r.parts.store.Ready(); {
+	case errors.Is(err, store.ErrClosed): // the role has been closed meanwhile
+		return lease.Starting
+	case err != nil:
 		return err.Error()
 	}
 	return ""

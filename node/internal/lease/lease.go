@@ -28,13 +28,14 @@ import (
 	"mirnode/store/kv/postgres"
 )
 
-// Starting is why the log takes no entries until a new holder has opened its parts.
+// Starting is why the log takes no entries while the holder has no open parts. A new holder announces
+// it until it has opened them, and a holder that stops announces it while it closes them.
 const Starting = "the process that leads this node is starting"
 
 // Process is the process for which a Keeper acts. Step calls its methods without holding a lock.
 type Process interface {
 	// Closed returns why the log takes no entries in an epoch that the process holds, or "" if it
-	// does. The answer is Starting until the process has opened its parts for that epoch.
+	// does. The answer is Starting while the process has no open parts for that epoch.
 	Closed(epoch int64) string
 	// Hear receives the news of each renewal by another process. It returns false if the process
 	// has no open parts that could use the news.
@@ -69,7 +70,7 @@ type Keeper struct {
 	leader  Leader
 	endTerm context.CancelFunc // ends leader.Term
 	logOpen time.Time          // when a renewal last showed that the log takes entries; zero if none did
-	// takeover is when a new holder began to open a log that had just been open; zero once it has.
+	// takeover is when a change of leader closed a log that had just been open; zero once it is open again.
 	takeover time.Time
 }
 
@@ -142,8 +143,12 @@ func (k *Keeper) read() (current postgres.Lease, renewed bool, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.leader.Address = current.Address
-	if current.Epoch != before.Epoch {
-		k.beginTerm(current.Closed != "")
+	newTerm := current.Epoch != before.Epoch
+	if newTerm {
+		k.beginTerm()
+	}
+	if current.Closed == Starting || newTerm && current.Closed != "" {
+		k.beginTakeover()
 	}
 	return current, !current.Until.Equal(before.Until), nil
 }
@@ -170,16 +175,21 @@ func (k *Keeper) take(current postgres.Lease) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.epoch, k.leader.Address = epoch, k.self.Address
-	k.beginTerm(true)
+	k.beginTerm()
+	k.beginTakeover()
 	return nil
 }
 
-// beginTerm ends the last leader's term. closed says that the new one has not opened the log yet. The
-// caller holds mu.
-func (k *Keeper) beginTerm(closed bool) {
-	if closed && k.takeover.IsZero() && time.Since(k.logOpen) < takeoverWithin {
+// beginTakeover notes that a change of leader has closed the log. It does nothing if a takeover has
+// already begun, or if the log was not open recently. The caller holds mu.
+func (k *Keeper) beginTakeover() {
+	if k.takeover.IsZero() && time.Since(k.logOpen) < takeoverWithin {
 		k.takeover = time.Now()
 	}
+}
+
+// beginTerm ends the last leader's term. The caller holds mu.
+func (k *Keeper) beginTerm() {
 	k.endTerm()
 	k.leader.Term, k.endTerm = context.WithCancel(context.Background())
 }
@@ -244,7 +254,8 @@ func (k *Keeper) SawLogOpen(within time.Duration) bool {
 // takeoverWithin is how long a takeover may last before it counts as an outage.
 const takeoverWithin = 30 * time.Second
 
-// TakingOver reports whether the log is closed only because a new leader has just begun to open it.
+// TakingOver reports whether the log is closed only because the leader is stopping, or because a new
+// leader has just begun to open it.
 func (k *Keeper) TakingOver() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()

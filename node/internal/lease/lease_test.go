@@ -84,6 +84,7 @@ func TestKeeper(t *testing.T) {
 		"only_a_renewal_is_news":                  renewalsAreNews,
 		"a_leader_forgets_what_the_database_lost": rewound,
 		"other_settings_close_the_log":            otherSettings,
+		"a_takeover_begins_when_the_leader_stops": stoppingLeader,
 	} {
 		t.Run(name, func(t *testing.T) { test(world{t, pg, name}) })
 	}
@@ -113,6 +114,29 @@ func takeover(w world) {
 	second.Release()
 	if w.must(third.Step()); third.Epoch() == 0 {
 		w.Error("a released lease was not taken")
+	}
+}
+
+// A leader that stops goes on renewing its lease while it closes its parts.
+func stoppingLeader(w world) {
+	leader, follower := w.join("leader"), w.join("follower")
+	for i, step := range []struct {
+		closed string
+		want   bool
+	}{
+		{lease.Starting, false}, // the log has never been open
+		{"", false},
+		{"the disk is full", false},
+		{"", false},
+		{lease.Starting, true},
+		{"", false},
+	} {
+		leader.closed = step.closed
+		w.renew(leader)
+		w.must(follower.Step())
+		if got := follower.TakingOver(); got != step.want {
+			w.Errorf("step %d: TakingOver() = %v after the leader announced %q, want %v", i, got, step.closed, step.want)
+		}
 	}
 }
 
