@@ -1,13 +1,12 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 
 	"mirnode/api"
-	"mirnode/client"
 	"mirnode/node/internal/server"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -42,39 +41,15 @@ func (p *process) Handler() http.Handler {
 // serveAtOnce serves a request that needs nothing from the database first. While no role is open, a
 // retired one can answer it if it only reads.
 func (p *process) serveAtOnce(w http.ResponseWriter, r *http.Request, handler handlerOf) {
-	if roles := p.readers(); roles[1] == nil && roles[0] != nil && r.Method != http.MethodPost &&
-		roles[0].requests.TryRLock() {
-		defer roles[0].requests.RUnlock()
-		handler(roles[0].parts.api).ServeHTTP(w, r)
+	roles := p.readers()
+	newest := cmp.Or(roles[1], roles[0])
+	if newest != nil && r.Method != http.MethodPost && newest.requests.TryRLock() {
+		defer newest.requests.RUnlock()
+		handler(newest.parts.api).ServeHTTP(w, r)
 		return
 	}
 	p.serve(w, r, handler, nil)
 }
-
-// serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process that
-// still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
-func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
-	roles := p.readers()
-	if !p.lease.TakingOver() || !p.usable() || !slices.ContainsFunc(roles[:], (*role).answersReaders) {
-		p.serve(w, r, (*api.API).Handler, p.refreshIfUsable)
-		return
-	}
-	server.WriteJSON(w, http.StatusOK, client.Readiness{Ready: true, Checks: []client.Check{{
-		Name: "leader", OK: true, Detail: "a new leader is taking over: reads work, and writes have to wait a moment",
-	}}})
-}
-
-// answersReaders reports whether a role, which may be nil, could answer a reader now.
-func (r *role) answersReaders() bool {
-	if r == nil || !r.requests.TryRLock() {
-		return false
-	}
-	defer r.requests.RUnlock()
-	return r.prepareRead() == nil
-}
-
-// usable is false while the database is known to be at fault.
-func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil }
 
 // serveReader answers a public read. It returns false, and has written nothing, if no role of this
 // process can give the leader's answer now.
@@ -105,15 +80,6 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 		p.refuse(w)
 	}
 	return true
-}
-
-// refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
-// report the fault.
-func (p *process) refreshIfUsable(r *role) error {
-	if p.usable() {
-		return r.refresh()
-	}
-	return nil
 }
 
 // Operator serves the requests that are about this process, such as its metrics, and leaves all

@@ -1,0 +1,81 @@
+package node
+
+import (
+	"net/http"
+	"slices"
+
+	"mirnode/api"
+	"mirnode/client"
+	"mirnode/node/internal/server"
+)
+
+// serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process that
+// still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
+func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
+	if !p.servesDuringTakeover() {
+		answer := &probeWriter{ResponseWriter: w, process: p}
+		p.serve(answer, r, (*api.API).Handler, p.refreshIfUsable)
+		if !answer.discarded {
+			return
+		}
+	}
+	server.WriteJSON(w, http.StatusOK, client.Readiness{Ready: true, Checks: []client.Check{{
+		Name: "leader", OK: true, Detail: "a new leader is taking over: reads work, and writes have to wait a moment",
+	}}})
+}
+
+// servesDuringTakeover reports whether a takeover is under way, and the process can answer readers.
+func (p *process) servesDuringTakeover() bool {
+	roles := p.readers()
+	return p.lease.TakingOver() && p.usable() && slices.ContainsFunc(roles[:], (*role).answersReaders)
+}
+
+// answersReaders reports whether a role, which may be nil, could answer a reader now.
+func (r *role) answersReaders() bool {
+	if r == nil || !r.requests.TryRLock() {
+		return false
+	}
+	defer r.requests.RUnlock()
+	return r.prepareRead() == nil
+}
+
+// usable is false while the database is known to be at fault.
+func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil }
+
+// refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
+// report the fault.
+func (p *process) refreshIfUsable(r *role) error {
+	if p.usable() {
+		return r.refresh()
+	}
+	return nil
+}
+
+// probeWriter discards a refusal if a takeover began while the probe's checks were running.
+type probeWriter struct {
+	http.ResponseWriter
+	process   *process
+	discarded bool
+}
+
+// WriteHeader implements [http.ResponseWriter].
+func (w *probeWriter) WriteHeader(status int) {
+	if status != http.StatusServiceUnavailable || !w.process.servesDuringTakeover() {
+		w.ResponseWriter.WriteHeader(status)
+		return
+	}
+	w.discarded = true
+	w.Header().Del("Retry-After")
+	w.Header().Del("Content-Length")
+}
+
+// Write implements [http.ResponseWriter].
+func (w *probeWriter) Write(data []byte) (int, error) {
+	if w.discarded {
+		return len(data), nil
+	}
+	return w.ResponseWriter.Write(data)
+}
+
+// Unwrap is for [http.ResponseController].
+func (w *probeWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
