@@ -244,6 +244,20 @@ func TestReady(t *testing.T) {
 	}
 }
 
+// A check can take seconds, and the store may recover meanwhile.
+func TestReadyReportsTheStoreAsItIsAfterTheChecks(t *testing.T) {
+	storeErr := store.ErrReadOnly
+	f := newFixture(t, broken(func() error { return storeErr }), with(func(o *api.Options) {
+		o.Checks = []api.Check{{Name: "resolver", Ready: func(context.Context) error {
+			storeErr = nil
+			return nil
+		}}}
+	}))
+	if w := f.get(t, "/readyz"); w.Code != http.StatusOK {
+		t.Errorf("GET /readyz = %d %s, want 200", w.Code, w.Body)
+	}
+}
+
 // Damage in the store stays visible in the metrics and in /readyz, even if the next record is
 // readable.
 func TestDamageIsReported(t *testing.T) {

@@ -43,6 +43,8 @@ const (
 
 // Readiness runs the checks of /readyz.
 func (a *API) Readiness(ctx context.Context) client.Readiness {
+	// These checks can take seconds, so they run first. The state of the store is then still current.
+	others := a.otherChecks(ctx)
 	check := storeCheck(errors.Join(a.StoreFault(), a.Wire.Damage.Found()))
 	if stats := a.Store.Stats(); check.OK && stats.Damaged > 0 { // other records are readable
 		check.Detail = fmt.Sprintf("damaged records that have not been repaired yet: %d", stats.Damaged)
@@ -55,7 +57,7 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 	if status, ok := a.LogStatus(); ok {
 		answer.Checks = append(answer.Checks, logCheck(a.logState(status), a.Store.Ready()))
 	}
-	answer.Checks = append(answer.Checks, a.otherChecks(ctx)...)
+	answer.Checks = append(answer.Checks, others...)
 	if covered := a.Coverage.Now(); covered.Incomplete() {
 		answer.Checks = append(answer.Checks, coverageCheck(covered.Summary()))
 	}
