@@ -9,8 +9,8 @@ import (
 	"mirnode/node/internal/server"
 )
 
-// serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process that
-// still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
+// serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process
+// that still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
 func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
 	if !p.servesDuringTakeover() {
 		answer := &probeWriter{ResponseWriter: w, process: p}

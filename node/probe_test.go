@@ -43,7 +43,7 @@ func TestATakeoverThatBeginsDuringAProbeLeavesTheProcessReady(t *testing.T) {
 	}
 	for _, name := range []string{"Retry-After", "Content-Length"} {
 		if got := answer.Header().Get(name); got != "" {
-			t.Errorf("GET /readyz has the header %s: %s of a refusal, want none", name, got)
+			t.Errorf("GET /readyz kept the refusal's header %s: %s, want no such header", name, got)
 		}
 	}
 }

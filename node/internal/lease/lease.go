@@ -28,8 +28,8 @@ import (
 	"mirnode/store/kv/postgres"
 )
 
-// Starting is why the log takes no entries while the holder has no open parts. A new holder announces
-// it until it has opened them, and a holder that stops announces it while it closes them.
+// Starting is why the log takes no entries while the holder has no open parts. That is the case
+// while the holder starts, reopens its store or stops. Other processes compare this text.
 const Starting = "the process that leads this node is starting"
 
 // Process is the process for which a Keeper acts. Step calls its methods without holding a lock.
@@ -70,7 +70,8 @@ type Keeper struct {
 	leader  Leader
 	endTerm context.CancelFunc // ends leader.Term
 	logOpen time.Time          // when a renewal last showed that the log takes entries; zero if none did
-	// takeover is when a change of leader closed a log that had just been open; zero once it is open again.
+	// takeover is when a change of leader closed a log that had just been open. It is zero once the
+	// log is open again.
 	takeover time.Time
 }
 
@@ -254,8 +255,8 @@ func (k *Keeper) SawLogOpen(within time.Duration) bool {
 // takeoverWithin is how long a takeover may last before it counts as an outage.
 const takeoverWithin = 30 * time.Second
 
-// TakingOver reports whether the log is closed only because the leader is stopping, or because a new
-// leader has just begun to open it.
+// TakingOver reports whether a leader that was stopping or starting has closed the log within the
+// last 30 seconds, and the log has not been open since.
 func (k *Keeper) TakingOver() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
