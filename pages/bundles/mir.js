@@ -2623,6 +2623,23 @@ function withText(object, name, text) {
   return { kind: "object", members: [...object.members, { name, literal: JSON.stringify(name), bad: false, value }] };
 }
 
+// js/newkey.js
+var ATTEMPTS = 5;
+async function newPrivateKey(algorithm) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const pair = (
+        /** @type {CryptoKeyPair} */
+        await crypto.subtle.generateKey(algorithm, true, ["sign"])
+      );
+      return new Uint8Array(await crypto.subtle.exportKey("pkcs8", pair.privateKey));
+    } catch (error) {
+      if (attempt === ATTEMPTS || /** @type {Error} */
+      error.name !== "OperationError") throw error;
+    }
+  }
+}
+
 // js/mir/signingkey.js
 var ALGORITHMS = {
   Ed25519: { name: "Ed25519" },
@@ -2668,11 +2685,7 @@ async function importKey(pem) {
 }
 async function generateKey(algorithm = "Ed25519") {
   if (!Object.hasOwn(ALGORITHMS, algorithm)) throw new TypeError("the algorithm must be Ed25519 or ES256");
-  const pair = (
-    /** @type {CryptoKeyPair} */
-    await crypto.subtle.generateKey(ALGORITHMS[algorithm], true, ["sign"])
-  );
-  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", pair.privateKey));
+  const der = await newPrivateKey(ALGORITHMS[algorithm]);
   return `-----BEGIN PRIVATE KEY-----
 ${toBase64(der).replace(/.{1,64}/g, "$&\n")}-----END PRIVATE KEY-----
 `;

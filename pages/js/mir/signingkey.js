@@ -1,4 +1,5 @@
 // Keys that sign: those that WebCrypto holds, and those in a vault.
+import { newPrivateKey } from "../newkey.js";
 import { base64, base64url, bytesOf, hex, toBase64, toBase64url } from "./bytes.js";
 import { isKey, P256_ORDER, verifies } from "./keys.js";
 import { sha256 } from "./sha256.js";
@@ -82,8 +83,7 @@ export async function importKey(pem) {
  */
 export async function generateKey(algorithm = "Ed25519") {
   if (!Object.hasOwn(ALGORITHMS, algorithm)) throw new TypeError("the algorithm must be Ed25519 or ES256");
-  const pair = /** @type {CryptoKeyPair} */ (await crypto.subtle.generateKey(ALGORITHMS[algorithm], true, ["sign"]));
-  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", pair.privateKey));
+  const der = await newPrivateKey(ALGORITHMS[algorithm]);
   return `-----BEGIN PRIVATE KEY-----\n${toBase64(der).replace(/.{1,64}/g, "$&\n")}-----END PRIVATE KEY-----\n`;
 }
 

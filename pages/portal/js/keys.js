@@ -1,6 +1,7 @@
 // The section in which people make, import and save their signing keys.
 import { element as make, reason } from "../../js/dom.js";
 import { textOf } from "../../js/files.js";
+import { newPrivateKey } from "../../js/newkey.js";
 import { confirming, define, refresh } from "./actions.js";
 import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
 import { endorse, endorseNewKey, showAnchors } from "./endorse.js";
@@ -83,10 +84,9 @@ const actions = {
   async "make-key"(_, data, form) {
     const passphrase = String(data.get("passphrase"));
     if (passphrase !== data.get("again")) throw new Error(text("do.key.differ"));
-    const pair = await crypto.subtle.generateKey(algorithms[String(data.get("algorithm"))], true, ["sign"]).catch(() => {
+    const pkcs8 = await newPrivateKey(algorithms[String(data.get("algorithm"))]).catch(() => {
       throw new Error(text("do.key.old"));
     });
-    const pkcs8 = new Uint8Array(await crypto.subtle.exportKey("pkcs8", /** @type {CryptoKeyPair} */ (pair).privateKey));
     const { fingerprint, outcome } = await add(pkcs8, passphrase, false, form);
     const fault = data.has("passkey") ? await sealWithPasskey(fingerprint, pkcs8).catch(reason) : "";
     return `${outcome} ${fault ?? ""}`;

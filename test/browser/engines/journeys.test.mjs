@@ -105,7 +105,9 @@ async function sign(browser, name) {
   await submit(browser, "main form", {});
   await submit(browser, "[data-do=new-issuer]", { name: `${name} Desk` });
   await submit(browser, "[open] > [data-do=make-key]", { passphrase, again: passphrase });
-  await until("the key", async () => (await shown(browser, "main")).includes("The key is ready."));
+  await until("the key", async () => (await shown(browser, "main")).includes("The key is ready.")).catch(async () =>
+    assert.fail(`the key is not ready, and the page says:\n${await shown(browser, "#keyring")}`),
+  );
 
   await browser.type("#files", photo);
   await press(browser, "#public [value=yes]");
