@@ -15,6 +15,14 @@ function photo(source, name) {
   return file(name, readFileSync(`${module.trim()}/testdata/${source}`));
 }
 
+/** Makes the browser fail to create its next key, as WebKitGTK sometimes does. It runs in the page. */
+function failNextKey() {
+  crypto.subtle.generateKey = async () => {
+    delete crypto.subtle.generateKey;
+    throw new DOMException("The operation failed for an operation-specific reason", "OperationError");
+  };
+}
+
 test("an editor who works alone", async (t) => {
   const context = await newBrowser({ viewport: steps.phone, permissions: ["clipboard-read", "clipboard-write"] });
   t.after(() => context.close());
@@ -37,6 +45,7 @@ test("an editor who works alone", async (t) => {
     assert.equal(await steps.currentStep(page), "Create your signing key");
     assert(await page.getByLabel("Your domain").isHidden(), "the domain is asked for before the key");
     await look(page, "checklist-key");
+    await page.evaluate(failNextKey);
     await steps.makeKey(page, "Ed");
     await steps.save(page, "tribune.pem", page.getByRole("button", { name: "Save a backup" }));
 
@@ -61,7 +70,8 @@ test("an editor who works alone", async (t) => {
 
     const rumour = file("rumour.jpg");
     await choose(page, "Choose files", rumour);
-    await page.getByRole("radio", { name: "This is not from us" }).check();
+    // Playwright repeats a mouse click if the page moves under it, which would count as two steps.
+    await page.getByRole("radio", { name: "This is not from us" }).press("Space");
     await type(page, "Context", "Fake. We never published this.");
     await type(page, "Link to the original", "tribune.test/corrections");
     await push(page, /^Sign and publish/);
