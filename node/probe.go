@@ -39,7 +39,7 @@ func (r *role) answersReaders() bool {
 	return r.prepareRead() == nil
 }
 
-// usable is false while the database is known to be at fault.
+// usable reports whether the database answers and can commit safely, as far as the process knows.
 func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil }
 
 // refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
@@ -77,5 +77,5 @@ func (w *probeWriter) Write(data []byte) (int, error) {
 	return w.ResponseWriter.Write(data)
 }
 
-// Unwrap is for [http.ResponseController].
+// Unwrap lets [http.ResponseController] reach the underlying writer.
 func (w *probeWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
