@@ -6,7 +6,8 @@
 // methods even if it appears in an exported field or signature. Its exported fields stay protected,
 // and so does everything that a public alias or an embedding type exposes.
 //
-// What has been added since the latest release must be listed in additions.txt.
+// What has been added since the latest release must be listed in additions.txt. In a package that
+// is not meant for outside use, the list must also say why internal/ cannot hold the name.
 //
 // The declarations of each release are in testdata, as Go source without function bodies. To add a
 // release, append its commit to the variable releases, remove the entries from additions.txt, check
@@ -127,9 +128,14 @@ func compare(before, after *types.Package) (breaks, added []string) {
 	return breaks, added
 }
 
-// newPackage is the one importable package that the next release adds. It cannot be a part of package
-// client, whose programs must not get its picture decoders. Each of its names still has to be listed.
-const newPackage = "reader"
+// forOutsideUse has the packages that docs/reference/api.md recommends to other programs. The others
+// are importable only because they were released that way.
+var forOutsideUse = []string{
+	"assertions/proof", "client", "discovery", "iscc", "node", "protocol", "reader", "translog", "verifier",
+}
+
+// whyNotInternal begins the sentence that a name needs if its package is not in forOutsideUse.
+const whyNotInternal = "Not internal because"
 
 // unlisted describes the new packages, the additions that the list lacks, and the faults of the
 // list.
@@ -143,8 +149,13 @@ func unlisted(before *types.Package, added []string, list string) (found []strin
 		if strings.TrimSpace(use) == "" {
 			found = append(found, fmt.Sprintf("additions.txt does not say how outside programs use %s", names))
 		}
+		_, reason, _ := strings.Cut(use, whyNotInternal)
 		for name := range strings.FieldsSeq(names) {
 			listed[name] = true
+			if !slices.Contains(forOutsideUse, packageOf(name)) && strings.Trim(reason, " .") == "" {
+				found = append(found, fmt.Sprintf("%s is in a package that is not meant for outside use: "+
+					"move it under internal/, or end its line in additions.txt with %q", name, whyNotInternal+" …"))
+			}
 			if !slices.Contains(added, name) {
 				found = append(found, fmt.Sprintf("additions.txt lists %s, which is not an addition: remove it", name))
 			}
@@ -156,7 +167,7 @@ func unlisted(before *types.Package, added []string, list string) (found []strin
 	}
 	for _, name := range added {
 		switch {
-		case !released[packageOf(name)] && packageOf(name) != newPackage:
+		case !released[packageOf(name)]:
 			newPackages[packageOf(name)] = true
 		case !listed[name]:
 			found = append(found, fmt.Sprintf("%s is new: keep it internal, or list it in additions.txt", name))

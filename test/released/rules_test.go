@@ -54,6 +54,9 @@ func expect(t *testing.T, changes map[string]change, released ...source) {
 	}
 }
 
+// reason ends a line of additions to a package that is not meant for outside use.
+const reason = " Not internal because T is released.\n"
+
 func want(parts ...string) []string { return parts }
 
 func TestABreakIsNoticed(t *testing.T) {
@@ -76,7 +79,8 @@ func TestABreakIsNoticed(t *testing.T) {
 			after: source{"p": typeT + funcF + "type I interface{ M(); N() }"}, want: want("since v1: p.I.N: added"),
 		},
 		"a renamed type leaves an alias": {
-			after: source{"p": "type T = U\ntype U struct{ A int }\nfunc F(U)\n" + typeI}, list: "p.U: a better name",
+			after: source{"p": "type T = U\ntype U struct{ A int }\nfunc F(U)\n" + typeI},
+			list:  "p.U: It is a better name." + reason,
 		},
 	}, source{"p": typeT + funcF + typeI})
 }
@@ -157,19 +161,31 @@ func TestAdditionsMustBeListed(t *testing.T) {
 		"p":   "type T struct{ A, B int }\nfunc (*T) M()\ntype N struct{ C int }\nconst K = 1",
 		"q/r": generic + "func (*G[E]) Set(E)",
 	}
-	const list = "# A comment.\n\np.T.B p.T.M: Programs use them.\np.N q/r.G.Set: These too.\n"
+	const list = "# A comment.\n\np.T.B p.T.M: Programs use them." + reason + "p.N q/r.G.Set: These too." + reason
 	expect(t, map[string]change{
 		"the latest release has added them": {after: second},
 		"none is listed": {
 			after: grown, want: want("p.T.B is new", "p.T.M is new", "p.N is new", "p.K is new", "q/r.G.Set is new"),
 		},
-		"all are listed": {after: grown, list: list + "p.K: So is this."},
-		"one has no use": {after: grown, list: list + "p.K", want: want("how outside programs use p.K")},
-		"one is not new": {after: second, list: "p.T.A: Programs use it.", want: want("p.T.A, which is not")},
+		"all are listed": {after: grown, list: list + "p.K: So is this." + reason},
+		"one has no use": {after: grown, list: list + "p.K", want: want("how outside programs use p.K", "p.K is in")},
+		"one is not new": {after: second, list: "p.T.A: Programs use it." + reason, want: want("p.T.A, which is not")},
 		"a package is new": {
 			after: source{"p": second["p"], "q/r": generic, "q": "func F()\nfunc G()", "internal/s": "func F()"},
-			list:  "q.F q.G: Listing them does not help.", want: want("q is new and importable"),
+			list:  "q.F q.G: Listing them does not help." + reason, want: want("q is new and importable"),
 		},
 		"only the latest release is broken": {after: source{"p": first["p"], "q/r": generic}, want: want("since v2")},
 	}, first, second)
+}
+
+func TestOnlyPackagesForOutsideUseGrowWithoutAReason(t *testing.T) {
+	const before, after = "type T struct{}", "type T struct{ A int }"
+	grown := source{"client": after, "store": after}
+	const line = "client.T.A store.T.A: Programs read them."
+	refused := want("store.T.A is in a package that is not meant for outside use")
+	expect(t, map[string]change{
+		"there is no reason":  {after: grown, list: line, want: refused},
+		"the reason is empty": {after: grown, list: line + " Not internal because.", want: refused},
+		"there is a reason":   {after: grown, list: line + reason},
+	}, source{"client": before, "store": before})
 }
