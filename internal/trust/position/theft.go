@@ -1,0 +1,33 @@
+package position
+
+import (
+	"time"
+
+	"mirnode/client"
+)
+
+// Compromised reports whether a signature was logged at or after the time since which others are said
+// to have had its key. since is zero if nobody says so. logged is zero if it is not known, and the
+// signature is then in doubt too.
+func Compromised(since, logged time.Time) bool {
+	return !since.IsZero() && (logged.IsZero() || !logged.Before(since))
+}
+
+// DuringTheft reports whether the domain or the issuer's record says that others had an assertion's key.
+func DuringTheft(a *client.Assertion) bool {
+	return a.KeyStolen || Compromised(a.KeyCompromisedAt, a.CreatedAt)
+}
+
+// Disowned reports whether a theft was declared by those who vouch for an assertion's key. A home can
+// invent a report, so its word alone does not disown a key for which the domain vouches.
+func Disowned(a *client.Assertion) bool { return a.KeyStolen || DuringTheft(a) && !isAnchored(a) }
+
+// Unanchored reports whether only the home vouches for the signing key, although the issuer's domain
+// vouches for other keys. A home that forges a statement leaves this trace.
+func Unanchored(a *client.Assertion) bool {
+	return a.Issuer.HasAnchoredKey && a.Anchor == client.AnchorHome
+}
+
+func isAnchored(a *client.Assertion) bool {
+	return a.Anchor == client.AnchorDomain || a.Anchor == client.AnchorEndorsement
+}
