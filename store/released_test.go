@@ -29,8 +29,9 @@ import (
 // keys on disk; and a mirror of other.example with 10 entries, of which 9 are processed. Each later
 // release opened the folder of the one before, appended its claims.txt, and erased the first of
 // them. 3bf0a541 flushed the index after its third claim, and also added private.txt and a key's
-// revocation. a419a0c0 flushed in the same way, and added a content code.
-var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0"}
+// revocation. a419a0c0 flushed in the same way, and added a content code. 6b968885 did the same
+// with an attachment.
+var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885"}
 
 // released unpacks the folder of the first release.
 func released(t *testing.T) (dir string) { return folderOf(t, releases[0]) }
@@ -76,7 +77,7 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		t.Fatal(err)
 	}
 	age := slices.Index(releases, release)
-	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46}[age] {
+	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52}[age] {
 		t.Errorf("the local log has %d entries", local.Size)
 	}
 	checkFirstRelease(t, s)
@@ -96,6 +97,12 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		}
 		if found := findAll(t, s, store.Query{Domain: later + ".example"}); len(found) != len(list)-1 {
 			t.Errorf("%d claims of %s are listed, want %d", len(found), later, len(list)-1)
+		}
+	}
+	if age >= 4 {
+		found, err := s.Declarations(t.Context(), protocol.KindAttachment, "keypoints:not_issued_by", 0, 9)
+		if err != nil || len(found) != 1 {
+			t.Errorf("the store has the attachments %v, %v, want one", found, err)
 		}
 	}
 	if age >= 3 {
@@ -176,7 +183,7 @@ func checkFirstRelease(t *testing.T, s *store.Store) {
 }
 
 func TestFoldersOfAllReleasesOpenWhole(t *testing.T) {
-	for _, release := range releases {
+	for age, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			dir := folderOf(t, release)
 			var log bytes.Buffer
@@ -186,7 +193,7 @@ func TestFoldersOfAllReleasesOpenWhole(t *testing.T) {
 				t.Fatal(err)
 			}
 			if strings.Count(log.String(), "level=WARN") != strings.Count(log.String(), "building") ||
-				strings.Contains(log.String(), "the format of an earlier release") == (release == "a419a0c0") {
+				strings.Contains(log.String(), "the format of an earlier release") != (age < slices.Index(releases, "a419a0c0")) {
 				t.Errorf("the start must rebuild an index of an earlier format, and warn of nothing else: %s", log.String())
 			}
 			if err := os.Remove(filepath.Join(dir, "index.db")); err != nil { // all of it follows from the log
