@@ -8,7 +8,7 @@
 // _mir-verify.{domain} itself. Until then the issuer is UNVERIFIED, and the detail reports what the
 // home claims. In the same way, a key is anchored by the issuer's domain only where this node saw
 // that the domain publishes it. Verification by activity cannot be checked by others; it is shown
-// as the home's statement. docs/reference/domains.md has the rules.
+// as the home's statement. docs/spec/domains.md has the rules.
 //
 // # The past, and namesakes
 //

@@ -13,7 +13,7 @@ import (
 
 // pages are the project's sources of requirements, by the first word of a section.
 var pages = map[string]string{
-	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "reference/federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
+	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "spec/federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
 	"Audit": "guides/read-histories.md", "Feeds": "guides/watch-a-domain.md", "Peers": "spec/peers.md",
 	"Answers":              "reference/answers.md",
 	"Histories":            "spec/histories.md",

@@ -18,7 +18,7 @@ import (
 
 // ownMembers matches the members of answers that describe the answering node itself: when and how it
 // got a record, when it last looked at DNS, and the log position and checkpoint with which it proves a
-// record. docs/reference/federation.md lists the same ones.
+// record. docs/spec/federation.md lists the same ones.
 var ownMembers = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	`(?:\.claims\.\w+)?\.(?:ingestedAt|ageAtIngestSeconds|verified)`,
 	`.*\.seenAt`, `\.domainSeenAt`, `\.coverage`,
