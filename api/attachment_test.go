@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/keypoint"
 )
 
@@ -74,6 +75,41 @@ func TestAttachmentsAreNamedAndBounded(t *testing.T) {
 	news.attaches(t, id, kind, "note-3", largest, 200, `"duplicate":true`)
 	news.attaches(t, id, kind, "note", "AQID", 400, "already has 16 attachments")
 	expect(t, f.post(t, "/assertions/similar", encoded(object{"code": imageCode, "keypoints": "AQID"})), 400, "128 words")
+}
+
+func TestAVideosMatchHasTheAttachmentsInForce(t *testing.T) {
+	f := newFixture(t)
+	news, frames := f.publisher(t, "News"), frameCodes(8)
+	target, body := news.newFrames(t, frames)
+	expect(t, news.post(t, target, body), 200, `"receipt"`)
+	search := func(codes object) client.Match {
+		t.Helper()
+		var found client.Similar
+		answer := f.post(t, "/assertions/similar", encoded(codes))
+		if err := json.Unmarshal(answer.Body.Bytes(), &found); err != nil || len(found.Matches) != 1 {
+			t.Fatalf("the search gave %s, want one match", answer.Body)
+		}
+		return found.Matches[0]
+	}
+	const kind = "NOT_ISSUED_BY"
+	video := object{"frames": frames}
+	first := search(video)
+	id := first.Assertions[0].ID
+	for _, part := range [][2]string{{"note.1", "AQ"}, {"note.0", "Ag"}, {"note.0", "Aw"}} {
+		news.attaches(t, id, kind, part[0], part[1], 200, `"receipt"`)
+	}
+	successor := news.signed(news.payload(kind, first.ArtifactHash, "supersedes", id),
+		"revocation", news.revocation(id, "SUPERSEDE"))
+	expect(t, news.post(t, "/assertions/"+id+"/supersede", encoded(successor)), 201, `"receipt"`)
+	news.attaches(t, search(video).Assertions[0].ID, kind, "note.1", "BA", 200, `"receipt"`)
+
+	records := search(video).Attachments
+	if got := fmt.Sprint(attachment.Read(records, "note")); got != "[[3] [4]]" || len(records) != 2 {
+		t.Errorf("the match has %d attachments with %s, want the inherited [3] and the new [4]", len(records), got)
+	}
+	if got := search(object{"code": frames[0]}).Attachments; got != nil {
+		t.Errorf("the search for a still gave the attachments %v, want none", got)
+	}
 }
 
 func TestKeypointsFindOnlyWarningsThatAreInForce(t *testing.T) {

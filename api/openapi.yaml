@@ -8215,6 +8215,7 @@ components:
               assertions: {type: array, items: {$ref: '#/components/schemas/Assertion'}, description: 'The active assertions of the issuer that signed the code, or under `withdrawn` its revoked ones'}
               detail: {type: string, description: 'The record of the picture''s detail code, if the issuer has published one. The reader compares its copy with it'}
               keypoints: {type: string, description: 'The record of the attachment with the picture''s keypoints, if it has those and a detail code'}
+              attachments: {type: array, maxItems: 16, items: {type: string}, description: 'The records of the other attachments that are in force, one for each name, such as the codes of a video''s frames and sound. Only a search for a recording gets them'}
               more: {type: integer, minimum: 1, description: 'How many similar files of the same domain are neither matches nor candidates. Only the first page of a search with keypoints has it'}
         withdrawn:
           type: array
@@ -8493,7 +8494,7 @@ components:
       properties:
         hash: {$ref: '#/components/schemas/AnyCaseHash'}
         assertion: {type: string, description: The ID of the issuer's active assertion of the type}
-        lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion. `attachment` stands for the keypoints}
+        lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion. `attachment` stands for the keypoints of a picture or the codes of a recording}
         revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
         opposite: {$ref: '#/components/schemas/RelatedAssertion'}
         denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'The most similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, or if more than ten match strongly'}

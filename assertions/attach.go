@@ -42,15 +42,17 @@ func parseAttached(payload []byte) (*attached, error) {
 // check it, so that all versions accept the same records.
 func (a *attached) checkData() error {
 	const hint = "`mir assertion match --detail-code FILE` makes and publishes one"
-	switch a.slot {
-	case detailSlot:
-		if _, err := detail.Parse(a.data); err != nil {
-			return invalid(hint, "detail: %v", err)
-		}
-	case keypointSlot:
-		if _, err := keypoint.Parse(a.data); err != nil {
-			return invalid(hint, "data: %v", err)
-		}
+	var err error
+	member := "data"
+	switch {
+	case a.slot == detailSlot:
+		member = "detail"
+		_, err = detail.Parse(a.data)
+	case a.slot == keypointSlot:
+		_, err = keypoint.Parse(a.data)
+	}
+	if err != nil {
+		return invalid(hint, "%s: %v", member, err)
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/issuers"
@@ -19,7 +20,7 @@ import (
 
 // mostAttached bounds the records of each kind that one assertion can have. One for each slot is enough,
 // but its key may cease to count.
-var mostAttached = map[protocol.Kind]int{protocol.KindDetailCode: 4, protocol.KindAttachment: 16}
+var mostAttached = map[protocol.Kind]int{protocol.KindDetailCode: 4, protocol.KindAttachment: attachment.Most}
 
 // maxPredecessors bounds how many superseded assertions a look-up searches for a slot's record.
 const maxPredecessors = 16
@@ -31,9 +32,14 @@ type slot struct {
 }
 
 var (
-	detailSlot   = slot{kind: protocol.KindDetailCode}
-	keypointSlot = slot{protocol.KindAttachment, keypoint.Attachment}
+	detailSlot    = slot{kind: protocol.KindDetailCode}
+	keypointSlot  = slot{protocol.KindAttachment, keypoint.Attachment}
+	anyAttachment = slot{kind: protocol.KindAttachment}
 )
+
+// includes reports whether a record in the other slot is wanted. A slot without a name stands for all
+// the slots of its kind.
+func (s slot) includes(other slot) bool { return s == other || s.name == "" && s.kind == other.kind }
 
 // noun returns "detail code" or "attachment", for messages.
 func (s slot) noun() string { return strings.ReplaceAll(string(s.kind), "-", " ") }
@@ -121,39 +127,60 @@ func (s *Service) allAttachedIn(ctx context.Context, p *page, wanted slot) (all 
 	e := p.entry()
 	for i := e.first; i < e.last; i++ {
 		at := &p.pieces[i]
-		a, err := s.attachedFor(ctx, at, string(p.fingerprint(at)), wanted)
+		found, err := s.attachedFor(ctx, at, string(p.fingerprint(at)), wanted)
 		if err != nil {
 			return nil, err
 		}
-		if a.record != nil {
-			all = append(all, a)
-		}
+		all = append(all, found...)
 	}
 	return all, nil
 }
 
-// attachedFor returns the last record in a slot whose key is as good as the assertion's own, or the zero
-// value. An assertion without one inherits that of its predecessor, under the same rule.
-func (s *Service) attachedFor(ctx context.Context, at *piece, key string, wanted slot) (none attached, _ error) {
+// attachmentsIn returns the attachments that count for the current entry of a page, one for each name.
+// It leaves out the keypoints, for which an answer has a member of their own.
+func (s *Service) attachmentsIn(ctx context.Context, p *page) (records []string, _ error) {
+	all, err := s.allAttachedIn(ctx, p, anyAttachment)
+	taken := map[slot]bool{keypointSlot: true}
+	for _, a := range all {
+		if !taken[a.slot] && len(records) < attachment.Most {
+			records = append(records, a.text())
+		}
+		taken[a.slot] = true
+	}
+	return records, err
+}
+
+// attachedFor returns, for each wanted slot, the last record whose key is as good as the assertion's own.
+// An assertion without one inherits that of its predecessor, under the same rule.
+func (s *Service) attachedFor(ctx context.Context, at *piece, key string, wanted slot) (found []attached, _ error) {
+	filled := map[slot]bool{}
 	id := &at.id
 	for step := 0; id != nil && step <= maxPredecessors; step++ {
 		held, err := s.attachedTo(ctx, wanted.kind, *id)
 		if err != nil {
-			return none, err
+			return nil, err
 		}
 		for _, a := range held {
-			if a.slot != wanted {
+			if !wanted.includes(a.slot) || filled[a.slot] {
 				continue
 			}
-			if counts, err := s.attachedCounts(ctx, &a, at, key); counts || err != nil {
-				return a, err
+			counts, err := s.attachedCounts(ctx, &a, at, key)
+			if err != nil {
+				return nil, err
+			}
+			if counts {
+				found = append(found, a)
+				filled[a.slot] = true
 			}
 		}
+		if filled[wanted] {
+			break
+		}
 		if id, err = s.predecessor(ctx, *id); err != nil {
-			return none, err
+			return nil, err
 		}
 	}
-	return none, nil
+	return found, nil
 }
 
 // predecessor returns the hash of the assertion that another one has superseded. It returns nil if

@@ -202,12 +202,15 @@ func (r *ranking) matchOf(
 		return nil, err
 	}
 	found.ProvenRecord = *proved
-	if err := s.addAttached(ctx, p, &found); err != nil {
+	if err := s.addAttached(ctx, p, q, &found); err != nil {
 		return nil, err
 	}
 	signed := codeSignature(c.code)
 	found.KeyStolen = reportedStolen(c.issuer, signed) || keyringOf(c.issuer, own[0].piece(), signed.Key).Stolen(signed)
 	size := len(p.text) - before + len(found.Record) + len(found.Receipt) + len(found.Detail) + len(found.Keypoints)
+	for _, record := range found.Attachments {
+		size += len(record)
+	}
 	return &match{
 		Match: found, of: c, entry: p.current, verified: c.issuer != nil && c.issuer.Verified, order: c.order,
 		bytes: size + batchOverhead*(1+p.entry().last-p.entry().first),
@@ -232,7 +235,13 @@ func (r *ranking) listOwn(ctx context.Context, p *page, artifact [32]byte, own [
 }
 
 // addAttached gives a match the detail code of the page's current entry, and the keypoints that go with it.
-func (s *Service) addAttached(ctx context.Context, p *page, m *client.Match) error {
+// The other attachments can take 50 KB, so only a reader who has a recording gets them.
+func (s *Service) addAttached(ctx context.Context, p *page, q *iscc.Query, m *client.Match) (err error) {
+	if len(q.Frames) > 0 {
+		if m.Attachments, err = s.attachmentsIn(ctx, p); err != nil {
+			return err
+		}
+	}
 	code, err := s.attachedIn(ctx, p, detailSlot)
 	if code.record == nil {
 		return err

@@ -180,9 +180,21 @@ func (s *Service) appendMatches(ctx context.Context, b []byte, p *page, matches 
 		if m.Keypoints != "" {
 			b = strictjson.AppendString(append(b, `,"keypoints":`...), m.Keypoints)
 		}
-		b = append(b, "},"...)
+		b = append(appendTexts(b, "attachments", m.Attachments), "},"...)
 	}
 	return append(bytes.TrimSuffix(b, []byte(",")), ']'), nil
+}
+
+// appendTexts appends a comma and a member with a list, unless the list is empty.
+func appendTexts(b []byte, name string, texts []string) []byte {
+	if len(texts) == 0 {
+		return b
+	}
+	b = fmt.Appendf(b, `,"%s":[`, name)
+	for _, text := range texts {
+		b = append(strictjson.AppendString(b, text), ',')
+	}
+	return append(b[:len(b)-1], ']')
 }
 
 // appendCount appends a member and a comma, unless the count is 0.

@@ -92,6 +92,9 @@ type Match struct {
 	Detail string `json:"detail,omitzero"`
 	// Keypoints is the attachment that goes with Detail, which protocol.ParseAttachment reads, or "".
 	Keypoints string `json:"keypoints,omitzero"`
+	// Attachments has up to 16 other attachments that are in force, one for each name, such as the codes of
+	// a video's frames and sound. Only a search for a recording gets them.
+	Attachments []string `json:"attachments,omitempty"`
 	// More is how many similar files of the same domain are neither matches nor candidates. Only the first
 	// page of a search with keypoints says so.
 	More int `json:"more,omitzero"`
@@ -99,6 +102,8 @@ type Match struct {
 	Compared Comparison `json:"-"`
 	// ComparedShare is how much of the copy's area that comparison has covered, up to 1. Zero counts as 1.
 	ComparedShare float64 `json:"-"`
+	// Tracks is what the reader has found by comparing its recording with Attachments. No node sets it.
+	Tracks Tracks `json:"-"`
 }
 
 // Comparison is the outcome of comparing a copy with a detail code.

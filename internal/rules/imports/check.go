@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
@@ -94,7 +95,7 @@ func (c *Checker) Check(
 }
 
 // lackingCodes returns the kinds of code that an issuer has not published for its assertion about a file.
-// An attachment stands for the picture's keypoints.
+// An attachment stands for a picture's keypoints, or for the codes of a recording.
 func (c *Checker) lackingCodes(
 	ctx context.Context, issuer, assertion string, hash [32]byte,
 ) (lacks []protocol.Kind, _ error) {
@@ -119,15 +120,16 @@ func (c *Checker) lackingCodes(
 		return nil, err
 	}
 	attachments, err := c.Codes.Declarations(ctx, protocol.KindAttachment, assertion, 0, store.MaxLimit)
-	if !slices.ContainsFunc(attachments, hasKeypoints) {
+	if !slices.ContainsFunc(attachments, isComparedCode) {
 		lacks = append(lacks, protocol.KindAttachment)
 	}
 	return lacks, err
 }
 
-func hasKeypoints(d store.LoggedDeclaration) bool {
+// isComparedCode reports whether an attachment has keypoints, or begins a series.
+func isComparedCode(d store.LoggedDeclaration) bool {
 	a, ok := d.Declaration.(*protocol.Attachment)
-	return ok && a.Name == keypoint.Attachment
+	return ok && (a.Name == keypoint.Attachment || a.Name == attachment.Name(attachment.Family(a.Name), 0))
 }
 
 // survey collects the status of one file.

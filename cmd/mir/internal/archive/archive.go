@@ -32,6 +32,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/attachment"
 	"mirnode/protocol"
 )
 
@@ -100,8 +101,8 @@ type Facts struct {
 	Without []protocol.Kind `json:"without,omitempty"` // the kinds of code for which it has too little detail
 	Codes   *codes          `json:"codes,omitzero"`    // kept only until they are published
 	Detail  []byte          `json:"detail,omitempty"`  // its detail code, likewise
-	// Keypoints go with the detail code.
-	Keypoints []byte `json:"keypoints,omitempty"`
+	// Attachments are kept until all of them are published.
+	Attachments []attachment.Named `json:"attachments,omitempty"`
 }
 
 // file is one file on its way through a run.
@@ -136,7 +137,7 @@ type run struct {
 	listed   map[string]bool // the hashes that a dry run has listed
 	approved map[string]bool // the hashes that a person has agreed to sign, or nil if nobody was asked
 
-	keypointsRefused sync.Once // gives the warning about an older home
+	attachmentsRefused sync.Once // gives the warning about an older home
 }
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {

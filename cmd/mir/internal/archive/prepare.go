@@ -124,15 +124,18 @@ func (r *run) choose(f *file) {
 // missingCodes returns the kinds of code that the run should publish for a file.
 func (r *run) missingCodes(f *file) []protocol.Kind {
 	facts := f.cached.Facts
-	return slices.DeleteFunc(withKeypoints(r.Codes), func(kind protocol.Kind) bool {
-		published := f.status.Assertion != "" && !slices.Contains(withKeypoints(f.status.Lacks), kind)
+	return slices.DeleteFunc(withAttachments(r.Codes), func(kind protocol.Kind) bool {
+		published := f.status.Assertion != "" && !slices.Contains(withAttachments(f.status.Lacks), kind)
+		if kind == protocol.KindAttachment && len(facts.Attachments) > 1 {
+			published = false // an earlier run may have ended in the middle of a series
+		}
 		impossible := !scan.Has(facts.Type) || isDetail(kind) && media.IsVideo(facts.Type)
-		return published || impossible || slices.Contains(withKeypoints(facts.Without), kind)
+		return published || impossible || slices.Contains(withAttachments(facts.Without), kind)
 	})
 }
 
-// withKeypoints returns a copy of a list, in which a detail code brings the attachment with its keypoints.
-func withKeypoints(kinds []protocol.Kind) []protocol.Kind {
+// withAttachments returns a copy of a list, in which a detail code brings the attachments.
+func withAttachments(kinds []protocol.Kind) []protocol.Kind {
 	if slices.Contains(kinds, protocol.KindDetailCode) {
 		return append(slices.Clone(kinds), protocol.KindAttachment)
 	}
@@ -167,18 +170,26 @@ func (r *run) code(ctx context.Context, f *file) error {
 	return f.checkUnchanged()
 }
 
-// codeDetail computes a picture's detail code and keypoints. A picture that has none is signed anyway.
+// codeDetail computes a file's detail code and attachments. A file that has none is signed anyway.
 func (r *run) codeDetail(ctx context.Context, f *file, scanned *scan.File) {
 	facts := f.cached.Facts
 	var err error
-	if facts.Detail, err = scanned.Detail(ctx); err != nil && ctx.Err() == nil {
-		facts.Without = append(facts.Without, protocol.KindDetailCode)
-		r.report.note("warning: %s has no detail code: %v.", f.name, err)
-	}
-	if err != nil {
+	facts.Detail, err = scanned.Detail(ctx)
+	if ctx.Err() != nil {
 		return
 	}
-	if facts.Keypoints = scanned.Keypoints(ctx); facts.Keypoints == nil {
+	if err != nil && !errors.Is(err, media.ErrOther) { // a recording has only attachments
+		facts.Without = append(facts.Without, protocol.KindDetailCode)
+		r.report.note("warning: %s has no detail code: %v.", f.name, err)
+		return
+	}
+	facts.Attachments, err = scanned.Attachments(ctx)
+	switch {
+	case ctx.Err() != nil:
+		facts.Attachments = nil
+	case err != nil:
+		r.report.note("warning: %s cannot be compared in full: %v.", f.name, err)
+	case facts.Attachments == nil:
 		facts.Without = append(facts.Without, protocol.KindAttachment)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/format/attachment"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -165,9 +165,9 @@ func (r *run) sendCodes(files []*file) error {
 				refused[f] = err
 				return
 			}
-			r.keypointsRefused.Do(func() {
-				r.report.note("warning: the keypoints are not published (%s). Older nodes do not accept them. "+
-					"Run this command again once yours is upgraded.", cli.FaultOf(err).Message)
+			r.attachmentsRefused.Do(func() {
+				r.report.note("warning: attachments such as keypoints are not published (%s). Older nodes do not "+
+					"accept them. Run this command again once yours is upgraded.", cli.FaultOf(err).Message)
 			})
 		})...)
 	}
@@ -179,8 +179,8 @@ func (r *run) sendCodes(files []*file) error {
 			r.fail(f, fmt.Errorf("it is signed, but its codes are not published: %s", cli.FaultOf(err).Message))
 			continue
 		}
-		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil {
-			facts.Codes, facts.Detail, facts.Keypoints = nil, nil, nil
+		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil || facts.Attachments != nil {
+			facts.Codes, facts.Detail, facts.Attachments = nil, nil, nil
 			f.dirty = true
 		}
 		if !f.created {
@@ -201,17 +201,38 @@ func (r *run) codeWrites(f *file, failed func(protocol.Kind, error)) (writes []*
 				failed(kind, err)
 			}
 		}
-		writes = append(writes, &write{file: f, done: done, sign: func() (request writeRequest, err error) {
-			payload, err := r.codePayload(f, kind)
-			if err != nil {
-				return request, err
-			}
-			request.AssertionID = f.status.Assertion
-			request.ContentCode, err = r.Signer.Sign(payload)
-			return request, err
-		}})
+		add := func(payload func() ([]byte, error)) {
+			sign := func() (writeRequest, error) { return r.signCode(f, payload) }
+			writes = append(writes, &write{file: f, done: done, sign: sign})
+		}
+		if kind != protocol.KindAttachment {
+			add(func() ([]byte, error) { return r.codePayload(f, kind) })
+			continue
+		}
+		for _, a := range f.cached.Facts.Attachments {
+			add(func() ([]byte, error) { return r.attachmentPayload(f, a), nil })
+		}
 	}
 	return writes
+}
+
+// signCode builds a payload only when it is about to be sent, because the payload states the time.
+func (r *run) signCode(f *file, build func() ([]byte, error)) (request writeRequest, _ error) {
+	payload, err := build()
+	if err != nil {
+		return request, err
+	}
+	request.AssertionID = f.status.Assertion
+	request.ContentCode, err = r.Signer.Sign(payload)
+	return request, err
+}
+
+func (r *run) attachmentPayload(f *file, a attachment.Named) []byte {
+	p := protocol.AttachmentPayload{
+		AssertionID: f.status.Assertion, AssertionType: r.Type, IssuerID: r.Issuer, Time: time.Now(),
+		Name: a.Name, Data: a.Data,
+	}
+	return p.Encode()
 }
 
 // has reports whether the codes of a kind have been computed.
@@ -220,7 +241,7 @@ func (f *Facts) has(kind protocol.Kind) bool {
 	case protocol.KindDetailCode:
 		return f.Detail != nil
 	case protocol.KindAttachment:
-		return f.Keypoints != nil
+		return f.Attachments != nil
 	default:
 		return f.Codes != nil
 	}
@@ -232,13 +253,6 @@ func (r *run) codePayload(f *file, kind protocol.Kind) ([]byte, error) {
 	if kind == protocol.KindDetailCode {
 		p := protocol.DetailCodePayload{
 			AssertionID: f.status.Assertion, IssuerID: r.Issuer, Time: time.Now(), Code: facts.Detail,
-		}
-		return p.Encode(), nil
-	}
-	if kind == protocol.KindAttachment {
-		p := protocol.AttachmentPayload{
-			AssertionID: f.status.Assertion, AssertionType: r.Type, IssuerID: r.Issuer, Time: time.Now(),
-			Name: keypoint.Attachment, Data: facts.Keypoints,
 		}
 		return p.Encode(), nil
 	}

@@ -3,17 +3,24 @@ package assertion
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/keypoint"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 
-const noDetailForVideo = "warning: %s gets no detail code, because it is a video."
+// attachmentWords has the plural noun for each family of attachments, and what they do for readers.
+var attachmentWords = map[string]struct{ noun, purpose string }{
+	keypoint.Attachment: {"keypoints", "help to recognise crops and screenshots"},
+}
 
 // publishDetail is --detail-code for a named file. The error is that of [unsignedCodes].
 func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
@@ -24,8 +31,8 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
 		_, err = signer.sendDetail(id, code)
 	}
 	switch {
-	case errors.Is(err, media.ErrOther):
-		cli.Note(signer.cmd, noDetailForVideo, a.path)
+	case errors.Is(err, media.ErrOther): // a recording has only attachments
+		return signer.publishAttachments(id, a)
 	case errors.Is(err, keyfile.ErrSigner):
 		return unsignedCodes("detail code is", "--detail-code ", a, err)
 	case err != nil:
@@ -34,46 +41,79 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
 		cli.Note(signer.cmd, "Its detail code %s, so that readers see where a copy was changed.", done)
 	}
 	if err == nil {
-		return signer.publishKeypoints(id, a)
+		return signer.publishAttachments(id, a)
 	}
 	return nil
 }
 
-// publishKeypoints follows the detail code. The error is that of [unsignedCodes].
-func (signer *assertionSigner) publishKeypoints(id string, a *artifact) error {
+// publishAttachments follows the detail code. The error is that of [unsignedCodes].
+func (signer *assertionSigner) publishAttachments(id string, a *artifact) error {
 	kind, _ := typeFlag(signer.flags.kind) // it was checked before the assertion was signed
-	isNew, err := signer.addKeypoints(id, kind, a)
-	if isNew && !cli.WantsJSON(signer.cmd) {
-		done := "are published"
-		if signer.flags.dryRun {
-			done = "would be published"
-		}
-		cli.Note(signer.cmd, "Its keypoints %s too, which help to recognise crops and screenshots.", done)
+	added, err := signer.addAttachments(id, kind, a)
+	if cli.WantsJSON(signer.cmd) {
+		return err
+	}
+	done := "are published"
+	if signer.flags.dryRun {
+		done = "would be published"
+	}
+	for _, family := range added {
+		words := attachmentWords[family]
+		cli.Note(signer.cmd, "Its %s %s too, which %s.", words.noun, done, words.purpose)
 	}
 	return err
 }
 
-// addKeypoints publishes a picture's keypoints if it has enough of them, and reports whether they are
-// new. The error is that of [unsignedCodes]; other failures are only warnings.
-func (signer *assertionSigner) addKeypoints(id string, kind protocol.AssertionType, a *artifact) (isNew bool, _ error) {
-	data := a.scanned.Keypoints(signer.cmd.Context())
-	if data == nil || signer.flags.dryRun {
-		return data != nil, nil
+// attachments computes a file's attachments, and warns of any that cannot be made.
+func (a *artifact) attachments(cmd *cobra.Command) []attachment.Named {
+	all, err := a.scanned.Attachments(cmd.Context())
+	if err != nil {
+		cli.Note(cmd, "warning: %s cannot be compared in full: %v.", a.path, err)
+	}
+	return all
+}
+
+// addAttachments publishes a file's attachments, and returns the families that are new and complete. The
+// error is that of [unsignedCodes]; other failures are only warnings.
+func (signer *assertionSigner) addAttachments(
+	id string, kind protocol.AssertionType, a *artifact,
+) (added []string, _ error) {
+	for _, named := range a.attachments(signer.cmd) {
+		family := attachment.Family(named.Name)
+		isNew, err := signer.sendAttachment(id, kind, named)
+		if err != nil {
+			complete := slices.DeleteFunc(added, func(other string) bool { return other == family })
+			return complete, reportAttachment(signer.cmd, a, attachmentWords[family].noun, err)
+		}
+		if isNew && !slices.Contains(added, family) {
+			added = append(added, family)
+		}
+	}
+	return added, nil
+}
+
+// reportAttachment returns an error if a vault has not signed an attachment, and otherwise prints a warning.
+func reportAttachment(cmd *cobra.Command, a *artifact, noun string, err error) error {
+	if errors.Is(err, keyfile.ErrSigner) {
+		return unsignedCodes(noun+" are", "--detail-code ", a, err)
+	}
+	cli.Note(cmd, "warning: the %s are not published (%s). Older nodes do not accept them. "+
+		"To try again: mir assertion match --detail-code %s", noun, cli.FaultOf(err).Message, cli.ShellQuote(a.path))
+	return nil
+}
+
+func (signer *assertionSigner) sendAttachment(
+	id string, kind protocol.AssertionType, named attachment.Named,
+) (isNew bool, _ error) {
+	if signer.flags.dryRun {
+		return true, nil
 	}
 	payload := protocol.AttachmentPayload{
 		AssertionID: id, AssertionType: kind, IssuerID: signer.id.IssuerID, Time: time.Now(),
-		Name: keypoint.Attachment, Data: data,
+		Name: named.Name, Data: named.Data,
 	}
 	written, err := signer.attach(id, payload.Encode())
-	switch {
-	case errors.Is(err, keyfile.ErrSigner):
-		return false, unsignedCodes("keypoints are", "--detail-code ", a, err)
-	case err != nil:
-		cli.Note(signer.cmd, "warning: the keypoints are not published (%s). Older nodes do not accept them. "+
-			"To try again: mir assertion match --detail-code %s", cli.FaultOf(err).Message, cli.ShellQuote(a.path))
-		return false, nil
-	}
-	return !written.Duplicate, nil
+	return err == nil && !written.Duplicate, err
 }
 
 func (signer *assertionSigner) sendDetail(id string, code []byte) (*client.Written, error) {

@@ -10,17 +10,16 @@ import (
 	"mirnode/protocol"
 )
 
-// addDetail publishes a picture's detail code and keypoints if the user has asked for that, and reports
-// whether either is new. A dry run reports whether the picture would get a detail code.
+// addDetail publishes a file's detail code and attachments if the user has asked for that, and reports
+// whether any is new. A dry run reports whether the file would get any.
 func (m *matching) addDetail(a *artifact, id string, kind protocol.AssertionType) (isNew bool, _ error) {
 	if !m.withDetail {
 		return false, nil
 	}
 	code, err := a.scanned.Detail(m.cmd.Context())
 	switch {
-	case errors.Is(err, media.ErrOther):
-		cli.Note(m.cmd, noDetailForVideo, a.path)
-		return false, nil
+	case errors.Is(err, media.ErrOther): // a recording has only attachments
+		return m.addAttachments(a, id, kind)
 	case err != nil:
 		cli.Note(m.cmd, "%s has no detail code: %v.", a.path, err)
 		return false, nil
@@ -35,6 +34,18 @@ func (m *matching) addDetail(a *artifact, id string, kind protocol.AssertionType
 	if err != nil {
 		return false, fmt.Errorf("the detail code of %s is not published: %w", a.path, err)
 	}
-	isNew, err = signer.addKeypoints(id, kind, a)
+	isNew, err = m.addAttachments(a, id, kind)
 	return isNew || !written.Duplicate, err
+}
+
+func (m *matching) addAttachments(a *artifact, id string, kind protocol.AssertionType) (isNew bool, _ error) {
+	if m.dryRun {
+		return len(a.attachments(m.cmd)) > 0, nil
+	}
+	signer, err := m.signer()
+	if err != nil {
+		return false, fmt.Errorf("the detail code of %s is not published: %w", a.path, err)
+	}
+	added, err := signer.addAttachments(id, kind, a)
+	return len(added) > 0, err
 }

@@ -1,0 +1,65 @@
+// Package attachment names the data that a signer adds to an assertion.
+//
+// An attachment holds at most 2,048 bytes, so a longer code is published as a series: sound.0, sound.1
+// and so on. The part of a name before the dot is its family. An assertion can have 16 attachments, of
+// which a video takes six for its frames and up to eight for its sound.
+package attachment
+
+import (
+	"strconv"
+	"strings"
+
+	"mirnode/protocol"
+)
+
+// Most bounds the attachments of one assertion.
+const Most = 16
+
+// Named is an attachment before it is signed.
+type Named struct {
+	Name string `json:"name"`
+	Data []byte `json:"data"`
+}
+
+// Name returns the name of a part of a series. The first part has the number 0.
+func Name(family string, number int) string { return family + "." + strconv.Itoa(number) }
+
+// Family returns a name without its number: "sound" for "sound.3", and "keypoints" for "keypoints".
+func Family(name string) string {
+	family, _, _ := strings.Cut(name, ".")
+	return family
+}
+
+// Series gives each part of a code its name.
+func Series(family string, parts [][]byte) (all []Named) {
+	for i, data := range parts {
+		all = append(all, Named{Name(family, i), data})
+	}
+	return all
+}
+
+// Parse returns the names and the data of signed records, and leaves out malformed records. It does not
+// verify their signatures.
+func Parse(records []string) (all []Named) {
+	for _, text := range records[:min(len(records), Most)] {
+		if record, err := protocol.ParseAttachment([]byte(text)); err == nil {
+			all = append(all, Named{record.Name, record.Data})
+		}
+	}
+	return all
+}
+
+// Read returns the parts of one series among signed records, in the order of their numbers. It skips a
+// missing part, so a code that needs all its parts must say how many it has.
+func Read(records []string, family string) (parts [][]byte) {
+	byName := map[string][]byte{}
+	for _, a := range Parse(records) {
+		byName[a.Name] = a.Data
+	}
+	for i := range Most {
+		if data := byName[Name(family, i)]; data != nil {
+			parts = append(parts, data)
+		}
+	}
+	return parts
+}
