@@ -32,7 +32,7 @@ func keyringOf(issuer *issuers.State, at *piece, signers ...string) *position.Ke
 // reportedStolen reports whether an issuer's record says that others had a key when it signed.
 func reportedStolen(issuer *issuers.State, s position.Signature) bool {
 	key := revokedKey(issuer, []byte(s.Key))
-	return key != nil && compromised(keyAsOf(issuer, key, s.Logged), s.Logged)
+	return key != nil && position.Compromised(keyAsOf(issuer, key, s.Logged).CompromisedAt, s.Logged)
 }
 
 // appendKeyFacts writes the members that setKeyFacts has set.

@@ -2,10 +2,9 @@ package assertions
 
 import (
 	"bytes"
-	"time"
 
-	"mirnode/client"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -43,20 +42,9 @@ func revokedKey(issuer *issuers.State, fingerprint []byte) *protocol.IssuerKey {
 	return nil
 }
 
-// signedDuringTheft reports whether the members that setKeyFacts has set put an assertion in doubt.
-func signedDuringTheft(v *client.Assertion, at *piece) bool {
-	return v.KeyStolen || !v.KeyCompromisedAt.IsZero() && !at.ingestedAt.Before(v.KeyCompromisedAt)
-}
-
-// compromised reports whether others had the key, according to its owner, when the home accepted
-// what it signed.
-func compromised(key *protocol.IssuerKey, taken time.Time) bool {
-	return !key.CompromisedAt.IsZero() && !taken.Before(key.CompromisedAt)
-}
-
 // Compromised reports whether others may have had the key at the time, according to the issuer's
 // record that was used.
-func (v *Verified) Compromised() bool { return compromised(&v.Key, v.VerifiedAt) }
+func (v *Verified) Compromised() bool { return position.Compromised(v.Key.CompromisedAt, v.VerifiedAt) }
 
 // reasonMember is in the record of a revocation that has a reason. The payload is a string there,
 // so its quotes are escaped.

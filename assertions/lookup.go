@@ -292,7 +292,7 @@ func (s *Service) appendPieces(ctx context.Context, b []byte, p *page, pieces []
 			p.findings = append(p.findings, p.findingFrom(&facts, at))
 		}
 		b = appendKeyFacts(b, &facts)
-		p.compromised = p.compromised || at.active && signedDuringTheft(&facts, at)
+		p.compromised = p.compromised || at.active && position.DuringTheft(&facts)
 		b = appendLoggedDomain(b, facts.DomainWhenLogged)
 		b = appendLoggedName(b, issuer, at)
 		b = append(b, p.text[at.keyEnd:at.end]...)

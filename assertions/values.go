@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -188,7 +189,7 @@ func (s *Service) valuesOf(ctx context.Context, p *page, e *entry) ([]client.Ass
 			v.NameWhenLogged = issuer.NameWhenLogged(at.logged())
 		}
 		setKeyFacts(v, issuer, at, p.fingerprint(at))
-		p.compromised = p.compromised || at.active && signedDuringTheft(v, at)
+		p.compromised = p.compromised || at.active && position.DuringTheft(v)
 	}
 	return values, nil
 }

@@ -39,7 +39,7 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 	for i := range r.Statements {
 		s := &r.Statements[i]
 		a := &l.Assertions[slices.IndexFunc(l.Assertions, func(a client.Assertion) bool { return a.ID == s.ID })]
-		if Rank(a) != byDomain || compromised(a) || own == "" && a.Issuer.Status == protocol.IssuerSuspended {
+		if Rank(a) != byDomain || position.DuringTheft(a) || own == "" && a.Issuer.Status == protocol.IssuerSuspended {
 			s.Says, s.Context = Says(a), ""
 		}
 		if a.Withheld != nil && !isWithheld(a) {

@@ -1,132 +1,84 @@
 package words
 
 import (
-	"slices"
-
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
-// Cautions returns what a reader must know about an assertion's issuer and key. No caution contains a
-// name that an issuer chose.
-func Cautions(a *client.Assertion) []Sentence { return cautionsOf(a, "caution.recent.short") }
+// Package position decides which cautions apply, and this file words them. No caution contains a name
+// that an issuer chose, because cautions also appear on other people's sites.
 
-// cautionsOf is Cautions with the key of the text about a new domain.
-func cautionsOf(a *client.Assertion, recentKey string) []Sentence {
-	if isWithheld(a) {
-		return withheldNotices(a)
-	}
-	cautions := append(doubts(a), withheldNotices(a)...)
-	if change := domainChange(a); change != nil {
-		cautions = append(cautions, change)
-	}
-	if objected(&a.Issuer) {
-		cautions = append(cautions, sentence("caution."+string(a.Issuer.Status), shortly(a), a.Issuer.Home))
-	}
-	switch reported := a.ReportedRevocation; {
-	case reported != nil && a.RevocationKeyStolen:
-		cautions = append(cautions, say("caution.reported.stolen", date(reported.At)))
-	case reported != nil:
-		cautions = append(cautions,
-			say("caution.reported."+ending(reported.Revocation), a.Issuer.Home, date(reported.At), shortly(a)))
-	case a.RevocationKeyStolen:
-		cautions = append(cautions, say("caution.withdrawal", shortly(a)))
-	}
-	if recent := recentCaution(a, recentKey); recent != nil {
-		cautions = append(cautions, recent)
-	}
-	return cautions
-}
-
-// doubts returns the cautions that concern who is speaking.
-func doubts(a *client.Assertion) (cautions []Sentence) {
-	who := shortly(a)
-	if unanchored(a) && domainOf(a) != "" {
-		cautions = append(cautions, sentence("caution.unanchored", who, a.Issuer.Home))
-	}
-	if a.KeyStolen {
-		cautions = append(cautions, sentence("caution.stolen", who))
-	} else if compromised(a) {
-		cautions = append(cautions, sentence("caution.compromised", who))
-	}
-	switch v := a.Issuer.Verification; {
-	case a.Issuer.AfterMove:
-		cautions = append(cautions, say("caution.moved", a.Issuer.Home))
-	case domainOf(a) != "" || a.DomainWhenLogged != nil: // domainChange explains the second case
-	case v != nil && v.By == protocol.ByActivity:
-		cautions = append(cautions, sentence("caution.activity"))
-	default:
-		cautions = append(cautions, sentence("caution.UNVERIFIED", who))
-	}
-	if earlier, _ := namesakes(a); earlier != nil {
-		cautions = append(cautions, earlier[0])
-	}
-	for _, key := range nameWarnings(a) {
-		cautions = append(cautions, sentence(key, who))
-	}
-	return cautions
+// Cautions returns what a reader must know about an assertion's issuer and key.
+func Cautions(a *client.Assertion) []Sentence {
+	return appendNew(wordCautions(a, position.CautionsOf(a, nil)), recentCaution(a, "caution.recent.short"))
 }
 
 // IssuerCautions returns what a reader must know about an issuer, whatever it has signed.
 func IssuerCautions(i *client.Issuer) []Sentence {
-	return cautionsOf(&client.Assertion{Issuer: *i}, "caution.recent")
+	a := &client.Assertion{Issuer: *i}
+	return appendNew(wordCautions(a, position.CautionsOf(a, nil)), recentCaution(a, "caution.recent"))
 }
 
-// namesakes states which other domains use the issuer's name or resemble its domain: those that were
-// verified before it, and the rest. Only the former are cautions. Otherwise anybody could put a caution
-// on a newsroom's badge by copying its name.
-func namesakes(a *client.Assertion) (earlier, later []Sentence) {
-	if a.Issuer.Namesakes == nil {
-		return nil, nil
-	}
-	domain, since := held(a)
-	for _, other := range a.Issuer.Namesakes.Issuers {
-		key := "namesake.name"
-		if other.SameName && other.SimilarDomain {
-			key = "namesake.both"
-		} else if other.SimilarDomain {
-			key = "namesake.domain"
-		}
-		who, name := domainPart(other.Domain), sharedName(&other)
-		fact := say(key, who, date(other.Since), name)
-		switch renamed, isCaution := afterRename(a, &other); {
-		case isCaution:
-			earlier = append(earlier, renamed)
-		case renamed != nil:
-			later = append(later, renamed)
-		case other.Domain == domain: // the issuer held that domain itself when it made the assertion
-		case domain == "":
-			earlier = append(earlier, fact)
-		case other.OrderUnknown, other.Since.Before(since) && firstSight(a):
-			earlier = append(earlier, say("namesake.unordered", shortly(a), who))
-		case other.Since.Before(since):
-			earlier = append(earlier, say(key+".earlier", shortly(a), who, date(other.Since), name))
-		default:
-			later = append(later, fact)
+// cautionsAbout returns the cautions under a statement's sentence. A domain's youth is not among them,
+// since addRecent mentions it.
+func cautionsAbout(s *position.Said) []Sentence { return wordCautions(s.Assertion, s.Cautions) }
+
+func wordCautions(a *client.Assertion, codes []position.Caution) (cautions []Sentence) {
+	for _, code := range codes {
+		for _, caution := range wordCaution(a, code) {
+			cautions = appendNew(cautions, caution)
 		}
 	}
-	return earlier, later
+	return cautions
 }
 
-// namesakeFacts returns the namesakes that Cautions leaves out.
-func namesakeFacts(a *client.Assertion) (facts []Fact) {
-	earlier, later := namesakes(a)
-	for _, fact := range slices.Concat(earlier[min(1, len(earlier)):], later) {
-		facts = append(facts, Fact{Text("fact.namesake"), fact.String()})
-	}
-	if all := a.Issuer.Namesakes; all != nil && all.More > 0 {
-		facts = append(facts, Fact{Text("fact.namesake"), Count("namesake.more", all.More)})
-	}
-	return facts
+// cautionKeys has the texts whose {0} is the issuer, and whose {1} is its home.
+var cautionKeys = map[position.Caution]string{
+	position.CautionKeyUnconfirmed:   "caution.unanchored",
+	position.CautionKeyStolen:        "caution.stolen",
+	position.CautionKeyReported:      "caution.compromised",
+	position.CautionOnlyActivity:     "caution.activity",
+	position.CautionUnverified:       "caution.UNVERIFIED",
+	position.CautionNameDomain:       "caution.name.domain",
+	position.CautionNameMark:         "caution.name.mark",
+	position.CautionNameScripts:      "caution.name.scripts",
+	position.CautionRestricted:       "caution.RESTRICTED",
+	position.CautionSuspended:        "caution.SUSPENDED",
+	position.CautionWithdrawalStolen: "caution.withdrawal",
+	position.CautionCodeStolen:       "caution.code",
 }
 
-// domainChange says what has happened to the issuer's domain since an assertion was logged. It is nil
-// if nothing has.
+func wordCaution(a *client.Assertion, code position.Caution) []Sentence {
+	switch code {
+	case position.CautionAfterMove:
+		return []Sentence{say("caution.moved", a.Issuer.Home)}
+	case position.CautionNamesake:
+		earlier, _ := namesakes(a)
+		return earlier[:1]
+	case position.CautionWithheld:
+		return withheldNotices(a)
+	case position.CautionDomainChanged:
+		return []Sentence{domainChange(a)}
+	case position.CautionWithdrawalIgnored:
+		return []Sentence{ignoredWithdrawal(a)}
+	default:
+		return []Sentence{sentence(cautionKeys[code], shortly(a), a.Issuer.Home)}
+	}
+}
+
+func ignoredWithdrawal(a *client.Assertion) Sentence {
+	reported := a.ReportedRevocation
+	if a.RevocationKeyStolen {
+		return say("caution.reported.stolen", date(reported.At))
+	}
+	return say("caution.reported."+ending(reported.Revocation), a.Issuer.Home, date(reported.At), shortly(a))
+}
+
+// domainChange says what has happened to the issuer's domain since an assertion was logged.
 func domainChange(a *client.Assertion) Sentence {
 	then := a.DomainWhenLogged
 	switch {
-	case then == nil || a.Issuer.AfterMove:
-		return nil
 	case then.Unconfirmed: // the domain is not set off like a checked one, since the home may be lying
 		return sentence("change.unconfirmed", a.Issuer.Home)
 	case then.Domain == "":

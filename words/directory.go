@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -23,7 +24,7 @@ func Host(domain string) Sentence { return Sentence{domainPart(domain)} }
 func Quoted(text string) Sentence { return Sentence{{Text: text, Name: true}} }
 
 // Doubted reports whether a caution concerns who an issuer is.
-func Doubted(i *client.Issuer) bool { return doubts(&client.Assertion{Issuer: *i}) != nil }
+func Doubted(i *client.Issuer) bool { return position.Doubts(&client.Assertion{Issuer: *i}) != nil }
 
 // Position is the place of a record in a log.
 type Position struct {
@@ -61,7 +62,7 @@ func ListedOf(a *client.Assertion, node string) Listed {
 func ListedFor(a *client.Assertion, domain, node string) Listed {
 	var why string
 	switch {
-	case unanchored(a) || compromised(a):
+	case position.Unanchored(a) || position.DuringTheft(a):
 		why = "directory.left-out.key"
 	case domainOf(a) != domain:
 		why = "directory.left-out.domain"

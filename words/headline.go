@@ -95,7 +95,7 @@ func (w wording) headline(lead *position.Said) *Reading {
 			look = looks[NotTheirs]
 		}
 		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, Text("caveat.opposite")
-	case lead.Unconfirmed && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State):
+	case lead.Domain != "" && !lead.OwnWord && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State):
 		r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
 	}
 	r.introduce(lead.Assertion)
@@ -114,20 +114,6 @@ func colourOfMatch(s *position.Said) string {
 		return looks[Version].colour
 	}
 	return grey
-}
-
-// cautionsAbout returns the cautions about a statement's issuer and keys. A domain's youth is no
-// caution here, since addRecent mentions it.
-func cautionsAbout(s *position.Said) (cautions []Sentence) {
-	for _, caution := range Cautions(s.Assertion) {
-		if !caution.Calm() {
-			cautions = appendNew(cautions, caution)
-		}
-	}
-	if s.Found != nil && s.Found.KeyStolen {
-		cautions = append(cautions, say("caution.code"))
-	}
-	return cautions
 }
 
 // add adds the sentence of a statement after those of earlier ones.
@@ -151,9 +137,9 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 	switch {
 	case isOfCopy(s):
 	case a.Revoked && slices.ContainsFunc(earlier, sameFile):
-		added.Says = sentence("state.withdrawn.another", speaker(a, form), date(a.RevokedAt))
+		added.Says = sentence("state.withdrawn.another", subjectOf(s, form), date(a.RevokedAt))
 	case s.State() == position.StateDisagree && a.Signed.Disputes != "" && !slices.ContainsFunc(earlier, isTarget):
-		added.Says = sentence("state.disagree.another", speaker(a, form))
+		added.Says = sentence("state.disagree.another", subjectOf(s, form))
 	}
 	r.Additions = append(r.Additions, added)
 }

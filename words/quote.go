@@ -52,7 +52,7 @@ func quotesOf(s *position.Said) []Quote {
 	a := s.Assertion
 	q := quoteOf(a)
 	switch {
-	case a.KeyStolen || a.Revoked && a.RevocationKeyStolen:
+	case position.Disowned(a) || a.Revoked && a.RevocationKeyStolen:
 		return nil
 	case a.Revoked:
 		q = Quote{Text: a.RevocationReason}

@@ -1,18 +1,29 @@
 package words
 
 import (
+	"cmp"
 	"slices"
 
+	"mirnode/client"
 	"mirnode/internal/trust/position"
 )
 
 // recentNote says that the domain behind a statement is new. It is nil for an older one.
 func recentNote(s *position.Said) Sentence { return recentCaution(s.Assertion, "caution.recent.short") }
 
-// Calm reports whether a caution only says that a domain is new, so that it needs no warning colour.
-func (s Sentence) Calm() bool {
-	return len(s) > 1 && (s[1] == say("caution.recent.short", s[0])[1] || s[1] == say("caution.recent", s[0], "")[1])
+// recentCaution says that the domain for which an assertion speaks is new. It is nil for an older one.
+func recentCaution(a *client.Assertion, key string) Sentence {
+	v := cmp.Or(droppedVerification(a), a.Issuer.Verification)
+	if v == nil || !v.Recent || v.Domain != domainOf(a) || isWithheld(a) {
+		return nil
+	}
+	domain := domainPart(v.Domain)
+	domain.recent = true
+	return say(key, domain, date(v.Since))
 }
+
+// Calm reports whether a caution only says that a domain is new, so that it needs no warning colour.
+func (s Sentence) Calm() bool { return slices.ContainsFunc(s, func(p Part) bool { return p.recent }) }
 
 // addRecent says once which of the domains in the sentences are new. Every honest domain starts that way,
 // so this is a plain remark.

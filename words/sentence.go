@@ -13,7 +13,7 @@ import (
 
 // sentenceOf words a statement without any text of its issuer's. form is as for speaker.
 func (w wording) sentenceOf(s *position.Said, form string) Sentence {
-	who := speaker(s.Assertion, form)
+	who := subjectOf(s, form)
 	if s.Match == position.MatchExact {
 		return aboutExactFile(s, who)
 	}
@@ -35,7 +35,7 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 
 // withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
 func (w wording) withClause(key string, s *position.Said) Sentence {
-	clause := say(w.keyOf("clause", s), speaker(s.Assertion, ""), termOf(s))
+	clause := say(w.keyOf("clause", s), subjectOf(s, ""), termOf(s))
 	return say(key, clause, wholeMediumOf(w.Evidence.Similar, s.Found))
 }
 

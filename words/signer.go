@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -15,7 +16,7 @@ func Proved(shown *client.Assertion, record *protocol.Issuer, logged time.Time) 
 	switch domain := domainOf(shown); {
 	case domain != "" && (domain != record.Domain || record.VerifiedAt.After(logged)):
 		return unproved(*shown)
-	case speakerKey(shown) != "speaker.domain":
+	case domain == "" || position.Unanchored(shown):
 		return Says(shown), Cautions(shown)
 	}
 	who := say("speaker.listed", domainPart(record.Domain), shown.Issuer.Home)
@@ -26,11 +27,11 @@ func Proved(shown *client.Assertion, record *protocol.Issuer, logged time.Time) 
 // support. That is usual after a change of domain, so it does not call the issuer unverified.
 func unproved(a client.Assertion) (says Sentence, cautions []Sentence) {
 	a.Issuer.Verification, a.DomainWhenLogged = nil, nil
-	cautions = Cautions(&a)
-	unverified := sentence("caution.UNVERIFIED", shortly(&a)).String()
-	for i := range cautions {
-		if cautions[i].String() == unverified {
-			cautions[i] = say("caution.unproved")
+	for _, code := range position.CautionsOf(&a, nil) {
+		if code == position.CautionUnverified {
+			cautions = append(cautions, say("caution.unproved"))
+		} else {
+			cautions = append(cautions, wordCaution(&a, code)...)
 		}
 	}
 	return sentence("says", say("speaker.unproved"), Meaning(a.Type)), cautions

@@ -72,22 +72,15 @@ func droppedVerification(a *client.Assertion) *client.Verification {
 	}
 }
 
-// unanchored reports whether only the home vouches for the signing key, although the issuer's domain
-// vouches for other keys. A home that forges a statement leaves this trace.
-func unanchored(a *client.Assertion) bool { return a.Issuer.HasAnchoredKey && a.Anchor == "home" }
-
-// compromised reports whether the domain or the issuer's record says that others had the signing key.
-func compromised(a *client.Assertion) bool {
-	return a.KeyStolen || !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
-}
-
 // speakerKey returns the key of the text that describes who made an assertion.
 func speakerKey(a *client.Assertion) string {
 	switch {
 	case domainOf(a) == "":
 		return "speaker.none"
-	case unanchored(a):
+	case position.Unanchored(a):
 		return "speaker.unanchored"
+	case position.Disowned(a):
+		return "speaker.disowned"
 	}
 	return "speaker.domain"
 }
@@ -96,6 +89,23 @@ func speakerKey(a *client.Assertion) string {
 // second issuer without a domain.
 func speaker(a *client.Assertion, form string) Sentence {
 	return say(speakerKey(a)+form, domainPart(domainOf(a)))
+}
+
+// withdrawer returns who ended an assertion. That is the domain itself if it has withdrawn what a thief
+// signed. form is as for speaker.
+func withdrawer(a *client.Assertion, form string) Sentence {
+	if speakerKey(a) == "speaker.disowned" && !a.RevocationKeyStolen {
+		return Host(domainOf(a))
+	}
+	return speaker(a, form)
+}
+
+// subjectOf returns the subject of a statement's sentence in an answer. form is as for speaker.
+func subjectOf(s *position.Said, form string) Sentence {
+	if s.Assertion.Revoked {
+		return withdrawer(s.Assertion, form)
+	}
+	return speaker(s.Assertion, form)
 }
 
 // shortly refers to an issuer that a sentence before has introduced.
@@ -128,7 +138,7 @@ func domainChanged(a *client.Assertion) bool {
 // verifiedSince returns since when the domain for which an assertion speaks has been verified. It is zero
 // if there is no such domain, or if the issuer no longer holds it.
 func verifiedSince(a *client.Assertion) time.Time {
-	if domain, since := held(a); domain != "" && !domainChanged(a) && !unanchored(a) {
+	if domain, since := held(a); domain != "" && !domainChanged(a) && !position.Unanchored(a) {
 		return since
 	}
 	return time.Time{}
@@ -141,7 +151,7 @@ func byline(a *client.Assertion) Sentence {
 		return nil
 	}
 	key := "byline"
-	if doubts(a) != nil {
+	if position.Doubts(a) != nil {
 		key = "byline.doubted"
 	}
 	line := sentence(key, shortly(a), nameOf(a))

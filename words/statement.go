@@ -89,7 +89,7 @@ func StatementOf(a *client.Assertion, node string) Statement {
 		s.Says = append(s.Says, Part{Text: ": "}, Part{Text: a.Scope, Name: true})
 	}
 	if a.Revoked {
-		s.Ended = sentence("ended."+ending(a.Revocation), speaker(a, ""), Time(a.RevokedAt))
+		s.Ended = sentence("ended."+ending(a.Revocation), withdrawer(a, ""), Time(a.RevokedAt))
 	}
 	if anchor := a.RevocationAnchor; anchor != "" {
 		s.Facts = append(s.Facts, Fact{Text("fact.ending"), Text("signed."+anchorKey(anchor), a.Issuer.Home)})

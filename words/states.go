@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -46,6 +47,8 @@ var looks = map[State]struct{ colour, icon string }{
 	Similar:   {grey, "M4 10c5-7 11 5 16-2M4 17c5-7 11 5 16-2"},
 	None:      {grey, "M5 12h1M11.5 12h1M18 12h1"},
 	Blocked:   {grey, "M5 12h14"},
+
+	State(position.StateDisowned): {grey, "M12 5v9M12 18v1"},
 }
 
 // Reading is a look-up in words.
@@ -105,7 +108,7 @@ func (r *Reading) Continued(later *Reading) *Reading {
 // introduce adds the name of the issuer in the headline, and greys the reading if its identity is in doubt.
 func (r *Reading) introduce(a *client.Assertion) {
 	r.Bylines = appendNew(r.Bylines, byline(a))
-	if !isWithheld(a) && doubts(a) != nil {
+	if !isWithheld(a) && position.Doubts(a) != nil {
 		r.Doubtful, r.Colour = true, grey
 	}
 }

@@ -146,7 +146,7 @@ func TestStates(t *testing.T) {
 		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The node home.test reports that this statement was withdrawn"},
 		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
 		{"a.test ISSUED_BY namesake late", words.Theirs, "a.test says this file is theirs [a.test is not other.test, although the two are easy to confuse. This node cannot tell"},
-		{"a.test ISSUED_BY stolen", words.Theirs, "a.test says this file is theirs [a.test reports that the signing key was stolen"},
+		{"a.test ISSUED_BY stolen", "disowned", "Someone using a key reported as stolen from a.test says this file is theirs [a.test reports that the signing key was stolen"},
 		{"a.test ISSUED_BY revoked by-thief", words.Withdrawn, "a.test withdrew its statement on 4 March 2026 [The key that signed the withdrawal has been reported"},
 		{"a.test ISSUED_BY reported by-thief", words.Theirs, "a.test says this file is theirs [A withdrawal was recorded on 4 March 2026"},
 		{"a.test ISSUED_BY namesake older", words.Theirs, "a.test says this file is theirs []"},

@@ -46,6 +46,8 @@ type Part struct {
 	// Domain is set if Text is a checked domain. It is the registrable part, with which Text ends: make
 	// that part stand out, because its owner controls whatever comes before it.
 	Domain string `json:"domain,omitzero"`
+
+	recent bool // the sentence only says that this domain is new
 }
 
 // Subdomain returns what comes before the registrable part of a checked domain, with its final dot.

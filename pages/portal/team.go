@@ -8,6 +8,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/words"
 )
@@ -93,7 +94,7 @@ func (v *View) OtherLosses() (issuers []string) {
 
 // signedAfterLoss reports whether an active assertion was logged after its key had been lost.
 func signedAfterLoss(a *client.Assertion) bool {
-	return !a.Revoked && !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
+	return !a.Revoked && position.Compromised(a.KeyCompromisedAt, a.CreatedAt)
 }
 
 // signedBeforeDomain reports whether an active assertion would gain its issuer's domain if it were

@@ -83,7 +83,8 @@ func aThiefActsBeforeTheRunbook(w *world) {
 	news.mustAssert(protocol.IssuedBy, forged)
 	news.declareTheft("courier.test", stolen)
 	w.previewsShow(pageOf(fake), `^courier.test says this file is not theirs \| .*A withdrawal .* stolen`)
-	w.previewsShow(pageOf(forged), `^courier.test says this file is theirs \| .*courier.test reports .* stolen`)
+	w.previewsShow(pageOf(forged),
+		`^Someone using a key reported as stolen from courier.test says this file is theirs \| .*courier.test reports .* stolen`)
 }
 
 func theHomeAttachesACode(w *world) {

@@ -83,6 +83,7 @@ const (
 	StateVersion   State = "version"
 	StateDescribed State = "described"
 	StateWithdrawn State = "withdrawn"
+	StateDisowned  State = "disowned" // the headline's statement was signed with a key that was declared stolen
 	StateSimilar   State = "similar"  // the headline is about another file
 	StateWithheld  State = "withheld" // the node withholds all that is said
 	StateBlocked   State = "blocked"  // the node keeps nothing, because of a block
@@ -110,9 +111,13 @@ const (
 // Said is one statement, and how well its file matches the reader's.
 type Said struct {
 	Topic Topic `json:"topic"`
-	// Domain is the one for which the statement speaks, or "". Unconfirmed is as in [Finding].
-	Domain      string `json:"domain,omitzero"`
-	Unconfirmed bool   `json:"unconfirmed,omitzero"`
+	// Domain is the one for which the statement speaks, or "".
+	Domain string `json:"domain,omitzero"`
+	// OwnWord means that the statement is that domain's own word; see [OwnWord]. Programs act on no other.
+	OwnWord bool `json:"ownWord"`
+	// Unconfirmed means that the domain has not confirmed the signing key, or has disowned it.
+	Unconfirmed bool      `json:"unconfirmed,omitzero"`
+	Cautions    []Caution `json:"cautions,omitempty"`
 	// Own means that the statement is by the speaker in the headline.
 	Own   bool   `json:"own,omitzero"`
 	Label string `json:"label,omitzero"` // see [LabelOf]
@@ -139,7 +144,7 @@ func (s *Said) Denies() bool { return s.Topic == TopicWhose && !s.Claims() }
 // DeniesThis reports whether the statement is an active denial that may well be about the reader's file.
 // A picture that differs from the denied one, or lacks a part of it, may be the genuine original.
 func (s *Said) DeniesThis() bool {
-	return s.Denies() && s.Match != MatchDiffers && s.Match != MatchCrop
+	return s.Denies() && !Disowned(s.Assertion) && s.Match != MatchDiffers && s.Match != MatchCrop
 }
 
 // State returns the state of an answer that has only this statement, about the exact file.

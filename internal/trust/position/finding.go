@@ -20,15 +20,14 @@ func FindingOf(a *client.Assertion, m *client.Match) Finding {
 	if f.Domain != "" && a.DomainWhenLogged != nil {
 		f.MovedTo = a.DomainWhenLogged.MovedTo
 	}
-	if a.Anchor == client.AnchorDomain || a.Anchor == client.AnchorEndorsement {
+	if isAnchored(a) {
 		f.Anchor = a.Anchor
 	}
-	f.Unconfirmed = f.Domain != "" && a.Issuer.HasAnchoredKey && a.Anchor == client.AnchorHome
+	f.Unconfirmed = f.Domain != "" && Unanchored(a)
 	if f.Status == protocol.IssuerVerified && a.DomainWhenLogged != nil { // it was verified only later
 		f.Status = protocol.IssuerUnverified
 	}
-	reported := !a.KeyCompromisedAt.IsZero() && !a.CreatedAt.Before(a.KeyCompromisedAt)
-	f.Caution = reported || a.KeyStolen || a.Revoked && a.RevocationKeyStolen
+	f.Caution = DuringTheft(a) || a.Revoked && a.RevocationKeyStolen
 	if m != nil {
 		f.Similar, f.Caution = m.ArtifactHash, f.Caution || m.KeyStolen
 	}

@@ -162,8 +162,7 @@ func find(s *Statement, issuer *Issuer, keys *Keyring) Finding {
 	f.Unconfirmed = f.Domain != "" && f.Anchor == client.AnchorHome && keys.HasPublished()
 
 	doubted := func(signature Signature) bool {
-		since := issuer.Reported[signature.Key]
-		return keys.Stolen(signature) || !since.IsZero() && !signature.Logged.Before(since)
+		return keys.Stolen(signature) || Compromised(issuer.Reported[signature.Key], signature.Logged)
 	}
 	f.Caution = doubted(s.Signature) || s.Similar != "" && doubted(s.Code)
 	ends := func(revocation Signature) bool { return keys.MayEnd(s.Signature, revocation) }

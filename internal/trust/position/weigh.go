@@ -63,9 +63,12 @@ func (a *Answer) list() (good, weak []Finding) {
 	var all []Finding
 	add := func(assertion *client.Assertion, m *client.Match) {
 		f := FindingOf(assertion, m)
+		f.Stolen = Disowned(assertion)
 		f.said = &Said{
-			Topic: TopicElse, Domain: f.Domain, Unconfirmed: f.Unconfirmed, Label: LabelOf(assertion),
-			File: cmp.Or(f.Similar, a.Hash), Match: MatchExact, Assertion: assertion, Found: m,
+			Topic: TopicElse, Domain: f.Domain, Label: LabelOf(assertion),
+			OwnWord: OwnWord(assertion, m), Cautions: CautionsOf(assertion, m),
+			Unconfirmed: f.Unconfirmed || f.Domain != "" && Disowned(assertion),
+			File:        cmp.Or(f.Similar, a.Hash), Match: MatchExact, Assertion: assertion, Found: m,
 		}
 		if f.claims() || f.denies() {
 			f.said.Topic = TopicWhose
@@ -180,6 +183,8 @@ func (a *Answer) state() State {
 	switch lead := a.Shown[0]; {
 	case lead.Match != MatchExact:
 		return StateSimilar
+	case lead.Domain != "" && !lead.Assertion.Revoked && Disowned(lead.Assertion):
+		return StateDisowned
 	case a.Dispute == InShown || a.Opposite == InShown:
 		return StateDisagree
 	case lead.Claims() && slices.ContainsFunc(a.Shown[1:], claimsToo):

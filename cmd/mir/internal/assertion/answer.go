@@ -11,6 +11,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/reading/gather"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -122,7 +123,7 @@ func endLine(a *client.Assertion) []cli.Span {
 // warnLine warns of an active assertion that was signed after its key was compromised, according to
 // the issuer or its home.
 func warnLine(a *client.Assertion) string {
-	if a.KeyCompromisedAt.IsZero() || a.Revoked || !a.CreatedAt.IsZero() && a.CreatedAt.Before(a.KeyCompromisedAt) {
+	if a.Revoked || !position.Compromised(a.KeyCompromisedAt, a.CreatedAt) {
 		return ""
 	}
 	return "signed after its key was compromised, according to the issuer or its home: somebody else may have " +
