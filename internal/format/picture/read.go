@@ -71,6 +71,9 @@ func ReadFirstPage(ctx context.Context, path string) (Picture, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		return page, errors.New("reading a PDF's first page needs the program pdftoppm (the package poppler-utils " +
 			"on Debian and Ubuntu, or poppler in Homebrew). Install it, or use a picture of the page too")
+	case errors.Is(err, convert.ErrMissingText):
+		return page, fmt.Errorf("%w, because a language pack or a font is missing. Install the package poppler-data "+
+			"and fonts for the document's language, or use a picture of the page too", err)
 	case err != nil:
 		return page, fmt.Errorf("pdftoppm cannot draw its first page (%w). Use a picture of the page too", err)
 	}
