@@ -2,13 +2,13 @@ package archive
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
 
 	"mirnode/client"
+	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/protocol"
 )
@@ -23,8 +23,6 @@ type Article struct {
 	Published string `json:"published,omitzero"` // as in 2013-03-14, or "" if it is not known
 }
 
-var publishedWords = regexp.MustCompile(`Published on \d\d? \pL+ \d{4}`)
-
 // Dated returns a context that begins with the day and the headline of the article, in plain words
 // that every node shows to readers:
 //
@@ -35,10 +33,10 @@ var publishedWords = regexp.MustCompile(`Published on \d\d? \pL+ \d{4}`)
 func (a Article) Dated(context string) string {
 	const leastRoom, mostLetters = 20, 160 // for a headline
 	day, err := time.Parse(time.DateOnly, a.Published)
-	if err != nil || publishedWords.MatchString(context) {
+	if err != nil || dateline.Find(context) != "" {
 		return context
 	}
-	words := "Published on " + day.Format("2 January 2006")
+	words := dateline.Words(day)
 	room := protocol.MaxContext - utf8.RuneCountInString(words+". "+context)
 	if room < 0 {
 		return context

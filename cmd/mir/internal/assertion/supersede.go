@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/protocol"
 )
@@ -171,8 +172,8 @@ func (signer *assertionSigner) overlay(p *protocol.AssertionPayload, m *metadata
 	return nil
 }
 
-// reword applies --context and --link. The signed context holds both the words and the link, and each
-// of them stays unless it is replaced.
+// reword applies --context and --link. The signed context holds the words, the link and a claim's
+// date, and each of them stays unless it is replaced.
 func (signer *assertionSigner) reword(p *protocol.AssertionPayload, m *metadataPart) (err error) {
 	f, given := signer.flags, signer.cmd.Flags().Changed
 	if !given("context") && !given("link") {
@@ -185,6 +186,9 @@ func (signer *assertionSigner) reword(p *protocol.AssertionPayload, m *metadataP
 	text, link := sourcelink.Split(p.Context)
 	newText, newLink := sourcelink.Split(f.context) // --link is part of it already
 	if given("context") {
+		if p.Type == protocol.IssuedBy {
+			newText = dateline.Inherit(newText, text)
+		}
 		text = newText
 		m.Context = ""
 	}
