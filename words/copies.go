@@ -2,18 +2,15 @@ package words
 
 import (
 	"math"
-	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
-// mediumOf says what kind of file a match is. Older nodes do not say what matched, but the header of
-// a Video-Code begins with "EM" in base32.
+// mediumOf says what kind of file a match is.
 func mediumOf(similar *client.Similar, m *client.Match) string {
 	switch {
-	case m.Matched == client.MatchedFrame:
-		return Text("like.still")
-	case m.Matched == client.MatchedFrames || strings.HasPrefix(similar.Code, "ISCC:EM"):
+	case position.IsVideo(similar, m):
 		return Text("like.video")
 	case isLinked(similar) && m.Matched == "":
 		return Text("like.file")
@@ -23,15 +20,6 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 
 // isLinked reports whether an answer's matches come from a link, and not from a search.
 func isLinked(similar *client.Similar) bool { return similar.Code == "" }
-
-// wholeMediumOf is mediumOf for a sentence that is about the other file as a whole, even if only one of
-// its frames has matched.
-func wholeMediumOf(similar *client.Similar, m *client.Match) string {
-	if m.Matched == client.MatchedFrame {
-		return Text("like.video")
-	}
-	return mediumOf(similar, m)
-}
 
 // howAlike says which parts of two files are similar, and how close their nearest codes are.
 func howAlike(similar *client.Similar, m *client.Match) string {

@@ -3,6 +3,7 @@ package words
 import (
 	"slices"
 
+	"mirnode/internal/format/extent"
 	"mirnode/internal/trust/position"
 )
 
@@ -99,13 +100,15 @@ func (w wording) headline(lead *position.Said) *Reading {
 		r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
 	}
 	r.introduce(lead.Assertion)
-	r.Cautions, r.Quotes = cautionsAbout(lead), quotesOf(lead)
+	r.Cautions, r.Quotes = cautionsAbout(lead), w.quotesOf(lead)
 	return r
 }
 
 // colourOfMatch never returns the blue of a file that is theirs, because a copy may have been altered.
 func colourOfMatch(s *position.Said) string {
 	switch {
+	case s.Extent != extent.Whole && s.Match != position.MatchDiffers:
+		return grey
 	case s.DeniesThis():
 		return looks[NotTheirs].colour
 	case s.Claims() && (s.Match == position.MatchDiffers || s.Partial()):
@@ -123,7 +126,7 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 		form = ".another"
 	}
 	added := Addition{
-		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(cautionsAbout(s), r.cautions), Quotes: quotesOf(s),
+		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(cautionsAbout(s), r.cautions), Quotes: w.quotesOf(s),
 		Denial: s.DeniesThis(),
 	}
 	if isOfCopy(s) {
@@ -135,7 +138,7 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 	sameFile := func(other *position.Said) bool { return other.Domain == s.Domain && other.File == s.File }
 	isTarget := func(other *position.Said) bool { return other.Assertion.ID == a.Signed.Disputes }
 	switch {
-	case isOfCopy(s):
+	case isOfCopy(s), s.Label != "" && !a.Revoked:
 	case a.Revoked && slices.ContainsFunc(earlier, sameFile):
 		added.Says = sentence("state.withdrawn.another", subjectOf(s, form), date(a.RevokedAt))
 	case s.State() == position.StateDisagree && a.Signed.Disputes != "" && !slices.ContainsFunc(earlier, isTarget):
@@ -159,7 +162,7 @@ func (w wording) addRelated(r *Reading) {
 		return
 	}
 	r.Related = []Addition{{
-		Says: w.sentenceOf(s, ""), Cautions: cautionsAbout(s), Quotes: linksOf(quotesOf(s)), Hash: s.File,
+		Says: w.sentenceOf(s, ""), Cautions: cautionsAbout(s), Quotes: linksOf(w.quotesOf(s)), Hash: s.File,
 	}}
 	if s.Match == position.MatchOverlap || s.Match == position.MatchRelated && !w.Linked {
 		r.remark(caveatOfMatch(s))
@@ -202,6 +205,9 @@ func (w wording) addGaps(r *Reading) {
 	matters := w.Search == position.SearchFailed || w.Search == position.SearchUnsupported && r.State == None
 	if matters && !slices.Equal(r.Headline, say("none."+string(w.Search))) {
 		r.remark(Text("search.was." + string(w.Search)))
+	}
+	if r.State == None && w.Related == nil && w.Extent.OnePart() {
+		r.remark(Text("search.only." + string(w.Extent)))
 	}
 	if hidden := w.firstWithheld(); hidden != nil && r.State != Withheld {
 		r.Cautions = append(r.Cautions, say("withheld.others", hidden.Withheld.By))

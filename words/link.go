@@ -52,7 +52,9 @@ func (r *Reading) Preview() *Reading {
 	if isOfCopy(lead) {
 		preview.Colour = grey
 	}
-	if lead.Match.Limited() {
+	if lead.Extent.OnePart() {
+		preview.Caveat += " " + Text("search.only."+string(lead.Extent))
+	} else if lead.Match.Limited() {
 		preview.Caveat += " " + Text("caveat.unchecked.differs")
 	}
 	return &preview

@@ -51,7 +51,7 @@ func (w wording) listStatements(r *Reading) {
 func (w wording) statementOf(s *position.Said) Statement {
 	listed := StatementOf(s.Assertion, w.node)
 	listed.Cautions = cautionsAbout(s)
-	listed.Quoted = slices.Contains(w.Shown, s) && !s.Assertion.Revoked && quotesOf(s) != nil
+	listed.Quoted = slices.Contains(w.Shown, s) && !s.Assertion.Revoked && w.quotesOf(s) != nil
 	sameDomain := func(other *position.Said) bool { return other.Domain == s.Domain }
 	if note := recentNote(s); note != nil && !slices.ContainsFunc(w.withSentence(), sameDomain) {
 		listed.Facts = append(listed.Facts, Fact{Text("fact.recent"), note.String()})

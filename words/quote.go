@@ -14,7 +14,7 @@ type Quote struct {
 	Text  string   // the issuer chose it; "" for none
 	Link  string   // an https address on the issuer's verified domain; "" for none
 	Label Sentence // the text of the link
-	// About introduces words that are about another picture than the reader's. It is "" otherwise.
+	// About introduces words that are about another file than the reader's. It is "" otherwise.
 	About string
 	// Folded means that a page should let the reader unfold the text, because it is long and not by the
 	// issuer in the headline. A text is never cut, since its last sentence may be "This is false".
@@ -48,7 +48,7 @@ func linkableDomain(a *client.Assertion) string {
 
 // quotesOf returns what stands under the sentence about an assertion: its scope and context, or the
 // reason for its withdrawal. Words that a thief may have signed are only listed with the statement.
-func quotesOf(s *position.Said) []Quote {
+func (w wording) quotesOf(s *position.Said) []Quote {
 	a := s.Assertion
 	q := quoteOf(a)
 	switch {
@@ -66,8 +66,8 @@ func quotesOf(s *position.Said) []Quote {
 	if q.Text == "" && q.Link == "" {
 		return nil
 	}
-	if q.Text != "" && s.Match.Limited() && !s.Match.Weak() {
-		q.About = Text("quote.about")
+	if q.Text != "" {
+		q.About = w.otherFile(s)
 	}
 	q.Folded = !s.Own && utf8.RuneCountInString(q.Text) > mostUnfolded
 	return []Quote{q}

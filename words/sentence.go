@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"mirnode/internal/format/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -13,11 +14,19 @@ import (
 
 // sentenceOf words a statement without any text of its issuer's. form is as for speaker.
 func (w wording) sentenceOf(s *position.Said, form string) Sentence {
-	who := subjectOf(s, form)
-	if s.Match == position.MatchExact {
-		return aboutExactFile(s, who)
+	switch {
+	case s.Match == position.MatchExact:
+		return aboutExactFile(s, subjectOf(s, form))
+	case s.Extent == extent.Scene:
+		return w.aboutScene(s)
+	case s.Extent.OnePart():
+		return w.aboutOnePart(s, form)
 	}
-	medium := mediumOf(w.Evidence.Similar, s.Found)
+	return w.aboutSimilarFile(s, form)
+}
+
+func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
+	who, medium := subjectOf(s, form), mediumOf(w.Evidence.Similar, s.Found)
 	alike := sentence(w.keyOf("like", s), who, medium, termOf(s))
 	switch {
 	case s.Match == position.MatchAlike:
@@ -36,7 +45,10 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 // withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
 func (w wording) withClause(key string, s *position.Said) Sentence {
 	clause := say(w.keyOf("clause", s), subjectOf(s, ""), termOf(s))
-	return say(key, clause, wholeMediumOf(w.Evidence.Similar, s.Found))
+	if isDocument(s) {
+		return say(key, clause, Text("like.document"))
+	}
+	return say(key, clause, mediumOf(w.Evidence.Similar, s.Found))
 }
 
 // keyOf returns the key of a statement's text in one of the tables "like" and "clause".
@@ -50,7 +62,7 @@ func (w wording) keyOf(table string, s *position.Said) string {
 	case s.Assertion.Revoked:
 		return table + ".withdrawn"
 	case s.Label != "":
-		return table + typ + ".known"
+		return table + labelForm(s)
 	case isKnown(s.Assertion.Type):
 		return table + typ
 	}
@@ -77,12 +89,25 @@ func termOf(s *position.Said) string {
 	return Text("term." + s.Label)
 }
 
+// labelForm returns the end of the key of the texts whose verb fits a statement's label.
+func labelForm(s *position.Said) string {
+	switch s.Label {
+	case "missing-context", "deepfake":
+		return ".INTENT.known" // "is"
+	case "edited", "staged":
+		return ".METHOD.known" // "was"
+	}
+	return "." + string(s.Assertion.Type) + ".known"
+}
+
 func aboutExactFile(s *position.Said, who Sentence) Sentence {
 	switch a := s.Assertion; {
+	case a.Revoked && position.Disowned(a):
+		return sentence("state.withdrawn.disowned", who, date(a.RevokedAt))
 	case a.Revoked:
 		return sentence("state.withdrawn."+ending(a.Revocation), who, date(a.RevokedAt))
 	case s.Label != "":
-		return sentence("state.described."+string(a.Type)+".known", who, termOf(s))
+		return sentence("state.described"+labelForm(s), who, termOf(s))
 	case s.State() == position.StateDescribed && isKnown(a.Type):
 		return sentence("state.described."+string(a.Type), who)
 	}
@@ -95,6 +120,10 @@ func caveatOfMatch(s *position.Said) string {
 	switch {
 	case s.Uncompared:
 		return Text("caveat.uncompared")
+	case s.Extent != extent.Whole && !s.Match.Weak():
+		return Text("caveat." + string(s.Extent))
+	case s.Match == position.MatchCopy && isDocument(s):
+		return Text("caveat.copy.document")
 	case s.Match == position.MatchCrop && !s.Claims():
 		return Text("caveat.crop.warned")
 	case s.Partial():

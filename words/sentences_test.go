@@ -1,6 +1,7 @@
 package words_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/format/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -25,10 +27,14 @@ var matches = map[string]client.Match{
 	"related": {Grade: client.GradeWeak},
 	"crop":    {Compared: client.ComparedCropped},
 	"overlap": {Compared: client.ComparedSharedPart},
+	"scene":   {Grade: client.GradeStrong, Matched: client.MatchedFrames},
+	"still":   {Grade: client.GradeStrong, Matched: client.MatchedFrame},
 	"layout":  {Compared: client.ComparedLayout},
 }
 
-var kindsOfMatch = []string{"exact", "copy", "differs", "part", "alike", "related", "layout", "crop", "overlap"}
+var kindsOfMatch = []string{
+	"exact", "copy", "differs", "part", "alike", "scene", "related", "layout", "crop", "overlap",
+}
 
 // evidence reads files that are separated by semicolons. Each has its kind of match, a colon, and
 // statements as for said.
@@ -41,7 +47,7 @@ func evidence(files string) position.Evidence {
 			e.Lookup.Assertions = said(statements)
 			continue
 		}
-		m.ArtifactHash, m.Assertions, m.Matched = fmt.Sprint(i), said(statements), client.MatchedWhole
+		m.ArtifactHash, m.Assertions, m.Matched = fmt.Sprint(i), said(statements), cmp.Or(m.Matched, client.MatchedWhole)
 		e.Similar.Matches = append(e.Similar.Matches, m)
 	}
 	return e
@@ -62,7 +68,7 @@ func firstScreen(label string, r *words.Reading) string {
 			lines = append(lines, "  ! "+caution.String())
 		}
 		for _, quote := range one.Quotes {
-			lines = append(lines, "  “"+quote.Text+"”")
+			lines = append(lines, "  "+strings.TrimSpace(quote.About+" “"+quote.Text+"”"))
 		}
 	}
 	lines = append(lines, "  ("+strings.TrimSpace(r.Caveat+" "+r.Others)+")")
@@ -85,6 +91,23 @@ var together = []string{
 	"exact: cheap.test ISSUED_BY; related: herald.test NOT_ISSUED_BY older",
 	"exact: herald.test NOT_ISSUED_BY older recent, wire.test ISSUED_BY recent",
 	"exact: herald.test ISSUED_BY, herald.test NOT_ISSUED_BY second newer",
+	"scene: herald.test NOT_ISSUED_BY quoted",
+	"still: herald.test NOT_ISSUED_BY quoted",
+	"scene: herald.test ISSUED_BY; scene: herald.test NOT_ISSUED_BY quoted",
+	"exact: herald.test ISSUED_BY; scene: herald.test NOT_ISSUED_BY quoted",
+	"exact: herald.test ISSUED_BY; alike: herald.test NOT_ISSUED_BY quoted",
+	"copy: herald.test NOT_ISSUED_BY pdf",
+	"exact: herald.test NOT_ISSUED_BY stolen quoted",
+	"copy: herald.test NOT_ISSUED_BY stolen quoted",
+	"exact: herald.test NOT_ISSUED_BY stolen revoked",
+	"exact: herald.test NOT_ISSUED_BY compromised",
+	"exact: herald.test NOT_ISSUED_BY compromised hosted",
+	"exact: herald.test NOT_ISSUED_BY sold, herald.test ISSUED_BY second newer",
+	"copy: herald.test NOT_ISSUED_BY sold, herald.test ISSUED_BY second newer",
+	"exact: herald.test NOT_ISSUED_BY sold, herald.test ISSUED_BY sold second newer",
+	"exact: herald.test NOT_ISSUED_BY sold, herald.test ISSUED_BY older second newer",
+	"copy: herald.test ISSUED_BY 2013; copy: herald.test ISSUED_BY 2026 newer",
+	"differs: herald.test ISSUED_BY 2013; copy: herald.test ISSUED_BY 2026 newer",
 }
 
 // Read testdata/sentences.txt as a reader would whenever you change it with -update.
@@ -113,6 +136,25 @@ func TestEverySentence(t *testing.T) {
 	got.WriteString(firstScreen("partial", readEvidence(blocked)))
 	for _, why := range []position.Search{position.SearchSkipped, position.SearchFailed, position.SearchUnsupported} {
 		got.WriteString(firstScreen(string(why), readEvidence(position.Evidence{Lookup: &client.Lookup{}, Search: why})))
+	}
+	for _, part := range []extent.Extent{extent.FirstPage, extent.FirstFrame, extent.OnePicture} {
+		got.WriteString("\nOnly the " + string(part) + " is read\n")
+		for _, kind := range []string{"copy", "differs", "part", "alike", "related", "nothing"} {
+			e := evidence("")
+			if kind != "nothing" {
+				e = evidence(kind + ": herald.test NOT_ISSUED_BY quoted")
+			}
+			e.Extent = part
+			got.WriteString(firstScreen(kind, readEvidence(e)))
+		}
+	}
+	got.WriteString("\nLabels\n")
+	for _, label := range position.Labels {
+		for _, typ := range label.Types {
+			e := evidence("exact: check.test " + string(typ))
+			e.Lookup.Assertions[0].Scope = label.Terms[0]
+			fmt.Fprintf(&got, "  %-12s%s\n", typ, readEvidence(e).Headline)
+		}
 	}
 	for _, files := range together {
 		got.WriteString("\n" + files + "\n" + firstScreen("", readEvidence(evidence(files))))

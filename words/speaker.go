@@ -102,6 +102,9 @@ func withdrawer(a *client.Assertion, form string) Sentence {
 
 // subjectOf returns the subject of a statement's sentence in an answer. form is as for speaker.
 func subjectOf(s *position.Said, form string) Sentence {
+	if s.Holder != "" && !s.Unconfirmed {
+		return say("speaker.holder."+string(s.Holder), domainPart(s.Domain))
+	}
 	if s.Assertion.Revoked {
 		return withdrawer(s.Assertion, form)
 	}

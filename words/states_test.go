@@ -40,6 +40,17 @@ var traits = map[string]func(*client.Assertion){
 	"second":       func(a *client.Assertion) { a.Issuer.ID += "2" },
 	"against-c":    func(a *client.Assertion) { a.Signed.Disputes = "c.test METHOD" },
 	"reported":     func(a *client.Assertion) { a.ReportedRevocation = &client.ReportedRevocation{At: day} },
+	"hosted":       func(a *client.Assertion) { a.Anchor = client.AnchorHome },
+	"pdf":          func(a *client.Assertion) { a.Signed.ArtifactMimeType = "application/pdf" },
+	"quoted":       func(a *client.Assertion) { a.Signed.Context = "Impersonates our CFO" },
+	"2013":         func(a *client.Assertion) { a.Signed.Context = "Published on 14 March 2013." },
+	"2026":         func(a *client.Assertion) { a.Signed.Context = "Published on 1 March 2026." },
+	"sold": func(a *client.Assertion) {
+		a.DomainWhenLogged = &client.LoggedDomain{
+			Domain: a.Issuer.Verification.Domain, Since: day.AddDate(-3, 0, 0), Change: client.DomainSucceeded,
+			ChangedAt: day.Add(time.Minute),
+		}
+	},
 	"replaced": func(a *client.Assertion) {
 		a.DomainWhenLogged = &client.LoggedDomain{Domain: "old.test", Change: client.DomainReplaced, ChangedAt: day, MovedTo: "a.test"}
 	},

@@ -1,12 +1,14 @@
 // The reader's search for files that look like theirs.
 import { codesOf, isVideo } from "./codes.js";
 import { element, say } from "./dom.js";
+import { extentOf } from "./extent.js";
 import { progressOf } from "./files.js";
 
 /**
  * @typedef {object} Search
  * @property {object} [body] the codes to send, if the file has any
  * @property {object[]} [reframed] the codes to send next, if those have no strong match
+ * @property {import("./extent.js").Extent} [extent] the part of the file that the codes describe
  * @property {boolean} [skipped] the reader has stopped the search
  * @property {(Node | string)[]} checked says what those codes compare
  * @property {(Node | string)[]} cautions say what could not be compared
@@ -43,5 +45,6 @@ export async function searchFor(file, status) {
   if (!code && list.length === 0) return { checked: [], cautions, skipped: skipping.signal.aborted };
   const body = video ? { frames: list, timeline, seconds } : { code, views: list, keypoints: codes.keypoints };
   const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
-  return { body, reframed, checked: checked(codes), cautions };
+  const extent = video ? "" : await extentOf(file);
+  return { body, reframed, extent, checked: checked(codes), cautions };
 }

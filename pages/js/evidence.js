@@ -9,12 +9,14 @@
  * @typedef {object} Question
  * @property {object} [body] the codes to send
  * @property {string[]} [compared] the outcomes of comparing the file with detail codes
+ * @property {import("./extent.js").Extent} [extent] the part of the file that the codes describe
  * @property {"failed" | "unsupported"} [search] why there are no codes, unless the reader chose to send none
  */
 /**
  * @typedef {object} Copy
  * @property {object} [body]
  * @property {object[]} [reframed] the codes to send next, if the first have no strong match
+ * @property {Question["extent"]} [extent]
  * @property {Question["search"]} [search]
  * @property {(pictures: Comparable[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
  */
@@ -31,10 +33,11 @@ function outcomeOf(result) {
 }
 
 /** Returns the query of a question with its "?", or "". @param {Question} question @param {string | null} [domain] */
-export function queryOf({ compared = [], search }, domain) {
+export function queryOf({ compared = [], search, extent }, domain) {
   const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
   if (domain) parameters.set("domain", domain);
   if (search) parameters.set("search", search);
+  if (extent) parameters.set("extent", extent);
   return String(parameters) && `?${parameters}`;
 }
 
@@ -46,8 +49,8 @@ export function queryOf({ compared = [], search }, domain) {
  * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[], comparables?: Comparable[]}>} ask
  * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by statement
  */
-export async function gatherEvidence({ body, reframed = [], search, compare }, ask) {
-  let reply = await ask({ body, search });
+export async function gatherEvidence({ body, reframed = [], search, extent, compare }, ask) {
+  let reply = await ask({ body, search, extent });
   for (const other of reframed) {
     if (likenessIn(reply) === STRONG) break;
     const next = await ask({ body: other });
@@ -64,7 +67,7 @@ export async function gatherEvidence({ body, reframed = [], search, compare }, a
       .filter(({ role }, i) => !role || found[i].outcome === "no-difference" || found[i].caveat === "shared-part")
       .map(({ id }) => `${id}:${outcomeOf(results.get(id))}`);
     if (compared.length === 0) return { answer: reply.answer };
-    return { answer: (await ask({ body, compared })).answer, results };
+    return { answer: (await ask({ body, compared, extent })).answer, results };
   } catch (uncompared) {
     return { answer: reply.answer, uncompared };
   }

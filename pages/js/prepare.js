@@ -1,5 +1,6 @@
 // Makes the codes of a file for reader.js. Unlike the page, it throws if they cannot be made.
 import { compareWith } from "./detail.js";
+import { extentOf } from "./extent.js";
 import { pictureCodes } from "./picture.js";
 
 /** @typedef {import("./decoded.js").Pixels} Pixels */
@@ -27,8 +28,9 @@ async function prepareVideo(file) {
 /** Makes a file's codes. @param {Blob} file @param {Pixels} [pixels] @returns {Promise<Prepared>} */
 export async function prepare(file, pixels) {
   const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 16).arrayBuffer()));
-  if (!pixels && !PICTURE.test(start) && !file.type.startsWith("image/")) {
-    const isVideo = VIDEO.test(start) || file.type.startsWith("video/");
+  const isPicture = PICTURE.test(start) || file.type.startsWith("image/");
+  const isVideo = !isPicture && (VIDEO.test(start) || file.type.startsWith("video/"));
+  if (!pixels && !isPicture) {
     return isVideo ? prepareVideo(file) : { search: "unsupported", codes: [] };
   }
   if (!pixels && !("createImageBitmap" in globalThis)) {
@@ -42,5 +44,6 @@ export async function prepare(file, pixels) {
   const { code, list, keypoints } = await pictureCodes(source, "ask");
   if (!code) throw new TypeError("the picture has no content code, because it is damaged or blank");
   const body = { code, views: list, keypoints };
-  return { body, codes: [code, ...list], compare: (pictures) => compareWith(source, pictures) };
+  const extent = isVideo ? "one-picture" : await extentOf(file);
+  return { body, extent, codes: [code, ...list], compare: (pictures) => compareWith(source, pictures) };
 }

@@ -40,7 +40,7 @@ async function ask(hash, question) {
 export async function aboutFile(file, hash, status = () => {}) {
   const exact = sendsOnlyHash();
   /** @type {import("./alike.js").Search} */
-  let { body, reframed, skipped, checked, cautions } = exact
+  let { body, reframed, extent, skipped, checked, cautions } = exact
     ? { checked: [], cautions: [] }
     : await searchFor(file, status);
   const withoutCodes = cautions.length > 0 ? "failed" : "unsupported";
@@ -49,6 +49,7 @@ export async function aboutFile(file, hash, status = () => {}) {
   const copy = {
     body,
     reframed,
+    extent,
     search: body || exact || skipped || isPDF ? undefined : withoutCodes,
     compare(codes) {
       status(...say("js.detail.running"));

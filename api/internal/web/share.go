@@ -11,6 +11,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/extent"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/position"
@@ -37,12 +38,15 @@ type shared struct {
 	named  client.Assertion // that assertion
 	asked  string           // the domain that the reader asked about; "" for none
 	search position.Search  // why the page's script has sent no codes
+	extent extent.Extent    // the part of the file from which the reader has made its codes
 }
 
 // read words the look-up together with an answer about similar files.
 func (s *shared) read(similar *client.Similar) {
 	lookup := s.lookup // a later page replaces it
-	s.answer = position.Weigh(position.Evidence{Lookup: &lookup, Similar: similar, Search: s.search, Asked: s.asked})
+	s.answer = position.Weigh(position.Evidence{
+		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked,
+	})
 	s.Reading, s.Alike = words.ReadAnswer(s.answer, s.Name)
 }
 
@@ -92,6 +96,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	ctx, covered := c.Request.Context(), a.Coverage.Now()
 	s.asked = s.askedDomain(c.Query("domain"))
 	s.search = position.Search(c.Query("search"))
+	s.extent = extent.Extent(c.Query("extent"))
 	linked, err := a.linkedMatches(c)
 	if err != nil {
 		return nil, err

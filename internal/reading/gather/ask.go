@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -26,6 +27,7 @@ type Found struct {
 	Warnings []string        // sentences about steps that were left out
 
 	unsearched position.Search
+	extent     extent.Extent
 }
 
 // Ask searches a node for the file's copies, and compares the file with them. If that fails, it returns
@@ -37,6 +39,7 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 	found, err := f.searchAllFramings(ctx, node, filter)
 	if err == nil {
 		found.Warnings = slices.Clone(f.warnings)
+		found.extent = f.extent
 		err = f.compare(hash, &found)
 	}
 	if err != nil {
@@ -48,7 +51,7 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 // Weigh returns the answer, given the same node's statements about the exact file.
 func (found *Found) Weigh(exact *client.Lookup, filter client.Filter) *position.Answer {
 	return position.Weigh(position.Evidence{
-		Lookup: exact, Similar: &found.Similar, Search: found.unsearched,
+		Lookup: exact, Similar: &found.Similar, Search: found.unsearched, Extent: found.extent,
 		Asked: strings.ToLower(filter.Domain), Only: cmp.Or(filter.Issuer, filter.Domain),
 	})
 }

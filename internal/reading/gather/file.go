@@ -18,6 +18,7 @@ import (
 	"os"
 
 	"mirnode/client"
+	"mirnode/internal/format/extent"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/trust/position"
@@ -32,6 +33,7 @@ type File struct {
 
 	path       string
 	picture    *keypoint.Copy // nil for a video
+	extent     extent.Extent  // how much of the file the picture shows
 	whole      iscc.Code      // it has no bits if there is no search
 	further    scan.Codes
 	unsearched position.Search // why there is no search
@@ -63,6 +65,8 @@ func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
 	}
 	if picture, err := decoded.Picture(ctx); err == nil { // by now, only a video has an error
 		f.picture = keypoint.NewCopy(picture)
+		f.extent, err = decoded.Extent(ctx)
+		return err
 	}
 	return nil
 }

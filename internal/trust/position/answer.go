@@ -2,6 +2,7 @@ package position
 
 import (
 	"mirnode/client"
+	"mirnode/internal/format/extent"
 	"mirnode/protocol"
 )
 
@@ -14,6 +15,8 @@ type Evidence struct {
 	// Search says why there is no result of a search for copies: SearchFailed or SearchUnsupported. Any
 	// other value means that nobody tried.
 	Search Search
+	// Extent is the part of the reader's file from which its codes were made. Unknown values are ignored.
+	Extent extent.Extent
 	Asked  string // the domain that the reader asked about, in lower case, or ""
 	Only   string // the domain or the issuer to which the node was told to limit its answers, or ""
 }
@@ -63,6 +66,8 @@ type Answer struct {
 	OrderUnknown bool `json:"orderUnknown,omitzero"`
 
 	Search Search `json:"search"`
+	// Extent is set if only one page, frame or picture of the reader's file was searched for.
+	Extent extent.Extent `json:"extent,omitzero"`
 	// Linked means that only a shared link says that the similar files match.
 	Linked bool `json:"linked,omitzero"`
 	// Incomplete means that statements about the exact file may be missing.
@@ -113,6 +118,7 @@ type Said struct {
 	Topic Topic `json:"topic"`
 	// Domain is the one for which the statement speaks, or "".
 	Domain string `json:"domain,omitzero"`
+	Holder Holder `json:"holder,omitzero"`
 	// OwnWord means that the statement is that domain's own word; see [OwnWord]. Programs act on no other.
 	OwnWord bool `json:"ownWord"`
 	// Unconfirmed means that the domain has not confirmed the signing key, or has disowned it.
@@ -124,6 +130,10 @@ type Said struct {
 
 	File  string `json:"file"` // the hash of the file that the statement is about
 	Match Match  `json:"match"`
+	// Extent is set if the match rests on less than the whole of the reader's file.
+	Extent extent.Extent `json:"extent,omitzero"`
+	// OtherFile means that the speaker claims the reader's exact file, so this is about a look-alike.
+	OtherFile bool `json:"otherFile,omitzero"`
 	// Share is how much of the reader's picture was compared with that file, up to 1. It is 0 if there
 	// was no comparison.
 	Share float64 `json:"share,omitzero"`
@@ -142,9 +152,11 @@ func (s *Said) Claims() bool { return s.Topic == TopicWhose && s.Assertion.Type 
 func (s *Said) Denies() bool { return s.Topic == TopicWhose && !s.Claims() }
 
 // DeniesThis reports whether the statement is an active denial that may well be about the reader's file.
-// A picture that differs from the denied one, or lacks a part of it, may be the genuine original.
+// A file that differs from the denied one, lacks a part of it, or was compared only in part, may be the
+// genuine original.
 func (s *Said) DeniesThis() bool {
-	return s.Denies() && !Disowned(s.Assertion) && s.Match != MatchDiffers && s.Match != MatchCrop
+	mayBeGenuine := s.Match == MatchDiffers || s.Match == MatchCrop || s.Extent != extent.Whole || s.OtherFile
+	return s.Denies() && !mayBeGenuine && !Disowned(s.Assertion)
 }
 
 // State returns the state of an answer that has only this statement, about the exact file.

@@ -11,8 +11,8 @@ import (
 
 // This file has the second rule: one position for each domain, and their order.
 
-// speaker has the statements of a domain, of those who use keys that a domain has not confirmed, or of
-// an issuer without a domain. They are sorted, so that the first one is the position.
+// speaker has the statements of one holder of a domain, of those who use keys that a domain has not
+// confirmed, or of an issuer without a domain. They are sorted, so that the first one is the position.
 type speaker []*Finding
 
 // Arrange returns the positions that follow from findings, in reading order. asked is the domain that
@@ -53,13 +53,17 @@ func (f *Finding) mayPrecede(lead *Finding, asked string) bool {
 type identity struct {
 	name        string
 	unconfirmed bool
+	holderUntil int64
 }
 
 func (f *Finding) identity() identity {
 	if f.Domain == "" {
 		return identity{name: " " + f.Issuer}
 	}
-	return identity{cmp.Or(f.MovedTo, f.Domain), f.Unconfirmed}
+	if f.MovedTo != "" {
+		return identity{name: f.MovedTo, unconfirmed: f.Unconfirmed}
+	}
+	return identity{f.Domain, f.Unconfirmed, f.holderUntil}
 }
 
 // gather groups the findings by speaker, and returns the speakers in order of precedence.
@@ -180,14 +184,18 @@ func chooseLeading(sorted []speaker) (leading []speaker) {
 // audible returns the speakers that may get a sentence. What is free adds no sentence to a domain's,
 // and an impersonator is not heard beside the domain itself.
 func audible(sorted []speaker) (heard []speaker) {
-	speaking := map[string]bool{}
+	speaking := map[identity]bool{}
 	for _, s := range sorted {
 		f := s[0]
-		counts := f.Domain != "" && !speaking[f.Domain] || f.Domain == "" && class(f) == class(sorted[0][0])
+		holder := identity{name: f.Domain}
+		if !f.Unconfirmed {
+			holder.holderUntil = f.holderUntil
+		}
+		counts := f.Domain != "" && !speaking[holder] || f.Domain == "" && class(f) == class(sorted[0][0])
 		if counts && !f.isHearsay() {
 			heard = append(heard, s)
 		}
-		speaking[f.Domain] = true
+		speaking[holder] = true
 	}
 	return heard
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
@@ -16,7 +17,11 @@ const mostWarnings = 3
 
 // Heard returns the findings that would get a sentence, as far as that can be told without their words.
 // A node puts these on the first page of a crowded answer.
-func Heard(findings []Finding) []*Finding { return choose(gather(findings, "")) }
+func Heard(findings []Finding) []*Finding {
+	findings = slices.Clone(findings)
+	noteHolders(findings)
+	return choose(gather(findings, ""))
+}
 
 // choose returns the statements that get a sentence, in reading order.
 func choose(sorted []speaker) (shown []*Finding) {
@@ -103,9 +108,28 @@ func (s speaker) whose() []*Finding {
 		return nil
 	}
 	if other := own.also(); other != nil && !own[0].rulesOut(other) {
-		return []*Finding{own[0], other}
+		return []*Finding{own.earliest(own[0]), own.earliest(other)}
 	}
-	return own[:1]
+	return []*Finding{own.earliest(own[0])}
+}
+
+// earliest returns the claim with the earliest day of publication among those whose files match as well
+// as a claim's own. A newsroom often uses a photo again, and a reader wants to know how old it is. Any
+// other statement is returned as it is.
+func (s speaker) earliest(claim *Finding) *Finding {
+	if claim.said == nil || !claim.claims() {
+		return claim
+	}
+	published := func(f *Finding) int64 { return end(dateline.Day(f.said.Assertion.Signed.Context)) }
+	best := claim
+	denied := map[string]bool{} // by a newer statement
+	for _, f := range s {
+		denied[f.Similar] = denied[f.Similar] || f.denies()
+		if !denied[f.Similar] && claim.matchesAsWell(f) && published(f) < published(best) {
+			best = f
+		}
+	}
+	return best
 }
 
 // mostTelling returns the speaker's position, or a statement about the same file that has a label.

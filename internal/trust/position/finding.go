@@ -17,8 +17,16 @@ func FindingOf(a *client.Assertion, m *client.Match) Finding {
 		Withdrawn: a.Revoked,
 	}
 	f.Domain, f.Since, f.FirstSight = held(a)
-	if f.Domain != "" && a.DomainWhenLogged != nil {
-		f.MovedTo = a.DomainWhenLogged.MovedTo
+	switch then := a.DomainWhenLogged; {
+	case f.Domain == "":
+	case then == nil:
+		f.tenure.from = a.Issuer.Verification.Since
+	default:
+		f.MovedTo = then.MovedTo
+		f.tenure.from = then.Since
+		if then.Change == client.DomainSucceeded {
+			f.tenure.until = then.ChangedAt
+		}
 	}
 	if isAnchored(a) {
 		f.Anchor = a.Anchor

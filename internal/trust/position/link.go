@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/extent"
 )
 
 // A shared link names each similar file by one statement about it, as like=ID. A suffix says how well
@@ -56,6 +57,9 @@ func (a *Answer) Link() url.Values {
 		named[file] = true
 		id := strings.TrimPrefix(s.Assertion.ID, "assertion_")
 		query.Add("like", id+s.linkSuffix(hasCrop))
+		if a.Extent != extent.Whole {
+			query.Set("extent", string(a.Extent))
+		}
 		if s.Match == MatchDiffers {
 			query.Add("differs", id)
 		}
@@ -71,13 +75,19 @@ func (s *Said) linkSuffix(besideCrop bool) string {
 		return fmt.Sprintf("-crop%d", max(int(100*s.Share), 1))
 	case s.Partial(), besideCrop && s.leavesStrip():
 		return fmt.Sprintf("-part%d", max(int(100*s.Share), 1))
+	case s.Match == MatchPart: // the link's extent limits it again
+		return "-copy"
+	case s.Extent == extent.Scene && s.Found.Matched == client.MatchedFrame:
+		return "-still"
+	case s.Extent == extent.Scene:
+		return "-scene"
 	case s.Match == MatchAlike || s.Match == MatchDiffers:
 		return ""
 	}
 	return "-" + string(s.Match)
 }
 
-var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part|crop|overlap)(?P<percent>\d{0,2})`)
+var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part|crop|overlap|scene|still)(?P<percent>\d{0,2})`)
 
 // NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
 // differs says whether the link also names the statement under differs.
@@ -85,6 +95,10 @@ func NoteLinked(m *client.Match, like string, differs bool) {
 	if found := linkSuffix.FindStringSubmatch(like); found != nil {
 		percent, _ := strconv.Atoi(found[linkSuffix.SubexpIndex("percent")]) // 0 if the link has none
 		switch Match(found[linkSuffix.SubexpIndex("match")]) {
+		case "scene":
+			m.Matched = client.MatchedFrames
+		case "still":
+			m.Matched = client.MatchedFrame
 		case MatchRelated:
 			m.Grade = client.GradeWeak
 		case MatchLayout:

@@ -13,9 +13,9 @@ type Match string
 // The values of [Match].
 const (
 	MatchExact   Match = "exact"   // the same bytes
-	MatchCopy    Match = "copy"    // a comparison has found no difference
+	MatchCopy    Match = "copy"    // a comparison of the reader's whole file has found no difference
 	MatchDiffers Match = "differs" // a comparison has found differences
-	MatchPart    Match = "part"    // no difference, but the file is only a part of the reader's picture
+	MatchPart    Match = "part"    // no difference, but the file is only a part of the reader's
 	MatchCrop    Match = "crop"    // no difference, but the reader's picture lacks a part of the file
 	MatchAlike   Match = "alike"   // the content codes match strongly, and nothing more was compared
 	MatchRelated Match = "related" // possibly related: the content codes match weakly
@@ -127,11 +127,15 @@ func byExplained(a, b *Finding) int { return cmp.Compare(b.explained(), a.explai
 
 func (f *Finding) is(m Match) bool { return f.said != nil && f.said.Match == m }
 
-// tiesWith reports whether two similar files match equally well, as far as a comparison can tell.
-func (f *Finding) tiesWith(other *Finding) bool {
+// tiesWith reports whether a comparison leaves open which of two similar files the reader has. Of two
+// crops, the claim comes first.
+func (f *Finding) tiesWith(other *Finding) bool { return !f.is(MatchCrop) && f.matchesAsWell(other) }
+
+// matchesAsWell reports whether two files match equally well, as far as a comparison can tell.
+func (f *Finding) matchesAsWell(other *Finding) bool {
 	const nearly = 0.9
 	a, b := f.explained(), other.explained()
-	return f.said != nil && !f.is(MatchCrop) && other.is(f.said.Match) && min(a, b) >= nearly*max(a, b)
+	return f.said != nil && other.is(f.said.Match) && min(a, b) >= nearly*max(a, b)
 }
 
 // rulesOut reports whether the reader's file is known to match f's, and to differ from the other's.

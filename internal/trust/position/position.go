@@ -115,6 +115,10 @@ type Finding struct {
 	// next one is the withdrawal.
 	Ignored int `json:"ignored,omitzero"`
 
+	tenure tenure
+	// holderUntil is when the statement's holder lost the domain, in Unix milliseconds, or 0. noteHolders sets it.
+	holderUntil int64
+
 	// said has the statement's words and its match. Only Weigh knows them, so it is nil otherwise.
 	said *Said
 }

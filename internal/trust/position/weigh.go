@@ -21,9 +21,14 @@ func Weigh(e Evidence) *Answer {
 	if len(l.Assertions) == 0 && l.Coverage != nil && l.Coverage.Lacking > 0 {
 		a.Incomplete = true // a log that is set aside may have a statement
 	}
+	if e.Extent.OnePart() {
+		a.Extent = e.Extent
+	}
 	good, weak := a.list()
 	speakers := gather(good, e.Asked)
 	shown := choose(speakers)
+	nameHolders(shown)
+	noteOtherFiles(shown)
 	for _, f := range shown {
 		f.said.Own = f.identity() == shown[0].identity()
 		a.Shown = append(a.Shown, f.said)
@@ -88,9 +93,11 @@ func (a *Answer) list() (good, weak []Finding) {
 			}
 		}
 	}
+	noteHolders(all)
 	similar := all[len(a.Evidence.Lookup.Assertions):]
 	shareComparisons(similar)
 	withholdDifferences(similar, a.Evidence.Similar)
+	a.noteExtents(similar)
 	for _, f := range all {
 		a.Listed = append(a.Listed, f.said)
 		switch {

@@ -62,8 +62,8 @@ test("a video that is denied at one node is found by its excerpt at another", as
   await see(desk, /The codes of \d+ frames are published too/);
 
   // The command line makes the same codes as the browser.
-  await arrived(still.path, /herald\.test says a video with a frame like this one is not theirs/);
-  await arrived(excerpt.path, /herald\.test says a video like this one is not theirs[\s\S]*compared \d+ frames/);
+  await arrived(still.path, /may be from a different video\. It shows the same scene as one that herald\.test says/);
+  await arrived(excerpt.path, /same scene as one that herald\.test says is not\s+theirs[\s\S]*compared \d+ frames/);
 
   const context = await newBrowser({ viewport: { width: 360, height: 740 } });
   t.after(() => context.close());
@@ -76,8 +76,8 @@ test("a video that is denied at one node is found by its excerpt at another", as
   await phone.locator(".result").last().getByText("A browser finds only the videos").waitFor({ state: "attached" });
   assert.deepEqual(await phone.locator(".result .headline h2").allTextContents(), [
     "Nobody has said anything about this file",
-    "herald.test says a video with a frame like this one is not theirs",
-    "herald.test says a video like this one is not theirs",
+    "This picture may be from a different video. It shows the same scene as one that herald.test says is not theirs",
+    "This may be a different video. It shows the same scene as one that herald.test says is not theirs",
   ]);
   const described = sent.flatMap(({ keypoints }) => keypoints ?? []);
   assert.equal(described.length, 1, "only the still has keypoints");

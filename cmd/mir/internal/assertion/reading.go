@@ -68,11 +68,11 @@ func describeReading(page *cli.Page, r *words.Reading) {
 			page.Sentence(issuer.Spans(page, line)...)
 		}
 		for _, quote := range said.Quotes {
-			spans := []cli.Span{cli.Untrusted(quote.Text)}
 			if quote.About != "" {
-				spans = append(spans, cli.Trusted(" (about that other picture)"))
+				page.Sentence(cli.Trusted(quote.About+" "), cli.Untrusted(quote.Text))
+			} else {
+				page.Fact("they say", cli.Untrusted(quote.Text))
 			}
-			page.Fact("they say", spans...)
 			page.Add("source", quote.Link)
 		}
 	}

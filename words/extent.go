@@ -1,0 +1,57 @@
+package words
+
+import (
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/format/extent"
+	"mirnode/internal/trust/position"
+)
+
+// This file words the matches that rest on less than the whole of a file. The limit comes first.
+
+// aboutScene words a statement about a video that was not compared.
+func (w wording) aboutScene(s *position.Said) Sentence {
+	switch {
+	case s.OtherFile:
+		return w.withClause("match.scene.other", s)
+	case s.Found.Matched == client.MatchedFrame:
+		return w.withClause("match.scene.still", s)
+	case w.followsScene(s):
+		return w.withClause("match.scene.again", s)
+	}
+	return w.withClause("match.scene", s)
+}
+
+// followsScene reports whether a statement stands under a headline that has already stated this limit.
+func (w wording) followsScene(s *position.Said) bool {
+	return slices.Index(w.Shown, s) > 0 && w.Shown[0].Extent == extent.Scene
+}
+
+// aboutOnePart words a statement that was found by one page, frame or picture of the reader's file.
+func (w wording) aboutOnePart(s *position.Said, form string) Sentence {
+	finding := w.aboutSimilarFile(s, form)
+	if key := "extent." + string(s.Match); Has(key) && !s.Partial() {
+		finding = w.withClause(key, s)
+	}
+	return say("extent."+string(s.Extent), finding)
+}
+
+// isDocument reports whether a statement is about a PDF, whose codes describe only its first page.
+func isDocument(s *position.Said) bool {
+	return s.Assertion.Signed.ArtifactMimeType == "application/pdf"
+}
+
+// otherFile returns the words that introduce a quote which may not be about the reader's file, or "".
+func (w wording) otherFile(s *position.Said) string {
+	mayDiffer := s.Match.Limited() || s.Extent != extent.Whole || s.OtherFile
+	switch {
+	case !mayDiffer || s.Match.Weak():
+		return ""
+	case position.IsVideo(w.Evidence.Similar, s.Found):
+		return Text("quote.about.video")
+	case isDocument(s):
+		return Text("quote.about.document")
+	}
+	return Text("quote.about")
+}
