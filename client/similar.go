@@ -26,8 +26,10 @@ type Similar struct {
 	Withdrawn []Match `json:"withdrawn,omitempty"`
 	// Keypoints is how many keypoints were searched for. Older nodes search for none.
 	Keypoints int `json:"keypoints,omitzero"`
-	// Candidates has up to 40 pictures that count only once the reader has compared its copy with them.
-	// Only the first page of a search with keypoints has any.
+	// Sound is how many marks of a recording's sound were searched for.
+	Sound int `json:"sound,omitzero"`
+	// Candidates has up to 40 files that count only once the reader has compared its copy with them.
+	// Only the first page of a search with keypoints or sound has any.
 	Candidates []Match `json:"candidates,omitempty"`
 
 	Coverage *Coverage `json:"coverage,omitempty"` // which logs the answer draws on; nil if the node does not say
@@ -55,6 +57,8 @@ const (
 	// MatchedKeypoints occurs only among the candidates. Record is then the attachment, and there is
 	// neither a Code nor a Distance.
 	MatchedKeypoints Matched = "keypoints"
+	// MatchedSound occurs only among the candidates. Record is then a part of the sound code.
+	MatchedSound Matched = "sound"
 )
 
 // Grade says how much a match shows. Only a strong match gives its issuer a position.
@@ -118,6 +122,7 @@ const (
 	ComparedCropped      Comparison = "cropped"       // no difference, but the copy lacks a part of the picture
 	ComparedSharedPart   Comparison = "shared-part"   // the two have a part in common, and no more is known
 	ComparedUnconfirmed  Comparison = "unconfirmed"   // the codes are similar, but the keypoints disagree
+	ComparedUnrelated    Comparison = "unrelated"     // only in a Track: nothing in it agrees
 )
 
 // Weak reports whether the match has a grade below [GradeStrong].
@@ -145,6 +150,9 @@ type Codes struct {
 	Seconds  float64 `json:"seconds,omitzero"`
 	// Keypoints has the words of up to 128 keypoints of a picture, in base64url. Older nodes refuse it.
 	Keypoints string `json:"keypoints,omitzero"`
+	// Sound has up to 128 marks of a recording's sound, in base64url, and needs no other code. The marks
+	// reveal something about what is said, so send them only if the reader agrees.
+	Sound string `json:"sound,omitzero"`
 }
 
 // LookUpAlike is [Client.LookUpSimilarFiltered] for all codes of a file. It also finds cropped

@@ -22,6 +22,8 @@ type Query struct {
 	// Keypoints has the words of up to MaxAsked keypoints of a picture. They find the pictures that may
 	// share a part with it.
 	Keypoints []uint64
+	// Sound has up to MaxAsked marks of a recording's sound. They find the recordings that may share some.
+	Sound []uint64
 }
 
 // First returns the code that stands for the query in an answer.
