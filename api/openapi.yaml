@@ -1110,9 +1110,9 @@ paths:
       tags: [assertions]
       summary: Find files that look alike, including by their crops and frames
       description: |
-        Send the codes of one picture or one video. The request needs no API key and changes
+        Send the codes of one picture, video or sound recording. The request needs no API key and changes
         nothing. It counts as ten reads, plus two for each view or frame, and one for every eight
-        keypoints. A picture matches if its
+        keypoints or marks of sound. A picture matches if its
         code or one of its views is similar to a published picture, crop or frame. A video matches
         if its code is similar to that of a published video, or if enough frames agree.
       requestBody:
@@ -1130,6 +1130,7 @@ paths:
                   timeline: {type: array, maxItems: 128, items: {type: integer, minimum: -1}, description: 'For evenly spaced moments of the video, the position in `frames` of what it shows, or -1 for a frame without a code. Without it, a match by frames is weak'}
                   seconds: {type: number, exclusiveMinimum: 0, maximum: 604800, description: 'The length of the video, which is required with `timeline`'}
                   keypoints: {type: string, maxLength: 1366, description: 'The words of up to 128 keypoints of a picture, with 8 bytes each, in base64url without padding. They ask for `candidates`. Older nodes refuse this member'}
+                  sound: {type: string, maxLength: 1366, description: 'Up to 128 marks of a recording''s sound, in the same form as `keypoints`. They ask for `candidates`, and need no other code. They reveal something about what is said, so send them only if the reader agrees'}
                 domain: {type: string, description: Selects only assertions from this verified domain}
                 issuer: {type: string, description: Selects only assertions from the issuer with this ID}
                 cursor: {type: string, description: 'The `cursor` of the previous answer, for the same codes and the same filters'}
@@ -8185,6 +8186,7 @@ components:
         views: {type: integer, minimum: 1, description: "How many views of a picture were compared, including the picture itself"}
         frames: {type: integer, minimum: 1, description: How many frames of a video were compared}
         keypoints: {type: integer, minimum: 1, description: How many keypoints were searched for}
+        sound: {type: integer, minimum: 1, description: 'How many marks of sound were searched for. If the request has nothing else, `similarTo` is empty and `bits` is 0'}
         truncated: {type: boolean, description: There may be more matches}
         cursor: {type: string, description: 'To get more matches, send this cursor with the same codes and filters'}
         more: {type: integer, minimum: 1, description: 'How many more matches the cursor leads to. If there are thousands of similar codes, the number also includes some whose assertions were revoked'}
@@ -8204,7 +8206,7 @@ components:
               artifactHash: {$ref: '#/components/schemas/Hash'}
               distance: {type: integer, description: The number of bits that differ}
               code: {type: string, description: 'The content code, as stated by the issuer'}
-              matched: {type: string, enum: [whole, crop, frame, frames, keypoints], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request. Only a candidate can have `keypoints`: its `record` is then the attachment, its `code` is empty and its `distance` is 0'}
+              matched: {type: string, enum: [whole, crop, frame, frames, keypoints, sound], description: 'Which of the issuer''s codes matched: the code of the whole file, of a crop of the picture, of one frame of the video, or of frames that agree with the frames in the request. Only a candidate can have `keypoints` or `sound`: its `record` is then the attachment, its `code` is empty and its `distance` is 0'}
               frames: {type: integer, minimum: 1, description: "How many of the issuer's frames agree"}
               keyStolen: {type: boolean, const: true, description: The code was logged while its key is reported to have been stolen}
               grade: {type: string, enum: [strong, weak, layout], description: 'Only a `strong` match gives its issuer a position. `weak` means possibly related, and `layout` that only the layout is known to be alike. Older nodes leave it out'}
@@ -8228,9 +8230,9 @@ components:
           type: array
           maxItems: 40
           description: >-
-            Pictures that count only once the reader has compared its copy with their detail codes: up
+            Files that count only once the reader has compared its copy with their detail or sound codes: up
             to 30 similar ones that did not fit, and up to ten that may share a part with the copy.
-            Only the first page of a search with keypoints has this member.
+            Only the first page of a search with keypoints or sound has this member.
           items: *similarFile
     Lookup:
       type: object

@@ -9,8 +9,10 @@ import (
 	"slices"
 
 	"mirnode/hosted"
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/detail"
 	"mirnode/internal/format/keypoint"
+	"mirnode/internal/format/sound"
 	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -50,6 +52,8 @@ func (a *attached) checkData() error {
 		_, err = detail.Parse(a.data)
 	case a.slot == keypointSlot:
 		_, err = keypoint.Parse(a.data)
+	case attachment.Family(a.name) == sound.Attachment:
+		err = sound.CheckPart(a.name, a.data)
 	}
 	if err != nil {
 		return invalid(hint, "%s: %v", member, err)

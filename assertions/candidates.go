@@ -8,6 +8,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/keypoint"
+	"mirnode/internal/format/sound"
+	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -15,10 +17,11 @@ import (
 // A reader who sends keypoints can compare pictures, so its answer also has candidates: files that count
 // only after that comparison. Some may share a part with the reader's picture. The others are similar
 // files for which the page had no room, such as the other days of a daily card. Programs believe what is
-// under "similar" without comparing, so candidates have a list of their own.
+// under "similar" without comparing, so candidates have a list of their own. A reader who sends the
+// marks of its sound likewise gets the recordings that may share some of it.
 
 const (
-	// An answer has up to maxSharing files that keypoints have found, and maxFurther similar files.
+	// An answer has up to maxSharing files that an index has found, and maxFurther similar files.
 	maxSharing, maxFurther = 10, 30
 	// maxSharingRead and maxFurtherRead bound the files that are read in order to choose those.
 	maxSharingRead, maxFurtherRead = 200, 500
@@ -128,10 +131,20 @@ type sharer struct {
 	domain domain
 }
 
-// rankSharing searches the index. Anybody can publish keypoints with a perfect score, so among clear
+// searchWords searches the index of sound or of keypoints, and also returns the score of a clear hit.
+func (s *Service) searchWords(ctx context.Context, q *iscc.Query) (_ []store.NearKeypoints, clearScore int, _ error) {
+	if len(q.Sound) > 0 {
+		near, err := s.store.SearchSound(ctx, q.Sound)
+		return near, sound.ClearScore, err
+	}
+	near, err := s.store.SearchKeypoints(ctx, q.Keypoints)
+	return near, keypoint.ClearScore, err
+}
+
+// rankSharing searches the index. Anybody can publish words with a perfect score, so among clear
 // hits the domain that has been verified longest comes first, and registrable domains take turns.
-func (r *ranking) rankSharing(ctx context.Context, words []uint64) ([]sharer, error) {
-	near, err := r.service.store.SearchKeypoints(ctx, words)
+func (r *ranking) rankSharing(ctx context.Context, q *iscc.Query) ([]sharer, error) {
+	near, clearScore, err := r.service.searchWords(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +155,7 @@ func (r *ranking) rankSharing(ctx context.Context, words []uint64) ([]sharer, er
 		if err != nil {
 			return nil, err
 		}
-		if s := (sharer{n, presentDomain(issuer)}); s.domain.name != "" && n.Score >= keypoint.ClearScore {
+		if s := (sharer{n, presentDomain(issuer)}); s.domain.name != "" && n.Score >= clearScore {
 			clearHits = append(clearHits, s)
 		} else {
 			others = append(others, s)
@@ -153,11 +166,11 @@ func (r *ranking) rankSharing(ctx context.Context, words []uint64) ([]sharer, er
 	return append(inTurns(clearHits, share), inTurns(others, share)...), nil
 }
 
-// findSharing adds an entry for each of the first files that keypoints find, and notes it as listed.
+// findSharing adds an entry for each of the first files that the index finds, and notes it as listed.
 func (r *ranking) findSharing(
 	ctx context.Context, p *page, asked search, listed map[issuersFile]bool,
 ) (found []match, _ error) {
-	ranked, err := r.rankSharing(ctx, asked.query.Keypoints)
+	ranked, err := r.rankSharing(ctx, asked.query)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +182,7 @@ func (r *ranking) findSharing(
 		if state == nil || listed[issuersFile{state.Artifact, s.Issuer}] {
 			continue
 		}
-		m, err := r.sharingMatch(ctx, p, state, s.Seq, asked.room/maxSharing)
+		m, err := r.sharingMatch(ctx, p, asked.query, state, s.Seq, asked.room/maxSharing)
 		if err != nil {
 			return nil, err
 		}
@@ -185,9 +198,9 @@ func (r *ranking) findSharing(
 }
 
 // sharingMatch adds an entry with the active assertions that an assertion's attachment speaks for. It
-// returns nil unless these keypoints are in force for one of them, together with a detail code.
+// returns nil unless the attachment is in force for one of them. Keypoints also need a detail code.
 func (r *ranking) sharingMatch(
-	ctx context.Context, p *page, state *store.AssertionState, seq uint64, room int,
+	ctx context.Context, p *page, q *iscc.Query, state *store.AssertionState, seq uint64, room int,
 ) (*match, error) {
 	s := r.service
 	held, err := s.attachedTo(ctx, protocol.KindAttachment, state.IDHash)
@@ -211,20 +224,27 @@ func (r *ranking) sharingMatch(
 	if listed, err := r.listOwn(ctx, p, state.Artifact, own, room); !listed {
 		return nil, err
 	}
-	inForce, err := s.allAttachedIn(ctx, p, keypointSlot)
+	inForce, err := s.allAttachedIn(ctx, p, points.slot)
 	if !slices.ContainsFunc(inForce, isFound) {
-		return nil, err
-	}
-	code, err := s.attachedIn(ctx, p, detailSlot)
-	if code.record == nil {
 		return nil, err
 	}
 	proved, err := s.proved(ctx, points.record.Raw(), points.record.RecordHash())
 	if err != nil {
 		return nil, err
 	}
-	return &match{entry: p.current, Match: client.Match{
-		ArtifactHash: hex.EncodeToString(state.Artifact[:]), Matched: client.MatchedKeypoints, Grade: client.GradeWeak,
-		ProvenRecord: *proved, Detail: code.text(), Keypoints: points.text(),
-	}}, nil
+	m := client.Match{
+		ArtifactHash: hex.EncodeToString(state.Artifact[:]), Matched: client.MatchedSound, Grade: client.GradeWeak,
+		ProvenRecord: *proved,
+	}
+	if err := s.addAttached(ctx, p, q, &m); err != nil {
+		return nil, err
+	}
+	if points.slot == keypointSlot {
+		if m.Detail == "" {
+			return nil, nil
+		}
+		m.Matched = client.MatchedKeypoints
+		m.Keypoints = points.text()
+	}
+	return &match{entry: p.current, Match: m}, nil
 }

@@ -237,7 +237,7 @@ func (r *ranking) listOwn(ctx context.Context, p *page, artifact [32]byte, own [
 // addAttached gives a match the detail code of the page's current entry, and the keypoints that go with it.
 // The other attachments can take 50 KB, so only a reader who has a recording gets them.
 func (s *Service) addAttached(ctx context.Context, p *page, q *iscc.Query, m *client.Match) (err error) {
-	if len(q.Frames) > 0 {
+	if len(q.Frames)+len(q.Sound) > 0 {
 		if m.Attachments, err = s.attachmentsIn(ctx, p); err != nil {
 			return err
 		}

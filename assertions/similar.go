@@ -34,7 +34,7 @@ type match struct {
 	order        int  // among the codes that the store found
 	bytes        int  // about how much room it takes in the answer
 
-	of *candidate // nil if keypoints have found it
+	of *candidate // nil if keypoints or sound have found it
 }
 
 // similarFiles is one answer about similar files.
@@ -125,6 +125,7 @@ func (s *Service) appendSimilar(ctx context.Context, b []byte, asked search) ([]
 	q, code := asked.query, asked.query.First()
 	b = fmt.Appendf(b, `{"similarTo":"%s","bits":%d,"threshold":%d,`, code, code.Bits, code.Threshold())
 	b = appendCount(b, "keypoints", len(q.Keypoints))
+	b = appendCount(b, "sound", len(q.Sound))
 	b = append(appendCount(appendCount(b, "views", len(q.Views)), "frames", len(q.Frames)), `"similar":`...)
 	if b, err = s.appendMatches(ctx, b, p, found.matches); err != nil {
 		return b, err
@@ -243,8 +244,8 @@ func (s *Service) findSimilar(ctx context.Context, p *page, asked search) (found
 	if found.withdrawn, err = r.findWithdrawn(ctx, p, asked); err != nil {
 		return found, err
 	}
-	// Keypoints show only a shared part, which must never hold a file back from signing.
-	if len(q.Keypoints) > 0 && asked.cursor == "" && asked.claimant == "" {
+	// Keypoints and sound show only a shared part, which must never hold a file back from signing.
+	if len(q.Keypoints)+len(q.Sound) > 0 && asked.cursor == "" && asked.claimant == "" {
 		if err := r.addCandidates(ctx, p, asked, &found, rest); err != nil {
 			return found, err
 		}

@@ -71,6 +71,7 @@ func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, er
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
 		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
 		Blocked: found.blocks, Views: len(q.Views), Frames: len(q.Frames), Keypoints: len(q.Keypoints),
+		Sound: len(q.Sound),
 	}
 	for to, from := range map[*[]client.Match][]match{
 		&similar.Matches: found.matches, &similar.Withdrawn: found.withdrawn, &similar.Candidates: found.candidates,

@@ -32,13 +32,13 @@ type codeIndex struct {
 	signed      sync.Map
 	signedAdded atomic.Uint64
 
-	keypoints keypointIndex // has its own locks
+	keypoints, sound wordIndex // have their own locks
 }
 
 // open says where the index keeps its files.
 func (x *codeIndex) open(folder *mapped.Folder) {
 	x.files.index.Folder, x.frames.index.Folder = folder, folder
-	x.keypoints.index.KeepIn(folder)
+	x.openWords(folder)
 }
 
 // close frees the files. Searches find nothing from then on.
@@ -48,6 +48,7 @@ func (x *codeIndex) close() {
 	x.files.clear()
 	x.frames.clear()
 	x.keypoints.close()
+	x.sound.close()
 }
 
 // hasCodes reports whether the records of a kind are a [protocol.ContentCode].
@@ -96,7 +97,9 @@ func (x *codeIndex) add(seq uint64, value []byte) {
 func (s *Store) PreloadCodes() {
 	s.routines.Go(func() {
 		began := time.Now()
-		switch err := errors.Join(s.catchUpCodes(noContext), s.catchUpKeypoints(noContext)); {
+		err := errors.Join(s.catchUpCodes(noContext), s.catchUpWords(noContext, &s.codes.keypoints),
+			s.catchUpWords(noContext, &s.codes.sound))
+		switch {
 		case errors.Is(err, ErrClosed):
 		case err != nil:
 			s.logger.Warn("the content codes could not be loaded, so the next search will try again", "error", err)

@@ -32,6 +32,7 @@ func (t *transaction) putDeclaration(d protocol.Declaration, seq uint64) error {
 	if seq <= t.store.lastSeq { // it was mended
 		keys = slices.DeleteFunc(keys, func(key []byte) bool { return logdb.Has(bucket, key) })
 		t.store.codes.keypoints.addMended(seq, d)
+		t.store.codes.sound.addMended(seq, d)
 	}
 	if err := logdb.PutTerms(bucket, keys); err != nil {
 		return err

@@ -21,8 +21,8 @@ const (
 	MaxAlikeBody = 32 << 10
 	// furtherRead is how many reads each view or frame counts as, on top of similarRead.
 	furtherRead = 2
-	// keypointsPerRead is how many keypoints count as one further read.
-	keypointsPerRead = 8
+	// wordsPerRead is how many keypoints or marks of sound count as one further read.
+	wordsPerRead = 8
 
 	alikeHint = `send {"code":"ISCC:…","views":["ISCC:…",…]} for a picture, or {"frames":["ISCC:…",…]} ` +
 		`for a video, with at most 128 views or frames`
@@ -82,7 +82,7 @@ func (a *API) askedCodes(c *gin.Context, others wire.Shape) (*iscc.Query, error)
 	if err != nil {
 		return nil, err
 	}
-	further := furtherRead*(len(q.Views)+len(q.Frames)) + len(q.Keypoints)/keypointsPerRead
+	further := furtherRead*(len(q.Views)+len(q.Frames)) + (len(q.Keypoints)+len(q.Sound))/wordsPerRead
 	return q, a.Wire.Charge(c, a.Limit.Read, similarRead-1+further)
 }
 
@@ -95,14 +95,17 @@ func decodeCodes(document []byte, others wire.Shape) (*iscc.Query, error) {
 		{Name: "frames", Take: takeImageCodes(&q.Frames)},
 		{Name: "timeline", Take: takeTimeline(&q.Timeline)},
 		{Name: "seconds", Take: takeSeconds(&q.Seconds)},
-		{Name: "keypoints", Take: takeKeypoints(&q.Keypoints)},
+		{Name: "keypoints", Take: takeWords(&q.Keypoints)},
+		{Name: "sound", Take: takeWords(&q.Sound)},
 	}, others))
 	switch {
 	case errors.Is(err, strictjson.ErrTooMany):
 		return nil, wire.BadRequest(alikeHint, "the request has more than %d codes", iscc.MaxAsked)
 	case err != nil:
 		return nil, err
-	case q.First().Bits == 0:
+	case len(q.Sound) > 0 && (len(q.Views)+len(q.Keypoints) > 0 || q.Whole.Medium == iscc.Image):
+		return nil, wire.BadRequest(alikeHint, "the request has codes of both a picture and sound")
+	case q.First().Bits == 0 && len(q.Sound) == 0:
 		return nil, wire.BadRequest(alikeHint, "the request has no code")
 	case (len(q.Views) > 0 || q.Whole.Medium == iscc.Image) && (len(q.Frames) > 0 || q.Whole.Medium == iscc.Video):
 		return nil, wire.BadRequest(alikeHint, "the request has codes of both a picture and a video")
@@ -128,7 +131,7 @@ func takeCode(to *iscc.Code) func(strictjson.Value, string) error {
 	}
 }
 
-func takeKeypoints(to *[]uint64) func(strictjson.Value, string) error {
+func takeWords(to *[]uint64) func(strictjson.Value, string) error {
 	return func(v strictjson.Value, where string) (err error) {
 		if err := wire.Needs(v, strictjson.String, where); err != nil {
 			return err
