@@ -3,28 +3,21 @@ package media
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
-	"path/filepath"
 
+	"mirnode/internal/format/convert"
 	"mirnode/iscc"
 )
 
 // maxFrames is ten hours.
-const maxFrames = 10 * 60 * 60 * 5
+const maxFrames = convert.LongestVideo * convert.SignatureRate
 
 func videoCode(ctx context.Context, path, mediaType string) (iscc.Code, error) {
-	dir, err := os.MkdirTemp("", "mir-video-")
+	video := convert.Video{Path: path, MediaType: mediaType}
+	scanned, err := video.Scan(ctx, convert.Pass{Signature: true})
 	if err != nil {
 		return iscc.Code{}, err
 	}
-	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
-	filters := fmt.Sprintf("fps=5,trim=end_frame=%d,signature=format=binary:filename=frames", maxFrames+1)
-	if err := filterVideo(ctx, path, mediaType, filters, nil, dir, "-f", "null", "-"); err != nil {
-		return iscc.Code{}, err
-	}
-	signature, _ := os.ReadFile(filepath.Join(dir, "frames")) // there is none without frames
-	frames, err := ReadSignature(signature)
+	frames, err := ReadSignature(scanned.Signature)
 	return iscc.OfFrames(frames), err
 }
 
