@@ -18,13 +18,15 @@ func (c *Code) CompareAt(picture *image.Gray, box Box, mirrored bool) Result {
 	if mirrored {
 		facing = grey.mirrored()
 	}
-	frame := Box{box.X + across/2, box.Y + down/2, box.Width - across, box.Height - down}
-	frame = c.align(facing, frame.scaled(1/float64(factor), 1/float64(factor)), true).frame
+	frame := c.align(facing, c.frameIn(box).scaled(1/float64(factor), 1/float64(factor)), true).frame
 	width, height := float64(grey.width), float64(grey.height)
 	best := c.refine(grey, guess{frame: frame.scaled(1/width, 1/height), mirrored: mirrored})
-	best.pixels *= float64(factor)
-	// The reduction has dropped the last few rows and columns, which the copy does not lack.
-	best.frame = best.frame.scaled(float64(grey.width*factor)/float64(picture.Rect.Dx()),
-		float64(grey.height*factor)/float64(picture.Rect.Dy()))
-	return c.judge(best)
+	best.enlarge(picture, factor)
+	return c.judge(best, toleratedScore)
+}
+
+// frameIn returns the part of the signed picture's box that has cells.
+func (g grid) frameIn(box Box) Box {
+	across, down := box.Width/float64(g.columns+1), box.Height/float64(g.rows+1)
+	return Box{box.X + across/2, box.Y + down/2, box.Width - across, box.Height - down}
 }

@@ -26,6 +26,8 @@ type Result struct {
 	// CutOff is the largest share of the signed picture's width or height that lies beyond one edge of
 	// the copy, for the same outcomes. Unlike Covered, it is exact to a small fraction of a cell.
 	CutOff float64 `json:"-"`
+	// Excess is the worst cell's score as a multiple of what is tolerated, for the same outcomes.
+	Excess float64 `json:"-"`
 	// Regions are where the copy differs, from the top down.
 	Regions []Box `json:"regions,omitempty"`
 }
@@ -57,24 +59,36 @@ type aligned struct {
 // Compare looks for the signed picture in a copy, which must have its borders, and reports where the
 // two differ. The copy may be scaled, compressed, mirrored, cropped by 10 % or part of a screenshot.
 func (c *Code) Compare(picture *image.Gray) Result {
-	width, height := picture.Rect.Dx(), picture.Rect.Dy()
-	fitting := c.fitting(width, height)
-	cell := fitting / float64(c.columns)
-	tooLong := float64(width*height) > mostSurroundings*fitting*fitting/c.aspect
-	if cell < leastPixels || tooLong || len(c.probes()) < leastDetail {
+	factor, ok := c.reductionOf(picture)
+	if !ok {
 		return Result{Outcome: Unknown}
 	}
-	factor := reduction(smallestScale * cell)
 	grey := planeOf(picture, factor)
 	g, found := c.bestGuess(c.shrunk(grey))
 	if !found {
 		return Result{Outcome: Layout}
 	}
 	best := c.refine(grey, g)
-	best.pixels *= float64(factor)
-	// The reduction has dropped the last few rows and columns.
-	best.frame = best.frame.scaled(float64(grey.width*factor)/float64(width), float64(grey.height*factor)/float64(height))
-	return c.judge(best)
+	best.enlarge(picture, factor)
+	return c.judge(best, toleratedScore)
+}
+
+// reductionOf returns the factor by which a copy is reduced for a search, or false if it cannot be compared.
+func (c *Code) reductionOf(picture *image.Gray) (factor int, ok bool) {
+	width, height := picture.Rect.Dx(), picture.Rect.Dy()
+	fitting := c.fitting(width, height)
+	cell := fitting / float64(c.columns)
+	tooLong := float64(width*height) > mostSurroundings*fitting*fitting/c.aspect
+	return reduction(smallestScale * cell), cell >= leastPixels && !tooLong && len(c.probes()) >= leastDetail
+}
+
+// enlarge makes what was measured on a reduced picture refer to the picture itself. The reduction has
+// dropped the last few rows and columns, which the copy does not lack.
+func (a *aligned) enlarge(picture *image.Gray, factor int) {
+	size := picture.Rect.Size()
+	kept := size.Div(factor).Mul(factor)
+	a.pixels *= float64(factor)
+	a.frame = a.frame.scaled(float64(kept.X)/float64(size.X), float64(kept.Y)/float64(size.Y))
 }
 
 // bestGuess searches a shrunk copy, aligns the guesses coarsely, and returns the one that fits best.
@@ -121,7 +135,9 @@ func (c *Code) refine(whole plane, g guess) *aligned {
 	return a
 }
 
-func (c *Code) judge(a *aligned) Result {
+// judge finds the cells that score more than is tolerated, given the sorted scores of the cells that
+// show something, and the pixels along a cell's side.
+func (c *Code) judge(a *aligned, tolerated func(usual []float64, pixels float64) float64) Result {
 	scores := c.scores(a)
 	var usual []float64 // the scores of the cells that show something in either picture
 	seen := 0
@@ -142,12 +158,15 @@ func (c *Code) judge(a *aligned) Result {
 	if c.fit(a.alignment) < leastFit || noise > mostNoise {
 		return Result{Outcome: Layout}
 	}
-	peak := toleratedScore(noise, a.pixels)
+	peak := tolerated(usual, a.pixels)
+	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
 	changed := make([]bool, len(scores))
 	for cell, score := range scores {
-		changed[cell] = a.seen[cell] && score > peak
+		if a.seen[cell] {
+			changed[cell] = score > peak
+			r.Excess = max(r.Excess, score/peak)
+		}
 	}
-	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
 	r.CutOff = max(cutOff(a.frame.X, a.frame.Width, c.columns), cutOff(a.frame.Y, a.frame.Height, c.rows))
 	for _, cells := range c.clusters(changed) {
 		r.Outcome, r.Regions = Different, append(r.Regions, a.place(cells, c.grid))
@@ -170,8 +189,9 @@ func cutOff(start, length float64, cells int) float64 {
 // worst cell scores a few dozen times the noise, and a changed word hundreds of times. The allowance is
 // bounded, so that added grain cannot hide a clear change. A large copy may need more of it, because
 // its scores assume a narrow tolerance.
-func toleratedScore(noise, pixels float64) float64 {
+func toleratedScore(usual []float64, pixels float64) float64 {
 	const leastPeak, noiseGain, mostPerPixel = 12, 24, 5
+	noise := usual[len(usual)/2]
 	return leastPeak + min(noiseGain*noise, mostPerPixel*min(max(pixels, usualPixels), mostPixels))
 }
 
