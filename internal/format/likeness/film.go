@@ -30,6 +30,7 @@ type Film struct {
 	offered  int
 	halvings int
 	box      image.Rectangle // the part of the frames that counts; empty for that between the bars
+	mirrored bool            // the codes are those of the mirror image
 }
 
 // Add offers the next frame, which must be a square of FrameSide. The film copies what it keeps.
@@ -56,16 +57,44 @@ func (f *Film) Frames() []iscc.Code {
 	return frames
 }
 
-// KeyFrames returns up to MaxFrames codes that a signer publishes, in the order of the video. From
-// each stretch of time it takes the steadiest frame that is distinct from those before. An excerpt
-// is sampled at other moments, and a steady frame is the most likely to look the same then.
-func (f *Film) KeyFrames() (keys []iscc.Code) {
+// KeyFrames returns up to MaxFrames codes that a signer publishes for a video with an aspect (width /
+// height). They are in the order of the video. A few codes of its central 9:16 window follow, because
+// phone apps crop a wide video to that shape.
+func (f *Film) KeyFrames(aspect float64) []iscc.Code {
+	const (
+		uprightAspect = 9.0 / 16
+		uprightFrames = 8
+		widestWindow  = 0.9 // of the video's width
+	)
+	window := *f
+	window.box = f.Box()
+	width := uprightAspect * float64(window.box.Dy()) / aspect
+	// A short video is a strong match only if most of its published frames agree.
+	short := f.offered < (shortestExcerpt+1)*FramesPerSecond
+	if short || width >= widestWindow*float64(window.box.Dx()) {
+		return f.steadiest(MaxFrames)
+	}
+	margin := int((float64(window.box.Dx())-width)/2 + 0.5)
+	window.box.Min.X += margin
+	window.box.Max.X -= margin
+	upright := window.steadiest(uprightFrames)
+	keys := f.steadiest(MaxFrames - len(upright))
+	for _, code := range upright {
+		keys = appendDistinct(keys, code, keyFrameBits)
+	}
+	return keys
+}
+
+// steadiest returns up to most codes. From each stretch of time it takes the steadiest frame that is
+// distinct from those before. An excerpt is sampled at other moments, and a steady frame is the most
+// likely to look the same then.
+func (f *Film) steadiest(most int) (keys []iscc.Code) {
 	codes := f.codes()
 	motion := func(i int) int {
 		return codes[i].Distance(codes[max(i-1, 0)]) + codes[i].Distance(codes[min(i+1, len(codes)-1)])
 	}
 	stretch := max(FramesPerSecond/keyFramesPerSecond>>f.halvings, 1)
-	stretches := min((len(codes)+stretch-1)/stretch, MaxFrames)
+	stretches := min((len(codes)+stretch-1)/stretch, most)
 	for n := range stretches {
 		steadiest := -1
 		for i := n * len(codes) / stretches; i < (n+1)*len(codes)/stretches; i++ {
@@ -84,16 +113,34 @@ func (f *Film) KeyFrames() (keys []iscc.Code) {
 // gets the zero value.
 func (f *Film) codes() []iscc.Code {
 	codes := make([]iscc.Code, len(f.frames))
-	box := f.box
-	if box.Empty() {
-		box = withoutBars(f.frames, wholeFrame)
-	}
+	box := f.Box()
 	for i, frame := range f.frames {
-		if detailed(frame, box) {
-			codes[i] = iscc.OfPixels(whole(thumbnail(frame, box)))
+		if !detailed(frame, box) {
+			continue
 		}
+		pixels := whole(thumbnail(frame, box))
+		if f.mirrored {
+			pixels = mirrored(pixels)
+		}
+		codes[i] = iscc.OfPixels(pixels)
 	}
 	return codes
+}
+
+// Box returns the part of the frames that the film's codes describe.
+func (f *Film) Box() image.Rectangle {
+	if f.box.Empty() {
+		return withoutBars(f.frames, wholeFrame)
+	}
+	return f.box
+}
+
+// Mirrored returns the film's mirror image, which a reader tries last. It shares the film's frames, and
+// nothing may be added to it.
+func (f *Film) Mirrored() *Film {
+	other := *f
+	other.mirrored = !f.mirrored
+	return &other
 }
 
 // withoutBars returns the part of the frames that lies between the video's bars. A line belongs to a
@@ -140,7 +187,7 @@ func (f *Film) Reframed() (others []*Film) {
 	} {
 		isKnown := slices.ContainsFunc(known, func(other image.Rectangle) bool { return nearlySame(box, other) })
 		if !isKnown && smallestFraming*box.Dx()*box.Dy() >= FrameSide*FrameSide && len(others) < mostOthers {
-			known, others = append(known, box), append(others, &Film{f.frames, f.offered, f.halvings, box})
+			known, others = append(known, box), append(others, &Film{f.frames, f.offered, f.halvings, box, f.mirrored})
 		}
 	}
 	return others

@@ -114,7 +114,7 @@ func TestASlightlyCroppedCopyIsAStrongMatch(t *testing.T) {
 func TestAVideoSaysHowManySecondsAreShared(t *testing.T) {
 	t.Parallel()
 	s := newScene(5)
-	published := filmOf(s.pan(0, 8, wholeFrame)).KeyFrames()
+	published := filmOf(s.pan(0, 8, wholeFrame)).KeyFrames(upright)
 	slides := slices.Repeat([]*image.Gray{page(256, 256, 1)}, 6*likeness.FramesPerSecond)
 	for name, c := range map[string]struct {
 		frames  []*image.Gray

@@ -42,7 +42,7 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 		}
 		inputs = append(inputs, video)
 		asked, timeline, _ := filmOf(frames).Timeline()
-		want, timelines = append(want, filmOf(frames).KeyFrames(), asked), append(timelines, timeline)
+		want, timelines = append(want, filmOf(frames).KeyFrames(upright), asked), append(timelines, timeline)
 		for _, other := range filmOf(frames).Reframed() {
 			want = append(want, other.Frames())
 		}

@@ -64,7 +64,7 @@ func TestRepostsOfAVideoAreFoundInAnotherFraming(t *testing.T) {
 	t.Parallel()
 	s := newScene(5)
 	original := filmOf(s.pan(0, 3, wholeFrame))
-	published := original.KeyFrames()
+	published := original.KeyFrames(upright)
 	for name, frames := range s.reposts() {
 		agrees := func(film *likeness.Film) bool { return likeness.Agreeing(film.Frames(), published) >= 3 }
 		if others := filmOf(frames).Reframed(); !slices.ContainsFunc(others, agrees) {
@@ -92,7 +92,7 @@ func TestLittleDetailGivesNoCodes(t *testing.T) {
 	}
 	slides := []*image.Gray{page(256, 256, 1), page(256, 256, 2), plain(256, 256, 0)}
 	for _, film := range []*likeness.Film{filmOf(slides), filmOf(slides[2:]), filmOf(nil)} {
-		if keys, frames := film.KeyFrames(), film.Frames(); len(keys)+len(frames) > 0 {
+		if keys, frames := film.KeyFrames(upright), film.Frames(); len(keys)+len(frames) > 0 {
 			t.Errorf("a film without detail has %d key frames and %d frames", len(keys), len(frames))
 		}
 	}
@@ -110,7 +110,7 @@ func TestAPartOfAPictureIsAPicture(t *testing.T) {
 func TestCopiesOfAVideoAreFound(t *testing.T) {
 	t.Parallel()
 	s := newScene(5)
-	published := filmOf(s.pan(0, 10, wholeFrame)).KeyFrames()
+	published := filmOf(s.pan(0, 10, wholeFrame)).KeyFrames(upright)
 	for name, frames := range map[string][]*image.Gray{
 		"an excerpt":           s.pan(3.06, 5, wholeFrame),
 		"with bars above":      s.pan(0, 3, image.Rect(0, 60, 256, 196)),
@@ -140,7 +140,7 @@ func TestALongFilmStaysWithinBoundsAndCoversItsLength(t *testing.T) {
 		}
 	}
 	film := filmOf(frames)
-	keys, asked := film.KeyFrames(), film.Frames()
+	keys, asked := film.KeyFrames(upright), film.Frames()
 	if len(keys) != likeness.MaxFrames || len(asked) != likeness.MaxAsked {
 		t.Fatalf("there are %d key frames and %d frames", len(keys), len(asked))
 	}

@@ -17,8 +17,8 @@ const PDF = "application/pdf"
 // Has reports whether files of a media type can have codes: pictures, videos and PDFs.
 func Has(mediaType string) bool { return media.Has(mediaType) || mediaType == PDF }
 
-// File makes the codes of one file. It decodes a picture once, on first use, and then holds a megabyte
-// or two of grey values. It is not safe for concurrent use.
+// File makes the codes of one file. It decodes the file once, on first use, and then holds a megabyte
+// or two of grey values, or a [Video]. It is not safe for concurrent use.
 //
 // The errors of its methods say why the file cannot be read and what the user can do. They are
 // media.ErrOther if this kind of file never has what was asked for.
@@ -27,6 +27,9 @@ type File struct {
 
 	picture picture.Picture
 	err     error // why the picture cannot be decoded
+
+	video    *Video
+	videoErr error
 }
 
 // NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
@@ -57,7 +60,11 @@ func (f *File) Picture(ctx context.Context) (*image.Gray, error) {
 // from the exact code of media.Code by a few bits.
 func (f *File) Code(ctx context.Context) (iscc.Code, error) {
 	if media.IsVideo(f.mediaType) {
-		return media.Code(ctx, f.path, f.mediaType)
+		video, err := f.Video(ctx)
+		if err != nil {
+			return iscc.Code{}, err
+		}
+		return video.code, nil
 	}
 	if err := f.decode(ctx); err != nil {
 		return iscc.Code{}, err
@@ -74,11 +81,11 @@ func (f *File) Publish(ctx context.Context) (Codes, error) {
 	if !media.IsVideo(f.mediaType) {
 		return f.pictureCodes(ctx, likeness.Crops)
 	}
-	film, err := f.film(ctx)
+	video, err := f.Video(ctx)
 	if err != nil {
 		return Codes{}, err
 	}
-	return Codes{Video: true, List: film.KeyFrames()}, nil
+	return video.published(), nil
 }
 
 // Ask returns the further codes that a reader looks up.
@@ -86,17 +93,11 @@ func (f *File) Ask(ctx context.Context) (Codes, error) {
 	if !media.IsVideo(f.mediaType) {
 		return f.pictureCodes(ctx, likeness.Views)
 	}
-	film, err := f.film(ctx)
+	video, err := f.Video(ctx)
 	if err != nil {
 		return Codes{}, err
 	}
-	codes := askedOf(film)
-	for _, other := range film.Reframed() {
-		if next := askedOf(other); len(next.List) > 0 {
-			codes.Reframed = append(codes.Reframed, next)
-		}
-	}
-	return codes, nil
+	return video.asked(), nil
 }
 
 // All returns what Code, Publish and Ask return, in less time and without a video's other framings. A
@@ -108,14 +109,11 @@ func (f *File) All(ctx context.Context) (own iscc.Code, published, asked Codes, 
 		}
 		return own, published, asked, err
 	}
-	if own, err = f.Code(ctx); err != nil {
-		return own, published, asked, err
-	}
-	film, err := f.film(ctx)
+	video, err := f.Video(ctx)
 	if err != nil {
 		return own, published, asked, err
 	}
-	return own, Codes{Video: true, List: film.KeyFrames()}, askedOf(film), nil
+	return video.code, video.published(), askedOf(&video.film), nil
 }
 
 // Detail returns the picture's detail code. A video has none.
@@ -131,14 +129,4 @@ func (f *File) pictureCodes(ctx context.Context, choose func(*image.Gray) []iscc
 		return Codes{}, err
 	}
 	return Codes{List: choose(f.picture.Cropped)}, nil
-}
-
-func (f *File) film(ctx context.Context) (*likeness.Film, error) {
-	film := new(likeness.Film)
-	return film, media.Frames(ctx, f.path, f.mediaType, likeness.FramesPerSecond, likeness.FrameSide, film.Add)
-}
-
-func askedOf(film *likeness.Film) Codes {
-	frames, timeline, seconds := film.Timeline()
-	return Codes{Video: true, List: frames, Timeline: timeline, Seconds: seconds}
 }
