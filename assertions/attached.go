@@ -184,7 +184,7 @@ func (s *Service) attachedFor(ctx context.Context, at *piece, key string, wanted
 }
 
 // predecessor returns the hash of the assertion that another one has superseded. It returns nil if
-// there is none, or if it is withheld or was signed under another issuer ID.
+// there is none, or if it is withheld or was signed by another issuer.
 func (s *Service) predecessor(ctx context.Context, id [32]byte) (*[32]byte, error) {
 	state, err := s.held(ctx, id)
 	if state == nil || !bytes.Contains(state.Raw, []byte("supersedes")) { // most records need no parsing
@@ -202,7 +202,12 @@ func (s *Service) predecessor(ctx context.Context, id [32]byte) (*[32]byte, erro
 	if former == nil {
 		return nil, err
 	}
-	sameSubject := former.Artifact == state.Artifact && bytes.Equal(former.Issuer, state.Issuer)
+	issuer, err := s.knownIssuer(ctx, string(state.Issuer))
+	if issuer == nil {
+		return nil, err
+	}
+	madeIt := func(earlier *issuers.State) bool { return earlier.Record.ID == string(former.Issuer) }
+	sameSubject := former.Artifact == state.Artifact && slices.ContainsFunc(issuer.Lineage(), madeIt)
 	if !sameSubject || s.withheld.Assertion(named, former.Issuer) != nil {
 		return nil, nil
 	}

@@ -87,6 +87,7 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 	}
 	var ranked, rest []*candidate
 	examined := map[string]int{}
+	foundBy := map[*candidate]string{} // an issuer that has moved may have a code under each ID
 	for _, c := range usable {
 		share := c.domain.share()
 		if c.unconfirmed {
@@ -110,7 +111,8 @@ func (r *ranking) rankCodes(ctx context.Context, q *iscc.Query) ([]*candidate, e
 		if err != nil {
 			return nil, err
 		}
-		if len(own) > 0 {
+		if len(own) > 0 && cmp.Or(foundBy[own[0]], n.Issuer) == n.Issuer {
+			foundBy[own[0]] = n.Issuer
 			*c = *own[0]
 			c.Seq, c.code, c.order, c.own = n.Seq, n, order, own
 			c.decides = false
@@ -135,9 +137,9 @@ func (r *ranking) activeOf(ctx context.Context, code *store.NearCode) ([]*candid
 }
 
 // spokenFor returns the assertions that a code speaks for, best first. They are those that its issuer
-// has made about its file, unless the code's key is not as good as theirs.
+// has made about its file at any home, unless the code's key is not as good as theirs.
 func (r *ranking) spokenFor(ctx context.Context, code *store.NearCode) ([]*candidate, error) {
-	byIssuer, known := r.ofFile[code.Artifact]
+	byParty, known := r.ofFile[code.Artifact]
 	if !known {
 		all, err := r.candidatesOf(ctx, code.Artifact)
 		if err != nil {
@@ -148,16 +150,20 @@ func (r *ranking) spokenFor(ctx context.Context, code *store.NearCode) ([]*candi
 			c.leads, c.heard = false, false // that is decided among the similar files
 		}
 		slices.SortFunc(all, byMerit)
-		byIssuer = map[string][]*candidate{}
+		byParty = map[string][]*candidate{}
 		for _, c := range all {
 			ownClaim := c.party == r.claimant && c.Type == protocol.IssuedBy
 			if !c.Damaged && !ownClaim && r.selects(c) {
-				byIssuer[c.Issuer] = append(byIssuer[c.Issuer], c)
+				byParty[c.party] = append(byParty[c.party], c)
 			}
 		}
-		r.ofFile[code.Artifact] = byIssuer
+		r.ofFile[code.Artifact] = byParty
 	}
-	own := slices.DeleteFunc(slices.Clone(byIssuer[code.Issuer]), func(c *candidate) bool {
+	signer, err := r.issuer(ctx, code.Issuer)
+	if err != nil {
+		return nil, err
+	}
+	own := slices.DeleteFunc(slices.Clone(byParty[partyOf(signer, code.Issuer)]), func(c *candidate) bool {
 		signed := position.Signature{Key: c.Key, Logged: c.LoggedAt}
 		return !keyringOf(c.issuer, c.piece(), c.Key, code.KeyFingerprint).MayExtend(signed, codeSignature(code))
 	})
