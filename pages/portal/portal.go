@@ -16,6 +16,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/hosted"
+	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -44,6 +45,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,
 		"signedBeforeDomain": signedBeforeDomain, "contextOf": contextOf,
+		"labels": func() []position.Label { return position.Labels },
 		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
 		"scriptWords": func() string { return string(scripts) },

@@ -103,6 +103,8 @@ export function tagsOf(typed) {
 class Saying {
   /** @type {Previewed | undefined} */
   file;
+  /** @type {string | undefined} the label that was last chosen from the list */
+  label;
   timer = 0;
   /** Counts the requests for a preview, so that a slow answer cannot replace a newer one. */
   asked = 0;
@@ -118,12 +120,29 @@ class Saying {
     this.copyBox = element("#copy-headline");
     this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
+      this.followLabel(target);
       if (target instanceof Element && target.matches(PREVIEWED_FIELDS)) this.update();
       // Advice that came only when the field is left would move the form under the next click.
       element("#link-advice").textContent = linkAdvice(this.form);
     });
     addEventListener("pageshow", () => this.update()); // "Back" can restore what was chosen
     this.update();
+  }
+
+  /**
+   * Keeps the chosen label and the field "Details" in step, so that the button says what will be signed.
+   * @param {EventTarget | null} changed
+   */
+  followLabel(changed) {
+    const details = element("[name=scope]", HTMLInputElement, this.form);
+    const label = this.kind.selectedOptions[0]?.dataset.scope;
+    if (changed === this.kind) {
+      if (label || details.value === this.label) details.value = label ?? "";
+      this.label = label;
+    } else if (changed === details && label) {
+      // The first option with this value is the plain type.
+      this.kind.selectedIndex = [...this.kind.options].findIndex(({ value }) => value === this.kind.value);
+    }
   }
 
   update() {

@@ -38,6 +38,14 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
     await see(editor, "Published: 1 of 1.");
   }
   assert.deepEqual(lookUp(drawing).map((a) => `${a.type} ${a.scope}`), ["DISPUTE null", "METHOD satire", "INTENT satire"]);
+  const reused = file("reused.jpg");
+  await choose(editor, "Choose files", reused);
+  await editor.locator("[name=choice][value=other]").check();
+  await editor.getByLabel("Type of statement").selectOption({ label: "This is missing context" });
+  await see(editor, "says this file is missing context");
+  await editor.getByRole("button", { name: "Sign and publish: This is missing context" }).click();
+  await see(editor, "Published: 1 of 1.");
+  assert.deepEqual(lookUp(reused).map((a) => `${a.type} ${a.scope}`), ["METHOD missing context"]);
 
   /** Creates an API key as the editor, and returns a function that tells whether the key still works. */
   const createKey = async (/** @type {string} */ label) => {

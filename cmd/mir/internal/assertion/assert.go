@@ -105,8 +105,7 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 	f.StringVar(&a.context, "context", "", "what people should know, up to 500 characters; signed")
 	f.BoolVar(&a.unsignedContext, "unsigned-context", false,
 		"leave the context unsigned, so that mir assertion edit can change it later")
-	f.StringVar(&a.scope, "scope", "",
-		"what exactly the type is about, as in --type ROLE_SCOPE --scope photographer; signed")
+	f.StringVar(&a.scope, "scope", "", scopeHelp())
 	f.StringVar(&a.disputes, "disputes", "", "ID of the assertion that is disputed; signed")
 	f.StringVar(&a.displayName, "display-name", "", "a short title (default: the file's name)")
 	f.StringArrayVar(&a.tags, "tag", nil, "a tag of up to 50 characters; may be given up to 10 times")
