@@ -53,6 +53,10 @@ func TestDocumentsAndSound(t *testing.T) {
 	n.run(1, "mir lookup resaved.pdf", denied)
 	n.run(0, "mir assert broken.pdf --type NOT_ISSUED_BY", "only exact copies", "cannot draw its first page")
 
+	// Without the font, pdftoppm draws the rest of the page and exits with 0, as it does without a language pack.
+	n.write("fontless.pdf", strings.Replace(letterAsPDF(4), "stream\n", "stream\nBT /J 9 Tf (Pay) Tj ET\n", 1))
+	n.run(0, "mir assert fontless.pdf --type ISSUED_BY", "only exact copies", "poppler-data")
+
 	n.run(0, `mir=$(command -v mir); PATH= "$mir" assert in --type ISSUED_BY`, "(signed: 1)", "poppler-utils")
 	n.run(0, "mir assert in --type ISSUED_BY", "(codes added: 1)")
 

@@ -1,5 +1,9 @@
-"""Draws the pictures for situations.test.mjs: NAME.png, and a forwarded NAME-copy.jpg of each."""
+"""Draws the pictures for situations.test.mjs: NAME.png, and a forwarded NAME-copy.jpg of each.
+
+With names as arguments, it draws only a photo for each name.
+"""
 import random
+import sys
 
 from PIL import Image, ImageDraw
 
@@ -30,6 +34,11 @@ def save(name, picture):
     picture.save(name + ".png")
     picture.resize((picture.width * 3 // 4, picture.height * 3 // 4), Image.LANCZOS).save(name + "-copy.jpg", quality=75)
 
+
+if sys.argv[1:]:
+    for name in sys.argv[1:]:
+        save(name, photo(name))
+    sys.exit()
 
 for seed, name in enumerate(["labelled", "original", "withdrawn", "reworded", "rumour", "corrected", "owned", "unknown"]):
     save(name, photo(seed))
