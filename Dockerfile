@@ -13,7 +13,8 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -tags nomsgpack -o /image/mir ./cmd/mir
+RUN CGO_ENABLED=0 go build -trimpath -tags nomsgpack -ldflags=-s -o /image/mir ./cmd/mir
+RUN CGO_ENABLED=0 go run -trimpath ./cmd/internal/notices >/image/THIRD-PARTY-NOTICES.txt
 # A new volume inherits its owner from the folder that it is mounted on, so the folders must exist.
 RUN mkdir -p /folders/tmp /folders/data /folders/signed /folders/keys /folders/identity /folders/names/node1.test /folders/names/node2.test /folders/names/node3.test
 
@@ -22,6 +23,7 @@ FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build --chown=65532:65532 /folders/ /
 COPY --from=build /image/mir /mir
+COPY --from=build /image/THIRD-PARTY-NOTICES.txt /
 USER 65532:65532
 ENV MIR_DATA_DIR=/data MIR_LISTEN=:8080
 EXPOSE 8080

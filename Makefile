@@ -2,6 +2,7 @@
 
 GO            ?= go
 GOLANGCI_LINT := .tools/golangci-lint-v2.15.0
+GOVULNCHECK   := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 FUZZTIME      ?= 20s
 PREFIX        ?= /usr/local
 VERSION       ?= $(shell scripts/version)
@@ -10,7 +11,8 @@ VERSION       ?= $(shell scripts/version)
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack -trimpath
 # scripts/test-deps puts Node.js here if the system's is too old.
 export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
-RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X mirnode/internal/base/version.release=$(VERSION)"
+# -s leaves out the tables that only a debugger needs. Stack traces and profiles keep their names.
+RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/internal/base/version.release=$(VERSION)"
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM=$(CURDIR)/bin/test/mir TEST_SYSTEM=
@@ -51,7 +53,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint,$(PACKAGES)))
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
-.PHONY: deps build install deb dist npm lint fuzz bench simulate soak mutants clean
+.PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
 .PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race soak-windows
 
 help: ## list the targets
@@ -64,7 +66,7 @@ check: lint ## run the linters and the quick tests (under two minutes with a war
 	$(PLAIN_TEST) -short ./...
 
 # The flags are those of test-plain, which can then reuse the results of packages that have no system tests.
-test: ## run the tests that need only Go (about five minutes)
+test: ## run the tests that need only Go (five to eight minutes)
 	$(TEST_BUILD)
 	@$(FIRST_TIER) $(PLAIN_TEST) -p 4 -skip '$(ONLY_IN_SOAK)' $(SLOWEST) $(filter-out $(SLOWEST),$(PACKAGES))
 	@echo
@@ -106,11 +108,13 @@ deps: ## install the programs that the system tests need: bind9, unbound, Chromi
 	@scripts/test-deps
 
 build: ## build the program into bin/mir
-	@echo 'Building bin/mir. The first build takes a minute or two.'
+	@echo 'Building bin/mir. The first build takes a few minutes.'
 	@$(RELEASE) -o bin/mir ./cmd/mir
 
 install: ## install the program into PREFIX/bin (/usr/local)
 	$(RELEASE) -v -o $(DESTDIR)$(PREFIX)/bin/mir ./cmd/mir
+	mkdir -p $(DESTDIR)$(PREFIX)/share/doc/mirnode
+	GOOS= GOARCH= $(GO) run ./cmd/internal/notices >$(DESTDIR)$(PREFIX)/share/doc/mirnode/THIRD-PARTY-NOTICES.txt
 
 deb: build ## build the Debian package for this machine, in dist
 	deploy/deb bin/mir $(VERSION) $$($(GO) env GOARCH) dist
@@ -131,6 +135,16 @@ $(GOLANGCI_LINT):
 	@mkdir -p .tools
 	GOBIN=$(CURDIR)/.tools CGO_ENABLED=0 GOFLAGS=-trimpath $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 	@mv .tools/golangci-lint $@
+
+vulncheck: ## look for known vulnerabilities in the code that the program calls; needs the internet
+	CGO_ENABLED=0 $(GO) run $(GOVULNCHECK) $(VULNFLAGS) -tags nomsgpack ./cmd/mir
+
+coverage: ## show which code the first tier's tests of PKG (all packages) run, in bin/coverage.html
+	$(TEST_BUILD)
+	$(FIRST_TIER) $(PLAIN_TEST) -p 4 -skip '$(ONLY_IN_SOAK)' -coverprofile bin/coverage.out \
+		-coverpkg "$$(echo $(or $(PKG),./...) | tr ' ' ,)" $(or $(PKG),./...)
+	$(GO) tool cover -html bin/coverage.out -o bin/coverage.html
+	@$(GO) tool cover -func bin/coverage.out | tail -n 1
 
 fuzz: ## run every fuzz target for FUZZTIME (20s)
 	@scripts/fuzz $(FUZZTIME)

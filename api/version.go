@@ -8,22 +8,19 @@ import (
 
 // Version is the version of the node's program.
 type Version struct {
-	Version  string // as the module system has it; "devel" for a build from a work tree
+	Version  string // such as "0.6.0", which a plus sign and details of the build may follow
 	Revision string // the commit; "" if the build does not know it
 	Go       string
 }
 
 // BuildVersion returns the version of the running program.
 func BuildVersion() Version {
-	v := Version{Version: "devel"}
+	v := Version{Version: version.Current()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v
 	}
 	v.Go = info.GoVersion
-	if m := version.Or(info.Main.Version); m != "" && m != "(devel)" {
-		v.Version = m
-	}
 	for _, s := range info.Settings {
 		if s.Key == "vcs.revision" {
 			v.Revision = s.Value

@@ -92,6 +92,10 @@ func TestLinksInThePackage(t *testing.T) {
 		t.Fatalf("deploy/manual: %v\n%s", err, output)
 	}
 	checkLinks(t, os.DirFS(folder))
+	notices, err := fs.ReadFile(os.DirFS(folder), "THIRD-PARTY-NOTICES.txt")
+	if want := "github.com/hashicorp/memberlist@"; !strings.Contains(string(notices), want) {
+		t.Errorf("the package's notices do not mention %s (%v)", want, err)
+	}
 }
 
 func checkLinks(t *testing.T, repository fs.FS) {

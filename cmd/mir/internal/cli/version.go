@@ -15,7 +15,7 @@ const FlagVersion = "version"
 
 // BuildVersion is the program's build information.
 type BuildVersion struct {
-	Version  string `json:"version"`           // of the module
+	Version  string `json:"version"`           // such as "0.6.0"
 	Revision string `json:"revision,omitzero"` // of the source; absent if it was built outside a repository
 	Modified bool   `json:"modified,omitzero"` // the source has uncommitted changes
 	Time     string `json:"time,omitzero"`     // of the revision
@@ -44,9 +44,9 @@ func PrintVersion(cmd *cobra.Command) error {
 // ReadVersion returns the version in the build information, if ok.
 func ReadVersion(info *debug.BuildInfo, ok bool) BuildVersion {
 	if !ok {
-		return BuildVersion{Version: "unknown", Go: "unknown"} // built without modules
+		return BuildVersion{Version: version.Current(), Go: "unknown"} // built without modules
 	}
-	v := BuildVersion{Version: version.Or(info.Main.Version), Go: info.GoVersion}
+	v := BuildVersion{Version: version.Current(), Go: info.GoVersion}
 	for _, setting := range info.Settings {
 		switch setting.Key {
 		case "vcs.revision":

@@ -1,0 +1,46 @@
+package version_test
+
+import (
+	"flag"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"mirnode/internal/base/version"
+)
+
+var update = flag.Bool("update", false, "write the version into the package.json files")
+
+const root = "../../../"
+
+func read(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(root + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
+	member := regexp.MustCompile(`"version": "[^"]*"`)
+	want := `"version": "` + version.Current() + `"`
+	for _, name := range []string{"package.json", "pages/js/package.json"} {
+		if *update {
+			if err := os.WriteFile(root+name, []byte(member.ReplaceAllString(read(t, name), want)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := member.FindString(read(t, name)); got != want {
+			t.Errorf("%s has %s, want %s: run this test with -update", name, got, want)
+		}
+	}
+}
+
+func TestTheManualListsTheVersion(t *testing.T) {
+	const page = "docs/reference/versions.md"
+	if row := "\n| " + version.Current() + " |"; !strings.Contains(read(t, page), row) {
+		t.Errorf("%s has no row that begins with %q", page, row)
+	}
+}
