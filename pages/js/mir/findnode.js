@@ -65,7 +65,7 @@ async function describedAt(host, domain, dns, timeout) {
 /** Returns the URL of a domain's node. @param {string} domain in lower case @param {number} timeout in milliseconds */
 export async function findNode(domain, timeout) {
   /** @type {Resolver} */
-  const dns = (await import(DNS)).default;
+  const dns = (await import(/* webpackIgnore: true */ DNS)).default;
   const services = await dns.resolveSrv(`_mir-node._tcp.${domain}`).catch(() => []);
   const hosts = services
     .filter(({ name, port }) => name && port)
