@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
@@ -31,7 +32,7 @@ func TestTour(t *testing.T) {
 			script.WriteString(command)
 		}
 	}
-	for _, part := range []string{"cluster env", "claim submit", "receipt verify", "log verify", "issuer verify-domain", "curl -d"} {
+	for _, part := range []string{"cluster env", "claim submit", "receipt verify", "log verify", "issuer verify-domain", "curl -s"} {
 		if !strings.Contains(script.String(), part) {
 			t.Fatalf("the tour has no command with %q any more: update this test", part)
 		}
@@ -65,11 +66,7 @@ func TestTour(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, want := range []string{"pass", "ACCEPT", "claim_", "Impersonates our CFO", "issuer    verified: owns the domain news.test", "published by the issuer's own domain, news.test", `"duplicate":true`, `"claims":[{`} {
-		if !strings.Contains(string(out), want) {
-			t.Errorf("the commands printed no %q:\n%s", want, out)
-		}
-	}
+	guidetest.CheckOutput(t, string(page), string(out))
 	if strings.Contains(string(out), "warning") {
 		t.Errorf("the commands warn:\n%s", out)
 	}

@@ -13,30 +13,31 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
-// commandsToFirstDenial returns the lines that the install guide has the operator type.
-func commandsToFirstDenial(t *testing.T) (commands []string) {
+// commandsToFirstDenial returns that part of the install guide, and the lines that the operator types.
+func commandsToFirstDenial(t *testing.T) (steps string, commands []string) {
 	guide, err := os.ReadFile("../../docs/guides/install-a-node.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	steps, _, _ := strings.Cut(string(guide), "This is not from us")
-	for _, block := range regexp.MustCompile("(?s)```\\w+\n(?P<lines>.*?)\n```").FindAllStringSubmatch(steps, -1) {
+	steps, _, _ = strings.Cut(string(guide), "This is not from us")
+	for _, block := range regexp.MustCompile("(?s)```sh\n(?P<lines>.*?)\n```").FindAllStringSubmatch(steps, -1) {
 		commands = append(commands, strings.Split(block[1], "\n")...)
 	}
 	if len(commands) > 8 {
 		t.Fatalf("the guide takes %d commands to a first denial, want at most 8: %q", len(commands), commands)
 	}
-	return commands
+	return steps, commands
 }
 
 // TestTheInstallGuideLeadsToADenial follows the guide without a mail server, and edits no file. A folder
 // stands in for the package, and localhost for HTTPS. TestEmptyServer of test/deploy has the real ones.
 func TestTheInstallGuideLeadsToADenial(t *testing.T) {
-	commands := commandsToFirstDenial(t)
+	steps, commands := commandsToFirstDenial(t)
 	testtier.System(t, "needs a browser")
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 1}) // for its DNS provider
@@ -66,6 +67,7 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 		return command
 	}
 	var printed []byte
+	var transcript strings.Builder
 	for _, line := range commands {
 		switch {
 		case strings.HasPrefix(line, "apt-get install"), line == "mir status": // these need the real server
@@ -77,14 +79,20 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 			c.Must(node.Start())
 			t.Cleanup(func() { node.Wait() })
 		case line == "mir setup":
-			c.Await("mir setup reports a live node", func(ctx context.Context) error { return mir(ctx, "setup").Run() })
+			c.Await("mir setup reports a live node", func(ctx context.Context) error {
+				printed, err = mir(ctx, "setup").Output()
+				return err
+			})
+			transcript.Write(printed)
 		default:
 			args := strings.Fields(strings.Replace(line, "--acme", "--proxy --dir "+dir, 1))
 			if printed, err = mir(t.Context(), args[1:]...).Output(); err != nil {
 				t.Fatalf("%s failed with %v, want success:\n%s", line, err, printed)
 			}
+			transcript.Write(printed)
 		}
 	}
+	guidetest.CheckOutput(t, steps, transcript.String())
 	runScript(t, "install/editor.test.mjs", "SITE="+site, "OTHER_NODE="+site, "MAILS="+t.TempDir(),
 		"PROGRAM="+program, "CLUSTER="+state.Dir, "MIR_NODE=http://"+free.Addr().String(),
 		"INVITATION="+regexp.MustCompile(`http\S+`).FindString(string(printed)))

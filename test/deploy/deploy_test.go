@@ -15,6 +15,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -70,8 +71,9 @@ func TestEmptyServer(t *testing.T) {
 	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	run(t, "sh", "-c", `unshare --mount systemd-nspawn --directory "$0" --machine mirnode-test --boot --private-network --register=no `+
+	output := run(t, "sh", "-c", `unshare --mount systemd-nspawn --directory "$0" --machine mirnode-test --boot --private-network --register=no `+
 		`--keep-unit --link-journal=no --console=passive systemd.run=/pages systemd.show_status=no; cat "$0/out"; grep -qx "all is well" "$0/out"`, root)
+	guidetest.CheckOutput(t, run(t, "cat", "../../docs/guides/install-a-node.md"), output)
 }
 
 // TestTheWayToALiveNodeIsShort counts the commands that come before the guide's first signature.
@@ -109,4 +111,5 @@ func TestInstall(t *testing.T) {
 	if out := run(t, dir+"/bin/mir", "--version") + run(t, dir+"/mir", "--version"); !strings.HasPrefix(out, "mir 7.8.9\n") {
 		t.Error(out)
 	}
+	run(t, "grep", "^github.com/hashicorp/memberlist@", dir+"/share/doc/mirnode/THIRD-PARTY-NOTICES.txt")
 }
