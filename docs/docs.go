@@ -4,7 +4,8 @@ package docs
 import "embed"
 
 // Pages has the manual in Markdown, with one folder for each section, and its pictures. The file
-// moved.txt lists the earlier addresses of pages.
+// moved.txt lists the earlier addresses of pages, and flags.txt, which TestCommandsPage generates, has
+// the flags of every command.
 //
-//go:embed */*.md guides/*.png moved.txt
+//go:embed */*.md guides/*.png moved.txt flags.txt
 var Pages embed.FS

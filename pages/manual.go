@@ -99,9 +99,16 @@ var (
 	unlinked = regexp.MustCompile(`(?s)<a href="">(.*?)</a>`)
 )
 
+// commandsChapter is served with the flags of every command at its end.
+const commandsChapter = "reference/commands"
+
 func readChapter(file string) Chapter {
 	source, _ := docs.Pages.ReadFile(file) // it was listed
 	c := Chapter{Name: chapterName(file), Decision: file == "design/README.md"}
+	if c.Name == commandsChapter {
+		flags, _ := docs.Pages.ReadFile("flags.txt") // it is embedded by name
+		source = append(source, flags...)
+	}
 	markdown := goldmark.New(goldmark.WithExtensions(
 		extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute))))
 	tree := markdown.Parser().Parse(text.NewReader(source))

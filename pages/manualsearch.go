@@ -16,8 +16,12 @@ func (m Manual) Results() []search.Result { return manualIndex().Find(m.Query) }
 var (
 	renderedHeading = regexp.MustCompile(`(?s)^(?P<level>[1-6]) id="(?P<anchor>[^"]*)">(?P<text>.*?)</h[1-6]>`)
 	paragraphEnd    = regexp.MustCompile(`</(?:p|li|tr|pre)>`)
+	firstCell       = regexp.MustCompile(`<tr>\s*<td>.*?</td>`)
 	renderedTag     = regexp.MustCompile(`<[^>]*>`)
 )
+
+// symptomsChapter has tables whose rows each begin with a symptom.
+const symptomsChapter = "guides/troubleshoot"
 
 var manualIndex = sync.OnceValue(func() *search.Index {
 	index := new(search.Index)
@@ -35,11 +39,16 @@ func passageOf(c Chapter, heading []string, body string) search.Passage {
 	p := search.Passage{
 		Link:       chapterPath(c.Name),
 		Page:       c.Title,
-		Background: strings.HasPrefix(c.Name, "spec") || strings.HasPrefix(c.Name, "design"),
+		Background: strings.HasPrefix(c.Name, "spec") || strings.HasPrefix(c.Name, "design") || c.Name == commandsChapter,
 	}
 	if heading[renderedHeading.SubexpIndex("level")] != "1" {
 		p.Link += "#" + heading[renderedHeading.SubexpIndex("anchor")]
 		p.Heading = plainText(heading[renderedHeading.SubexpIndex("text")])
+	}
+	if c.Name == symptomsChapter {
+		for _, cell := range firstCell.FindAllString(body, -1) {
+			p.Symptoms = append(p.Symptoms, plainText(cell))
+		}
 	}
 	body = strings.ReplaceAll(body, "<td></td>\n", "")
 	body = strings.ReplaceAll(body, "</td>\n<td", " · <td")

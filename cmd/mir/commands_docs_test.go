@@ -11,27 +11,59 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"mirnode/cmd/mir/internal/cli"
 )
 
-var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md")
+var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md and docs/flags.txt")
 
-// TestCommandsPage checks that the reference names every command.
+// TestCommandsPage checks that the reference names every command and flag.
 func TestCommandsPage(t *testing.T) {
-	const path = "../../docs/reference/commands.md"
 	root := newRootCommand(cli.Streams{})
 	var page strings.Builder
 	page.WriteString("# Commands\n\nThis page is generated from the program's help. `mir --help` shows where to " +
-		"start, and\n`mir help COMMAND` describes a command with its flags and examples.\n\n" +
+		"start, and\n`mir help COMMAND` describes a command with its flags and examples. At a node, this page\n" +
+		"also lists the flags of every command.\n\n" +
 		"```text\n" + root.Long + "\n```\n\n| Command | What it does | Subcommands |\n|---|---|---|\n")
 	listCommands(&page, root)
+	checkGenerated(t, "../../docs/reference/commands.md", page.String())
+
+	var flags strings.Builder
+	flags.WriteString("\n## Flags\n")
+	listFlags(&flags, root)
+	checkGenerated(t, "../../docs/flags.txt", flags.String())
+}
+
+// listFlags writes a section for the command and for each command below it, with the flags as its help
+// shows them. The flags that all commands inherit appear only once.
+func listFlags(page *strings.Builder, cmd *cobra.Command) {
+	flags := pflag.NewFlagSet(cmd.Name(), pflag.ContinueOnError)
+	flags.AddFlagSet(cmd.LocalFlags())
+	cmd.InheritedFlags().VisitAll(func(inherited *pflag.Flag) {
+		if cmd.Root().PersistentFlags().Lookup(inherited.Name) == nil {
+			flags.AddFlag(inherited)
+		}
+	})
+	if !cmd.HasSubCommands() || cmd.LocalNonPersistentFlags().HasAvailableFlags() {
+		usage := strings.TrimSpace(cmd.UseLine() + "\n\n" + flags.FlagUsagesWrapped(100))
+		fmt.Fprintf(page, "\n### %s\n\n%s.\n\n```text\n%s\n```\n", cmd.CommandPath(), cmd.Short, usage)
+	}
+	for _, child := range cmd.Commands() {
+		if !child.Hidden {
+			listFlags(page, child)
+		}
+	}
+}
+
+func checkGenerated(t *testing.T, path, want string) {
+	t.Helper()
 	if *updateCommands {
-		if err := os.WriteFile(path, []byte(page.String()), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(want), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got, err := os.ReadFile(path); err != nil || string(got) != page.String() {
+	if got, err := os.ReadFile(path); err != nil || string(got) != want {
 		t.Errorf("%s is out of date (%v): run `go test ./cmd/mir -run TestCommandsPage -update-commands`", path, err)
 	}
 }

@@ -14,6 +14,8 @@ const (
 	maxTerms   = 8
 	maxResults = 20
 	maxExcerpt = 40 // words
+
+	symptomPoints = 15 // for each term: as much as its mentions, a heading and a title can give
 )
 
 // Passage is the text under one heading.
@@ -23,6 +25,8 @@ type Passage struct {
 	Heading    string   // empty for the beginning of a page
 	Paragraphs []string // plain text; a row of a table counts as a paragraph
 	Background bool     // the passage is written for implementers, so others come first
+	// Symptoms are the error codes and problems for which the passage is the place to start.
+	Symptoms []string
 }
 
 // Result is a passage that matches a query.
@@ -93,7 +97,17 @@ func (e *entry) score(terms []string) (score int) {
 	if e.Background {
 		return score
 	}
+	if slices.ContainsFunc(e.Symptoms, func(symptom string) bool { return describes(terms, symptom) }) {
+		score += symptomPoints * len(terms)
+	}
 	return 2 * score
+}
+
+// describes reports whether a symptom has all the terms. A single word, such as "key", names a topic
+// rather than a problem, but an error code such as KEY_EXPIRED counts as several words.
+func describes(terms []string, symptom string) bool {
+	words := strings.Count(strings.Join(terms, ""), " ")
+	return words > 1 && countTerms(symptom, terms) == len(terms)
 }
 
 // normalise returns the words of a text in lower case, each after a space. A term that begins with
