@@ -50,7 +50,8 @@ BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInThe
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
-	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint,$(PACKAGES)))
+	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint \
+	./internal/format/sound,$(PACKAGES)))
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
