@@ -72,7 +72,7 @@ func TestChangesListWhatDomainsWarnOf(t *testing.T) {
 	for _, c := range page.Changes {
 		got = append(got, c.Concerns(file("post"), near))
 	}
-	if want := []bool{true, false, true}; !slices.Equal(got, want) {
+	if want := []bool{false, true, true}; !slices.Equal(got, want) {
 		t.Errorf("for the post's hash and a code like the fake's, Concerns gives %v, want %v", got, want)
 	}
 }
@@ -94,6 +94,13 @@ func TestChangesRespectWithholding(t *testing.T) {
 	f.lift(t, appealed)
 	list.expect(t, "lifting one withholding", changed(appealed, false, 0))
 	list.expect(t, "no change")
+
+	f.withhold(t, appealed, "record", false)
+	var page client.Changes
+	must(t, client.Decode(f.get(t, "/assertions/changes?limit=9"+list.cursor).Body.Bytes(), &page))
+	if len(page.Changes) > 0 || !page.Concerns(file("a crop"), nil, []string{file("three")}) {
+		t.Errorf("after a listed statement was withheld, the page is %+v, want only its file", page)
+	}
 }
 
 func TestChangesRefuseACursorThatWouldSkipRecords(t *testing.T) {

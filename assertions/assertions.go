@@ -28,6 +28,7 @@ import (
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/logs/changelist"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/restore"
 	"mirnode/internal/moderation/withholding"
@@ -107,6 +108,8 @@ type Service struct {
 
 	withheldAuthors sync.Map // ID → issuer's ID, of the same assertions
 
+	changes *changelist.List
+
 	locks *locks
 	pages sync.Pool // of *page
 }
@@ -137,6 +140,7 @@ func New(o Options) (*Service, error) {
 		nodeURL: o.NodeURL, lookupURL: o.LookupURL, logger: o.Logger, now: o.Now, clock: o.Clock,
 		withheld: o.Withheld, journal: o.Revocations, locks: newLocks(),
 	}
+	s.changes = changelist.New(o.Store, listSource{s}, o.Now)
 	s.pages.New = func() any { return newPage(o.Withheld, o.Blocks) }
 	return s, nil
 }

@@ -62,9 +62,7 @@ func TestChangesWaitForADomain(t *testing.T) {
 	h.expectChanges(&cursor, "before any check")
 	h.clock.advance(time.Minute)
 	h.directory.Confirmed(late.id, "late.test", late.draft.Nonce, h.clock.Now())
-	h.expectChanges(&cursor, "once the first domain is verified", first)
-	h.clock.advance(time.Minute)
-	h.expectChanges(&cursor, "once the time for the second domain is up", last)
+	h.expectChanges(&cursor, "once the first domain is verified", first, last)
 }
 
 func TestChangesPassOverAnArchive(t *testing.T) {
@@ -86,11 +84,11 @@ func TestChangesReturnToDomainsAfterAnOutage(t *testing.T) {
 	quiet := h.issuerClaiming("quiet.test")
 	news := h.issuerWithDomain("news.test")
 	var want []string
-	for n := range 60 { // more than a page has, and more than a cursor could remember one by one
+	for n := range 300 { // more than a page, a review and a saved chunk have
 		want = append(want, busy.says(protocol.NotIssuedBy, artifact(n), ""))
 	}
-	want = append(want, quiet.says(protocol.NotIssuedBy, artifact(60), ""))
-	prompt := news.says(protocol.NotIssuedBy, artifact(61), "")
+	want = append(want, quiet.says(protocol.NotIssuedBy, artifact(300), ""))
+	prompt := news.says(protocol.NotIssuedBy, artifact(301), "")
 	h.flush()
 	h.clock.advance(time.Hour)
 	var cursor string
@@ -103,14 +101,23 @@ func TestChangesReturnToDomainsAfterAnOutage(t *testing.T) {
 	for _, i := range []*issuer{busy, quiet} {
 		h.directory.Confirmed(i.id, i.draft.Domain, i.draft.Nonce, h.clock.Now())
 	}
-	want = append(want, busy.says(protocol.NotIssuedBy, artifact(62), ""))
+	want = append(want, busy.says(protocol.NotIssuedBy, artifact(302), ""))
 	h.flush()
 	h.service = h.serviceWith(h.refusals)
-	h.expectChanges(&cursor, "after the outage", want...)
+	var got []string
+	for range 10 { // each request reviews some files
+		ids, _ := h.changesFrom(&cursor)
+		got = append(got, ids...)
+	}
+	slices.Sort(got)
+	if slices.Sort(want); !slices.Equal(got, want) {
+		t.Errorf("after the outage, the list has %q, want %q", got, want)
+	}
+	h.service = h.serviceWith(h.refusals)
 	h.expectChanges(&cursor, "when nothing has changed")
 }
 
-func TestChangesReturnToALiftedBlock(t *testing.T) {
+func TestChangesFollowABlock(t *testing.T) {
 	h := newTestHome(t)
 	logger := slog.New(slog.DiscardHandler)
 	path := filepath.Join(t.TempDir(), "journal")
@@ -129,9 +136,6 @@ func TestChangesReturnToALiftedBlock(t *testing.T) {
 
 	news := h.issuerWithDomain("news.test")
 	denial := news.says(protocol.NotIssuedBy, artifact(0), "")
-	for n := range 50 { // enough to fill the cursor
-		h.issuerClaiming(fmt.Sprintf("liar%d.test", n)).says(protocol.NotIssuedBy, artifact(n), "")
-	}
 	h.flush()
 	h.clock.advance(time.Hour)
 	_, err = blocks.Block(t.Context(), news.id, client.BlockOrder{Reason: "A mistake"}, 0)
@@ -142,4 +146,64 @@ func TestChangesReturnToALiftedBlock(t *testing.T) {
 	must(t, err)
 	h.expectChanges(&cursor, "after the block", denial)
 	h.expectChanges(&cursor, "when nothing has changed")
+
+	for n := range 100 { // false claims to domains must not delay the review
+		h.issuerClaiming(fmt.Sprintf("liar%d.test", n)).says(protocol.NotIssuedBy, artifact(1+n), "")
+	}
+	h.flush()
+	var follower listFollower
+	follower.expect(t, h.service, "before the second block", denial)
+	_, err = blocks.Block(t.Context(), news.id, client.BlockOrder{Reason: "Spam"}, 0)
+	must(t, err)
+	follower.expect(t, h.service, "during the second block")
+}
+
+func TestChangesFollowAReplacedDenial(t *testing.T) {
+	h := newTestHome(t)
+	news := h.issuerWithDomain("news.test")
+	denial := news.says(protocol.NotIssuedBy, artifact(0), "")
+	h.flush()
+	var follower listFollower
+	follower.expect(t, h.service, "after the denial", denial)
+
+	h.issuerOf(other).says(protocol.IssuedBy, artifact(0), "")
+	h.flush()
+	h.expectChanges(&follower.cursor, "after a claim by an issuer without a domain")
+
+	h.clock.advance(time.Minute)
+	news.says(protocol.IssuedBy, artifact(0), "")
+	h.flush()
+	follower.expect(t, h.service, "after the domain's claim")
+}
+
+func TestChangesStartAgain(t *testing.T) {
+	h := newTestHome(t)
+	denial := h.issuerWithDomain("news.test").says(protocol.NotIssuedBy, artifact(0), "")
+	h.flush()
+	var cursor string
+	for _, tail := range []string{"", ".0.0.9"} {
+		cursor = h.store.SealCursor([16]byte{15: 1}, "changes"+tail) + tail
+		h.expectChanges(&cursor, "with a cursor of release 0.5", denial)
+	}
+	for _, lost := range []string{"0", "head"} {
+		must(t, h.store.PutState(t.Context(), "changes", lost, nil))
+		h.clock.advance(time.Second)
+		h.service = h.serviceWith(h.refusals)
+		h.expectChanges(&cursor, "after the loss of the saved value "+lost, denial)
+	}
+}
+
+// BenchmarkReviewOfChanges measures a request that finds nothing new, and reviews 32 of the listed files.
+func BenchmarkReviewOfChanges(b *testing.B) {
+	h := newTestHome(b)
+	news := h.issuerWithDomain("news.test")
+	for n := range 3_200 {
+		news.says(protocol.NotIssuedBy, artifact(n), "")
+	}
+	h.flush()
+	var cursor string
+	h.changesFrom(&cursor)
+	for b.Loop() {
+		h.changesFrom(&cursor)
+	}
 }

@@ -42,10 +42,12 @@ const herald = "herald.test"
 // The files of a play: the newsroom's picture, a copy of it, and a picture that has nothing to do with it.
 var picture, copied, unrelated = artifact(1), artifact(2), artifact(3)
 
-var acts = []struct {
+type act struct {
 	name string
 	do   func(*play)
-}{
+}
+
+var acts = []act{
 	{"a stranger asserts", func(p *play) { p.say(p.newcomer(""), p.anyType(), picture) }},
 	{"a new domain asserts", func(p *play) { p.say(p.newcomer(p.newDomain()), p.anyType(), picture) }},
 	{"a new domain asserts about the copy", func(p *play) { p.say(p.newcomer(p.newDomain()), p.anyType(), copied) }},

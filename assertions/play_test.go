@@ -105,9 +105,15 @@ func newMirror(p *play) *mirror {
 		Store: n.store, DNS: emptyDNS{}, Keys: emptyDNS{}, Home: home, Anchors: n.anchors, Now: n.clock.Now,
 	})
 	must(n.t, err)
+	n.startService()
+	return n
+}
+
+// startService replaces the service by one that knows only what the store has, as after a restart.
+func (n *mirror) startService() {
+	var err error
 	n.service, err = assertions.New(assertions.Options{Store: n.store, Issuers: n.directory, Now: n.clock.Now})
 	must(n.t, err)
-	return n
 }
 
 // look has the node find an issuer's token and key at its domain.

@@ -63,11 +63,12 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 			return draft.Sign(p.key)
 		}
 	}
-	if p.issuing.assertions, err = assertions.New(options); err == nil {
-		p.declarations.Register(protocol.KindDetailCode, p.issuing.assertions.DetailRule())
-		p.declarations.Register(protocol.KindAttachment, p.issuing.assertions.DetailRule())
+	if p.issuing.assertions, err = assertions.New(options); err != nil {
+		return view.Part{}, err
 	}
-	return view.Part{}, err
+	p.declarations.Register(protocol.KindDetailCode, p.issuing.assertions.DetailRule())
+	p.declarations.Register(protocol.KindAttachment, p.issuing.assertions.DetailRule())
+	return p.issuing.assertions.ChangesPart(p.sharing.role()), nil
 }
 
 func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {

@@ -31,6 +31,7 @@ import (
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
+	"mirnode/internal/trust/position"
 )
 
 // ErrUnreadable is wrapped by the error for a picture or a video whose copies cannot be searched for,
@@ -73,8 +74,10 @@ func New(nodes string, o Options) (*Reader, error) {
 type Result struct {
 	report.Report
 
-	// Codes are the file's content codes. Keep them with its Hash for [client.Change.Concerns].
+	// Codes are the file's content codes. Keep them with its Hash for [client.Changes.Concerns].
 	Codes []string `json:"codes"`
+	// Matched has the hashes of the other files that the answer is about. Keep them too.
+	Matched []string `json:"matched"`
 	// Warnings name the steps of the search that were left out.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -131,7 +134,18 @@ func checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.Fi
 	if codes := file.Codes(); codes.Code != "" {
 		result.Codes = slices.Concat([]string{codes.Code}, codes.Views, codes.Frames)
 	}
+	result.Matched = matchedFiles(answer)
 	return result, nil
+}
+
+func matchedFiles(a *position.Answer) []string {
+	files := []string{}
+	for _, said := range append(slices.Concat(a.Shown, a.Counted), a.Related) {
+		if said != nil && said.File != a.Hash && !slices.Contains(files, said.File) {
+			files = append(files, said.File)
+		}
+	}
+	return files
 }
 
 // identify returns a file's SHA-256 and its media type.

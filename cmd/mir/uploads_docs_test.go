@@ -35,12 +35,14 @@ mir cluster kill node3 --dir demo
 mir cluster start node3 --dir demo
 node changed.mjs > /dev/null
 echo "== the cursor has survived"
+echo "after a refused cursor: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u | grep -c .) uploads"
 
 listed() { node -e 'fetch(process.argv[1]).then((r) => r.json()).then(({ changes }) =>
   console.log("listed:", changes.map((c) => c.domain).join() + "."))' "$MIR_NODE/assertions/changes"; }
 listed
 mir admin block facts.test --reason Spam
 listed
+echo "after the block: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u)."
 
 mir cluster kill node1 --dir demo
 mir cluster cut node2 node3 --dir demo
@@ -102,7 +104,8 @@ func TestGuideForUploads(t *testing.T) {
 	}
 	const denial = "demo/fake.jpg demo.test says this file is not theirs\n"
 	wanted := answers + answers + "2-forwarded-fake.jpg facts.test\n== the cursor has survived\n" +
-		"listed: demo.test,facts.test.\nlisted: demo.test.\n== one node is dead\n" +
+		"after a refused cursor: 3 uploads\nlisted: demo.test,facts.test.\nlisted: demo.test.\n" +
+		"after the block: demo/examples/2-forwarded-fake.jpg.\n== one node is dead\n" +
 		answers + denial + answers + denial + "== by domain\n" + answers +
 		`"headline":"demo.test says a picture like this one is not theirs` + "\n" + `"node":"https://node2.test:` +
 		"\nexit code 1\nAnswered by the node at https://node3.test:\n" + `"views":["ISCC:`

@@ -38,6 +38,7 @@ import { prepare } from "./prepare.js";
  * @property {string} node the URL of the node that answered
  * @property {string} link
  * @property {string[]} codes the file's content codes, for `concerns`
+ * @property {string[]} matched the hashes of the other files that the answer is about, for `concerns`
  */
 
 /** @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Question} question */
@@ -46,6 +47,12 @@ async function askAt(node, hash, question) {
   const reply = await node.request(body ? "POST" : "GET", `/a/${hash}/answer${queryOf(question)}`, body);
   if (reply?.answer?.artifactHash !== hash) throw new Error("the node's answer is not about this file");
   return /** @type {{answer: Result, candidates: import("./evidence.js").Candidate[]}} */ (reply);
+}
+
+/** @param {Result} answer */
+function matchedFiles({ artifactHash, shown = [], counted = [], related }) {
+  const files = [...shown, ...counted, ...(related ? [related] : [])].map((said) => said.file);
+  return [...new Set(files)].filter((file) => file !== artifactHash);
 }
 
 /**
@@ -82,7 +89,7 @@ export class Reader {
       if (uncompared) throw uncompared;
       return { value: answer, coverage: answer.coverage, lacks: answer.incomplete };
     });
-    return { ...value, node, codes: copy.codes };
+    return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }
 
   /**

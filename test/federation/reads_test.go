@@ -157,7 +157,10 @@ func (r *readers) publish() {
 
 	kept := r.assert(herald, "photo", protocol.IssuedBy)
 	r.sees("/assertions?hash="+hashOfFile("photo"), kept)
-	r.sees("/assertions/changes", `"changes":[`)
+	denial := r.assert(herald, "fake", protocol.NotIssuedBy)
+	_, listErr := operator.Changes(ctx, "") // the leader updates the list before it answers
+	r.Must(listErr)
+	r.sees("/assertions/changes", denial)
 	r.assert(namesake, "photo", protocol.NotIssuedBy)
 	r.assert(spammer, "photo", protocol.IssuedBy)
 	revoked := r.assert(seller, "photo", protocol.IssuedBy) // the newest, so its revocation changes the order

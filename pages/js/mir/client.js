@@ -61,7 +61,7 @@ import { keysAt } from "./node.js";
  * @property {Position[]} [positions]
  * @property {Coverage} [coverage]
  */
-/** @typedef {{domain: string, assertion: Assertion, codes: string[]}} Change */
+/** @typedef {{domain: string, assertion: Assertion, codes: string[], inForce?: boolean}} Change */
 
 /** A node's refusal of a request. */
 export class NodeError extends Error {
@@ -160,9 +160,9 @@ export class Client {
   }
 
   /**
-   * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+   * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
    * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-   * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
    */
   changes(cursor = "") {
     return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);

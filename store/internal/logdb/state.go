@@ -15,7 +15,7 @@ import (
 // renewedSpaces have values that the node finds out again by itself, so a damaged one is simply left
 // out. Any other value may be a revocation, a block or a secret, and only the operator can give it up.
 var renewedSpaces = []string{
-	"accounts-found", "budgets", "budget-partners", "bulletin", "cosigned-by", "coverage", "deferred",
+	"accounts-found", "budgets", "budget-partners", "bulletin", "changes", "cosigned-by", "coverage", "deferred",
 	"gossip", "index-announced", "issuer-attempts", "node", "witnessed",
 }
 

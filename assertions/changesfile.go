@@ -1,0 +1,147 @@
+package assertions
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/logs/changelist"
+	"mirnode/internal/trust/position"
+	"mirnode/iscc"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file derives what the list of changes knows about a file from an ordinary look-up.
+
+var warningTypes = []protocol.AssertionType{
+	protocol.NotIssuedBy, protocol.Dispute, protocol.Method, protocol.Intent, protocol.TransformedBy,
+}
+
+// listedFile is what domains say about a file. The file is listed again whenever the JSON of this value
+// changes. It lacks the statements of issuers without a domain, because anybody could use those to make
+// platforms check their uploads again and again.
+type listedFile struct {
+	Statements []listedStatement // in order of arrival
+}
+
+// listedStatement is a domain's statement, with all that decides the answers about its file and copies.
+type listedStatement struct {
+	id  [32]byte
+	seq uint64
+
+	Said     *position.Said
+	Shown    bool // it gets a sentence
+	InForce  bool
+	Listed   bool
+	Codes    []string
+	Attached []uint64 // the sequences of the detail codes and attachments that count
+}
+
+// warnings returns the statements that the list shows.
+func (f listedFile) warnings() []listedStatement {
+	return slices.DeleteFunc(slices.Clone(f.Statements), func(s listedStatement) bool { return !s.Listed })
+}
+
+// Summarize implements [changelist.Answers].
+func (s listSource) Summarize(ctx context.Context, artifact [32]byte) (changelist.Summary, error) {
+	file, err := s.readListedFile(ctx, artifact)
+	if err != nil {
+		return changelist.Summary{}, err
+	}
+	encoded, err := json.Marshal(file)
+	digest := sha256.Sum256(encoded)
+	return changelist.Summary{Digest: binary.BigEndian.Uint64(digest[:]), Warns: len(file.warnings()) > 0}, err
+}
+
+func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file listedFile, _ error) {
+	p := s.openTypedPage()
+	defer s.closePage(p)
+	if err := s.find(ctx, p, artifact, client.Filter{}, ""); err != nil {
+		return file, err
+	}
+	lookup, err := s.lookupOf(ctx, p, p.entry())
+	if err != nil {
+		return file, err
+	}
+	answer := position.Weigh(position.Evidence{Lookup: lookup})
+	inForce := answer.InForce()
+	for i, said := range answer.Listed { // in the order of the page's pieces
+		if said.Domain == "" {
+			continue
+		}
+		at := &p.pieces[p.entry().first+i]
+		a := said.Assertion
+		a.Issuer.Namesakes = nil // strangers decide these
+		statement := listedStatement{
+			id: at.id, seq: at.seq, Said: said, Shown: slices.Contains(answer.Shown, said), Listed: s.lists(a),
+			InForce: slices.ContainsFunc(inForce, func(other *position.Said) bool { return other.Assertion == a }),
+		}
+		if statement.Codes, err = s.codesFor(ctx, artifact, a, at); err != nil {
+			return file, err
+		}
+		if statement.Attached, err = s.countingAttached(ctx, at, a.KeyFingerprint); err != nil {
+			return file, err
+		}
+		file.Statements = append(file.Statements, statement)
+	}
+	slices.SortFunc(file.Statements, func(a, b listedStatement) int { return cmp.Compare(a.seq, b.seq) })
+	return file, nil
+}
+
+// lists reports whether the list shows a domain's statement. It shows a blocked issuer's withdrawals,
+// because a platform may have acted on the statement before the block.
+func (s *Service) lists(a *client.Assertion) bool {
+	confirmed := !position.FindingOf(a, nil).Unconfirmed
+	silenced := !a.Revoked && s.blocks.Silences([]byte(a.Issuer.ID))
+	return slices.Contains(warningTypes, a.Type) && confirmed && !a.Withheld.Whole() && !silenced
+}
+
+// codesFor returns the codes of an assertion's file whose keys are as good as the assertion's own.
+func (s *Service) codesFor(
+	ctx context.Context, artifact [32]byte, a *client.Assertion, at *piece,
+) (codes []string, _ error) {
+	issuer, err := s.knownIssuer(ctx, a.Issuer.ID)
+	if issuer == nil {
+		return nil, err
+	}
+	asserted := position.Signature{Key: a.KeyFingerprint, Logged: at.ingestedAt}
+	for _, signer := range issuer.Lineage() { // codes stay in force after a move
+		add := func(code *store.SignedCode, record *protocol.ContentCode) {
+			signed := position.Signature{Key: code.KeyFingerprint, Logged: code.LoggedAt}
+			keys := keyringOf(issuer, at, asserted.Key, signed.Key)
+			doubted := addedAfterMove(signer, signed.Key) || !keys.Vouched(signed) && reportedStolen(signer, signed)
+			if keys.MayExtend(asserted, signed) && !doubted {
+				codes = append(codes, iscc.Strings(record.Codes())...)
+			}
+		}
+		if err := s.store.VisitCodes(ctx, artifact, signer.Record.ID, add); err != nil {
+			return nil, err
+		}
+	}
+	return codes, nil
+}
+
+// countingAttached returns the sequences of an assertion's detail codes and attachments whose keys count.
+func (s *Service) countingAttached(ctx context.Context, at *piece, key string) (seqs []uint64, _ error) {
+	for _, kind := range []protocol.Kind{protocol.KindDetailCode, protocol.KindAttachment} {
+		held, err := s.attachedTo(ctx, kind, at.id)
+		if err != nil {
+			return nil, err
+		}
+		for i := range held {
+			counts, err := s.attachedCounts(ctx, &held[i], at, key)
+			if err != nil {
+				return nil, err
+			}
+			if counts {
+				seqs = append(seqs, held[i].seq)
+			}
+		}
+	}
+	return seqs, nil
+}
