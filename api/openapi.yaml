@@ -815,13 +815,13 @@ paths:
       tags: [assertions]
       summary: List new denials, disputes and labels, and their withdrawals
       description: |
-        Lists the statements of verified domains in the order in which this node has received them.
-        A statement appears again when it is withdrawn or gains codes, and is shown as it is now.
+        Lists the files that verified domains have denied, disputed or labelled, with those statements
+        as they are now. A listed file is listed again whenever its answer changes.
         Continue while `more` is true, even after an empty page. A cursor survives a restart. It is
         refused by other nodes, and after a restore from an older backup. A page counts as 100 reads.
       parameters:
         - {name: cursor, in: query, description: 'The `cursor` of the previous page, or `now` to skip the past. Without it, the list begins with the oldest change.', schema: {type: string, maxLength: 512}}
-        - {name: limit, in: query, description: 'The page ends with the record that brings it to this many statements.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: limit, in: query, description: 'The page ends with the file that brings it to this many statements or files.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
       responses:
         '200':
           description: One page of changes.
@@ -831,25 +831,27 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [changes, cursor, more]
+                required: [changes, files, cursor, more]
                 additionalProperties: false
                 properties:
                   changes:
                     type: array
                     items:
                       type: object
-                      required: [domain, assertion, codes]
+                      required: [domain, assertion, codes, inForce]
                       additionalProperties: false
                       properties:
                         domain: {type: string, description: The verified domain for which the statement speaks}
                         assertion: {$ref: '#/components/schemas/Assertion'}
                         codes: {type: array, items: {type: string}, description: 'The content codes of the file, and of its crops or frames'}
+                        inForce: {type: boolean, description: "Whether a look-up of the exact file gives the statement as its domain's own, present word"}
+                  files: {type: array, items: {type: string}, description: "The hashes of the page's files, including those of which no statement is left to show"}
                   cursor: {type: string}
                   more: {type: boolean, description: Whether the next page is ready now}
                   blocked: {$ref: '#/components/schemas/Blocks'}
                   coverage: {$ref: '#/components/schemas/Coverage'}
               examples:
-                none: {value: {changes: [], cursor: AQAAAaK3bF2QAAAAAAAAABEn1m0Yx5Zk0cQ7pLw2T9sb, more: false}}
+                none: {value: {changes: [], files: [], cursor: AQAAAaK3bF2QAAAAAAAAABEn1m0Yx5Zk0cQ7pLw2T9sb, more: false}}
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -5244,6 +5246,10 @@ paths:
                     type: array
                     description: The statements about similar files
                     items: {type: object, required: [id], properties: {id: {type: string}, weak: {type: boolean}}}
+                  codeRecords:
+                    type: object
+                    description: The signed content codes, detail codes and attachments by which each statement about a similar file has matched, by the statement's ID
+                    additionalProperties: {type: array, items: {type: string}}
                   comparables:
                     type: array
                     description: The statements whose pictures the reader should compare with its copy, unless it has sent `compared`

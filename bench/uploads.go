@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"mirnode/cluster"
 	"mirnode/reader"
 )
 
@@ -24,7 +25,7 @@ const (
 var uploadSize = image.Pt(1224, 816) // one megapixel
 
 // benchUploads checks w.Photographs uploads with package reader, at a whole node that holds w.Assertions
-// pictures. It fails unless exactly the copies of denied pictures get a denial.
+// pictures. It fails unless exactly the copies of denied pictures get a verified denial.
 func benchUploads(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	desk, err := w.openPictureDesk(ctx, "uploads")
 	if err != nil {
@@ -61,7 +62,7 @@ func benchUploads(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	used := func() time.Duration { return processorTime(node.PID) + processorTime(os.Getpid()) }
 	before := used()
 	began := time.Now()
-	err = checkUploads(ctx, node.URL, uploads)
+	err = checkUploads(ctx, c.State(), uploads)
 	rate := float64(len(uploads)) / time.Since(began).Seconds()
 	name := fmt.Sprintf("uploads of 1 megapixel, checked among %d pictures", w.Assertions)
 	all := []Measurement{
@@ -92,8 +93,12 @@ func (n *pictureDesk) denyOriginals(ctx context.Context, uploads int) error {
 	return err
 }
 
-func checkUploads(ctx context.Context, node string, uploads []string) error {
-	nodes, err := reader.New(node, reader.Options{})
+func checkUploads(ctx context.Context, state cluster.State, uploads []string) error {
+	settings, err := state.Discovery()
+	if err != nil {
+		return err
+	}
+	nodes, err := reader.New(state.Nodes[0].URL, reader.Options{Discovery: settings})
 	if err != nil {
 		return err
 	}
@@ -104,6 +109,9 @@ func checkUploads(ctx context.Context, node string, uploads []string) error {
 		}
 		if denied := len(result.Shown) > 0 && result.Shown[0].Denies(); denied != (i%deniedEvery == 0) {
 			return fmt.Errorf("upload %d has the wrong answer: %s", i, result.Headline)
+		}
+		if i%deniedEvery == 0 && !result.Shown[0].Verified {
+			return fmt.Errorf("the denial of upload %d is not verified: %s", i, result.Shown[0].Unverified)
 		}
 		return nil
 	})

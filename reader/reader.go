@@ -8,7 +8,8 @@
 //	fmt.Println(result.Headline)
 //
 // The file stays on this machine. Its hash and its content codes go to one of the named nodes at a
-// time, and no credentials are sent. docs/guides/check-uploads.md has a whole example.
+// time, and no credentials are sent. The statements in an answer are verified here, for which their
+// domains are asked for their keys. docs/guides/check-uploads.md has a whole example.
 //
 // This package contains picture decoders. A program that only calls the API needs just package client.
 package reader
@@ -31,6 +32,7 @@ import (
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
+	"mirnode/internal/reading/verify"
 	"mirnode/internal/trust/position"
 )
 
@@ -42,18 +44,21 @@ var ErrUnreadable = errors.New("the file has no content code")
 type Options struct {
 	// HTTP reaches the nodes that are named by address. If it is nil, a request may take ten seconds.
 	HTTP *http.Client
-	// Discovery has the resolvers, authorities and private address ranges for nodes that are named by
-	// domain.
+	// Discovery has the resolvers, authorities and private address ranges for looking up domains' keys,
+	// and for nodes that are named by domain.
 	Discovery discovery.Config
 	// OnlyHash sends nothing but the file's hash, so only the exact file is found.
 	OnlyHash bool
+	// NoKeyLookup asks no issuer's domain for its keys, so every statement remains the node's word.
+	NoKeyLookup bool
 }
 
 // Reader asks the fastest of some nodes. It moves on when a node is down, busy, not current, or does
 // not keep a record. It is safe for concurrent use. Keep one for the life of the program, since it
-// remembers which nodes answer well.
+// remembers which nodes answer well, and caches domains' keys.
 type Reader struct {
 	nodes    *nearby.Nodes
+	domains  *verify.Domains // nil if none may be asked
 	onlyHash bool
 }
 
@@ -64,7 +69,11 @@ func New(nodes string, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Reader{named, o.OnlyHash}, nil
+	r := &Reader{nodes: named, onlyHash: o.OnlyHash}
+	if !o.NoKeyLookup {
+		r.domains = verify.NewDomains(o.Discovery)
+	}
+	return r, nil
 }
 
 // Result is the answer about a file. Show people its Headline, or all its Sentences and the Caveat. Let
@@ -85,6 +94,9 @@ type Result struct {
 // Check hashes a file, searches for the files that it may be a copy of, compares it with them, and
 // returns the answer. If no node has a complete answer, it returns the best one, whose sentences say so.
 //
+// Each statement says whether it was Verified here. If its signed records refute a node's answer, the next
+// node is asked. If none is left, the error names the node, and wraps [client.ErrAnswer].
+//
 // A search that fails is an error. If nodes have refused, the error wraps a *[client.Error], which says
 // when to try again. Only with [ErrUnreadable] is there a result too, which covers the exact file.
 func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
@@ -97,7 +109,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 		file = gather.Read(ctx, path, mediaType)
 	}
 	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
-		result, err := checkAt(ctx, node, hash, file)
+		result, err := r.checkAt(ctx, node, hash, file)
 		if err != nil {
 			return nearby.Reply[*Result]{}, err
 		}
@@ -110,7 +122,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 }
 
 // checkAt takes all the evidence from one node, so that the answer has one coverage.
-func checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.File) (*Result, error) {
+func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.File) (*Result, error) {
 	address, err := url.Parse(node.URL)
 	if err != nil {
 		return nil, err
@@ -130,6 +142,9 @@ func checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.Fi
 		return nil, err
 	}
 	answer := found.Weigh(exact, client.Filter{})
+	if err := verify.Answer(ctx, node.Client, r.domains, answer, found.Query); err != nil {
+		return nil, err
+	}
 	result := &Result{Report: report.New(answer, node.URL, address.Host), Codes: []string{}, Warnings: found.Warnings}
 	if codes := file.Codes(); codes.Code != "" {
 		result.Codes = slices.Concat([]string{codes.Code}, codes.Views, codes.Frames)
@@ -140,8 +155,8 @@ func checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.Fi
 
 func matchedFiles(a *position.Answer) []string {
 	files := []string{}
-	for _, said := range append(slices.Concat(a.Shown, a.Counted), a.Related) {
-		if said != nil && said.File != a.Hash && !slices.Contains(files, said.File) {
+	for _, said := range a.Mentioned() {
+		if said.File != a.Hash && !slices.Contains(files, said.File) {
 			files = append(files, said.File)
 		}
 	}

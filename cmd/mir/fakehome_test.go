@@ -260,11 +260,12 @@ func (s *fakeAssertion) object() string {
 	if p.ByteSize != nil {
 		size = fmt.Sprintf(`,"artifactByteSize":%d`, *p.ByteSize)
 	}
+	texts := fmt.Sprintf(`,"scope":%q,"context":%q,"disputes":%q,"supersedes":%q`, p.Scope, p.Context, p.Disputes, p.Supersedes)
 	if s.revoked {
 		ending = `,"revokedAt":"2026-11-02T00:00:00Z","revocation":"REVOKED","revocationReason":"a \u001b[5mslip"`
 	}
 	return fmt.Sprintf(`{"id":%q,"type":%q,"issuer":%s,"scope":%q,"context":%q,"createdAt":%q,"revoked":%v,"contextSigned":%v,"signed":{"timestamp":%q,"artifactMimeType":%q%s},`+
-		`"metadata":%s,"keyFingerprint":%q,"anchor":"home","artifactHash":"%x"%s}`, s.ID(), p.Type, fakeIssuerObject(), p.Scope, context, fakeTime, s.revoked, signed, p.Timestamp, p.MimeType, size,
+		`"metadata":%s,"keyFingerprint":%q,"anchor":"home","artifactHash":"%x"%s}`, s.ID(), p.Type, fakeIssuerObject(), p.Scope, context, fakeTime, s.revoked, signed, p.Timestamp, p.MimeType, size+texts,
 		metadata, s.KeyFingerprint, p.Artifact, ending)
 }
 

@@ -765,10 +765,52 @@ function gradeMatch({ code, views = [], frames = [], timeline = [], seconds = 0 
 }
 
 // js/mir/changes.js
-function concerns(change, { artifactHash, codes }) {
-  if (change.assertion.artifactHash === artifactHash) return true;
-  const published = change.codes.map(parse2);
-  return codes.map(parse2).some((own) => published.some((other) => own.video === other.video && similar(own, other)));
+var SIMILAR_FIRST_BITS2 = 11;
+var FIRST_LETTER = "ISCC:EED".length;
+var LETTER_VALUES = new Uint8Array(128);
+for (const [value, letter] of [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"].entries()) {
+  LETTER_VALUES[letter.charCodeAt(0)] = value;
+  LETTER_VALUES[letter.toLowerCase().charCodeAt(0)] = value;
+}
+var prepared = /* @__PURE__ */ new WeakMap();
+function sixLetters(code, from) {
+  let bits = 0;
+  for (let i = from; i < from + 6; i++) bits = bits << 5 | LETTER_VALUES[code.charCodeAt(i)];
+  return bits;
+}
+function countOnes(word) {
+  const pairs = word - (word >>> 1 & 1431655765);
+  const nibbles = (pairs & 858993459) + (pairs >>> 2 & 858993459);
+  return Math.imul(nibbles + (nibbles >>> 4) & 252645135, 16843009) >>> 24;
+}
+var firstWord = (code) => sixLetters(code, FIRST_LETTER + 1);
+var secondWord = (code) => sixLetters(code, FIRST_LETTER + 7);
+function prepare(changed) {
+  const { changes, files = [] } = "changes" in changed ? changed : { changes: [changed] };
+  const codes = [...new Set(changes.flatMap((change) => change.codes))];
+  const result = {
+    hashes: /* @__PURE__ */ new Set([...files, ...changes.map((change) => change.assertion.artifactHash)]),
+    codes,
+    starts: Int32Array.from(codes.flatMap((code) => [firstWord(code), secondWord(code)]))
+  };
+  prepared.set(changed, result);
+  return result;
+}
+function resembles(code, { codes, starts }) {
+  const first = firstWord(code);
+  const second = secondWord(code);
+  for (let i = 0; i < codes.length; i++) {
+    if (countOnes(first ^ starts[2 * i]) + countOnes(second ^ starts[2 * i + 1]) > SIMILAR_FIRST_BITS2) continue;
+    const own = parse2(code);
+    const other = parse2(codes[i]);
+    if (own.video === other.video && similar(own, other)) return true;
+  }
+  return false;
+}
+function concerns(changed, { artifactHash, codes, matched = [] }) {
+  const published = prepared.get(changed) ?? prepare(changed);
+  if (published.hashes.has(artifactHash) || matched.some((hash) => published.hashes.has(hash))) return true;
+  return codes.some((code) => resembles(code, published));
 }
 
 // js/mir/keyring.js
@@ -2393,9 +2435,9 @@ var Client = class {
     return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
   }
   /**
-   * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+   * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
    * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-   * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+   * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
    */
   changes(cursor = "") {
     return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);

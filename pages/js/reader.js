@@ -4,6 +4,7 @@ import { gatherEvidence, queryOf } from "./evidence.js";
 import { hashFile } from "./mir.js";
 import { Nodes } from "./nearby.js";
 import { prepare } from "./prepare.js";
+import { Domains, mentioned, verifyAnswer } from "./verify.js";
 
 /** @typedef {import("./mir/client.js").Coverage} Coverage */
 /** @typedef {{data: Uint8Array | Uint8ClampedArray, width: number, height: number}} Pixels upright, in RGBA */
@@ -11,11 +12,18 @@ import { prepare } from "./prepare.js";
  * @typedef {object} Said a statement, and how well its file matches yours
  * @property {string} topic "whose" for a claim or a denial, and otherwise "else"
  * @property {string} [domain] the verified domain for which it speaks
- * @property {boolean} [unconfirmed] that domain has not confirmed the signing key
+ * @property {boolean} [ownWord] it is that domain's own word; act on no other statement
+ * @property {string[]} [cautions] codes such as "key-stolen"
+ * @property {string} [holder] "earlier" or "later", if the answer has several holders of the domain
+ * @property {boolean} [unconfirmed] that domain has not confirmed the signing key, or has disowned it
  * @property {boolean} [own] it is by the speaker in the headline
  * @property {string} [label] a standard term, such as "ai" or "satire"
+ * @property {boolean} verified its signatures and its match were checked here, and its domain vouches for the keys
+ * @property {string} [unverified] why it is only the node's word, such as "no-dns"
  * @property {string} file the hash of the file that it is about
  * @property {string} match such as "exact", "copy", "differs" or "alike"
+ * @property {string} [extent] the part of your file on which the match rests, such as "first-frame" or "scene"
+ * @property {boolean} [otherFile] its speaker claims your exact file, so this is about a look-alike
  * @property {number} [share] how much of your picture was compared, up to 1
  * @property {import("./mir/client.js").Assertion} assertion
  */
@@ -23,7 +31,7 @@ import { prepare } from "./prepare.js";
  * @typedef {object} Result see /manual/reference/answers
  * @property {string} artifactHash
  * @property {string} state
- * @property {string} headline
+ * @property {string} headline like all sentences, it comes from the node, and is not verified
  * @property {{text: string, cautions?: string[], about?: string, quote?: string, source?: string}[]} sentences
  * @property {string} caveat
  * @property {Said[]} [shown] the statements behind the sentences, in reading order
@@ -33,6 +41,7 @@ import { prepare } from "./prepare.js";
  * @property {string} [opposite]
  * @property {boolean} [undecided]
  * @property {string} search
+ * @property {string} [extent] the only part of your file that was searched for
  * @property {boolean} [incomplete]
  * @property {Coverage} [coverage]
  * @property {string} node the URL of the node that answered
@@ -46,13 +55,39 @@ async function askAt(node, hash, question) {
   const { body } = question;
   const reply = await node.request(body ? "POST" : "GET", `/a/${hash}/answer${queryOf(question)}`, body);
   if (reply?.answer?.artifactHash !== hash) throw new Error("the node's answer is not about this file");
-  return /** @type {{answer: Result, candidates: import("./evidence.js").Candidate[]}} */ (reply);
+  // A node before version 0.6 would take the outcome for one frame to be about the whole file.
+  if (question.extent && !reply.answer.extent) reply.comparables = [];
+  return /** @type {{answer: Result, candidates: {id: string}[], codeRecords?: Record<string, string[]>}} */ (reply);
 }
 
 /** @param {Result} answer */
-function matchedFiles({ artifactHash, shown = [], counted = [], related }) {
-  const files = [...shown, ...counted, ...(related ? [related] : [])].map((said) => said.file);
-  return [...new Set(files)].filter((file) => file !== artifactHash);
+function matchedFiles(answer) {
+  const files = new Set(mentioned(answer).map((said) => said.file));
+  return [...files].filter((file) => file !== answer.artifactHash);
+}
+
+/**
+ * Gets one node's answer, and verifies its statements.
+ * @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Copy} copy
+ * @param {Domains} domains
+ */
+async function checkAt(node, hash, copy, domains) {
+  /** @type {import("./verify.js").Seen["comparisons"]} */
+  const comparisons = [];
+  /** @type {typeof copy.compare} */
+  const compare = async (pictures) => {
+    const results = (await copy.compare?.(pictures)) ?? "";
+    if (results) comparisons.push(...pictures.map((picture, i) => ({ ...picture, result: results[i] })));
+    return results;
+  };
+  const gathered = await gatherEvidence({ ...copy, compare: copy.compare && compare }, async (question) => {
+    const reply = await askAt(node, hash, question);
+    return { ...reply, answer: reply }; // so that the chosen answer comes back with its records
+  });
+  if (gathered.uncompared) throw gathered.uncompared;
+  const { answer, codeRecords = {} } = gathered.answer;
+  await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domains);
+  return answer;
 }
 
 /**
@@ -61,12 +96,16 @@ function matchedFiles({ artifactHash, shown = [], counted = [], related }) {
  */
 export class Reader {
   #nodes;
+  #domains;
 
   /**
    * @param {string} nodes up to 16 addresses, with commas between them; in Node.js, domains work too
-   * @param {{timeout?: number}} [options] the timeout of each request is in milliseconds, and 10 seconds by default
+   * @param {object} [options]
+   * @param {number} [options.timeout] of each request, in milliseconds; 10 seconds by default
+   * @param {import("./mir/keys.js").Keys} [options.keys] gives a domain's mir.json, or "", in place of asking DNS
    */
-  constructor(nodes, { timeout = 10_000 } = {}) {
+  constructor(nodes, { timeout = 10_000, keys } = {}) {
+    this.#domains = new Domains(keys);
     this.#nodes = new Nodes(nodes, timeout);
   }
 
@@ -85,8 +124,7 @@ export class Reader {
     const hash = await hashFile(blob);
     const copy = onlyHash ? { codes: [] } : await prepare(blob, pixels);
     const { value, node } = await this.#nodes.ask(async (client) => {
-      const { answer, uncompared } = await gatherEvidence(copy, (question) => askAt(client, hash, question));
-      if (uncompared) throw uncompared;
+      const answer = await checkAt(client, hash, copy, this.#domains);
       return { value: answer, coverage: answer.coverage, lacks: answer.incomplete };
     });
     return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };

@@ -59,7 +59,7 @@ func TestPlainAndProvedLookUpsAgree(t *testing.T) {
 		out, err := reader.run(1, append([]string{"lookup"}, args...)...)
 		w.Must(err)
 		first, _, _ := strings.Cut(out, "How we know")
-		return onlyANodeKnows.ReplaceAllString(first, "")
+		return onlyANodeKnows.ReplaceAllString(verifiedHere.ReplaceAllString(first, ""), "")
 	}
 	for seed, hash := range hashes {
 		if plain, proved := answer(hash), answer(hash, "--prove"); plain != proved {
@@ -67,6 +67,9 @@ func TestPlainAndProvedLookUpsAgree(t *testing.T) {
 		}
 	}
 }
+
+// verifiedHere matches what a plain look-up says in place of a proof's verdict.
+var verifiedHere = regexp.MustCompile(`(?ms)^(?:Verified|Not verified) on this machine:.*?\.\n`)
 
 // newColleague returns a further issuer of a domain, which publishes its token and key beside the others.
 func (w *world) newColleague(domain string) *crowdIssuer {

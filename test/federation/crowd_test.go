@@ -198,7 +198,7 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 		"--json": denials[after], "--domain=herald.test": denials[after], "--issuer=" + herald.id: denials[after],
 		"--domain=other.test": "no statement about this file from other.test", "--domain=": "domain is empty",
 	} {
-		lookup := exec.CommandContext(ctx, program, "lookup", hash, "--node", w.Node(1).URL, flag)
+		lookup := exec.CommandContext(ctx, program, "lookup", hash, "--node", w.Node(1).URL, "--no-key-lookup", flag)
 		lookup.Dir = t.TempDir()
 		lookup.Env = []string{"HOME=" + lookup.Dir}
 		out, err := lookup.CombinedOutput()

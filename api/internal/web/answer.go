@@ -15,6 +15,8 @@ type answered struct {
 	Answer      report.Report      `json:"answer"`
 	Candidates  []candidate        `json:"candidates"`
 	Comparables []words.Comparable `json:"comparables,omitempty"`
+	// CodeRecords has the signed codes by which each statement has matched, for the reader to verify.
+	CodeRecords map[string][]string `json:"codeRecords,omitempty"`
 }
 
 // candidate is a statement about a similar file.
@@ -41,6 +43,12 @@ func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 	for i := range s.Alike {
 		like := &s.Alike[i]
 		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})
+	}
+	page.CodeRecords = map[string][]string{}
+	for _, said := range s.answer.Mentioned() {
+		if records := s.answer.CodeRecords(said); len(records) > 0 {
+			page.CodeRecords[said.Assertion.ID] = records
+		}
 	}
 	text, err := report.Marshal(page)
 	return append(b, text...), err

@@ -11,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/format/extent"
 	"mirnode/internal/trust/position"
+	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
@@ -22,6 +23,7 @@ type Node interface {
 // Found is what the search for a file's copies has found. The zero value stands for no search.
 type Found struct {
 	Similar  client.Similar
+	Query    *iscc.Query     // the codes that were searched for, or nil
 	Raw      json.RawMessage // the node's answer to the search, or nil
 	Compared []Compared      // the similar files that have a detail code
 	Warnings []string        // sentences about steps that were left out

@@ -51,9 +51,10 @@ func (f *File) search(ctx context.Context, node Node, framing scan.Codes, filter
 	if refusedWith(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
 		found, err = sendWholeCode(ctx, node, codes.Code, filter)
 	}
+	found.Query = framing.Query(f.whole)
 	for i := range found.Similar.Matches {
 		if m := &found.Similar.Matches[i]; m.Grade == "" {
-			grade(m, framing.Query(f.whole))
+			grade(m, found.Query)
 		}
 	}
 	return found, err

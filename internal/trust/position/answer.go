@@ -141,6 +141,12 @@ type Said struct {
 	// this file is only said to share a part, although it differs.
 	Uncompared bool `json:"uncompared,omitzero"`
 
+	// Verified means that the reader has checked the signatures of the statement, its withdrawal and its
+	// codes, and that the domain vouches for their keys. Otherwise Unverified says why not. A plain look-up
+	// sets them after [Weigh], and a node sets neither.
+	Verified   bool       `json:"verified,omitzero"`
+	Unverified Unverified `json:"unverified,omitzero"`
+
 	Assertion *client.Assertion `json:"assertion"`
 	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file
 }

@@ -42,7 +42,7 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 	}
 	result := esbuild.Build(esbuild.BuildOptions{
 		AbsWorkingDir: dir,
-		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js"},
+		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js", "js/verify.js"},
 		External:      []string{"./picture.js", "./detail.js", "./decoded.js"}, // the worker loads them on demand
 		Outdir:        "bundles",
 		Bundle:        true,

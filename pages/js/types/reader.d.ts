@@ -14,7 +14,19 @@ export type Said = {
      */
     domain?: string;
     /**
-     * that domain has not confirmed the signing key
+     * it is that domain's own word; act on no other statement
+     */
+    ownWord?: boolean;
+    /**
+     * codes such as "key-stolen"
+     */
+    cautions?: string[];
+    /**
+     * "earlier" or "later", if the answer has several holders of the domain
+     */
+    holder?: string;
+    /**
+     * that domain has not confirmed the signing key, or has disowned it
      */
     unconfirmed?: boolean;
     /**
@@ -26,6 +38,14 @@ export type Said = {
      */
     label?: string;
     /**
+     * its signatures and its match were checked here, and its domain vouches for the keys
+     */
+    verified: boolean;
+    /**
+     * why it is only the node's word, such as "no-dns"
+     */
+    unverified?: string;
+    /**
      * the hash of the file that it is about
      */
     file: string;
@@ -33,6 +53,14 @@ export type Said = {
      * such as "exact", "copy", "differs" or "alike"
      */
     match: string;
+    /**
+     * the part of your file on which the match rests, such as "first-frame" or "scene"
+     */
+    extent?: string;
+    /**
+     * its speaker claims your exact file, so this is about a look-alike
+     */
+    otherFile?: boolean;
     /**
      * how much of your picture was compared, up to 1
      */
@@ -42,6 +70,9 @@ export type Said = {
 export type Result = {
     artifactHash: string;
     state: string;
+    /**
+     * like all sentences, it comes from the node, and is not verified
+     */
     headline: string;
     sentences: {
         text: string;
@@ -61,6 +92,10 @@ export type Result = {
     opposite?: string;
     undecided?: boolean;
     search: string;
+    /**
+     * the only part of your file that was searched for
+     */
+    extent?: string;
     incomplete?: boolean;
     coverage?: Coverage;
     /**
@@ -72,6 +107,10 @@ export type Result = {
      * the file's content codes, for `concerns`
      */
     codes: string[];
+    /**
+     * the hashes of the other files that the answer is about, for `concerns`
+     */
+    matched: string[];
 };
 /**
  * Asks the fastest of some nodes, and moves on when a node is down, busy, not current, or does not keep a
@@ -81,10 +120,13 @@ export declare class Reader {
     #private;
     /**
      * @param {string} nodes up to 16 addresses, with commas between them; in Node.js, domains work too
-     * @param {{timeout?: number}} [options] the timeout of each request is in milliseconds, and 10 seconds by default
+     * @param {object} [options]
+     * @param {number} [options.timeout] of each request, in milliseconds; 10 seconds by default
+     * @param {import("./mir/keys.js").Keys} [options.keys] gives a domain's mir.json, or "", in place of asking DNS
      */
-    constructor(nodes: string, { timeout }?: {
+    constructor(nodes: string, { timeout, keys }?: {
         timeout?: number;
+        keys?: import("./mir/keys.js").Keys;
     });
     /**
      * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.

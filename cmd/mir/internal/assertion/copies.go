@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
+	"mirnode/internal/reading/verify"
 )
 
 // This file connects `mir lookup` with package gather, which searches for a file's copies.
@@ -52,8 +53,10 @@ func (l *lookup) addCopies(cmd *cobra.Command, node *cli.Client, q *artifact, fi
 }
 
 // askBest is askFiltered at the best of the named nodes. With several nodes there is no API key, and so only
-// one file. Its copies are then added here, because both requests have to succeed at the same node.
-func askBest(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+// one file. It is then searched for and verified here, because all requests have to succeed at the same node.
+func askBest(
+	cmd *cobra.Command, node *cli.Client, domains *verify.Domains, questions []*artifact, filter client.Filter,
+) ([]lookup, error) {
 	if !node.Several() {
 		return askFiltered(node, questions, filter)
 	}
@@ -63,9 +66,12 @@ func askBest(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter
 			return reply, err
 		}
 		l := &reply.Value[0]
-		err = l.addCopies(cmd, one, questions[0], file)
+		if err := l.addCopies(cmd, one, questions[0], file); err != nil {
+			return reply, err
+		}
+		err = l.verify(cmd, one, domains)
 		reply.Coverage = l.Coverage
-		reply.Lacks = l.copies.Weigh(&l.Lookup, filter).Incomplete
+		reply.Lacks = l.answer().Incomplete
 		return reply, err
 	})
 }
@@ -92,7 +98,7 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 		*searchMembers
 		Compared []gather.Compared `json:"compared,omitempty"`
 		Answer   report.Report     `json:"answer"`
-	}{search, l.copies.Compared, report.New(l.copies.Weigh(&l.Lookup, l.filter), l.site, node)})
+	}{search, l.copies.Compared, report.New(l.answer(), l.site, node)})
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/internal/format/labels"
 	"mirnode/internal/reading/gather"
+	"mirnode/internal/trust/position"
 )
 
 // NewLookupCommand returns `mir lookup`.
@@ -39,11 +40,12 @@ func NewLookupCommand() *cobra.Command {
 			"cropped, mirrored or an excerpt.\n\n" +
 			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
 			"busy or not current. With --json, the member \"answer\" has the sentences and names the node.\n\n" +
-			"A node verifies what it returns, but you need not trust it: `mir assertion verify ASSERTION-ID`\n" +
-			"verifies an assertion here.\n\n" +
+			"Each statement that gets a sentence is verified on this machine: its signatures, and that its domain\n" +
+			"vouches for the keys. The domain can see that request for its keys. The answer says if a statement\n" +
+			"is only the node's word. `mir assertion verify ASSERTION-ID` also checks when it was logged.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
-			"evidence of anything; similar files do not count. 3: no node answers, or the search for copies\n" +
-			"has failed there.",
+			"evidence of anything; similar files do not count. 3: no node answers, the search for copies\n" +
+			"has failed there, or a statement differs from what was signed.",
 		Example: "  mir lookup photo.jpg\n  mir lookup " +
 			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
 		Args: cobra.MinimumNArgs(1),
@@ -84,7 +86,9 @@ func NewLookupCommand() *cobra.Command {
 	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
 	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos, and send only hashes")
+	cmd.Flags().Bool(flagNoKeyLookup, false, "ask no domain for its keys, and take the node's word for them")
 	addProveFlags(cmd)
+	cmd.MarkFlagsMutuallyExclusive(flagProve, flagNoKeyLookup)
 	return cmd
 }
 
@@ -96,6 +100,8 @@ type lookup struct {
 	filter client.Filter // that the node applied
 	site   string        // the node's URL, for a link to the answer; "" for none
 	labels labels.Labels // of the file itself, if nothing is on record
+
+	verified *position.Answer // set by verify
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -115,13 +121,17 @@ func (l *lookup) addCoverage(coverage json.RawMessage) error {
 
 // lookUp looks up all files, and prints each answer at once.
 func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
+	domains, err := keyLookup(cmd)
+	if err != nil {
+		return err
+	}
 	nothing, first, several := false, "", len(questions) > 1
 	for len(questions) > 0 {
 		n := 1
 		if node.APIKey != "" {
 			n = min(len(questions), client.MaxHashes)
 		}
-		answers, err := askBest(cmd, node, questions[:n], filter)
+		answers, err := askBest(cmd, node, domains, questions[:n], filter)
 		if n > 1 && node.APIKey == "" && err != nil {
 			continue // the node refuses the API key: continue one by one, as anyone can
 		}
@@ -132,12 +142,14 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			var failed error
 			if !node.Several() {
 				failed = answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
+				if err := answer.verify(cmd, node, domains); err != nil {
+					return err
+				}
 			}
 			if failed != nil && (len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
 				return failed
 			}
 			answer.site = strings.TrimSuffix(node.Base.String(), "/")
-			sortForDisplay(answer.Assertions, answer.Conflicts)
 			if len(answer.Assertions) == 0 {
 				nothing, answer.labels = true, questions[i].labels(cmd)
 			} else if first == "" && answer.Assertions[0].Withheld == nil {
@@ -158,7 +170,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		if several {
 			first = "ID, for each ID above"
 		}
-		cli.Note(cmd, "To verify it here: mir assertion verify%s %s", sameNodeFlags(cmd, node), first)
+		cli.Note(cmd, "To check its log entry too: mir assertion verify%s %s", sameNodeFlags(cmd, node), first)
 	}
 	issuer.NoteNode(cmd, node)
 	if nothing {

@@ -17,7 +17,7 @@ import (
 // print writes the answer as text. The assertions are sorted for display. A blank line follows if
 // there is more.
 func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
-	answer := l.copies.Weigh(&l.Lookup, l.filter)
+	answer := l.answer()
 	reading, alike := words.ReadAnswer(answer, node)
 	page := cli.NewPage(out)
 	page.Text(page.Bold(cli.Printable(q.path)))
@@ -32,6 +32,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		}
 		describeMiss(page, l.labels, q.mime)
 	}
+	l.describeVerification(page)
 	if l.site != "" {
 		page.Add("share", l.site+"/a/"+q.hash+reading.Query())
 	}
@@ -104,6 +105,7 @@ func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Readin
 		page.Line()
 		listed := slices.IndexFunc(r.Statements, func(s words.Statement) bool { return s.ID == a.ID })
 		describeWith(page, a, node, r.Statements[listed].Cautions)
+		page.Add("checked", l.verificationLine(a))
 	}
 	if l.Truncated {
 		rest := "There are more statements."

@@ -80,6 +80,7 @@ export type Change = {
     domain: string;
     assertion: Assertion;
     codes: string[];
+    inForce?: boolean;
 };
 /** @typedef {import("./sign.js").Signed} Signed */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
@@ -141,7 +142,7 @@ export type Change = {
  * @property {Position[]} [positions]
  * @property {Coverage} [coverage]
  */
-/** @typedef {{domain: string, assertion: Assertion, codes: string[]}} Change */
+/** @typedef {{domain: string, assertion: Assertion, codes: string[], inForce?: boolean}} Change */
 /** A node's refusal of a request. */
 export declare class NodeError extends Error {
     status: number;
@@ -202,12 +203,13 @@ export declare class Client {
     /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
     lookUp(hash: string): Promise<Lookup>;
     /**
-     * Lists verified domains' denials, disputes and labels, and their withdrawals, in order.
+     * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
      * @param {string} [cursor] that of the previous page, "" for the oldest changes, or "now" to skip the past
-     * @returns {Promise<{changes: Change[], cursor: string, more: boolean, coverage?: Coverage}>}
+     * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
      */
     changes(cursor?: string): Promise<{
         changes: Change[];
+        files?: string[];
         cursor: string;
         more: boolean;
         coverage?: Coverage;

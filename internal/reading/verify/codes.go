@@ -1,0 +1,86 @@
+package verify
+
+import (
+	"context"
+	"encoding/hex"
+	"slices"
+
+	"mirnode/internal/format/likeness"
+	"mirnode/internal/trust/position"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+// codeRecord is a content code, a detail code or an attachment of any name.
+type codeRecord struct {
+	signature
+	assertion string      // the ID that a detail code or an attachment names
+	file      [32]byte    // the file that a content code names
+	codes     []iscc.Code // of a content code
+}
+
+func parseCodeRecord(text string) (_ codeRecord, ok bool) {
+	raw := []byte(text)
+	if r, err := protocol.ParseAttachment(raw); err == nil {
+		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+		return codeRecord{signature: signed, assertion: r.AssertionID}, true
+	}
+	if r, err := protocol.ParseDetailCode(raw); err == nil {
+		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+		return codeRecord{signature: signed, assertion: r.AssertionID}, true
+	}
+	r, err := protocol.ParseContentCode(raw)
+	if err != nil {
+		r, err = protocol.ParseFurtherCodes(raw)
+	}
+	if err != nil {
+		return codeRecord{}, false
+	}
+	signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+	return codeRecord{signature: signed, file: r.Artifact, codes: r.Codes()}, true
+}
+
+// codes checks that the records by which a similar file has matched are about that file, and notes their
+// signatures.
+func (c *check) codes(ctx context.Context, said *position.Said, f *findings) error {
+	if said.Found == nil {
+		return nil
+	}
+	// Any other match is the result of the reader's own comparison with these records.
+	matches := said.Match != position.MatchAlike && said.Match != position.MatchRelated
+	for _, text := range c.answer.CodeRecords(said) {
+		record, ok := parseCodeRecord(text)
+		if !ok {
+			return altered("one of its codes is malformed")
+		}
+		if record.assertion != "" { // which may be a predecessor, or another statement about the file
+			named, err := c.recordsOf(ctx, record.assertion, f)
+			if named == nil {
+				return err
+			}
+			record.file = named.assertion.Payload.Artifact
+		}
+		if hex.EncodeToString(record.file[:]) != said.File {
+			return altered("its %s record is about another file", record.kind)
+		}
+		f.signatures = append(f.signatures, record.signature)
+		matches = matches || c.resembles(record.codes, said.Match)
+	}
+	if !matches { // no error, because a node of another release may grade differently
+		f.lacks(position.UnverifiedMatch)
+	}
+	return nil
+}
+
+// resembles reports whether signed codes match the reader's as well as the node says.
+func (c *check) resembles(signed []iscc.Code, match position.Match) bool {
+	if c.query == nil {
+		return false
+	}
+	if match == position.MatchAlike {
+		grade, _ := likeness.GradeOf(c.query, signed)
+		return grade == likeness.Strong
+	}
+	own := slices.Concat([]iscc.Code{c.query.Whole}, c.query.Views, c.query.Frames)
+	return slices.ContainsFunc(own, func(code iscc.Code) bool { return slices.ContainsFunc(signed, code.Similar) })
+}

@@ -1,0 +1,131 @@
+// Package verify checks the statements of a plain look-up on the reader's own machine.
+// pages/js/verify.js takes the same steps in JavaScript.
+//
+//  1. It fetches the statement's signed records from the node, and compares them with the answer
+//     (statement.go).
+//  2. For a similar file, it checks that the codes are signed for that file, and that they match the
+//     reader's (codes.go).
+//  3. It verifies all those signatures (records.go), and asks the domain whether it vouches for their
+//     keys (domains.go).
+//
+// A wrong signature, or an answer that contradicts its records, is an error, because no honest node sends
+// either. Anything that is merely missing leaves the statement as the node's word.
+//
+// No log is checked. So the node is still trusted for times and names, and not to leave out a statement, a
+// withdrawal or a notice of theft. Package assertions/proof covers the logs.
+package verify
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+	"mirnode/iscc"
+	"mirnode/protocol"
+)
+
+// maxStatements bounds the statements of one answer that are verified, and so the domains that are asked.
+const maxStatements = 32
+
+// ErrAltered is wrapped by the error for an answer that its signed records refute. It wraps client.ErrAnswer.
+var ErrAltered = fmt.Errorf("%w: a statement fails verification", client.ErrAnswer)
+
+func altered(format string, values ...any) error {
+	return fmt.Errorf("%w: %s", ErrAltered, fmt.Sprintf(format, values...))
+}
+
+// Node sends requests to one node, as [client.Client.Do] does. It is never called concurrently.
+type Node interface {
+	Do(ctx context.Context, r client.Request) (*client.Answer, error)
+}
+
+// check is the verification of one answer.
+type check struct {
+	node   Node
+	answer *position.Answer
+	query  *iscc.Query
+
+	published    map[string]func() publishedKeys    // by domain
+	proofs       map[string]*fetched                // by assertion
+	endorsements map[string][]*protocol.Endorsement // by issuer
+	// keys has the public keys that the node has sent, by their hashes. That says nothing about their owners.
+	keys map[string]*protocol.IssuerKey
+}
+
+// findings collects what one statement rests on.
+type findings struct {
+	signatures []signature
+	issuers    []string            // the IDs under which endorsements may be filed
+	gap        position.Unverified // the first reason why it cannot be verified
+}
+
+func (f *findings) lacks(reason position.Unverified) { f.gap = cmp.Or(f.gap, reason) }
+
+// Answer sets Verified or Unverified in each statement that an answer shows, relates or counts. The query
+// is that of the search for copies, or nil. If domains is nil, no domain is asked. An answer without such
+// statements causes no request. The error wraps [ErrAltered], or says that the node is down or busy.
+func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer, query *iscc.Query) error {
+	statements := a.Mentioned()
+	c := &check{
+		node: node, answer: a, query: query, published: map[string]func() publishedKeys{},
+		proofs: map[string]*fetched{}, endorsements: map[string][]*protocol.Endorsement{},
+		keys: map[string]*protocol.IssuerKey{},
+	}
+	checked := statements[:min(len(statements), maxStatements)]
+	for _, said := range statements[len(checked):] {
+		said.Unverified = position.UnverifiedTooMany
+	}
+	for _, said := range checked {
+		for _, domain := range vouchers(said) {
+			if c.published[domain] == nil {
+				c.published[domain] = domains.start(ctx, domain)
+			}
+		}
+	}
+	for _, said := range checked {
+		gap, err := c.statement(ctx, said)
+		if errors.Is(err, ErrAltered) {
+			return fmt.Errorf("%w (%s)", err, said.Assertion.ID)
+		}
+		if err != nil {
+			return err
+		}
+		said.Unverified = gap
+		said.Verified = gap == ""
+	}
+	return ctx.Err()
+}
+
+// statement returns why a statement remains the node's word, or "" if it is verified.
+func (c *check) statement(ctx context.Context, said *position.Said) (position.Unverified, error) {
+	var f findings
+	if err := c.compare(ctx, said, &f); err != nil {
+		return "", err
+	}
+	if err := c.codes(ctx, said, &f); err != nil {
+		return "", err
+	}
+	for _, s := range f.signatures {
+		switch key := c.keys[s.key]; {
+		case key == nil:
+			f.lacks(position.UnverifiedNoRecord)
+		case !key.Verify(s.message, s.bytes):
+			return "", altered("the signature of its %s record is wrong", s.kind)
+		}
+	}
+	if len(vouchers(said)) == 0 {
+		f.lacks(position.UnverifiedKey)
+	}
+	slices.Sort(f.issuers)
+	f.issuers = slices.Compact(f.issuers)
+	for _, domain := range vouchers(said) {
+		if err := c.vouch(ctx, domain, &f); err != nil {
+			return "", err
+		}
+	}
+	return f.gap, nil
+}

@@ -1,0 +1,102 @@
+// Verifies the statements in a node's answer for reader.js. The Go package internal/reading/verify takes the same
+// steps, and explains them. The answer's sentences are the node's, and are not verified.
+import { compareCodes } from "./verify/codes.js";
+import { demand, Records } from "./verify/records.js";
+import { compareState, compareStatement } from "./verify/statement.js";
+
+export { Domains } from "./verify/domains.js";
+
+/** @typedef {import("./reader.js").Said} Said */
+/** @typedef {import("./verify/domains.js").Domains} KeySource */
+/**
+ * @typedef {object} Seen what the reader has gathered on the way to the answer
+ * @property {string} hash of the reader's file
+ * @property {import("./evidence.js").Copy} copy
+ * @property {(import("./detail.js").Signed & {result: import("./detail.js").Result})[]} comparisons
+ * @property {Record<string, string[]>} codeRecords by statement, as the node has sent them
+ */
+/**
+ * @typedef {object} Findings what one statement rests on
+ * @property {import("./verify/records.js").Signature[]} signatures
+ * @property {string[]} issuers the IDs under which endorsements may be filed
+ * @property {string} [gap] the first reason why it cannot be verified
+ */
+
+const MAX_STATEMENTS = 32;
+
+/** Returns the statements that get a sentence, and then the counted ones. @param {import("./reader.js").Result} answer */
+export const mentioned = ({ shown = [], related, counted = [] }) => [
+  ...shown,
+  ...(related ? [related] : []),
+  ...counted,
+];
+
+/** Returns the domains that have to vouch, or none if the node itself doubts the keys. @param {Said} said */
+function vouchers({ domain, ownWord, assertion }) {
+  const { anchor, domainWhenLogged, keyStolen, keyCompromisedAt } = Object(assertion);
+  const isOwn = ownWord ?? !(keyStolen || keyCompromisedAt); // a node before version 0.6 does not say
+  if (!domain || !isOwn || anchor === "home") return [];
+  return domainWhenLogged?.movedTo ? [domain, domainWhenLogged.movedTo] : [domain];
+}
+
+/**
+ * Tells whether each signing key is published, or is endorsed by such a key.
+ * @param {string[]} published @param {Findings} findings @param {Records} records
+ */
+async function areVouchedFor(published, { signatures, issuers }, records) {
+  const vouched = new Set(published);
+  if (signatures.every(({ key }) => vouched.has(key))) return true;
+  const endorsements = [];
+  for (const issuer of new Set(issuers)) endorsements.push(...(await records.endorsementsOf(issuer)));
+  // The loop also visits the keys that it adds.
+  for (const key of vouched) {
+    for (const endorsement of endorsements) {
+      if (endorsement.key !== key || vouched.has(endorsement.endorsed)) continue;
+      const valid = await records.verify(endorsement);
+      demand(valid !== false, "the signature of its key's endorsement is wrong");
+      if (valid) vouched.add(endorsement.endorsed);
+    }
+  }
+  return signatures.every(({ key }) => vouched.has(key));
+}
+
+/**
+ * Returns why a statement remains the node's word, or undefined if it is verified.
+ * @param {Said} said @param {Seen} seen @param {Records} records @param {KeySource} domains
+ */
+async function gapOf(said, seen, records, domains) {
+  /** @type {Findings} */
+  const findings = { signatures: [], issuers: [] };
+  await compareStatement(said, records, findings);
+  await compareCodes(said, seen, records, findings);
+  for (const signature of findings.signatures) {
+    const valid = await records.verify(signature);
+    demand(valid !== false, "the signature of one of its records is wrong");
+    if (!valid) findings.gap ??= "no-record";
+  }
+  if (findings.gap || vouchers(said).length === 0) return findings.gap ?? "key";
+  for (const domain of vouchers(said)) {
+    const published = await domains.published(domain);
+    if (!published) return "no-dns";
+    if (!(await areVouchedFor(published, findings, records))) return "key";
+  }
+  return undefined;
+}
+
+/**
+ * Sets `verified` or `unverified` in each statement, whatever the node has put there. It throws if the records
+ * refute the answer, or if the node is down or busy.
+ * @param {import("./reader.js").Result} answer @param {Seen} seen
+ * @param {import("./mir/client.js").Client} node @param {KeySource} domains
+ */
+export async function verifyAnswer(answer, seen, node, domains) {
+  const statements = mentioned(answer);
+  const records = new Records(node);
+  // The look-ups start together, so that slow domains do not add up.
+  for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
+  for (const [i, said] of statements.entries()) {
+    said.unverified = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
+    said.verified = !said.unverified;
+  }
+  compareState(answer);
+}

@@ -1,0 +1,69 @@
+// Looks up the keys that domains publish. It asks only DNS: a node chooses these domains, and `fetch` cannot be
+// kept from reaching the reader's private network.
+import { base64url, hex } from "../mir/bytes.js";
+import { isKey, readKeys } from "../mir/keys.js";
+import { sha256 } from "../mir/sha256.js";
+
+const MAX_CACHED = 1_000;
+// In milliseconds. Node.js does not tell a TXT record's time to live.
+const KEEP_ANSWER = 300_000;
+const KEEP_FAILURE = 10_000;
+const DNS_TIMEOUT = 2_000;
+
+/** @param {string} domain @returns {Promise<string[] | undefined>} */
+async function keysInDNS(domain) {
+  // Unlike an import, this call is invisible to bundlers for browsers.
+  const dns = Object(globalThis).process?.getBuiltinModule?.("node:dns");
+  if (!dns) return undefined;
+  const resolver = new dns.promises.Resolver({ timeout: DNS_TIMEOUT, tries: 2 });
+  resolver.setServers(dns.getServers());
+  /** @type {string[][]} */
+  const texts = await resolver.resolveTxt(`_mir-key.${domain}`).catch((/** @type {{code: string}} */ error) => {
+    if (error.code === dns.NOTFOUND || error.code === dns.NODATA) return [];
+    throw error;
+  });
+  return texts.flatMap((parts) => {
+    const raw = base64url(/^mir-key=(?<key>.*)$/.exec(parts.join("").trim())?.groups?.key, 43);
+    return raw && isKey(raw) ? [hex(sha256(raw))] : [];
+  });
+}
+
+export class Domains {
+  #keys;
+  /** @type {Map<string, {until: number, fingerprints: Promise<string[] | undefined>}>} oldest first */
+  #cache = new Map();
+
+  /** @param {import("../mir/keys.js").Keys} [keys] takes the place of DNS */
+  constructor(keys) {
+    this.#keys = keys;
+  }
+
+  /** @param {string} domain */
+  async #lookUp(domain) {
+    if (!/^(?:[a-z0-9-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(domain)) return undefined;
+    if (!this.#keys) return keysInDNS(domain);
+    const document = await this.#keys(domain);
+    if (!document) return undefined;
+    const now = BigInt(Date.now()) * 1_000_000n;
+    const current = [...readKeys(document).values()].filter(({ expires }) => expires === null || now < expires);
+    return current.map((key) => key.fingerprint);
+  }
+
+  /** Returns the fingerprints of a domain's keys, or undefined without an answer. @param {string} domain */
+  published(domain) {
+    const cached = this.#cache.get(domain);
+    if (cached && performance.now() < cached.until) return cached.fingerprints;
+    const entry = {
+      until: performance.now() + KEEP_ANSWER,
+      fingerprints: this.#lookUp(domain).catch(() => {
+        entry.until = performance.now() + KEEP_FAILURE;
+        return undefined;
+      }),
+    };
+    this.#cache.delete(domain);
+    this.#cache.set(domain, entry);
+    const [oldest] = this.#cache.keys();
+    if (this.#cache.size > MAX_CACHED) this.#cache.delete(oldest);
+    return entry.fingerprints;
+  }
+}

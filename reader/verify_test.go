@@ -1,0 +1,221 @@
+package reader_test
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/ed25519"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/reader"
+)
+
+// question is one look-up, and outcome is what any kind of reader makes of it.
+type (
+	question struct {
+		Nodes, File string
+		NoKeyLookup bool
+	}
+	outcome struct {
+		Error, Node string
+		Shown       []struct {
+			Match, Unverified string
+			Verified          bool
+		}
+	}
+	lookUp func(*testing.T, question) outcome
+)
+
+const refuted = "a statement fails verification"
+
+func (o outcome) String() string {
+	switch {
+	case strings.Contains(o.Error, refuted):
+		return refuted
+	case len(o.Shown) == 0:
+		return cmp.Or(o.Error, "nothing")
+	case o.Shown[0].Verified:
+		return o.Shown[0].Match + " verified" + o.Shown[0].Unverified
+	}
+	return o.Shown[0].Match + " " + o.Shown[0].Unverified
+}
+
+// All three readers get the same answers through a mock node, and must come to the same results.
+func TestReadersVerifyWhatTheyShow(t *testing.T) {
+	testtier.Scenario(t)
+	proctest.NodeProgram(t)
+	n := startNewsroom(t)
+	n.Publish("other.test", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey))
+	inJavaScript := n.startJavaScript(t)
+	for name, ask := range map[string]lookUp{"Go": n.inGo, "JavaScript": inJavaScript, "command": n.inCommand} {
+		t.Run(name, func(t *testing.T) {
+			n.testAlterations(t, ask, alterations(t))
+			n.testRequests(t, ask)
+			n.testNextNode(t, ask)
+		})
+	}
+	// Only JavaScript gets these members from the node.
+	n.testAlterations(t, inJavaScript, []altered{
+		{"another state", "denied.txt", inLookUp(`"not-theirs"`, `"theirs"`), refuted},
+		{"a copy as the file", "plain-copy.jpg", inLookUp(`"match":"alike"`, `"match":"exact"`), refuted},
+		{"an invented comparison", "plain-copy.jpg", inLookUp(`"match":"alike"`, `"match":"copy"`), "copy match"},
+		{"another outcome", "detailed-copy.jpg", inLookUp(`"match":"copy"`, `"match":"differs"`), "differs match"},
+		{"an older node", "plain-copy.jpg", inLookUp(`"codeRecords"`, `"unknown"`), "alike no-record"},
+		{"the node's own verdict", "early.txt", inLookUp(`"topic"`, `"verified":true,"topic"`), "exact key"},
+	})
+
+	for resolver, want := range map[string]string{
+		n.State().DNS:                "Verified on this machine: news.test vouches for the key",
+		clustertest.ClosedAddress(t): "Not verified on this machine",
+	} {
+		if got := n.mir(t, "lookup", "denied.txt", "--resolver", "tcp://"+resolver); !strings.Contains(got, want) {
+			t.Errorf("with the resolver %s, mir lookup printed %q, want %q", resolver, got, want)
+		}
+	}
+}
+
+type altered struct {
+	name, file string
+	alter      alteration
+	want       string
+}
+
+func alterations(t *testing.T) []altered {
+	const moved = `"domainWhenLogged":{"domain":"news.test","change":"replaced","movedTo":"other.test"},"anchor":`
+	return []altered{
+		{"a denial", "denied.txt", nil, "exact verified"},
+		{"a withdrawal", "withdrawn.txt", nil, "exact verified"},
+		{"an endorsed key", "endorsed.txt", nil, "exact verified"},
+		{"a copy", "plain-copy.jpg", nil, "alike verified"},
+		{"an inherited detail code", "detailed-copy.jpg", nil, "copy verified"},
+		{"no domain", "early.txt", nil, "exact key"},
+
+		{"another type", "denied.txt", inLookUp("NOT_ISSUED_BY", "ISSUED_BY"), refuted},
+		{"another type in the record", "denied.txt", everywhere("NOT_ISSUED_BY", "ISSUED_BY"), refuted},
+		{"other words", "denied.txt", inLookUp("A forgery", "Our photo"), refuted},
+		{"other words without a domain", "early.txt", inLookUp("A forgery", "Our photo"), refuted},
+		{"another reason", "withdrawn.txt", inLookUp("Our mistake", "It is true"), refuted},
+		{"another reason in the record", "withdrawn.txt", everywhere("Our mistake", "It is true"), refuted},
+		{"a wrong signature", "denied.txt", spoil("mirAssertion"), refuted},
+		{"a wrong endorsement", "endorsed.txt", spoil("mirEndorsement"), refuted},
+		{"a wrong content code", "plain-copy.jpg", spoil("mirContentCode|mirFurtherCodes"), refuted},
+		{"a wrong detail code", "detailed-copy.jpg", spoil("mirDetailCode"), refuted},
+		{"wrong keypoints", "detailed-copy.jpg", spoil("mirAttachment"), refuted},
+		{"an added attachment", "plain-copy.jpg", addAttachment(t), refuted},
+
+		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), "exact key"},
+		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), "exact key"},
+		{"no records", "denied.txt", refuse("/assertions/assertion_"), "exact no-record"},
+		{"no endorsement", "endorsed.txt", refuse("/declarations"), "exact key"},
+		{"a dropped reason", "withdrawn.txt", inLookUp("Our mistake", ""), "exact no-record"},
+		{"an unsigned withdrawal", "withdrawn.txt", everywhere(`"revocation":\{`, `"unknown":{`), "exact changed"},
+	}
+}
+
+func (n *newsroom) testAlterations(t *testing.T, ask lookUp, tests []altered) {
+	for _, test := range tests {
+		mock := startMock(t, n.Node(0).URL, test.alter)
+		got := ask(t, question{Nodes: mock.url, File: test.file})
+		if got.String() != test.want {
+			t.Errorf("%s: the result is %q %s, want %q", test.name, got, got.Error, test.want)
+		}
+		if test.want == refuted && !strings.Contains(got.Error, mock.url) {
+			t.Errorf("%s: the error is %q, want one that names %s", test.name, got.Error, mock.url)
+		}
+		if test.alter != nil && mock.altered.Load() == 0 {
+			t.Errorf("%s: the mock has altered nothing", test.name)
+		}
+	}
+}
+
+func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
+	mock := startMock(t, n.Node(0).URL, nil)
+	if got := ask(t, question{Nodes: mock.url, File: "unknown.txt"}); got.String() != "nothing" || mock.requests.Load() != 1 {
+		t.Errorf("a miss gave %q after %d requests, want nothing after 1", got, mock.requests.Load())
+	}
+	if got := ask(t, question{mock.url, "denied.txt", true}); got.String() != "exact no-dns" {
+		t.Errorf("without asking the domain, the result is %q, want no-dns", got)
+	}
+	mock = startMock(t, n.Node(0).URL, replay())
+	ask(t, question{Nodes: mock.url, File: "plain-copy.jpg"})
+	if got := ask(t, question{Nodes: mock.url, File: "unknown.jpg"}); got.String() != "alike match" {
+		t.Errorf("with the genuine records of an unrelated picture, the result is %q, want no verified match", got)
+	}
+}
+
+// testNextNode has the honest node answer its probe only after the other one has altered an answer.
+func (n *newsroom) testNextNode(t *testing.T, ask lookUp) {
+	asked := make(chan struct{})
+	release := sync.OnceFunc(func() { close(asked) })
+	defer release()
+	fast := startMock(t, n.Node(0).URL, func(path, body string) string {
+		if hasRecords(path) {
+			release()
+		}
+		return spoil("mirAssertion")(path, body)
+	})
+	slow := startMock(t, n.Node(0).URL, func(_, body string) string {
+		<-asked
+		return body
+	})
+	got := ask(t, question{Nodes: fast.url + "," + slow.url, File: "denied.txt"})
+	if got.String() != "exact verified" || got.Node != slow.url {
+		t.Errorf("the result is %q from %s, want a verified one from %s", got, got.Node, slow.url)
+	}
+}
+
+func (n *newsroom) inGo(t *testing.T, q question) (o outcome) {
+	state := n.State()
+	settings, err := state.Discovery()
+	n.In(t).Must(err)
+	r := newReader(t, q.Nodes, reader.Options{Discovery: settings, NoKeyLookup: q.NoKeyLookup})
+	result, err := r.Check(t.Context(), filepath.Join(n.dir, q.File))
+	if err != nil {
+		return outcome{Error: err.Error()}
+	}
+	text, err := json.Marshal(result)
+	n.In(t).Must(err, json.Unmarshal(text, &o))
+	return o
+}
+
+func (n *newsroom) inCommand(t *testing.T, q question) outcome {
+	var problems bytes.Buffer
+	command := n.command(t, "lookup", q.File, "--json", "--node", q.Nodes, fmt.Sprint("--no-key-lookup=", q.NoKeyLookup))
+	command.Stderr = &problems
+	out, _ := command.Output()
+	code := command.ProcessState.ExitCode()
+	if code == 3 && len(out) == 0 {
+		return outcome{Error: problems.String()}
+	}
+	var printed struct{ Answer outcome }
+	n.In(t).Must(json.Unmarshal(out, &printed))
+	if exact := strings.HasPrefix(printed.Answer.String(), "exact"); code > 1 || exact != (code == 0) {
+		t.Errorf("the exit code for %q is %d, want 0 for the exact file, and otherwise 1", printed.Answer, code)
+	}
+	return printed.Answer
+}
+
+// startJavaScript starts one process for all questions.
+func (n *newsroom) startJavaScript(t *testing.T) lookUp {
+	program := proctest.NodeJS(t.Context(), t, "--import", "./testdata/resolver.mjs", "testdata/verify.mjs")
+	program.Env = append(program.Environ(), "MIR_RESOLVERS="+n.State().DNS)
+	program.Stderr = t.Output()
+	input, err := program.StdinPipe()
+	n.Must(err)
+	output, err := program.StdoutPipe()
+	n.Must(err, program.Start())
+	t.Cleanup(func() { _ = program.Wait() }) // the test's context has ended it
+	results := json.NewDecoder(output)
+	return func(t *testing.T, q question) (o outcome) {
+		q.File = filepath.Join(n.dir, q.File)
+		n.In(t).Must(json.NewEncoder(input).Encode(q), results.Decode(&o))
+		return o
+	}
+}
