@@ -5151,8 +5151,9 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
         - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
-        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
+        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, `-scene`, `-still`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
+        - &extent {name: extent, in: query, description: 'The only part of the reader''s file that was compared: `first-page`, `first-frame` or `one-picture`.', schema: {type: string}}
         - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
       responses:
         <<: *pageRefusals
@@ -5174,6 +5175,7 @@ paths:
         costs the same as that route, and changes nothing.
       parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
+        - *extent
         - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
@@ -5217,7 +5219,7 @@ paths:
                     required: [artifactHash, state, search, headline, sentences, caveat, node, link]
                     properties:
                       artifactHash: {type: string}
-                      state: {type: string, enum: [theirs, not-theirs, shared, disagree, version, described, withdrawn, similar, withheld, blocked, none]}
+                      state: {type: string, enum: [theirs, not-theirs, shared, disagree, version, described, withdrawn, disowned, similar, withheld, blocked, none]}
                       shown:
                         type: array
                         description: The statements behind the sentences, in order
@@ -5227,7 +5229,12 @@ paths:
                           properties:
                             topic: {type: string, enum: [whose, else]}
                             domain: {type: string}
-                            unconfirmed: {type: boolean, description: The domain has not confirmed the signing key}
+                            ownWord: {type: boolean, description: The statement is the domain's own word}
+                            cautions: {type: array, items: {type: string}, description: 'Codes such as `key-stolen`'}
+                            holder: {type: string, enum: [earlier, later], description: Set if the answer has several holders of the domain}
+                            unconfirmed: {type: boolean, description: 'The domain has not confirmed the signing key, or has disowned it'}
+                            extent: {type: string, description: 'The part of your file on which the match rests, such as `first-page` or `scene`'}
+                            otherFile: {type: boolean, description: 'The speaker claims your exact file, so this is about a look-alike'}
                             label: {type: string, description: 'A standard term, such as `ai` or `satire`'}
                             file: {type: string, description: The hash of the file that the statement is about}
                             match: {type: string, description: 'How well that file matches, such as `exact`, `copy`, `alike` or `differs`'}
@@ -5686,7 +5693,7 @@ paths:
                       type: object
                       required: [state, colour, icon, headline, cautions, caveat, statements]
                       properties:
-                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, withheld, blocked, none, unknown]}
+                        state: {type: string, enum: [disagree, not-theirs, shared, theirs, version, described, withdrawn, disowned, withheld, blocked, none, unknown]}
                         colour: {type: string}
                         icon: {type: string, description: An SVG path on a grid of 24 by 24.}
                         headline: &sentence {type: array, items: {type: object, required: [text], properties: {text: {type: string}, name: {type: boolean, description: An issuer chose this text.}, domain: {type: string, description: 'If the text is a checked domain, this is its registrable part.'}}}}
