@@ -158,7 +158,7 @@ func (r *readers) publish() {
 	kept := r.assert(herald, "photo", protocol.IssuedBy)
 	r.sees("/assertions?hash="+hashOfFile("photo"), kept)
 	denial := r.assert(herald, "fake", protocol.NotIssuedBy)
-	_, listErr := operator.Changes(ctx, "") // the leader updates the list before it answers
+	_, listErr := r.Client(0).Changes(ctx, "") // the leader updates the list before it answers
 	r.Must(listErr)
 	r.sees("/assertions/changes", denial)
 	r.assert(namesake, "photo", protocol.NotIssuedBy)
