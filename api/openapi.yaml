@@ -5151,7 +5151,7 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
         - {name: cursor, in: query, description: The cursor for more statements., schema: {type: string}}
         - {name: domain, in: query, description: 'The domain whose position comes first. The preview, the QR code and the saved proof accept it too.', schema: {type: string}}
-        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, `-scene`, `-still`, or `-part` with a percentage. The node does not compare the files.', schema: {type: array, items: {type: string}}}
+        - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, `-scene`, `-still`, or `-part` with a percentage. The tracks of a recording follow, as in the parameter `compared`. The node does not compare the files.', schema: {type: array, items: {type: string}}}
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
         - &extent {name: extent, in: query, description: 'The only part of the reader''s file that was compared: `first-page`, `first-frame` or `one-picture`.', schema: {type: string}}
         - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
@@ -5176,7 +5176,7 @@ paths:
       parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - *extent
-        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow.', schema: {type: array, items: {type: string}}}
+        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow. For a recording, each compared track comes last, with its share in per cent and the times that differ in tenths of a second, as in `~frames_no-difference_count6~sound_different_share91_retimed_extended_57to66`.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
         content:
@@ -5238,6 +5238,7 @@ paths:
                             label: {type: string, description: 'A standard term, such as `ai` or `satire`'}
                             file: {type: string, description: The hash of the file that the statement is about}
                             match: {type: string, description: 'How well that file matches, such as `exact`, `copy`, `alike` or `differs`'}
+                            tracks: {type: object, description: 'What was compared of a recording. `frames` and `sound` each have an `outcome`, and under `differs` the seconds that differ'}
                             assertion: {type: object, required: [id, type, revoked], description: 'An `Assertion`, in which a missing text is empty', properties: {id: {type: string}, type: {type: string}, revoked: {type: boolean}}}
                       related: *said
                       counted: {type: array, items: *said}

@@ -2,6 +2,7 @@ package words
 
 import (
 	"math"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
@@ -12,6 +13,8 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 	switch {
 	case position.IsVideo(similar, m):
 		return Text("like.video")
+	case position.IsSound(m):
+		return Text("like.recording")
 	case isLinked(similar) && m.Matched == "":
 		return Text("like.file")
 	}
@@ -19,7 +22,7 @@ func mediumOf(similar *client.Similar, m *client.Match) string {
 }
 
 // isLinked reports whether an answer's matches come from a link, and not from a search.
-func isLinked(similar *client.Similar) bool { return similar.Code == "" }
+func isLinked(similar *client.Similar) bool { return similar.Code == "" && similar.Sound == 0 }
 
 // howAlike says which parts of two files are similar, and how close their nearest codes are.
 func howAlike(similar *client.Similar, m *client.Match) string {
@@ -29,6 +32,8 @@ func howAlike(similar *client.Similar, m *client.Match) string {
 		return Text("like.linked.how")
 	case m.Matched == client.MatchedKeypoints:
 		return Text("like.matched.keypoints")
+	case m.Matched == client.MatchedSound:
+		return Text("like.matched.sound")
 	case m.SharedSeconds > 0:
 		return sharedTime(m) + " " + distance
 	case m.Matched == client.MatchedFrames:
@@ -59,6 +64,13 @@ func whyWeak(m *client.Match) Sentence {
 
 // Checked says what a search for similar files has compared. It returns "" if there was no search.
 func Checked(similar *client.Similar) string {
+	if similar.Sound > 0 {
+		return strings.TrimSpace(checkedPictures(similar) + " " + Text("checked.sound"))
+	}
+	return checkedPictures(similar)
+}
+
+func checkedPictures(similar *client.Similar) string {
 	switch {
 	case similar.Code == "":
 		return ""

@@ -50,6 +50,8 @@ func (w wording) otherFile(s *position.Said) string {
 		return ""
 	case position.IsVideo(w.Evidence.Similar, s.Found):
 		return Text("quote.about.video")
+	case position.IsSound(s.Found):
+		return Text("quote.about.recording")
 	case isDocument(s):
 		return Text("quote.about.document")
 	}

@@ -111,7 +111,7 @@ func colourOfMatch(s *position.Said) string {
 		return grey
 	case s.DeniesThis():
 		return looks[NotTheirs].colour
-	case s.Claims() && (s.Match == position.MatchDiffers || s.Partial()):
+	case s.Claims() && (s.Match == position.MatchDiffers || hasMore(s)):
 		return looks[Disagree].colour
 	case s.Claims():
 		return looks[Version].colour
@@ -208,6 +208,9 @@ func (w wording) addGaps(r *Reading) {
 	}
 	if r.State == None && w.Related == nil && w.Extent.OnePart() {
 		r.remark(Text("search.only." + string(w.Extent)))
+	}
+	if similar := w.Evidence.Similar; len(w.Listed) == 0 && similar.Code == "" && similar.Sound > 0 {
+		r.remark(Text("search.only.sound"))
 	}
 	if hidden := w.firstWithheld(); hidden != nil && r.State != Withheld {
 		r.Cautions = append(r.Cautions, say("withheld.others", hidden.Withheld.By))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
@@ -72,6 +73,7 @@ func (w wording) listAlike(r *Reading) (all []Likeness) {
 		case s.Match == position.MatchRelated && !w.Linked:
 			how = caveatOfMatch(s) + " " + how
 		}
+		how = strings.Join(append(trackFindings(s), how), " ")
 		like.Facts = append(like.Facts, Fact{Text("like.how"), how})
 		if !isWithheld(s.Assertion) {
 			like.Says = append(w.sentenceOf(s, ""), like.Says[len(Says(s.Assertion)):]...) // the scope stays

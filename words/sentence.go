@@ -21,6 +21,8 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 		return w.aboutScene(s)
 	case s.Extent.OnePart():
 		return w.aboutOnePart(s, form)
+	case restsOnTracks(s):
+		return w.aboutRecording(s, form)
 	}
 	return w.aboutSimilarFile(s, form)
 }
@@ -44,11 +46,15 @@ func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
 
 // withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
 func (w wording) withClause(key string, s *position.Said) Sentence {
-	clause := say(w.keyOf("clause", s), subjectOf(s, ""), termOf(s))
+	clause := w.clauseOf(s)
 	if isDocument(s) {
 		return say(key, clause, Text("like.document"))
 	}
 	return say(key, clause, mediumOf(w.Evidence.Similar, s.Found))
+}
+
+func (w wording) clauseOf(s *position.Said) Sentence {
+	return say(w.keyOf("clause", s), subjectOf(s, ""), termOf(s))
 }
 
 // keyOf returns the key of a statement's text in one of the tables "like" and "clause".
@@ -118,6 +124,8 @@ func aboutExactFile(s *position.Said, who Sentence) Sentence {
 // layout needs no caveat, and must not be passed.
 func caveatOfMatch(s *position.Said) string {
 	switch {
+	case restsOnTracks(s):
+		return caveatOfRecording(s)
 	case s.Uncompared:
 		return Text("caveat.uncompared")
 	case s.Extent != extent.Whole && !s.Match.Weak():

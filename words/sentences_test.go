@@ -159,6 +159,7 @@ func TestEverySentence(t *testing.T) {
 	for _, files := range together {
 		got.WriteString("\n" + files + "\n" + firstScreen("", readEvidence(evidence(files))))
 	}
+	got.WriteString(recordingSentences())
 
 	const golden = "testdata/sentences.txt"
 	if *update {

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/pages"
 )
 
@@ -45,13 +46,16 @@ func (a *API) writeAlike(c *gin.Context, contentType string, build func(*shared,
 
 // noteComparisons takes over what the page's script has found with the detail codes of an earlier
 // answer. Each value is the ID of one of a match's assertions, a colon and the outcome. Another
-// colon and the share of the copy that was compared may follow.
+// colon and the share of the copy that was compared may follow, and then the tracks of a recording.
 func noteComparisons(found *client.Similar, values []string) {
 	for _, value := range values {
+		value, tracks := position.CutTracks(value)
 		id, outcome, _ := strings.Cut(value, ":")
 		outcome, share, _ := strings.Cut(outcome, ":")
 		for _, m := range found.All() {
-			if m.Detail != "" && slices.ContainsFunc(m.Assertions, func(a client.Assertion) bool { return a.ID == id }) {
+			hasCodes := m.Detail != "" || len(m.Attachments) > 0
+			if hasCodes && slices.ContainsFunc(m.Assertions, func(a client.Assertion) bool { return a.ID == id }) {
+				m.Tracks = tracks
 				m.Compared = client.Comparison(outcome)
 				m.ComparedShare, _ = strconv.ParseFloat(share, 64) // without a share, all of it counts
 			}

@@ -22,7 +22,8 @@ const (
 	FirstPage  Extent = "first-page"  // of a PDF
 	FirstFrame Extent = "first-frame" // of an animation
 	OnePicture Extent = "one-picture" // of several in one file
-	Scene      Extent = "scene"       // of a video whose frames and sound were not compared
+	Scene      Extent = "scene"       // of a video whose frames were not compared
+	Frames     Extent = "frames"      // of a video whose sound could not be compared
 )
 
 // OnePart reports whether only one page, frame or picture of the file was read.

@@ -137,6 +137,8 @@ type Said struct {
 	// Share is how much of the reader's picture was compared with that file, up to 1. It is 0 if there
 	// was no comparison.
 	Share float64 `json:"share,omitzero"`
+	// Tracks says what was compared of a recording, and which of its seconds differ.
+	Tracks client.Tracks `json:"tracks,omitzero"`
 	// Uncompared means that the speaker has further similar files, which were not compared. That is why
 	// this file is only said to share a part, although it differs.
 	Uncompared bool `json:"uncompared,omitzero"`

@@ -13,6 +13,9 @@ import (
 // IsVideo reports whether the file of a match is a video. Older nodes do not say what matched, but the
 // header of a Video-Code begins with "EM" in base32.
 func IsVideo(similar *client.Similar, m *client.Match) bool {
+	if m.Matched == client.MatchedSound {
+		return !IsSound(m)
+	}
 	byFrames := m.Matched == client.MatchedFrame || m.Matched == client.MatchedFrames
 	return byFrames || strings.HasPrefix(similar.Code, "ISCC:EM")
 }

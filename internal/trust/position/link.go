@@ -13,7 +13,8 @@ import (
 )
 
 // A shared link names each similar file by one statement about it, as like=ID. A suffix says how well
-// the file matched, as in like=ID-part42, and a file with differences is also named as differs=ID.
+// the file matched, as in like=ID-part42, and a file with differences is also named as differs=ID. The
+// tracks of a recording come last (trackstext.go).
 
 // MaxLinked bounds the similar files that one link names.
 const MaxLinked = 10
@@ -56,7 +57,7 @@ func (a *Answer) Link() url.Values {
 		}
 		named[file] = true
 		id := strings.TrimPrefix(s.Assertion.ID, "assertion_")
-		query.Add("like", id+s.linkSuffix(hasCrop))
+		query.Add("like", id+s.linkSuffix(hasCrop)+formatTracks(s.Tracks))
 		if a.Extent != extent.Whole {
 			query.Set("extent", string(a.Extent))
 		}
@@ -75,7 +76,7 @@ func (s *Said) linkSuffix(besideCrop bool) string {
 		return fmt.Sprintf("-crop%d", max(int(100*s.Share), 1))
 	case s.Partial(), besideCrop && s.leavesStrip():
 		return fmt.Sprintf("-part%d", max(int(100*s.Share), 1))
-	case s.Match == MatchPart: // the link's extent limits it again
+	case s.Match == MatchPart: // the link's extent or tracks limit it again
 		return "-copy"
 	case s.Extent == extent.Scene && s.Found.Matched == client.MatchedFrame:
 		return "-still"
@@ -92,6 +93,10 @@ var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part|crop|ov
 // NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
 // differs says whether the link also names the statement under differs.
 func NoteLinked(m *client.Match, like string, differs bool) {
+	like, m.Tracks = CutTracks(like)
+	if m.Tracks.Frames.Outcome != "" || m.Tracks.Sound.Outcome != "" {
+		m.Matched = client.MatchedSound // so that the signed type tells a video from sound
+	}
 	if found := linkSuffix.FindStringSubmatch(like); found != nil {
 		percent, _ := strconv.Atoi(found[linkSuffix.SubexpIndex("percent")]) // 0 if the link has none
 		switch Match(found[linkSuffix.SubexpIndex("match")]) {

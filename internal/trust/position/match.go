@@ -67,7 +67,7 @@ func counting(similar *client.Similar) []*client.Match {
 	first := len(all) - len(similar.Candidates)
 	return append(all[:first:first], slices.DeleteFunc(all[first:], func(m *client.Match) bool {
 		unchanged := m.Compared == client.ComparedNoDifference || m.Compared == client.ComparedCropped
-		return !unchanged && m.Compared != client.ComparedSharedPart
+		return !unchanged && m.Compared != client.ComparedSharedPart && m.Tracks.Sound.Share == 0
 	})...)
 }
 

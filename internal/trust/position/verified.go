@@ -36,7 +36,7 @@ func (a *Answer) CodeRecords(s *Said) (records []string) {
 	speaker := FindingOf(s.Assertion, s.Found)
 	matches := []*client.Match{s.Found}
 	for _, other := range a.Listed {
-		if other.File != s.File || other.Found == nil || other.Found.Compared == "" {
+		if other.File != s.File || other.Found == nil || other.Found.Compared == "" && !other.HasTracks() {
 			continue
 		}
 		f := FindingOf(other.Assertion, other.Found)

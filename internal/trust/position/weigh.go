@@ -46,7 +46,7 @@ func Weigh(e Evidence) *Answer {
 }
 
 func searchOf(e Evidence) Search {
-	searched := e.Similar.Code != ""
+	searched := e.Similar.Code != "" || e.Similar.Sound > 0
 	switch {
 	case searched && (e.Similar.Coverage.Incomplete() || len(e.Similar.Blocked) > 0):
 		return SearchPartial
@@ -80,6 +80,7 @@ func (a *Answer) list() (good, weak []Finding) {
 		}
 		if m != nil {
 			f.said.Match, f.said.Share = matchOf(m)
+			f.said.applyTracks(a.Evidence.Similar)
 		}
 		all = append(all, f)
 	}
@@ -121,6 +122,7 @@ func shareComparisons(similar []Finding) {
 			same := to.Similar == from.Similar && to.identity() == from.identity()
 			if same && !isCompared(to) && isCompared(from) && !from.hasWeakerKey(to) {
 				to.said.Match, to.said.Share = from.said.Match, from.said.Share
+				to.said.Tracks, to.said.Extent = from.said.Tracks, from.said.Extent
 			}
 		}
 	}

@@ -1,0 +1,94 @@
+package position
+
+import (
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/format/extent"
+)
+
+// This file grades a recording by the comparisons of its frames and its sound. Sound can weaken a
+// video's match, but never strengthen it: a face swap keeps the genuine sound, and unrelated videos
+// share songs.
+
+// IsSound reports whether the file of a match is sound without pictures. Only the type that its issuer
+// has signed can show that.
+func IsSound(m *client.Match) bool {
+	for i := range m.Assertions {
+		if kind := m.Assertions[i].Signed.ArtifactMimeType; strings.HasPrefix(kind, "audio/") || kind == "application/ogg" {
+			return m.Matched == client.MatchedSound
+		}
+	}
+	return false
+}
+
+// Unchanged reports whether a track was compared, and no difference was found in what both files have.
+func Unchanged(t client.Track) bool {
+	contained := t.Outcome == client.ComparedSharedPart && t.Extended
+	return t.Outcome == client.ComparedNoDifference || t.Outcome == client.ComparedCropped || contained
+}
+
+// Changed reports whether a track was compared, and differs somewhere or throughout.
+func Changed(t client.Track) bool {
+	return t.Outcome != "" && t.Outcome != client.ComparedUnknown && !Unchanged(t)
+}
+
+// HasTracks reports whether the reader has tried to compare the frames or the sound of a recording.
+func (s *Said) HasTracks() bool { return s.Tracks.Frames.Outcome != "" || s.Tracks.Sound.Outcome != "" }
+
+// applyTracks corrects a match that so far rests only on pictures.
+func (s *Said) applyTracks(similar *client.Similar) {
+	s.Tracks = s.Found.Tracks
+	frames, sound := s.Tracks.Frames, s.Tracks.Sound
+	onlySound := IsSound(s.Found) && similar.Code == "" && s.Match != MatchOverlap
+	switch {
+	case !s.HasTracks():
+	case onlySound:
+		s.Match = matchOfSound(sound)
+		if !s.Match.Weak() {
+			s.Share = 1
+		}
+	case s.Match.Weak():
+		if sound.Share > 0 {
+			s.Match = MatchOverlap
+		}
+	case Changed(sound):
+		s.Match = MatchDiffers
+		if s.Share == 0 { // the frames were not compared
+			s.Share = 1
+		}
+	case s.Match == MatchAlike || s.Match == MatchDiffers:
+	default:
+		s.limitVideo(frames, sound)
+	}
+}
+
+// limitVideo keeps a video in which no difference was found from claiming more than was compared.
+func (s *Said) limitVideo(frames, sound client.Track) {
+	if sound.Outcome == client.ComparedUnknown {
+		s.Extent = extent.Frames
+	}
+	switch {
+	case s.Match == MatchCrop || sound.Outcome == client.ComparedCropped:
+		s.Match = MatchCrop
+	case frames.Extended || sound.Extended || s.Extent != extent.Whole:
+		s.Match = MatchPart
+	}
+}
+
+// matchOfSound grades two files that have nothing but sound.
+func matchOfSound(t client.Track) Match {
+	switch {
+	case t.Outcome == client.ComparedDifferent:
+		return MatchDiffers
+	case t.Outcome == client.ComparedSharedPart:
+		return MatchOverlap
+	case !Unchanged(t):
+		return MatchRelated
+	case t.Outcome == client.ComparedCropped:
+		return MatchCrop
+	case t.Extended:
+		return MatchPart
+	}
+	return MatchCopy
+}

@@ -1,0 +1,195 @@
+package words
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/format/extent"
+	"mirnode/internal/trust/position"
+)
+
+// This file words a recording whose frames or sound were compared. The sentence says how it matches,
+// and the caveat says what was compared and which seconds differ.
+
+// restsOnTracks reports whether the comparison of a recording has anything to say about its match.
+func restsOnTracks(s *position.Said) bool {
+	sound := s.Tracks.Sound
+	switch s.Match {
+	case position.MatchAlike:
+		return position.Unchanged(sound)
+	case position.MatchRelated, position.MatchLayout:
+		return sound.Share > 0
+	case position.MatchCopy:
+		return unchangedTracks(s.Tracks) != ""
+	default:
+		return s.HasTracks()
+	}
+}
+
+func (w wording) aboutRecording(s *position.Said, form string) Sentence {
+	switch s.Match {
+	case position.MatchCopy:
+		return say("tracks.copy", w.likeRecording(s, form), unchangedTracks(s.Tracks))
+	case position.MatchDiffers:
+		return w.aboutChangedRecording(s, form)
+	case position.MatchPart, position.MatchCrop:
+		return w.aboutPartOfRecording(s)
+	case position.MatchOverlap:
+		if s.Tracks.Sound.Share > 0 {
+			return w.withClause("tracks.overlap.sound", s)
+		}
+		return w.withClause("tracks.overlap", s)
+	default:
+		return w.aboutSimilarFile(s, form)
+	}
+}
+
+// likeRecording avoids saying that sound looks like something.
+func (w wording) likeRecording(s *position.Said, form string) Sentence {
+	switch key := w.keyOf("like", s); {
+	case !position.IsSound(s.Found):
+		return sentence(key, subjectOf(s, form), Text("like.video"), termOf(s))
+	case Has(key + ".sound"):
+		return sentence(key+".sound", subjectOf(s, form))
+	}
+	return w.withNoun("tracks.alike", s)
+}
+
+func (w wording) aboutChangedRecording(s *position.Said, form string) Sentence {
+	dubbed := !position.IsSound(s.Found) && !position.Changed(s.Tracks.Frames)
+	switch {
+	case dubbed && s.Claims():
+		return sentence("tracks.differs.sound.published", subjectOf(s, form))
+	case dubbed:
+		return w.withNoun("tracks.differs.sound", s)
+	case s.Claims():
+		return w.aboutSimilarFile(s, form)
+	}
+	return w.withNoun("tracks.differs", s)
+}
+
+func (w wording) aboutPartOfRecording(s *position.Said) Sentence {
+	key := "tracks.only.frames"
+	switch {
+	case s.Match == position.MatchCrop && hasMore(s):
+		key = "tracks.crop.part"
+	case s.Match == position.MatchCrop:
+		key = "tracks.crop"
+	case hasMore(s):
+		key = "tracks.part"
+	}
+	if s.Extent == extent.Frames {
+		return say("extent.frames", w.withNoun(key, s))
+	}
+	return w.withNoun(key, s)
+}
+
+// hasMore reports whether the reader's file has something before, after or around the signed one.
+func hasMore(s *position.Said) bool {
+	return s.Partial() || s.Tracks.Frames.Extended || s.Tracks.Sound.Extended
+}
+
+// withNoun returns a text whose {0} is the statement's clause, and whose {1} is "video" or "recording".
+func (w wording) withNoun(key string, s *position.Said) Sentence {
+	if position.IsSound(s.Found) {
+		return say(key, w.clauseOf(s), Text("tracks.recording"))
+	}
+	return say(key, w.clauseOf(s), Text("tracks.video"))
+}
+
+// unchangedTracks names the tracks in which no difference was found, or returns "".
+func unchangedTracks(t client.Tracks) string {
+	frames := Count("tracks.frames", t.Frames.Count)
+	if spelled := fmt.Sprint("tracks.frames.", t.Frames.Count); Has(spelled) {
+		frames = Text(spelled)
+	}
+	switch {
+	case position.Unchanged(t.Frames) && position.Unchanged(t.Sound):
+		return Text("tracks.both", frames)
+	case position.Unchanged(t.Frames):
+		return frames
+	case position.Unchanged(t.Sound):
+		return Text("tracks.sound")
+	}
+	return ""
+}
+
+func caveatOfRecording(s *position.Said) string {
+	key := string(s.Match)
+	switch {
+	case s.Uncompared:
+		key = "uncompared"
+	case s.Extent == extent.Scene || s.Extent == extent.Frames:
+		key = string(s.Extent)
+	case s.Match == position.MatchAlike:
+		key = string(extent.Scene)
+	case s.Match == position.MatchCrop && !s.Claims():
+		key = "crop.warned"
+	case s.Match == position.MatchDiffers && !position.Changed(s.Tracks.Frames):
+		key = "differs.sound"
+	}
+	if s.Match == position.MatchCopy { // the sentence has said what was compared
+		return Text("caveat.tracks." + key)
+	}
+	return strings.Join(append(trackFindings(s), Text("caveat.tracks."+key)), " ")
+}
+
+// trackFindings returns sentences about where a recording differs, and where it does not. A file that is
+// only possibly related gets none.
+func trackFindings(s *position.Said) (findings []string) {
+	if s.Match.Weak() {
+		return nil
+	}
+	frames, sound := s.Tracks.Frames, s.Tracks.Sound
+	if frames.Retimed || sound.Retimed {
+		findings = append(findings, Text("tracks.retimed"))
+	}
+	if position.Changed(frames) && len(frames.Differs) > 0 {
+		findings = append(findings, Text("tracks.frames.at", listTimes(frames.Differs)))
+	}
+	if key := "tracks.sound." + string(sound.Outcome); position.Changed(sound) && Has(key) {
+		findings = append(findings, Text(key))
+	} else if len(sound.Differs) > 0 {
+		findings = append(findings, Text("tracks.sound.at", listTimes(sound.Differs)))
+	}
+	switch unchanged := unchangedTracks(s.Tracks); {
+	case unchanged == "":
+	case hasMore(s) || frames.Outcome == client.ComparedCropped || sound.Outcome == client.ComparedCropped:
+		findings = append(findings, Text("tracks.unchanged.shared", unchanged))
+	default:
+		findings = append(findings, Text("tracks.unchanged", unchanged))
+	}
+	return findings
+}
+
+// listTimes names the first of some spans in whole seconds, as in "0:05–0:07 and 1:10".
+func listTimes(spans []client.Span) string {
+	var times []string
+	for _, span := range spans[:min(len(spans), position.MostSpans)] {
+		// A link has tenths of a second, and must give the same words.
+		from, to := math.Round(10*span.From)/10, math.Round(10*span.To)/10
+		text := playerTime(int(from))
+		if to > from {
+			text += "–" + playerTime(int(math.Ceil(to)))
+		}
+		times = append(times, text)
+	}
+	if len(spans) > position.MostSpans {
+		times = append(times, Text("tracks.later"))
+	}
+	last := len(times) - 1
+	if last == 0 {
+		return times[0]
+	}
+	return Text("tracks.and", strings.Join(times[:last], ", "), times[last])
+}
+
+// playerTime writes a time as a player shows it: 0:07, or 1:02:03.
+func playerTime(seconds int) string {
+	if seconds < 3600 {
+		return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
+	}
+	return fmt.Sprintf("%d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60)
+}
