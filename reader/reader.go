@@ -34,9 +34,10 @@ import (
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
 	"mirnode/internal/trust/position"
+	"mirnode/words"
 )
 
-// ErrUnreadable is wrapped by the error for a picture or a video whose copies cannot be searched for,
+// ErrUnreadable is wrapped by the error for a picture or a recording whose copies cannot be searched for,
 // because it is damaged, blank, or needs a program that is not installed. Trying again does not help.
 var ErrUnreadable = errors.New("the file has no content code")
 
@@ -49,6 +50,9 @@ type Options struct {
 	Discovery discovery.Config
 	// OnlyHash sends nothing but the file's hash, so only the exact file is found.
 	OnlyHash bool
+	// SearchSound also sends codes of a recording's sound, which find denied voice messages and excerpts of
+	// speeches. They reveal something about what is said. Sound is compared without this option too.
+	SearchSound bool
 	// NoKeyLookup asks no issuer's domain for its keys, so every statement remains the node's word.
 	NoKeyLookup bool
 }
@@ -57,9 +61,10 @@ type Options struct {
 // not keep a record. It is safe for concurrent use. Keep one for the life of the program, since it
 // remembers which nodes answer well, and caches domains' keys.
 type Reader struct {
-	nodes    *nearby.Nodes
-	domains  *verify.Domains // nil if none may be asked
-	onlyHash bool
+	nodes       *nearby.Nodes
+	domains     *verify.Domains // nil if none may be asked
+	onlyHash    bool
+	searchSound bool
 }
 
 // New returns a reader of up to 16 nodes, whose addresses or domains are separated by commas. It sends
@@ -69,7 +74,7 @@ func New(nodes string, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{nodes: named, onlyHash: o.OnlyHash}
+	r := &Reader{nodes: named, onlyHash: o.OnlyHash, searchSound: o.SearchSound}
 	if !o.NoKeyLookup {
 		r.domains = verify.NewDomains(o.Discovery)
 	}
@@ -107,6 +112,9 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	file := new(gather.File)
 	if !r.onlyHash {
 		file = gather.Read(ctx, path, mediaType)
+	}
+	if r.searchSound {
+		file.SearchSound(ctx)
 	}
 	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
 		result, err := r.checkAt(ctx, node, hash, file)
@@ -146,6 +154,9 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, fil
 		return nil, err
 	}
 	result := &Result{Report: report.New(answer, node.URL, address.Host), Codes: []string{}, Warnings: found.Warnings}
+	if found.SoundUnsearched && len(answer.Shown) == 0 {
+		result.Warnings = append(result.Warnings, words.Text("miss.sound", "Options.SearchSound"))
+	}
 	if codes := file.Codes(); codes.Code != "" {
 		result.Codes = slices.Concat([]string{codes.Code}, codes.Views, codes.Frames)
 	}
@@ -174,13 +185,15 @@ func identify(ctx context.Context, path string) (hash, mediaType string, _ error
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
 	sum := sha256.New()
 	start, err := io.ReadAll(io.TeeReader(io.LimitReader(file, mediatype.SniffBytes), sum))
+	var rest int64
 	if err == nil {
-		_, err = io.Copy(sum, file)
+		rest, err = io.Copy(sum, file)
 	}
 	if err != nil {
 		return "", "", errors.Join(ctx.Err(), err)
 	}
-	return hex.EncodeToString(sum.Sum(nil)), mediatype.Of(path, start), nil
+	mediaType = mediatype.ByTracks(mediatype.Of(path, start), file, int64(len(start))+rest)
+	return hex.EncodeToString(sum.Sum(nil)), mediaType, nil
 }
 
 // Ask reads anything else, such as a claim, from the first node that has a current answer. It returns

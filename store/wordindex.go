@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 
 	"mirnode/internal/base/mapped"
@@ -63,7 +64,9 @@ func (x *wordIndex) open(index familyIndex, folder *mapped.Folder, names ...stri
 	x.index = index
 	x.index.KeepIn(folder)
 	for _, name := range names {
-		x.terms = append(x.terms, name+":not_issued_by", name+":dispute", name+":method", name+":intent")
+		for _, kind := range attachment.SearchedTypes() {
+			x.terms = append(x.terms, name+":"+strings.ToLower(string(kind)))
+		}
 	}
 	x.upTo = make([]uint64, len(x.terms))
 }

@@ -34,14 +34,14 @@ trailer <</Root 1 0 R>>
 `, page.Len(), &page)
 }
 
-func TestDocumentsAndSound(t *testing.T) {
+func TestDocuments(t *testing.T) {
 	testtier.Program(t, "pdftoppm")
 	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 1})
 	c.Must(c.Announce())
 	n := newNewsroom(t, c, "documents.test")
 	n.write("forged.pdf", letterAsPDF(1), "resaved.pdf", letterAsPDF(1)+"% saved again\n", "in/own.pdf", letterAsPDF(2),
-		"broken.pdf", "%PDF-1.7\n", "voice.opus", "OggS\x00one", "other.opus", "OggS\x00two")
+		"broken.pdf", "%PDF-1.7\n", "memo.txt", "One memo.", "other.txt", "Another memo.")
 
 	output := n.run(0, "mir assert forged.pdf --type NOT_ISSUED_BY --detail-code",
 		"only its first page", "Its detail code is published")
@@ -60,9 +60,9 @@ func TestDocumentsAndSound(t *testing.T) {
 	n.run(0, `mir=$(command -v mir); PATH= "$mir" assert in --type ISSUED_BY`, "(signed: 1)", "poppler-utils")
 	n.run(0, "mir assert in --type ISSUED_BY", "(codes added: 1)")
 
-	n.run(0, "mir assert voice.opus --type NOT_ISSUED_BY --detail-code", "gets no detail code", "only this exact file")
-	n.run(1, "mir lookup other.opus", "copies of this kind of file cannot be")
-	n.run(0, "mir assert other.opus --type NOT_ISSUED_BY", "only exact copies of other.opus")
+	n.run(0, "mir assert memo.txt --type NOT_ISSUED_BY --detail-code", "gets no detail code", "only this exact file")
+	n.run(1, "mir lookup other.txt", "copies of this kind of file cannot be")
+	n.run(0, "mir assert other.txt --type NOT_ISSUED_BY", "only exact copies of other.txt")
 
 	// This pdftoppm loses the last line of the page, so the signer publishes slightly wrong codes.
 	n.write("third.pdf", letterAsPDF(3), "faulty/pdftoppm", "#!/bin/sh\nPATH=${PATH#*:} exec pdftoppm -H 1420 \"$@\"\n")

@@ -15,6 +15,11 @@ import (
 // Most bounds the attachments of one assertion.
 const Most = 16
 
+// SearchedTypes returns the types of the statements that warn, whose keypoints and sound a node indexes.
+func SearchedTypes() []protocol.AssertionType {
+	return []protocol.AssertionType{protocol.NotIssuedBy, protocol.Dispute, protocol.Method, protocol.Intent}
+}
+
 // Named is an attachment before it is signed.
 type Named struct {
 	Name string `json:"name"`

@@ -27,6 +27,8 @@ type Found struct {
 	Raw      json.RawMessage // the node's answer to the search, or nil
 	Compared []Compared      // the similar files that have a detail code
 	Warnings []string        // sentences about steps that were left out
+	// SoundUnsearched means that the file is a recording, and that [File.SearchSound] might find more.
+	SoundUnsearched bool
 
 	unsearched position.Search
 	extent     extent.Extent
@@ -35,14 +37,18 @@ type Found struct {
 // Ask searches a node for the file's copies, and compares the file with them. If that fails, it returns
 // the error together with a result that says so, with which the exact file can still be weighed.
 func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Filter) (Found, error) {
-	if f.whole.Bits == 0 {
-		return Found{unsearched: f.unsearched}, nil
+	if f.whole.Bits == 0 && f.sound.marks == nil {
+		return Found{unsearched: f.unsearched, SoundUnsearched: f.sound.unsearched()}, nil
 	}
-	found, err := f.searchAllFramings(ctx, node, filter)
+	found, err := f.searchWithSound(ctx, node, filter)
 	if err == nil {
 		found.Warnings = slices.Clone(f.warnings)
+		found.SoundUnsearched = f.sound.unsearched()
 		found.extent = f.extent
 		err = f.compare(hash, &found)
+	}
+	if err == nil {
+		err = f.compareSound(ctx, hash, &found)
 	}
 	if err != nil {
 		return Found{unsearched: position.SearchFailed}, err

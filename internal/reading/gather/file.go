@@ -8,7 +8,7 @@
 //  3. [Found.Weigh] adds the statements about the exact file, and has package position decide.
 //
 // The node learns the hash, the codes and the words of a picture's keypoints, but neither the file
-// nor the outcome of a comparison.
+// nor the outcome of a comparison. It learns the marks of a recording only after [File.SearchSound].
 package gather
 
 import (
@@ -28,7 +28,7 @@ import (
 // File is a reader's file, ready to be looked up. The zero value stands for a file of which only the
 // hash is sent.
 type File struct {
-	// Unreadable says why a picture or a video has no codes. It is nil for other kinds of file.
+	// Unreadable says why a picture or a recording has no codes. It is nil for other kinds of file.
 	Unreadable error
 
 	path       string
@@ -36,6 +36,7 @@ type File struct {
 	extent     extent.Extent  // how much of the file the picture shows
 	whole      iscc.Code      // it has no bits if there is no search
 	further    scan.Codes
+	sound      soundTrack
 	unsearched position.Search // why there is no search
 	warnings   []string
 }
@@ -43,19 +44,32 @@ type File struct {
 // Read makes the codes of a file with a media type like image/jpeg. The path is "" for a file that
 // cannot be read again. A file without codes can still be looked up by its hash.
 func Read(ctx context.Context, path, mediaType string) *File {
+	f := &File{path: path}
+	if scan.IsRecording(mediaType) {
+		f.sound.file = scan.NewFile(path, mediaType)
+	}
+	if scan.IsSound(mediaType) {
+		return f
+	}
 	if !scan.Has(mediaType) {
 		return &File{unsearched: position.SearchUnsupported}
 	}
-	f := &File{path: path}
 	if err := f.makeCodes(ctx, scan.NewFile(path, mediaType)); err != nil {
 		return &File{Unreadable: err, unsearched: position.SearchFailed}
 	}
 	return f
 }
 
-func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
+func (f *File) checkRegular() error {
 	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
 		return errors.New("it comes from a pipe: name the file instead")
+	}
+	return nil
+}
+
+func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
+	if err := f.checkRegular(); err != nil {
+		return err
 	}
 	if f.whole, err = decoded.Code(ctx); err != nil {
 		return err

@@ -46,8 +46,8 @@ func (c *check) codes(ctx context.Context, said *position.Said, f *findings) err
 	if said.Found == nil {
 		return nil
 	}
-	// Any other match is the result of the reader's own comparison with these records.
-	matches := said.Match != position.MatchAlike && said.Match != position.MatchRelated
+	claimed := matchByCodes(said)
+	matches := claimed == ""
 	for _, text := range c.answer.CodeRecords(said) {
 		record, ok := parseCodeRecord(text)
 		if !ok {
@@ -64,12 +64,28 @@ func (c *check) codes(ctx context.Context, said *position.Said, f *findings) err
 			return altered("its %s record is about another file", record.kind)
 		}
 		f.signatures = append(f.signatures, record.signature)
-		matches = matches || c.resembles(record.codes, said.Match)
+		matches = matches || c.resembles(record.codes, claimed)
 	}
 	if !matches { // no error, because a node of another release may grade differently
 		f.lacks(position.UnverifiedMatch)
 	}
 	return nil
+}
+
+// matchByCodes returns how well the content codes must match. It is "" if the match is only the result of
+// the reader's own comparison with the signed records.
+func matchByCodes(said *position.Said) position.Match {
+	switch m := said.Found; {
+	case said.Match == position.MatchRelated && m.Tracks.Sound.Share > 0:
+		return ""
+	case said.Match == position.MatchAlike || said.Match == position.MatchRelated:
+		return said.Match
+	case said.Match == position.MatchDiffers && m.Compared == "" && position.Changed(m.Tracks.Sound):
+		if !position.IsSound(m) {
+			return position.MatchAlike // any unrelated video has different sound too
+		}
+	}
+	return ""
 }
 
 // resembles reports whether signed codes match the reader's as well as the node says.

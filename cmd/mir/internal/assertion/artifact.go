@@ -103,6 +103,9 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
+	if file, ok := in.(io.ReaderAt); ok {
+		a.mime = mediatype.ByTracks(a.mime, file, whole)
+	}
 	a.digest, a.digestError = findDigest(start)
 	a.placeholder, a.pointer = placeholder(path, start, a.mime)
 	h := sha256.New()

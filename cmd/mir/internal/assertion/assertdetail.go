@@ -13,6 +13,7 @@ import (
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/keypoint"
+	"mirnode/internal/format/sound"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
@@ -20,6 +21,7 @@ import (
 // attachmentWords has the plural noun for each family of attachments, and what they do for readers.
 var attachmentWords = map[string]struct{ noun, purpose string }{
 	keypoint.Attachment: {"keypoints", "help to recognise crops and screenshots"},
+	sound.Attachment:    {"sound codes", "show readers which seconds of a copy were changed"},
 }
 
 // publishDetail is --detail-code for a named file. The error is that of [unsignedCodes].

@@ -82,6 +82,10 @@ func (a *artifact) checkCodable() error {
 	if a.remote || !scan.Has(a.mime) {
 		return media.ErrOther
 	}
+	return a.checkRegular()
+}
+
+func (a *artifact) checkRegular() error {
 	if info, err := os.Stat(a.path); a.path == cli.StdinName || err != nil || !info.Mode().IsRegular() {
 		return errors.New("it comes from a pipe: name the file instead")
 	}
@@ -105,8 +109,8 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (code iscc.Code, ok bool) {
 	case !errors.Is(err, media.ErrOther):
 		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, err)
 	case withDetail:
-		cli.Note(cmd, "warning: %s gets no detail code, which needs a picture or a PDF. Readers will find only "+
-			"this exact file.", a.path)
+		cli.Note(cmd, "warning: %s gets no detail code, which needs a picture, a PDF, a video or sound. "+
+			"Readers will find only this exact file.", a.path)
 	case !a.remote && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "Readers will find only exact copies of %s, because it is not a picture, a video or a PDF.", a.path)
 	}
@@ -137,6 +141,9 @@ func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.Conte
 // and older nodes accept no codes.
 func (signer *assertionSigner) publishCode(id string, a *artifact) error {
 	defer a.forgetPicture()
+	if a.isSound() {
+		return signer.publishSound(id, a)
+	}
 	code, ok := a.wantedCode(signer.cmd)
 	if !ok {
 		return nil

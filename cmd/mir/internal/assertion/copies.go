@@ -18,6 +18,8 @@ import (
 
 // This file connects `mir lookup` with package gather, which searches for a file's copies.
 
+const flagSearchSound = "search-sound"
+
 // searchable returns the file with its codes, unless a flag says no. It tells why a picture has none.
 func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	if a.remote || cli.Flag(cmd, flagNoCode) == "true" {
@@ -28,6 +30,9 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 		path = ""
 	}
 	file := gather.Read(cmd.Context(), path, a.mime)
+	if cli.Flag(cmd, flagSearchSound) == "true" {
+		file.SearchSound(cmd.Context())
+	}
 	if file.Unreadable != nil {
 		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, file.Unreadable)
 	}

@@ -37,7 +37,7 @@ func NewLookupCommand() *cobra.Command {
 			"give a look-up link. Its hash is looked up at the link's node, unless --node or MIR_NODE names a\n" +
 			"node.\n\n" +
 			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
-			"cropped, mirrored or an excerpt.\n\n" +
+			"cropped, mirrored or an excerpt. Codes of its sound are sent only with --search-sound.\n\n" +
 			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
 			"busy or not current. With --json, the member \"answer\" has the sentences and names the node.\n\n" +
 			"Each statement that gets a sentence is verified on this machine: its signatures, and that its domain\n" +
@@ -87,7 +87,11 @@ func NewLookupCommand() *cobra.Command {
 	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos, and send only hashes")
 	cmd.Flags().Bool(flagNoKeyLookup, false, "ask no domain for its keys, and take the node's word for them")
+	cmd.Flags().Bool(flagSearchSound, false, "also search by a recording's sound; the codes that are sent reveal "+
+		"something about what is said")
+	cmd.MarkFlagsMutuallyExclusive(flagNoCode, flagSearchSound)
 	addProveFlags(cmd)
+	cmd.MarkFlagsMutuallyExclusive(flagProve, flagSearchSound)
 	cmd.MarkFlagsMutuallyExclusive(flagProve, flagNoKeyLookup)
 	return cmd
 }

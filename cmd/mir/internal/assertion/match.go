@@ -144,6 +144,12 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 // addMissingCodes publishes the codes that an assertion lacks, and notes them in its result.
 func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
 	defer a.forgetPicture()
+	if a.isSound() {
+		if kind := protocol.AssertionType(result.Type); a.wantsSoundCode(m.cmd, kind) {
+			result.DetailCode, err = m.addAttachments(a, result.AssertionID, kind)
+		}
+		return err
+	}
 	code, ok := a.wantedCode(m.cmd)
 	if !ok {
 		return nil

@@ -31,6 +31,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
 		}
 		describeMiss(page, l.labels, q.mime)
+		if l.copies.SoundUnsearched {
+			page.Sentence(cli.Trusted(words.Text("miss.sound", "--"+flagSearchSound)))
+		}
 	}
 	l.describeVerification(page)
 	if l.site != "" {

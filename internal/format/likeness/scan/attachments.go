@@ -10,6 +10,9 @@ import (
 // Attachments returns the named data that a signer publishes so that readers can compare the file in
 // detail. If some of it cannot be made, the error says why, and the rest is still returned.
 func (f *File) Attachments(ctx context.Context) ([]attachment.Named, error) {
+	if IsRecording(f.mediaType) {
+		return f.soundAttachments(ctx)
+	}
 	if data := f.Keypoints(ctx); data != nil {
 		return []attachment.Named{{Name: keypoint.Attachment, Data: data}}, nil
 	}

@@ -1,0 +1,77 @@
+//go:build !windows
+
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirnode/cluster"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/voice"
+	"mirnode/reader"
+)
+
+func TestSoundIsFoundAndCompared(t *testing.T) {
+	testtier.Program(t, "ffmpeg")
+	t.Parallel()
+	c := clustertest.Start(t, cluster.Options{Nodes: 1})
+	c.Must(c.Announce())
+	n := newNewsroom(t, c, "sound.test")
+	note, other := voice.Speak(1, 70), voice.Speak(2, 8)
+	edited := slices.Concat(note.Between(0, 4.3), other.Between(0, 0.4), note.Between(4.7, 8))
+	n.write("note.wav", string(note.WAV()), "other.wav", string(other.WAV()), "edited.wav", string(edited.WAV()),
+		"excerpt.wav", string(note.Between(55, 65).WAV()), "silent.wav", string(voice.Silence(3).WAV()))
+	const ffmpeg, search = "ffmpeg -nostdin -v error ", "mir lookup --search-sound "
+
+	n.run(0, "mir assert note.wav --type NOT_ISSUED_BY", "only exact copies of note.wav", "--detail-code")
+	n.run(1, search+"excerpt.wav", "Nobody has said anything about this file")
+	n.run(0, "mir assertion match --detail-code note.wav", "filled in")
+	n.run(0, "mir assertion match --detail-code note.wav", "is complete")
+	n.run(0, "mir assert silent.wav --type NOT_ISSUED_BY --detail-code", "too quiet")
+	n.run(0, "mir assert silent.wav --type ROLE_SCOPE --scope editor --detail-code", "gets no sound code")
+
+	n.run(1, "mir lookup excerpt.wav", "Nobody has said anything about this exact file", "--search-sound")
+	n.run(1, ffmpeg+"-i note.wav -compression_level 0 copy.webm; "+search+"copy.webm", "says a recording like this one is not theirs")
+	n.run(1, ffmpeg+"-i excerpt.wav -c:a aac excerpt.3gp; "+search+"excerpt.3gp", "This recording matches only part")
+	n.run(1, search+"edited.wav", "This recording differs", "The sound differs at 0:04–0:05.")
+	n.run(1, search+"--json edited.wav", `"tracks":{"sound":{"outcome":"different"`)
+	n.run(1, search+"other.wav", "Nobody has said anything about this file")
+	n.run(1, ffmpeg+"-i note.wav -i other.wav -map 0 -map 1 -c copy two.mka; "+search+"two.mka", "possibly related")
+	n.run(1, ffmpeg+"-f lavfi -i anullsrc=r=10:cl=mono:d=9000 long.wav; "+search+"long.wav", "limit of 128 minutes")
+
+	checkSoundInGo(t, c.State().Nodes[0].URL, note.Between(20, 30))
+
+	n.run(0, ffmpeg+"-f lavfi -i mandelbrot=s=160x120:r=5:end_pts=40 -t 8 pictures.mp4; for s in note other edited; do "+
+		ffmpeg+"-i pictures.mp4 -i $s.wav -t 8 -c:v copy $s.mp4; done")
+	n.run(1, search+"note.mp4", "has sound in common with a recording")
+	n.run(0, "mir assert note.mp4 --type ISSUED_BY --detail-code", "Its sound codes are published")
+	n.run(1, "mir lookup other.mp4", "The sound differs throughout.")
+	n.run(1, "mir lookup edited.mp4", "The sound differs at 0:04–0:05.")
+}
+
+// checkSoundInGo looks up an excerpt of a denied recording with the library.
+func checkSoundInGo(t *testing.T, node string, excerpt voice.Samples) {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "excerpt.wav")
+	if err := os.WriteFile(path, excerpt.WAV(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for search, want := range map[bool]string{false: "use Options.SearchSound", true: "matches only part"} {
+		nodes, err := reader.New(node, reader.Options{SearchSound: search, NoKeyLookup: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		result, err := nodes.Check(t.Context(), path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(append(result.Warnings, result.Headline), " "); !strings.Contains(got, want) {
+			t.Errorf("with SearchSound = %t, Check says %q, want %q", search, got, want)
+		}
+	}
+}

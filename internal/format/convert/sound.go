@@ -1,0 +1,64 @@
+package convert
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// soundContainers are the formats from which sound is read.
+const soundContainers = videoContainers + ",mp3,aac,wav,flac,aiff,au,amr,ape,qcp"
+
+// Tracks describes the tracks of a recording.
+type Tracks struct {
+	Sound    int  // how many sound tracks it has
+	Pictures bool // it has moving pictures, and not just a cover
+	TooLong  bool
+}
+
+// ListTracks reads a recording without decoding it, and notes whether it lasts beyond so many seconds.
+// The path may be relative.
+func ListTracks(ctx context.Context, path string, mostSeconds int) (t Tracks, _ error) {
+	// The listing has a comment for each track, and a line for the first packet after the limit.
+	var listing tail
+	err := readSound(ctx, path, &listing, "-map", "0:a?", "-map", "0:V:0?", "-c", "copy",
+		"-ss", strconv.Itoa(mostSeconds), "-frames", "1", "-f", "framecrc", "-")
+	for line := range strings.Lines(string(listing)) {
+		switch line = strings.TrimSpace(line); {
+		case !strings.HasPrefix(line, "#"):
+			t.TooLong = true
+		case strings.HasSuffix(line, ": audio"):
+			t.Sound++
+		case strings.HasSuffix(line, ": video"):
+			t.Pictures = true
+		}
+	}
+	return t, err
+}
+
+// Sound writes a recording's first sound track as mono samples at a rate, each a signed little-endian
+// number of 16 bits. The path may be relative.
+func Sound(ctx context.Context, path string, rate int, samples io.Writer) error {
+	return readSound(ctx, path, samples, "-map", "0:a:0", "-ac", "1", "-ar", strconv.Itoa(rate),
+		"-flush_packets", "0", "-f", "s16le", "-")
+}
+
+func readSound(ctx context.Context, path string, stdout io.Writer, output ...string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	switch err := FFmpeg(ctx, []string{"-format_whitelist", soundContainers}, path, output, stdout, ""); {
+	case errors.Is(err, exec.ErrNotFound):
+		return errors.New("sound needs the program ffmpeg, which is not installed")
+	case err != nil && ctx.Err() == nil:
+		return fmt.Errorf("ffmpeg cannot read its sound (%w)", err)
+	default:
+		return err
+	}
+}
