@@ -48,6 +48,8 @@ type Options struct {
 	Distinct bool
 	// Speed measures how long each picture takes to sign and to look up, instead of counting matches.
 	Speed bool
+	// Speech measures sound codes on the files *.flac and *.wav instead. Of the options, only Seed applies.
+	Speech bool
 	// Against is another build of mir. If it is set, bench.MeasureCopies compares the speed of its commands
 	// with those of the running program, and with Browser also the speed of its page.
 	Against string
@@ -75,6 +77,9 @@ type source struct {
 func Measure(ctx context.Context, out io.Writer, dir string, options Options) error {
 	if options.Speed {
 		return measureSpeed(ctx, out, dir)
+	}
+	if options.Speech {
+		return measureSpeech(ctx, out, dir, options)
 	}
 	if options.Pairs != "" || options.Distinct {
 		return measureReal(ctx, out, dir, options)

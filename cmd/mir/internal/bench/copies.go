@@ -28,8 +28,9 @@ func newCopiesCommand() *cobra.Command {
 	flags.StringVar(&options.Pairs, "pairs", "", "look up the real copies that this file lists as SIGNED COPY KIND instead")
 	flags.BoolVar(&options.Distinct, "distinct", false, "look up each picture as it is instead, and count wrong matches")
 	flags.BoolVar(&options.Speed, "speed", false, "measure how long each picture takes to sign and to look up instead")
+	flags.BoolVar(&options.Speech, "speech", false, "forward and edit the speech in the *.flac and *.wav files instead")
 	flags.StringVar(&options.Against, "against", "",
 		"compare the speed of the commands, and with --browser of the page, with this build of mir instead")
-	cmd.MarkFlagsMutuallyExclusive("pairs", "distinct", "speed", "against")
+	cmd.MarkFlagsMutuallyExclusive("pairs", "distinct", "speed", "speech", "against")
 	return cmd
 }
