@@ -42,6 +42,20 @@ func isDocument(s *position.Said) bool {
 	return s.Assertion.Signed.ArtifactMimeType == "application/pdf"
 }
 
+// copyKey returns the key of the text that says from what the reader's file shows no difference. A record
+// does not say how many pages or frames its file has, so its media type has to do.
+func copyKey(s *position.Said) string {
+	switch {
+	case isDocument(s):
+		return "match.copy.page"
+	case s.Assertion.Signed.ArtifactMimeType == "image/gif":
+		return "match.copy.frame"
+	case s.Label == "edited": // the usual words would seem to contradict the label
+		return "match.copy.edited"
+	}
+	return "match.copy"
+}
+
 // otherFile returns the words that introduce a quote which may not be about the reader's file, or "".
 func (w wording) otherFile(s *position.Said) string {
 	mayDiffer := s.Match.Limited() || s.Extent != extent.Whole || s.OtherFile

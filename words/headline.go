@@ -96,13 +96,19 @@ func (w wording) headline(lead *position.Said) *Reading {
 			look = looks[NotTheirs]
 		}
 		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, Text("caveat.opposite")
-	case lead.Domain != "" && !lead.OwnWord && slices.Contains([]State{Theirs, NotTheirs, Described}, r.State):
-		r.Caveat = Text("state.unconfirmed.caveat") // the usual one calls it their own statement
+	case !slices.Contains([]State{Theirs, NotTheirs, Described}, r.State): // only these say "their own statement"
+	case isDoubted(lead):
+		r.Caveat = Text("state.unconfirmed.caveat")
+	case slices.ContainsFunc(w.Shown, isDoubted):
+		r.Caveat = Text("caveat.signers")
 	}
 	r.introduce(lead.Assertion)
 	r.Cautions, r.Quotes = cautionsAbout(lead), w.quotesOf(lead)
 	return r
 }
+
+// isDoubted reports whether a statement is in a domain's name, but may not be its own word.
+func isDoubted(s *position.Said) bool { return s.Domain != "" && !s.OwnWord }
 
 // colourOfMatch never returns the blue of a file that is theirs, because a copy may have been altered.
 func colourOfMatch(s *position.Said) string {

@@ -28,13 +28,13 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 }
 
 func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
-	who, medium := subjectOf(s, form), mediumOf(w.Evidence.Similar, s.Found)
+	who, medium := subjectOf(s, form), w.mediumOf(s)
 	alike := sentence(w.keyOf("like", s), who, medium, termOf(s))
 	switch {
 	case s.Match == position.MatchAlike:
 		return alike
 	case s.Match == position.MatchCopy:
-		return say("match.copy", alike)
+		return say(copyKey(s), alike)
 	case s.Match == position.MatchCrop && s.Partial():
 		return w.withClause("match.crop.part", s)
 	case s.Match == position.MatchDiffers && s.Claims():
@@ -46,11 +46,14 @@ func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
 
 // withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
 func (w wording) withClause(key string, s *position.Said) Sentence {
-	clause := w.clauseOf(s)
+	return say(key, w.clauseOf(s), w.mediumOf(s))
+}
+
+func (w wording) mediumOf(s *position.Said) string {
 	if isDocument(s) {
-		return say(key, clause, Text("like.document"))
+		return Text("like.document")
 	}
-	return say(key, clause, mediumOf(w.Evidence.Similar, s.Found))
+	return mediumOf(w.Evidence.Similar, s.Found)
 }
 
 func (w wording) clauseOf(s *position.Said) Sentence {

@@ -127,7 +127,7 @@ const (
 
 func class(f *Finding) int {
 	switch {
-	case f.Unconfirmed:
+	case f.Unconfirmed, f.said != nil && f.said.Unconfirmed: // for readers, a thief does not get the domain's place
 		return ofUnconfirmedKey
 	case f.Domain != "" && f.Withdrawn:
 		return withdrawnByDomain

@@ -81,7 +81,7 @@ for (const [kind, extent] of Object.entries({
   test(`a change after the beginning of a file in ${kind} is never "no difference"`, async () => {
     const changed = `${kind}-changed.${kind}`;
     company("assert", `${kind}-signed.${kind}`, "--type", "ISSUED_BY", "--detail-code");
-    await commandSays([`${kind}-single.${kind}`], ["company.test has published", "(no difference was found)"]);
+    await commandSays([`${kind}-single.${kind}`], ["company.test has published", "(no difference was found"]);
     await commandSays([changed], [LIMITS[extent]]);
     leadHas(commandAnswers(changed), { match: "part", extent });
     assert.doesNotMatch(attempt("lookup", changed, "--node", otherNode), /no difference/i);
