@@ -65,6 +65,9 @@ type Options struct {
 	// AddPeer makes a domain a peer of the running node, or says why it cannot be one; nil leaves its
 	// route out.
 	AddPeer func(domain string) error
+	// RetryCertificate repeats a failed order for a certificate, or says why the node keeps waiting; nil
+	// leaves its route out.
+	RetryCertificate func(ctx context.Context) error
 
 	Domain  string // the node's own domain; "" for none
 	Network string // production, staging or development

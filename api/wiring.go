@@ -146,7 +146,7 @@ func (a *API) build() []wire.Route {
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore, AddPeer: o.AddPeer,
 		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
-		Suspender: has.suspender, Missing: has.missingLogs,
+		Suspender: has.suspender, Missing: has.missingLogs, RetryCertificate: o.RetryCertificate,
 	}
 
 	return slices.Concat(claims.Routes(), issuers.Routes(), assertions.Routes(), feeds.Routes(), rows.Routes(),

@@ -66,6 +66,8 @@ type Machine struct {
 	DiskFree        uint64    `json:"diskFreeBytes"`       // where the data is
 	DiskBytes       uint64    `json:"diskBytes"`
 	CertificateEnds time.Time `json:"certificateEnds,omitzero"` // zero: it has none
+	// CertificateStarts is when the certificate became valid. Nodes before 0.6 leave it zero.
+	CertificateStarts time.Time `json:"certificateStarts,omitzero"`
 
 	// Database is set if the data is in PostgreSQL, whose backups the node knows nothing of. Process is then the host
 	// and the data folder of the process that answers, and Leads whether it is the leader. A status is the leader's.

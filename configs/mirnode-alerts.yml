@@ -35,9 +35,11 @@ groups:
         for: 15m
         annotations: {summary: "Strangers have used most of today's storage budget; mir status shows who"}
       - alert: MirCertificateEnds
-        expr: (mir_certificate_end_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: >-
+          (mir_certificate_end_timestamp_seconds > 0) - time() <
+          clamp_max((mir_certificate_end_timestamp_seconds - mir_certificate_start_timestamp_seconds) / 6, 14 * 86400)
         for: 1h
-        annotations: {summary: "The certificate expires within two weeks"}
+        annotations: {summary: "The certificate expires soon, and its renewal is overdue"}
       - alert: MirNoBackup
         expr: time() - mir_backup_timestamp_seconds > 2 * 86400
         for: 1h

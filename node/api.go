@@ -62,6 +62,9 @@ func (p *parts) newAPI() (*api.API, error) {
 	if c.TLS.ACME != "" {
 		options.Checks = append(options.Checks,
 			api.Check{Name: "certificate", Ready: func(context.Context) error { return nil }, Doubt: p.certificates.Doubt})
+		options.RetryCertificate = func(ctx context.Context) error {
+			return p.certificates.Retry(func() { _, _ = c.ReachOwn(ctx) })
+		}
 	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {

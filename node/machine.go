@@ -20,7 +20,7 @@ func (p *parts) machine() client.Machine {
 	m.DiskFree, m.DiskBytes = p.dataDisk()
 	m.Budgets, m.Witnesses = p.describeBudgets(), p.witnesses.status()
 	if p.certificates != nil {
-		m.CertificateEnds = p.certificates.Expires()
+		m.CertificateStarts, m.CertificateEnds = p.certificates.Validity()
 	}
 	if info, err := os.Stat(filepath.Join(c.DataDir, lastBackupName)); err == nil {
 		m.LastBackup = info.ModTime().UTC()

@@ -73,6 +73,7 @@ func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
 	network, s := newTestNetwork(t), newShell(t)
 	c := &network.config
 	c.Listen = freeAddress(t)
+	c.PublicURL = strings.Replace(c.Listen, "127.0.0.1", "https://node.test", 1)
 	roots := network.startPebble(t, s.operated, nil)
 	serial := func(other string) (found string) {
 		s.until("the node has a certificate other than "+other, func() bool {
@@ -97,8 +98,14 @@ func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
 	s.says(<-failed, "node.test")
 	_, status := get(t, http.DefaultClient, n.Operator()+"/admin/status")
 	s.says(status, "the node cannot get a certificate for node.test")
+	s.env = append(s.env, "MIR_CONFIG="+writeFile(t, "node.yaml", fmt.Sprintf(
+		"domain: node.test\ndata_dir: %q\noperator_listen: %q\ndiscovery: {resolvers: %q}\n",
+		c.DataDir, strings.TrimPrefix(n.Operator(), "http://"), c.Discovery.Resolvers)))
+	output, _ := s.try("setup") // it fails until the node is live
+	s.says(output, "node.test does not lead to this node yet")
 	network.change(t, func(p *cluster.Published) { p.Domains["node.test"].Rcode = "" })
-	n.Reload()
+	output, _ = s.try("setup")
+	s.says(output, "now ordering its certificate again")
 	first := serial("")
 	s.must(n.stop())
 
@@ -106,7 +113,11 @@ func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
 	if again := serial(""); again != first {
 		t.Errorf("after a restart the node has the certificate %s, want %s", again, first)
 	}
-	ends := n.status(t).Machine.CertificateEnds
+	machine := n.status(t).Machine
+	starts, ends := machine.CertificateStarts, machine.CertificateEnds
+	if starts.IsZero() || !starts.Before(ends) {
+		t.Errorf("the status says that the certificate starts at %v, want a time before %v", starts, ends)
+	}
 	s.must(n.stop())
 
 	c.ClockOffset = time.Until(ends) * 3 / 4

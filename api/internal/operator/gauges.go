@@ -178,6 +178,8 @@ func (a *API) machineMetrics() []prometheus.Collector {
 			func() float64 { return float64(a.machine().DiskFree) }),
 		gauge("mir_disk_bytes", "The size of the disk of data_dir.",
 			func() float64 { return float64(a.machine().DiskBytes) }),
+		gauge("mir_certificate_start_timestamp_seconds", "When the certificate became valid; 0 if there is none.",
+			func() float64 { return float64(max(0, a.machine().CertificateStarts.Unix())) }),
 		gauge("mir_certificate_end_timestamp_seconds", "When tls.cert expires; 0 if there is no certificate.",
 			func() float64 { return float64(max(0, a.machine().CertificateEnds.Unix())) }),
 		gauge("mir_revocations_file_failing", "1 while the file of revocations cannot be read or written.",

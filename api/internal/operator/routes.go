@@ -68,6 +68,9 @@ func (a *API) table() []route {
 	if a.AddPeer != nil {
 		routes = append(routes, route{pattern: "POST /admin/peers/{domain}/add", handle: order(peer("added", a.addPeer))})
 	}
+	if a.RetryCertificate != nil {
+		routes = append(routes, route{pattern: "POST /admin/certificate/retry", handle: order(a.retryCertificate)})
+	}
 	return routes
 }
 
@@ -79,7 +82,7 @@ func noRoute(*http.Request) (any, error) {
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
-		"/admin/restore/acknowledge; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
+		"/admin/restore/acknowledge, /admin/certificate/retry; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
 		"there is no such operator route")
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -50,6 +51,10 @@ type ordering struct {
 	fault     atomic.Pointer[error]           // of the last attempt
 	retry     chan struct{}                   // capacity 1: the operator wants another attempt now
 	pending   pendingOrder                    // only keepOrdering uses it
+
+	handshakes    atomic.Uint64 // counts those that ask for Host
+	mu            sync.Mutex    // guards noRetryBefore
+	noRetryBefore time.Time
 }
 
 // OrderCertificates returns Certificates that Watch gets from an authority, and renews. It sends nothing,
@@ -86,7 +91,9 @@ func (c *Certificates) keepOrdering(ctx context.Context) {
 		case ctx.Err() != nil:
 			return
 		case err != nil:
-			pause = max(retry, retryAfter(err, o.Now()))
+			demanded := retryAfter(err, o.Now())
+			o.holdRetries(demanded)
+			pause = max(retry, demanded)
 			retry = min(retryGrowth*retry, c.longestRetry())
 			next := o.Now().Add(pause).UTC().Format(time.DateTime)
 			o.fault.Store(new(fmt.Errorf("%w (the next attempt is at %s UTC)", err, next)))

@@ -116,12 +116,12 @@ func (c *Certificates) Watch(ctx context.Context) {
 	}
 }
 
-// Expires returns the end of the current certificate's validity, or zero if there is none yet.
-func (c *Certificates) Expires() time.Time {
+// Validity returns when the current certificate starts and ends, or zeros if there is none yet.
+func (c *Certificates) Validity() (starts, ends time.Time) {
 	if current := c.current.Load(); current != nil {
-		return current.pair.Leaf.NotAfter
+		return current.pair.Leaf.NotBefore, current.pair.Leaf.NotAfter
 	}
-	return time.Time{}
+	return time.Time{}, time.Time{}
 }
 
 func (c *Certificates) config() *tls.Config {
@@ -134,6 +134,9 @@ func (c *Certificates) config() *tls.Config {
 
 // choose returns the certificate for a handshake, which may be the authority's validation.
 func (c *Certificates) choose(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if c.ordering != nil && hello.ServerName == c.ordering.Host {
+		c.ordering.handshakes.Add(1)
+	}
 	if c.ordering != nil && slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
 		if answer := c.ordering.challenge.Load(); answer != nil {
 			return answer, nil

@@ -66,7 +66,12 @@ func whenToExpect(dns *discovery.ChannelReport) string {
 
 func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey, newKey bool) []step {
 	faults := checkAsOwner("", file, c)
-	_, status, _, silent := askStatus(cmd)
+	operator, status, _, silent := askStatus(cmd)
+	if silent == nil {
+		if outcome := retryCertificate(operator, status); outcome != "" {
+			cli.Note(cmd, "%s", cli.Printable(outcome))
+		}
+	}
 	found := lookUpKeys(cmd.Context(), c, newKey)
 	has := func(channel discovery.ChannelReport) bool {
 		return slices.ContainsFunc(channel.Keys, func(k protocol.DomainKey) bool { return key.Equal(k.Public) })

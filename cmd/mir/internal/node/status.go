@@ -106,8 +106,8 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 var mends = map[string]string{
 	"resolver": "Start it (systemctl restart unbound), or correct discovery.resolvers.",
 	"key":      "See what to publish: mir setup",
-	"certificate": "Point the domain's A and AAAA records at this server, and open port 443. The node keeps trying, " +
-		"and tries at once when you restart it.",
+	"certificate": "Point the domain's A and AAAA records at this server, and open port 443. The node keeps trying. " +
+		"To make it try now, run: mir setup",
 	"files": damageHint("Rows of the access log, feed events or webhooks may be lost. Restore a backup, or accept " +
 		"the loss. Then delete the damaged copy from data_dir."),
 	"clock":     "Synchronise it: timedatectl set-ntp true",
@@ -246,7 +246,7 @@ func (s *screen) missing() {
 const day = 24 * time.Hour
 
 func (s *screen) machine() {
-	m, now := s.Machine, s.Node.Time
+	m := s.Machine
 	stored := inBytes(uint64(s.Store.LogBytes + s.Store.IndexBytes))
 	if m.Database {
 		s.Addf("database", "PostgreSQL has %s; back it up with its own tools", stored)
@@ -257,13 +257,7 @@ func (s *screen) machine() {
 	if m.DiskFree < m.DiskBytes/10 {
 		s.needs("less than a tenth of the disk is free", "Free some space. To see what uses it, run: du -xsh /var/*/*")
 	}
-	if m.CertificateEnds.IsZero() {
-		s.Add("TLS", "none of its own")
-	} else if s.Addf("TLS", "the certificate expires on %s",
-		m.CertificateEnds.Format(time.DateOnly)); m.CertificateEnds.Sub(now) < 14*day {
-		s.needs("the certificate expires soon, or has expired",
-			"Unless tls.acme is set, renew it yourself (certbot renew). The node reloads it automatically.")
-	}
+	s.certificate()
 	if !m.Database {
 		s.backups()
 		s.files()
