@@ -77,6 +77,7 @@ func run(ctx context.Context, out io.Writer, program string) error {
 // addModules adds what the program imports on one operating system.
 func addModules(ctx context.Context, modules map[string]module, program, system string) error {
 	const format = "{{with .Module}}{{if not .Main}}{{.Path}}@{{.Version}}\t{{.Dir}}\t{{$.Dir}}{{end}}{{end}}"
+	//nolint:gosec // the program is a constant, except in tests
 	list := exec.CommandContext(ctx, "go", "list", "-deps", "-buildvcs=false", "-tags=nomsgpack", "-f", format, program)
 	list.Env = append(list.Environ(), "CGO_ENABLED=0", "GOARCH=amd64", "GOOS="+system)
 	list.Stderr = os.Stderr
