@@ -49,7 +49,7 @@ BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInThe
 # Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs.
 PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/clients ./conformance/javascript
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
-	./cluster ./client ./protocol ./translog ./verifier/internal/% ./iscc% ./pages% ./words ./gossip/planner \
+	./cluster ./client ./protocol ./translog ./verifier/internal/% ./assertions/proof ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint \
 	./internal/format/sound,$(PACKAGES)))
 
@@ -178,6 +178,7 @@ soak-storage: test-program
 soak-programs: test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run TenOrdinaryYears ./test/federation -decade-seeds 4
+	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
 

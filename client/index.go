@@ -16,8 +16,8 @@ import (
 type IndexProof struct {
 	Logs []IndexedLog `json:"logs"`
 	// Records has an element for each item, and the issuers' endorsements. Of an issuer's records in a
-	// log, only the last is included, and the last that names its domain. An element without a Body is
-	// the node's admission that it does not show the record.
+	// log, only the last is included, and those that show its earlier domains. An element without a Body
+	// is the node's admission that it does not show the record.
 	Records []Record `json:"records"`
 }
 

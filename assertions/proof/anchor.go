@@ -2,8 +2,8 @@ package proof
 
 import (
 	"slices"
-	"time"
 
+	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -57,39 +57,21 @@ func (c *check) decide() {
 	if o.Evidence == nil {
 		return
 	}
-	d, dropped := c.dossier(), c.droppedDomain()
-	if dropped != "" {
-		c.addEarlierRecords(d, dropped)
-	}
-	indexed := c.indexed()
-	if proved := indexed.recordsOf(v.Issuer.ID); proved != nil {
-		d.loggedAt = proved.loggedAt
-	}
-	s := &statement{Assertion: v.Assertion, by: d, at: v.Logged, afterMove: v.AfterMove}
-	if v.Revocation != nil {
-		s.revocations = []revocation{{Revocation: v.Revocation}}
-		if v.Revoked.Origin != "" { // a direct revocation has only its signer's time
-			s.revocations[0].logged = v.Revoked.At
-		}
-	}
-	if v.Reported != nil {
-		s.revocations = []revocation{{v.Reported, v.ReportedAt.At}}
-	}
-	err := d.identify(resolver{o.Domains, o.Keys}, "")
-	held, _ := indexed.domainAt(v.Issuer.ID, v.Logged)
-	s.attribute(held, false)
-	if s.adoptedFrom != "" {
-		c.open("that the issuer held %s at the time: that domain no longer confirms it", s.adoptedFrom)
+	d := c.dossier()
+	s := c.statementBy(d)
+	s.attribute()
+	if s.adopted {
+		c.open("that the issuer held %s at the time: that domain no longer confirms it", s.held.domain)
 	}
 	d = s.by
-	if d.issuer.Domain == "" && (err != nil || o.Domains == nil || dropped != "") {
+	if d.issuer.Domain == "" && (d.silent || o.Domains == nil || c.domainDropped()) {
 		return
 	}
 	decide([]*statement{s}, "")
 	decided := s.answer()
 	v.Decided = &decided
 	for _, doubt := range s.doubts() {
-		c.open("whose key this is. %s", doubt)
+		c.open("whose word this is. %s", doubt)
 	}
 	if d.undated(s.signature()) {
 		c.open("that it was signed while its key was in use: the issuer's domain has revoked that key, and no proof " +
@@ -106,54 +88,94 @@ func (c *check) decide() {
 	}
 }
 
-// droppedDomain returns the domain that the answer gives the assertion, if the issuer's record no longer
-// names that domain, and otherwise "". It is only the node's word.
-func (c *check) droppedDomain() string {
+// domainDropped reports whether the answer gives the assertion a domain that the issuer's record no longer
+// names. A saved proof then need not have the record that explains the domain's token.
+func (c *check) domainDropped() bool {
 	shown, err := c.bundle.assertion()
 	if err != nil {
-		return ""
+		return false
 	}
-	if domain := position.FindingOf(shown, nil).Domain; domain != c.party.present.Domain {
-		return domain
-	}
-	return ""
+	domain := position.FindingOf(shown, nil).Domain
+	return domain != "" && domain != c.party.present.Domain
 }
 
-// addEarlierRecords adds the issuer's records that name a domain, and the records about its keys, from
-// the proof from the index. An earlier record needs no proof, because it only helps to recognise the
-// domain's token.
-func (c *check) addEarlierRecords(d *dossier, domain string) {
-	index := c.options.Indexes[c.verified.Assertion.ID()]
-	if index == nil {
-		return
-	}
-	for _, record := range index.Records {
-		body := []byte(record.Body)
-		if issuer, err := protocol.ParseIssuer(body); err != nil {
-			d.evidence.read(body)
-		} else if d.has(issuer.ID) && issuer.Domain == domain {
-			d.claimed = append(d.claimed, issuer)
-		}
-	}
-}
-
-// dossier returns the verified records about the issuer.
+// dossier returns the verified records about the issuer. The answer's moves count on the same terms as in
+// a look-up, except that a key which the domain publishes needs no log. If one of them does not count, the
+// assertion's own ID stands alone.
 func (c *check) dossier() *dossier {
-	d := &dossier{
-		moves: c.party.moves, keyRevocations: c.party.keyRevocations, evidence: new(evidence),
-		loggedAt: func(protocol.Record) time.Time { return time.Time{} },
+	q := c.inquire()
+	residenceOf := func(id string, left *protocol.Move) *residence {
+		record := c.party.records[id]
+		r := readResidence(q.store, id, record.Home, evidence.Departure{})
+		if r.record == nil || r.record.Sequence < record.Sequence {
+			r.record = record
+		}
+		r.left = left
+		r.released = left != nil && r.hasReleased(left)
+		return r
 	}
-	for _, body := range c.options.Evidence {
-		d.evidence.read([]byte(body))
+	dossierOf := func(homes ...*residence) *dossier {
+		d := &dossier{dns: q.dns, homes: homes}
+		d.addKeyRevocations(c.party.keyRevocations)
+		for _, r := range homes {
+			d.addKeyRevocations(r.keyRevocations)
+		}
+		d.identify()
+		return d
 	}
-	d.records = []*protocol.Issuer{c.party.present}
-	for _, move := range slices.Backward(c.party.moves) {
-		for _, id := range []string{move.To, move.IssuerID} {
-			if !d.has(id) {
-				d.records = append(d.records, c.party.records[id])
-			}
+	own, moves := dossierOf(residenceOf(c.verified.Issuer.ID, nil)), c.party.moves
+	if len(moves) == 0 {
+		return own
+	}
+	homes := []*residence{residenceOf(moves[len(moves)-1].To, nil)}
+	for _, move := range slices.Backward(moves) {
+		homes = append(homes, residenceOf(move.IssuerID, move))
+	}
+	d := dossierOf(homes...)
+	d.checkMoves()
+	released := len(own.candidates()) == 0 || q.succeeds(d, own)
+	if d.gaps == nil && d.hasArrived() && released {
+		return d
+	}
+	c.open("that the move counts: nothing here shows that the issuer's domain vouched for its key at the time")
+	return own
+}
+
+// hasArrived reports whether each move is in its successor's log, or has a key that the domain publishes.
+func (d *dossier) hasArrived() bool {
+	for i, former := range d.homes[1:] {
+		arrival := d.homes[i].arrival
+		logged := arrival != nil && arrival.RecordHash() == former.left.RecordHash()
+		if !logged && !d.domain.hasKey(former.left.KeyFingerprint) {
+			return false
 		}
 	}
-	d.claimed = slices.Clone(d.records)
-	return d
+	return true
+}
+
+// statementBy returns the verified assertion, with its revocation if a key in the dossier has signed that.
+func (c *check) statementBy(d *dossier) *statement {
+	v := &c.verified
+	home := d.home(v.Issuer.ID)
+	s := &statement{Assertion: v.Assertion, by: d, at: v.Logged, afterMove: v.AfterMove && home.left != nil}
+	indexed := slices.ContainsFunc(home.logs, func(log *evidence.Log) bool {
+		return log.Origin == v.Logged.Origin && log.Size > v.Logged.Index
+	})
+	if indexed && home.gaps == nil {
+		s.held = home.tenureAt(s)
+	} else { // the answer's own record has to show the domain
+		s.held.domain = v.Issuer.Domain
+		s.held.certain = v.Issuer.Domain == "" || !v.Issuer.VerifiedAt.After(v.Logged.At)
+	}
+	r := revocation{v.Reported, v.ReportedAt.At}
+	if v.Revocation != nil {
+		r = revocation{v.Revocation, v.Revoked.At}
+		if direct, err := protocol.ParseDirectRevocation([]byte(c.bundle.revocation.record)); err == nil {
+			r.logged = d.loggedAt(direct)
+		}
+	}
+	if r.Revocation != nil && d.signed(r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature()) {
+		s.revocations = []revocation{r}
+	}
+	return s
 }

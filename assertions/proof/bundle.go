@@ -1,8 +1,10 @@
 package proof
 
 import (
+	"encoding/json"
 	"fmt"
 
+	"mirnode/client"
 	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 )
@@ -71,6 +73,15 @@ func parse(data []byte) (*bundle, error) {
 		*m.into = f
 	}
 	return b, nil
+}
+
+// assertion returns what the answer shows, as a client reads it.
+func (b *bundle) assertion() (*client.Assertion, error) {
+	shown := new(client.Assertion)
+	if err := json.Unmarshal([]byte(b.shown.Literal()), shown); err != nil {
+		return nil, malformed("its assertion: %v", err)
+	}
+	return shown, nil
 }
 
 // textOf returns a member that must be a string. A node writes null for a receipt that it cannot

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"
@@ -111,7 +112,7 @@ func (c *check) assertion() error {
 	}
 	v.Assertion, v.Metadata = a, a.Metadata
 	v.Key, _ = v.Issuer.Key(a.KeyFingerprint)
-	v.Compromised = !v.Key.CompromisedAt.IsZero() && !v.Logged.At.Before(v.Key.CompromisedAt)
+	v.Compromised = position.Compromised(v.Key.CompromisedAt, v.Logged.At)
 	c.prove("It states %s about the artifact %x: that, and everything under signed, was signed with the issuer's %s "+
 		"key %s, which was valid when its home accepted it.",
 		a.Payload.Type, a.Payload.Artifact, v.Key.Algorithm, a.KeyFingerprint)

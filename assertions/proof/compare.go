@@ -2,151 +2,118 @@ package proof
 
 import (
 	"cmp"
-	"encoding/hex"
-	"encoding/json"
 	"slices"
 
+	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/client"
 	"mirnode/protocol"
 )
 
-// This file compares the node's answer with what the reader has found. The answer never changes the
-// result, but programs read it too, so it must not be called complete if it says something else.
+// This file compares the node's answer with the finished result. That can only lower the verdict: a node
+// that says something else is either dishonest, or knows something that the proof cannot show.
 
-// findUncovered requires that the answer shows nothing but the proved assertions, as far as the
-// verdict reaches.
-func (c *comparison) findUncovered(answer *client.Lookup) {
+// compare requires that the answer shows a statement as it is proved.
+func (q *inquiry) compare(answer *client.Lookup, s *statement) {
+	found := false
 	for i := range answer.Assertions {
-		shown := &answer.Assertions[i]
-		if slices.ContainsFunc(c.result.Assertions, func(a client.Assertion) bool { return a.ID == shown.ID }) {
-			continue
-		}
-		c.result.Uncovered = append(c.result.Uncovered, shown.ID)
-		homes := slices.DeleteFunc(slices.Clone(c.logs), func(log *indexedLog) bool {
-			return log.domain != shown.Issuer.Home
-		})
-		if len(homes) == 0 && len(c.options.Nodes) > 0 && c.options.Filter == (client.Filter{}) {
-			continue // it belongs to a log that the reader has not asked about
-		}
-		unverified := len(c.logs) == 0
-		for _, log := range homes {
-			c.require(log)
-			unverified = unverified || log.keys == nil
-		}
-		if unverified { // there is a finding that says why
-			c.result.Unproved = append(c.result.Unproved, shown.ID)
-			continue
-		}
-		f := Finding{Verdict: Unproved}
-		if len(homes) > 0 && c.options.Filter == (client.Filter{}) {
-			f.Origin = homes[0].Origin
-		}
-		c.find(f, "The node shows an assertion that is not in the proof. If it was made just now, "+
-			"ask again in a minute.")
-	}
-}
-
-// compareStatement requires that the answer shows an assertion as it is proved.
-func (c *comparison) compareStatement(answer *client.Lookup, s *statement) {
-	record, proved := s.RecordHash(), s.answer()
-	f := Finding{Verdict: Incomplete, Origin: s.at.Origin, Record: hex.EncodeToString(record[:])}
-	id, issuer, found := proved.ID, proved.Issuer.ID, false
-	for i := range answer.Assertions {
-		shown := &answer.Assertions[i]
-		if shown.ID != id {
-			continue
-		}
-		found = true
-		sameWords := shown.Scope == proved.Scope && (proved.Context == "" || shown.Context == proved.Context)
-		if shown.Type != proved.Type || shown.Issuer.ID != issuer || !sameWords {
-			admitted := f
-			admitted.Admitted = shown.Withheld != nil
-			c.find(admitted, "The answer does not show %s as it was signed. It is %s by %s.",
-				id, withArticle(proved.Type), issuer)
-		}
-		c.compareEnd(f, shown, &proved)
-		c.compareKey(f, s, shown)
-		c.compareDomain(s, shown)
-		if shown.KeyStolen && !proved.KeyStolen { // the node may know when the domain revoked the key
-			c.find(Finding{Verdict: Unproved, Origin: s.at.Origin}, "The node says that the key which signed %s was "+
-				"stolen or revoked by then, but the proof does not show that.", id)
+		if shown := &answer.Assertions[i]; shown.ID == s.ID() {
+			found = true
+			q.compareShown(shown, s)
 		}
 	}
+	omitted := evidence.Gap{Verdict: evidence.Incomplete, Origin: s.at.Origin, Record: hashOf(s), Admitted: answer.Truncated}
+	what := s.ID() + ", " + withArticle(s.Payload.Type) + " by " + s.Payload.IssuerID
 	switch {
-	case s.elsewhere != "":
-		c.compareElsewhere(s, found)
 	case found:
+	case s.isElsewhere(): // a node finds it only if it knows of a signed change
+		q.gaps.Add(evidence.Gap{Origin: s.at.Origin}, "%s", s.elsewhere(s.asked))
 	case answer.Truncated:
-		f.Admitted = true
-		c.find(f, "The answer has further pages, and this one does not show %s, %s by %s.",
-			id, withArticle(proved.Type), issuer)
+		q.gaps.Add(omitted, "The answer has further pages, and this one does not show %s.", what)
 	default:
-		c.find(f, "The answer leaves out entry %d of %s: %s, %s by %s.",
-			s.at.Index, s.at.Origin, id, withArticle(proved.Type), issuer)
+		q.gaps.Add(omitted, "The answer leaves out entry %d of %s: %s.", s.at.Index, s.at.Origin, what)
 	}
 }
 
-// compareEnd requires that the answer shows an assertion as revoked if, and only if, it is withdrawn.
-func (c *comparison) compareEnd(f Finding, shown, proved *client.Assertion) {
+func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
+	unproved := evidence.Gap{Origin: s.at.Origin}
+	misstated := evidence.Gap{Verdict: evidence.Incomplete, Origin: s.at.Origin, Record: hashOf(s)}
+	id, p := s.ID(), &s.Payload
+	sameWords := shown.Scope == p.Scope && (p.Context == "" || shown.Context == p.Context)
 	switch {
-	case shown.Revoked == proved.Revoked:
-	case shown.Revoked:
-		f.Verdict = Unproved
-		c.find(f, "The answer shows %s as revoked, but the proof has no valid revocation. If it was revoked just "+
-			"now, ask again in a minute.", proved.ID)
-	case shown.ReportedRevocation != nil: // the node may know what the domain published in the past
-		f.Verdict = Unproved
-		c.find(f, "The node says that the revocation of %s does not count, but the proof does not show why.", proved.ID)
-	default:
-		c.find(f, "The answer shows %s as active, but its issuer has revoked it.", proved.ID)
+	case shown.Type != p.Type || shown.Issuer.ID != p.IssuerID || !sameWords:
+		misstated.Admitted = shown.Withheld != nil
+		q.gaps.Add(misstated, "The answer does not show %s as it was signed. It is %s by %s.",
+			id, withArticle(p.Type), p.IssuerID)
+	case s.hiddenBy(shown) != "":
+		q.gaps.Add(misstated, "%s", s.hiddenBy(shown))
+	case shown.Revoked && !s.finding.Withdrawn:
+		q.gaps.Add(unproved, "The answer shows %s as revoked, but the proof has no valid revocation. If it was revoked "+
+			"just now, ask again in a minute.", id)
+	case !shown.Revoked && s.finding.Withdrawn:
+		q.gaps.Add(unproved, "The node says that the revocation of %s does not count, but the proof does not show why.", id)
+	case shown.KeyStolen && !s.finding.Stolen:
+		q.gaps.Add(unproved, "The node says that the key which signed %s was stolen or revoked by then, but the proof "+
+			"does not show that.", id)
+	case !s.hasDomainOf(shown):
+		q.gaps.Add(unproved, "The node and the proof disagree about the domain behind %s.", id)
 	}
 }
 
-// compareKey requires that the answer warns of a revoked or stolen key, and of an assertion that an
-// old home logged after the issuer had left.
-func (c *comparison) compareKey(f Finding, s *statement, shown *client.Assertion) {
-	revoked, stolen := s.by.seenFrom(s.Payload.IssuerID).ended(s.KeyFingerprint)
+// hiddenBy returns a sentence about the logged fact that an answer keeps from its readers, or "".
+func (s *statement) hiddenBy(shown *client.Assertion) string {
+	// Nodes apply a former home's revocations of keys only to the ID at that home.
+	own := dossier{homes: []*residence{s.by.homes[0], s.by.home(s.Payload.IssuerID)}, keyRevocations: s.by.keyRevocations}
+	revoked, stolen := own.ended(s.KeyFingerprint)
 	silent := !revoked.IsZero() && shown.KeyRevokedAt.IsZero() || !stolen.IsZero() && shown.KeyCompromisedAt.IsZero()
 	switch {
+	case s.finding.Withdrawn && !shown.Revoked && shown.ReportedRevocation == nil:
+		return "The answer shows " + s.ID() + " as active, but its issuer has revoked it."
 	case s.afterMove && !shown.Issuer.AfterMove:
-		c.find(f, "The answer does not say that %s was logged after its issuer had left that home.", s.ID())
+		return "The answer does not say that " + s.ID() + " was logged after its issuer had left that home."
 	case !s.afterMove && !shown.Revoked && silent:
-		c.find(f, "The answer does not say that the key which signed %s has been revoked or stolen.", s.ID())
+		return "The answer does not say that the key which signed " + s.ID() + " has been revoked or stolen."
 	}
+	return ""
 }
 
-// compareDomain requires that the node and the reader agree on the issuer's domain. They ask DNS at
-// different times, so a difference is no evidence against the node.
-func (c *comparison) compareDomain(s *statement, shown *client.Assertion) {
+// hasDomainOf reports whether the node and the reader agree on a statement's domain.
+func (s *statement) hasDomainOf(shown *client.Assertion) bool {
 	var then, now string
 	if v := shown.Issuer.Verification; v != nil && v.By == protocol.ByDomain {
 		now = v.Domain
 	}
-	if shown.DomainWhenLogged != nil && !shown.DomainWhenLogged.Unconfirmed {
-		then = shown.DomainWhenLogged.Domain
-		if then != "" && then == s.adoptedFrom && shown.DomainWhenLogged.MovedTo == s.finding.Domain {
-			if c.result.FormerDomains == nil {
-				c.result.FormerDomains = map[string]string{}
-			}
-			c.result.FormerDomains[s.ID()] = then
-			then = s.finding.Domain
+	if logged := shown.DomainWhenLogged; logged != nil && !logged.Unconfirmed {
+		then = logged.Domain
+		if s.adopted && then == s.held.domain {
+			then = cmp.Or(logged.MovedTo, then)
 		}
 	}
-	f := Finding{Verdict: Unproved, Origin: s.at.Origin}
-	switch domain := s.finding.Domain; {
-	case s.predatesDomain() && shown.DomainWhenLogged != nil && then != s.by.issuer.Domain:
-	case domain != "" && (cmp.Or(then, now) != domain || shown.Issuer.AfterMove):
-		c.find(f, "The answer does not attribute %s to %s, although that domain names its issuer.", s.ID(), domain)
-	case domain == "" && now != "" && c.options.Domains != nil:
-		c.find(f, "The answer gives the issuer of %s a domain that the proof does not confirm.", s.ID())
+	if s.finding.Domain != "" {
+		return cmp.Or(then, now) == s.finding.Domain && !shown.Issuer.AfterMove
 	}
+	addedLater := s.predatesDomain() && shown.DomainWhenLogged != nil && then != s.by.issuer.Domain
+	return now == "" || addedLater || s.by.dns.options.Domains == nil
 }
 
-// assertion returns what the answer shows, as a client reads it.
-func (b *bundle) assertion() (*client.Assertion, error) {
-	shown := new(client.Assertion)
-	if err := json.Unmarshal([]byte(b.shown.Literal()), shown); err != nil {
-		return nil, malformed("its assertion: %v", err)
+// findUncovered returns the IDs of the answer's assertions that the proof does not have, and those of them
+// whose log could not be verified.
+func (q *inquiry) findUncovered(answer *client.Lookup, statements []*statement) (uncovered, unproved []string) {
+	for i := range answer.Assertions {
+		shown := &answer.Assertions[i]
+		if slices.ContainsFunc(statements, func(s *statement) bool { return s.ID() == shown.ID }) {
+			continue
+		}
+		uncovered = append(uncovered, shown.ID)
+		homes := slices.DeleteFunc(slices.Clone(q.logs), func(log *evidence.Log) bool { return log.Node != shown.Issuer.Home })
+		q.require(homes...)
+		switch {
+		case len(homes) == 0 && len(q.options.Nodes) > 0 && !q.filtered(): // the reader has not asked about its log
+		case len(q.logs) == 0 || slices.ContainsFunc(homes, func(log *evidence.Log) bool { return !log.Verified() }):
+			unproved = append(unproved, shown.ID) // a gap already says why
+		default:
+			q.gaps.Add(evidence.Gap{}, "The node shows an assertion that is not in the proof. If it was made just now, "+
+				"ask again in a minute.")
+		}
 	}
-	return shown, nil
+	return uncovered, unproved
 }

@@ -1,14 +1,13 @@
 package proof
 
 import (
-	"cmp"
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/client"
-	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -79,9 +78,9 @@ type Completeness struct {
 	// Unproved are those of Uncovered whose log could not be verified, for example because its node has
 	// closed. Show them as the answering node's word.
 	Unproved []string `json:"unproved,omitzero"`
-	// FormerDomains has, by the ID of an assertion, the domain under which the node shows it, if that
+	// FormerDomains has, by the ID of an assertion, the domain under which its home logged it, if that
 	// domain no longer confirms it. Positions then name the domain to which the issuer has moved with its
-	// own signature. Show the former domain as the answering node's word.
+	// own signature. Show the former domain as unproved.
 	FormerDomains map[string]string `json:"formerDomains,omitempty"`
 	// Positions say what each domain says, in reading order, and Assertions are the statements behind
 	// them. Both follow from the proved records and the reader's own look-ups. Only the order of several
@@ -94,7 +93,7 @@ type Completeness struct {
 type LogVerdict struct {
 	Origin  string    `json:"origin"`
 	Verdict Verdict   `json:"verdict"`
-	AsOf    time.Time `json:"asOf,omitzero"` // zero unless the log's head was verified
+	AsOf    time.Time `json:"asOf,omitzero"` // zero unless the log's own key confirms its head
 	Size    uint64    `json:"size,omitzero"` // the number of entries at that time
 	// CheckedBy are the domains of other nodes that have recomputed the root of the index. Without
 	// any, the root is only the word of the log's own node.
@@ -129,44 +128,57 @@ func (f Finding) accuses() bool {
 	return f.Verdict == Invalid || f.Verdict == Incomplete && !f.Admitted
 }
 
-// VerifyLookup finds out what the logs have about the file with this SHA-256 (64 hex digits), and what
-// each domain therefore says. It also checks that the answer shows every such assertion, with its true
-// type, issuer and domain, and that it hides no revocation and invents nothing. Only the verdict
-// [Complete] means that it does. The manual's page on proofs lists the limits.
+// VerifyLookup derives what the logs have about the file with this SHA-256 (64 hex digits), and what each
+// domain therefore says. Show the result's Positions and Assertions instead of the answer, of which only
+// the main members are compared with them. Only the verdict [Complete] means that nothing is missing.
+// docs/spec/proofs.md has the steps and their limits.
 func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Completeness {
-	c, hash := newComparison(answer.Index, o), strings.ToLower(hash)
+	q, hash := newInquiry(answer.Index, o), strings.ToLower(hash)
 	if answer.Index == nil {
-		c.find(Finding{Verdict: Unproved}, "The node gave no proof. It may run an older version.")
-		return c.conclude()
+		q.gaps.Add(evidence.Gap{}, "The node gave no proof. It may run an older version.")
+		return q.conclude()
 	}
 	if answer.ArtifactHash != hash {
-		c.find(Finding{Verdict: Invalid}, "The answer is about another file.")
-		return c.conclude()
+		q.gaps.Add(evidence.Gap{Verdict: evidence.Invalid}, "The answer is about another file.")
+		return q.conclude()
 	}
-	c.chooseLogs()
-	statements := c.gather(hash)
-	decide(statements, "")
-	for _, s := range statements {
-		for _, doubt := range s.doubts() {
-			c.find(Finding{Verdict: Unproved, Origin: s.at.Origin}, "%s", doubt)
-		}
-		c.compareStatement(&answer.Lookup, s)
-	}
-	if len(statements) > 0 {
+	statements := q.gather(hash)
+	if !q.filtered() {
 		borrowOrder(statements, answer.Assertions)
-		c.result.Positions = decide(statements, strings.ToLower(o.Filter.Domain))
 	}
-	for _, s := range statements {
-		c.result.Assertions = append(c.result.Assertions, s.answer())
+	positions := decide(statements, q.options.Filter.Domain)
+	for i, s := range statements {
+		q.addDoubts(s, statements[:i])
+		q.compare(&answer.Lookup, s)
 	}
-	linkSuccessors(c.result.Assertions)
-	c.findUncovered(&answer.Lookup)
-	// The node's word can only count against it.
+	uncovered, unproved := q.findUncovered(&answer.Lookup, statements)
 	if covered := answer.Coverage; covered != nil && covered.State == client.CoveragePartial && len(statements) == 0 {
-		c.find(Finding{Verdict: Unproved}, "The node says that it lacks some records, so it cannot prove that "+
-			"there are none.")
+		q.gaps.Add(evidence.Gap{}, "The node says that it lacks some records, so it cannot prove that there are none.")
 	}
-	return c.conclude()
+
+	result := q.conclude()
+	result.Uncovered, result.Unproved = uncovered, unproved
+	if q.filtered() {
+		result.Issuers = slices.Sorted(maps.Keys(q.issuers))
+	}
+	result.show(statements, positions)
+	return result
+}
+
+// show adds the statements to a result.
+func (c *Completeness) show(statements []*statement, positions []client.Position) {
+	c.Positions = append(c.Positions, positions...)
+	for _, s := range statements {
+		c.Assertions = append(c.Assertions, s.answer())
+		if !s.adopted {
+			continue
+		}
+		if c.FormerDomains == nil {
+			c.FormerDomains = map[string]string{}
+		}
+		c.FormerDomains[s.ID()] = s.held.domain
+	}
+	linkSuccessors(c.Assertions)
 }
 
 // linkSuccessors names the successor of each assertion that has been superseded.
@@ -182,146 +194,3 @@ func linkSuccessors(assertions []client.Assertion) {
 		}
 	}
 }
-
-// comparison compares an answer with its proof, and collects the findings in result.
-type comparison struct {
-	options LookupOptions
-	meant   []string // the domains that the filter stands for
-	index   *client.IndexProof
-	records map[string]client.Record // by hash; a body has been checked against its hash
-	logs    []*indexedLog            // those that the verdict rests on
-	parties
-	result Completeness
-}
-
-func newComparison(index *client.IndexProof, o LookupOptions) *comparison {
-	o.Network, o.MaxAge = cmp.Or(o.Network, protocol.Production), cmp.Or(o.MaxAge, DefaultMaxAge)
-	if o.Now.IsZero() {
-		o.Now = time.Now()
-	}
-	c := &comparison{options: o, index: index, result: Completeness{Verdict: Complete, Logs: []LogVerdict{}}}
-	c.meant = lookalike.Meant(strings.ToLower(o.Filter.Domain))
-	if index != nil {
-		c.readRecords()
-	}
-	return c
-}
-
-// maxFindings bounds the findings of each verdict, since a stranger can add records to a log.
-const maxFindings = 20
-
-// find adds a finding, and lowers the verdicts that it concerns.
-func (c *comparison) find(f Finding, format string, args ...any) {
-	f.Text = fmt.Sprintf(format, args...)
-	for _, log := range c.logs {
-		if log.Origin != f.Origin {
-			continue
-		}
-		log.Verdict = worse(log.Verdict, f.Verdict)
-		if log.optional && !f.accuses() {
-			log.SetAside = true
-			log.excused = append(log.excused, f)
-			return
-		}
-	}
-	c.result.Verdict = worse(c.result.Verdict, f.Verdict)
-	alike := 0
-	for _, other := range c.result.Findings {
-		if other.Text == f.Text {
-			return
-		}
-		if other.Verdict == f.Verdict && other.Admitted == f.Admitted {
-			alike++
-		}
-	}
-	if alike < maxFindings {
-		c.result.Findings = append(c.result.Findings, f)
-	}
-}
-
-// require makes the verdict rest on a log that has a record about the file. Setting a log aside
-// excuses its silence, but never its records.
-func (c *comparison) require(log *indexedLog) {
-	if !log.optional {
-		return
-	}
-	log.optional, log.SetAside = false, false
-	for _, f := range log.excused {
-		c.find(f, "%s", f.Text)
-	}
-}
-
-func (c *comparison) conclude() *Completeness {
-	r := &c.result
-	counts := func(log *indexedLog) bool { return !log.SetAside && !log.Closed }
-	if !slices.ContainsFunc(c.logs, counts) && r.Verdict == Complete {
-		c.find(Finding{Verdict: Unproved}, "The proof covers no log of the %s network.", c.options.Network)
-	}
-	for _, log := range c.logs {
-		r.Logs = append(r.Logs, log.LogVerdict)
-		if counts(log) && !log.AsOf.IsZero() && (r.AsOf.IsZero() || log.AsOf.Before(r.AsOf)) {
-			r.AsOf = log.AsOf
-		}
-	}
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
-		return slices.Index(verdicts, b.Verdict) - slices.Index(verdicts, a.Verdict)
-	})
-	return r
-}
-
-// standing checks the answer about one assertion against Options.Indexes, in the logs of its issuer's
-// homes. The proof may be of any age, because the result says what time it is for.
-func (c *check) standing() error {
-	v := &c.verified
-	index := c.options.Indexes[v.Assertion.ID()]
-	if index == nil || v.Revocation != nil {
-		return nil
-	}
-	shown, err := c.bundle.assertion()
-	if err != nil {
-		return err
-	}
-	compared := c.indexed()
-	disputed := false // by a revocation whose key may not count
-	if d := compared.recordsOf(v.Issuer.ID); d != nil {
-		s := &statement{Assertion: v.Assertion, by: d, afterMove: v.AfterMove}
-		s.revocations = compared.revocationsOf(v.Assertion, d)
-		f := Finding{Verdict: Incomplete, Origin: v.Logged.Origin}
-		compared.compareKey(f, s, shown)
-		compared.compareEnd(f, shown, &client.Assertion{ID: s.ID(), Revoked: len(s.timelyRevocations()) > 0})
-		disputed = len(s.revocations) > 0
-	}
-	result := compared.conclude()
-	for _, f := range result.Findings {
-		if f.accuses() {
-			return fault(protocol.InvalidSchema, "the answer contradicts the proof from the index: %s", f.Text)
-		}
-	}
-	covered := slices.ContainsFunc(result.Logs, func(log LogVerdict) bool {
-		return log.Origin == v.Logged.Origin && log.Size > v.Logged.Index
-	})
-	if result.Verdict != Complete || !covered || v.Reported != nil || disputed {
-		return nil
-	}
-	var origins []string
-	for _, log := range result.Logs {
-		origins = append(origins, log.Origin)
-	}
-	v.NotRevokedAt = result.AsOf
-	c.prove("It was not revoked as of %s: the signed index of %s had no revocation of it then.",
-		result.AsOf.Format(time.RFC3339), strings.Join(origins, " and "))
-	return nil
-}
-
-// indexed verifies the assertion's proof from the index. The result has no logs if there is none.
-func (c *check) indexed() *comparison {
-	v := &c.verified
-	compared := newComparison(cmp.Or(c.options.Indexes[v.Assertion.ID()], &client.IndexProof{}), LookupOptions{
-		Keys: c.options.Keys, Network: v.Issuer.Network(), Filter: client.Filter{Issuer: v.Issuer.ID},
-		MaxAge: anyAge,
-	})
-	compared.chooseLogs()
-	return compared
-}
-
-const anyAge = time.Duration(1<<63 - 1)

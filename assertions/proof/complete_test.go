@@ -1,23 +1,20 @@
 package proof_test
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
-	"mirnode/internal/testkit/proctest"
-	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -30,9 +27,15 @@ var (
 	noon  = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 )
 
+var keysByName sync.Map
+
 func keyOf(name string) ed25519.PrivateKey {
-	seed := sha256.Sum256([]byte(name))
-	return ed25519.NewKeyFromSeed(seed[:])
+	key, known := keysByName.Load(name)
+	if !known {
+		seed := sha256.Sum256([]byte(name))
+		key, _ = keysByName.LoadOrStore(name, ed25519.NewKeyFromSeed(seed[:]))
+	}
+	return key.(ed25519.PrivateKey)
 }
 
 func publicOf(name string) ed25519.PublicKey { return keyOf(name).Public().(ed25519.PublicKey) }
@@ -65,11 +68,10 @@ func issuerAt(home string, keys ...string) *protocol.Issuer {
 
 // scene is a federation in which herald.test has denied a video, with the answer of one node.
 type scene struct {
-	logs    map[string][]protocol.Record // by origin
-	issuer  *protocol.Issuer
-	denial  *protocol.Assertion
-	answer  client.ProvedLookup
-	options proof.LookupOptions
+	logs   map[string][]protocol.Record // by origin
+	issuer *protocol.Issuer
+	denial *protocol.Assertion
+	question
 
 	published []string          // the keys of herald.test
 	tokens    []string          // its TXT records; nil if the reader cannot ask for them
@@ -91,6 +93,7 @@ func newScene() *scene {
 	s.answer.Assertions = []client.Assertion{{ID: s.denial.ID(), Type: payload.Type, Issuer: client.Issuer{
 		ID: s.issuer.ID, Home: oldHome, Verification: &client.Verification{By: protocol.ByDomain, Domain: herald},
 	}}}
+	s.domains = []string{oldHome, newHome, liar, herald, courier}
 	s.published, s.checker = []string{"desk"}, liar
 	s.options = proof.LookupOptions{Network: protocol.Development, Now: noon.Add(time.Minute),
 		Keys: proof.DomainKeys(s.keysOf).Public}
@@ -104,6 +107,8 @@ func (s *scene) keysOf(domain string) (keys []protocol.DomainKey, _ error) {
 		names = s.published
 	case courier:
 		names = []string{"desk", "spare"}
+	case "forged.test": // its checks are signed with another key
+		names = []string{liar}
 	case s.gone:
 		names = nil
 	}
@@ -260,62 +265,21 @@ func (s *scene) prove() *client.IndexProof {
 		names = append(names, vindex.Name{Space: vindex.Issuer, Text: protocol.IssuerID(home, s.issuer.Nonce)})
 	}
 	for _, record := range s.evidence {
-		index.Records = append(index.Records, client.Record{Hash: fmt.Sprintf("%x", record.RecordHash()), Body: string(record.Raw())})
+		index.Records = append(index.Records, bodyOf(record))
 	}
 	for _, origin := range slices.Sorted(maps.Keys(s.logs)) {
-		var tree vindex.Tree
-		var leaves []translog.Hash
+		var entries []entry
 		for i, record := range s.logs[origin] {
-			leaves = append(leaves, translog.LeafHash(protocol.NewEntry(record, timeOfEntry(i)).Canonical()))
-			for _, key := range vindex.KeysOf(record.Kind(), record.Raw()) {
-				tree.Add(key, vindex.Item{Index: uint64(i), Kind: record.Kind(), Record: record.RecordHash()})
-			}
-			index.Records = append(index.Records,
-				client.Record{Hash: fmt.Sprintf("%x", record.RecordHash()), Kind: record.Kind(), Body: string(record.Raw())})
+			entries = append(entries, entry{record, timeOfEntry(i)})
+			index.Records = append(index.Records, bodyOf(record))
 		}
 		domain, _, _ := strings.Cut(origin, "/")
-		signedAt := noon
+		head := headSigners{key: domain, at: noon, checkers: []string{s.checker, "forged.test"}}
 		if domain == newHome {
-			signedAt = s.options.Now.Add(-time.Minute)
+			head.at = s.options.Now.Add(-time.Minute)
 		}
-		unsigned := vindex.Head{Origin: origin, Size: uint64(len(s.logs[origin])), Root: tree.Root(), Time: signedAt}
-		timeOf := func(int) *client.ItemTime { return nil }
-		if s.dated && leaves != nil {
-			grown := translog.Grow(translog.Frontier{}, translog.PartialTiles{}, leaves)
-			unsigned.LogRoot = grown.Root()
-			timeOf = func(i int) *client.ItemTime {
-				logged := &client.ItemTime{At: timeOfEntry(i)}
-				for _, hash := range grown.Proof(i) {
-					logged.Path = append(logged.Path, hash[:]...)
-				}
-				return logged
-			}
-		}
-		head := must(vindex.SignHead(must(translog.NewSigner(origin, keyOf(domain))), unsigned))
-		log := client.IndexedLog{Origin: origin, Head: string(head.Note), Checks: []string{
-			must(head.SignCheck(must(translog.NewSigner(s.checker+"/mir-dev", keyOf(s.checker))))),
-			must(head.SignCheck(must(translog.NewSigner("forged.test/mir-dev", keyOf(liar))))),
-		}}
-		for _, name := range names {
-			found := tree.Prove(name.Key())
-			key := client.IndexKey{Space: string(name.Space), Name: name.Text, Path: found.Path, Other: found.Other}
-			if found.Earlier.Count > 0 {
-				key.Earlier = &client.EarlierItems{Count: found.Earlier.Count, Chain: found.Earlier.Chain[:]}
-			}
-			for _, item := range found.Items {
-				key.Items = append(key.Items, client.IndexItem{
-					Index: item.Index, Kind: item.Kind, Record: fmt.Sprintf("%x", item.Record), Logged: timeOf(int(item.Index)),
-				})
-			}
-			log.Keys = append(log.Keys, key)
-		}
-		for i, record := range s.logs[origin] {
-			if !vindex.Covers(record.Kind()) {
-				log.Unfiled = append(log.Unfiled, client.IndexItem{
-					Index: uint64(i), Kind: record.Kind(), Record: fmt.Sprintf("%x", record.RecordHash()), Logged: timeOf(i),
-				})
-			}
-		}
+		log := proveLog(origin, entries, names, head)
+		stripTimes(&log, func() bool { return !s.dated })
 		index.Logs = append(index.Logs, log)
 	}
 	s.answer.Index = index
@@ -359,24 +323,24 @@ var answers = []answerCase{
 		s.answer.ArtifactHash, s.answer.Coverage = strings.Repeat("0", 64), &client.Coverage{State: client.CoveragePartial}
 	}, proof.Unproved, "lacks some records"},
 
-	{"a denial without its domain", func(s *scene) { s.shown().Issuer.Verification = nil }, proof.Unproved, "does not attribute"},
+	{"a denial without its domain", func(s *scene) { s.shown().Issuer.Verification = nil }, proof.Unproved, "disagree about the domain"},
 	{"a denial by a domain that names the issuer", func(s *scene) {
 		s.published = nil
 		s.askDNS(protocol.DomainToken(s.issuer.ID, herald, s.issuer.DomainNonce))
 	}, proof.Complete, ""},
-	{"a denial by a domain that does not", func(s *scene) { s.askDNS() }, proof.Unproved, "does not confirm"},
+	{"a denial by a domain that does not", func(s *scene) { s.askDNS() }, proof.Unproved, "disagree about the domain"},
 	{"a denial by the home's key", func(s *scene) { s.published = []string{"spare"} }, proof.Unproved, "no sign that herald.test vouches"},
 	{"a denial by a key that the domain has revoked", (*scene).revokeDesk, proof.Unproved, "no sign that herald.test vouches"},
 	{"a withdrawal by a key that the domain has revoked without a notice", func(s *scene) {
 		s.askDomain(s.issuer)
-		s.published, s.dated = []string{"new"}, true
+		s.published, s.dated = nil, true
 		s.revokeDesk()
 		s.log(oldHome, s.revocation("desk"))
 		s.shown().Revoked = true
 	}, proof.Unproved, "does not show that this came later"},
 	{"the home's withdrawal, after the domain has revoked the key", func(s *scene) {
 		s.askDomain(s.issuer)
-		s.published = []string{"new"}
+		s.published = nil
 		s.revokeDesk()
 		s.log(oldHome, s.revocation("spare"))
 		s.shown().Revoked = true
@@ -517,8 +481,22 @@ var answers = []answerCase{
 		s.log(liar, issuerAt(liar, liar))
 	}, proof.Unproved, "no issuer with that token"},
 	{"a domain without issuers", func(s *scene) { s.options.Filter.Domain = herald }, proof.Unproved, "names no issuer"},
-	{"a domain's revocation in another log", func(s *scene) { s.askDomain(s.issuer); s.log(liar, s.direct("desk")) },
-		proof.Incomplete, "has revoked it"},
+	{"a domain's revocation in a named log", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.options.Nodes = []string{newHome}
+		s.log(newHome, s.direct("desk"))
+	}, proof.Incomplete, "has revoked it"},
+	{"a domain's revocation in a log that only the node has chosen", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.log(liar, s.direct("desk"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "no valid revocation"},
+	{"a thief's withdrawal without the notice of the theft", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.published = []string{"new"}
+		s.log(oldHome, s.revocation("desk"))
+		s.shown().Revoked = true
+	}, proof.Unproved, "no sign that herald.test vouches"},
 	{"an issuer's hidden denial", func(s *scene) { s.options.Filter.Issuer = s.issuer.ID; s.showNothing() }, proof.Incomplete, "leaves out"},
 	{"a domain's denial behind a flood", func(s *scene) {
 		s.askDomain(s.issuer)
@@ -563,18 +541,28 @@ var answers = []answerCase{
 	{"the home's move to a puppet", func(s *scene) {
 		puppet := issuerAt(newHome, "spare")
 		s.log(newHome, puppet, s.moveTo(puppet, "spare"))
+		s.log(oldHome, s.moveTo(puppet, "spare"))
 		s.askDomain(s.issuer)
+	}, proof.Unproved, "may have moved"},
+	{"a move by a key that the domain does not vouch for", func(s *scene) {
+		s.move()
+		s.published = []string{"spare"}
 	}, proof.Unproved, "vouches for the move"},
+	{"a move from the only ID that the domain names", func(s *scene) {
+		s.move()
+		s.later()
+		s.askDomain(s.issuer)
+	}, proof.Complete, ""},
 	{"a denial before a move", (*scene).move, proof.Complete, ""},
 	{"the old home's revocation after a move", func(s *scene) { s.move(); s.log(oldHome, s.revocation("spare")) }, proof.Complete, ""},
 	{"a hidden denial before a move", func(s *scene) { s.move(); s.showNothing() }, proof.Incomplete, "leaves out entry 1 of old.test"},
-	{"a hidden old home", func(s *scene) { s.move(); s.showNothing(); delete(s.logs, oldHome+"/mir-dev") }, proof.Unproved, "may have moved"},
+	{"a hidden old home", func(s *scene) { s.move(); s.showNothing(); delete(s.logs, oldHome+"/mir-dev") }, proof.Unproved, "no proof for old.test"},
 	{"a forged record of the old home", func(s *scene) {
 		s.move()
 		s.showNothing()
 		s.logs[oldHome+"/mir-dev"] = []protocol.Record{issuerAt(oldHome, liar)}
 		s.proofOf(oldHome).Head = ""
-	}, proof.Unproved, "may have moved"},
+	}, proof.Unproved, "no proof for old.test"},
 	{"a hidden move", func(s *scene) {
 		s.move()
 		s.showNothing()
@@ -588,10 +576,6 @@ func played(play func(*scene)) *scene {
 		s.prove()
 	}
 	return s
-}
-
-func (s *scene) verify() *proof.Completeness {
-	return proof.VerifyLookup(&s.answer, s.answer.ArtifactHash, s.options)
 }
 
 func TestVerifyLookupCatchesWhatANodeLeavesOut(t *testing.T) {
@@ -662,52 +646,5 @@ func TestSpeakingFirstDoesNotGiveANewerDomainTheLead(t *testing.T) {
 	got := played((*scene).claimFirst).verify().Positions
 	if len(got) != 2 || got[0].Domain != herald || !got[1].OrderUnknown {
 		t.Errorf("got %+v, want herald.test first, and a sign that the order is not proved", got)
-	}
-}
-
-// TestJavaScriptAgrees gives mir.js the same answers.
-func TestJavaScriptAgrees(t *testing.T) {
-	testtier.Long(t)
-	answers := slices.Concat(answers, handovers)
-	var input []any
-	var want []*proof.Completeness
-	for _, c := range answers {
-		s := played(c.play)
-		var answer any
-		// A node leaves out the times that are not set.
-		text := bytes.ReplaceAll(must(json.Marshal(s.answer)), []byte(`"0001-01-01T00:00:00Z"`), []byte("null"))
-		if err := json.Unmarshal(text, &answer); err != nil {
-			t.Fatal(err)
-		}
-		documents := map[string]json.RawMessage{}
-		for _, domain := range []string{oldHome, newHome, liar, herald, courier} {
-			documents[domain] = protocol.KeyDocument{Keys: must(s.keysOf(domain))}.JSON()
-		}
-		var tokens map[string][]string
-		if s.tokens != nil {
-			tokens = map[string][]string{herald: s.tokens}
-		}
-		o := s.options
-		input, want = append(input, map[string]any{
-			"answer": answer, "hash": s.answer.ArtifactHash, "documents": documents, "tokens": tokens, "options": map[string]any{
-				"network": o.Network, "domain": o.Filter.Domain, "issuer": o.Filter.Issuer, "tokens": o.Tokens,
-				"nodes": o.Nodes, "now": o.Now,
-			},
-		}), append(want, s.verify())
-	}
-	node := proctest.NodeJS(t.Context(), t, "testdata/verify.mjs")
-	node.Stdin, node.Stderr = bytes.NewReader(must(json.Marshal(input))), t.Output()
-	var got []*proof.Completeness
-	if out, err := node.Output(); err != nil || json.Unmarshal(out, &got) != nil || len(got) != len(want) {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	for i, c := range answers {
-		want[i].Assertions = nil // only Go reports them
-		for j := range want[i].Findings {
-			want[i].Findings[j].Record = "" // only Go reports it
-		}
-		if inGo, inJS := fmt.Sprintf("%+v", want[i]), fmt.Sprintf("%+v", got[i]); inGo != inJS {
-			t.Errorf("%s:\nGo: %s\nJS: %s", c.name, inGo, inJS)
-		}
 	}
 }

@@ -115,7 +115,7 @@ var handovers = []answerCase{
 		s.changeDomain("desk")
 		s.published = nil
 		s.shown().DomainWhenLogged.Domain = "famous.test"
-	}, proof.Unproved, "courier.test false false"},
+	}, proof.Unproved, "courier.test false false, formerly herald.test"},
 	{"the old domain after a signed change", func(s *scene) { s.denyAfterChange("desk") }, proof.Complete, "0 unproved"},
 	{"the old domain after the home's change", func(s *scene) { s.denyAfterChange("spare") }, proof.Unproved, "herald.test false false"},
 	{"the old domain, with a hidden return to it", func(s *scene) {
@@ -174,7 +174,8 @@ var handovers = []answerCase{
 	}, proof.Unproved, "1 unproved"},
 	{"a key that was revoked between two moves", func(s *scene) {
 		draft := issuerAt(newHome, "desk", "spare").Draft()
-		draft.Keys[0].RevokedAt = noon
+		draft.Issued = timeOfEntry(2)
+		draft.Keys[0].RevokedAt = draft.Issued
 		between := must(draft.Sign(keyOf(newHome)))
 		s.log(newHome, between, s.moveTo(between, "desk"))
 		present := issuerAt(liar, "spare")
@@ -184,6 +185,7 @@ var handovers = []answerCase{
 		}
 		s.log(liar, present, must(protocol.NewMove(signed("spare", onward.Encode()))))
 		s.askDomain(present)
+		s.published = []string{"desk", "spare"}
 		s.dated = true
 	}, proof.Complete, "herald.test false false"},
 	{"an invented former home of a domain", func(s *scene) {

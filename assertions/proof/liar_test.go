@@ -1,142 +1,131 @@
 package proof_test
 
 import (
-	"math/rand/v2"
+	"flag"
+	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
-// act is something that happens to a scene. An act that has a choice makes it with pick, which returns a
-// number below n.
-type act struct {
-	name string
-	do   func(s *scene, pick func(n int) int)
+var newsrooms = flag.Uint64("newsrooms", 64, "how many newsrooms the tests of a lying node generate")
+
+const liesPerNewsroom = 12
+
+// trial is one answer about a newsroom.
+type trial struct {
+	question
+	name   string
+	truth  []string
+	honest *proof.Completeness // the result for the untouched answer
 }
 
-// histories are what may have happened after the denial. None of them changes what the newsroom says.
-var histories = []act{
-	{"nothing happens", func(*scene, func(int) int) {}},
-	{"strangers assert", func(s *scene, pick func(int) int) { s.flood(1 + pick(3)) }},
-	{"the home withdraws", func(s *scene, _ func(int) int) {
-		s.log(oldHome, s.revocation("spare"))
-		s.shown().ReportedRevocation = new(client.ReportedRevocation)
-	}},
-	{"a thief withdraws", func(s *scene, _ func(int) int) {
-		s.withdrawAsThief()
-		s.replaceStolenKey("spare", 2)
-	}},
-	{"the newsroom moves", func(s *scene, _ func(int) int) { s.move() }},
-	{"the node logs forgeries", func(s *scene, _ func(int) int) {
-		puppet := issuerAt(liar, liar)
-		s.log(liar, puppet, issuerAt(oldHome, liar), s.moveTo(puppet, liar), s.direct(liar), s.revocation("desk"))
-	}},
-}
-
-// lies are what a node can do to an answer and its proof.
-var lies = []act{
-	{"omits the assertion", func(s *scene, _ func(int) int) { s.showNothing() }},
-	{"invents an assertion", func(s *scene, _ func(int) int) {
-		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{
-			ID: protocol.AssertionID(video), Type: protocol.IssuedBy, Issuer: client.Issuer{ID: s.issuer.ID, Home: oldHome},
-		})
-	}},
-	{"misstates the assertions", func(s *scene, pick func(int) int) {
-		for i := range s.answer.Assertions {
-			switch a := &s.answer.Assertions[i]; pick(3) {
-			case 0:
-				a.Issuer.Verification = nil
-			case 1:
-				a.Revoked, a.ReportedRevocation = true, nil
-			default:
-				a.Type = protocol.IssuedBy
-			}
+// trialsOf returns the untouched answer about a seed's newsroom, and then the forged ones.
+func trialsOf(seed uint64) (trials []trial) {
+	n := newNewsroom(seed)
+	asked := oneOf(n.Rand, slices.Sorted(maps.Keys(n.tokens))...)
+	var honest *proof.Completeness
+	for round := range 1 + liesPerNewsroom {
+		f := newForger(n)
+		forges, damages := round%3 > 0, round > 0 && round%3 < 2
+		if forges && n.chance() {
+			f.changeLog()
 		}
-	}},
-	{"omits a record", func(s *scene, pick func(int) int) {
-		s.answer.Index.Records = without(s.answer.Index.Records, pick)
-	}},
-	{"omits the notices", func(s *scene, _ func(int) int) {
-		// A scene gives no kind to the records that the index does not file.
-		s.answer.Index.Records = slices.DeleteFunc(s.answer.Index.Records, func(r client.Record) bool { return r.Kind == "" })
-	}},
-	{"withholds a record", func(s *scene, pick func(int) int) {
-		if records := s.answer.Index.Records; len(records) > 0 {
-			record := &records[pick(len(records))]
-			record.Body, record.Missing, record.Withheld = "", true, new(client.Withheld)
+		for i := n.IntN(5); forges && i >= 0; i-- {
+			f.forge()
 		}
-	}},
-	{"omits a log", func(s *scene, pick func(int) int) { s.answer.Index.Logs = without(s.answer.Index.Logs, pick) }},
-	{"sets the logs aside", inEachLog(func(log *client.IndexedLog, _ func(int) int) { log.Optional = true })},
-	{"omits paths", inEachLog(func(log *client.IndexedLog, pick func(int) int) { log.Keys = without(log.Keys, pick) })},
-	{"omits entries", inEachLog(func(log *client.IndexedLog, pick func(int) int) {
-		if len(log.Keys) > 0 {
-			key := &log.Keys[pick(len(log.Keys))]
-			key.Items = without(key.Items, pick)
+		index := f.prove()
+		for i := n.IntN(2); damages && i >= 0; i-- {
+			f.damage(index)
 		}
-	})},
-	{"strips the times", inEachLog(func(log *client.IndexedLog, _ func(int) int) {
-		for _, key := range log.Keys {
-			for i := range key.Items {
-				key.Items[i].Logged = nil
-			}
+		q := n.ask(asked, index)
+		if round == 0 {
+			honest = q.verify()
 		}
-	})},
-}
-
-func without[T any](list []T, pick func(int) int) []T {
-	if len(list) == 0 {
-		return list
+		name := fmt.Sprintf("seed %d.%d: the newsroom %q, the reader asks %s, and the node %q", seed, round, n.story, asked, f.deeds)
+		trials = append(trials, trial{q, name, n.truth(asked), honest})
 	}
-	at := pick(len(list))
-	return slices.Delete(list, at, at+1)
+	return trials
 }
 
-func inEachLog(change func(*client.IndexedLog, func(int) int)) func(*scene, func(int) int) {
-	return func(s *scene, pick func(int) int) {
-		for i := range s.answer.Index.Logs {
-			change(&s.answer.Index.Logs[i], pick)
-		}
+// ask returns a question whose answer says exactly what the checker derives, as the best liar's would.
+func (n *newsroom) ask(domain string, index *client.IndexProof) question {
+	q := question{domains: append(slices.Collect(maps.Keys(n.logs)), herald, courier, liar)}
+	q.options = proof.LookupOptions{
+		Network: protocol.Development, Now: n.now, Filter: client.Filter{Domain: domain}, Tokens: n.tokens[domain],
+		Domains: n.published,
+		Keys: proof.DomainKeys(func(domain string) ([]protocol.DomainKey, error) {
+			return must(n.published(domain)).Keys, nil
+		}).Public,
+	}
+	q.answer = client.ProvedLookup{Lookup: client.Lookup{ArtifactHash: fmt.Sprintf("%x", video)}, Index: index}
+	q.answer.Assertions = append([]client.Assertion{}, q.verify().Assertions...)
+	return q
+}
+
+// check requires that a result is either not proved, or true.
+func (c *trial) check(t *testing.T, result *proof.Completeness) {
+	t.Helper()
+	if result.Verdict != proof.Complete {
+		return
+	}
+	var got []string
+	for _, a := range c.answer.Assertions {
+		f := position.FindingOf(&a, nil)
+		got = append(got, fact{id: f.ID, domain: f.Domain, withdrawn: f.Withdrawn, stolen: f.Stolen}.String())
+	}
+	slices.Sort(got)
+	if !slices.Equal(got, c.truth) {
+		t.Errorf("%s\nproved %q\n  want %q", c.name, got, c.truth)
+	} else if !slices.Equal(result.Positions, c.honest.Positions) {
+		t.Errorf("%s\nproved %+v\n  want %+v", c.name, result.Positions, c.honest.Positions)
 	}
 }
 
-// A reader asks what herald.test says, and the node forges, omits and strips at random. The reader never
-// hears another position in the domain's name, and hears the denial whenever the answer is proved.
+// Whatever a node adds, removes or changes, with any keys except the domain's present ones and those of its
+// homes, a look-up for that domain gives the honest answer or is not proved.
 func TestNoLieChangesAProvedPosition(t *testing.T) {
-	verdicts := map[proof.Verdict]int{}
-	for seed := range uint64(400) {
-		pick, s := rand.New(rand.NewPCG(seed, 0)).IntN, newScene()
-		s.askDomain(s.issuer)
-		history := histories[pick(len(histories))]
-		history.do(s, pick)
-		s.prove()
-		done := []string{history.name}
-		for range 1 + pick(3) {
-			lie := lies[pick(len(lies))]
-			lie.do(s, pick)
-			done = append(done, "the node "+lie.name)
+	testtier.Long(t)
+	verdicts, proved := map[proof.Verdict]int{}, uint64(0)
+	for seed := range *newsrooms {
+		trials := trialsOf(seed)
+		for _, c := range trials {
+			result := c.verify()
+			c.check(t, result)
+			verdicts[result.Verdict]++
 		}
-
-		result, denied := s.verify(), false
-		verdicts[result.Verdict]++
-		for _, p := range result.Positions {
-			if p.Domain != herald || p.Unconfirmed {
-				continue
-			}
-			if denied = p.Assertion == s.denial.ID() && p.Type == protocol.NotIssuedBy && !p.Withdrawn; !denied {
-				t.Errorf("seed %d: after %q, the reader hears %+v", seed, done, p)
-			}
-		}
-		if result.Verdict == proof.Complete && !denied {
-			t.Errorf("seed %d: after %q, an answer without the denial is proved", seed, done)
+		if trials[0].honest.Verdict == proof.Complete {
+			proved++
 		}
 	}
-	for _, verdict := range []proof.Verdict{proof.Complete, proof.Unproved, proof.Incomplete, proof.Invalid} {
-		if verdicts[verdict] == 0 {
-			t.Errorf("no play has ended as %s: %v", verdict, verdicts)
+	t.Logf("%d of %d honest answers are proved, and all answers have the verdicts %v", proved, *newsrooms, verdicts)
+	// The others have a key whose past nobody vouches for.
+	if proved < *newsrooms/2 || len(verdicts) < 5 {
+		t.Error("want most honest answers to be proved, and all five verdicts")
+	}
+}
+
+func TestNoLieChangesAProvedPositionInJavaScript(t *testing.T) {
+	testtier.Long(t)
+	const batch = 64 // newsrooms for one run of Node.js
+	for first := uint64(0); first < *newsrooms; first += batch {
+		var trials []trial
+		var questions []question
+		for seed := first; seed < min(first+batch, *newsrooms); seed++ {
+			trials = append(trials, trialsOf(seed)...)
+		}
+		for _, c := range trials {
+			questions = append(questions, c.question)
+		}
+		for i, result := range verifyInJavaScript(t, questions) {
+			trials[i].check(t, result)
+			wantSameResult(t, trials[i].name, trials[i].verify(), result)
 		}
 	}
 }

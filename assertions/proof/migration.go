@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -153,7 +154,7 @@ func (c *check) revokeKey(at, compromisedAt time.Time) {
 		key.CompromisedAt = compromisedAt
 	}
 	v.Key, c.party.keyRevoked = &key, true
-	v.Compromised = !key.CompromisedAt.IsZero() && !v.Logged.At.Before(key.CompromisedAt)
+	v.Compromised = position.Compromised(key.CompromisedAt, v.Logged.At)
 }
 
 // directRevocation checks a revocation of the assertion that any node may have logged.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -144,7 +145,7 @@ func (c *check) compareLatest() (open string) {
 		if !key.CompromisedAt.IsZero() {
 			c.changed("the issuer or its home reports that others may have had that key since %s",
 				key.CompromisedAt.Format(time.RFC3339))
-			v.Compromised = v.Compromised || !v.Logged.At.Before(key.CompromisedAt)
+			v.Compromised = v.Compromised || position.Compromised(key.CompromisedAt, v.Logged.At)
 		}
 	}
 	if latest.Status != v.Issuer.Status || latest.VerifiedBy != v.Issuer.VerifiedBy ||

@@ -7,13 +7,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
+	"mirnode/internal/format/vindex"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -108,7 +108,7 @@ func (m *testAnswer) verify(t *testing.T, o proof.Options) (*proof.Verified, err
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Keys = proof.Of(home, homeKey)
+	o.Keys = proof.Of(home, m.home.Public().(ed25519.PublicKey))
 	return proof.VerifyProof(b, o)
 }
 
@@ -294,6 +294,7 @@ func list[T any](of ...T) []T { return of }
 // TestADroppedDomainIsNotCalledUnverified has the home remove the domain from the issuer's record.
 func TestADroppedDomainIsNotCalledUnverified(t *testing.T) {
 	m := newTestAnswer(protocol.Production, 1)
+	m.home = keyOf(home)
 	earlier := must(m.build(t).issuer.Sign(m.home))
 	m.issuer.Status, m.issuer.VerifiedBy, m.issuer.VerifiedAt = protocol.IssuerUnverified, "", time.Time{}
 	m.issuer.Domain, m.issuer.DomainNonce, m.issuer.Sequence = "", "", 2
@@ -303,13 +304,17 @@ func TestADroppedDomainIsNotCalledUnverified(t *testing.T) {
 	shown["domainWhenLogged"] = map[string]any{"domain": earlier.Domain, "change": "dropped"}
 
 	token := protocol.DomainToken(earlier.ID, earlier.Domain, earlier.DomainNonce)
+	latest := must(m.issuer.Sign(m.home))
+	log := proveLog(m.origin.String(), list(entry{earlier, m.written}, entry{latest, m.written}),
+		list(vindex.Name{Space: vindex.Issuer, Text: latest.ID}), headSigners{key: home, at: m.written})
 	decided := func(token string, records ...client.Record) *client.Assertion {
+		index := &client.IndexProof{Logs: list(log), Records: append(records, bodyOf(latest))}
 		return must(m.verify(t, proof.Options{
-			Evidence: []string{}, Indexes: map[string]*client.IndexProof{shown["id"].(string): {Records: records}},
+			Evidence: []string{}, Indexes: map[string]*client.IndexProof{shown["id"].(string): index},
 			Domains: func(string) (proof.Published, error) { return proof.Published{Tokens: []string{token}}, nil },
 		})).Decided
 	}
-	record := client.Record{Hash: fmt.Sprintf("%x", earlier.RecordHash()), Body: string(earlier.Raw())}
+	record := bodyOf(earlier)
 	if a := decided(token, record); a == nil || a.Issuer.Verification == nil || a.Issuer.Verification.Domain != earlier.Domain {
 		t.Errorf("the domain still names the issuer, but the result is %+v", a)
 	}

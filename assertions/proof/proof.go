@@ -17,8 +17,19 @@
 // are the home's statement, and the log only fixes the order. Cosignatures prove that others saw
 // the log too.
 //
-// Whose statement an assertion is, and whether a revocation counts, is decided as at a node, but from
-// the verified records and from what the issuer's domain tells the reader (dossier.go, statement.go).
+// # One direction of trust
+//
+// A look-up and a saved proof are checked by the steps of docs/spec/proofs.md. Each step uses only what
+// the earlier ones have verified, and package internal/evidence hides the rest of the node's bytes:
+//
+//	dns.go                    the domain's tokens name its issuers and their homes
+//	residence.go              a home's key verifies its head, and the head lists the issuer's records
+//	moves.go                  a move in that list leads to the former home
+//	keys.go                   the domain's keys vouch for the issuer's keys
+//	gather.go, statement.go   the listed assertions go to package position, as at a node
+//	doubts.go, compare.go     whatever is missing or contradicted lowers the verdict
+//
+// pages/js/mir/proof has the same files in JavaScript.
 package proof
 
 import (

@@ -1,7 +1,6 @@
 package proof
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -21,10 +20,9 @@ type statement struct {
 	at          Logged // At is zero if the log's time is not proved
 	afterMove   bool
 	revocations []revocation // in the order of the logs
-	// elsewhere is the domain under which it was logged, if the reader has asked about another one.
-	elsewhere string
-	// adoptedFrom is the domain under which it was logged, if only a later domain confirms it now.
-	adoptedFrom string
+	asked       string       // the domain that the reader has asked about, or ""
+	held        tenure       // the domain under which it was logged
+	adopted     bool         // only a later domain confirms it now
 
 	finding position.Finding // set by decide
 }
@@ -44,6 +42,15 @@ func (s *statement) signature() position.Signature {
 	return position.Signature{Key: s.KeyFingerprint, Logged: s.at.At}
 }
 
+// loggedBetween returns the earliest and the latest time at which the home can have logged the assertion.
+func (s *statement) loggedBetween() (from, until time.Time) {
+	if !s.at.At.IsZero() {
+		return s.at.At, s.at.At
+	}
+	const tolerance = protocol.AssertionSkew + protocol.AssertionSlack
+	return s.Payload.Time.Add(-tolerance), s.Payload.Time.Add(tolerance)
+}
+
 func (r revocation) signature() position.Signature {
 	if r.logged.IsZero() {
 		return position.Signature{Key: r.KeyFingerprint, Logged: r.Time}
@@ -54,25 +61,12 @@ func (r revocation) signature() position.Signature {
 // predatesDomain reports whether only the home vouches for the key, and says that the issuer verified
 // its domain later. The domain may never have known of the assertion.
 func (s *statement) predatesDomain() bool {
-	d, logged := s.by, s.at.At
-	if logged.IsZero() {
-		logged = s.Payload.Time.Add(protocol.AssertionSkew)
-	}
-	isPresent := d.issuer.Domain != "" && d.issuer.Domain == d.records[0].Domain
-	later := isPresent && len(d.moves) == 0 && d.records[0].VerifiedAt.After(logged)
-	return later && !d.keyring.HasPublished()
+	d := s.by
+	_, logged := s.loggedBetween()
+	isPresent := d.issuer.Domain != "" && d.issuer.Domain == d.present().Domain && len(d.homes) == 1
+	later := s.held.later || d.present().VerifiedAt.After(logged)
+	return isPresent && later && !d.keyring.HasPublished()
 }
-
-// timely reports whether a key is proved to have been in use when a record was logged.
-func (d *dossier) timely(fingerprint string, logged time.Time) bool {
-	revoked, _ := d.ended(fingerprint)
-	if logged.IsZero() {
-		return revoked.IsZero() && !d.declaredStolen(fingerprint) && !d.keyring.Replaced(fingerprint)
-	}
-	return revoked.IsZero() || !logged.After(revoked)
-}
-
-var endOfTime = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // timely reports whether a revocation is proved to have been logged while its key was in use.
 func (r revocation) timely(by *dossier) bool {
@@ -87,6 +81,9 @@ func (s *statement) timelyRevocations() []revocation {
 		return !r.timely(s.by) || foreign && s.by.disowned(s.KeyFingerprint)
 	})
 }
+
+// withdrawal returns the revocation that ends a statement whose finding says that it is withdrawn.
+func (s *statement) withdrawal() revocation { return s.timelyRevocations()[s.finding.Ignored] }
 
 // decide sets the finding of each statement, and returns the positions.
 func decide(statements []*statement, asked string) []client.Position {
@@ -117,33 +114,6 @@ func decide(statements []*statement, asked string) []client.Position {
 	return result.Positions
 }
 
-// doubts returns a sentence for each record whose effect depends on something that the proof does not
-// show. A node could have left out an endorsement, and a domain's DNS does not show its past.
-func (s *statement) doubts() (doubts []string) {
-	const unvouched = "There is no sign that %s vouches for the key which signed %s. Either the issuer's home " +
-		"added that key, or the domain no longer publishes it, or the node leaves out its endorsement."
-	d := s.by
-	if s.finding.Unconfirmed {
-		doubts = append(doubts, fmt.Sprintf(unvouched, d.issuer.Domain, s.ID()))
-	}
-	if s.at.At.IsZero() && !d.timely(s.KeyFingerprint, s.at.At) {
-		doubts = append(doubts, fmt.Sprintf("The proof does not show when %s was logged, although its key has been "+
-			"revoked or stolen.", s.ID()))
-	}
-	for _, r := range s.revocations {
-		switch {
-		case s.finding.Withdrawn:
-		case !r.timely(d):
-			doubts = append(doubts, fmt.Sprintf("The key that signed a revocation of %s has been revoked or stolen, "+
-				"and the proof does not show that this came later.", s.ID()))
-		case !d.keyring.Barred(r.signature()):
-			domain := cmp.Or(d.issuer.Domain, "the issuer's domain")
-			doubts = append(doubts, fmt.Sprintf(unvouched, domain, "a revocation of "+s.ID()))
-		}
-	}
-	return doubts
-}
-
 // borrowOrder takes from a node's answer since when each domain has been verified, if several have spoken.
 // No record proves that, so the positions still say that their order is unknown. But without it the
 // earliest statement would lead, and a forger always speaks before the domain that denies the forgery.
@@ -163,7 +133,7 @@ func borrowOrder(statements []*statement, answer []client.Assertion) {
 			continue
 		}
 		given := answer[at]
-		if s.adoptedFrom != "" { // the present domain's age counts, with whatever it has inherited
+		if s.adopted { // the present domain's age counts, with whatever it has inherited
 			given.DomainWhenLogged = nil
 		}
 		if shown := position.FindingOf(&given, nil); shown.Domain != "" && shown.Domain == s.by.issuer.Domain {
@@ -185,6 +155,9 @@ func (s *statement) answer() client.Assertion {
 			ArtifactMimeType: p.MimeType, ArtifactByteSize: p.ByteSize,
 		},
 	}
+	if p.Context != "" {
+		a.ContextSigned = new(true)
+	}
 	a.KeyRevokedAt, a.KeyCompromisedAt = s.by.ended(s.KeyFingerprint)
 	if a.KeyCompromisedAt.IsZero() && !a.KeyRevokedAt.IsZero() && a.CreatedAt.After(a.KeyRevokedAt) {
 		a.KeyCompromisedAt = a.KeyRevokedAt // whoever signed afterwards was not the issuer
@@ -201,13 +174,13 @@ func (s *statement) answer() client.Assertion {
 	}
 	switch {
 	case f.Withdrawn:
-		r := s.timelyRevocations()[f.Ignored]
+		r := s.withdrawal()
 		signature := r.signature()
 		since := s.by.issuer.Reported[signature.Key]
 		a.Revoked, a.RevokedAt = true, signature.Logged
 		a.Revocation, a.RevocationReason = ending(r.Revocation), r.Reason
 		a.RevocationAnchor, _ = s.by.keyring.Anchor(signature)
-		a.RevocationKeyStolen = s.by.keyring.Stolen(signature) || !since.IsZero() && !signature.Logged.Before(since)
+		a.RevocationKeyStolen = s.by.keyring.Stolen(signature) || position.Compromised(since, signature.Logged)
 	case len(s.revocations) > 0:
 		r := s.revocations[0]
 		a.ReportedRevocation = &client.ReportedRevocation{
@@ -220,8 +193,9 @@ func (s *statement) answer() client.Assertion {
 }
 
 func (s *statement) issuer() client.Issuer {
-	d, present := s.by, s.by.records[0]
-	own := d.records[slices.IndexFunc(d.records, func(r *protocol.Issuer) bool { return r.ID == s.Payload.IssuerID })]
+	d := s.by
+	home := d.home(s.Payload.IssuerID)
+	own, present := home.record, d.present()
 	if s.afterMove {
 		return client.Issuer{
 			ID: own.ID, Name: own.Name, Home: own.Home, Status: protocol.IssuerUnverified, AfterMove: true,
@@ -243,13 +217,8 @@ func (s *statement) issuer() client.Issuer {
 		issuer.Verification = &client.Verification{By: protocol.ByActivity, VouchedBy: present.Home}
 	}
 	issuer.Verified = issuer.Status == protocol.IssuerVerified
-	if own != present {
-		issuer.MovedTo = &client.Move{IssuerID: present.ID, Home: present.Home}
-		for _, move := range d.moves {
-			if move.IssuerID == own.ID {
-				issuer.MovedTo.At = move.Time
-			}
-		}
+	if home.left != nil {
+		issuer.MovedTo = &client.Move{IssuerID: present.ID, Home: present.Home, At: home.left.Time}
 	}
 	return issuer
 }

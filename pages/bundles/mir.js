@@ -178,6 +178,120 @@ function parse(bytes, depth) {
 }
 var lookup = (object, name) => object.members.find((m) => !m.bad && m.name === name)?.value;
 
+// js/mir/keyring.js
+var millis = (time2) => new Date(time2).getTime();
+var end = (time2) => time2 ? millis(time2) : Infinity;
+var compromised = (since, logged) => Boolean(since) && since !== Infinity && end(logged) >= end(since);
+var NEVER = -Infinity;
+var UNKNOWN = 0;
+var NONE = {
+  published: NEVER,
+  vouched: NEVER,
+  anchored: NEVER,
+  unrevoked: NEVER,
+  unstolen: NEVER,
+  inherited: NEVER,
+  endorser: ""
+};
+var Keyring = class {
+  /** @type {Map<string, DomainKey>} */
+  #declared = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Reach>} */
+  #reach = /* @__PURE__ */ new Map();
+  #endorsements;
+  /** @param {DomainKey[]} keys @param {Endorsement[]} endorsements */
+  constructor(keys = [], endorsements = []) {
+    this.#endorsements = endorsements;
+    for (const key of keys) {
+      this.#declared.set(key.fingerprint, key);
+      if (key.unseen) continue;
+      const until = Math.min(end(key.removed), end(key.revoked));
+      const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
+      this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
+    }
+    for (let grown = true; grown; ) grown = endorsements.map((e) => this.#follow(e)).includes(true);
+  }
+  /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
+  #follow(e) {
+    let from = this.#reach.get(e.by);
+    if (!from || e.logged && millis(e.logged) >= from.vouched) return false;
+    const before = this.#reach.get(e.key) ?? NONE;
+    const own = this.#declared.get(e.key);
+    const beforeTheft = from.unstolen === Infinity || end(e.logged) < from.unstolen;
+    if (e.past) {
+      if (!beforeTheft) return false;
+      const vouched = Math.min(from.vouched, end(e.past), end(e.logged), end(own?.stolen));
+      from = { ...from, vouched, anchored: Math.min(from.anchored, vouched), inherited: vouched };
+    }
+    const to = { ...before };
+    to.inherited = Math.max(to.inherited, from.inherited);
+    to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
+    to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
+    if (beforeTheft) to.unstolen = end(own?.stolen);
+    const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
+    if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
+    this.#reach.set(e.key, to);
+    return Object.values(to).join() !== Object.values(before).join();
+  }
+  /** reachOf returns the reach of any key. @param {string} fingerprint */
+  #reachOf(fingerprint) {
+    const own = this.#declared.get(fingerprint);
+    return this.#reach.get(fingerprint) ?? { ...NONE, unrevoked: end(own?.revoked), unstolen: end(own?.stolen) };
+  }
+  /** hasPublished reports whether the domain has ever published one of the keys. */
+  hasPublished() {
+    return this.#reach.size > 0;
+  }
+  /** anchor says who vouches for a signature. @param {Signature} signature */
+  anchor({ key, logged }) {
+    const { published, anchored, endorser } = this.#reachOf(key);
+    if (millis(logged) < published) return { anchor: "domain" };
+    return millis(logged) < anchored ? { anchor: "endorsement", endorsedBy: endorser } : { anchor: "home" };
+  }
+  /** vouched reports whether the domain vouched for a signature, whatever the home says. @param {Signature} signature */
+  vouched({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).vouched;
+  }
+  /** speaks reports whether a signature is the domain's own. @param {Signature} signature */
+  speaks(signature) {
+    return this.anchor(signature).anchor !== "home" && !this.barred(signature);
+  }
+  /** inherited reports whether a successor of the key vouches for a signature. @param {Signature} signature */
+  inherited({ key, logged }) {
+    return millis(logged) < this.#reachOf(key).inherited;
+  }
+  /** replaced reports whether a successor vouches for a key's past, and nothing for its future. @param {string} key */
+  replaced(key) {
+    const { inherited, vouched } = this.#reachOf(key);
+    return inherited !== NEVER && vouched !== Infinity;
+  }
+  /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
+  stolen({ key, logged }) {
+    return millis(logged) >= Math.min(this.#reachOf(key).unstolen, end(this.#declared.get(key)?.revoked));
+  }
+  /** barred reports whether the domain has disowned a signature. @param {Signature} signature */
+  barred({ key, logged }) {
+    const { unrevoked, unstolen } = this.#reachOf(key);
+    return millis(logged) >= Math.min(unrevoked, unstolen);
+  }
+  /** mayExtend reports whether a content code counts for an assertion. @param {Signature} assertion @param {Signature} code */
+  mayExtend(assertion, code) {
+    if (this.barred(code) && !this.barred(assertion)) return false;
+    return this.anchor(code).anchor !== "home" || !this.vouched(assertion);
+  }
+  /** mayEnd reports whether a revocation ends an assertion. @param {Signature} assertion @param {Signature} ending */
+  mayEnd(assertion, ending) {
+    if (this.mayExtend(assertion, ending)) return true;
+    const publishesAny = [...this.#reach.values()].some(({ published }) => millis(ending.logged) < published);
+    return !this.barred(ending) && !publishesAny && this.#delegates(assertion.key, ending);
+  }
+  /** delegates reports whether a signature is by a key, or one that it endorsed. @param {string} key @param {Signature} s */
+  #delegates(key, s) {
+    const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
+    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && !e.past && holds(e));
+  }
+};
+
 // js/mir/sha256.js
 var WHOLE = 32 << 20;
 var PIECE = 4 << 20;
@@ -330,6 +444,16 @@ function time(value) {
   return at !== null && at > FIRST && at <= LAST ? at : void 0;
 }
 function isKey(raw) {
+  const digits = hex(raw);
+  if (validKeys.has(digits)) return true;
+  if (!isPoint(raw)) return false;
+  if (validKeys.size === MAX_VALID_KEYS) validKeys.clear();
+  validKeys.add(digits);
+  return true;
+}
+var validKeys = /* @__PURE__ */ new Set();
+var MAX_VALID_KEYS = 1024;
+function isPoint(raw) {
   const number = BigInt(`0x${hex(raw.toReversed())}`);
   const sign = number >> 255n;
   const y = number & 2n ** 255n - 1n;
@@ -365,20 +489,23 @@ function mod(n) {
 }
 
 // js/mir/migration.js
+function publicKeyOf(key) {
+  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
+  return raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw)) ? raw : null;
+}
 async function signedBy(issuer, record) {
   const key = issuer?.keys?.find((k) => k.fingerprint === record.keyFingerprint);
-  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
-  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
-  return Boolean(listed && await verifies(raw, record.payload, base64url(record.sig, 86)));
+  const raw = publicKeyOf(key);
+  return Boolean(raw && await verifies(raw, record.payload, base64url(record.sig, 86)));
 }
 function covers(move, { origin, index }) {
   const epoch = (log) => Number(log.split("/")[2] ?? 1);
   return epoch(origin) < epoch(move.log) || origin === move.log && index < move.logSize;
 }
-async function readParty(migration, own, logged, trust, read2) {
+async function readParty(migration, own, logged, trust, read) {
   const records = /* @__PURE__ */ new Map([[own.id, own]]), proved = [own];
   for (const text of migration?.issuers ?? []) {
-    const { value, form } = read2(text, "the record of another ID");
+    const { value, form } = read(text, "the record of another ID");
     const fits = value.mirIssuer === 1 && value.network === own.network && !records.has(value.id) && value.id === `issuer_${hex(sha256(`${value.home}
 ${value.nonce}`)).slice(0, 32)}`;
     need(fits, "INVALID_SCHEMA", "the record of another ID is not an issuer's record");
@@ -392,7 +519,7 @@ ${value.nonce}`)).slice(0, 32)}`;
   need(moves.length === records.size - 1, "INVALID_SCHEMA", "the moves do not fit the records of the other IDs");
   let last = "", afterMove = false;
   for (const text of moves) {
-    const { value: record } = read2(text, "a move"), { value: move } = read2(record.payload, "the payload");
+    const { value: record } = read(text, "a move"), { value: move } = read(record.payload, "the payload");
     left.add(move.issuerId);
     need(
       move.action === "MOVE" && (!last || last === move.issuerId) && !left.has(move.to),
@@ -405,7 +532,7 @@ ${value.nonce}`)).slice(0, 32)}`;
     last = move.to;
   }
   async function byParty(text, mark) {
-    const { value: record } = read2(text, "a record of the issuer"), { value: payload, form } = read2(record.payload, "the payload");
+    const { value: record } = read(text, "a record of the issuer"), { value: payload, form } = read(record.payload, "the payload");
     need(
       record[mark] === 1 && records.has(payload.issuerId),
       "INVALID_SCHEMA",
@@ -482,12 +609,12 @@ async function verifyClaim(claim, options) {
   checkOptions(options);
   return judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
 }
-async function judge(bytes, keysOf, policy) {
+async function judge(bytes, keysOf2, policy) {
   const claim = readClaim(bytes);
   const { type, domain, subject, keyFingerprint } = claim;
   const [text, sdk] = forms(claim);
   need(domain === (policy.expectDomain?.toLowerCase() ?? domain), "DOMAIN_MISMATCH", "another domain was expected");
-  const key = (await keysOf(domain)).get(keyFingerprint);
+  const key = (await keysOf2(domain)).get(keyFingerprint);
   need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
   const now = BigInt(Date.now()) * 1000000n;
   const expired = (at) => key.expires !== null && at > key.expires + SKEW;
@@ -595,9 +722,8 @@ async function byIssuer(proven, kind, issuer, trust) {
   const own = payload.version === 1 && payload.issuerId === issuer.value.id && logged.domain === issuer.value.home;
   need(own, "INVALID_SCHEMA", `the ${kind} belongs to another issuer, or is not in its home's log`);
   const key = issuer.value.keys?.find((k) => k.fingerprint === value.keyFingerprint);
-  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
-  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
-  need(listed, "KEY_NOT_FOUND", `the issuer's record does not list the key of the ${kind}`);
+  const raw = publicKeyOf(key);
+  need(raw, "KEY_NOT_FOUND", `the issuer's record does not list the key of the ${kind}`);
   const at = Date.parse(logged.at), revoked = Date.parse(key.revokedAt);
   const earlier = logged.origin === issuer.logged.origin && logged.index < issuer.logged.index && at <= revoked + WRITE_WAITS;
   const current = at >= Date.parse(key.created) - CLOCKS_DIFFER && (!key.revokedAt || at < revoked || earlier);
@@ -606,8 +732,8 @@ async function byIssuer(proven, kind, issuer, trust) {
   need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} does not match the log`);
   const valid = await verifies(raw, value.payload, base64url(value.sig, 86));
   need(valid, "INVALID_SIGNATURE", `the signature of the ${kind} is wrong`);
-  const compromised = at >= Date.parse(key.compromisedAt);
-  return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised, logged };
+  const stolen = compromised(key.compromisedAt, at);
+  return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised: stolen, logged };
 }
 var lower = (digits) => String(digits).toLowerCase();
 async function verifyAssertion(answer, trust) {
@@ -624,16 +750,16 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home")
   for (const text of proof.migration?.keyRevocations ?? []) {
     const { payload } = await byParty(text, "mirIssuerKeyRevocation");
     need(payload.action === "REVOKE_KEY" && payload.fingerprint === signed.key.fingerprint, "INVALID_SCHEMA", "another key was revoked");
-    signed.compromised ||= Date.parse(signed.logged.at) >= Date.parse(payload.compromisedAt ?? payload.timestamp);
+    signed.compromised ||= compromised(payload.compromisedAt ?? payload.timestamp, signed.logged.at);
   }
-  const elsewhere = async (proven, kind, mark) => {
+  const elsewhere2 = async (proven, kind, mark) => {
     const { payload, form } = await byParty(proven.record, mark);
     return { id: `${kind}_${hex(sha256(form))}`, payload, logged: { at: payload.timestamp } };
   };
   const direct = proof.revocation && readObject(proof.revocation.record, "the revocation").value.mirDirectRevocation;
-  const revocation = direct ? await elsewhere(proof.revocation, "revocation", "mirDirectRevocation") : proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
+  const revocation = direct ? await elsewhere2(proof.revocation, "revocation", "mirDirectRevocation") : proof.revocation ? await byIssuer(proof.revocation, "revocation", issuer, trust) : null;
   need(!revocation || lower(revocation.payload.assertionId) === signed.id, "INVALID_SCHEMA", "another assertion was revoked");
-  const successor = direct && proof.successor ? await elsewhere(proof.successor, "assertion", "mirAssertion") : proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
+  const successor = direct && proof.successor ? await elsewhere2(proof.successor, "assertion", "mirAssertion") : proof.successor ? await byIssuer(proof.successor, "assertion", issuer, trust) : null;
   const follows = lower(successor?.payload.supersedes) === signed.id && lower(successor?.payload.artifactHash) === artifactHash;
   need(!successor || follows, "INVALID_SCHEMA", "the successor replaces another assertion");
   if (proof.metadata) {
@@ -813,871 +939,48 @@ function concerns(changed, { artifactHash, codes, matched = [] }) {
   return codes.some((code) => resembles(code, published));
 }
 
-// js/mir/keyring.js
-var millis = (time2) => new Date(time2).getTime();
-var end = (time2) => time2 ? millis(time2) : Infinity;
-var NEVER = -Infinity;
-var UNKNOWN = 0;
-var NONE = {
-  published: NEVER,
-  vouched: NEVER,
-  anchored: NEVER,
-  unrevoked: NEVER,
-  unstolen: NEVER,
-  inherited: NEVER,
-  endorser: ""
-};
-var Keyring = class {
-  /** @type {Map<string, DomainKey>} */
-  #declared = /* @__PURE__ */ new Map();
-  /** @type {Map<string, Reach>} */
-  #reach = /* @__PURE__ */ new Map();
-  #endorsements;
-  /** @param {DomainKey[]} keys @param {Endorsement[]} endorsements */
-  constructor(keys = [], endorsements = []) {
-    this.#endorsements = endorsements;
-    for (const key of keys) {
-      this.#declared.set(key.fingerprint, key);
-      if (key.unseen) continue;
-      const until = Math.min(end(key.removed), end(key.revoked));
-      const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
-      this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
-    }
-    for (let grown = true; grown; ) grown = endorsements.map((e) => this.#follow(e)).includes(true);
-  }
-  /** follow passes an endorser's reach on, and reports whether the endorsed key's has grown. @param {Endorsement} e */
-  #follow(e) {
-    let from = this.#reach.get(e.by);
-    if (!from || e.logged && millis(e.logged) >= from.vouched) return false;
-    const before = this.#reach.get(e.key) ?? NONE;
-    const own = this.#declared.get(e.key);
-    const beforeTheft = from.unstolen === Infinity || end(e.logged) < from.unstolen;
-    if (e.past) {
-      if (!beforeTheft) return false;
-      const vouched = Math.min(from.vouched, end(e.past), end(e.logged), end(own?.stolen));
-      from = { ...from, vouched, anchored: Math.min(from.anchored, vouched), inherited: vouched };
-    }
-    const to = { ...before };
-    to.inherited = Math.max(to.inherited, from.inherited);
-    to.vouched = Math.max(to.vouched, Math.min(from.vouched, end(own?.revoked)));
-    to.unrevoked = Math.max(to.unrevoked, Math.min(from.unrevoked, end(own?.revoked)));
-    if (beforeTheft) to.unstolen = end(own?.stolen);
-    const until = Math.min(from.anchored, end(e.until), end(own?.revoked));
-    if (until > to.anchored) [to.anchored, to.endorser] = [until, e.by];
-    this.#reach.set(e.key, to);
-    return Object.values(to).join() !== Object.values(before).join();
-  }
-  /** reachOf returns the reach of any key. @param {string} fingerprint */
-  #reachOf(fingerprint) {
-    const own = this.#declared.get(fingerprint);
-    return this.#reach.get(fingerprint) ?? { ...NONE, unrevoked: end(own?.revoked), unstolen: end(own?.stolen) };
-  }
-  /** hasPublished reports whether the domain has ever published one of the keys. */
-  hasPublished() {
-    return this.#reach.size > 0;
-  }
-  /** anchor says who vouches for a signature. @param {Signature} signature */
-  anchor({ key, logged }) {
-    const { published, anchored, endorser } = this.#reachOf(key);
-    if (millis(logged) < published) return { anchor: "domain" };
-    return millis(logged) < anchored ? { anchor: "endorsement", endorsedBy: endorser } : { anchor: "home" };
-  }
-  /** vouched reports whether the domain vouched for a signature, whatever the home says. @param {Signature} signature */
-  vouched({ key, logged }) {
-    return millis(logged) < this.#reachOf(key).vouched;
-  }
-  /** speaks reports whether a signature is the domain's own. @param {Signature} signature */
-  speaks(signature) {
-    return this.anchor(signature).anchor !== "home" && !this.barred(signature);
-  }
-  /** inherited reports whether a successor of the key vouches for a signature. @param {Signature} signature */
-  inherited({ key, logged }) {
-    return millis(logged) < this.#reachOf(key).inherited;
-  }
-  /** replaced reports whether a successor vouches for a key's past, and nothing for its future. @param {string} key */
-  replaced(key) {
-    const { inherited, vouched } = this.#reachOf(key);
-    return inherited !== NEVER && vouched !== Infinity;
-  }
-  /** stolen reports whether the domain says that others had the key, or its endorser. @param {Signature} signature */
-  stolen({ key, logged }) {
-    return millis(logged) >= Math.min(this.#reachOf(key).unstolen, end(this.#declared.get(key)?.revoked));
-  }
-  /** barred reports whether the domain has disowned a signature. @param {Signature} signature */
-  barred({ key, logged }) {
-    const { unrevoked, unstolen } = this.#reachOf(key);
-    return millis(logged) >= Math.min(unrevoked, unstolen);
-  }
-  /** mayExtend reports whether a content code counts for an assertion. @param {Signature} assertion @param {Signature} code */
-  mayExtend(assertion, code) {
-    if (this.barred(code) && !this.barred(assertion)) return false;
-    return this.anchor(code).anchor !== "home" || !this.vouched(assertion);
-  }
-  /** mayEnd reports whether a revocation ends an assertion. @param {Signature} assertion @param {Signature} ending */
-  mayEnd(assertion, ending) {
-    if (this.mayExtend(assertion, ending)) return true;
-    const publishesAny = [...this.#reach.values()].some(({ published }) => millis(ending.logged) < published);
-    return !this.barred(ending) && !publishesAny && this.#delegates(assertion.key, ending);
-  }
-  /** delegates reports whether a signature is by a key, or one that it endorsed. @param {string} key @param {Signature} s */
-  #delegates(key, s) {
-    const holds = (e) => millis(s.logged) < end(e.until) && !this.barred({ key, logged: e.logged ?? UNKNOWN });
-    return key === s.key || this.#endorsements.some((e) => e.by === key && e.key === s.key && !e.past && holds(e));
-  }
-};
-
-// js/mir/parties.js
-var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
-function read(text) {
-  try {
-    return readObject(text, "a record");
-  } catch (error) {
-    if (error instanceof Rejection) return null;
-    throw error;
-  }
-}
-function readSigned(body, ...marks) {
-  const record = read(body)?.value;
-  const payload = marks.some((mark) => record?.[mark] === 1) ? read(record.payload) : null;
-  return payload && isIssuerID(payload.value.issuerId) ? { record, payload: payload.value, form: payload.form } : null;
-}
-function readIssuer(body) {
-  const record = read(body)?.value;
-  if (record?.mirIssuer !== 1 || !Array.isArray(record.keys) || record.keys.includes(null)) return null;
-  const id = `issuer_${hex(sha256(`${record.home}
-${record.nonce}`)).slice(0, 32)}`;
-  return record.id === id && readOrigin(`${record.home}/mir`) ? { ...record, body } : null;
-}
-var Parties = class {
-  /** @type {any[]} all issuers' records, whether or not a log has them */
-  claimed = [];
-  /** @type {Map<string, any>} by ID: the latest record that a log of the home is said to have */
-  issuers = /* @__PURE__ */ new Map();
-  /** @type {any[]} the payloads of the moves that a key of both IDs has signed */
-  moves = [];
-  /** @type {Map<string, any>} by ID: a move that only this ID is seen to have signed */
-  halfMoves = /* @__PURE__ */ new Map();
-  /** @type {Signed[]} */
-  keyRevocations = [];
-  /** @type {(Signed & {hash: string})[]} */
-  directRevocations = [];
+// js/mir/proof/dns.js
+var MAX_DOMAINS = 128;
+var NO_DOMAIN = { keys: [], issuers: [] };
+var tokensIn = (records) => (records ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
+var hasKey = (domain, key) => domain.keys.some(({ fingerprint, current }) => fingerprint === key && current);
+var Resolver = class {
+  /** @type {Map<string, Publication>} */
+  #known = /* @__PURE__ */ new Map();
   /**
-   * read sorts the records.
-   * @param {Map<string, {body?: string}>} records @param {Map<string, any>} logs by name @param {string} network
+   * @param {import("./types.js").LookupOptions} options @param {import("./store.js").Store} store @param {number} now
    */
-  async read(records, logs, network) {
-    const byHash = /* @__PURE__ */ new Map();
-    const moves = [];
-    for (const [hash, { body }] of records) {
-      const issuer = readIssuer(body);
-      if (issuer) byHash.set(hash, issuer);
-      const signed = readSigned(body, "mirIssuerMove", "mirIssuerKeyRevocation", "mirDirectRevocation");
-      if (signed?.payload.action === "MOVE") moves.push(signed);
-      else if (signed?.payload.action === "REVOKE_KEY") this.keyRevocations.push(signed);
-      else if (signed?.record.mirDirectRevocation) this.directRevocations.push({ ...signed, hash });
-    }
-    this.claimed = [...byHash.values()];
-    for (const [name, log] of logs) {
-      const origin = readOrigin(name);
-      for (const item of [log.keys ?? []].flat().flatMap((key) => key?.items ?? [])) {
-        const issuer = byHash.get(item?.record);
-        if (!issuer || issuer.home !== origin?.domain || origin?.network !== network) continue;
-        if (!(this.issuers.get(issuer.id)?.sequence >= issuer.sequence)) this.issuers.set(issuer.id, issuer);
-      }
-    }
-    for (const { record, payload: move } of moves) {
-      if (!isIssuerID(move.to) || !readOrigin(String(move.log))) continue;
-      const byOld = await signedBy(this.issuers.get(move.issuerId), record);
-      const byNew = await signedBy(this.issuers.get(move.to), record);
-      if (byOld && byNew) this.moves.push({ ...move, keyFingerprint: record.keyFingerprint });
-      else if (byOld || byNew) this.halfMoves.set(byOld ? move.issuerId : move.to, move);
-    }
-  }
-  /** partyOf returns an ID with all the IDs that its issuer had before and after moves. @param {string} id */
-  partyOf(id) {
-    const ids = /* @__PURE__ */ new Set([id]);
-    for (const known of ids) {
-      for (const { issuerId, to } of this.moves) {
-        if (issuerId === known || to === known) ids.add(issuerId).add(to);
-      }
-    }
-    return [...ids];
-  }
-  /** left reports whether the issuer has moved away from an ID. @param {string} id */
-  left(id) {
-    return this.moves.some((move) => move.issuerId === id);
-  }
-  /**
-   * afterMove reports whether a home logged an entry after the issuer with this ID had left it.
-   * @param {string} id @param {{origin: string, index: number}} at
-   */
-  afterMove(id, at) {
-    const home = readOrigin(at.origin)?.domain;
-    return this.moves.some(
-      (move) => move.issuerId === id && readOrigin(move.log)?.domain === home && !covers(move, at)
-    );
-  }
-};
-var keyIn = (issuer, fingerprint) => issuer?.keys.find((key) => key.fingerprint === fingerprint);
-
-// js/mir/dossier.js
-var MAX_CANDIDATES = 3;
-var MAX_FORMER_DOMAINS = 4;
-var LONG_AGO = 1;
-var END_OF_TIME = "9999-01-01T00:00:00Z";
-var NOTHING_PUBLISHED = { keys: () => "{}" };
-function readEvidence(bodies) {
-  return bodies.flatMap((body) => {
-    const record = read(body);
-    const marks = ["mirEndorsement", "mirPredecessor", "mirDomainChange", "mirKeyRevocation", "mirKeyCompromise"];
-    return record && marks.some((mark) => record.value[mark] === 1) ? { ...record, hash: hex(sha256(String(body))) } : [];
-  });
-}
-function holdsToken({ id, domainNonce }, domain, tokens) {
-  const token = `mir-verify=${hex(sha256(`mir-verify
-${id}
-${domain}
-${domainNonce}`)).slice(0, 32)}`;
-  return tokens.some((text) => text.includes(token));
-}
-var Dossier = class _Dossier {
-  /** @type {import("./position.js").Issuer} */
-  issuer;
-  keyring = new Keyring();
-  /** @type {string[]} of the issuer's domain */
-  tokens = [];
-  /** @type {any[]} the payloads of the valid revocations of keys */
-  #keyRevocations = [];
-  /** @type {{domain: string, keyFingerprint: string}[]} the valid revocations of its keys for a domain */
-  #revokedKeys = [];
-  /** @type {Resolver} */
-  #dns = NOTHING_PUBLISHED;
-  /** @type {Map<string, Dossier>} the results of under, by domain */
-  #former = /* @__PURE__ */ new Map();
-  /**
-   * @param {object} parts
-   * @param {any[]} parts.records one for each ID, which its home has logged; the present ID's is first
-   * @param {any[]} parts.claimed any records of these IDs, which only say which domains to ask
-   * @param {any[]} parts.moves their payloads, each with the keyFingerprint of its record
-   * @param {Evidence[]} parts.evidence
-   * @param {(hash: string) => number | undefined} parts.loggedAt when a home is proved to have logged a record
-   */
-  constructor({ records, claimed, moves, evidence, loggedAt }) {
-    this.records = records;
-    this.claimed = claimed;
-    this.moves = moves;
-    this.evidence = evidence;
-    this.loggedAt = loggedAt;
-    const [{ id, status, verifiedBy }] = records;
-    this.issuer = { id, status: status === "VERIFIED" && verifiedBy === "domain" ? "UNVERIFIED" : status };
-  }
-  /** verify takes the valid ones among revocations of keys. @param {Signed[]} keyRevocations */
-  async verify(keyRevocations) {
-    for (const { record, payload } of keyRevocations) {
-      if (await this.signed(payload.issuerId, record)) this.#keyRevocations.push(payload);
-    }
-    for (const { value, form } of this.evidence) {
-      const ours = value.mirKeyRevocation && value.network === this.records[0].network;
-      if (ours && await this.signed(this.issuer.id, { ...value, payload: form })) this.#revokedKeys.push(value);
-    }
-  }
-  /** revokedIn reports whether a key has been revoked for one of the domains. @param {string} key @param {string[]} domains */
-  #revokedIn(key, domains) {
-    return this.#revokedKeys.some(({ keyFingerprint, domain }) => keyFingerprint === key && domains.includes(domain));
-  }
-  /** disowned reports whether the issuer's domain has revoked a key. @param {string} key */
-  disowned(key) {
-    return this.#revokedIn(key, this.issuer.domain ? [this.issuer.domain] : this.candidates());
-  }
-  /** declaredStolen reports whether the domain says that a key, or its endorser, was ever stolen. @param {string} key */
-  declaredStolen(key) {
-    return this.keyring.stolen({ key, logged: END_OF_TIME });
-  }
-  /**
-   * undated reports whether the domain has revoked a key without saying that it was safe at the time of a signature.
-   * @param {import("./keyring.js").Signature} signature
-   */
-  undated(signature) {
-    return this.disowned(signature.key) && !this.declaredStolen(signature.key) && !this.keyring.inherited(signature);
-  }
-  /** copy returns a dossier with the same records, and without a domain. */
-  #copy() {
-    const other = new _Dossier(this);
-    other.#keyRevocations = this.#keyRevocations;
-    other.#revokedKeys = this.#revokedKeys;
-    return other;
-  }
-  /**
-   * under returns the dossier with what one of the issuer's domains publishes. The result has no domain if that one
-   * does not confirm the issuer.
-   * @param {string} domain @returns {Promise<Dossier>}
-   */
-  async under(domain) {
-    const known = domain === this.issuer.domain ? this : this.#former.get(domain);
-    if (known) return known;
-    const other = this.#copy();
-    await other.identify(this.#former.size < MAX_FORMER_DOMAINS ? this.#dns : NOTHING_PUBLISHED, "", [domain]);
-    this.#former.set(domain, other);
-    return other;
-  }
-  /** continuedBy returns the dossier of a domain that the issuer has left with its signature. @param {Dossier} present */
-  continuedBy(present2) {
-    const shared = this.#copy();
-    const stolen = (this.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
-    const keys = [...stolen, ...present2.issuer.keys ?? []];
-    shared.issuer = { ...this.issuer, keys, movedTo: present2.issuer.domain };
-    shared.keyring = new Keyring(keys, this.issuer.endorsements);
-    return shared;
-  }
-  /** @param {string} id */
-  has(id) {
-    return this.records.some((record) => record.id === id);
-  }
-  /** signed reports whether one of the issuer's keys has signed a record's payload. @param {string} id @param {any} record */
-  async signed(id, record) {
-    const listing = this.records.find((issuer) => keyIn(issuer, record.keyFingerprint));
-    return this.has(id) && signedBy(listing, record);
-  }
-  /** @param {string} fingerprint */
-  #listed(fingerprint) {
-    return this.records.map((record) => keyIn(record, fingerprint)).find(Boolean);
-  }
-  /**
-   * ended returns when a key was revoked, and since when others may have had it; Infinity is never.
-   * @param {string} fingerprint @param {string} [seenFrom] an ID whose record comes before those of other former homes
-   */
-  ended(fingerprint, seenFrom) {
-    const first = this.records.filter(({ id }, i) => i === 0 || id === seenFrom);
-    const key = [...first, ...this.records].map((record) => keyIn(record, fingerprint)).find(Boolean);
-    const own = this.#keyRevocations.filter((payload) => payload.fingerprint === fingerprint);
-    return {
-      revoked: Math.min(end(key?.revokedAt), ...own.map(({ timestamp: timestamp2 }) => end(timestamp2))),
-      compromised: Math.min(end(key?.compromisedAt), ...own.map(({ compromisedAt }) => end(compromisedAt)))
-    };
-  }
-  /** candidates returns the domains that may be the issuer's, the likeliest first. @returns {string[]} */
-  candidates() {
-    return [...new Set([...this.records, ...this.claimed].flatMap(({ domain }) => domain || []))].slice(
-      0,
-      MAX_CANDIDATES
-    );
-  }
-  /**
-   * identify finds the issuer's domain and the keys that it vouches for, and reports whether the domains answered.
-   * @param {Resolver} dns @param {string} asked the domain whose token has selected the issuer, or ""
-   * @param {string[]} domains those to ask
-   */
-  async identify(dns, asked, domains = asked ? [asked] : this.candidates()) {
-    this.#dns = dns;
-    let answered = true;
-    for (const domain of domains) {
-      const published = await lookUp(dns, domain);
-      answered &&= published.answered;
-      const named = Boolean(asked) || this.claimed.some((record) => holdsToken(record, domain, published.tokens));
-      const keys = await this.#domainKeys(domain, published.keys, named);
-      if (named || !dns.tokensOf && keys.some(({ unseen }) => !unseen)) {
-        Object.assign(this.issuer, { domain, keys });
-        [this.tokens, answered] = [published.tokens, published.answered];
-        break;
-      }
-      if (!dns.tokensOf) this.issuer.keys = [...this.issuer.keys ?? [], ...keys];
-    }
-    this.issuer.reported = {};
-    for (const { fingerprint } of this.records.flatMap(({ keys }) => keys)) {
-      const { revoked, compromised } = this.ended(fingerprint);
-      if (revoked < Infinity) this.issuer.reported[fingerprint] = Math.min(revoked, compromised);
-    }
-    this.issuer.endorsements = await this.#endorsements();
-    this.keyring = new Keyring(this.issuer.keys, this.issuer.endorsements);
-    return answered;
-  }
-  /**
-   * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
-   * revoked vouches for nothing by being published, and one whose theft it reports was its own until then.
-   * @param {string} domain @param {ReturnType<typeof readKeys>} published @param {boolean} named it names the issuer
-   */
-  async #domainKeys(domain, published, named) {
-    const notices = [];
-    for (const { value, form } of this.evidence) {
-      const ours = value.mirKeyCompromise && value.domain === domain && value.network === this.records[0].network;
-      const signer = ours && published.get(value.keyFingerprint);
-      if (signer && await verifies(signer.raw, form, base64url(value.sig, 86))) notices.push(value);
-    }
-    const keys = [];
-    for (const fingerprint of /* @__PURE__ */ new Set([...published.keys(), ...notices.map(({ compromised }) => compromised)])) {
-      if (!this.#listed(fingerprint)) continue;
-      const expires = published.get(fingerprint)?.expires;
-      const [unseen, revoked] = [!published.has(fingerprint), this.#revokedIn(fingerprint, [domain])];
-      const thefts = notices.filter(({ compromised }) => compromised === fingerprint);
-      const expiry = expires ? Number(expires / 1000000n) : void 0;
-      const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ since }) => end(since))) : void 0;
-      const report = thefts.find(({ keyFingerprint }) => !this.#revokedIn(keyFingerprint, [domain]));
-      if ((unseen || revoked) && named && report) keys.push({ fingerprint, removed: report.issuedAt, stolen });
-      else keys.push({ fingerprint, unseen, removed: revoked ? LONG_AGO : expiry, stolen });
-    }
-    return keys;
-  }
-  /** endorsements returns the valid endorsements, including those of a predecessor's past. */
-  async #endorsements() {
-    const valid = [];
-    for (const { value, hash } of this.evidence) {
-      const past = value.mirPredecessor ? String(value.until) : void 0;
-      const key = past ? value.previousKey : value.mirEndorsement && value.endorsedKey;
-      const payload = past ? `mir-key-predecessor:1:${value.issuerId}:${key}:${past}` : `mir-key-endorsement:1:${value.issuerId}:${key}`;
-      if (!key || !await this.signed(value.issuerId, { ...value, payload })) continue;
-      const logged = this.loggedAt(hash);
-      const { revoked, compromised } = this.ended(value.keyFingerprint);
-      if (logged && logged > revoked) continue;
-      const endsWithKey = revoked < Infinity && (!logged || logged >= compromised);
-      valid.push({
-        by: value.keyFingerprint,
-        key,
-        past,
-        logged,
-        until: endsWithKey ? revoked : void 0
-      });
-    }
-    return valid;
-  }
-};
-async function lookUp(dns, domain) {
-  try {
-    return { answered: true, tokens: await dns.tokensOf?.(domain) ?? [], keys: readKeys(await dns.keys(domain)) };
-  } catch {
-    return { answered: false, tokens: [], keys: readKeys("{}") };
-  }
-}
-
-// js/mir/formerhome.js
-function residentsOf({ filtered, selected, parties: { issuers } }, domain) {
-  const ids = filtered ? selected : [...issuers.keys()].sort();
-  return ids.filter((id) => (issuers.get(id)?.home ?? domain) === domain);
-}
-function leftHome(c, domain) {
-  if (c.options.nodes?.some((node) => node.toLowerCase() === domain)) return null;
-  let last = null;
-  for (const id of residentsOf(c, domain)) {
-    const move = c.parties.moves.find((m) => m.issuerId === id && readOrigin(m.log)?.domain === domain);
-    if (!move) return null;
-    if (!last || covers(move, { origin: last.log, index: last.logSize })) last = move;
-  }
-  return last;
-}
-function vouchedByPresentHomes(c, former, nodes) {
-  const vouches = (id) => !c.parties.left(id) && nodes.includes(c.parties.issuers.get(id)?.home);
-  return residentsOf(c, former).every((id) => c.parties.partyOf(id).some(vouches));
-}
-function checkMoves(c, d, id) {
-  const { domain = "" } = d.issuer;
-  const tokens = [...d.tokens, ...c.options.tokens ?? []];
-  const arrived = d.claimed.some((record) => record.id === d.issuer.id && holdsToken(record, domain, tokens));
-  const inherited = c.logs.some((log) => log.inherited && d.records.some(({ home }) => home === log.domain));
-  if (arrived || !inherited && !d.keyring.hasPublished()) return;
-  for (const move of d.moves) {
-    if (d.keyring.vouched({ key: move.keyFingerprint, logged: move.timestamp })) continue;
-    const text = `There is no sign that ${domain || "the issuer's domain"} vouches for the move of ${move.issuerId}.`;
-    c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
-  }
-}
-
-// js/mir/indexed.js
-var SPACES = ["artifact", "assertion", "issuer"];
-var MAX_ITEMS = 256;
-var STEP_BYTES = 33;
-var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n(?<logRoot>\S{44})\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
-var SELECTION = /^(?<text>mir-index-selection\/v1\n(?<origin>\S+)\n(?<size>\d{1,15})\n(?<artifact>\S+)\n(?<issuer>\S+)\n(?<items>(?:\d{1,15} [0-9a-f]{64}\n){0,256}))\n(?<line>— (?<signer>\S+) \S+\n)$/;
-var fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
-var bigEndian = (n) => fromHex(n.toString(16).padStart(16, "0"));
-var isCount = (n) => Number.isSafeInteger(n) && Number(n) >= 0;
-function keyOf(space, name) {
-  const lower2 = name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
-  return Uint8Array.of(SPACES.indexOf(space) + 1, ...sha256(`mir-index-key/v1
-${space}
-${lower2}`).subarray(0, 31));
-}
-function valueOfItems({ items = [], earlier }) {
-  let chain = earlier ? base64(String(earlier.chain)) : new Uint8Array(32);
-  if (chain?.length !== 32 || items.length > MAX_ITEMS) return null;
-  if (earlier && (!isCount(earlier.count) || earlier.count === 0)) return null;
-  for (const { index, kind, record } of items) {
-    if (!isCount(index) || typeof kind !== "string" || typeof record !== "string") return null;
-    if (!/^[0-9a-f]{64}$/.test(record)) return null;
-    chain = sha256("", chain, bigEndian(index), fromHex(record), kind);
-  }
-  return sha256("", bigEndian((earlier?.count ?? 0) + items.length), chain);
-}
-function leafOf(proof, key) {
-  if (proof.items?.length) {
-    const value = proof.other ? null : valueOfItems(proof);
-    return value && sha256("\0", key, value);
-  }
-  if (proof.earlier) return null;
-  if (!proof.other && !proof.path) return sha256();
-  const other = base64(String(proof.other));
-  return other?.length === 64 && hex(other.subarray(0, 32)) !== hex(key) ? sha256("\0", other) : null;
-}
-function rootOf2(proof) {
-  if (!SPACES.includes(proof?.space) || typeof proof.name !== "string") return null;
-  if (!Array.isArray(proof.items ?? [])) return null;
-  const key = keyOf(proof.space, proof.name);
-  const path = base64(String(proof.path ?? ""));
-  let hash = leafOf(proof, key);
-  if (!hash || !path || path.length % STEP_BYTES !== 0) return null;
-  for (let at = 0, below = 256; at < path.length; below = path[at], at += STEP_BYTES) {
-    const bit = path[at];
-    if (bit >= below) return null;
-    const sibling = path.slice(at + 1, at + STEP_BYTES);
-    const right = key[bit >> 3] >> 7 - bit % 8 & 1;
-    hash = sha256(Uint8Array.of(1, bit), right ? sibling : hash, right ? hash : sibling);
-  }
-  return btoa(latin1(hash));
-}
-function speaksFor(signer, origin) {
-  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
-  return earlier && later?.domain === earlier.domain && later.network === earlier.network && later.epoch >= earlier.epoch;
-}
-function readSelection(note) {
-  const groups = typeof note === "string" ? SELECTION.exec(note)?.groups : void 0;
-  if (!groups || !speaksFor(groups.signer, groups.origin)) return null;
-  const { text, origin, artifact, issuer, line } = groups;
-  const items = [...groups.items.matchAll(/(\d+) (\w+)/g)].map(([, index, record]) => ({
-    index: Number(index),
-    kind: "assertion",
-    record
-  }));
-  return { text, origin, artifact, issuer, line, size: Number(groups.size), items };
-}
-function timeOf({ index, kind, record, logged }, { size, logRoot }) {
-  const [at, path] = [new Date(String(logged?.at)), base64(String(logged?.path ?? ""))];
-  if (!isCount(index) || !path || Number.isNaN(at.getTime())) return null;
-  const hashes = [];
-  for (let i = 0; i < path.length; i += 32) hashes.push(btoa(latin1(path.slice(i, i + 32))));
-  const entry = bytesOf(JSON.stringify({ ingestedAt: at.toISOString(), kind, record }));
-  return rootOf(entry, BigInt(index), BigInt(size) - 1n, hashes) === logRoot ? at.getTime() : null;
-}
-function readHead(note) {
-  const groups = typeof note === "string" ? HEAD.exec(note)?.groups : void 0;
-  if (!groups) return null;
-  const { facts, origin, size, logRoot, root: root2, time: time2, line, signer } = groups;
-  if (!speaksFor(signer, origin)) return null;
-  const [text, checkText] = [`mir-index-head/v1
-${facts}${time2}
-`, `mir-index-check/v1
-${facts}`];
-  return { origin, signer, size: Number(size), logRoot, root: root2, time: new Date(Number(time2)), line, text, checkText };
-}
-async function signsNote(document, text, line) {
-  const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
-  const bytes = base64(encoded ?? "");
-  if (bytes?.length !== 68) return false;
-  const id = hex(bytes.subarray(0, 4));
-  const key = [...readKeys(document).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
-  return key ? verifies(key.raw, text, bytes.slice(4)) : false;
-}
-
-// js/mir/comparison.js
-var VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
-var [MAX_LOGS, MAX_CHECKS, MAX_FINDINGS] = [256, 4, 20];
-var DEFAULT_MAX_AGE = 600;
-var MAX_CLOCK_SKEW = 300;
-var LOG_NAMES = /* @__PURE__ */ new Map([
-  ["production", "mir"],
-  ["staging", "mir-staging"],
-  ["development", "mir-dev"]
-]);
-var EXCUSES = /* @__PURE__ */ new Map([
-  ["no-head", "the log has signed no index, so its node may run an older version"],
-  ["catching-up", "it is still catching up with the log"],
-  ["fault", "the log has signed a wrong index or two histories"],
-  ["not-held", "it does not hold the log"],
-  ["too-large", "the answer has no room for it"]
-]);
-var worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
-var accuses = (f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted;
-var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
-var Comparison = class {
-  /** @type {Verdict} */
-  verdict = "complete";
-  /** @type {Finding[]} */
-  findings = [];
-  /** @type {Log[]} */
-  logs = [];
-  /** @type {string[]} the IDs that the filter stands for */
-  selected = [];
-  /** @type {Map<string, {body?: string, withheld?: unknown}>} by hash */
-  records = /* @__PURE__ */ new Map();
-  parties = new Parties();
-  /** @type {import("./dossier.js").Evidence[]} */
-  evidence = [];
-  /** @type {Map<string, import("./dossier.js").Dossier>} by ID */
-  dossiers = /* @__PURE__ */ new Map();
-  /** How many of the dossiers have a domain to ask. */
-  identified = 0;
-  /** @type {Record<string, string>} by the ID of an assertion; see verifyLookup */
-  formerDomains = {};
-  #checked = /* @__PURE__ */ new Set();
-  /** @param {LookupOptions} options */
-  constructor(options) {
+  constructor(options, store, now) {
     this.options = options;
-    this.network = options.network ?? "production";
-    this.filtered = Boolean(options.domain || options.issuer);
+    this.store = store;
+    this.now = now;
     const asked = options.domain?.toLowerCase();
-    this.meant = asked ? [asked, asked.replace(/^www\./, "")] : [];
+    this.meant = asked ? [asked, asked.replace(/^www\.(?=.*\.)/, "")] : [];
   }
-  /** find adds a finding, and lowers the verdicts that it concerns. @param {Omit<Finding, "text">} f @param {string} text */
-  find(f, text) {
-    const log = this.logs.find(({ origin }) => origin === f.origin);
-    if (log) log.verdict = worse(log.verdict, f.verdict);
-    if (log?.optional && !accuses(f)) {
-      log.setAside = true;
-      log.excused.push({ ...f, text });
-      return;
+  /** @param {string} name @returns {Promise<Publication>} */
+  async lookUp(name) {
+    const known = this.#known.get(name);
+    if (known) return known;
+    const found = this.#known.size < MAX_DOMAINS ? await this.#ask(name) : null;
+    const isMeant = this.meant.includes(name);
+    const keys = [];
+    for (const { fingerprint, raw, expires: nanoseconds } of found?.keys.values() ?? []) {
+      const expires = nanoseconds ? Number(nanoseconds / 1000000n) : void 0;
+      const current = !expires || expires > this.now;
+      keys.push({ fingerprint, expires, current, declared: await this.store.declaredBy(fingerprint, () => raw) });
     }
-    this.verdict = worse(this.verdict, f.verdict);
-    const alike = this.findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
-    if (alike.length < MAX_FINDINGS && !alike.some((other) => other.text === text)) this.findings.push({ ...f, text });
+    const issuers = tokensIn(isMeant ? this.options.tokens : found?.tokens).map((t) => this.store.holder(name, t));
+    const publication = { name, silent: !found, hasTokens: isMeant || Boolean(this.options.tokensOf), keys, issuers };
+    this.#known.set(name, publication);
+    return publication;
   }
-  /** require makes the verdict rest on a log that has a record about the file. @param {Log} log */
-  require(log) {
-    log.optional = false;
-    log.setAside = void 0;
-    for (const finding of log.excused.splice(0)) this.find(finding, finding.text);
-  }
-  /** read verifies the logs that the verdict rests on. @param {any} index the member of the answer */
-  async read(index) {
-    for (const { record, body, withheld } of listOf(index.records)) {
-      if (body && (typeof body !== "string" || hex(sha256(body)) !== record)) {
-        this.find({ verdict: "invalid" }, "A record in the proof does not match its hash.");
-      } else {
-        this.records.set(record, { body, withheld });
-      }
-    }
-    const listed = new Map(listOf(index.logs).map((log) => [String(log.origin), log]));
-    await this.parties.read(this.records, listed, this.network);
-    this.evidence = readEvidence([...this.records.values()].map(({ body }) => body));
-    const homes = this.#selectIssuers();
-    const epochs = new Map([...this.options.nodes ?? [], ...homes].map((domain) => [domain.toLowerCase(), 1]));
-    const everyLog = !this.filtered && !this.options.nodes?.length;
-    for (const name of [...listed].flatMap(([origin, log]) => [origin, readHead(log.head)?.signer ?? ""])) {
-      const log = readOrigin(name);
-      if (log?.network === this.network && (everyLog || epochs.has(log.domain))) {
-        epochs.set(log.domain, Math.max(epochs.get(log.domain) ?? 1, log.epoch));
-      }
-    }
-    for (const domain of [...epochs.keys()].sort()) {
-      const left = this.filtered ? leftHome(this, domain) : null;
-      const last = Number(left ? readOrigin(left.log)?.epoch : epochs.get(domain));
-      for (let epoch = 1; epoch <= last; epoch++) {
-        if (this.logs.length === MAX_LOGS) {
-          this.find({ verdict: "unproved" }, `Only the first ${MAX_LOGS} logs were checked.`);
-          return;
-        }
-        const origin = `${domain}/${LOG_NAMES.get(this.network)}${epoch > 1 ? `/${epoch}` : ""}`;
-        const log = {
-          origin,
-          domain,
-          verdict: "complete",
-          left,
-          excused: [],
-          optional: everyLog && listed.get(origin)?.optional === true
-        };
-        this.logs.push(log);
-        await this.#verifyLog(log, listed.get(origin) ?? {});
-        if (log.setAside) await this.#retryAsFormerHome(log, listed.get(origin) ?? {});
-      }
-    }
-    for (const id of this.selected) this.checkIssuer(id);
-  }
-  /** selectIssuers finds the issuers that the filter stands for, and returns their homes. */
-  #selectIssuers() {
-    const { claimed, issuers } = this.parties;
-    const [issuer, domain] = [this.options.issuer?.toLowerCase(), this.options.domain?.toLowerCase()];
-    const homes = [];
-    const add = (record, otherwise) => {
-      if (!record) return this.find({ verdict: "unproved" }, otherwise);
-      const party = this.parties.partyOf(record.id);
-      this.selected = [.../* @__PURE__ */ new Set([...this.selected, ...party])].sort();
-      homes.push(record.home, ...party.flatMap((id) => issuers.get(id)?.home ?? []));
-    };
-    if (issuer) {
-      const record = claimed.find(({ id }) => id === issuer);
-      add(record, `The node shows no record of ${issuer}, so its home is unknown.`);
-    } else if (domain) {
-      const tokens = (this.options.tokens ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
-      for (const token of tokens) {
-        add(
-          claimed.find((record) => this.meant.some((meant) => holdsToken(record, meant, [token]))),
-          `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`
-        );
-      }
-      if (tokens.length === 0)
-        add(null, `${domain} names no issuer in its DNS, so there is no log to prove anything from.`);
-    }
-    return homes;
-  }
-  /**
-   * retryAsFormerHome verifies a log that was set aside again, if all its issuers in the proof have left.
-   * @param {Log} log @param {any} given
-   */
-  async #retryAsFormerHome(log, given) {
-    const left = leftHome(this, log.domain);
-    if (!left) return;
-    Object.assign(log, { verdict: "complete", setAside: void 0, excused: [], left });
-    await this.#verifyLog(log, given);
-    if (log.closed) this.require(log);
-  }
-  /** homeLog returns the name of the first log of an issuer's home, if the verdict rests on one. @param {string} id */
-  homeLog(id) {
-    return this.logs.find(({ domain }) => domain === this.parties.issuers.get(id)?.home)?.origin;
-  }
-  /**
-   * checkedBy returns the other nodes whose checks of a head are valid.
-   * @param {string} domain of the log @param {string} text @param {unknown} checks
-   */
-  async #checkedBy(domain, text, checks) {
-    const mirrors = [];
-    for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
-      const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
-      if (!mirror || mirror === domain || mirrors.includes(mirror)) continue;
-      if (await signsNote(await this.keysOf(mirror) ?? "", text, line)) mirrors.push(mirror);
-    }
-    return mirrors;
-  }
-  /** keysOf returns a domain's mir.json, or null if it cannot be had. @param {string} domain */
-  async keysOf(domain) {
+  /** ask returns null if the domain does not answer. @param {string} name */
+  async #ask(name) {
     try {
-      return await this.options.keys(domain);
+      return { tokens: await this.options.tokensOf?.(name), keys: readKeys(await this.options.keys(name)) };
     } catch {
       return null;
     }
-  }
-  /** verifyLog verifies a log's head and paths. @param {Log} log @param {any} given */
-  async #verifyLog(log, given) {
-    const { origin, domain } = log;
-    const find2 = (verdict, text) => this.find({ verdict, origin }, text);
-    if (!given.head) {
-      const excuse = EXCUSES.get(given.unproved);
-      if (excuse) return find2("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
-      return find2("unproved", `The node gave no proof for ${origin}.`);
-    }
-    const head = readHead(given.head);
-    if (head?.origin !== origin)
-      return find2("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
-    const checkedBy = await this.#checkedBy(domain, head.checkText, given.checks);
-    const leftHere = log.left?.log === origin;
-    const closed = leftHere ? head.size >= log.left.logSize : Boolean(log.left) && head.signer !== origin;
-    const vouched = closed && leftHere && vouchedByPresentHomes(this, domain, checkedBy);
-    const keys = await this.keysOf(domain);
-    if (keys === null || !await signsNote(keys, head.text, head.line)) {
-      if (!vouched && keys === null) return find2("unproved", `The keys of ${domain} could not be looked up.`);
-      if (!vouched) return find2("unproved", `The head of ${origin} is not signed by a known key of ${domain}.`);
-      log.inherited = true;
-      const id = this.options.issuer?.toLowerCase() ?? "";
-      if (this.parties.left(id)) {
-        find2("unproved", `No key of ${domain} confirms that ${id} has moved. Ask about its domain or its present ID.`);
-      }
-    }
-    const proofs = listOf(given.keys);
-    if (proofs.some((proof) => rootOf2(proof) !== head.root)) {
-      return find2("invalid", `The proof does not match the index that ${origin} has signed.`);
-    }
-    const times = /* @__PURE__ */ new Map();
-    for (const item of [...listOf(given.unfiled), ...proofs.flatMap(({ items }) => items ?? [])]) {
-      if (item.logged) times.set(item.record, timeOf(item, head));
-      if (times.get(item.record) === null) {
-        return find2("invalid", `The time of an entry does not match the log that ${origin} has signed.`);
-      }
-    }
-    log.keys = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
-    const selections = Array.isArray(given.selections) ? given.selections : [];
-    Object.assign(log, { asOf: head.time, size: head.size, checkedBy, closed, selections, times });
-    if (closed) return;
-    const age = (Number(this.options.now ?? Date.now()) - Number(head.time)) / 1e3;
-    const at = head.time.toISOString().replace(/\.\d+/, "");
-    if (age > (this.options.maxAge || DEFAULT_MAX_AGE)) {
-      find2("stale", `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`);
-    } else if (age < -MAX_CLOCK_SKEW) {
-      find2("unproved", `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`);
-    }
-  }
-  /**
-   * items returns the entries that a log has under a name. If the proof does not list them all, that is a finding.
-   * @param {Log} log @param {string} space @param {string} name @returns {Item[]}
-   */
-  items({ origin, keys }, space, name) {
-    const proof = keys?.get(hex(keyOf(space, name)));
-    if (keys && !proof) this.find({ verdict: "unproved", origin }, `The proof for ${origin} does not cover ${name}.`);
-    if (proof?.earlier) {
-      this.find({ verdict: "unproved", origin }, `${origin} has more records about ${name} than a proof can list.`);
-    }
-    return proof?.items ?? [];
-  }
-  /**
-   * body returns the record of an entry. If the node does not show it, that is a finding.
-   * @param {Log} log @param {Item} item @param {string} what
-   */
-  body({ origin }, item, what) {
-    const record = this.records.get(item.record);
-    if (record?.body) return record.body;
-    const admission = record?.withheld ? "withholds" : "lacks or has refused";
-    this.find(
-      { verdict: "incomplete", origin, admitted: Boolean(record) },
-      `Entry ${item.index} of ${origin} is ${what}, which the node ${record ? admission : "leaves out"}.`
-    );
-    return "";
-  }
-  /** checkIssuer requires an ID's latest record, the revocations of its keys, and its moves. @param {string} id */
-  checkIssuer(id) {
-    if (this.#checked.has(id)) return;
-    this.#checked.add(id);
-    const issuer = this.parties.issuers.get(id);
-    let logged = false;
-    for (const log of this.logs) {
-      let latest;
-      for (const item of this.items(log, "issuer", id)) {
-        if (item.kind === "issuer") latest = item;
-        else this.body(log, item, item.kind === "issuer-move" ? `a move of ${id}` : `a revocation of a key of ${id}`);
-      }
-      if (latest && (!issuer || issuer.home === log.domain)) {
-        logged = this.body(log, latest, `the latest record of ${id}`) === issuer?.body || logged;
-      }
-    }
-    if (!logged) {
-      const text = `The proof does not show the latest record of ${id} in its home's log.`;
-      this.find({ verdict: "unproved", origin: this.homeLog(id) }, text);
-      this.parties.issuers.delete(id);
-    }
-    const move = this.parties.halfMoves.get(id);
-    if (move) {
-      const text = `${move.issuerId} may have moved to ${move.to}, but the proof lacks the true record of one of them.`;
-      this.find({ verdict: "unproved" }, text);
-    }
-  }
-  /** conclude returns the result. */
-  conclude() {
-    const counting = this.logs.filter(({ setAside, closed }) => !setAside && !closed);
-    if (counting.length === 0 && this.verdict === "complete") {
-      this.find({ verdict: "unproved" }, `The proof covers no log of the ${this.network} network.`);
-    }
-    const times = counting.flatMap(({ asOf }) => asOf ? [Number(asOf)] : []);
-    const logs = this.logs.map(({ origin, verdict, asOf, size, checkedBy, selected, closed, setAside }) => ({
-      origin,
-      verdict,
-      asOf,
-      size,
-      checkedBy,
-      selected,
-      closed,
-      setAside
-    }));
-    return {
-      verdict: this.verdict,
-      asOf: times.length > 0 ? new Date(Math.min(...times)) : null,
-      logs,
-      findings: this.findings.toSorted((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict)),
-      issuers: this.selected,
-      formerDomains: this.formerDomains
-    };
   }
 };
 
@@ -1709,7 +1012,7 @@ function find(statement, issuer, keys) {
   const { id, revocations = [], similar: similar2, code } = statement;
   const { anchor, endorsedBy } = keys.anchor(statement);
   const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
-  const doubted = (s) => s && (keys.stolen(s) || millis(s.logged) >= end(issuer?.reported?.[s.key]));
+  const doubted = (s) => s && (keys.stolen(s) || compromised(issuer?.reported?.[s.key], s.logged));
   return present({
     id,
     domain: issuer?.domain,
@@ -1833,18 +1136,23 @@ function alsoOf(speaker) {
   return void 0;
 }
 
-// js/mir/statement.js
-var CLOCKS_DIFFER2 = 3e5;
-var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
-function timely(by, { key, logged }) {
-  const { revoked } = by.ended(key);
-  return logged ? logged <= revoked : revoked === Infinity && !by.declaredStolen(key) && !by.keyring.replaced(key);
+// js/mir/proof/statement.js
+var TOLERANCE = 33e4;
+var actOf = ({ keyFingerprint, value }, logged) => ({ key: keyFingerprint, payload: value, logged });
+function statementOf(assertion, by, at, logged) {
+  const id = `assertion_${hex(sha256(assertion.form))}`;
+  return { ...actOf(assertion, logged), id, by, at, asked: by.asked, revocations: [], held: {}, finding: {} };
 }
-var endsInTime = (by, act) => timely(by, act) && !by.undated(signatureOf(act));
+function loggedBetween({ logged, payload }) {
+  const signed = millis(payload.timestamp);
+  return { from: logged ?? signed - TOLERANCE, until: logged ?? signed + TOLERANCE };
+}
+var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
+var endsInTime = (by, act) => timely(by, act) && !undated(by, signatureOf(act));
 function timelyRevocations({ key, by, revocations }) {
   return revocations.filter((r) => {
     const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
-    return endsInTime(by, r) && !(foreign && by.disowned(key));
+    return endsInTime(by, r) && !(foreign && disowned(by, key));
   });
 }
 function heldDomain({ issuer, domainWhenLogged }) {
@@ -1853,19 +1161,20 @@ function heldDomain({ issuer, domainWhenLogged }) {
 }
 function borrowOrder(statements, answer) {
   if (new Set(statements.flatMap(({ by }) => by.issuer.domain || [])).size < 2) return;
-  for (const { id, by, adoptedFrom } of statements) {
+  for (const { id, by, adopted } of statements) {
     const given = answer.find((shown) => shown.id === id) ?? {};
-    const { domain, since } = heldDomain(adoptedFrom ? { issuer: given.issuer } : given);
+    const { domain, since } = heldDomain(adopted ? { issuer: given.issuer } : given);
     if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
   }
 }
-function predatesDomain({ by, logged, payload }) {
-  const verifiedLater = Date.parse(by.records[0].verifiedAt) > (logged ?? millis(payload.timestamp) + CLOCKS_DIFFER2);
-  const isPresent = Boolean(by.issuer.domain) && by.issuer.domain === by.records[0].domain;
-  return isPresent && by.moves.length === 0 && verifiedLater && !by.keyring.hasPublished();
+function predatesDomain(s) {
+  const { issuer, present: present2, homes, keyring } = s.by;
+  const isPresent = Boolean(issuer.domain) && issuer.domain === present2.domain && homes.length === 1;
+  const later = s.held.later || millis(present2.verifiedAt) > loggedBetween(s).until;
+  return isPresent && later && !keyring.hasPublished();
 }
 function decideOn(statements, asked) {
-  return decide({
+  const decision = decide({
     asked,
     issuers: [...new Set(statements.map(({ by }) => by.issuer))],
     statements: statements.map((s) => ({
@@ -1878,56 +1187,189 @@ function decideOn(statements, asked) {
       revocations: timelyRevocations(s).map(signatureOf)
     }))
   });
-}
-function doubtsOf(s, finding) {
-  const { id, by } = s;
-  const unvouched = (what) => `There is no sign that ${by.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${what}. Either the issuer's home added that key, or the domain no longer publishes it, or the node leaves out its endorsement.`;
-  const doubts = finding.unconfirmed ? [unvouched(id)] : [];
-  if (!s.logged && !timely(by, s)) {
-    doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
-  }
-  for (const revocation of finding.withdrawn ? [] : s.revocations) {
-    if (!endsInTime(by, revocation)) {
-      doubts.push(
-        `The key that signed a revocation of ${id} has been revoked or stolen, and the proof does not show that this came later.`
-      );
-    } else if (!by.keyring.barred(signatureOf(revocation))) {
-      doubts.push(unvouched(`a revocation of ${id}`));
-    }
-  }
-  return doubts;
+  for (const [i, s] of statements.entries()) s.finding = decision.findings[i];
+  return decision;
 }
 
-// js/mir/formerdomain.js
-function domainAt(c, id, at) {
-  let domain = "";
-  let certain = false;
-  let passed = false;
-  for (const log of c.logs) {
-    for (const item of log.keys?.get(hex(keyOf("issuer", id)))?.items ?? []) {
-      const later = passed || log.origin === at.origin && item.index > at.index;
-      if (later && domain) return { domain, certain };
-      const record = readIssuer(c.records.get(item.record)?.body);
-      if (!record && item.kind === "issuer") certain = false;
-      if (record?.home === log.domain && record.domain) {
-        domain = record.domain;
-        certain = !later;
+// js/mir/proof/residence.js
+function keyRevocationsAt(entry, id, gaps) {
+  const record = entry.kind === "issuer-key-revocation" && entry.require(`a revocation of a key of ${id}`, gaps);
+  return record ? [record] : [];
+}
+function loggedAt(homes, record) {
+  const times = homes.flatMap(({ logs }) => logs).flatMap((log) => log.timeOf(record) ?? []);
+  return times.length > 0 ? Math.min(...times) : void 0;
+}
+var Residence = class {
+  /** @type {any} the latest; absent if the proof does not show it */
+  record;
+  /** @type {Gap[]} */
+  gaps = [];
+  /** @type {Entry[]} of the issuer's records, whose bodies may be missing */
+  history = [];
+  /** @type {Parsed[]} */
+  keyRevocations = [];
+  /** @type {Parsed | undefined} the move from the former ID */
+  arrival;
+  /** @type {Parsed[]} the moves away that this home has logged */
+  departures = [];
+  /** This home has logged the move in left too, under a head that it has signed itself. */
+  released = false;
+  /** @param {string} id @param {import("./log.js").Log[]} logs @param {Parsed} [left] the move to the next ID */
+  constructor(id, logs, left) {
+    this.id = id;
+    this.logs = logs;
+    this.left = left;
+    for (const log of logs) {
+      this.gaps.push(...log.gaps);
+      for (const entry of log.list("issuer", id, this.gaps)) this.#read(entry);
+    }
+    const latest = this.history.at(-1);
+    latest?.require(`the latest record of ${id}`, this.gaps);
+    this.record = latest && this.recordAt(latest);
+    if (!this.record) this.gaps.push(this.gap(`The proof does not show the latest record of ${id} in its home's log.`));
+  }
+  /** @param {Entry} entry */
+  #read(entry) {
+    if (entry.kind === "issuer") this.history.push(entry);
+    if (this.covers(entry)) this.keyRevocations.push(...keyRevocationsAt(entry, this.id, this.gaps));
+    const move = entry.kind === "issuer-move" && entry.require(`a move of ${this.id}`, this.gaps);
+    if (!move) return;
+    if (move.value.issuerId === this.id) {
+      this.departures.push(move);
+    } else if (!this.arrival) {
+      this.arrival = move;
+    } else if (this.arrival.value.issuerId !== move.value.issuerId) {
+      this.gaps.push(this.gap(`${entry.origin} has moves from several issuers to ${this.id}.`));
+    }
+  }
+  /** recordAt returns the issuer's record at an entry of its history, if the proof shows it. @param {Entry} entry */
+  recordAt({ record, log }) {
+    return record?.value.id === this.id && record.value.home === log.node ? record.value : void 0;
+  }
+  /** gap returns a gap that concerns the home's first log. @param {string} text */
+  gap(text) {
+    return { origin: this.logs[0].origin, text };
+  }
+  /** covers reports whether the home logged an entry before the issuer left. @param {Entry} entry */
+  covers(entry) {
+    return !this.left || covers(this.left.value, entry);
+  }
+  /** hasReleased reports whether the home has logged a move away from it. @param {Parsed} move */
+  hasReleased(move) {
+    return this.departures.some(({ hash }) => hash === move.hash);
+  }
+  /**
+   * tenureAt returns the last domain that the records named before a statement, or else the first one afterwards.
+   * If records are missing, a later one can only confirm the domain that the reader expects.
+   * @param {import("./statement.js").Statement} s
+   */
+  tenureAt(s) {
+    const own = this.logs.findIndex(({ origin }) => origin === s.at.origin);
+    const expected = s.asked || s.by.present.domain;
+    let held = { certain: true };
+    for (const [i, entry] of this.history.entries()) {
+      const later = this.logs.indexOf(entry.log) > own || entry.origin === s.at.origin && entry.index > s.at.index;
+      if (later && held.certain && held.domain) break;
+      const record = this.recordAt(entry);
+      if (!record) held.certain = i === 0;
+      if (!record?.domain) continue;
+      if (!later || record.domain === expected && millis(record.verifiedAt) <= loggedBetween(s).from) {
+        held = { domain: record.domain, certain: true };
+      } else if (!held.domain) {
+        held = { ...held, domain: record.domain, later: true };
       }
     }
-    passed ||= log.origin === at.origin;
+    return held;
   }
-  return { domain, certain };
+};
+
+// js/mir/proof/keys.js
+var LONG_AGO = 1;
+var END_OF_TIME = "9999-01-01T00:00:00Z";
+async function useKeysOf(d, domain, warnings = []) {
+  const { id, status, verifiedBy } = d.present;
+  d.domain = domain;
+  d.former = /* @__PURE__ */ new Map();
+  d.declared = [];
+  const reported = {};
+  for (const [fingerprint, key] of d.keys()) {
+    const ended = d.ended(fingerprint);
+    if (ended.revoked < Infinity) reported[fingerprint] = Math.min(ended.revoked, ended.compromised);
+    d.declared.push(...await d.dns.store.declaredBy(fingerprint, () => publicKeyOf(key)));
+  }
+  d.issuer = {
+    id,
+    domain: domain.name,
+    status: status === "VERIFIED" && verifiedBy === "domain" ? "UNVERIFIED" : status,
+    // the domain decides that
+    reported,
+    keys: [...domainKeys(d, domain), ...warnings],
+    endorsements: d.declared.flatMap((record) => endorsementIn(d, record) ?? [])
+  };
+  d.keyring = new Keyring(d.issuer.keys, d.issuer.endorsements);
 }
-async function changesOf(d) {
-  const valid = [];
-  for (const { value, hash } of d.evidence) {
-    const { issuerId, from, to, issuedAt, keyFingerprint: key } = value;
-    const payload = `mir-domain-change:1:${issuerId}:${from}:${to}:${issuedAt}`;
-    const logged = d.loggedAt(hash);
-    if (!value.mirDomainChange || !await d.signed(issuerId, { ...value, payload })) continue;
-    if (timely(d, { key, logged })) valid.push({ from, to, key, logged: logged ?? issuedAt });
+function domainKeys(d, domain) {
+  const declared = domain.keys.flatMap((key) => key.declared);
+  const notices = domain.keys.flatMap((key) => key.current ? key.declared : []).filter(({ kind, value }) => kind === "key-compromise" && value.domain === domain.name);
+  const revoked = (key) => revokedIn(declared, key, [domain.name]);
+  const keys = [];
+  for (const fingerprint of d.keys().keys()) {
+    const own = domain.keys.find((key) => key.fingerprint === fingerprint);
+    const thefts = notices.filter(({ value }) => value.compromised === fingerprint);
+    const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ value }) => end(value.since))) : void 0;
+    const reports = thefts.filter(({ keyFingerprint }) => domain.hasTokens && !revoked(keyFingerprint));
+    if ((!own || revoked(fingerprint)) && reports.length > 0) {
+      keys.push({ fingerprint, stolen, removed: Math.min(...reports.map(({ value }) => end(value.issuedAt))) });
+    } else if (own || stolen) {
+      keys.push({ fingerprint, stolen, unseen: !own, removed: revoked(fingerprint) ? LONG_AGO : own?.expires });
+    }
   }
-  return valid;
+  return keys;
+}
+function endorsementIn(d, record) {
+  const { kind, value, keyFingerprint: by } = record;
+  const ended = d.ended(by);
+  const dated = loggedAt(d.homes, record);
+  const logged = dated ?? d.dns.now;
+  const inUse = (dated ?? Infinity) <= ended.revoked;
+  if (!d.home(value.issuerId) || !inUse || compromised(ended.compromised, logged)) return null;
+  if (kind === "predecessor") return { by, logged, key: value.previousKey, past: value.until };
+  return kind === "endorsement" ? { by, logged, key: value.endorsedKey } : null;
+}
+var revokedIn = (declared, key, domains) => declared.some((r) => r.kind === "key-revocation" && r.keyFingerprint === key && domains.includes(r.value.domain));
+var disowned = (d, key) => revokedIn(d.declared, key, d.issuer.domain ? [d.issuer.domain] : d.candidates());
+var declaredStolen = (d, key) => d.keyring.stolen({ key, logged: END_OF_TIME });
+var undated = (d, signature) => disowned(d, signature.key) && !declaredStolen(d, signature.key) && !d.keyring.inherited(signature);
+var retired = (d, key) => d.ended(key).revoked < Infinity || declaredStolen(d, key) || d.keyring.replaced(key);
+function timely(d, { key, logged }) {
+  if (logged) return logged <= d.ended(key).revoked;
+  const expired = d.keyring.vouched({ key, logged: LONG_AGO }) && !d.keyring.vouched({ key, logged: d.dns.now });
+  return !expired && !retired(d, key);
+}
+
+// js/mir/proof/formerdomain.js
+async function under(d, name) {
+  const known = name === d.issuer.domain ? d : d.former.get(name);
+  if (known) return known;
+  const other = d.copy();
+  const domain = await d.dns.lookUp(name);
+  await useKeysOf(other, d.confirmedBy(domain) || handedOverBy(d, domain) ? domain : NO_DOMAIN);
+  d.former.set(name, other);
+  return other;
+}
+var handedOverBy = (d, former) => former.issuers.some((id) => d.passes(id)) && changesOf(d).some(({ from, to, key }) => from === former.name && to === d.issuer.domain && hasKey(former, key));
+function mayBeNamedBy(d, { issuers }) {
+  const missing = d.homes.some((r) => r.history.slice(1).some((entry) => !r.recordAt(entry)));
+  return issuers.some((id) => id ? d.passes(id) : missing);
+}
+function changesOf(d) {
+  return d.declared.flatMap((record) => {
+    const { kind, value, keyFingerprint: key } = record;
+    const logged = loggedAt(d.homes, record);
+    if (kind !== "domain-change" || !d.home(value.issuerId) || !timely(d, { key, logged })) return [];
+    return { from: value.from, to: value.to, key, logged: logged ?? value.issuedAt };
+  });
 }
 async function successorsOf(domain, since, changes, counts) {
   let last = { to: domain, logged: since };
@@ -1944,297 +1386,1112 @@ async function successorsOf(domain, since, changes, counts) {
 }
 async function hasLeftFor(d, domain) {
   const left = d.issuer.domain ?? "";
-  const counts = async (change) => d.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
-  const path = await successorsOf(left, 1, await changesOf(d), counts);
-  return d.records[0].domain !== left && path.includes(domain);
+  const counts = async (change) => d.keyring.speaks(change) || (await under(d, change.from)).keyring.speaks(change);
+  const path = await successorsOf(left, 1, changesOf(d), counts);
+  return d.present.domain !== left && path.includes(domain);
 }
-async function attribute(s, held, asked) {
+var isElsewhere = ({ asked, held }) => Boolean(asked && held.domain) && held.domain !== asked;
+async function attribute(s) {
   const d = s.by;
+  const held = s.held.domain;
   if (!held || s.afterMove) return;
-  if (asked && held !== d.issuer.domain) s.elsewhere = held;
-  const former = await d.under(held);
-  const weaker = !former.keyring.hasPublished() && d.keyring.hasPublished();
-  const changes = await changesOf(d);
+  const former = await under(d, held);
+  if (!former.issuer.domain && mayBeNamedBy(d, await d.dns.lookUp(held))) s.held.certain = false;
+  const weaker = former.domain.keys.length === 0 && d.domain.keys.length > 0;
+  const changes = changesOf(d);
   const { logged } = signatureOf(s);
-  if (!former.issuer.domain || s.elsewhere && (held === d.records[0].domain || weaker)) {
+  if (!former.issuer.domain || isElsewhere(s) && (held === d.present.domain || weaker)) {
     const adopting = await successorsOf(held, logged, changes, async (change) => d.keyring.speaks(change));
-    if (adopting.includes(d.issuer.domain ?? "")) s.adoptedFrom = held;
+    s.adopted = adopting.includes(d.issuer.domain ?? "");
     return;
   }
   const path = await successorsOf(held, logged, changes, async (change) => {
-    const { keyring } = await d.under(change.to);
-    const left = former.keyring.speaks(change) || (await d.under(change.from)).keyring.speaks(change);
+    const { keyring } = await under(d, change.to);
+    const left = former.keyring.speaks(change) || (await under(d, change.from)).keyring.speaks(change);
     return left && (keyring.hasPublished() ? keyring : d.keyring).speaks(change);
   });
   const arrived = path.at(-1);
-  const present2 = arrived ? await d.under(arrived) : void 0;
-  s.by = present2?.keyring.vouched(signatureOf(s)) ? former.continuedBy(present2) : former;
+  const present2 = arrived ? await under(d, arrived) : void 0;
+  s.by = present2?.keyring.vouched(signatureOf(s)) ? continuedBy(former, present2) : former;
 }
-function compareElsewhere(c, { id, by, at, payload, elsewhere }, shown) {
-  const asked = c.dossiers.get(payload.issuerId)?.issuer.domain;
-  if (shown && (by.issuer.movedTo ?? by.issuer.domain) === asked) return;
-  c.find(
-    { verdict: "unproved", origin: at.origin },
-    `The issuer of ${asked} had the domain ${elsewhere} when ${id} was logged. Ask about that domain too.`
-  );
+function continuedBy(former, present2) {
+  const stolen = (former.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
+  const keys = [...stolen, ...present2.issuer.keys ?? []];
+  const issuer = { ...former.issuer, keys, movedTo: present2.issuer.domain };
+  return former.copy({ issuer, keyring: new Keyring(keys, issuer.endorsements) });
 }
 
-// js/mir/gather.js
-var MAX_IDENTIFIED = 64;
-async function gather(c, hash) {
-  for (const id of c.selected) {
-    if (c.parties.left(id)) await dossierOf(c, id);
+// js/mir/proof/doubts.js
+function doubtsOf(s) {
+  const { id, by, finding } = s;
+  const revocation = `a revocation of ${id}`;
+  const doubts = s.afterMove ? [] : [doubtAbout(by, signatureOf(s), id), doubtAboutDomain(s)];
+  if (!s.logged && retired(by, s.key)) {
+    doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
   }
-  const statements = /* @__PURE__ */ new Map();
-  for (const log of c.logs) {
-    for (const item of await assertionItems(c, log, hash)) {
-      if (c.filtered && log.left && !covers(log.left, { origin: log.origin, index: item.index })) continue;
-      c.require(log);
-      const a = readSigned(c.body(log, item, "an assertion about this file"), "mirAssertion");
-      if (!a || !TYPES.includes(a.payload.type) || String(a.payload.artifactHash).toLowerCase() !== hash) continue;
-      const id = `assertion_${hex(sha256(a.form))}`;
-      const statement = statements.has(id) ? null : await statementOf(c, log, item, { ...a, id });
-      if (statement) statements.set(id, statement);
+  if (finding.withdrawn) {
+    doubts.push(doubtAbout(by, signatureOf(timelyRevocations(s)[finding.ignored ?? 0]), revocation));
+    return doubts.filter(Boolean);
+  }
+  for (const r of s.revocations) {
+    if (!endsInTime(by, r)) {
+      doubts.push(
+        `The key that signed ${revocation} has been revoked or stolen, and the proof does not show that this came later.`
+      );
+    } else if (!by.keyring.barred(signatureOf(r))) {
+      doubts.push(unvouched(by, revocation));
     }
   }
-  return [...statements.values()];
+  return doubts.filter(Boolean);
 }
-async function assertionItems(c, log, hash) {
-  if (!c.filtered) return c.items(log, "artifact", hash);
-  const residents = residentsOf(c, log.domain);
-  if (residents.length === 0) return [];
-  const { items = [], earlier } = log.keys?.get(hex(keyOf("artifact", hash))) ?? {};
-  const { selected, size } = await selectedItems(c, log, hash, residents);
-  if (size === 0 || items.length === 0 || earlier && items[0].index > size) return c.items(log, "artifact", hash);
-  [log.selected, log.checkedBy] = [true, void 0];
-  const open = items.filter(({ index, record }) => index >= size || c.records.get(record)?.body);
-  return [...selected, ...open.filter(({ record }) => !selected.some((item) => item.record === record))];
+function doubtAbout(d, signature, record) {
+  if (d.domain.keys.length === 0) return "";
+  if (!d.keyring.vouched(signature)) return unvouched(d, record);
+  if (!compromised(d.issuer.reported?.[signature.key], signature.logged) || d.keyring.barred(signature)) return "";
+  return `The key that signed ${record} is reported stolen, and the proof cannot show whether ${d.domain.name} has declared that theft.`;
 }
-async function selectedItems(c, { origin, domain, selections = [], size = 0 }, hash, issuers) {
-  const valid = /* @__PURE__ */ new Map();
-  for (const s of selections.map(readSelection)) {
-    if (s?.origin !== origin || s.artifact !== hash) continue;
-    if (await signsNote(await c.keysOf(domain) ?? "", s.text, s.line)) valid.set(s.issuer, s);
+var unvouched = (d, record) => `There is no sign that ${d.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${record}. Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.`;
+function doubtAboutDomain(s) {
+  const { domain, movedTo } = s.by.issuer;
+  if (!s.held.certain) {
+    return `The proof does not show which domain the issuer had when ${s.id} was logged. The node may run an older version.`;
   }
-  return {
-    selected: issuers.flatMap((id) => valid.get(id)?.items ?? []).filter(({ index }) => index < size),
-    size: Math.min(size, ...issuers.map((id) => valid.get(id)?.size ?? 0))
-  };
+  if (isElsewhere(s) && (movedTo ?? domain) !== s.asked) return elsewhere(s, s.asked);
+  return domain && s.held.domain && domain !== s.held.domain && !s.adopted ? elsewhere(s, domain) : "";
 }
-async function statementOf(c, log, item, { id, record, payload }) {
-  const { issuerId } = payload;
-  const at = { origin: log.origin, index: item.index };
-  const afterMove = c.parties.afterMove(issuerId, at);
-  if (c.filtered && (afterMove || !c.selected.includes(issuerId))) return null;
-  if ((c.parties.issuers.get(issuerId)?.home ?? log.domain) !== log.domain) return null;
-  const by = await dossierOf(c, issuerId);
-  if (!by || !await by.signed(issuerId, record)) {
-    const text = `Entry ${item.index} of ${log.origin} is not signed by a key that the proof shows for ${issuerId}.`;
-    c.find({ verdict: "unproved", origin: log.origin }, text);
+var elsewhere = ({ id, held }, domain) => `The issuer of ${domain} had the domain ${held.domain} when ${id} was logged. Ask about that domain too.`;
+var speakerOf = ({ by, finding, afterMove, payload }) => by.issuer.movedTo ?? finding.domain ?? (afterMove ? payload.issuerId : by.issuer.id);
+function addDoubts(q, s, others) {
+  const doubts = doubtsOf(s);
+  const { from, until } = loggedBetween(s);
+  const unordered = others.filter((other) => speakerOf(other) === speakerOf(s)).find((other) => from < loggedBetween(other).until && loggedBetween(other).from < until);
+  if (unordered) doubts.push(`The proof does not show whether ${unordered.id} or ${s.id} was logged first.`);
+  for (const text of doubts) q.gaps.push({ origin: s.at.origin, text });
+}
+
+// js/mir/proof/records.js
+var isIssuerID = (id) => typeof id === "string" && /^issuer_[0-9a-f]{32}$/.test(id);
+var isHost = (name) => typeof name === "string" && readOrigin(`${name}/mir`)?.domain === name;
+var areTexts = (...values) => values.every((value) => typeof value === "string");
+var isTime = (time2) => typeof time2 === "string" && !Number.isNaN(Date.parse(time2));
+function isIssuer({ id, home, nonce, keys, domain, domainNonce }) {
+  const hasKeys = Array.isArray(keys) && keys.every((key) => areTexts(key?.fingerprint, key?.pub));
+  const validDomain = domain === void 0 || isHost(domain) && areTexts(domainNonce);
+  if (!hasKeys || !validDomain || !isHost(home) || !areTexts(nonce)) return false;
+  return id === `issuer_${hex(sha256(`${home}
+${nonce}`)).slice(0, 32)}`;
+}
+var KINDS = {
+  mirIssuer: { kind: "issuer", valid: isIssuer },
+  mirAssertion: {
+    kind: "assertion",
+    wraps: true,
+    valid: (a) => TYPES.includes(a.type) && areTexts(a.artifactHash, a.disputes ?? "")
+  },
+  mirRevocation: { kind: "revocation", wraps: true, valid: (r) => areTexts(r.assertionId) },
+  mirDirectRevocation: { kind: "direct-revocation", wraps: true, valid: (r) => areTexts(r.assertionId) },
+  mirIssuerKeyRevocation: {
+    kind: "issuer-key-revocation",
+    wraps: true,
+    valid: (r) => r.action === "REVOKE_KEY" && isTime(r.compromisedAt ?? r.timestamp)
+  },
+  mirIssuerMove: {
+    kind: "issuer-move",
+    wraps: true,
+    valid: (m) => m.action === "MOVE" && isIssuerID(m.to) && isPosition(m.log, m.logSize)
+  },
+  mirEndorsement: {
+    kind: "endorsement",
+    valid: (e) => areTexts(e.issuerId, e.endorsedKey),
+    text: (e) => `mir-key-endorsement:1:${e.issuerId}:${e.endorsedKey}`
+  },
+  mirPredecessor: {
+    kind: "predecessor",
+    valid: (p) => areTexts(p.issuerId, p.previousKey) && isTime(p.until),
+    text: (p) => `mir-key-predecessor:1:${p.issuerId}:${p.previousKey}:${p.until}`
+  },
+  mirDomainChange: {
+    kind: "domain-change",
+    valid: (c) => areTexts(c.issuerId) && isHost(c.from) && isHost(c.to) && isTime(c.issuedAt),
+    text: (c) => `mir-domain-change:1:${c.issuerId}:${c.from}:${c.to}:${c.issuedAt}`
+  },
+  mirKeyRevocation: { kind: "key-revocation", valid: (r) => areTexts(r.network) },
+  mirKeyCompromise: {
+    kind: "key-compromise",
+    valid: (n) => areTexts(n.network) && [n.since, n.issuedAt].every(isTime)
+  }
+};
+var isPosition = (log, size) => typeof log === "string" && readOrigin(log) !== null && Number.isSafeInteger(size);
+function readRecord(body) {
+  try {
+    const record = readObject(body, "a record");
+    const { keyFingerprint, payload, sig } = record.value;
+    const [, rules] = Object.entries(KINDS).find(([mark]) => record.value[mark] === 1) ?? [];
+    if (!rules || !areTexts(keyFingerprint, sig)) return null;
+    const { value, form } = rules.wraps ? readObject(payload, "the payload") : record;
+    if (rules.wraps && !(isIssuerID(value.issuerId) && isTime(value.timestamp))) return null;
+    if (!rules.valid(value)) return null;
+    const signed = rules.wraps ? payload : rules.text?.(value) ?? form;
+    return { kind: rules.kind, hash: hex(sha256(body)), value, form, keyFingerprint, payload: signed, sig };
+  } catch (error) {
+    if (error instanceof Rejection) return null;
+    throw error;
+  }
+}
+var formerHome = (move) => move.value.log.split("/")[0];
+var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
+
+// js/mir/proof/compare.js
+var describe = ({ payload: { type, issuerId } }) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type} by ${issuerId}`;
+function compare(q, answer, s) {
+  const copies = listOf(answer.assertions).filter((shown) => shown.id === s.id);
+  const gaps = copies.length > 0 ? copies.map((shown) => difference(shown, s)) : [omission(answer, s)];
+  for (const gap of gaps) {
+    if (gap.text) q.gaps.push({ ...gap, origin: s.at.origin });
+  }
+}
+function omission(answer, s) {
+  if (isElsewhere(s)) return { text: elsewhere(s, s.asked) };
+  const text = answer.truncated ? `The answer has further pages, and this one does not show ${s.id}, ${describe(s)}.` : `The answer leaves out entry ${s.at.index} of ${s.at.origin}: ${s.id}, ${describe(s)}.`;
+  return { verdict: "incomplete", admitted: Boolean(answer.truncated), text };
+}
+function difference(shown, s) {
+  const { id, finding } = s;
+  const { type, scope, context, issuerId } = s.payload;
+  const sameWords = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
+  if (shown.type !== type || shown.issuer?.id !== issuerId || !sameWords) {
+    const text2 = `The answer does not show ${id} as it was signed. It is ${describe(s)}.`;
+    return { verdict: "incomplete", admitted: Boolean(shown.withheld), text: text2 };
+  }
+  let text = hiddenBy(shown, s);
+  if (text) return { verdict: "incomplete", text };
+  if (shown.revoked && !finding.withdrawn) {
+    text = `The answer shows ${id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
+  } else if (!shown.revoked && finding.withdrawn) {
+    text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
+  } else if (shown.keyStolen && !finding.stolen) {
+    text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
+  } else if (!hasDomainOf(shown, s)) {
+    text = `The node and the proof disagree about the domain behind ${id}.`;
+  }
+  return { text };
+}
+function hiddenBy(shown, { id, key, by, payload, finding, afterMove }) {
+  if (finding.withdrawn && !shown.revoked && !shown.reportedRevocation) {
+    return `The answer shows ${id} as active, but its issuer has revoked it.`;
+  }
+  if (afterMove && !shown.issuer?.afterMove) {
+    return `The answer does not say that ${id} was logged after its issuer had left that home.`;
+  }
+  const homes = by.homes.filter((r, i) => i === 0 || r.id === payload.issuerId);
+  const { revoked, compromised: compromised2 } = by.copy({ homes }).ended(key);
+  const silent = revoked < Infinity && !shown.keyRevokedAt || compromised2 < Infinity && !shown.keyCompromisedAt;
+  if (afterMove || shown.revoked || !silent) return "";
+  return `The answer does not say that the key which signed ${id} has been revoked or stolen.`;
+}
+function hasDomainOf({ issuer, domainWhenLogged }, s) {
+  const now = issuer.verification?.by === "domain" && issuer.verification.domain;
+  let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
+  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove;
+  const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
+  return !now || addedLater || !s.by.dns.options.tokensOf;
+}
+function findUncovered(q, answer, statements) {
+  const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
+  const unproved = [];
+  for (const shown of uncovered) {
+    const homes = q.logs.filter(({ node }) => node === shown.issuer?.home);
+    q.require(homes);
+    if (homes.length === 0 && q.options.nodes?.length && !q.filtered) continue;
+    if (q.logs.length === 0 || homes.some((log) => !log.verified)) {
+      unproved.push(String(shown.id));
+    } else {
+      q.gaps.push({
+        text: "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute."
+      });
+    }
+  }
+  return { uncovered: uncovered.map(({ id }) => String(id)), unproved };
+}
+
+// js/mir/proof/dossier.js
+var MAX_CANDIDATES = 3;
+var Dossier = class _Dossier {
+  /** @type {Parsed[]} */
+  keyRevocations = [];
+  /** @type {import("./report.js").Gap[]} */
+  gaps = [];
+  /** identify has set the following members. */
+  identified = false;
+  domain = NO_DOMAIN;
+  /** A domain that may be the issuer's did not answer. */
+  silent = false;
+  /** @type {import("../position.js").Issuer} */
+  issuer = { id: "" };
+  keyring = new Keyring();
+  /** @type {Parsed[]} the declarations that the issuer's keys have signed */
+  declared = [];
+  /** @type {Map<string, Dossier>} the results of under, by domain */
+  former = /* @__PURE__ */ new Map();
+  /**
+   * @param {import("./dns.js").Resolver} dns
+   * @param {import("./residence.js").Residence[]} homes the present one first; only the last may lack its record
+   * @param {string} asked the one domain to ask, or "" for those that the records name
+   */
+  constructor(dns, homes, asked = "") {
+    this.dns = dns;
+    this.homes = homes;
+    this.asked = asked;
+  }
+  /** copy returns a shallow copy. @param {Partial<Dossier>} [changes] @returns {Dossier} */
+  copy(changes) {
+    return Object.assign(new _Dossier(this.dns, this.homes), this, changes);
+  }
+  /** The record of the issuer's present ID. */
+  get present() {
+    return this.homes[0].record;
+  }
+  /**
+   * passes reports whether the issuer's moves lead to an ID, whether or not its record is proved.
+   * @param {string} id
+   */
+  passes(id) {
+    return this.homes.some((r) => r.id === id);
+  }
+  /** home returns the residence of an ID whose record is proved. @param {string} id */
+  home(id) {
+    return this.homes.find((r) => r.id === id && r.record);
+  }
+  /** keys returns the issuer's keys by fingerprint, each as the latest home that lists it has it. */
+  keys() {
+    const keys = /* @__PURE__ */ new Map();
+    for (const key of this.homes.flatMap(({ record }) => record?.keys ?? [])) {
+      if (!keys.has(key.fingerprint)) keys.set(key.fingerprint, key);
+    }
+    return keys;
+  }
+  /**
+   * signed reports whether one of the issuer's keys has signed a record in the name of one of its IDs.
+   * @param {Parsed} record
+   */
+  async signed(record) {
+    return Boolean(this.home(record.value.issuerId)) && signedBy({ keys: [...this.keys().values()] }, record);
+  }
+  /** addKeyRevocations keeps the revocations that the issuer has signed. @param {Parsed[]} records */
+  async addKeyRevocations(records) {
+    for (const record of records) {
+      if (!this.keyRevocations.includes(record) && await this.signed(record)) this.keyRevocations.push(record);
+    }
+  }
+  /**
+   * ended returns when a key was revoked, and since when others may have had it; Infinity is never.
+   * @param {string} fingerprint
+   */
+  ended(fingerprint) {
+    const key = this.keys().get(fingerprint);
+    const own = this.keyRevocations.filter(({ value }) => value.fingerprint === fingerprint);
+    return {
+      revoked: Math.min(end(key?.revokedAt), ...own.map(({ value }) => end(value.timestamp))),
+      compromised: Math.min(end(key?.compromisedAt), ...own.map(({ value }) => end(value.compromisedAt)))
+    };
+  }
+  /** identify finds the issuer's domain and the keys that it vouches for, unless that is done. */
+  async identify() {
+    if (this.identified) return;
+    this.identified = true;
+    this.silent = false;
+    const warnings = [];
+    for (const name of this.candidates()) {
+      const domain = await this.dns.lookUp(name);
+      if (this.confirmedBy(domain)) {
+        await useKeysOf(this, domain);
+        this.silent = Boolean(domain.silent);
+        return;
+      }
+      this.silent ||= Boolean(domain.silent);
+      if (!domain.hasTokens) warnings.push(...domainKeys(this, domain));
+    }
+    await useKeysOf(this, NO_DOMAIN, warnings);
+  }
+  /**
+   * confirmedBy reports whether a domain names the issuer. A reader that cannot ask for tokens, such as a browser,
+   * relies on the keys alone.
+   * @param {Publication} domain
+   */
+  confirmedBy(domain) {
+    if (domain.hasTokens) return this.reachedFrom(domain.issuers, domain);
+    return domain.keys.some(({ fingerprint }) => this.keys().has(fingerprint));
+  }
+  /**
+   * reachedFrom reports whether the present ID is one of some trusted IDs, or follows from one of them without its
+   * own home's word: each move is in the log that it leaves, or has a key that the domain publishes today.
+   * @param {string[]} ids @param {Publication} domain
+   */
+  reachedFrom(ids, domain) {
+    for (const { id, left, released } of this.homes) {
+      if (left && !released && !hasKey(domain, left.keyFingerprint)) return false;
+      if (ids.includes(id)) return true;
+    }
+    return false;
+  }
+  /** candidates returns the domains that may be the issuer's, the latest first. @returns {string[]} */
+  candidates() {
+    if (this.asked) return [this.asked];
+    const records = this.homes.flatMap((r) => [r.record, ...r.history.map((entry) => r.recordAt(entry)).reverse()]);
+    return [...new Set(records.flatMap((record) => record?.domain ?? []))].slice(0, MAX_CANDIDATES);
+  }
+};
+
+// js/mir/proof/moves.js
+var MAX_HOMES = 16;
+async function resolve(q, id, asked) {
+  const own = await trace(q, id, asked);
+  let best = own;
+  for (const successor of q.store.suggestedSuccessors(id)) {
+    const d = await trace(q, successor, asked);
+    if (d.passes(best.homes[0].id) && await succeeds(q, d, own)) best = d;
+  }
+  return best;
+}
+async function succeeds(q, d, own) {
+  const [former] = own.homes;
+  const silent = former.logs.some(({ gaps }) => gaps.length > 0);
+  if (silent && !q.filtered) return true;
+  const [name] = own.candidates();
+  const domain = name ? await q.dns.lookUp(name) : NO_DOMAIN;
+  return d.reachedFrom([former.id, ...domain.issuers], domain);
+}
+async function trace(q, id, asked) {
+  const known = q.traced.get(`${id} ${asked}`);
+  if (known) return known;
+  const d = new Dossier(q.dns, await homesOf(q.store, id), asked);
+  q.traced.set(`${id} ${asked}`, d);
+  for (const r of d.homes) {
+    d.gaps.push(...r.gaps);
+    await d.addKeyRevocations(r.keyRevocations);
+  }
+  await addForeignKeyRevocations(q, d);
+  await checkMoves(d);
+  const unconfirmed = ({ value }) => `${value.issuerId} may have moved to ${value.to}, but the proof does not confirm that.`;
+  const [present2] = d.homes;
+  const first = d.homes.at(-1);
+  for (const move of present2.departures) d.gaps.push(present2.gap(unconfirmed(move)));
+  if (first?.arrival) d.gaps.push(first.gap(unconfirmed(first.arrival)));
+  return d;
+}
+async function homesOf(store, id) {
+  let r = new Residence(id, await store.logs(store.home(id)));
+  const homes = [r];
+  while (homes.length < MAX_HOMES && r.arrival && await signedBy(r.record, r.arrival)) {
+    const move = r.arrival;
+    const laterHomes = homes.map(({ record }) => record.home);
+    r = new Residence(move.value.issuerId, await store.logs(formerHome(move), { move, laterHomes }), move);
+    if (r.record && !await signedBy(r.record, move)) break;
+    r.released = new Residence(r.id, await store.logs(formerHome(move))).hasReleased(move);
+    homes.push(r);
+  }
+  return homes;
+}
+async function checkMoves(d) {
+  for (const [i, { id, left }] of d.homes.entries()) {
+    if (!left) continue;
+    await d.identify();
+    const later = d.copy({ homes: d.homes.slice(0, i) });
+    await useKeysOf(later, d.domain);
+    const successor = d.homes[i - 1];
+    const logged = loggedAt([successor], left);
+    const signature = { key: left.keyFingerprint, logged: logged ?? d.dns.now };
+    if (d.domain.keys.length === 0 || later.keyring.vouched(signature)) continue;
+    d.gaps.push(successor.gap(`There is no sign that ${d.domain.name} vouches for the move of ${id}.`));
+    if (!logged) d.gaps.push(successor.gap("The proof does not date that move. The node may run an older version."));
+    d.homes = later.homes;
+    d.identified = false;
+    return;
+  }
+}
+async function addForeignKeyRevocations(q, d) {
+  const found = [];
+  for (const { id } of d.homes) {
+    for (const log of q.chosen) {
+      for (const entry of log.list("issuer", id, d.gaps)) found.push(...keyRevocationsAt(entry, id, d.gaps));
+    }
+  }
+  await d.addKeyRevocations(found.filter(({ keyFingerprint }) => d.ended(keyFingerprint).revoked === Infinity));
+}
+
+// js/mir/indexed.js
+var SPACES = ["artifact", "assertion", "issuer"];
+var MAX_ITEMS = 256;
+var STEP_BYTES = 33;
+var HEAD = /^mir-index-head\/v1\n(?<facts>(?<origin>\S+)\n(?<size>0|[1-9]\d{0,14})\n(?<logRoot>\S{44})\n(?<root>\S{44})\n)(?<time>0|[1-9]\d{0,14})\n\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var SELECTION = /^(?<text>mir-index-selection\/v1\n(?<origin>\S+)\n(?<size>\d{1,15})\n(?<artifact>\S+)\n(?<issuer>\S+)\n(?<items>(?:\d{1,15} [0-9a-f]{64}\n){0,256}))\n(?<line>— (?<signer>\S+) \S+\n)$/;
+var fromHex = (digits) => Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+var bigEndian = (n) => fromHex(n.toString(16).padStart(16, "0"));
+var isCount = (n) => Number.isSafeInteger(n) && Number(n) >= 0;
+function keyOf(space, name) {
+  const lower2 = name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  return Uint8Array.of(SPACES.indexOf(space) + 1, ...sha256(`mir-index-key/v1
+${space}
+${lower2}`).subarray(0, 31));
+}
+function valueOfItems({ items = [], earlier }) {
+  let chain = earlier ? base64(String(earlier.chain)) : new Uint8Array(32);
+  if (chain?.length !== 32 || items.length > MAX_ITEMS) return null;
+  if (earlier && (!isCount(earlier.count) || earlier.count === 0)) return null;
+  for (const { index, kind, record } of items) {
+    if (!isCount(index) || typeof kind !== "string" || typeof record !== "string") return null;
+    if (!/^[0-9a-f]{64}$/.test(record)) return null;
+    chain = sha256("", chain, bigEndian(index), fromHex(record), kind);
+  }
+  return sha256("", bigEndian((earlier?.count ?? 0) + items.length), chain);
+}
+function leafOf(proof, key) {
+  if (proof.items?.length) {
+    const value = proof.other ? null : valueOfItems(proof);
+    return value && sha256("\0", key, value);
+  }
+  if (proof.earlier) return null;
+  if (!proof.other && !proof.path) return sha256();
+  const other = base64(String(proof.other));
+  return other?.length === 64 && hex(other.subarray(0, 32)) !== hex(key) ? sha256("\0", other) : null;
+}
+function rootOf2(proof) {
+  if (!SPACES.includes(proof?.space) || typeof proof.name !== "string") return null;
+  if (!Array.isArray(proof.items ?? [])) return null;
+  const key = keyOf(proof.space, proof.name);
+  const path = base64(String(proof.path ?? ""));
+  let hash = leafOf(proof, key);
+  if (!hash || !path || path.length % STEP_BYTES !== 0) return null;
+  for (let at = 0, below = 256; at < path.length; below = path[at], at += STEP_BYTES) {
+    const bit = path[at];
+    if (bit >= below) return null;
+    const sibling = path.slice(at + 1, at + STEP_BYTES);
+    const right = key[bit >> 3] >> 7 - bit % 8 & 1;
+    hash = sha256(Uint8Array.of(1, bit), right ? sibling : hash, right ? hash : sibling);
+  }
+  return btoa(latin1(hash));
+}
+function speaksFor(signer, origin) {
+  const [earlier, later] = [readOrigin(origin), readOrigin(signer)];
+  return earlier && later?.domain === earlier.domain && later.network === earlier.network && later.epoch >= earlier.epoch;
+}
+function readSelection(note) {
+  const groups = typeof note === "string" ? SELECTION.exec(note)?.groups : void 0;
+  if (!groups || !speaksFor(groups.signer, groups.origin)) return null;
+  const { text, origin, artifact, issuer, line } = groups;
+  const items = [...groups.items.matchAll(/(\d+) (\w+)/g)].map(([, index, record]) => ({
+    index: Number(index),
+    kind: "assertion",
+    record
+  }));
+  return { text, origin, artifact, issuer, line, size: Number(groups.size), items };
+}
+function timeOf({ index, kind, record, logged }, { size, logRoot }) {
+  const [at, path] = [new Date(String(logged?.at)), base64(String(logged?.path ?? ""))];
+  if (!isCount(index) || !path || Number.isNaN(at.getTime())) return null;
+  const hashes = [];
+  for (let i = 0; i < path.length; i += 32) hashes.push(btoa(latin1(path.slice(i, i + 32))));
+  const entry = bytesOf(JSON.stringify({ ingestedAt: at.toISOString(), kind, record }));
+  return rootOf(entry, BigInt(index), BigInt(size) - 1n, hashes) === logRoot ? at.getTime() : null;
+}
+function readHead(note) {
+  const groups = typeof note === "string" ? HEAD.exec(note)?.groups : void 0;
+  if (!groups) return null;
+  const { facts, origin, size, logRoot, root: root2, time: time2, line, signer } = groups;
+  if (!speaksFor(signer, origin)) return null;
+  const [text, checkText] = [`mir-index-head/v1
+${facts}${time2}
+`, `mir-index-check/v1
+${facts}`];
+  return { origin, signer, size: Number(size), logRoot, root: root2, time: new Date(Number(time2)), line, text, checkText };
+}
+async function signsNote(document, text, line) {
+  const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
+  const bytes = base64(encoded ?? "");
+  if (bytes?.length !== 68) return false;
+  const id = hex(bytes.subarray(0, 4));
+  const key = [...readKeys(document).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
+  return key ? verifies(key.raw, text, bytes.slice(4)) : false;
+}
+
+// js/mir/proof/head.js
+var MAX_CHECKS = 4;
+var EXCUSES = /* @__PURE__ */ new Map([
+  ["no-head", "the log has signed no index, so its node may run an older version"],
+  ["catching-up", "it is still catching up with the log"],
+  ["fault", "the log has signed a wrong index or two histories"],
+  ["not-held", "it does not hold the log"],
+  ["too-large", "the answer has no room for it"]
+]);
+async function examine({ origin, node }, given, reader) {
+  const fail = (verdict, text) => ({ fault: { verdict, origin, text } });
+  if (!given.head) {
+    const excuse = EXCUSES.get(given.unproved);
+    if (excuse) return fail("unproved", `The node has no proof for ${origin}. It says that ${excuse}.`);
+    return fail("unproved", `The node gave no proof for ${origin}.`);
+  }
+  const head = readHead(given.head);
+  if (head?.origin !== origin) return fail("invalid", `The head of ${origin} is malformed, or belongs to another log.`);
+  const proofs = listOf(given.keys);
+  if (proofs.some((proof) => rootOf2(proof) !== head.root)) {
+    return fail("invalid", `The proof does not match the index that ${origin} has signed.`);
+  }
+  const times = /* @__PURE__ */ new Map();
+  for (const item of [...listOf(given.unfiled), ...proofs.flatMap(({ items }) => items ?? [])]) {
+    if (item.logged) times.set(item.record, timeOf(item, head));
+    if (times.get(item.record) === null) {
+      return fail("invalid", `The time of an entry does not match the log that ${origin} has signed.`);
+    }
+  }
+  const keys = await keysOf(reader, node);
+  let unsigned = "";
+  if (keys === null) {
+    unsigned = `The keys of ${node} could not be looked up.`;
+  } else if (!await signsNote(keys, head.text, head.line)) {
+    unsigned = `The head of ${origin} is not signed by a known key of ${node}.`;
+  }
+  const selections = [];
+  for (const s of [given.selections].flat().map(readSelection)) {
+    if (s?.origin === origin && await signsNote(keys ?? "", s.text, s.line)) selections.push(s);
+  }
+  const lists = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
+  const checkedBy = await checkersOf(reader, node, head.checkText, given.checks);
+  return { ...head, unsigned, checkedBy, lists, times, selections };
+}
+async function keysOf(reader, domain) {
+  try {
+    return await reader.keys(domain);
+  } catch {
     return null;
   }
-  const held = domainAt(c, issuerId, at);
-  const asked = Boolean(c.options.domain);
-  if (asked && held.certain && await hasLeftFor(by, held.domain)) return null;
-  const revocations = await revocationsOf(c, id, issuerId, by);
-  const statement = {
-    id,
-    key: record.keyFingerprint,
-    payload,
-    logged: log.times?.get(item.record),
-    by,
-    at,
-    afterMove,
-    revocations
-  };
-  await attribute(statement, held.domain, asked);
-  if (!statement.by.keyring.hasPublished()) checkMoves(c, statement.by, issuerId);
-  return statement;
 }
-async function dossierOf(c, id) {
-  const known = c.dossiers.get(id);
-  const d = known ?? await recordsOf(c, id);
-  if (known || !d) return d;
-  for (const record of d.records) c.dossiers.set(record.id, d);
-  const doubt = (text) => c.find({ verdict: "unproved", origin: c.homeLog(id) }, text);
-  let dns = c.options;
-  if (d.candidates().length > 0) c.identified++;
-  if (c.identified > MAX_IDENTIFIED) {
-    c.find({ verdict: "unproved" }, `Only the domains of the first ${MAX_IDENTIFIED} issuers were checked.`);
-    dns = NOTHING_PUBLISHED;
+async function checkersOf(reader, node, text, checks) {
+  const mirrors = [];
+  for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
+    const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
+    if (!mirror || mirror === node || mirrors.includes(mirror)) continue;
+    if (await signsNote(await keysOf(reader, mirror) ?? "", text, line)) mirrors.push(mirror);
   }
-  const asked = c.meant.find((meant) => d.claimed.some((record) => holdsToken(record, meant, c.options.tokens ?? [])));
-  if (!await d.identify(dns, asked ?? c.meant[0] ?? "")) {
-    doubt(`The domain of ${id} did not answer, so its keys are not known.`);
-  }
-  checkMoves(c, d, id);
-  return d;
+  return mirrors;
 }
-async function recordsOf(c, id) {
-  const { parties } = c;
-  const records = [];
-  for (const member of parties.partyOf(id)) {
-    c.checkIssuer(member);
-    const record = parties.issuers.get(member);
-    if (record && parties.left(member)) records.push(record);
-    else if (record) records.unshift(record);
+
+// js/mir/proof/log.js
+var MAX_CLOCK_SKEW = 3e5;
+var Log = class {
+  /** @type {Gap[]} why it is not verified, or too old */
+  gaps = [];
+  /** @type {Date | undefined} absent unless the log's own node has signed the head */
+  asOf;
+  /** @type {number | undefined} */
+  size;
+  /** @type {string[] | undefined} */
+  checkedBy;
+  /** The head covers all that the log had before a departure. */
+  closed = false;
+  /** assertionsBy has relied on a selection. */
+  selected = false;
+  /** @type {import("./head.js").Head | undefined} */
+  #head;
+  #bodies;
+  /** @param {string} origin @param {boolean} optional the answering node does not count it @param {Bodies} bodies */
+  constructor(origin, optional, bodies) {
+    this.origin = origin;
+    this.node = origin.split("/")[0];
+    this.optional = optional;
+    this.#bodies = bodies;
   }
-  const ids = new Set(records.map((record) => record.id));
-  if (!ids.has(id)) return null;
-  const homes = c.logs.filter(({ domain }) => records.some(({ home }) => home === domain));
-  const d = new Dossier({
-    records,
-    claimed: parties.claimed.filter((record) => ids.has(record.id)),
-    moves: parties.moves.filter((move) => ids.has(move.issuerId)),
-    evidence: c.evidence,
-    loggedAt: (hash) => homes.flatMap((log) => log.times?.get(hash) ?? []).sort((a, b) => a - b)[0]
-  });
-  await d.verify(parties.keyRevocations);
-  return d;
-}
-async function revocationsOf(c, id, issuerId, by) {
-  const candidates = [];
-  for (const log of c.logs) {
-    const atHome = by.records.some(({ home }) => home === log.domain);
-    for (const item of c.items(log, "assertion", id)) {
-      const counts = item.kind === "direct-revocation" || item.kind === "revocation" && atHome;
-      if (!counts || c.parties.afterMove(issuerId, { origin: log.origin, index: item.index })) continue;
-      const revocation = readSigned(c.body(log, item, `a revocation of ${id}`), "mirRevocation");
-      if (revocation) candidates.push({ ...revocation, hash: item.record });
+  /**
+   * accept gives the log its head if the right node stands behind that head.
+   * @param {import("./head.js").Examined} head @param {import("./store.js").Reader} reader
+   * @param {import("./store.js").Departure} [left]
+   */
+  accept(head, { now, maxAge }, left) {
+    const { origin } = this;
+    if ("fault" in head) {
+      this.gaps.push(head.fault);
+      return;
+    }
+    const leftHere = left?.move.value.log === origin;
+    const closed = leftHere ? head.size >= left.move.value.logSize : Boolean(left) && head.signer !== origin;
+    const vouched = closed && leftHere && head.checkedBy.some((node) => left.laterHomes.includes(node));
+    if (head.unsigned && !vouched) {
+      this.gaps.push({ origin, text: head.unsigned });
+      return;
+    }
+    this.#head = head;
+    this.asOf = head.unsigned ? void 0 : head.time;
+    this.size = head.size;
+    this.checkedBy = head.checkedBy;
+    this.closed = closed;
+    if (closed) return;
+    const age = now - Number(head.time);
+    const at = head.time.toISOString().replace(/\.\d+/, "");
+    if (age > maxAge) {
+      const text = `The proof for ${origin} dates from ${at}, so it says nothing about newer records.`;
+      this.gaps.push({ verdict: "stale", origin, text });
+    } else if (age < -MAX_CLOCK_SKEW) {
+      const text = `The proof for ${origin} is dated ${at}, which is in the future. Check your clock.`;
+      this.gaps.push({ origin, text });
     }
   }
-  const found = [];
-  for (const { record, payload, hash } of [...candidates, ...c.parties.directRevocations]) {
-    if (String(payload.assertionId).toLowerCase() !== id || !await by.signed(payload.issuerId, record)) continue;
-    found.push({ key: record.keyFingerprint, payload, logged: by.loggedAt(hash) });
+  get verified() {
+    return this.#head !== void 0;
   }
-  return found;
+  /** timeOf returns when the log took a record, if the proof shows that. @param {Parsed} record */
+  timeOf(record) {
+    return this.#head?.times.get(record.hash);
+  }
+  /**
+   * list returns the entries under a name, and adds a gap unless the proof lists them all.
+   * @param {string} space @param {string} name @param {Gap[]} gaps
+   */
+  list(space, name, gaps) {
+    if (!this.#head) return [];
+    const { origin } = this;
+    const list = this.#head.lists.get(hex(keyOf(space, name)));
+    if (!list) gaps.push({ origin, text: `The proof for ${origin} does not cover ${name}.` });
+    if (list?.earlier) gaps.push({ origin, text: `${origin} has more records about ${name} than a proof can list.` });
+    return (list?.items ?? []).map((item) => this.#entry(item));
+  }
+  /**
+   * assertionsBy returns the entries about a file that may be one issuer's assertions. If the log has signed a
+   * selection, that rules out the strangers' entries which the proof does not show.
+   * @param {string} id @param {string} hash @param {Gap[]} gaps
+   */
+  assertionsBy(id, hash, gaps) {
+    if (!this.#head) return [];
+    const { selections, lists, size } = this.#head;
+    const selection = selections.find(({ issuer, artifact }) => issuer === id && artifact === hash);
+    const { items, earlier } = lists.get(hex(keyOf("artifact", hash))) ?? {};
+    if (!selection?.size || !items?.length || earlier && items[0].index > selection.size) {
+      return this.list("artifact", hash, gaps);
+    }
+    this.selected = true;
+    const selected = selection.items.filter(({ index }) => index < size).map((item) => this.#entry(item));
+    const open = items.map((item) => this.#entry(item)).filter(({ index, record }) => index >= selection.size || record);
+    return [...selected, ...open];
+  }
+  /** @param {import("../indexed.js").Item} item @returns {Entry} */
+  #entry({ index, kind, record: hash }) {
+    const { origin } = this;
+    const given = this.#bodies.given.get(hash);
+    const parsed = this.#bodies.parsed.get(hash);
+    const record = parsed?.kind === kind ? parsed : void 0;
+    return {
+      log: this,
+      origin,
+      index,
+      kind,
+      record,
+      require(what, gaps) {
+        if (given?.body) return record;
+        const admission = given?.withheld ? "withholds" : "lacks or has refused";
+        const text = `Entry ${index} of ${origin} is ${what}, which the node ${given ? admission : "leaves out"}.`;
+        gaps.push({ verdict: "incomplete", origin, admitted: Boolean(given), text });
+        return record;
+      }
+    };
+  }
+};
+
+// js/mir/proof/store.js
+var MAX_LOGS = 256;
+var MAX_SUGGESTIONS = 32;
+var DECLARATIONS = ["endorsement", "predecessor", "domain-change", "key-revocation", "key-compromise"];
+var LOG_NAMES = { production: "mir", staging: "mir-staging", development: "mir-dev" };
+function append(lists, name, value) {
+  if (!lists.has(name)) lists.set(name, []);
+  lists.get(name)?.push(value);
+}
+var Store = class {
+  #reader;
+  /** @type {Map<string, any>} by origin */
+  #given = /* @__PURE__ */ new Map();
+  /** @type {Map<string, number>} the latest that the proof mentions, by node */
+  #epochs = /* @__PURE__ */ new Map();
+  /** @type {Map<string, import("./head.js").Examined>} by origin */
+  #heads = /* @__PURE__ */ new Map();
+  /** @type {import("./log.js").Bodies} */
+  #bodies = { given: /* @__PURE__ */ new Map(), parsed: /* @__PURE__ */ new Map() };
+  /** @type {Map<string, string>} by ID */
+  #homes = /* @__PURE__ */ new Map();
+  /** @type {Map<string, string>} IDs by domain and token */
+  #holders = /* @__PURE__ */ new Map();
+  /** @type {Map<string, string[]>} IDs by ID */
+  #movedTo = /* @__PURE__ */ new Map();
+  /** @type {Map<string, string[]>} IDs by node */
+  #departed = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Parsed[]>} by the fingerprint of their alleged signer */
+  #unverified = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Parsed[]>} by fingerprint */
+  #declared = /* @__PURE__ */ new Map();
+  /** @param {any} index the member of the answer @param {Reader} reader @param {import("./report.js").Gap[]} gaps */
+  constructor(index, reader, gaps) {
+    this.#reader = reader;
+    for (const { record, body, withheld } of listOf(index?.records)) {
+      if (body && (typeof body !== "string" || hex(sha256(body)) !== record)) {
+        gaps.push({ verdict: "invalid", text: "A record in the proof does not match its hash." });
+        continue;
+      }
+      this.#bodies.given.set(record, { body, withheld });
+      this.add(body);
+    }
+    for (const log of listOf(index?.logs)) {
+      this.#given.set(String(log.origin), log);
+      for (const origin of [String(log.origin), readHead(log.head)?.signer ?? ""].map(readOrigin)) {
+        if (origin?.network !== reader.network) continue;
+        this.#epochs.set(origin.domain, Math.max(this.#epochs.get(origin.domain) ?? 1, origin.epoch));
+      }
+    }
+  }
+  /** add files a further record. Call it before any other method. @param {unknown} body */
+  add(body) {
+    const record = readRecord(body);
+    if (!record || this.#bodies.parsed.has(record.hash)) return;
+    this.#bodies.parsed.set(record.hash, record);
+    const { kind, value } = record;
+    if (kind === "issuer") {
+      this.#homes.set(value.id, value.home);
+      if (!value.domain) return;
+      const digits = hex(sha256(`mir-verify
+${value.id}
+${value.domain}
+${value.domainNonce}`)).slice(0, 32);
+      this.#holders.set(`${value.domain} mir-verify=${digits}`, value.id);
+    } else if (kind === "issuer-move") {
+      append(this.#movedTo, value.issuerId, value.to);
+      append(this.#departed, formerHome(record), value.issuerId);
+    } else if (DECLARATIONS.includes(kind)) {
+      append(this.#unverified, record.keyFingerprint, record);
+    }
+  }
+  /**
+   * holder returns the ID from which a domain's token was derived, or "".
+   * @param {string} domain @param {string} token
+   */
+  holder(domain, token) {
+    return this.#holders.get(`${domain} ${token}`) ?? "";
+  }
+  /** home returns the node from which an ID was derived, or "". @param {string} id */
+  home(id) {
+    return this.#homes.get(id) ?? "";
+  }
+  /** suggestedNodes returns the nodes whose logs the proof mentions. */
+  suggestedNodes() {
+    return [...this.#epochs.keys()].sort();
+  }
+  /**
+   * suggestedSuccessors returns the unverified IDs to which an issuer may have moved, the nearest first.
+   * @param {string} id
+   */
+  suggestedSuccessors(id) {
+    const ids = /* @__PURE__ */ new Set([id]);
+    for (const from of ids) {
+      for (const to of this.#movedTo.get(from) ?? []) {
+        if (ids.size <= MAX_SUGGESTIONS && this.home(to)) ids.add(to);
+      }
+    }
+    return [...ids].slice(1);
+  }
+  /** suggestedLeavers returns the unverified IDs that may have moved away from a node. @param {string} node */
+  suggestedLeavers(node) {
+    return (this.#departed.get(node) ?? []).filter((id) => this.home(id) === node).slice(0, MAX_SUGGESTIONS);
+  }
+  /**
+   * logs verifies the logs of a node, and returns at least one, the earliest first.
+   * @param {string} node @param {Departure} [left] limits them to those that the move recognises
+   */
+  async logs(node, left) {
+    const last = (left ? readOrigin(left.move.value.log)?.epoch : this.#epochs.get(node)) ?? 1;
+    const logs = [];
+    for (let epoch = 1; epoch <= last; epoch++) {
+      const origin = `${node}/${LOG_NAMES[this.#reader.network]}${epoch > 1 ? `/${epoch}` : ""}`;
+      const given = this.#given.get(origin) ?? {};
+      const log = new Log(origin, given.optional === true, this.#bodies);
+      logs.push(log);
+      if (!this.#heads.has(origin) && this.#heads.size === MAX_LOGS) {
+        log.gaps.push({ text: `Only the first ${MAX_LOGS} logs were checked.` });
+        break;
+      }
+      const examined = this.#heads.get(origin) ?? await examine(log, given, this.#reader);
+      this.#heads.set(origin, examined);
+      log.accept(examined, this.#reader, left);
+    }
+    return logs;
+  }
+  /**
+   * declaredBy returns the declarations that verify with a public key. Nothing shows that the node has sent them all.
+   * @param {string} fingerprint
+   * @param {() => import("../bytes.js").Bytes | null} decode gives that key, and is called only if it is needed
+   */
+  async declaredBy(fingerprint, decode) {
+    let valid = this.#declared.get(fingerprint);
+    if (valid) return valid;
+    const key = this.#unverified.has(fingerprint) && decode();
+    if (!key) return [];
+    valid = [];
+    for (const record of this.#unverified.get(fingerprint) ?? []) {
+      const ours = (record.value.network ?? this.#reader.network) === this.#reader.network;
+      if (ours && await verifies(key, record.payload, base64url(record.sig, 86))) valid.push(record);
+    }
+    this.#declared.set(fingerprint, valid);
+    return valid;
+  }
+};
+
+// js/mir/proof/gather.js
+var DEFAULT_MAX_AGE = 600;
+var Inquiry = class {
+  /** @type {import("./report.js").Gap[]} */
+  gaps = [];
+  /** @type {Log[]} that the verdict rests on, once for each reason */
+  logs = [];
+  /** @type {Set<string>} the origins of the logs that are set aside if they cannot be proved */
+  optional = /* @__PURE__ */ new Set();
+  /** @type {Log[]} of the nodes that the reader has named, or else of all, if there is no filter */
+  chosen = [];
+  /** @type {Map<string, Dossier>} by the present ID and the asked domain */
+  traced = /* @__PURE__ */ new Map();
+  /** @type {Map<string, Dossier>} those that the verdict rests on, by each of their IDs */
+  issuers = /* @__PURE__ */ new Map();
+  /** @type {Map<string, import("./statement.js").Statement>} by ID */
+  #statements = /* @__PURE__ */ new Map();
+  /** @param {unknown} index the member of the answer @param {import("./types.js").LookupOptions} options */
+  constructor(index, options) {
+    this.options = options;
+    this.network = options.network ?? "production";
+    this.filtered = Boolean(options.domain || options.issuer);
+    const now = Number(options.now ?? Date.now());
+    const maxAge = (options.maxAge || DEFAULT_MAX_AGE) * 1e3;
+    this.store = new Store(index, { keys: options.keys, network: this.network, now, maxAge }, this.gaps);
+    this.dns = new Resolver(options, this.store, now);
+  }
+  /** require keeps logs from being set aside. @param {Log[]} logs */
+  require(logs) {
+    for (const { origin } of logs) this.optional.delete(origin);
+  }
+  /**
+   * gather returns the assertions that the logs have about a file, if the question is about them.
+   * @param {string} hash
+   */
+  async gather(hash) {
+    await this.#chooseLogs();
+    if (this.filtered) {
+      for (const d of await this.#selectIssuers()) await this.#gatherFromIssuer(d, hash);
+    } else {
+      for (const log of [...this.logs]) await this.#gatherFromLog(log, hash);
+    }
+    return [...this.#statements.values()];
+  }
+  /** chooseLogs makes the verdict rest on the named nodes' logs, or on all if the reader has named nothing. */
+  async #chooseLogs() {
+    const named = this.options.nodes ?? [];
+    const nodeChooses = named.length === 0 && !this.filtered;
+    for (const node of nodeChooses ? this.store.suggestedNodes() : named) {
+      this.chosen.push(...await this.store.logs(node.toLowerCase()));
+    }
+    for (let log of this.chosen) {
+      if (nodeChooses && log.optional) {
+        log = await this.#asFormerHome(log);
+        if (!log.closed) this.optional.add(log.origin);
+      }
+      this.logs.push(log);
+      this.gaps.push(...log.gaps);
+    }
+  }
+  /**
+   * asFormerHome returns a log that has a gap as it is proved for an issuer that has left it, if any.
+   * @param {Log} log
+   */
+  async #asFormerHome(log) {
+    if (log.gaps.length === 0) return log;
+    for (const id of this.store.suggestedLeavers(log.node)) {
+      const d = await resolve(this, id, "");
+      const former = d.home(id)?.logs.find(({ origin, closed }) => origin === log.origin && closed);
+      if (former) return former;
+    }
+    return log;
+  }
+  /** selectIssuers returns the issuers that the filter stands for. */
+  async #selectIssuers() {
+    if (this.options.issuer) return [await this.relyOn(this.options.issuer.toLowerCase())].filter((d) => d !== null);
+    const [domain] = this.dns.meant;
+    const tokens = tokensIn(this.options.tokens);
+    if (tokens.length === 0) {
+      this.gaps.push({ text: `${domain} names no issuer in its DNS, so there is no log to prove anything from.` });
+    }
+    const selected = [];
+    for (const token of tokens) {
+      const asked = this.dns.meant.find((meant) => this.store.holder(meant, token));
+      if (asked) {
+        selected.push(await this.relyOn(this.store.holder(asked, token), asked));
+        continue;
+      }
+      const text = `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`;
+      this.gaps.push({ text });
+    }
+    return [...new Set(selected)].filter((d) => d !== null);
+  }
+  /**
+   * relyOn makes the verdict rest on the homes of the issuer with an ID, and returns its dossier.
+   * @param {string} id @returns {Promise<Dossier | null>} null if the ID's home is unknown
+   */
+  async relyOn(id, asked = "") {
+    if (!this.store.home(id)) {
+      this.gaps.push({ text: `The node shows no record of ${id}, so its home is unknown.` });
+      return null;
+    }
+    const d = await resolve(this, id, asked);
+    if (this.issuers.get(id) === d) return d;
+    this.gaps.push(...d.gaps);
+    for (const r of d.homes) {
+      const other = this.issuers.get(r.id);
+      if (other && other.homes[0].id !== d.homes[0].id) {
+        this.gaps.push({ text: `The proof does not settle where ${r.id} has moved.` });
+      }
+      this.issuers.set(r.id, d);
+      this.logs.push(...r.logs);
+    }
+    return d;
+  }
+  /** @param {Dossier} d @param {string} hash */
+  async #gatherFromIssuer(d, hash) {
+    for (const r of d.homes) {
+      for (const entry of r.logs.flatMap((log) => log.assertionsBy(r.id, hash, this.gaps))) {
+        const assertion = r.covers(entry) ? this.#assertionAt(entry, hash) : void 0;
+        if (assertion?.value.issuerId === r.id) await this.#addStatement(d, entry, assertion);
+      }
+    }
+  }
+  /** @param {Log} log @param {string} hash */
+  async #gatherFromLog(log, hash) {
+    for (const entry of log.list("artifact", hash, this.gaps)) {
+      this.require([log]);
+      const assertion = this.#assertionAt(entry, hash);
+      if (!assertion || (this.store.home(assertion.value.issuerId) || log.node) !== log.node) continue;
+      const d = await this.relyOn(assertion.value.issuerId);
+      if (!d) continue;
+      this.require(d.homes[0].logs);
+      await this.#addStatement(d, entry, assertion);
+    }
+  }
+  /** @param {Entry} entry @param {string} hash */
+  #assertionAt(entry, hash) {
+    const record = entry.require("an assertion about this file", this.gaps);
+    return record?.kind === "assertion" && record.value.artifactHash.toLowerCase() === hash ? record : void 0;
+  }
+  /**
+   * addStatement verifies an assertion in its home's log, and keeps it if the question is about it.
+   * @param {Dossier} d @param {Entry} entry @param {import("./records.js").Parsed} assertion
+   */
+  async #addStatement(d, entry, assertion) {
+    const { origin, index, log } = entry;
+    const { issuerId } = assertion.value;
+    const home = d.home(issuerId);
+    if (!home || !await d.signed(assertion)) {
+      const text = `Entry ${index} of ${origin} is not signed by a key that the proof shows for ${issuerId}.`;
+      this.gaps.push({ origin, text });
+      return;
+    }
+    await d.identify();
+    if (d.silent) {
+      this.gaps.push({ origin, text: `The domain of ${issuerId} could not be looked up, so its keys are not known.` });
+    }
+    const s = statementOf(assertion, d, entry, log.timeOf(assertion));
+    if (this.#statements.has(s.id)) return;
+    s.afterMove = !home.covers(entry);
+    s.held = home.tenureAt(s);
+    if (s.asked && s.held.certain && await hasLeftFor(d, s.held.domain ?? "")) return;
+    s.revocations = await this.revocationsOf(s.id, d);
+    await attribute(s);
+    this.#statements.set(s.id, s);
+  }
+  /**
+   * revocationsOf returns the revocations of an assertion that its issuer's keys have signed: those in the homes'
+   * logs, and the direct ones in the other logs that the reader has chosen.
+   * @param {string} id @param {Dossier} d
+   */
+  async revocationsOf(id, d) {
+    const entriesIn = (logs) => logs.flatMap((log) => log.list("assertion", id, this.gaps));
+    const atHome = d.homes.toReversed().flatMap((r) => entriesIn(r.logs).filter((entry) => r.covers(entry)));
+    const direct = entriesIn(this.chosen).filter(({ kind }) => kind === "direct-revocation");
+    const found = [];
+    for (const entry of [...atHome, ...direct]) {
+      if (entry.kind !== "revocation" && entry.kind !== "direct-revocation") continue;
+      const record = entry.require(`a revocation of ${id}`, this.gaps);
+      if (record?.value.assertionId.toLowerCase() === id && await d.signed(record)) {
+        found.push(actOf(record, loggedAt(d.homes, record)));
+      }
+    }
+    return found;
+  }
+};
+
+// js/mir/proof/report.js
+var VERDICTS = ["complete", "unproved", "stale", "incomplete", "invalid"];
+var MAX_FINDINGS = 20;
+var worse = (a, b) => VERDICTS[Math.max(VERDICTS.indexOf(a), VERDICTS.indexOf(b))];
+var accuses = (f) => f.verdict === "invalid" || f.verdict === "incomplete" && !f.admitted;
+function conclude(q) {
+  const logs = logVerdicts(q.logs);
+  const findings = [];
+  for (const gap of q.gaps) {
+    const f = { verdict: "unproved", ...gap };
+    const log = logs.find(({ origin }) => origin === f.origin);
+    if (log) log.verdict = worse(log.verdict, f.verdict);
+    if (log && q.optional.has(log.origin) && !accuses(f)) {
+      log.setAside = true;
+      continue;
+    }
+    const alike = findings.filter((other) => other.verdict === f.verdict && !other.admitted === !f.admitted);
+    if (alike.length < MAX_FINDINGS && !alike.some(({ text }) => text === f.text)) findings.push(f);
+  }
+  const times = logs.flatMap(({ asOf: asOf2, setAside, closed }) => asOf2 && !setAside && !closed ? Number(asOf2) : []);
+  if (times.length === 0 && findings.length === 0) {
+    findings.push({ verdict: "unproved", text: `The proof covers no log of the ${q.network} network.` });
+  }
+  findings.sort((a, b) => VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict));
+  const asOf = times.length > 0 ? new Date(Math.min(...times)) : null;
+  return { verdict: findings.at(0)?.verdict ?? "complete", asOf, logs, findings };
+}
+function logVerdicts(logs) {
+  return [...new Set(logs.map(({ origin }) => origin))].sort().map((origin) => {
+    const uses = logs.filter((log) => log.origin === origin);
+    const [{ asOf, size, checkedBy }] = uses;
+    const source = uses.some((log) => log.selected) ? { selected: true } : { checkedBy };
+    return { origin, verdict: "complete", asOf, size, ...source, closed: uses.every((log) => log.closed) };
+  });
 }
 
 // js/mir/complete.js
-var withArticle = (type) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type}`;
 async function verifyLookup(answer, hash, options) {
   checkOptions(options);
   if (!/^[0-9a-f]{64}$/i.test(hash)) throw new TypeError("hash must be a SHA-256 in hex");
   if (!Array.isArray(answer?.assertions)) {
     throw new TypeError(answer?.error ?? "this is not the parsed answer of GET /assertions");
   }
-  const c = new Comparison(options);
+  const q = new Inquiry(answer.index, options);
+  const formerDomains = {};
   if (!answer.index || answer.artifactHash !== hash.toLowerCase()) {
-    if (answer.index) c.find({ verdict: "invalid" }, "The answer is about another file.");
-    else c.find({ verdict: "unproved" }, "The node gave no proof. It may run an older version.");
-    return { ...c.conclude(), uncovered: [], unproved: [], positions: [] };
+    if (answer.index) q.gaps.push({ verdict: "invalid", text: "The answer is about another file." });
+    else q.gaps.push({ text: "The node gave no proof. It may run an older version." });
+    return { ...conclude(q), issuers: [], formerDomains, uncovered: [], unproved: [], positions: [] };
   }
-  await c.read(answer.index);
-  const statements = await gather(c, answer.artifactHash);
-  const { findings } = decideOn(statements, "");
-  for (const [i, s] of statements.entries()) {
-    for (const doubt of doubtsOf(s, findings[i])) c.find({ verdict: "unproved", origin: s.at.origin }, doubt);
-    compareStatement(c, answer, s, findings[i]);
-  }
-  borrowOrder(statements, listOf(answer.assertions));
+  const statements = await q.gather(answer.artifactHash);
+  if (!q.filtered) borrowOrder(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
-  const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
-  const unproved = [];
-  for (const shown of uncovered) {
-    const homes = c.logs.filter(({ domain }) => domain === shown.issuer?.home);
-    if (!c.filtered && homes.length === 0 && options.nodes?.length) continue;
-    for (const log of homes) c.require(log);
-    if (c.logs.length === 0 || homes.some((log) => !log.keys)) {
-      unproved.push(String(shown.id));
-      continue;
-    }
-    const home = c.filtered ? void 0 : homes[0];
-    const text = "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.";
-    c.find({ verdict: "unproved", origin: home?.origin }, text);
+  for (const [i, s] of statements.entries()) {
+    addDoubts(q, s, statements.slice(0, i));
+    compare(q, answer, s);
+    if (s.adopted && s.held.domain) formerDomains[s.id] = s.held.domain;
   }
+  const { uncovered, unproved } = findUncovered(q, answer, statements);
   if (answer.coverage?.state === "partial" && statements.length === 0) {
-    c.find(
-      { verdict: "unproved" },
-      "The node says that it lacks some records, so it cannot prove that there are none."
-    );
+    q.gaps.push({ text: "The node says that it lacks some records, so it cannot prove that there are none." });
   }
-  return { ...c.conclude(), uncovered: uncovered.map(({ id }) => String(id)), unproved, positions };
-}
-async function notRevokedAt({ id, issuer, key, payload, logged, afterMove, revocation }, shown, index, trust) {
-  if (!index || revocation) return null;
-  const c = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
-  await c.read(index);
-  const by = await recordsOf(c, issuer.id);
-  const revocations = by ? await revocationsOf(c, id, issuer.id, by) : [];
-  if (by) {
-    const s = { id, key: key.fingerprint, payload, by, at: logged, afterMove, revocations };
-    compareKey(c, s, shown);
-    compareEnd(c, s, shown, timelyRevocations(s).length > 0);
-  }
-  const { verdict, asOf, logs, findings } = c.conclude();
-  const wrong = findings.find(accuses);
-  need(!wrong, "INVALID_SCHEMA", `the answer contradicts the proof from the index: ${wrong?.text.slice(0, -1)}`);
-  const covered = logs.some(({ origin, size = 0 }) => origin === logged.origin && size > logged.index);
-  return verdict === "complete" && covered && !shown.reportedRevocation && revocations.length === 0 ? asOf : null;
-}
-function compareStatement(c, answer, s, finding) {
-  const { id, at } = s;
-  const { type, scope, context, issuerId } = s.payload;
-  const find2 = (admitted, text) => c.find({ verdict: "incomplete", origin: at.origin, admitted: Boolean(admitted) }, text);
-  const copies = listOf(answer.assertions).filter((shown) => shown.id === id);
-  for (const shown of copies) {
-    const words = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
-    if (shown.type !== type || shown.issuer?.id !== issuerId || !words) {
-      find2(
-        shown.withheld,
-        `The answer does not show ${id} as it was signed. It is ${withArticle(type)} by ${issuerId}.`
-      );
-    }
-    compareEnd(c, s, shown, Boolean(finding.withdrawn));
-    compareKey(c, s, shown);
-    compareDomain(c, s, shown, finding.domain);
-    if (shown.keyStolen && !finding.stolen) {
-      c.find(
-        { verdict: "unproved", origin: at.origin },
-        `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`
-      );
-    }
-  }
-  if (s.elsewhere) return compareElsewhere(c, s, copies.length > 0);
-  if (copies.length > 0) return;
-  const what = `${id}, ${withArticle(type)} by ${issuerId}`;
-  if (answer.truncated) find2(true, `The answer has further pages, and this one does not show ${what}.`);
-  else find2(false, `The answer leaves out entry ${at.index} of ${at.origin}: ${what}.`);
-}
-function compareEnd(c, { id, at: { origin } }, shown, withdrawn) {
-  if (Boolean(shown.revoked) === withdrawn) return;
-  if (shown.revoked) {
-    const text = `The answer shows ${id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
-    c.find({ verdict: "unproved", origin }, text);
-  } else if (shown.reportedRevocation) {
-    const text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
-    c.find({ verdict: "unproved", origin }, text);
-  } else {
-    c.find({ verdict: "incomplete", origin }, `The answer shows ${id} as active, but its issuer has revoked it.`);
-  }
-}
-function compareKey(c, { id, key, by, at, afterMove, payload }, shown) {
-  const find2 = (what) => c.find({ verdict: "incomplete", origin: at.origin }, `The answer does not say that ${what}.`);
-  const { revoked, compromised } = by.ended(key, payload.issuerId);
-  const silent = revoked < Infinity && !shown.keyRevokedAt || compromised < Infinity && !shown.keyCompromisedAt;
-  if (afterMove && !shown.issuer?.afterMove) find2(`${id} was logged after its issuer had left that home`);
-  if (!afterMove && !shown.revoked && silent) find2(`the key which signed ${id} has been revoked or stolen`);
-}
-function compareDomain(c, s, { issuer, domainWhenLogged }, domain) {
-  const find2 = (text) => c.find({ verdict: "unproved", origin: s.at.origin }, text);
-  const now = issuer?.verification?.by === "domain" && issuer.verification.domain;
-  let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
-  if (then && then === s.adoptedFrom && domainWhenLogged.movedTo === domain) {
-    c.formerDomains[s.id] = then;
-    then = domain;
-  }
-  if (predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain) return;
-  if (domain && ((then || now) !== domain || issuer?.afterMove)) {
-    find2(`The answer does not attribute ${s.id} to ${domain}, although that domain names its issuer.`);
-  } else if (!domain && now && c.options.tokensOf) {
-    find2(`The answer gives the issuer of ${s.id} a domain that the proof does not confirm.`);
-  }
+  const issuers = q.filtered ? [...q.issuers.keys()].sort() : [];
+  return { ...conclude(q), issuers, formerDomains, uncovered, unproved, positions };
 }
 
 // js/mir/node.js
@@ -2249,61 +2506,105 @@ function keysAt(node) {
   return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
 }
 
-// js/mir/decided.js
-async function decided(verified, { assertion, proof }, evidence, index, trust) {
-  const { id, issuer, present: present2, key, payload, logged, afterMove, revocation } = verified;
-  const { issuers = [], moves = [], keyRevocations = [] } = proof.migration ?? {};
-  const others = [...issuers.map((text) => read(text)?.value).reverse(), issuer];
-  const records = [present2, ...others.filter((record) => record.id !== present2.id)];
-  const { domain: held } = heldDomain(assertion);
-  const dropped = Boolean(held) && held !== present2.domain;
-  const bodies = dropped ? listOf(index?.records).map(({ body }) => body) : [];
-  const earlier = bodies.map(readIssuer).filter((r) => r?.domain === held && records.some(({ id: id2 }) => id2 === r.id));
-  const indexed = new Comparison({ ...trust, issuer: issuer.id, maxAge: Infinity });
-  await indexed.read(index ?? {});
-  const proved = await recordsOf(indexed, issuer.id);
-  const by = new Dossier({
-    records,
-    claimed: [...records, ...earlier],
-    moves,
-    evidence: readEvidence([...evidence, ...bodies]),
-    loggedAt: (hash) => proved?.loggedAt(hash)
-  });
-  await by.verify(keyRevocations.map((text) => readSigned(text, "mirIssuerKeyRevocation")));
-  const answered = await by.identify(trust, "");
-  if (!by.issuer.domain && (dropped || !answered || !trust.tokensOf)) return null;
-  const revocations = [];
-  const ending = readSigned(
-    (proof.revocation ?? proof.reportedRevocation)?.record,
-    "mirRevocation",
-    "mirDirectRevocation"
-  );
-  if (ending && String(ending.payload.assertionId).toLowerCase() === id && await by.signed(ending.payload.issuerId, ending.record)) {
-    const at = revocation && ending.record.mirRevocation ? Date.parse(revocation.logged.at) : void 0;
-    revocations.push({ key: ending.record.keyFingerprint, payload: ending.payload, logged: at });
+// js/mir/proof/decided.js
+function parse3(body) {
+  const record = readRecord(body);
+  need(record, "INVALID_SCHEMA", "a record is malformed");
+  return record;
+}
+var issuersIn = (proof) => [proof.issuer, ...proof.migration?.issuers ?? []];
+var include = (logs, entry) => logs.some(({ origin, size = 0 }) => origin === entry.origin && size > entry.index);
+function inquire({ answer, verified, evidence, index, trust }) {
+  const q = new Inquiry(index, { ...trust, issuer: verified.issuer.id, maxAge: Infinity });
+  for (const body of [...evidence, ...issuersIn(answer.proof)]) q.store.add(body);
+  return q;
+}
+async function notRevokedAt(saved) {
+  const { answer, verified } = saved;
+  if (!saved.index || verified.revocation) return null;
+  const refuse2 = (text) => need(!text, "INVALID_SCHEMA", `the answer contradicts the proof from the index: ${text?.slice(0, -1)}`);
+  const q = inquire(saved);
+  const assertion = parse3(answer.proof.record);
+  const by = await q.relyOn(verified.issuer.id);
+  let disputed = Boolean(answer.assertion.reportedRevocation);
+  if (by && await by.signed(assertion)) {
+    const s = statementOf(assertion, by, verified.logged);
+    s.afterMove = verified.afterMove;
+    s.revocations = await q.revocationsOf(s.id, by);
+    s.finding.withdrawn = timelyRevocations(s).length > 0;
+    refuse2(hiddenBy(answer.assertion, s));
+    disputed ||= s.revocations.length > 0;
   }
-  const statement = {
-    id,
-    key: key.fingerprint,
-    payload,
-    logged: Date.parse(logged.at),
-    by,
-    at: logged,
-    afterMove,
-    revocations
-  };
-  await attribute(statement, domainAt(indexed, issuer.id, logged).domain, false);
-  const [finding] = decideOn([statement], "").findings;
-  const [last] = revocations;
-  const withdrawnAt = finding.withdrawn ? new Date(last.logged ?? last.payload.timestamp) : null;
-  const doubts = doubtsOf(statement, finding);
-  if (statement.by.undated(statement)) {
-    doubts.push(`The issuer's domain has revoked the key which signed ${id}, and no proof shows when.`);
+  const { verdict, asOf, logs, findings } = conclude(q);
+  refuse2(findings.find(accuses)?.text);
+  return verdict === "complete" && include(logs, verified.logged) && !disputed ? asOf : null;
+}
+async function decided(saved) {
+  const { answer, verified, trust } = saved;
+  const s = await statementBy(await dossierOf(saved), saved);
+  await attribute(s);
+  const { domain: shown } = heldDomain(answer.assertion);
+  const dropped = Boolean(shown) && shown !== verified.present.domain;
+  if (!s.by.issuer.domain && (dropped || s.by.silent || !trust.tokensOf)) return null;
+  const [finding] = decideOn([s], "").findings;
+  const doubts = doubtsOf(s);
+  if (s.by.homes.length < issuersIn(answer.proof).length) {
+    doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");
   }
-  if (statement.adoptedFrom) {
-    doubts.push(`The issuer's former domain, ${statement.adoptedFrom}, no longer confirms ${id}.`);
+  if (undated(s.by, signatureOf(s))) {
+    doubts.push(`The issuer's domain has revoked the key which signed ${s.id}, and no proof shows when.`);
   }
+  if (s.adopted) doubts.push(`The issuer's former domain, ${s.held.domain}, no longer confirms ${s.id}.`);
+  const withdrawnAt = finding.withdrawn ? new Date(signatureOf(s.revocations[0]).logged) : null;
   return { ...finding, withdrawnAt, doubts };
+}
+async function dossierOf(saved) {
+  const q = inquire(saved);
+  const { proof } = saved.answer;
+  const records = issuersIn(proof).map((body) => parse3(body).value);
+  async function residenceOf(id, left) {
+    const record = records.find((issuer) => issuer.id === id);
+    const r = new Residence(id, await q.store.logs(record.home));
+    if (!r.record || r.record.sequence < record.sequence) r.record = record;
+    r.left = left;
+    r.released = left !== void 0 && r.hasReleased(left);
+    return r;
+  }
+  async function identified(homes2) {
+    const d2 = new Dossier(q.dns, homes2);
+    await d2.addKeyRevocations((proof.migration?.keyRevocations ?? []).map(parse3));
+    await d2.addKeyRevocations(homes2.flatMap((r) => r.keyRevocations));
+    await d2.identify();
+    return d2;
+  }
+  const own = await identified([await residenceOf(records[0].id)]);
+  const moves = (proof.migration?.moves ?? []).map(parse3).reverse();
+  if (moves.length === 0) return own;
+  const homes = [await residenceOf(moves[0].value.to)];
+  for (const move of moves) homes.push(await residenceOf(move.value.issuerId, move));
+  const d = await identified(homes);
+  await checkMoves(d);
+  const arrived = moves.every(
+    (move, i) => homes[i].arrival?.hash === move.hash || hasKey(d.domain, move.keyFingerprint)
+  );
+  const released = own.candidates().length === 0 || await succeeds(q, d, own);
+  return d.gaps.length === 0 && arrived && released ? d : own;
+}
+async function statementBy(d, { answer: { proof }, verified: { issuer, logged, afterMove, revocation } }) {
+  const home = d.home(issuer.id);
+  const s = statementOf(parse3(proof.record), d, logged, millis(logged.at));
+  s.afterMove = afterMove && Boolean(home?.left);
+  if (home?.gaps.length === 0 && include(home.logs, logged)) {
+    s.held = home.tenureAt(s);
+  } else {
+    s.held = { domain: issuer.domain, certain: !issuer.domain || millis(issuer.verifiedAt) <= millis(logged.at) };
+  }
+  const ending = readRecord((proof.revocation ?? proof.reportedRevocation)?.record);
+  if (ending && String(ending.value.assertionId).toLowerCase() === s.id && await d.signed(ending)) {
+    const hasReceipt = revocation && ending.kind === "revocation";
+    s.revocations = [actOf(ending, hasReceipt ? millis(revocation.logged.at) : loggedAt(d.homes, ending))];
+  }
+  return s;
 }
 
 // js/mir/saved.js
@@ -2340,9 +2641,9 @@ async function verifySaved(page, trust) {
   const assertions = [];
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
-    const index = saved.indexes?.[verified.id];
-    const standing2 = await notRevokedAt(verified, answer.assertion, index, trust);
-    const finding = await decided(verified, answer, [saved.evidence ?? []].flat(), index, trust);
+    const parts = { answer, verified, trust, index: saved.indexes?.[verified.id], evidence: [saved.evidence ?? []].flat() };
+    const standing2 = await notRevokedAt(parts);
+    const finding = await decided(parts);
     assertions.push({ ...verified, notRevokedAt: standing2, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;

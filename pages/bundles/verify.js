@@ -411,6 +411,16 @@ function time(value) {
   return at !== null && at > FIRST && at <= LAST ? at : void 0;
 }
 function isKey(raw) {
+  const digits = hex(raw);
+  if (validKeys.has(digits)) return true;
+  if (!isPoint(raw)) return false;
+  if (validKeys.size === MAX_VALID_KEYS) validKeys.clear();
+  validKeys.add(digits);
+  return true;
+}
+var validKeys = /* @__PURE__ */ new Set();
+var MAX_VALID_KEYS = 1024;
+function isPoint(raw) {
   const number = BigInt(`0x${hex(raw.toReversed())}`);
   const sign = number >> 255n;
   const y = number & 2n ** 255n - 1n;

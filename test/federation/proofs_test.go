@@ -238,7 +238,8 @@ func (p *proving) reportTheft() {
 	written, err := p.old.home.Assert(p.t.Context(), p.old.assertion(p.stolen, "by the thief", protocol.IssuedBy, ""))
 	p.Must(err)
 	p.Must(p.revokeKey(p.old, p.key, p.stolen, time.Now(), written.Assertion.CreatedAt))
-	p.awaitProof("by the thief", 0, `WARNING.*`+isProved)
+	// The domain has not declared the theft, but a node that hides such a notice would give the same answer.
+	p.awaitProof("by the thief", 3, `WARNING.*NOT PROVED.*is reported stolen`)
 	p.awaitProof("endorsed", 0, denies+`.*revoked.*`+isProved)
 	p.catch("by the thief", func(answer object) {
 		for _, log := range answer["index"].(object)["logs"].([]any) {

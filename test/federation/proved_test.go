@@ -41,7 +41,7 @@ func (m *moving) proveAnswers() {
 				result := proof.VerifyLookup(answer, hashOfFile(file), o)
 				bothHomes := len(result.Logs) == 2 && slices.Contains(result.Issuers, m.old.id)
 				want := proof.Complete
-				if file == "unanchored" { // a reader cannot tell that no endorsement is hidden
+				if file == "unanchored" || file == "by the thief" { // a node could be hiding an endorsement or a notice
 					want = proof.Unproved
 				}
 				if result.Verdict != want || result.Uncovered != nil || o.Filter != (client.Filter{}) && !bothHomes {

@@ -1,11 +1,17 @@
-// Checks the answers on standard input with mir.js, and prints the results for complete_test.go.
+// Checks the answers on standard input with mir.js, and prints the results for javascript_test.go.
 import { json } from "node:stream/consumers";
-import { verifyLookup } from "../../../pages/js/mir.js";
+import { verifyLookup, verifySaved } from "../../../pages/js/mir.js";
 
 const results = [];
-for (const { answer, hash, documents, tokens, options } of await json(process.stdin)) {
+for (const { answer, page, documents, tokens, options } of await json(process.stdin)) {
   const keys = (domain) => JSON.stringify(documents[domain] ?? {});
   const tokensOf = tokens ? (domain) => tokens[domain] ?? [] : undefined;
-  results.push(await verifyLookup(answer, hash, { ...options, keys, tokensOf, now: new Date(options.now) }));
+  if (page) {
+    const { assertions } = await verifySaved(page, { keys, tokensOf, network: "development" });
+    results.push(assertions[0].decided);
+    continue;
+  }
+  const now = new Date(options.now);
+  results.push(await verifyLookup(answer, answer.artifactHash, { ...options, keys, tokensOf, now }));
 }
 console.log(JSON.stringify(results));

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/lookalike"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
@@ -22,10 +21,6 @@ const (
 	maxEndorsements = 128
 	// maxNotices bounds the declarations of one kind about one key.
 	maxNotices = 16
-	// maxEarlierRecords is how many of an issuer's records are searched for its domains, and
-	// maxDomainRecords is how many of them a proof has.
-	maxEarlierRecords = 64
-	maxDomainRecords  = 16
 	// maxParsedIssuers bounds the issuers' records that are kept in parsed form.
 	maxParsedIssuers = 2048
 )
@@ -91,7 +86,7 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 		if err != nil {
 			return err
 		}
-		p.dated = p.dated || item.Kind == protocol.KindIssuerKeyRevocation
+		p.dated = true
 		if held != nil && item.Kind == protocol.KindMove {
 			for _, name := range vindex.NamesOf(item.Kind, held.Raw) {
 				p.add(name.Space, name.Text)
@@ -117,10 +112,9 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 	for _, key := range latest.Keys {
 		p.dated = p.dated || !key.RevokedAt.IsZero()
 	}
-	if err := p.addEvidence(ctx, latest); err != nil {
-		return err
-	}
-	return p.addDomainRecords(ctx, records, latest)
+	moved := slices.ContainsFunc(items, func(item vindex.Item) bool { return item.Kind == protocol.KindMove })
+	p.histories = append(p.histories, history{records: records, latest: latest, moved: moved})
+	return p.addEvidence(ctx, latest)
 }
 
 // parseIssuer caches its results, because every proof about an issuer needs the same few records.
@@ -133,65 +127,6 @@ func (s *Service) parseIssuer(held *store.Record) (*protocol.Issuer, error) {
 		s.issuers.Add(held.RecordHash, record)
 	}
 	return record, err
-}
-
-// addDomainRecords adds those of an issuer's records in one log that begin to name a domain, unless the
-// latest one says it all. They tell the reader under which domain an assertion was logged, and have
-// the nonce that is needed to recognise the token of a domain which the home has dropped.
-//
-// A reader who asks about a domain that the issuer has left gets all the records. Only that shows that
-// the issuer had not come back when it made a later statement.
-func (p *prover) addDomainRecords(ctx context.Context, records []vindex.Item, latest *protocol.Issuer) error {
-	records = records[max(0, len(records)-maxEarlierRecords):]
-	asked := p.query.Domain
-	if asked != "" && latest.Domain != "" && !slices.Contains(lookalike.Meant(asked), latest.Domain) {
-		return p.addRecords(ctx, records)
-	}
-	var firsts []vindex.Item
-	named := new(protocol.Issuer)
-	for _, item := range records {
-		record, err := p.issuerRecord(ctx, item)
-		if err != nil {
-			return err
-		}
-		if record == nil || record.Domain == "" {
-			continue
-		}
-		if record.Domain != named.Domain || record.DomainNonce != named.DomainNonce {
-			firsts = append(firsts, item)
-			named = record
-		}
-	}
-	if len(firsts) == 1 && latest.Domain != "" && !p.hasEarlierLog(latest.Home) {
-		return nil
-	}
-	return p.addRecords(ctx, firsts[max(0, len(firsts)-maxDomainRecords):])
-}
-
-func (p *prover) addRecords(ctx context.Context, items []vindex.Item) error {
-	for _, item := range items {
-		if _, err := p.addRecord(ctx, item, maxBodyBytes); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// hasEarlierLog reports whether a home has had several logs, which may name different domains.
-func (p *prover) hasEarlierLog(home string) bool {
-	return slices.ContainsFunc(p.logs, func(l provedLog) bool { return l.origin.Domain == home && l.origin.Epoch > 1 })
-}
-
-// issuerRecord returns an issuer's record, or nil if the node cannot show it.
-func (p *prover) issuerRecord(ctx context.Context, item vindex.Item) (*protocol.Issuer, error) {
-	if record, known := p.issuers.Get(item.Record); known {
-		return record, nil
-	}
-	held, _, err := p.read(ctx, item)
-	if held == nil {
-		return nil, err
-	}
-	return p.parseIssuer(held)
 }
 
 // Evidence returns the records about an issuer's keys that the index does not file: what they have
@@ -229,7 +164,7 @@ func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error
 		if err != nil {
 			return err
 		}
-		p.dated = p.dated || slices.Contains(datingKinds, item.Kind)
+		p.dated = true
 		if held == nil || !slices.Contains(datedKinds, item.Kind) {
 			continue
 		}
@@ -246,11 +181,8 @@ func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error
 // datedKinds are the kinds whose effect depends on when they were logged.
 var datedKinds = []protocol.Kind{
 	protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation, protocol.KindEndorsement,
-	protocol.KindPredecessor, protocol.KindDomainChange,
+	protocol.KindPredecessor, protocol.KindDomainChange, protocol.KindMove,
 }
-
-// datingKinds are the kinds of evidence that divide an issuer's records into earlier and later ones.
-var datingKinds = []protocol.Kind{protocol.KindKeyCompromise, protocol.KindPredecessor, protocol.KindDomainChange}
 
 // addTimes proves when the logs took the records that the issuers have signed.
 func (p *prover) addTimes(ctx context.Context) error {

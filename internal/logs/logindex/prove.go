@@ -56,7 +56,8 @@ type prover struct {
 	next         int                 // the first name that is not proved yet
 	records      map[vindex.Hash]int // the positions in proof.Records
 	items, bytes int
-	// dated is set once an issuer is seen to have revoked a key, so that the times of entries matter.
+	histories    []history
+	// dated is set once an issuer is seen to have revoked or declared anything, so that times matter.
 	dated bool
 	// assertions counts those whose bodies the proof has. With two, the times matter as well: a domain's
 	// later statement replaces its earlier one, and its signers' clocks may disagree.
@@ -135,8 +136,16 @@ func (p *prover) collect(ctx context.Context) (err error) {
 	p.add(vindex.Assertion, q.Assertions...)
 	p.add(vindex.Assertion, assertions...)
 	p.add(vindex.Issuer, issuers...)
-	if err := p.proveNames(ctx); err != nil || !p.dated && p.assertions < 2 {
+	if err := p.proveNames(ctx); err != nil {
 		return err
+	}
+	for _, h := range p.histories {
+		if err := p.addHistory(ctx, h); err != nil {
+			return err
+		}
+	}
+	if !p.dated && p.assertions < 2 {
+		return nil
 	}
 	return p.addTimes(ctx)
 }
@@ -210,6 +219,7 @@ func (p *prover) prove(ctx context.Context, i int, name vindex.Name, key vindex.
 	case name.Space == vindex.Artifact:
 		return p.addAssertions(ctx, i, found)
 	}
+	p.dated = true
 	for _, item := range found.Items {
 		if _, err := p.addRecord(ctx, item, maxBodyBytes); err != nil {
 			return err

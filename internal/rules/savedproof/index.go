@@ -13,13 +13,13 @@ import (
 )
 
 // maxIndexBytes bounds the proof from the index for one assertion. Strangers can add to it.
-const maxIndexBytes = 64 << 10
+const maxIndexBytes = 256 << 10
 
-// addIndex adds the proof that an assertion was not revoked, if the node can give one that the
-// reader will accept. The saved proof is useful without it, so a failure is no error. It returns
-// the number of bytes that it has added.
+// addIndex adds the proof from the index, if the reader will accept it. It shows whether an assertion was
+// revoked, and when its issuer's moves and endorsements were logged. The saved proof is useful without
+// it, so a failure is no error. It returns the number of bytes that it has added.
 func (g *gathering) addIndex(ctx context.Context, a *client.Assertion, answer []byte) int {
-	if g.Index == nil || a.Revoked {
+	if g.Index == nil {
 		return 0
 	}
 	index, err := g.Index.Prove(ctx, logindex.Query{Assertions: []string{a.ID}, Issuers: []string{a.Issuer.ID}})
@@ -42,8 +42,8 @@ func (g *gathering) addIndex(ctx context.Context, a *client.Assertion, answer []
 	}
 	indexes := map[string]*client.IndexProof{a.ID: kept}
 	keys := proof.DomainKeys(g.saved.KeysOf).Public
-	verified, err := proof.VerifyProof(answer, proof.Options{Keys: keys, Network: g.Network, Indexes: indexes})
-	if err != nil || verified.NotRevokedAt.IsZero() {
+	options := proof.Options{Keys: keys, Network: g.Network, Indexes: indexes}
+	if _, err := proof.VerifyProof(answer, options); err != nil {
 		return 0
 	}
 	if g.saved.Indexes == nil {

@@ -117,7 +117,7 @@ func (p *Prover) ProveAssertions(
 			firstFault = cmp.Or(firstFault, err)
 			continue
 		}
-		size += g.addIndex(ctx, &assertion, answer) + g.addEvidence(ctx, answer)
+		size += g.addEvidence(ctx, answer) + g.addIndex(ctx, &assertion, answer)
 		proved = append(proved, assertion)
 		g.saved.Assertions = append(g.saved.Assertions, answer)
 	}

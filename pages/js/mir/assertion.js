@@ -2,8 +2,9 @@
 import { base64url, bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { parse } from "./json.js";
-import { isKey, readKeys, verifies } from "./keys.js";
-import { readParty } from "./migration.js";
+import { compromised } from "./keyring.js";
+import { readKeys, verifies } from "./keys.js";
+import { publicKeyOf, readParty } from "./migration.js";
 import { verifyReceipt } from "./receipt.js";
 import { need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -57,9 +58,8 @@ async function byIssuer(proven, kind, issuer, trust) {
   const own = payload.version === 1 && payload.issuerId === issuer.value.id && logged.domain === issuer.value.home;
   need(own, "INVALID_SCHEMA", `the ${kind} belongs to another issuer, or is not in its home's log`);
   const key = issuer.value.keys?.find((/** @type {any} */ k) => k.fingerprint === value.keyFingerprint);
-  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
-  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
-  need(listed, "KEY_NOT_FOUND", `the issuer's record does not list the key of the ${kind}`);
+  const raw = publicKeyOf(key);
+  need(raw, "KEY_NOT_FOUND", `the issuer's record does not list the key of the ${kind}`);
   // Within the time that a write may wait, the log's order says whether the key was revoked before.
   const at = Date.parse(logged.at), revoked = Date.parse(key.revokedAt);
   const earlier = logged.origin === issuer.logged.origin && logged.index < issuer.logged.index && at <= revoked + WRITE_WAITS;
@@ -69,8 +69,8 @@ async function byIssuer(proven, kind, issuer, trust) {
   need(apart <= CLOCKS_DIFFER + WRITE_WAITS, "CLAIM_EXPIRED", `the time of the ${kind} does not match the log`);
   const valid = await verifies(raw, value.payload, base64url(value.sig, 86));
   need(valid, "INVALID_SIGNATURE", `the signature of the ${kind} is wrong`);
-  const compromised = at >= Date.parse(key.compromisedAt);
-  return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised, logged };
+  const stolen = compromised(key.compromisedAt, at);
+  return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised: stolen, logged };
 }
 
 /** @param {unknown} digits */
@@ -95,7 +95,7 @@ export async function verifyAssertion(answer, trust) {
   for (const text of proof.migration?.keyRevocations ?? []) {
     const { payload } = await byParty(text, "mirIssuerKeyRevocation");
     need(payload.action === "REVOKE_KEY" && payload.fingerprint === signed.key.fingerprint, "INVALID_SCHEMA", "another key was revoked");
-    signed.compromised ||= Date.parse(signed.logged.at) >= Date.parse(payload.compromisedAt ?? payload.timestamp);
+    signed.compromised ||= compromised(payload.compromisedAt ?? payload.timestamp, signed.logged.at);
   }
   /** Any node may have logged what the issuer signed without its home. @param {Proven} proven @param {string} kind @param {string} mark */
   const elsewhere = async (proven, kind, mark) => {

@@ -22,6 +22,13 @@ export const millis = (time) => new Date(time).getTime();
 /** end returns when something ends, which is never if there is no time. @param {Time | undefined} time */
 export const end = (time) => (time ? millis(time) : Infinity);
 
+/**
+ * compromised reports whether a signature was logged at or after the time since which others are said to have had its
+ * key. A signature without a time is in doubt too.
+ * @param {Time | undefined} since absent or Infinity if nobody says so @param {Time | undefined} logged
+ */
+export const compromised = (since, logged) => Boolean(since) && since !== Infinity && end(logged) >= end(since);
+
 const NEVER = -Infinity;
 const UNKNOWN = 0; // a time that is before every revocation
 /** @type {Reach} */

@@ -73,6 +73,20 @@ function time(value) {
  * @param {Bytes} raw
  */
 export function isKey(raw) {
+  const digits = hex(raw);
+  if (validKeys.has(digits)) return true;
+  if (!isPoint(raw)) return false;
+  if (validKeys.size === MAX_VALID_KEYS) validKeys.clear();
+  validKeys.add(digits);
+  return true;
+}
+
+/** @type {Set<string>} Checking a key takes milliseconds, and a proof uses the same few keys many times. */
+const validKeys = new Set();
+const MAX_VALID_KEYS = 1024;
+
+/** @param {Bytes} raw */
+function isPoint(raw) {
   const number = BigInt(`0x${hex(raw.toReversed())}`);
   const sign = number >> 255n;
   const y = number & (2n ** 255n - 1n);

@@ -7,12 +7,17 @@ import { sha256 } from "./sha256.js";
 
 /** @typedef {(text: unknown, what: string) => {value: any, form: string}} Reader gives an object's members and signed form */
 
+/** publicKeyOf returns the bytes of a key in an issuer's record, or null if it is invalid. @param {any} key */
+export function publicKeyOf(key) {
+  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
+  return raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw)) ? raw : null;
+}
+
 /** signedBy reports whether a key in an issuer's record signed a record's payload. @param {any} issuer @param {any} record */
 export async function signedBy(issuer, record) {
   const key = issuer?.keys?.find((/** @type {any} */ k) => k.fingerprint === record.keyFingerprint);
-  const raw = base64url(key?.pub, key?.algorithm === "ES256" ? 87 : 43);
-  const listed = raw && hex(sha256(raw)) === key.fingerprint && (raw.length === 65 || isKey(raw));
-  return Boolean(listed && (await verifies(raw, record.payload, base64url(record.sig, 86))));
+  const raw = publicKeyOf(key);
+  return Boolean(raw && (await verifies(raw, record.payload, base64url(record.sig, 86))));
 }
 
 /** covers reports whether a move recognises an entry of the old home. @param {any} move @param {{origin: string, index: number}} logged */

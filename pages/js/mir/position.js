@@ -1,6 +1,6 @@
 // What each domain says about a file, and in which order a reader hears it. Package internal/trust/position does the
 // same in Go and explains the rules, and both pass its testdata/vectors.json.
-import { end, Keyring, millis } from "./keyring.js";
+import { compromised, end, Keyring, millis } from "./keyring.js";
 
 /** @typedef {import("./keyring.js").Signature} Signature */
 /** @typedef {import("./keyring.js").Time} Time */
@@ -77,7 +77,7 @@ function find(statement, issuer, keys) {
   const { anchor, endorsedBy } = keys.anchor(statement);
   const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
   /** @param {Signature | undefined} s */
-  const doubted = (s) => s && (keys.stolen(s) || millis(s.logged) >= end(issuer?.reported?.[s.key]));
+  const doubted = (s) => s && (keys.stolen(s) || compromised(issuer?.reported?.[s.key], s.logged));
   return present({
     id,
     domain: issuer?.domain,

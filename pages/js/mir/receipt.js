@@ -6,7 +6,7 @@ import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {{keys: import("./keys.js").Keys, network?: string, tokensOf?: import("./dossier.js").Tokens}} Trust network: whose logs count; "production" if absent */
+/** @typedef {{keys: import("./keys.js").Keys, network?: string, tokensOf?: import("./proof/types.js").Tokens}} Trust network: whose logs count; "production" if absent */
 
 const MAX_RECEIPT = 144 * 1024;
 const MAX_COSIGNERS = 16; // whose keys are asked for

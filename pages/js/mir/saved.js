@@ -3,8 +3,7 @@
 import { verifyAssertion } from "./assertion.js";
 import { hex } from "./bytes.js";
 import { verifyClaim } from "./claim.js";
-import { notRevokedAt } from "./complete.js";
-import { decided } from "./decided.js";
+import { decided, notRevokedAt } from "./proof/decided.js";
 import { verifyReceipt } from "./receipt.js";
 import { need, Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -63,9 +62,9 @@ export async function verifySaved(page, trust) {
   const assertions = [];
   for (const answer of answers) {
     const verified = await verifyAssertion(answer, trust);
-    const index = saved.indexes?.[verified.id];
-    const standing = await notRevokedAt(verified, answer.assertion, index, trust);
-    const finding = await decided(verified, answer, [saved.evidence ?? []].flat(), index, trust);
+    const parts = { answer, verified, trust, index: saved.indexes?.[verified.id], evidence: [saved.evidence ?? []].flat() };
+    const standing = await notRevokedAt(parts);
+    const finding = await decided(parts);
     assertions.push({ ...verified, notRevokedAt: standing, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;

@@ -81,7 +81,7 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 		}
 		nothing, unproved = nothing || len(result.Assertions) == 0, unproved || result.Verdict != proof.Complete
 		if cli.WantsJSON(cmd) {
-			err = cli.PrintJSON(cmd, provedAnswer{q.path, result, answer.raw})
+			err = printProvedJSON(cmd, q, answer, result)
 		} else {
 			err = printProved(cmd, q, answer, result, i+1 < len(questions))
 		}
@@ -97,14 +97,6 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 		return cli.Rejected(nil)
 	}
 	return nil
-}
-
-// provedAnswer is the document of --json. The node's answer is a member of its own, so that the node
-// cannot add a verdict.
-type provedAnswer struct {
-	File         string              `json:"file"`
-	Completeness *proof.Completeness `json:"completeness"`
-	Answer       json.RawMessage     `json:"answer"`
 }
 
 // lookupOptions reads the flags, and asks the domain of the filter for its issuers' tokens.
@@ -221,27 +213,36 @@ func askProved(
 	if err != nil {
 		return nil, nil, noVerdict(err)
 	}
-	var proved struct {
-		Index *client.IndexProof `json:"index"`
-	}
-	if json.Unmarshal(raw, &proved) != nil {
-		return nil, nil, cli.WrongAnswer("its proof is malformed")
+	index, err := indexIn(raw)
+	if err != nil {
+		return nil, nil, err
 	}
 	answer.filter = o.Filter
-	result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: proved.Index}, q.hash, o)
+	result := proof.VerifyLookup(&client.ProvedLookup{Lookup: answer.Lookup, Index: index}, q.hash, o)
 	// The network comes first: asking again for logs that the node cannot have would return an empty
 	// proof, which looks as if the node were hiding the issuer.
-	if network := otherNetwork(proved.Index, o.Network); network != "" {
+	if network := otherNetwork(index, o.Network); network != "" {
 		result.Findings = append(result.Findings, proof.Finding{Verdict: proof.Unproved, Text: fmt.Sprintf(
 			"The node's logs belong to the %[1]s network. If you meant to ask that network, add --%[2]s %[1]s.",
 			network, flagNetwork)})
-	} else if logs == nil && crowded(proved.Index, result) {
+	} else if logs == nil && crowded(index, result) {
 		for _, log := range result.Logs {
 			logs = append(logs, log.Origin)
 		}
 		return askProved(node, q, o, logs)
 	}
 	return answer, result, checkIDs(answer.Assertions...)
+}
+
+// indexIn returns the proof in an answer, or nil if it has none.
+func indexIn(answer []byte) (*client.IndexProof, error) {
+	var proved struct {
+		Index *client.IndexProof `json:"index"`
+	}
+	if json.Unmarshal(answer, &proved) != nil {
+		return nil, cli.WrongAnswer("its proof is malformed")
+	}
+	return proved.Index, nil
 }
 
 // otherNetwork returns the network of the logs in a proof, or "" if any of them is in the wanted one.

@@ -21,12 +21,7 @@ import (
 func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
 	page := cli.NewPage(cmd.OutOrStdout())
 	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
-		proved := lookup{filter: answer.filter, Lookup: client.Lookup{
-			ArtifactHash: q.hash, Assertions: r.Assertions,
-			Conflicts: slices.ContainsFunc(r.Positions, func(p client.Position) bool { return p.Contradicts }),
-		}}
-		hideReasons(proved.Assertions, answer.Assertions)
-		sortForDisplay(proved.Assertions, proved.Conflicts)
+		proved := lookup{filter: answer.filter, Lookup: derivedLookup(q.hash, r)}
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err
 		}
@@ -62,7 +57,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	}
 	for _, a := range r.Assertions {
 		if former := r.FormerDomains[a.ID]; former != "" {
-			page.Add("unproved", "According to the node, the issuer held "+former+" when it made "+a.ID+". That domain "+
+			page.Add("unproved", "According to its home, the issuer held "+former+" when it made "+a.ID+". That domain "+
 				"no longer confirms this, so the proof names the domain to which the issuer has moved.")
 		}
 		if lapsed := lapsedDomain(&a, answer.Assertions); lapsed != "" {
@@ -90,6 +85,16 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		page.Line()
 	}
 	return page.Print()
+}
+
+// derivedLookup returns the answer that follows from a proof. It takes nothing from the node's own answer.
+func derivedLookup(hash string, r *proof.Completeness) client.Lookup {
+	derived := client.Lookup{
+		ArtifactHash: hash, Assertions: append([]client.Assertion{}, r.Assertions...), Positions: r.Positions,
+		Conflicts: slices.ContainsFunc(r.Positions, func(p client.Position) bool { return p.Contradicts }),
+	}
+	sortForDisplay(derived.Assertions, derived.Conflicts)
+	return derived
 }
 
 // describeUnproved shows the statements with some IDs as the node's word.
@@ -123,27 +128,6 @@ func lapsedDomain(proved *client.Assertion, answer []client.Assertion) string {
 		return ""
 	}
 	return cli.Printable(then.Domain)
-}
-
-// hideReasons removes the reasons of revocations that the node's answer does not show, such as those of
-// an issuer that the node has blocked.
-func hideReasons(proved, answer []client.Assertion) {
-	for i := range proved {
-		a := &proved[i]
-		isShown := func(reason string) bool {
-			return slices.ContainsFunc(answer, func(shown client.Assertion) bool {
-				reported := shown.ReportedRevocation
-				return shown.ID == a.ID &&
-					(shown.RevocationReason == reason || reported != nil && reported.Reason == reason)
-			})
-		}
-		if !isShown(a.RevocationReason) {
-			a.RevocationReason = ""
-		}
-		if a.ReportedRevocation != nil && !isShown(a.ReportedRevocation.Reason) {
-			a.ReportedRevocation.Reason = ""
-		}
-	}
 }
 
 // overflows reports whether a proof fails on an answer that has further pages, without any evidence
@@ -245,10 +229,10 @@ func describeLog(log proof.LogVerdict) string {
 	switch {
 	case log.SetAside:
 		return text + "; set aside, because the node does not count it"
-	case log.AsOf.IsZero():
-		return text
 	case log.Closed:
 		text += ", up to the move to another home"
+	case log.AsOf.IsZero():
+		return text
 	default:
 		text += ", as of " + log.AsOf.Format(time.RFC3339)
 	}

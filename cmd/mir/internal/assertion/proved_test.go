@@ -1,8 +1,10 @@
 package assertion
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,18 +34,36 @@ func TestAProofSaysThatItSkipsSimilarFiles(t *testing.T) {
 	}
 }
 
-func TestAProofShowsNoReasonThatTheNodeHides(t *testing.T) {
-	revoked := func(reason string) []client.Assertion {
-		return []client.Assertion{{
-			ID: protocol.AssertionID([32]byte{}), Type: protocol.IssuedBy, Revoked: true, Revocation: "REVOKED",
-			RevocationReason: reason,
-		}}
+func TestAProofShowsASignedReasonThatTheNodeHides(t *testing.T) {
+	shown := client.Assertion{ID: protocol.AssertionID([32]byte{}), Type: protocol.IssuedBy, Revoked: true, Revocation: "REVOKED"}
+	proved := shown
+	proved.RevocationReason = "Xyzzy"
+	out := printedProof(t, "", client.Lookup{Assertions: []client.Assertion{shown}},
+		&proof.Completeness{Verdict: proof.Complete, Assertions: []client.Assertion{proved}})
+	if !strings.Contains(out, "Xyzzy") {
+		t.Errorf("the command prints\n%s\nwant the reason Xyzzy", out)
 	}
-	for shown, want := range map[string]bool{"Xyzzy": true, "": false} {
-		out := printedProof(t, "", client.Lookup{Assertions: revoked(shown)},
-			&proof.Completeness{Verdict: proof.Complete, Assertions: revoked("Xyzzy")})
-		if strings.Contains(out, "Xyzzy") != want {
-			t.Errorf("the node shows the reason %q, and the command prints:\n%s", shown, out)
+}
+
+// Go reads the member "Assertions" of this answer, whereas jq would read "assertions".
+func TestTheJSONOfAProofHasOnlyWhatWasDerived(t *testing.T) {
+	var answer lookup
+	err := json.Unmarshal([]byte(`{"assertions":[{"context":"forged"}],"Assertions":[],"guidance":"forged",
+		"positions":[{"domain":"forged.test"}],"index":{"logs":[],"records":[],"verdict":"forged"}}`), &answer)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	cmd := new(cobra.Command)
+	cmd.SetOut(&out)
+	result := &proof.Completeness{Verdict: proof.Complete, Assertions: []client.Assertion{{Context: "signed words"}}}
+	result.Assertions[0].Signed.Timestamp = time.Unix(1, 0)
+	if err := printProvedJSON(cmd, new(artifact), &answer, result); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]bool{"signed words": true, `"index"`: true, "forged": false, "0001-": false} {
+		if got := strings.Contains(out.String(), text); got != want {
+			t.Errorf("the output has %q: %t, want %t:\n%s", text, got, want, &out)
 		}
 	}
 }

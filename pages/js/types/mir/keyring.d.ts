@@ -70,6 +70,12 @@ export type Reach = {
 export declare const millis: (time: Time) => number;
 /** end returns when something ends, which is never if there is no time. @param {Time | undefined} time */
 export declare const end: (time: Time | undefined) => number;
+/**
+ * compromised reports whether a signature was logged at or after the time since which others are said to have had its
+ * key. A signature without a time is in doubt too.
+ * @param {Time | undefined} since absent or Infinity if nobody says so @param {Time | undefined} logged
+ */
+export declare const compromised: (since: Time | undefined, logged: Time | undefined) => boolean;
 /** Keyring has the keys of one issuer that one domain vouches for. */
 export declare class Keyring {
     #private;

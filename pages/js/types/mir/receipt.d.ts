@@ -2,7 +2,7 @@ export type Bytes = import("./bytes.js").Bytes;
 export type Trust = {
     keys: import("./keys.js").Keys;
     network?: string;
-    tokensOf?: import("./dossier.js").Tokens;
+    tokensOf?: import("./proof/types.js").Tokens;
 };
 /** readOrigin reads the name of a log. @param {string} name */
 export declare function readOrigin(name: string): {

@@ -1,0 +1,116 @@
+// Compares the node's answer with the finished result, which can only lower the verdict.
+// assertions/proof/compare.go does the same in Go.
+import { elsewhere } from "./doubts.js";
+import { isElsewhere } from "./formerdomain.js";
+import { listOf } from "./records.js";
+import { predatesDomain } from "./statement.js";
+
+/** @typedef {import("./gather.js").Inquiry} Inquiry */
+/** @typedef {import("./statement.js").Statement} Statement */
+
+/** describe gives "a DISPUTE by issuer_…". @param {Statement} s */
+const describe = ({ payload: { type, issuerId } }) => `${/^[AEIOU]/.test(type) ? "an" : "a"} ${type} by ${issuerId}`;
+
+/**
+ * compare requires that the answer shows a statement as it is proved.
+ * @param {Inquiry} q @param {any} answer @param {Statement} s
+ */
+export function compare(q, answer, s) {
+  const copies = listOf(answer.assertions).filter((shown) => shown.id === s.id);
+  const gaps = copies.length > 0 ? copies.map((shown) => difference(shown, s)) : [omission(answer, s)];
+  for (const gap of gaps) {
+    if (gap.text) q.gaps.push({ ...gap, origin: s.at.origin });
+  }
+}
+
+/** @param {any} answer @param {Statement} s @returns {import("./report.js").Gap} */
+function omission(answer, s) {
+  if (isElsewhere(s)) return { text: elsewhere(s, s.asked) }; // a node finds it only if it knows of a signed change
+  const text = answer.truncated
+    ? `The answer has further pages, and this one does not show ${s.id}, ${describe(s)}.`
+    : `The answer leaves out entry ${s.at.index} of ${s.at.origin}: ${s.id}, ${describe(s)}.`;
+  return { verdict: "incomplete", admitted: Boolean(answer.truncated), text };
+}
+
+/**
+ * difference has no text if there is none.
+ * @param {any} shown @param {Statement} s @returns {import("./report.js").Gap}
+ */
+function difference(shown, s) {
+  const { id, finding } = s;
+  const { type, scope, context, issuerId } = s.payload;
+  const sameWords = (shown.scope || "") === (scope || "") && (!context || shown.context === context);
+  if (shown.type !== type || shown.issuer?.id !== issuerId || !sameWords) {
+    const text = `The answer does not show ${id} as it was signed. It is ${describe(s)}.`;
+    return { verdict: "incomplete", admitted: Boolean(shown.withheld), text };
+  }
+  let text = hiddenBy(shown, s);
+  if (text) return { verdict: "incomplete", text };
+  if (shown.revoked && !finding.withdrawn) {
+    text =
+      `The answer shows ${id} as revoked, but the proof has no valid revocation. ` +
+      "If it was revoked just now, ask again in a minute.";
+  } else if (!shown.revoked && finding.withdrawn) {
+    text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
+  } else if (shown.keyStolen && !finding.stolen) {
+    text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
+  } else if (!hasDomainOf(shown, s)) {
+    text = `The node and the proof disagree about the domain behind ${id}.`;
+  }
+  return { text };
+}
+
+/**
+ * hiddenBy returns a sentence about the logged fact that an answer hides, or "".
+ * @param {any} shown @param {Statement} s
+ */
+export function hiddenBy(shown, { id, key, by, payload, finding, afterMove }) {
+  if (finding.withdrawn && !shown.revoked && !shown.reportedRevocation) {
+    return `The answer shows ${id} as active, but its issuer has revoked it.`;
+  }
+  if (afterMove && !shown.issuer?.afterMove) {
+    return `The answer does not say that ${id} was logged after its issuer had left that home.`;
+  }
+  // Nodes apply a former home's revocations of keys only to the ID at that home.
+  const homes = by.homes.filter((r, i) => i === 0 || r.id === payload.issuerId);
+  const { revoked, compromised } = by.copy({ homes }).ended(key);
+  const silent = (revoked < Infinity && !shown.keyRevokedAt) || (compromised < Infinity && !shown.keyCompromisedAt);
+  if (afterMove || shown.revoked || !silent) return "";
+  return `The answer does not say that the key which signed ${id} has been revoked or stolen.`;
+}
+
+/**
+ * hasDomainOf reports whether the node and the reader agree on a statement's domain.
+ * @param {any} shown @param {Statement} s
+ */
+function hasDomainOf({ issuer, domainWhenLogged }, s) {
+  const now = issuer.verification?.by === "domain" && issuer.verification.domain;
+  let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
+  if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
+  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove;
+  const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
+  return !now || addedLater || !s.by.dns.options.tokensOf;
+}
+
+/**
+ * findUncovered returns the IDs of the answer's assertions that the proof does not have, and those of them whose log
+ * could not be verified.
+ * @param {Inquiry} q @param {any} answer @param {Statement[]} statements
+ */
+export function findUncovered(q, answer, statements) {
+  const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
+  const unproved = [];
+  for (const shown of uncovered) {
+    const homes = q.logs.filter(({ node }) => node === shown.issuer?.home);
+    q.require(homes);
+    if (homes.length === 0 && q.options.nodes?.length && !q.filtered) continue; // the reader has not asked about its log
+    if (q.logs.length === 0 || homes.some((log) => !log.verified)) {
+      unproved.push(String(shown.id)); // a gap already says why
+    } else {
+      q.gaps.push({
+        text: "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.",
+      });
+    }
+  }
+  return { uncovered: uncovered.map(({ id }) => String(id)), unproved };
+}
