@@ -66,17 +66,15 @@ func (f *Film) KeyFrames(aspect float64) []iscc.Code {
 		uprightFrames = 8
 		widestWindow  = 0.9 // of the video's width
 	)
-	window := *f
-	window.box = f.Box()
-	width := uprightAspect * float64(window.box.Dy()) / aspect
+	width := FrameSide * uprightAspect / aspect
 	// A short video is a strong match only if most of its published frames agree.
 	short := f.offered < (shortestExcerpt+1)*FramesPerSecond
-	if short || width >= widestWindow*float64(window.box.Dx()) {
+	if short || width >= widestWindow*float64(f.Box().Dx()) {
 		return f.steadiest(MaxFrames)
 	}
-	margin := int((float64(window.box.Dx())-width)/2 + 0.5)
-	window.box.Min.X += margin
-	window.box.Max.X -= margin
+	margin := int((FrameSide-width)/2 + 0.5)
+	window := *f
+	window.box = withoutBars(f.frames, image.Rect(margin, 0, FrameSide-margin, FrameSide))
 	upright := window.steadiest(uprightFrames)
 	keys := f.steadiest(MaxFrames - len(upright))
 	for _, code := range upright {
