@@ -55,6 +55,7 @@ type demo struct {
 
 	fake   signedPicture // which the issuer denies
 	photo  signedPicture // which the issuer has published
+	clip   clipCodes     // of the video that it has published
 	result demoResult
 
 	// What an earlier cluster left in the folder.
@@ -175,7 +176,7 @@ func (d *demo) steps(first, second string) []step {
 	last := d.readerNode().Domain
 	steps = append(steps,
 		step{"The nodes need not be trusted: the claim is verified here, with the key from step 2", d.verifyOffline},
-		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a fake and signs a photo",
+		step{"A news organisation, whose home node is " + d.node.Domain + ", denies a fake and signs a photo and a video",
 			d.signPictures},
 		step{"Anyone with the fake asks any node, here " + last + ", with its SHA-256 alone", d.lookUpFile},
 		step{"For another file, " + last + " proves that nothing is on record", d.proveAbsence})

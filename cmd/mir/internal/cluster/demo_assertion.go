@@ -34,8 +34,8 @@ type demoPublisher struct {
 // issuerPath is the file of the folder's issuer, which later clusters use again.
 func (d *demo) issuerPath() string { return filepath.Join(d.state.Dir, "demo-news.json") }
 
-// signPictures makes an organisation deny one picture and publish another: the operator creates the
-// issuer, the issuer proves its domain and its key, and its home accepts the assertions.
+// signPictures makes an organisation deny one picture, and publish another and a video: the operator
+// creates the issuer, the issuer proves its domain and its key, and its home accepts the assertions.
 func (d *demo) signPictures(ctx context.Context) error {
 	issuer, err := d.issuer(ctx)
 	if err != nil {
@@ -56,7 +56,10 @@ func (d *demo) signPictures(ctx context.Context) error {
 		return err
 	}
 	d.photo, err = d.signPicture(ctx, issuer, originalFile, protocol.IssuedBy, "The harbour reopens on Saturday")
-	return err
+	if err != nil {
+		return err
+	}
+	return d.signClip(ctx, issuer)
 }
 
 // issuer returns the folder's issuer. It creates one if the node knows none.
@@ -185,7 +188,7 @@ func (d *demo) lookUpFile(ctx context.Context) error {
 	}
 	d.line("verdict", d.paint.Green("the proof holds")+fmt.Sprintf(
 		": signed by the issuer, entry %d of %s; verified here", verified.Logged.Index, verified.Logged.Origin))
-	return errors.Join(d.awaitCodes(ctx, d.fake), d.awaitCodes(ctx, d.photo))
+	return errors.Join(d.awaitCodes(ctx, d.fake), d.awaitCodes(ctx, d.photo), d.awaitClip(ctx))
 }
 
 // awaitAssertion asks a node until it has the denial and has checked the issuer's domain and key.

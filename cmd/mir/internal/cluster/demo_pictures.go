@@ -58,10 +58,20 @@ func (d *demo) drawPictures() error {
 	return nil
 }
 
-// signPicture makes an assertion about a picture, unless an earlier run has made it, and publishes
-// the picture's codes.
+// signPicture makes an assertion about a picture, and publishes the picture's codes.
 func (d *demo) signPicture(
 	ctx context.Context, issuer demoPublisher, name string, kind protocol.AssertionType, text string,
+) (signedPicture, error) {
+	picture, err := d.assert(ctx, issuer, name, pictureType, kind, text)
+	if err == nil {
+		picture.code, err = d.publishCodes(ctx, issuer, d.picturePath(name), picture)
+	}
+	return picture, err
+}
+
+// assert makes an assertion about a file, unless an earlier run has made it. The result has no code.
+func (d *demo) assert(
+	ctx context.Context, issuer demoPublisher, name, mediaType string, kind protocol.AssertionType, text string,
 ) (picture signedPicture, err error) {
 	content, err := os.ReadFile(d.picturePath(name))
 	if err != nil {
@@ -80,7 +90,7 @@ func (d *demo) signPicture(
 		d.line("on record", picture.assertion)
 	} else {
 		payload := protocol.AssertionPayload{
-			Artifact: picture.hash, Type: kind, IssuerID: issuer.ID, Context: text, MimeType: pictureType,
+			Artifact: picture.hash, Type: kind, IssuerID: issuer.ID, Context: text, MimeType: mediaType,
 			Timestamp: time.Now().UTC().Format(cli.AnswerTime),
 		}
 		written, err := d.home(issuer).Assert(ctx, client.NewAssertion{Signed: d.sign(payload.Encode())})
@@ -90,8 +100,7 @@ func (d *demo) signPicture(
 		picture.assertion = written.Assertion.ID
 		d.line(cli.StatusText(http.StatusCreated), picture.assertion)
 	}
-	picture.code, err = d.publishCodes(ctx, issuer, d.picturePath(name), picture)
-	return picture, err
+	return picture, nil
 }
 
 // publishCodes publishes the codes by which copies of a picture are found and compared, and returns
@@ -113,12 +122,16 @@ func (d *demo) publishCodes(
 	parts := protocol.ContentCodePayload{
 		Artifact: picture.hash, IssuerID: issuer.ID, Timestamp: now, Further: &protocol.FurtherCodes{Crops: crops.List},
 	}
-	for _, payload := range [][]byte{whole.Encode(), parts.Encode(), detail.Encode()} {
-		if _, err := d.home(issuer).AddContentCode(ctx, picture.assertion, d.sign(payload)); err != nil {
-			return code, err
+	return code, d.addCodes(ctx, issuer, picture.assertion, whole.Encode(), parts.Encode(), detail.Encode())
+}
+
+func (d *demo) addCodes(ctx context.Context, issuer demoPublisher, assertion string, payloads ...[]byte) error {
+	for _, payload := range payloads {
+		if _, err := d.home(issuer).AddContentCode(ctx, assertion, d.sign(payload)); err != nil {
+			return err
 		}
 	}
-	return code, nil
+	return nil
 }
 
 func (d *demo) sign(payload []byte) client.Signed {

@@ -1,4 +1,4 @@
-// Package demopictures draws the pictures that the demo of `mir cluster` signs, and copies of them.
+// Package demopictures draws the pictures and the videos that the demo of `mir cluster` uses.
 // Every call gives the same bytes, so a cluster that is started again finds its earlier statements.
 package demopictures
 
