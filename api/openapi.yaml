@@ -5176,7 +5176,7 @@ paths:
       parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - *extent
-        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow. For a recording, each compared track comes last, with its share in per cent and the times that differ in tenths of a second, as in `~frames_no-difference_count6~sound_different_share91_retimed_extended_57to66`.', schema: {type: array, items: {type: string}}}
+        - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow. For a recording, each compared track comes last, with its share in per cent and the times that differ in tenths of a second, as in `~frames_no-difference_count6~sound_different_share91_retimed_extended_57to66`. For frames, `changed12` means that 12 thousandths of the picture differ.', schema: {type: array, items: {type: string}}}
       requestBody:
         required: true
         content:

@@ -11,6 +11,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/detail"
+	"mirnode/internal/format/footage"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/sound"
 	"mirnode/internal/trust/declaration"
@@ -52,6 +53,8 @@ func (a *attached) checkData() error {
 		_, err = detail.Parse(a.data)
 	case a.slot == keypointSlot:
 		_, err = keypoint.Parse(a.data)
+	case attachment.Family(a.name) == footage.Family:
+		_, err = footage.Parse(a.data)
 	case attachment.Family(a.name) == sound.Attachment:
 		err = sound.CheckPart(a.name, a.data)
 	}

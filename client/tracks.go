@@ -14,6 +14,8 @@ type Track struct {
 	Count int `json:"count,omitzero"`
 	// Share is how much of the reader's recording the signed one accounts for, up to 1.
 	Share float64 `json:"share,omitzero"`
+	// Changed is the share of the picture that differs, as a mean over the frames. It is 0 for sound.
+	Changed float64 `json:"changed,omitzero"`
 	// Differs has the times at which the reader's recording differs, in ascending order.
 	Differs []Span `json:"differs,omitempty"`
 	// Retimed means that something was cut, inserted or reordered, or that the speed differs.

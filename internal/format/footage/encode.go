@@ -1,27 +1,30 @@
 package footage
 
 import (
-	"cmp"
 	"errors"
+	"fmt"
 	"image"
 	"math"
 
 	"mirnode/internal/format/detail"
 )
 
+// ErrUnfit means that a video can never have frames attached.
+var ErrUnfit = errors.New("its frames get no codes")
+
 // Encode returns the attachments of a video, in the order of time. There are three to MaxFrames of
-// them. The error is the source's, or says why the video cannot have any.
+// them. The error is the source's, or wraps [ErrUnfit] with the reason.
 func Encode(o *Outline, read Source) (attachments [][]byte, _ error) {
 	const shortestSeconds = 2
 	if o.tooLong {
-		return nil, ErrTooLong
+		return nil, fmt.Errorf("%w, because %w", ErrUnfit, ErrTooLong)
 	}
 	if o.seconds() < shortestSeconds {
-		return nil, errors.New("it lasts less than two seconds")
+		return nil, fmt.Errorf("%w, because it lasts less than two seconds", ErrUnfit)
 	}
 	box := o.picture()
 	whole := o.motionIn(box)
-	var unfit error
+	unfit := errors.New("too few of them can be read")
 	moments := o.steadyMoments()
 	err := read.bursts(moments, box, func(i int, b burst) {
 		frame, seconds := b.steadiest(moments[i])
@@ -35,8 +38,11 @@ func Encode(o *Outline, read Source) (attachments [][]byte, _ error) {
 		f.rival = whole.rivalOf(&f)
 		attachments = append(attachments, f.bytes(code))
 	})
-	if err != nil || len(attachments) < leastFrames {
-		return nil, cmp.Or(err, unfit, errors.New("it has too few frames"))
+	if err != nil {
+		return nil, err
+	}
+	if len(attachments) < leastFrames {
+		return nil, fmt.Errorf("%w, because %w", ErrUnfit, unfit)
 	}
 	return attachments, nil
 }

@@ -26,6 +26,7 @@ type Found struct {
 	Query    *iscc.Query     // the codes that were searched for, or nil
 	Raw      json.RawMessage // the node's answer to the search, or nil
 	Compared []Compared      // the similar files that have a detail code
+	Videos   []ComparedVideo // those whose frames were compared
 	Warnings []string        // sentences about steps that were left out
 	// SoundUnsearched means that the file is a recording, and that [File.SearchSound] might find more.
 	SoundUnsearched bool
@@ -46,6 +47,9 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 		found.SoundUnsearched = f.sound.unsearched()
 		found.extent = f.extent
 		err = f.compare(hash, &found)
+	}
+	if err == nil {
+		err = f.compareFrames(ctx, hash, &found)
 	}
 	if err == nil {
 		err = f.compareSound(ctx, hash, &found)

@@ -4,7 +4,7 @@
 //  1. [Read] makes the file's content codes. This needs no node, so it is done once, however many
 //     nodes are tried.
 //  2. [File.Ask] sends the codes to one node (search.go), and compares the file with the detail codes of
-//     the matches (compare.go).
+//     the matches (compare.go), or with their frames and sound (frames.go, sound.go).
 //  3. [Found.Weigh] adds the statements about the exact file, and has package position decide.
 //
 // The node learns the hash, the codes and the words of a picture's keypoints, but neither the file
@@ -33,6 +33,7 @@ type File struct {
 
 	path       string
 	picture    *keypoint.Copy // nil for a video
+	video      *scan.Video    // nil for a picture
 	extent     extent.Extent  // how much of the file the picture shows
 	whole      iscc.Code      // it has no bits if there is no search
 	further    scan.Codes
@@ -82,7 +83,8 @@ func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
 		f.extent, err = decoded.Extent(ctx)
 		return err
 	}
-	return nil
+	f.video, err = decoded.Video(ctx)
+	return err
 }
 
 // Codes returns the codes that a search sends first, or the zero value if the file has none.

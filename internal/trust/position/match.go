@@ -102,9 +102,12 @@ func (f *Finding) explained() float64 {
 	const differing = 0.75 // what a file with differences counts for, against one without
 	// A crop of a genuine photograph also matches each forgery that contains it, so a claim comes first.
 	const croppedClaim, cropped = 0.87, 0.84
+	const inconclusive = 0.8 // a video whose frames might have shown that it is a copy, but have not
 	switch s := f.said; {
 	case f.Similar == "":
 		return 2
+	case f.is(MatchAlike) && s.Tracks.Frames.Outcome == client.ComparedUnknown:
+		return inconclusive
 	case s == nil || s.Match == MatchAlike: // it may be a whole copy, so it comes before a mere part
 		return wholeShare
 	case s.Match == MatchCopy:
@@ -123,7 +126,9 @@ func (f *Finding) explained() float64 {
 	return f.said.Share
 }
 
-func byExplained(a, b *Finding) int { return cmp.Compare(b.explained(), a.explained()) }
+func byExplained(a, b *Finding) int {
+	return cmp.Or(cmp.Compare(b.explained(), a.explained()), cmp.Compare(a.differences(), b.differences()))
+}
 
 func (f *Finding) is(m Match) bool { return f.said != nil && f.said.Match == m }
 
@@ -134,6 +139,10 @@ func (f *Finding) tiesWith(other *Finding) bool { return !f.is(MatchCrop) && f.m
 // matchesAsWell reports whether two files match equally well, as far as a comparison can tell.
 func (f *Finding) matchesAsWell(other *Finding) bool {
 	const nearly = 0.9
+	const clearlyFewer = 0.75 // two videos are compared at different frames, so their differences vary
+	if a, b := f.differences(), other.differences(); min(a, b) < clearlyFewer*max(a, b) {
+		return false
+	}
 	a, b := f.explained(), other.explained()
 	return f.said != nil && other.is(f.said.Match) && min(a, b) >= nearly*max(a, b)
 }

@@ -92,3 +92,22 @@ func matchOfSound(t client.Track) Match {
 	}
 	return MatchCopy
 }
+
+// differences says how much a video differs, so that a copy with a logo still leads to the nearer of a
+// fake and its original. A change of the sound or of the timing counts as much as one of the whole
+// picture, and so do frames that were not compared. It is 0 for anything but a recording that differs.
+func (f *Finding) differences() float64 {
+	const whole = 1000
+	if !f.is(MatchDiffers) || !f.said.HasTracks() {
+		return 0
+	}
+	frames := f.said.Tracks.Frames
+	sum := thousandths(frames.Changed)
+	if frames.Retimed || frames.Count == 0 {
+		sum += whole
+	}
+	if Changed(f.said.Tracks.Sound) {
+		sum += whole
+	}
+	return float64(sum)
+}

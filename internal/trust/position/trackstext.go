@@ -15,8 +15,8 @@ import (
 //
 //	~frames_no-difference_count6_share100~sound_different_share91_retimed_extended_57to66
 //
-// Its name and its outcome come first, and the rest is optional. The share is in per cent, and the times
-// that differ are in tenths of a second.
+// Its name and its outcome come first, and the rest is optional. The share is in per cent, changedN is in
+// thousandths, and the times that differ are in tenths of a second.
 
 // MostSpans is how many of a track's differences a sentence names. A link has one more, which shows that
 // there are others.
@@ -28,7 +28,7 @@ var (
 		client.ComparedUnrelated, client.ComparedUnknown,
 	}
 	trackText   = regexp.MustCompile(`~(?:frames|sound)(?:_[a-z0-9-]+){1,16}`)
-	trackNumber = regexp.MustCompile(`^(?P<name>count|share|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
+	trackNumber = regexp.MustCompile(`^(?P<name>count|share|changed|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
 )
 
 func formatTracks(t client.Tracks) string {
@@ -46,6 +46,9 @@ func formatTrack(name string, t client.Track) string {
 	if t.Share > 0 {
 		fields = append(fields, fmt.Sprint("share", math.Ceil(100*t.Share)))
 	}
+	if t.Changed > 0 {
+		fields = append(fields, fmt.Sprint("changed", thousandths(t.Changed)))
+	}
 	if t.Retimed {
 		fields = append(fields, "retimed")
 	}
@@ -57,6 +60,9 @@ func formatTrack(name string, t client.Track) string {
 	}
 	return strings.Join(fields, "_")
 }
+
+// thousandths rounds a share up, and leaves one alone that has come from a link.
+func thousandths(share float64) int { return int(math.Ceil(1000*share - 1e-9)) }
 
 // CutTracks returns the text before the tracks in a link's or a page's value, and those tracks. It
 // ignores whatever it does not understand.
@@ -94,6 +100,8 @@ func parseTrack(fields []string) client.Track {
 			t.Count = int(value)
 		case "share":
 			t.Share = min(value/100, 1)
+		case "changed":
+			t.Changed = min(value/1000, 1)
 		default:
 			t.Differs = append(t.Differs, client.Span{From: min(number("from"), value) / 10, To: value / 10})
 		}

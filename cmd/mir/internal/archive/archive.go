@@ -74,6 +74,9 @@ type Options struct {
 	Type protocol.AssertionType
 	// Codes has the kinds of code to publish. Without any, no file is compared with similar ones.
 	Codes []protocol.Kind
+	// Recordings extends detail codes to the frames of videos, and to sound. These reveal something about
+	// faces and words, so a job that has asked for the detail codes of pictures does not get them.
+	Recordings bool
 	// Hosts may be asked for files, besides the issuer's verified domain. Delay is the least time
 	// between two requests to a website.
 	Hosts []string
@@ -137,7 +140,8 @@ type run struct {
 	listed   map[string]bool // the hashes that a dry run has listed
 	approved map[string]bool // the hashes that a person has agreed to sign, or nil if nobody was asked
 
-	attachmentsRefused sync.Once // gives the warning about an older home
+	attachmentsRefused  sync.Once // gives the warning about an older home
+	recordingsMentioned sync.Once
 }
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {

@@ -125,21 +125,22 @@ func shownOf(matches []client.Match) []*position.Said {
 }
 
 // WarnOfClaims names the issuer's own claims to files that resemble one which it has just denied.
-// The denial stands in any case, so a failure is only a warning.
-func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file *scan.File) {
+// The denial stands in any case, so a failure is only a warning. It reports whether it has named any.
+func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file *scan.File) bool {
 	own, _, asked, err := file.All(cmd.Context())
 	if err != nil || own.Blank() { // the signer has been told that the file has no codes
-		return
+		return false
 	}
 	h := &home{cmd: cmd, node: node}
 	statuses, err := h.check(protocol.NotIssuedBy, []question{{Hash: hash, Codes: new(queryOf(own, asked))}})
 	if err != nil {
 		cli.Note(cmd, "warning: %s is not compared with your claims: %s.", name, cli.FaultOf(err).Message)
-		return
+		return false
 	}
 	for _, warning := range claimWarnings(cmd, name, statuses[0].Claimed) {
 		cli.Note(cmd, "%s", warning)
 	}
+	return len(statuses[0].Claimed) > 0
 }
 
 func claimWarnings(cmd *cobra.Command, name string, claims []client.RelatedAssertion) (warnings []string) {

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"mirnode/client"
+	"mirnode/internal/format/attachment"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/website"
 	"mirnode/iscc"
@@ -124,14 +125,26 @@ func (r *run) choose(f *file) {
 // missingCodes returns the kinds of code that the run should publish for a file.
 func (r *run) missingCodes(f *file) []protocol.Kind {
 	facts := f.cached.Facts
+	lacks := f.status.Lacks
+	if !scan.IsRecording(facts.Type) { // a recording always lacks a detail code
+		lacks = withAttachments(lacks)
+	}
 	return slices.DeleteFunc(withAttachments(r.Codes), func(kind protocol.Kind) bool {
-		published := f.status.Assertion != "" && !slices.Contains(withAttachments(f.status.Lacks), kind)
+		published := f.status.Assertion != "" && !slices.Contains(lacks, kind)
 		if kind == protocol.KindAttachment && len(facts.Attachments) > 1 {
 			published = false // an earlier run may have ended in the middle of a series
 		}
-		impossible := !scan.Has(facts.Type) || isDetail(kind) && media.IsVideo(facts.Type)
-		return published || impossible || slices.Contains(withAttachments(facts.Without), kind)
+		return published || !r.applies(kind, facts.Type) || slices.Contains(withAttachments(facts.Without), kind)
 	})
+}
+
+// applies reports whether the run gives a kind of code to files of a media type.
+func (r *run) applies(kind protocol.Kind, mediaType string) bool {
+	if !isDetail(kind) || !scan.IsRecording(mediaType) {
+		return scan.Has(mediaType)
+	}
+	findable := media.IsVideo(mediaType) || slices.Contains(attachment.SearchedTypes(), r.Type)
+	return r.Recordings && findable && kind == protocol.KindAttachment
 }
 
 // withAttachments returns a copy of a list, in which a detail code brings the attachments.
@@ -184,12 +197,14 @@ func (r *run) codeDetail(ctx context.Context, f *file, scanned *scan.File) {
 		return
 	}
 	facts.Attachments, err = scanned.Attachments(ctx)
-	switch {
-	case ctx.Err() != nil:
+	if ctx.Err() != nil {
 		facts.Attachments = nil
-	case err != nil:
+		return
+	}
+	if err != nil {
 		r.report.note("warning: %s cannot be compared in full: %v.", f.name, err)
-	case facts.Attachments == nil:
+	}
+	if facts.Attachments == nil && (err == nil || scan.IsLasting(err)) {
 		facts.Without = append(facts.Without, protocol.KindAttachment)
 	}
 }
@@ -258,10 +273,12 @@ func (r *run) settle(f *file, what kind, reason string) {
 	if f.cached.Facts != nil {
 		o.Hash, o.Credits = f.cached.Facts.Hash, f.picture.named()
 		o.mediaType = f.cached.Facts.Type
+		o.exactOnly = !scan.Has(o.mediaType) && !r.applies(protocol.KindAttachment, o.mediaType)
 	}
 	switch what {
 	case signed:
 		o.Warning = f.warning
+		r.mentionRecordings(f)
 	case signedBefore:
 		o.undated = f.status.Context != "" && r.lacksDate(f) // an older home does not give the context
 	case heldBack:
@@ -272,6 +289,17 @@ func (r *run) settle(f *file, what kind, reason string) {
 	}
 	f.settled = true
 	r.report.add(o)
+}
+
+// mentionRecordings tells a signer once that --detail-code has left out a video.
+func (r *run) mentionRecordings(f *file) {
+	if r.Recordings || !slices.Contains(r.Codes, protocol.KindDetailCode) || !media.IsVideo(f.cached.Facts.Type) {
+		return
+	}
+	r.recordingsMentioned.Do(func() {
+		r.report.note("Videos such as %s get detail codes only if you add --recordings. Those codes reveal "+
+			"something about faces and words.", f.name)
+	})
 }
 
 // fail reports a file that the next run should try again.

@@ -17,7 +17,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/format/likeness/scan"
 )
 
 // kind is what has become of a file. Its value is that of the member "outcome" in JSON.
@@ -67,6 +66,7 @@ type outcome struct {
 	host      string // for otherHost
 	closed    *disallowedError
 	mediaType string
+	exactOnly bool // readers cannot find copies of it
 	undated   bool // --add-dates would change its statement
 }
 
@@ -215,7 +215,7 @@ func (r *report) add(o outcome) {
 func (r *report) tally(o *outcome) {
 	r.counts[o.Outcome]++
 	r.review.add(o)
-	if o.Outcome == signed && !scan.Has(o.mediaType) {
+	if o.Outcome == signed && o.exactOnly {
 		r.uncoded = cmp.Or(r.uncoded, o.File)
 	}
 	switch {

@@ -72,9 +72,7 @@ func NewAssertCommand() *cobra.Command {
 		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
 	cmd.Flags().StringVar(&a.link, "link", "",
 		"the address of the original or of your correction, on your verified domain; signed")
-	cmd.Flags().BoolVar(&a.detail, "detail-code", false,
-		"also publish a detail code for each picture, so that readers see where a copy was changed; it amounts to a "+
-			"rough public thumbnail, so do not use it for private pictures")
+	cmd.Flags().BoolVar(&a.detail, "detail-code", false, detailCodeHelp)
 	cmd.MarkFlagsMutuallyExclusive("detail-code", flagNoCode)
 	many.addTo(cmd)
 	cli.RequireFlags(cmd, "type")

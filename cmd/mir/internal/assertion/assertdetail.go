@@ -12,15 +12,21 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/format/attachment"
+	"mirnode/internal/format/footage"
 	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/sound"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 
+// detailCodeHelp describes the flag --detail-code.
+const detailCodeHelp = "also publish codes that show readers where a copy of a picture, a video or sound was changed; " +
+	"they reveal something about faces and words, so do not use this for private files"
+
 // attachmentWords has the plural noun for each family of attachments, and what they do for readers.
 var attachmentWords = map[string]struct{ noun, purpose string }{
 	keypoint.Attachment: {"keypoints", "help to recognise crops and screenshots"},
+	footage.Family:      {"detail codes of frames", "show readers where the picture or the timing of a copy was changed"},
 	sound.Attachment:    {"sound codes", "show readers which seconds of a copy were changed"},
 }
 

@@ -140,7 +140,6 @@ func (signer *assertionSigner) addCodes(id string, a *artifact, p protocol.Conte
 // error is that of [unsignedCodes]. Any other failure is only a warning, because the assertion stands
 // and older nodes accept no codes.
 func (signer *assertionSigner) publishCode(id string, a *artifact) error {
-	defer a.forgetPicture()
 	if a.isSound() {
 		return signer.publishSound(id, a)
 	}

@@ -101,9 +101,10 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 	}
 	added, err := report.Marshal(struct {
 		*searchMembers
-		Compared []gather.Compared `json:"compared,omitempty"`
-		Answer   report.Report     `json:"answer"`
-	}{search, l.copies.Compared, report.New(l.answer(), l.site, node)})
+		Compared []gather.Compared      `json:"compared,omitempty"`
+		Videos   []gather.ComparedVideo `json:"comparedVideos,omitempty"`
+		Answer   report.Report          `json:"answer"`
+	}{search, l.copies.Compared, l.copies.Videos, report.New(l.answer(), l.site, node)})
 	if err != nil {
 		return err
 	}

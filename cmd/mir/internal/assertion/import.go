@@ -14,8 +14,8 @@ import (
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
-	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/sourcelink"
+	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
 
@@ -49,6 +49,8 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.DurationVar(&i.Delay, "delay", 250*time.Millisecond, "the pause between two requests to a website")
 	f.BoolVar(&i.AddDates, "add-dates", false,
 		"replace your earlier claims to a website's files with ones that say when they were published")
+	f.BoolVar(&i.Recordings, "recordings", false,
+		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
 	cmd.Flags().BoolVar(&i.Yes, "yes", false, "do not ask before the first run over a folder or a website")
 	i.set = f
@@ -85,6 +87,8 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	switch {
 	case a.hash != "" || slices.Contains(args, cli.StdinName) || slices.ContainsFunc(args, isLink):
 		return errors.New("hashes, look-up links and standard input cannot be signed in a run over many files")
+	case o.Recordings && !a.detail:
+		return errors.New("--recordings needs --detail-code")
 	case a.unsignedContext && slices.ContainsFunc(args, isWebsite):
 		return errors.New("--unsigned-context cannot be used for a website, whose links are part of the signed context")
 	}
@@ -201,11 +205,24 @@ func (s *importSigner) Redate(old string, article archive.Article) (body any, id
 	return supersession{revocation, *request}, payload.ID(), err
 }
 
-// warnOfClaims names the issuer's claims to files that resemble one which it has denied.
+// warnOfClaims names the issuer's claims to files that resemble one which it has denied. For a video,
+// it also suggests what readers need to tell the fake from the genuine one.
 func (signer *assertionSigner) warnOfClaims(a *artifact) {
-	private, _ := signer.cmd.Flags().GetBool(flagNoCode)
-	if !private && !a.remote && a.path != cli.StdinName && scan.Has(a.mime) {
-		archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, scan.NewFile(a.path, a.mime))
+	if a.scanned == nil { // it has no codes, or the signer keeps them private
+		return
+	}
+	claimed := archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, a.scanned)
+	if !media.IsVideo(a.mime) || cli.WantsJSON(signer.cmd) {
+		return
+	}
+	identity := cli.SameFlags(signer.cmd, "identity")
+	if !signer.flags.detail {
+		cli.Note(signer.cmd, "Readers cannot yet tell copies of %s from other videos of the same scene. If it is "+
+			"public, run: mir assertion match%s --detail-code %s", a.path, identity, cli.ShellQuote(a.path))
+	}
+	if !claimed {
+		cli.Note(signer.cmd, "If %s was made from a public video of yours, claim that one too, so that its copies "+
+			"lead to your claim: mir assert%s GENUINE --type ISSUED_BY --detail-code", a.path, identity)
 	}
 }
 

@@ -44,8 +44,7 @@ func newMatchCommand() *cobra.Command {
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 	cmd.Flags().Bool(flagNoCode, false, "publish no content codes")
-	cmd.Flags().BoolVar(&m.withDetail, "detail-code", false, "also publish each picture's detail code, which shows "+
-		"readers where a copy was changed; it amounts to a rough thumbnail, so do not use it for private pictures")
+	cmd.Flags().BoolVar(&m.withDetail, "detail-code", false, detailCodeHelp)
 	cmd.MarkFlagsMutuallyExclusive(flagNoCode, "detail-code")
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "only print what would change")

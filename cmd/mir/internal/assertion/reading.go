@@ -53,6 +53,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 		l.describeRegions(page, alike[i].ID)
+		l.describeFrames(page, alike[i].ID)
 	}
 	l.describeStatements(page, node, reading)
 	if guidance := l.guidance(answer); guidance != "" {

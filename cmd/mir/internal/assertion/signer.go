@@ -103,6 +103,7 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if !signer.flags.dryRun {
 		signer.warnOfContradiction(payload)
 	}
+	defer a.forgetPicture()
 	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
 		defer signer.warnOfClaims(a) // last, where it is seen
 	}
