@@ -42,7 +42,8 @@ type Options struct {
 	Cache string
 
 	// Pairs is a file with lines of "SIGNED COPY KIND", which name real copies among the JPEG and PNG
-	// pictures. No copies are made then, and the options above are ignored.
+	// pictures. No copies are made then, and the options above are ignored. If the first file is an MP4,
+	// all are videos, and those of the kind "fake" are also forwarded.
 	Pairs string
 	// Distinct says that those pictures all differ. Each is looked up as it is, to count wrong matches.
 	Distinct bool

@@ -50,6 +50,9 @@ func measureReal(ctx context.Context, out io.Writer, dir string, options Options
 		if pairs, err = readPairs(options.Pairs); err != nil {
 			return err
 		}
+		if filepath.Ext(pairs[0].signed) == ".mp4" {
+			return measureVideos(ctx, out, dir, pairs)
+		}
 	}
 	t := realTable{rows: map[string][]finding{}}
 	pictures, err := t.read(ctx, dir)

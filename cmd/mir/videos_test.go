@@ -1,0 +1,66 @@
+//go:build !windows
+
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"mirnode/cluster"
+	"mirnode/cmd/mir/internal/demopictures"
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/voice"
+)
+
+// viewerSees looks up a copy that ffmpeg makes with some arguments. It checks how the answer begins, and
+// what else it contains.
+func (n *newsroom) viewerSees(t *testing.T, args, headline string, also ...string) {
+	t.Helper()
+	output := n.run(1, "ffmpeg -nostdin -y -v error -i "+args+" -preset veryfast copy.mp4; mir lookup copy.mp4")
+	for _, want := range append(also, "copy.mp4 "+headline) {
+		if !strings.Contains(strings.Join(strings.Fields(output), " "), want) {
+			t.Errorf("the look-up of %s printed\n%s\nwant %q", args, output, want)
+		}
+	}
+}
+
+func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
+	testtier.Program(t, "ffmpeg")
+	t.Parallel()
+	c := clustertest.Start(t, cluster.Options{Nodes: 1})
+	c.Must(c.Announce())
+	n := newNewsroom(t, c, "video.test")
+	genuine, fake := demopictures.Speech()
+	n.write("genuine.mp4", string(genuine.MP4()), "fakes/fake.mp4", string(fake.MP4()))
+
+	n.run(0, "mir assert fakes/fake.mp4 --type NOT_ISSUED_BY", "claim that one too", "match --detail-code fakes/fake.mp4")
+	n.write("fakes/voice.wav", string(voice.Speak(1, 6).WAV()))
+	n.run(0, denyInDetail+"fakes", "already signed: 1")
+	n.viewerSees(t, "genuine.mp4", "This may be a different video")
+	n.run(2, "mir assert fakes --type NOT_ISSUED_BY --recordings", "needs --detail-code")
+	n.run(0, denyInDetail+"fakes --recordings", "(codes added: 2)")
+	n.run(0, denyInDetail+"fakes --recordings", "(already signed: 2)")
+	n.run(0, "mir assert fakes --type INTENT --detail-code --dry-run", "only if you add --recordings")
+
+	const denied, published = "video.test says a video like this one is not theirs", "video.test has published"
+	n.viewerSees(t, "genuine.mp4", "This video differs", "differs at 0:03", "in theirs): differs (")
+	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
+	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
+
+	n.run(0, publishInDetail+"genuine.mp4", "detail codes of frames are published")
+	n.viewerSees(t, "genuine.mp4", published, "six frames")
+	n.viewerSees(t, "fakes/fake.mp4", denied)
+	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")
+	n.viewerSees(t, "genuine.mp4 -vf tpad=stop=8", "Only part of this video")
+	n.viewerSees(t, "genuine.mp4 -map 0 -map 0", "This may be a different video", "several video tracks")
+
+	// With a logo, a copy differs from both videos, and the one with fewer differences leads.
+	const logo = " -vf drawbox=240:20:14:14:white:fill"
+	n.viewerSees(t, "genuine.mp4"+logo, published, "differs at 0:00")
+	n.viewerSees(t, "fakes/fake.mp4"+logo, "This video differs from a similar one that video.test says is not theirs")
+	n.run(1, "mir lookup copy.mp4 --json", `"comparedVideos":[`, `"tracks":{"frames":{"outcome":"different"`, "_changed")
+
+	n.write("pairs.txt", "genuine.mp4 fakes/fake.mp4 fake\n")
+	n.run(0, "mir bench copies . --pairs pairs.txt", "| fake | 1 | 0 | 1 | 0 | 0 |", "leads for 4 of 4 forwards")
+}
