@@ -51,7 +51,7 @@ PLAIN_FIRST   := ./test/browser ./cmd/mir ./test/federation ./store/kv ./test/cl
 PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . ./test/% ./cmd/% ./conformance% ./bench% \
 	./cluster ./client ./protocol ./translog ./verifier/internal/% ./assertions/proof ./iscc% ./pages% ./words ./gossip/planner \
 	./gossip/sim ./internal/format/likeness ./internal/format/detail ./internal/format/keypoint \
-	./internal/format/sound,$(PACKAGES)))
+	./internal/format/footage ./internal/format/sound,$(PACKAGES)))
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
