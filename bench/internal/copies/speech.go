@@ -60,7 +60,7 @@ var (
 func (c *speechCopy) cut(minute samples, random *rand.Rand) (samples, client.Span) {
 	from := random.Float64() * (60 - c.seconds)
 	at := 1 + random.Float64()*(c.seconds-c.removed-2)
-	rest := samples(slices.Concat(minute.between(from+c.seconds, 60), minute.between(0, from)))
+	rest := slices.Concat(minute.between(from+c.seconds, 60), minute.between(0, from))
 	other := random.Float64() * (rest.seconds() - c.inserted)
 	edited := slices.Concat(minute.between(from, from+at), rest.between(other, other+c.inserted),
 		minute.between(from+at+c.removed, from+c.seconds))
@@ -109,7 +109,7 @@ func denySpeech(recordings ...samples) (*deniedSpeech, error) {
 }
 
 // speechRow counts what the copies of one kind find.
-type speechRow struct{ found, clearHits, unchanged, differ, located, wrong int }
+type speechRow struct{ found, clearHits, unchanged, differ, located, others int }
 
 // count looks a copy up. own is the position of the recording that it was made of.
 func (r *speechRow) count(d *deniedSpeech, own int, heard *sound.Sound, edit client.Span) {
@@ -117,7 +117,7 @@ func (r *speechRow) count(d *deniedSpeech, own int, heard *sound.Sound, edit cli
 	d.index.Search(heard.Marks(), func(i, score int) { scores[i] = max(scores[i], score) })
 	for i := range scores {
 		if i != own && heard.Compare(d.codes[i]).Share > 0.5 {
-			r.wrong++
+			r.others++
 		}
 	}
 	track := heard.Compare(d.codes[own])
@@ -180,7 +180,7 @@ func measureSpeech(ctx context.Context, out io.Writer, dir string, options Optio
 	if err != nil {
 		return err
 	}
-	text := "| copy | copies | found | as a clear hit | no difference | differs | at the edit | wrong matches |\n" +
+	text := "| copy | copies | found | as a clear hit | no difference | differs | at the edit | other minutes |\n" +
 		"|---|---|---|---|---|---|---|---|\n"
 	if _, err := io.WriteString(out, text); err != nil {
 		return err
@@ -199,7 +199,7 @@ func measureSpeech(ctx context.Context, out io.Writer, dir string, options Optio
 			located = strconv.Itoa(r.located)
 		}
 		if _, err := fmt.Fprintf(out, "| %s | %d | %d | %d | %d | %d | %s | %d |\n", c.name, len(minutes), r.found,
-			r.clearHits, r.unchanged, r.differ, located, r.wrong); err != nil {
+			r.clearHits, r.unchanged, r.differ, located, r.others); err != nil {
 			return err
 		}
 	}

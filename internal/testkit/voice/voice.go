@@ -15,7 +15,7 @@ type Samples []float64
 
 // Speak returns a recording that depends only on its seed. A longer one begins like a shorter one.
 func Speak(seed uint64, seconds float64) (s Samples) {
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // a test must be repeatable
 	for len(s) < int(seconds*Rate) {
 		s = append(s, syllable(random)...)
 		s = append(s, Silence(0.06*random.Float64())...)
@@ -61,7 +61,7 @@ func (s Samples) AtSpeed(speed float64) (played Samples) {
 
 // WithHiss adds white noise with a standard deviation.
 func (s Samples) WithHiss(deviation float64) (noisy Samples) {
-	random := rand.New(rand.NewPCG(0, 0))
+	random := rand.New(rand.NewPCG(0, 0)) //nolint:gosec // a test must be repeatable
 	for _, sample := range s {
 		noisy = append(noisy, sample+deviation*random.NormFloat64())
 	}
