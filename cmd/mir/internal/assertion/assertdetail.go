@@ -67,7 +67,7 @@ func (signer *assertionSigner) publishAttachments(id string, a *artifact) error 
 	}
 	for _, family := range added {
 		words := attachmentWords[family]
-		cli.Note(signer.cmd, "Its %s %s too, which %s.", words.noun, done, words.purpose)
+		cli.Note(signer.cmd, "Its %s %s too. They %s.", words.noun, done, words.purpose)
 	}
 	return err
 }
