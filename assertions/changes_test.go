@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/restore"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 )
 
@@ -191,6 +192,22 @@ func TestChangesStartAgain(t *testing.T) {
 		h.service = h.serviceWith(h.refusals)
 		h.expectChanges(&cursor, "after the loss of the saved value "+lost, denial)
 	}
+}
+
+// A follower only reads, so the leader's job has to advance the list although nobody asks the leader.
+func TestChangesAdvanceInTheBackground(t *testing.T) {
+	h := newTestHome(t)
+	denial := h.issuerWithDomain("news.test").says(protocol.NotIssuedBy, artifact(0), "")
+	h.flush()
+	leader := h.service.ChangesPart(view.Leader)
+	h.service = h.serviceWith(h.refusals)
+	follower := h.service.ChangesPart(view.Follower)
+	var cursor string
+	h.expectChanges(&cursor, "before the leader's job")
+	_, err := leader.Jobs[0].Step(t.Context())
+	must(t, err)
+	must(t, follower.Load(t.Context()))
+	h.expectChanges(&cursor, "after the leader's job", denial)
 }
 
 // BenchmarkReviewOfChanges measures a request that finds nothing new, and reviews 32 of the listed files.
