@@ -47,8 +47,8 @@ func (f listedFile) warnings() []listedStatement {
 	return slices.DeleteFunc(slices.Clone(f.Statements), func(s listedStatement) bool { return !s.Listed })
 }
 
-// Summarize implements [changelist.Answers].
-func (s listSource) Summarize(ctx context.Context, artifact [32]byte) (changelist.Summary, error) {
+// Summarise implements [changelist.Answers].
+func (s listSource) Summarise(ctx context.Context, artifact [32]byte) (changelist.Summary, error) {
 	file, err := s.readListedFile(ctx, artifact)
 	if err != nil {
 		return changelist.Summary{}, err

@@ -25,8 +25,8 @@ type Answers interface {
 	// Touched reads a bounded number of the records after a sequence. It returns the files that those
 	// records are about, and the last sequence that it has read.
 	Touched(ctx context.Context, after uint64) (files []Touch, last uint64, err error)
-	// Summarize describes the present answer about a file.
-	Summarize(ctx context.Context, file [32]byte) (Summary, error)
+	// Summarise describes the present answer about a file.
+	Summarise(ctx context.Context, file [32]byte) (Summary, error)
 }
 
 // Touch says that a record about a file has arrived.

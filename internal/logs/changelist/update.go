@@ -106,7 +106,7 @@ func (l *List) examine(ctx context.Context, next *head, files []Touch) (changed 
 		if known {
 			e = l.entry(slot)
 		}
-		answer, err := l.answers.Summarize(ctx, e.File)
+		answer, err := l.answers.Summarise(ctx, e.File)
 		if err != nil && !store.RecordDamaged(err) { // the review returns to a damaged record
 			return nil, err
 		}
