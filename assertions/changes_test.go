@@ -142,7 +142,7 @@ func TestChangesFollowABlock(t *testing.T) {
 	_, err = blocks.Block(t.Context(), news.id, client.BlockOrder{Reason: "A mistake"}, 0)
 	must(t, err)
 	var cursor string
-	h.expectChanges(&cursor, "during the block")
+	h.expectChanges(&cursor, "during the block, which leaves the denial in look-ups", denial)
 	_, err = blocks.Unblock(t.Context(), news.id, "")
 	must(t, err)
 	h.expectChanges(&cursor, "after the block", denial)
@@ -156,7 +156,9 @@ func TestChangesFollowABlock(t *testing.T) {
 	follower.expect(t, h.service, "before the second block", denial)
 	_, err = blocks.Block(t.Context(), news.id, client.BlockOrder{Reason: "Spam"}, 0)
 	must(t, err)
-	follower.expect(t, h.service, "during the second block")
+	cursor = follower.cursor
+	h.expectChanges(&cursor, "when the second block begins", denial)
+	follower.expect(t, h.service, "during the second block", denial)
 }
 
 func TestChangesFollowAReplacedDenial(t *testing.T) {

@@ -27,6 +27,7 @@ var warningTypes = []protocol.AssertionType{
 // platforms check their uploads again and again.
 type listedFile struct {
 	Statements []listedStatement // in order of arrival
+	Lacking    bool              // a block keeps some records about the file from this node
 }
 
 // listedStatement is a domain's statement, with all that decides the answers about its file and copies.
@@ -38,6 +39,7 @@ type listedStatement struct {
 	Shown    bool // it gets a sentence
 	InForce  bool
 	Listed   bool
+	Blocked  bool // the node skips its issuer's new records
 	Codes    []string
 	Attached []uint64 // the sequences of the detail codes and attachments that count
 }
@@ -68,8 +70,9 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 	if err != nil {
 		return file, err
 	}
+	file.Lacking = len(lookup.Blocked) > 0
 	answer := position.Weigh(position.Evidence{Lookup: lookup})
-	inForce := answer.InForce()
+	inForce := position.InForce(answer)
 	for i, said := range answer.Listed { // in the order of the page's pieces
 		if said.Domain == "" {
 			continue
@@ -78,7 +81,8 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 		a := said.Assertion
 		a.Issuer.Namesakes = nil // strangers decide these
 		statement := listedStatement{
-			id: at.id, seq: at.seq, Said: said, Shown: slices.Contains(answer.Shown, said), Listed: s.lists(a),
+			id: at.id, seq: at.seq, Said: said, Shown: slices.Contains(answer.Shown, said), Listed: isListed(a),
+			Blocked: s.blocks.Silences([]byte(a.Issuer.ID)),
 			InForce: slices.ContainsFunc(inForce, func(other *position.Said) bool { return other.Assertion == a }),
 		}
 		if statement.Codes, err = s.codesFor(ctx, artifact, a, at); err != nil {
@@ -93,12 +97,10 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 	return file, nil
 }
 
-// lists reports whether the list shows a domain's statement. It shows a blocked issuer's withdrawals,
-// because a platform may have acted on the statement before the block.
-func (s *Service) lists(a *client.Assertion) bool {
+// isListed reports whether the list shows a domain's statement.
+func isListed(a *client.Assertion) bool {
 	confirmed := !position.FindingOf(a, nil).Unconfirmed
-	silenced := !a.Revoked && s.blocks.Silences([]byte(a.Issuer.ID))
-	return slices.Contains(warningTypes, a.Type) && confirmed && !a.Withheld.Whole() && !silenced
+	return slices.Contains(warningTypes, a.Type) && confirmed && !a.Withheld.Whole()
 }
 
 // codesFor returns the codes of an assertion's file whose keys are as good as the assertion's own.

@@ -95,3 +95,14 @@ func startNewsroom(t *testing.T) *newsroom {
 	deny("endorsed.txt")
 	return n
 }
+
+// replaceKey has the domain publish only a new key, which vouches for the past of the first one.
+func (n *newsroom) replaceKey(t *testing.T) {
+	answer := n.mir(t, "lookup", "denied.txt", "--json")
+	old := regexp.MustCompile(`"keyFingerprint":"(?P<key>\w+)"`).FindStringSubmatch(answer)[1]
+	n.mir(t, "issuer", "key", "new", "--out", "next.pem")
+	n.mir(t, "cluster", "publish", "news.test", "--dir", n.State().Dir, "--key", "next.pem")
+	n.mir(t, "issuer", "key", "revoke", old)
+	n.mir(t, "issuer", "key", "vouch", old)
+	n.mir(t, "cluster", "unpublish", "news.test", "--dir", n.State().Dir, "--key", ".mir/issuer-key.pem")
+}

@@ -166,7 +166,7 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, fil
 
 func matchedFiles(a *position.Answer) []string {
 	files := []string{}
-	for _, said := range a.Mentioned() {
+	for _, said := range position.Mentioned(a) {
 		if said.File != a.Hash && !slices.Contains(files, said.File) {
 			files = append(files, said.File)
 		}

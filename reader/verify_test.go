@@ -54,7 +54,8 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 	n := startNewsroom(t)
 	n.Publish("other.test", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey))
 	inJavaScript := n.startJavaScript(t)
-	for name, ask := range map[string]lookUp{"Go": n.inGo, "JavaScript": inJavaScript, "command": n.inCommand} {
+	readers := map[string]lookUp{"Go": n.inGo, "JavaScript": inJavaScript, "command": n.inCommand}
+	for name, ask := range readers {
 		t.Run(name, func(t *testing.T) {
 			n.testAlterations(t, ask, alterations(t))
 			n.testRequests(t, ask)
@@ -78,6 +79,20 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 		if got := n.mir(t, "lookup", "denied.txt", "--resolver", "tcp://"+resolver); !strings.Contains(got, want) {
 			t.Errorf("with the resolver %s, mir lookup printed %q, want %q", resolver, got, want)
 		}
+	}
+
+	n.replaceKey(t)
+	for name, ask := range readers {
+		t.Run(name+" after the key was replaced", func(t *testing.T) {
+			n.testAlterations(t, ask, []altered{
+				{"an earlier denial", "denied.txt", nil, "exact verified"},
+				{"earlier codes", "plain-copy.jpg", nil, "alike verified"},
+				{"an earlier endorsement", "endorsed.txt", nil, "exact verified"},
+				{"a later date", "denied.txt", inLookUp(`"createdAt":"2`, `"createdAt":"3`), "exact key"},
+				{"no predecessor", "denied.txt", refuse("/declarations/predecessor"), "exact key"},
+				{"a wrong predecessor", "denied.txt", spoil("mirPredecessor"), refuted},
+			})
+		})
 	}
 }
 

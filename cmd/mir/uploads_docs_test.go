@@ -40,7 +40,7 @@ echo "after a refused cursor: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u | 
 listed() { node -e 'fetch(process.argv[1]).then((r) => r.json()).then(({ changes }) =>
   console.log("listed:", changes.map((c) => c.domain).join() + "."))' "$MIR_NODE/assertions/changes"; }
 listed
-mir admin block facts.test --reason Spam
+mir admin block facts.test --reason Spam --purge
 listed
 echo "after the block: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u)."
 

@@ -469,6 +469,7 @@ function readObject(text, what) {
 // js/verify/records.js
 var MAX_FETCHED = 64;
 var MAX_ENDORSEMENT_PAGES = 4;
+var CLOCKS_DIFFER = 3e5;
 function demand(holds, otherwise) {
   if (!holds) throw new Error(`a statement fails verification: ${otherwise}`);
 }
@@ -476,7 +477,21 @@ var lower = (text) => String(text ?? "").toLowerCase();
 function readSigned(text) {
   const { value } = readObject(text, "a signed record");
   const { value: payload, form } = readObject(value.payload, "a record's payload");
-  return { key: value.keyFingerprint, text: value.payload, sig: value.sig, payload, hash: hex(sha256(form)) };
+  const made = Date.parse(payload.timestamp) - CLOCKS_DIFFER;
+  return { key: value.keyFingerprint, text: value.payload, sig: value.sig, payload, hash: hex(sha256(form)), made };
+}
+function readEndorsement({ issuerId, keyFingerprint: key, endorsedKey, previousKey, until, sig }) {
+  if (endorsedKey) {
+    return {
+      key,
+      sig,
+      endorsed: endorsedKey,
+      until: Infinity,
+      text: `mir-key-endorsement:1:${issuerId}:${endorsedKey}`
+    };
+  }
+  const text = `mir-key-predecessor:1:${issuerId}:${previousKey}:${until}`;
+  return { key, sig, endorsed: previousKey, until: Date.parse(until), text };
 }
 var Records = class {
   #node;
@@ -526,20 +541,20 @@ var Records = class {
     const raw = this.#keys.get(key);
     return raw && verifies(raw, text, base64url(sig, 86)).catch(() => void 0);
   }
-  /** Returns what the node has of an issuer's endorsements, without verifying them. @param {string} issuer */
+  /** Returns what the node has of an issuer's endorsements and predecessors. @param {string} issuer */
   async endorsementsOf(issuer) {
     const found = this.#endorsements.get(issuer) ?? [];
     if (this.#endorsements.has(issuer) || this.#endorsements.size === MAX_FETCHED) return found;
-    const query = new URLSearchParams({ term: issuer });
-    for (let pages = 0; pages < MAX_ENDORSEMENT_PAGES; pages++) {
-      const page = await this.#get(`/declarations/endorsement?${query}`);
-      for (const { body } of page?.declarations ?? []) {
-        const { issuerId, keyFingerprint: key, endorsedKey: endorsed, sig } = JSON.parse(body || "{}");
-        if (issuerId === issuer)
-          found.push({ key, endorsed, sig, text: `mir-key-endorsement:1:${issuer}:${endorsed}` });
+    for (const kind of ["endorsement", "predecessor"]) {
+      const query = new URLSearchParams({ term: issuer });
+      for (let pages = 0; pages < MAX_ENDORSEMENT_PAGES; pages++) {
+        const page = await this.#get(`/declarations/${kind}?${query}`);
+        const declarations = page?.declarations ?? [];
+        const records = declarations.map(({ body }) => JSON.parse(body || "{}"));
+        found.push(...records.filter((record) => record.issuerId === issuer).map(readEndorsement));
+        if (!page?.next) break;
+        query.set("cursor", page.next);
       }
-      if (!page?.next) break;
-      query.set("cursor", page.next);
     }
     this.#endorsements.set(issuer, found);
     return found;
@@ -634,7 +649,7 @@ function compareWithdrawal(shown, record, findings) {
   demand(isOwn, "the node's record is not that of its withdrawal");
   const same = shown.revocation === ENDINGS[action] && (!shown.revocationReason || shown.revocationReason === reason);
   demand(same, "its withdrawal is not what was signed");
-  findings.signatures.push(revocation);
+  findings.signatures.push({ ...revocation, made: Date.parse(shown.revokedAt) });
   if (reason && !shown.revocationReason) findings.gap ??= "no-record";
 }
 async function compareStatement(said, records, findings) {
@@ -645,7 +660,7 @@ async function compareStatement(said, records, findings) {
   }
   compareMembers(said, fetched.assertion);
   findings.issuers.push(...fetched.issuers);
-  findings.signatures.push(fetched.assertion);
+  findings.signatures.push({ ...fetched.assertion, made: Date.parse(said.assertion.createdAt) });
   if (said.assertion.revoked !== Boolean(fetched.revocation)) findings.gap ??= "changed";
   else if (fetched.revocation) compareWithdrawal(said.assertion, fetched.revocation, findings);
 }
@@ -725,20 +740,20 @@ function vouchers({ domain, ownWord, assertion }) {
   if (!domain || !isOwn || anchor === "home") return [];
   return domainWhenLogged?.movedTo ? [domain, domainWhenLogged.movedTo] : [domain];
 }
-async function areVouchedFor(published, { signatures, issuers }, records) {
+async function isVouchedFor(signature, published, issuers, records) {
   const vouched = new Set(published);
-  if (signatures.every(({ key }) => vouched.has(key))) return true;
+  if (vouched.has(signature.key)) return true;
   const endorsements = [];
   for (const issuer of new Set(issuers)) endorsements.push(...await records.endorsementsOf(issuer));
   for (const key of vouched) {
-    for (const endorsement of endorsements) {
-      if (endorsement.key !== key || vouched.has(endorsement.endorsed)) continue;
+    for (const endorsement of endorsements.filter((e) => e.key === key && signature.made < e.until)) {
+      if (vouched.has(endorsement.endorsed)) continue;
       const valid = await records.verify(endorsement);
       demand(valid !== false, "the signature of its key's endorsement is wrong");
       if (valid) vouched.add(endorsement.endorsed);
     }
   }
-  return signatures.every(({ key }) => vouched.has(key));
+  return vouched.has(signature.key);
 }
 async function gapOf(said, seen, records, domains) {
   const findings = { signatures: [], issuers: [] };
@@ -753,7 +768,9 @@ async function gapOf(said, seen, records, domains) {
   for (const domain of vouchers(said)) {
     const published = await domains.published(domain);
     if (!published) return "no-dns";
-    if (!await areVouchedFor(published, findings, records)) return "key";
+    for (const signature of findings.signatures) {
+      if (!await isVouchedFor(signature, published, findings.issuers, records)) return "key";
+    }
   }
   return void 0;
 }

@@ -17,7 +17,7 @@ export { Domains } from "./verify/domains.js";
  */
 /**
  * @typedef {object} Findings what one statement rests on
- * @property {import("./verify/records.js").Signature[]} signatures
+ * @property {import("./verify/records.js").Signed[]} signatures
  * @property {string[]} issuers the IDs under which endorsements may be filed
  * @property {string} [gap] the first reason why it cannot be verified
  */
@@ -40,24 +40,25 @@ function vouchers({ domain, ownWord, assertion }) {
 }
 
 /**
- * Tells whether each signing key is published, or is endorsed by such a key.
- * @param {string[]} published @param {Findings} findings @param {Records} records
+ * Tells whether a signature's key is published, or a key that vouches for it at the signature's time.
+ * @param {import("./verify/records.js").Signed} signature @param {string[]} published
+ * @param {string[]} issuers @param {Records} records
  */
-async function areVouchedFor(published, { signatures, issuers }, records) {
+async function isVouchedFor(signature, published, issuers, records) {
   const vouched = new Set(published);
-  if (signatures.every(({ key }) => vouched.has(key))) return true;
+  if (vouched.has(signature.key)) return true;
   const endorsements = [];
   for (const issuer of new Set(issuers)) endorsements.push(...(await records.endorsementsOf(issuer)));
   // The loop also visits the keys that it adds.
   for (const key of vouched) {
-    for (const endorsement of endorsements) {
-      if (endorsement.key !== key || vouched.has(endorsement.endorsed)) continue;
+    for (const endorsement of endorsements.filter((e) => e.key === key && signature.made < e.until)) {
+      if (vouched.has(endorsement.endorsed)) continue;
       const valid = await records.verify(endorsement);
       demand(valid !== false, "the signature of its key's endorsement is wrong");
       if (valid) vouched.add(endorsement.endorsed);
     }
   }
-  return signatures.every(({ key }) => vouched.has(key));
+  return vouched.has(signature.key);
 }
 
 /**
@@ -78,7 +79,9 @@ async function gapOf(said, seen, records, domains) {
   for (const domain of vouchers(said)) {
     const published = await domains.published(domain);
     if (!published) return "no-dns";
-    if (!(await areVouchedFor(published, findings, records))) return "key";
+    for (const signature of findings.signatures) {
+      if (!(await isVouchedFor(signature, published, findings.issuers, records))) return "key";
+    }
   }
   return undefined;
 }

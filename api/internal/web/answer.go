@@ -5,6 +5,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/internal/reading/report"
+	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
 
@@ -45,8 +46,8 @@ func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})
 	}
 	page.CodeRecords = map[string][]string{}
-	for _, said := range s.answer.Mentioned() {
-		if records := s.answer.CodeRecords(said); len(records) > 0 {
+	for _, said := range position.Mentioned(s.answer) {
+		if records := position.CodeRecords(said); len(records) > 0 {
 			page.CodeRecords[said.Assertion.ID] = records
 		}
 	}

@@ -22,11 +22,11 @@ type codeRecord struct {
 func parseCodeRecord(text string) (_ codeRecord, ok bool) {
 	raw := []byte(text)
 	if r, err := protocol.ParseAttachment(raw); err == nil {
-		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature(), r.Time.Add(-protocol.AssertionSkew)}
 		return codeRecord{signature: signed, assertion: r.AssertionID}, true
 	}
 	if r, err := protocol.ParseDetailCode(raw); err == nil {
-		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+		signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature(), r.Time.Add(-protocol.AssertionSkew)}
 		return codeRecord{signature: signed, assertion: r.AssertionID}, true
 	}
 	r, err := protocol.ParseContentCode(raw)
@@ -36,7 +36,7 @@ func parseCodeRecord(text string) (_ codeRecord, ok bool) {
 	if err != nil {
 		return codeRecord{}, false
 	}
-	signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()}
+	signed := signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature(), r.Time.Add(-protocol.AssertionSkew)}
 	return codeRecord{signature: signed, file: r.Artifact, codes: r.Codes()}, true
 }
 
@@ -48,7 +48,7 @@ func (c *check) codes(ctx context.Context, said *position.Said, f *findings) err
 	}
 	claimed := matchByCodes(said)
 	matches := claimed == ""
-	for _, text := range c.answer.CodeRecords(said) {
+	for _, text := range position.CodeRecords(said) {
 		record, ok := parseCodeRecord(text)
 		if !ok {
 			return altered("one of its codes is malformed")

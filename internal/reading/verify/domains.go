@@ -2,19 +2,13 @@ package verify
 
 import (
 	"context"
-	"net/url"
-	"slices"
 	"sync"
 	"time"
 
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/trust/position"
-	"mirnode/protocol"
 )
-
-// maxEndorsementPages bounds the requests for one issuer's endorsements.
-const maxEndorsementPages = 4
 
 // Domains looks up the keys that domains publish, and caches them as a node does. It is safe for
 // concurrent use.
@@ -72,74 +66,4 @@ func vouchers(said *position.Said) []string {
 		return []string{said.Domain, finding.MovedTo}
 	}
 	return []string{said.Domain}
-}
-
-// vouch notes a gap unless a domain publishes each signing key today, or a key that has endorsed it. A
-// replaced key does not count: its successor vouches only for what was logged before a certain time, and
-// here that time would be the node's word.
-func (c *check) vouch(ctx context.Context, domain string, f *findings) error {
-	if f.gap != "" {
-		return nil
-	}
-	published := c.published[domain]()
-	if !published.answered {
-		f.lacks(position.UnverifiedNoDNS)
-		return nil
-	}
-	vouched := slices.Clone(published.fingerprints)
-	isForeign := func(s signature) bool { return !slices.Contains(vouched, s.key) }
-	if !slices.ContainsFunc(f.signatures, isForeign) {
-		return nil
-	}
-	var endorsements []*protocol.Endorsement
-	for _, issuer := range f.issuers {
-		found, err := c.endorsementsOf(ctx, issuer)
-		if err != nil {
-			return err
-		}
-		endorsements = append(endorsements, found...)
-	}
-	for i := 0; i < len(vouched); i++ { // the list grows
-		key := c.keys[vouched[i]]
-		for _, e := range endorsements {
-			if key == nil || e.KeyFingerprint != key.Fingerprint || slices.Contains(vouched, e.Endorsed) {
-				continue
-			}
-			if !e.SignedBy(key) {
-				return altered("the signature of its key's endorsement is wrong")
-			}
-			vouched = append(vouched, e.Endorsed)
-		}
-	}
-	if slices.ContainsFunc(f.signatures, isForeign) {
-		f.lacks(position.UnverifiedKey)
-	}
-	return nil
-}
-
-// endorsementsOf returns what the node has of an issuer's endorsements, without verifying them.
-func (c *check) endorsementsOf(ctx context.Context, issuer string) ([]*protocol.Endorsement, error) {
-	found, asked := c.endorsements[issuer]
-	if asked || len(c.endorsements) == maxFetched {
-		return found, nil
-	}
-	request := client.Request{Path: "/declarations/" + string(protocol.KindEndorsement), Query: url.Values{}}
-	request.Query.Set("term", issuer)
-	for range maxEndorsementPages {
-		var page client.DeclarationPage
-		if err := c.get(ctx, request, &page); err != nil {
-			return nil, err
-		}
-		for _, d := range page.Declarations {
-			if e, err := protocol.ParseEndorsement([]byte(d.Body)); err == nil && e.IssuerID == issuer {
-				found = append(found, e)
-			}
-		}
-		if page.Next == "" {
-			break
-		}
-		request.Query.Set("cursor", page.Next)
-	}
-	c.endorsements[issuer] = found
-	return found, nil
 }

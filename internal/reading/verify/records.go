@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
@@ -19,6 +20,7 @@ type signature struct {
 	kind           protocol.Kind
 	key            string // its fingerprint
 	message, bytes []byte
+	made           time.Time // as the answer dates it, or for a code, as early as its signer's clock allows
 }
 
 // fetched has the records of one assertion.

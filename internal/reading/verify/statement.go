@@ -21,7 +21,7 @@ func (c *check) compare(ctx context.Context, said *position.Said, f *findings) e
 	if member := firstDifference(said, a); member != "" {
 		return altered("its %s is not what was signed", member)
 	}
-	f.signatures = append(f.signatures, signature{a.Kind(), a.KeyFingerprint, a.Signed, a.Signature()})
+	f.signatures = append(f.signatures, signature{a.Kind(), a.KeyFingerprint, a.Signed, a.Signature(), shown.CreatedAt})
 	if shown.Revoked != (records.revocation != nil) { // it may have been withdrawn between the two requests
 		f.lacks(position.UnverifiedChanged)
 		return nil
@@ -70,7 +70,7 @@ func compareWithdrawal(shown *client.Assertion, record string, f *findings) erro
 	if err != nil || r.AssertionID != shown.ID {
 		return altered("the node's record is not that of its withdrawal")
 	}
-	f.signatures = append(f.signatures, signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature()})
+	f.signatures = append(f.signatures, signature{r.Kind(), r.KeyFingerprint, r.Signed, r.Signature(), shown.RevokedAt})
 	ending := "REVOKED"
 	if r.Action == protocol.ActionSupersede {
 		ending = "SUPERSEDED"

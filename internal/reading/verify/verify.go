@@ -6,7 +6,7 @@
 //  2. For a similar file, it checks that the codes are signed for that file, and that they match the
 //     reader's (codes.go).
 //  3. It verifies all those signatures (records.go), and asks the domain whether it vouches for their
-//     keys (domains.go).
+//     keys (domains.go, vouch.go).
 //
 // A wrong signature, or an answer that contradicts its records, is an error, because no honest node sends
 // either. Anything that is merely missing leaves the statement as the node's word.
@@ -49,9 +49,9 @@ type check struct {
 	answer *position.Answer
 	query  *iscc.Query
 
-	published    map[string]func() publishedKeys    // by domain
-	proofs       map[string]*fetched                // by assertion
-	endorsements map[string][]*protocol.Endorsement // by issuer
+	published    map[string]func() publishedKeys // by domain
+	proofs       map[string]*fetched             // by assertion
+	endorsements map[string][]endorsement        // by issuer
 	// keys has the public keys that the node has sent, by their hashes. That says nothing about their owners.
 	keys map[string]*protocol.IssuerKey
 }
@@ -69,10 +69,10 @@ func (f *findings) lacks(reason position.Unverified) { f.gap = cmp.Or(f.gap, rea
 // is that of the search for copies, or nil. If domains is nil, no domain is asked. An answer without such
 // statements causes no request. The error wraps [ErrAltered], or says that the node is down or busy.
 func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer, query *iscc.Query) error {
-	statements := a.Mentioned()
+	statements := position.Mentioned(a)
 	c := &check{
 		node: node, answer: a, query: query, published: map[string]func() publishedKeys{},
-		proofs: map[string]*fetched{}, endorsements: map[string][]*protocol.Endorsement{},
+		proofs: map[string]*fetched{}, endorsements: map[string][]endorsement{},
 		keys: map[string]*protocol.IssuerKey{},
 	}
 	checked := statements[:min(len(statements), maxStatements)]

@@ -22,30 +22,18 @@ const (
 )
 
 // Mentioned returns the statements that get a sentence, and then those that are counted.
-func (a *Answer) Mentioned() []*Said {
+func Mentioned(a *Answer) []*Said {
 	all := slices.Concat(a.Shown, []*Said{a.Related}, a.Counted)
 	return slices.DeleteFunc(all, func(s *Said) bool { return s == nil })
 }
 
 // CodeRecords returns the signed records on which a statement's match rests, or nil for the exact file.
-// They include those of any comparison that its speaker's other statements may have shared with it.
-func (a *Answer) CodeRecords(s *Said) (records []string) {
-	if s.Found == nil {
-		return nil
-	}
-	speaker := FindingOf(s.Assertion, s.Found)
-	matches := []*client.Match{s.Found}
-	for _, other := range a.Listed {
-		if other.File != s.File || other.Found == nil || other.Found.Compared == "" && !other.HasTracks() {
-			continue
+// They include those of a comparison that another statement has shared with it.
+func CodeRecords(s *Said) (records []string) {
+	for _, m := range []*client.Match{s.Found, s.sharedFrom} {
+		if m != nil {
+			records = slices.Concat(records, []string{m.Record, m.Detail, m.Keypoints}, m.Attachments)
 		}
-		f := FindingOf(other.Assertion, other.Found)
-		if f.identity() == speaker.identity() && !f.hasWeakerKey(&speaker) && !slices.Contains(matches, other.Found) {
-			matches = append(matches, other.Found)
-		}
-	}
-	for _, m := range matches {
-		records = slices.Concat(records, []string{m.Record, m.Detail, m.Keypoints}, m.Attachments)
 	}
 	return slices.DeleteFunc(records, func(record string) bool { return record == "" })
 }

@@ -123,6 +123,7 @@ func shareComparisons(similar []Finding) {
 			if same && !isCompared(to) && isCompared(from) && !from.hasWeakerKey(to) {
 				to.said.Match, to.said.Share = from.said.Match, from.said.Share
 				to.said.Tracks, to.said.Extent = from.said.Tracks, from.said.Extent
+				to.said.sharedFrom = cmp.Or(from.said.sharedFrom, from.said.Found)
 			}
 		}
 	}

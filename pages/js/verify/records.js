@@ -5,12 +5,16 @@ import { verifies } from "../mir/keys.js";
 import { sha256 } from "../mir/sha256.js";
 
 /** @typedef {{key: string, text: string, sig: unknown}} Signature */
-/** @typedef {Signature & {payload: any, hash: string}} Signed the hash is that of the canonical payload */
+/**
+ * @typedef {Signature & {payload: any, hash: string, made: number}} Signed the hash is that of the canonical payload,
+ * and `made` is the earliest time that its signer's clock allows, unless the answer dates it
+ */
 /** @typedef {{assertion: Signed, revocation?: string, issuers: string[]}} Fetched */
-/** @typedef {Signature & {endorsed: string}} Endorsement */
+/** @typedef {Signature & {endorsed: string, until: number}} Endorsement it ends if the key was replaced */
 
 const MAX_FETCHED = 64;
 const MAX_ENDORSEMENT_PAGES = 4;
+const CLOCKS_DIFFER = 300_000; // milliseconds
 
 /** Throws unless the answer agrees with its records. @param {unknown} holds @param {string} otherwise */
 export function demand(holds, otherwise) {
@@ -24,7 +28,23 @@ export const lower = (text) => String(text ?? "").toLowerCase();
 export function readSigned(text) {
   const { value } = readObject(text, "a signed record");
   const { value: payload, form } = readObject(value.payload, "a record's payload");
-  return { key: value.keyFingerprint, text: value.payload, sig: value.sig, payload, hash: hex(sha256(form)) };
+  const made = Date.parse(payload.timestamp) - CLOCKS_DIFFER;
+  return { key: value.keyFingerprint, text: value.payload, sig: value.sig, payload, hash: hex(sha256(form)), made };
+}
+
+/** Reads an endorsement or a predecessor without verifying it. @param {any} record @returns {Endorsement} */
+function readEndorsement({ issuerId, keyFingerprint: key, endorsedKey, previousKey, until, sig }) {
+  if (endorsedKey) {
+    return {
+      key,
+      sig,
+      endorsed: endorsedKey,
+      until: Infinity,
+      text: `mir-key-endorsement:1:${issuerId}:${endorsedKey}`,
+    };
+  }
+  const text = `mir-key-predecessor:1:${issuerId}:${previousKey}:${until}`;
+  return { key, sig, endorsed: previousKey, until: Date.parse(until), text };
 }
 
 export class Records {
@@ -81,20 +101,21 @@ export class Records {
     return raw && verifies(raw, text, base64url(sig, 86)).catch(() => undefined);
   }
 
-  /** Returns what the node has of an issuer's endorsements, without verifying them. @param {string} issuer */
+  /** Returns what the node has of an issuer's endorsements and predecessors. @param {string} issuer */
   async endorsementsOf(issuer) {
     const found = this.#endorsements.get(issuer) ?? [];
     if (this.#endorsements.has(issuer) || this.#endorsements.size === MAX_FETCHED) return found;
-    const query = new URLSearchParams({ term: issuer });
-    for (let pages = 0; pages < MAX_ENDORSEMENT_PAGES; pages++) {
-      const page = await this.#get(`/declarations/endorsement?${query}`);
-      for (const { body } of page?.declarations ?? []) {
-        const { issuerId, keyFingerprint: key, endorsedKey: endorsed, sig } = JSON.parse(body || "{}");
-        if (issuerId === issuer)
-          found.push({ key, endorsed, sig, text: `mir-key-endorsement:1:${issuer}:${endorsed}` });
+    for (const kind of ["endorsement", "predecessor"]) {
+      const query = new URLSearchParams({ term: issuer });
+      for (let pages = 0; pages < MAX_ENDORSEMENT_PAGES; pages++) {
+        const page = await this.#get(`/declarations/${kind}?${query}`);
+        /** @type {{body: string}[]} */
+        const declarations = page?.declarations ?? [];
+        const records = declarations.map(({ body }) => JSON.parse(body || "{}"));
+        found.push(...records.filter((record) => record.issuerId === issuer).map(readEndorsement));
+        if (!page?.next) break;
+        query.set("cursor", page.next);
       }
-      if (!page?.next) break;
-      query.set("cursor", page.next);
     }
     this.#endorsements.set(issuer, found);
     return found;

@@ -48,7 +48,7 @@ function compareWithdrawal(shown, record, findings) {
   demand(isOwn, "the node's record is not that of its withdrawal");
   const same = shown.revocation === ENDINGS[action] && (!shown.revocationReason || shown.revocationReason === reason);
   demand(same, "its withdrawal is not what was signed");
-  findings.signatures.push(revocation);
+  findings.signatures.push({ ...revocation, made: Date.parse(shown.revokedAt) });
   if (reason && !shown.revocationReason) findings.gap ??= "no-record"; // a node hides a blocked issuer's reasons
 }
 
@@ -64,7 +64,7 @@ export async function compareStatement(said, records, findings) {
   }
   compareMembers(said, fetched.assertion);
   findings.issuers.push(...fetched.issuers);
-  findings.signatures.push(fetched.assertion);
+  findings.signatures.push({ ...fetched.assertion, made: Date.parse(said.assertion.createdAt) });
   if (said.assertion.revoked !== Boolean(fetched.revocation)) findings.gap ??= "changed";
   else if (fetched.revocation) compareWithdrawal(said.assertion, fetched.revocation, findings);
 }

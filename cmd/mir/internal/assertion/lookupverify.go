@@ -62,20 +62,28 @@ func (l *lookup) describeVerification(page *cli.Page) {
 	if l.verified == nil {
 		return
 	}
-	sentences := l.verified.Mentioned()
+	sentences := position.Mentioned(l.verified)
 	sentences = sentences[:len(sentences)-len(l.verified.Counted)]
 	var printed []string
 	for _, said := range sentences {
+		if said.Domain != "" && !said.OwnWord {
+			continue // its sentence already has a warning about the key
+		}
 		speaker := cli.Printable(said.Domain)
 		if speaker == "" {
 			speaker = "an issuer without a domain"
+		}
+		if said.Holder != "" {
+			speaker += " (its " + string(said.Holder) + " holder)"
 		}
 		text := "Verified on this machine: " + speaker + " vouches for the key that signed what it says here."
 		if !said.Verified {
 			text = "Not verified on this machine: a statement in the name of " + speaker +
 				" is only the node's word, because " + unverifiedReasons[said.Unverified] + "."
 		}
-		isInDoubt := func(other *position.Said) bool { return other.Domain == said.Domain && !other.Verified }
+		isInDoubt := func(other *position.Said) bool {
+			return other.Domain == said.Domain && other.Holder == said.Holder && !other.Verified
+		}
 		if slices.Contains(printed, text) || said.Verified && slices.ContainsFunc(sentences, isInDoubt) {
 			continue
 		}
