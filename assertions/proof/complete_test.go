@@ -484,11 +484,18 @@ var answers = []answerCase{
 	{"a domain's revocation in a named log", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.options.Nodes = []string{newHome}
-		s.log(newHome, s.direct("desk"))
+		s.endorseSpare()
+		s.log(newHome, s.direct("spare"))
 	}, proof.Incomplete, "has revoked it"},
-	{"a domain's revocation in a log that only the node has chosen", func(s *scene) {
+	{"a published key's revocation in any log", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.log(liar, s.direct("desk"))
+		s.shown().Revoked = true
+	}, proof.Complete, ""},
+	{"an endorsed key's revocation in a log that only the node has chosen", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.endorseSpare()
+		s.log(liar, s.direct("spare"))
 		s.shown().Revoked = true
 	}, proof.Unproved, "no valid revocation"},
 	{"a thief's withdrawal without the notice of the theft", func(s *scene) {

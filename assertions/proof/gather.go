@@ -226,7 +226,7 @@ func hashOf(record protocol.Record) string {
 }
 
 // revocationsOf returns the revocations of an assertion that its issuer's keys have signed: those in the
-// homes' logs, and the direct ones in the other logs that the reader has chosen.
+// homes' logs, and the direct ones that are in the reader's other logs or have a published key.
 func (q *inquiry) revocationsOf(a *protocol.Assertion, d *dossier) (found []revocation) {
 	id := a.ID()
 	var entries []evidence.Entry
@@ -243,8 +243,11 @@ func (q *inquiry) revocationsOf(a *protocol.Assertion, d *dossier) (found []revo
 		add(r.logs, r.covers)
 	}
 	add(q.chosen, func(entry evidence.Entry) bool { return entry.Kind == protocol.KindDirectRevocation })
+	var records []protocol.Record
 	for _, entry := range entries {
-		record := entry.Require("a revocation of "+id, &q.gaps)
+		records = append(records, entry.Require("a revocation of "+id, &q.gaps))
+	}
+	for _, record := range append(records, d.publishedWithdrawals()...) {
 		r, _ := record.(*protocol.Revocation)
 		if direct, ok := record.(*protocol.DirectRevocation); ok {
 			r = &direct.Revocation
@@ -254,4 +257,17 @@ func (q *inquiry) revocationsOf(a *protocol.Assertion, d *dossier) (found []revo
 		}
 	}
 	return found
+}
+
+// publishedWithdrawals returns the direct revocations by the keys that the domain publishes today. They
+// need no log, so an issuer can withdraw a statement while its home is down.
+func (d *dossier) publishedWithdrawals() (records []protocol.Record) {
+	for _, key := range d.domain.keys {
+		if d.domain.hasKey(key.Fingerprint) {
+			for _, withdrawal := range d.dns.store.DeclaredByDomain(key.Public).Withdrawals {
+				records = append(records, withdrawal)
+			}
+		}
+	}
+	return records
 }

@@ -6,7 +6,7 @@ import (
 	"mirnode/protocol"
 )
 
-// Declarations are records that one key has signed, and that no index files. Nothing shows that the
+// Declarations are records that one key has signed, and that need no list. Nothing shows that the
 // node has sent them all, and whoever has the key today can have added some.
 type Declarations struct {
 	Endorsements []*protocol.Endorsement
@@ -14,6 +14,7 @@ type Declarations struct {
 	Changes      []*protocol.DomainChange
 	Revocations  []*protocol.KeyRevocation // of the key itself
 	Notices      []*protocol.KeyCompromise
+	Withdrawals  []*protocol.DirectRevocation
 }
 
 // signerOf returns the fingerprint that a declaration names, or "" for other records.
@@ -24,6 +25,8 @@ func signerOf(record protocol.Record) (fingerprint string) {
 	case *protocol.Predecessor:
 		return r.KeyFingerprint
 	case *protocol.DomainChange:
+		return r.KeyFingerprint
+	case *protocol.DirectRevocation:
 		return r.KeyFingerprint
 	case *protocol.KeyRevocation:
 		return r.Fingerprint
@@ -47,6 +50,8 @@ func (s *Store) DeclaredBy(key *protocol.IssuerKey) Declarations {
 			d.Predecessors = appendIf(d.Predecessors, r, r.SignedBy(key))
 		case *protocol.DomainChange:
 			d.Changes = appendIf(d.Changes, r, r.SignedBy(key))
+		case *protocol.DirectRevocation:
+			d.Withdrawals = appendIf(d.Withdrawals, r, key.Verify(r.Signed, r.Signature()))
 		case *protocol.KeyRevocation: // its parser has verified it
 			d.Revocations = appendIf(d.Revocations, r, r.Network() == s.reader.Network)
 		case *protocol.KeyCompromise:

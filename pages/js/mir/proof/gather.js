@@ -195,7 +195,7 @@ export class Inquiry {
 
   /**
    * revocationsOf returns the revocations of an assertion that its issuer's keys have signed: those in the homes'
-   * logs, and the direct ones in the other logs that the reader has chosen.
+   * logs, and the direct ones that are in the reader's other logs or have a published key.
    * @param {string} id @param {Dossier} d
    */
   async revocationsOf(id, d) {
@@ -203,10 +203,14 @@ export class Inquiry {
     const entriesIn = (logs) => logs.flatMap((log) => log.list("assertion", id, this.gaps));
     const atHome = d.homes.toReversed().flatMap((r) => entriesIn(r.logs).filter((entry) => r.covers(entry)));
     const direct = entriesIn(this.chosen).filter(({ kind }) => kind === "direct-revocation");
+    const listed = [...atHome, ...direct]
+      .filter(({ kind }) => kind === "revocation" || kind === "direct-revocation")
+      .map((entry) => entry.require(`a revocation of ${id}`, this.gaps));
+    const published = d.domain.keys
+      .flatMap((key) => (key.current ? key.declared : []))
+      .filter(({ kind }) => kind === "direct-revocation");
     const found = [];
-    for (const entry of [...atHome, ...direct]) {
-      if (entry.kind !== "revocation" && entry.kind !== "direct-revocation") continue;
-      const record = entry.require(`a revocation of ${id}`, this.gaps);
+    for (const record of [...listed, ...published]) {
       if (record?.value.assertionId.toLowerCase() === id && (await d.signed(record))) {
         found.push(actOf(record, loggedAt(d.homes, record)));
       }

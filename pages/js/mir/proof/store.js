@@ -15,7 +15,14 @@ import { formerHome, listOf, readRecord } from "./records.js";
 
 const MAX_LOGS = 256;
 const MAX_SUGGESTIONS = 32;
-const DECLARATIONS = ["endorsement", "predecessor", "domain-change", "key-revocation", "key-compromise"];
+const DECLARATIONS = [
+  "endorsement",
+  "predecessor",
+  "domain-change",
+  "key-revocation",
+  "key-compromise",
+  "direct-revocation",
+];
 /** @type {Record<string, string>} */
 const LOG_NAMES = { production: "mir", staging: "mir-staging", development: "mir-dev" };
 
