@@ -20,7 +20,7 @@ func Files() map[string][]byte {
 	for _, name := range pictures {
 		files["/static/"+path.Base(name)], _ = docs.Pages.ReadFile(name) // it was listed
 	}
-	for _, name := range []string{"mir.js", "hasher.js", "detail.js", "verify.js"} {
+	for _, name := range []string{"mir.js", "hasher.js", "detail.js", "footage.js", "sound.js", "verify.js"} {
 		files["/js/"+name] = []byte(read("bundles/" + name))
 	}
 	return files

@@ -1,6 +1,9 @@
 // Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
 // Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
+// js/base64url.js
+var fromBase64url = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
+
 // js/detail.js
 import { decoded } from "./decoded.js";
 
@@ -608,44 +611,54 @@ function cutOffAlong(start, length, cells) {
   const margin = length / cells / 2;
   return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
 }
-function judge(code, aligned) {
+var toleratedInPicture = (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS));
+function judge(code, aligned, tolerated = toleratedInPicture) {
   const scores = scoresOf(code, aligned);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
     (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0)
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
-  const noise = median(detailed.map((cell) => scores[cell]));
-  const peak = LEAST_PEAK + Math.min(NOISE_GAIN * noise, MOST_PER_PIXEL * clamp(aligned.pixels, USUAL_PIXELS, MOST_PIXELS));
-  if (aligned.fit < LEAST_FIT || noise > MOST_NOISE) return { outcome: "layout", regions: [] };
+  const usual = detailed.map((cell) => scores[cell]).sort((a, b) => a - b);
+  const peak = tolerated(usual, aligned.pixels);
+  if (aligned.fit < LEAST_FIT || median(usual) > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, regions };
+  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, excess, regions };
 }
-function compare(code, picture) {
-  const { width, height } = picture;
+function reductionOf(code, picture) {
   const widest = fitting(code, picture);
   const cell = widest / code.columns;
-  const tooLong = width * height > MOST_SURROUNDINGS * widest * widest / code.aspect;
-  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
-    return { outcome: "unknown", regions: [] };
-  const factor = reduction(SMALLEST_SCALE * cell);
+  const tooLong = picture.width * picture.height > MOST_SURROUNDINGS * widest * widest / code.aspect;
+  return cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL ? 0 : reduction(SMALLEST_SCALE * cell);
+}
+function enlarged(aligned, { width, height }, factor) {
+  const kept = (side) => (side - side % factor) / side;
+  return { ...aligned, frame: scaled(aligned.frame, kept(width), kept(height)), pixels: aligned.pixels * factor };
+}
+function compare(code, picture) {
+  const factor = reductionOf(code, picture);
+  if (!factor) return { outcome: "unknown", regions: [] };
   const grey = thinned(picture, factor);
   const guess = bestGuess(code, shrunk(code, grey));
   if (!guess) return { outcome: "layout", regions: [] };
-  const best = refine(code, grey, guess);
-  const frame = scaled(best.frame, grey.width * factor / width, grey.height * factor / height);
-  return judge(code, { ...best, frame, pixels: best.pixels * factor });
+  return judge(code, enlarged(refine(code, grey, guess), picture, factor));
 }
 
 // js/detail/at.js
+function frameIn({ columns, rows }, { x, y, width, height }) {
+  const across = width / (columns + 1);
+  const down = height / (rows + 1);
+  return { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
+}
 function compareAt(code, picture, box, mirrored) {
-  const { x, y, width, height } = scaled(box, picture.width, picture.height);
-  const across = width / (code.columns + 1);
-  const down = height / (code.rows + 1);
+  const grid = frameIn(code, scaled(box, picture.width, picture.height));
+  const across = grid.width / code.columns;
+  const down = grid.height / code.rows;
   const shortest = Math.min(picture.width, picture.height);
   const square = across < 1.5 * down && down < 1.5 * across;
   if (across < LEAST_PIXELS || across > shortest || !square || probesOf(code).length < LEAST_DETAIL) {
@@ -653,11 +666,9 @@ function compareAt(code, picture, box, mirrored) {
   }
   const factor = reduction(across);
   const grey = thinned(picture, factor);
-  const grid = { x: x + across / 2, y: y + down / 2, width: width - across, height: height - down };
   const { frame } = align(code, mirrored ? mirrorImage(grey) : grey, scaled(grid, 1 / factor, 1 / factor), true);
   const best = refine(code, grey, { frame: scaled(frame, 1 / grey.width, 1 / grey.height), mirrored, score: 0 });
-  const inCopy = scaled(best.frame, grey.width * factor / picture.width, grey.height * factor / picture.height);
-  return judge(code, { ...best, frame: inCopy, pixels: best.pixels * factor });
+  return judge(code, enlarged(best, picture, factor));
 }
 
 // js/keypoint/set.js
@@ -975,7 +986,6 @@ var toBase64url = (bytes) => toBase64(bytes).replaceAll("+", "-").replaceAll("/"
 
 // js/detail.js
 var askedSets = /* @__PURE__ */ new WeakMap();
-var fromBase64url = (text) => Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
 async function uncropped(file) {
   const grey = (await decoded(file)).whole;
   return grey ? { values: grey.values, width: grey.width, height: grey.height } : null;

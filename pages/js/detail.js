@@ -1,4 +1,5 @@
 // The detail codes and keypoints of picture files. This module works in a worker, and is one bundle.
+import { fromBase64url } from "./base64url.js";
 import { decoded } from "./decoded.js";
 import { encode, parse } from "./detail/code.js";
 import { revealedBy } from "./detail/reveal.js";
@@ -25,10 +26,6 @@ import { toBase64url } from "./mir/bytes.js";
 
 /** The keypoints of readers' files. @type {WeakMap<Source, import("./keypoint/set.js").PointSet>} */
 const askedSets = new WeakMap();
-
-/** @param {string} text in base64url */
-const fromBase64url = (text) =>
-  Uint8Array.from(atob(text.replaceAll("-", "+").replaceAll("_", "/")), (letter) => letter.charCodeAt(0));
 
 /** Returns a picture with its borders, or null if this browser cannot read it. @param {Source} file */
 async function uncropped(file) {

@@ -1,6 +1,6 @@
 // Command bundle joins the scripts that must be a single file with everything that they import: the
 // module /js/mir.js, the script inside a saved proof, the worker /js/hasher.js, which needs only a
-// small part of mir.js, and /js/detail.js.
+// small part of mir.js, and the modules whose parts lie in a folder, such as /js/detail.js.
 //
 // The results are committed, so that building the node needs no bundler. After
 // changing a script in pages/js, run:
@@ -42,12 +42,14 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 	}
 	result := esbuild.Build(esbuild.BuildOptions{
 		AbsWorkingDir: dir,
-		EntryPoints:   []string{"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js", "js/verify.js"},
-		External:      []string{"./picture.js", "./detail.js", "./decoded.js"}, // the worker loads them on demand
-		Outdir:        "bundles",
-		Bundle:        true,
-		Format:        esbuild.FormatESModule,
-		Banner:        map[string]string{"js": banner},
+		EntryPoints: []string{
+			"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js", "js/footage.js", "js/sound.js", "js/verify.js",
+		},
+		External: []string{"./picture.js", "./detail.js", "./decoded.js"}, // the worker loads them on demand
+		Outdir:   "bundles",
+		Bundle:   true,
+		Format:   esbuild.FormatESModule,
+		Banner:   map[string]string{"js": banner},
 	})
 	if faults := slices.Concat(result.Errors, result.Warnings); len(faults) > 0 {
 		return nil, errors.New(strings.Join(esbuild.FormatMessages(faults, esbuild.FormatMessagesOptions{}), ""))

@@ -65,7 +65,7 @@ function slopesOf(here, nudged) {
   return nudged;
 }
 
-/** Says how well the sketch agrees, up to 1. @param {Code} code @param {Alignment} alignment */
+/** Says how well the sketch agrees, up to 1. @param {Code} code @param {Pick<Alignment, "values" | "seen">} cells */
 export function fitOf(code, { values, seen }) {
   let agreeing = 0;
   let marked = 1;

@@ -9,12 +9,15 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
 /** @typedef {import("./plane.js").Box} Box */
 /** @typedef {import("./plane.js").Plane} Plane */
 /** @typedef {ReturnType<typeof refine>} Aligned */
+/** @typedef {import("./measure.js").Measures & {seen: Uint8Array, pixels: number}} Measured */
+/** @typedef {(usual: number[], pixels: number) => number} Tolerance gives the limit for some ascending scores */
 /**
  * @typedef {object} Result Its boxes are in shares of the copy's width and height.
  * @property {"no-difference" | "different" | "layout" | "unknown"} outcome
  * @property {Box} [frame] the part of the copy that was compared
  * @property {number} [covered] the share of the signed picture that was compared
  * @property {number} [cutOff] the largest share of its width or height that lies beyond one edge of the copy
+ * @property {number} [excess] the worst cell's score as a multiple of what is tolerated
  * @property {Box[]} regions where the copy differs
  */
 
@@ -28,11 +31,11 @@ const LEAST_PEAK = 12;
 const NOISE_GAIN = 24;
 const MOST_PER_PIXEL = 5;
 const MOST_NOISE = 52;
-const USUAL_PIXELS = 8;
+export const USUAL_PIXELS = 8;
 const MOST_PIXELS = 24;
 
 /** Searches a shrunk copy, aligns the guesses coarsely, and returns the one that fits best. @param {Code} code @param {Plane} small */
-function bestGuess(code, small) {
+export function bestGuess(code, small) {
   const { width, height } = small;
   let goal = HOPELESS_FIT;
   let best;
@@ -73,8 +76,8 @@ export function refine(code, whole, { frame: guessed, mirrored }) {
   };
 }
 
-/** Says for each cell how badly it and its neighbours miss their intervals. @param {Code} code @param {Aligned} aligned */
-function scoresOf(code, { values, contrast, seen, pixels }) {
+/** Says for each cell how badly it and its neighbours miss their intervals. @param {Code} code @param {Measured} cells */
+export function scoresOf(code, { values, contrast, seen, pixels }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
@@ -132,24 +135,49 @@ function cutOffAlong(start, length, cells) {
   return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
 }
 
+/** @type {Tolerance} */
+const toleratedInPicture = (usual, pixels) =>
+  LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS));
+
 /** @param {Code} code @param {Aligned} aligned @returns {Result} */
-export function judge(code, aligned) {
+export function judge(code, aligned, tolerated = toleratedInPicture) {
   const scores = scoresOf(code, aligned);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
     (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0),
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
-  const noise = median(detailed.map((cell) => scores[cell]));
-  const peak =
-    LEAST_PEAK + Math.min(NOISE_GAIN * noise, MOST_PER_PIXEL * clamp(aligned.pixels, USUAL_PIXELS, MOST_PIXELS));
-  if (aligned.fit < LEAST_FIT || noise > MOST_NOISE) return { outcome: "layout", regions: [] };
+  const usual = detailed.map((cell) => scores[cell]).sort((a, b) => a - b);
+  const peak = tolerated(usual, aligned.pixels);
+  if (aligned.fit < LEAST_FIT || median(usual) > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, regions };
+  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
+  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, excess, regions };
+}
+
+/**
+ * Returns the factor by which a copy is reduced for a search, or 0 if it cannot be compared.
+ * @param {Code} code @param {import("./plane.js").Picture} picture
+ */
+export function reductionOf(code, picture) {
+  const widest = fitting(code, picture);
+  const cell = widest / code.columns;
+  const tooLong = picture.width * picture.height > (MOST_SURROUNDINGS * widest * widest) / code.aspect;
+  return cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL ? 0 : reduction(SMALLEST_SCALE * cell);
+}
+
+/**
+ * Makes what was measured on a reduced picture refer to the picture itself. The reduction has dropped the
+ * last few rows and columns, which the copy does not lack.
+ * @param {Aligned} aligned @param {import("./plane.js").Picture} picture @param {number} factor
+ */
+export function enlarged(aligned, { width, height }, factor) {
+  const kept = (/** @type {number} */ side) => (side - (side % factor)) / side;
+  return { ...aligned, frame: scaled(aligned.frame, kept(width), kept(height)), pixels: aligned.pixels * factor };
 }
 
 /**
@@ -157,17 +185,10 @@ export function judge(code, aligned) {
  * @param {Code} code @param {import("./plane.js").Picture} picture @returns {Result}
  */
 export function compare(code, picture) {
-  const { width, height } = picture;
-  const widest = fitting(code, picture);
-  const cell = widest / code.columns;
-  const tooLong = width * height > (MOST_SURROUNDINGS * widest * widest) / code.aspect;
-  if (cell < LEAST_PIXELS || tooLong || probesOf(code).length < LEAST_DETAIL)
-    return { outcome: "unknown", regions: [] };
-  const factor = reduction(SMALLEST_SCALE * cell);
+  const factor = reductionOf(code, picture);
+  if (!factor) return { outcome: "unknown", regions: [] };
   const grey = thinned(picture, factor);
   const guess = bestGuess(code, shrunk(code, grey));
   if (!guess) return { outcome: "layout", regions: [] };
-  const best = refine(code, grey, guess);
-  const frame = scaled(best.frame, (grey.width * factor) / width, (grey.height * factor) / height);
-  return judge(code, { ...best, frame, pixels: best.pixels * factor });
+  return judge(code, enlarged(refine(code, grey, guess), picture, factor));
 }

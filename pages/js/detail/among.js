@@ -1,0 +1,93 @@
+// Comparing a detail code with consecutive frames of a video.
+import { fitOf } from "./align.js";
+import { frameIn } from "./at.js";
+import { missOf } from "./code.js";
+import { bestGuess, enlarged, judge, reductionOf, refine, scoresOf, USUAL_PIXELS } from "./compare.js";
+import { measure, visible } from "./measure.js";
+import { clamp, mirrorImage, scaled, thinned } from "./plane.js";
+import { shrunk } from "./search.js";
+
+/** @typedef {import("./code.js").Code} Code */
+/** @typedef {import("./compare.js").Aligned} Aligned */
+/** @typedef {import("./compare.js").Measured} Measured */
+
+/** @type {import("./compare.js").Tolerance} */
+function toleratedInVideo(usual) {
+  const CLEAN_PEAK = 8;
+  const CLEAN_GAIN = 18;
+  const USUAL_PEAK = 14;
+  const USUAL_GAIN = 6;
+  const MOST_PEAK = 120;
+  const WORSE_PERCENT = 85;
+  const MOST_OVER_MEDIAN = 6;
+  const worse = usual[Math.floor((usual.length * WORSE_PERCENT) / 100)];
+  const noise = Math.min(worse, 1 + MOST_OVER_MEDIAN * usual[usual.length >> 1]);
+  return Math.min(CLEAN_PEAK + CLEAN_GAIN * noise, USUAL_PEAK + USUAL_GAIN * noise, MOST_PEAK);
+}
+
+/** Returns the mean score of the cells that a frame shows. @param {Code} code @param {Measured} measured */
+function misfitOf(code, measured) {
+  const scores = scoresOf(code, measured).filter((_, cell) => measured.seen[cell]);
+  return scores.reduce((sum, score) => sum + score, 0) / (scores.length + 1);
+}
+
+/** @param {Code} code @param {import("./plane.js").Plane} grey @param {import("./search.js").Guess} guess */
+function misfitInPlace(code, grey, { frame, mirrored }) {
+  const box = scaled(frame, grey.width, grey.height);
+  const measures = measure(code, mirrored ? mirrorImage(grey) : grey, box);
+  return misfitOf(code, { ...measures, seen: visible(code, grey, box), pixels: USUAL_PIXELS });
+}
+
+/** Returns an alignment as the starting point for another frame. @param {Aligned} aligned */
+function guessFrom({ frame, mirrored }) {
+  return { frame: mirrored ? { ...frame, x: 1 - frame.x - frame.width } : frame, mirrored, score: 0 };
+}
+
+/**
+ * Reports whether the signed frame may be a missing neighbour of the best one.
+ * @param {Code} code @param {Aligned} best @param {Aligned[]} neighbours @param {number} share
+ */
+function mayBeDropped(code, best, [before, after], share) {
+  const FAST_MISFIT = 30;
+  const values = best.values.map((value, i) => {
+    const low = Math.min(value, before.values[i], after.values[i]);
+    const high = Math.max(value, before.values[i], after.values[i]);
+    const slack = share * (high - low);
+    return clamp(value + missOf(code, i, value), low - slack, high + slack);
+  });
+  const mixed = { ...best, values, fit: fitOf(code, { values, seen: best.seen }) };
+  const misfit = misfitOf(code, best);
+  const fast = misfit > FAST_MISFIT && misfitOf(code, mixed) < (misfit * 2) / 3;
+  return fast || judge(code, mixed, toleratedInVideo).outcome === "no-difference";
+}
+
+/**
+ * Returns the position of the frame that fits best, and the result for that frame.
+ * @param {Code} code @param {import("./plane.js").Picture[]} frames at least one, all of the same size
+ * @param {{box: import("./plane.js").Box, mirrored: boolean, dropped: number}} hint like detail.Hint in Go
+ * @returns {{at: number, result: import("./compare.js").Result}}
+ */
+export function compareAmong(code, frames, { box, mirrored, dropped }) {
+  const middle = frames.length >> 1;
+  const factor = reductionOf(code, frames[middle]);
+  if (!factor) return { at: middle, result: { outcome: "unknown", regions: [] } };
+  const planeAt = (/** @type {number} */ i) => thinned(frames[clamp(i, 0, frames.length - 1)], factor);
+  const grey = planeAt(middle);
+  const rough = bestGuess(code, shrunk(code, grey)) ?? { frame: frameIn(code, box), mirrored, score: 0 };
+  const guess = guessFrom(refine(code, grey, rough));
+  const misfits = frames.map((_, i) => misfitInPlace(code, planeAt(i), guess));
+  let at = misfits.indexOf(Math.min(...misfits));
+  let best = refine(code, planeAt(at), guess);
+  for (const step of [-1, 1]) {
+    for (; frames[at + step]; at += step) {
+      const other = refine(code, planeAt(at + step), guessFrom(best));
+      if (misfitOf(code, other) >= misfitOf(code, best)) break;
+      best = other;
+    }
+  }
+  best = enlarged(best, frames[at], factor);
+  const result = judge(code, best, toleratedInVideo);
+  if (dropped === 0 || result.outcome === "no-difference") return { at, result };
+  const neighbours = [at - 1, at + 1].map((i) => refine(code, planeAt(i), guessFrom(best)));
+  return { at, result: mayBeDropped(code, best, neighbours, dropped) ? { outcome: "unknown", regions: [] } : result };
+}
