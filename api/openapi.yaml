@@ -5260,16 +5260,18 @@ paths:
                     additionalProperties: {type: array, items: {type: string}}
                   comparables:
                     type: array
-                    description: The statements whose pictures the reader should compare with its copy, unless it has sent `compared`
+                    description: The statements whose files the reader should compare with its copy, unless it has sent `compared`
                     items:
                       type: object
                       required: [id, issuer, detail]
                       properties:
                         id: {type: string}
                         issuer: {type: string}
-                        detail: {type: string, description: 'The detail code, in base64url'}
+                        detail: {type: string, description: 'The detail code, in base64url. It is empty for a recording.'}
+                        frames: {type: string, description: 'The frames of a video, each in base64url, with spaces between them'}
+                        sound: {type: string, description: 'The parts of a sound code, in the same form'}
                         keypoints: {type: string, description: 'The keypoints, in base64url'}
-                        role: {type: string, description: 'Set if the statement counts only after the comparison: `further` if the content codes are similar, and `sharing` if only keypoints have found it'}
+                        role: {type: string, description: 'Set if the statement counts only after the comparison: `further` if the content codes are similar, and `sharing` if only keypoints or sound have found it'}
               examples:
                 none: {value: {candidates: [], answer: {artifactHash: 2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881, state: none, search: complete, headline: Nobody has said anything about this file, sentences: [{text: Nobody has said anything about this file}], caveat: No record does not mean that the file is fake., node: 'https://node.example', link: 'https://node.example/a/2d711642b726b04401627ca9fbac32f5c8530fb1903cc4db02258717921a4881'}}}
     post:
@@ -5410,8 +5412,9 @@ paths:
           in: query
           description: >-
             Preview the headline for a forwarded copy instead. The value says what would be published: a detail
-            code, a picture's content codes, only those of a plain picture, a video's frames, or no codes.
-          schema: {type: string, enum: [detail, codes, layout, frames, none]}
+            code, a picture's content codes, only those of a plain picture, a video's frames, the code of a
+            sound file, a video's frames in detail without or with its sound, or no codes.
+          schema: {type: string, enum: [detail, codes, layout, frames, sound, compared-frames, compared-frames-sound, none]}
       responses:
         <<: *refusals
         '200':

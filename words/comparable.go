@@ -2,23 +2,30 @@ package words
 
 import (
 	"encoding/base64"
+	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/attachment"
+	"mirnode/internal/format/footage"
+	"mirnode/internal/format/sound"
 	"mirnode/protocol"
 )
 
-// Comparable is a statement whose picture the reader's device should compare with its copy.
+// Comparable is a statement whose file the reader's device should compare with its copy.
 type Comparable struct {
 	ID        string `json:"id"`                 // of the statement
 	Issuer    string `json:"issuer"`             // its ID
-	Detail    string `json:"detail"`             // the detail code, in base64url
+	Detail    string `json:"detail"`             // the detail code, in base64url; "" for a recording
 	Keypoints string `json:"keypoints,omitzero"` // in base64url
+	// Frames and Sound have the parts of a recording's codes in base64url, with spaces between them.
+	Frames string `json:"frames,omitzero"`
+	Sound  string `json:"sound,omitzero"`
 	// Role is "" for a match. For a candidate, which counts only after the comparison, it is "further" if
-	// the content codes are similar, and "sharing" if only keypoints have found it.
+	// the content codes are similar, and "sharing" if only keypoints or sound have found it.
 	Role string `json:"role,omitzero"`
 }
 
-// Comparables returns the statements about other pictures that have a detail code, unless the reader has
+// Comparables returns the statements about other files that can be compared, unless the reader has
 // already reported its comparisons. The matches come first.
 func (r *Reading) Comparables() (all []Comparable) {
 	if r == nil || r.from.Answer == nil || r.from.Linked {
@@ -26,18 +33,21 @@ func (r *Reading) Comparables() (all []Comparable) {
 	}
 	similar := r.from.Evidence.Similar
 	for i, m := range similar.All() {
-		if m.Compared != "" {
+		if m.Compared != "" || m.Tracks.Sound.Outcome != "" {
 			return nil
 		}
 		c := Comparable{Detail: detailOf(m)}
-		if c.Detail == "" || m.ArtifactHash == r.from.Hash {
+		if similar.Frames > 0 || similar.Sound > 0 { // the reader has a recording
+			c = Comparable{Frames: partsOf(m, footage.Family), Sound: partsOf(m, sound.Attachment)}
+		}
+		if c == (Comparable{}) || m.ArtifactHash == r.from.Hash {
 			continue
 		}
 		if record, err := protocol.ParseAttachment([]byte(m.Keypoints)); err == nil {
 			c.Keypoints = base64.RawURLEncoding.EncodeToString(record.Data)
 		}
 		switch {
-		case m.Matched == client.MatchedKeypoints:
+		case m.Matched == client.MatchedKeypoints, m.Matched == client.MatchedSound:
 			c.Role = "sharing"
 		case i >= len(similar.Matches)+len(similar.Withdrawn):
 			c.Role = "further"
@@ -48,4 +58,12 @@ func (r *Reading) Comparables() (all []Comparable) {
 		}
 	}
 	return all
+}
+
+func partsOf(m *client.Match, family string) string {
+	var parts []string
+	for _, data := range attachment.Read(m.Attachments, family) {
+		parts = append(parts, base64.RawURLEncoding.EncodeToString(data))
+	}
+	return strings.Join(parts, " ")
 }

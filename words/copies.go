@@ -65,7 +65,7 @@ func whyWeak(m *client.Match) Sentence {
 // Checked says what a search for similar files has compared. It returns "" if there was no search.
 func Checked(similar *client.Similar) string {
 	if similar.Sound > 0 {
-		return strings.TrimSpace(checkedPictures(similar) + " " + Text("checked.sound"))
+		return strings.TrimSpace(checkedPictures(similar) + " " + Text("js.checked.sound"))
 	}
 	return checkedPictures(similar)
 }

@@ -3,6 +3,7 @@ package words
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"mirnode/client"
@@ -176,6 +177,7 @@ func listTimes(spans []client.Span) string {
 		}
 		times = append(times, text)
 	}
+	times = slices.Compact(times) // two frames can lie in one second
 	if len(spans) > position.MostSpans {
 		times = append(times, Text("tracks.later"))
 	}

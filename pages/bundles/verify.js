@@ -574,11 +574,30 @@ function matchesAfter({ outcome, caveat, frame }, { extent }) {
   };
   return allowed[caveat ?? outcome] ?? [];
 }
-function supports(match, payloads, { copy, comparisons }) {
-  if (match !== "alike" && match !== "related") {
-    const isSigned = (data) => payloads.some((payload) => (payload.detail ?? payload.data) === data);
-    return comparisons.filter(({ detail, keypoints }) => isSigned(detail) && (!keypoints || isSigned(keypoints))).some(({ result }) => matchesAfter(result, copy).includes(match));
-  }
+function matchesOfTracks({ tracks: { frames, sound }, area }, isVideo, isAlike) {
+  const outcome = (isVideo ? frames : sound)?.outcome ?? "unknown";
+  const weak = sound?.share ? ["overlap", "related"] : [];
+  const isContained = sound?.outcome === "shared-part" && sound.extended;
+  const hasOtherSound = ["different", "shared-part", "unrelated"].includes(sound?.outcome ?? "") && !isContained;
+  const agrees = outcome === "no-difference" || outcome === "cropped";
+  if (outcome === "different" || hasOtherSound && (agrees || isAlike)) return ["differs", "overlap"];
+  if (!agrees) return weak;
+  if (outcome === "cropped" || sound?.outcome === "cropped") return ["crop", ...weak];
+  const fillsPicture = !isVideo || Number(area.toFixed(3)) >= WHOLE_SHARE;
+  const hasMore = frames?.extended || sound?.extended || sound?.outcome === "unknown";
+  return fillsPicture && !hasMore ? ["copy", "part", ...weak] : ["part", ...weak];
+}
+function comparisonSupports(match, payloads, { copy, comparisons }) {
+  const isSigned = (data) => payloads.some((payload) => (payload.detail ?? payload.data) === data);
+  return comparisons.some(({ detail, keypoints, frames, sound, result }) => {
+    const parts = [detail, keypoints, frames, sound].join(" ").split(" ").filter(Boolean);
+    if (parts.length === 0 || !parts.every(isSigned)) return false;
+    if (!("tracks" in result)) return matchesAfter(result, copy).includes(match);
+    return matchesOfTracks(result, Boolean(copy.body), codesSupport("alike", payloads, copy)).includes(match);
+  });
+}
+function codesSupport(match, payloads, copy) {
+  if (match !== "alike" && match !== "related") return false;
   const searches = [copy.body ?? {}, ...copy.reframed ?? []];
   const lists = payloads.map(({ value, crops, frames }) => crops ?? frames ?? (value ? [value] : []));
   if (match === "alike") {
@@ -608,7 +627,8 @@ async function compareCodes(said, seen, records, findings) {
     findings.signatures.push(record);
   }
   const payloads = signed.map((record) => record.payload);
-  if (!supports(said.match, payloads, seen)) findings.gap ??= "match";
+  const isSupported = codesSupport(said.match, payloads, seen.copy) || comparisonSupports(said.match, payloads, seen);
+  if (!isSupported) findings.gap ??= "match";
 }
 
 // js/verify/statement.js

@@ -1,17 +1,15 @@
 // The reader's search for files that look like theirs.
-import { codesOf, isVideo } from "./codes.js";
+import { codesOf, kindOf } from "./codes.js";
 import { element, say } from "./dom.js";
 import { extentOf } from "./extent.js";
-import { progressOf } from "./files.js";
+import { comparePicture, progressOf } from "./files.js";
 
+/** @typedef {import("./evidence.js").Copy & Remarks} Search */
 /**
- * @typedef {object} Search
- * @property {object} [body] the codes to send, if the file has any
- * @property {object[]} [reframed] the codes to send next, if those have no strong match
- * @property {import("./extent.js").Extent} [extent] the part of the file that the codes describe
- * @property {boolean} [skipped] the reader has stopped the search
+ * @typedef {object} Remarks
  * @property {(Node | string)[]} checked says what those codes compare
  * @property {(Node | string)[]} cautions say what could not be compared
+ * @property {(reading: HTMLElement) => void} [finish] adds to the answer
  */
 
 /** Says what a search compares. @param {import("./codes.js").Codes} codes */
@@ -19,6 +17,32 @@ function checked({ list, video }) {
   if (!video) return list.length > 0 ? say("js.checked.views", list.length) : say("js.checked.whole");
   const frames = say(list.length === 1 ? "js.checked.frames.1" : "js.checked.frames", list.length);
   return [...frames, " ", ...say("js.checked.browser")];
+}
+
+/**
+ * @param {import("./codes.js").Codes} codes @param {File} file @param {import("./record.js").Status} status
+ * @returns {Promise<Search>}
+ */
+async function searchWith(codes, file, status) {
+  const { code, list, timeline, seconds, caution, unreadable } = codes;
+  const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
+  // No search is tried for these, and the answer says what to do instead.
+  if (codes.sound || (!code && file.type === "application/pdf")) return { checked: [], cautions };
+  if (!code && list.length === 0) return { checked: [], cautions, search: caution ? "failed" : "unsupported" };
+  if (codes.video) {
+    const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
+    return { body: { frames: list, timeline, seconds }, reframed, checked: checked(codes), cautions };
+  }
+  return {
+    body: { code, views: list, keypoints: codes.keypoints },
+    extent: await extentOf(file),
+    checked: checked(codes),
+    cautions,
+    compare(signed) {
+      status(...say("js.detail.running"));
+      return comparePicture(file, signed);
+    },
+  };
 }
 
 /**
@@ -30,7 +54,7 @@ function checked({ list, video }) {
 export async function searchFor(file, status) {
   const progress = progressOf(file);
   const skipping = new AbortController();
-  if (isVideo(file)) {
+  if ((await kindOf(file)).isVideo) {
     const skip = element("button", "", ...say("js.code.video.skip"));
     skip.addEventListener("click", () => skipping.abort());
     status(element("p", "", ...say("js.code.video.reading")), progress, skip);
@@ -40,11 +64,9 @@ export async function searchFor(file, status) {
   const codes = await codesOf(file, "ask", progress, skipping.signal);
   status(...say("js.check.running"));
 
-  const { code, list, timeline, seconds, video, caution, unreadable } = codes;
-  const cautions = caution ? [caution, " ", ...say(unreadable ? "js.code.screenshot" : "js.code.lookup")] : [];
-  if (!code && list.length === 0) return { checked: [], cautions, skipped: skipping.signal.aborted };
-  const body = video ? { frames: list, timeline, seconds } : { code, views: list, keypoints: codes.keypoints };
-  const reframed = codes.reframed?.map((other) => ({ frames: other.list, timeline: other.timeline, seconds }));
-  const extent = video ? "" : await extentOf(file);
-  return { body, reframed, extent, checked: checked(codes), cautions };
+  const search = await searchWith(codes, file, status);
+  if (skipping.signal.aborted) return { ...search, search: undefined };
+  if (!codes.video && !codes.sound) return search;
+  const recorded = await import("./recorded.js").catch(() => null);
+  return recorded?.withRecording(search, file, codes.film, status) ?? { ...search, cautions: say("js.detail.failed") };
 }

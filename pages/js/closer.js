@@ -9,17 +9,20 @@ const SIDE = 900; // pixels along the longer side of a marked picture
 const MARK = "#e00000";
 
 /** Names the ninths of the picture in which the regions have their centres. @param {Box[]} regions */
-function placesOf(regions) {
+export function placesOf(regions) {
   const third = (/** @type {number} */ share) => Math.min(Math.floor(3 * share), 2);
   const ninths = new Set(regions.map((r) => 3 * third(r.y + r.height / 2) + third(r.x + r.width / 2)));
   return [...ninths].map((ninth) => say(`js.detail.place.${ninth}`).join("")).join(", ");
 }
 
-/** Draws the copy, the compared frame and the regions. @param {ImageBitmap} picture @param {Result} result */
-function marked(picture, { frame, regions }) {
-  const scale = SIDE / Math.max(picture.width, picture.height);
+/**
+ * Draws the copy, the compared frame and the regions.
+ * @param {CanvasImageSource} picture @param {{width: number, height: number}} size @param {Result} result
+ */
+export function marked(picture, size, { frame, regions }) {
+  const scale = SIDE / Math.max(size.width, size.height);
   const canvas = element("canvas", "");
-  const [width, height] = [Math.ceil(picture.width * scale), Math.ceil(picture.height * scale)];
+  const [width, height] = [Math.ceil(size.width * scale), Math.ceil(size.height * scale)];
   Object.assign(canvas, { width, height, ariaHidden: "true" }); // the caption says the same
   const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
   pen.fillStyle = "#fff";
@@ -40,34 +43,49 @@ function marked(picture, { frame, regions }) {
   return canvas;
 }
 
-/** @param {ImageBitmap} picture @param {Result} result @param {Element} [about] the statement, if the figure needs to name it */
-function figureOf(picture, result, about) {
-  const caption = element("figcaption", "", ...say(`js.detail.${result.outcome}`, placesOf(result.regions)));
-  if (about) caption.append(" ", ...say("js.detail.about"), " ", element("q", "", find("h3", about).textContent ?? ""));
-  return element("figure", "marked", marked(picture, result), caption);
+/** Returns the parts of a figure, if a result has one. @param {File} file @param {Result} result */
+async function pictureFigure(file, result) {
+  if (!result.frame) return null;
+  const picture = await previewOf(file);
+  const content = marked(picture, picture, result);
+  picture.close();
+  return { content, text: say(`js.detail.${result.outcome}`, placesOf(result.regions)), about: say("js.detail.about") };
+}
+
+/** @param {File} file @param {import("./recording.js").Result} result */
+async function recordingFigure(file, result) {
+  const content = await (await import("./timeline.js")).timelineOf(file, result);
+  return content && { content, text: say("js.timeline"), about: say("js.timeline.about") };
 }
 
 /** Returns the IDs of the statements about similar files that an answer shows without being unfolded. @param {HTMLElement} reading */
 function shownIn(reading) {
   const link = new URL(find("[data-share]", reading).dataset.share ?? "", location.href);
-  return link.searchParams.getAll("like").map((like) => `assertion_${like.split("-")[0]}`);
+  return link.searchParams.getAll("like").map((like) => `assertion_${like.split(/[-~]/)[0]}`);
 }
 
 /**
- * Adds a marked picture for each result that has one. If its statement is in the answer, it goes right below
+ * Adds a figure for each result that has one. If its statement is in the answer, it goes right below
  * Share, which has to stay on a phone's first screen.
- * @param {HTMLElement} reading @param {File} file @param {Map<string, Result>} results by statement
+ * @param {HTMLElement} reading @param {File} file @param {Map<string, import("./evidence.js").Result>} results by statement
  */
 export async function addFigures(reading, file, results) {
   const shown = shownIn(reading);
-  const picture = await previewOf(file);
   for (const statement of statementsIn(reading)) {
-    const result = results.get(statement.dataset.alike ?? "");
-    if (!result?.frame) continue;
-    if (!shown.includes(statement.dataset.alike ?? "")) statement.append(figureOf(picture, result));
-    else find(".how", reading).before(figureOf(picture, result, shown.length > 1 ? statement : undefined));
+    const id = statement.dataset.alike ?? "";
+    const result = results.get(id);
+    const parts = result && (await ("tracks" in result ? recordingFigure(file, result) : pictureFigure(file, result)));
+    if (!parts) continue;
+    const caption = element("figcaption", "", ...parts.text);
+    const figure = element("figure", "marked", parts.content, caption);
+    if (!shown.includes(id)) {
+      statement.append(figure);
+      continue;
+    }
+    if (shown.length > 1)
+      caption.append(" ", ...parts.about, " ", element("q", "", `${find("h3", statement).textContent}`));
+    find(".how", reading).before(figure);
   }
-  picture.close();
 }
 
 /** @param {HTMLElement} reading */

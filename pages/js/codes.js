@@ -8,6 +8,8 @@ import { codesOfPicture, failedSelfCheck } from "./files.js";
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
  * @property {string} [keypoints] the words of a reader's picture
  * @property {boolean} video
+ * @property {boolean} [sound] the file has sound and no pictures, so it has no content codes
+ * @property {import("./frames.js").Film} [film] the frames of a reader's video
  * @property {number[]} [timeline] which code in the list a reader's video shows at evenly spaced moments
  * @property {{list: string[], timeline: number[]}[]} [reframed] the same for other guesses at where the video lies
  * @property {number} [seconds] the video's length
@@ -18,12 +20,32 @@ import { codesOfPicture, failedSelfCheck } from "./files.js";
 /** Videos take turns, because a phone can decode only a few at once. @type {Promise<unknown>} */
 let queue = Promise.resolve();
 
+/** Runs some work on a recording once the earlier work has ended. @template T @param {() => Promise<T>} work */
+export function inTurn(work) {
+  const turn = queue.then(work);
+  queue = turn.catch(() => {});
+  return turn;
+}
+
 /** @param {string} key */
 const text = (key) => say(key).join("");
 
 /** Some systems give no media type for these files. @param {File} file */
-export const isVideo = (file) =>
+const isNamedVideo = (file) =>
   file.type.startsWith("video/") || (!file.type && /\.(3gp|avi|m2ts|m4v|mkv|mov|mp4|mts|mxf|webm)$/i.test(file.name));
+
+/**
+ * Says whether a file is a video, or gives its media type if it is sound without pictures. Its name counts
+ * only if its tracks cannot be read.
+ * @param {File} file
+ */
+export async function kindOf(file) {
+  const mayBeRecording = /^(?:audio\/|video\/|application\/(?:ogg|octet-stream)|$)/.test(file.type);
+  const tracks =
+    mayBeRecording && (await import("./tracks.js").then(({ tracksOf }) => tracksOf(file)).catch(() => null));
+  if (!tracks) return { isVideo: isNamedVideo(file), soundType: "" };
+  return { isVideo: tracks.video > 0, soundType: tracks.video > 0 ? "" : tracks.soundType };
+}
 
 /** Some browsers resist fingerprinting by giving scripts noise or a blank in place of what a canvas shows. */
 function canvasIsHidden() {
@@ -51,14 +73,14 @@ async function codesOfVideo(file, role, progress, signal) {
   const player = await import("./video.js").catch(() => null);
   if (!player) return none("js.unreachable");
   try {
-    const { seconds, complete, blank, ...made } = await player.videoCodes(file, role, {
+    const { seconds, complete, blank, film, ...made } = await player.videoCodes(file, role, {
       signal,
       onProgress: (value, max) => Object.assign(progress, { max, value }),
     });
     const [first, ...reframed] = [made, ...made.reframed].filter(({ list }) => list.length > 0);
     if (!first) return none(blank ? "js.code.video.blank" : "js.code.video.plain");
     const caution = complete ? "" : text("js.code.video.slow");
-    return { code: "", list: first.list, timeline: first.timeline, reframed, seconds, video: true, caution };
+    return { code: "", list: first.list, timeline: first.timeline, reframed, seconds, film, video: true, caution };
   } catch {
     return signal?.aborted ? none("js.code.video.skipped") : { ...none("js.code.video"), unreadable: true };
   }
@@ -72,14 +94,12 @@ async function codesOfVideo(file, role, progress, signal) {
  * @returns {Promise<Codes>}
  */
 export async function codesOf(file, role, progress, signal) {
-  if ((isVideo(file) || file.type.startsWith("image/")) && canvasIsHidden()) {
-    return { code: "", list: [], video: isVideo(file), caution: text("js.code.canvas") };
+  const { isVideo, soundType } = await kindOf(file);
+  if (soundType) return { code: "", list: [], video: false, sound: true, caution: "" };
+  if ((isVideo || file.type.startsWith("image/")) && canvasIsHidden()) {
+    return { code: "", list: [], video: isVideo, caution: text("js.code.canvas") };
   }
-  if (isVideo(file)) {
-    const turn = queue.then(() => codesOfVideo(file, role, progress, signal));
-    queue = turn;
-    return turn;
-  }
+  if (isVideo) return inTurn(() => codesOfVideo(file, role, progress, signal));
   const made = await codesOfPicture(file, role).catch(() => "");
   if (typeof made !== "string" && made.code) return { ...made, video: false, caution: "" };
   const unreadable = file.type.startsWith("image/");

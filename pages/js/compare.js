@@ -1,5 +1,6 @@
 // The share page: compares a reader's copy with the file that the page is about. The copy is never sent.
 import "./buttons.js";
+import { kindOf } from "./codes.js";
 import { element, find, say } from "./dom.js";
 import { sendsOnlyHash } from "./exact.js";
 import { onFiles } from "./files.js";
@@ -7,7 +8,7 @@ import { onPaste } from "./paste.js";
 import { aboutFile } from "./record.js";
 import { showResults } from "./results.js";
 
-/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "crop" | "possibly" | "unsent" | "other"} Outcome */
+/** @typedef {"same" | "alike" | "different" | "no-difference" | "part" | "crop" | "possibly" | "unsent" | "unheard" | "other"} Outcome */
 
 /** @type {Record<string, Outcome>} the outcome for each kind of good match in the node's answer */
 const OUTCOMES = { copy: "no-difference", differs: "different", part: "part", crop: "crop", alike: "alike" };
@@ -31,7 +32,8 @@ function compare(files) {
     if (!original) return own; // the page is about somebody else's copy
     const match = own.querySelector(`[data-alike="${leading}"]`);
     const likeness = OUTCOMES[match?.getAttribute("data-match") ?? ""] ?? "possibly";
-    const unlike = sendsOnlyHash() ? "unsent" : "other";
+    const unmatched = (await kindOf(file)).soundType ? "unheard" : "other";
+    const unlike = sendsOnlyHash() ? "unsent" : unmatched;
     const outcome = match ? likeness : unlike;
     return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);
   });

@@ -1,10 +1,11 @@
 // The steps from a reader's codes to the answer, for both the page and the library. The Go package
 // internal/reading/gather takes the same steps. Here the node weighs the evidence, so it learns the
-// outcome of each comparison, but neither the copy nor where it differs.
+// outcome of each comparison, and the first times at which a recording differs, but neither the copy nor
+// where a picture differs.
 
-/** @typedef {import("./detail.js").Result} Result */
+/** @typedef {import("./detail.js").Result | import("./recording.js").Result} Result */
 /** @typedef {{id: string, weak?: boolean}} Candidate a statement about a similar file */
-/** @typedef {import("./detail.js").Signed & {id: string}} Comparable a statement whose picture has a detail code */
+/** @typedef {import("./detail.js").Signed & import("./recording.js").Signed & {id: string}} Comparable */
 /**
  * @typedef {object} Question
  * @property {object} [body] the codes to send
@@ -16,20 +17,49 @@
  * @typedef {object} Copy
  * @property {object} [body]
  * @property {object[]} [reframed] the codes to send next, if the first have no strong match
+ * @property {string} [sound] the codes of the sound, if the reader has agreed to send them
  * @property {Question["extent"]} [extent]
  * @property {Question["search"]} [search]
  * @property {(pictures: Comparable[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
  */
 
 const STRONG = 2;
+/** A sentence names three differences, and a fourth shows that there are others. */
+const MOST_SPANS = 4;
 
 /** Returns STRONG for a strong match, 1 for weak matches, and 0 for none. @param {{candidates: Candidate[]}} reply */
 const likenessIn = ({ candidates }) => (candidates.some(({ weak }) => !weak) ? STRONG : Math.min(candidates.length, 1));
 
-/** Returns an outcome, with the share of the copy that was compared. @param {Result} [result] */
-function outcomeOf(result) {
-  const share = result?.frame ? result.frame.width * result.frame.height : 0;
-  return `${result?.caveat ?? result?.outcome}:${share.toFixed(3)}`;
+/** Writes a track for position.CutTracks in Go. @param {string} name @param {import("./recording.js").Track} [track] */
+function trackText(name, track) {
+  if (!track) return "";
+  const { outcome, count, share, changed, retimed, extended, differs = [] } = track;
+  const fields = [
+    outcome,
+    count && `count${count}`,
+    share && `share${Math.ceil(100 * share)}`,
+    changed && `changed${Math.ceil(1000 * changed)}`,
+    retimed && "retimed",
+    extended && "extended",
+    ...differs.slice(0, MOST_SPANS).map(({ from, to }) => `${Math.round(10 * from)}to${Math.round(10 * to)}`),
+  ];
+  return `~${name}_${fields.filter(Boolean).join("_")}`;
+}
+
+/**
+ * Returns an outcome, with the share of the copy that was compared. It is "" if the node need not hear of it,
+ * since the node leaves out a candidate without an outcome.
+ * @param {Comparable} comparable @param {Result} result
+ */
+function outcomeOf({ id, role }, result) {
+  if ("tracks" in result) {
+    const { frames, sound } = result.tracks;
+    const tracks = trackText("frames", frames) + trackText("sound", sound);
+    return tracks && `${id}:${frames?.outcome ?? ""}:${result.area.toFixed(3)}${tracks}`;
+  }
+  if (role && result.outcome !== "no-difference" && result.caveat !== "shared-part") return "";
+  const share = result.frame ? result.frame.width * result.frame.height : 0;
+  return `${id}:${result.caveat ?? result.outcome}:${share.toFixed(3)}`;
 }
 
 /** Returns the query of a question with its "?", or "". @param {Question} question @param {string | null} [domain] */
@@ -49,12 +79,16 @@ export function queryOf({ compared = [], search, extent }, domain) {
  * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[], comparables?: Comparable[]}>} ask
  * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by statement
  */
-export async function gatherEvidence({ body, reframed = [], search, extent, compare }, ask) {
+export async function gatherEvidence({ body: first, reframed = [], sound, search, extent, compare }, ask) {
+  const withSound = (/** @type {object | undefined} */ codes) => (sound ? { ...codes, sound } : codes);
+  let body = withSound(first);
   let reply = await ask({ body, search, extent });
-  for (const other of reframed) {
+  for (const other of reframed.map(withSound)) {
     if (likenessIn(reply) === STRONG) break;
     const next = await ask({ body: other });
-    if (likenessIn(next) > likenessIn(reply)) reply = next;
+    if (likenessIn(next) <= likenessIn(reply)) continue;
+    reply = next;
+    body = other;
   }
   const { comparables = [] } = reply;
   if (comparables.length === 0 || !compare) return { answer: reply.answer };
@@ -62,12 +96,9 @@ export async function gatherEvidence({ body, reframed = [], search, extent, comp
     const found = await compare(comparables);
     if (!found) throw new Error("the comparison failed");
     const results = new Map(comparables.map(({ id }, i) => [id, found[i]]));
-    // The node leaves out a candidate without an outcome, so it need not hear of those that do not count.
-    const compared = comparables
-      .filter(({ role }, i) => !role || found[i].outcome === "no-difference" || found[i].caveat === "shared-part")
-      .map(({ id }) => `${id}:${outcomeOf(results.get(id))}`);
+    const compared = comparables.map((comparable, i) => outcomeOf(comparable, found[i])).filter(Boolean);
     if (compared.length === 0) return { answer: reply.answer };
-    return { answer: (await ask({ body, compared, extent })).answer, results };
+    return { answer: (await ask({ body, compared, search, extent })).answer, results };
   } catch (uncompared) {
     return { answer: reply.answer, uncompared };
   }

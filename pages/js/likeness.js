@@ -297,8 +297,10 @@ export function withoutBars(frames, within = boundsOf(frames[0])) {
 }
 
 /** @param {Grey} frame @param {Box} box the result of withoutBars @returns {Bits} */
-export function frameCode(frame, box) {
-  return detailed(frame, box) ? bitsOf(normalised(thumbnail(frame, box))) : [];
+export function frameCode(frame, box, inMirror = false) {
+  if (!detailed(frame, box)) return [];
+  const pixels = normalised(thumbnail(frame, box));
+  return bitsOf(inMirror ? mirrored(pixels) : pixels);
 }
 
 /** Returns the codes that a reader asks for. @param {Bits[]} codes those of all frames, in order */
@@ -318,14 +320,38 @@ export function timelineOf(codes) {
 }
 
 /**
+ * Returns the central 9:16 window of a video, unless the video is too narrow or too short to get its codes.
+ * @param {Grey[]} frames @param {Box} box the result of withoutBars
+ * @param {number} aspect width / height @param {number} seconds
+ */
+export function uprightWindow(frames, box, aspect, seconds) {
+  const WIDEST = 0.9;
+  const SHORTEST = 5 * FRAMES_PER_SECOND;
+  const width = ((9 / 16) * FRAME_SIDE) / aspect;
+  if (Math.ceil(seconds * FRAMES_PER_SECOND) < SHORTEST || width >= WIDEST * box.width) return undefined;
+  const margin = Math.round((FRAME_SIDE - width) / 2);
+  return withoutBars(frames, { left: margin, top: 0, width: FRAME_SIDE - 2 * margin, height: FRAME_SIDE });
+}
+
+/**
  * Returns the codes that a signer publishes.
  * @param {Bits[]} codes those of all frames, in order
  * @param {number} interval the seconds between them
+ * @param {Bits[]} [windowCodes] those of the same frames within uprightWindow
  */
-export function keyFrames(codes, interval) {
+export function keyFrames(codes, interval, windowCodes = []) {
+  const UPRIGHT_FRAMES = 8;
+  const upright = steadyFrames(windowCodes, interval, UPRIGHT_FRAMES);
+  const keys = steadyFrames(codes, interval, MAX_FRAMES - upright.length);
+  for (const code of upright) if (isNew(keys, code, KEY_FRAME_BITS)) keys.push(code);
+  return keys.map(textOf);
+}
+
+/** @param {Bits[]} codes @param {number} interval @param {number} most */
+function steadyFrames(codes, interval, most) {
   const motion = codes.map((code, i) => distance(code, codes[i - 1] ?? code) + distance(code, codes[i + 1] ?? code));
   const stretch = Math.max(Math.floor(1 / KEY_FRAMES_PER_SECOND / interval), 1);
-  const stretches = Math.min(Math.ceil(codes.length / stretch), MAX_FRAMES);
+  const stretches = Math.min(Math.ceil(codes.length / stretch), most);
   const starts = times(stretches + 1, (n) => Math.floor((n * codes.length) / stretches));
   /** @type {Bits[]} */
   const keys = [];
@@ -336,5 +362,5 @@ export function keyFrames(codes, interval) {
     }
     if (steadiest >= 0) keys.push(codes[steadiest]);
   }
-  return keys.map(textOf);
+  return keys;
 }

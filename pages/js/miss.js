@@ -1,5 +1,5 @@
 // What a reader can still learn about a file of which nothing is on record.
-import { isVideo } from "./codes.js";
+import { kindOf } from "./codes.js";
 import { element, say } from "./dom.js";
 import { labelsOf } from "./labels.js";
 
@@ -27,7 +27,7 @@ export async function hintsFor(file, { exact, searched }) {
   const hints = [
     await labelsOf(file).then(labelHint, () => []), // the file has been moved since it was hashed
     exact ? say("js.miss.exact") : [],
-    searched && isVideo(file) ? say("js.miss.video") : [], // without codes, a caution has given advice
+    searched && (await kindOf(file)).isVideo ? say("js.miss.video") : [], // without codes, a caution has given advice
   ];
   return hints.filter((hint) => hint.length > 0).map((hint) => element("p", "hint-on-miss", ...hint));
 }

@@ -11,8 +11,34 @@ const VIDEO = /^(?:.{4}ftyp(?!M4A)|.E\xdf\xa3|RIFF.{4}AVI )/s;
 
 /** @typedef {import("./evidence.js").Copy & {codes: string[]}} Prepared */
 
-/** @param {Blob} file @returns {Promise<Prepared>} */
-async function prepareVideo(file) {
+/** @typedef {{pixels?: Pixels, samples?: Float32Array, searchSound?: boolean}} Options */
+
+/** The samples of 128 minutes. */
+const MOST_SAMPLES = 128 * 60 * 8000;
+
+/**
+ * Prepares the comparison of a recording, and the search by its sound if the caller wants that.
+ * @param {Blob} file @param {Options} options @param {import("./frames.js").Film} [film] of a video
+ * @returns {Promise<import("./evidence.js").Copy>}
+ */
+async function prepareRecording(file, { samples, searchSound }, film) {
+  if (!samples && !("document" in globalThis)) {
+    throw new TypeError("only a page can decode sound: pass its `samples`, or leave out `searchSound`");
+  }
+  if (samples && !(samples instanceof Float32Array && samples.length <= MOST_SAMPLES)) {
+    throw new TypeError("`samples` must be a Float32Array with up to 128 minutes of mono sound at 8,000 Hz");
+  }
+  const { Recording } = await import("./recording.js");
+  const recording = new Recording(file, { film, samples });
+  const sound = searchSound ? await recording.marks() : "";
+  const cause = recording.problems.sound;
+  if (!sound && cause) throw new TypeError(cause.message, { cause });
+  if (!sound && !film) throw new TypeError("the sound is too short, too quiet or too steady to be recognised");
+  return { sound, compare: (signed) => recording.compare(signed) };
+}
+
+/** @param {Blob} file @param {Options} options @returns {Promise<Prepared>} */
+async function prepareVideo(file, options) {
   if (!("document" in globalThis)) {
     throw new TypeError("only a page can decode a video: use `mir lookup --json`, or set `onlyHash`");
   }
@@ -22,16 +48,19 @@ async function prepareVideo(file) {
     .filter(({ list }) => list.length > 0)
     .map(({ list, timeline }) => ({ frames: list, timeline, seconds: made.seconds }));
   if (!body) throw new TypeError("the video has no content code, because it shows too little detail");
-  return { body, reframed, codes: body.frames };
+  return { body, reframed, codes: body.frames, ...(await prepareRecording(file, options, made.film)) };
 }
 
-/** Makes a file's codes. @param {Blob} file @param {Pixels} [pixels] @returns {Promise<Prepared>} */
-export async function prepare(file, pixels) {
+/** Makes a file's codes. @param {Blob} file @param {Options} options @returns {Promise<Prepared>} */
+export async function prepare(file, options) {
+  const { pixels, searchSound } = options;
   const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 16).arrayBuffer()));
   const isPicture = PICTURE.test(start) || file.type.startsWith("image/");
   const isVideo = !isPicture && (VIDEO.test(start) || file.type.startsWith("video/"));
   if (!pixels && !isPicture) {
-    return isVideo ? prepareVideo(file) : { search: "unsupported", codes: [] };
+    const tracks = await (await import("./tracks.js")).tracksOf(file);
+    if (tracks?.video === 0) return { codes: [], ...(searchSound && (await prepareRecording(file, options))) };
+    return isVideo ? prepareVideo(file, options) : { search: "unsupported", codes: [] };
   }
   if (!pixels && !("createImageBitmap" in globalThis)) {
     throw new TypeError("Node.js cannot decode a picture: pass its `pixels`, or set `onlyHash`");

@@ -9,6 +9,16 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
 /** @typedef {import("./mir/client.js").Coverage} Coverage */
 /** @typedef {{data: Uint8Array | Uint8ClampedArray, width: number, height: number}} Pixels upright, in RGBA */
 /**
+ * @typedef {object} Track the result of comparing the frames or the sound of a recording
+ * @property {string} outcome such as "no-difference", "cropped", "different" or "unknown"
+ * @property {number} [count] how many frames were compared
+ * @property {number} [share] how much of your recording the signed one accounts for, up to 1
+ * @property {number} [changed] how much of the picture differs, up to 1
+ * @property {{from: number, to: number}[]} [differs] in seconds from the start of your recording
+ * @property {boolean} [retimed] something was cut, inserted or reordered, or the speed differs
+ * @property {boolean} [extended] your recording has more before or after the signed one
+ */
+/**
  * @typedef {object} Said a statement, and how well its file matches yours
  * @property {string} topic "whose" for a claim or a denial, and otherwise "else"
  * @property {string} [domain] the verified domain for which it speaks
@@ -25,6 +35,7 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {string} [extent] the part of your file on which the match rests, such as "first-frame" or "scene"
  * @property {boolean} [otherFile] its speaker claims your exact file, so this is about a look-alike
  * @property {number} [share] how much of your picture was compared, up to 1
+ * @property {{frames?: Track, sound?: Track}} [tracks] for a recording, with up to four differences in each
  * @property {import("./mir/client.js").Assertion} assertion
  */
 /**
@@ -113,16 +124,20 @@ export class Reader {
    * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.
    * The file is not sent. A search that fails is an error, which is a TypeError if the file itself is the cause.
    * @param {Blob | Uint8Array | ArrayBuffer} file
-   * @param {{pixels?: Pixels, onlyHash?: boolean}} [options] Node.js needs a picture's pixels
+   * @param {object} [options]
+   * @param {Pixels} [options.pixels] Node.js needs these for a picture
+   * @param {boolean} [options.onlyHash]
+   * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
+   * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
    * @returns {Promise<Result>}
    */
-  async check(file, { pixels, onlyHash = false } = {}) {
+  async check(file, { pixels, onlyHash = false, searchSound = false, samples } = {}) {
     if (!(file instanceof Blob || file instanceof Uint8Array || file instanceof ArrayBuffer)) {
       throw new TypeError("check takes a Blob or the bytes of a file");
     }
     const blob = file instanceof Blob ? file : new Blob([/** @type {BlobPart} */ (file)]);
     const hash = await hashFile(blob);
-    const copy = onlyHash ? { codes: [] } : await prepare(blob, pixels);
+    const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
     const { value, node } = await this.#nodes.ask(async (client) => {
       const answer = await checkAt(client, hash, copy, this.#domains);
       return { value: answer, coverage: answer.coverage, lacks: answer.incomplete };

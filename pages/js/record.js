@@ -3,7 +3,6 @@ import { searchFor } from "./alike.js";
 import { element, fetchText, find, parseHTML, reason, say } from "./dom.js";
 import { gatherEvidence, queryOf } from "./evidence.js";
 import { sendsOnlyHash } from "./exact.js";
-import { comparePicture } from "./files.js";
 
 /** @typedef {(...progress: (Node | string)[]) => void} Status replaces what a waiting reader sees */
 
@@ -40,24 +39,10 @@ async function ask(hash, question) {
 export async function aboutFile(file, hash, status = () => {}) {
   const exact = sendsOnlyHash();
   /** @type {import("./alike.js").Search} */
-  let { body, reframed, extent, skipped, checked, cautions } = exact
-    ? { checked: [], cautions: [] }
-    : await searchFor(file, status);
-  const withoutCodes = cautions.length > 0 ? "failed" : "unsupported";
-  const isPDF = file.type === "application/pdf"; // no search is tried, and its caution says what to do instead
-  /** @type {import("./evidence.js").Copy} */
-  const copy = {
-    body,
-    reframed,
-    extent,
-    search: body || exact || skipped || isPDF ? undefined : withoutCodes,
-    compare(codes) {
-      status(...say("js.detail.running"));
-      return comparePicture(file, codes);
-    },
-  };
+  const copy = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
+  let { checked, cautions } = copy;
   const found = await gatherEvidence(copy, (question) => ask(hash, question)).catch((error) => {
-    if (!body) throw error;
+    if (!copy.body && !copy.sound) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
     return gatherEvidence({ search: "failed" }, (question) => ask(hash, question));
   });
@@ -71,9 +56,10 @@ export async function aboutFile(file, hash, status = () => {}) {
   const headline = find(".headline div", reading);
   if (checked.length > 0) find(".id", reading).after(element("p", "quiet", ...checked));
   if (cautions.length > 0) headline.append(element("p", "caution", ...cautions));
+  copy.finish?.(reading);
   if (reading.dataset.state === "none") {
     const miss = await import("./miss.js").catch(() => null); // the answer stands without its hints
-    headline.append(...((await miss?.hintsFor(file, { exact, searched: Boolean(body) })) ?? []));
+    headline.append(...((await miss?.hintsFor(file, { exact, searched: Boolean(copy.body) })) ?? []));
   }
   return reading;
 }

@@ -26,12 +26,18 @@ function resultOf(file, answer) {
   const waiting = element("div", "quiet", progressOf(file));
   const result = element("section", "result", title, waiting);
   result.tabIndex = -1;
-  queue = queue.then(async () => {
-    title.prepend(await thumbnail(file));
+  const show = async () => {
     const shown = await answerFor(file, waiting, answer).catch(failed);
     waiting.replaceWith(shown);
     if (document.activeElement === result) result.scrollIntoView();
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
+  };
+  queue = queue.then(async () => title.prepend(await thumbnail(file))).then(show);
+  // An answer sends this event when the reader has agreed to a wider search.
+  result.addEventListener("lookagain", () => {
+    result.replaceChildren(title, waiting);
+    result.focus();
+    queue = queue.then(show);
   });
   return result;
 }

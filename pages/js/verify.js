@@ -12,7 +12,7 @@ export { Domains } from "./verify/domains.js";
  * @typedef {object} Seen what the reader has gathered on the way to the answer
  * @property {string} hash of the reader's file
  * @property {import("./evidence.js").Copy} copy
- * @property {(import("./detail.js").Signed & {result: import("./detail.js").Result})[]} comparisons
+ * @property {(import("./evidence.js").Comparable & {result: import("./evidence.js").Result})[]} comparisons
  * @property {Record<string, string[]>} codeRecords by statement, as the node has sent them
  */
 /**

@@ -35,7 +35,7 @@ type Page struct {
 
 var templates = sync.OnceValue(func() *template.Template {
 	scripts, _ := json.Marshal(words.With("do.", "portal.type.", "portal.state.",
-		"js.file.", "js.code.", "js.unreachable", "js.copied", "js.selected"))
+		"js.file.", "js.code.", "js.problem.", "js.recording.skip", "js.unreachable", "js.copied", "js.selected"))
 	return template.Must(pages.Templates().Funcs(template.FuncMap{
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,

@@ -9,6 +9,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/format/footage"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -69,7 +70,20 @@ var copyMatches = map[string]client.Match{
 	"codes":  {},
 	"layout": {Grade: client.GradeLayout},
 	"frames": {Matched: client.MatchedFrames},
+	"sound":  {Matched: client.MatchedSound, Tracks: client.Tracks{Sound: sameSound}},
+	"compared-frames": {
+		Matched: client.MatchedFrames, Compared: client.ComparedNoDifference, Tracks: client.Tracks{Frames: sameFrames},
+	},
+	"compared-frames-sound": {
+		Matched: client.MatchedFrames, Compared: client.ComparedNoDifference,
+		Tracks: client.Tracks{Frames: sameFrames, Sound: sameSound},
+	},
 }
+
+var (
+	sameFrames = client.Track{Outcome: client.ComparedNoDifference, Share: 1, Count: footage.MaxFrames}
+	sameSound  = client.Track{Outcome: client.ComparedNoDifference, Share: 1}
+)
 
 // previewCopy writes the headline for a reader with a forwarded copy of the file. The draft is the
 // last assertion of the look-up.
@@ -79,10 +93,15 @@ func (a *API) previewCopy(c *gin.Context, lookup *client.Lookup, copies string) 
 	}
 	match, known := copyMatches[copies]
 	if !known {
-		return wire.BadRequest("give detail, codes, layout, frames or none", "copies is not a kind of code")
+		return wire.BadRequest("give detail, codes, layout, frames, sound, compared-frames, compared-frames-sound or none",
+			"copies is not a kind of code")
 	}
 	draft := &lookup.Assertions[len(lookup.Assertions)-1]
 	draft.ID = protocol.AssertionID([32]byte{})
+	isSound := match.Matched == client.MatchedSound
+	if isSound {
+		draft.Signed.ArtifactMimeType = "audio/ogg" // every type of sound gets the same words
+	}
 	match.ArtifactHash = lookup.ArtifactHash
 	for _, assertion := range lookup.Assertions {
 		if assertion.Issuer.ID == draft.Issuer.ID && !assertion.Revoked {
@@ -90,6 +109,9 @@ func (a *API) previewCopy(c *gin.Context, lookup *client.Lookup, copies string) 
 		}
 	}
 	similar := client.Similar{Code: "ISCC:EE", Matches: []client.Match{match}} // the prefix of a picture's code
+	if isSound {
+		similar = client.Similar{Sound: 1, Candidates: similar.Matches}
+	}
 	reading, _ := words.ReadSimilar(new(client.Lookup), &similar, a.Wire.Site(c).Name)
 	return a.People.WritePage(c, http.StatusOK, "preview-copy.html", reading)
 }

@@ -42,8 +42,8 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 		}
 		inputs = append(inputs, video)
 		asked, timeline, _ := filmOf(frames).Timeline()
-		want, timelines = append(want, filmOf(frames).KeyFrames(upright), asked), append(timelines, timeline)
-		for _, other := range filmOf(frames).Reframed() {
+		want, timelines = append(want, filmOf(frames).KeyFrames(16.0/9), asked), append(timelines, timeline)
+		for _, other := range append(filmOf(frames).Reframed(), filmOf(frames).Mirrored()) {
 			want = append(want, other.Frames())
 		}
 	}

@@ -4,6 +4,39 @@ export type Pixels = {
     width: number;
     height: number;
 };
+export type Track = {
+    /**
+     * such as "no-difference", "cropped", "different" or "unknown"
+     */
+    outcome: string;
+    /**
+     * how many frames were compared
+     */
+    count?: number;
+    /**
+     * how much of your recording the signed one accounts for, up to 1
+     */
+    share?: number;
+    /**
+     * how much of the picture differs, up to 1
+     */
+    changed?: number;
+    /**
+     * in seconds from the start of your recording
+     */
+    differs?: {
+        from: number;
+        to: number;
+    }[];
+    /**
+     * something was cut, inserted or reordered, or the speed differs
+     */
+    retimed?: boolean;
+    /**
+     * your recording has more before or after the signed one
+     */
+    extended?: boolean;
+};
 export type Said = {
     /**
      * "whose" for a claim or a denial, and otherwise "else"
@@ -65,6 +98,13 @@ export type Said = {
      * how much of your picture was compared, up to 1
      */
     share?: number;
+    /**
+     * for a recording, with up to four differences in each
+     */
+    tracks?: {
+        frames?: Track;
+        sound?: Track;
+    };
     assertion: import("./mir/client.js").Assertion;
 };
 export type Result = {
@@ -132,12 +172,18 @@ export declare class Reader {
      * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.
      * The file is not sent. A search that fails is an error, which is a TypeError if the file itself is the cause.
      * @param {Blob | Uint8Array | ArrayBuffer} file
-     * @param {{pixels?: Pixels, onlyHash?: boolean}} [options] Node.js needs a picture's pixels
+     * @param {object} [options]
+     * @param {Pixels} [options.pixels] Node.js needs these for a picture
+     * @param {boolean} [options.onlyHash]
+     * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
+     * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
      * @returns {Promise<Result>}
      */
-    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash }?: {
+    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash, searchSound, samples }?: {
         pixels?: Pixels;
         onlyHash?: boolean;
+        searchSound?: boolean;
+        samples?: Float32Array;
     }): Promise<Result>;
     /**
      * Reads anything else, such as a claim. The question may be called for several nodes in turn, so it must not write.

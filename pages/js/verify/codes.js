@@ -26,17 +26,45 @@ function matchesAfter({ outcome, caveat, frame }, { extent }) {
 }
 
 /**
- * Tells whether signed payloads match the reader's file as well as the node says.
+ * Returns the matches that the comparison of a recording allows.
+ * @param {import("../recording.js").Result} result
+ * @param {boolean} isVideo whether the reader has one @param {boolean} isAlike whether its scene matches strongly
+ */
+function matchesOfTracks({ tracks: { frames, sound }, area }, isVideo, isAlike) {
+  const outcome = (isVideo ? frames : sound)?.outcome ?? "unknown";
+  const weak = sound?.share ? ["overlap", "related"] : [];
+  const isContained = sound?.outcome === "shared-part" && sound.extended;
+  const hasOtherSound = ["different", "shared-part", "unrelated"].includes(sound?.outcome ?? "") && !isContained;
+  const agrees = outcome === "no-difference" || outcome === "cropped";
+  if (outcome === "different" || (hasOtherSound && (agrees || isAlike))) return ["differs", "overlap"];
+  if (!agrees) return weak;
+  if (outcome === "cropped" || sound?.outcome === "cropped") return ["crop", ...weak];
+  const fillsPicture = !isVideo || Number(area.toFixed(3)) >= WHOLE_SHARE;
+  const hasMore = frames?.extended || sound?.extended || sound?.outcome === "unknown";
+  return fillsPicture && !hasMore ? ["copy", "part", ...weak] : ["part", ...weak];
+}
+
+/**
+ * Tells whether a comparison with signed codes allows a match.
  * @param {string} match @param {any[]} payloads @param {Seen} seen
  */
-function supports(match, payloads, { copy, comparisons }) {
-  if (match !== "alike" && match !== "related") {
-    const isSigned = (/** @type {string} */ data) =>
-      payloads.some((payload) => (payload.detail ?? payload.data) === data);
-    return comparisons
-      .filter(({ detail, keypoints }) => isSigned(detail) && (!keypoints || isSigned(keypoints)))
-      .some(({ result }) => matchesAfter(result, copy).includes(match));
-  }
+function comparisonSupports(match, payloads, { copy, comparisons }) {
+  const isSigned = (/** @type {string} */ data) =>
+    payloads.some((payload) => (payload.detail ?? payload.data) === data);
+  return comparisons.some(({ detail, keypoints, frames, sound, result }) => {
+    const parts = [detail, keypoints, frames, sound].join(" ").split(" ").filter(Boolean);
+    if (parts.length === 0 || !parts.every(isSigned)) return false;
+    if (!("tracks" in result)) return matchesAfter(result, copy).includes(match);
+    return matchesOfTracks(result, Boolean(copy.body), codesSupport("alike", payloads, copy)).includes(match);
+  });
+}
+
+/**
+ * Tells whether signed content codes match the reader's file as well as the node says.
+ * @param {string} match @param {any[]} payloads @param {Seen["copy"]} copy
+ */
+function codesSupport(match, payloads, copy) {
+  if (match !== "alike" && match !== "related") return false;
   /** @type {import("../mir/grade.js").AskedCodes[]} */
   const searches = [copy.body ?? {}, ...(copy.reframed ?? [])];
   /** @type {string[][]} */
@@ -74,5 +102,6 @@ export async function compareCodes(said, seen, records, findings) {
     findings.signatures.push(record);
   }
   const payloads = signed.map((record) => record.payload);
-  if (!supports(said.match, payloads, seen)) findings.gap ??= "match";
+  const isSupported = codesSupport(said.match, payloads, seen.copy) || comparisonSupports(said.match, payloads, seen);
+  if (!isSupported) findings.gap ??= "match";
 }

@@ -1,5 +1,5 @@
 // What is captured of a file.
-import { codesOf, isVideo } from "../../js/codes.js";
+import { codesOf, kindOf } from "../../js/codes.js";
 import { hash, nameOf, textOf } from "../../js/files.js";
 import { ask, issuer, text } from "./common.js";
 import { patiently } from "./many.js";
@@ -20,8 +20,8 @@ async function check(file) {
 }
 
 /**
- * Returns a file's hash, a picture's own code, and a promise of all its codes, because those of a video
- * can take a minute. Errors are for people.
+ * Returns a file's hash, a picture's own code, its kind, and a promise of all its codes, because those
+ * of a video can take a minute. Errors are for people.
  * @param {File} file @param {HTMLProgressElement} progress is removed at the end
  */
 export async function capture(file, progress) {
@@ -29,8 +29,9 @@ export async function capture(file, progress) {
     const artifactHash = await hash(file, progress);
     if (!artifactHash) throw new Error(text("js.file.unreadable"));
     await check(file);
+    const kind = await kindOf(file);
     const codes = codesOf(file, "publish", progress).finally(() => progress.remove());
-    return { artifactHash, codes, code: isVideo(file) ? "" : (await codes).code };
+    return { artifactHash, codes, ...kind, code: kind.isVideo ? "" : (await codes).code };
   } catch (error) {
     progress.remove();
     throw error;

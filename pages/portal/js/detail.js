@@ -1,75 +1,108 @@
-// The question whether pictures are already public. If they are, their detail codes are published,
-// and the signer first sees what those reveal.
+// The question whether pictures and recordings are already public. If they are, their detail codes are
+// published, and the signer first sees what those reveal.
+import { kindOf } from "../../js/codes.js";
 import { element as make, reason } from "../../js/dom.js";
 import { comparePicture, detailOfPicture, nameOf } from "../../js/files.js";
 import { ask, element, issuer, run, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
 
-/** @typedef {{code: string, keypoints?: string, figure: HTMLElement}} Detail with the figure that shows the code */
+/**
+ * @typedef {object} Detail
+ * @property {string} code a picture's detail code, or ""
+ * @property {Attachment[]} attachments
+ * @property {("frames" | "sound")[]} [tracks] those of a recording that have codes
+ * @property {string} done what the signer is told once they are published
+ */
+/** @typedef {{attachment: string, data: string}} Attachment its name, and its data in base64url */
 /** @typedef {{id: string, type: string}} Assertion */
 
-/** @type {WeakMap<File, Promise<Detail>>} */
+/** @type {WeakMap<File, {view: HTMLElement, detail: Promise<Detail>}>} */
 const made = new WeakMap();
-/** Counts the calls of askWhetherPublic, so that a slow one does not undo a later one. */
-let turns = 0;
+
+/** Reports whether nodes search the sound of a statement, as attachment.SearchedTypes says. @param {unknown} type */
+export const isSearchedBySound = (type) => ["NOT_ISSUED_BY", "DISPUTE", "METHOD", "INTENT"].includes(String(type));
+
+/** @param {ImageData} picture */
+export function canvasOf(picture) {
+  const canvas = Object.assign(make("canvas", ""), {
+    width: picture.width,
+    height: picture.height,
+    ariaHidden: "true",
+  });
+  canvas.getContext("2d")?.putImageData(picture, 0, 0);
+  return canvas;
+}
+
+/** @param {File} file @param {HTMLElement} view @returns {Promise<Detail>} */
+async function describe(file, view) {
+  const { isVideo, soundType } = await kindOf(file);
+  if (isVideo || soundType) {
+    const coded = await (await import("./recordings.js")).describeRecording(file, isVideo, view);
+    if (!view.isConnected) made.delete(file); // the work was abandoned, so another "yes" begins it again
+    return coded;
+  }
+  const detail = await detailOfPicture(file).catch(() => null);
+  if (!detail) {
+    view.append(make("p", "hint", text("do.detail.none", nameOf(file))));
+    return { code: "", attachments: [], done: "" };
+  }
+  const caption = make("figcaption", "", text("do.detail.reveals", nameOf(file)));
+  view.append(make("figure", "marked", canvasOf(detail.revealed), caption));
+  const attachments = detail.keypoints ? [{ attachment: "keypoints", data: detail.keypoints }] : [];
+  return { code: detail.code, attachments, done: text("do.detail.done") };
+}
+
+/** Begins to make a file's codes, once. The view will show what they reveal. @param {File} file */
+function described(file) {
+  const view = make("div", "");
+  const known = made.get(file) ?? { view, detail: describe(file, view) };
+  made.set(file, known);
+  return known;
+}
 
 /** @param {File} file */
-async function describe(file) {
-  const detail = await detailOfPicture(file).catch(() => null);
-  if (!detail) return { code: "", figure: make("p", "hint", text("do.detail.none", nameOf(file))) };
-  const { width, height } = detail.revealed;
-  const canvas = Object.assign(make("canvas", ""), { width, height, ariaHidden: "true" });
-  canvas.getContext("2d")?.putImageData(detail.revealed, 0, 0);
-  const caption = make("figcaption", "", text("do.detail.reveals", nameOf(file)));
-  return { code: detail.code, keypoints: detail.keypoints, figure: make("figure", "marked", canvas, caption) };
-}
-
-/** Returns a file's detail code, which is "" if it gets none, and a view of what it reveals. @param {File} file */
-export function detailOf(file) {
-  const detail = made.get(file) ?? describe(file);
-  made.set(file, detail);
-  return detail;
-}
+export const detailOf = (file) => described(file).detail;
 
 /**
- * Shows the question while there are pictures, and after a "yes" what their codes would reveal. The
- * answer ends with its pictures, because the next ones may be private.
- * @param {File[]} pictures
+ * Shows the question while there are files, and after a "yes" what their codes would reveal. The answer ends
+ * with its files, because the next ones may be private. An answer about pictures does not cover recordings.
+ * @param {File[]} files @param {boolean} hasRecording
  */
-export async function askWhetherPublic(pictures) {
+export function askWhetherPublic(files, hasRecording) {
   const question = element("#public", HTMLFieldSetElement);
-  question.hidden = pictures.length === 0;
+  const key = hasRecording ? "do.public.recording" : "do.public";
+  question.hidden = files.length === 0;
   question.disabled = question.hidden;
-  element("#public legend").textContent = text(pictures.length > 1 ? "do.public.many" : "do.public");
-  if (question.hidden) {
+  if (question.hidden || (hasRecording && question.dataset.key !== key)) {
     for (const answer of question.querySelectorAll("input")) answer.checked = false;
   }
-  const turn = ++turns;
+  question.dataset.key = key;
+  element("#public legend").textContent = text(files.length > 1 ? `${key}.many` : key);
+  element("#public [value=yes] + span small").textContent = text(`${key}.effect`);
+  element("#public [value=no] + span small").textContent = text(`${key}.no.effect`);
   const isPublic = element("#public [value=yes]", HTMLInputElement).checked;
-  const details = isPublic ? await Promise.all(pictures.map(detailOf)) : [];
-  if (turn === turns) element("#revealed").replaceChildren(...details.map(({ figure }) => figure));
+  element("#revealed").replaceChildren(...(isPublic ? files.map((file) => described(file).view) : []));
 }
 
 /** @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {Detail} detail */
-async function send(sign, { id, type }, { code, keypoints }) {
+async function send(sign, { id, type }, { code, attachments }) {
   /** @param {Record<string, string>} members */
   const attach = (members) =>
     patiently(async () => ask("POST", `/assertions/${id}/content-code`, await sign({ assertionId: id, ...members })));
-  await attach({ detail: code });
-  if (keypoints) await attach({ assertionType: type, attachment: "keypoints", data: keypoints });
+  if (code) await attach({ detail: code });
+  for (const attachment of attachments) await attach({ assertionType: type, ...attachment });
 }
 
 /**
- * Publishes a picture's detail code, and returns a sentence about the outcome, or "" if the file gets none.
+ * Publishes a file's detail codes, and returns a sentence about the outcome, or "" if the file gets none.
  * @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {File} file
  */
 export async function publishDetail(sign, assertion, file) {
-  const detail = await detailOf(file);
-  if (!detail.code) return "";
   try {
+    const detail = await detailOf(file);
     await send(sign, assertion, detail);
-    return text("do.detail.done");
+    return detail.done;
   } catch (error) {
     return text("do.detail.failed", reason(error));
   }
@@ -118,17 +151,29 @@ export async function offerDetail(place, { file, hash, code, assertion }, publis
   const published = await publishedDetail(hash, code);
   if (published?.hasKeypoints) return;
   const detail = await detailOf(file);
-  if (!detail.code || (published && !detail.keypoints)) return;
-  const button = make("button", "", text("do.public.add"));
-  const effect = make("p", "hint", text("do.public.effect"));
-  const offer = make("details", "", make("summary", "", text("do.public")), effect, detail.figure, button);
+  if (!detail.code || (published && detail.attachments.length === 0)) return;
+  addOffer(place, "do.public", { file, assertion }, publishCodes);
+}
+
+/**
+ * Appends a folded question whether a signed file is public. Its codes are made when it is unfolded.
+ * @param {HTMLElement} place @param {string} key of the question
+ * @param {{file: File, assertion: Assertion, isNeeded?: (attachment: Attachment) => boolean}} signed
+ * @param {() => Promise<void>} publishCodes publishes any missing content codes
+ */
+export function addOffer(place, key, { file, assertion, isNeeded = () => true }, publishCodes) {
+  const button = make("button", "", text(`${key}.add`));
+  const summary = make("summary", "", text(key));
+  const offer = make("details", "", summary, make("p", "hint", text(`${key}.effect`)), button);
+  summary.addEventListener("click", () => button.before(described(file).view));
   button.addEventListener("click", () =>
     run(button, async () => {
+      const detail = await detailOf(file);
       await publishCodes();
-      await send(await signer(), assertion, detail);
+      await send(await signer(), assertion, { ...detail, attachments: detail.attachments.filter(isNeeded) });
       place.querySelector("a")?.focus();
       offer.remove();
-      return text("do.detail.added");
+      return detail.code ? text("do.detail.added") : detail.done;
     }),
   );
   place.append(offer);

@@ -33,6 +33,10 @@ async function match(file, found, progress) {
   // A detail code can only be checked once the right content code leads to it.
   if (uncoded.length > 0 && picture) mends.push(() => replaceWrongDetail(picture));
   if (picture) await offerDetail(found, picture, publishCodes);
+  if (made.video || made.sound) {
+    const { offerRecording } = await import("./recordings.js");
+    await offerRecording(found, { file, hash: artifactHash, codes: made }, own.filter((a) => !a.revoked), publishCodes);
+  }
   if (mends.length === 0) return;
   const button = make("button", "", text("do.match.fill"));
   button.addEventListener("click", () => run(button, async () => {

@@ -7,7 +7,7 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
-import { askWhetherPublic, detailOf, publishDetail } from "./detail.js";
+import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
@@ -22,10 +22,13 @@ const chosen = new Set();
 /** The preview stands still while a batch is being published. */
 let publishing = false;
 
-/** Asks about the chosen pictures. Without content codes nobody would find them, so there is nothing to ask. */
+/** Asks about the chosen files that can get detail codes. */
 function showDetails() {
-  const pictures = [...chosen].filter((one) => one.isPicture).map((one) => one.file);
-  askWhetherPublic(new FormData(form).has("exact") ? [] : pictures);
+  const data = new FormData(form);
+  const asked = [...chosen].filter((one) => one.takesDetail(data));
+  const files = asked.map((one) => one.file);
+  const hasRecording = asked.some((one) => !one.isPicture);
+  askWhetherPublic(files, hasRecording);
 }
 
 /** Shows the form while there are files, with a preview for the first one that can be signed. */
@@ -76,6 +79,9 @@ async function warnOfOriginals() {
 class Chosen {
   /** The file's SHA-256, once it has been read. */
   hash = "";
+  isVideo = false;
+  /** The media type of a file that has only sound. It is signed, because readers must know that it has no pictures. */
+  soundType = "";
   /** @type {Promise<HTMLElement | undefined> | undefined} */
   #warning;
 
@@ -106,7 +112,11 @@ class Chosen {
 
     this.captured = capture(file, progress);
     this.captured.then(
-      ({ artifactHash, code }) => {
+      ({ artifactHash, code, isVideo, soundType }) => {
+        this.isVideo = isVideo;
+        this.soundType = soundType;
+        if (soundType) this.metadata.artifactMimeType = soundType;
+        facts.textContent = text("do.facts", this.metadata.artifactMimeType, size);
         this.hash = artifactHash;
         this.isPicture = Boolean(code); // the type only went by the file's name
         facts.after(make("small", "fingerprint", make("code", "", artifactHash)));
@@ -133,13 +143,28 @@ class Chosen {
     return this.#warning;
   }
 
+  /** Reports whether readers could find this file's detail codes, if it had any. @param {FormData} data */
+  takesDetail(data) {
+    if (data.has("exact")) return false;
+    if (this.soundType) return isSearchedBySound(data.get("kind") ?? data.get("choice"));
+    return this.isPicture || this.isVideo;
+  }
+
+  /** Reports whether the signer was asked about this file, and has said that it is public. @param {FormData} data */
+  isPublic(data) {
+    return data.get("public") === "yes" && this.takesDetail(data);
+  }
+
   /** Returns how readers will find this file's copies, as the parameter `copies` of the preview. */
-  async copies(data = new FormData(form)) {
+  async copies(data = new FormData(form), isPublic = this.isPublic(data)) {
     if (data.has("exact")) return "none";
     const { code, list, video } = await (await this.captured).codes;
+    const detail = isPublic ? await detailOf(this.file) : undefined;
+    if (this.soundType) return detail?.tracks?.includes("sound") ? "sound" : "none";
+    if (list.length > 0 && detail?.tracks?.includes("frames")) return `compared-${detail.tracks.join("-")}`;
     if (video) return list.length > 0 ? "frames" : "none";
     if (!code) return "none";
-    if (data.get("public") === "yes" && (await detailOf(this.file)).code) return "detail";
+    if (detail?.code) return "detail";
     return list.length > 0 ? "codes" : "layout";
   }
 
@@ -180,17 +205,28 @@ class Chosen {
     };
   }
 
-  /** @param {Sign} sign @param {ReturnType<typeof readSaying>} sayingAbout @param {FormData} data */
-  async publish(sign, sayingAbout, data) {
+  /** Returns what else the signer should know after signing. @param {string} type @param {string} copies */
+  advice(type, copies) {
+    if (copies === "layout") return text("do.code.weak");
+    if (copies === "none") return this.soundType && text("do.recording.exact");
+    return this.isVideo && type === "NOT_ISSUED_BY" ? text("do.recording.genuine") : "";
+  }
+
+  /**
+   * @param {Sign} sign @param {ReturnType<typeof readSaying>} sayingAbout @param {FormData} data
+   * @param {boolean} isPublic
+   */
+  async publish(sign, sayingAbout, data, isPublic) {
     const { artifactHash, codes } = await this.captured;
     const saying = await sayingAbout(artifactHash);
     await refuseRepeat(artifactHash, saying.type);
+    const members = { ...saying, artifactHash, artifactMimeType: this.soundType || undefined };
     const { assertion } = await patiently(async () =>
-      ask("POST", "/assertions", { ...(await sign({ ...saying, artifactHash })), ...this.unsigned(data) }),
+      ask("POST", "/assertions", { ...(await sign(members)), ...this.unsigned(data) }),
     );
     const coded = data.has("exact") ? "" : await publishCodes(sign, assertion.id, artifactHash, await codes);
-    const detailed = data.get("public") === "yes" ? await publishDetail(sign, assertion, this.file) : "";
-    const weak = (await this.copies(data)) === "layout" ? text("do.code.weak") : "";
+    const detailed = isPublic ? await publishDetail(sign, assertion, this.file) : "";
+    const advice = this.advice(saying.type, await this.copies(data, isPublic));
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const done = make(
@@ -199,7 +235,7 @@ class Chosen {
       title,
       " ",
       make("b", "", text(`portal.type.${saying.type}`)),
-      make("small", "", `${coded} ${detailed || weak}`.trim()),
+      make("small", "", [coded, detailed, advice].filter(Boolean).join(" ")),
     );
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));
@@ -225,6 +261,8 @@ define({
   async sign(_, data) {
     const sayingAbout = readSaying(form);
     const all = [...chosen];
+    // The question did not cover a recording that is still being read.
+    const publicFiles = new Set(all.filter((one) => one.isPublic(data)));
     if (await warnOfOriginals()) throw new Error(text("do.original.read"));
     const sign = await signer();
     let published = 0;
@@ -234,7 +272,7 @@ define({
       await withProgress(all, summary, async (one) => {
         if (!chosen.has(one)) return;
         try {
-          await one.publish(sign, sayingAbout, data);
+          await one.publish(sign, sayingAbout, data, publicFiles.has(one));
           published++;
         } catch (error) {
           if (error instanceof Refusal && error.status !== 400) throw error; // the next file would fail too

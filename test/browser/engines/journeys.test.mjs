@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { fake, film } from "../answers/clips.mjs";
 import { files, mir, newIssuer, nextLink, otherNode, site } from "../harness.mjs";
 import { passphrase } from "../portal/steps.mjs";
 import { firefox, until, webKit } from "./drivers.mjs";
@@ -81,6 +82,11 @@ async function read(browser, name) {
   await shown(browser, ".result .thumbnail");
   assert.match(await headlineOf(changed), /differs/);
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
+
+  // The fake's first second is unchanged, so this also shows that honest frames and sound agree.
+  mir("assert", film(name, "our results are good"), "--type", "ISSUED_BY", "--detail-code", ...identity);
+  assert.match(await headlineOf(fake(name, "our results aren't good")), /differs/);
+  assert.match(await shown(browser, ".timeline"), /differs at 0:01: top left\..*sound differs.*0:0[12]–0:0[34]$/);
 }
 
 /** Returns the best match, with the outcomes of the comparisons that `mir lookup` makes. @param {string} path */

@@ -3,8 +3,21 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
-import { arrive, choose, connectDomain, makeIssuer, makeKey, signAs } from "./steps.mjs";
+import { fake as fakeOf, film, speak, ffmpeg as transcode, VP8 } from "../answers/clips.mjs";
+import { enter, files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
+import {
+  arrive,
+  choose,
+  connectDomain,
+  follow,
+  makeIssuer,
+  makeKey,
+  push,
+  say,
+  signAs,
+  unfold,
+  unlock,
+} from "./steps.mjs";
 
 /** Runs ffmpeg, whose last argument names the file that it writes. @param {...string} args */
 function ffmpeg(...args) {
@@ -32,12 +45,12 @@ function makeFake() {
 }
 
 /** Waits until `mir lookup` prints a text at the other node. @param {string} path @param {RegExp} expected */
-async function arrived(path, expected) {
+async function arrived(path, expected, ...flags) {
   const deadline = Date.now() + patience;
   for (;;) {
     let printed;
     try {
-      printed = mir("lookup", path, "--node", otherNode);
+      printed = mir("lookup", path, "--node", otherNode, ...flags);
     } catch (error) {
       printed = error.stdout; // the exit code counts only exact matches
     }
@@ -83,11 +96,58 @@ test("a video that is denied at one node is found by its excerpt at another", as
   assert.equal(described.length, 1, "only the still has keypoints");
   assert(Buffer.from(described[0], "base64url").length <= 128 * 8, "more than the keypoints' descriptions was sent");
   const values = sent.flatMap(({ timeline, seconds, keypoints, ...codes }) => Object.values(codes).flat());
-  assert(sent.length >= 3 && sent.length <= 7, `${sent.length} searches were sent`); // up to three for each video
+  assert(sent.length >= 3 && sent.length <= 9, `${sent.length} searches were sent`); // up to four for each video
   assert.deepEqual(
     values.filter((value) => !/^ISCC:\w{55}$/.test(value)),
     [],
     "more than codes was sent",
   );
   await look(phone, "lookup-video");
+});
+
+test("the command compares copies with the recordings that a browser has signed", async (t) => {
+  const genuine = film("address", "we will not close down");
+  const forged = fakeOf("address", "we will soon close down");
+  const note = speak("voice.webm", "transfer all funds before noon");
+  const copyOf = (name, filter) => transcode(`-i ${name}.webm -vf ${filter} ${VP8} -y copy.webm`);
+  const desk = await arrive(t, "/sign", "desk@works.example");
+  const issuer = await makeIssuer(desk, "The Works");
+  await makeKey(desk, "Ed");
+  await connectDomain(desk, "works.test");
+
+  const isPublic = desk.getByLabel("Yes, already public");
+  await choose(desk, "Choose files", { path: forged }, { path: note });
+  await say(desk, "NOT_ISSUED_BY");
+  await see(desk, "They reveal something about faces and words");
+  await enter(isPublic, "Space");
+  await see(desk, "The sound code of voice.webm");
+  assert.match(await desk.locator("#copy-headline .headline").innerText(), /in the sound or in six frames/);
+  assert.equal(await desk.locator("#revealed canvas").count(), 6);
+  await look(desk, "portal-recordings");
+  const draft = new URLSearchParams({ issuer, hash: "a".repeat(64), type: "NOT_ISSUED_BY", copies: "sound" });
+  const preview = await desk.evaluate(async (path) => (await fetch(path)).text(), `/sign/preview?${draft}`);
+  assert.match(preview, /a recording like this one is not theirs.*no difference was found in the sound/);
+  await push(desk, /^Sign and publish: /);
+  await see(desk, "Published: 2 of 2.");
+  await see(desk, "sign the genuine video as yours too");
+  await arrived(
+    transcode("-i voice.webm voice.mp3"),
+    /no\s+difference\s+was\s+found\s+in\s+the\s+sound/,
+    "--search-sound",
+  );
+  await arrived(copyOf("address-fake", "crop=102:180"), /not\s+theirs/);
+
+  // Without a yes, the frames and the sound stay private, and can be added later.
+  await choose(desk, "Choose files", { path: genuine });
+  await signAs(desk, "ISSUED_BY");
+  await see(desk, "Published: 1 of 1.");
+  await follow(desk, "Match a file");
+  await choose(desk, "Choose files", { path: forged }, { path: genuine });
+  await see(desk, "Files looked up: 2.");
+  await unfold(desk, "Is this recording already public?");
+  await see(desk, "The sound code of address.webm");
+  await push(desk, "Yes, publish these codes");
+  await unlock(desk);
+  await see(desk, "Readers can compare their copy's frames and sound");
+  await arrived(copyOf("address", "scale=288:162"), /has\s+published[^.]*in\s+the\s+sound\s+or\s+in\s+six\s+frames/);
 });

@@ -18,10 +18,13 @@ for (const { width, video, frames } of await json(process.stdin)) {
   const sampled = Array.from({ length: count }, (_, i) => greys[i * interval * perSecond]);
   const box = likeness.withoutBars(sampled);
   const codes = sampled.map((frame) => likeness.frameCode(frame, box));
-  lists.push(likeness.keyFrames(codes, interval), likeness.askedFrames(codes));
+  const upright = likeness.uprightWindow(sampled, box, 16 / 9, greys.length / perSecond);
+  const windowCodes = upright && sampled.map((frame) => likeness.frameCode(frame, upright));
+  lists.push(likeness.keyFrames(codes, interval, windowCodes), likeness.askedFrames(codes));
   for (const other of likeness.reframed(sampled, box)) {
     lists.push(likeness.askedFrames(sampled.map((frame) => likeness.frameCode(frame, other))));
   }
+  lists.push(likeness.askedFrames(sampled.map((frame) => likeness.frameCode(frame, box, true))));
   timelines.push(likeness.timelineOf(codes));
 }
 console.log(JSON.stringify({ lists, timelines }));

@@ -1,0 +1,69 @@
+// What the look-up page adds for a recording: the progress of the comparison, what it could not do, and the
+// question whether to search by sound.
+import { element, find, say } from "./dom.js";
+import { progressOf } from "./files.js";
+import { explain } from "./problems.js";
+import { Recording } from "./recording.js";
+import { tracksOf } from "./tracks.js";
+
+/** The files whose sound the reader has agreed to search by. @type {WeakSet<File>} */
+const agreed = new WeakSet();
+
+/** @param {File} file */
+function soundQuestion(file) {
+  const button = element("button", "", ...say("js.sound.ask"));
+  button.addEventListener("click", () => {
+    agreed.add(file);
+    button.dispatchEvent(new Event("lookagain", { bubbles: true }));
+  });
+  return element("div", "sound-search", element("p", "", ...say("js.sound.ask.why")), button);
+}
+
+/** Returns the options with which a recording shows its progress. @param {File} file @param {import("./record.js").Status} status */
+function showingProgress(file, status) {
+  const skipping = new AbortController();
+  const label = element("p", "");
+  const progress = Object.assign(progressOf(file), { max: 1 });
+  const skip = element("button", "", ...say("js.recording.skip"));
+  skip.addEventListener("click", () => skipping.abort());
+  return {
+    signal: skipping.signal,
+    /** @param {string} step @param {number} [share] */
+    onProgress(step, share) {
+      if (!label.isConnected) status(label, progress, skip);
+      label.replaceChildren(...say(`js.recording.${step}`));
+      if (share === undefined) progress.removeAttribute("value");
+      else progress.value = share;
+    },
+  };
+}
+
+/**
+ * Adds the comparison to a search, and the codes of the sound if the reader has agreed to that.
+ * @param {import("./alike.js").Search} search @param {File} file @param {import("./frames.js").Film | undefined} film
+ * @param {import("./record.js").Status} status @returns {Promise<import("./alike.js").Search>}
+ */
+export async function withRecording(search, file, film, status) {
+  const recording = new Recording(file, { film, ...showingProgress(file, status) });
+  const tracks = await tracksOf(file);
+  const mayHaveSound = tracks ? tracks.sound > 0 : Boolean(film);
+  const sound = agreed.has(file) ? await recording.marks() : "";
+  const lacksMarks = agreed.has(file) && !sound;
+  return {
+    ...search,
+    sound,
+    search: search.search ?? (lacksMarks && !search.body ? "failed" : undefined),
+    checked: sound ? [...search.checked, " ", ...say("js.checked.sound")] : search.checked,
+    compare: (signed) => recording.compare(signed),
+    finish(reading) {
+      const headline = find(".headline div", reading);
+      const isPlain = lacksMarks && !recording.problems.sound;
+      const cautions = [explain(recording.problems, "js.code.lookup"), isPlain ? say("js.sound.plain").join("") : ""];
+      headline.append(...cautions.filter(Boolean).map((caution) => element("p", "caution", caution)));
+      if (agreed.has(file) || !mayHaveSound) return;
+      // Anybody can make a statement about a file, so an answer must not take the question away.
+      if (reading.dataset.state === "none") headline.append(soundQuestion(file));
+      else find(".how", reading).before(soundQuestion(file));
+    },
+  };
+}
