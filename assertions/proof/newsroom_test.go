@@ -78,7 +78,8 @@ func newNewsroom(seed uint64) *newsroom {
 		n.now = n.now.Add(oneOf(n.Rand, 0, time.Hour))
 		events[name]()
 	}
-	if n.chance() && n.chance() { // the theft is so recent that the issuer does not have the new key yet
+	endsBadly := n.chance()
+	if endsBadly && n.chance() { // the theft is so recent that the issuer does not have the new key yet
 		n.story = append(n.story, "has just lost its key")
 		since := n.steal(n.key)
 		n.key = "unregistered key"

@@ -23,7 +23,7 @@ func ofHEIF(file io.ReaderAt) Extent {
 		header := bytesAt(file, at, 16)
 		size, kind := int64(binary.BigEndian.Uint32(header)), string(header[4:8])
 		if size == 1 {
-			size = int64(min(binary.BigEndian.Uint64(header[8:]), 1<<40)) //nolint:gosec // it is bounded
+			size = int64(min(binary.BigEndian.Uint64(header[8:]), 1<<40))
 		}
 		switch {
 		case kind == "moov":
