@@ -121,7 +121,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 		if err != nil {
 			return nearby.Reply[*Result]{}, err
 		}
-		return nearby.Reply[*Result]{Value: result, Coverage: result.Coverage, Lacks: result.Incomplete}, nil
+		return nearby.Reply[*Result]{Value: result, Coverage: result.Coverage, Lacks: verify.Lacks(&result.Answer)}, nil
 	})
 	if err == nil && file.Unreadable != nil {
 		err = fmt.Errorf("%s: %w: %w", path, ErrUnreadable, file.Unreadable)

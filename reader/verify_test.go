@@ -59,7 +59,8 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			n.testAlterations(t, ask, alterations(t))
 			n.testRequests(t, ask)
-			n.testNextNode(t, ask)
+			n.testNextNode(t, ask, spoil("mirAssertion"))
+			n.testNextNode(t, ask, refuse("/assertions/assertion_"))
 		})
 	}
 	// Only JavaScript gets these members from the node.
@@ -71,6 +72,13 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 		{"an older node", "plain-copy.jpg", inLookUp(`"codeRecords"`, `"unknown"`), "alike no-record"},
 		{"the node's own verdict", "early.txt", inLookUp(`"topic"`, `"verified":true,"topic"`), "exact key"},
 	})
+
+	// Only the command prints the node's own members, which another parser must not read differently.
+	twice := inLookUp(`"type":"NOT_ISSUED_BY"`, `"type":"ISSUED_BY","Type":"NOT_ISSUED_BY"`)
+	got := n.inCommand(t, question{Nodes: startMock(t, n.Node(0).URL, twice).url, File: "denied.txt"})
+	if !strings.Contains(got.Error, "two spellings") {
+		t.Errorf("with the members type and Type, the result is %q, want an error", got)
+	}
 
 	for resolver, want := range map[string]string{
 		n.State().DNS:                "Verified on this machine: news.test vouches for the key",
@@ -166,7 +174,7 @@ func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
 }
 
 // testNextNode has the honest node answer its probe only after the other one has altered an answer.
-func (n *newsroom) testNextNode(t *testing.T, ask lookUp) {
+func (n *newsroom) testNextNode(t *testing.T, ask lookUp, alter alteration) {
 	asked := make(chan struct{})
 	release := sync.OnceFunc(func() { close(asked) })
 	defer release()
@@ -174,7 +182,7 @@ func (n *newsroom) testNextNode(t *testing.T, ask lookUp) {
 		if hasRecords(path) {
 			release()
 		}
-		return spoil("mirAssertion")(path, body)
+		return alter(path, body)
 	})
 	slow := startMock(t, n.Node(0).URL, func(_, body string) string {
 		<-asked

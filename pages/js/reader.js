@@ -140,7 +140,9 @@ export class Reader {
     const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
     const { value, node } = await this.#nodes.ask(async (client) => {
       const answer = await checkAt(client, hash, copy, this.#domains);
-      return { value: answer, coverage: answer.coverage, lacks: answer.incomplete };
+      // A node must not avoid an error by holding a record back.
+      const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
+      return { value: answer, coverage: answer.coverage, lacks: answer.incomplete || unbacked };
     });
     return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }

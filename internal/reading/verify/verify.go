@@ -100,6 +100,15 @@ func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer
 	return ctx.Err()
 }
 
+// Lacks reports whether another node may have a better answer: this one is incomplete, or its node has
+// not backed a statement with records. Otherwise a node could avoid an error by holding a record back.
+func Lacks(a *position.Answer) bool {
+	unbacked := []position.Unverified{position.UnverifiedNoRecord, position.UnverifiedChanged, position.UnverifiedMatch}
+	return a.Incomplete || slices.ContainsFunc(position.Mentioned(a), func(s *position.Said) bool {
+		return slices.Contains(unbacked, s.Unverified)
+	})
+}
+
 // statement returns why a statement remains the node's word, or "" if it is verified.
 func (c *check) statement(ctx context.Context, said *position.Said) (position.Unverified, error) {
 	var f findings

@@ -24,17 +24,22 @@ func checkIDs(list ...client.Assertion) error {
 	return nil
 }
 
+// These mark what a statement's signature covers.
+const (
+	markSigned     = " (signed)"
+	markUnverified = " (signed, according to the node)"
+)
+
 // contextLine returns the context, and whether it was signed.
-func contextLine(a *client.Assertion) []cli.Span {
-	signed := " (signed)"
+func contextLine(a *client.Assertion, mark string) []cli.Span {
 	if a.ContextSigned != nil && !*a.ContextSigned {
-		signed = " (not signed; the issuer or its home can edit it)"
+		mark = " (not signed; the issuer or its home can edit it)"
 	}
-	return []cli.Span{cli.Untrusted(a.Context), cli.Trusted(signed)}
+	return []cli.Span{cli.Untrusted(a.Context), cli.Trusted(mark)}
 }
 
 // fileLine describes the file, and whether that was signed.
-func fileLine(a *client.Assertion) []cli.Span {
+func fileLine(a *client.Assertion, mark string) []cli.Span {
 	var signed, beside []cli.Span
 	if a.Signed.ArtifactMimeType != "" {
 		signed = listed(signed, mediaSpan(a.Signed.ArtifactMimeType))
@@ -54,7 +59,7 @@ func fileLine(a *client.Assertion) []cli.Span {
 		}
 	}
 	if signed != nil {
-		signed = append(signed, cli.Trusted(" (signed)"))
+		signed = append(signed, cli.Trusted(mark))
 	}
 	if beside != nil && signed != nil {
 		signed = append(signed, cli.Trusted("; "))
@@ -140,11 +145,12 @@ func shortTime(t time.Time) string {
 
 // describe writes an assertion to a page. node is the host of the answering node.
 func describe(page *cli.Page, a *client.Assertion, node string) {
-	describeWith(page, a, node, words.Cautions(a))
+	describeWith(page, a, node, words.Cautions(a), markUnverified)
 }
 
-// describeWith is describe for a look-up, whose answer has chosen the cautions.
-func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []words.Sentence) {
+// describeWith is describe for a look-up, whose answer has chosen the cautions, and which may have
+// verified the signature.
+func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []words.Sentence, mark string) {
 	painted := page.Bold
 	switch {
 	case a.Revoked:
@@ -171,13 +177,13 @@ func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []w
 	issuer.AddFacts(page, a)
 	page.Add("key", keyLine(a))
 	page.Fact("scope", cli.Untrusted(a.Scope))
-	page.Fact("context", contextLine(a)...)
+	page.Fact("context", contextLine(a, mark)...)
 	page.Add("disputes", a.Signed.Disputes)
 	page.Add("replaces", a.Signed.Supersedes)
 	if m := a.Metadata; m != nil && m.DisplayName != m.OriginalFilename {
 		page.Fact("title", cli.Untrusted(m.DisplayName))
 	}
-	page.Fact("file", fileLine(a)...)
+	page.Fact("file", fileLine(a, mark)...)
 	if a.Metadata != nil {
 		var tags []cli.Span
 		for _, tag := range a.Metadata.Tags {

@@ -14,6 +14,8 @@ import (
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
+	"mirnode/internal/trust/position"
+	"mirnode/words"
 )
 
 // This file connects `mir lookup` with package gather, which searches for a file's copies.
@@ -76,7 +78,7 @@ func askBest(
 		}
 		err = l.verify(cmd, one, domains)
 		reply.Coverage = l.Coverage
-		reply.Lacks = l.answer().Incomplete
+		reply.Lacks = verify.Lacks(l.answer())
 		return reply, err
 	})
 }
@@ -108,5 +110,12 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 	if err != nil {
 		return err
 	}
-	return printWith(cmd, slices.Concat(l.raw[:len(l.raw)-1], []byte(","), added[1:]), [2]string{"file", q.path})
+	printed := slices.Concat(l.raw[:len(l.raw)-1], []byte(","), added[1:])
+	if err := checkUnambiguous(printed); err != nil {
+		return cli.WrongAnswer("%w", err)
+	}
+	if l.copies.SoundUnsearched && l.answer().State == position.StateNone {
+		cli.Note(cmd, "%s", words.Text("miss.sound", "--"+flagSearchSound))
+	}
+	return printWith(cmd, printed, [2]string{"file", q.path})
 }

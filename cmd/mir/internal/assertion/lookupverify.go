@@ -17,7 +17,7 @@ import (
 const flagNoKeyLookup = "no-key-lookup"
 
 var unverifiedReasons = map[position.Unverified]string{
-	position.UnverifiedKey:      "no domain vouches for all of its signing keys today",
+	position.UnverifiedKey:      "it rests on a key that no domain currently vouches for",
 	position.UnverifiedNoDNS:    "its domain was not asked for its keys, or did not answer",
 	position.UnverifiedNoRecord: "the node did not supply all that was signed",
 	position.UnverifiedChanged:  "the node's answers differ on whether it is withdrawn",
@@ -92,14 +92,15 @@ func (l *lookup) describeVerification(page *cli.Page) {
 	}
 }
 
-// verificationLine says whether a listed assertion was verified. It is "" for a proved look-up.
-func (l *lookup) verificationLine(a *client.Assertion) string {
+// verificationOf says whether a listed assertion was verified, and returns the mark for its signed members.
+// The line is "" for a proved look-up.
+func (l *lookup) verificationOf(a *client.Assertion) (line, mark string) {
 	isIt := func(said *position.Said) bool { return said.Assertion == a && said.Verified }
 	switch {
 	case l.verified == nil:
-		return ""
+		return "", markSigned
 	case slices.ContainsFunc(l.verified.Listed, isIt):
-		return "signature and key, on this machine"
+		return "signature and key, on this machine", markSigned
 	}
-	return "only by the node"
+	return "only by the node", markUnverified
 }

@@ -108,8 +108,9 @@ func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Readin
 		}
 		page.Line()
 		listed := slices.IndexFunc(r.Statements, func(s words.Statement) bool { return s.ID == a.ID })
-		describeWith(page, a, node, r.Statements[listed].Cautions)
-		page.Add("checked", l.verificationLine(a))
+		checked, mark := l.verificationOf(a)
+		describeWith(page, a, node, r.Statements[listed].Cautions, mark)
+		page.Add("checked", checked)
 	}
 	if l.Truncated {
 		rest := "There are more statements."

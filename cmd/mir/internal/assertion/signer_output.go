@@ -53,7 +53,7 @@ func (signer *assertionSigner) printCreated(
 	page.Fact("said", issuer.Spans(page, words.Says(&created.Assertion))...)
 	issuer.AddCautions(page, words.Cautions(&created.Assertion))
 	page.Fact("scope", cli.Untrusted(p.Scope))
-	page.Fact("context", contextLine(&created.Assertion)...)
+	page.Fact("context", contextLine(&created.Assertion, markSigned)...)
 	page.Add("hash", hex.EncodeToString(p.Artifact[:]))
 	page.Add("id", p.ID())
 	page.Add("link", created.Lookup)
