@@ -59,8 +59,8 @@ func TestFramesFindAVideo(t *testing.T) {
 	answered(t, "a still", f.post(t, "/assertions/similar", still), 200, `"views":2`, `"matched":"frame"`)
 	expect(t, f.get(t, "/assertions?similar="+frames[7]), 200, `"similar":[]`)
 	expect(t, f.post(t, "/assertions/similar", `{"domain":"other.example",`+still[1:]), 200, `"similar":[]`)
-	expect(t, f.post(t, "/a/"+file("copy"), excerpt), 200, "says a video like this one is not theirs")
-	expect(t, f.post(t, "/a/"+file("copy"), still), 200, "says a video with a frame like this one is not theirs")
+	expect(t, f.post(t, "/a/"+file("copy"), excerpt), 200, "This may be a different video. It shows the same scene")
+	expect(t, f.post(t, "/a/"+file("copy"), still), 200, "This picture may be from a different video")
 
 	since := encoded(map[string]time.Time{"compromisedAt": f.clock.Now()})
 	expect(t, news.post(t, "/issuers/"+news.id+"/keys/"+news.fingerprint+"/revoke", since), 200, "revokedAt")
