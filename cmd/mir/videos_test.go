@@ -48,7 +48,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
 
-	n.run(0, publishInDetail+"genuine.mp4", "detail codes of frames are published")
+	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published")
 	n.viewerSees(t, "genuine.mp4", published, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4", denied)
 	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")

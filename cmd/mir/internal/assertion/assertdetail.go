@@ -26,7 +26,7 @@ const detailCodeHelp = "also publish codes that show readers where a copy of a p
 // attachmentWords has the plural noun for each family of attachments, and what they do for readers.
 var attachmentWords = map[string]struct{ noun, purpose string }{
 	keypoint.Attachment: {"keypoints", "help to recognise crops and screenshots"},
-	footage.Family:      {"detail codes of frames", "show readers where the picture or the timing of a copy was changed"},
+	footage.Family:      {"detailed frame codes", "show readers where the picture or the timing of a copy was changed"},
 	sound.Attachment:    {"sound codes", "show readers which seconds of a copy were changed"},
 }
 

@@ -14,6 +14,7 @@ import (
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/format/extent"
 	"mirnode/internal/format/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
@@ -157,14 +158,27 @@ func (signer *assertionSigner) publishCode(id string, a *artifact) error {
 	if !cli.WantsJSON(signer.cmd) {
 		cli.Note(signer.cmd, "The content code of %s %s, so that re-encoded copies lead here: %s", a.path, done,
 			code.String())
-	}
-	if a.mime == scan.PDF && !cli.WantsJSON(signer.cmd) {
-		cli.Note(signer.cmd, "Its codes describe only its first page. To cover another page, sign a picture of that page.")
+		a.noteExtent(signer.cmd)
 	}
 	if err := signer.publishFurther(id, a); err != nil || !signer.flags.detail {
 		return err
 	}
 	return signer.publishDetail(id, a)
+}
+
+// noteExtent tells the signer if the codes describe only one page, frame or picture of the file.
+func (a *artifact) noteExtent(cmd *cobra.Command) {
+	if a.mime == scan.PDF {
+		cli.Note(cmd, "Its codes describe only its first page. To cover another page, sign a picture of that page.")
+		return
+	}
+	switch part, err := a.scanned.Extent(cmd.Context()); {
+	case err != nil || media.IsVideo(a.mime):
+	case part == extent.FirstFrame:
+		cli.Note(cmd, "Its codes describe only its first frame. To cover another frame, sign a picture of that frame.")
+	case part == extent.OnePicture:
+		cli.Note(cmd, "Its codes describe only one of its pictures. To cover another, sign it as a separate file.")
+	}
 }
 
 // reportCode returns an error if a vault has not signed the content code, and otherwise prints a warning.
