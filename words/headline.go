@@ -89,7 +89,7 @@ func (w wording) headline(lead *position.Said) *Reading {
 	case w.Undecided:
 		r.Caveat = Text("like.both.caveat")
 	case r.State == Similar:
-		r.Colour, r.Caveat = colourOfMatch(lead), caveatOfMatch(lead)
+		r.Colour, r.Caveat = colourOfMatch(lead), w.caveatOfLead(lead)
 	case r.State == Disagree && w.Dispute != position.InShown:
 		look := looks[Described]
 		if lead.Denies() {

@@ -68,6 +68,8 @@ func (w wording) listAlike(r *Reading) (all []Likeness) {
 		}
 		how := howAlike(w.Evidence.Similar, s.Found)
 		switch {
+		case s.Tracks.Frames.Outcome == client.ComparedUnknown:
+			how = Text("tracks.frames.unknown") + " " + how
 		case s.Found.Compared == client.ComparedUnknown:
 			how = Text("like.compared.unknown") + " " + how
 		case s.Match == position.MatchRelated && !w.Linked:

@@ -117,6 +117,20 @@ func unchangedTracks(t client.Tracks) string {
 	return ""
 }
 
+// caveatOfLead says which file its findings are about, if a sentence about another file comes between.
+func (w wording) caveatOfLead(lead *position.Said) string {
+	hasFindings := restsOnTracks(lead) && lead.Match != position.MatchCopy && len(trackFindings(lead)) > 0
+	if hasFindings && slices.ContainsFunc(w.Shown, func(s *position.Said) bool { return s.File != lead.File }) {
+		return Text("tracks.first") + " " + caveatOfMatch(lead)
+	}
+	return caveatOfMatch(lead)
+}
+
+// isOutOfStep reports whether nothing differs but the timing of the sound against the pictures.
+func isOutOfStep(t client.Tracks) bool {
+	return position.Unchanged(t.Frames) && t.Sound.Retimed && len(t.Sound.Differs) == 0
+}
+
 func caveatOfRecording(s *position.Said) string {
 	key := string(s.Match)
 	switch {
@@ -128,6 +142,8 @@ func caveatOfRecording(s *position.Said) string {
 		key = string(extent.Scene)
 	case s.Match == position.MatchCrop && !s.Claims():
 		key = "crop.warned"
+	case s.Match == position.MatchDiffers && isOutOfStep(s.Tracks):
+		key = "shifted"
 	case s.Match == position.MatchDiffers && !position.Changed(s.Tracks.Frames):
 		key = "differs.sound"
 	}
@@ -144,7 +160,9 @@ func trackFindings(s *position.Said) (findings []string) {
 		return nil
 	}
 	frames, sound := s.Tracks.Frames, s.Tracks.Sound
-	if frames.Retimed || sound.Retimed {
+	if isOutOfStep(s.Tracks) {
+		findings = append(findings, Text("tracks.shifted"))
+	} else if frames.Retimed || sound.Retimed {
 		findings = append(findings, Text("tracks.retimed"))
 	}
 	if position.Changed(frames) && len(frames.Differs) > 0 {

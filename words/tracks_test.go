@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
+	"mirnode/words"
 )
 
 // recordings has a comparison for each kind of sentence. Each begins with how the file was found: as a
@@ -21,6 +22,7 @@ var recordings = []struct {
 	{"video~frames_no-difference_count6~sound_unrelated", position.MatchDiffers},
 	{"video~frames_no-difference_count6~sound_shared-part_share30", position.MatchDiffers},
 	{"video~frames_no-difference_count6_extended~sound_shared-part_share30_extended", position.MatchPart},
+	{"video~frames_no-difference_count6~sound_different_share97_retimed", position.MatchDiffers},
 	{"video~frames_cropped_count3~sound_cropped_share100", position.MatchCrop},
 	{"video~frames_different_count6_10to10_42to42_700to700_900to900~sound_no-difference_share100", position.MatchDiffers},
 	{"video~sound_no-difference_share100", position.MatchAlike},
@@ -85,6 +87,44 @@ func TestSoundNeverStrengthensAVideosMatch(t *testing.T) {
 		if got != r.want {
 			t.Errorf("the match of %s is %q, want %q", r.compared, got, r.want)
 		}
+	}
+}
+
+func TestTheVideoWithFewerDifferencesLeads(t *testing.T) {
+	const same, changed = "frames_no-difference_count6", "frames_different_count6_10to10_changed"
+	const retimed, unknown = "frames_different_count6_retimed", "frames_unknown"
+	for _, c := range []struct {
+		claimed, denied     string
+		revoked, claimLeads bool
+	}{
+		{claimed: same + "~sound_different_share94_60to69", denied: same + "~sound_unrelated", claimLeads: true},
+		{claimed: same + "~sound_unrelated", denied: same + "~sound_different_share94_60to69"},
+		{claimed: changed + "65", denied: changed + "68", claimLeads: true},
+		{claimed: changed + "65", denied: changed + "65"},
+		{claimed: retimed, denied: retimed + "_changed3", claimLeads: true},
+		{claimed: retimed, denied: unknown, claimLeads: true},
+		{claimed: retimed, denied: unknown + "~sound_no-difference_share100"},
+		{claimed: changed + "4", denied: unknown},
+		{claimed: changed + "4", denied: unknown, revoked: true, claimLeads: true},
+	} {
+		e := recordingEvidence("video~"+c.claimed, "ISSUED_BY")
+		denial := recordingEvidence("video~"+c.denied, "NOT_ISSUED_BY").Similar.Matches[0]
+		denial.ArtifactHash = "2"
+		denial.Assertions[0].Revoked = c.revoked
+		e.Similar.Matches = append(e.Similar.Matches, denial)
+		if shown := position.Weigh(e).Shown; len(shown) != 2 || shown[0].Claims() != c.claimLeads {
+			t.Errorf("the answer is\n%swant two sentences and %+v", firstScreen("", readEvidence(e)), c)
+		}
+		if got, want := readEvidence(e).Caveat, "the first one mentioned"; c.claimLeads && !strings.Contains(got, want) {
+			t.Errorf("the caveat for %+v is %q, want %q in it", c, got, want)
+		}
+	}
+}
+
+func TestAnInconclusiveVideoIsNotCalledTooSmall(t *testing.T) {
+	_, listed := words.ReadAnswer(position.Weigh(recordingEvidence("video~frames_unknown", "ISSUED_BY")), "node.test")
+	if got, want := fmt.Sprint(listed[0].Facts), "gave no clear result"; !strings.Contains(got, want) {
+		t.Errorf("the facts are %s, want %q in them", got, want)
 	}
 }
 

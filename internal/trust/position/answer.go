@@ -152,7 +152,8 @@ type Said struct {
 	Assertion *client.Assertion `json:"assertion"`
 	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file
 
-	sharedFrom *client.Match // the match whose comparison it has taken over, or nil
+	sharedFrom       *client.Match // the match whose comparison it has taken over, or nil
+	explainedByOther bool          // see [noteRetimed]
 }
 
 // Claims reports whether the statement is an active claim.

@@ -102,11 +102,14 @@ func (f *Finding) explained() float64 {
 	const differing = 0.75 // what a file with differences counts for, against one without
 	// A crop of a genuine photograph also matches each forgery that contains it, so a claim comes first.
 	const croppedClaim, cropped = 0.87, 0.84
-	const inconclusive = 0.8 // a video whose frames might have shown that it is a copy, but have not
+	// An inconclusive video may be a copy, so it normally comes before one that differs.
+	const inconclusive, setAside = 0.8, 0.5
 	switch s := f.said; {
 	case f.Similar == "":
 		return 2
-	case f.is(MatchAlike) && s.Tracks.Frames.Outcome == client.ComparedUnknown:
+	case f.isInconclusive() && (f.Withdrawn || s.explainedByOther):
+		return setAside
+	case f.isInconclusive():
 		return inconclusive
 	case s == nil || s.Match == MatchAlike: // it may be a whole copy, so it comes before a mere part
 		return wholeShare
@@ -133,8 +136,10 @@ func byExplained(a, b *Finding) int {
 func (f *Finding) is(m Match) bool { return f.said != nil && f.said.Match == m }
 
 // tiesWith reports whether a comparison leaves open which of two similar files the reader has. Of two
-// crops, the claim comes first.
-func (f *Finding) tiesWith(other *Finding) bool { return !f.is(MatchCrop) && f.matchesAsWell(other) }
+// crops, the claim comes first, and of two recordings, the one with fewer differences.
+func (f *Finding) tiesWith(other *Finding) bool {
+	return !f.is(MatchCrop) && f.differences() == other.differences() && f.matchesAsWell(other)
+}
 
 // matchesAsWell reports whether two files match equally well, as far as a comparison can tell.
 func (f *Finding) matchesAsWell(other *Finding) bool {

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"slices"
 	"strings"
 
 	"mirnode/client"
@@ -95,7 +96,8 @@ func matchOfSound(t client.Track) Match {
 
 // differences says how much a video differs, so that a copy with a logo still leads to the nearer of a
 // fake and its original. A change of the sound or of the timing counts as much as one of the whole
-// picture, and so do frames that were not compared. It is 0 for anything but a recording that differs.
+// picture, and so do frames that were not compared. The share of the sound that differs is added to that.
+// It is 0 for anything but a recording that differs.
 func (f *Finding) differences() float64 {
 	const whole = 1000
 	if !f.is(MatchDiffers) || !f.said.HasTracks() {
@@ -106,8 +108,28 @@ func (f *Finding) differences() float64 {
 	if frames.Retimed || frames.Count == 0 {
 		sum += whole
 	}
-	if Changed(f.said.Tracks.Sound) {
-		sum += whole
+	if sound := f.said.Tracks.Sound; Changed(sound) {
+		sum += whole + whole*(100-percent(sound.Share))/100
 	}
 	return float64(sum)
+}
+
+// isInconclusive reports whether a video's frames might have shown that it is a copy, but have not.
+func (f *Finding) isInconclusive() bool {
+	return f.is(MatchAlike) && f.said.Tracks.Frames.Outcome == client.ComparedUnknown
+}
+
+// noteRetimed marks each inconclusive video whose speaker has another one that explains the reader's:
+// all its frames were found unchanged, only at other times.
+func noteRetimed(similar []Finding) {
+	for i := range similar {
+		f := &similar[i]
+		explains := func(other Finding) bool {
+			frames := other.said.Tracks.Frames
+			return other.identity() == f.identity() && !other.hasWeakerKey(f) && frames.Retimed && frames.Changed == 0
+		}
+		if f.isInconclusive() && !Unchanged(f.said.Tracks.Sound) {
+			f.said.explainedByOther = slices.ContainsFunc(similar, explains)
+		}
+	}
 }

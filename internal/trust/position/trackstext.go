@@ -44,7 +44,7 @@ func formatTrack(name string, t client.Track) string {
 		fields = append(fields, fmt.Sprint("count", t.Count))
 	}
 	if t.Share > 0 {
-		fields = append(fields, fmt.Sprint("share", math.Ceil(100*t.Share)))
+		fields = append(fields, fmt.Sprint("share", percent(t.Share)))
 	}
 	if t.Changed > 0 {
 		fields = append(fields, fmt.Sprint("changed", thousandths(t.Changed)))
@@ -63,6 +63,9 @@ func formatTrack(name string, t client.Track) string {
 
 // thousandths rounds a share up, and leaves one alone that has come from a link.
 func thousandths(share float64) int { return int(math.Ceil(1000*share - 1e-9)) }
+
+// percent is like [thousandths], in hundredths.
+func percent(share float64) int { return int(math.Ceil(100*share - 1e-9)) }
 
 // CutTracks returns the text before the tracks in a link's or a page's value, and those tracks. It
 // ignores whatever it does not understand.

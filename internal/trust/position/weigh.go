@@ -98,6 +98,7 @@ func (a *Answer) list() (good, weak []Finding) {
 	similar := all[len(a.Evidence.Lookup.Assertions):]
 	shareComparisons(similar)
 	withholdDifferences(similar, a.Evidence.Similar)
+	noteRetimed(similar)
 	a.noteExtents(similar)
 	for _, f := range all {
 		a.Listed = append(a.Listed, f.said)
