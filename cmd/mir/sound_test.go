@@ -52,6 +52,9 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, "mir assert note.mp4 --type ISSUED_BY --detail-code", "Its sound codes are published")
 	n.run(1, "mir lookup other.mp4", "The sound differs throughout.")
 	n.run(1, "mir lookup edited.mp4", "The sound differs at 0:04–0:05.")
+	n.run(1, ffmpeg+"-i note.mp4 -c:v copy -af adelay=3000 late.mp4; mir lookup late.mp4", "shifted against the pictures")
+	n.run(1, search+"pictures.mp4", "it has no sound")
+	n.run(0, ffmpeg+"-i pictures.mp4 -t 1 moving.gif; mir assert moving.gif --type ISSUED_BY", "only its first frame")
 }
 
 // checkSoundInGo looks up an excerpt of a denied recording with the library.

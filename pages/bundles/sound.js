@@ -379,6 +379,7 @@ var ADDED_LEVEL = 0.7;
 var MUTED_LEVEL = 0.1;
 var SAME_SPEED = 0.01;
 var JOINED_SECONDS = 0.5;
+var MOST_LAG = 0.5;
 var loudOutside = (checks, from, to) => checks.some((check, i) => isLoud(check) && (i < Math.trunc(from) || i >= Math.trunc(to)));
 var Comparison = class {
   /** @type {number[]} of the checks that agree */
@@ -441,7 +442,7 @@ var Comparison = class {
       excerpt: loudOutside(signed, (STEP - 1 - first) / STEP, (own.checks.length - last + STEP + MOST_SLIP) / STEP)
     };
   }
-  /** @returns {Track} */
+  /** @returns {Heard} */
   result() {
     const { share, differs } = this;
     if (share === 0) return { outcome: countLoud(this.own.checks) < LEAST_OTHER * STEP ? "unknown" : "unrelated" };
@@ -451,7 +452,8 @@ var Comparison = class {
     if (share <= 0.5) return { outcome: "shared-part", share, extended: extended && !changed };
     if (!retimed && this.clarity < CLEAR_AGREEMENT) return { outcome: "unknown", share };
     if (changed) return { outcome: "different", share, retimed, differs, extended };
-    return { outcome: excerpt ? "cropped" : "no-difference", share, extended };
+    const shifted = (Math.abs(shiftOf(this.runs[0][0]) - STEP / 2) - 1) * this.own.frames * FRAME_SECONDS > MOST_LAG;
+    return { outcome: excerpt ? "cropped" : "no-difference", share, extended, shifted };
   }
 };
 async function compareAt(sound, { checks, stretch }, speed, pitch) {
@@ -466,11 +468,16 @@ async function compare(sound, code) {
   const other = speed > 0 ? await compareAt(sound, code, speed, pitch) : plain;
   return (other.share * other.clarity > plain.share * plain.clarity ? other : plain).result();
 }
+function inVideo({ shifted, ...track }, frames) {
+  const wholeVideo = frames?.outcome === "no-difference" && !frames.extended;
+  return shifted && wholeVideo ? { ...track, outcome: "different", retimed: true } : track;
+}
 export {
   RATE,
   askedMarks,
   compare,
   encode,
+  inVideo,
   isSteady,
   listen,
   parse,

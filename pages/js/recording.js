@@ -128,7 +128,7 @@ export class Recording {
 
   /** Returns the result for each code. For "", it says whether sound was added. @param {Set<string>} codes */
   async #compareSound(codes) {
-    /** @type {Map<string, Track>} */
+    /** @type {Map<string, import("./sound/compare.js").Heard>} */
     const results = new Map();
     const hasUnseenPictures = !this.#options.film && (await tracksOf(this.#file))?.video !== 0;
     for (const parts of codes) {
@@ -176,6 +176,7 @@ export class Recording {
       const tracks = {};
       if (one.frames) tracks.frames = seen ? trackOf(seen) : UNKNOWN;
       if (one.frames || one.sound) tracks.sound = heard ? heard.get(one.sound) : UNKNOWN;
+      if (tracks.sound) tracks.sound = sound.inVideo(tracks.sound, tracks.frames);
       return { tracks, area: seen?.area ?? 0, sightings: seen?.frames ?? [] };
     });
   }

@@ -2,6 +2,6 @@
 // the folder sound, and explains them. Nothing here decodes a file.
 export { toBase64url } from "./mir/bytes.js";
 export { encode, isSteady, parse } from "./sound/code.js";
-export { compare } from "./sound/compare.js";
+export { compare, inVideo } from "./sound/compare.js";
 export { listen, RATE } from "./sound/listen.js";
 export { askedMarks } from "./sound/marks.js";

@@ -18,6 +18,7 @@ const (
 
 	sameSpeed     = 0.01 // speeds that differ by no more than this share count as equal
 	joinedSeconds = 0.5  // differences that are closer than this are reported as one
+	mostLag       = 0.5  // seconds by which the sound of a whole video may have moved
 )
 
 // Compare compares the reader's sound with a signed code. The outcome is one of these:
@@ -29,17 +30,32 @@ const (
 //   - ComparedUnrelated: none of it agrees.
 //   - ComparedUnknown: the sound is too short or too quiet to tell. If there is a Share, most of it
 //     agrees, but it is too noisy to judge.
-func (s *Sound) Compare(c *Code) client.Track {
+func (s *Sound) Compare(c *Code) client.Track { return s.bestComparison(c).result() }
+
+// CompareInVideo is like [Sound.Compare], for a video whose frames begin and end with the signed ones.
+// Its sound must then be in step too, or it counts as Retimed.
+func (s *Sound) CompareInVideo(c *Code) client.Track {
+	best := s.bestComparison(c)
+	r := best.result()
+	unchanged := r.Outcome == client.ComparedNoDifference || r.Outcome == client.ComparedCropped
+	if unchanged && best.shifted() {
+		r.Outcome = client.ComparedDifferent
+		r.Retimed = true
+	}
+	return r
+}
+
+func (s *Sound) bestComparison(c *Code) *comparison {
 	best := s.compareAt(c, 1, 1)
 	if best.share() > 0.5 && best.speed == 1 {
-		return best.result()
+		return best
 	}
 	if speed, pitch := s.guessSpeed(c); speed > 0 {
 		if other := s.compareAt(c, speed, pitch); other.share()*other.clarity() > best.share()*best.clarity() {
 			best = other
 		}
 	}
-	return best.result()
+	return best
 }
 
 // comparison is one attempt to explain the reader's sound by a code.
@@ -153,6 +169,13 @@ func (c *comparison) result() client.Track {
 func (c *comparison) shifts() (first, last int) {
 	run := c.runs[len(c.runs)-1]
 	return c.runs[0][0].shift(), run[len(run)-1].shift()
+}
+
+// shifted reports whether the reader's sound comes clearly earlier or later than the signed one. The first
+// signed check lies at half a step, and the alignment can be one frame off.
+func (c *comparison) shifted() bool {
+	first, _ := c.shifts()
+	return (math.Abs(float64(first-step/2))-1)*c.own.pace.frames*frameSeconds > mostLag
 }
 
 // extended reports whether the reader has sound before or after the signed recording.

@@ -20,7 +20,7 @@ func TestJavaScriptFollowsTheVectors(t *testing.T) {
 	for _, v := range copies {
 		recordings = append(recordings, v.samples().PCM())
 	}
-	input, _ := json.Marshal(map[string]any{"part": signedPart(t), "recordings": recordings})
+	input, _ := json.Marshal(map[string]any{"part": signedPart(t), "recordings": recordings, "vectors": copies})
 	node.Stdin, node.Stderr = bytes.NewReader(input), t.Output()
 	output, err := node.Output()
 	var got struct {

@@ -56,6 +56,7 @@ type vector struct {
 	Name        string
 	Pieces      [][3]float64
 	Hiss, Speed float64
+	InVideo     bool // the frames have shown a whole copy
 
 	Outcome           client.Comparison
 	Retimed, Extended bool
@@ -102,7 +103,11 @@ func (v *vector) check(t *testing.T, got client.Track) {
 func TestCopiesAreCompared(t *testing.T) {
 	code := parse(t, signedPart(t))
 	for _, v := range vectors(t) {
-		v.check(t, listen(t, v.samples()).Compare(code))
+		if heard := listen(t, v.samples()); v.InVideo {
+			v.check(t, heard.CompareInVideo(code))
+		} else {
+			v.check(t, heard.Compare(code))
+		}
 	}
 }
 

@@ -63,6 +63,9 @@ func (f *File) makeMarks(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if heard.Seconds() == 0 {
+		return errors.New("it has no sound")
+	}
 	marks := heard.Marks()
 	if marks == nil || heard.Steady() {
 		return scan.ErrPlainSound
@@ -120,7 +123,9 @@ func (f *File) compareSound(ctx context.Context, hash string, found *Found) erro
 		}
 		m.Tracks.Sound.Outcome = client.ComparedUnknown
 		if heard, err := f.sound.listen(ctx); err == nil {
-			m.Tracks.Sound = heard.CompareParts(parts)
+			// An excerpt of a still scene fits anywhere, so its frames cannot say where the sound belongs.
+			wholeVideo := m.Tracks.Frames.Outcome == client.ComparedNoDifference && !m.Tracks.Frames.Extended
+			m.Tracks.Sound = heard.CompareParts(parts, wholeVideo)
 		}
 		if err := ctx.Err(); err != nil {
 			return err

@@ -7,6 +7,7 @@ import { agreementOf, countLoud, isLoud, LEAST_SHARED, STEP, viewOf } from "./wo
 /** @typedef {import("./listen.js").Sound} Sound */
 /** @typedef {import("./word.js").Word} Word */
 /** @typedef {import("../recording.js").Track} Track */
+/** @typedef {Track & {shifted?: boolean}} Heard shifted sound is unchanged, but comes earlier or later */
 
 const LEAST_OTHER = 10;
 const LEAST_AGREEMENT = 0.65;
@@ -15,6 +16,7 @@ const ADDED_LEVEL = 0.7;
 const MUTED_LEVEL = 0.1;
 const SAME_SPEED = 0.01;
 const JOINED_SECONDS = 0.5;
+const MOST_LAG = 0.5;
 
 /** @param {Word[]} checks @param {number} from @param {number} to */
 const loudOutside = (checks, from, to) =>
@@ -88,7 +90,7 @@ class Comparison {
     };
   }
 
-  /** @returns {Track} */
+  /** @returns {Heard} */
   result() {
     const { share, differs } = this;
     if (share === 0) return { outcome: countLoud(this.own.checks) < LEAST_OTHER * STEP ? "unknown" : "unrelated" };
@@ -98,7 +100,8 @@ class Comparison {
     if (share <= 0.5) return { outcome: "shared-part", share, extended: extended && !changed };
     if (!retimed && this.clarity < CLEAR_AGREEMENT) return { outcome: "unknown", share };
     if (changed) return { outcome: "different", share, retimed, differs, extended };
-    return { outcome: excerpt ? "cropped" : "no-difference", share, extended };
+    const shifted = (Math.abs(shiftOf(this.runs[0][0]) - STEP / 2) - 1) * this.own.frames * FRAME_SECONDS > MOST_LAG;
+    return { outcome: excerpt ? "cropped" : "no-difference", share, extended, shifted };
   }
 }
 
@@ -116,4 +119,13 @@ export async function compare(sound, code) {
   const { speed, pitch } = await guessSpeed(sound, code);
   const other = speed > 0 ? await compareAt(sound, code, speed, pitch) : plain;
   return (other.share * other.clarity > plain.share * plain.clarity ? other : plain).result();
+}
+
+/**
+ * Counts shifted sound as retimed if the frames have shown a whole copy.
+ * @param {Heard} heard @param {Track} [frames] @returns {Track}
+ */
+export function inVideo({ shifted, ...track }, frames) {
+  const wholeVideo = frames?.outcome === "no-difference" && !frames.extended;
+  return shifted && wholeVideo ? { ...track, outcome: "different", retimed: true } : track;
 }

@@ -57,8 +57,9 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 
 // CompareParts compares the sound with the parts of a signed code, of which there may be none. The result
 // is empty if neither side has any sound to compare. Its outcome is ComparedUnknown if only one side has,
-// if the code is malformed, or if the first track agrees and the file has others.
-func (s *Sound) CompareParts(parts [][]byte) client.Track {
+// if the code is malformed, or if the first track agrees and the file has others. wholeVideo means
+// that the frames have shown a whole copy.
+func (s *Sound) CompareParts(parts [][]byte, wholeVideo bool) client.Track {
 	if len(parts) == 0 && !s.partial && s.Steady() {
 		return client.Track{}
 	}
@@ -66,7 +67,11 @@ func (s *Sound) CompareParts(parts [][]byte) client.Track {
 	if err != nil {
 		return client.Track{Outcome: client.ComparedUnknown}
 	}
-	track := s.Compare(code)
+	compare := s.Compare
+	if wholeVideo {
+		compare = s.CompareInVideo
+	}
+	track := compare(code)
 	if s.partial && (track.Outcome == client.ComparedNoDifference || track.Outcome == client.ComparedCropped) {
 		track.Outcome = client.ComparedUnknown
 	}

@@ -1,15 +1,16 @@
 // Reads a code and recordings from standard input. Prints the codes of the first, and how the others compare.
 import { json } from "node:stream/consumers";
-import { askedMarks, compare, encode, listen, parse } from "../../../../pages/js/sound.js";
+import { askedMarks, compare, encode, inVideo, listen, parse } from "../../../../pages/js/sound.js";
 
 function hear(base64) {
   const { buffer } = Uint8Array.from(Buffer.from(base64 ?? "", "base64"));
   return listen(Float32Array.from(new Int16Array(buffer), (sample) => sample / 32768));
 }
 
-const { part, recordings } = await json(process.stdin);
+const { part, recordings, vectors } = await json(process.stdin);
 const [original, ...copies] = await Promise.all(recordings.map(hear));
 const code = parse([Buffer.from(part, "base64")]);
-const results = await Promise.all(copies.map((copy) => compare(copy, code)));
+const heard = await Promise.all(copies.map((copy) => compare(copy, code)));
+const results = heard.map((one, i) => inVideo(one, vectors[i].InVideo ? { outcome: "no-difference" } : undefined));
 const codes = Buffer.concat([...(await encode(original)), askedMarks(original)]).toString("base64");
 console.log(JSON.stringify({ codes, results }));
