@@ -118,10 +118,10 @@ test("a reader with a PDF is asked for a screenshot, and is not told of a failur
 
 test("a search that cannot be made is not called nothing", async () => {
   const failed = ["This exact file is not on record, and the search for copies failed"];
-  writeFileSync(join(files, "voice.opus"), "OggS\0\x02 OpusHead");
+  writeFileSync(join(files, "notes.txt"), "Some notes");
   writeFileSync(join(files, "broken.jpg"), Buffer.from("\xff\xd8\xff\xe0\0broken", "latin1"));
   for (const [file, texts] of [
-    ["voice.opus", ["This exact file is not on record, and copies of this kind of file cannot be found"]],
+    ["notes.txt", ["This exact file is not on record, and copies of this kind of file cannot be found"]],
     ["broken.jpg", failed],
   ]) {
     await commandSays([file], texts);

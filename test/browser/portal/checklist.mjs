@@ -98,7 +98,7 @@ test("an editor who works alone", async (t) => {
     await page.locator("#originals").getByRole("link", { name: "Festival.png" }).waitFor();
     await type(page, "Context", "Fake. There was no fire.");
     await type(page, "Link to the original", "https://tribune.test/festival");
-    await page.getByLabel("Context").focus();
+    await page.getByLabel(/^Context/).focus();
     await page.locator('#headline a[href="https://tribune.test/festival"]').waitFor();
     await see(page.locator("#headline"), "Fake. There was no fire.");
     await look(page, "sign");

@@ -30,7 +30,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await signAs(editor, "ISSUED_BY");
   await see(editor, "Published: 1 of 1.");
   await showsAsText(editor);
-  assert.equal(await editor.getByLabel("Context").inputValue(), "");
+  assert.equal(await editor.getByLabel(/^Context/).inputValue(), "");
   const drawing = file("drawing.jpg");
   for (const kind of ["INTENT", "METHOD", "DISPUTE"]) {
     await choose(editor, "Choose files", drawing);
