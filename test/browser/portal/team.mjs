@@ -43,7 +43,7 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
   await editor.locator("[name=choice][value=other]").check();
   await editor.getByLabel("Type of statement").selectOption({ label: "This is missing context" });
   await see(editor, "says this file is missing context");
-  await editor.getByRole("button", { name: "Sign and publish: This is missing context" }).click();
+  await editor.getByRole("button", { name: /^Sign and publish: .This is missing context/ }).click();
   await see(editor, "Published: 1 of 1.");
   assert.deepEqual(lookUp(reused).map((a) => `${a.type} ${a.scope}`), ["METHOD missing context"]);
 
