@@ -2,7 +2,6 @@ package reader_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,8 +49,11 @@ func (b behaviour) answer(w http.ResponseWriter, r *http.Request) {
 	case b.search != 0 && (r.Method == http.MethodPost || strings.HasPrefix(r.URL.Path, "/claims")):
 		w.Header().Set("Location", "/elsewhere")
 		http.Error(w, `{"error":"refused"}`, b.search)
-	default: // one object serves as the answer of every route
-		hash := cmp.Or(r.FormValue("hash"), strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/a/"), "/answer"))
+	case r.FormValue("hash") != "": // the command refuses a look-up that has the members which it adds itself
+		fmt.Fprintf(w, `{"artifactHash":%q,"assertions":[],"coverage":%s,"blocked":%s}`,
+			r.FormValue("hash"), coverage, blocked)
+	default: // one object serves as the answer of every other route
+		hash := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/a/"), "/answer")
 		fmt.Fprintf(w, `{"artifactHash":%[1]q,"assertions":[],"similarTo":"ISCC:","similar":[],"coverage":%[2]s,`+
 			`"blocked":%[3]s,"candidates":[],"claims":[],"answer":{"artifactHash":%[1]q,"coverage":%[2]s,"incomplete":%[4]t}}`,
 			hash, coverage, blocked, b.blocks)
