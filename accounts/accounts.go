@@ -15,6 +15,8 @@
 // for one use within ten minutes, in the browser that asked for it and on the device where it runs.
 // Used elsewhere, it is spent, remembered as an [Event] of the account, and its owner is told by mail.
 //
+// By code: the same email has a short code for [Accounts.UseCode], which opens a limited session.
+//
 // By invitation: [Accounts.InviteByLink] returns a link that the operator passes on. It works once in
 // any browser, and can only create an account, whose owner then adds a passkey.
 //

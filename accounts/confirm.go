@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"cmp"
 	"time"
 
 	"mirnode/store/kv"
@@ -10,6 +11,7 @@ import (
 // How a session's owner showed to be there.
 const (
 	byLink    = "link"
+	byCode    = "code"
 	byPasskey = "passkey"
 )
 
@@ -18,7 +20,10 @@ const (
 func (a *Accounts) IsFresh(s *Session) bool { return a.o.Now().Sub(s.Confirmed) < FreshLifetime }
 
 // IsOld reports whether a session has lasted LostPasskeyWait, so that a link is enough to confirm it.
-func (a *Accounts) IsOld(s *Session) bool { return a.o.Now().Sub(s.Created) >= LostPasskeyWait }
+// The time for which it was limited does not count.
+func (a *Accounts) IsOld(s *Session) bool {
+	return !s.Limited() && a.o.Now().Sub(cmp.Or(s.upgraded, s.Created)) >= LostPasskeyWait
+}
 
 // fresh refuses a session whose owner has not logged in or confirmed lately.
 func (a *Accounts) fresh(s *Session) error {
@@ -35,8 +40,16 @@ const LostPasskeyWait = 7 * 24 * time.Hour
 // Confirmed refuses a sensitive action unless the session's owner logged in or confirmed within
 // FreshLifetime. An account with a passkey needs it for that: else who reads its mail could remove the
 // passkey. Who lost it confirms with a link, in a session of LostPasskeyWait. An account without one
-// needs one if a link was used elsewhere lately.
+// needs one if a link was used elsewhere lately. A limited session is always refused.
 func (a *Accounts) Confirmed(s *Session) error {
+	if s.Limited() {
+		return ErrLimited
+	}
+	return a.confirmedToShare(s)
+}
+
+// confirmedToShare makes the checks of [Accounts.Confirmed], but lets a code count like a link.
+func (a *Accounts) confirmedToShare(s *Session) error {
 	if err := a.fresh(s); err != nil {
 		return err
 	}
@@ -89,6 +102,9 @@ func (a *Accounts) confirm(tx kv.Tx, key []byte, device, by string) (*Session, e
 		return nil, errNoSession
 	}
 	now := a.o.Now().UTC()
+	if s.By == byCode {
+		s.Upgraded = now
+	}
 	s.Fresh, s.By, s.Used = now, by, now
 	token := s.rotate(key, now)
 	s.Before = nil

@@ -28,6 +28,7 @@ const (
 	addressesTable     table[[]byte]       = "addresses"     // keyed hash of the address → account ID
 	invitationsTable   table[invitation]   = "invitations"   // keyed hash of the address
 	linksTable         table[link]         = "links"         // SHA-256 of the token
+	codesTable         table[mailedCodes]  = "codes"         // keyed hash of the address
 	sessionsTable      table[session]      = "sessions"      // account ID, session ID
 	organisationsTable table[organisation] = "organisations" // organisation ID
 	passkeysTable      table[passkey]      = "passkeys"      // account ID, passkey ID
@@ -58,7 +59,7 @@ var resealed = slices.Concat(ofOrganisations, ofAccounts, []string{string(notice
 // byHash are the tables that do not outlast their master key as they are.
 var byHash = []string{
 	string(addressesTable), string(invitationsTable), string(linksTable), string(linkedTable), string(offersTable),
-	string(offeredTable),
+	string(offeredTable), string(codesTable),
 }
 
 var metaBucket = []byte("meta")

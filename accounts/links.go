@@ -120,7 +120,14 @@ func (a *Accounts) newLink(tx kv.Tx, l *link, nonce string, d Device) (*Mail, er
 	if err := linksTable.put(a.keys, tx, hashOf(secret), l); err != nil {
 		return nil, err
 	}
-	return a.linkMail(l, encode(secret), d), nil
+	if l.Session != nil {
+		return a.linkMail(l, encode(secret), "", d), nil
+	}
+	code, err := a.newCode(tx, hashOf(secret), l)
+	if err != nil {
+		return nil, err
+	}
+	return a.linkMail(l, encode(secret), codeParagraph(code), d), nil
 }
 
 // forgetExpired removes old links once in LinkLifetime: it reads them all. Transactions come one at a
@@ -130,6 +137,9 @@ func (a *Accounts) forgetExpired(tx kv.Tx) error {
 		return nil
 	}
 	a.swept = a.o.Now()
+	if err := a.forgetCodes(tx); err != nil {
+		return err
+	}
 	return a.removeLinks(tx, func(l *link) bool { return !a.o.Now().Before(l.Expires) })
 }
 
@@ -194,6 +204,20 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 	return opened, errors.Join(refused, err)
 }
 
+// BelongsElsewhere reports whether [Accounts.UseLink] would refuse a link, and use it up, because
+// another browser or device has asked for it. It changes nothing. The errors are those of the file.
+func (a *Accounts) BelongsElsewhere(token, nonce string, d Device) (bool, error) {
+	var l *link
+	err := a.db.View(func(tx kv.Tx) (err error) {
+		l, err = linksTable.get(a.keys, tx, hashOf(decode(pastedToken(token), secretBytes)))
+		return err
+	})
+	if l == nil || err != nil {
+		return false, err
+	}
+	return !l.Invitation && a.o.Now().Before(l.Expires) && a.elsewhere(l, nonce, d) != "", nil
+}
+
 // pastedToken returns the token of a text that was copied from a mail: with the whole link around it,
 // a stop behind it, or the 3D that some programs leave of the link's equals sign.
 func pastedToken(text string) string {
@@ -222,6 +246,11 @@ func (a *Accounts) useLink(tx kv.Tx, l *link, d Device) (*Session, error) {
 	if l.Session != nil {
 		return a.confirm(tx, l.Session, d.String(), byLink)
 	}
+	return a.logIn(tx, l, d, byLink)
+}
+
+// logIn opens a session for a link's address, and creates its account if there is none.
+func (a *Accounts) logIn(tx kv.Tx, l *link, d Device, by string) (*Session, error) {
 	// Another link may have made the account meanwhile.
 	id, owner, err := a.find(tx, l.Email)
 	if err == nil && owner == nil {
@@ -233,7 +262,7 @@ func (a *Accounts) useLink(tx kv.Tx, l *link, d Device) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.begin(tx, id, owner, d, byLink)
+	return a.begin(tx, id, owner, d, by)
 }
 
 // intercepted remembers that a link was used elsewhere, and alerts its owner. A link to sign up has no

@@ -21,7 +21,7 @@ func (a *Accounts) SendsMail() bool { return a.o.Mailer != nil }
 var errNoMail = refuse(Forbidden, "use a passkey, or ask the node's operator for help", "this node does not send email")
 
 // linkMail has the link in a line of its own, so that every program makes it one.
-func (a *Accounts) linkMail(l *link, token string, d Device) *Mail {
+func (a *Accounts) linkMail(l *link, token, aboutCode string, d Device) *Mail {
 	use := "log in"
 	switch {
 	case l.Session != nil:
@@ -38,9 +38,28 @@ Open it in the browser where you asked for it (%s):
 %s/auth/link?token=%s
 
 The link works once, only in that browser, and expires after ten minutes.
+%s
 If you did not ask for it, you can ignore this email.
-`, use, a.host(), d, a.o.URL, token),
+`, use, a.host(), d, a.o.URL, token, aboutCode),
 	}
+}
+
+// codeParagraph presents the code in a log-in email, or explains why there is none.
+func codeParagraph(code string) string {
+	if code == "" {
+		return `
+This email has no code, because five wrong codes were entered for your address.
+Copy the link into your browser, or ask for a new email in an hour.
+`
+	}
+	return fmt.Sprintf(`
+To see or share your history, you can instead enter this code on the page where
+you asked for this email:
+
+%s %s
+
+Never tell anybody the code, not even a shop or its support team.
+`, code[:4], code[4:])
 }
 
 // interceptionAlert tells an account's owner that a link was opened in the wrong place.

@@ -232,6 +232,9 @@ func (a *Accounts) Organisation(s *Session, id string) (shown *Organisation, _ e
 
 // organisationOf returns an organisation in which the session's account has a role or a higher one.
 func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (raw []byte, _ *organisation, _ error) {
+	if s.Limited() {
+		return nil, nil, ErrLimited
+	}
 	raw = readOrganisationID(id)
 	if raw == nil {
 		return nil, nil, errNoOrganisation

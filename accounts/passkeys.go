@@ -194,6 +194,9 @@ func (a *Accounts) notePasskey(tx kv.Tx, who *person, used *webauthn.Credential)
 
 // BeginNewPasskey asks the browser to make a passkey for a session's account.
 func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
+	if s.Limited() {
+		return nil, ErrLimited
+	}
 	// Without email, a person who has no passkey yet has no way to confirm the session.
 	if err := a.fresh(s); err != nil && a.SendsMail() {
 		return nil, err

@@ -69,6 +69,9 @@ func (a *Accounts) remove(tx kv.Tx, id []byte) error {
 	if err := addressesTable.remove(tx, a.accountKey(tx, owner.Email)); err != nil {
 		return err
 	}
+	if err := codesTable.remove(tx, address); err != nil {
+		return err
+	}
 	// A link that waits in the mailbox would make the account anew, whoever may sign up.
 	err = a.removeLinks(tx, func(l *link) bool { return bytes.Equal(a.keys.addressKey(l.Email), address) })
 	if err != nil {

@@ -27,9 +27,11 @@ type session struct {
 	Created time.Time `json:"created"`
 	Used    time.Time `json:"used"`
 	Fresh   time.Time `json:"fresh"` // when its owner last logged in or confirmed
-	By      string    `json:"by"`    // how: byLink or byPasskey
+	By      string    `json:"by"`    // how: byLink, byCode or byPasskey
 	Device  string    `json:"device"`
 	Scopes  []Scope   `json:"scopes,omitempty"` // of a program
+	// Upgraded is when a link or a passkey first confirmed a session that a code had opened.
+	Upgraded time.Time `json:"upgraded,omitzero"`
 }
 
 // Session is a session as its owner sees it.
@@ -41,7 +43,7 @@ type Session struct {
 	Created   time.Time
 	Used      time.Time // to the hour
 	Confirmed time.Time // when its owner last logged in or confirmed with it
-	// ConfirmedBy is how: "link" or "passkey".
+	// ConfirmedBy is how: "link", "code" or "passkey".
 	ConfirmedBy string
 	Expires     time.Time // unless it is used
 	Current     bool      // it is the one that asks
@@ -50,6 +52,7 @@ type Session struct {
 	Token string
 
 	account, key []byte
+	upgraded     time.Time
 }
 
 func (s *session) expires() time.Time {
@@ -60,7 +63,7 @@ func (s *session) shown(owner *account, account, key []byte) *Session {
 	return &Session{
 		ID: hex.EncodeToString(key[len(account):]), Account: accountID(account), Email: owner.Email, Device: s.Device,
 		Created: s.Created, Used: s.Used, Confirmed: s.Fresh, ConfirmedBy: s.By, Scopes: s.Scopes,
-		Expires: s.expires(), account: account, key: key,
+		Expires: s.expires(), account: account, key: key, upgraded: s.Upgraded,
 	}
 }
 

@@ -232,7 +232,7 @@ func (a *Accounts) mayShare(s *Session, shared bool) error {
 	if !shared {
 		return nil
 	}
-	return a.Confirmed(s)
+	return a.confirmedToShare(s)
 }
 
 func (a *Accounts) indexSubject(tx kv.Tx, key []byte, s *Subject) error {

@@ -2786,7 +2786,7 @@ paths:
       summary: Show the page that an emailed link opens
       description: |
         Opening the page does not use up the link, because email scanners open every link that they
-        find. Only the page's button uses it.
+        find. Only the page's button uses it, and another browser than the one that asked gets no button.
       parameters:
         - {name: token, in: query, description: The token from the email., schema: {type: string}}
         - name: invitation
@@ -2981,6 +2981,85 @@ paths:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
                 spent: {value: {error: 'this link has already been used, or is more than ten minutes old', hint: ask for a new link}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
+  /auth/code:
+    post:
+      operationId: useCode
+      tags: [accounts]
+      summary: Use an emailed code
+      description: |
+        Logs the person in with the code in the newest email that this browser has requested, and
+        uses up that email's link. After five wrong codes, the address accepts no code for an hour,
+        but its links still work.
+
+        The session can only see and share the person's history. Other routes answer `403` with
+        `confirm` until a link or a passkey confirms it.
+
+        If the request comes from a form, the answer is a page, even for an error.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: &mailedCode
+              type: object
+              required: [email, code]
+              additionalProperties: false
+              properties:
+                email: {type: string, description: The address to which the code was sent.}
+                code: {type: string, description: Eight digits. Spaces and hyphens are ignored.}
+            examples:
+              one: {value: {email: name@example.org, code: 4096 1234}}
+          application/x-www-form-urlencoded:
+            schema: *mailedCode
+      responses:
+        '200':
+          description: The person is logged in. The session is in a cookie.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            Set-Cookie: {$ref: '#/components/headers/Set-Cookie'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LogIn'}
+              examples:
+                one: {$ref: '#/components/examples/LogIn'}
+        '303':
+          description: The same as 200, but a form is redirected to `/account`.
+          headers:
+            Location: {$ref: '#/components/headers/PageLocation'}
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            Set-Cookie: {$ref: '#/components/headers/Set-Cookie'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+        '400':
+          description: The address or the code is malformed. This does not count as an attempt.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Error'}
+              examples:
+                one: {value: {error: the code must have eight digits, hint: copy it from the email}}
+        '403': {$ref: '#/components/responses/AccountForbidden'}
+        '404':
+          description: The code is not accepted, or the node has no accounts.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Error'}
+              examples:
+                one: {value: {error: 'this code is wrong, or no longer works', hint: 'use the code in the newest email; after five wrong codes, only the link works for an hour'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
@@ -6668,7 +6747,7 @@ components:
         used: {type: string, format: date-time, description: 'When the session was last used, accurate to an hour.'}
         expires: {type: string, format: date-time, description: When the session expires if it is not used.}
         confirmed: {type: string, format: date-time, description: When the person last logged in or confirmed this session. Absent for programs.}
-        confirmedBy: {type: string, enum: [link, passkey], description: How the person last logged in or confirmed. Absent for programs.}
+        confirmedBy: {type: string, enum: [link, code, passkey], description: How the person last logged in or confirmed. Absent for programs.}
         scopes: {type: array, items: {type: string, enum: [account]}, description: 'What a program may do. Absent for browsers, which may do everything.'}
         current: {type: boolean, description: Whether this is the session that made the request.}
     Passkey:

@@ -19,7 +19,7 @@ type Session struct {
 	Used        time.Time `json:"used"`                 // last, to the hour
 	Expires     time.Time `json:"expires"`              // unless it is used
 	Confirmed   time.Time `json:"confirmed,omitzero"`   // when its owner last showed to be there
-	ConfirmedBy string    `json:"confirmedBy,omitzero"` // "link" or "passkey"
+	ConfirmedBy string    `json:"confirmedBy,omitzero"` // "link", "code" or "passkey"
 	Scopes      []string  `json:"scopes,omitzero"`      // of a program
 	Current     bool      `json:"current"`              // the one that asks
 }

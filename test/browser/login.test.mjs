@@ -117,7 +117,13 @@ test("a link that is opened elsewhere, and what it takes from then on", async ()
   await other.getByLabel("Email address").fill(email);
   await press(other, "Email me a link");
   await thief.goto(await nextLink(email));
-  await press(thief, "Continue");
+  await see(thief, "Go back to the page where you started");
+  // The page offers no way to use the link, so the thief brings a form.
+  await thief.locator("main").evaluate((main) => {
+    const form = Object.assign(document.createElement("form"), { method: "post", action: "/auth/magic-link/consume" });
+    form.append(Object.assign(document.createElement("input"), { name: "token", value: location.href }));
+    main.appendChild(form).submit();
+  });
   await see(thief, "This link belongs to another browser.");
   await look(thief, "refused");
   await thief.goto("/account");

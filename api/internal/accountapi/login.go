@@ -34,7 +34,7 @@ func (a *API) requestLink(c *gin.Context) error {
 	case form && err != nil:
 		return a.logInAgain(c, email, err)
 	case form:
-		return a.WritePage(c, http.StatusOK, pageSent, email)
+		return a.WritePage(c, http.StatusOK, pageSent, sentView{Email: email, Wanted: auth.WantedPage(c)})
 	case err != nil:
 		return err
 	}
@@ -55,6 +55,29 @@ func (a *API) useLink(c *gin.Context) error {
 	case err != nil:
 		return err
 	}
+	return a.finishLogIn(c, s, form)
+}
+
+// useCode is POST /auth/code.
+func (a *API) useCode(c *gin.Context) error {
+	var code string
+	email, form, err := a.readField(c, "email", &code)
+	var s *accounts.Session
+	if err == nil {
+		s, err = a.Accounts.UseCode(email, code, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
+	}
+	switch {
+	case form && err != nil:
+		status, refused := a.refusal(c, err)
+		return a.WritePage(c, status, pageSent, sentView{Email: email, Wanted: auth.WantedPage(c), Refused: refused})
+	case err != nil:
+		return err
+	}
+	return a.finishLogIn(c, s, form)
+}
+
+// finishLogIn gives the browser its session, and sends the browser of a form on to the next page.
+func (a *API) finishLogIn(c *gin.Context, s *accounts.Session, form bool) error {
 	if err := a.Accounts.EndReplaced(auth.ReadCookie(c, auth.SessionCookie), s); err != nil {
 		return err
 	}
@@ -72,7 +95,7 @@ func (a *API) useLink(c *gin.Context) error {
 
 // readField reads the required member of a request: JSON, or the form of a page, which wants a page as the
 // answer. curl labels JSON as a form. Requests that other sites have a browser send are refused.
-// Unless code is nil, the request may also have a link code.
+// Unless code is nil, the request may also have the member "code".
 func (a *API) readField(c *gin.Context, name string, code *string) (value string, form bool, err error) {
 	if err := a.Auth.CrossOrigin.Check(c.Request); err != nil {
 		return "", false, wire.Refuse(http.StatusForbidden, "open /login on this node",

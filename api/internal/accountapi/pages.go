@@ -55,6 +55,14 @@ type logInView struct {
 	Email   string // as it was typed
 	Refused *refusedPage
 	NoMail  bool // the node sends no email
+	Limited bool // the person has logged in with a code, which is not enough for the wanted page
+}
+
+// sentView is what the page that waits for the emailed code shows.
+type sentView struct {
+	Email   string // as it was typed
+	Wanted  string // the page that has sent the person to the log-in, if any
+	Refused *refusedPage
 }
 
 func (a *API) newLogInView(c *gin.Context) logInView {
@@ -63,12 +71,15 @@ func (a *API) newLogInView(c *gin.Context) logInView {
 
 // logInPage is GET /login. Who is logged in goes on.
 func (a *API) logInPage(c *gin.Context) error {
-	if _, err := a.Auth.Session(c); err == nil {
+	_, err := a.Auth.Session(c)
+	if err == nil {
 		c.Redirect(http.StatusSeeOther, auth.ReturnPage(c))
 		return nil
 	}
 	auth.Nonce(c) // two tabs that ask at once have the same then
-	return a.WritePage(c, http.StatusOK, pageLogIn, a.newLogInView(c))
+	view := a.newLogInView(c)
+	view.Limited = errors.Is(err, accounts.ErrLimited)
+	return a.WritePage(c, http.StatusOK, pageLogIn, view)
 }
 
 // logInAgain shows what is wrong beside the address that was typed.
@@ -86,13 +97,16 @@ func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
 	var failed [3]error
 	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
 	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
-	p.Organisations, p.Invitations, failed[2] = a.Accounts.Organisations(s)
+	if !s.Limited() {
+		p.Organisations, p.Invitations, failed[2] = a.Accounts.Organisations(s)
+	}
 	return p, errors.Join(failed[:]...)
 }
 
-// LogInFirst answers the request for a page that has no session.
+// LogInFirst answers the request for a page that has no session, or only a limited one.
 func (a *API) LogInFirst(c *gin.Context, err error) error {
-	if refused := wire.RefusalOf(err); refused != nil && refused.Status == http.StatusUnauthorized {
+	refused := wire.RefusalOf(err)
+	if errors.Is(err, accounts.ErrLimited) || refused != nil && refused.Status == http.StatusUnauthorized {
 		c.Redirect(http.StatusSeeOther, "/login")
 		return nil
 	}
@@ -155,15 +169,20 @@ func currentFirst(a, b accounts.Session) int {
 }
 
 // linkPage is GET /auth/link?token=: the page of a link in a mail. It uses no link: programs that scan
-// mails open every link in them. Its button does.
+// mails open every link in them. Its button does, so the page has none where the link would fail.
 func (a *API) linkPage(c *gin.Context) error {
 	if token, invited := c.GetQuery("invitation"); invited {
 		return a.joinPage(c, token)
 	}
+	token := c.Query("token")
+	elsewhere, err := a.Accounts.BelongsElsewhere(token, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
+	if err != nil {
+		return a.failPage(c, err)
+	}
 	view := struct {
-		Token string
-		Known bool // the browser asked for a link lately
-	}{c.Query("token"), auth.ReadCookie(c, auth.BrowserCookie) != ""}
+		Token     string
+		Elsewhere bool
+	}{token, elsewhere}
 	return a.WritePage(c, http.StatusOK, pageLink, view)
 }
 

@@ -30,6 +30,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /auth/link", Handle: anybody(a.linkPage)},
 		{Pattern: "POST /auth/magic-link", Handle: anybody(a.requestLink)},
 		{Pattern: "POST /auth/magic-link/consume", Handle: anybody(a.useLink)},
+		{Pattern: "POST /auth/code", Handle: anybody(a.useCode)},
 		{Pattern: "POST /auth/passkey/options", Handle: anybody(a.beginPasskey)},
 		{Pattern: "POST /auth/passkey", Handle: anybody(a.usePasskey)},
 		{Pattern: "POST /auth/device", Handle: anybody(a.askAsClient)},

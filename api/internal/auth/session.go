@@ -99,6 +99,9 @@ func (a *Authenticator) Session(c *gin.Context) (*accounts.Session, error) {
 		return nil, wire.Refuse(http.StatusUnauthorized, "log in", "this is a program's token")
 	}
 	a.KeepSession(c, s)
+	if s.Limited() && !openToCodes[c.FullPath()] {
+		return nil, accounts.ErrLimited
+	}
 	return s, nil
 }
 

@@ -14,6 +14,10 @@ async function decide(allow) {
 }
 
 define({
+  unlock: async () => {
+    await ask("GET", "/auth/sessions"); // the node asks a limited session to confirm
+    await leave("/account");
+  },
   "add-passkey": async (_, form) => {
     await addPasskey(String(form.get("name")));
     const name = element("#name", HTMLInputElement);
@@ -89,4 +93,4 @@ define({
   },
 });
 
-element("[data-do=add-passkey]").hidden = !hasPasskeys;
+document.querySelector("[data-do=add-passkey]")?.toggleAttribute("hidden", !hasPasskeys);
