@@ -6903,7 +6903,7 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.vouched`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `domain.changed`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.vouched`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `events.lost`, `domain.changed`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
         data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, formerDomain: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
@@ -6920,7 +6920,7 @@ components:
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
@@ -7192,6 +7192,7 @@ components:
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time, description: When this node first stored the claim}
         duplicate: {type: boolean, description: The node already had the claim}
+        warning: {type: string, description: 'The new event may repeat a stored one whose time has another precision. Only 16 events of a request are checked'}
         ignored: {type: array, items: {type: string}, description: 'The members of the event that had no effect (`POST /v1/events` only)'}
         private: {type: boolean, description: 'The event is private, so the log holds only a commitment to it'}
         salt: {$ref: '#/components/schemas/Salt'}
@@ -7743,6 +7744,7 @@ components:
         sigHash: {$ref: '#/components/schemas/Hash'}
         ingestedAt: {type: string, format: date-time}
         duplicate: {type: boolean}
+        warning: {type: string, description: 'The new event may repeat a stored one whose time has another precision. Only 16 events of a request are checked'}
         verified: {$ref: '#/components/schemas/Verified'}
         error: {type: string, minLength: 1}
         hint: {type: string, minLength: 1}

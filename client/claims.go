@@ -29,6 +29,9 @@ type Kept struct {
 	// digits). [Client.PrivateEvent] returns all three.
 	Private bool   `json:"private,omitempty"`
 	Salt    string `json:"salt,omitempty"`
+
+	// Warning is a sentence for people about a new event that may repeat a stored one.
+	Warning string `json:"warning,omitempty"`
 }
 
 // Submitted is the answer to a claim.

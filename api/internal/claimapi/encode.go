@@ -102,6 +102,9 @@ func appendSubmitted(b []byte, item *intake.Item, index string, withReceipt bool
 	b = appendIdentity(b, &item.Record)
 	b = append(b, `,"duplicate":`...)
 	b = strconv.AppendBool(b, item.Duplicate)
+	if item.Warning != "" {
+		b = strictjson.AppendString(append(b, `,"warning":`...), item.Warning)
+	}
 	b = append(b, ',')
 	b = appendVerified(b, &item.Record.Provenance, &item.Key)
 	b = appendPrivate(appendKey(b, &item.Key), item, withReceipt)

@@ -141,6 +141,8 @@ type Item struct {
 	Salt      []byte            // of a private event's commitment; nil for a public claim
 	// Key is set for a claim that was already known, since its key may have ended after it was verified.
 	Key client.ClaimKey
+	// Warning tells the sender about a likely mistake. The caller may set it for an accepted claim.
+	Warning string
 
 	provenance store.Provenance // how it was verified
 	held       bool             // the node has the claim from another node

@@ -135,6 +135,7 @@ func (s *Sender) Send(ctx context.Context, row Row) (*intake.Item, error) {
 		return nil, s.signer.Explain(err, s.key)
 	}
 	item, err := s.events.Intake.Accept(ctx, s.from, claim)
+	s.warnOfNearDuplicates(ctx, item)
 	return item, s.signer.Explain(err, s.key)
 }
 
@@ -147,9 +148,12 @@ func (s *Sender) SendBatch(ctx context.Context, rows []Row) []intake.Item {
 		items[i].Claim, items[i].Err = s.claim(ctx, row)
 	}
 	s.events.Intake.AcceptBatch(ctx, s.from, items)
+	answered := make([]*intake.Item, len(items))
 	for i := range items {
 		items[i].Err = s.signer.Explain(items[i].Err, s.key)
+		answered[i] = &items[i]
 	}
+	s.warnOfNearDuplicates(ctx, answered...)
 	return items
 }
 

@@ -10,12 +10,14 @@ const BATCH = 200;
 
 async function sendList() {
   const { rows, read, refusals } = listReader(), counts = { made: 0, known: 0 };
+  let warned = false;
   remember();
   /** Sends events, and leaves those in the list that the node cannot take yet. @param {ReturnType<typeof read>} waiting */
   async function send(waiting) {
     const answer = await request("POST", "/events?receipts=false", waiting.map(({ event }) => event)), sent = waiting.splice(0);
     let busy;
     for (const result of (await answer.json()).results) {
+      if (result.warning) warned = true;
       if (result.status < 300) counts[result.duplicate ? "known" : "made"]++;
       else if (result.status !== 429 && result.status !== 503) refusals.add(sent[result.index].line, new Refusal(result.status, result));
       else waiting.push(sent[result.index]), (busy = new Refusal(result.status, result, answer.headers));
@@ -29,7 +31,7 @@ async function sendList() {
     if (waiting.length > 0) await patiently(() => send(waiting));
   }).finally(() => refusals.show());
   form.hidden = refusals.count === 0;
-  return summary();
+  return warned ? `${summary()} ${text("do.list.near")}` : summary();
 }
 
 /** @typedef {{node: string, state: string, erased: number, kept: number, dueAt?: string}} Progress */
@@ -72,7 +74,8 @@ define({
   "send-list": sendList,
   erase: (_, __, asked) => erase(asked),
   async "send-event"(_, __, one) {
-    const { duplicate } = await ask("POST", "/events", membersOf(one));
+    const { duplicate, warning } = await ask("POST", "/events", membersOf(one));
+    if (warning) return text("do.event.near");
     return text(duplicate ? "do.event.known" : "do.event.made");
   },
   async "start-events"(_, __, choice) {

@@ -86,6 +86,7 @@ type sending struct {
 	pending []*claim.SentEvent // have no result yet
 	readErr error              // ends the list
 	reasons cli.Reasons
+	warned  bool // the node's first warning has been shown
 	repeats cli.Repeats
 	seed    maphash.Seed // for the IDs of events
 
@@ -221,6 +222,7 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.known++
 	case r.Err() == nil:
 		s.made++
+		s.warn(event, r.Warning)
 	case r.Status == http.StatusGone:
 		s.left++
 		s.erased.Add("", &cli.Fault{Message: event.Where + ": this event was erased",
@@ -233,6 +235,17 @@ func (s *sending) report(r *client.BatchResult) error {
 		s.explain(event, r)
 	}
 	return nil
+}
+
+// warn shows the node's first warning at once, so that the person can still stop a long list.
+func (s *sending) warn(event *claim.SentEvent, warning string) {
+	if warning == "" || s.warned {
+		return
+	}
+	s.warned = true
+	s.meter.Clear()
+	cli.Note(s.cmd, "Warning: %s: %s. Other events in the list may have the same problem.",
+		event.Where, cli.Printable(warning))
 }
 
 // explain takes down why an event has no claim.
