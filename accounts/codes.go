@@ -30,9 +30,9 @@ var codeForm = regexp.MustCompile(`^[0-9]{8}$`)
 
 // mailedCodes has the codes that were sent to one address. The budgets for email bound their number.
 type mailedCodes struct {
-	Waiting []mailedCode `json:"waiting,omitempty"`
-	Wrong   int          `json:"wrong,omitzero"`
-	Reset   time.Time    `json:"reset,omitzero"` // when Wrong returns to zero
+	Waiting []mailedCode `json:"waiting"`
+	Wrong   int          `json:"wrong"`
+	Reset   time.Time    `json:"reset"` // when Wrong returns to zero
 }
 
 type mailedCode struct {

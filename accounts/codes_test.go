@@ -9,7 +9,7 @@ import (
 	"mirnode/accounts"
 )
 
-const codeOwner = "anna@example.org"
+const codeOwner = "cora@example.org"
 
 var codeIn = regexp.MustCompile(`(?m)^\d{4} \d{4}$`)
 
@@ -28,6 +28,28 @@ func (n *node) asksForCode(nonce string) logInMail {
 
 func (n *node) entersCode(m logInMail) (*accounts.Session, error) {
 	return n.UseCode(codeOwner, m.code, m.nonce, accounts.DeviceOf(phone))
+}
+
+func (n *node) logsInByCode() *accounts.Session {
+	n.t.Helper()
+	s, err := n.entersCode(n.asksForCode(accounts.NewNonce()))
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return s
+}
+
+func (n *node) confirmsByLink(s *accounts.Session) *accounts.Session {
+	n.t.Helper()
+	nonce := accounts.NewNonce()
+	if err := n.RequestConfirmation(s, nonce, accounts.DeviceOf(phone)); err != nil {
+		n.t.Fatal(err)
+	}
+	s, err := n.UseLink(linkIn.FindStringSubmatch((<-n.mail).Text)[1], nonce, accounts.DeviceOf(phone))
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	return s
 }
 
 func TestCodeEndsWithItsLink(t *testing.T) {
@@ -89,10 +111,7 @@ func TestLimitedSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := n.entersCode(n.asksForCode(nonce))
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := n.logsInByCode()
 	offer, err := n.OfferSubject(accounts.Subject{Issuer: "issuer_1", Domain: "shop.test", Subject: "ab"})
 	if err != nil {
 		t.Fatal(err)
@@ -108,13 +127,7 @@ func TestLimitedSession(t *testing.T) {
 	}
 
 	n.wait(accounts.LostPasskeyWait)
-	if err := n.RequestConfirmation(s, nonce, accounts.DeviceOf(phone)); err != nil {
-		t.Fatal(err)
-	}
-	s, err = n.UseLink(linkIn.FindStringSubmatch((<-n.mail).Text)[1], nonce, accounts.DeviceOf(phone))
-	if err != nil {
-		t.Fatal(err)
-	}
+	s = n.confirmsByLink(s)
 	if s.Limited() || n.IsOld(s) {
 		t.Errorf("after a confirmation, Limited = %t and IsOld = %t, want neither", s.Limited(), n.IsOld(s))
 	}

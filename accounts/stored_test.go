@@ -41,6 +41,7 @@ func TestWhatIsStored(t *testing.T) {
 
 	n := open(t, accounts.SignupOpen)
 	useAll(n)
+	n.confirmsByLink(n.logsInByCode())
 	useSharing(n)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
