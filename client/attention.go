@@ -13,11 +13,15 @@ const (
 	FeedDomainLost    = "domain.lost"    // the issuer is no longer verified by the domain
 )
 
+// FeedEventsLost is the type of the alert that a restore may have lost the issuer's private events.
+const FeedEventsLost = "events.lost"
+
 // The kinds of an [AttentionItem]. Later versions may add more.
 const (
 	AttentionLostKey       = "lost-key"       // a signing key was revoked as compromised
 	AttentionDomainLost    = "domain-lost"    // the issuer is no longer verified by its domain
 	AttentionDomainFailing = "domain-failing" // the domain's name servers do not answer
+	AttentionLostEvents    = "lost-events"    // a restore may have lost private events; send them again
 	AttentionUnknownKey    = "unknown-key"    // the domain publishes a key that nobody has acknowledged
 	AttentionUnanchoredKey = "unanchored-key" // a key in use is not anchored; Since is its last use
 	AttentionNewKey        = "new-key"        // the issuer has a further signing key

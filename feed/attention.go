@@ -233,6 +233,9 @@ func (f *Feed) Dismiss(issuer, id, asOf string) error {
 			}
 			err := json.Unmarshal(stored, &n)
 			n.Dismissed = true
+			if id == client.AttentionLostEvents {
+				c.edit(issuer).EventsLost = false
+			}
 			c.set(noticesBucket, []byte(issuer+id), encodeValue(n))
 			return err
 		})

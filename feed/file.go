@@ -34,7 +34,7 @@ var (
 	conflictsBucket = []byte("conflicts")
 	// open conflicts: issuer, challenger, file → conflict, until it is dismissed.
 	openBucket = []byte("open conflicts")
-	// notices: issuer, ID of an item → notice.
+	// notices: issuer, ID of an item → notice. It also has reportedRestoreKey.
 	noticesBucket = []byte("notices")
 )
 

@@ -39,6 +39,8 @@ type watch struct {
 	// These outlast a change of the domain. Used is never changed, only replaced.
 	Conflicts [len(maxOfFile)]ration `json:"conflicts,omitzero"` // by the class of challengers
 	Used      map[string]time.Time   `json:"used,omitzero"`      // by the fingerprint of a signing key
+	// EventsLost is set from a restore until the issuer dismisses the item about it.
+	EventsLost bool `json:"eventsLost,omitzero"`
 }
 
 func (w *watch) key(fingerprint string) *client.WatchedKey {
@@ -78,7 +80,10 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 	}
 	w := c.edit(record.ID)
 	if before := w.Domain; before != record.Domain {
-		*w = watch{Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used}
+		*w = watch{
+			Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used,
+			EventsLost: w.EventsLost,
+		}
 		c.domainChanged(record.ID, before, record.Domain)
 	}
 	w.Sequence, w.Own = record.Sequence, nil

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"mirnode/events"
 	"mirnode/history"
 	"mirnode/internal/rules/private"
 )
@@ -27,4 +28,18 @@ func (p *parts) keptFromPeers(ctx context.Context, link history.Link) (bool, err
 	}
 	public, err := held.Public(ctx, link.Domain, link.Subject)
 	return !public, err
+}
+
+// reportLostEvents asks the issuers that keep private events to send them again after a restore.
+// A restore without an open review has been reported, or happened under an earlier version.
+func (p *parts) reportLostEvents(ctx context.Context, restore string) error {
+	if p.feed == nil || p.events == nil || p.revoking.journal.Review() == nil {
+		return nil
+	}
+	return p.feed.ReportRestore(restore, func(issuer, domain string) (bool, error) {
+		if p.events.Visibility(issuer, domain) == events.Private {
+			return true, nil
+		}
+		return p.store.HasPrivate(ctx, issuer)
+	})
 }

@@ -194,6 +194,9 @@ func (p *parts) reapplyRevocations(ctx context.Context) error {
 		}
 		p.logReapplied(step.what, changed)
 	}
+	if err := p.reportLostEvents(ctx, last); err != nil {
+		return fmt.Errorf("telling issuers about the restore: %w", err)
+	}
 	p.revoking.applied = last
 	return nil
 }

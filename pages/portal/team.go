@@ -173,6 +173,8 @@ func (v *View) AttentionLink(item client.AttentionItem) string {
 		return v.Link("keys") + "#anchored"
 	case client.AttentionNewKey, client.AttentionKeyRequest:
 		return v.Link("keys")
+	case client.AttentionLostEvents:
+		return v.Link("events")
 	case client.AttentionWebhook:
 		return v.Link("webhooks")
 	}

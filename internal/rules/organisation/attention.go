@@ -14,7 +14,7 @@ import (
 var attentionOrder = []string{
 	client.AttentionLostKey, client.AttentionUnknownKey, client.AttentionDomainLost, client.AttentionDomainFailing,
 	client.AttentionUnanchoredKey, client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook,
-	client.AttentionConflict, client.AttentionNamesake,
+	client.AttentionLostEvents, client.AttentionConflict, client.AttentionNamesake,
 }
 
 // forMembers are the kinds that members see too. The others are about what only admins can open.

@@ -73,6 +73,8 @@ func describeItem(item *client.AttentionItem) string {
 			files = "more than " + files
 		}
 		return fmt.Sprintf("%s of your files, contested by %s", files, who)
+	case client.AttentionLostEvents:
+		return "the node was restored: send your private events again, then dismiss this"
 	case client.AttentionWebhook:
 		return item.Webhook + ": " + item.Error
 	}

@@ -20,7 +20,8 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedWebhookFailing, client.FeedWebhookDisabled, client.FeedNamesake,
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
 		client.FeedKeyVouched, client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
-		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged}, ", "))
+		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged,
+		client.FeedEventsLost}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
@@ -146,6 +147,8 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		text = d.Domain
 	case client.FeedDomainChanged:
 		text = fmt.Sprintf("from %s to %s, by the key %s", d.FormerDomain, d.Domain, d.Fingerprint)
+	case client.FeedEventsLost:
+		text = "the node was restored, so send your private events again"
 	case client.FeedFork:
 		text = fmt.Sprintf("%s, found by %s", d.Origin, d.SeenBy)
 	case client.FeedWebhookFailing, client.FeedWebhookDisabled:
