@@ -18,7 +18,7 @@ import (
 const relayedSpace = "relayed-logs"
 
 // RelayedLog is the current log of a node that is not a peer. It is fetched from the mirrors of peers,
-// and its node is never asked for anything.
+// and from its own node ([Registry.NodeOf]) only if they have no news of it.
 type RelayedLog struct {
 	Origin protocol.Origin
 	Key    ed25519.PublicKey
@@ -31,6 +31,7 @@ type relayed struct {
 	verifier    note.Verifier
 	fingerprint string
 	hash        [32]byte // of the origin
+	node        located  // zero until NodeOf has found the node
 }
 
 // keptRelayed is a RelayedLog as State holds it.
