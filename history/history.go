@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/peercall"
 	"mirnode/store"
 )
@@ -38,17 +39,16 @@ type Link struct {
 	After, Before time.Time
 }
 
-// Summarise returns the history of a subject. shared has the links that the person shares with who
-// asks, that of the subject among them. If they are several, the history is of all of them, each
-// with the claims of its own domain alone: else a domain could link a stranger's subject, and lend
-// its history. Sharing never lowers the tier that the subject has by itself.
+// Summarise returns a history. shared has the asker's own subject and those that the person shares
+// with it. Each counts only with the claims of its own domain, because any domain can sign claims
+// about a public subject. If shared is empty, the history has every domain's claims about the subject.
 func Summarise(ctx context.Context, counter Counter, subject string, shared []Link) (*client.History, error) {
 	h := &client.History{Subject: subject, Linked: len(shared) > 1}
-	if !h.Linked {
+	everyDomain := len(shared) == 0
+	if everyDomain {
 		shared = []Link{{Subject: subject}}
 	}
 	var all []store.Count
-	var alone client.History
 	for i, link := range shared {
 		if slices.ContainsFunc(shared[:i], func(l Link) bool { return l.Domain == link.Domain && l.Subject == link.Subject }) {
 			continue // two issuers of one domain
@@ -57,21 +57,16 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 		if err != nil {
 			return nil, err
 		}
-		if h.Linked && link.Subject == subject {
-			alone = client.History{}
-			measure(&alone, counts.Counts)
-		}
 		all = append(all, slices.DeleteFunc(counts.Counts, func(c store.Count) bool {
-			return h.Linked && c.Domain != link.Domain
+			return !everyDomain && c.Domain != link.Domain
 		})...)
 		for _, signer := range counts.Signers {
-			if !h.Linked || signer.Domain == link.Domain {
+			if everyDomain || signer.Domain == link.Domain {
 				addLogged(h, signer)
 			}
 		}
 	}
 	measure(h, all)
-	h.Tier = max(h.Tier, alone.Tier)
 	if h.Linked { // an exact time would lead to the public claim, and so to the other subject
 		h.FirstSeen, h.LastSeen = h.FirstSeen.Truncate(day), h.LastSeen.Truncate(day)
 		h.FirstLogged, h.LastLogged = h.FirstLogged.Truncate(day), h.LastLogged.Truncate(day)
@@ -81,9 +76,16 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 
 // measure fills in the counts, the span and the tier of an empty history.
 func measure(h *client.History, all []store.Count) {
-	domains := sum(h, all)
+	sum(h, all)
+	// A summary gives the latest possible start and the earliest possible end, which can cross.
+	if h.LastSeen.Before(h.FirstSeen) {
+		h.LastSeen = h.FirstSeen
+	}
+	if h.LastLogged.Before(h.FirstLogged) {
+		h.LastLogged = h.FirstLogged
+	}
 	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
-	h.Tier = tier(h, domains)
+	h.Tier = tier(h)
 }
 
 // addLogged adds the times at which a signer's claims were logged to a history.
@@ -97,16 +99,13 @@ func addLogged(h *client.History, s store.Signer) {
 	}
 }
 
-// sum adds counts to a history, and returns the number of their domains.
-func sum(h *client.History, counts []store.Count) (domains int) {
+// sum adds counts to a history.
+func sum(h *client.History, counts []store.Count) {
 	slices.SortFunc(counts, func(a, b store.Count) int {
 		return cmp.Or(cmp.Compare(a.Domain, b.Domain), cmp.Compare(a.Type, b.Type))
 	})
 	for i, c := range counts {
 		newDomain := i == 0 || c.Domain != counts[i-1].Domain
-		if newDomain {
-			domains++
-		}
 		if newDomain || c.Type != counts[i-1].Type {
 			h.Counts = append(h.Counts, client.HistoryCount{Domain: c.Domain, Type: c.Type})
 		}
@@ -119,13 +118,23 @@ func sum(h *client.History, counts []store.Count) (domains int) {
 			h.LastSeen = c.Last
 		}
 	}
-	return domains
+}
+
+// registrableDomains returns how many a history has. Subdomains cost nothing, so they count once.
+func registrableDomains(h *client.History) int {
+	found := map[string]bool{}
+	for _, c := range h.Counts {
+		if c.Domain != store.Other {
+			found[lookalike.Registrable(c.Domain)] = true
+		}
+	}
+	return len(found)
 }
 
 // tier depends on volume alone: a chargeback counts like a purchase.
-func tier(h *client.History, domains int) int {
+func tier(h *client.History) int {
 	switch {
-	case h.Events >= 200 && h.Days >= 90 && domains >= 3:
+	case h.Events >= 200 && h.Days >= 90 && registrableDomains(h) >= 3:
 		return 3
 	case h.Events >= 50 && h.Days >= 30:
 		return 2

@@ -175,16 +175,16 @@ func TestWhomPeersAnswer(t *testing.T) {
 	}
 }
 
-// A linked history leaves out what other domains say about the subject, which its own tier includes.
-func TestSharingNeverLowersATier(t *testing.T) {
+func TestSubdomainsCountAsOneDomain(t *testing.T) {
 	first := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	held := counter{}
-	for _, domain := range []string{"shop", "courier", "bank"} {
-		held["mine"] = append(held["mine"], store.Count{Domain: domain, Claims: 70, First: first, Last: first.Add(90 * day)})
-	}
-	links := []history.Link{{Domain: "shop", Subject: "mine"}, {Domain: "new shop", Subject: "new"}}
-	if h, err := history.Summarise(t.Context(), held, "mine", links); err != nil || h.Tier != 3 {
-		t.Errorf("Summarise with a new shop = %+v, %v, want tier 3 as without it", h, err)
+	for domains, want := range map[string]int{"a.shop.com b.shop.com c.shop.com": 2, "a.co.uk b.co.uk c.co.uk": 3} {
+		held := counter{}
+		for domain := range strings.FieldsSeq(domains) {
+			held["s"] = append(held["s"], store.Count{Domain: domain, Claims: 70, First: first, Last: first.Add(90 * day)})
+		}
+		if h, err := history.Summarise(t.Context(), held, "s", nil); err != nil || h.Tier != want {
+			t.Errorf("Summarise(%s) = %+v, %v, want tier %d", domains, h, err, want)
+		}
 	}
 }
 

@@ -24,8 +24,7 @@ const MaxQueries = 200
 // note is in every page, since people would take an empty one for "nobody looked".
 const note = "This lists look-ups with an API key. Claims are public: whoever knows a subject can look it up " +
 	"without a key, or at a node that is not named here, and nobody can tell who that was. Private events are " +
-	"the exception: other partners can count them only with an API key at their platform's node, or if you " +
-	"share them."
+	"the exception: other partners can count them only if you share them."
 
 // ErrCursor means that a cursor is not one of Queries.About.
 var ErrCursor = errors.New("the cursor does not belong to this list")
