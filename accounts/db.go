@@ -14,9 +14,11 @@ import (
 
 const (
 	lockTimeout = 5 * time.Second
-	// format is the version of accounts.db. Version 2 only adds buckets and members to firstFormat.
-	format, firstFormat = "2", "1"
+	// format is the version of accounts.db. Each version only adds buckets and members.
+	format = "3"
 )
+
+var readableFormats = []string{"1", "2", format}
 
 // table is a bucket of sealed JSON documents.
 type table[T any] string
@@ -42,6 +44,7 @@ const (
 	ownedKeysTable     table[struct{}]     = "owned keys"    // account ID, key in key notes
 	endedTable         table[Subject]      = "ended"         // account ID, number
 	noticesTable       table[LinkNotice]   = "notices"       // number
+	carriedTable       table[struct{}]     = "carried"       // SHA-256 of the issuer and the link's ID
 )
 
 // ofAccounts are the tables with what belongs to an account.
@@ -54,7 +57,7 @@ var ofAccounts = []string{
 var ofOrganisations = []string{string(organisationsTable), string(keyNotesTable)}
 
 // resealed are the tables whose documents keep their keys under a new master key.
-var resealed = slices.Concat(ofOrganisations, ofAccounts, []string{string(noticesTable)})
+var resealed = slices.Concat(ofOrganisations, ofAccounts, []string{string(noticesTable), string(carriedTable)})
 
 // byHash are the tables that do not outlast their master key as they are.
 var byHash = []string{
@@ -85,7 +88,7 @@ func (a *Accounts) readKey() (sealedUnder *keys, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		if meta := tx.Bucket(metaBucket); meta != nil {
 			known = bytes.Clone(meta.Get([]byte("check")))
-			if version := string(meta.Get([]byte("format"))); version != format && version != firstFormat {
+			if version := string(meta.Get([]byte("format"))); !slices.Contains(readableFormats, version) {
 				return fmt.Errorf("%s has format %q, and this version reads %q: use a newer version of mir", a.o.Path,
 					version, format)
 			}

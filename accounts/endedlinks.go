@@ -2,18 +2,23 @@ package accounts
 
 import (
 	"bytes"
+	"fmt"
 
 	"mirnode/store/kv"
 )
 
-// byPlatform stands for the device in the event of a link that its shop has ended.
-const byPlatform = "the platform"
+// These stand for the device in the event of a link that its person has not ended.
+const (
+	byPlatform   = "the platform"
+	byInvitation = "a new invitation"
+)
 
 // ending says how a link ends.
 type ending struct {
-	by        string // the person's device, or byPlatform
+	by        string // the person's device, byPlatform or byInvitation
 	peerKnows bool   // the node at the link's other end needs no notice
 	erased    bool   // nothing about the subject may be kept
+	replaced  bool   // another account may have linked the subject
 }
 
 func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, how ending) error {
@@ -30,6 +35,11 @@ func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, how ending) error {
 	if s.Node != "" {
 		return nil // the account is at that node
 	}
+	if how.replaced {
+		if err := a.alertReplaced(tx, account, s); err != nil {
+			return err
+		}
+	}
 	if !how.erased && (s.Shared || s.WasShared) {
 		if err := a.rememberEnded(tx, account, s); err != nil {
 			return err
@@ -37,6 +47,29 @@ func (a *Accounts) unlink(tx kv.Tx, key []byte, s *Subject, how ending) error {
 	}
 	return a.record(tx, account, Event{Kind: EventUnlinked, Device: how.by, Detail: s.Domain})
 }
+
+// alertReplaced tells an account that it has lost a link, unless it has the new link itself.
+func (a *Accounts) alertReplaced(tx kv.Tx, account []byte, s *Subject) error {
+	relinked := false
+	err := subjectsTable.each(a.keys, tx, account, func(_ []byte, other *Subject) error {
+		relinked = relinked || other.Domain == s.Domain && other.Subject == s.Subject
+		return nil
+	})
+	if err != nil || relinked {
+		return err
+	}
+	return a.alert(tx, account, "Your link to "+s.Domain+" has been replaced",
+		fmt.Sprintf(replacedAlert, s.Domain, a.host(), a.o.URL))
+}
+
+const replacedAlert = `Somebody has accepted a new invitation from %[1]s with another account.
+That has ended the link between %[1]s and your account at %[2]s.
+
+If that was you, there is nothing to do. Otherwise, secure your customer account
+at %[1]s, and ask there for a new invitation.
+
+%[3]s/account
+`
 
 // rememberEnded keeps just enough of a link to find the questions that were asked through it.
 // Otherwise a shop could read a shared history, and hide that by ending the link.

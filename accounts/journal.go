@@ -15,7 +15,17 @@ import (
 // documents gave before and after, and records the difference. No operation has to remember to do that.
 
 // The states of a linked subject in the journal.
-const subjectShared, subjectPrivate = "shared", "private"
+const subjectShared, subjectSummary, subjectPrivate = "shared", "summary", "private"
+
+func (s *Subject) journalState() string {
+	switch {
+	case !s.Shared:
+		return subjectPrivate
+	case s.Summary:
+		return subjectSummary
+	}
+	return subjectShared
+}
 
 // accessReader returns the access that a sealed document gives.
 type accessReader func(k *keys, key, sealed []byte, now time.Time) (restore.States, error)
@@ -31,11 +41,7 @@ var accessReaders = map[string]accessReader{
 		return restore.States{restore.Session.Key(string(key)): restore.Active}
 	}),
 	string(subjectsTable): byContent(subjectsTable, func(key []byte, s *Subject, _ time.Time) restore.States {
-		state := subjectPrivate
-		if s.Shared {
-			state = subjectShared
-		}
-		return restore.States{restore.Subject.Key(string(key)): state}
+		return restore.States{restore.Subject.Key(string(key)): s.journalState()}
 	}),
 	string(invitationsTable): byContent(invitationsTable, func(_ []byte, i *invitation, now time.Time) restore.States {
 		if !i.Operator || !now.Before(i.Expires) {

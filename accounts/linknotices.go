@@ -18,6 +18,8 @@ type LinkNotice struct {
 	Ended  bool      `json:"ended"`
 	Erased bool      `json:"erased"` // the link has ended because its subject was erased
 	Time   time.Time `json:"time"`
+	// Replaced reports that the link has ended because a new invitation was accepted.
+	Replaced bool `json:"replaced,omitzero"`
 
 	key []byte
 }
@@ -58,7 +60,7 @@ func (a *Accounts) announceEnd(tx kv.Tx, s *Subject, how ending) error {
 	if s.peer() == "" || how.peerKnows {
 		return nil
 	}
-	return a.addNotice(tx, s, LinkNotice{To: s.peer(), Ended: true, Erased: how.erased})
+	return a.addNotice(tx, s, LinkNotice{To: s.peer(), Ended: true, Erased: how.erased, Replaced: how.replaced})
 }
 
 func (a *Accounts) notices(tx kv.Tx) (all []LinkNotice, _ error) {

@@ -184,12 +184,17 @@ func (r *reapplication) subjects() error {
 	}
 	state := func(key []byte) string { return r.journal.State(restore.Subject.Key(string(key))) }
 	return fix(r, subjectsTable, func(key []byte, s *Subject) bool {
-		return state(key) == restore.Ended || state(key) == subjectPrivate && s.Shared
+		narrowed := state(key) == subjectPrivate || state(key) == subjectSummary && !s.Summary
+		return state(key) == restore.Ended || narrowed && s.Shared
 	}, func(key []byte, s *Subject) error {
 		if state(key) == restore.Ended {
 			return errors.Join(r.unindexSubject(r.tx, s), subjectsTable.remove(r.tx, key))
 		}
-		s.Shared = false
+		if state(key) == subjectSummary {
+			s.Summary = true
+		} else {
+			s.Shared = false
+		}
 		return subjectsTable.put(r.keys, r.tx, key, s)
 	})
 }

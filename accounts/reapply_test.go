@@ -195,6 +195,8 @@ func TestARestoreBringsBackNoCredential(t *testing.T) {
 			r.ok(err, invited)
 			restore := r.backUp()
 
+			_, err = r.ChangeConsent(anna, links[2].ID, true, new(true))
+			r.ok(err)
 			_, err = r.ShareSubject(anna, links[1].ID, false)
 			r.ok(err, r.UnlinkSubject(anna, links[0].ID), r.RemovePasskey(anna, passkey.ID), r.EndSession(anna, stolen.ID),
 				r.EndSession(anna, byProgram.ID), r.WithdrawInvitation("withdrawn@example.org"))
@@ -219,7 +221,7 @@ func TestARestoreBringsBackNoCredential(t *testing.T) {
 			subjects, listed := r.Subjects(fresh)
 			invitations, invited := r.Invitations()
 			r.ok(err, listed, invited)
-			if len(subjects) != 2 || subjects[0].Shared || !subjects[1].Shared || len(invitations) != 0 {
+			if len(subjects) != 2 || subjects[0].Shared || !subjects[1].Shared || !subjects[1].Summary || len(invitations) != 0 {
 				t.Errorf("subjects %+v, invitations %v", subjects, invitations)
 			}
 		})

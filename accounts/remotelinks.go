@@ -9,9 +9,10 @@ import (
 // belongs to nobody. Renewal, erasure, restores and a new master key thus treat all links alike.
 
 // AdoptSubject links a subject that the node in offered.Home has offered. It replaces an earlier
-// link of that subject, which the home must have ended. Sharing needs a confirmation.
+// link of that subject, unless offered.Replaces says that the home has yet to end that link.
+// Sharing exact counts needs a confirmation.
 func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subject, error) {
-	if err := a.mayShare(s, shared); err != nil {
+	if err := a.mayShare(s, shared && !offered.Summary); err != nil {
 		return nil, err
 	}
 	err := a.db.Update(func(tx kv.Tx) error {
@@ -23,7 +24,7 @@ func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subj
 			return refuse(Forbidden, "ask the platform for a new code", "this code has already been used")
 		}
 		key, earlier, err := a.findSubject(tx, offered.Issuer, offered.Subject)
-		if err == nil && earlier != nil {
+		if err == nil && earlier != nil && !offered.Replaces {
 			err = a.unlink(tx, key, earlier, ending{by: byPlatform, peerKnows: true})
 		}
 		if err != nil {
@@ -41,7 +42,7 @@ func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subj
 // the code is not valid.
 func (a *Accounts) RedeemOffer(code, node string) error {
 	return a.updateLinks(func(tx kv.Tx) error {
-		linked, err := a.takeOffer(tx, code)
+		linked, err := a.takeOffer(tx, code, nil)
 		if err != nil {
 			return err
 		}
@@ -53,11 +54,21 @@ func (a *Accounts) RedeemOffer(code, node string) error {
 // EndSubjectFor ends a link because the node at its other end says so. It does nothing if there is
 // no such link with that node. erased reports that the shop has erased the subject.
 func (a *Accounts) EndSubjectFor(peer, issuer, id string, erased bool) error {
+	return a.endFor(peer, issuer, id, ending{by: byPlatform, peerKnows: true, erased: erased})
+}
+
+// EndReplacedSubject ends a link that a new invitation has replaced at the node at its other end, and
+// alerts its account unless that has the new link. It does nothing if there is no such link.
+func (a *Accounts) EndReplacedSubject(peer, issuer, id string) error {
+	return a.endFor(peer, issuer, id, ending{by: byInvitation, peerKnows: true, replaced: true})
+}
+
+func (a *Accounts) endFor(peer, issuer, id string, how ending) error {
 	return a.updateLinks(func(tx kv.Tx) error {
 		key, linked, err := a.findSubject(tx, issuer, id)
 		if err != nil || linked == nil || linked.ID != id || linked.peer() != peer {
 			return err
 		}
-		return a.unlink(tx, key, linked, ending{by: byPlatform, peerKnows: true, erased: erased})
+		return a.unlink(tx, key, linked, how)
 	})
 }

@@ -114,9 +114,18 @@ func useSharing(n *node) {
 	}
 	_, err = n.ShareSubject(s, "current", false)
 	must(err)
-	code, err = n.OfferSubject(accounts.Subject{Issuer: "shop", Subject: "held elsewhere"})
+	_, err = n.AdoptSubject(s, accounts.Subject{ID: "rounded", Home: "peer.test", Summary: true, Ticket: "1.00"}, true)
 	must(err)
-	must(n.RedeemOffer(code, "peer.test"))
+	carried := accounts.Subject{ID: "carried", Issuer: "shop", Subject: "moved", Node: "peer.test", Expected: 1}
+	must(n.CarrySubject(carried, nil))
+	elsewhere := accounts.Subject{Issuer: "shop", Subject: "held elsewhere", Replaces: true}
+	for range 2 {
+		code, err = n.OfferSubject(elsewhere)
+		must(err)
+		must(n.RedeemOffer(code, "peer.test"))
+	}
+	_, err = n.OfferSubject(elsewhere)
+	must(err)
 }
 
 // useAll has everything stored that can be.

@@ -2,28 +2,14 @@ package accounts
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/base32"
-	"encoding/hex"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/store/kv"
 )
 
-const (
-	// MaxSubjects is how many subjects an account may link.
-	MaxSubjects = 50
-	// OfferLifetime is how long a partner's code is good.
-	OfferLifetime = 7 * 24 * time.Hour
-
-	subjectPrefix = "link_"
-	// A code has 16 characters. The first four name its node, and the others are 60 random bits, which
-	// can only be guessed by asking that node.
-	offerBytes                    = 10
-	offerLength, codePrefixLength = 16, 4
-)
+// MaxSubjects is how many subjects an account may link.
+const MaxSubjects = 50
 
 // Subject is a partner's pseudonym of a person, which the person linked to their account. It is the only
 // thing that leads from an account to claims, and is sealed like all else.
@@ -41,10 +27,17 @@ type Subject struct {
 	Home      string `json:"home,omitempty"`     // the partner's home, if that is another node
 	Node      string `json:"node,omitempty"`     // the person's node, if that is another node
 	WasShared bool   `json:"wasShared,omitzero"` // the person has turned sharing off
+	Summary   bool   `json:"summary,omitzero"`   // the link gives and receives only rounded counts
+
+	// Ticket is what the person's node shows to the partner's next home, if the partner moves.
+	Ticket string `json:"ticket,omitempty"`
+	// Expected is the number of events that the partner's former home had about the subject.
+	Expected uint64 `json:"expected,omitzero"`
 
 	// Only an offer has the following.
 	ReturnURL string `json:"returnUrl,omitempty"` // where the person goes afterwards
 	Admitted  bool   `json:"admitted,omitzero"`   // somebody has created an account with its code
+	Replaces  bool   `json:"replaces,omitzero"`   // the subject is linked, and accepting ends that link
 }
 
 // peer returns the node at the other end of a link, or "" if both ends are here.
@@ -58,148 +51,28 @@ func (k *keys) subjectKeys(s *Subject) [2][]byte {
 
 func (k *keys) subjectKey(issuer, name string) []byte { return keyedHash(k.subject, issuer+" "+name) }
 
-// crockford has no letters that look like digits.
-var crockford = base32.NewEncoding("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
-
-var typedCode = strings.NewReplacer("-", "", "–", "", "—", "", "‑", "", "O", "0", "I", "1", "L", "1")
-
-func normalCode(typed string) string {
-	return typedCode.Replace(strings.ToUpper(strings.Join(strings.Fields(typed), "")))
-}
-
-func (k *keys) offerKey(code string) []byte { return keyedHash(k.subject, normalCode(code)) }
-
-func codePrefix(node string) string {
-	hash := sha256.Sum256([]byte(node))
-	return crockford.EncodeToString(hash[:])[:codePrefixLength]
-}
-
-// CodeNames reports whether a code, as it was typed, has the form of those that a node hands out.
-func CodeNames(code, node string) bool {
-	code = normalCode(code)
-	return len(code) == offerLength && strings.HasPrefix(code, codePrefix(node))
-}
-
-// OfferSubject returns a code with which a person links the subject, and ends an earlier code for it. If
-// the subject is linked, its document is renewed instead, and the code is "".
-func (a *Accounts) OfferSubject(s Subject) (code string, _ error) {
-	err := a.db.Update(func(tx kv.Tx) error {
-		key, linked, err := a.findSubject(tx, s.Issuer, s.Subject)
-		if err != nil {
-			return err
-		}
-		if linked != nil && linked.Domain != s.Domain {
-			return refuse(Forbidden, "end that link first", "the subject is already linked for %s", linked.Domain)
-		}
-		if linked != nil {
-			linked.Name, linked.Signed, linked.Expires = s.Name, s.Signed, s.Expires
-			return subjectsTable.put(a.keys, tx, key, linked)
-		}
-		code = crockford.EncodeToString(random(offerBytes))
-		code = codePrefix(a.o.Node) + "-" + code[4:8] + "-" + code[8:12] + "-" + code[12:]
-		s.ID = a.LinkID(code)
-		s.Since = a.o.Now().UTC()
-		key = a.keys.offerKey(code)
-		if err := a.forgetOffers(tx); err != nil {
-			return err
-		}
-		if err := a.removeOffer(tx, &s); err != nil {
-			return err
-		}
-		if err := offersTable.put(a.keys, tx, key, &s); err != nil {
-			return err
-		}
-		return offeredTable.put(a.keys, tx, a.keys.subjectKey(s.Issuer, s.Subject), &key)
-	})
-	return code, err
-}
-
-// LinkID returns the ID that [Accounts.OfferSubject] has given to the link of a code.
-func (a *Accounts) LinkID(code string) string {
-	return subjectPrefix + hex.EncodeToString(keyedHash(a.keys.subject, "id "+normalCode(code))[:16])
-}
-
-func (a *Accounts) removeOffer(tx kv.Tx, s *Subject) error {
-	name := a.keys.subjectKey(s.Issuer, s.Subject)
-	key, err := offeredTable.get(a.keys, tx, name)
-	if key == nil || err != nil {
-		return err
-	}
-	if err := offersTable.remove(tx, *key); err != nil {
-		return err
-	}
-	return offeredTable.remove(tx, name)
-}
-
-// forgetOffers removes those that have ended, once a day.
-func (a *Accounts) forgetOffers(tx kv.Tx) error {
-	now := a.o.Now()
-	if now.Sub(a.offersSwept) < 24*time.Hour {
-		return nil
-	}
-	a.offersSwept = now
-	var ended []*Subject
-	err := offersTable.each(a.keys, tx, nil, func(_ []byte, s *Subject) error {
-		if now.Sub(s.Since) >= OfferLifetime {
-			ended = append(ended, s)
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	for _, s := range ended {
-		if err := a.removeOffer(tx, s); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Offer returns the subject that a code would link. It changes nothing, and there is no call to refuse
-// one: a partner could notice a code that is gone.
-func (a *Accounts) Offer(code string) (offered *Subject, _ error) {
-	err := a.db.View(func(tx kv.Tx) (err error) {
-		offered, err = a.offer(tx, code)
-		return err
-	})
-	return offered, err
-}
-
-func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
-	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
-	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
-		return nil, refuse(NotFound, "open the platform's link, or ask it for a new code; a code works only once, "+
-			"only at the platform's node and its named peers, and expires after a week",
-			"this node does not know this code")
-	}
-	return s, err
-}
-
 // AcceptSubject links the subject of a code to a session's account. Sharing it needs a confirmation.
-func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (linked *Subject, _ error) {
-	if err := a.mayShare(s, shared); err != nil {
+func (a *Accounts) AcceptSubject(s *Session, code string, shared bool) (*Subject, error) {
+	return a.AcceptWith(s, code, Consent{Shared: shared})
+}
+
+// Consent is what a person allows for a link. Its fields are those of [Subject].
+type Consent struct{ Shared, Summary bool }
+
+// AcceptWith links the subject of a code to a session's account, in place of any earlier link of
+// that subject. A [*Refusal] reports an invalid code, or that exact counts need a confirmation.
+func (a *Accounts) AcceptWith(s *Session, code string, c Consent) (linked *Subject, _ error) {
+	if err := a.mayShare(s, c.Shared && !c.Summary); err != nil {
 		return nil, err
 	}
 	err := a.updateLinks(func(tx kv.Tx) (err error) {
-		if linked, err = a.takeOffer(tx, code); err != nil {
+		if linked, err = a.takeOffer(tx, code, s.account); err != nil {
 			return err
 		}
-		return a.addSubject(tx, s, linked, shared)
+		linked.Summary = c.Summary
+		return a.addSubject(tx, s, linked, c.Shared)
 	})
 	return linked, err
-}
-
-// takeOffer uses a code up, and has its partner told.
-func (a *Accounts) takeOffer(tx kv.Tx, code string) (*Subject, error) {
-	offered, err := a.offer(tx, code)
-	if err != nil {
-		return nil, err
-	}
-	if err := a.removeOffer(tx, offered); err != nil {
-		return nil, err
-	}
-	return offered, a.addNotice(tx, offered, LinkNotice{})
 }
 
 // addSubject links an offered subject to a session's account.
@@ -220,7 +93,8 @@ func (a *Accounts) addSubject(tx kv.Tx, s *Session, offered *Subject, shared boo
 // storeSubject turns an offer into a link.
 func (a *Accounts) storeSubject(tx kv.Tx, account []byte, s *Subject) error {
 	s.Since = a.o.Now().UTC()
-	s.ReturnURL, s.Admitted = "", false
+	s.ReturnURL = ""
+	s.Admitted, s.Replaces = false, false
 	key := slices.Concat(account, random(sessionBytes))
 	if err := subjectsTable.put(a.keys, tx, key, s); err != nil {
 		return err
@@ -311,12 +185,22 @@ func (a *Accounts) changeSubject(s *Session, id string, change func(tx kv.Tx, ke
 	})
 }
 
-// ShareSubject sets Subject.Shared. Sharing needs a confirmation.
-func (a *Accounts) ShareSubject(s *Session, id string, shared bool) (changed *Subject, _ error) {
-	if err := a.mayShare(s, shared); err != nil {
-		return nil, err
-	}
+// ShareSubject sets Subject.Shared. Sharing exact counts needs a confirmation.
+func (a *Accounts) ShareSubject(s *Session, id string, shared bool) (*Subject, error) {
+	return a.ChangeConsent(s, id, shared, nil)
+}
+
+// ChangeConsent sets Subject.Shared, and Subject.Summary unless summary is nil. Sharing exact
+// counts needs a confirmation.
+func (a *Accounts) ChangeConsent(s *Session, id string, shared bool, summary *bool) (changed *Subject, _ error) {
+	unconfirmed := a.mayShare(s, shared)
 	err := a.changeSubject(s, id, func(tx kv.Tx, key []byte, linked *Subject) error {
+		if summary != nil {
+			linked.Summary = *summary
+		}
+		if unconfirmed != nil && !linked.Summary {
+			return unconfirmed
+		}
 		linked.WasShared = !shared && (linked.Shared || linked.WasShared)
 		changed, linked.Shared = linked, shared
 		return subjectsTable.put(a.keys, tx, key, linked)
