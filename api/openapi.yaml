@@ -4808,7 +4808,8 @@ paths:
       description: |
         Needs the scope `history`. Returns counts by domain and type, and a tier that reflects only
         volume. The history includes the person's other subjects only if you linked this subject,
-        and the person shares both this subject and the others. Before it answers, the node writes
+        and the person shares both this subject and the others. Your own subject counts only with
+        your events, and any other subject only with public claims. Before it answers, the node writes
         the request to the access log, where the person can see it. If that write fails, the answer
         is 503.
       security: [{ApiKey: []}, {Session: []}]
@@ -4883,7 +4884,7 @@ paths:
       summary: Invite a person to link your subject
       description: |
         Needs the scope `history`. Show the code only to that person. The code can be used once,
-        within seven days, at this node or one of its named peers.
+        within seven days, at any node of the federation.
         It replaces any earlier code. The node signs the
         link with the key that signs your events. If you sign your claims yourself, send `link`.
       security: [{ApiKey: []}, {Session: []}]
@@ -4903,7 +4904,7 @@ paths:
               schema: {$ref: '#/components/schemas/LinkStatus'}
               examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: false, code: 7QW2-M4KD-0XRA-J9TB, url: 'https://node.example/link?code=7QW2-M4KD-0XRA-J9TB', expiresAt: '2026-12-18T15:30:00.000Z'}}}
         '200':
-          description: The subject is already linked. Your signature was renewed.
+          description: The subject is already linked. Your signature was renewed, and accepting the new code replaces the link.
           headers: *requestId
           content:
             application/json:
@@ -4948,6 +4949,33 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/LinkStatus'}
               examples: {one: {value: {subject: 1c9b26e4f0d84a5b7c3e2f6a8d0b4c7e9f1a3b5c7d9e0f2a4b6c8d0e1f3a5b7c, linked: true, id: link_5f0c2a9e7b3d4c1a8e6f0b2d4c6a8e0f, renewBy: '2026-12-18T15:30:00.000Z'}}}
+  /partners/links:
+    get:
+      operationId: listPartnerLinks
+      tags: [history]
+      summary: List your customers' links
+      description: |
+        Needs the scope `history`. The links come in no particular order, and a page may be empty
+        although more follow.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {name: limit, in: query, description: The largest number of links per page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+        - {name: cursor, in: query, description: The `nextCursor` of the previous page., schema: {type: string, maxLength: 512}}
+      responses:
+        <<: *refusals
+        '200':
+          description: One page of results.
+          headers: *requestId
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [links, nextCursor]
+                additionalProperties: false
+                properties:
+                  links: {type: array, items: {$ref: '#/components/schemas/LinkStatus'}}
+                  nextCursor: {type: [string, 'null']}
+              examples: {none: {value: {links: [], nextCursor: null}}}
   /partners/link/invite:
     post:
       <<: *invite
@@ -4995,13 +5023,14 @@ paths:
       tags: [history]
       summary: Link a code's subject to your account
       description: |
-        If you also share the link, you need a recent confirmation.
+        This replaces any earlier link of the subject. To share exact counts, you need a recent
+        confirmation.
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string}, shared: {type: boolean}}}
+            schema: {type: object, required: [code], additionalProperties: false, properties: {code: {type: string}, shared: {type: boolean}, summary: {type: boolean, description: Share only rounded counts.}}}
             examples: {one: {value: {code: 7QW2-M4KD-0XRA-J9TB}}}
       responses:
         <<: *refusals
@@ -5021,7 +5050,7 @@ paths:
       tags: [history]
       summary: Start or stop sharing a link
       description: |
-        To start sharing, you need a recent confirmation.
+        To share exact counts, you need a recent confirmation.
       security: [{Session: []}]
       parameters:
         - {name: linkId, in: path, required: true, description: 'The ID of a link.', schema: {type: string}}
@@ -5029,7 +5058,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [shared], additionalProperties: false, properties: {shared: {type: boolean}}}
+            schema: {type: object, required: [shared], additionalProperties: false, properties: {shared: {type: boolean}, summary: {type: boolean, description: 'Share only rounded counts. If you leave this out, your earlier choice stays.'}}}
             examples: {one: {value: {shared: true}}}
       responses:
         <<: *refusals
@@ -5823,8 +5852,8 @@ paths:
       tags: [federation]
       summary: Ask about a link or a shared history
       description: |
-        Only named peers can use this route. The manual's page "Shared histories" specifies its
-        actions, their signatures and their answers.
+        Only nodes whose logs are mirrored here can use this route. The manual's page
+        "Shared histories" specifies its actions, their signatures and their answers.
       requestBody:
         required: true
         content:
@@ -5838,7 +5867,7 @@ paths:
           headers: *requestId
           content:
             application/json:
-              schema: {type: object, required: [state], properties: {state: {type: string, enum: [ok, unknown, lapsed]}}}
+              schema: {type: object, required: [state], properties: {state: {type: string, enum: [ok, unknown, lapsed, unavailable]}}}
               examples: {one: {value: {state: ok}}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -6799,7 +6828,7 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         subject: {$ref: '#/components/schemas/Hash'}
-        tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days. Tier 3 needs 200 events over 90 days, from 3 domains. Sharing never lowers a tier. A tier is not a score.'}
+        tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days. Tier 3 needs 200 events over 90 days, from 3 registrable domains. A tier is not a score.'}
         events: {type: integer, minimum: 0}
         ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
         days: {type: integer, minimum: 0, description: The number of whole days from the first event to the last.}
@@ -6812,7 +6841,23 @@ components:
         blocked: {$ref: '#/components/schemas/Blocks'}
         sources: {type: array, description: The domains whose counts another node has signed., items: {type: object, required: [domain, home], additionalProperties: false, properties: {domain: {type: string}, home: {type: string}, vouchedOnly: {type: boolean, description: 'Whether `home` is also `vouchedBy`, so that no second node backs the counts.'}}}}
         vouchedBy: {type: string, description: The node which says that the subjects of a linked history are one person.}
-        unanswered: {type: array, description: 'The nodes whose part is missing. The counts and the tier may then be too low.', items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, why: {type: string}}}}
+        unanswered: {type: array, description: 'The nodes whose part is missing. The counts and the tier may then be too low.', items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, why: {type: string}, about: {type: string, description: 'The domain whose part is missing, if that is known.'}, cause: {type: string, description: 'The reason as a word for programs, such as `silent` or `moved`.'}}}}
+        summary: {type: boolean, description: 'Whether some counts are rounded down to 1, 10, 50 or 200, and their times to years. `events`, `days` and `tier` are then lower bounds, and the times give the shortest span that those years allow.'}
+        sameAccount: {type: integer, minimum: 2, description: 'How many of your customers share this account''s history, if there are several.'}
+        platforms:
+          type: array
+          description: Every domain of a linked history, including yours.
+          items:
+            type: object
+            required: [domain, status]
+            additionalProperties: false
+            properties:
+              domain: {type: string}
+              status: {type: string, description: 'The present status of the domain''s issuer, such as `VERIFIED` or `SUSPENDED`.'}
+              firstYear: {type: integer, description: The year of the person's first event there.}
+              lastYear: {type: integer, description: The year of the person's last event there.}
+              firstLoggedYear: {type: integer, description: 'The year in which the first event was logged, which the domain cannot choose.'}
+              summary: {type: boolean, description: Whether the domain's counts are rounded down.}
         counts: {type: array, items: {type: object, required: [domain, type, events], additionalProperties: false, properties: {domain: {type: string}, type: {type: string}, events: {type: integer, minimum: 0}}}}
     LinkStatus:
       type: object
@@ -6822,7 +6867,9 @@ components:
         subject: {$ref: '#/components/schemas/Hash'}
         linked: {type: boolean}
         id: {type: string}
-        renewBy: {type: string, format: date-time, description: When your signature expires. Send a new invitation before then.}
+        renewBy: {type: string, format: date-time, description: 'When your signature expires. Send a new invitation before then, unless `renewedByHome` is true.'}
+        renewedByHome: {type: boolean, description: 'Whether the node holds a key of your domain, and renews the link by itself.'}
+        nextReference: {type: string, description: The reference of the link that replaces this one if the new code is accepted.}
         code: {type: string}
         reference: {type: string, description: 'The name of the invitation and its link in the events `link.accepted` and `link.ended`.'}
         warning: {type: string, description: 'For an invitation, why some people will not be able to use the code. For a link, it means that nothing is shared until you renew your signature.'}
@@ -6838,6 +6885,7 @@ components:
         name: {type: string, description: The name that the partner gave itself.}
         subject: {$ref: '#/components/schemas/Hash'}
         shared: {type: boolean, description: Whether the link is shared. The partner of a shared link gets the counts from all of the person's shared links.}
+        summary: {type: boolean, description: Whether the link gives and receives only rounded counts.}
         since: {type: string, format: date-time}
         renewBy: {type: string, format: date-time, description: Other nodes answer queries about the link until this time.}
         home: {type: string, description: 'The partner''s home, if that is another node. `renewBy` then does not show renewals.'}

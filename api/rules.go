@@ -82,11 +82,11 @@ func (a *API) buildRules(has optional) (r rules) {
 		Service: o.Events, Directory: o.Issuers, Standing: o.Hosted, Keys: r.keys, Claims: has.eventClaims,
 		Intake: r.intake, Declarations: o.Declarations, KeyStatus: o.KeyStatus, Private: o.Private,
 	}
+	r.sharing = cmp.Or(o.Sharing, localSharing(o))
 	r.links = &partner.Links{
 		Node: o.Domain, Network: o.Origin.Network, Accounts: o.Accounts, Queries: o.Queries, Events: r.events,
-		Now: o.Now,
+		Sharing: r.sharing, Now: o.Now,
 	}
-	r.sharing = cmp.Or(o.Sharing, localSharing(o))
 	r.histories = &partner.Histories{
 		Sharing: r.sharing, Standing: o.Hosted, Events: r.events, Audit: o.Audit, AccountsSealed: o.AccountsSealed,
 	}
@@ -114,6 +114,6 @@ func localSharing(o *Options) *sharing.Exchange {
 	}
 	return &sharing.Exchange{
 		Accounts: o.Accounts, Queries: o.Queries, Counter: o.Private.Counter(counter), Issuers: o.Issuers,
-		Blocks: o.Blocks,
+		Public: counter, Events: o.Events, Blocks: o.Blocks,
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"time"
+
+	"mirnode/protocol"
 )
 
 // The types of a feed's events about links. They have [FeedData.Reference].
@@ -49,6 +51,15 @@ type History struct {
 	VouchedBy string `json:"vouchedBy,omitempty"`
 	// Sources has the domains that the answering node did not count itself, sorted by domain and home.
 	Sources []HistorySource `json:"sources,omitempty"`
+	// Platforms has every domain of a linked history, including the asker's own, sorted by domain.
+	Platforms []HistoryPlatform `json:"platforms,omitempty"`
+	// Summary reports that some platforms' counts are rounded down to 1, 10, 50 or 200, and their
+	// times to years. Events, Days and Tier are then lower bounds, and the first and last times give
+	// the shortest span that those years allow.
+	Summary bool `json:"summary,omitzero"`
+	// SameAccount is the number of the asker's customers who share one account's history, including
+	// this customer. It is 0 if there is only one.
+	SameAccount int `json:"sameAccount,omitzero"`
 	// Unanswered has the nodes because of which shared counts may be missing. The counts and the tier
 	// are then lower bounds.
 	Unanswered []Unanswered `json:"unanswered,omitempty"`
@@ -71,6 +82,21 @@ type HistorySource struct {
 	VouchedOnly bool `json:"vouchedOnly,omitzero"`
 }
 
+// HistoryPlatform describes one domain of a linked history.
+type HistoryPlatform struct {
+	Domain string `json:"domain"`
+	// Status is the present standing of the domain's issuer.
+	Status protocol.IssuerStatus `json:"status"`
+	// FirstYear and LastYear are the years of the person's first and last events there, in UTC.
+	// FirstLoggedYear is the year in which the first was logged, which the domain cannot choose. All
+	// are 0 if there are no events.
+	FirstYear       int `json:"firstYear,omitzero"`
+	LastYear        int `json:"lastYear,omitzero"`
+	FirstLoggedYear int `json:"firstLoggedYear,omitzero"`
+	// Summary reports that the domain's counts are rounded down.
+	Summary bool `json:"summary,omitzero"`
+}
+
 // History returns a person's history. It needs the scope history, and the person can see that it
 // was asked for.
 func (c *Client) History(ctx context.Context, p Person) (*History, error) {
@@ -84,8 +110,13 @@ type LinkStatus struct {
 	Linked  bool      `json:"linked"`
 	ID      string    `json:"id,omitempty"`
 	RenewBy time.Time `json:"renewBy,omitzero"` // when the partner's signature ends
-	// Reference names a new invitation, and the link that it becomes, in the partner's feed.
+	// RenewedByHome reports that the home holds a key of the domain, and renews the link by itself.
+	RenewedByHome bool `json:"renewedByHome,omitzero"`
+	// Reference names the link in the partner's feed. If there is no link yet, it names the one that
+	// a new invitation will become.
 	Reference string `json:"reference,omitempty"`
+	// NextReference names the link that replaces the present one if a new invitation is accepted.
+	NextReference string `json:"nextReference,omitempty"`
 
 	// Of a new invitation: the person enters Code at URL.
 	Code    string    `json:"code,omitempty"`
@@ -96,7 +127,7 @@ type LinkStatus struct {
 }
 
 // Invite returns a code with which a person links a subject to their account. If the subject is
-// linked already, the partner's signature is renewed instead.
+// linked already, the partner's signature is renewed too, and accepting the code replaces the link.
 func (c *Client) Invite(ctx context.Context, p Person) (*LinkStatus, error) {
 	return post[LinkStatus](ctx, c, "/links", p)
 }
@@ -104,6 +135,18 @@ func (c *Client) Invite(ctx context.Context, p Person) (*LinkStatus, error) {
 // LinkStatus reports whether one of the partner's subjects is linked.
 func (c *Client) LinkStatus(ctx context.Context, p Person) (*LinkStatus, error) {
 	return get[LinkStatus](ctx, c, "/links/status", query("subject", p.Subject, "userExternalId", p.User))
+}
+
+// PartnerLinks is a page of a partner's links, in no particular order. A page may be empty although
+// more follow.
+type PartnerLinks struct {
+	Links      []LinkStatus `json:"links" answer:"required"`
+	NextCursor *string      `json:"nextCursor"` // nil on the last page
+}
+
+// PartnerLinks returns a page of the partner's links. cursor is "" or that of the previous page.
+func (c *Client) PartnerLinks(ctx context.Context, cursor string) (*PartnerLinks, error) {
+	return get[PartnerLinks](ctx, c, "/partners/links", query("cursor", cursor))
 }
 
 // EndLink ends a link to one of the partner's subjects.
@@ -123,6 +166,8 @@ type Link struct {
 	RenewBy time.Time `json:"renewBy"` // other nodes answer about it until then
 	// Home is the partner's home, if that is another node. RenewBy then does not show renewals.
 	Home string `json:"home,omitempty"`
+	// Summary reports that the link gives and receives only rounded counts.
+	Summary bool `json:"summary,omitzero"`
 }
 
 // Queries is a page of who asked about a person's subjects, newest first.
@@ -154,4 +199,6 @@ type Unanswered struct {
 	Node  string `json:"node"`
 	About string `json:"about,omitempty"` // the domain of one link; "": all links
 	Why   string `json:"why"`
+	// Cause is Why as a word for programs, in a history. The manual's page on consent lists them.
+	Cause string `json:"cause,omitempty"`
 }

@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"crypto/ed25519"
+	"slices"
 
 	"mirnode/discovery"
 	"mirnode/gossip/peers"
@@ -19,7 +21,7 @@ type sharedHistories struct {
 	linksChanged view.Signal
 }
 
-// openHistories connects the accounts and the access log with those of the named peers.
+// openHistories connects the accounts and the access log with those of other nodes.
 func (p *parts) openHistories(context.Context) (view.Part, error) {
 	lookups, err := p.config.DiscoveryConfig(p.logger)
 	if err != nil {
@@ -43,7 +45,8 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 	}
 	exchange := &histories.Exchange{
 		Accounts: p.accounts, Counter: p.privateEvents().Counter(public), Issuers: p.issuing.directory,
-		Blocks: p.blocks, Questions: p.historyPeers(questions),
+		Public: public, Events: p.events, Blocks: p.blocks, Questions: p.historyPeers(questions),
+		Mirrored: mirroredNodes{p.federation.Registry()}, Lost: p.feed.EventsLost,
 		Queries: &history.Queries{
 			Node: p.config.Domain, Network: p.config.LogOrigin().Network, Key: p.key, Log: p.audit,
 			Counter: p.privateEvents().Counter(p.subjectCounter()), Secret: p.keptFromPeers,
@@ -57,7 +60,7 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 		return nil
 	}}
 	if p.accounts != nil {
-		part.Jobs = []view.Job{exchange.Notifier(p.feed, &p.histories.linksChanged)}
+		part.Jobs = []view.Job{exchange.Notifier(p.feed, &p.histories.linksChanged), exchange.Follower()}
 	}
 	return part, nil
 }
@@ -68,4 +71,26 @@ func (p *parts) historyPeers(outside peers.HTTP) history.Peers {
 		*peers.Registry
 		*peers.Client
 	}{p.federation.Registry(), peers.NewClient(outside, unreported{}, p.config.Domain)}
+}
+
+// mirroredNodes are the peers, and the nodes whose logs they relay. Blocked nodes are in neither list.
+type mirroredNodes struct{ *peers.Registry }
+
+func (m mirroredNodes) Nodes() (domains []string) {
+	for _, peer := range m.Admitted() {
+		domains = append(domains, peer.Domain)
+	}
+	for _, log := range m.Relayed() {
+		domains = append(domains, log.Origin.Domain)
+	}
+	slices.Sort(domains)
+	return slices.Compact(domains)
+}
+
+func (m mirroredNodes) LogKey(domain string) ed25519.PublicKey {
+	if peer, admitted := m.Peer(domain); admitted {
+		return peer.LogKey
+	}
+	log, _ := m.RelayedOf(domain)
+	return log.Key
 }

@@ -159,6 +159,15 @@ func appendSummary(b []byte, h *client.History) []byte {
 	if len(h.Sources) > 0 {
 		b = appendMember(b, "sources", h.Sources)
 	}
+	if len(h.Platforms) > 0 {
+		b = appendMember(b, "platforms", h.Platforms)
+	}
+	if h.Summary {
+		b = append(b, `,"summary":true`...)
+	}
+	if h.SameAccount > 0 {
+		b = appendMember(b, "sameAccount", h.SameAccount)
+	}
 	if h.VouchedBy != "" {
 		b = strictjson.AppendString(append(b, `,"vouchedBy":`...), h.VouchedBy)
 	}
@@ -204,7 +213,12 @@ func (a *API) peerQueries(c *gin.Context) error {
 }
 
 // peerLinks is POST /peers/links.
-func (a *API) peerLinks(c *gin.Context) error { return a.answerPeer(c, a.Sharing.Answer) }
+func (a *API) peerLinks(c *gin.Context) error {
+	charge := func(peer string) error { return a.Limit.Links.Spend(peer, 1) }
+	return a.answerPeer(c, func(ctx context.Context, body []byte) (string, any, error) {
+		return a.Sharing.Answer(ctx, body, charge)
+	})
+}
 
 // answerPeer serves a signed request. Its row names the peer, and not the subject.
 func (a *API) answerPeer(c *gin.Context, serve func(context.Context, []byte) (string, any, error)) error {

@@ -11,6 +11,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/format/lookalike"
+	"mirnode/internal/format/strictjson"
 	"mirnode/internal/rules/personal"
 )
 
@@ -20,7 +22,7 @@ func (a *API) invite(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Auth.ChargeWrite(c, &caller); err != nil {
+	if err := a.Limit.Invitation.Charge(c.Writer.Header(), lookalike.Registrable(caller.Domain), 1); err != nil {
 		return err
 	}
 	person, err := a.readPerson(c, true)
@@ -31,7 +33,7 @@ func (a *API) invite(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	if link.Code == "" {
+	if link.Linked {
 		return wire.WriteValue(c, http.StatusOK, link)
 	}
 	return wire.WriteValue(c, http.StatusCreated, link)
@@ -48,6 +50,27 @@ func (a *API) showLinkStatus(c *gin.Context) error {
 		return err
 	}
 	return wire.WriteValue(c, http.StatusOK, link)
+}
+
+// listPartnerLinks is GET /partners/links.
+func (a *API) listPartnerLinks(c *gin.Context) error {
+	caller, err := a.Auth.CallerFor(c, hosted.ScopeHistory)
+	if err != nil {
+		return err
+	}
+	values, err := wire.Parameters(c, "limit", "cursor")
+	if err != nil {
+		return err
+	}
+	limit, err := wire.PageSize(values)
+	if err != nil {
+		return err
+	}
+	page, err := a.Links.List(&caller, values.Get("cursor"), limit)
+	if err != nil {
+		return err
+	}
+	return wire.WriteValue(c, http.StatusOK, page)
 }
 
 func describeLink(s *accounts.Subject, err error) (client.Link, error) {
@@ -79,25 +102,34 @@ func (a *API) showOffer(c *gin.Context, _ *accounts.Session) (any, error) {
 
 // acceptLink is POST /links/accept.
 func (a *API) acceptLink(c *gin.Context, s *accounts.Session) (any, error) {
-	code, shared := "", false
+	var code string
+	var consent accounts.Consent
 	members := wire.Shape{
 		{Name: "code", Required: true, Take: wire.TakeText(&code)},
-		{Name: "shared", Take: wire.TakeBool(&shared)},
+		{Name: "shared", Take: wire.TakeBool(&consent.Shared)},
+		{Name: "summary", Take: wire.TakeBool(&consent.Summary)},
 	}
 	if err := a.Wire.ReadMembers(c, codeHint, members); err != nil {
 		return nil, err
 	}
-	return describeLink(a.Sharing.Accept(c.Request.Context(), s, code, shared))
+	return describeLink(a.Sharing.Accept(c.Request.Context(), s, code, consent))
 }
 
 // shareLink is PATCH /links/{linkId}.
 func (a *API) shareLink(c *gin.Context, s *accounts.Session) (any, error) {
 	var shared bool
-	members := wire.Shape{{Name: "shared", Required: true, Take: wire.TakeBool(&shared)}}
+	var summary *bool // stays nil if the request leaves that choice as it is
+	members := wire.Shape{
+		{Name: "shared", Required: true, Take: wire.TakeBool(&shared)},
+		{Name: "summary", Take: func(v strictjson.Value, where string) error {
+			summary = new(bool)
+			return wire.TakeBool(summary)(v, where)
+		}},
+	}
 	if err := a.Wire.ReadMembers(c, `{"shared":true}`, members); err != nil {
 		return nil, err
 	}
-	return describeLink(a.Accounts.ShareSubject(s, c.Param("linkId"), shared))
+	return describeLink(a.Accounts.ChangeConsent(s, c.Param("linkId"), shared, summary))
 }
 
 // endLink is DELETE /links/{linkId}, of the person or of the partner.

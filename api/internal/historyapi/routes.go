@@ -32,6 +32,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /links/:linkId/events/:claimId", Handle: person(a.showLinkedEvent), Budget: logIn,
 			Deadline: deadline, NoHead: true},
 		{Pattern: "GET /links/status", Handle: with(a.showLinkStatus), Budget: read},
+		{Pattern: "GET /partners/links", Handle: with(a.listPartnerLinks), Budget: read, Deadline: deadline},
 		{Pattern: "GET /partners/link/status", Handle: with(a.showLinkStatus), Budget: read},
 	}, wire.Group(wire.Route{
 		Budget: a.Limit.Submit, Deadline: deadline, Body: wire.MaxIssuerBody, Category: audit.Configuration,

@@ -36,6 +36,8 @@ type Set struct {
 	Mail *Budget[netip.Addr]
 
 	Domain     *Budget[string] // by the domain that signs claims
+	Invitation *Budget[string] // by the registrable domain that invites
+	Links      *Budget[string] // by the node that asks about links
 	Revocation *Budget[string] // by the ID of the API key
 
 	Verifications, Lookups, PeerReads, Writes, ManyLookups *Semaphore
@@ -65,6 +67,8 @@ func NewSet(o Options) *Set {
 		s.Mail = newBudget[netip.Addr](s, "mail", "mails", mailRate)
 	}
 	s.Domain = newBudget[string](s, "domain", "claims of this domain", l.Domain)
+	s.Invitation = newBudget[string](s, "invitation", "invitations of this domain", l.Domain)
+	s.Links = newBudget[string](s, "links", "requests about links from this node", l.Read)
 	s.Revocation = newBudget[string](s, "revocation", "revoking with this API key", l.AssertionWrite)
 	lookups, writes := budgetOfUse[hosted.UseLookups], budgetOfUse[hosted.UseWrites]
 	s.assertionLookup = newBudget[string](s, lookups.name, lookups.does, l.AssertionLookup)

@@ -46,7 +46,7 @@ func (h *Histories) Ask(
 	if _, err := plan.Charge(1); err != nil {
 		return nil, err
 	}
-	summary, err := h.tell(ctx, caller, subject, access)
+	summary, err := h.tell(ctx, caller, subject, p.User, access)
 	if err != nil {
 		plan.Refund(1)
 		return nil, err
@@ -56,7 +56,7 @@ func (h *Histories) Ask(
 
 // tell returns a history after writing its row.
 func (h *Histories) tell(
-	ctx context.Context, caller *hosted.Caller, subject string, access Access,
+	ctx context.Context, caller *hosted.Caller, subject, user string, access Access,
 ) (*client.History, error) {
 	switch {
 	case h.Audit == nil:
@@ -66,7 +66,7 @@ func (h *Histories) tell(
 	case h.Audit.Fault() != nil:
 		return nil, audit.ErrNotWritten
 	}
-	summary, loggedAt, err := h.Sharing.History(ctx, caller, subject)
+	summary, loggedAt, err := h.Sharing.History(ctx, caller, subject, user)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package partner
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"net/netip"
 	"time"
@@ -23,11 +24,12 @@ type Links struct {
 	Accounts *accounts.Accounts
 	Queries  *history.Queries // nil at a node without an access log, which invites nobody
 	Events   *Events
+	Sharing  *sharing.Exchange
 	Now      func() time.Time
 }
 
 // Invite offers a subject of the caller's domain, and returns the code that the person enters. If
-// the subject is linked already, the link is renewed and the status has no code.
+// the subject is linked already, the link is renewed, and accepting the code replaces it.
 func (l *Links) Invite(
 	ctx context.Context, asker netip.Addr, caller *hosted.Caller, p client.Person,
 ) (client.LinkStatus, error) {
@@ -43,19 +45,23 @@ func (l *Links) Invite(
 	}
 	code, err := l.Accounts.OfferSubject(accounts.Subject{
 		Domain: link.Domain, Subject: link.Subject, Issuer: caller.Issuer, Name: caller.Name,
-		Signed: string(link.Raw()), Expires: link.Expires, ReturnURL: p.ReturnURL,
+		Signed: string(link.Raw()), Expires: link.Expires, ReturnURL: p.ReturnURL, Replaces: true,
 	})
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	if code == "" {
-		return l.status(ctx, caller, link.Subject)
+	status, err := l.status(ctx, caller, link.Subject, "")
+	status.Code = code
+	status.URL = l.Accounts.URL() + "/link?code=" + code
+	status.Expires = l.Now().Add(accounts.OfferLifetime)
+	reference := sharing.Reference(l.Accounts.LinkID(code))
+	if status.Linked {
+		status.NextReference = reference
+	} else {
+		status.Reference = reference
+		status.Warning = l.warning()
 	}
-	return client.LinkStatus{
-		Subject: link.Subject, Code: code, URL: l.Accounts.URL() + "/link?code=" + code,
-		Expires: l.Now().Add(accounts.OfferLifetime), Reference: sharing.Reference(l.Accounts.LinkID(code)),
-		Warning: l.warning(),
-	}, nil
+	return status, err
 }
 
 // warning says why a new customer could not use a code at this node, or returns "".
@@ -63,7 +69,7 @@ func (l *Links) warning() string {
 	switch {
 	case l.Accounts.Signup() == accounts.SignupClosed, !l.Accounts.SendsMail():
 		return "This node does not accept new accounts, so the code works only for people who have an account " +
-			"here or at one of its named peers."
+			"here or at another node of the federation."
 	case !l.Accounts.MailStatus().FailingSince.IsZero():
 		return "This node cannot send email at the moment, so people may not be able to log in and use the code."
 	}
@@ -126,38 +132,51 @@ func (l *Links) Status(ctx context.Context, caller *hosted.Caller, p client.Pers
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	return l.status(ctx, caller, subject)
-}
-
-func (l *Links) status(ctx context.Context, caller *hosted.Caller, subject string) (client.LinkStatus, error) {
-	linked, err := l.Accounts.LinkedSubjects(caller.Issuer, subject)
-	status := client.LinkStatus{Subject: subject, Linked: len(linked) > 0}
-	if status.Linked {
-		status.ID, status.RenewBy = linked[0].ID, linked[0].Expires
-		status.Reference = sharing.Reference(status.ID)
-		if l.hasLapsed(ctx, linked[0].Signed) {
-			status.Warning = "Nothing is shared through this link, because your signature has expired or its key " +
-				"is no longer valid. Invite the person again to renew it; they need not accept a second time."
-		}
-	}
-	return status, err
+	return l.status(ctx, caller, subject, p.User)
 }
 
 // keyWait is how long a link's status waits for the look-up of the partner's key.
 const keyWait = 2 * time.Second
 
-// hasLapsed reports whether a partner's signature of a link is known to be invalid now. A key that
-// cannot be looked up does not count, because renewing the link would not help.
-func (l *Links) hasLapsed(ctx context.Context, signed string) bool {
-	if l.Queries == nil {
-		return false
-	}
-	link, err := protocol.ParseLink([]byte(signed))
-	if err != nil {
-		return true
+func (l *Links) status(ctx context.Context, caller *hosted.Caller, subject, user string) (client.LinkStatus, error) {
+	links, err := l.Sharing.LinksOf(ctx, caller, subject, user)
+	if err != nil || len(links) == 0 {
+		return client.LinkStatus{Subject: subject}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, keyWait)
 	defer cancel()
-	_, refused := errors.AsType[history.Refusal](l.Queries.VerifyLink(ctx, link, l.Node))
-	return refused
+	// A key that cannot be looked up gets no warning, because renewing the link would not help.
+	lapsed := errors.Is(l.Sharing.Activate(ctx, &links[0]), sharing.CauseLapsed)
+	status := l.describe(caller, &links[0])
+	if lapsed {
+		status.Warning = "Nothing is shared through this link, because your signature has expired or its key " +
+			"is no longer valid. Invite the person again to renew it; they need not accept a second time."
+	}
+	return status, nil
+}
+
+func (l *Links) describe(caller *hosted.Caller, s *accounts.Subject) client.LinkStatus {
+	return client.LinkStatus{
+		Subject: s.Subject, Linked: true, ID: s.ID, Reference: sharing.Reference(s.ID),
+		RenewBy: s.Expires, RenewedByHome: l.Events.signsFor(caller),
+	}
+}
+
+// List returns a page of up to limit of the caller's links. It checks no signatures. cursor is "" or
+// that of the previous page; any other gets [history.ErrCursor].
+func (l *Links) List(caller *hosted.Caller, cursor string, limit int) (client.PartnerLinks, error) {
+	var page client.PartnerLinks
+	from, err := hex.DecodeString(cursor)
+	if err != nil {
+		return page, history.ErrCursor
+	}
+	ofCaller := func(s *accounts.Subject) bool { return s.Issuer == caller.Issuer }
+	links, next, err := l.Accounts.SubjectsPage(from, limit, ofCaller)
+	for i := range links {
+		page.Links = append(page.Links, l.describe(caller, &links[i]))
+	}
+	if next != nil {
+		page.NextCursor = new(hex.EncodeToString(next))
+	}
+	return page, err
 }

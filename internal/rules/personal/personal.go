@@ -39,7 +39,7 @@ func DescribeLinks(subjects []accounts.Subject) (links []client.Link) {
 	for _, s := range subjects {
 		links = append(links, client.Link{
 			ID: s.ID, Domain: s.Domain, Name: s.Name, Subject: s.Subject, Shared: s.Shared, Since: s.Since,
-			RenewBy: s.Expires, Home: s.Home,
+			RenewBy: s.Expires, Home: s.Home, Summary: s.Summary,
 		})
 	}
 	return links

@@ -46,15 +46,25 @@ func CheckReturnURL(address, domain string) error {
 		"returnUrl must be an https address at %s or one of its subdomains, of at most %d bytes", domain, maxReturnURL)
 }
 
-// Nodes returns the other nodes at which a person may have their account: the named peers.
+// Nodes returns the other nodes at which a person may have their account, sorted by domain. They are
+// those whose logs this node mirrors.
 func (e *Exchange) Nodes() []string {
-	if e.Queries == nil || e.Queries.Peers == nil {
+	if e.Mirrored == nil {
 		return nil
 	}
-	return slices.DeleteFunc(e.Queries.Peers.Named(), func(node string) bool {
-		_, admitted := e.Queries.Peers.Peer(node)
-		return !admitted
-	})
+	return e.Mirrored.Nodes()
+}
+
+// homesOf returns the other nodes whose codes begin like this one. Anybody can find a domain whose
+// codes begin like those of a given home, so a code is never sent to several nodes.
+func (e *Exchange) homesOf(code string) []string {
+	return slices.DeleteFunc(e.Nodes(), func(node string) bool { return !accounts.CodeNames(code, node) })
+}
+
+// splitCode separates a code from the home that [Exchange.PageAt] may have added to it.
+func splitCode(text string) (code, home string) {
+	code, home, _ = strings.Cut(text, "@")
+	return code, strings.ToLower(strings.TrimSpace(home))
 }
 
 // PageAt returns the address at which a person accepts a code at one of [Exchange.Nodes]. The error
@@ -64,7 +74,8 @@ func (e *Exchange) PageAt(ctx context.Context, node, code string) (string, error
 		return "", refusal.New(refusal.NotFound, "choose a node from the list",
 			"this node does not share histories with that node")
 	}
-	a, err := e.call(ctx, node, request{Action: actionPages})
+	code, _ = splitCode(code)
+	a, err := e.call(ctx, node, request{Action: actionPages, Code: code})
 	if err != nil {
 		return "", unavailable(node, err)
 	}
@@ -72,13 +83,16 @@ func (e *Exchange) PageAt(ctx context.Context, node, code string) (string, error
 	if err != nil || u.Host == "" || u.Scheme != "https" && (u.Scheme != "http" || !isLocalhost(u.Hostname())) {
 		return "", unavailable(node, client.ErrAnswer)
 	}
+	if a.Ambiguous {
+		code += "@" + e.Queries.Node
+	}
 	return u.Scheme + "://" + u.Host + "/link?code=" + url.QueryEscape(code), nil
 }
 
 func isLocalhost(host string) bool { return strings.HasSuffix("."+host, ".localhost") }
 
 func unavailable(node string, err error) error {
-	return tryLater("%s cannot be used now, because %s", node, explain(err))
+	return tryLater("%s cannot be used now, because %s", node, causeOf(err))
 }
 
 func tryLater(format string, args ...any) error {
@@ -88,25 +102,30 @@ func tryLater(format string, args ...any) error {
 	}
 }
 
-// Offer returns the subject that a code would link, whether its shop is at this node or at a named
-// peer. It changes nothing. A code is a secret, so only a peer that it names is asked.
-func (e *Exchange) Offer(ctx context.Context, code string) (*accounts.Subject, error) {
-	offer, failure := e.Accounts.Offer(code)
-	if !isUnknown(failure) {
-		return offer, failure
+// Offer returns the subject that a code would link, whether its shop is at this node or at one of
+// [Exchange.Nodes]. It changes nothing. A code is a secret, so only the node that it names is asked.
+func (e *Exchange) Offer(ctx context.Context, text string) (*accounts.Subject, error) {
+	code, named := splitCode(text)
+	offer, unknown := e.Accounts.Offer(code)
+	if !isUnknown(unknown) {
+		return offer, unknown
 	}
-	for _, home := range e.Nodes() {
-		if !accounts.CodeNames(code, home) {
-			continue
-		}
-		a, err := e.call(ctx, home, request{Action: actionOffer, Code: code})
-		if err != nil {
-			failure = unavailable(home, err)
-		} else if a.State == stateOK {
-			return e.checkOffer(ctx, home, &a)
-		}
+	homes := slices.DeleteFunc(e.homesOf(code), func(home string) bool { return named != "" && home != named })
+	if len(homes) == 0 {
+		return nil, unknown
 	}
-	return nil, failure
+	if len(homes) > 1 {
+		return nil, refusal.New(refusal.Invalid, "open the platform's link instead, and choose your node there",
+			"this code could be from more than one node")
+	}
+	a, err := e.call(ctx, homes[0], request{Action: actionOffer, Code: code})
+	if err != nil {
+		return nil, unavailable(homes[0], err)
+	}
+	if a.State != stateOK {
+		return nil, unknown
+	}
+	return e.checkOffer(ctx, homes[0], &a)
 }
 
 // checkOffer makes sure that the domain which the person is going to read has made the offer.
@@ -118,8 +137,8 @@ func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*acc
 	if e.Blocks.Blocked(a.Issuer, link.Domain) != "" {
 		return nil, refusal.New(refusal.Forbidden, "ask this node's operator", "this node has blocked %s", link.Domain)
 	}
-	shop := e.hostedShop(ctx, home, a.Issuer, link.Domain)
-	if shop == nil {
+	shop, err := e.hostedShop(ctx, home, a.Issuer, link.Domain)
+	if err != nil {
 		return nil, tryLater("this node has not yet confirmed that %s is the home of %s", home, link.Domain)
 	}
 	if err := e.Queries.VerifyLink(ctx, link, home); err != nil {
@@ -127,21 +146,38 @@ func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*acc
 	}
 	return &accounts.Subject{
 		ID: a.ID, Domain: link.Domain, Subject: link.Subject, Issuer: a.Issuer, Name: shop.Describe().Name,
-		Expires: link.Expires, Home: home, ReturnURL: a.URL,
+		Expires: link.Expires, Home: home, ReturnURL: a.URL, Replaces: a.Replaces,
 	}, nil
 }
 
-// Accept links the subject of a code to a session's account. Sharing needs a confirmed session.
+// Accept links the subject of a code to a session's account, in place of any earlier link of that
+// subject. Sharing exact counts needs a confirmed session.
 func (e *Exchange) Accept(
-	ctx context.Context, s *accounts.Session, code string, shared bool,
+	ctx context.Context, s *accounts.Session, code string, consent accounts.Consent,
 ) (*accounts.Subject, error) {
 	offer, err := e.Offer(ctx, code)
 	if err != nil {
 		return nil, err
 	}
+	code, _ = splitCode(code)
+	var linked *accounts.Subject
 	if offer.Home == "" {
-		return e.Accounts.AcceptSubject(s, code, shared)
+		linked, err = e.Accounts.AcceptWith(s, code, consent)
+	} else {
+		offer.Summary = consent.Summary
+		linked, err = e.redeem(ctx, s, code, offer, consent.Shared)
 	}
+	if err != nil {
+		return nil, err
+	}
+	e.linkedShops.Store(linked.Issuer, true)
+	return linked, e.dropReplaced(ctx, s, linked)
+}
+
+// redeem accepts the offer of a shop at another node.
+func (e *Exchange) redeem(
+	ctx context.Context, s *accounts.Session, code string, offer *accounts.Subject, shared bool,
+) (*accounts.Subject, error) {
 	// This end is stored first, because the shop may ask as soon as its home has the other end. A crash
 	// in between leaves a link that counts nowhere, and that the account's page shows as inactive.
 	linked, err := e.Accounts.AdoptSubject(s, *offer, shared)
@@ -155,8 +191,29 @@ func (e *Exchange) Accept(
 	case a.State != stateOK:
 		err = refusal.New(refusal.NotFound, "ask the platform for a new code", "this code has already been used")
 	default:
+		e.keepTicket(linked, a.Ticket)
 		return linked, nil
 	}
 	// If only the home's answer was lost, the notice of this step ends the link there too.
 	return nil, errors.Join(err, e.Accounts.UnlinkSubject(s, linked.ID))
+}
+
+// dropReplaced ends the earlier links of an account that a new one replaces: those of the same subject
+// with the same shop, also at a home that the shop has left or that has lost them.
+func (e *Exchange) dropReplaced(ctx context.Context, s *accounts.Session, next *accounts.Subject) error {
+	links, err := e.Accounts.Subjects(s)
+	if err != nil {
+		return err
+	}
+	for _, link := range links {
+		if link.ID == next.ID || !sameSubject(&link, next) {
+			continue
+		}
+		if link.Issuer == next.Issuer || e.movedTo(ctx, link.Issuer) != nil {
+			if err := e.Accounts.EndReplacedSubject(link.Home, link.Issuer, link.ID); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }

@@ -62,9 +62,9 @@ func (e *Exchange) deliver(ctx context.Context, feed Feed, n accounts.LinkNotice
 			return err
 		}
 	case e.Queries.Now().Sub(n.Time) < noticeLifetime:
-		end := request{Action: actionEnd, Issuer: n.Issuer, ID: n.ID, Erased: n.Erased}
+		end := request{Action: actionEnd, Issuer: n.Issuer, ID: n.ID, Erased: n.Erased, Replaced: n.Replaced}
 		if _, err := e.call(ctx, n.To, end); err != nil {
-			return fmt.Errorf("%s: %s", n.To, explain(err))
+			return fmt.Errorf("%s: %w", n.To, causeOf(err))
 		}
 	}
 	return e.Accounts.DismissLinkNotice(n)

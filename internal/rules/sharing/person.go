@@ -18,7 +18,9 @@ type Recorded struct {
 	Counts      []client.HistoryCount // the commonest type first
 	First, Last time.Time             // whole days; zero without events
 	Inactive    bool                  // the link is not in force, so it counts nowhere
-	Unanswered  bool                  // the shop's home did not supply the counts
+	Unanswered  bool                  // the counts cannot be shared now, for another cause
+	Cause       Cause                 // why the counts are not shared, or may be too low; may be ""
+	NewDomain   string                // under which the shop records its events now, or ""
 }
 
 // Recorded returns what the shop of each link has recorded, by the link's ID. It waits at most two
@@ -40,33 +42,42 @@ func (e *Exchange) recorded(ctx context.Context, s *accounts.Subject) (Recorded,
 	}
 	brief, cancel := context.WithTimeout(ctx, callTime)
 	defer cancel()
-	if s.Home != "" {
-		return e.recordedElsewhere(brief, s), nil
-	}
-	c, err := e.count(ctx, s)
-	if err != nil {
-		return Recorded{}, err
-	}
-	r := c.recorded()
-	valid, err := e.inForce(brief, s, s.Signed, e.Queries.Node)
-	r.Inactive = !valid && err == nil
-	return r, nil
-}
-
-func (e *Exchange) recordedElsewhere(ctx context.Context, s *accounts.Subject) Recorded {
 	q := question{Nonce: rand.Text(), Asker: e.Queries.Node, Node: e.Queries.Node}
-	statement, err := e.askHome(ctx, q, s)
-	if statement == nil {
-		return Recorded{Inactive: err == nil, Unanswered: err != nil}
+	p := part{link: *s}
+	p.err = e.fetch(brief, q, &p, false)
+	if p.err == nil && p.statement != nil {
+		p.counts, p.err = e.checkCounts(brief, q, *p.statement)
 	}
-	if c := e.checkCounts(ctx, q, *statement); c != nil {
-		return c.recorded()
+	if p.err == nil {
+		r := p.counts.recorded()
+		if shop, err := e.Issuers.Issuer(ctx, p.link.Issuer); err == nil && shop.Domain != s.Domain {
+			r.NewDomain = shop.Domain
+		}
+		return r, nil
 	}
-	return Recorded{Unanswered: true}
+	var r Recorded
+	if p.link.Home == "" { // the person may still see what is kept here
+		c, err := e.count(ctx, &p.link)
+		if err != nil {
+			return r, err
+		}
+		c.round(false)
+		r = c.recorded()
+	}
+	r.Cause = causeOf(p.err)
+	if errors.Is(p.err, errEnded) {
+		r.Cause = CauseUnknown
+	}
+	r.Inactive = r.Cause == CauseLapsed || r.Cause == CauseUnknown
+	r.Unanswered = !r.Inactive
+	return r, nil
 }
 
 func (c *shopCounts) recorded() Recorded {
 	r := Recorded{First: c.FirstSeen, Last: c.LastSeen}
+	if c.Incomplete != "" {
+		r.Cause = c.Incomplete.known()
+	}
 	for typ, events := range c.Events {
 		r.Counts = append(r.Counts, client.HistoryCount{Domain: c.Domain, Type: typ, Events: events})
 	}
@@ -81,7 +92,7 @@ func (c *shopCounts) recorded() Recorded {
 func (e *Exchange) WhoAsked(
 	ctx context.Context, s *accounts.Session, cursor string, limit int,
 ) (*client.Queries, error) {
-	links, elsewhere, err := e.traces(s)
+	links, elsewhere, err := e.traces(ctx, s)
 	if err != nil || e.Queries == nil {
 		return &client.Queries{}, err
 	}
@@ -101,7 +112,7 @@ func (e *Exchange) WhoAsked(
 // AskedHere returns the latest questions about a person that this node has logged, which include all
 // those about their shared history. It asks no other node.
 func (e *Exchange) AskedHere(ctx context.Context, s *accounts.Session, limit int) (*client.Queries, error) {
-	links, _, err := e.traces(s)
+	links, _, err := e.traces(ctx, s)
 	if err != nil || e.Queries == nil {
 		return &client.Queries{}, err
 	}
@@ -112,13 +123,20 @@ func (e *Exchange) AskedHere(ctx context.Context, s *accounts.Session, limit int
 
 // traces returns what this node can search access logs for by itself, and the links for which it
 // needs a grant from their home.
-func (e *Exchange) traces(s *accounts.Session) (links []history.Link, elsewhere []accounts.Subject, _ error) {
+func (e *Exchange) traces(
+	ctx context.Context, s *accounts.Session,
+) (links []history.Link, elsewhere []accounts.Subject, _ error) {
 	current, err := e.Accounts.Subjects(s)
 	if err != nil {
 		return nil, nil, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, callTime)
+	defer cancel()
 	for _, link := range current {
 		if link.Home == "" {
+			if e.Queries != nil {
+				_ = e.Activate(ctx, &link) // if the link stays invalid, the nodes that are asked say why
+			}
 			links = append(links, history.Link{Domain: link.Domain, Subject: link.Subject, Signed: link.Signed})
 			continue
 		}
@@ -152,7 +170,7 @@ func (e *Exchange) grants(ctx context.Context, links []accounts.Subject) ([]hist
 		if a.Grant == nil {
 			why := "the link has ended there"
 			if failures[i] != nil {
-				why = explain(failures[i])
+				why = causeOf(failures[i]).Error()
 			}
 			unanswered = append(unanswered, client.Unanswered{Node: s.Home, About: s.Domain, Why: why})
 			continue

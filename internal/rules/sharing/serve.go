@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"mirnode/accounts"
 	"mirnode/audit"
@@ -20,8 +21,11 @@ const (
 )
 
 // Answer returns the answer to a peer's request, for JSON. peer is the sender, once that is certain.
-// The errors are [history.ErrNotNamed], refusals, and those that mean "not now".
-func (e *Exchange) Answer(ctx context.Context, body []byte) (peer string, _ any, _ error) {
+// charge counts the request against the sender's budget. The errors are those of charge,
+// [history.ErrNotNamed], refusals, and those that mean "not now".
+func (e *Exchange) Answer(
+	ctx context.Context, body []byte, charge func(peer string) error,
+) (peer string, _ any, _ error) {
 	if e.Queries == nil {
 		return "", nil, refusal.ErrNoAccessLog
 	}
@@ -33,11 +37,29 @@ func (e *Exchange) Answer(ctx context.Context, body []byte) (peer string, _ any,
 	if err != nil {
 		return "", nil, err
 	}
+	if err := charge(r.From); err != nil {
+		return r.From, nil, err
+	}
 	a, err := e.answer(ctx, &r)
-	if isUnknown(err) {
-		return r.From, answer{State: stateUnknown}, nil
+	switch cause, explained := errors.AsType[Cause](err); {
+	case isUnknown(err):
+		a, err = e.answerUnknown(&r)
+	case cause == CauseLapsed:
+		return r.From, answer{State: stateLapsed}, nil
+	case explained:
+		return r.From, answer{State: stateUnavailable, Cause: cause}, nil
 	}
 	return r.From, a, err
+}
+
+// answerUnknown tells a link whose end the sender has yet to hear of from one that a restore has lost.
+func (e *Exchange) answerUnknown(r *request) (answer, error) {
+	if r.ID == "" {
+		return answer{State: stateUnknown}, nil
+	}
+	notices, err := e.Accounts.LinkNotices()
+	ended := slices.ContainsFunc(notices, func(n accounts.LinkNotice) bool { return n.To == r.From && n.ID == r.ID })
+	return answer{State: stateUnknown, Ended: ended}, err
 }
 
 var errNoLink = &accounts.Refusal{Kind: accounts.NotFound, Message: "there is no such link"}
@@ -51,33 +73,38 @@ func isUnknown(err error) bool {
 func (e *Exchange) answer(ctx context.Context, r *request) (answer, error) {
 	switch r.Action {
 	case actionPages:
-		return answer{State: stateOK, URL: e.Accounts.URL()}, nil
+		return answer{State: stateOK, URL: e.Accounts.URL(), Ambiguous: len(e.homesOf(r.Code)) > 1}, nil
 	case actionOffer:
 		s, err := e.Accounts.Offer(r.Code)
 		if err != nil {
 			return answer{}, err
 		}
-		return answer{State: stateOK, Issuer: s.Issuer, ID: s.ID, Link: s.Signed, URL: s.ReturnURL}, nil
+		return answer{
+			State: stateOK, Issuer: s.Issuer, ID: s.ID, Link: s.Signed, URL: s.ReturnURL, Replaces: s.Replaces,
+		}, nil
+	case actionPreview:
+		return e.answerPreview(ctx, r)
 	case actionRedeem:
-		return answer{State: stateOK}, e.Accounts.RedeemOffer(r.Code, r.From)
+		return e.answerRedeem(ctx, r)
+	case actionFollow:
+		return e.carry(ctx, r, nil)
 	case actionEnd:
+		if r.Replaced {
+			return answer{State: stateOK}, e.Accounts.EndReplacedSubject(r.From, r.Issuer, r.ID)
+		}
 		return answer{State: stateOK}, e.Accounts.EndSubjectFor(r.From, r.Issuer, r.ID, r.Erased)
 	case actionHistory:
 		return e.answerHistory(ctx, r)
 	case actionCounts:
-		s, err := e.heldBySender(r)
-		if err != nil {
-			return answer{}, err
-		}
-		return e.signCounts(ctx, question{Nonce: r.Question, Asker: r.Asker, Node: r.From}, s)
+		return e.answerCounts(ctx, r)
 	case actionGrant:
 		return e.answerGrant(ctx, r)
 	}
 	return answer{}, refusal.New(refusal.Invalid, requestHint, "this node does not know the request's action")
 }
 
-// linksOf returns the link that a request names, followed by the others that are shared with it.
-func (e *Exchange) linksOf(r *request) ([]accounts.Subject, error) {
+// namedLinks returns the link that a request names, followed by the others that are shared with it.
+func (e *Exchange) namedLinks(r *request) ([]accounts.Subject, error) {
 	links, err := e.Accounts.LinkedSubjects(r.Issuer, r.ID)
 	if err == nil && (len(links) == 0 || links[0].ID != r.ID) {
 		return nil, errNoLink
@@ -87,7 +114,7 @@ func (e *Exchange) linksOf(r *request) ([]accounts.Subject, error) {
 
 // heldBySender returns the link that a request names, if its sender is the person's node.
 func (e *Exchange) heldBySender(r *request) (*accounts.Subject, error) {
-	links, err := e.linksOf(r)
+	links, err := e.namedLinks(r)
 	if err != nil {
 		return nil, err
 	}
@@ -97,9 +124,43 @@ func (e *Exchange) heldBySender(r *request) (*accounts.Subject, error) {
 	return &links[0], nil
 }
 
+func (e *Exchange) answerRedeem(ctx context.Context, r *request) (answer, error) {
+	s, err := e.Accounts.Offer(r.Code)
+	if err != nil {
+		return answer{}, err
+	}
+	c, err := e.count(ctx, s)
+	if err != nil {
+		return answer{}, err
+	}
+	if err := e.Accounts.RedeemOffer(r.Code, r.From); err != nil {
+		return answer{}, err
+	}
+	s.Node = r.From
+	return answer{State: stateOK, Ticket: e.ticket(s, c.total())}, nil
+}
+
+func (e *Exchange) answerCounts(ctx context.Context, r *request) (answer, error) {
+	s, err := e.heldBySender(r)
+	if err != nil {
+		return answer{}, err
+	}
+	c, err := e.countLinked(ctx, s)
+	if err != nil {
+		return answer{}, err
+	}
+	ticket := e.ticket(s, c.total())
+	c.round(r.Summary)
+	signed, err := e.signCounts(ctx, question{Nonce: r.Question, Asker: r.Asker, Node: r.From}, s, c)
+	if err != nil {
+		return answer{}, err
+	}
+	return answer{State: stateOK, Counts: []peercall.Statement{*signed}, Ticket: ticket}, nil
+}
+
 // answerHistory runs at the person's node. No counts leave before the question is on disk.
 func (e *Exchange) answerHistory(ctx context.Context, r *request) (answer, error) {
-	links, err := e.linksOf(r)
+	links, err := e.namedLinks(r)
 	if err != nil {
 		return answer{}, err
 	}
@@ -107,15 +168,30 @@ func (e *Exchange) answerHistory(ctx context.Context, r *request) (answer, error
 	if own.Home != r.From {
 		return answer{}, errNoLink
 	}
+	e.keepTicket(own, r.Ticket)
 	if len(links) == 1 {
 		return answer{State: stateOK}, nil // nothing is shared, so nothing can be missing
 	}
-	if valid, err := e.inForce(ctx, own, r.Link, r.From); !valid {
-		return answer{State: stateLapsed}, err
+	shop, err := e.hostedShop(ctx, r.From, own.Issuer, own.Domain)
+	if err == nil {
+		err = e.verifyLink(ctx, shop, own, r.Link)
+	}
+	if err != nil {
+		return answer{}, err
 	}
 	q := question{Nonce: r.Question, Asker: r.From, Node: e.Queries.Node}
-	collected := e.collect(ctx, q, without(links[1:], own.Domain, own.Subject))
-	if len(collected.Counts) == 0 {
+	collected := answer{State: stateOK, SameAccount: sameAccount(own, links[1:])}
+	parts := e.collect(ctx, q, own, links[1:])
+	for _, p := range parts {
+		if p.err == nil {
+			collected.Counts = append(collected.Counts, *p.statement)
+			continue
+		}
+		missing := p.gap(q)
+		collected.Gaps = append(collected.Gaps, missing)
+		collected.Missing = append(collected.Missing, missing.Node)
+	}
+	if len(parts) == 0 {
 		return collected, nil
 	}
 	// The reference stands for the subject, which may be private and must not outlast an erasure.
@@ -132,6 +208,7 @@ func (e *Exchange) answerGrant(ctx context.Context, r *request) (answer, error) 
 	if err != nil {
 		return answer{}, err
 	}
+	_ = e.Activate(ctx, s) // if the link stays invalid, the nodes that are asked say why
 	a := answer{State: stateOK, Link: s.Signed}
 	if e.Queries.Secret != nil {
 		if a.Private, err = e.Queries.Secret(ctx, history.Link{Domain: s.Domain, Subject: s.Subject}); err != nil {

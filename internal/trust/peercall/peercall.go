@@ -1,8 +1,9 @@
 // Package peercall is the signed channel on which nodes ask each other about people.
 //
 // A request is JSON that names its sender, its receiver and the time. The sender signs it with the
-// key of its log, and a node accepts it only from a peer that its operator has named. TLS
-// authenticates the answer. An answer that has to convince a third node contains a [Statement].
+// key of its log, and a node accepts it only from a peer that its operator has named, or on some
+// channels from any node whose log it mirrors. TLS authenticates the answer.
+// An answer that has to convince a third node contains a [Statement].
 // docs/spec/histories.md has the formats.
 package peercall
 
@@ -38,6 +39,16 @@ type Peers interface {
 	Post(ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64) ([]byte, error)
 }
 
+// Mirrored are the nodes whose logs this node mirrors. Its methods are safe for concurrent use.
+type Mirrored interface {
+	// Nodes returns a new, sorted list of their domains.
+	Nodes() []string
+	// LogKey returns the key of a node's present log, or nil. It sends no request.
+	LogKey(domain string) ed25519.PublicKey
+	// NodeOf returns a node with its address, which it may have to look up.
+	NodeOf(ctx context.Context, domain string) (peers.Peer, error)
+}
+
 // Verifier checks a signature against the keys that its domain publishes.
 type Verifier interface {
 	VerifyStatement(ctx context.Context, s protocol.Statement) (verifier.Verdict, error)
@@ -49,6 +60,7 @@ type Channel struct {
 	Network  protocol.Network
 	Key      ed25519.PrivateKey // of this node's log
 	Peers    Peers              // nil if there are none
+	Mirrored Mirrored           // nil if the channel is only for named peers
 	Verifier Verifier
 	Now      func() time.Time
 }
@@ -80,12 +92,9 @@ type signedRequest struct {
 // Call sends a request to a peer, and decodes an answer of at most limit bytes. The errors are
 // those of Peers.Post, and [client.ErrAnswer] for an answer that cannot be decoded.
 func (c Channel) Call(ctx context.Context, route Route, to string, request Request, answer any, limit int64) error {
-	if c.Peers == nil {
-		return errNotAdmitted
-	}
-	peer, admitted := c.Peers.Peer(to)
-	if !admitted {
-		return errNotAdmitted
+	peer, err := c.reach(ctx, to)
+	if err != nil {
+		return err
 	}
 	*request.header() = Header{From: c.Node, To: to, Time: c.Now().UTC()}
 	text, err := json.Marshal(request)
@@ -114,12 +123,33 @@ func (c Channel) Receive(route Route, body []byte, request Request) error {
 	if c.Peers == nil || h.To != c.Node || !c.recent(h.Time) {
 		return ErrNotNamed
 	}
-	sender, admitted := c.Peers.Peer(h.From)
-	if !admitted || !sender.Configured {
+	key := c.senderKey(h.From)
+	if key == nil || !ed25519.Verify(key, []byte(route.Prefix+signed.Request), signed.Signature) {
 		return ErrNotNamed
 	}
-	if !ed25519.Verify(sender.LogKey, []byte(route.Prefix+signed.Request), signed.Signature) {
-		return ErrNotNamed
+	return nil
+}
+
+func (c Channel) reach(ctx context.Context, domain string) (peers.Peer, error) {
+	if c.Peers == nil {
+		return peers.Peer{}, errNotAdmitted
+	}
+	if peer, admitted := c.Peers.Peer(domain); admitted {
+		return peer, nil
+	}
+	if c.Mirrored == nil {
+		return peers.Peer{}, errNotAdmitted
+	}
+	return c.Mirrored.NodeOf(ctx, domain)
+}
+
+// senderKey returns the key of a node that may use the channel, or nil.
+func (c Channel) senderKey(domain string) ed25519.PublicKey {
+	if c.Mirrored != nil {
+		return c.Mirrored.LogKey(domain)
+	}
+	if sender, admitted := c.Peers.Peer(domain); admitted && sender.Configured {
+		return sender.LogKey
 	}
 	return nil
 }
