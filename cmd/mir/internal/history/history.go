@@ -64,7 +64,26 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 	}
 	var rows [][]string
 	for _, c := range h.Counts {
-		rows = append(rows, []string{c.Domain, c.Type, strconv.FormatUint(c.Events, 10)})
+		events := strconv.FormatUint(c.Events, 10)
+		rounded := func(p client.HistoryPlatform) bool { return p.Summary && p.Domain == c.Domain }
+		if slices.ContainsFunc(h.Platforms, rounded) {
+			events += " or more"
+		}
+		rows = append(rows, []string{c.Domain, c.Type, events})
+	}
+	return errors.Join(
+		printTotal(cmd, h),
+		printVoucher(cmd, h),
+		cli.Print(cmd, "\n"),
+		cli.PrintTable(cmd, "DOMAIN\tTYPE\tEVENTS", rows),
+		printPlatforms(cmd, h.Platforms))
+}
+
+func printTotal(cmd *cobra.Command, h *client.History) error {
+	if h.Summary {
+		return cli.Print(cmd, "at least %s over at least %s, at the platforms that the person shares: tier %d\n"+
+			"This is a summary, so other platforms' counts are rounded down, and their dates are years.\n",
+			cli.Plural(int(h.Events), "event"), cli.Plural(h.Days, "day"), h.Tier)
 	}
 	shared := ""
 	if h.Linked {
@@ -73,17 +92,33 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 	return errors.Join(
 		cli.Print(cmd, "%s over %s, from %s to %s%s: tier %d\n", cli.Plural(int(h.Events), "event"),
 			cli.Plural(h.Days, "day"), cli.FormatDate(h.FirstSeen), cli.FormatDate(h.LastSeen), shared, h.Tier),
-		printLogged(cmd, h),
-		printVoucher(cmd, h),
-		cli.Print(cmd, "\n"),
-		cli.PrintTable(cmd, "DOMAIN\tTYPE\tEVENTS", rows))
+		printLogged(cmd, h))
+}
+
+func printPlatforms(cmd *cobra.Command, platforms []client.HistoryPlatform) error {
+	if len(platforms) == 0 {
+		return nil
+	}
+	var rows [][]string
+	for _, p := range platforms {
+		row := []string{p.Domain, string(p.Status), "-", "-", "-"}
+		if p.FirstYear != 0 {
+			row = append(row[:2], strconv.Itoa(p.FirstYear), strconv.Itoa(p.LastYear), strconv.Itoa(p.FirstLoggedYear))
+		}
+		rows = append(rows, row)
+	}
+	return errors.Join(cli.Print(cmd, "\n"), cli.PrintTable(cmd, "DOMAIN\tSTANDING\tFROM\tTO\tFIRST LOGGED", rows))
 }
 
 // noteMissing warns of the nodes and logs that the history lacks.
 func noteMissing(cmd *cobra.Command, h *client.History) {
 	for _, missing := range h.Unanswered {
+		where := missing.Node
+		if missing.About != "" {
+			where += ", which was asked about " + missing.About
+		}
 		cli.Note(cmd, "warning: this history may be incomplete because of %s: %s",
-			cli.Printable(missing.Node), cli.Printable(missing.Why))
+			cli.Printable(where), cli.Printable(missing.Why))
 	}
 	if h.Coverage != nil && !slices.Equal(h.Coverage.Reasons, []string{client.ReasonUnanswered}) {
 		cli.NoteCoverage(cmd, h.Coverage)
@@ -104,6 +139,9 @@ func printVoucher(cmd *cobra.Command, h *client.History) error {
 	text := h.VouchedBy + " vouches that this is one person."
 	if len(domains) > 0 {
 		text += " The counts of " + strings.Join(domains, ", ") + " rest only on its word."
+	}
+	if h.SameAccount > 0 {
+		text += " " + strconv.Itoa(h.SameAccount) + " of your customers share this account's history."
 	}
 	return cli.Print(cmd, "%s\n", cli.Printable(text))
 }

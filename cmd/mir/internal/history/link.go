@@ -10,6 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
+	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/protocol"
 )
@@ -20,8 +21,8 @@ func NewLinkCommand() *cobra.Command {
 		Use:   "invite",
 		Short: "Create a code with which a user can link their subject to their account",
 		Long: "Prints a code. Show it only to that user, because anybody who has the code can see who asks\n" +
-			"about the subject. If the subject is already linked, the command renews your signature instead,\n" +
-			"which is then valid for a year.",
+			"about the subject. If the subject is already linked, the command renews your signature for a year,\n" +
+			"and prints an address at which the user can replace the link.",
 		Example: "  mir link invite --user 4711\n  mir link invite --subject SUBJECT --domain shop.example --key shop.pem",
 	}, invite)
 	invite.Flags().String("key", "", "PEM file of your domain's private key, if you sign your claims yourself")
@@ -29,6 +30,7 @@ func NewLinkCommand() *cobra.Command {
 	invite.Flags().String("return-url", "", "the page on your verified domain to which the user returns afterwards")
 	keyfile.AddPassphraseFileFlag(invite)
 	return cli.Group("link", "Let your users see who asks about them, and share their history", invite,
+		issuer.AtHomeOfKey(&cobra.Command{Use: "list", Short: "List the subjects that your users have linked"}, list),
 		aboutPerson(&cobra.Command{Use: "status", Short: "Show whether a user has linked their subject"}, status),
 		aboutPerson(&cobra.Command{Use: "end", Short: "Unlink a user's subject from their account"}, end))
 }
@@ -42,6 +44,10 @@ func invite(cmd *cobra.Command, home *cli.Client, p client.Person) (err error) {
 	p.ReturnURL = cli.Flag(cmd, "return-url")
 	return cli.Show(home, http.MethodPost, "/links", p, func(s *client.LinkStatus) error {
 		if s.Linked {
+			if s.URL != "" {
+				cli.Note(cmd, "To replace this link, the user opens %s before %s.",
+					cli.Printable(s.URL), cli.FormatDate(s.Expires))
+			}
 			return printStatus(cmd, s)
 		}
 		if s.Warning != "" {
@@ -85,6 +91,40 @@ func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Perso
 	return client.Person{Link: string(link.Raw())}, nil
 }
 
+// list prints every page as it arrives, so that a long list takes little memory.
+func list(cmd *cobra.Command, home *cli.Client, _ []string) error {
+	found := 0
+	for cursor := new(""); cursor != nil; {
+		page, raw, err := cli.Get[client.PartnerLinks](home, "/partners/links?limit=200&cursor="+url.QueryEscape(*cursor))
+		if err == nil {
+			err = printLinks(cmd, page.Links, raw)
+		}
+		if err != nil {
+			return err
+		}
+		found += len(page.Links)
+		cursor = page.NextCursor
+	}
+	cli.Note(cmd, "You have %s.", cli.Plural(found, "link"))
+	return nil
+}
+
+func printLinks(cmd *cobra.Command, links []client.LinkStatus, raw []byte) error {
+	if cli.WantsJSON(cmd) {
+		return cli.PrintRaw(cmd, raw)
+	}
+	for _, link := range links {
+		renewal := "renew by " + cli.FormatDate(link.RenewBy)
+		if link.RenewedByHome {
+			renewal = "renewed by the node"
+		}
+		if err := cli.Print(cmd, "%s  %s\n", cli.Printable(link.Subject), renewal); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func statusPath(p client.Person) string {
 	return "/links/status?" + url.Values{"subject": {p.Subject}, "userExternalId": {p.User}}.Encode()
 }
@@ -99,6 +139,9 @@ func printStatus(cmd *cobra.Command, s *client.LinkStatus) error {
 	}
 	if s.Warning != "" {
 		return cli.Print(cmd, "linked, but not active\n%s\n", cli.Printable(s.Warning))
+	}
+	if s.RenewedByHome {
+		return cli.Print(cmd, "linked; the node renews your signature\n")
 	}
 	return cli.Print(cmd, "linked; invite again by %s to renew your signature\n", cli.FormatDate(s.RenewBy))
 }
