@@ -180,7 +180,8 @@ func testSharing(t *testing.T, flags func(int) []string) *street {
 	}
 	for name, test := range map[string]func(*regular){
 		"whole": everyShopSeesAll, "unshared": sharingIsTurnedOff, "withdrawn": aShopEndsItsLink,
-		"erased": aShopErases, "deleted": theAccountIsDeleted,
+		"erased": aShopErases, "deleted": theAccountIsDeleted, "summary": aSummaryIsChosen,
+		"replaced": anotherAccountTakesALink, "crowd": manyAreInvited,
 	} {
 		t.Run(name, func(t *testing.T) { test(s.newRegular(t)) })
 	}
@@ -214,6 +215,41 @@ func sharingIsTurnedOff(r *regular) {
 	r.counts(1, 2)
 	r.counts(2, 5)
 	r.seesQuestions("shop1.test history", "shop2.test linked-history")
+}
+
+func aSummaryIsChosen(r *regular) {
+	r.Must(r.Send(r.context(), "PATCH", "/links/"+r.links[2].ID, map[string]bool{"shared": true, "summary": true}, nil))
+	r.counts(0, 1+2+1)
+	r.counts(1, 1+2+1)
+	r.counts(2, 1+1+4)
+}
+
+func anotherAccountTakesALink(r *regular) {
+	_, err := r.Share(r.context(), r.shops[2], r.user) // the same account, which gets no mail
+	r.Must(err)
+	r.counts(2, 7)
+	other, err := market.SignUp(r.context(), r.State().Dir, r.Node(2), "other@example.org")
+	r.Must(err)
+	_, err = other.Share(r.context(), r.shops[1], r.user)
+	r.Must(err)
+	r.counts(1, 2)
+	r.counts(2, 5)
+	r.awaitLinks(2)
+	r.Await("the first account is told about the one link that it has lost", func(context.Context) error {
+		mails, err := cluster.ReadMails(cluster.MailDir(r.State().Dir), r.user+"@example.org")
+		text := fmt.Sprint(mails)
+		if !strings.Contains(text, "invitation from shop1.test") || strings.Contains(text, "invitation from shop2.test") {
+			return fmt.Errorf("it has the mails %s", text)
+		}
+		return err
+	})
+}
+
+func manyAreInvited(r *regular) {
+	for i := range 150 {
+		_, err := r.shops[0].Home.Invite(r.context(), client.Person{User: fmt.Sprint("invited-", i)})
+		r.Must(err)
+	}
 }
 
 func aShopEndsItsLink(r *regular) {
