@@ -103,16 +103,20 @@ func TestWhoSeesPrivateEvents(t *testing.T) {
 	expect(t, ben.send("GET", events, ""), 404, "no such link")
 	expect(t, ben.send("GET", events+"/"+hers.ClaimID, ""), 404, "no such link")
 
-	counts := func(when string) {
+	counts := func(when string, public uint64) {
 		t.Helper()
 		h := decoded[client.History](t, bank.post(t, "/resolve", `{"subject":"`+link.Subject+`"}`))
+		if h.Events != public {
+			t.Errorf("%s: another partner counts %d events, want %d", when, h.Events, public)
+		}
+		h = decoded[client.History](t, boots.post(t, "/resolve", `{"subject":"`+link.Subject+`"}`))
 		if h.Events != 2 || len(h.Counts) != 2 || h.FirstLogged.IsZero() {
 			t.Errorf("%s: %+v", when, h)
 		}
 	}
-	counts("both are private")
+	counts("both are private", 0)
 	expect(t, p.post(t, "/claims", string(hers.Claim)), 201, `"duplicate":false`)
-	counts("somebody has published one")
+	counts("somebody has published one", 1)
 }
 
 // newPrivateEvent returns the ID of a private event of a user, and leaves the issuer's events public.
