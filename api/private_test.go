@@ -109,7 +109,7 @@ func TestWhoSeesPrivateEvents(t *testing.T) {
 		if h.Events != public {
 			t.Errorf("%s: another partner counts %d events, want %d", when, h.Events, public)
 		}
-		h = decoded[client.History](t, boots.post(t, "/resolve", `{"subject":"`+link.Subject+`"}`))
+		h = decoded[client.History](t, shop.post(t, "/resolve", `{"subject":"`+link.Subject+`"}`))
 		if h.Events != 2 || len(h.Counts) != 2 || h.FirstLogged.IsZero() {
 			t.Errorf("%s: %+v", when, h)
 		}
