@@ -5541,7 +5541,9 @@ paths:
       summary: Show the page on which a person enters a platform's link code
       parameters:
         - {name: code, in: query, description: 'The code. Opening the page does not accept it.', schema: {type: string}}
-        - {name: node, in: query, description: 'The named peer at which the person has their account.', schema: {type: string}}
+        - {name: node, in: query, description: 'The node at which the person has their account.', schema: {type: string}}
+        - {name: here, in: query, description: 'Skips the question of where the account is.', schema: {type: boolean}}
+        - {name: exact, in: query, description: 'Previews and offers exact counts instead of a summary.', schema: {type: boolean}}
       responses:
         <<: *pageRefusals
         '303':

@@ -41,6 +41,8 @@ var templates = sync.OnceValue(func() *template.Template {
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
 		"phrase": words.Phrase, "hasText": words.Has, "recordedAt": recordedAt,
+		"answerParts": answerParts, "describeCount": describeCount, "describeCause": describeCause,
+		"describeGap": describeGap,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,

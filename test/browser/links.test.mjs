@@ -31,15 +31,15 @@ test("who asked about me", async () => {
   await look(page, "link-code-refused");
   await page.getByLabel("Link code from a platform").fill(code.toLowerCase());
   await press(page, "Continue");
-  await enter(page.getByRole("button", { name: "Accept" }));
+  await enter(page.getByRole("button", { name: "Link without sharing" }));
   await see(page, "The platform is now linked");
 
   await press(page, "Delete the account");
   await see(page, /will keep their events:\s+boots.test/);
   await look(page, "delete-linked");
   await press(page, "Keep my account");
-  await press(page, "Share boots.test");
-  await see(page, "Sharing is now on");
+  await press(page, "Share a summary boots.test");
+  await see(page, "You now share a summary");
   await look(page, "account-linked");
 
   mir("history", ...shop);

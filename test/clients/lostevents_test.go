@@ -35,6 +35,12 @@ func TestARestoreAsksForPrivateEvents(t *testing.T) {
 		if got := slices.ContainsFunc(attention.Items, isLoss); got != want {
 			t.Errorf("%s, %s is asked to send its events again: %t, want %t", when, shop.Domain, got, want)
 		}
+		h, err := shop.Home.History(s.context(), client.Person{User: "4711"})
+		s.Must(err)
+		isRestore := func(missing client.Unanswered) bool { return missing.Cause == "restored" }
+		if got := slices.ContainsFunc(h.Unanswered, isRestore); got != want {
+			t.Errorf("%s, a history at %s reports the restore: %t, want %t", when, shop.Domain, got, want)
+		}
 	}
 
 	private, public := open("books.test", client.EventsPrivate), open("boots.test", client.EventsPublic)

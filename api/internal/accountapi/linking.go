@@ -1,6 +1,7 @@
 package accountapi
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
@@ -9,12 +10,14 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/api/internal/auth"
+	"mirnode/client"
 	"mirnode/pages/portal"
 )
 
 const (
-	// maxLinkCode bounds a typed link code, in bytes. A code has 16 characters and three hyphens.
-	maxLinkCode = 64
+	// maxLinkCode bounds a typed link code, in bytes. A code has 16 characters and three hyphens,
+	// and may end in "@" and the domain of its node.
+	maxLinkCode = 300
 	linkingPath = "/link?code="
 )
 
@@ -25,6 +28,9 @@ type linkingView struct {
 	Offer   *accounts.Subject // nil until a valid code is given
 	Nodes   []string          // where else the offer can be accepted
 	Signup  accounts.Signup   // as it applies to the holder of the code
+	Here    bool              // the person has chosen to log in or sign up at this node
+	Exact   bool              // the person wants to share exact counts instead of a summary
+	Preview *client.History   // what the platform would get; nil until somebody is logged in
 	Refused *refusedPage
 }
 
@@ -32,7 +38,10 @@ type linkingView struct {
 // nothing. The parameter node sends the person on to the same page at their own node.
 func (a *API) linkingPage(c *gin.Context) error {
 	code := c.Query("code")
-	view := linkingView{Code: code[:min(len(code), maxLinkCode)], Signup: a.Accounts.Signup()}
+	view := linkingView{
+		Code: code[:min(len(code), maxLinkCode)], Signup: a.Accounts.Signup(),
+		Here: c.Query("here") == "true", Exact: c.Query("exact") == "true",
+	}
 	if s, err := a.Auth.Person(c, false); err == nil {
 		person, err := a.DescribePerson(s)
 		if err != nil {
@@ -47,6 +56,9 @@ func (a *API) linkingPage(c *gin.Context) error {
 		auth.DropCookie(c, auth.ReturnCookie)
 		c.Redirect(http.StatusSeeOther, elsewhere)
 		return nil
+	}
+	if view.Person != nil && view.Offer != nil {
+		err = cmp.Or(a.addPreview(c, &view), err)
 	}
 	status := http.StatusOK
 	if err != nil {
@@ -73,6 +85,16 @@ func (a *API) findOffer(c *gin.Context, view *linkingView) (elsewhere string, er
 		return a.Sharing.PageAt(c.Request.Context(), node, view.Code)
 	}
 	return "", nil
+}
+
+// addPreview adds the answer that the platform would get. If that fails, it removes the offer, so
+// that nobody shares without having seen the answer.
+func (a *API) addPreview(c *gin.Context, view *linkingView) (err error) {
+	view.Preview, err = a.Sharing.Preview(c.Request.Context(), view.Person.Session, view.Code, !view.Exact)
+	if err != nil {
+		view.Offer = nil
+	}
+	return err
 }
 
 // rememberCode brings the person back to a code's page after they have logged in.

@@ -42,7 +42,7 @@ define({
   "allow-program": () => decide(true),
   "deny-program": () => decide(false),
   share: async (id) => {
-    await ask("PATCH", `/links/${id}`, { shared: true });
+    await ask("PATCH", `/links/${id}`, { shared: true, summary: true });
     return text("do.link.shared");
   },
   unshare: async (id) => {

@@ -9,9 +9,37 @@ let userExternalId = "";
 /** @param {string} time */
 const day = (time) => new Date(time).toLocaleDateString(document.documentElement.lang, { dateStyle: "medium" });
 
-/** @param {{type: string, domain: string, events: number}} count */
-function row({ type, domain, events }) {
-  const cells = [type.replace(/^mir\./, ""), domain, String(events)];
+/**
+ * @typedef {object} History
+ * @property {number} events
+ * @property {string} firstSeen
+ * @property {string} lastSeen
+ * @property {{type: string, domain: string, events: number}[]} counts
+ * @property {boolean} [summary]
+ * @property {number} [sameAccount]
+ * @property {{domain: string, summary?: boolean}[]} [platforms]
+ * @property {{node: string, about?: string, why: string}[]} [unanswered]
+ */
+
+/** @param {History} history */
+function total({ events, firstSeen, lastSeen, summary }) {
+  if (events === 0) return text("do.customer.none", userExternalId);
+  if (summary) return text("do.customer.summary", userExternalId, events);
+  const key = events === 1 ? "do.customer.found.1" : "do.customer.found";
+  return text(key, userExternalId, events, day(firstSeen), day(lastSeen));
+}
+
+/** @param {History} history */
+function caveats({ unanswered = [], sameAccount }) {
+  const sentences = unanswered.map(({ node, why }) => text("do.customer.partial", node, why));
+  if (sameAccount) sentences.push(text("do.customer.same", sameAccount));
+  return sentences;
+}
+
+/** @param {History["counts"][number]} count @param {History} history */
+function row({ type, domain, events }, { platforms = [] }) {
+  const rounded = platforms.some((platform) => platform.domain === domain && platform.summary);
+  const cells = [type.replace(/^mir\./, ""), domain, rounded ? `${events}+` : String(events)];
   return make("tr", "", ...cells.map((cell) => make("td", "", cell)));
 }
 
@@ -20,22 +48,15 @@ define({
     for (const part of ["#history", "#linking", "#offer"]) element(part).hidden = true;
     element("#linking .message").textContent = "";
     userExternalId = String(data.get("user")).trim();
-    const { events, firstSeen, lastSeen, counts } = await ask("POST", "/resolve", { userExternalId });
-    element("#history tbody").replaceChildren(...counts.map(row));
-    element("#history").hidden = events === 0;
+    /** @type {History} */
+    const history = await ask("POST", "/resolve", { userExternalId });
+    element("#history tbody").replaceChildren(...history.counts.map((count) => row(count, history)));
+    element("#history").hidden = history.events === 0;
     element("#linking").hidden = false;
-    if (events === 0) return text("do.customer.none", userExternalId);
-    return text(
-      events === 1 ? "do.customer.found.1" : "do.customer.found",
-      userExternalId,
-      events,
-      day(firstSeen),
-      day(lastSeen),
-    );
+    return [total(history), ...caveats(history)].join(" ");
   },
   async "invite-customer"() {
-    const { code, url, expiresAt } = await ask("POST", "/links", { userExternalId });
-    if (!code) return text("do.customer.linked", userExternalId);
+    const { code, url, expiresAt, linked } = await ask("POST", "/links", { userExternalId });
     const [codeBlock, linkBlock] = element("#offer").querySelectorAll("pre");
     codeBlock.textContent = code;
     linkBlock.textContent = url;
@@ -44,6 +65,7 @@ define({
       dateStyle: "medium",
       timeStyle: "short",
     });
-    return text("do.customer.invited", userExternalId, until);
+    const invited = text("do.customer.invited", userExternalId, until);
+    return linked ? `${invited} ${text("do.customer.linked")}` : invited;
   },
 });

@@ -1,10 +1,16 @@
 // The page on which a person accepts a platform's link code.
 import { define, leave } from "./actions.js";
-import { ask } from "./common.js";
+import { ask, element } from "./common.js";
+
+/** @param {{shared: boolean, summary: boolean}} consent */
+async function accept(consent) {
+  const { code, next } = element("#offer").dataset;
+  await ask("POST", "/links/accept", { code, ...consent });
+  await leave(next || "/account#linked");
+}
 
 define({
-  async "accept-link"(code, data, form) {
-    await ask("POST", "/links/accept", { code, shared: data.has("shared") });
-    await leave(form.dataset.next || "/account#linked");
-  },
+  "accept-summary": () => accept({ shared: true, summary: true }),
+  "accept-exact": () => accept({ shared: true, summary: false }),
+  "accept-unshared": () => accept({ shared: false, summary: true }),
 });

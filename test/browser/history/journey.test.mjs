@@ -1,4 +1,5 @@
-// One customer takes their history through three shops at three homes.
+// One customer takes their history through three shops at three homes. The customer's account
+// and the first shop are at one end of a chain of four nodes, and the second shop is at the other.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -6,7 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { setTimeout } from "node:timers/promises";
-import { files, look, mir, newBrowser, nextLink, patience, press, see } from "../harness.mjs";
+import { files, look, mir, newBrowser, nextLink, nextMail, patience, press, see } from "../harness.mjs";
 
 const { nodes } = JSON.parse(readFileSync(join(String(process.env.CLUSTER), "cluster.json"), "utf8"));
 const user = ["--user", "4711"];
@@ -65,19 +66,48 @@ async function runPrintedShop() {
   return String(await once(shop.stdout, "data", { signal: AbortSignal.timeout(patience) })).trim();
 }
 
-/** @param {import("playwright-core").Page} page @param {string} button */
-async function share(page, button) {
-  const box = page.getByRole("checkbox", { name: "Share my history" });
-  assert.equal(await box.isChecked(), false, "sharing is on before the person has chosen it");
-  await box.check();
+/** @typedef {import("playwright-core").Page} Page */
+
+/** @param {Page} page @param {string} name */
+const follow = (page, name) => page.getByRole("link", { name, exact: true }).click();
+
+/** Reads the consent page's preview back into the members of a history. @param {Page} page */
+async function readPreview(page) {
+  await page.getByText("Totals and dates").click();
+  const preview = { counts: [], platforms: [] };
+  for (const row of await page.locator("#answer li").all()) {
+    const domain = await row.locator("strong").innerText();
+    const { number, plus, kind } = (await row.innerText()).match(/^(?<number>\d+)(?<plus>\+?) (?<kind>\w+)/m).groups;
+    const type = kind.startsWith("refund") ? "refunded" : kind;
+    preview.counts.push({ domain, type: `mir.transaction.${type}`, events: Number(number) });
+    const [firstYear, firstLoggedYear] = (await row.locator("small").innerText()).match(/\d+/g).map(Number);
+    const years = { firstYear, lastYear: firstYear, firstLoggedYear };
+    preview.platforms.push({ domain, status: "VERIFIED", ...years, ...(plus && { summary: true }) });
+  }
+  const totals = await page.locator("#answer details").innerText();
+  const [events, days, tier] = totals.match(/\d+/g).map(Number);
+  const dates = totals.match(/\d+ \w+ \d{4}/g).map((date) => Date.parse(`${date} UTC`));
+  return { ...preview, events, days, tier, dates };
+}
+
+/**
+ * Shares, and checks that the shop gets what the page has shown.
+ * @param {Page} page @param {string} button @param {string[]} question the flags of `mir history`
+ */
+async function shareAsPreviewed(page, button, question) {
+  const preview = await readPreview(page);
   await press(page, button);
+  await see(page, "The platform is now linked");
+  const { counts, platforms, events, days, tier, ...rest } = JSON.parse(mir("history", "--json", ...question));
+  const dates = [rest.firstSeen, rest.lastSeen, rest.firstLogged, rest.lastLogged].map(Date.parse);
+  assert.deepEqual({ counts, platforms, events, days, tier, dates }, preview);
 }
 
 test("a history follows its customer", async () => {
   const boots = await newShop("boots.test", 0);
-  const books = await newShop("books.test", 1);
+  const books = await newShop("books.test", 3);
   const bikes = await newShop("bikes.test", 2);
-  await sell(boots, "--public", [10, 11]);
+  await sell(boots, "--public", [10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21]);
   await sell(books, "--private", [12, 13, 14, 15]);
   const subject = ["--subject", "ab".repeat(32)];
   const ownKey = ["--domain", "bikes.test", "--key", "bikes.pem", ...subject];
@@ -97,53 +127,86 @@ test("a history follows its customer", async () => {
   await page.goto(`${shop}/checkout`);
   await press(page, "Bring my history");
   await see(page, "boots.test invites you");
+  await follow(page, "I do not have an account yet");
   await page.getByLabel("Email address").fill("anna@example.org");
   await press(page, "Email me a link");
-  await page.goto(await nextLink("anna@example.org"));
-  await press(page, "Continue");
-  await see(page, "Share my history");
-  await look(page, "consent");
-  await share(page, "Accept and return");
-  await page.waitForURL("https://boots.test/checkout");
-  await page.goto(`${shop}/checkout`);
-  await press(page, "Bring my history");
-  await see(page, "You are already linked");
 
-  // At the second shop's home, the customer names their own node.
+  // Their mail app opens the link in its own browser, which sends them back with the code.
+  const mail = await nextMail("anna@example.org");
+  const mailApp = await (await newBrowser()).newPage();
+  await mailApp.goto(String(mail.match(/http\S+token=\S+/)));
+  await see(mailApp, "go back and enter the code");
+  assert.equal(await mailApp.locator("main form").count(), 0, "the mail app offers to use the link up");
+  await look(mailApp, "link-elsewhere");
+  await page.getByLabel("Code from the email").fill(String(mail.match(/^\d{4} \d{4}/m)));
+  await press(page, "Log in with the code");
+  await see(page, "Sharing lasts until you end it");
+  await press(page, "Share this summary");
+  await page.waitForURL("https://boots.test/checkout");
+
+  // Three hops away, it takes three actions: open the invitation, choose the node, and share.
   await page.goto(JSON.parse(mir("link", "invite", "--json", ...user, ...books.server)).url);
-  await page.getByText("My account is at another node").click();
-  await look(page, "consent-elsewhere");
-  await page.getByRole("link", { name: "Continue at node1.test" }).click();
-  await share(page, "Accept");
-  await see(page, "4 completed transactions");
+  await look(page, "consent-where");
+  await follow(page, "node1.test");
+  await see(page, "10+ completed transactions");
+  await look(page, "consent");
+  await shareAsPreviewed(page, "Share this summary", [...user, ...books.server]);
 
   // They type the third shop's code at their own node.
   await page.getByLabel("Link code from a platform").fill(mir("link", "invite", ...ownKey, ...bikes.server));
   await press(page, "Continue");
-  await share(page, "Accept");
-  await see(page, "1 refund");
+  await follow(page, "Preview exact counts instead");
+  await see(page, "Share a summary instead");
+  await shareAsPreviewed(page, "Share exact counts", [...subject, ...bikes.server]);
+
+  // A further invitation replaces the link.
+  await page.goto(JSON.parse(mir("link", "invite", "--json", ...user, ...books.server)).url);
+  await page.getByLabel("Find your site").fill("Node1");
+  assert.deepEqual(await page.locator("#nodes a:visible").allInnerTexts(), ["node1.test"]);
+  await follow(page, "node1.test");
+  await see(page, "Accepting replaces the earlier link");
+  await follow(page, "Preview exact counts instead");
+  await see(page, "Share a summary instead");
+  await shareAsPreviewed(page, "Share exact counts", [...user, ...books.server]);
+  const events = (...question) => JSON.parse(mir("history", "--json", ...question)).events;
+  assert.equal(events(...subject, ...bikes.server), 10 + 4 + 1);
+  await press(page, "Switch to a summary books.test");
+  await see(page, "You now share a summary");
+  assert.equal(events(...subject, ...bikes.server), 10 + 1 + 1);
 
   await page.goto(`${shop}/checkout`);
-  await see(page, /history: (at least )?7\./);
-  assert.match(mir("history", ...user, ...books.server), /^7 events.*boots\.test rest only on its word/s);
-  assert.match(mir("history", ...subject, ...bikes.server), /^7 events.*node1\.test vouches/s);
+  await see(page, "history: at least 14.");
+  assert.match(mir("history", ...user, ...books.server), /boots\.test rest only on its word/);
+  assert.match(mir("history", ...subject, ...bikes.server), /node1\.test vouches/);
 
   mir("cluster", "kill", "node3");
   await page.reload();
-  await see(page, "history: at least 6.");
+  await see(page, "history: at least 13.");
   await page.goto("/account");
-  await see(page, "node3.test, did not answer");
+  await see(page, "(node3.test) did not answer");
   assert.equal(await page.getByRole("heading", { level: 2 }).first().textContent(), "Your history");
   await look(page, "account-history");
   await press(page, "Unlink books.test");
   await see(page, "The platform has been unlinked");
-  assert.match(mir("history", ...user, ...books.server), /^4 events/);
-  assert.match(mir("history", ...user, ...boots.server), /^2 events/);
+  assert.equal(events(...user, ...books.server), 4);
+  assert.equal(events(...user, ...boots.server), 12);
 
-  await page.getByRole("link", { name: "See who asked about you" }).click();
+  await follow(page, "See who asked about you");
   await see(page, "node3.test did not answer");
-  for (const [i, { domain }] of [boots, books, bikes].entries()) {
-    await see(page, new RegExp(`${domain}[^.]*platforms that you share[^.]*through node${i + 1}`));
+  for (const [domain, home] of Object.entries({ boots: "node1", books: "node4", bikes: "node3" })) {
+    await see(page, new RegExp(`${domain}.test[^.]*platforms that you share[^.]*through ${home}`));
   }
   await look(page, "queries-shared");
+
+  // The code has opened only the history. A link opens the rest of the account.
+  await page.goto("/portal");
+  await see(page, "You logged in with a code");
+  await follow(page, "Your history");
+  await press(page, "Confirm that it is you");
+  await press(page, "Email me a link");
+  await see(page, "We sent it to");
+  const tab = await page.context().newPage();
+  await tab.goto(await nextLink("anna@example.org"));
+  await press(tab, "Continue");
+  await see(page, "Where you are logged in");
 });

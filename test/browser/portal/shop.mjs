@@ -129,7 +129,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   const customer = await arrive(t, "/account", "customer@example.org");
   await type(customer, "Link code", code);
   await loading(customer, () => push(customer, "Continue"));
-  await loading(customer, () => push(customer, "Accept"));
+  await loading(customer, () => push(customer, "Link without sharing"));
   await see(customer, "1 account verification");
   await see(customer, "1 completed transaction");
   await enter(customer.getByText("Your latest private events"));

@@ -1,0 +1,62 @@
+package portal
+
+import (
+	"strconv"
+
+	"mirnode/client"
+	"mirnode/internal/rules/sharing"
+	"mirnode/words"
+)
+
+// answerPart is what a history says about one platform.
+type answerPart struct {
+	client.HistoryPlatform
+	Counts []string
+}
+
+// answerParts arranges the history that a domain would get by platform.
+func answerParts(h *client.History, asker string) []answerPart {
+	platforms := h.Platforms
+	if !h.Linked {
+		platforms = []client.HistoryPlatform{{Domain: asker}}
+	}
+	parts := make([]answerPart, len(platforms))
+	for i, platform := range platforms {
+		parts[i].HistoryPlatform = platform
+		for _, count := range h.Counts {
+			if count.Domain == platform.Domain {
+				parts[i].Counts = append(parts[i].Counts, describeCount(count, platform.Summary))
+			}
+		}
+	}
+	return parts
+}
+
+// describeCount puts a count into words, as in "3 refunds", or "10+ refunds" if it is rounded down.
+func describeCount(count client.HistoryCount, rounded bool) string {
+	number := strconv.FormatUint(count.Events, 10)
+	if rounded {
+		number = words.Text("history.at-least", number)
+	}
+	switch key := "history." + count.Type; {
+	case !words.Has(key + ".1"):
+		return words.Text("history.custom", number, count.Type)
+	case number == "1":
+		return words.Text(key + ".1")
+	default:
+		return words.Text(key, number)
+	}
+}
+
+// describeCause tells a person why the events of a platform at a node are missing.
+func describeCause(cause sharing.Cause, node string) string {
+	if key := "history.cause." + string(cause); words.Has(key) {
+		return words.Text(key, node)
+	}
+	return words.Text("history.cause", node, cause)
+}
+
+// describeGap tells a person why a history lacks a part.
+func describeGap(gap client.Unanswered) string {
+	return describeCause(sharing.Cause(gap.Cause), gap.Node)
+}
