@@ -146,6 +146,10 @@ test("a history follows its customer", async () => {
 
   // Three hops away, it takes three actions: open the invitation, choose the node, and share.
   await page.goto(JSON.parse(mir("link", "invite", "--json", ...user, ...books.server)).url);
+  // The layout also has to hold a hundred nodes.
+  await page.locator("#nodes").evaluate((list) => {
+    for (let i = list.children.length; i < 100; i++) list.append(list.lastElementChild.cloneNode(true));
+  });
   await look(page, "consent-where");
   await follow(page, "node1.test");
   await see(page, "10+ completed transactions");
