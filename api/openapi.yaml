@@ -5352,6 +5352,7 @@ paths:
                       counted: {type: array, items: *said}
                       search: {type: string, enum: [complete, partial, failed, unsupported, skipped]}
                       incomplete: {type: boolean, description: Statements about the exact file may be missing}
+                      onlySilence: {type: boolean, description: The answer is incomplete only because some other node is silent}
                       headline: {type: string}
                       sentences: {type: array, items: {type: object, required: [text], additionalProperties: false, properties: {text: {type: string}, cautions: {type: array, items: {type: string}}, about: {type: string}, quote: {type: string}, source: {type: string}}}}
                       caveat: {type: string}
@@ -7634,7 +7635,18 @@ components:
         setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
         lacking: {type: integer, minimum: 1, description: 'How many of the logs that are set aside have entries which a named peer holds and this node does not'}
         reasons: {type: array, items: {$ref: '#/components/schemas/CoverageReason'}, description: 'Why the state is `partial`, in alphabetical order'}
-        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs have been set aside'}
+        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs are silent or have been set aside'}
+        silent:
+          type: object
+          description: The nodes whose logs have gone unconfirmed, by default for two minutes, among those to which a chain of named peers leads
+          required: [nodes, of, since, domains]
+          additionalProperties: false
+          properties:
+            nodes: {type: integer, minimum: 1, description: How many nodes are silent}
+            of: {type: integer, minimum: 1, description: 'How many nodes there are, including this one'}
+            since: {type: string, format: date-time, description: When the longest silence began}
+            domains: {type: array, maxItems: 8, items: {type: string}, description: The first silent nodes in alphabetical order}
+        cutOff: {type: boolean, description: 'More than half of the other nodes are silent, so another node may have a better answer'}
     CoverageReason:
       type: string
       enum: [behind, damaged, fork, held-back, missing-log, unanswered]
@@ -7664,6 +7676,11 @@ components:
               currentAsOf: {type: string, format: date-time, description: The latest time at which the log is known to have had no further entries}
               namedAt: {type: string, format: date-time, description: When a chain of named peers was last known to lead to the log}
               waiting: {type: integer, minimum: 1, description: The number of records that are quarantined or whose body is missing}
+              health: {type: string, enum: [in-sync, catching-up, no-contact, incomplete, ended], description: 'The condition that `mir status`, the status page and the metrics show'}
+              cause: {type: string, enum: [unreachable, no-news, relay-down, behind, fork, held-back, missing-log], description: The cause of `health`}
+              error: {type: string, description: "Why the last request to the log's node failed, as readable text"}
+              knownSize: {type: integer, minimum: 1, description: 'A size that the log has reached, and for which this node has been waiting'}
+              knownAt: {type: string, format: date-time, description: When the log was first known to have that size}
     Peers:
       type: object
       required: [domain, origin, network, peers]

@@ -44,13 +44,37 @@ type Coverage struct {
 	// Reasons say why State is [CoveragePartial], with constants such as [ReasonFork], in alphabetical
 	// order. Older nodes give none.
 	Reasons []string `json:"reasons,omitempty"`
-	// StaleHomes are the home nodes of issuers in this answer whose logs are set aside. The node may
-	// not know of these issuers' latest revocations.
+	// StaleHomes are the home nodes of issuers in this answer whose logs are silent or set aside. The
+	// node may not know of these issuers' latest revocations.
 	StaleHomes []string `json:"staleHomes,omitempty"`
+	// Silent describes the nodes of which this node has no recent news. It is nil if there are none.
+	Silent *Silence `json:"silent,omitempty"`
+	// CutOff means that more than half of the other nodes are silent, so the fault is probably here.
+	CutOff bool `json:"cutOff,omitzero"`
+}
+
+// Silence describes the nodes whose logs have gone unconfirmed, by default for two minutes. It covers
+// the nodes to which a chain of named peers leads.
+type Silence struct {
+	Nodes   int       `json:"nodes"`   // how many nodes are silent
+	Of      int       `json:"of"`      // how many nodes there are, including the one that answers
+	Since   time.Time `json:"since"`   // when the longest silence began
+	Domains []string  `json:"domains"` // of the first eight silent nodes, in alphabetical order
 }
 
 // Incomplete reports whether the node says that it may have missed records. It is false for nil.
 func (c *Coverage) Incomplete() bool { return c != nil && c.State != CoverageCurrent }
+
+// OutOfDate reports whether the node itself is cut off or lacks records, so that another node may have
+// a better answer. It is false for nil, and if only a few other nodes are silent. A stale node that
+// does not say who is silent counts as out of date.
+func (c *Coverage) OutOfDate() bool {
+	if c == nil {
+		return false
+	}
+	explained := c.State == CoverageStale && c.Silent != nil
+	return c.CutOff || c.Incomplete() && !explained
+}
 
 // The values of [CoveredLog.Source].
 const (
@@ -65,6 +89,22 @@ const (
 const (
 	CoverageMissing = "missing" // the node lacks some or all of the log; see [CoveredLog.Reason]
 	CoverageEnded   = "ended"   // the node holds the log, and does not expect it to grow
+)
+
+// The values of [CoveredLog.Health].
+const (
+	HealthInSync     = "in-sync"     // the node has all the entries that it knows of
+	HealthCatchingUp = "catching-up" // the node is fetching entries
+	HealthNoContact  = "no-contact"  // the log's node does not answer, or there is no news of the log
+	HealthIncomplete = "incomplete"  // the node lacks records that following the log does not bring
+	HealthEnded      = "ended"       // the node does not expect the log to grow
+)
+
+// The values of [CoveredLog.Cause], besides the reasons such as [ReasonFork].
+const (
+	CauseUnreachable = "unreachable" // the last request to the log's node has failed
+	CauseNoNews      = "no-news"     // nobody has confirmed the log lately
+	CauseRelayDown   = "relay-down"  // the log comes from its own node, because its relay does not answer
 )
 
 // CoveredLog is one log that a node holds or knows of.
@@ -83,6 +123,15 @@ type CoveredLog struct {
 	// Waiting is how many of the processed records are not served, because they are quarantined or
 	// their bodies are missing.
 	Waiting uint64 `json:"waiting,omitzero"`
+	// Health is the log's condition as the operator sees it, such as [HealthInSync]. It changes at once,
+	// whereas State allows for delays. It is "" if the node does not say.
+	Health string `json:"health,omitzero"`
+	Cause  string `json:"cause,omitzero"` // of Health, such as [CauseUnreachable]
+	Error  string `json:"error,omitzero"` // for CauseUnreachable, what went wrong, as readable text
+	// KnownSize is a size above Size that the log had reached by KnownAt. Both are zero unless the node
+	// has been waiting for those entries.
+	KnownSize uint64    `json:"knownSize,omitzero"`
+	KnownAt   time.Time `json:"knownAt,omitzero"`
 }
 
 // CoverageDetails lists the logs behind a [Coverage].

@@ -49,9 +49,9 @@ groups:
         for: 30m
         annotations: {summary: "The mirror of {{ $labels.peer }} is falling behind"}
       - alert: MirCoverageIncomplete
-        expr: mir_coverage_incomplete == 1
+        expr: mir_coverage_out_of_date == 1
         for: 15m
-        annotations: {summary: "Answers say that they are stale or partial"}
+        annotations: {summary: "This node is cut off or lacks records, and its answers say so"}
       - alert: MirMailFailing
         expr: mir_mail_failing == 1
         for: 15m

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// judgeEvery is how often coverage is judged, and judgeSoon how often while it is incomplete.
+	// judgeEvery is how often coverage is judged, and judgeSoon how often while the node is out of date.
 	judgeEvery, judgeSoon = time.Second, 250 * time.Millisecond
 	// savesPerLimit is how often coverage is saved in the time after which a log is stale.
 	savesPerLimit = 4
@@ -51,23 +51,26 @@ func (f *Federation) openCoverage() error {
 	return nil
 }
 
-// keepJudging judges the coverage. It saves the result for the next run, and for followers of
-// release d074ff23.
+// keepJudging judges the coverage, logs its changes, and asks about overdue logs. It saves the result
+// for the next run, and for followers of release d074ff23.
 func (f *Federation) keepJudging(ctx context.Context) {
 	var state string
 	var saved time.Time
 	confirmed := f.confirmed
+	changes := coverage.ChangeLog{Logger: f.log, Settle: cmp.Or(f.o.Planner.PollEvery, reportEvery)}
 	for pause := time.Duration(0); sleep(ctx, pause, confirmed); {
 		if f.isConfirmed() {
 			confirmed = nil
 		}
 		f.judge(ctx)
+		changes.Note(ctx, f.coverage.Now().Details(f.o.Now()))
+		f.askOverdue(ctx)
 		summary := f.coverage.Now().Summary()
 		if summary.State != state || time.Since(saved) > f.coverage.StaleAfter()/savesPerLimit {
 			f.saveCoverage(ctx)
 			state, saved = summary.State, time.Now()
 		}
-		if pause = judgeEvery; summary.Incomplete() {
+		if pause = judgeEvery; summary.OutOfDate() {
 			pause = judgeSoon
 		}
 	}
@@ -90,7 +93,10 @@ func (f *Federation) isConfirmed() bool {
 
 // judge tells the tracker what the store holds and whom the node follows.
 func (f *Federation) judge(ctx context.Context) {
-	facts := coverage.Facts{Now: f.o.Now(), Logs: make(map[protocol.Origin]coverage.Log), Blocked: f.registry.Blocked}
+	facts := coverage.Facts{
+		Now: f.o.Now(), Blocked: f.registry.Blocked,
+		Logs: make(map[protocol.Origin]coverage.Log), Unfound: make(map[string]string),
+	}
 	change := func(name string, apply func(*coverage.Log)) {
 		if origin, err := protocol.ParseOrigin(name); err == nil {
 			log := facts.Logs[origin]
@@ -98,7 +104,9 @@ func (f *Federation) judge(ctx context.Context) {
 			facts.Logs[origin] = log
 		}
 	}
-	follow := func(name, source string) { change(name, func(l *coverage.Log) { l.Source = source }) }
+	follow := func(name, source, failure string) {
+		change(name, func(l *coverage.Log) { l.Source, l.Failure = source, failure })
+	}
 	copies, _ := f.mirror.(*mirror.Mirror) // the interface is released, so it cannot gain methods
 	unheld := f.o.Store.Unheld() != nil
 	statuses, _ := f.o.Store.LogStatuses(0, math.MaxInt)
@@ -136,23 +144,39 @@ func (f *Federation) judge(ctx context.Context) {
 			change(origin, func(l *coverage.Log) { l.HeldBack = true })
 		}
 	}
-	for _, l := range f.registry.Relayed() {
-		follow(l.Origin.String(), client.SourceRelayed)
-	}
-	facts.Unfound = named
-	for _, s := range f.registry.Status() {
-		if i := slices.Index(facts.Unfound, s.Domain); i >= 0 && s.Origin != "" {
-			facts.Unfound = slices.Delete(facts.Unfound, i, i+1)
-			follow(s.Origin, client.SourceNamed)
-		} else if s.Admitted {
-			follow(s.Origin, client.SourceOpen)
+	statusOfPeers := f.registry.Status()
+	inContact := make(map[string]bool, len(statusOfPeers))
+	for _, s := range statusOfPeers {
+		name, failure := cmp.Or(s.Domain, s.Address), failureOf(&s)
+		inContact[name] = failure == ""
+		switch isNamed := slices.Contains(named, name); {
+		case isNamed && s.Origin == "":
+			facts.Unfound[name] = failure
+		case isNamed:
+			follow(s.Origin, client.SourceNamed, failure)
+		case s.Admitted:
+			follow(s.Origin, client.SourceOpen, failure)
 		}
 	}
-	follow(f.o.Origin.String(), client.SourceOwn)
+	for _, relayed := range f.registry.Relayed() {
+		change(relayed.Origin.String(), func(l *coverage.Log) {
+			l.Source = client.SourceRelayed
+			l.RelayDown = !inContact[relayed.Via]
+		})
+	}
+	follow(f.o.Origin.String(), client.SourceOwn, "")
 	if f.o.MayLackRecords != nil && f.o.MayLackRecords(ctx) {
 		change(f.o.Origin.String(), func(l *coverage.Log) { l.Unheld = true })
 	}
 	f.coverage.Judge(facts)
+}
+
+// failureOf returns why this node has no contact with a peer, or "".
+func failureOf(s *peers.Status) string {
+	if s.Admitted && s.Failures == 0 {
+		return ""
+	}
+	return cmp.Or(s.LastError, s.State)
 }
 
 // endsInFuture is [mirror.Mirror.EndsInFuture], unless this node's own clock may be the wrong one.
@@ -227,8 +251,9 @@ func (f *Federation) keepReports(ctx context.Context) {
 		if !due[p.Domain].IsZero() && time.Now().Before(next) {
 			continue
 		}
+		next = time.Now().Add(jitter(every)) // a peer that hangs takes no more than its turn
 		err := f.readReport(ctx, p)
-		due[p.Domain], next = time.Now(), time.Now().Add(jitter(every))
+		due[p.Domain] = time.Now()
 		if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusNotFound {
 			due[p.Domain] = time.Now().Add(olderPeerPause)
 		} else if err != nil {
@@ -249,7 +274,7 @@ func (f *Federation) readReport(ctx context.Context, p peers.Peer) error {
 	if err := json.Unmarshal(body, &details); err != nil {
 		return err
 	}
-	f.coverage.Learn(&details, f.o.Origin.Network, began)
+	f.coverage.Learn(p.Origin, &details, began)
 	if f.past != nil {
 		var followed []string
 		for _, l := range details.Logs {

@@ -14,7 +14,8 @@
 //     served.
 //  5. The store reports that the mirror has grown, and the planner sends hints about it in turn.
 //
-// A hint that is lost costs time only: the node also polls its peers.
+// A hint that is lost costs time only: the node also polls its peers. If they have no news of a log
+// for longer than usual, it asks that log's own node (overdue.go).
 //
 // # Packages
 //
@@ -40,6 +41,7 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -212,7 +214,10 @@ func New(o Options) (*Federation, error) {
 		peersChanged: make(chan struct{}, 1), joinNow: make(chan struct{}, 1), confirmNow: make(chan struct{}, 1),
 		tasks: make(chan func(*driver), taskBuffer), observed: make(chan [2]string, observedBuffer),
 		stopped: make(chan struct{}), confirmed: make(chan struct{}),
-		coverage: coverage.NewTracker(o.Peers.StaleAfter), started: o.Now(),
+		started: o.Now(),
+		coverage: coverage.NewTracker(coverage.Options{
+			StaleAfter: o.Peers.StaleAfter, PollEvery: cmp.Or(o.Planner.PollEvery, reportEvery), Seed: o.Seed,
+		}),
 	}
 	f.registry, err = peers.NewRegistry(peers.Options{
 		Domain: o.Origin.Domain, Network: o.Origin.Network, Domains: o.Peers.Domains, Addresses: o.Peers.Addresses,

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/words"
 )
@@ -20,7 +21,8 @@ type Status struct {
 	Peers           []peers.Status
 	Forks           []string // the logs that are frozen
 
-	Incomplete bool // the node's answers are stale or partial
+	Incomplete bool                // the node is cut off or lacks records
+	Logs       []client.CoveredLog // with the health of each
 }
 
 func (Status) template() string { return "status.html" }
@@ -35,6 +37,7 @@ type Spoke struct {
 	peers.Status
 	Name, Label string
 	Health      string // well, new, behind, down or forked
+	Says, Cause string // the health of its log in words
 	X, Y, TextY int
 }
 
@@ -42,8 +45,8 @@ type Spoke struct {
 func (s Status) Spokes() (spokes []Spoke) {
 	for i, p := range s.Peers {
 		sin, cos := math.Sincos(2 * math.Pi * float64(i) / float64(len(s.Peers)))
-		spoke := Spoke{Status: p, Name: cmp.Or(p.Domain, p.Address), Health: healthOf(&p), X: int(-150 * cos),
-			Y: int(-100 * sin)}
+		spoke := s.spokeOf(&p)
+		spoke.X, spoke.Y = int(-150*cos), int(-100*sin)
 		if spoke.TextY = 34; spoke.Y < 0 {
 			spoke.TextY = -38
 		}
@@ -57,6 +60,50 @@ func (s Status) Spokes() (spokes []Spoke) {
 	return spokes
 }
 
+// spokeOf describes a peer by the health of its log.
+func (s Status) spokeOf(p *peers.Status) Spoke {
+	name := cmp.Or(p.Domain, p.Address)
+	for i := range s.Logs {
+		if log := &s.Logs[i]; isOfPeer(log) && log.Domain == name && log.Health != "" {
+			spoke := describeLog(log)
+			spoke.Status, spoke.Name = *p, name
+			return spoke
+		}
+	}
+	health := healthOf(p)
+	return Spoke{Status: *p, Name: name, Health: health, Says: words.Text("status.peer." + health)}
+}
+
+// OtherLogs returns the logs beyond the peers' current ones about which there is something to say. They
+// have no place in the picture.
+func (s Status) OtherLogs() (others []Spoke) {
+	for i := range s.Logs {
+		if log := &s.Logs[i]; !isOfPeer(log) && log.Cause != "" {
+			others = append(others, describeLog(log))
+		}
+	}
+	return others
+}
+
+func isOfPeer(log *client.CoveredLog) bool {
+	return log.Source == client.SourceNamed || log.Source == client.SourceOpen
+}
+
+func describeLog(log *client.CoveredLog) Spoke {
+	spoke := Spoke{Name: log.Origin, Health: "behind"}
+	spoke.Says, spoke.Cause = words.LogHealth(log)
+	switch {
+	case log.Cause == client.ReasonFork:
+		spoke.Health = "forked"
+	case log.Health == client.HealthNoContact:
+		spoke.Health = "down"
+	case log.Health == client.HealthInSync:
+		spoke.Health = "well"
+	}
+	return spoke
+}
+
+// healthOf describes a peer that is not among the logs, such as a blocked one.
 func healthOf(p *peers.Status) string {
 	switch {
 	case p.Frozen != "":
@@ -81,7 +128,7 @@ type Summary struct {
 func (s Status) Summary() Summary {
 	well, cosigners := 0, 0
 	for _, p := range s.Peers {
-		if healthOf(&p) == "well" {
+		if s.spokeOf(&p).Health == "well" {
 			well++
 		}
 		if p.CosignedUpTo > 0 {

@@ -33,12 +33,20 @@ type behaviour struct {
 	staleAt string // the year until which it was current
 	stale   int    // how many of its logs are stale
 	blocks  bool
+	silence bool // one other node is silent
+	cutOff  bool // all others are, though not yet for long
 }
 
 func (b behaviour) answer(w http.ResponseWriter, r *http.Request) {
 	coverage, blocked := `{"state":"current"}`, "[]"
 	if b.staleAt != "" {
 		coverage = fmt.Sprintf(`{"state":"stale","stale":%d,"currentAsOf":"%s-01-01T00:00:00.000Z"}`, b.stale, b.staleAt)
+	}
+	if b.silence {
+		coverage = `{"state":"stale","stale":1,"silent":{"nodes":1,"of":6}}`
+	}
+	if b.cutOff {
+		coverage = `{"state":"current","cutOff":true,"silent":{"nodes":5,"of":6}}`
 	}
 	if b.blocks {
 		blocked = `[{"target":"spam.test","reason":"spam"}]`
@@ -55,8 +63,9 @@ func (b behaviour) answer(w http.ResponseWriter, r *http.Request) {
 	default: // one object serves as the answer of every other route
 		hash := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/a/"), "/answer")
 		fmt.Fprintf(w, `{"artifactHash":%[1]q,"assertions":[],"similarTo":"ISCC:","similar":[],"coverage":%[2]s,`+
-			`"blocked":%[3]s,"candidates":[],"claims":[],"answer":{"artifactHash":%[1]q,"coverage":%[2]s,"incomplete":%[4]t}}`,
-			hash, coverage, blocked, b.blocks)
+			`"blocked":%[3]s,"candidates":[],"claims":[],"answer":{"artifactHash":%[1]q,"coverage":%[2]s,`+
+			`"incomplete":%[4]t,"onlySilence":%[5]t}}`,
+			hash, coverage, blocked, b.blocks || b.silence, b.silence)
 	}
 }
 
@@ -128,6 +137,8 @@ func testChoice(t *testing.T, check func(t *testing.T, nodes, file string) strin
 		"it is busy":           {fast: busy, want: "slow"},
 		"it redirects":         {fast: behaviour{search: http.StatusTemporaryRedirect}, want: "slow"},
 		"it is stale":          {fast: behaviour{staleAt: "2026"}, want: "slow"},
+		"a third is silent":    {fast: behaviour{silence: true}, want: "fast"},
+		"it hears nobody":      {behaviour{cutOff: true}, behaviour{silence: true}, "slow"},
 		"it blocks":            {fast: behaviour{blocks: true}, want: "slow"},
 		"it is the more stale": {behaviour{staleAt: "2025"}, behaviour{staleAt: "2026"}, "slow"},
 		"it is the less stale": {behaviour{staleAt: "2026"}, behaviour{staleAt: "2025"}, "fast"},

@@ -28,7 +28,7 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 		l = &narrowed
 	}
 	r := Read(l, node)
-	if r.State == None && l.Coverage.Incomplete() {
+	if r.State == None && l.Coverage.OutOfDate() {
 		r.State = Unknown // the script shows no badge for None
 	}
 	if own == "" {

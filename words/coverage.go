@@ -3,16 +3,20 @@ package words
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 )
 
-// Coverage returns a warning about an answer that may lack records, or "" if there is no reason for one.
+// Coverage returns a notice for a list to which any node could add records, or "" if it needs none.
 func Coverage(c *client.Coverage) string {
 	switch {
-	case !c.Incomplete():
+	case c == nil:
 		return ""
-	case c.State == client.CoverageStale:
+	case !c.OutOfDate():
+		return silence(c.Silent)
+	case c.State != client.CoveragePartial:
 		return Text("coverage.stale", Time(c.CurrentAsOf))
 	}
 	return Text(cmp.Or(reasonKey(c), "coverage.partial"))
@@ -34,35 +38,50 @@ func reasonKey(c *client.Coverage) string {
 	return ""
 }
 
-// cover says in the headline if the node may have missed statements. It also cautions if the node has
-// lost touch with the home of an issuer that the headline names.
-func (r *Reading) cover(l *client.Lookup) *Reading {
-	c := l.Coverage
-	if c == nil {
-		return r
-	}
-	key, caution := "coverage.partial", "coverage.partial"
-	asOf := Time(c.CurrentAsOf)
-	if c.State == client.CoverageStale {
-		key, caution = "coverage.stale", "coverage.stale.undated" // the headline has the time
-	}
+// silence says how many nodes are silent, and since when. It returns "" for nil.
+func silence(s *client.Silence) string {
 	switch {
-	case !c.Incomplete():
-	case r.State == None:
-		r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+Text("state.none.caveat")
-		if reason := reasonKey(c); reason != "" {
-			r.Cautions = append(r.Cautions, say(reason))
-		}
-	default:
-		r.Headline = say(key+".found", r.Headline, asOf)
-		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), caution)))
+	case s == nil:
+		return ""
+	case s.Nodes > 1:
+		return Text("coverage.silent.several", s.Nodes, s.Of, Time(s.Since))
 	}
-	for i := range l.Assertions {
-		a := &l.Assertions[i]
-		named := slices.ContainsFunc(r.Statements[:r.Named], func(s Statement) bool { return s.ID == a.ID })
-		if named && !a.Revoked && slices.Contains(c.StaleHomes, a.Issuer.Home) {
-			r.Cautions = appendNew(r.Cautions, say("coverage.home", speaker(a, "")))
+	return Text("coverage.silent.one", s.Of, Time(s.Since))
+}
+
+// cover adds what the node may have missed. Only a node that is itself out of date says so in the headline.
+func (r *Reading) cover(a *position.Answer) *Reading {
+	if c := a.Evidence.Lookup.Coverage; c.OutOfDate() {
+		r.markOutOfDate(c)
+		if c.CutOff {
+			return r // that includes the homes
 		}
+	} else {
+		r.Caveat = strings.TrimSpace(silence(position.SilenceBehindMiss(a)) + " " + r.Caveat)
+	}
+	for _, said := range position.FromSilentHomes(a) {
+		key := "coverage.home"
+		if said.Assertion.Revoked {
+			key = "coverage.home.revoked"
+		}
+		r.Cautions = appendNew(r.Cautions, say(key, speaker(said.Assertion, "")))
 	}
 	return r
+}
+
+func (r *Reading) markOutOfDate(c *client.Coverage) {
+	key, caution := "coverage.stale", "coverage.stale.undated" // the headline has the time
+	if c.State == client.CoveragePartial {
+		key, caution = "coverage.partial", "coverage.partial"
+	}
+	asOf := Time(c.CurrentAsOf)
+	if r.State != None {
+		r.Headline = say(key+".found", r.Headline, asOf)
+		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), caution)))
+		return
+	}
+	r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+Text("state.none.caveat")
+	if reason := reasonKey(c); reason != "" {
+		r.Cautions = append(r.Cautions, say(reason))
+	}
 }

@@ -17,11 +17,20 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 	forked := client.Coverage{State: client.CoveragePartial, Reasons: []string{client.ReasonFork, client.ReasonHeldBack}}
 	const fork = "two different histories, so this node may have missed records, such as a denial or a withdrawal."
 	aside := client.Coverage{State: client.CoverageCurrent, SetAside: 1, StaleHomes: []string{"home.test"}}
+	silent := stale
+	silent.Silent = &client.Silence{Nodes: 1, Of: 100, Since: stale.CurrentAsOf}
+	silentHome, cutOff := silent, silent
+	silentHome.StaleHomes = aside.StaleHomes
+	cutOff.State, cutOff.CutOff = client.CoverageCurrent, true
 	for _, c := range []struct {
 		said              []client.Assertion
 		coverage          client.Coverage
 		headline, caution string
 	}{
+		{nil, silent, "No statement about this file was found", ""},
+		{said, silent, "is theirs", ""},
+		{said, silentHome, "is theirs", "so it may have missed a withdrawal."},
+		{said, cutOff, "is theirs (as of 1 March 2027, 09:30 UTC)", "such as a denial or a withdrawal."},
 		{nil, aside, "Nobody has said anything about this file", ""},
 		{nil, stale, "out of date since 1 March 2027, 09:30 UTC, so it may have missed statements about this file", ""},
 		{nil, partial, "lacks some records, so it may have missed statements about this file", ""},
@@ -37,6 +46,10 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 			var cautions string
 			for _, caution := range r.Cautions {
 				cautions += caution.String()
+			}
+			noted := strings.Contains(r.Caveat, "One of 100 nodes has been silent since 1 March 2027, 09:30 UTC")
+			if want := c.said == nil && c.coverage.Silent != nil; noted != want {
+				t.Errorf("%+v has the caveat %q, want it to mention the silence: %v", c.coverage, r.Caveat, want)
 			}
 			headline := strings.Replace(r.Headline.String(), "this exact file", "this file", 1)
 			if !strings.HasSuffix(headline, c.headline) || !strings.HasSuffix(cautions, c.caution) {

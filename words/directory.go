@@ -84,7 +84,8 @@ func ListedFor(a *client.Assertion, domain, node string) Listed {
 // GapNotices returns the reasons why a node's list may lack records. The issuers are those whose
 // assertions it lists.
 func GapNotices(c *client.Coverage, blocks []client.Block, node string, issuers ...client.Issuer) (all []Sentence) {
-	if warning := Coverage(c); warning != "" {
+	dependsOnHomes := len(issuers) > 0 && !c.OutOfDate()
+	if warning := Coverage(c); warning != "" && !dependsOnHomes {
 		all = append(all, Sentence{{Text: warning}})
 	}
 	for _, issuer := range issuers {

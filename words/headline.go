@@ -27,7 +27,7 @@ type wording struct {
 // ReadAnswer puts an answer into words. node is the name of the node that answered. It also returns all
 // that is said about similar files, which is never among the Statements.
 func ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
-	w, l := wording{a, node}, a.Evidence.Lookup
+	w := wording{a, node}
 	var r *Reading
 	if len(a.Shown) == 0 {
 		r = w.withoutSentence()
@@ -44,7 +44,7 @@ func ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
 	w.addGaps(r)
 	w.addRecent(r)
 	w.listStatements(r)
-	return r.cover(l), w.listAlike(r)
+	return r.cover(a), w.listAlike(r)
 }
 
 // withoutSentence returns the reading if nobody gets the headline.
@@ -70,10 +70,14 @@ func (w wording) miss() *Reading {
 	switch {
 	case len(w.Listed) > 0:
 		r.Headline, r.Caveat = say("none.related"), Text("none.related.caveat")
-	case w.Incomplete:
+	case w.Incomplete && !w.OnlySilence:
 		r.Headline = say("none.partial")
 	case w.Only != "":
 		r.Headline = say("state.none.filtered", w.Only)
+	case w.OnlySilence && w.Search == position.SearchComplete:
+		r.Headline, r.Caveat = say("coverage.silent.none"), Text("like.none")
+	case w.OnlySilence && w.Search == position.SearchSkipped:
+		r.Headline = say("coverage.silent.none.exact")
 	case w.Search == position.SearchComplete:
 		r.Caveat = Text("like.none")
 	default:

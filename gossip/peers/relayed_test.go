@@ -18,11 +18,12 @@ func (w *world) relayedLog(domain string) peers.RelayedLog {
 	}
 }
 
-// TestRelayedLogs checks when a stored relayed log is followed. Its node is never a peer, so it is never
-// asked for anything and counts in no quorum.
+// TestRelayedLogs checks when a stored relayed log is followed. Its node is never a peer, so it counts
+// in no quorum, and it can be reached only while its log is followed.
 func TestRelayedLogs(t *testing.T) {
 	w := newWorld()
 	w.publish("far.test")
+	w.serve("far.test", w.descriptor(t, "far.test", 1))
 	log := w.relayedLog("far.test")
 	if err := w.registry(t, transitive).Relay(t.Context(), log); err != nil {
 		t.Fatal(err)
@@ -42,8 +43,26 @@ func TestRelayedLogs(t *testing.T) {
 		if hasKey != c.followed || hasHash != c.followed || (len(r.Relayed()) == 1) != c.followed {
 			t.Errorf("%s: key %v, hash %v, list %v; want followed: %v", name, hasKey, hasHash, r.Relayed(), c.followed)
 		}
+		if node, err := r.NodeOf(t.Context(), "far.test"); (err == nil) != c.followed || node.Configured {
+			t.Errorf("%s: NodeOf returned %+v and %v, want a node: %v", name, node, err, c.followed)
+		}
 		if err := r.Observe(t.Context(), w.descriptor(t, "far.test", 1), "test"); err == nil || len(r.Admitted()) > 0 {
 			t.Errorf("%s: its node has become a peer", name)
+		}
+	}
+}
+
+func TestOnlyItsOwnDescriptorLeadsToARelayedLogsNode(t *testing.T) {
+	w := newWorld()
+	w.publish("far.test", "other.test")
+	r := w.registry(t, transitive)
+	for domain, describes := range map[string]string{"far.test": "other.test", "unpublished.test": "unpublished.test"} {
+		w.serve(domain, w.descriptor(t, describes, 1))
+		if err := r.Relay(t.Context(), w.relayedLog(domain)); err != nil {
+			t.Fatal(err)
+		}
+		if node, err := r.NodeOf(t.Context(), domain); err == nil {
+			t.Errorf("NodeOf(%s) returned %s, want an error", domain, node.URL)
 		}
 	}
 }

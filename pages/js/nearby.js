@@ -3,21 +3,37 @@
 import { Client, NodeError } from "./mir.js";
 
 /** @typedef {import("./mir/client.js").Coverage} Coverage */
-/** @typedef {{name: string, demoted: boolean}} Entrant */
+/** @typedef {{name: string, down: boolean, outOfDate?: boolean}} Entrant */
 /** @typedef {{began: number, finished: Entrant[], running: Set<Promise<void>>}} Race */
 /** @template T @typedef {{value: T, coverage?: Coverage, lacks?: boolean}} Reply */
 
 const MAX_NODES = 16;
 const RACE_EVERY = 60_000; // milliseconds
+const STRAGGLER_SHARE = 0.2; // of the timeout: how long a racing node is worth waiting for if another can answer
 
 /** @param {string} name */
 const isDomain = (name) => /^(?:[a-z0-9-]+\.)+[a-z][a-z0-9-]*$/i.test(name);
 
-/** @param {{coverage?: Coverage}} reply */
-const isCurrent = ({ coverage }) => !coverage || coverage.state === "current";
+/** Tells whether the node is neither cut off nor lacks records. @param {{coverage?: Coverage}} reply */
+function isCurrent({ coverage }) {
+  if (!coverage) return true;
+  const explained = coverage.state === "stale" && Boolean(coverage.silent);
+  return !coverage.cutOff && (coverage.state === "current" || explained);
+}
 
 /** @param {{coverage?: Coverage}} reply */
-const logsBehind = ({ coverage }) => (coverage?.stale ?? 0) + (coverage?.missing ?? 0);
+const logsBehind = ({ coverage }) =>
+  (coverage?.missing ?? 0) + Math.max(coverage?.stale ?? 0, coverage?.silent?.nodes ?? 0);
+
+/** Waits until a probe ends or the time is up. @param {Set<Promise<void>>} probes @param {number} milliseconds */
+async function waitForAny(probes, milliseconds) {
+  let timer;
+  const timeUp = new Promise((resolve) => {
+    timer = setTimeout(resolve, milliseconds);
+  });
+  await Promise.race([...probes, timeUp]);
+  clearTimeout(timer);
+}
 
 /** @param {Reply<unknown>} reply @param {Reply<unknown>} than */
 function isBetter(reply, than) {
@@ -95,7 +111,7 @@ export class Nodes {
     for (const name of this.#names) {
       /** @type {Promise<void>} */
       const run = this.#probe(name).then((healthy) => {
-        race.finished.push({ name, demoted: !healthy });
+        race.finished.push({ name, down: !healthy });
         race.running.delete(run);
       });
       race.running.add(run);
@@ -104,20 +120,22 @@ export class Nodes {
     return race;
   }
 
-  /** Yields each node once. It waits for a node that is still racing before it yields a demoted one. */
-  async *#inOrder() {
-    const { finished, running } = this.#currentRace();
-    const tried = new Set();
-    while (tried.size < this.#names.length) {
-      const next =
-        finished.find((entrant) => !tried.has(entrant) && !entrant.demoted) ??
-        finished.find((entrant) => !tried.has(entrant) && running.size === 0);
-      if (next) {
-        tried.add(next);
-        yield next;
-      } else {
-        await Promise.race(running);
-      }
+  /**
+   * Returns the best node that a question has not tried. If the question is already answered, it returns
+   * nothing rather than a node that would probably keep the reader waiting.
+   * @param {Race} race @param {Set<Entrant>} tried @param {boolean} answered
+   */
+  async #next({ began, finished, running }, tried, answered) {
+    for (;;) {
+      const left = finished.filter((entrant) => !tried.has(entrant));
+      const up = left.filter((entrant) => !entrant.down);
+      const well = up.find((entrant) => !entrant.outOfDate);
+      if (well) return well;
+      const remaining = began + this.#timeout * STRAGGLER_SHARE - performance.now();
+      if (running.size > 0 && remaining > 0) await waitForAny(running, remaining);
+      else if (up.length > 0 || answered) return up.at(0);
+      else if (running.size === 0) return left.at(0);
+      else await Promise.race(running);
     }
   }
 
@@ -128,18 +146,25 @@ export class Nodes {
    * @returns {Promise<Reply<T> & {node: string}>}
    */
   async ask(question) {
+    /** @type {(Reply<T> & {node: string}) | undefined} */
     let best;
     const failures = [];
-    for await (const entrant of this.#inOrder()) {
+    const race = this.#currentRace();
+    const tried = new Set();
+    for (;;) {
+      const entrant = await this.#next(race, tried, Boolean(best));
+      if (!entrant) break;
+      tried.add(entrant);
       try {
         const node = await this.#locate(entrant.name);
         const reply = { ...(await question(new Client(node, { timeout: this.#timeout }))), node };
-        entrant.demoted = !isCurrent(reply);
+        entrant.down = false;
+        entrant.outOfDate = !isCurrent(reply);
         if (isCurrent(reply) && !reply.lacks) return reply;
         if (!best || isBetter(reply, best)) best = reply;
       } catch (error) {
         if (error instanceof NodeError && error.status === 410 && !error.withheld) throw error; // it was erased
-        entrant.demoted = isOutage(error);
+        entrant.down = isOutage(error);
         failures.push({ name: entrant.name, error });
       }
     }

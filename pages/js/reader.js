@@ -54,6 +54,7 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {string} search
  * @property {string} [extent] the only part of your file that was searched for
  * @property {boolean} [incomplete]
+ * @property {boolean} [onlySilence] it is incomplete only because some other node is silent
  * @property {Coverage} [coverage]
  * @property {string} node the URL of the node that answered
  * @property {string} link
@@ -142,7 +143,8 @@ export class Reader {
       const answer = await checkAt(client, hash, copy, this.#domains);
       // A node must not avoid an error by holding a record back.
       const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
-      return { value: answer, coverage: answer.coverage, lacks: answer.incomplete || unbacked };
+      const lacks = (answer.incomplete && !answer.onlySilence) || unbacked;
+      return { value: answer, coverage: answer.coverage, lacks };
     });
     return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }

@@ -91,15 +91,17 @@ func TestChainOfFive(t *testing.T) {
 		t.Errorf("the peers are %+v, %v", all, err)
 	}
 
-	// The chain breaks in the middle. The last node is in step with its only peer, and knows all the same.
-	d.Must(d.Cut(1, 2, cluster.Reset))
+	// The chain breaks in the middle, with no way round. The last node is in sync with its only peer, and
+	// knows all the same.
+	d.Must(d.Partition([][]int{{0, 1}, {2, 3, 4}}, cluster.Reset))
 	d.write("later.txt", "a later fake")
 	d.says(first, true, `assertion_`, "assert", "later.txt", "--type", "NOT_ISSUED_BY")
 	d.awaitCoverage(last, client.CoverageStale, chainLength)
-	d.says(last, false, "This node has been out of date since .*, so it may have missed statements", "lookup", "later.txt")
+	d.says(last, false, "2 of 5 nodes are silent", "lookup", "later.txt")
 
 	// A node that is cut off says so in every answer, also after a restart.
-	d.Must(d.Cut(last-1, last, cluster.Reset))
+	d.Must(d.Partition([][]int{{0, 1}, {2, 3}, {last}}, cluster.Reset))
+	d.says(last, true, "4 of 5 nodes silent", "status")
 	d.Await("the lag counts from the last contact", func(ctx context.Context) error {
 		values, err := d.metrics(ctx, last)
 		if lag := values[`mir_peer_lag_seconds{peer="node4.test"}`]; err == nil && lag < 2 {
@@ -166,7 +168,7 @@ func (d desk) wantStaleAnswers(i int, assertion, claim string) {
 		Method: http.MethodPost, Path: "/assertions/states", Body: []byte(`{"hashes":["` + hash + `"]}`),
 	}, `"state":"unknown"`, headline)
 	d.wantText(node, client.Request{Path: "/readyz"}, `"name":"coverage"`, "out of date since")
-	d.says(i, true, `coverage +stale, from 5 logs(?s:.*)node1.test/mir\S* was last known to be current`, "status")
+	d.says(i, true, `coverage +cut off, from 5 logs(?s:.*)node1.test/mir\S*: no contact.* was last known to be current`, "status")
 	d.says(i, true, headline, "claim", "list", "--subject", hash)
 	if values, err := d.metrics(d.t.Context(), i); err != nil || values["mir_coverage_incomplete"] != 1 {
 		d.t.Errorf("mir_coverage_incomplete is %v, %v", values["mir_coverage_incomplete"], err)

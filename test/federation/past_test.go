@@ -129,7 +129,7 @@ func TestHistorySurvivesALostKey(t *testing.T) {
 	d.submit(0, claims[20])
 	d.restart(3)
 	d.awaitClaims([]int{3, 0}, claims...)
-	d.says(3, true, `(?s)node1.test: in step.*quarantine is empty`, "status")
+	d.says(3, true, `(?s)node1.test: in sync.*quarantine is empty`, "status")
 	d.says(3, true, `(?s)ACCEPT.*no longer published`, "assertion", "verify", assertion)
 	d.says(3, true, "this key is no longer published", "receipt", "verify", "old.receipt")
 	d.says(3, true, "this key is no longer published", "log", "verify", "--mirror", d.origin(0).String())
@@ -197,7 +197,7 @@ func TestHistorySurvivesAClosedNode(t *testing.T) {
 	d.restart(3)
 	d.awaitClaims([]int{3}, claims...)
 	d.says(3, true, "Example News", "lookup", "story.txt")
-	d.says(3, true, `(?s)node2.test: in step.*quarantine is empty`, "status")
+	d.says(3, true, `(?s)node2.test: in sync.*quarantine is empty`, "status")
 
 	vouched := []string{"--vouched-by", "node2.test", "--vouched-by", "node3.test"}
 	d.says(3, false, "no longer published", "assertion", "verify", assertion)

@@ -62,8 +62,11 @@ func (a *API) getClaim(c *gin.Context) error {
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		hint := "check the ID; the claim may be kept by another node"
-		if covered.Incomplete() {
+		switch summary := covered.Summary(); {
+		case summary.OutOfDate():
 			hint = "this node may have missed the claim (see GET /coverage), so ask another node"
+		case summary != nil && summary.Silent != nil:
+			hint = "check the ID; the claim may be kept by a node that is silent (see GET /coverage)"
 		}
 		if fresh != nil {
 			hint = "the domain's home node was asked too: " + cmp.Or(fresh.Detail, "no more is known")
@@ -79,8 +82,13 @@ func (a *API) getClaim(c *gin.Context) error {
 		return err
 	}
 	etag, caching := recordETag(&record, &facts), wire.BriefCaching(c)
-	if covered.Incomplete() { // the answer then says so, and a client with the usual one must get it
-		etag, caching = strings.TrimSuffix(etag, `"`)+"-"+covered.Summary().State+`"`, wire.NoStore
+	qualified := covered.Incomplete() || covered.OutOfDate()
+	if qualified { // the answer then says so, and a client with the usual one must get it
+		state := covered.Summary().State
+		if covered.Summary().CutOff {
+			state += "-cut-off"
+		}
+		etag, caching = strings.TrimSuffix(etag, `"`)+"-"+state+`"`, wire.NoStore
 	}
 	if fresh != nil { // a 304 would not say so
 		h := c.Writer.Header()
@@ -89,7 +97,8 @@ func (a *API) getClaim(c *gin.Context) error {
 		return nil
 	}
 	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
-		if b = appendStored(b, &record, &facts, fresh, fetched); covered.Incomplete() {
+		b = appendStored(b, &record, &facts, fresh, fetched)
+		if qualified {
 			b = covered.Add(b) // only then, because caches keep the usual answer
 		}
 		return b, nil

@@ -35,7 +35,7 @@ func coverageCheck(c *client.Coverage) client.Check {
 	if c.Missing == 0 && slices.Contains(c.Reasons, client.ReasonDamaged) {
 		detail = "answers may be incomplete, because some of the node's data is damaged"
 	}
-	if c.State == client.CoverageStale {
+	if c.State != client.CoveragePartial {
 		detail = "answers may be incomplete, because the node has been out of date since " +
 			c.CurrentAsOf.Format(time.RFC3339)
 	}

@@ -58,7 +58,7 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 		answer.Checks = append(answer.Checks, logCheck(a.logState(status), a.Store.Ready()))
 	}
 	answer.Checks = append(answer.Checks, others...)
-	if covered := a.Coverage.Now(); covered.Incomplete() {
+	if covered := a.Coverage.Now(); covered.OutOfDate() {
 		answer.Checks = append(answer.Checks, coverageCheck(covered.Summary()))
 	}
 	for _, check := range answer.Checks {

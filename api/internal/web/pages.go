@@ -64,11 +64,14 @@ func (a *API) manualPage(c *gin.Context) error {
 	return a.show(c, page)
 }
 
-// statusPage is GET /status. It shows nothing but what /node, /peers and /log/heads do.
+// statusPage is GET /status. It shows nothing but what /node, /peers, /coverage and /log/heads do.
 func (a *API) statusPage(c *gin.Context) error {
 	page := pages.Status{
 		Site: a.Wire.Site(c), Version: a.Software, Started: a.Started, Origin: a.LogOrigin, LogKey: a.LogKey,
-		Claims: a.Store.Stats().Claims, Peers: a.Peers.List(), Incomplete: a.Coverage.Now().Incomplete(),
+		Claims: a.Store.Stats().Claims, Peers: a.Peers.List(), Incomplete: a.Coverage.Now().OutOfDate(),
+	}
+	if details := a.Coverage.Now().Details(time.Time{}); details != nil {
+		page.Logs = details.Logs
 	}
 	if status, ok := a.LocalLog.LogStatus(); ok {
 		page.Entries, page.Stopped = status.Size, a.LocalLog.Stopped()

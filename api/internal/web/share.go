@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/url"
+	"slices"
 
 	"github.com/gin-gonic/gin"
 
@@ -13,6 +14,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/extent"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/logs/coverage"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
@@ -31,19 +33,25 @@ var errNoFingerprint = wire.BadRequest(words.Text("refused.fingerprint.hint"), "
 // shared is what a link names: a claim, or what is asserted about a file.
 type shared struct {
 	pages.Share
-	claim  *protocol.Claim
-	lookup client.Lookup
-	answer *position.Answer // nil for a claim
-	only   string           // the ID of the assertion by which the file was named; "" for none
-	named  client.Assertion // that assertion
-	asked  string           // the domain that the reader asked about; "" for none
-	search position.Search  // why the page's script has sent no codes
-	extent extent.Extent    // the part of the file from which the reader has made its codes
+	covered *coverage.Judgement // from before the look-up
+	claim   *protocol.Claim
+	lookup  client.Lookup
+	answer  *position.Answer // nil for a claim
+	only    string           // the ID of the assertion by which the file was named; "" for none
+	named   client.Assertion // that assertion
+	asked   string           // the domain that the reader asked about; "" for none
+	search  position.Search  // why the page's script has sent no codes
+	extent  extent.Extent    // the part of the file from which the reader has made its codes
 }
 
 // read words the look-up together with an answer about similar files.
 func (s *shared) read(similar *client.Similar) {
 	lookup := s.lookup // a later page replaces it
+	statements := slices.Clone(lookup.Assertions)
+	for _, match := range cmp.Or(similar, &client.Similar{}).Matches {
+		statements = append(statements, match.Assertions...)
+	}
+	lookup.Coverage = s.covered.Summary(statements...)
 	s.answer = position.Weigh(position.Evidence{
 		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked,
 	})
@@ -93,7 +101,8 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	if err != nil || s.claim != nil {
 		return s, err
 	}
-	ctx, covered := c.Request.Context(), a.Coverage.Now()
+	ctx := c.Request.Context()
+	s.covered = a.Coverage.Now()
 	s.asked = s.askedDomain(c.Query("domain"))
 	s.search = position.Search(c.Query("search"))
 	s.extent = extent.Extent(c.Query("extent"))
@@ -104,7 +113,6 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 	if s.lookup, err = a.firstPage(ctx, s); err != nil {
 		return nil, err
 	}
-	s.lookup.Coverage = covered.Summary(s.lookup.Assertions...)
 	s.read(linked)
 	if cursor := c.Query("cursor"); cursor != "" {
 		artifact, _ := wire.ParseHash(s.ID)

@@ -7,6 +7,12 @@
 // as of a sight once the node has processed that many entries. So the time only advances through
 // contact, and a node that is cut off grows stale by itself.
 //
+// # When a log is silent
+//
+// If a log's time is half a minute older than usual, its own node is asked (overdue.go). After two
+// minutes the log is silent. That qualifies a miss, and the statements of the issuers whose home it
+// is. Only a node to which most others are silent is itself cut off (summary.go).
+//
 // # When a log is missing
 //
 // To say that nothing is on record, a node needs all of a log. A log is therefore missing while it has
@@ -16,12 +22,14 @@
 //
 // # Which logs count
 //
-// Domains are cheap, so a silent stranger must not put a warning on every answer. A log counts if it
-// is the node's own or a named peer's, or if a named peer reports that it counts there. That report
-// is a time too, which only the operator who names the log's node renews. It therefore expires even
-// if nodes pass it round in a circle. A log that this node's operator did not name stops counting
-// after a day of silence. Logs that do not count are set aside: they are searched, counted and listed,
-// but they do not change the state.
+// Domains are cheap, so a silent stranger must not qualify every miss. A log is a member if a chain of
+// named peers leads to it. Peers report that as a time, which only the operator who names the log's
+// node renews, so it expires even if nodes pass it round in a circle. The last report of a peer that
+// is away stands until the peer returns.
+//
+// Members count for the state and for proofs. Neither can be qualified in part, so a distant member
+// stops counting after a day of silence. Logs that do not count are set aside: they are searched and
+// listed, but they do not change the state.
 //
 // That excuses a log's silence, but not its records. If a named peer holds entries that this node lacks,
 // the log counts, unless its node is a running stranger. Even then, answers say that a log is lacking.
@@ -59,7 +67,7 @@ type Judgement struct {
 	details    client.CoverageDetails
 	summary    client.Coverage // as answers have it
 	member     []byte          // the summary as the last member of an answer, with the closing brace
-	staleHomes map[string]bool // the domains of the logs that are set aside
+	staleHomes map[string]bool // the domains of the logs that are silent or set aside
 
 	view        *View
 	mark        damage.Mark // the store's, when View.Now returned the judgement
@@ -77,14 +85,19 @@ func (v *View) Now() *Judgement {
 
 func (v *View) publish(details client.CoverageDetails, staleHomes map[string]bool) {
 	summary := details.Coverage
-	if !summary.Incomplete() {
+	if !summary.Incomplete() && summary.Silent == nil {
 		// A coarse time keeps the answers of a healthy node the same from one request to the next.
-		staleAfter := time.Duration(details.StaleAfterSeconds * float64(time.Second))
-		summary.CurrentAsOf = millis(summary.CurrentAsOf.Truncate(min(time.Minute, staleAfter/10)))
+		summary.CurrentAsOf = coarse(summary.CurrentAsOf, details.StaleAfterSeconds)
 	}
 	v.latest.Store(&Judgement{
 		details: details, summary: summary, member: appendMember(nil, summary), staleHomes: staleHomes, view: v,
 	})
+}
+
+// coarse rounds a time down, by at most a minute.
+func coarse(t time.Time, staleAfterSeconds float64) time.Time {
+	staleAfter := time.Duration(staleAfterSeconds * float64(time.Second))
+	return millis(t.Truncate(min(time.Minute, staleAfter/10)))
 }
 
 func appendMember(b []byte, c client.Coverage) []byte {
@@ -96,6 +109,12 @@ func appendMember(b []byte, c client.Coverage) []byte {
 func (j *Judgement) Incomplete() bool {
 	j = j.shown()
 	return j != nil && j.details.Coverage.Incomplete()
+}
+
+// OutOfDate reports whether the node itself is cut off or lacks records.
+func (j *Judgement) OutOfDate() bool {
+	j = j.shown()
+	return j != nil && j.details.Coverage.OutOfDate()
 }
 
 // Summary returns the coverage of an answer with these assertions, or nil.
@@ -163,11 +182,13 @@ type Brief struct {
 	Coverage          client.Coverage `json:"coverage"`
 	StaleAfterSeconds float64         `json:"staleAfterSeconds"`
 	StaleHomes        map[string]bool `json:"staleHomes,omitzero"`
+	JudgedAt          time.Time       `json:"judgedAt,omitzero"` // coarse, so that a brief seldom changes
 }
 
 // Brief returns the part of the judgement that answers show. The caller must not change it.
 func (j *Judgement) Brief() Brief {
-	return Brief{j.shown().summary, j.details.StaleAfterSeconds, j.staleHomes}
+	limit := j.details.StaleAfterSeconds
+	return Brief{j.shown().summary, limit, j.staleHomes, coarse(j.details.Time, limit)}
 }
 
 // Follow takes over the judgement of another process of the node. It turns stale if that process has
@@ -175,6 +196,9 @@ func (j *Judgement) Brief() Brief {
 func (v *View) Follow(b Brief, logs []client.CoveredLog, now time.Time) {
 	if c := &b.Coverage; !c.Incomplete() && now.Sub(c.CurrentAsOf).Seconds() > b.StaleAfterSeconds {
 		c.State = client.CoverageStale
+	}
+	if !b.JudgedAt.IsZero() && now.Sub(b.JudgedAt).Seconds() > b.StaleAfterSeconds {
+		b.Coverage.CutOff = true
 	}
 	details := client.CoverageDetails{StaleAfterSeconds: b.StaleAfterSeconds, Coverage: b.Coverage, Logs: logs}
 	v.publish(details, b.StaleHomes)

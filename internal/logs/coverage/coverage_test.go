@@ -28,7 +28,7 @@ type node struct {
 
 // newNode takes pairs of a domain and the source of its log.
 func newNode(domain string, follows ...string) *node {
-	n := &node{Tracker: coverage.NewTracker(0), domain: domain, logs: map[protocol.Origin]coverage.Log{}}
+	n := &node{Tracker: coverage.NewTracker(coverage.Options{}), domain: domain, logs: map[protocol.Origin]coverage.Log{}}
 	for pair := range slices.Chunk(append(follows, domain, client.SourceOwn), 2) {
 		n.logs[origin(pair[0])] = coverage.Log{Source: pair[1], Held: true, Processed: 1}
 	}
@@ -45,7 +45,7 @@ func (n *node) judge(at time.Duration) *client.Coverage {
 // ask reads the details of a named peer.
 func (n *node) ask(peer *node, at time.Duration) {
 	peer.judge(at)
-	n.Learn(peer.Now().Details(start.Add(at+peer.ahead)), protocol.Production, start.Add(at+n.ahead))
+	n.Learn(origin(peer.domain), peer.Now().Details(start.Add(at+peer.ahead)), start.Add(at+n.ahead))
 }
 
 func (n *node) want(t *testing.T, at time.Duration, state string, asOf time.Duration, setAside int) {
@@ -120,9 +120,10 @@ func TestLogsBehindABreakKeepCounting(t *testing.T) {
 	a, b := chain()
 	a.ask(b, time.Hour)
 	a.Saw(origin("b.example"), 1, start.Add(time.Hour+time.Minute)) // the last contact
-	for _, at := range []time.Duration{time.Hour + 10*time.Minute + time.Second, 100 * time.Hour} {
+	for _, at := range []time.Duration{time.Hour + 12*time.Minute, 23 * time.Hour} {
 		a.want(t, at, client.CoverageStale, 0, 0)
 	}
+	a.wantSilent(t, 100*time.Hour, true, "b.example", "c.example")
 }
 
 func TestLogsBehindTwoBreaksKeepCounting(t *testing.T) {

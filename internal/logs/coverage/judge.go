@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -19,11 +21,13 @@ type Log struct {
 	Signed    uint64 // the size of the largest checkpoint that the node knows of
 	Retired   bool   // its key no longer says how long it is
 	Frozen    bool
-	Merged    bool // the log is frozen, and the node has the issuers' records from all its branches
-	Lacking   bool // following the log does not bring some entries
-	Listed    bool // it is lacking, and a named peer holds it
-	Unheld    bool // it is the node's own log, and the node has lost entries that it had signed for
-	HeldBack  bool // a record of an issuer is missing, in quarantine or postponed
+	Merged    bool   // the log is frozen, and the node has the issuers' records from all its branches
+	Lacking   bool   // following the log does not bring some entries
+	Listed    bool   // it is lacking, and a named peer holds it
+	Unheld    bool   // it is the node's own log, and the node has lost entries that it had signed for
+	HeldBack  bool   // a record of an issuer is missing, in quarantine or postponed
+	Failure   string // why the last request to the log's node failed, if that node is a peer
+	RelayDown bool   // the log is relayed, and the peer that relays it does not answer
 }
 
 func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == client.SourceNamed }
@@ -32,7 +36,7 @@ func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == c
 type Facts struct {
 	Now     time.Time
 	Logs    map[protocol.Origin]Log
-	Unfound []string                 // the named peers whose log is not known
+	Unfound map[string]string        // the named peers whose log is not known, with the last error
 	Blocked func(domain string) bool // whose logs the operator does not want
 }
 
@@ -40,34 +44,15 @@ type Facts struct {
 func (t *Tracker) Judge(f Facts) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	logs := t.withReported(f)
-	lines := make([]client.CoveredLog, 0, len(logs)+len(f.Unfound))
-	counting := make(map[string]bool) // by domain
-	t.advance(logs, f.Now)
-	t.noteOwed(logs, f.Now)
-	strangers := t.runningStrangers(logs)
-	for origin, log := range logs {
-		line := t.judgeLog(origin, log, f.Now)
-		line.Counts = line.Counts || log.Listed && log.Source == "" && !strangers[origin.Domain]
-		counting[origin.Domain] = counting[origin.Domain] || line.Counts
-		lines = append(lines, line)
-	}
-	for i := range lines { // the earlier logs of a node count if its current log does
-		line := &lines[i]
-		line.Counts = line.Counts || line.State == client.CoverageMissing && counting[line.Domain]
-	}
-	for _, name := range f.Unfound {
-		lines = append(lines, client.CoveredLog{
-			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: true,
-			Reason: client.ReasonMissingLog,
-		})
-	}
-	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
-		return cmp.Or(cmp.Compare(a.Domain, b.Domain), cmp.Compare(a.Origin, b.Origin))
-	})
-	summary, staleHomes := summarise(lines)
-	for origin, log := range logs {
-		if log.Listed && !counting[origin.Domain] {
+	t.takeFacts(f)
+	t.renewNames(f.Now)
+	t.forgetObsolete(f)
+	t.advance(f.Now)
+	t.noteOwed(f.Logs, f.Now)
+	lines := t.judgeLogs(f)
+	summary, staleHomes := t.summarise(lines, f.Now)
+	for origin, log := range f.Logs {
+		if log.Listed && !anyCounts(lines, origin.Domain) {
 			summary.Lacking++
 		}
 		if log.Held || log.Source != "" {
@@ -79,95 +64,164 @@ func (t *Tracker) Judge(f Facts) {
 	}, staleHomes)
 }
 
+// takeFacts tracks the logs that the node follows, and gives each tracked log its facts. The caller
+// holds mu.
+func (t *Tracker) takeFacts(f Facts) {
+	for _, l := range t.logs {
+		l.facts = Log{}
+	}
+	for origin, log := range f.Logs {
+		if log.Source != "" || t.byOrigin[origin] != nil {
+			t.track(origin, f.Now).facts = log
+		}
+	}
+}
+
+// judgeLogs describes all logs in order. The caller holds mu.
+func (t *Tracker) judgeLogs(f Facts) []client.CoveredLog {
+	lines := make([]client.CoveredLog, 0, len(f.Logs)+len(f.Unfound))
+	strangers := t.runningStrangers(f.Now)
+	add := func(origin protocol.Origin, l *tracked, log Log) {
+		line := t.judgeLog(origin, l, log, f.Now)
+		if log.Listed && log.Source == "" && !strangers[origin.Domain] {
+			line.Counts = true
+		}
+		lines = append(lines, line)
+	}
+	for _, l := range t.logs {
+		add(l.origin, l, l.facts)
+	}
+	for origin, log := range f.Logs {
+		if log.Source == "" && t.byOrigin[origin] == nil {
+			add(origin, nil, log)
+		}
+	}
+	for name, failure := range f.Unfound {
+		lines = append(lines, client.CoveredLog{
+			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: true,
+			Reason: client.ReasonMissingLog, Health: client.HealthNoContact, Cause: client.CauseUnreachable,
+			Error: failure,
+		})
+	}
+	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
+		if a.Domain == b.Domain {
+			return strings.Compare(a.Origin, b.Origin)
+		}
+		return strings.Compare(a.Domain, b.Domain)
+	})
+	for i := range lines { // the earlier logs of a node count if its current log does
+		if line := &lines[i]; line.State == client.CoverageMissing {
+			line.Counts = anyCounts(lines, line.Domain)
+		}
+	}
+	return lines
+}
+
+// anyCounts reports whether a log of the domain counts. The lines must be sorted.
+func anyCounts(lines []client.CoveredLog, domain string) bool {
+	first := sort.Search(len(lines), func(i int) bool { return lines[i].Domain >= domain })
+	for i := first; i < len(lines) && lines[i].Domain == domain; i++ {
+		if lines[i].Counts {
+			return true
+		}
+	}
+	return false
+}
+
+// renewNames renews the membership of the logs that this node's operator names, and of the logs to
+// which a named peer led before it went away. The caller holds mu.
+func (t *Tracker) renewNames(now time.Time) {
+	for _, peer := range t.logs {
+		if !peer.facts.named() {
+			continue
+		}
+		silence := now.Sub(peer.heard())
+		if !peer.asOf.IsZero() || silence <= silenceCounts { // other nodes cannot date a log without a time
+			peer.namedAt, peer.namedBy = now, peer.origin.Domain
+		}
+		away := peer.facts.Failure != "" || silence > t.silentAfter
+		if !away || peer.facts.Source == client.SourceOwn {
+			continue
+		}
+		for _, l := range t.logs {
+			behindPeer := l.namedBy == peer.origin.Domain || l.namedBy == ""
+			if behindPeer && l != peer && t.isMember(l.namedAt, peer.heard()) {
+				l.namedAt = now
+			}
+		}
+	}
+}
+
+// isMember reports whether a log that was last named at one time is still a member at another.
+func (t *Tracker) isMember(namedAt, at time.Time) bool { return at.Sub(namedAt) <= t.staleAfter }
+
 // runningStrangers returns the domains of the nodes that nobody names, and that are not known to have
 // fallen silent. The caller holds mu.
-func (t *Tracker) runningStrangers(logs map[protocol.Origin]Log) map[string]bool {
+func (t *Tracker) runningStrangers(now time.Time) map[string]bool {
 	running := make(map[string]bool)
 	for _, l := range t.logs {
-		heard := l.heard
-		if len(l.sights) > 0 { // these may be much older than this node's first news of the log
-			heard = l.sights[len(l.sights)-1].at
-		}
-		followed := logs[l.origin].Source != "" || !l.reported.IsZero()
-		if followed && l.namedAt.IsZero() && t.horizon.Sub(heard) <= silenceCounts {
+		followed := l.facts.Source != "" || !l.reported.IsZero()
+		if followed && l.namedAt.IsZero() && now.Sub(l.heard()) <= silenceCounts {
 			running[l.origin.Domain] = true
 		}
 	}
 	return running
 }
 
-// withReported returns the logs that the node knows itself, and those that only its named peers have
-// reported. It forgets the logs that nobody follows any more. The caller holds mu.
-func (t *Tracker) withReported(f Facts) map[protocol.Origin]Log {
-	logs := make(map[protocol.Origin]Log, len(f.Logs))
-	newest := make(map[string]int) // the epoch of each domain
-	for origin, log := range f.Logs {
-		if logs[origin] = log; log.Source != "" {
-			t.track(origin, f.Now)
-			newest[origin.Domain] = max(newest[origin.Domain], origin.Epoch)
+// forgetObsolete forgets the logs that nobody follows any more. The caller holds mu.
+func (t *Tracker) forgetObsolete(f Facts) {
+	t.forget(func(l *tracked) bool {
+		return f.Now.Sub(latest(l.reported, l.namedAt)) > t.staleAfter || f.Blocked(l.origin.Domain)
+	})
+	newest := make(map[string]int) // the epoch of each domain that has had several
+	for _, l := range t.logs {
+		if l.origin.Epoch > 1 {
+			newest[l.origin.Domain] = max(newest[l.origin.Domain], l.origin.Epoch)
 		}
 	}
-	maps.DeleteFunc(t.logs, func(_ string, l *tracked) bool {
-		recent := t.horizon.Sub(latest(l.reported, l.namedAt)) <= t.staleAfter
-		return logs[l.origin].Source == "" && (!recent || f.Blocked(l.origin.Domain))
-	})
-	for _, l := range t.logs {
-		newest[l.origin.Domain] = max(newest[l.origin.Domain], l.origin.Epoch)
-	}
-	maps.DeleteFunc(t.logs, func(_ string, l *tracked) bool {
-		return logs[l.origin].Source == "" && l.origin.Epoch < newest[l.origin.Domain]
-	})
-	for _, l := range t.logs {
-		if _, known := logs[l.origin]; !known {
-			logs[l.origin] = Log{}
-		}
-	}
-	return logs
+	t.forget(func(l *tracked) bool { return l.origin.Epoch < newest[l.origin.Domain] })
 }
 
-// advance brings the time of each log up to date, and then the horizon. The caller holds mu.
-func (t *Tracker) advance(logs map[protocol.Origin]Log, now time.Time) {
-	t.horizon = now
+// advance brings the time of each log up to date. The caller holds mu.
+func (t *Tracker) advance(now time.Time) {
 	for _, l := range t.logs {
-		log := logs[l.origin]
 		if l.asOf.After(now) { // the clock was set back
-			l.asOf, l.heard, l.namedAt, l.sights = now, now, time.Time{}, nil
+			l.asOf, l.known, l.notBefore = now, now, now
+			l.sights = nil
+			l.awaited = sight{}
 		}
-		if !log.Frozen {
-			l.reach(log.Processed)
-		}
-		if log.named() && now.Sub(l.heard) <= silenceCounts {
+		if l.namedAt.After(now) {
 			l.namedAt = now
 		}
-	}
-	// An earlier horizon lets the logs behind a further break count, and those may move it again.
-	for at := (time.Time{}); !at.Equal(t.horizon); {
-		at = t.horizon
-		for _, l := range t.logs {
-			if (logs[l.origin].named() || t.counts(l, at)) && !l.asOf.IsZero() && l.asOf.Before(t.horizon) {
-				t.horizon = l.asOf
-			}
+		l.bypassing = l.bypassing && l.facts.RelayDown
+		before := l.asOf
+		if !l.facts.Frozen {
+			l.reach(l.facts.Processed)
+		}
+		if l.asOf.After(before) {
+			t.noteNews(l, before, now)
 		}
 	}
 }
 
-// counts reports whether a log that this node's operator did not name counts at a time.
-func (t *Tracker) counts(l *tracked, at time.Time) bool {
-	return at.Sub(l.namedAt) <= t.staleAfter && at.Sub(l.heard) <= silenceCounts
-}
-
-// judgeLog describes one log. The caller holds mu.
-func (t *Tracker) judgeLog(origin protocol.Origin, log Log, now time.Time) client.CoveredLog {
+// judgeLog describes one log. l is nil for a log that is not tracked. The caller holds mu.
+func (t *Tracker) judgeLog(origin protocol.Origin, l *tracked, log Log, now time.Time) client.CoveredLog {
 	line := client.CoveredLog{
-		Origin: origin.String(), Domain: origin.Domain, Source: cmp.Or(log.Source, client.SourceNone),
+		Domain: origin.Domain, Source: cmp.Or(log.Source, client.SourceNone),
 		State: client.CoverageEnded, Size: log.Processed, Waiting: log.Waiting,
 	}
-	l := t.logs[line.Origin]
-	if l != nil {
-		line.Counts = log.named() || t.counts(l, t.horizon)
+	if l == nil {
+		line.Origin = origin.String()
+	} else {
+		line.Origin = l.name
+		line.Counts = log.named() || t.isMember(l.namedAt, now) && now.Sub(l.heard()) <= silenceCounts
 		line.CurrentAsOf, line.NamedAt = millis(l.asOf), millis(l.namedAt)
 	}
-	line.Reason = t.whyMissing(origin, log, now)
+	owed, waited := t.waitingFor(origin, l, now)
+	if waited > usualLag {
+		line.KnownSize, line.KnownAt = owed.size, millis(owed.at)
+	}
+	line.Reason = whyMissing(l, log, waited)
 	switch {
 	case line.Reason != "":
 		line.State = client.CoverageMissing
@@ -177,14 +231,31 @@ func (t *Tracker) judgeLog(origin protocol.Origin, log Log, now time.Time) clien
 	default:
 		line.State = client.CoverageCurrent
 	}
+	t.setHealth(&line, l, log, now)
 	return line
 }
 
-// whyMissing returns the weightiest reason for which the node lacks records of a log, or "". The caller
-// holds mu.
-func (t *Tracker) whyMissing(origin protocol.Origin, log Log, now time.Time) string {
-	l := t.logs[origin.String()]
+// waitingFor returns a size of a log that the node has not reached, and for how long that size has been
+// known, or zeros. l may be nil. The caller holds mu.
+func (t *Tracker) waitingFor(origin protocol.Origin, l *tracked, now time.Time) (sight, time.Duration) {
 	owed, short := t.owed[origin]
+	if l != nil && t.peerIsBehind(l, now) && (!short || l.awaited.at.Before(owed.at)) {
+		owed, short = l.awaited, true
+	}
+	if !short {
+		return sight{}, 0
+	}
+	return owed, now.Sub(owed.at)
+}
+
+// peerIsBehind reports whether a named peer waits for entries that this node lacks too. The peer's word
+// is not signed, so any later sight overrides it, and it expires once the log is stale anyway.
+func (t *Tracker) peerIsBehind(l *tracked, now time.Time) bool {
+	return l.awaited.size > l.facts.Processed && l.awaited.at.After(l.asOf) && now.Sub(l.awaited.at) <= t.staleAfter
+}
+
+// whyMissing returns the weightiest reason for which the node lacks records of a log, or "". l may be nil.
+func whyMissing(l *tracked, log Log, waited time.Duration) string {
 	unfollowed := l != nil && log.Source == "" && len(l.sights) > 0 // so the node will not catch up
 	switch {
 	// While a frozen log is still its node's current one, nobody can learn what that node accepts.
@@ -194,7 +265,7 @@ func (t *Tracker) whyMissing(origin protocol.Origin, log Log, now time.Time) str
 		return client.ReasonBehind
 	case log.Lacking || unfollowed || l != nil && l.asOf.IsZero():
 		return client.ReasonMissingLog
-	case short && now.Sub(owed.at) > catchUpWithin:
+	case waited > catchUpWithin:
 		return client.ReasonBehind
 	case log.HeldBack:
 		return client.ReasonHeldBack
@@ -211,42 +282,8 @@ func (t *Tracker) noteOwed(logs map[protocol.Origin]Log, now time.Time) {
 		return s.size <= log.Processed || void || s.at.After(now)
 	})
 	for origin, log := range logs {
-		if _, known := t.owed[origin]; !known && log.Signed > log.Processed {
+		if log.Signed > log.Processed && t.owed[origin].size == 0 {
 			t.owed[origin] = sight{log.Signed, now}
 		}
 	}
-}
-
-// summarise returns the coverage without the number of logs, and the domains that are set aside.
-func summarise(lines []client.CoveredLog) (c client.Coverage, staleHomes map[string]bool) {
-	staleHomes = make(map[string]bool)
-	for _, line := range lines {
-		switch gap := line.State == client.CoverageStale || line.State == client.CoverageMissing; {
-		case !line.Counts && gap:
-			c.SetAside++
-			staleHomes[line.Domain] = true
-		case !line.Counts:
-		case line.State == client.CoverageMissing:
-			c.Missing++
-			c.Reasons = append(c.Reasons, line.Reason)
-		default:
-			if gap {
-				c.Stale++
-			}
-			if c.CurrentAsOf.IsZero() || line.CurrentAsOf.Before(c.CurrentAsOf) {
-				c.CurrentAsOf = line.CurrentAsOf
-			}
-		}
-	}
-	slices.Sort(c.Reasons)
-	c.Reasons = slices.Compact(c.Reasons)
-	switch {
-	case c.Missing > 0:
-		c.State = client.CoveragePartial
-	case c.Stale > 0:
-		c.State = client.CoverageStale
-	default:
-		c.State = client.CoverageCurrent
-	}
-	return c, staleHomes
 }

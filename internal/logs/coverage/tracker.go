@@ -22,6 +22,9 @@ const (
 	MaxReported = 2_048
 	// maxSights bounds the sights of one log that wait for its entries.
 	maxSights = 4
+	// rounding is how much a time can gain on its way through other nodes, which round to milliseconds.
+	// A smaller gain is this node's own knowledge coming back.
+	rounding = 10 * time.Millisecond
 )
 
 // Where a node keeps the result of [Tracker.Save] in its store.
@@ -39,34 +42,62 @@ type sight struct {
 // tracked is what is known of one log.
 type tracked struct {
 	origin   protocol.Origin
+	name     string    // of the origin
+	known    time.Time // when this process learned of the log
 	asOf     time.Time // the latest sight whose entries are processed
 	sights   []sight   // those that are not, oldest first
-	heard    time.Time // the latest sight; at first, when the log became known
 	namedAt  time.Time // see [client.CoveredLog]
+	namedBy  string    // the named peer to which namedAt is owed; "" after a restart
 	reported time.Time // when a named peer last said that it follows the log
+	awaited  sight     // a size that the log had reached, and for which a named peer is waiting
+	facts    Log       // as of the last judgement
+	inquiry
+}
+
+// heard returns the time of the latest sight or, without any, when the log became known.
+func (l *tracked) heard() time.Time {
+	heard := l.asOf
+	for _, s := range l.sights {
+		heard = latest(heard, s.at)
+	}
+	if heard.IsZero() {
+		return l.known
+	}
+	return heard
 }
 
 // Tracker collects sights and judges the logs. It is safe for concurrent use.
 type Tracker struct {
 	View
-	staleAfter time.Duration
+	staleAfter  time.Duration
+	silentAfter time.Duration
+	grace       time.Duration // how much older than usual a log's time may be before its node is asked
+	seed        uint64
 
-	mu   sync.Mutex
-	logs map[string]*tracked // owned by mu; by origin
+	mu       sync.Mutex
+	logs     []*tracked                   // owned by mu; sorted by domain and name
+	byOrigin map[protocol.Origin]*tracked // owned by mu; the same logs
+	byName   map[string]*tracked          // owned by mu; the same again
 	// owed has a signed size of each log that is not processed yet, and when it was first known. It is
 	// owned by mu.
 	owed map[protocol.Origin]sight
-	// horizon is the time up to which the node has news of every chain of named peers. Reports expire by
-	// it and not by the clock, so that the logs behind a break keep counting. It is owned by mu.
-	horizon time.Time
 }
 
-// NewTracker returns a Tracker, which has no judgement before the first Judge. A staleAfter of 0 means
-// DefaultStaleAfter.
-func NewTracker(staleAfter time.Duration) *Tracker {
+// Options configure a Tracker. The zero value has a node's default timers.
+type Options struct {
+	StaleAfter time.Duration // the age at which a log becomes stale; the shorter limits follow from it
+	PollEvery  time.Duration // no log is overdue within three polls
+	Seed       uint64        // of the jitter
+}
+
+// NewTracker returns a Tracker, which has no judgement before the first Judge.
+func NewTracker(o Options) *Tracker {
+	staleAfter := cmp.Or(o.StaleAfter, DefaultStaleAfter)
+	grace := max(staleAfter/20, 3*o.PollEvery)
 	return &Tracker{
-		staleAfter: cmp.Or(staleAfter, DefaultStaleAfter),
-		logs:       make(map[string]*tracked), owed: make(map[protocol.Origin]sight),
+		staleAfter: staleAfter, silentAfter: min(4*grace, staleAfter), grace: grace, seed: o.Seed,
+		byOrigin: make(map[protocol.Origin]*tracked), byName: make(map[string]*tracked),
+		owed: make(map[protocol.Origin]sight),
 	}
 }
 
@@ -75,12 +106,28 @@ func (t *Tracker) StaleAfter() time.Duration { return t.staleAfter }
 
 // track returns what is known of a log. The caller holds mu.
 func (t *Tracker) track(origin protocol.Origin, now time.Time) *tracked {
-	l := t.logs[origin.String()]
+	l := t.byOrigin[origin]
 	if l == nil {
-		l = &tracked{origin: origin, heard: now}
-		t.logs[origin.String()] = l
+		l = &tracked{origin: origin, name: origin.String(), known: now, inquiry: t.newInquiry(origin)}
+		t.byOrigin[origin], t.byName[l.name] = l, l
+		i, _ := slices.BinarySearchFunc(t.logs, l, func(a, b *tracked) int {
+			return cmp.Or(cmp.Compare(a.origin.Domain, b.origin.Domain), cmp.Compare(a.name, b.name))
+		})
+		t.logs = slices.Insert(t.logs, i, l)
 	}
 	return l
+}
+
+// forget drops the logs that the node does not follow, and that are obsolete. The caller holds mu.
+func (t *Tracker) forget(obsolete func(*tracked) bool) {
+	t.logs = slices.DeleteFunc(t.logs, func(l *tracked) bool {
+		if l.facts.Source != "" || !obsolete(l) {
+			return false
+		}
+		delete(t.byOrigin, l.origin)
+		delete(t.byName, l.name)
+		return true
+	})
 }
 
 // Saw notes the size that a log's own node has shown in answer to a request that was sent at a time.
@@ -94,7 +141,6 @@ func (l *tracked) see(s sight) {
 	if !s.at.After(l.asOf) {
 		return
 	}
-	l.heard = latest(l.heard, s.at)
 	// The oldest sights stay, because a mirror that is catching up reaches them first.
 	l.sights = append(l.sights[:min(len(l.sights), maxSights-1)], s)
 }
@@ -111,26 +157,40 @@ func (l *tracked) reach(processed uint64) {
 
 // Learn takes the sights from the details of a named peer, which were requested at a time. It uses
 // only the ages of the peer's times, so the two clocks need not agree.
-func (t *Tracker) Learn(details *client.CoverageDetails, network protocol.Network, at time.Time) {
-	ours := func(theirs time.Time) time.Time { return at.Add(-max(0, details.Time.Sub(theirs))) }
+func (t *Tracker) Learn(peer protocol.Origin, details *client.CoverageDetails, at time.Time) {
+	ours := func(theirs time.Time) time.Time {
+		if theirs.IsZero() {
+			return theirs
+		}
+		return at.Add(-max(0, details.Time.Sub(theirs)))
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, line := range details.Logs[:min(len(details.Logs), MaxReported)] {
-		origin, err := protocol.ParseOrigin(line.Origin)
-		if err != nil || origin.Network != network || line.State == client.CoverageEnded ||
-			t.logs[line.Origin] == nil && len(t.logs) >= MaxReported {
+	for i := range min(len(details.Logs), MaxReported) {
+		line := &details.Logs[i]
+		if line.State == client.CoverageEnded {
 			continue
 		}
-		l := t.track(origin, at)
-		if !line.NamedAt.IsZero() {
-			l.namedAt = latest(l.namedAt, ours(line.NamedAt))
+		l := t.byName[line.Origin]
+		if l == nil {
+			origin, err := protocol.ParseOrigin(line.Origin)
+			if err != nil || origin.Network != peer.Network || len(t.logs) >= MaxReported {
+				continue
+			}
+			l = t.track(origin, at)
+		}
+		if namedAt := ours(line.NamedAt); namedAt.After(l.namedAt.Add(rounding)) {
+			l.namedAt, l.namedBy = namedAt, peer.Domain
 		}
 		if line.Source == client.SourceNone {
 			continue
 		}
 		l.reported = at
-		if !line.CurrentAsOf.IsZero() {
-			l.see(sight{line.Size, ours(line.CurrentAsOf)})
+		if asOf := ours(line.CurrentAsOf); asOf.After(l.asOf.Add(rounding)) {
+			l.see(sight{line.Size, asOf})
+		}
+		if line.Reason == client.ReasonBehind && ours(line.KnownAt).After(l.awaited.at.Add(rounding)) {
+			l.awaited = sight{line.KnownSize, ours(line.KnownAt)}
 		}
 	}
 }
@@ -139,7 +199,7 @@ func (t *Tracker) Learn(details *client.CoverageDetails, network protocol.Networ
 func (t *Tracker) CurrentAsOf(origin string) time.Time {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if l := t.logs[origin]; l != nil {
+	if l := t.byName[origin]; l != nil {
 		return l.asOf
 	}
 	return time.Time{}
@@ -148,9 +208,7 @@ func (t *Tracker) CurrentAsOf(origin string) time.Time {
 // Counts reports whether a log of the domain counted at the last judgement.
 func (t *Tracker) Counts(domain string) bool {
 	j := t.Now()
-	return j != nil && slices.ContainsFunc(j.details.Logs, func(l client.CoveredLog) bool {
-		return l.Counts && l.Domain == domain
-	})
+	return j != nil && anyCounts(j.details.Logs, domain)
 }
 
 // savedLog is what a restart keeps of a log. Its members are named as in [client.CoveredLog].
@@ -175,11 +233,12 @@ func (t *Tracker) Save() []byte {
 		return nil
 	}
 	saved := savedJudgement{CoverageDetails: j.details}
+	saved.Coverage.Silent = nil // its domains would need room, and nothing reads them
 	for _, counts := range []bool{true, false} {
 		for _, l := range j.details.Logs {
 			timed := !l.CurrentAsOf.IsZero() && l.Source != client.SourceNone
 			if timed && l.Counts == counts && len(saved.Logs) < maxSaved {
-				if l.Source != client.SourceRelayed {
+				if l.Source != client.SourceRelayed || !t.isMember(l.NamedAt, j.details.Time) {
 					l.NamedAt = time.Time{} // the settings of the next run decide about peers
 				}
 				saved.Logs = append(saved.Logs, savedLog{l.Origin, l.CurrentAsOf, l.NamedAt, t.owedOf(&l)})
@@ -214,10 +273,9 @@ func (t *Tracker) Restore(saved []byte, now time.Time) error {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.horizon = details.Coverage.CurrentAsOf
 	for _, line := range details.Logs {
 		if origin, err := protocol.ParseOrigin(line.Origin); err == nil && !line.CurrentAsOf.After(now) {
-			l := t.track(origin, line.CurrentAsOf)
+			l := t.track(origin, now)
 			l.asOf, l.namedAt = line.CurrentAsOf, line.NamedAt
 			if line.Owed > 0 {
 				t.owed[origin] = sight{size: line.Owed}

@@ -2,8 +2,9 @@
 //
 // About once a minute, all nodes get a request for /healthz at the same time, which reveals nothing
 // about any file. The order of their answers is the order in which they are asked. A question goes to
-// one node at a time, until a node gives a complete answer. A node that is down, busy or not current
-// goes to the end of the order until the next race.
+// one node at a time, until a node gives a complete answer. A node that is down, busy or out of date
+// goes to the end of the order until the next race. Once a question has any answer, it no longer waits
+// for a node that has failed, or that is still racing after two seconds.
 package nearby
 
 import (
@@ -25,6 +26,9 @@ import (
 const (
 	maxNodes  = 16
 	raceEvery = time.Minute
+	// stragglerAfter is how long after the start of a race a node is still worth waiting for, if another
+	// node can answer.
+	stragglerAfter = 2 * time.Second
 )
 
 // Timeout returns how long a request should wait if there is another node to ask.
@@ -54,8 +58,9 @@ type race struct {
 }
 
 type entrant struct {
-	name    string
-	demoted bool
+	name      string
+	down      bool // its last request has failed
+	outOfDate bool
 }
 
 // IsDomain reports whether a name is a domain, whose node has to be found, and not an address.
@@ -144,7 +149,7 @@ func (n *Nodes) run(ctx context.Context, r *race, name string) {
 	healthy := len(n.names) == 1 || n.probe(probing, name) == nil
 
 	n.mu.Lock()
-	r.finished = append(r.finished, &entrant{name: name, demoted: !healthy})
+	r.finished = append(r.finished, &entrant{name: name, down: !healthy})
 	close(r.changed)
 	r.changed = make(chan struct{})
 	n.mu.Unlock()
@@ -166,21 +171,33 @@ func (n *Nodes) probe(ctx context.Context, name string) error {
 	return answer.Err()
 }
 
-// next returns the best node that a question has not tried. It waits for a node that is still racing
-// before it returns a demoted one.
-func (n *Nodes) next(ctx context.Context, r *race, tried []*entrant) (*entrant, error) {
+// next returns the best node that a question has not tried. If the question is already answered, it
+// returns nil rather than a node that would probably keep the reader waiting.
+func (n *Nodes) next(ctx context.Context, r *race, tried []*entrant, answered bool) (*entrant, error) {
 	for {
 		n.mu.Lock()
 		left := slices.DeleteFunc(slices.Clone(r.finished), func(e *entrant) bool { return slices.Contains(tried, e) })
-		best := slices.IndexFunc(left, func(e *entrant) bool { return !e.demoted })
+		well := slices.IndexFunc(left, func(e *entrant) bool { return !e.down && !e.outOfDate })
+		up := slices.IndexFunc(left, func(e *entrant) bool { return !e.down })
 		over := len(r.finished) == len(n.names)
 		changed := r.changed
 		n.mu.Unlock()
-		if best >= 0 || over {
-			return left[max(best, 0)], nil
+		var timeUp <-chan time.Time
+		switch remaining := patience.Scale(stragglerAfter) - time.Since(r.began); {
+		case well >= 0:
+			return left[well], nil
+		case !over && remaining > 0:
+			timeUp = time.After(remaining)
+		case up >= 0:
+			return left[up], nil
+		case answered:
+			return nil, nil
+		case over:
+			return left[0], nil
 		}
 		select {
 		case <-changed:
+		case <-timeUp:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -199,17 +216,24 @@ type Reply[T any] struct {
 // the fewest logs, and then the most recent knowledge. The time alone cannot tell which node is cut
 // off, because both sides of a cut stop being current at the same moment.
 func (r *Reply[T]) isBetter(than *Reply[T]) bool {
-	if than == nil || !than.Coverage.Incomplete() {
+	if than == nil || !than.Coverage.OutOfDate() {
 		return than == nil
 	}
-	if !r.Coverage.Incomplete() {
+	if !r.Coverage.OutOfDate() {
 		return true
 	}
-	behind := r.Coverage.Stale + r.Coverage.Missing
-	if other := than.Coverage.Stale + than.Coverage.Missing; behind != other {
+	behind := logsBehind(r.Coverage)
+	if other := logsBehind(than.Coverage); behind != other {
 		return behind < other
 	}
 	return r.Coverage.CurrentAsOf.After(than.Coverage.CurrentAsOf)
+}
+
+func logsBehind(c *client.Coverage) int {
+	if c.Silent != nil {
+		return c.Missing + max(c.Stale, c.Silent.Nodes)
+	}
+	return c.Missing + c.Stale
 }
 
 // Ask puts a question to one node after another. It returns the first complete reply, or else the best
@@ -223,9 +247,12 @@ func Ask[T any](ctx context.Context, n *Nodes, question func(Node) (Reply[T], er
 	)
 	r := n.currentRace(ctx)
 	for range n.names {
-		e, err := n.next(ctx, r, tried)
+		e, err := n.next(ctx, r, tried, best != nil)
 		if err != nil {
 			return Reply[T]{}, err
+		}
+		if e == nil {
+			break
 		}
 		tried = append(tried, e)
 		var reply Reply[T]
@@ -238,14 +265,14 @@ func Ask[T any](ctx context.Context, n *Nodes, question func(Node) (Reply[T], er
 		}
 		reply.Node = node
 		n.mu.Lock()
-		e.demoted = isOutage(err) || reply.Coverage.Incomplete()
+		e.down, e.outOfDate = isOutage(err), reply.Coverage.OutOfDate()
 		n.mu.Unlock()
 		switch {
 		case isErasure(err): // a reader must not hunt for a node that has not erased the record yet
 			return Reply[T]{}, &Failure{[]Attempt{{e.name, err}}}
 		case err != nil:
 			failure.add(Attempt{e.name, err})
-		case !reply.Lacks && !reply.Coverage.Incomplete():
+		case !reply.Lacks && !reply.Coverage.OutOfDate():
 			return reply, nil
 		case reply.isBetter(best):
 			best = &reply

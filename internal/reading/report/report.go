@@ -45,7 +45,7 @@ func New(a *position.Answer, nodeURL, nodeName string) Report {
 		Caveat: strings.TrimSpace(reading.Caveat + " " + reading.Others),
 		Node:   nodeURL, Link: nodeURL + "/a/" + a.Hash + reading.Query(),
 	}
-	if ofSearch := a.Evidence.Similar.Coverage; ofSearch.Incomplete() && !r.Coverage.Incomplete() {
+	if ofSearch := a.Evidence.Similar.Coverage; ofSearch.OutOfDate() && !r.Coverage.OutOfDate() {
 		r.Coverage = ofSearch
 	}
 	lead := words.Addition{Says: reading.Headline, Cautions: reading.Cautions, Quotes: reading.Quotes}

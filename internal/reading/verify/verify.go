@@ -104,7 +104,10 @@ func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer
 // not backed a statement with records. Otherwise a node could avoid an error by holding a record back.
 func Lacks(a *position.Answer) bool {
 	unbacked := []position.Unverified{position.UnverifiedNoRecord, position.UnverifiedChanged, position.UnverifiedMatch}
-	return a.Incomplete || slices.ContainsFunc(position.Mentioned(a), func(s *position.Said) bool {
+	if a.Incomplete && !a.OnlySilence {
+		return true
+	}
+	return slices.ContainsFunc(position.Mentioned(a), func(s *position.Said) bool {
 		return slices.Contains(unbacked, s.Unverified)
 	})
 }

@@ -72,6 +72,9 @@ type Answer struct {
 	Linked bool `json:"linked,omitzero"`
 	// Incomplete means that statements about the exact file may be missing.
 	Incomplete bool `json:"incomplete,omitzero"`
+	// OnlySilence means that the answer is incomplete only because some other node is silent: the home of
+	// a shown statement, or any node if nothing is shown. Asking another node is unlikely to help.
+	OnlySilence bool `json:"onlySilence,omitzero"`
 
 	Evidence Evidence `json:"-"` // its Similar is never nil
 }

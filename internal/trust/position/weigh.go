@@ -16,7 +16,7 @@ func Weigh(e Evidence) *Answer {
 	a := &Answer{
 		Hash: l.ArtifactHash, Asked: e.Asked, Only: e.Only, Search: searchOf(e), Evidence: e,
 		Linked:     e.Similar.Code == "" && len(e.Similar.Matches) > 0,
-		Incomplete: l.Coverage.Incomplete() || l.Damaged > 0 || len(l.Blocked) > 0 || withholds(l),
+		Incomplete: l.Coverage.OutOfDate() || l.Damaged > 0 || len(l.Blocked) > 0 || withholds(l),
 	}
 	if len(l.Assertions) == 0 && l.Coverage != nil && l.Coverage.Lacking > 0 {
 		a.Incomplete = true // a log that is set aside may have a statement
@@ -42,13 +42,14 @@ func Weigh(e Evidence) *Answer {
 	}
 	a.Unseen = l.Conflicts && a.Dispute == "" && a.Opposite == "" && (l.Truncated || !explainsConflicts(l))
 	a.State = a.state()
+	a.noteSilence()
 	return a
 }
 
 func searchOf(e Evidence) Search {
 	searched := e.Similar.Code != "" || e.Similar.Sound > 0
 	switch {
-	case searched && (e.Similar.Coverage.Incomplete() || len(e.Similar.Blocked) > 0):
+	case searched && (e.Similar.Coverage.OutOfDate() || len(e.Similar.Blocked) > 0):
 		return SearchPartial
 	case searched:
 		return SearchComplete

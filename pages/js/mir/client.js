@@ -37,6 +37,8 @@ import { keysAt } from "./node.js";
  * @property {number} [lacking]
  * @property {string[]} [reasons]
  * @property {string[]} [staleHomes]
+ * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
+ * @property {boolean} [cutOff] more than half of the other nodes are silent
  */
 /**
  * @typedef {object} Position what one domain says about a file

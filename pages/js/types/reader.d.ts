@@ -137,6 +137,10 @@ export type Result = {
      */
     extent?: string;
     incomplete?: boolean;
+    /**
+     * it is incomplete only because some other node is silent
+     */
+    onlySilence?: boolean;
     coverage?: Coverage;
     /**
      * the URL of the node that answered

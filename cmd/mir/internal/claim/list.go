@@ -44,9 +44,8 @@ func newClaimListCommand() *cobra.Command {
 			}
 			var warned bool
 			err = cli.PrintList(&list, node, "/claims", query, func(page *client.ClaimPage) ([][]string, string, error) {
-				if !warned && page.Coverage.Incomplete() {
-					cli.NoteCoverage(cmd, page.Coverage)
-					warned = true
+				if !warned {
+					warned = cli.NoteListCoverage(cmd, page.Coverage)
 				}
 				return rows(page)
 			})

@@ -121,7 +121,7 @@ func noteMissing(cmd *cobra.Command, h *client.History) {
 			cli.Printable(where), cli.Printable(missing.Why))
 	}
 	if h.Coverage != nil && !slices.Equal(h.Coverage.Reasons, []string{client.ReasonUnanswered}) {
-		cli.NoteCoverage(cmd, h.Coverage)
+		cli.NoteListCoverage(cmd, h.Coverage)
 	}
 }
 

@@ -169,18 +169,17 @@ func (s *screen) federation() {
 		s.Addf("peers", "%d", len(s.Peers))
 	}
 	for i, p := range s.Peers {
-		state, trouble := "in step", p.Complaint
+		state, trouble := s.peerHealth(&p), p.Complaint
 		switch {
 		case !p.Admitted || p.Failures > 0:
-			state, trouble = "no contact: "+p.State, cmp.Or(p.LastError, trouble)
-		case p.LagEntries > 0:
-			state = fmt.Sprintf("our mirror has been %d behind for %.0f s", p.LagEntries, p.LagSeconds)
+			trouble = cmp.Or(p.LastError, trouble)
+		case state != inSync:
 		case p.MissingLogs > 0:
-			state = "in contact, but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
+			state += ", but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
 		case p.CosignedUpTo == 0:
 			state += ", and has not cosigned yet; if this log has entries, check that the peer names this node"
 		}
-		if i < maxPeerLines || state != "in step" {
+		if i < maxPeerLines || state != inSync {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {

@@ -51,6 +51,19 @@ export type Coverage = {
     lacking?: number;
     reasons?: string[];
     staleHomes?: string[];
+    /**
+     * nodes without recent news
+     */
+    silent?: {
+        nodes: number;
+        of: number;
+        since: string;
+        domains: string[];
+    };
+    /**
+     * more than half of the other nodes are silent
+     */
+    cutOff?: boolean;
 };
 export type Position = {
     domain?: string;
@@ -118,6 +131,8 @@ export type Change = {
  * @property {number} [lacking]
  * @property {string[]} [reasons]
  * @property {string[]} [staleHomes]
+ * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
+ * @property {boolean} [cutOff] more than half of the other nodes are silent
  */
 /**
  * @typedef {object} Position what one domain says about a file
