@@ -178,6 +178,7 @@ soak-storage: test-program
 soak-programs: test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run TenOrdinaryYears ./test/federation -decade-seeds 4
+	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
 	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy

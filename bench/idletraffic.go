@@ -24,7 +24,11 @@ const (
 	ageSamples    = 23 // a prime, so that the samples fall at different points of a heartbeat
 	// idleTargetNodes may move idleTargetMB each in an hour, and more nodes proportionally more.
 	idleTargetNodes, idleTargetMB = 24, 6
-	joinPatience                  = 30 * time.Minute
+	// idleDead nodes are killed in a federation of at least idleDeadFrom, and the others' traffic may
+	// grow by the factor idleDeadGrowth.
+	idleDead, idleDeadFrom = 2, 6
+	idleDeadGrowth         = 1.25
+	joinPatience           = 30 * time.Minute
 )
 
 // benchIdleTraffic measures the traffic of real nodes that have nothing to do, and how old their proofs
@@ -92,15 +96,42 @@ func (w *suite) watchIdle(ctx context.Context, b build, size int) (_ []Measureme
 		}
 		ages = append(ages, sample...)
 	}
-	// One node sends each byte, and another receives it.
-	moved := 2 * float64(c.Traffic()-before) / float64(size) / time.Since(began).Hours()
+	moved := hourlyPerNode(c.Traffic()-before, size, time.Since(began))
 	slices.Sort(ages)
 	name := fmt.Sprintf("%d idle nodes: ", size)
-	return []Measurement{
+	all := []Measurement{
 		{Name: name + "sent and received by each in an hour", Value: moved / 1e6, Unit: "MB"},
 		{Name: name + "age of a log's proofs, median", Value: share(0.5, ages).Seconds(), Unit: "s", Met: true},
 		{Name: name + "age of a log's proofs, p99", Value: share(0.99, ages).Seconds(), Unit: "s", Met: true},
-	}, nil
+	}
+	if size < idleDeadFrom {
+		return all, nil
+	}
+	withDead, err := trafficWithDead(ctx, c, size, window)
+	return append(all, Measurement{
+		Name: name + "sent and received by each in an hour, with two dead", Value: withDead / 1e6, Unit: "MB",
+		Target: fmt.Sprintf("≤ %.1f MB", idleDeadGrowth*moved/1e6), Met: withDead <= idleDeadGrowth*moved,
+	}), err
+}
+
+// trafficWithDead kills some nodes, and returns the hourly bytes of each of the others. The window begins
+// at once, so it includes the search for the dead nodes.
+func trafficWithDead(ctx context.Context, c *cluster.Cluster, size int, window time.Duration) (float64, error) {
+	for i := range idleDead {
+		if err := c.Kill(i * size / idleDead); err != nil {
+			return 0, err
+		}
+	}
+	began, before := time.Now(), c.Traffic()
+	if !wait.For(ctx, window) {
+		return 0, ctx.Err()
+	}
+	return hourlyPerNode(c.Traffic()-before, size-idleDead, time.Since(began)), nil
+}
+
+// hourlyPerNode counts each byte twice, because one node sends it and another receives it.
+func hourlyPerNode(bytes int64, nodes int, took time.Duration) float64 {
+	return 2 * float64(bytes) / float64(nodes) / took.Hours()
 }
 
 // threePeersEach returns the domains that each node names: its neighbours in a ring, and usually one

@@ -71,6 +71,7 @@ func newSimulateCommand() *cobra.Command {
 	flags.DurationVar(&config.LatencyMin, "latency-min", config.LatencyMin, "the shortest one-way latency of a pair")
 	flags.DurationVar(&config.LatencyMax, "latency-max", config.LatencyMax, "the longest")
 	flags.DurationVar(&config.GossipInterval, "interval", config.GossipInterval, "memberlist's gossip interval")
+	cmd.AddCommand(newOutagesCommand())
 	return cmd
 }
 
