@@ -119,7 +119,7 @@ func (n *mirror) startService() {
 // look has the node find an issuer's token and key at its domain.
 func (n *mirror) look(at party) {
 	n.directory.Confirmed(at.id, at.domain, at.draft.Nonce, n.clock.Now())
-	n.anchors.Published(at.id, other, at.domain, []string{at.fingerprint()}, true)
+	n.anchors.Answered(at.id, other, at.domain, anchors.Answer{Published: []string{at.fingerprint()}})
 }
 
 // endorse has the node learn that an issuer's published key has endorsed another, at the time when
@@ -231,5 +231,5 @@ func (p *play) followRunbook() {
 	if p.revoked = p.tick(); p.stolen.IsZero() {
 		p.stolen = p.revoked
 	}
-	p.live.anchors.Published(p.newsroom.id, other, herald, nil, true)
+	p.live.anchors.Answered(p.newsroom.id, other, herald, anchors.Answer{Gone: []string{p.newsroom.fingerprint()}})
 }

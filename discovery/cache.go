@@ -14,10 +14,17 @@ type entry struct {
 	report  *Report
 	expires time.Time
 	keys    map[string]protocol.FoundKey // by fingerprint; Cached is set
+	// agesFrom is when the look-up began, or when it ended if a channel gave no answer. After a
+	// time-out, the entry would otherwise be too old at once, and each caller would wait again.
+	agesFrom time.Time
 }
 
-func newEntry(r *Report) *entry {
+func newEntry(r *Report, finished time.Time) *entry {
 	e := &entry{report: r, expires: r.ExpiresAt, keys: make(map[string]protocol.FoundKey, len(r.Keys))}
+	e.agesFrom = r.FetchedAt
+	if r.unreachable() {
+		e.agesFrom = finished
+	}
 	for _, k := range r.Keys {
 		found := protocol.FoundKey{Domain: r.Domain, Key: k, Cached: true, Warnings: warnings(r, k)}
 		for _, channel := range k.Channels {
@@ -41,8 +48,7 @@ func (e *entry) fresh(now time.Time) bool { return now.Before(e.expires) }
 // final reports whether a fingerprint that is not in the entry is known to be missing without
 // another fetch: the entry was fetched at or after since, or is younger than young.
 func (e *entry) final(since, now time.Time, young time.Duration) bool {
-	at := e.report.FetchedAt
-	return !at.Before(since) || now.Sub(at) < young
+	return !e.report.FetchedAt.Before(since) || now.Sub(e.agesFrom) < young
 }
 
 // cache stores domains with keys separately from those without, so that many look-ups of made-up

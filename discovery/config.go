@@ -2,12 +2,15 @@ package discovery
 
 import (
 	"cmp"
+	"context"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
 	"time"
+
+	"mirnode/protocol"
 )
 
 // Defaults of Config, and fixed limits.
@@ -88,6 +91,10 @@ type Config struct {
 	// Observed, if set, is called with the report of each new look-up, after it is cached. The
 	// look-ups' goroutines call it concurrently. It must not block, and must not change the report.
 	Observed func(*Report)
+	// SeenIn, if set, returns the channels in which a key was last seen, or none if that is not known.
+	// FindKey asks it about a missing key while a channel gives no answer; see [Report.Gone]. It is
+	// called concurrently.
+	SeenIn func(ctx context.Context, domain, fingerprint string) []protocol.Channel
 
 	Logger *slog.Logger     // nil: no logging
 	Now    func() time.Time // nil: time.Now

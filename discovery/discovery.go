@@ -9,7 +9,7 @@
 // Both channels are read concurrently. A key is found if either of them has it, and the report
 // lists the differences. The package strictly distinguishes a domain that answered without the key
 // (a verdict, KEY_NOT_FOUND) from one that did not answer (no verdict,
-// [protocol.UnreachableError]).
+// [protocol.UnreachableError]). [Report.Gone] decides between the two.
 //
 // # Limits
 //
@@ -129,7 +129,7 @@ func (d *Discoverer) findKey(ctx context.Context, domain, fingerprint string) (p
 				return key, nil
 			}
 			if e.final(began, now, d.cfg.RefetchAge) {
-				return protocol.FoundKey{}, d.missing(e, fingerprint, now, !fetched)
+				return protocol.FoundKey{}, d.missing(ctx, e, fingerprint, now, !fetched)
 			}
 			why = refetch
 		}
@@ -144,13 +144,17 @@ func (d *Discoverer) findKey(ctx context.Context, domain, fingerprint string) (p
 
 // missing returns the error for a fingerprint that is not in the domain's entry, which must be
 // final.
-func (d *Discoverer) missing(e *entry, fingerprint string, now time.Time, cached bool) error {
+func (d *Discoverer) missing(ctx context.Context, e *entry, fingerprint string, now time.Time, cached bool) error {
 	if cached {
 		d.stats.negativeHits.Add(1)
 	}
 	r := e.report
-	if r.unreachable() {
-		wait := max(d.cfg.RefetchAge-now.Sub(r.FetchedAt), time.Second)
+	var seenIn []protocol.Channel
+	if r.unreachable() && d.cfg.SeenIn != nil {
+		seenIn = d.cfg.SeenIn(ctx, r.Domain, fingerprint)
+	}
+	if !r.Gone(fingerprint, seenIn) {
+		wait := max(d.cfg.RefetchAge-now.Sub(e.agesFrom), time.Second)
 		return &protocol.UnreachableError{Domain: r.Domain, RetryAfter: wait, Err: r.Silence()}
 	}
 	return &protocol.Error{

@@ -221,5 +221,15 @@ func warnings(r *Report, k protocol.DomainKey) []string {
 func reportText(r *Report, now time.Time) string {
 	return fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
 		"check it with `mir domain check %s`; asked %s ago, %s: %s; %s: %s",
-		r.Domain, r.Domain, age(now.Sub(r.FetchedAt)), r.WellKnown.Where, r.WellKnown.Detail, r.DNS.Where, r.DNS.Detail)
+		r.Domain, r.Domain, age(now.Sub(r.FetchedAt)), r.WellKnown.Where, publicDetail(&r.WellKnown),
+		r.DNS.Where, publicDetail(&r.DNS))
+}
+
+// publicDetail returns a channel's detail without the text of a failure, which can name the addresses
+// of this node's resolvers.
+func publicDetail(c *ChannelReport) string {
+	if c.Status == StatusUnreachable {
+		return "no answer, but the key was last seen only in the other channel"
+	}
+	return c.Detail
 }

@@ -191,7 +191,7 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	r := newReport(domain, wellKnown, dns, at, d.cfg)
 	d.cfg.Logger.Debug("looked up keys", "domain", domain, "keys", len(r.Keys),
 		"wellKnown", r.WellKnown.Status, "dns", r.DNS.Status, "agreement", r.Agreement)
-	return newEntry(r)
+	return newEntry(r, d.cfg.Now())
 }
 
 // retained returns the new report of a channel. If the channel did not answer, it adds the keys of

@@ -49,7 +49,7 @@ type domainCheck struct {
 	everSeen            bool      // the token was found at some time
 	anchors             []string  // fingerprints of the issuer's keys that the domain publishes
 	sequence            uint64    // of the record whose keys were last checked
-	doubted             bool      // another issuer has verified the domain since the token was last found
+	doubted             bool      // the token may have gone since it was last found
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed
 	absent              time.Time // see Sighting.Absent
 	attested            time.Time // see Sighting.Attested

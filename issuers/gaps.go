@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 )
 
@@ -215,7 +216,7 @@ func (d *Directory) ChangedHands(ctx context.Context, record *protocol.Issuer, d
 	if keys, cached := d.options.Keys.(refreshing); cached {
 		keys.Refresh(ctx, domain)
 	}
-	published, _ := d.publishedKeys(ctx, domain, record, before.Anchors)
+	published := stillPublished(anchors.Ask(ctx, d.options.Keys, domain, record, d.options.Now()), before.Anchors)
 	return len(published) > 0 && !d.options.Anchors.Of(record.ID).Descends(published, before.Anchors)
 }
 

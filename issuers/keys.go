@@ -2,7 +2,6 @@ package issuers
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"mirnode/internal/format/lookalike"
@@ -43,21 +42,29 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 	return nil
 }
 
-// keyObserved has a domain checked at once if an issuer's home has seen it publish a key of that issuer
-// which this node has not found yet. The observation is only a hint, and the node's own check decides.
+// keyObserved has a domain checked at once if an observation contradicts the last check: the issuer's
+// home has seen a new key of the issuer, or the home or this node has seen one go. The observation is
+// only a hint, and the node's own check decides.
 func (d *Directory) keyObserved(o *protocol.Observation) {
-	if o.Gone || o.Observer == d.own || d.follows() {
+	own := o.Observer == d.own
+	if own && !o.Gone || d.follows() {
 		return
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	key := o.Key.Fingerprint
 	for _, check := range d.byZone[lookalike.Zone(o.Domain)][o.Domain] {
-		if check.home == o.Observer && slices.Contains(check.keys, key) && !slices.Contains(check.anchors, key) {
-			check.due = earlier(check.due, d.options.Now())
-			d.reorder(check)
-			d.wake.Send()
+		contradicts := slices.Contains(check.keys, key) && slices.Contains(check.anchors, key) == o.Gone
+		if !contradicts || !own && check.home != o.Observer {
+			continue
 		}
+		if o.Gone { // the token may have gone with the key
+			check.doubted = true
+			d.unsaved.Add(check.id)
+		}
+		check.due = earlier(check.due, d.options.Now())
+		d.reorder(check)
+		d.wake.Send()
 	}
 }
 
@@ -66,52 +73,38 @@ func (d *Directory) keyObserved(o *protocol.Observation) {
 func (d *Directory) updateKeys(
 	ctx context.Context, check *domainCheck, record *protocol.Issuer,
 ) (found []string, unreachable bool) {
-	d.mu.Lock()
-	before := check.anchors
-	d.mu.Unlock()
-	found, unreachable = d.publishedKeys(ctx, check.domain, record, before)
-	lost := d.recordKeys(check, record, found, !unreachable)
+	answer := anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
+	found, lost := d.recordKeys(check, record, answer)
 	if len(lost) > 0 && check.home == d.own && d.options.Unanchored != nil {
 		d.options.Unanchored(check.id, check.domain, lost)
 	}
-	return found, unreachable
+	return found, len(answer.Undecided) > 0
 }
 
-// publishedKeys returns those of the record's keys that a domain publishes. If the domain does not
-// answer, the keys that it published before still count.
-func (d *Directory) publishedKeys(
-	ctx context.Context, domain string, record *protocol.Issuer, before []string,
-) (found []string, unreachable bool) {
-	for i := range record.Keys {
-		key := &record.Keys[i]
-		if key.Algorithm != protocol.Ed25519 {
-			continue
-		}
-		published, known := false, false
-		if !unreachable {
-			published, known = d.publishes(ctx, domain, key.Fingerprint)
-			unreachable = !known // the next key would get no answer either
-		}
-		if published || !known && slices.Contains(before, key.Fingerprint) {
-			found = append(found, key.Fingerprint)
+// stillPublished returns the keys that count as published after an answer, given those that did before.
+func stillPublished(answer anchors.Answer, before []string) []string {
+	published := slices.Clone(answer.Published)
+	for _, key := range answer.Undecided {
+		if slices.Contains(before, key) {
+			published = append(published, key)
 		}
 	}
-	return found, unreachable
+	return published
 }
 
-// recordKeys notes the keys that a domain publishes, and returns those of the issuer's working keys
-// that have lost their anchors as a result.
+// recordKeys notes a domain's answer. It returns the keys that count as published, and those of the
+// issuer's working keys that have lost their anchors.
 func (d *Directory) recordKeys(
-	check *domainCheck, record *protocol.Issuer, published []string, complete bool,
-) (lost []string) {
+	check *domainCheck, record *protocol.Issuer, answer anchors.Answer,
+) (published, lost []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.byIssuer[check.key()] != check {
-		return nil // it was replaced in the meantime
+		return nil, nil // it was replaced in the meantime
 	}
 	before := d.options.Anchors.Of(check.id)
-	d.options.Anchors.Published(check.id, check.home, check.domain, published, complete)
-	check.anchors = published
+	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
+	check.anchors = stillPublished(answer, check.anchors)
 	d.followKeys(check, d.options.Now())
 	d.unsaved.Add(check.id)
 	d.cache.Remove(check.id)
@@ -125,19 +118,5 @@ func (d *Directory) recordKeys(
 			lost = append(lost, key.Fingerprint)
 		}
 	}
-	return lost
-}
-
-// publishes reports whether the domain publishes the key. known is false where the domain does not
-// answer.
-func (d *Directory) publishes(ctx context.Context, domain, fingerprint string) (published, known bool) {
-	found, err := d.options.Keys.FindKey(ctx, domain, fingerprint)
-	var verdict *protocol.Error
-	switch {
-	case err == nil:
-		return found.Key.Expires.IsZero() || found.Key.Expires.After(d.options.Now()), true
-	case errors.As(err, &verdict):
-		return false, true
-	}
-	return false, false
+	return check.anchors, lost
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"mirnode/internal/trust/anchors"
 	"mirnode/internal/view"
 )
 
@@ -113,7 +114,7 @@ func (d *Directory) loadCheck(id string, value []byte) {
 	}
 	d.add(c)
 	if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
-		d.options.Anchors.Published(id, saved.Home, saved.Domain, saved.Anchors, false)
+		d.options.Anchors.Answered(id, saved.Home, saved.Domain, anchors.Answer{Published: saved.Anchors})
 	}
 }
 

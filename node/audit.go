@@ -16,6 +16,7 @@ import (
 	"mirnode/feed"
 	"mirnode/hosted"
 	"mirnode/internal/view"
+	"mirnode/node/internal/settings"
 	"mirnode/protocol"
 )
 
@@ -42,7 +43,7 @@ func (p *parts) openAudit(context.Context) (_ view.Part, err error) {
 
 // openMonitor makes the discoverer of [parts.publishedKeys].
 func (p *parts) openMonitor(context.Context) (_ view.Part, err error) {
-	p.monitor, err = p.config.NewDiscoverer(p.logger, nil)
+	p.monitor, err = p.config.NewDiscoverer(p.logger, settings.DiscoveryHooks{})
 	return view.Part{Close: p.monitor.Close}, err
 }
 

@@ -8,15 +8,26 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/view"
+	"mirnode/node/internal/settings"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
 
 func (p *parts) openDiscovery(context.Context) (_ view.Part, err error) {
-	if p.discoverer, err = p.config.NewDiscoverer(p.logger, p.keysSeen); err != nil {
+	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn}
+	if p.discoverer, err = p.config.NewDiscoverer(p.logger, hooks); err != nil {
 		return view.Part{}, err
 	}
 	return view.Part{Close: p.discoverer.Close}, nil
+}
+
+// keySeenIn is discovery's hook for the channels of a key. If the store fails, the key gets no verdict.
+func (p *parts) keySeenIn(ctx context.Context, domain, fingerprint string) []protocol.Channel {
+	channels, err := p.keyFacts.History.SeenIn(ctx, domain, fingerprint)
+	if err != nil {
+		p.logger.Debug("cannot tell whether a key is gone", "domain", domain, "error", err)
+	}
+	return channels
 }
 
 // openVerifier makes what checks records, and what the store needs for its own log: the node's key and

@@ -77,32 +77,22 @@ func (m *domainKeys) keep(c change) {
 // updates when the keys were last seen.
 func (m *domainKeys) compare(r *discovery.Report, refresh time.Duration) []change {
 	var changes []change
-	published := make(map[string]bool, len(r.Keys))
 	for _, key := range r.Keys {
-		published[key.Fingerprint] = true
 		if c, ok := m.compareKey(r, key, refresh); ok {
 			changes = append(changes, c)
 		}
 	}
-	if answered(r) {
-		for fingerprint, s := range m.keys {
-			if !published[fingerprint] {
-				draft := s.draft
-				draft.LastSeen, draft.Gone = s.lastSeen, true
-				changes = append(changes, change{isGone, fingerprint, draft})
-			}
+	for fingerprint, s := range m.keys {
+		if r.Gone(fingerprint, s.draft.Key.Channels) {
+			draft := s.draft
+			draft.LastSeen, draft.Gone = s.lastSeen, true
+			changes = append(changes, change{isGone, fingerprint, draft})
 		}
 	}
 	slices.SortFunc(changes, func(a, b change) int {
 		return cmp.Or(importance[a.why]-importance[b.why], cmp.Compare(a.fingerprint, b.fingerprint))
 	})
 	return changes
-}
-
-// answered reports whether all channels answered, so that a key that is missing from the report is
-// not published.
-func answered(r *discovery.Report) bool {
-	return r.WellKnown.Status != discovery.StatusUnreachable && r.DNS.Status != discovery.StatusUnreachable
 }
 
 // compareKey returns the observation to log for a published key, if any.

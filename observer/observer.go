@@ -8,7 +8,7 @@
 //
 //   - when a key is new, or published again after it was gone;
 //   - when its data change: the channels that have it, DNSSEC, created, expires;
-//   - when it is gone: the domain answered without it;
+//   - when it is gone, as [discovery.Report.Gone] decides;
 //   - when it is seen again and its last logged observation is a day old.
 //
 // A look-up with the same result as the last one therefore logs nothing. If a channel does not
@@ -229,7 +229,7 @@ func (o *Observer) lookUpListed(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
-			if err != nil || !answered(report) {
+			if err != nil || report.Silence() != nil {
 				wait = lookAgain
 			}
 			if err == nil {

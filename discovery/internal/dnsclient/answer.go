@@ -55,7 +55,7 @@ func Read(query *dns.Msg, packed []byte) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	if reply.Rcode != dns.RcodeSuccess && reply.Rcode != dns.RcodeNameError {
+	if !answered(reply) {
 		return Answer{Notes: extendedErrors(reply)}, errors.New(rcodeName(reply.Rcode))
 	}
 	w := newResolution(query.Question[0].Name)
@@ -227,6 +227,24 @@ func extendedErrors(reply *dns.Msg) []string {
 		notes = append(notes, text)
 	}
 	return notes
+}
+
+// answered reports whether a reply is the domain's positive or negative answer.
+func answered(reply *dns.Msg) bool {
+	return (reply.Rcode == dns.RcodeSuccess || reply.Rcode == dns.RcodeNameError) && !filtered(reply)
+}
+
+// filtered reports whether a resolver says that its own policy has replaced the domain's answer (RFC
+// 8914). Such a reply can be NXDOMAIN, be empty, or have the address of a warning page.
+func filtered(reply *dns.Msg) bool {
+	return slices.ContainsFunc(edes(reply), func(e *dns.EDNS0_EDE) bool {
+		switch e.InfoCode {
+		case dns.ExtendedErrorCodeForgedAnswer, dns.ExtendedErrorCodeBlocked, dns.ExtendedErrorCodeCensored,
+			dns.ExtendedErrorCodeFiltered:
+			return true
+		}
+		return false
+	})
 }
 
 // failedValidation reports whether a resolver returned SERVFAIL because of DNSSEC validation,

@@ -304,8 +304,3 @@ func (c *Client) try(ctx context.Context, r resolver, query *dns.Msg) (*dns.Msg,
 	defer cancel()
 	return r.ask(ctx, query)
 }
-
-// answered reports whether a reply is a positive or negative answer.
-func answered(reply *dns.Msg) bool {
-	return reply.Rcode == dns.RcodeSuccess || reply.Rcode == dns.RcodeNameError
-}

@@ -45,6 +45,7 @@ type Assertions interface {
 // Keys reports on the keys that a domain publishes, at a client's expense: a *metered.Keys.
 type Keys interface {
 	Report(ctx context.Context, client netip.Addr, domain string) (*discovery.Report, error)
+	Publishes(ctx context.Context, client netip.Addr, domain, fingerprint string) (bool, error)
 }
 
 // Peers knows other nodes.
@@ -89,9 +90,8 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 
 // hasRemovedKey reports whether a claim's domain answers, and does not publish the claim's key.
 func (g *gathering) hasRemovedKey(ctx context.Context, claim *protocol.Claim) bool {
-	report, err := g.Keys.Report(ctx, g.asker, claim.Host())
-	signed := func(key protocol.DomainKey) bool { return key.Fingerprint == claim.KeyFingerprint }
-	return err == nil && report.Silence() == nil && !slices.ContainsFunc(report.Keys, signed)
+	published, err := g.Keys.Publishes(ctx, g.asker, claim.Host(), claim.KeyFingerprint)
+	return err == nil && !published
 }
 
 var errNothingToProve = refusal.New(refusal.NotFound,

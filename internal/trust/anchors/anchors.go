@@ -118,33 +118,32 @@ func (r *Registry) Of(issuer string) *Set {
 	return r.sets[issuer]
 }
 
-// Published records keys of an issuer that a domain publishes now. If the domain has answered about
-// all keys, complete is set, and the others that it has published before are gone from now on.
-func (r *Registry) Published(issuer, home, domain string, keys []string, complete bool) {
+// Answered records what a domain says now about an issuer's keys. An undecided key keeps its state.
+func (r *Registry) Answered(issuer, home, domain string, answer Answer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.o.Now()
-	if r.sets[issuer] == nil && len(keys) == 0 || !r.makeRoom(issuer, home) {
+	if r.sets[issuer] == nil && len(answer.Published) == 0 || !r.makeRoom(issuer, home) {
 		return
 	}
 	r.unread.Add(issuer)
 	r.change(issuer, func(f *facts) {
 		i := slices.IndexFunc(f.Domains, func(p publisher) bool { return p.Domain == domain })
 		if i < 0 {
-			if len(keys) == 0 || len(f.Domains) == maxDomains {
+			if len(answer.Published) == 0 || len(f.Domains) == maxDomains {
 				return
 			}
 			i, f.Domains = len(f.Domains), append(f.Domains, publisher{Domain: domain, Keys: map[string]int64{}})
 		}
-		if complete {
+		if len(answer.Undecided) == 0 {
 			r.checked[issuerDomain{issuer, domain}] = now
 		}
 		for key, gone := range f.Domains[i].Keys {
-			if gone == 0 && complete {
+			if gone == 0 && slices.Contains(answer.Gone, key) {
 				f.Domains[i].Keys[key] = now.UnixMilli()
 			}
 		}
-		for _, key := range keys {
+		for _, key := range answer.Published {
 			f.Domains[i].Keys[key] = 0
 		}
 	})

@@ -7,7 +7,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -139,28 +138,6 @@ func (r *Registry) ask(ctx context.Context, of issuerDomain) error {
 	if err != nil {
 		return err
 	}
-	published, complete := r.published(ctx, of.domain, record)
-	r.Published(record.ID, record.Home, of.domain, published, complete)
+	r.Answered(record.ID, record.Home, of.domain, Ask(ctx, r.o.Keys, of.domain, record, r.o.Now()))
 	return nil
-}
-
-func (r *Registry) published(ctx context.Context, domain string, record *protocol.Issuer) (_ []string, complete bool) {
-	var published []string
-	for i := range record.Keys {
-		key := &record.Keys[i]
-		if key.Algorithm != protocol.Ed25519 {
-			continue
-		}
-		found, err := r.o.Keys.FindKey(ctx, domain, key.Fingerprint)
-		if _, absent := errors.AsType[*protocol.Error](err); absent {
-			continue
-		}
-		if err != nil {
-			return published, false
-		}
-		if found.Key.Expires.IsZero() || found.Key.Expires.After(r.o.Now()) {
-			published = append(published, key.Fingerprint)
-		}
-	}
-	return published, true
 }

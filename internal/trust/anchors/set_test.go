@@ -87,13 +87,13 @@ func TestFloodDisplacesNoAnchor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Published("victim", "home.test", "news.test", []string{"signer"}, true)
+	r.Answered("victim", "home.test", "news.test", Answer{Published: []string{"signer"}})
 	for n := range maxIssuersPerHome + 10 {
 		name := strconv.Itoa(n)
-		r.Published(name, "home.test", "evil.test", []string{"key"}, true)
-		r.Published("victim", "home.test", name+".evil.test", []string{"signer", "rogue"}, true)
+		r.Answered(name, "home.test", "evil.test", Answer{Published: []string{"key"}})
+		r.Answered("victim", "home.test", name+".evil.test", Answer{Published: []string{"signer", "rogue"}})
 	}
-	r.Published("victim", "home.test", "news.test", nil, false) // the domain did not answer
+	r.Answered("victim", "home.test", "news.test", Answer{Undecided: []string{"signer"}})
 	now := time.Now().Add(time.Hour)
 	if r.Of("victim").MayEnd(Signature{Key: "signer", Logged: now}, Signature{Key: "rogue", Logged: now}) {
 		t.Error("the flood has switched the protection off")
@@ -101,7 +101,7 @@ func TestFloodDisplacesNoAnchor(t *testing.T) {
 	if len(r.sets) != maxIssuersPerHome || len(r.Of("victim").Domains()) != maxDomains {
 		t.Errorf("the registry has %d issuers, and %d domains of one", len(r.sets), len(r.Of("victim").Domains()))
 	}
-	if r.Published("other", "other.test", "paper.test", []string{"key"}, true); r.Of("other") == nil {
+	if r.Answered("other", "other.test", "paper.test", Answer{Published: []string{"key"}}); r.Of("other") == nil {
 		t.Error("another home's issuer found no room")
 	}
 }
@@ -112,7 +112,7 @@ func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Published("issuer", "home.test", "news.test", []string{"stolen"}, true)
+	r.Answered("issuer", "home.test", "news.test", Answer{Published: []string{"stolen"}})
 	anchored := func(day int) bool {
 		return r.Of("issuer").Anchor("news.test", Signature{Key: "stolen", Logged: at(day)}).Anchored()
 	}

@@ -186,10 +186,8 @@ func (l *Log) ask(ctx context.Context, domain string, keys []*key, began time.Ti
 		return
 	}
 	for _, k := range keys {
-		listed := slices.ContainsFunc(report.Keys, func(p protocol.DomainKey) bool {
-			return p.Fingerprint == k.name.fingerprint
-		})
-		k.found, k.missing = seenSince(report, k.latest().Key, began), !listed && report.Silence() == nil
+		k.found = seenSince(report, k.latest().Key, began)
+		k.missing = report.Gone(k.name.fingerprint, k.latest().Key.Channels)
 	}
 }
 

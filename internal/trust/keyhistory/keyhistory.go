@@ -253,6 +253,7 @@ func (h *History) load(ctx context.Context, domain, fingerprint string) (publica
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	k.observed, k.loaded = read, k.changes == changes
+	k.compare(d.look, fingerprint)
 	h.recheck(d, now)
 	return k.publication(d.look, fingerprint, now), nil
 }
@@ -274,7 +275,6 @@ func (h *History) reserve(domain, fingerprint string) (d *domainKeys, k *knownKe
 	}
 	if k = d.keys[fingerprint]; k == nil {
 		k = new(knownKey)
-		k.compare(d.look, fingerprint)
 		d.keys[strings.Clone(fingerprint)] = k
 		h.keys++
 	}

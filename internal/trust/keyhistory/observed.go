@@ -17,6 +17,7 @@ const sameSight = time.Hour
 // observed is what the observers have logged about a key.
 type observed struct {
 	firstSeen time.Time
+	channels  []protocol.Channel // in which the key was last seen
 	// lastSeen is the latest time at which this node, or a quorum, saw the key.
 	lastSeen time.Time
 	// goneHere is when this node logged that the key is gone, unless it has seen the key since.
@@ -59,6 +60,7 @@ func (h *History) readObserved(
 	}
 	o.lastSeen = latest(o.lastSeen, observers.Latest(lastSeen))
 	o.firstSeen = h.firstSeen(first, observers)
+	o.channels = h.channelsIn(newest)
 	return o, nil
 }
 
@@ -89,24 +91,33 @@ func (h *History) firstSeen(first map[string]time.Time, observers *quorum.Electo
 
 // look is the result of this node's own look-up of a domain.
 type look struct {
-	at, expires  time.Time
-	fingerprints []string
-	complete     bool // both channels answered
+	at, expires time.Time
+	report      *discovery.Report // only its keys and statuses; nil before the first look-up
 }
 
 func lookOf(r *discovery.Report) look {
-	l := look{at: r.FetchedAt, expires: r.ExpiresAt, complete: r.Silence() == nil}
-	for _, key := range r.Keys {
-		l.fingerprints = append(l.fingerprints, key.Fingerprint)
-	}
-	return l
+	brief := &discovery.Report{Keys: r.Keys}
+	brief.DNS.Status, brief.WellKnown.Status = r.DNS.Status, r.WellKnown.Status
+	return look{at: r.FetchedAt, expires: r.ExpiresAt, report: brief}
 }
 
-// compare notes whether a look-up found the key.
+// found reports whether the look-up found a key.
+func (l look) found(fingerprint string) bool {
+	return l.report != nil &&
+		slices.ContainsFunc(l.report.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint })
+}
+
+// compare notes whether a look-up found the key, or found that it is gone.
 func (k *knownKey) compare(l look, fingerprint string) {
-	if slices.Contains(l.fingerprints, fingerprint) {
+	var seenIn []protocol.Channel
+	if k.loaded { // otherwise the key may have moved to another channel
+		seenIn = k.observed.channels
+	}
+	switch {
+	case l.report == nil:
+	case l.found(fingerprint):
 		k.missedAt = time.Time{}
-	} else if l.complete && !k.missedAt.After(k.observed.lastSeen) {
+	case l.report.Gone(fingerprint, seenIn) && !k.missedAt.After(k.observed.lastSeen):
 		k.missedAt = l.at.UTC().Truncate(time.Millisecond)
 	}
 }
@@ -124,13 +135,13 @@ type publication struct {
 // that: its word is void once this node or a quorum has seen the key at a later time.
 func (k *knownKey) publication(l look, fingerprint string, now time.Time) publication {
 	p, lastSeen := publication{firstSeen: k.observed.firstSeen}, k.observed.lastSeen
-	if slices.Contains(l.fingerprints, fingerprint) {
+	if l.found(fingerprint) {
 		if now.Before(l.expires) && l.at.After(k.observed.goneHere) {
 			return p
 		}
 		lastSeen = latest(lastSeen, l.at)
 	}
-	if k.observed.goneHere.After(l.at) || !slices.Contains(l.fingerprints, fingerprint) {
+	if k.observed.goneHere.After(l.at) || !l.found(fingerprint) {
 		p.withdrawnAt = k.observed.goneHere
 	}
 	for _, gone := range k.observed.goneElsewhere {

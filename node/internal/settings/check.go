@@ -22,7 +22,7 @@ import (
 func (c *Config) Check() error {
 	quiet := slog.New(slog.DiscardHandler)
 	var faults []error
-	if discoverer, err := c.effective().NewDiscoverer(quiet, nil); err != nil {
+	if discoverer, err := c.effective().NewDiscoverer(quiet, DiscoveryHooks{}); err != nil {
 		faults = append(faults, err)
 	} else {
 		faults = append(faults, discoverer.Close())

@@ -11,6 +11,7 @@ import (
 	"mirnode/discovery"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/base/pemfile"
+	"mirnode/protocol"
 )
 
 // DiscoveryConfig returns the settings of key look-ups, with the authorities of extra_ca_file.
@@ -34,14 +35,19 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 	}, nil
 }
 
-// NewDiscoverer opens discovery. observed gets the report of each look-up; it may be nil. All
-// settings but the resolvers are checked already.
-func (c Effective) NewDiscoverer(logger *slog.Logger, observed func(*discovery.Report)) (*discovery.Discoverer, error) {
+// DiscoveryHooks connect discovery to a node's history of keys, as in [discovery.Config]. Both may be nil.
+type DiscoveryHooks struct {
+	Observed func(*discovery.Report)
+	SeenIn   func(ctx context.Context, domain, fingerprint string) []protocol.Channel
+}
+
+// NewDiscoverer opens discovery. All settings but the resolvers are checked already.
+func (c Effective) NewDiscoverer(logger *slog.Logger, hooks DiscoveryHooks) (*discovery.Discoverer, error) {
 	config, err := c.DiscoveryConfig(logger)
 	if err != nil {
 		return nil, err
 	}
-	config.Observed = observed
+	config.Observed, config.SeenIn = hooks.Observed, hooks.SeenIn
 	discoverer, err := discovery.New(config)
 	if err == nil {
 		return discoverer, nil
@@ -54,7 +60,7 @@ func (c Effective) NewDiscoverer(logger *slog.Logger, observed func(*discovery.R
 
 // LookUpOwn returns what the node's domain publishes now, as the node would find it.
 func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
-	discoverer, err := c.effective().NewDiscoverer(slog.New(slog.DiscardHandler), nil)
+	discoverer, err := c.effective().NewDiscoverer(slog.New(slog.DiscardHandler), DiscoveryHooks{})
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,54 @@
+package anchors
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/verifier"
+)
+
+// Answer sorts the fingerprints of an issuer's keys by what a domain says about them.
+type Answer struct {
+	Published []string
+	Gone      []string // not published, expired or revoked
+	Undecided []string // a channel that may have them did not answer
+}
+
+// Ask asks a domain about each Ed25519 key in an issuer's record. If only one channel answers, some
+// keys can be decided although others cannot.
+func Ask(ctx context.Context, source verifier.KeySource, domain string, record *protocol.Issuer, now time.Time) Answer {
+	type result struct {
+		fingerprint string
+		found       protocol.FoundKey
+		err         error
+	}
+	var results []*result
+	var asking sync.WaitGroup
+	for i := range record.Keys {
+		if key := &record.Keys[i]; key.Algorithm == protocol.Ed25519 {
+			r := &result{fingerprint: key.Fingerprint}
+			results = append(results, r)
+			// Concurrent questions share a look-up, so a slow domain's delays do not add up.
+			asking.Go(func() { r.found, r.err = source.FindKey(ctx, domain, r.fingerprint) })
+		}
+	}
+	asking.Wait()
+
+	var answer Answer
+	for _, r := range results {
+		_, rejected := errors.AsType[*protocol.Error](r.err)
+		expires := r.found.Key.Expires
+		switch {
+		case rejected, !expires.IsZero() && !expires.After(now):
+			answer.Gone = append(answer.Gone, r.fingerprint)
+		case r.err != nil:
+			answer.Undecided = append(answer.Undecided, r.fingerprint)
+		default:
+			answer.Published = append(answer.Published, r.fingerprint)
+		}
+	}
+	return answer
+}
