@@ -59,6 +59,7 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 	}
 	c.ExpiresAt = c.FetchedAt.Add(d.cfg.lifetime(c.TTL, answer.HasTTL, len(c.Keys) > 0))
 	if meant == 0 {
+		c.TTL = max(c.TTL, answer.AliasTTL) // a wildcard's alias hides a new record for that long
 		return d.finish(c, StatusAbsent, absence(len(answer.TXT)))
 	}
 	c = bounded(c)
@@ -95,7 +96,7 @@ func clip(s string) string { return untrusted.Printable(s, maxText) }
 type TXTAnswer struct {
 	Values []string      // each record's strings joined; none if the name or the records do not exist
 	Chain  []string      // the CNAME targets, in order
-	TTL    time.Duration // as published; without records, that of the negative answer
+	TTL    time.Duration // of the records or the negative answer, or of the name's CNAME if that is longer
 }
 
 // TXT queries the TXT records of any name, without the cache. It serves to find keys that were
@@ -105,5 +106,5 @@ func (d *Discoverer) TXT(ctx context.Context, name string) (TXTAnswer, error) {
 	if err != nil {
 		return TXTAnswer{}, &protocol.UnreachableError{Domain: name, RetryAfter: d.cfg.FailureTTL, Err: err}
 	}
-	return TXTAnswer{Values: answer.TXT, Chain: answer.Chain, TTL: answer.TTL}, nil
+	return TXTAnswer{Values: answer.TXT, Chain: answer.Chain, TTL: max(answer.TTL, answer.AliasTTL)}, nil
 }

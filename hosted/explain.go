@@ -53,15 +53,26 @@ func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 			"another issuer",
 			c.Name, tokenText(c.Found[other]))
 		c.Hint = record + "; a name can hold several TXT records, so you can keep another issuer's token"
+	case len(c.Found) > 0 && h.foundWildcard(ctx, c):
+		c.Detail = fmt.Sprintf("%s has no TXT record of its own, so the zone's wildcard answers with %s",
+			c.Name, tokenText(c.Found[0]))
+		h.findMisplaced(ctx, c, record)
 	case len(c.Found) > 0:
 		c.Detail = fmt.Sprintf("%s holds TXT records, but none of them is the token; the first is %s",
 			c.Name, tokenText(c.Found[0]))
-		h.findMisplaced(ctx, c, record) // these records may be those of a wildcard
+		h.findMisplaced(ctx, c, record)
 	default:
 		c.Detail = fmt.Sprintf("there is no TXT record at %s", c.Name)
 		h.findMisplaced(ctx, c, record)
 	}
 	c.Hint += "; " + dnswait.Advice(c.cachedFor)
+}
+
+// foundWildcard reports whether the records that a check has found come from a wildcard.
+func (h *Issuers) foundWildcard(ctx context.Context, c *DomainCheck) bool {
+	values, err := h.options.DNS.TXT(ctx, dnswait.UnusedSibling(c.Name))
+	wildcard := slices.Sorted(slices.Values(printable(values)))
+	return err == nil && slices.Equal(wildcard, slices.Sorted(slices.Values(c.Found)))
 }
 
 // timedDNS is implemented by a DNS that knows for how long its resolver keeps an answer.

@@ -16,13 +16,18 @@ import (
 	"mirnode/internal/testkit/tlstest"
 )
 
+const wildcards = `www 3600 A 127.0.0.1
+*.alias 3600 CNAME www
+*.text 3600 TXT "v=spf1 -all"`
+
 // startBehindUnbound starts a node that asks a real unbound about two zones whose negative TTL is
-// half an hour, as at many DNS providers.
+// half an hour, as at many DNS providers. Two subdomains of news.example have wildcards.
 func startBehindUnbound(t *testing.T, settings string) (_ desk, provider *dnstest.Bind, resolver string) {
 	testtier.Scenario(t)
 	t.Parallel()
 	provider = dnstest.StartBind(t,
-		dnstest.Zone{Name: "news.example", NegativeTTL: 1800}, dnstest.Zone{Name: "node.example", NegativeTTL: 1800})
+		dnstest.Zone{Name: "news.example", NegativeTTL: 1800, Records: wildcards},
+		dnstest.Zone{Name: "node.example", NegativeTTL: 1800})
 	resolver = "udp://" + dnstest.StartUnboundWith(t, provider, tlstest.NewCA(t), settings).Address()
 	w := startWorld(t, cluster.Options{Idle: []int{0}})
 	w.Must(w.SetFlags(0, "--resolver="+resolver))
@@ -77,4 +82,26 @@ func TestAnotherResolverIsNotAskedEarly(t *testing.T) {
 	d.assert(0)
 	d.says(0, true, "mir-verify=", "issuer", "verify-domain", "news.example")
 	d.says(0, false, "for another 30 minutes", "issuer", "verify-domain", "news.example", "--check")
+	d.says(0, true, "mir-verify=", "issuer", "verify-domain", "alias.news.example")
+	d.says(0, false, "for another 60 minutes", "issuer", "verify-domain", "alias.news.example", "--check")
+}
+
+func TestAWildcardDoesNotHideANewRecord(t *testing.T) {
+	settings, err := os.ReadFile("../../configs/unbound.conf")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, provider, _ := startBehindUnbound(t, string(settings))
+	desks := map[string]desk{}
+	for domain, finding := range map[string]string{"alias.news.example": "no TXT record", "text.news.example": "wildcard"} {
+		own := desk{d.world, t.TempDir()}
+		own.assert(0)
+		token := own.says(0, true, `mir-verify=\w+`, "issuer", "verify-domain", domain)
+		own.says(0, false, "(?s)"+finding+".*within a minute", "issuer", "verify-domain", domain, "--check")
+		provider.AddTXT(t, "news.example", "_mir-verify."+domain, token)
+		desks[domain] = own
+	}
+	for domain, own := range desks {
+		own.says(0, true, domain+": verified", "issuer", "verify-domain", domain, "--wait", "1m")
+	}
 }

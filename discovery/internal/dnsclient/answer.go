@@ -99,6 +99,9 @@ func (w *resolution) read(reply *dns.Msg, qtype uint16) (done bool, err error) {
 		w.seen[target] = true
 		w.answer.Chain = append(w.answer.Chain, strings.TrimSuffix(target, "."))
 		w.shorten(ttl)
+		if len(w.answer.Chain) == 1 {
+			w.answer.AliasTTL = w.answer.TTL
+		}
 		w.at = target
 	}
 	found := w.collect(reply, qtype)

@@ -87,6 +87,7 @@ type Answer struct {
 	Services      []Service
 	Chain         []string      // the CNAME targets, in order
 	TTL           time.Duration // the minimum over the chain and the records, or the negative TTL (RFC 2308)
+	AliasTTL      time.Duration // of the name's own CNAME, which a resolver may keep for longer than TTL
 	HasTTL        bool          // false for a negative answer without SOA, which has no TTL
 	Authenticated bool          // each answer had the AD bit, from a resolver that is trusted
 	TrustsAD      bool          // each queried resolver is trusted to set the AD bit

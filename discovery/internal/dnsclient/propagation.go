@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/base/dnswait"
 )
 
 // This file waits for a new record as ACME clients do. A resolver that is asked too early remembers that
@@ -26,7 +28,8 @@ type Locate func(netip.Addr) (_ netip.AddrPort, allowed bool)
 
 // Propagated reports whether all of a zone's name servers that answer have a TXT record with a value.
 // The resolvers are asked only about the name's parents and their servers. An alias counts as the
-// record, because its target may be in any zone. An error means that no name server has answered.
+// record, because its target may be in any zone, unless it comes from a wildcard. An error means that
+// no name server has answered.
 func (c *Client) Propagated(ctx context.Context, name, value string, locate Locate) (bool, error) {
 	name = dns.CanonicalName(name)
 	hosts, err := c.nameServers(ctx, name)
@@ -34,10 +37,8 @@ func (c *Client) Propagated(ctx context.Context, name, value string, locate Loca
 		return false, err
 	}
 	isAwaited := func(record dns.RR) bool {
-		if txt, ok := record.(*dns.TXT); ok {
-			return strings.TrimSpace(strings.Join(txt.Txt, "")) == value
-		}
-		return record.Header().Rrtype == dns.TypeCNAME
+		txt, ok := record.(*dns.TXT)
+		return ok && strings.TrimSpace(strings.Join(txt.Txt, "")) == value
 	}
 	err = errNoNameServer
 	for _, host := range hosts[:min(len(hosts), maxNameServers)] {
@@ -45,12 +46,27 @@ func (c *Client) Propagated(ctx context.Context, name, value string, locate Loca
 		if reply == nil {
 			continue
 		}
-		if !slices.ContainsFunc(reply.Answer, isAwaited) {
+		if !slices.ContainsFunc(reply.Answer, isAwaited) && !c.hasOwnAlias(ctx, host, name, reply, locate) {
 			return false, nil
 		}
 		err = nil
 	}
 	return err == nil, err
+}
+
+// hasOwnAlias reports whether a server's reply has a CNAME that is not the zone's wildcard.
+func (c *Client) hasOwnAlias(ctx context.Context, host, name string, reply *dns.Msg, locate Locate) bool {
+	target, _, _ := cnameAt(reply, name) // an invalid alias is none
+	if target == "" {
+		return false
+	}
+	sibling := dnswait.UnusedSibling(name)
+	other := c.askNameServer(ctx, host, sibling, locate)
+	if other == nil {
+		return false
+	}
+	wildcard, _, _ := cnameAt(other, sibling)
+	return target != wildcard
 }
 
 // nameServers returns the servers of the closest zone above a name. It returns none if the resolver

@@ -7,6 +7,7 @@ import (
 	"github.com/miekg/dns"
 
 	"mirnode/discovery/internal/dnsclient"
+	"mirnode/internal/base/dnswait"
 	"mirnode/internal/testkit/dnstest"
 )
 
@@ -41,6 +42,14 @@ func TestPropagatedAsksOnlyTheZonesOwnServers(t *testing.T) {
 		}
 	}
 	check("before the record exists", false)
+	for _, server := range []*dnstest.Records{&primary, &secondary} {
+		server.Set(name, "60 IN CNAME www.news.example.")
+	}
+	check("with an alias", true)
+	primary.Set(dnswait.UnusedSibling(name), "60 IN CNAME www.news.example.")
+	check("with a wildcard's alias", false)
+	primary.Set(dnswait.UnusedSibling(name), "60 IN CNAME parked.example.")
+	check("with an alias beside a wildcard", true)
 	primary.Set(name, `60 IN TXT "token"`)
 	secondary.Set(name, `60 IN TXT "another"`)
 	check("while one server lacks the record", false)

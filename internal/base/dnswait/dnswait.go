@@ -1,9 +1,10 @@
-// Package dnswait tells people how long a resolver's cache can hide a record that they have just added.
+// Package dnswait helps to wait for a new record, which a resolver's cache or a wildcard can hide.
 package dnswait
 
 import (
 	"fmt"
 	"math"
+	"strings"
 	"time"
 )
 
@@ -15,4 +16,11 @@ func Advice(ttl time.Duration) string {
 	}
 	return fmt.Sprintf("the node's resolver remembers its last answer, so it may not see the record for another "+
 		"%.0f minutes", math.Ceil(ttl.Minutes()))
+}
+
+// UnusedSibling returns a name beside the given one that nobody publishes. If both have the same
+// records, those come from a wildcard (RFC 4592).
+func UnusedSibling(name string) string {
+	_, parent, _ := strings.Cut(name, ".")
+	return "_mir-unused." + parent
 }
