@@ -16,7 +16,7 @@ import (
 // out:
 //
 //   - The token was still missing after MaxGap.
-//   - Another issuer has verified the domain in the meantime.
+//   - Another issuer has verified the domain in the meantime, and the issuer's keys have not returned.
 //   - The domain now publishes only keys of the issuer that have no link to its earlier ones.
 //
 // The ended sighting stays on disk until a longer one replaces it, so a crash loses nothing.
@@ -103,7 +103,7 @@ func (d *Directory) closeEarlierGaps() {
 			continue
 		}
 		sameKeys := len(before.Anchors) == 0 || d.options.Anchors.Of(id).Descends(check.anchors, before.Anchors)
-		if check.firstSeen.Sub(before.End) <= MaxGap && sameKeys && !d.succeeded(id, before) {
+		if check.firstSeen.Sub(before.End) <= MaxGap && sameKeys {
 			check.resume(before)
 			d.list(check)
 			d.unsaved.Add(id)
@@ -133,7 +133,7 @@ func (d *Directory) succeeded(id string, before Sighting) bool {
 
 // stillInGap takes a failed look for a token that is awaited. The caller holds mu.
 func (d *Directory) stillInGap(check *domainCheck, now time.Time) {
-	if before, _ := d.lastEnded(check.id, check.domain); now.Sub(before.End) > MaxGap || d.succeeded(check.id, before) {
+	if before, _ := d.lastEnded(check.id, check.domain); now.Sub(before.End) > MaxGap {
 		d.setAwaited(check, false)
 	}
 }
@@ -148,13 +148,16 @@ func (d *Directory) returned(check *domainCheck, at time.Time) {
 	// For this node's own issuers, package hosted does the looking, and the record has its verdict.
 	keptLooking := d.awaits(check) || check.home == d.own
 	inTime := at.Sub(before.End) <= MaxGap || keptLooking && check.verifiedAt.Before(before.End)
-	if !inTime || d.succeeded(check.id, before) {
+	if !inTime {
 		check.beginAnew(at)
 		return
 	}
 	check.resume(before)
 	if len(before.Anchors) > 0 {
 		check.returned = at
+		if d.succeeded(check.id, before) {
+			check.beginAnew(at) // until followKeys finds the keys too
+		}
 	}
 	if g := d.past.byIssuer[check.id].Gaps[check.domain]; g.Name != "" && check.name != "" {
 		present := &protocol.Issuer{ID: check.id, Name: check.name, Issued: at}
@@ -181,7 +184,7 @@ func (c *domainCheck) resumes(s Sighting) bool {
 	return c != nil && c.domain == s.Domain && c.firstSeen.Equal(s.FirstSeen) && s.watched()
 }
 
-// followKeys decides about a resumed sighting once the domain publishes a key of the issuer again.
+// followKeys decides about a gap once the domain publishes a key of the issuer again.
 // People restore their records one at a time, so the decision stays open for up to MaxGap after the
 // token's return. The caller holds mu.
 func (d *Directory) followKeys(check *domainCheck, now time.Time) {
@@ -203,15 +206,14 @@ func (d *Directory) followKeys(check *domainCheck, now time.Time) {
 }
 
 // ChangedHands reports whether this node has a sign that a domain has had another owner since it
-// last published the token of one of this node's issuers: another issuer has verified it, or it
-// publishes only keys of the issuer that have no link to the earlier ones. It asks the domain.
+// last published the token of one of this node's issuers: it publishes only keys of the issuer that
+// have no link to the earlier ones. It asks the domain.
 func (d *Directory) ChangedHands(ctx context.Context, record *protocol.Issuer, domain string) bool {
 	d.mu.Lock()
-	before, ended := d.lastEnded(record.ID, domain)
-	succeeded := ended && d.succeeded(record.ID, before)
+	before, _ := d.lastEnded(record.ID, domain)
 	d.mu.Unlock()
-	if succeeded || len(before.Anchors) == 0 {
-		return succeeded
+	if len(before.Anchors) == 0 {
+		return false
 	}
 	if keys, cached := d.options.Keys.(refreshing); cached {
 		keys.Refresh(ctx, domain)

@@ -80,6 +80,15 @@ func TestAGapClosesOnlyForTheSameOwner(t *testing.T) {
 			i.verify(draft("home.test", 2, "herald.test"))
 			i.removeTokens("herald.test")
 		}, false},
+		"with the same key, after another holder": {func(i *interruption) {
+			i.verify(draft("home.test", 2, "herald.test"))
+			time.Sleep(22 * aDay)
+			i.publishKeys(0)
+		}, true},
+		"with another key, after another holder": {func(i *interruption) {
+			i.verify(draft("home.test", 2, "herald.test"))
+			i.publishKeys(1)
+		}, false},
 		"after this node was down for 60 days": {func(i *interruption) {
 			i.stop()
 			i.addToken(i.first.Draft())
@@ -115,6 +124,20 @@ func TestTheFirstKeysAfterAGapDecide(t *testing.T) {
 		i.wantClosed(false)
 		i.publishKeys(0, 1)
 		time.Sleep(2 * aDay)
+		i.wantClosed(true)
+	})
+}
+
+func TestAfterAnotherHolderTheKeyMayFollowTheToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := interrupt(t)
+		i.verify(draft("home.test", 2, "herald.test"))
+		time.Sleep(25 * aDay)
+		i.restore()
+		i.wantClosed(false)
+		i.restart()
+		i.publishKeys(0)
+		time.Sleep(time.Hour)
 		i.wantClosed(true)
 	})
 }

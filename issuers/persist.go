@@ -109,7 +109,8 @@ func (d *Directory) loadCheck(id string, value []byte) {
 		}
 	}
 	c.due = saved.Asked.Add(d.options.RecheckEvery)
-	if c.failures > 0 || c.misses > 0 || c.doubted || c.due.After(now.Add(2*d.options.RecheckEvery)) {
+	unsettled := c.failures > 0 || c.misses > 0 || c.doubted || !c.returned.IsZero()
+	if unsettled || c.due.After(now.Add(2*d.options.RecheckEvery)) {
 		c.due = now
 	}
 	d.add(c)

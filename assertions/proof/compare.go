@@ -89,7 +89,9 @@ func (s *statement) hasDomainOf(shown *client.Assertion) bool {
 		}
 	}
 	if s.finding.Domain != "" {
-		return cmp.Or(then, now) == s.finding.Domain && !shown.Issuer.AfterMove
+		// Only a node can know that a gap in the domain's verification has stayed open.
+		inOpenGap := shown.DomainWhenLogged != nil && then == "" && !s.held.later && s.held.domain == now
+		return cmp.Or(then, now) == s.finding.Domain && !shown.Issuer.AfterMove && !inOpenGap
 	}
 	addedLater := s.predatesDomain() && shown.DomainWhenLogged != nil && then != s.by.issuer.Domain
 	return now == "" || addedLater || s.by.dns.options.Domains == nil

@@ -1593,7 +1593,8 @@ function hasDomainOf({ issuer, domainWhenLogged }, s) {
   const now = issuer.verification?.by === "domain" && issuer.verification.domain;
   let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
   if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
-  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove;
+  const inOpenGap = domainWhenLogged && !then && !s.held.later && s.held.domain === now;
+  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove && !inOpenGap;
   const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
   return !now || addedLater || !s.by.dns.options.tokensOf;
 }

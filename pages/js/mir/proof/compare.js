@@ -87,7 +87,9 @@ function hasDomainOf({ issuer, domainWhenLogged }, s) {
   const now = issuer.verification?.by === "domain" && issuer.verification.domain;
   let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
   if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
-  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove;
+  // Only a node can know that a gap in the domain's verification has stayed open.
+  const inOpenGap = domainWhenLogged && !then && !s.held.later && s.held.domain === now;
+  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove && !inOpenGap;
   const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
   return !now || addedLater || !s.by.dns.options.tokensOf;
 }
