@@ -8202,6 +8202,7 @@ components:
         withheld: {$ref: '#/components/schemas/Withheld'}
         status: {$ref: '#/components/schemas/Badge'}
         verified: {type: boolean}
+        domainUnchecked: {type: boolean, description: The issuer's home lists a domain that this node has not been able to check in DNS. Absent otherwise}
         hasAnchoredKey: {type: boolean, description: This node has seen one of the issuer's domains publish one of its keys. Absent otherwise}
         home: {type: [string, 'null'], description: 'The domain of the issuer''s home node, which vouches for its name and keys'}
         movedTo: {$ref: '#/components/schemas/Move'}

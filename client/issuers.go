@@ -20,6 +20,9 @@ type Issuer struct {
 	Verification *Verification         `json:"verification"`
 	Detail       string                `json:"detail,omitzero"` // of the verification, in words
 
+	// DomainUnchecked means that the issuer's home lists a domain which the answering node has not been
+	// able to check, for example because its resolver fails. Verification is then nil.
+	DomainUnchecked bool `json:"domainUnchecked,omitzero"`
 	// HasAnchoredKey means that the issuer's domain vouches, or has vouched, for at least one of its keys.
 	HasAnchoredKey bool       `json:"hasAnchoredKey,omitzero"`
 	Namesakes      *Namesakes `json:"namesakes,omitzero"` // nil if there are none

@@ -52,6 +52,8 @@ type savedCheck struct {
 	ClaimLogged time.Time `json:"claimLogged,omitzero"`
 	Returned    time.Time `json:"returned,omitzero"`
 	Inherited   savedAge  `json:"inherited,omitzero"`
+
+	ResolverDown bool `json:"resolverDown,omitempty"`
 }
 
 // savedAge is the form of an age on disk.
@@ -74,6 +76,7 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
 	c.claimLogged, c.returned = s.ClaimLogged, s.Returned
+	c.resolverDown = s.ResolverDown
 	c.inherited = age{since: s.Inherited.Since, claimed: s.Inherited.Claimed, notBefore: s.Inherited.NotBefore}
 }
 
@@ -176,7 +179,7 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
 			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
-			ClaimLogged: c.claimLogged, Returned: c.returned,
+			ClaimLogged: c.claimLogged, Returned: c.returned, ResolverDown: c.resolverDown,
 			Inherited: savedAge{Since: c.inherited.since, Claimed: c.inherited.claimed, NotBefore: c.inherited.notBefore},
 		})
 	}

@@ -199,12 +199,12 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.lastAsked, check.unreachable = now, err != nil
 		check.due = now.Add(d.backoff(check.failures))
 		check.failures++
-		ownFault := errors.Is(err, ErrResolverDown)
+		check.resolverDown = errors.Is(err, ErrResolverDown)
 		inGap := !check.isConfirmed() && d.awaits(check)
-		if ownFault || inGap {
+		if check.resolverDown || inGap {
 			check.due = earlier(check.due, now.Add(lookInGapEvery))
 		}
-		if ownFault {
+		if check.resolverDown {
 			return
 		}
 		if inGap {

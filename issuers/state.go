@@ -42,6 +42,7 @@ type State struct {
 	Namesakes *client.Namesakes // nil if there are none
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
+	unchecked  bool              // see client.Issuer.DomainUnchecked
 	age        age               // of Domain, or else of Dropped
 	lent       age               // by an earlier domain; see lendAges
 	anchors    *anchors.Set      // nil if no domain has published one of its keys
@@ -64,6 +65,7 @@ func (s *State) Describe() client.Issuer {
 	r := s.Record
 	issuer := client.Issuer{ID: r.ID, Name: r.Name, Status: s.Status, Verified: s.Verified, Home: r.Home}
 	issuer.Namesakes, issuer.HasAnchoredKey = s.Namesakes, s.HasAnchoredKey()
+	issuer.DomainUnchecked = s.unchecked && !s.afterMove
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
@@ -128,6 +130,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		s.renamed = seen.renamed
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
+		s.unchecked = !seen.hasAsked(record) || seen.unreachable
 		if s.Status == protocol.IssuerVerified {
 			s.Status = protocol.IssuerUnverified
 		}
@@ -193,14 +196,22 @@ func (c *domainCheck) confirms(record *protocol.Issuer) bool {
 	return c != nil && c.isConfirmed() && c.domain == record.Domain && c.nonce == record.DomainNonce
 }
 
+// hasAsked reports whether a check, which may be nil, has looked for the record's token.
+func (c *domainCheck) hasAsked(record *protocol.Issuer) bool {
+	return c != nil && c.domain == record.Domain && c.nonce == record.DomainNonce && !c.lastAsked.IsZero()
+}
+
 // unconfirmedDetail explains why an issuer is not shown as verified by its domain although its home
 // says so.
 func (c *domainCheck) unconfirmedDetail(record *protocol.Issuer) string {
 	text := fmt.Sprintf("%s says that this issuer verified the domain %s", record.Home, record.Domain)
 	name := protocol.VerifyLabel + record.Domain
 	switch {
-	case c == nil || c.domain != record.Domain || c.nonce != record.DomainNonce || c.lastAsked.IsZero():
+	case !c.hasAsked(record):
 		return text + "; this node has not asked the domain yet"
+	case c.resolverDown:
+		return fmt.Sprintf("%s; this node could not check that, because its own DNS resolver did not answer at %s",
+			text, c.lastAsked.UTC().Format(timeFormat))
 	case c.unreachable:
 		return fmt.Sprintf("%s; this node could not ask %s: the domain did not answer at %s",
 			text, name, c.lastAsked.UTC().Format(timeFormat))

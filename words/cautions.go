@@ -50,6 +50,9 @@ var cautionKeys = map[position.Caution]string{
 }
 
 func wordCaution(a *client.Assertion, code position.Caution) []Sentence {
+	if code == position.CautionUnverified && domainUnchecked(a) {
+		return []Sentence{say("caution.unchecked")}
+	}
 	switch code {
 	case position.CautionAfterMove:
 		return []Sentence{say("caution.moved", a.Issuer.Home)}

@@ -72,9 +72,16 @@ func droppedVerification(a *client.Assertion) *client.Verification {
 	}
 }
 
+// domainUnchecked reports whether an assertion may lack its domain only because the node could not check it.
+func domainUnchecked(a *client.Assertion) bool {
+	return a.Issuer.DomainUnchecked && a.DomainWhenLogged == nil
+}
+
 // speakerKey returns the key of the text that describes who made an assertion.
 func speakerKey(a *client.Assertion) string {
 	switch {
+	case domainOf(a) == "" && domainUnchecked(a):
+		return "speaker.unchecked"
 	case domainOf(a) == "":
 		return "speaker.none"
 	case position.Unanchored(a):

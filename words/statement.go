@@ -50,6 +50,8 @@ func Standing(i *client.Issuer, node string) string {
 		text = Text("standing.domain", domainPart(v.Domain).Text, node)
 	case v != nil && v.By == protocol.ByActivity:
 		text = Text("standing.activity", v.VouchedBy)
+	case i.DomainUnchecked:
+		text = Text("standing.unchecked", node)
 	case i.Verified:
 		text = Text("standing.verified")
 	}

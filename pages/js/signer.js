@@ -11,6 +11,7 @@ export function signerOf(shown, record, logged) {
   const then = shown.domainWhenLogged,
     now = shown.issuer.verification;
   const checked = then ? !then.unconfirmed && then.domain : now?.by === "domain" && now.domain;
+  if (!checked && !then && shown.issuer.domainUnchecked) return { key: "speaker.unchecked", domain: "" };
   if (!checked || shown.issuer.afterMove) return { key: "speaker.none", domain: "" };
   const verifiedLater = Date.parse(record.verifiedAt ?? "") > Date.parse(logged);
   if (checked !== record.domain || verifiedLater) return { key: "speaker.unproved", domain: "" };
