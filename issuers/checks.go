@@ -51,6 +51,7 @@ type domainCheck struct {
 	anchors             []string  // fingerprints of the issuer's keys that the domain publishes
 	sequence            uint64    // of the record whose keys were last checked
 	doubted             bool      // the token may have gone since it was last found
+	staleKeys           bool      // the cache may have a key that an observer has seen go
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed
 	absent              time.Time // see Sighting.Absent
 	attested            time.Time // see Sighting.Attested

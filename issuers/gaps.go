@@ -215,9 +215,7 @@ func (d *Directory) ChangedHands(ctx context.Context, record *protocol.Issuer, d
 	if len(before.Anchors) == 0 {
 		return false
 	}
-	if keys, cached := d.options.Keys.(refreshing); cached {
-		keys.Refresh(ctx, domain)
-	}
+	d.refreshKeys(ctx, domain)
 	published := stillPublished(anchors.Ask(ctx, d.options.Keys, domain, record, d.options.Now()), before.Anchors)
 	return len(published) > 0 && !d.options.Anchors.Of(record.ID).Descends(published, before.Anchors)
 }

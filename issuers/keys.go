@@ -17,6 +17,13 @@ type refreshing interface {
 	Refresh(ctx context.Context, domain string)
 }
 
+// refreshKeys replaces a domain's cached keys, if there is a cache.
+func (d *Directory) refreshKeys(ctx context.Context, domain string) {
+	if keys, cached := d.options.Keys.(refreshing); cached {
+		keys.Refresh(ctx, domain)
+	}
+}
+
 // CheckKeys asks an issuer's confirmed domain which of the issuer's keys it publishes, without waiting
 // for the daily check. [Directory.Issuer] shows the result as soon as CheckKeys returns. It does nothing
 // for an issuer without a confirmed domain. The caller limits how often it is called. Errors are
@@ -35,9 +42,7 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, tokenTimeout)
 	defer cancel()
-	if keys, cached := d.options.Keys.(refreshing); cached {
-		keys.Refresh(ctx, record.Domain)
-	}
+	d.refreshKeys(ctx, record.Domain)
 	d.updateKeys(ctx, check, record)
 	return nil
 }
@@ -59,7 +64,7 @@ func (d *Directory) keyObserved(o *protocol.Observation) {
 			continue
 		}
 		if o.Gone { // the token may have gone with the key
-			check.doubted = true
+			check.doubted, check.staleKeys = true, true
 			d.unsaved.Add(check.id)
 		}
 		check.due = earlier(check.due, d.options.Now())
@@ -73,6 +78,13 @@ func (d *Directory) keyObserved(o *protocol.Observation) {
 func (d *Directory) updateKeys(
 	ctx context.Context, check *domainCheck, record *protocol.Issuer,
 ) (found []string, unreachable bool) {
+	d.mu.Lock()
+	stale := check.staleKeys
+	check.staleKeys = false
+	d.mu.Unlock()
+	if stale {
+		d.refreshKeys(ctx, check.domain)
+	}
 	answer := anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
 	found, lost := d.recordKeys(check, record, answer)
 	if len(lost) > 0 && check.home == d.own && d.options.Unanchored != nil {
