@@ -115,7 +115,8 @@ func TestExplain(t *testing.T) {
 				!strings.Contains(check.Hint, c.hint) {
 				t.Errorf("%v\ndetail %q\nhint   %q", err, check.Detail, check.Hint)
 			}
-			if f.asked > 6 || len(check.Detail)+len(check.Hint) > 1_000 || len(fmt.Sprint(check.Found)) > 1_000 {
+			const maxQuestions = 7 // the record, five wrong places and a wildcard
+			if f.asked > maxQuestions || len(check.Detail)+len(check.Hint) > 1_000 || len(fmt.Sprint(check.Found)) > 1_000 {
 				t.Errorf("%d questions, and an answer of %d bytes", f.asked, len(check.Detail)+
 					len(fmt.Sprint(check.Found)))
 			}

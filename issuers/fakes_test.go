@@ -30,6 +30,7 @@ type fakes struct {
 	state   map[string][]byte    // the space of the checks
 	spaces  map[[2]string][]byte // the other spaces, by space and key
 	broken  bool                 // PutState fails
+	deaf    bool                 // the node's own resolver fails
 	txt     map[string][]string
 	silent  map[string]bool // names without an answer
 	once    map[string]int  // names that answer without records this many times
@@ -93,6 +94,7 @@ func (f *fakes) State(space string) (map[string][]byte, error) {
 func (f *fakes) TXT(ctx context.Context, name string) ([]string, error) {
 	f.mu.Lock()
 	f.asked[name]++
+	deaf := f.deaf
 	values, silent, hanging := f.txt[name], f.silent[name], f.hanging
 	if f.mute[name] {
 		hanging = make(chan struct{})
@@ -108,6 +110,9 @@ func (f *fakes) TXT(ctx context.Context, name string) ([]string, error) {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
+	}
+	if deaf {
+		return nil, issuers.ErrResolverDown
 	}
 	if silent {
 		return nil, &protocol.UnreachableError{Domain: name, Err: errors.New("SERVFAIL")}

@@ -27,7 +27,7 @@ func TestState(t *testing.T) {
 	cases := []struct {
 		name         string
 		edit         func(*protocol.IssuerDraft)
-		dns          string // "token", "other", "silent", or "" for no record
+		dns          string // "token", "other", "silent", "no resolver", or "" for no record
 		status       protocol.IssuerStatus
 		by, domain   string
 		verification string
@@ -39,6 +39,7 @@ func TestState(t *testing.T) {
 		{"another's token", nil, "other", protocol.IssuerUnverified, "", "", "null", "did not find the issuer's " +
 			"token at _mir-verify.news.example"},
 		{"no answer", nil, "silent", protocol.IssuerUnverified, "", "", "null", "the domain did not answer"},
+		{"no resolver", nil, "no resolver", protocol.IssuerUnverified, "", "", "null", "its own DNS resolver"},
 		{"never verified", unverified, "token", protocol.IssuerUnverified, "", "", "null", ""},
 		{"by activity", byActivity, "token", protocol.IssuerVerified, "activity", "", activityObject,
 			"home.test vouches"},
@@ -64,6 +65,8 @@ func TestState(t *testing.T) {
 				case "other":
 					f.txt["_mir-verify.news.example"] = []string{protocol.DomainToken(r.ID, "news.example", nonce(5)),
 						protocol.DomainToken(protocol.IssuerID("home.test", nonce(2)), draft.Domain, draft.DomainNonce)}
+				case "no resolver":
+					f.deaf = true
 				case "silent":
 					f.silent["_mir-verify.news.example"] = true
 				}
@@ -83,8 +86,12 @@ func TestState(t *testing.T) {
 				if s.Verified {
 					verified = "true"
 				}
+				unchecked := ""
+				if c.dns == "silent" || c.dns == "no resolver" {
+					unchecked = `"domainUnchecked":true,`
+				}
 				want := `{"id":"` + r.ID + `","name":"News","status":"` + string(c.status) + `","verified":` +
-					verified + `,"home":"home.test","verification":` + c.verification + `}`
+					verified + `,"home":"home.test",` + unchecked + `"verification":` + c.verification + `}`
 				if string(s.JSON) != want {
 					t.Errorf("got  %s\nwant %s", s.JSON, want)
 				}

@@ -47,6 +47,7 @@ func TestHeadlinesOfSimilarFiles(t *testing.T) {
 			"a.test" + denied + "|1.x.test (a subdomain of x.test)" + denied},
 
 		// The domain that has been verified longest leads, and the exact file always gets a sentence.
+		{"x ISSUED_BY unverified unchecked", "", "An issuer whose domain could not be checked says this file is theirs"},
 		{"x ISSUED_BY unverified", "a.test NOT_ISSUED_BY", "a.test" + denied},
 		{"new.test METHOD", "a.test NOT_ISSUED_BY older", "a.test" + denied + "|new.test says how this file was made"},
 		{"b.test METHOD older", "new.test NOT_ISSUED_BY", "b.test says how this file was made|new.test" + denied},

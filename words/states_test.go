@@ -20,6 +20,7 @@ var traits = map[string]func(*client.Assertion){
 	"unverified": func(a *client.Assertion) {
 		a.Issuer.Status, a.Issuer.Verified, a.Issuer.Verification = protocol.IssuerUnverified, false, nil
 	},
+	"unchecked":    func(a *client.Assertion) { a.Issuer.DomainUnchecked = true },
 	"active":       func(a *client.Assertion) { a.Issuer.Verification = &client.Verification{By: protocol.ByActivity} },
 	"restricted":   func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerRestricted, false },
 	"suspended":    func(a *client.Assertion) { a.Issuer.Status, a.Issuer.Verified = protocol.IssuerSuspended, false },

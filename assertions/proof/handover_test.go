@@ -96,6 +96,9 @@ var handovers = []answerCase{
 		s.withdrawAsThief()
 	}, proof.Unproved, "herald.test false false"},
 
+	{"a gap that the node has not closed", func(s *scene) {
+		s.shown().DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded}
+	}, proof.Unproved, "herald.test false false"},
 	{"www", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.options.Filter.Domain = "www." + herald

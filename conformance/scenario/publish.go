@@ -31,7 +31,8 @@ type publishArgs struct {
 	Document *publishDoc `json:"document,omitzero"`
 	// Further responses, by path.
 	Documents map[string]publishDoc `json:"documents,omitzero"`
-	// Answers every DNS query about the domain with this code, such as SERVFAIL.
+	// Answers every DNS query about the domain with this code, such as SERVFAIL. BLOCKED stands for
+	// NXDOMAIN with the extended error 15.
 	Rcode string `json:"rcode,omitzero"`
 	// A response code for each relative name, such as _mir-key. "@" is the domain itself.
 	RcodeOf map[string]string `json:"rcodeOf,omitzero"`

@@ -57,6 +57,28 @@ func TestALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
 	d.check(lateMember)
 }
 
+func TestASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
+	testtier.Scenario(t)
+	t.Parallel()
+	d := newDecade(t, 0)
+	d.Must(cluster.UpdatePublished(d.State().Dir, func(p *cluster.Published) error {
+		p.Domain(firstDomain).Keys = nil
+		return nil
+	}))
+	d.interrupt(10*day, func() {
+		second := d.newPublisher(0, "The Herald's picture desk", firstDomain, newIssuerKey("second desk"))
+		d.pass(15 * day)
+		d.Publish(firstDomain, d.herald.key.public())
+		d.desk.changeTokens(firstDomain, func([]string) []string { return []string{second.token, d.herald.token} })
+		d.pass(time.Hour)
+	})
+	d.check(d.nodes...)
+	d.checkProofs(1)
+	d.pass(2 * day)
+	aNodeJoins(d)
+	d.check(lateMember)
+}
+
 func playDecades(t *testing.T, acts []act) {
 	testtier.Scenario(t)
 	t.Parallel()

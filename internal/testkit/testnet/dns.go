@@ -218,6 +218,9 @@ func (s *dnsServer) lookUp(answer *dns.Msg, name string, rrtype uint16) {
 		}
 		if alias == "" {
 			answer.Rcode = rcode
+			if rcode == rcodeBlocked {
+				block(answer)
+			}
 			if len(matching) == 0 && (rcode == dns.RcodeSuccess || rcode == dns.RcodeNameError) {
 				answer.Ns = []dns.RR{s.network.soa(apex)}
 			}
@@ -237,7 +240,8 @@ func (n *Network) find(name string) (apex string, rcode int, found []dns.RR) {
 	}
 	p := covering[0]
 	if code := p.rcode(name); code != "" {
-		return p.name, dns.StringToRcode[code], nil
+		rcode, _ = parseRcode(code) // newZone has checked it
+		return p.name, rcode, nil
 	}
 	if p.name == name {
 		found = append(found, n.soa(name))
@@ -254,6 +258,25 @@ func (n *Network) find(name string) (apex string, rcode int, found []dns.RR) {
 		return p.name, n.rcodeOfNone(name), nil
 	}
 	return p.name, dns.RcodeSuccess, found
+}
+
+// rcodeBlocked stands for the code "BLOCKED", which is not one of DNS.
+const rcodeBlocked = -1
+
+func parseRcode(code string) (rcode int, known bool) {
+	if code == "BLOCKED" {
+		return rcodeBlocked, true
+	}
+	rcode, known = dns.StringToRcode[code]
+	return rcode, known
+}
+
+// block answers as a filtering resolver does: NXDOMAIN, with the extended error "Blocked" (RFC 8914).
+func block(answer *dns.Msg) {
+	answer.Rcode = dns.RcodeNameError
+	if opt := answer.IsEdns0(); opt != nil {
+		opt.Option = append(opt.Option, &dns.EDNS0_EDE{InfoCode: dns.ExtendedErrorCodeBlocked})
+	}
 }
 
 // rcodeOfNone is the code for a name without records: it exists if a published domain is below it.

@@ -35,6 +35,7 @@ type Domain struct {
 	// below the domain has those at "//host/path" alone.
 	Documents map[string]Document
 	// Rcode answers every question about the domain's names with a code such as "SERVFAIL".
+	// "BLOCKED" is NXDOMAIN with the extended error 15, as from a filtering resolver.
 	Rcode string
 	// RcodeOf does so for one name: "_mir-key" (relative to the domain; "@" is the domain).
 	RcodeOf map[string]string

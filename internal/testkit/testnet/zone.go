@@ -68,7 +68,7 @@ func newZone(name string, d *Domain, address netip.Addr) (zone, error) {
 		z.add(name, record)
 	}
 	for _, code := range append(slices.Collect(maps.Values(d.RcodeOf)), d.Rcode) {
-		if _, known := dns.StringToRcode[code]; !known && code != "" {
+		if _, known := parseRcode(code); !known && code != "" {
 			return nil, fmt.Errorf("%q is no DNS answer code; SERVFAIL and REFUSED are", code)
 		}
 	}

@@ -73,7 +73,8 @@ func newPublishCommand() *cobra.Command {
 	cmd.Flags().IntVar(&f.status, "status", 0, "the HTTP status of mir.json, such as 503")
 	cmd.Flags().StringVar(&f.location, "location", "", "the Location header of mir.json, for --status 302")
 	cmd.Flags().StringVar(&f.rcode, "rcode", "",
-		"answer every DNS question about the domain with this code, such as SERVFAIL; NOERROR answers normally again")
+		"answer every DNS question about the domain with this code, such as SERVFAIL, or BLOCKED for a filtering "+
+			"resolver; NOERROR answers normally again")
 	return cmd
 }
 
