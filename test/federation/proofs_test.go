@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,6 +35,7 @@ func TestADomainsProof(t *testing.T) {
 		play func()
 	}{
 		{"a proxy invents an assertion", p.invent},
+		{"the first of two nodes hides an assertion", p.askNextNode},
 		{"a proxy strips the domain", p.stripDomain},
 		{"a proxy presents the home's revocation as the domain's", p.passOffRevocation},
 		{"a saved proof presents it as the domain's", p.passOffSavedRevocation},
@@ -138,6 +140,14 @@ func (p *proving) catch(file string, change func(answer object), truth, lie stri
 	} else if regexp.MustCompile(lie + `|` + isProved).MatchString(out) {
 		p.t.Errorf("the command says %q, or that the answer is proved:\n%s", lie, out)
 	}
+}
+
+// askNextNode has whichever node is asked first lie, because the reader chooses their order.
+func (p *proving) askNextNode() {
+	var first sync.Once
+	hideOnce := func(answer object) { first.Do(func() { answer["assertions"] = []any{} }) }
+	_, err := p.ask(p.proxy(hideOnce)+","+p.proxy(hideOnce), "fake", 0, `is incomplete\..*`+denies+`.*`+isProved)
+	p.Must(err)
 }
 
 func (p *proving) invent() {

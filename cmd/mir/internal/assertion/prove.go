@@ -20,6 +20,7 @@ import (
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/discovery"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/reading/nearby"
 	"mirnode/protocol"
 )
 
@@ -75,7 +76,7 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 	}
 	var nothing, unproved bool
 	for i, q := range questions {
-		answer, result, err := askProved(node, q, options, nil)
+		answer, result, err := askBestProved(cmd, node, q, options)
 		if err != nil {
 			return err
 		}
@@ -125,7 +126,8 @@ func lookupOptions(
 		return o, err
 	}
 	if o.Filter.Domain, err = protocol.ParseDomain(filter.Domain); err != nil {
-		return o, fmt.Errorf("--domain %q is not a domain, such as news.example.com", filter.Domain)
+		return o, cli.WithHint(fmt.Sprintf("--domain %q is not a domain, such as news.example.com", filter.Domain),
+			cli.FaultOf(err).Hint)
 	}
 	for _, domain := range lookalike.Meant(o.Filter.Domain) {
 		tokens, err := live.TXT(cmd.Context(), protocol.VerifyLabel+domain)
@@ -193,6 +195,29 @@ func provedNetwork(cmd *cobra.Command, node *cli.Client) (protocol.Network, erro
 	}
 	network, _ := protocol.ParseNetwork(about.Network) // "" if it names none that is known
 	return cmp.Or(network, protocol.Production), nil
+}
+
+// askBestProved is askProved at one node after another, until an answer is proved. If none is, it
+// returns the first.
+func askBestProved(
+	cmd *cobra.Command, node *cli.Client, q *artifact, o proof.LookupOptions,
+) (*lookup, *proof.Completeness, error) {
+	if !node.Several() {
+		return askProved(node, q, o, nil)
+	}
+	type checked struct {
+		answer *lookup
+		result *proof.Completeness
+	}
+	best, err := cli.AskAny(node, func(one *cli.Client) (nearby.Reply[checked], error) {
+		answer, result, err := askProved(one, q, o, nil)
+		unproved := err == nil && result.Verdict != proof.Complete
+		if unproved {
+			cli.Note(cmd, "The answer of the node at %s is %s.", one.Base, result.Verdict)
+		}
+		return nearby.Reply[checked]{Value: checked{answer, result}, Lacks: unproved}, err
+	})
+	return best.answer, best.result, err
 }
 
 // askProved returns the answer about a file, and the verdict on it. It first asks for all logs, since
