@@ -520,8 +520,6 @@ var MOST_SURROUNDINGS = 8;
 var LEAST_FIT = 0.5;
 var HOPELESS_FIT = 0.4;
 var CLEARLY_BETTER = 0.02;
-var TOLERATED_LEVELS = 1;
-var TOLERATED_SHARE = 0.25;
 var LEAST_PEAK = 12;
 var NOISE_GAIN = 24;
 var MOST_PER_PIXEL = 5;
@@ -566,12 +564,12 @@ function refine(code, whole, { frame: guessed, mirrored }) {
     pixels: frame.width * factor / code.columns
   };
 }
-function scoresOf(code, { values, contrast, seen, pixels }) {
+function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
-    const tolerance = (TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
+    const tolerance = (levels + share * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
     const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
@@ -611,24 +609,31 @@ function cutOffAlong(start, length, cells) {
   const margin = length / cells / 2;
   return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
 }
-var toleratedInPicture = (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS));
-function judge(code, aligned, tolerated = toleratedInPicture) {
-  const scores = scoresOf(code, aligned);
+var IN_PICTURE = {
+  levels: 1,
+  share: 0.25,
+  peak: (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS))
+};
+function judge(code, aligned, tolerance = IN_PICTURE) {
+  const scores = scoresOf(code, aligned, tolerance);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
     (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0)
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
   const usual = detailed.map((cell) => scores[cell]).sort((a, b) => a - b);
-  const peak = tolerated(usual, aligned.pixels);
+  const peak = tolerance.peak(usual, aligned.pixels);
   if (aligned.fit < LEAST_FIT || median(usual) > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, excess, regions };
+  const excesses = newPlane(code.columns, code.rows);
+  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
+  const excess = Math.max(...excesses.values);
+  const covered = seen.length / scores.length;
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
 }
 function reductionOf(code, picture) {
   const widest = fitting(code, picture);

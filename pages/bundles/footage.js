@@ -514,8 +514,6 @@ var MOST_SURROUNDINGS = 8;
 var LEAST_FIT = 0.5;
 var HOPELESS_FIT = 0.4;
 var CLEARLY_BETTER = 0.02;
-var TOLERATED_LEVELS = 1;
-var TOLERATED_SHARE = 0.25;
 var LEAST_PEAK = 12;
 var NOISE_GAIN = 24;
 var MOST_PER_PIXEL = 5;
@@ -560,12 +558,12 @@ function refine(code, whole, { frame: guessed, mirrored }) {
     pixels: frame.width * factor / code.columns
   };
 }
-function scoresOf(code, { values, contrast, seen, pixels }) {
+function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
-    const tolerance = (TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
+    const tolerance = (levels + share * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
     const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
@@ -605,24 +603,31 @@ function cutOffAlong(start, length, cells) {
   const margin = length / cells / 2;
   return Math.max(margin - start, start + length + margin - 1, 0) / (length + 2 * margin);
 }
-var toleratedInPicture = (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS));
-function judge(code, aligned, tolerated = toleratedInPicture) {
-  const scores = scoresOf(code, aligned);
+var IN_PICTURE = {
+  levels: 1,
+  share: 0.25,
+  peak: (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS))
+};
+function judge(code, aligned, tolerance = IN_PICTURE) {
+  const scores = scoresOf(code, aligned, tolerance);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
     (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0)
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
   const usual = detailed.map((cell) => scores[cell]).sort((a, b) => a - b);
-  const peak = tolerated(usual, aligned.pixels);
+  const peak = tolerance.peak(usual, aligned.pixels);
   if (aligned.fit < LEAST_FIT || median(usual) > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, excess, regions };
+  const excesses = newPlane(code.columns, code.rows);
+  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
+  const excess = Math.max(...excesses.values);
+  const covered = seen.length / scores.length;
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
 }
 function reductionOf(code, picture) {
   const widest = fitting(code, picture);
@@ -643,6 +648,7 @@ function frameIn({ columns, rows }, { x, y, width, height }) {
 }
 
 // js/detail/among.js
+var IN_VIDEO = { levels: 1.5, share: 0.15, peak: toleratedInVideo };
 function toleratedInVideo(usual) {
   const CLEAN_PEAK = 8;
   const CLEAN_GAIN = 18;
@@ -655,14 +661,18 @@ function toleratedInVideo(usual) {
   const noise = Math.min(worse, 1 + MOST_OVER_MEDIAN * usual[usual.length >> 1]);
   return Math.min(CLEAN_PEAK + CLEAN_GAIN * noise, USUAL_PEAK + USUAL_GAIN * noise, MOST_PEAK);
 }
-function misfitOf(code, measured) {
-  const scores = scoresOf(code, measured).filter((_, cell) => measured.seen[cell]);
-  return scores.reduce((sum, score) => sum + score, 0) / (scores.length + 1);
+function misfitOf(code, measured, weigh = (score) => score) {
+  const scores = scoresOf(code, measured, IN_VIDEO).filter((_, cell) => measured.seen[cell]);
+  return scores.reduce((sum, score) => sum + weigh(score), 0) / (scores.length + 1);
 }
-function misfitInPlace(code, grey, { frame, mirrored }) {
+function distanceOf(code, frame) {
+  const SMALL_SCORE = 0.25;
+  return misfitOf(code, frame, (score) => Math.log1p(score / SMALL_SCORE));
+}
+function distanceInPlace(code, grey, { frame, mirrored }) {
   const box = scaled(frame, grey.width, grey.height);
   const measures = measure(code, mirrored ? mirrorImage(grey) : grey, box);
-  return misfitOf(code, { ...measures, seen: visible(code, grey, box), pixels: USUAL_PIXELS });
+  return distanceOf(code, { ...measures, seen: visible(code, grey, box), pixels: USUAL_PIXELS });
 }
 function guessFrom({ frame, mirrored }) {
   return { frame: mirrored ? { ...frame, x: 1 - frame.x - frame.width } : frame, mirrored, score: 0 };
@@ -678,7 +688,7 @@ function mayBeDropped(code, best, [before, after], share) {
   const mixed = { ...best, values, fit: fitOf(code, { values, seen: best.seen }) };
   const misfit = misfitOf(code, best);
   const fast = misfit > FAST_MISFIT && misfitOf(code, mixed) < misfit * 2 / 3;
-  return fast || judge(code, mixed, toleratedInVideo).outcome === "no-difference";
+  return fast || judge(code, mixed, IN_VIDEO).outcome === "no-difference";
 }
 function compareAmong(code, frames, { box, mirrored, dropped }) {
   const middle = frames.length >> 1;
@@ -688,21 +698,31 @@ function compareAmong(code, frames, { box, mirrored, dropped }) {
   const grey = planeAt(middle);
   const rough = bestGuess(code, shrunk(code, grey)) ?? { frame: frameIn(code, box), mirrored, score: 0 };
   const guess = guessFrom(refine(code, grey, rough));
-  const misfits = frames.map((_, i) => misfitInPlace(code, planeAt(i), guess));
-  let at = misfits.indexOf(Math.min(...misfits));
+  const distances = frames.map((_, i) => distanceInPlace(code, planeAt(i), guess));
+  let at = distances.indexOf(Math.min(...distances));
   let best = refine(code, planeAt(at), guess);
   for (const step of [-1, 1]) {
     for (; frames[at + step]; at += step) {
       const other = refine(code, planeAt(at + step), guessFrom(best));
-      if (misfitOf(code, other) >= misfitOf(code, best)) break;
+      if (distanceOf(code, other) >= distanceOf(code, best)) break;
       best = other;
     }
   }
   best = enlarged(best, frames[at], factor);
-  const result = judge(code, best, toleratedInVideo);
+  const result = judge(code, best, IN_VIDEO);
   if (dropped === 0 || result.outcome === "no-difference") return { at, result };
   const neighbours = [at - 1, at + 1].map((i) => refine(code, planeAt(i), guessFrom(best)));
   return { at, result: mayBeDropped(code, best, neighbours, dropped) ? { outcome: "unknown", regions: [] } : result };
+}
+function recurrenceOf(frames) {
+  const sums = [];
+  for (const { excesses } of frames) {
+    if (!excesses) continue;
+    for (const [cell, excess] of blurred(excesses).values.entries()) {
+      sums[cell] = (sums[cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+    }
+  }
+  return Math.max(0, ...sums);
 }
 
 // js/footage/outline.js
@@ -949,7 +969,9 @@ function partOf(picture, box) {
 var MOST_DRIFT = 0.4;
 var MOST_CUT_OFF = 0.02;
 var MOST_EXCESS = 8;
-var MOST_MISFIT = 0.7;
+var MOST_MISFIT = 0.75;
+var MOST_RECURRENCE = 0.5;
+var CLEAR_RECURRENCE = 0.58;
 var MANY_DROPPED = 0.5;
 var UNKNOWN = { outcome: "unknown", frames: [] };
 var isChanged = ({ outcome }) => outcome !== "no-difference";
@@ -978,6 +1000,10 @@ var surelyAligned = (outline, anchors, length) => anchors.some((one) => {
   const sameSpan = Math.abs(offsetOf(one)) <= MOST_DRIFT && Math.abs(outline.seconds - length) <= MOST_DRIFT;
   return sameSpan || one.place.fit > unmistakableFit(one.place.frame);
 });
+function leastChanged(frames) {
+  if (recurrenceOf(frames) > CLEAR_RECURRENCE) return 1;
+  return frames.some((one) => isChanged(one) && one.dropped > MANY_DROPPED) ? 3 : 2;
+}
 function extentInSpace(outline, anchors) {
   const compared = Math.max(...anchors.map(({ frame }) => areaOf(frame)));
   return {
@@ -1005,9 +1031,9 @@ function verdict(outline, seen, length) {
   if (anchors.length < LEAST_FRAMES) return UNKNOWN;
   const extent = { ...extentInSpace(outline, anchors), ...extentInTime(outline, anchors, length) };
   const misfit = sumOf(seen.map(misfitOf2)) / seen.length;
-  if (altered.length === 0 && misfit <= MOST_MISFIT) return { outcome: "no-difference", frames, ...extent };
-  const leastChanged = altered.some(({ dropped }) => dropped > MANY_DROPPED) ? 3 : 2;
-  if (altered.length < leastChanged || !surelyAligned(outline, anchors, length)) return UNKNOWN;
+  const fitsWell = misfit <= MOST_MISFIT && recurrenceOf(frames) <= MOST_RECURRENCE;
+  if (altered.length === 0 && fitsWell) return { outcome: "no-difference", frames, ...extent };
+  if (altered.length < leastChanged(frames) || !surelyAligned(outline, anchors, length)) return UNKNOWN;
   const differs = altered.map(({ seconds }) => ({ from: seconds, to: seconds }));
   return { outcome: "different", frames, changed, differs, ...extent };
 }

@@ -42,14 +42,14 @@ func (c *Code) CompareAmong(frames []*image.Gray, hint Hint) (int, Result) {
 	for _, step := range []int{-1, 1} {
 		for next := at + step; next >= 0 && next < len(frames); next += step {
 			other := c.refine(planeOf(frames[next], factor), best.guess())
-			if c.misfit(other) >= c.misfit(best) {
+			if c.distance(other) >= c.distance(best) {
 				break
 			}
 			at, best = next, other
 		}
 	}
 	best.enlarge(frames[at], factor)
-	result := c.judge(best, toleratedInVideo)
+	result := c.judge(best, inVideo)
 	if hint.Dropped == 0 || result.Outcome == NoDifference {
 		return at, result
 	}
@@ -60,6 +60,10 @@ func (c *Code) CompareAmong(frames []*image.Gray, hint Hint) (int, Result) {
 	}
 	return at, result
 }
+
+// inVideo depends less on contrast than inPicture does. A video's compression wipes out faint texture
+// and keeps strong edges, such as those of lips.
+var inVideo = tolerance{levels: 1.5, share: 0.15, peak: toleratedInVideo}
 
 // toleratedInVideo is toleratedScore for a frame. A video's compression leaves a still background
 // nearly intact and spoils what moves, so the noise is taken from the worse cells. The median bounds
@@ -82,19 +86,30 @@ func (c *Code) bestInPlace(frames []*image.Gray, factor int, g guess) (best int)
 		}
 		box := g.frame.scaled(float64(grey.width), float64(grey.height))
 		a := aligned{alignment: alignment{c.measure(grey, box), box, c.visible(grey, box), 1}, pixels: usualPixels}
-		if misfit := c.misfit(&a); misfit < least {
-			best, least = i, misfit
+		if distance := c.distance(&a); distance < least {
+			best, least = i, distance
 		}
 	}
 	return best
 }
 
+// distance ranks the frames of a copy. Many small misses count for more than a few large ones. Otherwise
+// a frame with new lips would lose to a neighbour in which the lips happen to fit, but all else has moved.
+func (c *Code) distance(a *aligned) float64 {
+	const smallScore = 0.25
+	return c.meanScore(a, func(score float64) float64 { return math.Log1p(score / smallScore) })
+}
+
 // misfit returns the mean score of the cells that the copy shows.
 func (c *Code) misfit(a *aligned) float64 {
+	return c.meanScore(a, func(score float64) float64 { return score })
+}
+
+func (c *Code) meanScore(a *aligned, weigh func(score float64) float64) float64 {
 	sum, count := 0.0, 1.0
-	for cell, score := range c.scores(a) {
+	for cell, score := range c.scores(a, inVideo) {
 		if a.seen[cell] {
-			sum += score
+			sum += weigh(score)
 			count++
 		}
 	}
@@ -122,5 +137,22 @@ func (c *Code) mayBeDropped(a, before, after *aligned, share float64) bool {
 		mixed.values[i] = min(max(value+c.miss(i, value), low-slack), high+slack)
 	}
 	fast := c.misfit(a) > fastMisfit && c.misfit(&mixed) < c.misfit(a)*2/3
-	return fast || c.judge(&mixed, toleratedInVideo).Outcome == NoDifference
+	return fast || c.judge(&mixed, inVideo).Outcome == NoDifference
+}
+
+// Recurrence says how much the results for several frames of one video miss in the same place. It is 0
+// if they fit exactly, and 1 if one place is changed in all of them. Compression spoils another place in
+// each frame, whereas new lips stay where they are, even if they are too faint to show in one frame.
+func Recurrence(frames []Result) float64 {
+	sums := make([]float64, maxCells)
+	for _, frame := range frames {
+		if frame.excesses.values == nil {
+			continue
+		}
+		// The blur allows a face to move a little. The bound and the root keep one frame from deciding.
+		for cell, excess := range frame.excesses.blurred().values {
+			sums[cell] += math.Sqrt(min(excess, 1)) / float64(len(frames))
+		}
+	}
+	return slices.Max(sums)
 }

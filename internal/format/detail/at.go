@@ -22,7 +22,7 @@ func (c *Code) CompareAt(picture *image.Gray, box Box, mirrored bool) Result {
 	width, height := float64(grey.width), float64(grey.height)
 	best := c.refine(grey, guess{frame: frame.scaled(1/width, 1/height), mirrored: mirrored})
 	best.enlarge(picture, factor)
-	return c.judge(best, toleratedScore)
+	return c.judge(best, inPicture)
 }
 
 // frameIn returns the part of the signed picture's box that has cells.

@@ -30,6 +30,8 @@ type Result struct {
 	Excess float64 `json:"-"`
 	// Regions are where the copy differs, from the top down.
 	Regions []Box `json:"regions,omitempty"`
+
+	excesses plane // of each cell of the signed picture
 }
 
 const (
@@ -40,14 +42,23 @@ const (
 	// The first guess counts if its coarse fit is above hopelessFit, and another one if it is clearly
 	// better than the best so far.
 	hopelessFit, clearlyBetter = 0.4, 0.02
-	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
-	toleratedLevels, toleratedShare = 1.0, 0.25
-	// The tolerance is exactly that for a copy with usualPixels along a cell's side. It narrows as the copy
+	// A tolerance applies exactly to a copy with usualPixels along a cell's side. It narrows as the copy
 	// grows, up to mostPixels.
 	usualPixels, mostPixels = 8, 24
 	// If the usual score is above mostNoise, more than half of the cells differ.
 	mostNoise = 52
 )
+
+// tolerance says how far an honest copy may be from a code.
+type tolerance struct {
+	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
+	levels, share float64
+	// peak returns the score above which a cell differs, given the sorted scores of the cells that show
+	// something, and the pixels along a cell's side.
+	peak func(usual []float64, pixels float64) float64
+}
+
+var inPicture = tolerance{levels: 1, share: 0.25, peak: toleratedScore}
 
 // aligned is a copy as it is measured in one frame.
 type aligned struct {
@@ -70,7 +81,7 @@ func (c *Code) Compare(picture *image.Gray) Result {
 	}
 	best := c.refine(grey, g)
 	best.enlarge(picture, factor)
-	return c.judge(best, toleratedScore)
+	return c.judge(best, inPicture)
 }
 
 // reductionOf returns the factor by which a copy is reduced for a search, or false if it cannot be compared.
@@ -135,10 +146,9 @@ func (c *Code) refine(whole plane, g guess) *aligned {
 	return a
 }
 
-// judge finds the cells that score more than is tolerated, given the sorted scores of the cells that
-// show something, and the pixels along a cell's side.
-func (c *Code) judge(a *aligned, tolerated func(usual []float64, pixels float64) float64) Result {
-	scores := c.scores(a)
+// judge finds the cells that score more than is tolerated.
+func (c *Code) judge(a *aligned, t tolerance) Result {
+	scores := c.scores(a, t)
 	var usual []float64 // the scores of the cells that show something in either picture
 	seen := 0
 	for cell, score := range scores {
@@ -158,12 +168,14 @@ func (c *Code) judge(a *aligned, tolerated func(usual []float64, pixels float64)
 	if c.fit(a.alignment) < leastFit || noise > mostNoise {
 		return Result{Outcome: Layout}
 	}
-	peak := tolerated(usual, a.pixels)
+	peak := t.peak(usual, a.pixels)
 	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
+	r.excesses = newPlane(c.columns, c.rows)
 	changed := make([]bool, len(scores))
 	for cell, score := range scores {
 		if a.seen[cell] {
 			changed[cell] = score > peak
+			r.excesses.values[cell] = score / peak
 			r.Excess = max(r.Excess, score/peak)
 		}
 	}
@@ -197,13 +209,13 @@ func toleratedScore(usual []float64, pixels float64) float64 {
 
 // scores says for each cell how badly it and its neighbours miss their intervals. A small copy has
 // lost more, so it gets a wider tolerance.
-func (c *Code) scores(a *aligned) []float64 {
+func (c *Code) scores(a *aligned, t tolerance) []float64 {
 	const worstMiss = 5 // tolerances
 	own := newPlane(c.columns, c.rows)
 	for i, value := range a.values {
 		if cell := i / perCell; a.seen[cell] {
-			tolerance := (toleratedLevels + toleratedShare*a.contrast[cell]) * usualPixels / min(max(a.pixels, 1), mostPixels)
-			miss := min(math.Abs(c.miss(i, value))/tolerance, worstMiss)
+			allowed := (t.levels + t.share*a.contrast[cell]) * usualPixels / min(max(a.pixels, 1), mostPixels)
+			miss := min(math.Abs(c.miss(i, value))/allowed, worstMiss)
 			own.values[cell] += 9 * miss * miss // blurred divides by nine
 		}
 	}

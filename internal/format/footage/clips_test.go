@@ -76,13 +76,15 @@ func (c clip) redrawn(width, height int, shade func(frame *image.Gray, x, y int)
 // face is where patched changes a clip.
 var face = image.Rect(40, 50, 64, 74)
 
-func (c clip) patched() clip {
+// patched blends another face into a clip, to a percentage.
+func (c clip) patched(percent int) clip {
 	patch := scene(3)
 	return c.redrawn(width, height, func(frame *image.Gray, x, y int) byte {
+		shade := int(frame.Pix[y*width+x])
 		if image.Pt(x, y).In(face) {
-			frame = patch
+			shade += (int(patch.Pix[y*width+x]) - shade) * percent / 100
 		}
-		return frame.Pix[y*width+x]
+		return byte(shade)
 	})
 }
 

@@ -87,7 +87,9 @@ func (v *view) compare(p place, b burst) Sighting {
 	for i, region := range result.Regions {
 		result.Regions[i] = inWhole(region, part, whole)
 	}
-	return Sighting{Seconds: b.times[best], SignedSeconds: p.frame.seconds, Result: result, place: p, dropped: hint.Dropped}
+	return Sighting{
+		Seconds: b.times[best], SignedSeconds: p.frame.seconds, Result: result, place: p, dropped: hint.Dropped,
+	}
 }
 
 // inWhole converts a box from shares of a part to shares of the whole.

@@ -27,7 +27,8 @@ type version struct {
 }
 
 var versions = sync.OnceValue(func() []version {
-	s, fake, other := speech(), speech().patched(), take(2)
+	s, fake, other := speech(), speech().patched(100), take(2)
+	faint := s.patched(26)
 	return []version{
 		{"grainy", "no-difference", s.redrawn(width, height, func(f *image.Gray, x, y int) byte {
 			return f.GrayAt(x, y).Y &^ 3
@@ -45,6 +46,8 @@ var versions = sync.OnceValue(func() []version {
 		{"another face", "different", fake},
 		{"another face in the second half", "different", slices.Concat(s[:4*rate], fake[4*rate:])},
 		{"another face in one sixth", "unknown", slices.Concat(fake[:38], s[38:])},
+		{"a faint change throughout", "unknown", faint},
+		{"a faint change that is clear once", "different", slices.Concat(fake[:38], faint[38:])},
 		{"cut", "different retimed", slices.Concat(s[:4*rate], s[5*rate:])},
 		{"reordered", "different retimed", slices.Concat(s[4*rate:], s[:4*rate])},
 		{"slowed", "different retimed", s.retimed(len(s)*4/3, func(n int) int { return n * 3 / 4 })},
@@ -77,7 +80,8 @@ var inGo = sync.OnceValues(func() (v vectors, err error) {
 	}
 	v.Results = map[string]footage.Result{}
 	for _, c := range versions() {
-		if v.Results[c.name], err = footage.Compare(footage.ParseAll(v.Attachments), c.clip.outline(), c.clip.read); err != nil {
+		v.Results[c.name], err = footage.Compare(footage.ParseAll(v.Attachments), c.clip.outline(), c.clip.read)
+		if err != nil {
 			break
 		}
 	}
@@ -124,6 +128,32 @@ func TestDifferencesAreLocated(t *testing.T) {
 	}
 	if got := results["mirrored between bars"].Area; got < 0.9 {
 		t.Errorf("%g of the picture between the bars was compared, want nearly all", got)
+	}
+}
+
+func TestANeighbourInWhichTheFaceFitsIsNotPreferred(t *testing.T) {
+	t.Parallel()
+	// The face changes completely with each frame, while the light on the rest changes only slightly.
+	backdrop := scene(1)
+	frame := func(lips *image.Gray, light uint32) *image.Gray {
+		return drawn(width, height, func(x, y int) byte {
+			if image.Pt(x, y).In(face) {
+				return lips.Pix[y*width+x]
+			}
+			return byte((11*int(backdrop.Pix[y*width+x]) + noise(light, x, y, 4)) / 12)
+		})
+	}
+	data, err := detail.Encode(frame(scene(2), 7))
+	if err != nil {
+		t.Fatal(err)
+	}
+	code, err := detail.Parse(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	at, got := code.CompareAmong(clip{frame(scene(3), 7), frame(scene(2), 8)}, detail.Hint{})
+	if at != 0 || got.Outcome != detail.Different {
+		t.Errorf("CompareAmong chose frame %d with the outcome %s, want frame 0 to differ", at, got.Outcome)
 	}
 }
 
@@ -215,7 +245,8 @@ func FuzzCompare(f *testing.F) {
 	f.Add(attached[5])
 	outline := speech().outline()
 	f.Fuzz(func(t *testing.T, data []byte) {
-		result, err := footage.Compare(footage.ParseAll([][]byte{data, attached[1], attached[2]}), outline, speech().read)
+		frames := footage.ParseAll([][]byte{data, attached[1], attached[2]})
+		result, err := footage.Compare(frames, outline, speech().read)
 		if _, unprintable := json.Marshal(result); err != nil || unprintable != nil {
 			t.Errorf("Compare = %+v, %v; want finite numbers and no error", result, err)
 		}

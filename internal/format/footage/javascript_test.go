@@ -27,7 +27,9 @@ func TestJavaScriptFollowsTheVectors(t *testing.T) {
 	for _, v := range versions() {
 		clips[v.name] = numbered(v.clip)
 	}
-	input, _ := json.Marshal(map[string]any{"rate": rate, "pictures": pictures, "original": original, "versions": clips})
+	input, _ := json.Marshal(map[string]any{
+		"rate": rate, "pictures": pictures, "original": original, "versions": clips,
+	})
 	node.Stdin, node.Stderr = bytes.NewReader(input), t.Output()
 	output, err := node.Output()
 	var got vectors

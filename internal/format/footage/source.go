@@ -15,7 +15,9 @@ const (
 // Source passes to take, in order, the frames that a player shows within reach seconds of any of the
 // moments, which are ascending and in seconds. The frames are grey, have their true shape, and are
 // reduced to fit a size. take keeps them, and ignores a pointer that it has just been given.
-type Source func(moments []float64, reach float64, size image.Point, take func(seconds float64, frame *image.Gray)) error
+type Source func(
+	moments []float64, reach float64, size image.Point, take func(seconds float64, frame *image.Gray),
+) error
 
 // burst has the consecutive frames around one moment, and their times in seconds.
 type burst struct {

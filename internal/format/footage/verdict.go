@@ -15,7 +15,10 @@ const (
 	// mostExcess bounds what one frame adds to the misfit.
 	mostExcess = 8
 	// Above mostMisfit, so many frames are nearly changed that the video does not count as a copy.
-	mostMisfit = 0.7
+	mostMisfit = 0.75
+	// Above mostRecurrence, the frames miss so often in one place that the video does not count as a copy.
+	// Above clearRecurrence, that confirms a single changed frame.
+	mostRecurrence, clearRecurrence = 0.5, 0.58
 )
 
 // Span is a range of seconds in the reader's video. It has no length if it stands for one frame.
@@ -99,7 +102,7 @@ func (o *Outline) verdict(seen []Sighting, length float64) Result {
 		anchors = unchanged
 	case len(anchors) < leastFrames:
 		return Result{Outcome: detail.Unknown}
-	case len(r.Differs) == 0 && misfit <= mostMisfit:
+	case len(r.Differs) == 0 && misfit <= mostMisfit && recurrence(r.Frames) <= mostRecurrence:
 		r.Outcome = detail.NoDifference
 	case len(r.Differs) < leastChanged(r.Frames) || !o.surelyAligned(anchors, length):
 		return Result{Outcome: detail.Unknown}
@@ -108,10 +111,21 @@ func (o *Outline) verdict(seen []Sighting, length float64) Result {
 	return r
 }
 
+func recurrence(frames []Sighting) float64 {
+	var results []detail.Result
+	for _, s := range frames {
+		results = append(results, s.Result)
+	}
+	return detail.Recurrence(results)
+}
+
 // leastChanged returns how many changed frames make a difference. Compression alone can spoil one, and
 // a copy that has dropped many frames may lack another.
 func leastChanged(frames []Sighting) int {
 	const many = 0.5
+	if recurrence(frames) > clearRecurrence {
+		return 1
+	}
 	if slices.ContainsFunc(frames, func(s Sighting) bool { return s.changed() && s.dropped > many }) {
 		return 3
 	}

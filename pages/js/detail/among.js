@@ -4,7 +4,7 @@ import { frameIn } from "./at.js";
 import { missOf } from "./code.js";
 import { bestGuess, enlarged, judge, reductionOf, refine, scoresOf, USUAL_PIXELS } from "./compare.js";
 import { measure, visible } from "./measure.js";
-import { clamp, mirrorImage, scaled, thinned } from "./plane.js";
+import { blurred, clamp, mirrorImage, scaled, thinned } from "./plane.js";
 import { shrunk } from "./search.js";
 
 /** @typedef {import("./code.js").Code} Code */
@@ -12,6 +12,9 @@ import { shrunk } from "./search.js";
 /** @typedef {import("./compare.js").Measured} Measured */
 
 /** @type {import("./compare.js").Tolerance} */
+const IN_VIDEO = { levels: 1.5, share: 0.15, peak: toleratedInVideo };
+
+/** @param {number[]} usual */
 function toleratedInVideo(usual) {
   const CLEAN_PEAK = 8;
   const CLEAN_GAIN = 18;
@@ -26,16 +29,22 @@ function toleratedInVideo(usual) {
 }
 
 /** Returns the mean score of the cells that a frame shows. @param {Code} code @param {Measured} measured */
-function misfitOf(code, measured) {
-  const scores = scoresOf(code, measured).filter((_, cell) => measured.seen[cell]);
-  return scores.reduce((sum, score) => sum + score, 0) / (scores.length + 1);
+function misfitOf(code, measured, weigh = (/** @type {number} */ score) => score) {
+  const scores = scoresOf(code, measured, IN_VIDEO).filter((_, cell) => measured.seen[cell]);
+  return scores.reduce((sum, score) => sum + weigh(score), 0) / (scores.length + 1);
+}
+
+/** Ranks frames so that a change in one place counts little. @param {Code} code @param {Measured} frame */
+function distanceOf(code, frame) {
+  const SMALL_SCORE = 0.25;
+  return misfitOf(code, frame, (score) => Math.log1p(score / SMALL_SCORE));
 }
 
 /** @param {Code} code @param {import("./plane.js").Plane} grey @param {import("./search.js").Guess} guess */
-function misfitInPlace(code, grey, { frame, mirrored }) {
+function distanceInPlace(code, grey, { frame, mirrored }) {
   const box = scaled(frame, grey.width, grey.height);
   const measures = measure(code, mirrored ? mirrorImage(grey) : grey, box);
-  return misfitOf(code, { ...measures, seen: visible(code, grey, box), pixels: USUAL_PIXELS });
+  return distanceOf(code, { ...measures, seen: visible(code, grey, box), pixels: USUAL_PIXELS });
 }
 
 /** Returns an alignment as the starting point for another frame. @param {Aligned} aligned */
@@ -58,7 +67,7 @@ function mayBeDropped(code, best, [before, after], share) {
   const mixed = { ...best, values, fit: fitOf(code, { values, seen: best.seen }) };
   const misfit = misfitOf(code, best);
   const fast = misfit > FAST_MISFIT && misfitOf(code, mixed) < (misfit * 2) / 3;
-  return fast || judge(code, mixed, toleratedInVideo).outcome === "no-difference";
+  return fast || judge(code, mixed, IN_VIDEO).outcome === "no-difference";
 }
 
 /**
@@ -75,19 +84,35 @@ export function compareAmong(code, frames, { box, mirrored, dropped }) {
   const grey = planeAt(middle);
   const rough = bestGuess(code, shrunk(code, grey)) ?? { frame: frameIn(code, box), mirrored, score: 0 };
   const guess = guessFrom(refine(code, grey, rough));
-  const misfits = frames.map((_, i) => misfitInPlace(code, planeAt(i), guess));
-  let at = misfits.indexOf(Math.min(...misfits));
+  const distances = frames.map((_, i) => distanceInPlace(code, planeAt(i), guess));
+  let at = distances.indexOf(Math.min(...distances));
   let best = refine(code, planeAt(at), guess);
   for (const step of [-1, 1]) {
     for (; frames[at + step]; at += step) {
       const other = refine(code, planeAt(at + step), guessFrom(best));
-      if (misfitOf(code, other) >= misfitOf(code, best)) break;
+      if (distanceOf(code, other) >= distanceOf(code, best)) break;
       best = other;
     }
   }
   best = enlarged(best, frames[at], factor);
-  const result = judge(code, best, toleratedInVideo);
+  const result = judge(code, best, IN_VIDEO);
   if (dropped === 0 || result.outcome === "no-difference") return { at, result };
   const neighbours = [at - 1, at + 1].map((i) => refine(code, planeAt(i), guessFrom(best)));
   return { at, result: mayBeDropped(code, best, neighbours, dropped) ? { outcome: "unknown", regions: [] } : result };
+}
+
+/**
+ * Says how much several frames of one video miss in the same place, from 0 to 1.
+ * @param {import("./compare.js").Result[]} frames
+ */
+export function recurrenceOf(frames) {
+  /** @type {number[]} */
+  const sums = [];
+  for (const { excesses } of frames) {
+    if (!excesses) continue;
+    for (const [cell, excess] of blurred(excesses).values.entries()) {
+      sums[cell] = (sums[cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+    }
+  }
+  return Math.max(0, ...sums);
 }

@@ -10,7 +10,12 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
 /** @typedef {import("./plane.js").Plane} Plane */
 /** @typedef {ReturnType<typeof refine>} Aligned */
 /** @typedef {import("./measure.js").Measures & {seen: Uint8Array, pixels: number}} Measured */
-/** @typedef {(usual: number[], pixels: number) => number} Tolerance gives the limit for some ascending scores */
+/**
+ * @typedef {object} Tolerance
+ * @property {number} levels by which a value may miss its interval
+ * @property {number} share of its cell's contrast that is added to those
+ * @property {(usual: number[], pixels: number) => number} peak gives the limit for some ascending scores
+ */
 /**
  * @typedef {object} Result Its boxes are in shares of the copy's width and height.
  * @property {"no-difference" | "different" | "layout" | "unknown"} outcome
@@ -18,6 +23,7 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
  * @property {number} [covered] the share of the signed picture that was compared
  * @property {number} [cutOff] the largest share of its width or height that lies beyond one edge of the copy
  * @property {number} [excess] the worst cell's score as a multiple of what is tolerated
+ * @property {Plane} [excesses] that multiple for each cell of the signed picture
  * @property {Box[]} regions where the copy differs
  */
 
@@ -25,8 +31,6 @@ const MOST_SURROUNDINGS = 8;
 const LEAST_FIT = 0.5;
 const HOPELESS_FIT = 0.4;
 const CLEARLY_BETTER = 0.02;
-const TOLERATED_LEVELS = 1;
-const TOLERATED_SHARE = 0.25;
 const LEAST_PEAK = 12;
 const NOISE_GAIN = 24;
 const MOST_PER_PIXEL = 5;
@@ -76,14 +80,16 @@ export function refine(code, whole, { frame: guessed, mirrored }) {
   };
 }
 
-/** Says for each cell how badly it and its neighbours miss their intervals. @param {Code} code @param {Measured} cells */
-export function scoresOf(code, { values, contrast, seen, pixels }) {
+/**
+ * Says for each cell how badly it and its neighbours miss their intervals.
+ * @param {Code} code @param {Measured} cells @param {Tolerance} tolerance
+ */
+export function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
-    const tolerance =
-      ((TOLERATED_LEVELS + TOLERATED_SHARE * contrast[cell]) * USUAL_PIXELS) / clamp(pixels, 1, MOST_PIXELS);
+    const tolerance = ((levels + share * contrast[cell]) * USUAL_PIXELS) / clamp(pixels, 1, MOST_PIXELS);
     const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
@@ -136,27 +142,34 @@ function cutOffAlong(start, length, cells) {
 }
 
 /** @type {Tolerance} */
-const toleratedInPicture = (usual, pixels) =>
-  LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS));
+const IN_PICTURE = {
+  levels: 1,
+  share: 0.25,
+  peak: (usual, pixels) =>
+    LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS)),
+};
 
 /** @param {Code} code @param {Aligned} aligned @returns {Result} */
-export function judge(code, aligned, tolerated = toleratedInPicture) {
-  const scores = scoresOf(code, aligned);
+export function judge(code, aligned, tolerance = IN_PICTURE) {
+  const scores = scoresOf(code, aligned, tolerance);
   const seen = [...scores.keys()].filter((cell) => aligned.seen[cell]);
   const detailed = seen.filter(
     (cell) => aligned.contrast[cell] > 4 || [0, 1, 2].some((i) => signOf(code, PER_CELL * cell + i) !== 0),
   );
   if (aligned.pixels < LEAST_PIXELS || detailed.length < LEAST_DETAIL) return { outcome: "unknown", regions: [] };
   const usual = detailed.map((cell) => scores[cell]).sort((a, b) => a - b);
-  const peak = tolerated(usual, aligned.pixels);
+  const peak = tolerance.peak(usual, aligned.pixels);
   if (aligned.fit < LEAST_FIT || median(usual) > MOST_NOISE) return { outcome: "layout", regions: [] };
   const changed = new Set(seen.filter((cell) => scores[cell] > peak));
   const regions = clustersOf(code, changed).map((cells) => place(code, aligned, cells));
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
-  return { outcome, frame: clipped(aligned.frame), covered: seen.length / scores.length, cutOff, excess, regions };
+  const excesses = newPlane(code.columns, code.rows);
+  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
+  const excess = Math.max(...excesses.values);
+  const covered = seen.length / scores.length;
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
 }
 
 /**

@@ -1,4 +1,5 @@
 // Concluding from the frames that were compared.
+import { recurrenceOf } from "../detail/among.js";
 import { LEAST_FRAMES } from "./frame.js";
 import { LIKELY_FIT, unmistakableFit } from "./locate.js";
 import { SIDE } from "./outline.js";
@@ -22,7 +23,9 @@ import { SIDE } from "./outline.js";
 export const MOST_DRIFT = 0.4;
 const MOST_CUT_OFF = 0.02;
 const MOST_EXCESS = 8;
-const MOST_MISFIT = 0.7;
+const MOST_MISFIT = 0.75;
+const MOST_RECURRENCE = 0.5;
+const CLEAR_RECURRENCE = 0.58;
 const MANY_DROPPED = 0.5;
 
 /** @type {Result} */
@@ -79,6 +82,12 @@ const surelyAligned = (outline, anchors, length) =>
     return sameSpan || one.place.fit > unmistakableFit(one.place.frame);
   });
 
+/** Returns how many changed frames make a difference. @param {Sighting[]} frames */
+function leastChanged(frames) {
+  if (recurrenceOf(frames) > CLEAR_RECURRENCE) return 1;
+  return frames.some((one) => isChanged(one) && one.dropped > MANY_DROPPED) ? 3 : 2;
+}
+
 /** Says how much of each picture the other one covers. @param {Outline} outline @param {Sighting[]} anchors */
 function extentInSpace(outline, anchors) {
   const compared = Math.max(...anchors.map(({ frame }) => areaOf(frame)));
@@ -111,9 +120,9 @@ export function verdict(outline, seen, length) {
   if (anchors.length < LEAST_FRAMES) return UNKNOWN;
   const extent = { ...extentInSpace(outline, anchors), ...extentInTime(outline, anchors, length) };
   const misfit = sumOf(seen.map(misfitOf)) / seen.length;
-  if (altered.length === 0 && misfit <= MOST_MISFIT) return { outcome: "no-difference", frames, ...extent };
-  const leastChanged = altered.some(({ dropped }) => dropped > MANY_DROPPED) ? 3 : 2;
-  if (altered.length < leastChanged || !surelyAligned(outline, anchors, length)) return UNKNOWN;
+  const fitsWell = misfit <= MOST_MISFIT && recurrenceOf(frames) <= MOST_RECURRENCE;
+  if (altered.length === 0 && fitsWell) return { outcome: "no-difference", frames, ...extent };
+  if (altered.length < leastChanged(frames) || !surelyAligned(outline, anchors, length)) return UNKNOWN;
   const differs = altered.map(({ seconds }) => ({ from: seconds, to: seconds }));
   return { outcome: "different", frames, changed, differs, ...extent };
 }

@@ -32,7 +32,7 @@ const signed = parseAll(JSON.parse(readFileSync("testdata/vectors.json")).attach
 const results = {};
 for (const [name, clip] of Object.entries(versions)) {
   const result = await compare(signed, outlineOf(clip), sourceOf(clip));
-  results[name] = { ...result, frames: result.frames.map(({ place, ...frame }) => frame) };
+  results[name] = { ...result, frames: result.frames.map(({ place, excesses, ...frame }) => frame) };
 }
 const made = await encode(outlineOf(original), sourceOf(original));
 console.log(JSON.stringify({ attachments: made.map((data) => Buffer.from(data).toString("base64")), results }));
