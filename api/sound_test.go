@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"mirnode/client"
@@ -12,7 +13,7 @@ import (
 
 // lastSoundPart returns the data of sound.7, with one mark and one check.
 func lastSoundPart(mark uint64) string {
-	data := binary.BigEndian.AppendUint64([]byte{7, 8, 1, 1}, mark)
+	data := binary.BigEndian.AppendUint64([]byte{7, 8, 1, 1, 0, 0}, mark)
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint64(data, 0))
 }
 
@@ -62,4 +63,20 @@ func TestMalformedSoundIsRefused(t *testing.T) {
 	} {
 		expect(t, f.post(t, "/assertions/similar", body), 400, want)
 	}
+}
+
+func TestAMalformedFrameIsRefused(t *testing.T) {
+	f := newFixture(t)
+	news := f.publisher(t, "News")
+	id := news.asserts(t, "ISSUED_BY", news.newFile())
+	// frame returns a blank frame of 30 by 30 cells, with its time and its video's length in seconds.
+	frame := func(seconds, length uint32) []byte {
+		times := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, 1000*seconds), 1000*length)
+		return slices.Concat(times, make([]byte, 427), []byte{30, 30, 128, 0, 8, 8}, make([]byte, 900))
+	}
+	text := base64.RawURLEncoding.EncodeToString
+	for _, data := range [][]byte{frame(1, 9)[:3], frame(1, 9)[:1000], frame(9, 9), frame(1, 7201)} {
+		news.attaches(t, id, "ISSUED_BY", "frame.0", text(data), 400, "not a frame of a video")
+	}
+	news.attaches(t, id, "ISSUED_BY", "frame.0", text(frame(1, 9)), 200, `"receipt"`)
 }

@@ -80,7 +80,7 @@ async function listen(samples, rest = () => {
     const bands = bandsOf(samples.subarray(t * HOP));
     for (let v = 0; v < ROWS; v++) rows[v][t] = dot(cosines[v], bands);
   }
-  return { rows, rest };
+  return { rows, rest, delay: 0 };
 }
 
 // js/sound/track.js
@@ -247,12 +247,13 @@ var PART_CHECKS = 200;
 var PART_MARKS = 48;
 var PART_FRAMES = PART_CHECKS * STEP;
 var MOST_STRETCH = 16;
-var HEADER_BYTES = 4;
+var HEADER_BYTES = 6;
+var DELAY_UNIT = 0.01;
 var SIGNED_REACH = 25;
 async function codeOf(sound) {
   const stretch = Math.max(Math.ceil(sound.rows[0].length / (MOST_PARTS * PART_FRAMES)), 1);
   const { checks } = await viewOf(sound, stretch, 1);
-  return { checks: checks.filter((_, t) => t % STEP === STEP / 2), stretch };
+  return { checks: checks.filter((_, t) => t % STEP === STEP / 2), stretch, delay: sound.delay };
 }
 async function isSteady(sound) {
   const { checks, stretch } = await codeOf(sound);
@@ -262,18 +263,20 @@ async function encode(sound) {
   const { checks, stretch } = await codeOf(sound);
   if (countLoud(checks) < LEAST_SHARED) return [];
   const count = Math.ceil(checks.length / PART_CHECKS);
+  const delay = Math.min(Math.max(Math.round(sound.delay / DELAY_UNIT), -32768), 32767);
   return Array.from({ length: count }, (_, n) => {
     const from = n * PART_FRAMES * stretch;
     const to = Math.min(from + PART_FRAMES * stretch, sound.rows[0].length);
     const marks = marksOf(sound.rows, from, to, SIGNED_REACH, PART_MARKS);
     const words = [...marks, ...checks.slice(n * PART_CHECKS, (n + 1) * PART_CHECKS)];
-    return Uint8Array.of(n, count, stretch, marks.length, ...writeWords(words));
+    return Uint8Array.of(n, count, stretch, marks.length, delay >> 8, delay, ...writeWords(words));
   });
 }
 function parse(parts) {
   const stretch = parts[0]?.[2] ?? 0;
   if (parts.length > MOST_PARTS || stretch < 1 || stretch > MOST_STRETCH) return null;
   const all = [];
+  let delay = 0;
   for (const [n, data] of parts.entries()) {
     const [number, count, ownStretch, markCount] = data;
     const belongs = number === n && count === parts.length && ownStretch === stretch;
@@ -284,8 +287,9 @@ function parse(parts) {
     if (checks.length < leastChecks || checks.length > PART_CHECKS) return null;
     if (marks.some((mark, i) => isNear(mark, marks.slice(0, i)))) return null;
     all.push(...checks);
+    delay = DELAY_UNIT * new DataView(data.buffer, data.byteOffset).getInt16(4);
   }
-  return { checks: all, stretch };
+  return { checks: all, stretch, delay };
 }
 
 // js/sound/align.js
@@ -387,11 +391,13 @@ var Comparison = class {
   /** @type {{from: number, to: number}[]} */
   differs = [];
   /**
-   * @param {Word[]} signed @param {import("./word.js").View} own @param {import("./align.js").Hit[][]} runs
-   * @param {number} speed
+   * @param {Code} code @param {import("./word.js").View} own @param {import("./align.js").Hit[][]} runs
+   * @param {number} speed @param {number} delay of the reader's sound
    */
-  constructor(signed, own, runs, speed) {
-    this.signed = signed;
+  constructor(code, own, runs, speed, delay) {
+    this.signed = code.checks;
+    this.signedDelay = code.delay;
+    this.delay = delay;
     this.own = own;
     this.runs = runs;
     this.speed = speed;
@@ -426,7 +432,8 @@ var Comparison = class {
   }
   /** Notes the time between two frames. @param {number} start @param {number} end */
   addDifference(start, end) {
-    const [from, to] = [start, end].map((frame) => Math.round(frame * this.own.frames * FRAME_SECONDS * 10) / 10);
+    const times = [start, end].map((frame) => Math.max(this.delay, 0) + frame * this.own.frames * FRAME_SECONDS);
+    const [from, to] = times.map((seconds) => Math.round(seconds * 10) / 10);
     const last = this.differs.at(-1);
     if (last && from < last.to + JOINED_SECONDS) last.to = Math.max(last.to, to);
     else this.differs.push({ from, to });
@@ -452,14 +459,16 @@ var Comparison = class {
     if (share <= 0.5) return { outcome: "shared-part", share, extended: extended && !changed };
     if (!retimed && this.clarity < CLEAR_AGREEMENT) return { outcome: "unknown", share };
     if (changed) return { outcome: "different", share, retimed, differs, extended };
-    const shifted = (Math.abs(shiftOf(this.runs[0][0]) - STEP / 2) - 1) * this.own.frames * FRAME_SECONDS > MOST_LAG;
+    const frame = this.own.frames * FRAME_SECONDS;
+    const lag = (shiftOf(this.runs[0][0]) - STEP / 2) * frame + this.delay - this.signedDelay;
+    const shifted = Math.abs(lag) - frame > MOST_LAG;
     return { outcome: excerpt ? "cropped" : "no-difference", share, extended, shifted };
   }
 };
-async function compareAt(sound, { checks, stretch }, speed, pitch) {
-  const own = await viewOf(sound, stretch / speed, pitch);
-  const { runs } = await align(checks, own.checks, sound.rest);
-  return new Comparison(checks, own, runs, speed * speedOf(runs));
+async function compareAt(sound, code, speed, pitch) {
+  const own = await viewOf(sound, code.stretch / speed, pitch);
+  const { runs } = await align(code.checks, own.checks, sound.rest);
+  return new Comparison(code, own, runs, speed * speedOf(runs), sound.delay);
 }
 async function compare(sound, code) {
   const plain = await compareAt(sound, code, 1, 1);

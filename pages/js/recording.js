@@ -1,6 +1,7 @@
 // Codes and compares the frames and the sound of a recording, for the pages and the library. The Go packages
 // internal/format/likeness/scan and internal/reading/gather take the same steps. The file stays on the device.
 import { fromBase64url } from "./base64url.js";
+import { soundDelayOf } from "./delay.js";
 import * as footage from "./footage.js";
 import { outlineOf, sourceOf } from "./frames.js";
 import { LimitError, pause, withPlayer } from "./player.js";
@@ -68,20 +69,21 @@ export class Recording {
     this.#options.onProgress?.(step, share);
   };
 
-  async #samples() {
+  async #decodeSound() {
     const { samples, signal } = this.#options;
     this.#advance("sound");
     const tracks = await tracksOf(this.#file);
-    if (tracks?.sound === 0) return new Float32Array();
-    const read = samples ? { samples, complete: true } : await samplesOf(this.#file, sound.RATE, signal);
+    if (tracks?.sound === 0) return sound.listen(new Float32Array());
+    const delay = tracks?.video ? await soundDelayOf(this.#file) : 0;
+    const read = samples ? { samples, complete: true } : await samplesOf(this.#file, sound.RATE, delay, signal);
     if (!read.complete) this.problems.sound = new Error("the sound ends before the file does");
     if (tracks?.sound !== 1) this.problems.sound = new TracksError("the file may have several sound tracks");
-    return read.samples;
+    const rest = () => pause().then(() => this.#advance("sound"));
+    return { ...(await sound.listen(read.samples, rest)), delay };
   }
 
   #listen() {
-    const rest = () => pause().then(() => this.#advance("sound"));
-    this.#heard ??= this.#samples().then((samples) => sound.listen(samples, rest));
+    this.#heard ??= this.#decodeSound();
     return this.#heard;
   }
 
@@ -95,7 +97,10 @@ export class Recording {
     });
   }
 
-  /** Returns the result of some work, or notes its error. @template T @param {"frames" | "sound"} track @param {Promise<T>} work */
+  /**
+   * Returns the result of some work, or notes its error.
+   * @template T @param {"frames" | "sound"} track @param {Promise<T>} work
+   */
   #attempt(track, work) {
     return work.catch((error) => {
       this.problems[track] = error;

@@ -9,9 +9,10 @@ const MOST_MISSING = 1;
 /**
  * Returns mono samples, and whether they reach the end of the file. A decoder may stop at a damaged spot
  * without saying so. It rejects with a LimitError, an UnplayableError or the signal's reason.
- * @param {Blob} file @param {number} rate samples a second @param {AbortSignal} [signal]
+ * @param {Blob} file @param {number} rate samples a second
+ * @param {number} delay the seconds before the sound begins @param {AbortSignal} [signal]
  */
-export async function samplesOf(file, rate, signal) {
+export async function samplesOf(file, rate, delay, signal) {
   if (file.size > MOST_BYTES) throw new LimitError("a browser reads the sound of files of up to 250 MB");
   const seconds = await withPlayer(file, signal, async (player) => player.seconds);
   checkLength(seconds);
@@ -25,5 +26,5 @@ export async function samplesOf(file, rate, signal) {
     const values = decoded.getChannelData(channel);
     for (let i = 0; i < values.length; i++) samples[i] += values[i] / channels;
   }
-  return { samples, complete: decoded.duration >= seconds - MOST_MISSING };
+  return { samples, complete: delay + decoded.duration >= seconds - MOST_MISSING };
 }

@@ -1,60 +1,20 @@
 // Counts the tracks of a recording, which browsers do not reveal. A file without pictures is sound, whatever
 // its name says. A file with further tracks cannot be called a copy, because only one of each kind is compared.
+import { boxHeader, EBML, ebmlHeader, numberOf, textAt, Walker } from "./container.js";
 
 /** @typedef {{video: number, sound: number, soundType: string}} Tracks with the type that it has without pictures */
-/** @typedef {{id: string, start: number, size: number}} Header of an element, whose content begins at start */
-
-/** Bounds the elements of a container that are read in search of its tracks. */
-const MOST_ELEMENTS = 4096;
-
-/** Returns one character for each byte. @param {Blob} file @param {number} from @param {number} length */
-const textAt = async (file, from, length) =>
-  String.fromCharCode(...new Uint8Array(await file.slice(from, from + length).arrayBuffer()));
-
-/** @param {string} bytes in big-endian order */
-const numberOf = (bytes, first = 0) => [...bytes].reduce((sum, byte) => 256 * sum + byte.charCodeAt(0), first);
-
-/** @param {string} bytes @returns {Header} */
-function boxHeader(bytes) {
-  const id = bytes.slice(4, 8);
-  const length = numberOf(bytes.slice(0, 4)) || Infinity;
-  if (length === 1) return { id, start: 16, size: numberOf(bytes.slice(8)) - 16 };
-  return { id, start: 8, size: length - 8 };
-}
-
-/** The ID and the size state their own lengths by leading zeros. @param {string} bytes @returns {Header} */
-function ebmlHeader(bytes) {
-  const lengthAt = (/** @type {number} */ at) => Math.clz32(bytes.charCodeAt(at) | 1) - 23;
-  const idBytes = lengthAt(0);
-  const sizeBytes = lengthAt(idBytes);
-  const start = idBytes + sizeBytes;
-  const size = numberOf(bytes.slice(idBytes + 1, start), bytes.charCodeAt(idBytes) & (0xff >> sizeBytes));
-  const isUnknown = size >= 2 ** (7 * sizeBytes) - 1; // as in a browser's recording
-  return { id: bytes.slice(0, idBytes), start, size: isUnknown ? Infinity : size };
-}
 
 /**
  * Returns the first bytes of what states each track's kind.
- * @param {Blob} file @param {(bytes: string) => Header} headerOf
+ * @param {Blob} file @param {Walker} walker
  * @param {string[]} toList the elements that lead to the list of tracks
  * @param {string[]} toKind those that lead from there to a kind
  */
-async function kindsIn(file, headerOf, toList, toKind) {
-  let elements = 0;
-  /** @param {Blob} parent @param {string[]} path @returns {AsyncGenerator<Blob>} */
-  async function* visit(parent, [wanted, ...below]) {
-    for (let at = 0; at < parent.size && elements < MOST_ELEMENTS; elements++) {
-      const { id, start, size } = headerOf(await textAt(parent, at, 16));
-      const end = Math.min(at + start + Math.max(size, 0), parent.size);
-      const content = parent.slice(at + start, end);
-      if (id === wanted) yield* below.length > 0 ? visit(content, below) : [content];
-      at = end;
-    }
-  }
-  const { value: list = new Blob([]) } = await visit(file, toList).next();
+async function kindsIn(file, walker, toList, toKind) {
+  const list = await walker.first(file, toList);
   const kinds = [];
-  for await (const element of visit(list, toKind)) kinds.push(await textAt(element, 0, 12));
-  return elements < MOST_ELEMENTS ? kinds : [];
+  for await (const element of walker.all(list, toKind)) kinds.push(await textAt(element, 0, 12));
+  return walker.exhausted ? [] : kinds;
 }
 
 /** @template T @param {T[]} kinds @param {T} video @param {T} sound */
@@ -65,16 +25,15 @@ const counted = (kinds, video, sound) => ({
 
 /** @param {Blob} file */
 async function ofMP4(file) {
-  const handlers = await kindsIn(file, boxHeader, ["moov"], ["trak", "mdia", "hdlr"]);
+  const handlers = await kindsIn(file, new Walker(boxHeader), ["moov"], ["trak", "mdia", "hdlr"]);
   const kinds = handlers.map((handler) => handler.slice(8));
   return counted(kinds, "vide", "soun");
 }
 
 /** @param {Blob} file */
 async function ofMatroska(file) {
-  const SEGMENT_AND_TRACKS = ["\x18\x53\x80\x67", "\x16\x54\xae\x6b"];
-  const ENTRY_AND_TYPE = ["\xae", "\x83"];
-  const kinds = (await kindsIn(file, ebmlHeader, SEGMENT_AND_TRACKS, ENTRY_AND_TYPE)).map((type) => numberOf(type));
+  const types = await kindsIn(file, new Walker(ebmlHeader), [EBML.segment, EBML.tracks], [EBML.track, EBML.trackType]);
+  const kinds = types.map((type) => numberOf(type));
   return counted(kinds, 1, 2);
 }
 

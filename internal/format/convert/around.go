@@ -18,7 +18,9 @@ const (
 )
 
 // indexed lists the containers in which ffmpeg finds a time exactly. Others are read from their start.
-var indexed = []string{"video/mp4", "video/x-m4v", "video/quicktime", "video/webm", "video/x-matroska", "video/matroska"}
+var indexed = []string{
+	"video/mp4", "video/x-m4v", "video/quicktime", "video/webm", "video/x-matroska", "video/matroska",
+}
 
 // Around passes to take, in order, the frames that a player shows within reach seconds of any of the
 // moments, which must be ascending. They are grey, and reduced to fit a size. take may keep them, and

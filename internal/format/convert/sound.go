@@ -41,6 +41,30 @@ func ListTracks(ctx context.Context, path string, mostSeconds int) (t Tracks, _ 
 	return t, err
 }
 
+// SoundDelay returns how many seconds after a video's first picture its first sound track begins. It is
+// negative if the sound begins first, and 0 if either track is empty. The path may be relative.
+func SoundDelay(ctx context.Context, path string) (float64, error) {
+	// Both are decoded, because a file that was cut can begin with packets that no player shows.
+	var listing tail
+	err := readSound(ctx, path, &listing, "-map", "0:V:0", "-map", "0:a:0",
+		"-vf", "trim=end_frame=1", "-af", "atrim=end_sample=1", "-f", "framecrc", "-")
+	units, starts := map[int]float64{}, map[int]float64{} // in seconds, by track
+	for line := range strings.Lines(string(listing)) {
+		var track int
+		var numerator, denominator, ticks float64
+		if _, err := fmt.Sscanf(line, "#tb %d: %f/%f", &track, &numerator, &denominator); err == nil {
+			units[track] = numerator / denominator
+		}
+		if _, err := fmt.Sscanf(line, "%d, %f,", &track, &ticks); err == nil {
+			starts[track] = ticks * units[track]
+		}
+	}
+	if len(starts) < 2 {
+		return 0, err
+	}
+	return starts[1] - starts[0], err
+}
+
 // Sound writes a recording's first sound track as mono samples at a rate, each a signed little-endian
 // number of 16 bits. The path may be relative.
 func Sound(ctx context.Context, path string, rate int, samples io.Writer) error {

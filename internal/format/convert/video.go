@@ -63,8 +63,10 @@ func (v *Video) Scan(ctx context.Context, pass Pass) (Scanned, error) {
 	if pass.Take != nil {
 		const noteStart = "metadata=add:key=first:value=1:enable='eq(n,0)',metadata=print:key=first:file=start"
 		// setsar replaces an unknown shape of the pixels with a square, so that the stream's header has the aspect.
-		outputs = append(outputs, filtered(greyFormat, fmt.Sprintf("%s,setpts=PTS-STARTPTS,fps=%d:round=up,trim=end=%d,"+
-			"setsar=sar,scale=%d:%[4]d:flags=area,format=gray", noteStart, pass.PerSecond, LongestVideo, pass.Side))...)
+		outputs = append(outputs, filtered(greyFormat, fmt.Sprintf(
+			"%s,setpts=PTS-STARTPTS,fps=%d:round=up,trim=end=%d,"+
+				"setsar=sar,scale=%d:%[4]d:flags=area,format=gray",
+			noteStart, pass.PerSecond, LongestVideo, pass.Side))...)
 	}
 	// A transport stream may begin and end anywhere, and joined segments look like lost packets.
 	var input []string
@@ -83,11 +85,31 @@ func (v *Video) Scan(ctx context.Context, pass Pass) (Scanned, error) {
 	return Scanned{Signature: signature, Aspect: stream.aspect}, nil
 }
 
-// HasOneTrack reports whether ffmpeg says that the file has no second track of moving pictures.
-func (v *Video) HasOneTrack(ctx context.Context) bool {
-	var list strings.Builder
-	err := v.run(ctx, nil, []string{"-map", "0:V", "-c", "copy", "-t", "0", "-f", "framecrc", "-"}, &list, "")
-	return err == nil && strings.Count(list.String(), "#media_type") == 1
+// Probed is what a video's container says about it.
+type Probed struct {
+	Tracks  int // of moving pictures
+	TooLong bool
+}
+
+// Probe reads a video without decoding it, and notes whether it lasts beyond so many seconds. The result
+// is zero for a file that cannot be read, and [Video.Scan] then says why.
+func (v *Video) Probe(ctx context.Context, mostSeconds int) (p Probed) {
+	// The listing has comments for each track, and a line for the first packet after the limit.
+	var listing tail
+	output := []string{
+		"-map", "0:V", "-c", "copy", "-copyinkf", "-ss", strconv.Itoa(mostSeconds),
+		"-frames", "1", "-f", "framecrc", "-",
+	}
+	if err := v.run(ctx, nil, output, &listing, ""); err != nil {
+		return p
+	}
+	for line := range strings.Lines(string(listing)) {
+		if strings.HasPrefix(line, "#media_type") {
+			p.Tracks++
+		}
+		p.TooLong = p.TooLong || !strings.HasPrefix(line, "#")
+	}
+	return p
 }
 
 // notedStart returns the time that the metadata filter has written to a file, or 0.

@@ -79,7 +79,8 @@ func FuzzOf(f *testing.F) {
 		if size, err := gif.DecodeConfig(bytes.NewReader(file)); err != nil || size.Width*size.Height > 1<<16 {
 			return
 		}
-		if decoded, err := gif.DecodeAll(bytes.NewReader(file)); err == nil && len(decoded.Image) > 1 && !got.OnePart() {
+		decoded, err := gif.DecodeAll(bytes.NewReader(file))
+		if err == nil && len(decoded.Image) > 1 && !got.OnePart() {
 			t.Errorf("a GIF with %d frames has the extent %q, want %q", len(decoded.Image), got, extent.FirstFrame)
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"mirnode/internal/format/attachment"
@@ -20,19 +21,22 @@ const (
 	partChecks, partMarks  = 200, 48
 	partFrames             = partChecks * step // a minute
 	mostStretch            = 16
-	headerBytes, wordBytes = 4, 8
+	headerBytes, wordBytes = 6, 8
+	delayUnit              = 0.01 // seconds
 )
 
 // Code is what a signer has published about one recording.
 type Code struct {
 	checks  []uint64
-	stretch int // the minutes in a part, and the frames that are averaged into one for the checks
+	stretch int     // the minutes in a part, and the frames that are averaged into one for the checks
+	delay   float64 // as in Sound
 }
 
 // Part is the content of one attachment.
 type Part struct {
 	Number         int // from 0
 	count, stretch int
+	delay          float64
 	marks, checks  []uint64
 }
 
@@ -49,7 +53,7 @@ func (s *Sound) signersChecks() (checks []uint64) {
 	return checks
 }
 
-// Encode returns the data of up to [MostParts] attachments, each of at most 1,988 bytes. It returns nil
+// Encode returns the data of up to [MostParts] attachments, each of at most 1,990 bytes. It returns nil
 // for silence, for a steady tone, and for less than about two seconds of speech.
 func (s *Sound) Encode() (parts [][]byte) {
 	frames, stretch := s.rows.length(), s.stretch()
@@ -58,10 +62,12 @@ func (s *Sound) Encode() (parts [][]byte) {
 		return nil
 	}
 	count := (len(checks) + partChecks - 1) / partChecks
+	delay := int16(min(max(math.Round(s.Delay/delayUnit), math.MinInt16), math.MaxInt16))
 	for chunk := range slices.Chunk(checks, partChecks) {
 		from := len(parts) * partFrames * stretch
 		marks := s.rows.marks(from, min(from+partFrames*stretch, frames), signedReach, partMarks)
 		part := []byte{byte(len(parts)), byte(count), byte(stretch), byte(len(marks))}
+		part = binary.BigEndian.AppendUint16(part, uint16(delay))
 		for _, word := range slices.Concat(marks, chunk) {
 			part = binary.BigEndian.AppendUint64(part, word)
 		}
@@ -76,6 +82,7 @@ func ParsePart(data []byte) (*Part, error) {
 		return nil, errors.New("the bytes are not a part of a sound code")
 	}
 	p := &Part{Number: int(data[0]), count: int(data[1]), stretch: int(data[2])}
+	p.delay = delayUnit * float64(int16(binary.BigEndian.Uint16(data[4:])))
 	marks := int(data[3])
 	checks := len(data)/wordBytes - marks
 	switch {
@@ -131,6 +138,7 @@ func Parse(parts [][]byte) (*Code, error) {
 			return nil, errIncomplete
 		}
 		c.stretch = p.stretch
+		c.delay = p.delay
 		c.checks = append(c.checks, p.checks...)
 	}
 	return c, nil

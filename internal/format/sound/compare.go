@@ -38,7 +38,7 @@ func (s *Sound) CompareInVideo(c *Code) client.Track {
 	best := s.bestComparison(c)
 	r := best.result()
 	unchanged := r.Outcome == client.ComparedNoDifference || r.Outcome == client.ComparedCropped
-	if unchanged && best.shifted() {
+	if unchanged && best.shifted(c.delay) {
 		r.Outcome = client.ComparedDifferent
 		r.Retimed = true
 	}
@@ -64,13 +64,14 @@ type comparison struct {
 	own    *view
 	runs   [][]hit
 	speed  float64 // of the reader's sound; below 1 if it was slowed
+	delay  float64 // of the reader's sound, as in Sound
 
 	agreements []float64 // of the checks that agree, in ascending order
 	differs    []client.Span
 }
 
 func (s *Sound) compareAt(code *Code, speed, pitch float64) *comparison {
-	c := &comparison{signed: code.checks, own: s.view(pace{float64(code.stretch) / speed, pitch})}
+	c := &comparison{signed: code.checks, own: s.view(pace{float64(code.stretch) / speed, pitch}), delay: s.Delay}
 	c.runs, _ = align(c.signed, c.own.checks)
 	c.speed = speed * speedOf(c.runs)
 	var last hit
@@ -110,9 +111,11 @@ func (c *comparison) judge(check, shift int) {
 	}
 }
 
-// addDifference notes the time between two frames, in tenths of a second.
+// addDifference notes the time between two frames, as a player shows it, in tenths of a second.
 func (c *comparison) addDifference(from, to int) {
-	seconds := func(frame int) float64 { return math.Round(float64(frame)*c.own.pace.frames*frameSeconds*10) / 10 }
+	seconds := func(frame int) float64 {
+		return math.Round((max(c.delay, 0)+float64(frame)*c.own.pace.frames*frameSeconds)*10) / 10
+	}
 	span := client.Span{From: seconds(from), To: seconds(to)}
 	if n := len(c.differs); n > 0 && span.From < c.differs[n-1].To+joinedSeconds {
 		c.differs[n-1].To = max(c.differs[n-1].To, span.To)
@@ -173,9 +176,11 @@ func (c *comparison) shifts() (first, last int) {
 
 // shifted reports whether the reader's sound comes clearly earlier or later than the signed one. The first
 // signed check lies at half a step, and the alignment can be one frame off.
-func (c *comparison) shifted() bool {
+func (c *comparison) shifted(signedDelay float64) bool {
 	first, _ := c.shifts()
-	return (math.Abs(float64(first-step/2))-1)*c.own.pace.frames*frameSeconds > mostLag
+	frame := c.own.pace.frames * frameSeconds
+	lag := float64(first-step/2)*frame + c.delay - signedDelay
+	return math.Abs(lag)-frame > mostLag
 }
 
 // extended reports whether the reader has sound before or after the signed recording.

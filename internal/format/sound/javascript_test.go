@@ -15,12 +15,15 @@ import (
 func TestJavaScriptFollowsTheVectors(t *testing.T) {
 	node := proctest.NodeJS(t.Context(), t, "testdata/vectors.mjs")
 	original := voice.Speak(2, 65) // its code has two parts
+	const delay = -1.25
 	recordings := [][]byte{original.PCM()}
 	copies := vectors(t)
 	for _, v := range copies {
 		recordings = append(recordings, v.samples().PCM())
 	}
-	input, _ := json.Marshal(map[string]any{"part": signedPart(t), "recordings": recordings, "vectors": copies})
+	input, _ := json.Marshal(map[string]any{
+		"part": signedPart(t), "recordings": recordings, "vectors": copies, "delay": delay,
+	})
 	node.Stdin, node.Stderr = bytes.NewReader(input), t.Output()
 	output, err := node.Output()
 	var got struct {
@@ -35,6 +38,7 @@ func TestJavaScriptFollowsTheVectors(t *testing.T) {
 	}
 
 	heard := listen(t, original)
+	heard.Delay = delay
 	want, _ := binary.Append(bytes.Join(heard.Encode(), nil), binary.BigEndian, heard.Marks())
 	wrong := 0
 	for i := range min(len(got.Codes), len(want)) {

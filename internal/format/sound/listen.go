@@ -43,6 +43,10 @@ var ErrTooLong = fmt.Errorf("its sound is longer than the limit of %d minutes", 
 // Sound is the course of a recording's spectrum, which takes about half a megabyte for each minute. The
 // zero value is an empty recording. It is not safe for concurrent use.
 type Sound struct {
+	// Delay is how many seconds after a video's first picture its container starts the first sample. It
+	// is negative if the sound begins first.
+	Delay float64
+
 	rows    track
 	pending []byte // the samples from the start of the next frame
 	latest  *view  // is reused, since most candidates have the same stretch

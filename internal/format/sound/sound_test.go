@@ -56,6 +56,7 @@ type vector struct {
 	Name        string
 	Pieces      [][3]float64
 	Hiss, Speed float64
+	Delay       float64
 	InVideo     bool // the frames have shown a whole copy
 
 	Outcome           client.Comparison
@@ -103,7 +104,9 @@ func (v *vector) check(t *testing.T, got client.Track) {
 func TestCopiesAreCompared(t *testing.T) {
 	code := parse(t, signedPart(t))
 	for _, v := range vectors(t) {
-		if heard := listen(t, v.samples()); v.InVideo {
+		heard := listen(t, v.samples())
+		heard.Delay = v.Delay
+		if v.InVideo {
 			v.check(t, heard.CompareInVideo(code))
 		} else {
 			v.check(t, heard.Compare(code))
@@ -170,7 +173,7 @@ func TestAnExcerptOfALongSpeechIsFound(t *testing.T) {
 }
 
 func TestMalformedCodesAreRefused(t *testing.T) {
-	part := func(words int, header ...byte) []byte { return append(header, make([]byte, 8*words)...) }
+	part := func(words int, header ...byte) []byte { return append(header, make([]byte, 2+8*words)...) }
 	for _, c := range []struct {
 		parts [][]byte
 		want  string

@@ -30,11 +30,13 @@ class Comparison {
   differs = [];
 
   /**
-   * @param {Word[]} signed @param {import("./word.js").View} own @param {import("./align.js").Hit[][]} runs
-   * @param {number} speed
+   * @param {Code} code @param {import("./word.js").View} own @param {import("./align.js").Hit[][]} runs
+   * @param {number} speed @param {number} delay of the reader's sound
    */
-  constructor(signed, own, runs, speed) {
-    this.signed = signed;
+  constructor(code, own, runs, speed, delay) {
+    this.signed = code.checks;
+    this.signedDelay = code.delay;
+    this.delay = delay;
     this.own = own;
     this.runs = runs;
     this.speed = speed;
@@ -72,7 +74,8 @@ class Comparison {
 
   /** Notes the time between two frames. @param {number} start @param {number} end */
   addDifference(start, end) {
-    const [from, to] = [start, end].map((frame) => Math.round(frame * this.own.frames * FRAME_SECONDS * 10) / 10);
+    const times = [start, end].map((frame) => Math.max(this.delay, 0) + frame * this.own.frames * FRAME_SECONDS);
+    const [from, to] = times.map((seconds) => Math.round(seconds * 10) / 10);
     const last = this.differs.at(-1);
     if (last && from < last.to + JOINED_SECONDS) last.to = Math.max(last.to, to);
     else this.differs.push({ from, to });
@@ -100,16 +103,18 @@ class Comparison {
     if (share <= 0.5) return { outcome: "shared-part", share, extended: extended && !changed };
     if (!retimed && this.clarity < CLEAR_AGREEMENT) return { outcome: "unknown", share };
     if (changed) return { outcome: "different", share, retimed, differs, extended };
-    const shifted = (Math.abs(shiftOf(this.runs[0][0]) - STEP / 2) - 1) * this.own.frames * FRAME_SECONDS > MOST_LAG;
+    const frame = this.own.frames * FRAME_SECONDS;
+    const lag = (shiftOf(this.runs[0][0]) - STEP / 2) * frame + this.delay - this.signedDelay;
+    const shifted = Math.abs(lag) - frame > MOST_LAG;
     return { outcome: excerpt ? "cropped" : "no-difference", share, extended, shifted };
   }
 }
 
 /** @param {Sound} sound @param {Code} code @param {number} speed @param {number} pitch */
-async function compareAt(sound, { checks, stretch }, speed, pitch) {
-  const own = await viewOf(sound, stretch / speed, pitch);
-  const { runs } = await align(checks, own.checks, sound.rest);
-  return new Comparison(checks, own, runs, speed * speedOf(runs));
+async function compareAt(sound, code, speed, pitch) {
+  const own = await viewOf(sound, code.stretch / speed, pitch);
+  const { runs } = await align(code.checks, own.checks, sound.rest);
+  return new Comparison(code, own, runs, speed * speedOf(runs), sound.delay);
 }
 
 /** Says whether and when a sound differs from a signed one. @param {Sound} sound @param {Code} code */

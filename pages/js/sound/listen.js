@@ -2,7 +2,13 @@
 
 /** @typedef {Float32Array[]} Rows row 0 has the mean of each frame's bands, and row v their cosine coefficient v */
 /** @typedef {() => unknown} Rest is awaited now and then during long work, which it can stop by throwing */
-/** @typedef {{rows: Rows, rest: Rest, latest?: import("./word.js").View}} Sound */
+/**
+ * @typedef {object} Sound
+ * @property {Rows} rows
+ * @property {Rest} rest
+ * @property {number} delay how many seconds after a video's first picture its container starts the first sample
+ * @property {import("./word.js").View} [latest]
+ */
 
 /** The number of samples in a second. */
 export const RATE = 8000;
@@ -98,5 +104,5 @@ export async function listen(samples, rest = () => {}) {
     const bands = bandsOf(samples.subarray(t * HOP));
     for (let v = 0; v < ROWS; v++) rows[v][t] = dot(cosines[v], bands);
   }
-  return { rows, rest };
+  return { rows, rest, delay: 0 };
 }

@@ -23,6 +23,10 @@ func Has(mediaType string) bool { return media.Has(mediaType) || mediaType == PD
 // The errors of its methods say why the file cannot be read and what the user can do. They are
 // media.ErrOther if this kind of file never has what was asked for.
 type File struct {
+	// OnLongVideo, unless it is nil, is called before decoding a video that is too long for its frames to
+	// be compared. Such a video still gets content codes, which can take many minutes.
+	OnLongVideo func()
+
 	path, mediaType string
 
 	picture picture.Picture
@@ -34,6 +38,12 @@ type File struct {
 
 // NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
 func NewFile(path, mediaType string) *File { return &File{path: path, mediaType: mediaType} }
+
+// Path returns the path that [NewFile] was given.
+func (f *File) Path() string { return f.path }
+
+// MediaType returns the type that [NewFile] was given.
+func (f *File) MediaType() string { return f.mediaType }
 
 // decode fills in f.picture, unless that was tried before.
 func (f *File) decode(ctx context.Context) error {

@@ -45,6 +45,10 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 		return s, nil
 	case tracks.TooLong:
 		return nil, sound.ErrTooLong
+	case tracks.Pictures && media.IsVideo(f.mediaType):
+		if s.Delay, err = convert.SoundDelay(ctx, f.path); err != nil {
+			return nil, err
+		}
 	}
 	if err := convert.Sound(ctx, f.path, sound.Rate, s); err != nil {
 		if s.Seconds() > 60*sound.MostMinutes-1 { // the file's own times were wrong, and ffmpeg saw only a closed pipe

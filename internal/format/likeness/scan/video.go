@@ -14,10 +14,13 @@ import (
 	"mirnode/iscc/media"
 )
 
+var errSeveralTracks = errors.New("it has several video tracks, of which only one was read")
+
 // Video is what remains of a video after it was decoded once: up to 8 MB, and 30 MB for each of up to
 // two hours. It is safe for concurrent use.
 type Video struct {
 	file     convert.Video
+	tracks   int // of moving pictures
 	code     iscc.Code
 	film     likeness.Film
 	reframed []*likeness.Film
@@ -30,13 +33,21 @@ func (f *File) Video(ctx context.Context) (*Video, error) {
 		return nil, media.ErrOther
 	}
 	if f.video == nil && f.videoErr == nil {
-		f.video, f.videoErr = readVideo(ctx, f.path, f.mediaType)
+		f.video, f.videoErr = f.readVideo(ctx)
 	}
 	return f.video, f.videoErr
 }
 
-func readVideo(ctx context.Context, path, mediaType string) (*Video, error) {
-	v := &Video{file: convert.Video{Path: path, MediaType: mediaType}}
+func (f *File) readVideo(ctx context.Context) (*Video, error) {
+	v := &Video{file: convert.Video{Path: f.path, MediaType: f.mediaType}}
+	probed := v.file.Probe(ctx, footage.MaxSeconds)
+	v.tracks = probed.Tracks
+	if probed.TooLong && v.file.Probe(ctx, convert.LongestVideo).TooLong {
+		return nil, errors.New("it lasts more than ten hours")
+	}
+	if probed.TooLong && f.OnLongVideo != nil {
+		f.OnLongVideo()
+	}
 	scanned, err := v.file.Scan(ctx, convert.Pass{
 		Signature: true, PerSecond: likeness.FramesPerSecond, Side: likeness.FrameSide,
 		Take: func(frame *image.Gray) {
@@ -71,8 +82,8 @@ func (v *Video) Frames(ctx context.Context) ([][]byte, error) {
 // returns an error instead of finding no difference if a player might show another track.
 func (v *Video) Compare(ctx context.Context, attached [][]byte) (footage.Result, error) {
 	result, err := footage.Compare(footage.ParseAll(attached), &v.outline, v.source(ctx))
-	if result.Outcome == detail.NoDifference && !v.file.HasOneTrack(ctx) {
-		return footage.Result{Outcome: detail.Unknown}, errors.New("it has several video tracks, of which only one was read")
+	if result.Outcome == detail.NoDifference && v.tracks != 1 {
+		return footage.Result{Outcome: detail.Unknown}, errSeveralTracks
 	}
 	return result, err
 }

@@ -7,10 +7,10 @@ function hear(base64) {
   return listen(Float32Array.from(new Int16Array(buffer), (sample) => sample / 32768));
 }
 
-const { part, recordings, vectors } = await json(process.stdin);
+const { part, recordings, vectors, delay } = await json(process.stdin);
 const [original, ...copies] = await Promise.all(recordings.map(hear));
 const code = parse([Buffer.from(part, "base64")]);
-const heard = await Promise.all(copies.map((copy) => compare(copy, code)));
+const heard = await Promise.all(copies.map((copy, i) => compare({ ...copy, delay: vectors[i].Delay }, code)));
 const results = heard.map((one, i) => inVideo(one, vectors[i].InVideo ? { outcome: "no-difference" } : undefined));
-const codes = Buffer.concat([...(await encode(original)), askedMarks(original)]).toString("base64");
+const codes = Buffer.concat([...(await encode({ ...original, delay })), askedMarks(original)]).toString("base64");
 console.log(JSON.stringify({ codes, results }));
