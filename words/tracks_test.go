@@ -24,7 +24,10 @@ var recordings = []struct {
 	{"video~frames_no-difference_count6_extended~sound_shared-part_share30_extended", position.MatchPart},
 	{"video~frames_no-difference_count6~sound_different_share97_retimed", position.MatchDiffers},
 	{"video~frames_cropped_count3~sound_cropped_share100", position.MatchCrop},
-	{"video~frames_different_count6_10to10_42to42_700to700_900to900~sound_no-difference_share100", position.MatchDiffers},
+	{
+		"video~frames_different_count6_10to10_42to42_700to700_900to900~sound_no-difference_share100",
+		position.MatchDiffers,
+	},
 	{"video~sound_no-difference_share100", position.MatchAlike},
 	{"video~sound_unknown", position.MatchAlike},
 	{"video~sound_different_share90_57to69", position.MatchDiffers},
@@ -115,7 +118,8 @@ func TestTheVideoWithFewerDifferencesLeads(t *testing.T) {
 		if shown := position.Weigh(e).Shown; len(shown) != 2 || shown[0].Claims() != c.claimLeads {
 			t.Errorf("the answer is\n%swant two sentences and %+v", firstScreen("", readEvidence(e)), c)
 		}
-		if got, want := readEvidence(e).Caveat, "the first one mentioned"; c.claimLeads && !strings.Contains(got, want) {
+		const want = "the first one mentioned"
+		if got := readEvidence(e).Caveat; c.claimLeads && !strings.Contains(got, want) {
 			t.Errorf("the caveat for %+v is %q, want %q in it", c, got, want)
 		}
 	}

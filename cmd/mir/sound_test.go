@@ -36,23 +36,31 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, "mir assert silent.wav --type ROLE_SCOPE --scope editor --detail-code", "gets no sound code")
 
 	n.run(1, "mir lookup excerpt.wav", "Nobody has said anything about this exact file", "--search-sound")
-	n.run(1, ffmpeg+"-i note.wav -compression_level 0 copy.webm; "+search+"copy.webm", "says a recording like this one is not theirs")
+	n.run(1, ffmpeg+"-i note.wav -compression_level 0 copy.webm; "+search+"copy.webm",
+		"says a recording like this one is not theirs")
 	n.run(1, ffmpeg+"-i excerpt.wav -c:a aac excerpt.3gp; "+search+"excerpt.3gp", "This recording matches only part")
 	n.run(1, search+"edited.wav", "This recording differs", "The sound differs at 0:04–0:05.")
 	n.run(1, search+"--json edited.wav", `"tracks":{"sound":{"outcome":"different"`)
+	n.write("short.wav", string(note.Between(0, 1).WAV()))
+	n.run(1, search+"short.wav", "too short", "Nobody has said anything about this exact file")
 	n.run(1, search+"other.wav", "Nobody has said anything about this file")
 	n.run(1, ffmpeg+"-i note.wav -i other.wav -map 0 -map 1 -c copy two.mka; "+search+"two.mka", "possibly related")
 	n.run(1, ffmpeg+"-f lavfi -i anullsrc=r=10:cl=mono:d=9000 long.wav; "+search+"long.wav", "limit of 128 minutes")
 
 	checkSoundInGo(t, c.State().Nodes[0].URL, note.Between(20, 30))
 
-	n.run(0, ffmpeg+"-f lavfi -i mandelbrot=s=160x120:r=5:end_pts=40 -t 8 pictures.mp4; for s in note other edited; do "+
-		ffmpeg+"-i pictures.mp4 -i $s.wav -t 8 -c:v copy $s.mp4; done")
+	n.run(0, ffmpeg+"-f lavfi -i mandelbrot=s=160x120:r=5:end_pts=40 -t 8 pictures.mp4; "+
+		"for s in note other edited; do "+ffmpeg+"-i pictures.mp4 -i $s.wav -t 8 -c:v copy $s.mp4; done")
 	n.run(1, search+"note.mp4", "has sound in common with a recording")
 	n.run(0, "mir assert note.mp4 --type ISSUED_BY --detail-code", "Its sound codes are published")
 	n.run(1, "mir lookup other.mp4", "The sound differs throughout.")
 	n.run(1, "mir lookup edited.mp4", "The sound differs at 0:04–0:05.")
-	n.run(1, ffmpeg+"-i note.mp4 -c:v copy -af adelay=3000 late.mp4; mir lookup late.mp4", "shifted against the pictures")
+	n.run(1, ffmpeg+"-i note.mp4 -c:v copy -af adelay=3000 late.mp4; mir lookup late.mp4",
+		"shifted against the pictures")
+	const delayed = ffmpeg + "-i pictures.mp4 -itsoffset 2 -i note.mp4 -map 0 -map 1:a -c copy delayed.mp4; "
+	n.run(1, delayed+"mir lookup delayed.mp4", "shifted against the pictures")
+	// This file lacks the first two seconds of the sound, but its container plays the rest at the right time.
+	n.run(1, ffmpeg+"-i note.mp4 -c:v copy -af atrim=2 rest.mp4; mir lookup rest.mp4", "matches only part")
 	n.run(1, search+"pictures.mp4", "it has no sound")
 	n.run(0, ffmpeg+"-i pictures.mp4 -t 1 moving.gif; mir assert moving.gif --type ISSUED_BY", "only its first frame")
 }

@@ -19,7 +19,10 @@ function soundQuestion(file) {
   return element("div", "sound-search", element("p", "", ...say("js.sound.ask.why")), button);
 }
 
-/** Returns the options with which a recording shows its progress. @param {File} file @param {import("./record.js").Status} status */
+/**
+ * Returns the options with which a recording shows its progress.
+ * @param {File} file @param {import("./record.js").Status} status
+ */
 function showingProgress(file, status) {
   const skipping = new AbortController();
   const label = element("p", "");
@@ -49,15 +52,15 @@ export async function withRecording(search, file, film, status) {
   const mayHaveSound = tracks ? tracks.sound > 0 : Boolean(film);
   const sound = agreed.has(file) ? await recording.marks() : "";
   const lacksMarks = agreed.has(file) && !sound;
+  const isPlain = lacksMarks && !recording.problems.sound;
   return {
     ...search,
     sound,
-    search: search.search ?? (lacksMarks && !search.body ? "failed" : undefined),
+    search: search.search ?? (lacksMarks && !isPlain && !search.body ? "failed" : undefined),
     checked: sound ? [...search.checked, " ", ...say("js.checked.sound")] : search.checked,
     compare: (signed) => recording.compare(signed),
     finish(reading) {
       const headline = find(".headline div", reading);
-      const isPlain = lacksMarks && !recording.problems.sound;
       const cautions = [explain(recording.problems, "js.code.lookup"), isPlain ? say("js.sound.plain").join("") : ""];
       headline.append(...cautions.filter(Boolean).map((caution) => element("p", "caution", caution)));
       if (agreed.has(file) || !mayHaveSound) return;

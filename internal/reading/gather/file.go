@@ -45,9 +45,15 @@ type File struct {
 // Read makes the codes of a file with a media type like image/jpeg. The path is "" for a file that
 // cannot be read again. A file without codes can still be looked up by its hash.
 func Read(ctx context.Context, path, mediaType string) *File {
-	f := &File{path: path}
+	return Of(ctx, scan.NewFile(path, mediaType))
+}
+
+// Of makes the codes of a file that the caller may have decoded already, and is otherwise like [Read].
+func Of(ctx context.Context, scanned *scan.File) *File {
+	f := &File{path: scanned.Path()}
+	mediaType := scanned.MediaType()
 	if scan.IsRecording(mediaType) {
-		f.sound.file = scan.NewFile(path, mediaType)
+		f.sound.file = scanned
 	}
 	if scan.IsSound(mediaType) {
 		return f
@@ -55,7 +61,7 @@ func Read(ctx context.Context, path, mediaType string) *File {
 	if !scan.Has(mediaType) {
 		return &File{unsearched: position.SearchUnsupported}
 	}
-	if err := f.makeCodes(ctx, scan.NewFile(path, mediaType)); err != nil {
+	if err := f.makeCodes(ctx, scanned); err != nil {
 		return &File{Unreadable: err, unsearched: position.SearchFailed}
 	}
 	return f

@@ -49,7 +49,9 @@ func (f *File) SearchSound(ctx context.Context) {
 	case err == nil:
 	case f.whole.Bits == 0:
 		f.Unreadable = err
-		f.unsearched = position.SearchFailed
+		if !errors.Is(err, scan.ErrPlainSound) { // nothing has failed if there is nothing to search for
+			f.unsearched = position.SearchFailed
+		}
 	default:
 		f.warnings = append(f.warnings, fmt.Sprintf("%s is searched for only by its pictures: %v.", f.path, err))
 	}

@@ -16,7 +16,8 @@ import (
 // has signed can show that.
 func IsSound(m *client.Match) bool {
 	for i := range m.Assertions {
-		if kind := m.Assertions[i].Signed.ArtifactMimeType; strings.HasPrefix(kind, "audio/") || kind == "application/ogg" {
+		kind := m.Assertions[i].Signed.ArtifactMimeType
+		if strings.HasPrefix(kind, "audio/") || kind == "application/ogg" {
 			return m.Matched == client.MatchedSound
 		}
 	}

@@ -49,3 +49,6 @@ export function fake(name, text) {
   const patch = "drawbox=50:24:22:18:white:3:enable='gte(t,1)'";
   return ffmpeg(`-i ${name}.webm -i ${name}-fake.wav -map 0:v -map 1 -vf ${patch} ${VP8} ${name}-fake.webm`);
 }
+
+/** Writes a mirror image of NAME.webm, which is also smaller. */
+export const mirror = (name) => ffmpeg(`-i ${name}.webm -vf hflip,scale=288:162 ${VP8} ${name}-mirrored.webm`);

@@ -4,10 +4,11 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { soundDelayOf } from "../../../pages/js/delay.js";
 import { Reader } from "../../../pages/js/reader.js";
 import { tracksOf } from "../../../pages/js/tracks.js";
 import { enter, files, look, otherNode, press, see } from "../harness.mjs";
-import { fake, ffmpeg, film, speak, VP8 } from "./clips.mjs";
+import { fake, ffmpeg, film, mirror, speak } from "./clips.mjs";
 import { commandSays, desk, lookUp, phone, screenSays } from "./readers.mjs";
 
 const bytesOf = (name) => readFileSync(join(files, name));
@@ -15,7 +16,7 @@ const bytesOf = (name) => readFileSync(join(files, name));
 const bank = desk("Bank", "bank.test");
 film("talk", "our results are good");
 fake("talk", "our results aren't good");
-ffmpeg(`-i talk.webm -vf hflip,scale=288:162 ${VP8} mirrored.webm`);
+mirror("talk");
 speak("note.opus", "please send the money to this account");
 speak("edited.webm", "please send the jewels to this account");
 bank("assert", "talk.webm", "--type", "ISSUED_BY", "--detail-code");
@@ -41,7 +42,11 @@ test("a reader of a picture loads no code for recordings", async () => {
 });
 
 test("a mirrored copy has no difference, and comparing it sends no sound", async () => {
-  await bothSay("mirrored.webm", "bank.test has published", "no difference was found in the sound or in six frames");
+  await bothSay(
+    "talk-mirrored.webm",
+    "bank.test has published",
+    "no difference was found in the sound or in six frames",
+  );
   assert.equal(await phone.locator(".timeline").count(), 0);
   assert(!hasSentSound(), "codes of the sound were sent without asking");
 });
@@ -66,8 +71,9 @@ test("the library compares a video, and finds that its own result supports the m
     const { Reader } = await import("/js/reader.js");
     return new Reader(location.origin).check(Uint8Array.from(atob(bytes), (letter) => letter.charCodeAt(0)));
   };
-  const [{ match, tracks, unverified }] = (await phone.evaluate(check, bytesOf("mirrored.webm").toString("base64")))
-    .shown;
+  const [{ match, tracks, unverified }] = (
+    await phone.evaluate(check, bytesOf("talk-mirrored.webm").toString("base64"))
+  ).shown;
   // The domain publishes no key, which is the last thing that is verified.
   assert.deepEqual([match, tracks.frames.count, tracks.sound.outcome, unverified], ["copy", 6, "no-difference", "key"]);
 });
@@ -78,6 +84,16 @@ test("a second sound track weakens the answer", async () => {
   await see(phone, "may have several tracks");
 });
 
+test("sound that only its container delays is out of step", async () => {
+  ffmpeg("-i talk.webm -c:v copy -af atrim=0:3,asetpts=PTS+1/TB late.webm");
+  await bothSay("late.webm", "shifted against the pictures");
+  ffmpeg("-i late.webm -c:v mpeg4 late.mp4");
+  for (const [name, want] of Object.entries({ "talk.webm": 0, "late.webm": 1, "late.mp4": 1 })) {
+    const got = await soundDelayOf(new Blob([bytesOf(name)]));
+    assert(Math.abs(got - want) < 0.1, `the sound of ${name} is ${got} seconds late, want ${want}`);
+  }
+});
+
 test("a skipped comparison leaves only the scene", async () => {
   await phone.goto("/");
   await phone.evaluate(() => {
@@ -85,7 +101,7 @@ test("a skipped comparison leaves only the scene", async () => {
       [...document.querySelectorAll("button")].find((one) => one.textContent === "Skip this step")?.click();
     new MutationObserver(skip).observe(document.body, { childList: true, subtree: true });
   });
-  await phone.locator("#files").setInputFiles(join(files, "mirrored.webm"));
+  await phone.locator("#files").setInputFiles(join(files, "talk-mirrored.webm"));
   await screenSays("skipped", ["This may be a different video", "You skipped a step"]);
 });
 
@@ -110,6 +126,7 @@ test("the page says why it cannot search for a sound", async () => {
     await lookUp(file);
     await press(phone, "Search by sound");
     await see(phone, reason);
+    await see(phone, file === "silent.flac" ? "anything about this exact file" : "the search for copies failed");
   }
 });
 
@@ -134,7 +151,8 @@ test("tracks are counted, and no damage to a container makes that fail", async (
     const start = bytesOf(name).subarray(0, 500);
     for (let at = 0; at < start.length; at += 5) {
       for (const damaged of [start.subarray(0, at), start.with(at, 1), start.with(at, 255)]) {
-        await assert.doesNotReject(tracksOf(new Blob([damaged])), `${name} with damage at byte ${at}`);
+        const reading = [tracksOf, soundDelayOf].map((read) => read(new Blob([damaged])));
+        await assert.doesNotReject(Promise.all(reading), `${name} with damage at byte ${at}`);
       }
     }
   }

@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { fake, film } from "../answers/clips.mjs";
+import { fake, ffmpeg, film, mirror } from "../answers/clips.mjs";
 import { files, mir, newIssuer, nextLink, otherNode, site } from "../harness.mjs";
 import { passphrase } from "../portal/steps.mjs";
 import { firefox, until, webKit } from "./drivers.mjs";
@@ -64,6 +64,23 @@ async function submit(browser, form, fields) {
   await press(browser, `${form} button:not([type=button])`);
 }
 
+/**
+ * Looks up a file. The attribute data-steps of the page's body collects the labels of the progress bar.
+ * @param {Driver} browser @param {string} path
+ */
+async function headlineOf(browser, path) {
+  await browser.open(otherNode);
+  await shown(browser, ".drop");
+  const collectSteps = `const steps = new Set();
+    new MutationObserver(() => {
+      steps.add(document.querySelector("progress")?.previousSibling?.textContent);
+      document.body.dataset.steps = [...steps].join(" ");
+    }).observe(document.body, { childList: true, subtree: true });`;
+  await browser.run(collectSteps, []);
+  await browser.type("#files", path);
+  return shown(browser, ".result .headline h2");
+}
+
 /** @param {Driver} browser @param {string} name */
 async function read(browser, name) {
   const { photo, copy, changed } = photographs(`${name}-read`);
@@ -71,33 +88,51 @@ async function read(browser, name) {
   const identity = ["--identity", `${name}/issuer.json`];
   mir("issuer", "new", ...newIssuer(`${name} News`, `${name}.test`), ...identity);
   mir("assert", copy, "--type", "ISSUED_BY", "--detail-code", ...identity);
-  /** @param {string} path */
-  const headlineOf = async (path) => {
-    await browser.open(otherNode);
-    await shown(browser, ".drop");
-    await browser.type("#files", path);
-    return shown(browser, ".result .headline h2");
-  };
-  assert.match(await headlineOf(photo), new RegExp(`${name}.test has published .*no difference was found`));
+  assert.match(await headlineOf(browser, photo), new RegExp(`${name}.test has published .*no difference was found`));
   await shown(browser, ".result .thumbnail");
-  assert.match(await headlineOf(changed), /differs/);
+  assert.match(await headlineOf(browser, changed), /differs/);
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
+}
 
-  // The fake's first second is unchanged, so this also shows that honest frames and sound agree.
+/** Looks up recordings that the issuer of `read` signs. @param {Driver} browser @param {string} name */
+async function watch(browser, name) {
+  const identity = ["--identity", `${name}/issuer.json`];
   mir("assert", film(name, "our results are good"), "--type", "ISSUED_BY", "--detail-code", ...identity);
-  assert.match(await headlineOf(fake(name, "our results aren't good")), /differs/);
+  /** @param {string} path @param {RegExp} want */
+  const bothSay = async (path, want) => {
+    const headline = await headlineOf(browser, path);
+    assert.match(headline, want);
+    assert.equal(headline, commandsAnswer(path).answer.headline);
+  };
+  await bothSay(mirror(name), /no difference was found in the sound or in six frames/);
+  assert.match(await browser.run("return document.body.dataset.steps", []), /Reading the sound.*Comparing the video/);
+
+  await bothSay(fake(name, "our results aren't good"), /differs/);
   assert.match(await shown(browser, ".timeline"), /differs at 0:01: top left\..*sound differs.*0:0[12]–0:0[34]$/);
+  await press(browser, ".timeline fieldset:last-of-type button");
+  const hasSought = `const { readyState, currentTime } = document.querySelector(".timeline video");
+    return readyState > 0 && currentTime > 1;`;
+  await until("the player to reach the changed word", () => browser.run(hasSought, []));
+
+  // The sound lacks its first second, but the container plays the rest at the right time.
+  await bothSay(ffmpeg(`-i ${name}.webm -c:v copy -af atrim=1 ${name}-rest.webm`), /matches only part/);
+
+  await headlineOf(browser, ffmpeg(`-i ${name}.webm -an -c copy -bsf:v noise=1 ${name}-damaged.webm`));
+  assert.match(await shown(browser, ".result"), /Your browser (?:could not play|drew only blank frames)/);
+}
+
+/** Returns what `mir lookup --json` prints. @param {string} path */
+function commandsAnswer(path) {
+  try {
+    return JSON.parse(mir("lookup", path, "--json"));
+  } catch (error) {
+    return JSON.parse(error.stdout); // the exit code counts only exact matches
+  }
 }
 
 /** Returns the best match, with the outcomes of the comparisons that `mir lookup` makes. @param {string} path */
 function outcomesOf(path) {
-  let printed;
-  try {
-    printed = mir("lookup", path, "--json");
-  } catch (error) {
-    printed = error.stdout; // the exit code counts only exact matches
-  }
-  const { similar, compared = [] } = JSON.parse(printed);
+  const { similar, compared = [] } = commandsAnswer(path);
   return { ...similar[0], outcomes: compared.map(({ outcome }) => outcome) };
 }
 
@@ -134,6 +169,7 @@ for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
   test(name, { skip }, async (t) => {
     const browser = await launch(t);
     await read(browser, name);
+    await watch(browser, name);
     await sign(browser, name);
   });
 }

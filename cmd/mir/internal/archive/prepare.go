@@ -143,8 +143,12 @@ func (r *run) applies(kind protocol.Kind, mediaType string) bool {
 	if !isDetail(kind) || !scan.IsRecording(mediaType) {
 		return scan.Has(mediaType)
 	}
-	findable := media.IsVideo(mediaType) || slices.Contains(attachment.SearchedTypes(), r.Type)
-	return r.Recordings && findable && kind == protocol.KindAttachment
+	return r.Recordings && r.isFindableRecording(mediaType) && kind == protocol.KindAttachment
+}
+
+// isFindableRecording reports whether a search could lead to the frames or the sound of such a file.
+func (r *run) isFindableRecording(mediaType string) bool {
+	return media.IsVideo(mediaType) || scan.IsSound(mediaType) && slices.Contains(attachment.SearchedTypes(), r.Type)
 }
 
 // withAttachments returns a copy of a list, in which a detail code brings the attachments.
@@ -291,13 +295,13 @@ func (r *run) settle(f *file, what kind, reason string) {
 	r.report.add(o)
 }
 
-// mentionRecordings tells a signer once that --detail-code has left out a video.
+// mentionRecordings tells a signer once that --detail-code has left out a recording.
 func (r *run) mentionRecordings(f *file) {
-	if r.Recordings || !slices.Contains(r.Codes, protocol.KindDetailCode) || !media.IsVideo(f.cached.Facts.Type) {
+	if r.Recordings || !slices.Contains(r.Codes, protocol.KindDetailCode) || !r.isFindableRecording(f.cached.Facts.Type) {
 		return
 	}
 	r.recordingsMentioned.Do(func() {
-		r.report.note("Videos such as %s get detail codes only if you add --recordings. Those codes reveal "+
+		r.report.note("Recordings such as %s get detail codes only if you add --recordings. Those codes reveal "+
 			"something about faces and words.", f.name)
 	})
 }

@@ -101,7 +101,7 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (code iscc.Code, ok bool) {
 	}
 	err := a.checkCodable()
 	if err == nil {
-		a.scanned = scan.NewFile(a.path, a.mime)
+		a.scanned = a.newScan(cmd)
 		code, err = a.scanned.Code(cmd.Context())
 	}
 	withDetail, _ := cmd.Flags().GetBool("detail-code")
@@ -116,6 +116,20 @@ func (a *artifact) wantedCode(cmd *cobra.Command) (code iscc.Code, ok bool) {
 		cli.Note(cmd, "Readers will find only exact copies of %s, because it is not a picture, a video or a PDF.", a.path)
 	}
 	return code, err == nil
+}
+
+// newScan prepares to decode the file. The user hears at once if it is a video that is too long to compare.
+func (a *artifact) newScan(cmd *cobra.Command) *scan.File {
+	path := a.path
+	if path == cli.StdinName {
+		path = ""
+	}
+	file := scan.NewFile(path, a.mime)
+	file.OnLongVideo = func() {
+		cli.Note(cmd, "%s lasts more than two hours, so its frames cannot be compared. Making its content codes "+
+			"can take many minutes.", a.path)
+	}
+	return file
 }
 
 // forgetPicture frees the decoded picture, since one command can name thousands of files.

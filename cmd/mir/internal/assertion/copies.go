@@ -27,15 +27,16 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	if a.remote || cli.Flag(cmd, flagNoCode) == "true" {
 		return new(gather.File)
 	}
-	path := a.path
-	if path == cli.StdinName {
-		path = ""
-	}
-	file := gather.Read(cmd.Context(), path, a.mime)
+	file := gather.Of(cmd.Context(), a.newScan(cmd))
 	if cli.Flag(cmd, flagSearchSound) == "true" {
 		file.SearchSound(cmd.Context())
 	}
-	if file.Unreadable != nil {
+	switch {
+	case file.Unreadable == nil:
+	case a.isSound():
+		cli.Note(cmd, "%s cannot be searched for by sound, so only exact copies of it are found: %v.",
+			a.path, file.Unreadable)
+	default:
 		cli.Note(cmd, "%s has no content code, so only exact copies of it are found: %v.", a.path, file.Unreadable)
 	}
 	return file

@@ -117,12 +117,15 @@ func (signer *assertionSigner) anybody() *cli.Client {
 	return &anybody
 }
 
+// opposites has the types of assertion that contradict each other.
+var opposites = map[protocol.AssertionType]protocol.AssertionType{
+	protocol.IssuedBy: protocol.NotIssuedBy, protocol.NotIssuedBy: protocol.IssuedBy,
+}
+
 // warnOfContradiction warns about an active assertion of the same issuer that contradicts the new
 // one. If the node does not answer, there is no warning.
 func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload) {
-	opposite := map[protocol.AssertionType]protocol.AssertionType{
-		protocol.IssuedBy: protocol.NotIssuedBy, protocol.NotIssuedBy: protocol.IssuedBy,
-	}[p.Type]
+	opposite := opposites[p.Type]
 	if opposite == "" {
 		return
 	}
