@@ -45,7 +45,11 @@ func comparePictures(ctx context.Context, out io.Writer, dir string, o CopiesOpt
 		var spent [len(pictureSteps)][2][]float64
 		for round := range pictureRounds {
 			for _, side := range turnsOf(round) {
-				costs, err := pictureCosts(ctx, programs[side], o.Browser, path)
+				var costs []time.Duration
+				err := withPictureDesk(ctx, programs[side], func(desk *pictureDesk, work string) (err error) {
+					costs, err = pictureCosts(ctx, desk, work, o.Browser, path)
+					return err
+				})
 				if err != nil {
 					return fmt.Errorf("%s with %s: %w", path, programs[side], err)
 				}
@@ -65,19 +69,24 @@ func comparePictures(ctx context.Context, out io.Writer, dir string, o CopiesOpt
 	return Print(out, all)
 }
 
-// pictureCosts signs a picture at a new node, and looks up a copy. Without a browser, it leaves out the page.
-func pictureCosts(ctx context.Context, program, browser, path string) (_ []time.Duration, err error) {
+// withPictureDesk lends out an issuer at a new node, and a temporary folder.
+func withPictureDesk(ctx context.Context, program string, use func(desk *pictureDesk, dir string) error) (err error) {
 	dir, err := os.MkdirTemp("", "mir-copies-")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	w := &suite{Options: Options{Program: program}, dir: dir, corpus: newCorpus()}
 	desk, err := w.openPictureDesk(ctx, "node")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, desk.cluster.Close()) }()
+	return use(desk, dir)
+}
+
+// pictureCosts signs a picture, and looks up a copy in a folder. Without a browser, it leaves out the page.
+func pictureCosts(ctx context.Context, desk *pictureDesk, dir, browser, path string) ([]time.Duration, error) {
 	signed, copied := filepath.Join(dir, "signed"), filepath.Join(dir, "copy")
 	picture, err := os.ReadFile(path)
 	if err != nil {

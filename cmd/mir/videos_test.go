@@ -34,12 +34,17 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	genuine, fake := demopictures.Speech()
 	n.write("genuine.mp4", string(genuine.MP4()), "fakes/fake.mp4", string(fake.MP4()))
 
-	n.run(0, "mir assert fakes/fake.mp4 --type NOT_ISSUED_BY", "claim that one too", "match --detail-code fakes/fake.mp4")
+	n.run(0, "mir assert fakes/fake.mp4 --type NOT_ISSUED_BY",
+		"claim that one too", "match --detail-code fakes/fake.mp4")
 	n.write("fakes/voice.wav", string(voice.Speak(1, 6).WAV()))
-	n.run(0, denyInDetail+"fakes", "already signed: 1")
+	n.run(0, denyInDetail+"fakes --recordings --dry-run") // the codes in the cache must stay there
+	n.run(0, denyInDetail+"fakes", "already signed: 1", "voice.wav get detail codes only if you add --recordings")
+	n.write("heard.wav", string(voice.Speak(1, 6).WithHiss(0.001).WAV()))
+	n.run(1, "mir lookup --search-sound heard.wav", "Nobody has said anything")
 	n.viewerSees(t, "genuine.mp4", "This may be a different video")
 	n.run(2, "mir assert fakes --type NOT_ISSUED_BY --recordings", "needs --detail-code")
 	n.run(0, denyInDetail+"fakes --recordings", "(codes added: 2)")
+	n.run(1, "mir lookup --search-sound heard.wav", "is not theirs")
 	n.run(0, denyInDetail+"fakes --recordings", "(already signed: 2)")
 	n.run(0, "mir assert fakes --type INTENT --detail-code --dry-run", "only if you add --recordings")
 
@@ -48,7 +53,10 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
 
-	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published")
+	claimed := n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published")
+	if strings.Contains(claimed, "cannot tell") {
+		t.Errorf("claiming the genuine video printed\n%s\nwant no warning, because the fake differs", claimed)
+	}
 	n.viewerSees(t, "genuine.mp4", published, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4", denied)
 	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")
@@ -59,8 +67,17 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	const logo = " -vf drawbox=240:20:14:14:white:fill"
 	n.viewerSees(t, "genuine.mp4"+logo, published, "differs at 0:00")
 	n.viewerSees(t, "fakes/fake.mp4"+logo, "This video differs from a similar one that video.test says is not theirs")
-	n.run(1, "mir lookup copy.mp4 --json", `"comparedVideos":[`, `"tracks":{"frames":{"outcome":"different"`, "_changed")
+	n.run(1, "mir lookup copy.mp4 --json",
+		`"comparedVideos":[`, `"tracks":{"frames":{"outcome":"different"`, "_changed")
 
+	const ffmpeg = "ffmpeg -nostdin -y -v error "
+	n.run(0, ffmpeg+"-i genuine.mp4 -c copy twin.mkv; "+denyInDetail+"twin.mkv",
+		"cannot tell twin.mkv from a file that you have claimed", "may lead to both statements")
+	n.run(1, ffmpeg+"-f lavfi -i testsrc=s=32x32:r=1/600 -t 40000 long.mkv; mir lookup long.mkv",
+		"found: it lasts more than ten hours")
+
+	n.write("timed/speech.mp4", string(genuine[:3*demopictures.FramesPerSecond].MP4()))
+	n.run(0, "mir bench copies timed --speed", "speech.mp4: a look-up with a comparison")
 	n.write("pairs.txt", "genuine.mp4 fakes/fake.mp4 fake\n")
 	n.run(0, "mir bench copies . --pairs pairs.txt", "| fake | 1 | 0 | 1 | 0 | 0 |", "leads for 4 of 4 forwards")
 }

@@ -48,6 +48,7 @@ type Options struct {
 	// Distinct says that those pictures all differ. Each is looked up as it is, to count wrong matches.
 	Distinct bool
 	// Speed measures how long each picture takes to sign and to look up, instead of counting matches.
+	// bench.MeasureCopies also times look-ups of videos, for which the running program must be mir.
 	Speed bool
 	// Speech measures sound codes on the files *.flac and *.wav instead. Of the options, only Seed applies.
 	Speech bool

@@ -101,7 +101,9 @@ func (t *videoTable) countPair(ctx context.Context, signed *realVideo, pair real
 }
 
 // countForward looks up a forward of one video of a pair, with either and with both of them signed.
-func (t *videoTable) countForward(ctx context.Context, own, other *realVideo, right, wrong protocol.AssertionType) error {
+func (t *videoTable) countForward(
+	ctx context.Context, own, other *realVideo, right, wrong protocol.AssertionType,
+) error {
 	how := forwardings[t.forwards%len(forwardings)]
 	t.forwards++
 	copied, err := t.forward(ctx, own, how)
@@ -165,7 +167,8 @@ func (t *videoTable) String() string {
 	}
 	if t.forwards > 0 {
 		lines = append(lines, "",
-			fmt.Sprintf("With both videos signed, the right statement leads for %d of %d forwards.", t.rightLeads, t.forwards))
+			fmt.Sprintf("With both videos signed, the right statement leads for %d of %d forwards.",
+				t.rightLeads, t.forwards))
 	}
 	return strings.Join(append(lines, t.notes...), "\n") + "\n"
 }

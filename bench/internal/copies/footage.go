@@ -45,7 +45,9 @@ func readVideo(ctx context.Context, path string) (*realVideo, error) {
 }
 
 // find returns the compared match of a signed video, or none if a search misses it.
-func (v *realVideo) find(ctx context.Context, signed *realVideo, kind protocol.AssertionType) (_ []client.Match, err error) {
+func (v *realVideo) find(
+	ctx context.Context, signed *realVideo, kind protocol.AssertionType,
+) (_ []client.Match, err error) {
 	issuer := client.Issuer{Verification: &client.Verification{By: protocol.ByDomain, Domain: "issuer.invalid"}}
 	m := client.Match{
 		ArtifactHash: signed.path, Matched: client.MatchedFrames,

@@ -74,7 +74,8 @@ func (c *speechCopy) forward(ctx context.Context, s samples, work string) (*soun
 		return nil, err
 	}
 	input := []string{"-f", "s16le", "-ar", strconv.Itoa(sound.Rate)}
-	if err := convert.FFmpeg(ctx, input, raw, slices.Concat(c.codec[1:], []string{"-y", encoded}), nil, ""); err != nil {
+	encoding := slices.Concat(c.codec[1:], []string{"-y", encoded})
+	if err := convert.FFmpeg(ctx, input, raw, encoding, nil, ""); err != nil {
 		return nil, err
 	}
 	heard := new(sound.Sound)

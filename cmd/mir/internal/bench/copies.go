@@ -27,7 +27,7 @@ func newCopiesCommand() *cobra.Command {
 	flags.StringVar(&options.Cache, "cache", "", "keep the codes of those two folders in this file for the next run")
 	flags.StringVar(&options.Pairs, "pairs", "", "look up the real copies that this file lists as SIGNED COPY KIND instead")
 	flags.BoolVar(&options.Distinct, "distinct", false, "look up each picture as it is instead, and count wrong matches")
-	flags.BoolVar(&options.Speed, "speed", false, "measure how long each picture takes to sign and to look up instead")
+	flags.BoolVar(&options.Speed, "speed", false, "measure how long the work on each picture and video takes instead")
 	flags.BoolVar(&options.Speech, "speech", false, "forward and edit the speech in the *.flac and *.wav files instead")
 	flags.StringVar(&options.Against, "against", "",
 		"compare the speed of the commands, and with --browser of the page, with this build of mir instead")
