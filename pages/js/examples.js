@@ -1,4 +1,4 @@
-// The example pictures on the front page. A click chooses the picture as if it were the reader's own file.
+// The examples on the front page. A click chooses one as if it were the reader's own file.
 import { find } from "./dom.js";
 import { failed } from "./record.js";
 
@@ -6,9 +6,9 @@ import { failed } from "./record.js";
 async function choose(address, name) {
   const response = await fetch(address);
   if (!response.ok) throw new Error(response.statusText);
-  const picture = await response.blob();
+  const example = await response.blob();
   const chosen = new DataTransfer();
-  chosen.items.add(new File([picture], name, { type: picture.type }));
+  chosen.items.add(new File([example], name, { type: example.type }));
   const input = /** @type {HTMLInputElement} */ (find("#files"));
   input.files = chosen.files;
   input.dispatchEvent(new Event("change"));

@@ -12,17 +12,19 @@ import (
 	"mirnode/api/internal/wire"
 )
 
-// Limits on the pictures that the front page offers as examples.
+// Limits on the files that the front page offers as examples.
 const (
 	maxExamples     = 6
 	maxExampleBytes = 1 << 20
 )
 
-var exampleTypes = map[string]string{".jpg": "image/jpeg", ".jpeg": "image/jpeg", ".png": "image/png"}
+var exampleTypes = map[string]string{
+	".jpg": "image/jpeg", ".jpeg": "image/jpeg", ".png": "image/png", ".mp4": "video/mp4",
+}
 
 func exampleType(name string) string { return exampleTypes[strings.ToLower(path.Ext(name))] }
 
-// examples returns the names of the example pictures, in order. The folder is read for each request,
+// examples returns the names of the examples, in order. The folder is read for each request,
 // because a demo fills it after its nodes have started.
 func (a *API) examples() (names []string) {
 	if a.Examples == nil {
@@ -44,16 +46,16 @@ func (a *API) examples() (names []string) {
 	return names
 }
 
-// staticFile is GET /static/{file}, which has the example pictures beside the built-in files.
+// staticFile is GET /static/{file}, which has the examples beside the built-in files.
 func (a *API) staticFile(c *gin.Context) error {
 	name, isExample := strings.CutPrefix(c.Param("file"), "example-")
 	if !isExample || !slices.Contains(a.examples(), name) {
 		return pageFile(c)
 	}
-	picture, err := fs.ReadFile(a.Examples, name)
+	content, err := fs.ReadFile(a.Examples, name)
 	if err != nil {
 		return err
 	}
-	wire.WriteBody(c, http.StatusOK, []string{exampleType(name)}, picture)
+	wire.WriteBody(c, http.StatusOK, []string{exampleType(name)}, content)
 	return nil
 }

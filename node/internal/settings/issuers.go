@@ -91,7 +91,7 @@ func (c *Config) issuerSettings() []Setting {
 			&c.LookupURL),
 		text("contact", "ADDRESS", "the operator's email address or https:// page, public on the pages and in "+
 			"/.well-known/security.txt", &c.Contact),
-		path("examples_dir", "DIR", "a folder of up to six JPEG or PNG pictures, of at most 1 MiB each, "+
+		path("examples_dir", "DIR", "a folder of up to six JPEG, PNG or MP4 files, of at most 1 MiB each, "+
 			"that the front page offers as examples, with their names as captions", &c.ExamplesDir),
 	}
 }

@@ -24,6 +24,8 @@ test("each example gets its answer, at another node than the signer's", async (t
     assert.equal(await result.locator(".headline h2").textContent(), headline);
   }
   await see(page, "The red boxes show where your copy differs: bottom");
+  await press(page, "Faked video");
+  await see(page, "Compared frames that differ");
 
   const ofLibrary = await page.locator(".samples img").evaluateAll(async (images) => {
     const { Reader } = await import("/js/reader.js");

@@ -22,7 +22,7 @@ import (
 // The demo's videos, by their paths in the cluster's folder.
 const (
 	speechFile      = "speech.mp4"
-	fakedSpeechFile = "faked-speech.mp4"
+	fakedSpeechFile = examplesFolder + "/4-faked-video.mp4"
 )
 
 // clipCodes are the codes of a drawn video. They are made from its frames, so the demo needs no ffmpeg.

@@ -54,7 +54,6 @@ func (d *demo) stayUp() {
 	}
 	d.print("\n" + d.paint.Bold("Open this address, and click one of the pictures:"))
 	d.print("   " + d.readerNode().URL + "/")
-	d.print(d.paint.Dim("   To see where a video was faked, choose " + d.picturePath(fakedSpeechFile) + " there."))
 	d.print("\n" + d.paint.Bold("Or try these two commands in another terminal:"))
 	d.print(fmt.Sprintf(`   eval "$(%s cluster env --dir %s)"`, mir, dir))
 	d.print(fmt.Sprintf("   %s lookup %s --node %s", mir, cli.ShellQuote(d.picturePath(forwardedFile)), d.readerNode().URL))

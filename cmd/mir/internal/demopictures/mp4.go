@@ -33,7 +33,8 @@ func (c Clip) MP4() []byte {
 	unrotated := numbers(one, 0, 0, 0, one, 0, 0, 0, 1<<30)
 	size := numbers(clipBounds.Dx()*one, clipBounds.Dy()*one)
 	return slices.Concat(start, box("moov",
-		box("mvhd", numbers(0, 0, 0, FramesPerSecond, len(c), one, fullVolume, 0, 0), unrotated, make([]byte, 24), numbers(2)),
+		box("mvhd", numbers(0, 0, 0, FramesPerSecond, len(c), one, fullVolume, 0, 0),
+			unrotated, make([]byte, 24), numbers(2)),
 		box("trak", box("tkhd", numbers(enabled, 0, 0, 1, 0, len(c), 0, 0, 0, 0), unrotated, size), media)))
 }
 
