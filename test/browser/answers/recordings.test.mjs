@@ -86,7 +86,7 @@ test("a second sound track weakens the answer", async () => {
 
 test("sound that only its container delays is out of step", async () => {
   ffmpeg("-i talk.webm -c:v copy -af atrim=0:3,asetpts=PTS+1/TB late.webm");
-  await bothSay("late.webm", "shifted against the pictures");
+  await bothSay("late.webm", "bank.test has published", "shifted against the pictures");
   ffmpeg("-i late.webm -c:v mpeg4 late.mp4");
   for (const [name, want] of Object.entries({ "talk.webm": 0, "late.webm": 1, "late.mp4": 1 })) {
     const got = await soundDelayOf(new Blob([bytesOf(name)]));
