@@ -16,6 +16,7 @@ import (
 
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/discovery/internal/guard"
+	"mirnode/internal/base/seam"
 )
 
 // Limits of the guarded HTTP client in addition to those of Config.
@@ -144,7 +145,7 @@ func (d guardedDialer) connect(
 	ctx context.Context, network, port string, addresses []netip.Addr,
 ) (conn net.Conn, err error) {
 	for _, ip := range addresses {
-		conn, err = d.dialer.DialContext(ctx, network, net.JoinHostPort(ip.String(), port))
+		conn, err = seam.Dial(ctx, d.dialer, network, net.JoinHostPort(ip.String(), port))
 		if err == nil || ctx.Err() != nil {
 			break
 		}

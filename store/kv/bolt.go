@@ -11,6 +11,8 @@ import (
 
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
+
+	"mirnode/internal/base/seam"
 )
 
 // pageBytes is the page size of new files. An existing file keeps its own.
@@ -107,6 +109,7 @@ func (b *Bolt) truncated(has, needs int64) error {
 
 // View reads in a transaction.
 func (b *Bolt) View(read func(Tx) error) error {
+	seam.Reading(b.path)
 	return b.outcome(Guard(b.path, func() error {
 		if err := b.usable(); err != nil {
 			return err

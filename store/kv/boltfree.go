@@ -9,6 +9,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"mirnode/internal/base/seam"
 	"mirnode/store/internal/boltfile"
 )
 
@@ -41,9 +42,11 @@ func (b *Bolt) commit(tx *bbolt.Tx) error {
 	listBytes := b.FreeBytes() / b.page * listEntryBytes
 	b.db.NoFreelistSync = !b.closing && listBytes > max(cheapListBytes, b.usualCommit/cheapListShare)
 	id := tx.ID()
-	err := tx.Commit()
+	err := seam.Write(b.path, tx.Commit)
 	if err == nil {
 		b.txid = id
+	} else {
+		_ = tx.Rollback() // in case the commit was not even tried
 	}
 	stats := tx.Stats()
 	b.written.Add(stats.GetPageAlloc())

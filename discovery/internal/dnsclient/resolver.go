@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/base/seam"
 )
 
 const (
@@ -272,7 +274,7 @@ func (r resolver) dial(ctx context.Context, network string) (net.Conn, error) {
 	if r.tls != nil {
 		return (&tls.Dialer{Config: r.tls}).DialContext(ctx, network, r.address)
 	}
-	return new(net.Dialer).DialContext(ctx, network, r.address)
+	return seam.Dial(ctx, new(net.Dialer), network, r.address)
 }
 
 // endWith makes reads and writes end with ctx. detach reports whether that has not happened.

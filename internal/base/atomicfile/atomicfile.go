@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"mirnode/internal/base/seam"
 )
 
 // Unfinished begins the name of a file while it is written.
@@ -32,7 +34,7 @@ func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
 		return err
 	}
 	defer SyncDir(filepath.Dir(path))
-	return os.Rename(unfinished, path)
+	return seam.Write(path, func() error { return os.Rename(unfinished, path) })
 }
 
 // WriteFile is Write for bytes.

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/seam"
 )
 
 // spareLines is how many outdated lines a file may have, beyond one for each entry, before it is
@@ -106,7 +107,8 @@ func (f *file) append(fresh entries) error {
 		return err
 	}
 	f.lines += len(fresh)
-	return errors.Join(writeLines(out, fresh), out.Sync(), out.Close())
+	err = seam.Write(f.path, func() error { return writeLines(out, fresh) })
+	return errors.Join(err, out.Sync(), out.Close())
 }
 
 func writeLines(w io.Writer, list entries) error {

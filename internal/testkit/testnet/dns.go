@@ -15,6 +15,7 @@ import (
 	"github.com/miekg/dns"
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/internal/base/seam"
 	"mirnode/internal/base/wait"
 )
 
@@ -63,19 +64,27 @@ func (s *dnsServer) repeated(d datagram) bool {
 	return false
 }
 
-func startDNS(n *Network, at string) (*dnsServer, error) {
-	packets, listener, err := ListenBoth(at)
+func startDNS(n *Network, at string, noUDP bool) (_ *dnsServer, err error) {
+	var packets net.PacketConn
+	var listener net.Listener
+	if noUDP {
+		listener, err = seam.Listen(context.Background(), cmp.Or(at, anyPort))
+	} else {
+		packets, listener, err = ListenBoth(at)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("listen for DNS: %w", err)
 	}
 	s := &dnsServer{
-		network: n, address: packets.LocalAddr().(*net.UDPAddr).AddrPort(), waiting: make(chan struct{}, maxWaiting),
+		network: n, address: listener.Addr().(*net.TCPAddr).AddrPort(), waiting: make(chan struct{}, maxWaiting),
 	}
 	s.servers = []*dns.Server{
-		{PacketConn: packets, Handler: s, UDPSize: dns.DefaultMsgSize},
 		{Listener: listener, Handler: s, MaxTCPQueries: maxTCPQueries,
 			ReadTimeout: dnsIdleTimeout, WriteTimeout: dnsIdleTimeout,
 			IdleTimeout: func() time.Duration { return dnsIdleTimeout }},
+	}
+	if packets != nil {
+		s.servers = append(s.servers, &dns.Server{PacketConn: packets, Handler: s, UDPSize: dns.DefaultMsgSize})
 	}
 	for _, server := range s.servers {
 		started := make(chan struct{})

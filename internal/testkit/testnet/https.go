@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/internal/base/seam"
 	"mirnode/internal/base/wait"
 )
 
@@ -44,7 +45,7 @@ type httpsServer struct {
 }
 
 func startHTTPS(n *Network, at string) (*httpsServer, error) {
-	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", cmp.Or(at, anyPort))
+	l, err := seam.Listen(context.Background(), cmp.Or(at, anyPort))
 	if err != nil {
 		return nil, fmt.Errorf("listen for HTTPS: %w", err)
 	}

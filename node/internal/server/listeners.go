@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
+
+	"mirnode/internal/base/seam"
 )
 
 // Routes is what the listeners serve.
@@ -64,7 +66,7 @@ func (l *Listeners) Bind(ctx context.Context, o Options, routes Routes) error {
 }
 
 func (l *Listeners) bindPublic(ctx context.Context, o Options, routes Routes) error {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", o.Public)
+	listener, err := seam.Listen(ctx, o.Public)
 	if err != nil {
 		return err
 	}
@@ -82,7 +84,7 @@ func (l *Listeners) bindMetrics(ctx context.Context, o Options, routes Routes) e
 	if o.Metrics == "" {
 		return nil
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", o.Metrics)
+	listener, err := seam.Listen(ctx, o.Metrics)
 	if err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ import (
 	"golang.org/x/net/netutil"
 
 	"mirnode/internal/base/proxied"
+	"mirnode/internal/base/seam"
 )
 
 // These headers describe the connection on which a forwarded request first arrived.
@@ -163,7 +164,7 @@ type Receiver struct {
 
 // BindRelay binds the listener for the node's other processes, and returns its address.
 func (l *Listeners) BindRelay(ctx context.Context, relay *Relay, receiver Receiver) (string, error) {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", receiver.Address)
+	listener, err := seam.Listen(ctx, receiver.Address)
 	if err != nil {
 		return "", fmt.Errorf("store.listen: %w", err)
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"mirnode/internal/base/seam"
 )
 
 // UnixPrefix marks the path of a socket where an address is possible too.
@@ -19,7 +21,7 @@ const UnixPrefix = "unix:"
 func listenOperator(ctx context.Context, where string) (net.Listener, error) {
 	path, ok := strings.CutPrefix(where, UnixPrefix)
 	if !ok {
-		return new(net.ListenConfig).Listen(ctx, "tcp", where)
+		return seam.Listen(ctx, where)
 	}
 	if err := removeStaleSocket(ctx, path); err != nil {
 		return nil, err

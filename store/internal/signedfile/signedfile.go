@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/seam"
 	"mirnode/translog"
 )
 
@@ -142,7 +143,11 @@ func (f *File) Keep(c translog.Checkpoint) error {
 		return fmt.Errorf("a checkpoint of %d bytes does not fit in %s", len(c.Note), f.path)
 	}
 	slot = append(slot, strings.Repeat(" ", slotBytes-1-len(slot))...)
-	if _, err := f.file.WriteAt(append(slot, '\n'), f.at+f.slot*slotBytes); err != nil {
+	err = seam.Write(f.path, func() error {
+		_, err := f.file.WriteAt(append(slot, '\n'), f.at+f.slot*slotBytes)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	f.slot, f.Size = 1-f.slot, c.Size

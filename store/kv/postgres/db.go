@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"mirnode/internal/base/seam"
 	"mirnode/internal/base/wait"
 	"mirnode/store/kv"
 )
@@ -57,6 +58,7 @@ func (d *db) Glance(use func(kv.Tx) error) error { return d.run(&tx{db: d}, use)
 
 // View begins its snapshot with the first read, in the same round trip.
 func (d *db) View(read func(kv.Tx) error) error {
+	seam.Reading(d.name)
 	t := &tx{db: d, snapshot: true}
 	defer d.End(t)
 	return d.run(t, read)
@@ -129,8 +131,14 @@ func (d *db) Update(write func(kv.Tx) error) error {
 	if err := t.copyBulk(); err != nil {
 		return err
 	}
+	return seam.Write(d.name, func() error { return d.conclude(t, before) })
+}
+
+// conclude commits a transaction under a new token. before has the tokens of the earlier commits.
+func (d *db) conclude(t *tx, before []byte) error {
 	token := binary.BigEndian.AppendUint64(nil, rand.Uint64()) //nolint:gosec // unique, and no secret
-	if err = d.commit(t, slices.Concat(token, before[:min(len(before), tokenBytes*(keptTokens-1))])); err == nil {
+	err := d.commit(t, slices.Concat(token, before[:min(len(before), tokenBytes*(keptTokens-1))]))
+	if err == nil {
 		return nil
 	}
 	d.End(t)
