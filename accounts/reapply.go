@@ -188,7 +188,9 @@ func (r *reapplication) subjects() error {
 		return state(key) == restore.Ended || narrowed && s.Shared
 	}, func(key []byte, s *Subject) error {
 		if state(key) == restore.Ended {
-			return errors.Join(r.unindexSubject(r.tx, s), subjectsTable.remove(r.tx, key))
+			// After a crash, neither the shop nor the other node has been told. A second notice does no harm.
+			told := r.announceEnd(r.tx, s, ending{})
+			return errors.Join(told, r.unindexSubject(r.tx, s), subjectsTable.remove(r.tx, key))
 		}
 		if state(key) == subjectSummary {
 			s.Summary = true
