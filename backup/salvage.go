@@ -20,7 +20,9 @@ import (
 var salvageable = []string{AuditFile, FeedFile}
 
 // jsonBuckets are the buckets of those databases whose values are JSON.
-var jsonBuckets = []string{"roots", "events", "watches", "webhooks", "conflicts", "open conflicts", "notices"}
+var jsonBuckets = []string{
+	"roots", "events", "watches", "webhooks", "conflicts", "open conflicts", "notices", "mails",
+}
 
 // Salvage replaces a damaged AuditFile or FeedFile in a data folder by a copy of what can be read of it.
 // The file must not be open. If nothing can be read, or after a crash, there is no copy, and the node

@@ -34,7 +34,9 @@ func (f *Feed) ErasureRequested(r *protocol.ErasureRequest, due time.Time) error
 	}
 	return f.change(func(c *change) error {
 		for issuer := range f.watching(r.Domain) {
-			c.alert(issuer, alert)
+			if c.isNews(issuer, r.ID()) {
+				c.alert(issuer, alert)
+			}
 		}
 		return nil
 	})

@@ -108,6 +108,7 @@ type Feed struct {
 	domains map[string][]string // the issuers that verified each
 	forks   map[string]bool     // logs whose fork was reported
 	read    uint64              // the last record that was followed
+	mailed  bool                // the mails from before this start have been passed on
 
 	assessed     uint64 // the last record that the index of conflicts covers; behind read while it catches up
 	history      uint64 // the last record from before this start that needs no mail

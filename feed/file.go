@@ -36,6 +36,8 @@ var (
 	openBucket = []byte("open conflicts")
 	// notices: issuer, ID of an item → notice. It also has reportedRestoreKey.
 	noticesBucket = []byte("notices")
+	// mails: a number → unsentMail.
+	mailsBucket = []byte("mails")
 )
 
 // eventKey needs no separator: all issuers' IDs have one length.
@@ -64,14 +66,14 @@ func encodeValue(v any) []byte {
 func (f *Feed) addBuckets() error {
 	complete := false
 	err := f.db.View(func(tx kv.Tx) error {
-		complete = tx.Bucket(noticesBucket) != nil
+		complete = tx.Bucket(mailsBucket) != nil
 		return nil
 	})
 	if err != nil || complete {
 		return err
 	}
 	return f.db.Update(func(tx kv.Tx) error {
-		for _, name := range [][]byte{conflictsBucket, openBucket, noticesBucket} {
+		for _, name := range [][]byte{conflictsBucket, openBucket, noticesBucket, mailsBucket} {
 			if _, err := tx.CreateBucket(name); err != nil {
 				return err
 			}
@@ -209,6 +211,7 @@ func (f *Feed) change(fill func(*change) error) error {
 	if err := fill(c); err != nil {
 		return err
 	}
+	c.saveMails()
 	if c.save || len(c.events)+len(c.watches)+len(c.forks)+len(c.values) > 0 {
 		if err := f.db.Update(c.write); err != nil {
 			return err
@@ -231,8 +234,9 @@ func (f *Feed) change(fill func(*change) error) error {
 			t.(*topic).publish(events)
 		}
 	}
-	for _, m := range c.mails {
-		f.warn("an alert could not be sent by email", f.o.Mail(m.issuer, m.subject, m.text()))
+	if len(c.mails) > 0 || !f.mailed {
+		f.warn("the mails about alerts are held up", f.sendMails())
+		f.mailed = true
 	}
 	return nil
 }

@@ -11,7 +11,9 @@ func (f *Feed) LinkChanged(issuer, domain, reference string, ended bool) error {
 		typ = client.FeedLinkEnded
 	}
 	return f.change(func(c *change) error {
-		c.add(issuer, typ, false, client.FeedData{Domain: domain, Reference: reference})
+		if c.isNews(issuer, typ+" "+reference) {
+			c.add(issuer, typ, false, client.FeedData{Domain: domain, Reference: reference})
+		}
 		return nil
 	})
 }

@@ -41,6 +41,8 @@ type watch struct {
 	Used      map[string]time.Time   `json:"used,omitzero"`      // by the fingerprint of a signing key
 	// EventsLost is set from a restore until the issuer dismisses the item about it.
 	EventsLost bool `json:"eventsLost,omitzero"`
+
+	Reported []string `json:"reported,omitempty"` // see change.isNews
 }
 
 func (w *watch) key(fingerprint string) *client.WatchedKey {
