@@ -81,6 +81,9 @@ type progress struct {
 	Keys      int       `json:"keys,omitempty"`    // how many earlier keys its key continued then
 	Erased    int       `json:"erased,omitempty"`
 	Kept      int       `json:"kept,omitempty"`
+	// Erasing has the hashes of the IDs of the claims that were about to be erased, one after the other.
+	// Erased does not count them yet.
+	Erasing []byte `json:"erasing,omitempty"`
 }
 
 // Open reads the requests that the store holds, and registers the rule for new ones.

@@ -3,6 +3,7 @@ package erasure
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -109,7 +110,8 @@ func (w *Worker) alert(ctx context.Context, r *request) error {
 func (w *Worker) isDue(r *request) bool {
 	q := w.Requests
 	p := q.progressOf(r)
-	return q.inForce(r) && (p.AppliedAt.IsZero() || !p.Settled && q.o.Now().Sub(p.AppliedAt) >= settleAfter ||
+	unfinished := p.AppliedAt.IsZero() || len(p.Erasing) > 0
+	return q.inForce(r) && (unfinished || !p.Settled && q.o.Now().Sub(p.AppliedAt) >= settleAfter ||
 		p.Keys != len(q.o.Keys.Lineage(r.Domain, r.key)))
 }
 
@@ -159,6 +161,7 @@ func (w *Worker) findSubjects(ctx context.Context, domain string, requests []*re
 		q.mu.RLock()
 		try(r.subject)
 		settled := r.progress.Settled
+		interrupted = interrupted || len(r.progress.Erasing) > 0
 		q.mu.RUnlock()
 		for i := 0; i < len(r.Claims) && wanted[r.Tag]; i++ {
 			record, err := q.o.Store.Claim(ctx, r.Claims[i])
@@ -207,7 +210,8 @@ func (q *Requests) page(ctx context.Context, query store.Query) (claims []heldCl
 type pass struct {
 	*Worker
 	request *request
-	own     bool // the local log has the request
+	own     bool     // the local log has the request
+	before  progress // as the pass found it
 	erased  atomic.Int64
 	kept    map[[32]byte]bool // the claims that the request names, and that its key may not erase
 	remain  bool              // the domain still has claims about the subject
@@ -228,7 +232,11 @@ func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	p := r.progress
 	q.mu.Unlock()
 	keys := len(q.o.Keys.Lineage(r.Domain, r.key))
-	s := &pass{Worker: w, request: r, own: record.Own, kept: make(map[[32]byte]bool)}
+	s := &pass{Worker: w, request: r, before: p, own: record.Own, kept: make(map[[32]byte]bool)}
+	if err := s.countInterrupted(ctx); err != nil {
+		return err
+	}
+	p.Erasing = nil
 	err = s.eraseListed(ctx)
 	if err == nil && subject != "" {
 		err = s.eraseSubject(ctx, subject)
@@ -250,6 +258,33 @@ func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	}
 	p.Keys, p.Kept = keys, len(s.kept)
 	return q.save(ctx, r, p)
+}
+
+// countInterrupted counts the claims that an earlier pass erased just before the node stopped.
+func (s *pass) countInterrupted(ctx context.Context) error {
+	for ids := s.before.Erasing; len(ids) >= sha256.Size; ids = ids[sha256.Size:] {
+		_, err := s.Requests.o.Store.Claim(ctx, [sha256.Size]byte(ids))
+		switch {
+		case isErased(err):
+			s.erased.Add(1)
+		case err != nil && !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err):
+			return err
+		}
+	}
+	return nil
+}
+
+// announce saves which claims are about to be erased. Afterwards nothing else would lead to them, so a
+// stop would lose their number, and leave the other traces of their subject in place.
+func (s *pass) announce(ctx context.Context, claims []heldClaim) error {
+	p := s.before
+	p.Erased += int(s.erased.Load())
+	p.Erasing = nil
+	for _, claim := range claims {
+		id := claim.SigHash()
+		p.Erasing = append(p.Erasing, id[:]...)
+	}
+	return s.Requests.save(ctx, s.request, p)
 }
 
 func (s *pass) eraseListed(ctx context.Context) error {
@@ -285,8 +320,7 @@ func (s *pass) eraseSubject(ctx context.Context, subject string) error {
 // erase erases those of the claims that the request covers, and reports whether that is all of them.
 func (s *pass) erase(ctx context.Context, claims []heldClaim) (all bool, _ error) {
 	q, r := s.Requests, s.request
-	var erasing errgroup.Group
-	erasing.SetLimit(erasingAtOnce)
+	var covered []heldClaim
 	all = true
 	for _, claim := range claims {
 		switch {
@@ -295,8 +329,22 @@ func (s *pass) erase(ctx context.Context, claims []heldClaim) (all bool, _ error
 		case !q.mayErase(r, claim.Claim):
 			all, s.kept[claim.SigHash()] = false, true
 		default:
-			erasing.Go(func() error { return s.eraseClaim(ctx, claim) })
+			covered = append(covered, claim)
 		}
+	}
+	if len(covered) == 0 {
+		return all, nil
+	}
+	if err := s.announce(ctx, covered); err != nil {
+		return false, err
+	}
+	var erasing errgroup.Group
+	erasing.SetLimit(erasingAtOnce)
+	for _, claim := range covered {
+		if q.cancelled(r) {
+			return false, erasing.Wait()
+		}
+		erasing.Go(func() error { return s.eraseClaim(ctx, claim) })
 	}
 	return all, erasing.Wait()
 }
