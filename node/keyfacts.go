@@ -45,7 +45,7 @@ func (p *parts) makeKeyFacts() {
 	p.observers.current = quorum.NewCurrent(quorum.New(c.Peers.Quorum, quorum.ByRegistrableDomain, configured...))
 	p.keyFacts = keyfacts.New(keyfacts.Options{
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
-		Keys: p.discoverer, LookUp: p.discoverer.Keys, Clock: p.clocks.Ready, Now: p.now, Logger: p.logger,
+		Keys: p.discoverer, LookUp: p.discoverer.Keys, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
 }
 
