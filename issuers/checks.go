@@ -50,6 +50,7 @@ type domainCheck struct {
 	everSeen            bool      // the token was found at some time
 	anchors             []string  // fingerprints of the issuer's keys that the domain publishes
 	sequence            uint64    // of the record whose keys were last checked
+	keyCheck            uint64    // the number of that check; see Directory.Progress
 	doubted             bool      // the token may have gone since it was last found
 	staleKeys           bool      // the cache may have a key that an observer has seen go
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed

@@ -43,6 +43,7 @@ import (
 	"log/slog"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -121,8 +122,8 @@ type Options struct {
 	// Withheld has the issuers whose names are not shown, and may be nil. See [Directory.Refresh].
 	Withheld *withholding.List
 
-	// Shared is set if other processes follow the store's state. Checks that found no token are then
-	// saved too, because answers mention them.
+	// Shared is set if other processes follow the store's state. All checks that found no token are then
+	// saved, because answers mention them.
 	Shared bool
 	// AskLeader is set in a process that follows: see [Directory.Follow]. It is called with an issuer
 	// that the leader should look up, because the leader may have to check a domain. It must not wait.
@@ -143,11 +144,13 @@ type Directory struct {
 
 	unattested *view.Pending[string] // issuers with sightings that the log may lack
 	wakeAttest view.Signal           // of unattested
+	checking   atomic.Int32          // the checks that are running
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
 	past  pastSightings
 	domainChecks
+	keyChecks uint64 // see Progress
 }
 
 // New loads the results of earlier checks and returns a Directory. Domains are checked while Run

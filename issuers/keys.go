@@ -117,6 +117,8 @@ func (d *Directory) recordKeys(
 	before := d.options.Anchors.Of(check.id)
 	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
 	check.anchors = stillPublished(answer, check.anchors)
+	d.keyChecks++
+	check.keyCheck = d.keyChecks
 	d.followKeys(check, d.options.Now())
 	d.unsaved.Add(check.id)
 	d.cache.Remove(check.id)

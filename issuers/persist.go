@@ -44,6 +44,8 @@ type savedCheck struct {
 	Doubted    bool      `json:"doubted,omitempty"`
 	Attested   time.Time `json:"attested,omitzero"`
 	Logged     bool      `json:"logged,omitempty"`
+	Due        time.Time `json:"due,omitzero"`
+	KeyCheck   uint64    `json:"keyCheck,omitempty"`
 	Latest     uint64    `json:"latest,omitempty"`
 
 	UsedNames []usedName `json:"usedNames,omitempty"`
@@ -75,6 +77,7 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.anchors, c.sequence, c.latest, c.keys = s.Anchors, s.Sequence, s.Latest, s.Keys
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
+	c.keyCheck = s.KeyCheck
 	c.claimLogged, c.returned = s.ClaimLogged, s.Returned
 	c.resolverDown = s.ResolverDown
 	c.inherited = age{since: s.Inherited.Since, claimed: s.Inherited.Claimed, notBefore: s.Inherited.NotBefore}
@@ -83,16 +86,14 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 // loadTables declares what is saved, and reads it. Ended sightings are saved first, so that a crash
 // cannot lose one together with the check that it came from.
 func (d *Directory) loadTables() error {
-	attempts := view.Table{Space: attemptSpace, Encode: d.encoder((*domainCheck).isAttempt)}
-	if d.options.Shared {
-		attempts.Load = d.loadAttempt
-	}
 	d.tables = view.NewTables(d.options.Store)
 	d.past.unsaved = d.tables.Add(view.Table{Space: pastSpace, Load: d.takePast, Encode: d.encodePast})
 	d.unsaved = d.tables.Add(view.Table{
 		Space: stateSpace, Load: d.loadCheck, Encode: d.encoder((*domainCheck).isConfirmed),
 	})
-	d.unsavedAttempts = d.tables.Add(attempts)
+	d.unsavedAttempts = d.tables.Add(view.Table{
+		Space: attemptSpace, Load: d.loadAttempt, Encode: d.encoder((*domainCheck).isAttempt),
+	})
 	return d.tables.Load()
 }
 
@@ -115,6 +116,9 @@ func (d *Directory) loadCheck(id string, value []byte) {
 	unsettled := c.failures > 0 || c.misses > 0 || c.doubted || !c.returned.IsZero()
 	if unsettled || c.due.After(now.Add(2*d.options.RecheckEvery)) {
 		c.due = now
+	}
+	if !saved.Due.IsZero() { // the check was under way, or is waiting for a key
+		c.due = earlier(c.due, saved.Due)
 	}
 	d.add(c)
 	if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
@@ -176,6 +180,7 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 		}
 		return json.Marshal(&savedCheck{
 			Home: c.home, Domain: c.domain, Nonce: c.nonce, Since: c.firstSeen, Seen: c.lastSeen, Asked: c.lastAsked,
+			Due: c.due, KeyCheck: c.keyCheck,
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
 			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,

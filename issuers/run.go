@@ -63,6 +63,7 @@ func (d *Directory) startDue(ctx context.Context, running *sync.WaitGroup, slots
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
+			defer d.checking.Add(-1)
 			defer done()
 			d.checkDomain(ctx, check)
 		})
@@ -88,6 +89,7 @@ func (d *Directory) next() (check *domainCheck, done func(), wait time.Duration)
 	}
 	check, done, opens := d.serve(d.budgets, now)
 	if check != nil {
+		d.checking.Add(1)
 		return check, done, 0
 	}
 	wait = idle
@@ -314,7 +316,8 @@ func (d *Directory) applyChange(check *domainCheck) {
 		d.unsaved.Add(check.id)
 	}
 	d.cache.Remove(check.id)
-	if attempted := d.options.Shared && check.isAttempt(); attempted || check.attempted {
+	// A restart finds the checks that have lost their token among the ended sightings, but not the others.
+	if attempted := check.isAttempt() && (d.options.Shared || !check.everSeen); attempted || check.attempted {
 		check.attempted = attempted
 		d.unsavedAttempts.Add(check.id)
 	}

@@ -137,8 +137,8 @@ func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
 		Logged:  p.federation.Observed, Now: p.now, Logger: p.logger.With("package", "observer"),
 	})
 	return view.Part{Jobs: []view.Job{
-		{Failure: "key observations have stopped", Level: slog.LevelError, Step: view.Once(p.observer.Run)},
-		p.confirmed.Job(),
+		{Failure: "key observations have stopped", Level: slog.LevelError, Step: view.Once(p.runObserver)},
+		p.confirming(),
 	}}, err
 }
 

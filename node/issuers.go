@@ -160,6 +160,7 @@ func (p *parts) issuerLoggedAt(ctx context.Context, record *protocol.Issuer) (ti
 
 // logSighting signs a sighting of an issuer's domain and appends it to the local log.
 func (p *parts) logSighting(ctx context.Context, draft protocol.DomainSightingDraft) error {
+	p.awaitLog(ctx)
 	draft.Observer, draft.Network, draft.Issued = p.config.Domain, protocol.Network(p.config.Network), p.now()
 	sighting, err := draft.Sign(p.key)
 	if err == nil {

@@ -113,6 +113,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "issuers", Open: p.openIssuers, Skip: noDomain},
 		{Name: "hosted", Open: p.openHosted, Role: view.Leader, Skip: noDomain},
 		{Name: "moves", Open: p.openMoves, Skip: noDomain},
+		{Name: "resume", Open: p.openResuming, Role: view.Leader, Skip: noDomain},
 		{Name: "assertions", Open: p.openAssertions},
 		{Name: "lost", Open: p.openLost, Skip: noDomain},
 		{Name: "logindex", Open: p.openIndex, Skip: noDomain},

@@ -30,10 +30,17 @@ func (b *budget) spend(now time.Time) bool {
 	return true
 }
 
+// refund takes back what was spent on an observation that could not be logged.
+func (b *budget) refund() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.spent = max(b.spent-1, 0)
+}
+
 // Stats are counters since New, for metrics. The last two are current values.
 type Stats struct {
 	Logged     int64 // observations appended to the log
-	Dropped    int64 // reports and domains dropped because the queue was full
+	Dropped    int64 // reports and domains dropped because a queue was full
 	OverBudget int64 // observations beyond the day's limits
 	Failed     int64 // appends to the log that failed
 

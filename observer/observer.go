@@ -39,6 +39,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -138,6 +139,8 @@ type Observer struct {
 	shards  [shards]*shard
 	day     budget // of all domains
 	stats   counters
+
+	unfinished atomic.Int64 // the tasks that are queued, running or waiting for a retry
 }
 
 // New returns an observer, which does nothing until Run is called. The error reports invalid
@@ -272,6 +275,9 @@ func (o *Observer) Accepted(found *protocol.FoundKey) {
 		o.used.Remove(domain) // the next claim retries
 	}
 }
+
+// Idle reports whether the observer has finished all its tasks, so that a stop would lose none.
+func (o *Observer) Idle() bool { return o == nil || o.unfinished.Load() == 0 }
 
 func (o *Observer) shardOf(domain string) *shard {
 	return o.shards[maphash.String(o.seed, domain)%shards]

@@ -48,11 +48,13 @@ func (s *shard) put(t task) bool {
 	if t.unknown && len(s.tasks) >= cap(s.tasks)/2 {
 		return false
 	}
+	s.observer.unfinished.Add(1)
 	select {
 	case s.tasks <- t:
 		return true
 	default:
 		s.observer.stats.dropped.Add(1)
+		s.observer.unfinished.Add(-1)
 		return false
 	}
 }
@@ -84,6 +86,7 @@ func (s *shard) run(ctx context.Context) {
 // do observes one domain. If logging fails, it is retried.
 func (s *shard) do(ctx context.Context, t task) {
 	o := s.observer
+	defer o.unfinished.Add(-1)
 	if t.report == nil {
 		var err error
 		if t.report, err = o.options.Keys.Keys(ctx, t.domain); err != nil {
@@ -109,11 +112,21 @@ func (s *shard) do(ctx context.Context, t task) {
 	o.stats.failed.Add(1)
 	o.options.Logger.Log(ctx, level, "could not log observations of a domain's keys; retrying", "domain",
 		t.domain, "error", err)
-	if _, waits := s.retry[t.domain]; waits || len(s.retry) < maxRetry {
-		s.retry[t.domain] = t.report
-	} else {
-		o.used.Remove(t.domain) // the next claim retries
+	s.retryLater(t)
+}
+
+// retryLater keeps the report of a failed task, if there is room.
+func (s *shard) retryLater(t task) {
+	o := s.observer
+	if _, waits := s.retry[t.domain]; !waits {
+		if len(s.retry) == maxRetry {
+			o.stats.dropped.Add(1)
+			o.used.Remove(t.domain) // the next claim retries
+			return
+		}
+		o.unfinished.Add(1)
 	}
+	s.retry[t.domain] = t.report
 }
 
 // observe logs the changes in the report.
@@ -151,6 +164,8 @@ func (s *shard) observe(ctx context.Context, t task) error {
 			continue // the next look-up finds it again
 		}
 		if err := o.log(ctx, r.Domain, change); err != nil {
+			known.day.refund()
+			o.day.refund()
 			return err
 		}
 		known.keep(change)

@@ -37,7 +37,6 @@ func (d *decade) replaceKey(lost time.Time) {
 	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
 	d.declare(d.home, record, err)
 	d.withdraw(signer{h.domain, old.PrivateKey})
-	d.awaitObserved(signer{h.domain, h.key.PrivateKey}, false, d.now)
 	d.pass(2 * day)
 	d.desk.awaitIssuer(h.id, "the new key is anchored", func(r *client.IssuerRecord) bool {
 		return keyOf(r, h.key).Anchor == client.AnchorDomain

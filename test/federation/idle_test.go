@@ -38,9 +38,6 @@ func TestAnIdleFederationStaysSmall(t *testing.T) {
 		began = s.nextDay()
 		s.awaitDomainChecks(began)
 		s.awaitConfirmations(began)
-		if day == 1 {
-			s.awaitFirstSightings(began)
-		}
 		logged = s.loggedSince(began)
 		t.Logf("on day %d, %d nodes logged %v", day, len(s.nodes), logged)
 	}
@@ -94,21 +91,4 @@ func (s *story) loggedSince(since time.Time) map[protocol.Kind]int {
 		}
 	}
 	return counts
-}
-
-// awaitFirstSightings waits for the sightings that fall due on the first day, which end the set-up. A day
-// of this story can be over before a restarted node logs them, and they would then count for a later day.
-func (s *story) awaitFirstSightings(since time.Time) {
-	s.t.Helper()
-	const firstObservers = 8 // among more nodes, a hash decides which of them log a sighting at once
-	want := len(s.issuers)
-	if len(s.nodes) <= firstObservers {
-		want *= len(s.nodes)
-	}
-	s.Await("the nodes log their first sightings", func(context.Context) error {
-		if got := s.loggedSince(since)[protocol.KindDomainSighting]; got < want {
-			return fmt.Errorf("they have logged %d, want %d", got, want)
-		}
-		return nil
-	})
 }
