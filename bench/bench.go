@@ -54,6 +54,8 @@ type Options struct {
 	// Dir is where the data is built; it needs about 3 KiB for each claim and each assertion held.
 	// Empty: the system's temporary folder.
 	Dir string
+	// Keep is a folder in which the benchmark restart keeps its data for further runs; "": none.
+	Keep string
 	// Database is the URL of a PostgreSQL without a node's data; "" leaves its benchmarks out.
 	Database string
 	// Peers are measured beside the node. Nil leaves their benchmarks out.
@@ -129,6 +131,7 @@ var benchmarks = []struct {
 	{"tessera", benchTessera},
 	{"table", benchTable},
 	{"builds", benchBuilds},
+	{"restart", benchRestart},
 	{"scale", benchScale},
 	{"archive-scale", benchArchiveScale},
 	{"idle-scale", benchIdleScale},

@@ -62,15 +62,16 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
 		"files that archive signs and uploads checks; archive-scale signs as many, and then ten times as many")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
-		"issuers of these assertions, and domains of a simulated idle federation")
+		"issuers of these assertions, and domains of a simulated idle federation; restart has ten times as many")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
+	cmd.Flags().StringVar(&options.Keep, "keep", "", "a folder in which restart keeps its data for further runs")
 	cmd.Flags().StringVar(&options.Profiles, "profiles", "",
 		"write CPU profiles of verification, submissions, ingestion and look-ups into this folder")
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "",
-		"another build of mir, for the benchmarks builds and traffic-scale")
+		"another build of mir, for the benchmarks builds, restart and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }

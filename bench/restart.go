@@ -1,0 +1,180 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/cluster"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/wait"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+const (
+	restartRounds = 5
+	// restartTarget is how many times as long as the other build this one may take to start.
+	restartTarget = 1.2
+	// runIn is for how many of Options.Interval a node runs before the starts that are measured.
+	runIn = 50
+	// keptFor is how long kept data is used again. After a day, all its domains are due for a check.
+	keptFor = 20 * time.Hour
+)
+
+// benchRestart compares how long two builds take to start, each as a whole node that holds
+// Options.Held claims and is the home of ten times Options.Issuers issuers with verified domains.
+func benchRestart(ctx context.Context, w *suite) (all []Measurement, err error) {
+	if w.Against == "" {
+		w.print("  left out: it needs --against")
+		return nil, nil
+	}
+	issuers, builds := scaleFactor*w.Issuers, w.builds()
+	var sides [2]*cluster.Cluster
+	for i, b := range builds {
+		if sides[i], err = w.establishedNode(ctx, b, issuers); err != nil {
+			return nil, fmt.Errorf("preparing %s: %w", b.name, err)
+		}
+		defer func() { err = errors.Join(err, sides[i].Close()) }()
+	}
+	seconds := [2]map[string][]float64{{}, {}} // by side, and by the name of the measurement
+	for round := range restartRounds {
+		for _, side := range turnsOf(round) {
+			if all, err = startAndStop(ctx, sides[side], 0); err != nil {
+				return nil, fmt.Errorf("starting %s: %w", builds[side].name, err)
+			}
+			for _, m := range all {
+				seconds[side][m.Name] = append(seconds[side][m.Name], m.Value)
+			}
+		}
+	}
+	for i, m := range all {
+		name := fmt.Sprintf("%d claims and %d issuers: %s", w.size, issuers, m.Name)
+		own := Measurement{Name: name, Value: median(seconds[0][m.Name]), Unit: m.Unit}
+		all[i] = atMost(own, builds[1].name, median(seconds[1][m.Name]), restartTarget)
+	}
+	return all, nil
+}
+
+// establishedNode returns a stopped node that has caught up with its claims and issuers.
+func (w *suite) establishedNode(ctx context.Context, b build, issuers int) (*cluster.Cluster, error) {
+	dir := filepath.Join(cmp.Or(w.Keep, w.dir), fmt.Sprintf("restart-%s-%d-%d", b.folder, w.size, issuers))
+	marker := filepath.Join(dir, "filled")
+	filled, err := os.Stat(marker)
+	kept := err == nil && time.Since(filled.ModTime()) < keptFor
+	if !kept {
+		if err := os.RemoveAll(dir); err != nil {
+			return nil, err
+		}
+	}
+	c, err := cluster.Start(ctx, cluster.Options{
+		Dir: dir, Nodes: 1, Idle: []int{0}, Program: b.program, Flags: func(int) []string { return keysForAnHour() },
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = cluster.UpdatePublished(dir, w.corpus.publish)
+	if err == nil && !kept {
+		err = w.fillEstablished(ctx, c.State().Nodes[0], issuers)
+	}
+	if err == nil {
+		_, err = startAndStop(ctx, c, runIn*w.Interval)
+	}
+	if err == nil && !kept {
+		err = os.WriteFile(marker, nil, 0o600)
+	}
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	return c, nil
+}
+
+// startAndStop measures a start, and lets the node run for a further time once it is idle.
+func startAndStop(ctx context.Context, c *cluster.Cluster, further time.Duration) ([]Measurement, error) {
+	nodes, closeIdle, err := clientsOf(c)
+	if err != nil {
+		return nil, err
+	}
+	defer closeIdle()
+	measured, err := timeStart(ctx, c, nodes)
+	if err != nil {
+		return nil, err
+	}
+	address := strings.TrimPrefix(c.State().Nodes[0].URL, "http://")
+	page, err := exchange(ctx, address, get("/domains/"+establishedDomain(0), "Accept: text/html"))
+	if err != nil {
+		return nil, err
+	}
+	if !strings.Contains(string(page), "The newsroom of city 0") {
+		return nil, errors.New("the node does not show the first issuer at its domain")
+	}
+	wait.For(ctx, further)
+	return measured, c.Stop(0)
+}
+
+func establishedDomain(i int) string { return fmt.Sprintf("city-%d.test", i) }
+
+// fillEstablished fills the store of a node that has never run.
+func (w *suite) fillEstablished(ctx context.Context, node cluster.Node, issuers int) (err error) {
+	s, err := openStoreOf(node)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	if err := addVerifiedIssuers(ctx, s, node, issuers); err != nil {
+		return err
+	}
+	if _, err := (filler{corpus: w.corpus, subject: fiveEach}).fill(ctx, s, 0, w.size); err != nil {
+		return err
+	}
+	w.print("  %d claims and %d issuers built", w.size, issuers)
+	return s.FlushIndex(ctx)
+}
+
+// addVerifiedIssuers also writes the results of the node's checks of their domains, in the stored form.
+// The node itself would take hours, because it checks one domain a second for each home.
+func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, count int) error {
+	key, err := pemfile.ReadPrivateKey(node.KeyFile)
+	if err != nil {
+		return err
+	}
+	corpus, err := newAssertionCorpus(1, count)
+	if err != nil {
+		return err
+	}
+	now := time.Now().UTC().Truncate(time.Second)
+	checks := make([]store.StateValue, count)
+	err = appendAll(ctx, s, 0, count, func(i int) (protocol.Record, error) {
+		draft := corpus.issuers[i].record.Draft()
+		draft.Home = node.Domain
+		draft.Sequence = 1
+		draft.Issued, draft.VerifiedAt = now, now
+		draft.VerifiedBy = protocol.ByDomain
+		draft.Domain, draft.DomainNonce = establishedDomain(i), strings.Repeat("5a", 16)
+		issuer, err := draft.Sign(key)
+		if err != nil {
+			return nil, err
+		}
+		keys := []string{issuer.Keys[0].Fingerprint}
+		check, err := json.Marshal(map[string]any{
+			"home": issuer.Home, "name": issuer.Name, "domain": issuer.Domain, "nonce": issuer.DomainNonce,
+			"verifiedAt": now, "since": now, "seen": now, "asked": now,
+			"sequence": 1, "latest": 1, "keys": keys, "anchors": keys,
+		})
+		checks[i] = store.StateValue{Space: "issuers", Key: issuer.ID, Value: check}
+		return issuer, err
+	})
+	for part := range slices.Chunk(checks, store.MaxBatch) {
+		if err == nil {
+			err = s.PutStates(ctx, part)
+		}
+	}
+	return err
+}
