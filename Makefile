@@ -55,7 +55,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
-.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race soak-windows
+.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race soak-restarts soak-windows
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -162,7 +162,7 @@ soak: test-program ## run the long versions of the tests, and inject a thousand 
 	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage soak-windows
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage soak-restarts soak-windows
 
 soak-faults: test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-seed $(SEED) -soak-state "$(CURDIR)/.soak.json"
@@ -174,6 +174,10 @@ soak-storage: test-program
 	$(SOAK_TEST) ./store -thorough -rapid.checks 300
 	$(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
 	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+
+# The test decides which writes reach the stores, so a real disk would add nothing but time.
+soak-restarts: test-program
+	$(IN_MEMORY) $(SOAK_TEST) ./test/restart -every-point -seed $(SEED)
 
 soak-programs: test-program
 	scripts/test-deps soak
