@@ -76,7 +76,8 @@ type Config struct {
 	RefetchEvery time.Duration
 	RefetchBurst int
 
-	// DNSTryTimeout bounds the query of one resolver (2 s), DNSTimeout a query over all resolvers
+	// DNSTryTimeout is how long one resolver has before the next is queried too (2 s), and its
+	// answer counts for as long again. DNSTimeout bounds a query over all resolvers
 	// (5 s), HTTPTimeout one document with its redirects (5 s), and Timeout a whole look-up
 	// including the wait for a free slot (10 s).
 	DNSTryTimeout, DNSTimeout, HTTPTimeout, Timeout time.Duration

@@ -9,7 +9,8 @@
 //	tcp://127.0.0.1:53             plain DNS over TCP only (RFC 7766)
 //	tls://192.0.2.1:853#dns.name   DNS over TLS (RFC 7858), strict: the certificate must be valid for dns.name
 //
-// They are queried in order, the next one only if one fails. If DNSSEC validation fails at a
+// They are queried in order, the next one only if one fails or is slow. A slow resolver can still
+// answer while the next one is queried. If DNSSEC validation fails at a
 // resolver, that result is final: otherwise a resolver that does not validate would overrule one
 // that does. Few resolvers report the reason for SERVFAIL, so the client repeats the query without
 // validation (CD, RFC 4035 section 3.2.2). If that succeeds, validation has failed.
@@ -50,7 +51,8 @@ import (
 const (
 	// MaxChain is the maximal number of CNAME links.
 	MaxChain = 8
-	// DefaultTryTimeout bounds the query of one resolver, including the fallback to TCP.
+	// DefaultTryTimeout is how long one resolver has before the next is queried too. Its answer
+	// counts for as long again, including the fallback to TCP.
 	DefaultTryTimeout = 2 * time.Second
 	// DefaultTimeout bounds a look-up over all resolvers and CNAME links.
 	DefaultTimeout = 5 * time.Second
@@ -271,37 +273,75 @@ func (c *Client) lookup(ctx context.Context, name string, qtype uint16) (Answer,
 // query queries the resolvers in order until one answers. The reply is NOERROR or NXDOMAIN and
 // matches the question.
 func (c *Client) query(ctx context.Context, name string, qtype uint16) (*dns.Msg, resolver, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // ends the queries that are still running
+	results := make(chan attempt, len(c.resolvers))
+	var started int
+	var slow <-chan time.Time
+	startNext := func() {
+		if started == len(c.resolvers) || started > 0 && ctx.Err() != nil {
+			return
+		}
+		r := c.resolvers[started]
+		started++
+		slow = time.After(c.tryTimeout)
+		go func() { results <- c.consult(ctx, r, name, qtype) }()
+	}
 	fault := &Error{}
 	var reasons []string
-	for _, r := range c.resolvers {
-		reply, err := c.try(ctx, r, question(name, qtype))
-		if err == nil {
-			if answered(reply) {
-				return reply, r, nil
-			}
-			words := append([]string{rcodeName(reply.Rcode)}, extendedErrors(reply)...)
-			fault.Notes = append(fault.Notes, words[1:]...)
-			if fault.Bogus = failedValidation(reply); !fault.Bogus && reply.Rcode == dns.RcodeServerFailure {
-				unchecked, err := c.try(ctx, r, uncheckedQuestion(name, qtype))
-				if fault.Bogus = err == nil && answered(unchecked); fault.Bogus {
-					words = append(words, "but it has an answer: DNSSEC validation fails")
-				}
-			}
-			err = errors.New(strings.Join(words, ", "))
+	for len(reasons) < len(c.resolvers) && !fault.Bogus {
+		if len(reasons) == started {
+			startNext()
 		}
-		fault.Err = err
-		reasons = append(reasons, r.name+": "+describe(err))
-		if fault.Bogus || ctx.Err() != nil {
-			break
+		if len(reasons) == started {
+			break // the time is up
+		}
+		select {
+		case <-slow:
+			startNext()
+		case result := <-results:
+			if result.err == nil {
+				return result.reply, result.from, nil
+			}
+			fault.Err, fault.Bogus = result.err, result.bogus
+			fault.Notes = append(fault.Notes, result.notes...)
+			reasons = append(reasons, result.from.name+": "+describe(result.err))
 		}
 	}
 	fault.Reason = strings.Join(reasons, "; ")
 	return nil, resolver{}, fault
 }
 
+// attempt is the result of querying one resolver.
+type attempt struct {
+	from  resolver
+	reply *dns.Msg // a positive or negative answer, unless err is set
+	err   error
+	bogus bool     // DNSSEC validation failed
+	notes []string // extended DNS errors
+}
+
+// consult queries one resolver, and finds out whether a failure is one of DNSSEC validation.
+func (c *Client) consult(ctx context.Context, r resolver, name string, qtype uint16) attempt {
+	reply, err := c.try(ctx, r, question(name, qtype))
+	if err != nil || answered(reply) {
+		return attempt{from: r, reply: reply, err: err}
+	}
+	result := attempt{from: r, bogus: failedValidation(reply), notes: extendedErrors(reply)}
+	words := append([]string{rcodeName(reply.Rcode)}, result.notes...)
+	if !result.bogus && reply.Rcode == dns.RcodeServerFailure {
+		unchecked, err := c.try(ctx, r, uncheckedQuestion(name, qtype))
+		if result.bogus = err == nil && answered(unchecked); result.bogus {
+			words = append(words, "but it has an answer: DNSSEC validation fails")
+		}
+	}
+	result.err = errors.New(strings.Join(words, ", "))
+	return result
+}
+
 // try queries one resolver within its time-out.
 func (c *Client) try(ctx context.Context, r resolver, query *dns.Msg) (*dns.Msg, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.tryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 2*c.tryTimeout)
 	defer cancel()
 	return r.ask(ctx, query)
 }
