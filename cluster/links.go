@@ -33,20 +33,25 @@ type Link struct {
 
 // condition is the state of a link. It is immutable.
 type condition struct {
-	cut     bool
-	how     Break
-	delay   time.Duration // one way
-	changed chan struct{} // closed when another condition replaces this one
+	cut   bool
+	how   Break
+	delay time.Duration // one way
+	shape Shape
+	// unreachable has the nodes that accept no connections over the link.
+	unreachable []int
+	changed     chan struct{} // closed when another condition replaces this one
 }
 
-// heal ends the cut and the delay.
-func (c *condition) heal() { c.cut, c.delay = false, 0 }
+// heal ends all faults.
+func (c *condition) heal() { *c = condition{changed: c.changed} }
 
 // link is the connection between two nodes, in both directions. Safe for concurrent use; reading
 // its condition is one atomic load.
 type link struct {
 	mu  sync.Mutex // held while now is replaced
 	now atomic.Pointer[condition]
+
+	lanes [2]lane // towards the node with the lower number, and towards the other
 }
 
 func newLink() *link {
@@ -59,7 +64,8 @@ func (l *link) change(to func(*condition)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	before := l.now.Load()
-	after := &condition{cut: before.cut, how: before.how, delay: before.delay, changed: make(chan struct{})}
+	after := new(*before)
+	after.changed = make(chan struct{})
 	to(after)
 	l.now.Store(after)
 	close(before.changed)

@@ -89,12 +89,12 @@ func (p *tcpProxy) remove(s *stream) {
 	delete(p.streams, s)
 }
 
-// resetCut resets the streams over links that are cut with Reset.
+// resetCut resets the streams over links that are cut with Reset, and those that are refused.
 func (p *tcpProxy) resetCut() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for s := range p.streams {
-		if now := s.link.now.Load(); now.cut && now.how == Reset {
+		if now := s.link.now.Load(); now.cut && now.how == Reset || now.refuses(p.proxy.node) {
 			s.abort()
 		}
 	}
@@ -155,6 +155,10 @@ func (s *stream) serve() {
 	if now == nil {
 		return
 	}
+	if now.refuses(s.proxy.proxy.node) {
+		s.abort()
+		return
+	}
 	// A connection over a slow link needs two round trips before its first byte: TCP's and TLS's.
 	// Later data is delayed where it passes.
 	if now.delay > 0 && !wait.For(s.alive, 4*now.delay) {
@@ -212,7 +216,7 @@ type outerConnection interface {
 
 // handshake makes the TLS handshake, if the proxy speaks TLS.
 func (s *stream) handshake(first []byte) (outerConnection, error) {
-	begun := &replayedConn{TCPConn: s.outer, first: first, traffic: &s.proxy.proxy.links.traffic}
+	begun := &replayedConn{TCPConn: s.outer, stream: s, first: first, traffic: &s.proxy.proxy.links.traffic}
 	if s.proxy.tls == nil {
 		return begun, nil
 	}
@@ -243,16 +247,19 @@ func (s *stream) dial() (*net.TCPConn, error) {
 	return inner, nil
 }
 
-// replayedConn is a connection whose first bytes were read already. It counts the bytes that pass.
+// replayedConn is a connection whose first bytes were read already. It counts the bytes that pass,
+// and holds them to the shape of the link.
 type replayedConn struct {
 	*net.TCPConn
+	stream  *stream
 	first   []byte
 	traffic *atomic.Int64
 }
 
 func (c *replayedConn) Read(into []byte) (n int, err error) {
 	if len(c.first) == 0 {
-		n, err = c.TCPConn.Read(into)
+		n, err = c.TCPConn.Read(c.stream.segment(into))
+		c.stream.cross(n, false)
 	} else {
 		n = copy(into, c.first)
 		c.first = c.first[n:]
@@ -261,8 +268,14 @@ func (c *replayedConn) Read(into []byte) (n int, err error) {
 	return n, err
 }
 
-func (c *replayedConn) Write(data []byte) (int, error) {
-	n, err := c.TCPConn.Write(data)
-	c.traffic.Add(int64(n))
-	return n, err
+func (c *replayedConn) Write(data []byte) (written int, err error) {
+	for written < len(data) && err == nil {
+		segment := c.stream.segment(data[written:])
+		c.stream.cross(len(segment), true)
+		var n int
+		n, err = c.TCPConn.Write(segment)
+		written += n
+	}
+	c.traffic.Add(int64(written))
+	return written, err
 }

@@ -49,7 +49,7 @@ func (r *udpProxy) run() {
 		r.proxy.links.traffic.Add(int64(n))
 		caller := nodeAt(from.Addr(), r.proxy.links.n)
 		switch now := r.proxy.links.between(caller, r.proxy.node).now.Load(); {
-		case now.cut:
+		case now.cut, now.refuses(r.proxy.node), now.shape.loses():
 		case now.delay > 0:
 			r.later(buffer[:n], now.delay)
 		default:
