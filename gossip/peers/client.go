@@ -2,6 +2,7 @@ package peers
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -87,13 +89,16 @@ type Client struct {
 	http     HTTP
 	report   Reporter
 	agent    string
-	software *lru.Cache[string, string] // by domain
+	software *lru.Cache[string, string]        // by domain
+	received *lru.Cache[string, *atomic.Int64] // by domain; see pace
 }
 
 // NewClient returns a Client. domain is this node's own, for User-Agent.
 func NewClient(h HTTP, report Reporter, domain string) *Client {
-	software, _ := lru.New[string, string](4096) // it fails only for a size below 1
-	return &Client{http: h, report: report, agent: agentPrefix + domain + ")", software: software}
+	const remembered = 4096
+	software, _ := lru.New[string, string](remembered) // it fails only for a size below 1
+	received, _ := lru.New[string, *atomic.Int64](remembered)
+	return &Client{http: h, report: report, agent: agentPrefix + domain + ")", software: software, received: received}
 }
 
 const agentPrefix = "mirnode ("
@@ -114,7 +119,8 @@ func (c *Client) Software(domain string) string {
 
 // Get fetches a path and returns the answer's body. Errors: *StatusError for a status other than
 // 200 and 202, *TooLargeError past limit bytes (packed or not), *UnreachableError also at ctx's
-// deadline and for an answer slower than LeastRate (ErrSlow), and context.Canceled.
+// deadline and for a peer slower than LeastRate (ErrSlow), and context.Canceled. If an answer is
+// interrupted, the part that has arrived is returned with the error.
 func (c *Client) Get(ctx context.Context, p Peer, path string, limit int64) ([]byte, error) {
 	return c.do(ctx, p, http.MethodGet, path, "", nil, limit)
 }
@@ -157,16 +163,19 @@ func (c *Client) do(
 		c.software.Add(p.Domain, name)
 	}
 	packed := limit >= compressedFrom && answer.Header.Get("Content-Encoding") == "zstd"
-	if refusal := refusalOf(answer, packed, cancel); refusal != nil {
+	if refusal := c.refusalOf(p, answer, packed, cancel); refusal != nil {
 		c.exchangeDone(p.Domain, refusal, int64(len(refusal.Body)))
 		return nil, refusal
 	}
-	data, err := io.ReadAll(newPace(answer.Body, cancel))
+	data, err := readPaced(answer.Body, c.receivedFrom(p.Domain), cancel)
 	received := int64(len(data))
 	if err != nil {
 		err = c.fault(ctx, p, err, limit)
-	} else if packed {
-		data, err = decompress(data, limit)
+	}
+	if packed {
+		var malformed error
+		data, malformed = decompress(data, limit)
+		err = cmp.Or(err, malformed)
 	}
 	c.exchangeDone(p.Domain, err, received)
 	return data, err
@@ -200,7 +209,7 @@ func (c *Client) fault(ctx context.Context, p Peer, err error, limit int64) erro
 
 // refusalOf returns the error of an answer that cannot be used: it has an error status or is
 // compressed otherwise than was asked for. nil means none.
-func refusalOf(answer *http.Response, packed bool, cancel context.CancelFunc) *StatusError {
+func (c *Client) refusalOf(p Peer, answer *http.Response, packed bool, cancel context.CancelFunc) *StatusError {
 	e := &StatusError{Code: answer.StatusCode}
 	if e.Code == http.StatusOK || e.Code == http.StatusAccepted {
 		encoding := answer.Header.Get("Content-Encoding")
@@ -210,7 +219,7 @@ func refusalOf(answer *http.Response, packed bool, cancel context.CancelFunc) *S
 		e.Message = "the answer is compressed, which was not asked for"
 		return e
 	}
-	e.Body, _ = io.ReadAll(io.LimitReader(newPace(answer.Body, cancel), maxErrorBytes)) // a part is enough
+	e.Body, _ = readPaced(io.LimitReader(answer.Body, maxErrorBytes), c.receivedFrom(p.Domain), cancel) // a part will do
 	if root, err := strictjson.Parse(e.Body, strictjson.Limits{Depth: 4, Values: 64}); err == nil &&
 		root.Kind() == strictjson.Object {
 		if v, ok := root.Lookup("error"); ok && v.Kind() == strictjson.String && !v.Bad() {

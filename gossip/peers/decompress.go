@@ -21,7 +21,8 @@ var decoders = sync.Pool{New: func() any {
 	return d
 }}
 
-// decompress unpacks an answer in zstd. It stops past limit bytes, with a *TooLargeError.
+// decompress unpacks an answer in zstd. It stops past limit bytes, with a *TooLargeError. If the answer
+// breaks off, it returns the whole blocks with the error.
 func decompress(packed []byte, limit int64) ([]byte, error) {
 	d := decoders.Get().(*zstd.Decoder)
 	defer decoders.Put(d)
@@ -32,10 +33,10 @@ func decompress(packed []byte, limit int64) ([]byte, error) {
 		_, err = plain.ReadFrom(io.LimitReader(d, limit+1))
 	}
 	switch {
-	case err != nil:
-		return nil, fmt.Errorf("its answer in zstd cannot be read: %w", err)
 	case int64(plain.Len()) > limit:
 		return nil, &TooLargeError{limit}
+	case err != nil:
+		return plain.Bytes(), fmt.Errorf("its answer in zstd cannot be read: %w", err)
 	}
 	return plain.Bytes(), nil
 }

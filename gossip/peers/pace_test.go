@@ -5,9 +5,13 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"sync"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
+
+	"github.com/klauspost/compress/zstd"
 
 	"mirnode/gossip/peers"
 )
@@ -74,5 +78,57 @@ func TestSlowAnswersAreCutOff(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestAnswersOfOnePeerShareItsPace(t *testing.T) {
+	for name, domains := range map[string][]string{
+		"one peer":   {"a.test", "a.test", "a.test", "a.test"},
+		"four peers": {"a.test", "b.test", "c.test", "d.test"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				quarterOfTheLink := slowBody{total: 120 << 10, piece: 8 << 10, every: time.Second}
+				client := peers.NewClient(quarterOfTheLink, unreported{}, "node1.test")
+				wantSlow := domains[0] != domains[1]
+				var all sync.WaitGroup
+				for _, domain := range domains {
+					all.Go(func() {
+						body, err := client.Get(t.Context(), peers.Peer{Domain: domain, URL: peer.URL}, "/x", 4<<20)
+						if errors.Is(err, peers.ErrSlow) != wantSlow || len(body) == 0 {
+							t.Errorf("got %d bytes and %v, want what has arrived, and ErrSlow: %v", len(body), err, wantSlow)
+						}
+					})
+				}
+				all.Wait()
+			})
+		})
+	}
+}
+
+type unreported struct{}
+
+func (unreported) Report(string, error, int64) {}
+func (unreported) Sent(string, int64)          {}
+
+// brokenZstd answers with these bytes in zstd, and then loses its connection.
+type brokenZstd []byte
+
+func (b brokenZstd) Do(*http.Request, int64) (*http.Response, error) {
+	body := io.NopCloser(io.MultiReader(bytes.NewReader(b), iotest.ErrReader(io.ErrUnexpectedEOF)))
+	return &http.Response{StatusCode: http.StatusOK, Body: body, Header: http.Header{"Content-Encoding": {"zstd"}}}, nil
+}
+
+func TestTheStartOfAnInterruptedAnswerIsUnpacked(t *testing.T) {
+	plain := bytes.Repeat([]byte("a line\n"), 100_000)
+	encoder, err := zstd.NewWriter(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	packed := encoder.EncodeAll(plain, nil)
+	client := peers.NewClient(brokenZstd(packed[:len(packed)-8]), unreported{}, "node1.test")
+	got, err := client.Get(t.Context(), peer, "/x", 4<<20)
+	if _, unreachable := errors.AsType[*peers.UnreachableError](err); !unreachable || len(got) == 0 || !bytes.HasPrefix(plain, got) {
+		t.Errorf("got %d bytes and %v, want the start of the answer and an UnreachableError", len(got), err)
 	}
 }
