@@ -151,7 +151,7 @@ func (s *Service) checkAttached(ctx context.Context, c declaration.Candidate) er
 	if refusal := verifySigned(a.record, issuer, c.Position.IngestedAt); refusal != nil {
 		return refusal
 	}
-	switch state, err := s.held(ctx, a.assertion); {
+	switch state, err := s.assertionFor(ctx, a.assertion, c.Unstored); {
 	case err != nil:
 		return err
 	case state == nil:
@@ -163,8 +163,29 @@ func (s *Service) checkAttached(ctx context.Context, c declaration.Candidate) er
 		return refuse("the attachment names the type %s, but its assertion has %s", a.assertionType, state.Type)
 	}
 	held, err := s.attachedTo(ctx, a.kind, a.assertion)
+	for _, earlier := range c.Unstored {
+		if earlier.Kind() == a.kind {
+			held = append(held, attachedOf(earlier))
+		}
+	}
 	if err == nil && len(held) == mostAttached[a.kind] {
 		return refuse("the assertion already has %d %ss", len(held), a.noun())
 	}
 	return err
+}
+
+// assertionFor finds an assertion among the records that are about to be stored, or else in the store.
+// Only the result's issuer and type may be used. It returns nil if the assertion is unknown.
+func (s *Service) assertionFor(
+	ctx context.Context, id [32]byte, unstored []protocol.Record,
+) (*store.AssertionState, error) {
+	for _, record := range unstored {
+		if assertion, ok := record.(*protocol.Assertion); ok {
+			var state store.AssertionState
+			state.Issuer = []byte(assertion.Payload.IssuerID)
+			state.Type = []byte(assertion.Payload.Type)
+			return &state, nil
+		}
+	}
+	return s.held(ctx, id)
 }

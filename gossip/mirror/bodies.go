@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -75,6 +76,9 @@ func (m *Mirror) fetch(ctx context.Context, p peers.Peer, origin protocol.Origin
 		if invalid == nil && isInvalidData(err) {
 			invalid = err
 		}
+		if isInterruption(err) {
+			return cmp.Or(invalid, err)
+		}
 		if err != nil && answered == 0 {
 			return err
 		}
@@ -88,7 +92,7 @@ func (m *Mirror) fetch(ctx context.Context, p peers.Peer, origin protocol.Origin
 }
 
 // fetchOnce sends one request for the open records. It returns how many of them were answered,
-// counted from the first.
+// counted from the first, even if the answer was interrupted.
 func (m *Mirror) fetchOnce(
 	ctx context.Context, p peers.Peer, origin protocol.Origin, want []wanted, all []found, open []int,
 ) (int, error) {
@@ -101,8 +105,9 @@ func (m *Mirror) fetchOnce(
 	}
 	body = append(body, "]}"...)
 	data, err := m.post(ctx, p, "/records/fetch", "application/json", body, maxBodiesBytes)
+	data = usableLines(data, err)
 	if err != nil {
-		return 0, fmt.Errorf("reading bodies at %s: %w", p.Domain, err)
+		err = fmt.Errorf("reading bodies at %s: %w", p.Domain, err)
 	}
 	var invalid error
 	answered := 0
@@ -119,10 +124,10 @@ func (m *Mirror) fetchOnce(
 		}
 		answered++
 	}
-	if answered == 0 {
+	if answered == 0 && err == nil {
 		return 0, invalidData(p.Domain, "it answered a request for %d bodies with nothing", len(open))
 	}
-	return answered, invalid
+	return answered, cmp.Or(invalid, err)
 }
 
 // readBody reads one line of an answer into f. The error is an *InvalidDataError.

@@ -59,6 +59,9 @@ func (b *budgets) take(origin string, want int, now time.Time) int {
 	return granted
 }
 
+// refund returns n tokens that were granted and not used.
+func (b *budgets) refund(origin string, n int, now time.Time) { b.charge(origin, -n, now) }
+
 // charge takes n more tokens. The debt is bounded by one full bucket each, so that it ends.
 func (b *budgets) charge(origin string, n int, now time.Time) {
 	b.mu.Lock()

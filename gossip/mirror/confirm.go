@@ -53,11 +53,22 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 		return err
 	}
 	copies := m.ownCopies(ctx, own, needed)
+	if err := m.doubtStop(ctx, logStatus, copies); err != nil {
+		return err
+	}
 	if err := m.recoverLog(ctx, name, copies); err != nil {
 		return err
 	}
 	if err := needed.check(copies, m.now()); err != nil && !needed.optional {
-		return fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
+		err = fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
+		if m.lastStop != cleanStop {
+			return err
+		}
+		if m.now().Before(needed.patience) {
+			return fmt.Errorf("%w, but only for a few seconds, because the node stopped cleanly", err)
+		}
+		m.log.Info("the local log opens although too few peers have answered, because the node stopped cleanly " +
+			"within the last hour")
 	}
 	return m.startWriting(ctx)
 }
@@ -69,6 +80,9 @@ func (m *Mirror) startWriting(ctx context.Context) error {
 	}
 	if err := m.store.Unheld(); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnconfirmed, err)
+	}
+	if err := m.forgetStop(ctx); err != nil {
+		return err
 	}
 	m.collect.confirming = time.Time{}
 	m.store.StartWriting()
@@ -88,6 +102,7 @@ func (m *Mirror) startWriting(ctx context.Context) error {
 // nothing. If the log is empty, one is enough after ConfirmPatience.
 //
 // Nobody has to answer a process that takes over from another one either (Options.Continues).
+// After a recent clean stop, nobody has to once ConfirmPatience is over; see cleanstop.go.
 //
 // Only peers that the operator named are required; if none are named, all are. Under open admission
 // one person may run a hundred peers.

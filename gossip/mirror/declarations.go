@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
@@ -18,8 +19,9 @@ type DeclarationChecker interface {
 // checkDeclaration decides on a declaration that has passed verifyRecords, and leaves other outcomes
 // as they are. The declaration is held if the rule accepts it at one of its positions, and the
 // result is then the domain of that log. It is refused only if the rule refuses it at all of them.
+// unstored is that of [declaration.Candidate].
 func (m *Mirror) checkDeclaration(
-	ctx context.Context, o *store.Outcome, positions ...store.LogPosition,
+	ctx context.Context, o *store.Outcome, unstored []protocol.Record, positions ...store.LogPosition,
 ) (node string, _ error) {
 	d, ok := o.Record.(protocol.Declaration)
 	if !ok || o.State != store.Held {
@@ -31,7 +33,7 @@ func (m *Mirror) checkDeclaration(
 	result := store.Outcome{Index: o.Index, State: store.Refused, Record: d}
 	for _, position := range positions {
 		node := domainOf(position.Origin)
-		err := m.applyRule(ctx, declaration.Candidate{Record: d, Node: node, Position: position})
+		err := m.applyRule(ctx, declaration.Candidate{Record: d, Node: node, Position: position, Unstored: unstored})
 		wait, waits := errors.AsType[*declaration.Wait](err)
 		refusal, refused := errors.AsType[*protocol.Error](err)
 		switch {
@@ -63,9 +65,46 @@ func (m *Mirror) applyRule(ctx context.Context, c declaration.Candidate) error {
 	return m.declarations.Check(ctx, c)
 }
 
-// split cuts a batch before and after each declaration that has to be checked. Each part is stored
-// before the next is decided, so that a rule sees all earlier records of the log, and later records
-// see the declaration.
+// checkDeclarations decides on the declarations in one part of a batch, and charges those that pass.
+// The part's other records have been decided.
+func (p *activePull) checkDeclarations(ctx context.Context, b *batch, paid *charges) error {
+	if !slices.ContainsFunc(b.entries, func(e protocol.Entry) bool { return e.Kind.Declared() }) {
+		return nil
+	}
+	accepted := make(map[string][]protocol.Record) // by the ID of an assertion
+	for i := range b.outcomes {
+		o := &b.outcomes[i]
+		id := assertionOf(o.Record)
+		if b.entries[i].Kind.Declared() {
+			if _, err := p.m.checkDeclaration(ctx, o, accepted[id], p.positionIn(b, i)); err != nil {
+				return err
+			}
+			p.m.admitOrPostpone(paid, o, p.positionIn(b, i))
+		}
+		if id != "" && o.State == store.Held {
+			accepted[id] = append(accepted[id], o.Record)
+		}
+	}
+	return nil
+}
+
+// assertionOf returns the ID of the assertion that a record is, or is attached to. It returns "" for
+// any other record.
+func assertionOf(record protocol.Record) string {
+	switch r := record.(type) {
+	case *protocol.Assertion:
+		return r.Payload.ID()
+	case *protocol.DetailCode:
+		return protocol.AssertionID(r.AssertionHash())
+	case *protocol.Attachment:
+		return protocol.AssertionID(r.AssertionHash())
+	}
+	return ""
+}
+
+// split cuts a batch into parts. Each part is stored before the next is decided, so that a rule finds
+// the earlier records of the log in the store, and later records see the declaration. The kinds that
+// come in large numbers need less than that, and share a part with their neighbours.
 func (b *batch) split() (parts []batch) {
 	from := 0
 	cut := func(to int) {
@@ -76,8 +115,18 @@ func (b *batch) split() (parts []batch) {
 		}
 		from = to
 	}
+	afterIssuer := 0 // the index that follows the last issuer record
 	for i := range b.outcomes {
-		if o := &b.outcomes[i]; o.State == store.Held && o.Record != nil && o.Record.Kind().Declared() {
+		if b.outcomes[i].State != store.Held {
+			continue
+		}
+		switch b.outcomes[i].Record.(type) {
+		case *protocol.Issuer:
+			afterIssuer = i + 1
+		case *protocol.Confirmation, *protocol.DomainSighting: // their rules read nothing
+		case *protocol.DetailCode, *protocol.Attachment: // their rule needs only the issuer to be stored
+			cut(max(from, afterIssuer))
+		case protocol.Declaration:
 			cut(i)
 			cut(i + 1)
 		}

@@ -13,12 +13,20 @@ const (
 	MaxPullEntries = 16_384
 	// rangeEntries bounds the entries of one request. Servers return no more.
 	rangeEntries = 4_096
+	// smallRange is the fewest entries that a slow peer is asked for while it answers at all.
+	smallRange = 64
 	// maxRanges bounds the requests for entries in one Pull. The next Pull asks on.
 	maxRanges = 32
 	// maxRangeBytes bounds an answer of entries: each is a line of at most 192 bytes and a newline.
 	maxRangeBytes = rangeEntries * 193
-	// batchBodies is how many records are fetched, verified and processed together.
+	// batchBodies bounds the records that are fetched, verified and processed together. A peer's
+	// first batches have firstBatch records, and later ones follow its pace; see portions.
 	batchBodies = 512
+	firstBatch  = TailEntries
+	smallBatch  = 16
+	// startBatchesFor is how long a Pull starts further batches. It then ends in good order, before
+	// its caller's time is up, and the next Pull continues.
+	startBatchesFor = 90 * time.Second
 	// bodiesAhead is how many such batches one Pull works on at once, so that a distant peer's
 	// round trips overlap. Beyond the first batch of each Pull there are at most extraBatches. A
 	// batch takes about 1 MB, and 30 MB if all its records have the maximum size.

@@ -20,6 +20,9 @@
 // [Mirror.RetryMissing] looks for missing bodies, and for those that were postponed because they
 // exceeded a storage budget (budget.go).
 //
+// Requests are sized to each peer's pace (portions.go), and an interrupted pull keeps what has
+// arrived (interrupted.go).
+//
 // # Records that depend on others
 //
 // Issuer records, assertions, revocations and metadata edits count only in the logs of the issuer's
@@ -64,7 +67,7 @@ import (
 // Client sends HTTP requests to peers. The context bounds a call's time, and limit the bytes of its
 // answer. It is safe for concurrent use. Errors: *peers.StatusError for a status other than 200,
 // *peers.TooLargeError past the limit, the context's, and any other error where the peer did not
-// answer.
+// answer. With the error of an interrupted answer, it may return the part that has arrived.
 type Client interface {
 	Get(ctx context.Context, p peers.Peer, path string, limit int64) ([]byte, error)
 	Post(ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64) ([]byte, error)
@@ -140,9 +143,11 @@ type Options struct {
 	// Continues says that this process saw the local log take entries a moment ago. The first Confirm
 	// then asks all peers, and needs no answer.
 	Continues bool
-	Limits    Limits
-	Now       func() time.Time // default time.Now
-	Logger    *slog.Logger     // default: silent
+	// Restored says that the store comes from a backup, so a clean stop that it records does not count.
+	Restored bool
+	Limits   Limits
+	Now      func() time.Time // default time.Now
+	Logger   *slog.Logger     // default: silent
 }
 
 // Mirror keeps the mirrors of other nodes' logs up to date. It is safe for concurrent use; pulls of
@@ -173,7 +178,8 @@ type Mirror struct {
 	requests     ErasureRequests
 	erasureDelay time.Duration
 
-	continues bool // Options.Continues, until it is used; guarded by the lock of the local log
+	continues bool     // Options.Continues, until it is used; guarded by the lock of the local log
+	lastStop  stopKind // guarded by the lock of the local log
 
 	origins originLocks
 	// homeLocks are by domain. The holder verifies and processes the records of that home's logs
@@ -202,6 +208,9 @@ type Mirror struct {
 	owners      *lru.Cache[positionName, vindex.Key]
 	unexplained pauses
 	noTail      *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
+
+	entryPortions, bodyPortions *portions
+	spare                       *lru.Cache[spareKey, protocol.Record] // see interrupted.go
 }
 
 // New makes a Mirror. It returns an error for invalid options, or when the store cannot be read.
@@ -250,6 +259,12 @@ func New(o Options) (*Mirror, error) {
 	}
 	m.noTail, _ = lru.New[string, time.Time](store.MaxMirrors) // it fails only for a size below 1
 	m.owners, _ = lru.New[positionName, vindex.Key](store.MaxMissing)
+	m.spare, _ = lru.New[spareKey, protocol.Record](maxSpare)
+	m.entryPortions = newPortions(rangeEntries, smallRange, rangeEntries)
+	m.bodyPortions = newPortions(firstBatch, smallBatch, batchBodies)
+	if err := m.recallStop(o.Restored); err != nil {
+		return nil, err
+	}
 	m.budgets.init(&m.limits)
 	m.observed = verifier.New(observedSource{}, verifier.Options{ExpandedKeys: 64, Now: o.Now})
 	return m, m.checkCheckpoints(context.Background())

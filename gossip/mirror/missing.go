@@ -231,7 +231,7 @@ func (m *Mirror) processMissingDeclarations(
 			continue
 		}
 		position := store.LogPosition{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}
-		if _, err := m.checkDeclaration(ctx, &outcomes[i], position); err != nil {
+		if _, err := m.checkDeclaration(ctx, &outcomes[i], nil, position); err != nil {
 			return err
 		}
 		if err := m.resolveMissing(ctx, one, outcomes[i]); err != nil {

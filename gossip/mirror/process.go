@@ -1,9 +1,12 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store"
@@ -14,15 +17,21 @@ type batch struct {
 	start    uint64
 	entries  []protocol.Entry
 	outcomes []store.Outcome
-	err      error
+	err      error // ends the pull, once the entries that the batch still has are processed
+
+	want   []wanted // the bodies that were not held
+	bodies []found  // what has arrived of each
 }
 
 // process verifies the records of all entries that are not processed yet, those of the mirror as it
 // was and those that grown announces, and processes them in order. Several batches are fetched at
 // once, as far as tokens allow, and verified one after the other. It returns when grown is closed
-// and all is processed, or at the first error.
+// and all is processed, after startBatchesFor, or at the first error.
 func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
-	more := p.m.takeExtra(bodiesAhead - 1)
+	more := 0
+	if p.m.bodyPortions.of(p.remote.peer.Domain) > 1 { // else one record fills the link
+		more = p.m.takeExtra(bodiesAhead - 1)
+	}
 	defer p.m.giveExtra(more)
 	ctx, cancel := context.WithCancel(ctx)
 	var wait sync.WaitGroup
@@ -37,16 +46,21 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 	var failed error
 	for next := range ahead {
 		done := <-next
-		if failed = done.err; failed == nil {
-			failed = p.processParts(ctx, &done, &effects)
+		if failed = p.processParts(ctx, &done, &effects); failed == nil {
+			p.charge(&done)
+			effects.note(done.outcomes)
+			failed = done.err
 		}
 		if failed != nil {
 			break
 		}
-		p.charge(&done)
-		effects.note(done.outcomes)
 	}
 	p.m.carryOut(ctx, effects) // also for what was processed before an error
+	cancel()
+	for next := range ahead {
+		unused := <-next
+		p.keepSpare(unused.want, unused.bodies)
+	}
 	return failed
 }
 
@@ -55,15 +69,20 @@ func (p *activePull) startBatches(
 	ctx context.Context, grown <-chan uint64, ahead chan<- chan batch, wait *sync.WaitGroup,
 ) {
 	next, size := p.status.Processed, p.status.Size
+	began := time.Now()
 	for {
 		for next < size {
-			start, end := next, min(next+batchBodies, size)
+			if time.Since(began) > startBatchesFor {
+				return
+			}
 			result := make(chan batch, 1)
 			select {
 			case ahead <- result:
 			case <-ctx.Done():
 				return
 			}
+			portion := uint64(p.m.bodyPortions.of(p.remote.peer.Domain))
+			start, end := next, min(next+portion, size)
 			wait.Go(func() {
 				result <- p.newBatch(ctx, start, end)
 			})
@@ -103,29 +122,67 @@ func (m *Mirror) giveExtra(n int) {
 // newBatch reads the entries from start to end, and finds their outcomes. For kinds that depend on earlier
 // records they are provisional; see homeRecords.
 func (p *activePull) newBatch(ctx context.Context, start, end uint64) batch {
-	b := batch{start: start}
-	if b.entries, b.err = p.m.store.Entries(ctx, p.name, start, end); b.err != nil {
-		b.err = storeFailure("reading entries", b.err)
-		return b
+	entries, err := p.m.store.Entries(ctx, p.name, start, end)
+	if err == nil && uint64(len(entries)) != end-start {
+		err = errors.New("there are fewer than the mirror's size says")
 	}
-	if uint64(len(b.entries)) != end-start {
-		b.err = storeFailure("reading entries", errors.New("there are fewer than the mirror's size says"))
-		return b
+	if err != nil {
+		return batch{err: storeFailure("reading entries", err)}
 	}
-	b.outcomes = make([]store.Outcome, len(b.entries))
+	b := batch{start: start, entries: entries, outcomes: make([]store.Outcome, len(entries))}
 	b.err = p.fetchAndVerify(ctx, &b)
 	return b
 }
 
-// fetchAndVerify fetches and verifies the bodies of a batch that are not held.
+// fetchAndVerify fetches and verifies the bodies of a batch that are not held. After an error, the
+// batch has only those of its first entries that are ready to be processed.
 func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 	want, indexes, err := p.m.lacks(ctx, p.origin.Domain, b.start, b.entries, b.outcomes)
-	if err != nil || len(want) == 0 {
+	if err != nil {
+		b.shorten(0)
 		return err
 	}
-	all := p.tailBodies(want)
-	if err := p.m.gather(ctx, p.m.sources(p.remote.peer, p.origin), &p.bad, p.origin, want, all); err != nil {
-		return err
+	b.want = want
+	interrupted := p.fetchBodies(ctx, b)
+	ready := len(want)
+	if gap := slices.IndexFunc(b.bodies, func(f found) bool { return !f.done() }); gap >= 0 && interrupted != nil {
+		ready = gap
+		b.shorten(indexes[gap])
+	}
+	if err = p.verifyBatch(ctx, b, b.bodies[:ready], indexes[:ready]); err != nil {
+		ready = 0
+		b.shorten(0)
+	}
+	p.keepSpare(want[ready:], b.bodies[ready:])
+	return cmp.Or(interrupted, err)
+}
+
+// shorten drops all but the first n entries.
+func (b *batch) shorten(n int) { b.entries, b.outcomes = b.entries[:n], b.outcomes[:n] }
+
+// fetchBodies gathers the bodies that a batch wants, and measures the peer's pace.
+func (p *activePull) fetchBodies(ctx context.Context, b *batch) (err error) {
+	peer := p.remote.peer
+	b.bodies = p.tailBodies(b.want)
+	p.takeSpare(b.want, b.bodies)
+	fetchesAll := lacking(b.bodies) == len(b.want)
+	before := p.fetched.Load()
+	began := time.Now()
+	if lacking(b.bodies) > 0 {
+		err = p.m.gather(ctx, p.m.sources(peer, p.origin), &p.bad, p.origin, b.want, b.bodies)
+	}
+	count := len(b.entries)
+	share := min(count, int(p.fetched.Add(int64(count))-before)/bodiesAhead)
+	if failure := p.bad.of(peer.Domain); ctx.Err() == nil && (fetchesAll || failure != nil) {
+		p.m.bodyPortions.measure(peer.Domain, count, share, time.Since(began), failure)
+	}
+	return err
+}
+
+// verifyBatch verifies bodies, and sets the outcomes that have those indexes in the batch.
+func (p *activePull) verifyBatch(ctx context.Context, b *batch, all []found, indexes []int) error {
+	if len(all) == 0 {
+		return nil
 	}
 	select {
 	case p.lock <- struct{}{}:
@@ -208,13 +265,9 @@ func (p *activePull) charge(b *batch) {
 	}
 }
 
-// processParts checks the declarations of a batch in their turn, and stores all outcomes.
+// processParts stores the outcomes of a batch, with one commit for each of its parts.
 func (p *activePull) processParts(ctx context.Context, b *batch, effects *effects) error {
 	for _, part := range b.split() {
-		first := store.LogPosition{Origin: p.name, Index: part.start, IngestedAt: part.entries[0].IngestedAt}
-		if _, err := p.m.checkDeclaration(ctx, &part.outcomes[0], first); err != nil {
-			return err
-		}
 		if err := p.processBatch(ctx, &part, effects); err != nil {
 			return err
 		}
@@ -228,8 +281,9 @@ func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effect
 	var paid charges
 	defer func() { paid.settle(err) }()
 	for i := range b.outcomes {
-		at := store.LogPosition{Origin: p.name, Index: b.start + uint64(i), IngestedAt: b.entries[i].IngestedAt}
-		p.m.admitOrPostpone(&paid, &b.outcomes[i], at)
+		if !b.entries[i].Kind.Declared() { // a declaration is charged once it has passed its rule
+			p.m.admitOrPostpone(&paid, &b.outcomes[i], p.positionIn(b, i))
+		}
 	}
 	m, pending := p.m, p.pendingRecords(b)
 	var unblocked []string
@@ -245,6 +299,9 @@ func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effect
 		}
 		unblocked = records.unblocked
 	}
+	if err := p.checkDeclarations(ctx, b, &paid); err != nil {
+		return err
+	}
 	if err := m.applyErasures(ctx, b.outcomes); err != nil {
 		return err
 	}
@@ -258,6 +315,11 @@ func (p *activePull) processBatch(ctx context.Context, b *batch, effects *effect
 	}
 	effects.unblock(unblocked)
 	return nil
+}
+
+// positionIn returns the log position of a batch's i-th entry.
+func (p *activePull) positionIn(b *batch, i int) store.LogPosition {
+	return store.LogPosition{Origin: p.name, Index: b.start + uint64(i), IngestedAt: b.entries[i].IngestedAt}
 }
 
 // pendingRecords returns the records of a batch that depend on earlier ones.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/mod/sumdb/note"
@@ -226,6 +227,7 @@ type activePull struct {
 	adopts     bool          // the checkpoint is on another branch of a frozen log; see branches.go
 	floor      time.Time     // the earliest time at which an adopted record counts as logged
 	lock       chan struct{} // holds one token while a batch is verified
+	fetched    atomic.Int64  // entries of the batches whose requests have ended
 }
 
 func (p *activePull) run(ctx context.Context) error {
@@ -274,10 +276,14 @@ func (p *activePull) entries(ctx context.Context, grown chan<- uint64) error {
 			return ErrBudget
 		}
 		end = next + uint64(granted)
+		defer func() { m.budgets.refund(p.name, int(end-next), m.now()) }()
 	}
 	for range maxRanges {
 		if next == end {
 			return nil
+		}
+		if m.entryPortions.isSlow(p.remote.peer.Domain) && m.processed(p.name) < next {
+			return nil // leave the link to the bodies; the next pull reads on
 		}
 		entries, err := p.remote.entries(ctx, next, end)
 		if err != nil {

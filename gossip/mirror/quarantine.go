@@ -247,7 +247,7 @@ func (m *Mirror) processQuarantined(
 	for _, i := range declared {
 		q, node := &waiting[i], ""
 		if err == nil {
-			node, err = m.checkDeclaration(ctx, &outcomes[i], q.Positions...)
+			node, err = m.checkDeclaration(ctx, &outcomes[i], nil, q.Positions...)
 		}
 		if err == nil {
 			err = m.processOne(ctx, q.Hash, q.Attempts, &outcomes[i], node)

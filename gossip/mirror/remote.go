@@ -2,9 +2,11 @@ package mirror
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"golang.org/x/mod/sumdb/note"
 
@@ -21,6 +23,8 @@ type remoteLog struct {
 	prefix string // of its paths: "/log" or "/mirror/{hex}"
 	key    note.Verifier
 	tail   tail // set before a pull runs
+
+	interrupted error // why the last answer of entries broke off; owned by the caller of entries
 }
 
 func (m *Mirror) remote(p peers.Peer, origin protocol.Origin, key note.Verifier) *remoteLog {
@@ -88,19 +92,35 @@ func (r *remoteLog) parseCheckpoint(data []byte) (translog.Checkpoint, error) {
 }
 
 // entries reads entries from start up to end. It returns at least one, or ErrBehind. The peer may
-// return fewer than were asked for.
+// return fewer than were asked for. If its answer breaks off, the whole entries are returned, and the
+// next call returns the error.
 func (r *remoteLog) entries(ctx context.Context, start, end uint64) ([]protocol.Entry, error) {
 	if n := uint64(len(r.tail.entries)); n > 0 && start == r.tail.start {
 		return r.tail.entries[:min(n, end-start)], nil
 	}
-	end = min(end, start+rangeEntries)
+	if r.interrupted != nil {
+		return nil, r.interrupted
+	}
+	portion := min(end-start, uint64(r.m.entryPortions.of(r.peer.Domain)))
+	if start+portion < end {
+		end = start + portion
+		if portion >= translog.TileWidth {
+			end -= end % translog.TileWidth // proving such a size takes no further tile of leaves
+		}
+	}
+	began := time.Now()
 	data, err := r.m.get(ctx, r.peer, fmt.Sprintf("%s/entries?start=%d&end=%d", r.prefix, start, end), maxRangeBytes)
+	if ctx.Err() == nil {
+		r.m.entryPortions.measure(r.peer.Domain, int(portion), int(portion), time.Since(began), err)
+	}
+	data = usableLines(data, err)
 	if err != nil {
-		return nil, fmt.Errorf("reading entries of %s at %s: %w", r.origin, r.peer.Domain, err)
+		err = fmt.Errorf("reading entries of %s at %s: %w", r.origin, r.peer.Domain, err)
 	}
 	if len(data) == 0 {
-		return nil, ErrBehind
+		return nil, cmp.Or(err, ErrBehind)
 	}
+	r.interrupted = err
 	entries := make([]protocol.Entry, 0, min(end-start, uint64(len(data)/100)+1))
 	for len(data) > 0 {
 		line, rest, whole := bytes.Cut(data, []byte{'\n'})

@@ -266,6 +266,8 @@ type world struct {
 	domains *domains
 	network network
 	nodes   []*node
+
+	signedFile string // for the nodes that are added from now on
 }
 
 func newWorld(t testing.TB) *world {
@@ -293,7 +295,7 @@ func (w *world) nodeAt(origin protocol.Origin, dir string, known bool, setups ..
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	if n.store, err = store.Open(dir, store.Options{Now: w.clock.Now, Log: &store.LogOptions{Origin: n.origin, Signer: signer, Confirm: true}}); err != nil {
+	if n.store, err = store.Open(dir, store.Options{Now: w.clock.Now, Log: &store.LogOptions{Origin: n.origin, Signer: signer, Confirm: true, SignedFile: w.signedFile}}); err != nil {
 		w.t.Fatal(err)
 	}
 	if known {

@@ -30,7 +30,7 @@ type Rule struct {
 	Public bool
 	// Check returns nil to accept a candidate, a *protocol.Error to refuse it permanently, or a
 	// *Wait. Any other error means that there is no verdict. In a mirror it is called in log order,
-	// once the earlier records of that log are stored. It may be nil.
+	// once the earlier records of that log are stored, apart from Candidate.Unstored. It may be nil.
 	Check func(ctx context.Context, c Candidate) error
 	// Learned is called when a declaration is newly held, and again when a further log names it. It
 	// must neither block nor call the store. It may be nil.
@@ -45,6 +45,9 @@ type Candidate struct {
 	// Position is the entry in that log. Of a submission only IngestedAt is set, to the present time.
 	Position  store.LogPosition
 	Submitted bool
+	// Unstored is for a detail code or an attachment, which a mirror stores in one commit with the
+	// records before it. It has those of them that are the candidate's assertion or are attached to it.
+	Unstored []protocol.Record
 }
 
 // Wait is the error of a check that needs another record first. A mirror keeps the candidate in

@@ -1,0 +1,135 @@
+package mirror_test
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirnode/gossip/mirror"
+	"mirnode/gossip/peers"
+	"mirnode/gossip/planner"
+	"mirnode/internal/base/wait"
+)
+
+// badLink carries the requests of a real peers.Client. All answers share its rate.
+type badLink struct {
+	http   *http.Client
+	rate   int                                // bytes a second
+	breaks func(path, answer string) (at int) // where an answer breaks off, or -1; may be nil
+
+	mu   sync.Mutex
+	free time.Time // owned by mu
+}
+
+func (l *badLink) setup(o *mirror.Options) {
+	o.Client = peers.NewClient(l, l, o.Own.Origin.Domain)
+	o.Limits = mirror.Limits{}
+}
+
+func (*badLink) Report(string, error, int64) {}
+func (*badLink) Sent(string, int64)          {}
+
+func (l *badLink) Do(r *http.Request, _ int64) (*http.Response, error) {
+	answer, err := l.http.Do(r)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+	data, err := io.ReadAll(answer.Body)
+	body := &linkBody{link: l, ctx: r.Context(), rest: data, end: io.EOF}
+	if l.breaks != nil {
+		if at := l.breaks(r.URL.Path, string(data)); at >= 0 {
+			body.rest, body.end = data[:at], io.ErrUnexpectedEOF
+		}
+	}
+	answer.Body = io.NopCloser(body)
+	return answer, err
+}
+
+type linkBody struct {
+	link *badLink
+	ctx  context.Context
+	rest []byte
+	end  error
+}
+
+func (b *linkBody) Read(into []byte) (int, error) {
+	if len(b.rest) == 0 {
+		if b.end != io.EOF { //nolint:errorlint // it is not wrapped
+			wait.For(b.ctx, time.Second) // the other answers arrive meanwhile
+		}
+		return 0, b.end
+	}
+	n := copy(into, b.rest[:min(len(b.rest), 1400)])
+	b.rest = b.rest[n:]
+	b.link.mu.Lock()
+	pause := max(0, time.Until(b.link.free)) + time.Duration(n)*time.Second/time.Duration(b.link.rate)
+	b.link.free = time.Now().Add(pause)
+	b.link.mu.Unlock()
+	wait.For(b.ctx, pause)
+	return n, b.ctx.Err()
+}
+
+func TestAnInterruptedPullKeepsWhatHasArrived(t *testing.T) {
+	for path, wantAskedAgain := range map[string]int{"/records/fetch": 64 - 40, "/log/entries": 100 - 40} {
+		runInBubble(t, path, func(t *testing.T) {
+			w := newWorld(t)
+			list := claims(t, 0, 100)
+			hash := list[40].RecordHash() // in the second of four batches
+			link := &badLink{http: w.network.client(t), rate: 1 << 20, breaks: func(asked, answer string) int {
+				if asked != path {
+					return -1
+				}
+				return strings.Index(answer, hex.EncodeToString(hash[:]))
+			}}
+			home, reader := w.node("node1.test"), w.node("node2.test", link.setup)
+			home.takes(list...)
+
+			result, err := reader.mirror.Pull(t.Context(), home.peer, home.origin, 100)
+			if result.Size != 40 || result.Outcome != planner.Unreachable {
+				t.Fatalf("Pull = %+v, %v, want 40 records and Unreachable", result, err)
+			}
+			reader.holds(list[:40]...)
+
+			before := home.askedRecords()
+			link.breaks = nil
+			reader.pull(home, home.origin)
+			reader.holds(list...)
+			if got := home.askedRecords() - before; got != wantAskedAgain {
+				t.Errorf("the next pull asked for %d records, want the %d that had not arrived", got, wantAskedAgain)
+			}
+		})
+	}
+}
+
+func TestPullsAdaptToASlowLink(t *testing.T) {
+	for kbit, mostFailures := range map[int]int{256: 0, 64: 2, 32: 4} {
+		t.Run(fmt.Sprint(kbit, " kbit"), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				const count = 1600
+				w := newWorld(t)
+				link := &badLink{http: w.network.client(t), rate: kbit * 1000 / 8}
+				home, reader := w.node("node1.test"), w.node("node2.test", link.setup)
+				home.takes(claims(t, 0, count)...)
+				var failures []error
+				for reader.logStatus(home.origin).Processed < count {
+					if _, err := reader.mirror.Pull(t.Context(), home.peer, home.origin, count); err != nil {
+						failures = append(failures, err)
+					}
+					if len(failures) > mostFailures {
+						t.Fatalf("got the failures %q after %d records, want at most %d", failures,
+							reader.logStatus(home.origin).Processed, mostFailures)
+					}
+				}
+				reader.same(home)
+			})
+		})
+	}
+}
