@@ -4544,6 +4544,33 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+  /log/publication:
+    get:
+      operationId: publication
+      tags: [federation]
+      summary: Wait until another node has this node's records
+      description: >-
+        Call this after a write. The node asks its peers, and answers as soon as one of them has
+        everything that was in its log when the request arrived, or after at most eight seconds. Peers
+        fetch unpublished records as soon as they can, so do not submit them again. A node without a
+        domain answers 404.
+      responses:
+        '200':
+          description: Whether the records are published.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Publication'}
+              examples:
+                published: {value: {"state": "published", "size": 12, "publishedSize": 12}}
+                unreachable: {value: {"state": "unpublished", "size": 12, "publishedSize": 11, "since": "2027-03-01T09:30:12.345Z", "reasons": ["peer.example says about node.example: “it did not answer in time”."]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
   /peers/descriptors:
     get:
       operationId: peerDescriptors
@@ -7621,6 +7648,16 @@ components:
         expires: {type: string, format: date-time}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$'}
+    Publication:
+      type: object
+      additionalProperties: false
+      required: [state, size, publishedSize]
+      properties:
+        state: {type: string, enum: [published, pending, unpublished, no-peers], description: 'With `pending`, the node is still asking its peers. With `unpublished`, it has asked them, and none has confirmed the newest records.'}
+        size: {type: integer, minimum: 0, description: The number of entries in the log when the request arrived.}
+        publishedSize: {type: integer, minimum: 0, description: A record is published if its `index` is smaller than this.}
+        since: {type: string, format: date-time, description: When the oldest unpublished record was logged.}
+        reasons: {type: array, maxItems: 8, items: {type: string}, description: 'A sentence about each peer that was asked in vain, which may quote that peer.'}
     Coverage:
       type: object
       description: Which part of the federation the answer draws on. It is the node's own unsigned statement.

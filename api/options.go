@@ -65,6 +65,10 @@ type Options struct {
 	// AddPeer makes a domain a peer of the running node, or says why it cannot be one; nil leaves its
 	// route out.
 	AddPeer func(domain string) error
+	// RemovePeer undoes AddPeer, with the errors of [peers.Registry.Remove]; nil leaves its route out.
+	RemovePeer func(domain string) error
+	// Publication waits a few seconds until another node has this node's records; nil: its route answers 404.
+	Publication func(context.Context) client.Publication
 	// RetryCertificate repeats a failed order for a certificate, or says why the node keeps waiting; nil
 	// leaves its route out.
 	RetryCertificate func(ctx context.Context) error

@@ -43,8 +43,9 @@ type PeerOrder struct {
 	Blocked   string `json:"blocked,omitzero"`
 	Unblocked string `json:"unblocked,omitzero"`
 	// Note explains the effect of blocking a domain that is no peer.
-	Note  string `json:"note,omitzero"`
-	Added string `json:"added,omitzero"`
+	Note    string `json:"note,omitzero"`
+	Added   string `json:"added,omitzero"`
+	Removed string `json:"removed,omitzero"`
 }
 
 // Renamed is the answer to renaming an organisation.

@@ -85,6 +85,9 @@ type Machine struct {
 	// ReclaimableBytes is the unused space in files that are mostly empty, and should be compacted.
 	ReclaimableBytes uint64 `json:"reclaimableBytes,omitzero"`
 
+	// Publication says whether another node has this node's records. It is nil for a node without a domain.
+	Publication *Publication `json:"publication,omitzero"`
+
 	// Budgets is what domains have stored today. It is nil for a node that has no storage budgets.
 	Budgets *StorageBudgets `json:"budgets,omitzero"`
 

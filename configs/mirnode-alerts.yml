@@ -60,6 +60,10 @@ groups:
         expr: mir_revocations_file_failing == 1
         for: 5m
         annotations: {summary: "The revocations file cannot be written, so a restore could undo them"}
+      - alert: MirUnpublished
+        expr: mir_unpublished_records > 0
+        for: 15m
+        annotations: {summary: "No peer has the node's newest records; mir status says why"}
       - alert: MirWitnessAlarm
         expr: mir_witness_alarms > 0
         annotations: {summary: "A witness has cosigned more than the log holds, or another history"}

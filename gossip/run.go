@@ -58,6 +58,11 @@ func (f *Federation) Run(ctx context.Context) error {
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 	defer cancel()
 	f.saveCoverage(last)
+	if m, ok := f.mirror.(*mirror.Mirror); ok && f.isConfirmed() {
+		if err := m.RecordStop(last); err != nil {
+			f.log.Debug("the clean stop cannot be recorded, so the next start waits for the peers", "error", err)
+		}
+	}
 	if err := f.registry.Flush(last); err != nil {
 		f.log.Warn("the state of the peers could not be stored", "error", err)
 	}
@@ -233,7 +238,7 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 		return
 	}
 	for {
-		err := f.mirror.Confirm(ctx, f.o.Origin, alone)
+		err := f.mirror.Confirm(ctx, f.o.Origin, alone || f.leftAlone())
 		if err == nil {
 			f.log.Info("the local log is complete as far as peers know", "origin", f.o.Origin.String())
 			once.Do(func() { close(f.confirmed) })
@@ -255,6 +260,13 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 	}
 }
 
+// leftAlone reports whether the operator has removed the last peer, and the log holds everything that
+// this machine has signed.
+func (f *Federation) leftAlone() bool {
+	s, ok := f.o.Store.(interface{ Unbroken() bool }) // the interface is released, so it cannot gain this method
+	return ok && s.Unbroken() && len(f.registry.Named()) == 0 && len(f.registry.Admitted()) == 0
+}
+
 // explainWait says for whom the local log waits, in the log and in the store's errors.
 func (f *Federation) explainWait(err error, named []string, since time.Time) {
 	why := fmt.Sprintf("since %s %v", since.UTC().Format(time.RFC3339), err)
@@ -269,9 +281,9 @@ func (f *Federation) explainWait(err error, named []string, since time.Time) {
 		f.log.Warn("the local log is not accepting entries yet", "error", why)
 		return
 	}
-	const do = "The node resumes automatically when they answer. Remove peers that are permanently gone from " +
-		"peers.domains. If the node's data was neither lost nor restored, start it once with --origin-start-alone " +
-		"(origin.start_alone: true)"
+	const do = "The node resumes automatically when they answer. Remove peers that are permanently gone with " +
+		"`mir admin peer remove`. If the node's data was neither lost nor restored, start it once with " +
+		"--origin-start-alone (origin.start_alone: true)"
 	f.o.Store.Await(why, do)
 	f.log.Warn("the local log is not accepting entries yet", "error", why, "hint", do)
 }

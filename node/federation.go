@@ -97,6 +97,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 				Times:        p.keyFacts.Times, KeyEnds: p.keyFacts.History,
 				Selection:       p.mirrorSelection(),
 				Continues:       p.sharing.continues,
+				Restored:        p.restored(),
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
 			})
@@ -173,8 +174,16 @@ func (p *parts) addFederation(o *api.Options) error {
 	}
 	o.Federation = p.federation
 	o.AddPeer = p.federation.Registry().Add
+	o.RemovePeer = p.federation.Registry().Remove
+	o.Publication = p.publication.Await
 	o.SignErasure = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	return nil
+}
+
+// restored reports whether the data comes from a backup, and the log has not been confirmed since.
+func (p *parts) restored() bool {
+	_, err := os.Stat(filepath.Join(p.config.DataDir, backup.RestoredFile))
+	return err == nil
 }
 
 // reenterPause is the wait after a failed attempt to append records again.

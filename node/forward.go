@@ -85,7 +85,7 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 // Operator serves the requests that are about this process, such as its metrics, and leaves all
 // others to the leader.
 func (p *process) Operator() http.Handler {
-	return p.added.watch(func(w http.ResponseWriter, r *http.Request) {
+	return p.peerChanges.watch(func(w http.ResponseWriter, r *http.Request) {
 		if p.routes().FollowerServesOperator(r) {
 			p.serveAtOnce(w, r, (*api.API).Operator)
 		} else {
@@ -120,7 +120,7 @@ func (p *process) receiver() server.Receiver {
 	}
 	return server.Receiver{
 		Address: p.config.Store.Listen, Connections: p.config.Limits.Connections,
-		Public: http.HandlerFunc(public), Operator: p.added.watch(operator),
+		Public: http.HandlerFunc(public), Operator: p.peerChanges.watch(operator),
 	}
 }
 

@@ -31,6 +31,9 @@ func (p *parts) machine() client.Machine {
 	if fault := p.backupFault.Load(); fault != nil && *fault != nil {
 		m.BackupError = (*fault).Error()
 	}
+	if p.publication != nil {
+		m.Publication = new(p.publication.Status())
+	}
 	p.describeRevocations(&m)
 	return m
 }

@@ -87,6 +87,14 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 		peers := n.status(t).Peers
 		return len(peers) == 1 && peers[0].Domain == "peer.test"
 	})
+
+	s.says(s.run("admin", "peer", "remove", "Peer.test"), "Removed peer.test from the peers")
+	settings, err = os.ReadFile(file)
+	s.must(err)
+	s.says(string(settings), "domains: []\n")
+	s.until("the running node has dropped the peer", func() bool { return len(n.status(t).Peers) == 0 })
+	refused, _ = s.try("admin", "peer", "remove", "peer.test")
+	s.says(refused, "does not list peer.test")
 }
 
 func TestARestoreRevivesNoAssertion(t *testing.T) {

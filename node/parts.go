@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/base/initiative"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/logs/logindex"
+	"mirnode/internal/logs/publication"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/decision"
@@ -72,17 +73,18 @@ type parts struct {
 	accountsKey *masterkey.Key
 
 	// A node without a domain also lacks these, since it has no log and no peers.
-	key        ed25519.PrivateKey
-	federation *gossip.Federation
-	peerClient *peers.Client
-	index      *logindex.Service
-	observer   *observer.Observer
-	confirmed  *confirmation.Log
-	witnesses  witnesses
-	events     *events.Service
-	feed       *feed.Feed
-	histories  sharedHistories
-	monitor    *discovery.Discoverer // see publishedKeys
+	key         ed25519.PrivateKey
+	federation  *gossip.Federation
+	peerClient  *peers.Client
+	publication *publication.Watcher
+	index       *logindex.Service
+	observer    *observer.Observer
+	confirmed   *confirmation.Log
+	witnesses   witnesses
+	events      *events.Service
+	feed        *feed.Feed
+	histories   sharedHistories
+	monitor     *discovery.Discoverer // see publishedKeys
 
 	backupFault atomic.Pointer[error]        // of the last scheduled backup
 	scrubbed    atomic.Pointer[client.Scrub] // nil before the first scrub
@@ -106,6 +108,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "block", Open: p.openBlocks},
 		{Name: "withholding", Open: p.openWithholding, Skip: noDomain},
 		{Name: "gossip", Open: p.openFederation, Role: view.Leader, Skip: noDomain},
+		{Name: "publication", Open: p.openPublication, Role: view.Leader, Skip: noDomain},
 		{Name: "observer", Open: p.openObserver, Role: view.Leader, Skip: noDomain},
 		{Name: "partial", Open: p.openRefilling, Role: view.Leader, Skip: noDomain},
 		{Name: "witnessing", Open: p.openWitnesses, Role: view.Leader},

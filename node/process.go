@@ -38,12 +38,12 @@ const (
 // lease. The package comment describes its states and its loops.
 type process struct {
 	environment
-	name   string // its host and data_dir
-	db     *postgres.Server
-	folder *os.File // data_dir, locked
-	lease  *lease.Keeper
-	relay  *server.Relay
-	added  addedPeers
+	name        string // its host and data_dir
+	db          *postgres.Server
+	folder      *os.File // data_dir, locked
+	lease       *lease.Keeper
+	relay       *server.Relay
+	peerChanges peerChanges
 
 	streams    context.Context // ends the streams that the process forwards
 	endStreams context.CancelFunc

@@ -54,7 +54,7 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 		s.appended = r.observe
 	}
 	e := p.environment
-	e.config = p.added.extend(e.config)
+	e.config = p.peerChanges.apply(e.config)
 	if r.parts, err = openParts(ctx, e, s); err != nil {
 		return nil, err
 	}

@@ -143,3 +143,28 @@ func (r *Registry) Add(domain string) error {
 	r.signal()
 	return nil
 }
+
+// Remove treats a domain from now on as if neither Add nor Options.Domains had named it, which may be
+// so already. Under open admission it can remain a peer. The error says that the domain is malformed, or
+// that Options.Addresses names it.
+func (r *Registry) Remove(domain string) error {
+	domain, err := protocol.ParseDomain(domain)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sources {
+		if s.url != "" && s.domain == domain {
+			return refuse("it is named by the address %s", s.url)
+		}
+	}
+	e := r.entries[domain]
+	if e == nil || !e.seed {
+		return nil
+	}
+	e.seed = false
+	r.sources[domain] = &source{name: domain, domain: domain, next: r.o.Now().Add(r.spread())}
+	r.updateAdmitted()
+	return nil
+}

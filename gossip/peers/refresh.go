@@ -248,7 +248,7 @@ func (r *Registry) readAt(ctx context.Context, s *source, address string) (domai
 	if s.domain != "" && d.Domain != s.domain && s.url == "" {
 		return "", fmt.Errorf("%s holds the descriptor of another domain, %s", address, clip(d.Domain))
 	}
-	_, err = r.observe(ctx, d, address, s.seed)
+	_, err = r.observe(ctx, d, address, s.url != "") // a domain may have been removed since the read began
 	if err == nil || errors.Is(err, ErrStale) {
 		return d.Domain, nil // an old copy is no fault of the node
 	}

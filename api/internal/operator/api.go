@@ -137,6 +137,7 @@ type API struct {
 	Backup             func(ctx context.Context, w io.Writer, withKey bool) error
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
 	AddPeer            func(domain string) error
+	RemovePeer         func(domain string) error
 	RetryCertificate   func(ctx context.Context) error
 
 	Policy  hosted.Policy

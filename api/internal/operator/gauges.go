@@ -186,6 +186,8 @@ func (a *API) machineMetrics() []prometheus.Collector {
 			func() float64 { return boolValue(a.machine().RevocationsError != "") }),
 		gauge("mir_restore_unreviewed", "1 from a restore until the operator acknowledges it.",
 			func() float64 { return boolValue(a.machine().Restore != nil) }),
+		gauge("mir_unpublished_records", "Records in the node's own log that its peers were asked about in vain.",
+			a.unpublishedRecords),
 		gauge("mir_witnesses_failing", "Independent witnesses that did not cosign when they were last asked.",
 			a.countWitnesses(func(w client.WitnessStatus) bool { return w.Error != "" })),
 		gauge("mir_witness_alarms", "Independent witnesses that contradict the node's log.",
@@ -249,4 +251,12 @@ func (m *mailMetrics) Collect(values chan<- prometheus.Metric) {
 	values <- prometheus.MustNewConstMetric(m.dropped, prometheus.CounterValue, float64(s.Dropped))
 	values <- prometheus.MustNewConstMetric(m.waiting, prometheus.GaugeValue, float64(s.Waiting))
 	values <- prometheus.MustNewConstMetric(m.failing, prometheus.GaugeValue, boolValue(s.Error != ""))
+}
+
+func (a *API) unpublishedRecords() float64 {
+	p := a.machine().Publication
+	if p == nil || p.State != client.PublicationFailed {
+		return 0
+	}
+	return float64(p.Size - p.PublishedSize)
 }

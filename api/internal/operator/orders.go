@@ -90,3 +90,11 @@ func (a *API) addPeer(_ *http.Request, domain string) (client.PeerOrder, error) 
 	}
 	return client.PeerOrder{Added: domain}, nil
 }
+
+func (a *API) removePeer(_ *http.Request, domain string) (client.PeerOrder, error) {
+	if err := a.RemovePeer(domain); err != nil {
+		return client.PeerOrder{}, wire.Refuse(http.StatusConflict, "delete its address from peers.addresses, and "+
+			"restart the node", "%s cannot be removed: %v", domain, err)
+	}
+	return client.PeerOrder{Removed: domain}, nil
+}

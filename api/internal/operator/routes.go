@@ -68,6 +68,10 @@ func (a *API) table() []route {
 	if a.AddPeer != nil {
 		routes = append(routes, route{pattern: "POST /admin/peers/{domain}/add", handle: order(peer("added", a.addPeer))})
 	}
+	if a.RemovePeer != nil {
+		routes = append(routes,
+			route{pattern: "POST /admin/peers/{domain}/remove", handle: order(peer("removed", a.removePeer))})
+	}
 	if a.RetryCertificate != nil {
 		routes = append(routes, route{pattern: "POST /admin/certificate/retry", handle: order(a.retryCertificate)})
 	}
@@ -77,7 +81,7 @@ func (a *API) table() []route {
 func noRoute(*http.Request) (any, error) {
 	return nil, wire.Refuse(http.StatusNotFound, "GET /metrics, /debug/pprof/, /admin/status, /admin/backup; POST "+
 		"/admin/claims/{id}/erase, /admin/domains/{domain}/forget, /admin/peers/{domain}/retry, …/add, "+
-		"…/block, …/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
+		"…/remove, …/block, …/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
 		"GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+

@@ -4,6 +4,7 @@
 package statusapi
 
 import (
+	"context"
 	"time"
 
 	"mirnode/api/internal/limit"
@@ -47,6 +48,8 @@ type API struct {
 	Policy                     hosted.Policy
 	Publishes                  []string // the domains whose key documents the node serves, sorted
 	Federated, PartnersOnly    bool
+
+	Publication func(context.Context) client.Publication // nil for a node without a log
 
 	checked checkResults
 

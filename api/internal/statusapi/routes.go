@@ -10,6 +10,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always, Follower: wire.Public},
 		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always, Polled: true,
 			Follower: wire.Public},
+		{Pattern: "GET /log/publication", Handle: a.awaitPublication, Budget: a.Limit.Read},
 		{Pattern: "GET /healthz", Handle: a.healthz, Follower: wire.Served(wire.AtOnce)},
 		{Pattern: "GET /readyz", Handle: a.readyz, Deadline: a.Limit.Work.Deadline,
 			Follower: wire.Served(wire.AsProbe)},

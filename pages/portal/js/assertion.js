@@ -3,11 +3,13 @@ import { define, leave, refresh } from "./actions.js";
 import { ask, element, pageOf, text } from "./common.js";
 import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
+import { resumeWatching, watchOnNextPage } from "./publication.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
 
 const assertionId = element("#record").dataset.id ?? "", path = `/assertions/${assertionId}`;
 const hash = element("#record").dataset.hash ?? "";
 previewFor({ hash, replaces: assertionId });
+resumeWatching(element("#record"));
 
 define({
   // Only what was changed is sent: a colleague may have changed the rest.
@@ -28,12 +30,14 @@ define({
       ...await sign({ ...saying, artifactHash, artifactMimeType, artifactByteSize, supersedes: assertionId }),
       revocation: await sign({ action: "SUPERSEDE", assertionId }),
     });
+    watchOnNextPage();
     await leave(pageOf(assertion.id));
   },
   async revoke(_, __, form) {
     const sign = await signer();
     const { assertion } = await ask("POST", `${path}/revoke`, await sign({ action: "REVOKE", assertionId, ...membersOf(form) }));
     if (!assertion.revoked) throw new Error(text("do.unanchored"));
+    watchOnNextPage();
     await leave(pageOf(assertionId));
   },
 });

@@ -12,6 +12,7 @@ import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
+import { watchPublication } from "./publication.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
 
 /** @typedef {Awaited<ReturnType<typeof signer>>} Sign */
@@ -281,6 +282,7 @@ define({
       });
     } finally {
       publishing = false;
+      if (published > 0) watchPublication(element("#signed"));
       listChanged();
     }
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);

@@ -60,6 +60,8 @@ type Client struct {
 	// WaitForRestart makes a request wait, within Patience, for a node that does not answer at all. Only
 	// for requests that are safe to repeat.
 	WaitForRestart bool
+	// IdentityFolder is the folder of the issuer whose home the node is; "" for none.
+	IdentityFolder string
 
 	cmd   *cobra.Command
 	nodes *nearby.Nodes // nil unless a reader has named several
@@ -171,6 +173,9 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 			return nil, c.Unreachable(err)
 		}
 		answer := &Answer{*got, method == http.MethodGet || strings.HasPrefix(path, "/claims"), c}
+		if logsRecord(method, path, answer.Status) {
+			c.Wrote()
+		}
 		keyRefused := answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden
 		switch {
 		case keyRefused && c.Public && c.APIKey != "":

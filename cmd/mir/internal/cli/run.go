@@ -29,6 +29,8 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 	var unknown error
 	refuseHelp(root, &unknown)
+	ctx, reportPublication := watchWrites(ctx)
+	defer reportPublication()
 	err := root.ExecuteContext(ctx)
 	if err == nil {
 		err = unknown

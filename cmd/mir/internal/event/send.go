@@ -120,6 +120,9 @@ func (s *sending) run(retryFor time.Duration) error {
 		if err := s.take(result); err != nil {
 			return err
 		}
+		if s.made > 0 {
+			s.home.Wrote()
+		}
 		s.meter.Show(0, s.summary)
 	}
 	if err := s.takeFaults(); err != nil {

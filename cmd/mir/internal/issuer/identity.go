@@ -233,7 +233,7 @@ func (id *Identity) client(cmd *cobra.Command) (*cli.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	node.From = id.from()
+	node.From, node.IdentityFolder = id.from(), id.Folder()
 	return node, id.addAPIKey(cmd, node)
 }
 

@@ -22,7 +22,7 @@ func NewAdminCommands() []*cobra.Command {
 		newAcknowledgeCommand(),
 		order("forget DOMAIN...", "Make the node look up a domain's keys again", "domains/%s/forget", "forgotten"),
 		cli.Group("peer", "Manage peers",
-			newPeerAddCommand(),
+			newPeerAddCommand(), newPeerRemoveCommand(),
 			order("retry DOMAIN...", "Clear a peer's failures, and contact it now", "peers/%s/retry", "is asked again"),
 			newPeerBlockCommand(),
 			order("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),

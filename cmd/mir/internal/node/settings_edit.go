@@ -22,6 +22,14 @@ func addToSetting(file, group, name, value string) error {
 	return editSettings(file, func(text []byte) ([]byte, error) { return withListItem(text, group, name, value) })
 }
 
+var errNotListed = errors.New("the list does not have the value")
+
+// removeFromSetting removes a plain value from a list in a valid file of settings. It returns
+// errNotListed if the list lacks the value.
+func removeFromSetting(file, group, name, value string) error {
+	return editSettings(file, func(text []byte) ([]byte, error) { return withoutListItem(text, group, name, value) })
+}
+
 // editSettings replaces the text of a file of settings, which keeps its owner and its permissions.
 func editSettings(file string, edit func(text []byte) ([]byte, error)) error {
 	file, err := filepath.EvalSymlinks(file)
@@ -53,6 +61,53 @@ func withListItem(text []byte, group, name, value string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	list := listOf(document, group, name)
+	if slices.ContainsFunc(list.Content, func(n *yaml.Node) bool { return strings.EqualFold(n.Value, value) }) {
+		return text, nil
+	}
+	if list.Style == yaml.FlowStyle {
+		return insertAfterBracket(text, list, value), nil
+	}
+	list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: value})
+	return encodeSettings(document)
+}
+
+// withoutListItem changes only the line of a list that is written as [a, b] on one line. In any other
+// case the document is written anew, which can change its white space.
+func withoutListItem(text []byte, group, name, value string) ([]byte, error) {
+	document, err := parseSettings(text)
+	if err != nil {
+		return nil, err
+	}
+	list := listOf(document, group, name)
+	before := flowText(list)
+	list.Content = slices.DeleteFunc(list.Content, func(n *yaml.Node) bool { return strings.EqualFold(n.Value, value) })
+	after := flowText(list)
+	if after == before {
+		return nil, errNotListed
+	}
+	lines := strings.SplitAfter(string(text), "\n")
+	if list.Style == yaml.FlowStyle && list.Line <= len(lines) && strings.Count(lines[list.Line-1], before) == 1 {
+		lines[list.Line-1] = strings.Replace(lines[list.Line-1], before, after, 1)
+		return []byte(strings.Join(lines, "")), nil
+	}
+	if len(list.Content) == 0 {
+		*list = yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"} // [] would be misplaced after a comment
+	}
+	return encodeSettings(document)
+}
+
+// flowText writes a list of plain values as [a, b].
+func flowText(list *yaml.Node) string {
+	var items []string
+	for _, item := range list.Content {
+		items = append(items, item.Value)
+	}
+	return "[" + strings.Join(items, ", ") + "]"
+}
+
+// listOf returns a setting as a sequence, and adds it to the document if it is missing.
+func listOf(document *yaml.Node, group, name string) *yaml.Node {
 	list := entryOf(document.Content[0], group+"."+name)
 	if list == nil {
 		list = needEntry(needEntry(document.Content[0], group), name)
@@ -67,14 +122,7 @@ func withListItem(text []byte, group, name, value string) ([]byte, error) {
 			list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: item})
 		}
 	}
-	if slices.ContainsFunc(list.Content, func(n *yaml.Node) bool { return strings.EqualFold(n.Value, value) }) {
-		return text, nil
-	}
-	if list.Style == yaml.FlowStyle {
-		return insertAfterBracket(text, list, value), nil
-	}
-	list.Content = append(list.Content, &yaml.Node{Kind: yaml.ScalarNode, Value: value})
-	return encodeSettings(document)
+	return list
 }
 
 // withValue gives a setting a value. It only inserts a line if the setting is new and its group is

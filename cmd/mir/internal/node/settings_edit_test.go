@@ -39,3 +39,28 @@ func TestAPeerIsAddedToAnyFormOfTheList(t *testing.T) {
 		}
 	}
 }
+
+func TestAPeerIsRemovedFromAnyFormOfTheList(t *testing.T) {
+	for _, c := range []struct{ peers, want string }{
+		{"peers:\n  domains: [old.test] # a comment\n", ""},
+		{"peers: {block: [old.test], domains: [old.test]} # a comment\n", ""},
+		{"peers:\r\n  domains: [a.test,\r\n    'old.test', b.test] # a comment\r\n", "a.test b.test"},
+		{"peers:\n  domains: # a comment\n    - old.test\n  max: 9\n", ""},
+		{"peers:\n  domains:\n    - a.test # a comment\n    - old.test\n", "a.test"},
+		{"# a comment\npeers:\n  domains: a.test, OLD.test\n", "a.test"},
+		{"peers.domains: [old.test, bold.test] # a comment\n", "bold.test"},
+	} {
+		file := filepath.Join(t.TempDir(), "node.yaml")
+		if err := os.WriteFile(file, []byte("domain: node.test\n"+c.peers), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := removeFromSetting(file, "peers", "domains", "old.test"); err != nil {
+			t.Fatalf("%q: %v", c.peers, err)
+		}
+		config, err := node.Load(node.Sources{File: file})
+		text, _ := os.ReadFile(file)
+		if err != nil || strings.Join(config.Peers.Domains, " ") != c.want || !strings.Contains(string(text), "# a comment") {
+			t.Errorf("%q became %q (%v), want the peers %q", c.peers, text, err, c.want)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/discovery"
 	"mirnode/internal/base/dnswait"
@@ -153,16 +154,21 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (m
 			page.Text("     " + cli.Printable(line))
 		}
 	}
-	page.Text(map[bool]string{true: "\nThen run this command again.",
-		false: "\nThe node is live. From now on, check it with: mir status"}[missing])
-	if !missing {
+	var publication *client.Publication
+	if missing {
+		page.Text("\nThen run this command again.")
+	} else {
+		publication = awaitPublication(cmd)
+		page.Text("\n" + setupVerdict(publication))
 		page.Text(adviceOnAccounts(c))
 	}
 	for _, warning := range c.Warnings() {
 		cli.Note(cmd, "warning: %s", warning)
 	}
 	if cli.WantsJSON(cmd) {
-		return missing, cli.PrintJSON(cmd, map[string]any{"config": file, "live": !missing, "steps": steps})
+		return missing, cli.PrintJSON(cmd, map[string]any{
+			"config": file, "live": !missing, "steps": steps, "publication": publication,
+		})
 	}
 	return missing, page.Print()
 }

@@ -160,7 +160,7 @@ func (s *screen) federation() {
 		if log.Own {
 			s.Addf("log", "%s, size %d; %s, cosigned size %d", log.Origin, log.Size, cli.Plural(cosigners, "cosigner"),
 				log.CosignedSize)
-			s.unmirrored(cosigners)
+			s.publication()
 		} else if log.Frozen != "" {
 			s.needs(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")
 		}
@@ -177,7 +177,7 @@ func (s *screen) federation() {
 		case p.MissingLogs > 0:
 			state += ", but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
 		case p.CosignedUpTo == 0:
-			state += ", and has not cosigned yet; if this log has entries, check that the peer names this node"
+			state += ", and has not cosigned yet"
 		}
 		if i < maxPeerLines || state != inSync {
 			s.Addf("peer", "%s: %s", p.Domain, state)
@@ -186,17 +186,6 @@ func (s *screen) federation() {
 			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it from peers.domains. Otherwise "+
 				"ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
-	}
-}
-
-// unmirrored warns of a log that would be lost with this machine. A peer gets a minute to cosign.
-func (s *screen) unmirrored(cosigners int) {
-	const problem = "no other node mirrors this node's log, so a lost disk would lose everything since the last backup"
-	switch {
-	case len(s.Peers) == 0:
-		s.needs(problem, "Agree with another operator that each of you runs: mir admin peer add DOMAIN")
-	case cosigners == 0 && s.UptimeSeconds > 60:
-		s.needs(problem, "Ask the operators of your peers to add this node to theirs.")
 	}
 }
 

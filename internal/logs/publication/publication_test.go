@@ -1,0 +1,186 @@
+package publication_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"log/slog"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirnode/client"
+	"mirnode/gossip/peers"
+	"mirnode/internal/logs/publication"
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+var (
+	origin = protocol.Origin{Domain: "home.test", Network: protocol.Production, Epoch: 1}
+	key    = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+)
+
+// remote is what a peer says about a log of five entries.
+type remote struct {
+	entries uint64
+	serves  bool   // the last record
+	row     string // the members of the log's row in GET /peers; "" for no row
+	hangs   bool
+	from    time.Duration // it refuses connections until then
+}
+
+// federation is a node's store, registry and client.
+type federation struct {
+	remotes  map[string]remote
+	began    time.Time
+	requests atomic.Int64
+	output   bytes.Buffer
+}
+
+func watch(t *testing.T, remotes map[string]remote) (*publication.Watcher, *federation) {
+	f := &federation{remotes: remotes, began: time.Now()}
+	verifier, err := translog.NewVerifier(origin.String(), key.Public().(ed25519.PublicKey))
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := publication.New(publication.Options{
+		Origin: origin, Key: verifier, Store: f, Registry: f, Client: f, Logger: slog.New(slog.NewTextHandler(&f.output, nil)),
+	})
+	go func() { _ = w.Run(t.Context()) }()
+	return w, f
+}
+
+func (*federation) LogStatus(string) (store.LogStatus, bool) { return store.LogStatus{Size: 5}, true }
+
+func (*federation) Entries(context.Context, string, uint64, uint64) ([]protocol.Entry, error) {
+	return make([]protocol.Entry, 1), nil
+}
+
+func (*federation) Admitted() []peers.Peer { return nil }
+
+func (*federation) Peer(domain string) (peers.Peer, bool) { return peers.Peer{Domain: domain}, true }
+
+func (f *federation) Named() (names []string) {
+	for domain := range f.remotes {
+		if domain != "stranger.test" {
+			names = append(names, domain)
+		}
+	}
+	return names
+}
+
+func (f *federation) Status() (list []peers.Status) {
+	for domain := range f.remotes {
+		list = append(list, peers.Status{Domain: domain, Admitted: true})
+	}
+	return list
+}
+
+func (f *federation) Get(ctx context.Context, p peers.Peer, path string, _ int64) ([]byte, error) {
+	f.requests.Add(1)
+	r := f.remotes[p.Domain]
+	switch {
+	case r.hangs:
+		<-ctx.Done()
+		return nil, ctx.Err()
+	case time.Since(f.began) < r.from:
+		return nil, errors.New("no connection")
+	case path == "/peers" && r.row == "":
+		return []byte(`{"peers":[]}`), nil
+	case path == "/peers":
+		return []byte(`{"peers":[{"domain":"home.test","origin":"` + origin.String() + `",` + r.row + `}]}`), nil
+	case r.entries == 0:
+		return nil, &peers.StatusError{Code: 404}
+	}
+	signer, err := translog.NewSigner(origin.String(), key)
+	if err != nil {
+		return nil, err
+	}
+	checkpoint, err := translog.SignCheckpoint(signer, r.entries, translog.Hash{1})
+	return checkpoint.Note, err
+}
+
+func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, _ []byte, _ int64) ([]byte, error) {
+	if f.remotes[p.Domain].serves {
+		return []byte(`{"body":"{}"}`), nil
+	}
+	return []byte(`{"missing":true}`), nil
+}
+
+func TestWhatCountsAsPublished(t *testing.T) {
+	type all = map[string]remote
+	complete := remote{entries: 5, serves: true}
+	for name, c := range map[string]struct {
+		remotes all
+		want    string // the state and the reasons
+	}{
+		"no peers":                    {nil, "no-peers"},
+		"one of three has it":         {all{"a.test": {hangs: true}, "b.test": {}, "c.test": complete}, "published"},
+		"the last record is left out": {all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5`}}, "published"},
+		"entries without their records": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":2`}},
+			"unpublished a.test has not fetched the newest records yet.",
+		},
+		"the peer cannot connect": {
+			all{"a.test": {entries: 4, serves: true, row: `"admitted":true,"lastError":"its certificate has expired"`}},
+			"unpublished a.test says about home.test: “its certificate has expired”.",
+		},
+		"only a stranger has it": {
+			all{"a.test": {}, "stranger.test": complete}, "unpublished a.test has not added home.test as a peer.",
+		},
+		"the peer hangs": {all{"a.test": {hangs: true}}, "unpublished a.test cannot be asked: it did not answer in time."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w, _ := watch(t, c.remotes)
+				p := w.Await(t.Context())
+				if got := strings.Join(append([]string{p.State}, p.Reasons...), " "); got != c.want {
+					t.Errorf("got %q, want %q", got, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestAnOutageIsLoggedOnceAndAnIdleNodeSendsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, f := watch(t, map[string]remote{"a.test": {entries: 5, serves: true, from: 10 * time.Minute}})
+		time.Sleep(11 * time.Minute)
+		before := f.requests.Load()
+		time.Sleep(time.Hour)
+		if state, more := w.Await(t.Context()).State, f.requests.Load()-before; state != client.PublicationDone || more > 0 {
+			t.Errorf("got %s after %d more requests, want published after none", state, more)
+		}
+		if got := f.output.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "published again") {
+			t.Errorf("got the output\n%swant one line for the outage and one for its end", got)
+		}
+	})
+}
+
+func TestManyQuestionsCauseFewRequests(t *testing.T) {
+	for name, peer := range map[string]remote{"behind": {entries: 4}, "down": {from: time.Hour}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w, f := watch(t, map[string]remote{"a.test": peer})
+				var clients sync.WaitGroup
+				for range 100 {
+					clients.Go(func() {
+						for time.Since(f.began) < time.Minute {
+							w.Await(t.Context())
+						}
+					})
+				}
+				clients.Wait()
+				if got := f.requests.Load(); got > 200 {
+					t.Errorf("the peer got %d requests in a minute, want at most 200", got)
+				}
+			})
+		})
+	}
+}
