@@ -32,7 +32,7 @@ var photographSize, thumbnailSize = image.Pt(1200, 800), image.Pt(240, 160)
 // benchArchive has `mir assert` sign a folder of w.Photographs photographs twice, at a node with the
 // default limits.
 func benchArchive(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	desk, err := w.openPictureDesk(ctx, "archive")
+	desk, err := w.openPictureDesk(ctx, "archive", 1)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func benchArchive(ctx context.Context, w *suite) (_ []Measurement, err error) {
 
 // benchArchiveScale compares a first run over w.Photographs small pictures with one over ten times as many.
 func benchArchiveScale(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	desk, err := w.openPictureDesk(ctx, "archive-scale")
+	desk, err := w.openPictureDesk(ctx, "archive-scale", 1)
 	if err != nil {
 		return nil, err
 	}
@@ -108,8 +108,8 @@ type pictureDesk struct {
 	program, dir string
 }
 
-// openPictureDesk starts a node, and sets an issuer up as the manual does.
-func (w *suite) openPictureDesk(ctx context.Context, name string) (_ *pictureDesk, err error) {
+// openPictureDesk starts nodes, and sets an issuer up at the first one as the manual does.
+func (w *suite) openPictureDesk(ctx context.Context, name string, nodes int) (_ *pictureDesk, err error) {
 	const domain = "news.test"
 	n := &pictureDesk{program: w.Program, dir: filepath.Join(w.dir, name+"-desk")}
 	if n.program == "" {
@@ -121,7 +121,7 @@ func (w *suite) openPictureDesk(ctx context.Context, name string) (_ *pictureDes
 		return nil, err
 	}
 	limits := api.DefaultLimits() // a cluster turns these two off
-	n.cluster, err = w.federation(ctx, name, 1, fmt.Sprint("--limits-read-per-second=", limits.Read.PerSecond),
+	n.cluster, err = w.federation(ctx, name, nodes, fmt.Sprint("--limits-read-per-second=", limits.Read.PerSecond),
 		fmt.Sprint("--limits-submit-per-second=", limits.Submit.PerSecond))
 	if err != nil {
 		return nil, err
@@ -185,8 +185,10 @@ type commandCost struct {
 }
 
 // sign signs a folder, and fails unless all its files have the expected outcome.
-func (n *pictureDesk) sign(ctx context.Context, folder, outcome string, count int) (commandCost, error) {
-	output, run, err := n.run(ctx, "assert", folder, "--type", "ISSUED_BY", "--json")
+func (n *pictureDesk) sign(
+	ctx context.Context, folder, outcome string, count int, flags ...string,
+) (commandCost, error) {
+	output, run, err := n.run(ctx, append([]string{"assert", folder, "--type", "ISSUED_BY", "--json"}, flags...)...)
 	if err != nil {
 		return run, err
 	}

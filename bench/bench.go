@@ -45,6 +45,7 @@ type Options struct {
 	// Assertions are made for the look-ups of assertions, by so many Issuers.
 	Assertions, Issuers int
 	// Photographs is how many files the folder has that the benchmark archive signs, and uploads checks.
+	// The benchmark mirror takes at most 900 of them.
 	Photographs int
 	// Subscribers is how many connections read one feed.
 	Subscribers int
@@ -125,6 +126,7 @@ var benchmarks = []struct {
 	{"spread", benchSpread},
 	{"sharing", benchSharing},
 	{"catchup", benchCatchUp},
+	{"mirror", benchMirror},
 	{"partial", benchPartial},
 	{"idle-year", benchIdleYear},
 	{"postgres", benchPostgres},

@@ -77,7 +77,7 @@ func withPictureDesk(ctx context.Context, program string, use func(desk *picture
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	w := &suite{Options: Options{Program: program}, dir: dir, corpus: newCorpus()}
-	desk, err := w.openPictureDesk(ctx, "node")
+	desk, err := w.openPictureDesk(ctx, "node", 1)
 	if err != nil {
 		return err
 	}

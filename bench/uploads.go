@@ -27,7 +27,7 @@ var uploadSize = image.Pt(1224, 816) // one megapixel
 // benchUploads checks w.Photographs uploads with package reader, at a whole node that holds w.Assertions
 // pictures. It fails unless exactly the copies of denied pictures get a verified denial.
 func benchUploads(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	desk, err := w.openPictureDesk(ctx, "uploads")
+	desk, err := w.openPictureDesk(ctx, "uploads", 1)
 	if err != nil {
 		return nil, err
 	}

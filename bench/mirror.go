@@ -1,0 +1,137 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"image"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/internal/base/wait"
+)
+
+const (
+	maxMirroredPictures = 900
+	slowLinkKbit        = 256
+	slowLinkDelay       = 25 * time.Millisecond // one way
+)
+
+// benchMirror has two nodes in turn catch up with pictures that have detail codes. The first has an
+// unlimited link, and shows what is written and how many bytes must cross. The second has a slow link.
+func benchMirror(ctx context.Context, w *suite) (_ []Measurement, err error) {
+	const home, fastNode, slowNode = 0, 1, 2
+	desk, err := w.openPictureDesk(ctx, "mirror", 3)
+	if err != nil {
+		return nil, err
+	}
+	c := desk.cluster
+	defer func() { err = errors.Join(err, c.Close()) }()
+	if err := errors.Join(c.Stop(fastNode), c.Stop(slowNode)); err != nil {
+		return nil, err
+	}
+	count := min(max(w.Photographs, 2), maxMirroredPictures)
+	if _, err := writePhotographs(ctx, filepath.Join(desk.dir, "photos"), 0, count, image.Pt(600, 400)); err != nil {
+		return nil, err
+	}
+	if _, err := desk.sign(ctx, "photos", "signed", count, "--detail-code"); err != nil {
+		return nil, err
+	}
+	fast, err := mirrorOnce(ctx, c, home, fastNode)
+	if err != nil {
+		return nil, err
+	}
+	err = errors.Join(c.ShapeLink(home, slowNode, cluster.Shape{Kbit: slowLinkKbit}),
+		c.DelayLink(home, slowNode, slowLinkDelay))
+	if err != nil {
+		return nil, err
+	}
+	slow, err := mirrorOnce(ctx, c, home, slowNode)
+	if err != nil {
+		return nil, err
+	}
+
+	name := fmt.Sprintf("mirroring %d pictures with detail codes: ", count)
+	took := Measurement{Name: fmt.Sprintf("%stime at %d kbit/s", name, slowLinkKbit), Value: slow.took.Seconds(), Unit: "s"}
+	all := []Measurement{
+		atMost(took, "their compressed bytes at that rate", float64(8*fast.received)/(1000*slowLinkKbit), 1.3),
+		{Name: name + "commits", Value: float64(fast.store.Commits), Unit: "commits", Met: true},
+	}
+	if fast.written > 0 {
+		all = append(all, fast.writing(name+"written"), slow.writing(name+"written on the slow link"))
+	}
+	return all, nil
+}
+
+// mirroring is what it has cost a node to catch up, from its start on.
+type mirroring struct {
+	took     time.Duration
+	received int64 // bytes of answers, without HTTP headers and TLS
+	written  int64 // bytes, or 0 if that is unknown
+	store    client.StoreStatus
+}
+
+// writing compares what the node has written with the size of its store.
+func (m *mirroring) writing(name string) Measurement {
+	written := Measurement{Name: name, Value: float64(m.written) / 1e6, Unit: "MB"}
+	return atMost(written, "the store", float64(m.store.LogBytes+m.store.IndexBytes)/1e6, 3)
+}
+
+// mirrorOnce starts a node, waits until it has all the records of another one, and stops it again.
+func mirrorOnce(ctx context.Context, c *cluster.Cluster, from, to int) (*mirroring, error) {
+	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
+	defer cancel()
+	source, err := statusOfNode(ctx, c, from)
+	if err != nil {
+		return nil, err
+	}
+	log := source.Logs[slices.IndexFunc(source.Logs, func(l client.HeldLog) bool { return l.Own })]
+	began := time.Now()
+	if err := c.Start(ctx, to); err != nil {
+		return nil, err
+	}
+	var m mirroring
+	for {
+		// The list of peers is up to a second old, so it has the final bytes only after the log is complete.
+		status, err := statusOfNode(ctx, c, to)
+		if err != nil {
+			return nil, err
+		}
+		complete := slices.ContainsFunc(status.Logs, func(l client.HeldLog) bool {
+			return l.Origin == log.Origin && l.Processed >= log.Size && l.Quarantined+l.Missing+l.Refused == 0
+		})
+		if complete && m.took == 0 {
+			m = mirroring{took: time.Since(began), written: bytesWritten(c.State().Nodes[to].PID), store: status.Store}
+		}
+		for _, p := range status.Peers {
+			if complete && p.Origin == log.Origin && p.ProcessedSize >= log.Size {
+				m.received = p.BytesIn
+				return &m, c.Stop(to)
+			}
+		}
+		if !wait.For(ctx, time.Second/2) {
+			return nil, fmt.Errorf("the node has not caught up: %+v: %w", status.Logs, ctx.Err())
+		}
+	}
+}
+
+func statusOfNode(ctx context.Context, c *cluster.Cluster, node int) (*client.Status, error) {
+	operator, err := client.NewOperator(c.State().Nodes[node].Operator, client.Options{})
+	if err != nil {
+		return nil, err
+	}
+	return operator.Status(ctx)
+}
+
+// bytesWritten returns what a process has written to its files and sockets. It is 0 except on Linux.
+func bytesWritten(pid int) (bytes int64) {
+	counts, _ := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid))
+	_, value, _ := strings.Cut(string(counts), "wchar:")
+	_, _ = fmt.Sscan(value, &bytes)
+	return bytes
+}
