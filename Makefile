@@ -43,7 +43,7 @@ RACE_FIRST    := ./api ./gossip/mirror ./assertions
 # The race detector makes these packages take minutes, so `make test-system` uses it only for their quick tests.
 BOTH_WAYS     := ./store ./node
 # These tests repeat the store's tests or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|ComposeOnPostgres)$$
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres)$$
 # These tests fill a store or simulate many nodes. `make test` runs them, and only `make soak` adds the race detector.
 BULK          := ^Test(NobodyChangesANewsroomsSentence|AnEarlierDenialStaysInTheFirstAnswer|NoNumberOfCodesHidesADenial|IdleNodesKeepHeadsFreshWithFewRequests)$$
 # Only `make soak` uses the race detector for these packages. Most of them only compute, or drive other programs.
@@ -55,7 +55,7 @@ PLAIN          = $(PLAIN_FIRST) $(filter-out $(PLAIN_FIRST) $(APART),$(filter . 
 
 .PHONY: help demo check test test-system test-program test-plain test-race test-mutants test-deploy repeat times
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
-.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-mutants soak-race soak-restarts soak-windows
+.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-links soak-mutants soak-race soak-restarts soak-windows
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -162,13 +162,16 @@ soak: test-program ## run the long versions of the tests, and inject a thousand 
 	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-mutants soak-programs soak-race soak-storage soak-restarts soak-windows
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file test-program soak-links soak-mutants soak-programs soak-race soak-storage soak-restarts soak-windows
 
 soak-faults: test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-seed $(SEED) -soak-state "$(CURDIR)/.soak.json"
 
 soak-postgres: test-program
 	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-seed $(SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
+
+soak-links: test-program
+	$(SOAK_TEST) -run OutagesOnBadLinks -v ./test/federation -soak-outages 10 -soak-seed $(SEED)
 
 soak-storage: test-program
 	$(SOAK_TEST) ./store -thorough -rapid.checks 300
