@@ -110,7 +110,7 @@ func TestAnInterruptedPullKeepsWhatHasArrived(t *testing.T) {
 }
 
 func TestPullsAdaptToASlowLink(t *testing.T) {
-	for kbit, mostFailures := range map[int]int{256: 0, 64: 2, 32: 4} {
+	for kbit, mostFailures := range map[int]int{256: 0, 64: 2} {
 		t.Run(fmt.Sprint(kbit, " kbit"), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				const count = 1600

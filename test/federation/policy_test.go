@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/cluster"
 )
 
@@ -75,6 +76,9 @@ func TestPoliciesComeToRest(t *testing.T) {
 			}
 			return err
 		})
+	}
+	for i := range mirrors {
+		w.awaitPublication(i, client.PublicationDone) // until then, a node has questions for its peers
 	}
 	w.wantRest()
 
