@@ -112,8 +112,8 @@ var mends = map[string]string{
 		"the loss. Then delete the damaged copy from data_dir."),
 	"clock":     "Synchronise it: timedatectl set-ntp true",
 	"witnesses": "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm",
-	"coverage": "Check the links to the peers. Remove a peer that has closed from peers.domains. For a log that " +
-		"is left out, set peers.admission to transitive, or add its domain to peers.block.",
+	"coverage": "Check the links to the peers. Remove a peer that has closed with `mir admin peer remove`. For a " +
+		"log that is left out, set peers.admission to transitive, or add its domain to peers.block.",
 }
 
 func (s *screen) checks() {
@@ -183,8 +183,8 @@ func (s *screen) federation() {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {
-			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it from peers.domains. Otherwise "+
-				"ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it with `mir admin peer remove`. "+
+				"Otherwise ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
 		}
 	}
 }
