@@ -5778,6 +5778,7 @@ paths:
             image/svg+xml: {schema: {type: string}}
             image/jpeg: {}
             image/png: {}
+            video/mp4: {}
             application/json:
               schema: {type: object}
               examples:

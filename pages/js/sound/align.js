@@ -95,7 +95,7 @@ export async function guessSpeed({ rows, rest }, { checks, stretch }) {
   const RATIO = 1.05;
   const STEPS = 8;
   const TRIED_CHECKS = 40;
-  const part = { rows: middle(rows, TRIED_CHECKS * STEP * stretch), rest };
+  const part = { rows: middle(rows, TRIED_CHECKS * STEP * stretch), rest, delay: 0 };
   let best = { score: 0, speed: 0, pitch: 0 };
   for (let n = -STEPS; n <= STEPS; n++) {
     const tried = RATIO ** n;
