@@ -188,7 +188,8 @@ func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookRe
 	}
 	if err != nil {
 		check.Detail = fmt.Sprintf("the DNS servers of %s did not answer; nothing was decided", t.Domain)
-		check.Hint = "try again in a few minutes; if the problem persists, check the domain's name servers"
+		check.Hint = "try again in a few minutes; if the problem persists, check the domain's name servers, " +
+			"and ask the node's operator whether its resolver blocks the domain"
 		return check, domainSilent
 	}
 	check.Answered = true

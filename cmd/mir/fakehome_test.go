@@ -405,5 +405,5 @@ func (h *fakeHome) check(*http.Request, []byte) (int, string) {
 	if h.looks++; h.looks == 2 {
 		return 200, `{"verified":true,"detail":"the token is there","found":["mir-verify=1"]}`
 	}
-	return 200, `{"verified":false,"detail":"no TXT record","hint":"set it","found":["v=spf1 \u001b[31m"]}`
+	return 200, `{"verified":false,"answered":true,"detail":"no TXT record","hint":"set it","found":["v=spf1 \u001b[31m"]}`
 }

@@ -211,3 +211,22 @@ func TestAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
 	})
 	reader.says(1, true, "herald.test says this file is theirs", "lookup", hashOfFile("before"))
 }
+
+func TestABlockedDomainCannotBeChecked(t *testing.T) {
+	t.Parallel()
+	w := startWorld(t, cluster.Options{Nodes: 2})
+	w.Must(w.Stop(1))
+	d := desk{w, t.TempDir()}
+	d.assert(0)
+	token := d.says(0, true, `mir-verify=\w+`, "issuer", "verify-domain", "herald.test")
+	d.says(0, true, ".", "cluster", "publish", "herald.test", "--dir", w.State().Dir, "--txt", "_mir-verify="+token)
+	d.says(0, true, "herald.test: verified", "issuer", "verify-domain", "herald.test", "--check")
+	d.write("later.txt", "a later story")
+	d.says(0, true, ".", "assert", "later.txt", "--type", "ISSUED_BY")
+
+	d.says(0, true, ".", "cluster", "publish", "herald.test", "--dir", w.State().Dir, "--rcode", "blocked")
+	d.says(0, false, "herald.test could not be checked", "issuer", "verify-domain", "herald.test", "--check")
+	d.says(0, true, "herald.test says this file is theirs", "lookup", "later.txt")
+	w.restart(1)
+	d.says(1, true, "(?s)An issuer whose domain could not be checked.*has not been able", "lookup", "later.txt")
+}

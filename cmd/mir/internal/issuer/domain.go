@@ -212,5 +212,9 @@ func printCheck(cmd *cobra.Command, found *client.DomainCheck) error {
 	for _, text := range found.Found {
 		cli.Note(cmd, "found there: %s", text)
 	}
-	return cli.Rejected(cli.WithHint(cli.OrDash(found.Domain)+" is not verified: "+found.Detail, found.Hint))
+	result := " is not verified: "
+	if !found.Answered {
+		result = " could not be checked: "
+	}
+	return cli.Rejected(cli.WithHint(cli.OrDash(found.Domain)+result+found.Detail, found.Hint))
 }
