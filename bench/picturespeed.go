@@ -45,11 +45,7 @@ func comparePictures(ctx context.Context, out io.Writer, dir string, o CopiesOpt
 		var spent [len(pictureSteps)][2][]float64
 		for round := range pictureRounds {
 			for _, side := range turnsOf(round) {
-				var costs []time.Duration
-				err := withPictureDesk(ctx, programs[side], func(desk *pictureDesk, work string) (err error) {
-					costs, err = pictureCosts(ctx, desk, work, o.Browser, path)
-					return err
-				})
+				costs, err := pictureCosts(ctx, programs[side], o.Browser, path)
 				if err != nil {
 					return fmt.Errorf("%s with %s: %w", path, programs[side], err)
 				}
@@ -85,8 +81,16 @@ func withPictureDesk(ctx context.Context, program string, use func(desk *picture
 	return use(desk, dir)
 }
 
-// pictureCosts signs a picture, and looks up a copy in a folder. Without a browser, it leaves out the page.
-func pictureCosts(ctx context.Context, desk *pictureDesk, dir, browser, path string) ([]time.Duration, error) {
+// pictureCosts signs a picture at a new node, and looks up a copy. Without a browser, it leaves out the page.
+func pictureCosts(ctx context.Context, program, browser, path string) (costs []time.Duration, err error) {
+	err = withPictureDesk(ctx, program, func(desk *pictureDesk, dir string) error {
+		costs, err = timePicture(ctx, desk, dir, browser, path)
+		return err
+	})
+	return costs, err
+}
+
+func timePicture(ctx context.Context, desk *pictureDesk, dir, browser, path string) ([]time.Duration, error) {
 	signed, copied := filepath.Join(dir, "signed"), filepath.Join(dir, "copy")
 	picture, err := os.ReadFile(path)
 	if err != nil {
