@@ -192,6 +192,13 @@ func TestJavaScriptChoosesANode(t *testing.T) {
 	})
 }
 
+func TestJavaScriptDoesNotWaitForAFrozenNode(t *testing.T) {
+	out, err := proctest.NodeJS(t.Context(), t, "testdata/frozen.mjs").Output()
+	if want := "https://a.test\n"; err != nil || string(out) != want {
+		t.Errorf("the script printed %q (%v), want %q", out, err, want)
+	}
+}
+
 func TestTheCommandChoosesANode(t *testing.T) {
 	testtier.Scenario(t)
 	program, err := clustertest.Program()

@@ -25,7 +25,7 @@ func TestStatusDoesNotBlamePeersForAFullDisk(t *testing.T) {
 	s.Checks = []client.Check{{Name: "coverage", OK: true, Detail: "answers may be incomplete"}}
 	s.Machine.Budgets = &client.StorageBudgets{Postponed: 3}
 	s.checks()
-	if len(s.todo) != 1 || !strings.Contains(s.todo[0], "postponed") || strings.Contains(s.todo[0], "peers.domains") {
+	if len(s.todo) != 1 || !strings.Contains(s.todo[0], "postponed") || strings.Contains(s.todo[0], "peer remove") {
 		t.Errorf("the advice is %q, want it to be about the postponed records", s.todo)
 	}
 }
