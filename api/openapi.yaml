@@ -4190,6 +4190,7 @@ paths:
                 additionalProperties: false
                 properties:
                   checkpoint: {type: string, description: The newest signed checkpoint. It is empty if the node holds no checkpoint of this log.}
+                  pendingFrom: {type: integer, minimum: 0, description: The index of the first entry whose record the node is still fetching. It is absent if there is none.}
                   entries:
                     type: array
                     description: >-

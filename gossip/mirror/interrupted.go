@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"time"
 
 	"mirnode/gossip/peers"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // An interrupted pull keeps every whole entry and body that has arrived. Records are stored in log
@@ -14,6 +16,9 @@ import (
 
 // maxSpare bounds those bodies, over all logs. It is what one pull can have under way.
 const maxSpare = bodiesAhead * batchBodies
+
+// relayPatience is the age of an entry at which a relay that is stuck no longer holds up the log.
+const relayPatience = time.Hour
 
 // spareKey names a body that waits for the next pull of a log.
 type spareKey struct {
@@ -36,6 +41,34 @@ func usableLines(data []byte, err error) []byte {
 		return data[:bytes.LastIndexByte(data, '\n')+1]
 	}
 	return nil
+}
+
+// firstGap returns how many of a batch's wanted bodies can be processed now, and why the pull ends after
+// them. A body that is only late must not be stored as missing, because missing bodies are asked for at
+// ever longer intervals. indexes has each body's place in the batch, and failed is the error of gather.
+func (p *activePull) firstGap(b *batch, indexes []int, failed error) (int, error) {
+	if err := p.bad.of(p.remote.peer.Domain); failed == nil && isInterruption(err) && lacking(b.bodies) > 0 {
+		failed = err // other peers have answered, but they may be behind
+	}
+	for n, i := range indexes {
+		switch {
+		case b.bodies[n].done():
+		case failed != nil:
+			return n, failed
+		case p.awaitsRelay(p.positionIn(b, i)):
+			return n, ErrBehind
+		}
+	}
+	return len(indexes), failed
+}
+
+// awaitsRelay reports whether a relay is still fetching an entry's body, and the log's own node was not asked.
+func (p *activePull) awaitsRelay(at store.LogPosition) bool {
+	if from := p.remote.tail.pendingFrom; from == nil || at.Index < *from {
+		return false
+	}
+	_, homeAsked := p.m.registry.Peer(p.origin.Domain)
+	return !homeAsked && p.m.now().Sub(at.IngestedAt) < relayPatience
 }
 
 // keepSpare keeps the bodies of a batch for the next pull.

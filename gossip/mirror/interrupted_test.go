@@ -1,6 +1,7 @@
 package mirror_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
@@ -90,6 +93,7 @@ func TestAnInterruptedPullKeepsWhatHasArrived(t *testing.T) {
 				return strings.Index(answer, hex.EncodeToString(hash[:]))
 			}}
 			home, reader := w.node("node1.test"), w.node("node2.test", link.setup)
+			w.node("behind.test") // it answers that the records are missing
 			home.takes(list...)
 
 			result, err := reader.mirror.Pull(t.Context(), home.peer, home.origin, 100)
@@ -130,6 +134,37 @@ func TestPullsAdaptToASlowLink(t *testing.T) {
 				}
 				reader.same(home)
 			})
+		})
+	}
+}
+
+func TestWhatARelayIsStillFetchingIsNotMissing(t *testing.T) {
+	for age, want := range map[time.Duration]struct{ processed, missing uint64 }{time.Minute: {2, 0}, time.Hour: {3, 1}} {
+		runInBubble(t, age.String(), func(t *testing.T) {
+			w := newWorld(t)
+			home, relay, reader := w.node("node1.test"), w.node("node2.test"), w.node("node3.test")
+			list := claims(t, 0, 3)
+			home.takes(list...)
+			relay.pull(home, home.origin)
+			reader.knowsOnly(relay)
+			reader.registry.earlier = map[string]note.Verifier{home.origin.String(): home.peer.Verifier}
+			relay.tails = true
+			relay.alters(func(path string, honest []byte) []byte {
+				if strings.HasSuffix(path, "/tail") {
+					checkpoint, _, _ := bytes.Cut(honest, []byte(`,"`))
+					return fmt.Appendf(nil, `%s,"pendingFrom":2}`, checkpoint)
+				}
+				if path == "/records/fetch" {
+					return missing(honest, list[2])
+				}
+				return honest
+			})
+			w.clock.move(age)
+			result, err := reader.mirror.Pull(t.Context(), relay.peer, home.origin, 3)
+			got := reader.logStatus(home.origin)
+			if result.Outcome != planner.Pulled || got.Processed != want.processed || got.Missing != want.missing {
+				t.Errorf("Pull = %+v, %v, with %d missing, want %+v", result, err, got.Missing, want)
+			}
 		})
 	}
 }

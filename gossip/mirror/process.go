@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -143,11 +142,9 @@ func (p *activePull) fetchAndVerify(ctx context.Context, b *batch) error {
 		return err
 	}
 	b.want = want
-	interrupted := p.fetchBodies(ctx, b)
-	ready := len(want)
-	if gap := slices.IndexFunc(b.bodies, func(f found) bool { return !f.done() }); gap >= 0 && interrupted != nil {
-		ready = gap
-		b.shorten(indexes[gap])
+	ready, interrupted := p.firstGap(b, indexes, p.fetchBodies(ctx, b))
+	if ready < len(want) {
+		b.shorten(indexes[ready])
 	}
 	if err = p.verifyBatch(ctx, b, b.bodies[:ready], indexes[:ready]); err != nil {
 		ready = 0

@@ -32,6 +32,8 @@ type tail struct {
 	start   uint64
 	entries []protocol.Entry
 	bodies  map[[32]byte][]byte // each as a line of POST /records/fetch
+	// pendingFrom is the first entry whose body the peer is still fetching itself, or nil.
+	pendingFrom *uint64
 }
 
 // checkpointAndTail is checkpoint, and keeps what the peer sends of the log from start on.
@@ -49,9 +51,10 @@ func (r *remoteLog) checkpointAndTail(ctx context.Context, start uint64) (transl
 		return translog.Checkpoint{}, fmt.Errorf("reading the end of %s at %s: %w", r.origin, r.peer.Domain, err)
 	}
 	var answer struct {
-		Checkpoint string            `json:"checkpoint"`
-		Entries    []string          `json:"entries"`
-		Records    []json.RawMessage `json:"records"`
+		Checkpoint  string            `json:"checkpoint"`
+		Entries     []string          `json:"entries"`
+		Records     []json.RawMessage `json:"records"`
+		PendingFrom *uint64           `json:"pendingFrom"`
 	}
 	if json.Unmarshal(data, &answer) != nil || len(answer.Entries) > TailEntries ||
 		len(answer.Records) > len(answer.Entries) {
@@ -60,7 +63,7 @@ func (r *remoteLog) checkpointAndTail(ctx context.Context, start uint64) (transl
 	if answer.Checkpoint == "" {
 		return translog.Checkpoint{}, ErrBehind
 	}
-	r.tail = tail{start, make([]protocol.Entry, len(answer.Entries)), make(map[[32]byte][]byte)}
+	r.tail = tail{start, make([]protocol.Entry, len(answer.Entries)), make(map[[32]byte][]byte), answer.PendingFrom}
 	for i, text := range answer.Entries {
 		if r.tail.entries[i], err = protocol.ParseEntry([]byte(text)); err != nil {
 			return translog.Checkpoint{}, r.invalid("entry %d of %s is malformed: %v", start+uint64(i), r.origin, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
 
 	"github.com/gin-gonic/gin"
 
@@ -31,6 +32,9 @@ func (a *API) tail(c *gin.Context) error {
 	}
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
 		b = wire.AppendDocument(append(b, `{"checkpoint":`...), newestNote(&status))
+		if !status.Own && status.Processed < status.Checkpoint.Size {
+			b = strconv.AppendUint(append(b, `,"pendingFrom":`...), status.Processed, 10)
+		}
 		if end := status.Checkpoint.Size; start >= end || end-start > mirror.TailEntries {
 			return append(b, `,"entries":[],"records":[]}`...), nil
 		}
