@@ -62,7 +62,7 @@ var libraries = map[string][]string{
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog", "internal/testkit/benchpeers"},
 	"sigsum.org/sigsum-go":               {"internal/testkit/witnesstest"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/logs/witnessing", "internal/format/vindex", "internal/logs/logindex", "internal/format/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/testkit/reference", "bench", "internal/testkit/benchpeers"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/logs/witnessing", "internal/logs/publication", "internal/format/vindex", "internal/logs/logindex", "internal/format/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/testkit/reference", "bench", "internal/testkit/benchpeers"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

@@ -81,6 +81,8 @@ func TestANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
 	}
 	d.says(0, true, `no peer has confirmed that it has .*\s+node2.test says about node1.test: “(no connection|it closed)`,
 		"status", "--operator", w.Node(0).Operator)
+	d.says(0, true, `The node is running, but no peer has confirmed .*\s+node2.test says about`,
+		"setup", "--config", w.Node(0).ConfigFile)
 	if metrics, err := w.metrics(t.Context(), 0); err != nil || metrics["mir_unpublished_records"] == 0 {
 		t.Errorf("mir_unpublished_records = 0 (%v), want more", err)
 	}

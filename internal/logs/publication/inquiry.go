@@ -142,7 +142,7 @@ func (w *Watcher) ask(
 		return 0, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
 	case view == nil: // it gets the log through a relay, and says no more about it
 		return entries, reason, nil
-	case view.Origin == w.o.Origin.String(): // the last record may be one that it leaves out
+	case view.Origin == w.o.Origin.String() && view.Missing == 0: // the last record may be one that it leaves out
 		held = min(entries, view.ProcessedSize)
 	}
 	if problem := problemIn(view); problem != "" {

@@ -127,6 +127,10 @@ func TestWhatCountsAsPublished(t *testing.T) {
 			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":2`}},
 			"unpublished a.test has not fetched the newest records yet.",
 		},
+		"it has given up on the record for now": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"missing":1`}},
+			"unpublished a.test has not fetched the newest records yet.",
+		},
 		"the peer cannot connect": {
 			all{"a.test": {entries: 4, serves: true, row: `"admitted":true,"lastError":"its certificate has expired"`}},
 			"unpublished a.test says about home.test: “its certificate has expired”.",

@@ -282,7 +282,7 @@ define({
       });
     } finally {
       publishing = false;
-      if (published > 0) watchPublication(element("#signed"));
+      if (published > 0) watchPublication(element(".published"));
       listChanged();
     }
     if (all.some((one) => chosen.has(one))) throw new Error(`${summary()} ${text("do.rest")}`);

@@ -12,3 +12,4 @@ import "./forwarded.mjs";
 import "./attention.mjs";
 import "./handover.mjs";
 import "./wrongcodes.mjs";
+import "./unpublished.mjs";
