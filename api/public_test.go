@@ -16,7 +16,7 @@ import (
 // needsTheLeader has the routes that anybody may call and that only the leader serves, by the reason.
 var needsTheLeader = map[string][]string{
 	"it writes":     {"POST /declarations/:kind", "POST /hint", "POST /witness/add-checkpoint"},
-	"it asks peers": {"GET /erasures/:erasureId"},
+	"it asks peers": {"GET /erasures/:erasureId", "GET /log/publication"},
 	"only the leader's memory has the latest rows of the index": {"GET /log/index/keys"},
 	"it needs the access log or the feed":                       {"POST /peers/queries", "POST /peers/links", "GET /issuers/:issuerId/alerts"},
 	"it shows what only the leader knows of a hosted issuer":    {"GET /portal/dns"},
