@@ -184,7 +184,7 @@ soak-restarts: test-program
 
 soak-programs: test-program
 	scripts/test-deps soak
-	$(SOAK_TEST) -run TenOrdinaryYears ./test/federation -decade-seeds 4
+	$(SOAK_TEST) -run 'TenOrdinaryYears|TenYearsOfShared' ./test/federation -decade-seeds 4
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
 	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
