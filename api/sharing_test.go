@@ -145,7 +145,7 @@ func TestANewInvitationReplacesALink(t *testing.T) {
 
 func TestAShopListsItsLinksAndSeesThatTheyShareAnAccount(t *testing.T) {
 	s := newHighStreet(t)
-	s.share(s.anna, s.books, "4711", false)
+	s.share(s.anna, s.books, "4711", true)
 	var want, got []string
 	for _, user := range []string{"4711", "4712", "4713"} {
 		want = append(want, s.share(s.anna, s.boots, user, false).ID)
@@ -154,6 +154,9 @@ func TestAShopListsItsLinksAndSeesThatTheyShareAnAccount(t *testing.T) {
 		if h := s.counts(shop, 0); h.SameAccount != want {
 			t.Errorf("%s gets sameAccount = %d, want %d", shop.domain, h.SameAccount, want)
 		}
+	}
+	if h := s.counts(s.boots, 0); h.Summary {
+		t.Errorf("a history without events is %+v, want it not to say that counts are rounded", h)
 	}
 	for cursor := new(""); cursor != nil; {
 		page := decoded[client.PartnerLinks](t, s.boots.send(t, "GET", "/partners/links?limit=2&cursor="+*cursor, ""))

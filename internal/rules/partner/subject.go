@@ -31,8 +31,9 @@ func (e *Events) subjectOf(caller *hosted.Caller, p client.Person) (string, erro
 	case p.User == "":
 		return parseSubject(p.Subject)
 	case !e.signsFor(caller):
-		return "", refusal.New(refusal.Invalid, "send the subject, which `mir subject` derives with your secret",
-			"this node signs no events for the issuer, so it cannot derive the subject of a userExternalId")
+		return "", refusal.New(refusal.Invalid, "send the subject, which `mir subject` derives with your secret; "+
+			"if you have changed your domain, run `mir issuer events start` and publish its key",
+			"this node signs no events for the issuer's domain, so it cannot derive the subject of a userExternalId")
 	}
 	signer, err := e.Service.Signer(caller.Issuer, caller.Domain)
 	if err != nil {

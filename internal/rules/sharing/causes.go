@@ -34,7 +34,7 @@ const (
 var sentences = map[Cause]string{
 	CauseSilent:     "it did not reply",
 	CauseRefused:    "it does not accept requests from the node that asked it",
-	CauseVersion:    "it has no accounts, or its version cannot do this",
+	CauseVersion:    "it needs an upgrade for this kind of sharing, or has no accounts",
 	CauseInvalid:    "its answer is not valid",
 	CauseKeys:       "a key that is needed to check its answer cannot be looked up",
 	CauseLapsed:     "the platform's signature of the link has expired, or its key is no longer valid",

@@ -118,7 +118,7 @@ func describePlatform(parts []*shopCounts) client.HistoryPlatform {
 	for _, c := range parts {
 		widen(&all.FirstSeen, &all.LastSeen, c.FirstSeen, c.LastSeen)
 		widen(&all.FirstLogged, &all.LastLogged, c.FirstLogged)
-		all.Summary = all.Summary || c.Summary
+		all.Summary = all.Summary || c.Summary && c.total()+c.Excluded > 0
 	}
 	return client.HistoryPlatform{
 		Domain: parts[0].Domain, Summary: all.Summary,

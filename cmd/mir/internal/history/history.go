@@ -81,9 +81,13 @@ func printHistory(cmd *cobra.Command, h *client.History) error {
 
 func printTotal(cmd *cobra.Command, h *client.History) error {
 	if h.Summary {
-		return cli.Print(cmd, "at least %s over at least %s, at the platforms that the person shares: tier %d\n"+
+		span := ""
+		if h.Days > 0 {
+			span = " over at least " + cli.Plural(h.Days, "day")
+		}
+		return cli.Print(cmd, "at least %s%s, at the platforms that the person shares: tier %d\n"+
 			"This is a summary, so other platforms' counts are rounded down, and their dates are years.\n",
-			cli.Plural(int(h.Events), "event"), cli.Plural(h.Days, "day"), h.Tier)
+			cli.Plural(int(h.Events), "event"), span, h.Tier)
 	}
 	shared := ""
 	if h.Linked {

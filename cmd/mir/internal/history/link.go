@@ -118,7 +118,9 @@ func printLinks(cmd *cobra.Command, links []client.LinkStatus, raw []byte) error
 		if link.RenewedByHome {
 			renewal = "renewed by the node"
 		}
-		if err := cli.Print(cmd, "%s  %s\n", cli.Printable(link.Subject), renewal); err != nil {
+		err := cli.Print(cmd, "subject %s  reference %s  %s\n",
+			cli.Printable(link.Subject), cli.Printable(link.Reference), renewal)
+		if err != nil {
 			return err
 		}
 	}
