@@ -252,8 +252,11 @@ func (f *Federation) keepReports(ctx context.Context) {
 			continue
 		}
 		next = time.Now().Add(jitter(every)) // a peer that hangs takes no more than its turn
-		err := f.readReport(ctx, p)
 		due[p.Domain] = time.Now()
+		if f.registry.Away(p.Domain) {
+			continue
+		}
+		err := f.readReport(ctx, p)
 		if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusNotFound {
 			due[p.Domain] = time.Now().Add(olderPeerPause)
 		} else if err != nil {

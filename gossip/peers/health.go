@@ -12,6 +12,8 @@ const (
 	backoffFirst = time.Second
 	backoffMax   = 10 * time.Minute
 	backoffSteps = 16 // avoids overflow
+	// awayAfter is the number of consecutive failures from which on a peer counts as away.
+	awayAfter = 5
 	// contactAge is the age at which a stored time of last contact is stored again.
 	contactAge = 5 * time.Minute
 	// maxTextBytes bounds what a peer's errors may add to reports.
@@ -57,6 +59,15 @@ func (r *Registry) Report(domain string, err error, bytes int64) {
 	h.lastError = clip(err.Error())
 	h.until = now.Add(r.backoff(h.failures, backoffFirst, backoffMax))
 	e.dirty = true
+}
+
+// Away reports whether a peer has failed several times in a row, and its backoff has not ended. Routine
+// requests should then skip it. The planner's polls notice when it returns.
+func (r *Registry) Away(domain string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	e := r.entries[domain]
+	return e != nil && e.health.failures >= awayAfter && e.health.until.After(r.o.Now())
 }
 
 // Complain records what a peer did wrong although it answers: it sent invalid data, or its log

@@ -137,7 +137,9 @@ func (*network) OriginKey(origin string) (note.Verifier, bool) {
 }
 
 func (*network) Retired(string) (peers.RetiredLog, bool) { return peers.RetiredLog{}, false }
-func (*network) Complain(string, error)                  {}
+func (*network) Away(string) bool                        { return false }
+
+func (*network) Complain(string, error) {}
 
 func (n *network) find(p peers.Peer) (*node, error) {
 	if found, ok := n.nodes.Load(p.Domain); ok {

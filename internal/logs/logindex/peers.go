@@ -26,6 +26,7 @@ import (
 // Registry knows the peers and the keys of logs. [*peers.Registry] implements it.
 type Registry interface {
 	Admitted() []peers.Peer
+	Away(domain string) bool
 	OriginKey(origin string) (note.Verifier, bool)
 	Retired(origin string) (peers.RetiredLog, bool)
 	Complain(domain string, err error)

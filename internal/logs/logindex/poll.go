@@ -37,6 +37,8 @@ const (
 	maxCursorBytes = 64
 )
 
+var errAway = errors.New("the peer is away")
+
 // polled is what a node remembers of its last poll of a peer.
 type polled struct {
 	at     time.Time
@@ -179,19 +181,25 @@ func (s *Service) ask(ctx context.Context, l *log) {
 	l.searchedAt = time.Now()
 }
 
-// isResting reports whether a log has been silent for so long that its node has probably closed, and
-// other peers have recently been asked in vain. The caller has the turn.
+// isResting reports whether other peers have recently been asked in vain for a silent log's head. The
+// pause grows with the silence, so that a node that is down costs the others little. The partners
+// deliver its head when it returns. The caller has the turn.
 func (s *Service) isResting(l *log) bool {
-	const longSilence = 24 * time.Hour
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	silent := l.head != nil && s.o.Now().Sub(l.head.Time) > longSilence
-	return silent && !l.needsHead() && time.Since(l.searchedAt) < maxPause
+	if l.head == nil || l.needsHead() {
+		return false
+	}
+	silence := s.o.Now().Sub(l.head.Time)
+	return time.Since(l.searchedAt) < min(silence*3/4, maxPause)
 }
 
 // fetchHeads passes a peer's heads to their logs. It returns the logs that got a newer head, and the
 // peer's cursor.
 func (s *Service) fetchHeads(ctx context.Context, p peers.Peer, query string) (fresh []*log, next string, _ error) {
+	if s.o.Registry.Away(p.Domain) {
+		return nil, "", errAway
+	}
 	var answer client.IndexHeads
 	if err := s.get(ctx, p, "/log/index"+query, &answer); err != nil {
 		return nil, "", err

@@ -92,6 +92,25 @@ func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
 	}
 }
 
+func TestASilentLogCostsFewRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{t: t}
+		nodes := idleFederation(n, 4, func(int, int) bool { return true }, nil)
+		requests := func() int64 {
+			time.Sleep(3 * time.Minute) // on synctest's clock
+			n.answers.Store(0)
+			time.Sleep(5 * time.Minute)
+			return n.answers.Load()
+		}
+		before := requests() / 4
+		nodes[0].restart(func() {
+			if got := requests() / 3; got > before {
+				t.Errorf("with a dead peer, each node gave %d answers, want at most the usual %d", got, before)
+			}
+		})
+	})
+}
+
 func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		home := (&network{t: t}).add("home.test").run()
