@@ -58,3 +58,10 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOwnLogIsNotCalledACopy(t *testing.T) {
+	log := client.CoveredLog{Source: client.SourceOwn, Health: client.HealthCatchingUp, Cause: client.ReasonMissingLog}
+	if _, got := words.LogHealth(&log); !strings.Contains(got, "its own log") {
+		t.Errorf("the cause is %q, want a sentence about the node's own log", got)
+	}
+}

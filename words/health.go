@@ -21,6 +21,9 @@ func LogHealth(log *client.CoveredLog) (health, cause string) {
 		client.ReasonFork, client.ReasonHeldBack, client.ReasonMissingLog:
 		cause = Text("status.cause." + cause)
 	}
+	if log.Source == client.SourceOwn && log.Cause == client.ReasonMissingLog {
+		cause = Text("status.cause.unconfirmed")
+	}
 	if log.Health == client.HealthNoContact && !log.CurrentAsOf.IsZero() {
 		cause += " " + Text("status.confirmed", Time(log.CurrentAsOf))
 	}

@@ -30,7 +30,7 @@ func (a *API) showCoverage(c *gin.Context) error {
 // coverageCheck warns that answers may be incomplete. It never fails, because a load balancer would
 // otherwise take every node out of service when one of their peers is down.
 func coverageCheck(c *client.Coverage) client.Check {
-	detail := fmt.Sprintf("answers may be incomplete, because the node lacks all or part of some logs (%d: %s)",
+	detail := fmt.Sprintf("answers may be incomplete, because the node lacks all or part of %d of its logs (%s)",
 		c.Missing, strings.Join(c.Reasons, ", "))
 	if c.Missing == 0 && slices.Contains(c.Reasons, client.ReasonDamaged) {
 		detail = "answers may be incomplete, because some of the node's data is damaged"

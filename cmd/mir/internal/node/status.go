@@ -171,6 +171,9 @@ func (s *screen) federation() {
 	for i, p := range s.Peers {
 		state, trouble := s.peerHealth(&p), p.Complaint
 		switch {
+		case !p.Admitted && state != p.State:
+			state += " Its status is: " + p.State
+			trouble = cmp.Or(p.LastError, trouble)
 		case !p.Admitted || p.Failures > 0:
 			trouble = cmp.Or(p.LastError, trouble)
 		case state != inSync:
@@ -183,8 +186,8 @@ func (s *screen) federation() {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {
-			s.needs(p.Domain+": "+trouble, "If it has closed permanently, remove it with `mir admin peer remove`. "+
-				"Otherwise ask its operator. Then: mir admin peer retry %s", cli.ShellQuote(p.Domain))
+			s.needs(p.Domain+": "+trouble, "Ask its operator, and try again with `mir admin peer retry %[1]s`. "+
+				"If it has closed permanently, run `mir admin peer remove %[1]s`.", cli.ShellQuote(p.Domain))
 		}
 	}
 }

@@ -81,11 +81,8 @@ func describeCoverage(c *client.Coverage) string {
 
 // peerHealth describes a peer by the health of its log.
 func (s *screen) peerHealth(p *client.Peer) string {
-	if !p.Admitted {
-		return "no contact: " + p.State
-	}
 	for _, log := range cmp.Or(s.Coverage, &client.CoverageDetails{}).Logs {
-		if isOfPeer(&log) && log.Domain == p.Domain && log.Health != "" {
+		if isOfPeer(&log) && log.Domain == cmp.Or(p.Domain, p.Address) && log.Health != "" {
 			return describeHealth(&log)
 		}
 	}
