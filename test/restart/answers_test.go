@@ -40,9 +40,12 @@ var (
 		// A node that has just started looks at DNS again. What it has logged is compared separately.
 		`fetchedAt`, `expiresAt`, `history`, `domainSeenAt`,
 	}, "|") + `)$`)
-	timeOfDay  = regexp.MustCompile(`(?P<hour>\d{4}-\d\d-\d\dT\d\d):\d\d:[\d.]+Z`)
-	digestItem = regexp.MustCompile(`\n\d+\. (?P<subject>.*)\n.* UTC\n`)
-	random     = regexp.MustCompile(`[\w+/-]{22,}=*`)
+	// incidentalMail matches the subjects of digests and of log-in links. It also matches the one alert
+	// that a crash can lose, because its request stores it after the change (docs/reference/operations.md).
+	incidentalMail = regexp.MustCompile(`^(?:\d+ security alerts|Your link to (?:log in|sign up)|An issuer has joined)`)
+	timeOfDay      = regexp.MustCompile(`(?P<hour>\d{4}-\d\d-\d\dT\d\d):\d\d:[\d.]+Z`)
+	digestItem     = regexp.MustCompile(`\n\d+\. (?P<subject>.*)\n.* UTC\n`)
+	random         = regexp.MustCompile(`[\w+/-]{22,}=*`)
 )
 
 // inquiry collects the answers.
@@ -73,6 +76,7 @@ func (w *world) askEverybody() answers {
 	q.askAsTheHerald()
 	q.askAsAReader(w.home)
 	q.askAsAReader(w.peer)
+	q.readMails()
 
 	for name := range w.Domains {
 		w.changeDomain(name, func(d *testnet.Domain) { d.Keys = nil })
@@ -191,23 +195,33 @@ func (q *inquiry) askAsTheHerald() {
 	for event, count := range counts {
 		q.note("the Herald's events %s = %d", event, count)
 	}
-	mails, err := cluster.ReadMails(q.home.settings["accounts.mail_dir"], "")
-	q.must(err)
-	for _, mail := range mails {
-		// A mail may arrive twice, and alerts that follow each other closely arrive as a digest.
-		if !strings.Contains(mail.Subject, "security alerts") {
-			q.note("%s was told = %s", mail.To, mail.Subject)
-			continue
-		}
-		for _, item := range digestItem.FindAllStringSubmatch(mail.Text, -1) {
-			q.note("%s was told = %s", mail.To, item[digestItem.SubexpIndex("subject")])
-		}
-	}
 	q.ask("the Herald", desk, "/issuers/"+herald.ID+"/attention")
 	for _, user := range q.Linked {
 		q.ask("the Herald", desk, "/links/status?userExternalId="+user)
 		q.ask("the Herald", desk, "/history?userExternalId="+user)
 		q.ask(user, q.logIn(q.peer, user), "/links")
+	}
+}
+
+// readMails notes the alerts that the home has mailed. They are not counted, because one may arrive twice.
+func (q *inquiry) readMails() {
+	if q.Issuers["herald"] == nil {
+		return
+	}
+	// Alerts wait for up to ten minutes to form a digest, but a start sends them at once.
+	q.home.stop()
+	q.home.start()
+	q.pass(stepTakes)
+	mails, err := cluster.ReadMails(q.home.settings["accounts.mail_dir"], "")
+	q.must(err)
+	for _, mail := range mails {
+		subjects := []string{mail.Subject}
+		for _, item := range digestItem.FindAllStringSubmatch(mail.Text, -1) {
+			subjects = append(subjects, item[digestItem.SubexpIndex("subject")])
+		}
+		for _, subject := range slices.DeleteFunc(subjects, incidentalMail.MatchString) {
+			q.note("%s was told = %s", mail.To, subject)
+		}
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"net/http/cookiejar"
 	"net/netip"
 	"regexp"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -211,7 +212,7 @@ func (w *world) addKey(i *issuer, k key) {
 			PublicKey: protocol.EncodePublicKey(k.public()), Challenge: asked.Challenge,
 			Signature: k.sign([]byte(asked.Text)),
 		})
-		if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusConflict {
+		if err != nil && strings.Contains(err.Error(), "already has the key") {
 			return nil // the first attempt has arrived after all
 		}
 		return err
