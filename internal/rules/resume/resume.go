@@ -16,6 +16,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -138,7 +139,7 @@ func (r *resumer) redo(ctx context.Context, held *store.Record) error {
 	case *protocol.ErasureRequest:
 		r.domains.add(record.Domain)
 	case *protocol.Issuer:
-		return r.checkIssuer(ctx, record.ID)
+		return r.checkIssuer(ctx, record)
 	case *protocol.Observation:
 		r.Issuers.Learned(record)
 		return r.compareNotes(ctx, record)
@@ -149,8 +150,8 @@ func (r *resumer) redo(ctx context.Context, held *store.Record) error {
 }
 
 // checkIssuer has an issuer's domain checked if the saved check is older than its latest record.
-func (r *resumer) checkIssuer(ctx context.Context, id string) error {
-	latest, _, err := r.Store.Issuer(ctx, id)
+func (r *resumer) checkIssuer(ctx context.Context, record *protocol.Issuer) error {
+	latest, _, err := r.Store.Issuer(ctx, record.ID)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -158,6 +159,9 @@ func (r *resumer) checkIssuer(ctx context.Context, id string) error {
 		return err
 	}
 	r.Issuers.Learned(latest)
+	if record.Domain != latest.Domain && slices.Contains(r.Issuers.Holders(record.Domain), record.ID) {
+		r.domains.add(record.Domain) // no check leads to a domain that the issuer has left
+	}
 	return nil
 }
 
