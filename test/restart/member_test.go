@@ -137,6 +137,13 @@ func (m *member) runOnce(ctx context.Context, flags map[string][]string, recover
 	return <-ended
 }
 
+// setClock restarts the node with a clock that is ahead by so much.
+func (m *member) setClock(offset time.Duration) {
+	m.stop()
+	m.settings["clock_offset"] = offset.String()
+	m.start()
+}
+
 // interrupt does what SIGTERM does.
 func (m *member) interrupt() {
 	m.recoveredAt.Store(nil)

@@ -14,6 +14,8 @@
 //     answers get through, so its data stays as kill -9 would leave it. The store's own tests cover
 //     torn writes and real kills.
 //
+// The story waits while the home is away, so it does not cover what changes in DNS during that time.
+//
 // story_test.go has the chapters, and answers_test.go says what is compared. The name of a failing
 // subtest is its point, which -run selects if -every-point is set. Goroutines take their turns freely,
 // so a number does not always mean the same write: repeat the point with -count.

@@ -37,7 +37,8 @@ var story = []chapter{
 	{name: "customers", begins: 7 * time.Hour, play: aCustomerComesAndGoes},
 	{name: "next-day", begins: 36 * time.Hour, prepare: recordsLeaveDNS, play: theDailyWorkIsDue},
 	{name: "moves", begins: 37 * time.Hour, play: newsroomsMove},
-	{name: "index-root", begins: 38 * time.Hour, quiet: logindex.DefaultRootEvery - 3*time.Second, play: func(*world) {}},
+	{name: "disputed-clock", begins: 38 * time.Hour, prepare: thePeersClockIsSlow, play: aSightingHasToWait},
+	{name: "index-root", begins: 39 * time.Hour, quiet: logindex.DefaultRootEvery - 3*time.Second, play: func(*world) {}},
 }
 
 // The domains of the shops. Each one's first key has the same name.
@@ -56,9 +57,7 @@ func shopsSendClaims(w *world) {
 func theClockIsWrong(w *world) {
 	w.publishKeys(florist, florist)
 	w.claim(w.peer, florist, florist, "alice", "bob", "carol")
-	w.home.stop()
-	w.home.settings["clock_offset"] = "0s"
-	w.home.start()
+	w.home.setClock(0)
 }
 
 func newsroomsBegin(w *world) {
@@ -202,4 +201,17 @@ func newsroomsMove(w *world) {
 		LogSize: uint64(len(w.peer.entries())),
 	}
 	w.home.declare(protocol.NewMove(move.Encode(), old.key().fingerprint(), old.key().sign(move.Encode())))
+}
+
+func thePeersClockIsSlow(w *world) { w.peer.settings["clock_offset"] = "-6m" }
+
+// aSightingHasToWait ends a sighting while the home logs nothing by itself, because its only peer has
+// another time.
+func aSightingHasToWait(w *world) {
+	w.verify(w.Issuers["impostor"], "first.test")
+	w.pass(recoveryTakes)
+	w.verify(w.Issuers["impostor"], "second.test")
+	w.pass(recoveryTakes)
+	w.peer.setClock(0)
+	w.pass(recoveryTakes)
 }
