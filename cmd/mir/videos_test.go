@@ -53,10 +53,8 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
 
-	claimed := n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published")
-	if strings.Contains(claimed, "cannot tell") {
-		t.Errorf("claiming the genuine video printed\n%s\nwant no warning, because the fake differs", claimed)
-	}
+	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published",
+		"genuine.mp4 differs from the similar video that you have denied")
 	n.viewerSees(t, "genuine.mp4", published, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4", denied)
 	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")

@@ -58,7 +58,7 @@ func (signer *assertionSigner) publishDetail(id string, a *artifact) error {
 func (signer *assertionSigner) publishAttachments(id string, a *artifact) error {
 	kind, _ := typeFlag(signer.flags.kind) // it was checked before the assertion was signed
 	added, err := signer.addAttachments(id, kind, a)
-	defer signer.warnOfTwins(kind, a, added) // last, where it is seen
+	defer signer.reportTwins(kind, a, added) // last, where it is seen
 	if cli.WantsJSON(signer.cmd) {
 		return err
 	}

@@ -47,6 +47,6 @@ func (m *matching) addAttachments(a *artifact, id string, kind protocol.Assertio
 		return false, fmt.Errorf("the detail code of %s is not published: %w", a.path, err)
 	}
 	added, err := signer.addAttachments(id, kind, a)
-	signer.warnOfTwins(kind, a, added)
+	signer.reportTwins(kind, a, added)
 	return len(added) > 0, err
 }

@@ -11,10 +11,10 @@ import (
 	"mirnode/protocol"
 )
 
-// warnOfTwins follows the frames of a claimed or denied video, if they are among the added families. It
-// looks the video up as a reader would, and names the issuer's opposite statements about videos in which
-// that reader would see no difference.
-func (signer *assertionSigner) warnOfTwins(kind protocol.AssertionType, a *artifact, added []string) {
+// reportTwins follows the frames of a claimed or denied video, if they are among the added families. It
+// looks the video up as a reader would, and says whether that reader could tell it from each similar
+// video about which the issuer has said the opposite.
+func (signer *assertionSigner) reportTwins(kind protocol.AssertionType, a *artifact, added []string) {
 	if opposites[kind] == "" || signer.flags.dryRun || !slices.Contains(added, footage.Family) {
 		return
 	}
@@ -27,26 +27,32 @@ func (signer *assertionSigner) warnOfTwins(kind protocol.AssertionType, a *artif
 		return
 	}
 	for _, m := range found.Similar.All() {
-		differs := position.Changed(m.Tracks.Frames) || position.Changed(m.Tracks.Sound)
 		onlyRelated := m.Weak() && !position.Unchanged(m.Tracks.Frames)
-		if m.ArtifactHash == a.hash || differs || onlyRelated {
+		if m.ArtifactHash == a.hash || onlyRelated {
 			continue
 		}
 		for _, other := range m.Assertions {
 			if other.Type == opposites[kind] && !other.Revoked && other.SupersededBy == "" {
-				signer.warnOfTwin(a, &other, m.Tracks.Frames.Outcome != "")
+				signer.reportTwin(a, &other, m.Tracks)
 			}
 		}
 	}
 }
 
-func (signer *assertionSigner) warnOfTwin(a *artifact, other *client.Assertion, hasFrames bool) {
+func (signer *assertionSigner) reportTwin(a *artifact, other *client.Assertion, tracks client.Tracks) {
 	verb := "claimed"
 	if other.Type == protocol.NotIssuedBy {
 		verb = "denied"
 	}
+	if position.Changed(tracks.Frames) || position.Changed(tracks.Sound) {
+		if !cli.WantsJSON(signer.cmd) {
+			cli.Note(signer.cmd, "Readers will see that %s differs from the similar video that you have %s (%s).",
+				a.path, verb, other.ID)
+		}
+		return
+	}
 	advice := "A copy of either may lead to both statements, so describe the difference in the denial's context."
-	if !hasFrames {
+	if tracks.Frames.Outcome == "" {
 		advice = "That file has no detailed frame codes. If it is a public video, run: mir assertion match" +
 			cli.SameFlags(signer.cmd, "identity") + " --detail-code FILE"
 	}

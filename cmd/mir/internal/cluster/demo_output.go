@@ -52,7 +52,7 @@ func (d *demo) stayUp() {
 	if d.run.temporary {
 		d.print(d.paint.Dim("The folder is removed at the end. To keep it, run `" + mir + " cluster --dir DIR`."))
 	}
-	d.print("\n" + d.paint.Bold("Open this address, and click one of the pictures:"))
+	d.print("\n" + d.paint.Bold("Open this address, and click one of the pictures or the faked video:"))
 	d.print("   " + d.readerNode().URL + "/")
 	d.print("\n" + d.paint.Bold("Or try these two commands in another terminal:"))
 	d.print(fmt.Sprintf(`   eval "$(%s cluster env --dir %s)"`, mir, dir))
