@@ -382,6 +382,7 @@ func (w *team) auditedRoutes() []guardedRoute {
 	for _, path := range []string{"/history", "/links/status", "/partners/link/status"} {
 		routes = append(routes, guardedRoute{"GET " + path, fixed(path+"?subject="+file("x"), "")})
 	}
+	routes = append(routes, guardedRoute{"GET /partners/links", fixed("/partners/links", "")})
 	routes = append(routes, guardedRoute{"GET /v1/resolve", func(p *publisher, t *testing.T) (string, string) {
 		p.newPrivateEvent(t, "4712") // a user without events gets 404
 		return "/v1/resolve?userExternalId=4712", ""
