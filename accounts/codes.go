@@ -89,7 +89,7 @@ func (a *Accounts) forgetCodes(tx kv.Tx) error {
 
 // errWrongCode does not give the cause, which would reveal whether the address can log in here.
 var errWrongCode = refuse(NotFound,
-	"use the code in the newest email; after five wrong codes, only the link works for an hour",
+	"use the code in the newest email; after five wrong codes, use the link or wait an hour",
 	"this code is wrong, or no longer works")
 
 // UseCode logs in or signs up with the code that [Accounts.RequestLink] has mailed to an address for

@@ -3059,7 +3059,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Error'}
               examples:
-                one: {value: {error: 'this code is wrong, or no longer works', hint: 'use the code in the newest email; after five wrong codes, only the link works for an hour'}}
+                one: {value: {error: 'this code is wrong, or no longer works', hint: 'use the code in the newest email; after five wrong codes, use the link or wait an hour'}}
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}

@@ -1,7 +1,9 @@
 package portal
 
 import (
+	"slices"
 	"strconv"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/rules/sharing"
@@ -11,7 +13,8 @@ import (
 // answerPart is what a history says about one platform.
 type answerPart struct {
 	client.HistoryPlatform
-	Counts []string
+	Counts     []string
+	Incomplete bool
 }
 
 // answerParts arranges the history that a domain would get by platform.
@@ -23,6 +26,8 @@ func answerParts(h *client.History, asker string) []answerPart {
 	parts := make([]answerPart, len(platforms))
 	for i, platform := range platforms {
 		parts[i].HistoryPlatform = platform
+		isAbout := func(gap client.Unanswered) bool { return gap.About == platform.Domain }
+		parts[i].Incomplete = slices.ContainsFunc(h.Unanswered, isAbout)
 		for _, count := range h.Counts {
 			if count.Domain == platform.Domain {
 				parts[i].Counts = append(parts[i].Counts, describeCount(count, platform.Summary))
@@ -59,4 +64,27 @@ func describeCause(cause sharing.Cause, node string) string {
 // describeGap tells a person why a history lacks a part.
 func describeGap(gap client.Unanswered) string {
 	return describeCause(sharing.Cause(gap.Cause), gap.Node)
+}
+
+// isOutdated reports whether a gap in a preview shows that the asker's own home is too old for
+// previews, and therefore for summaries.
+func isOutdated(gap client.Unanswered, asker string) bool {
+	return gap.About == asker && gap.Cause == string(sharing.CauseVersion)
+}
+
+// describeDates says when a history's events happened and were logged. The days in a summary only
+// stand for their years.
+func describeDates(h *client.History) string {
+	layout := words.Text("date")
+	if h.Summary {
+		layout = "2006"
+	}
+	span := func(first, last time.Time) string {
+		from, to := first.UTC().Format(layout), last.UTC().Format(layout)
+		if from == to {
+			return from
+		}
+		return words.Text("linking.answer.span", from, to)
+	}
+	return words.Text("linking.answer.dates", span(h.FirstSeen, h.LastSeen), span(h.FirstLogged, h.LastLogged))
 }

@@ -42,7 +42,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
 		"phrase": words.Phrase, "hasText": words.Has, "recordedAt": recordedAt,
 		"answerParts": answerParts, "describeCount": describeCount, "describeCause": describeCause,
-		"describeGap": describeGap,
+		"describeGap": describeGap, "describeDates": describeDates, "isOutdated": isOutdated,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,

@@ -38,7 +38,7 @@ test("who asked about me", async () => {
   await see(page, /will keep their events:\s+boots.test/);
   await look(page, "delete-linked");
   await press(page, "Keep my account");
-  await press(page, "Share a summary boots.test");
+  await press(page, "Share a summary for boots.test");
   await see(page, "You now share a summary");
   await look(page, "account-linked");
 

@@ -85,8 +85,12 @@ async function readPreview(page) {
     preview.platforms.push({ domain, status: "VERIFIED", ...years, ...(plus && { summary: true }) });
   }
   const totals = await page.locator("#answer details").innerText();
-  const [events, days, tier] = totals.match(/\d+/g).map(Number);
-  const dates = totals.match(/\d+ \w+ \d{4}/g).map((date) => Date.parse(`${date} UTC`));
+  const figure = (pattern) => Number(totals.match(pattern)?.[0] ?? 0);
+  const events = figure(/(?<=Events: at least )\d+/);
+  const days = figure(/(?<=the last: at least )\d+/);
+  const tier = figure(/(?<=tier )\d/);
+  const spans = [...totals.matchAll(/When they [a-z ]+: (?<first>\d{4})(?: to (?<last>\d{4}))?/g)];
+  const dates = spans.flatMap(({ groups: { first, last = first } }) => [first, last]);
   return { ...preview, events, days, tier, dates };
 }
 
@@ -99,7 +103,7 @@ async function shareAsPreviewed(page, button, question) {
   await press(page, button);
   await see(page, "The platform is now linked");
   const { counts, platforms, events, days, tier, ...rest } = JSON.parse(mir("history", "--json", ...question));
-  const dates = [rest.firstSeen, rest.lastSeen, rest.firstLogged, rest.lastLogged].map(Date.parse);
+  const dates = [rest.firstSeen, rest.lastSeen, rest.firstLogged, rest.lastLogged].map((time) => time.slice(0, 4));
   assert.deepEqual({ counts, platforms, events, days, tier, dates }, preview);
 }
 
@@ -174,7 +178,7 @@ test("a history follows its customer", async () => {
   await shareAsPreviewed(page, "Share exact counts", [...user, ...books.server]);
   const events = (...question) => JSON.parse(mir("history", "--json", ...question)).events;
   assert.equal(events(...subject, ...bikes.server), 10 + 4 + 1);
-  await press(page, "Switch to a summary books.test");
+  await press(page, "Switch to a summary for books.test");
   await see(page, "You now share a summary");
   assert.equal(events(...subject, ...bikes.server), 10 + 1 + 1);
 

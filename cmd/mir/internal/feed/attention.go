@@ -74,7 +74,7 @@ func describeItem(item *client.AttentionItem) string {
 		}
 		return fmt.Sprintf("%s of your files, contested by %s", files, who)
 	case client.AttentionLostEvents:
-		return "the node was restored: send your private events again, then dismiss this"
+		return "the node was restored: send your private events again, then run `mir watch dismiss lost-events`"
 	case client.AttentionWebhook:
 		return item.Webhook + ": " + item.Error
 	}
