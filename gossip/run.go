@@ -12,6 +12,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
+	"mirnode/store"
 )
 
 // Intervals of periodic work. Each varies at random by up to a fifth.
@@ -240,7 +241,7 @@ func (f *Federation) keepConfirming(ctx context.Context) {
 	for {
 		err := f.mirror.Confirm(ctx, f.o.Origin, alone || f.leftAlone())
 		if err == nil {
-			f.log.Info("the local log is complete as far as peers know", "origin", f.o.Origin.String())
+			f.log.Info("the local log is open", "origin", f.o.Origin.String())
 			once.Do(func() { close(f.confirmed) })
 			for f.o.Store.Unheld() == nil {
 				if !sleep(ctx, jitter(unheldEvery), nil) {
@@ -269,6 +270,10 @@ func (f *Federation) leftAlone() bool {
 
 // explainWait says for whom the local log waits, in the log and in the store's errors.
 func (f *Federation) explainWait(err error, named []string, since time.Time) {
+	if brief, ok := errors.AsType[*store.StoppedError](err); ok && errors.Is(brief.Kind, mirror.ErrUnconfirmed) {
+		f.o.Store.Await(brief.Why, "") // after a clean stop, the operator has nothing to do
+		return
+	}
 	why := fmt.Sprintf("since %s %v", since.UTC().Format(time.RFC3339), err)
 	missing := slices.DeleteFunc(slices.Clone(named), func(domain string) bool {
 		_, found := f.registry.Peer(domain)

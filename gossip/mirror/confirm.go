@@ -26,7 +26,8 @@ var ErrUnconfirmed = errors.New("it is not known yet where this node's local log
 //
 // It makes one attempt. On ErrUnconfirmed the caller waits and tries again. With alone set, because
 // the operator says so or no peers are configured, it asks nobody. In either case the local log
-// must hold what this node is known to have signed (store.Unheld).
+// must hold what this node is known to have signed (store.Unheld). During the short wait after a
+// clean stop, the error is a *store.StoppedError whose Kind is ErrUnconfirmed.
 //
 // A *ForkError means that a peer holds another history of the local log. The log is then frozen,
 // and the next epoch must begin. A peer that sends invalid data, is slow or goes away does not keep
@@ -60,12 +61,14 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 		return err
 	}
 	if err := needed.check(copies, m.now()); err != nil && !needed.optional {
-		err = fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
 		if m.lastStop != cleanStop {
-			return err
+			return fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
 		}
 		if m.now().Before(needed.patience) {
-			return fmt.Errorf("%w, but only for a few seconds, because the node stopped cleanly", err)
+			return &store.StoppedError{
+				Why:  "the node is comparing its log with its peers' copies, and will accept records in a few seconds",
+				Kind: ErrUnconfirmed,
+			}
 		}
 		m.log.Info("the local log opens although too few peers have answered, because the node stopped cleanly " +
 			"within the last hour")

@@ -83,7 +83,7 @@ func (m *Mirror) ownCopy(ctx context.Context, p peers.Peer, own protocol.Origin,
 		m.noteInvalid(err)
 		return nil
 	}
-	m.log.Warn("a peer did not say how much of the local log it holds", "peer", p.Domain, "error", err)
+	m.log.Debug("a peer did not say how much of the local log it holds", "peer", p.Domain, "error", err)
 	return nil
 }
 

@@ -54,7 +54,8 @@ func (r *Registry) Status() []Status {
 	now := r.o.Now()
 	var list []Status
 	for _, e := range r.entries {
-		if e.seed || e.descriptor != nil || e.blocked {
+		removed := !e.seed && r.o.Admission != Open && !r.blocked(e.domain)
+		if e.seed || e.descriptor != nil && !removed || e.blocked {
 			list = append(list, r.status(e, now))
 		}
 	}

@@ -107,7 +107,14 @@ func TestANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
 	w.awaitCosignature(0, 1)
 
 	w.Must(w.Stop(1), w.Stop(0))
+	earlier, err := os.ReadFile(w.Node(0).LogFile)
+	w.Must(err)
 	w.restart(0)
+	output, err := os.ReadFile(w.Node(0).LogFile)
+	w.Must(err)
+	if lines := strings.TrimPrefix(string(output), string(earlier)); strings.Contains(lines, "start-alone") {
+		t.Errorf("after a clean stop, the node printed:\n%s\nwant no advice to start it alone", lines)
+	}
 	denial := news.mustAssert(protocol.NotIssuedBy, fileOf(w, "fake"))
 	revocation, err := protocol.NewKeyRevocation(w.signers[0].domain, protocol.Development, w.signers[0].key)
 	w.Must(err)
@@ -125,6 +132,13 @@ func TestANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
 	})
 	w.orderPeer(0, 1, "remove")
 	w.AwaitReady(0)
+	w.Await("node1 no longer lists the peer", func(ctx context.Context) error {
+		about, err := w.Client(0).Peers(ctx)
+		if err == nil && len(about.Peers) > 0 {
+			return fmt.Errorf("got %+v, want no peers", about.Peers)
+		}
+		return err
+	})
 
 	w.Must(w.Start(t.Context(), 1))
 	w.awaitAssertion(1, denial)

@@ -115,7 +115,7 @@ func (w *Watcher) follow(ctx context.Context, status peers.Status, size uint64, 
 }
 
 func cannotAsk(peer, why string) string {
-	return fmt.Sprintf("%s cannot be asked: %s.", peer, untrusted.Printable(why, maxQuoteBytes))
+	return fmt.Sprintf("%s could not be asked (%s).", peer, untrusted.Printable(why, maxQuoteBytes))
 }
 
 // ask returns how many entries a peer is known to have with their records, and why if those are fewer
@@ -138,10 +138,8 @@ func (w *Watcher) ask(
 	switch {
 	case !answered:
 		return 0, reason, nil
-	case view == nil && entries == 0:
-		return 0, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
-	case view == nil: // it gets the log through a relay, and says no more about it
-		return entries, reason, nil
+	case view == nil: // any entries have come through a relay, and the peer says no more about them
+		return entries, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
 	case view.Origin == w.o.Origin.String() && view.Missing == 0: // the last record may be one that it leaves out
 		held = min(entries, view.ProcessedSize)
 	}

@@ -138,7 +138,7 @@ func TestWhatCountsAsPublished(t *testing.T) {
 		"only a stranger has it": {
 			all{"a.test": {}, "stranger.test": complete}, "unpublished a.test has not added home.test as a peer.",
 		},
-		"the peer hangs": {all{"a.test": {hangs: true}}, "unpublished a.test cannot be asked: it did not answer in time."},
+		"the peer hangs": {all{"a.test": {hangs: true}}, "unpublished a.test could not be asked (it did not answer in time)."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

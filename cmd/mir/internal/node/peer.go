@@ -110,12 +110,12 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 			"they take the lead.")
 	}
 	if admission := peers.Admission(c.config.Peers.Admission); admission == peers.Transitive || admission == peers.Open {
-		cli.Note(cmd, "Because peers.admission is %s, the node may still mirror that log. To prevent that, run: "+
-			"mir admin peer block %s", admission, c.domain)
+		cli.Note(cmd, "Because peers.admission is %s, the node may still mirror the log of %s. To prevent that, "+
+			"run: mir admin peer block %[2]s", admission, c.domain)
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
-	return cli.Print(cmd, "Removed %s from the peers in %s. The node keeps the records that it already has.\n",
-		c.domain, c.file)
+	return cli.Print(cmd, "Removed %s from the peers in %s. The node keeps the records that it already has.\n"+
+		"If that peer is silent, answers go on mentioning it for ten minutes.\n", c.domain, c.file)
 }
