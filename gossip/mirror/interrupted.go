@@ -62,13 +62,15 @@ func (p *activePull) firstGap(b *batch, indexes []int, failed error) (int, error
 	return len(indexes), failed
 }
 
-// awaitsRelay reports whether a relay is still fetching an entry's body, and the log's own node was not asked.
+// awaitsRelay reports whether a relay is still fetching an entry's body, and the log's own node has
+// not answered either.
 func (p *activePull) awaitsRelay(at store.LogPosition) bool {
 	if from := p.remote.tail.pendingFrom; from == nil || at.Index < *from {
 		return false
 	}
 	_, homeAsked := p.m.registry.Peer(p.origin.Domain)
-	return !homeAsked && p.m.now().Sub(at.IngestedAt) < relayPatience
+	homeAnswered := homeAsked && p.bad.of(p.origin.Domain) == nil
+	return !homeAnswered && p.m.now().Sub(at.IngestedAt) < relayPatience
 }
 
 // keepSpare keeps the bodies of a batch for the next pull.

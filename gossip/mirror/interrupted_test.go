@@ -13,8 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"golang.org/x/mod/sumdb/note"
-
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
@@ -146,8 +144,7 @@ func TestWhatARelayIsStillFetchingIsNotMissing(t *testing.T) {
 			list := claims(t, 0, 3)
 			home.takes(list...)
 			relay.pull(home, home.origin)
-			reader.knowsOnly(relay)
-			reader.registry.earlier = map[string]note.Verifier{home.origin.String(): home.peer.Verifier}
+			home.server.Close()
 			relay.tails = true
 			relay.alters(func(path string, honest []byte) []byte {
 				if strings.HasSuffix(path, "/tail") {
@@ -167,4 +164,28 @@ func TestWhatARelayIsStillFetchingIsNotMissing(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestMissingRecordsArriveOverASlowLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		link := &badLink{http: w.network.client(t), rate: 1 << 20}
+		home, reader := w.node("node1.test"), w.node("node2.test", link.setup)
+		list := claims(t, 0, 100)
+		home.takes(list...)
+		home.alters(func(path string, honest []byte) []byte {
+			if path == "/records/fetch" {
+				return answeredRecord.ReplaceAll(honest, []byte(`{$1,"missing":true}`))
+			}
+			return honest
+		})
+		reader.pull(home, home.origin)
+		home.alters(nil)
+		link.rate = 7000 // too slow for all of them in one retry
+		for range 4 {
+			w.clock.move(2 * time.Minute)
+			reader.retry()
+		}
+		reader.holds(list...)
+	})
 }

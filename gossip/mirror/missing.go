@@ -17,7 +17,7 @@ const (
 	// sourcePatience is the part of Limits.CallTimeout in which one peer must return the missing
 	// bodies of one log: up to retryShare of them, of up to 16 KB.
 	sourcePatience = 4
-	// slowFor is how long a slower peer is not asked for missing bodies.
+	// slowFor is how long a peer that returns none in that time is not asked for missing bodies.
 	slowFor = 10 * time.Minute
 	// postponedRounds bounds the rounds of one RetryMissing, which goes on while postponed bodies fit.
 	postponedRounds = 32
@@ -140,9 +140,16 @@ func (m *Mirror) askMissing(ctx context.Context, p peers.Peer, origin protocol.O
 	patience := m.limits.CallTimeout / sourcePatience
 	bounded, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	err := m.fetch(bounded, p, origin, want, all)
+	before := lacking(all)
+	portion := m.bodyPortions.of(p.Domain)
+	var err error
+	for start := 0; start < len(want) && err == nil; start += portion {
+		end := min(start+portion, len(want))
+		err = m.fetch(bounded, p, origin, want[start:end], all[start:end])
+	}
 	m.noteInvalid(err)
-	if err != nil && bounded.Err() != nil && ctx.Err() == nil {
+	timedOut := err != nil && bounded.Err() != nil && ctx.Err() == nil
+	if timedOut && lacking(all) == before {
 		m.slow.note(p.Domain, m.now().Add(slowFor))
 		m.log.Warn("a peer is too slow, so it will not be asked for missing bodies for a while",
 			"peer", p.Domain, "patience",

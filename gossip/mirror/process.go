@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/gossip/peers"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -170,7 +171,11 @@ func (p *activePull) fetchBodies(ctx context.Context, b *batch) (err error) {
 	}
 	count := len(b.entries)
 	share := min(count, int(p.fetched.Add(int64(count))-before)/bodiesAhead)
-	if failure := p.bad.of(peer.Domain); ctx.Err() == nil && (fetchesAll || failure != nil) {
+	failure := p.bad.of(peer.Domain)
+	if atHome := p.bad.of(p.origin.Domain); failure == nil && errors.Is(atHome, peers.ErrSlow) {
+		failure = atHome // the log's own node has to stand in for this peer, so the portion must suit it
+	}
+	if ctx.Err() == nil && (fetchesAll || failure != nil) {
 		p.m.bodyPortions.measure(peer.Domain, count, share, time.Since(began), failure)
 	}
 	return err
