@@ -130,6 +130,7 @@ func (a *API) build() []wire.Route {
 	assertions.SharePage = pages.SharePage
 	claims.Coverage, assertions.Coverage, histories.Coverage = o.Coverage, o.Coverage, o.Coverage
 	status.Coverage, pages.Coverage = o.Coverage, o.Coverage
+	pages.Machine = o.Machine
 	portal := &webportal.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
 		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Lists: has.portalLists, Claims: o.Store,

@@ -23,6 +23,8 @@ type Status struct {
 
 	Incomplete bool                // the node is cut off or lacks records
 	Logs       []client.CoveredLog // with the health of each
+
+	Unpublished []string // why no peer has the newest records, in sentences; nil if nothing is wrong
 }
 
 func (Status) template() string { return "status.html" }
@@ -142,6 +144,8 @@ func (s Status) Summary() Summary {
 		return Summary{"behind", words.Text("status.trouble", well, len(s.Peers)), cosigners}
 	case s.Incomplete:
 		return Summary{"behind", words.Text("status.incomplete"), cosigners}
+	case s.Unpublished != nil:
+		return Summary{"behind", words.Text("status.unpublished"), cosigners}
 	case well == 0:
 		return Summary{"well", words.Text("status.alone"), cosigners}
 	}

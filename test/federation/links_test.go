@@ -83,6 +83,11 @@ func TestANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
 		"status", "--operator", w.Node(0).Operator)
 	d.says(0, true, `The node is running, but no peer has confirmed .*\s+node2.test says about`,
 		"setup", "--config", w.Node(0).ConfigFile)
+	page, err := w.Client(0).Do(t.Context(), client.Request{Path: "/status"})
+	w.Must(err)
+	if want := "node2.test says about node1.test"; !strings.Contains(string(page.Body), want) {
+		t.Errorf("got the status page\n%s\nwant %q", page.Body, want)
+	}
 	if metrics, err := w.metrics(t.Context(), 0); err != nil || metrics["mir_unpublished_records"] == 0 {
 		t.Errorf("mir_unpublished_records = 0 (%v), want more", err)
 	}
@@ -105,21 +110,21 @@ func TestANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
 	news := w.newCrowdIssuer("The Daily Herald", "")
 	w.submit(0, w.claimOf(w.signers[0]))
 	w.awaitCosignature(0, 1)
+	d := desk{w, t.TempDir()}
+	d.says(0, true, ".", "key", "new", "--out", "old.pem")
+	d.says(0, true, ".", "cluster", "publish", "old.example", "--dir", w.State().Dir, "--key", "old.pem")
 
 	w.Must(w.Stop(1), w.Stop(0))
 	earlier, err := os.ReadFile(w.Node(0).LogFile)
 	w.Must(err)
-	w.restart(0)
+	w.Must(w.Start(t.Context(), 0))
+	d.says(0, true, "permanently revoked", "key", "revoke", "old.example", "--key", "old.pem")
 	output, err := os.ReadFile(w.Node(0).LogFile)
 	w.Must(err)
 	if lines := strings.TrimPrefix(string(output), string(earlier)); strings.Contains(lines, "start-alone") {
 		t.Errorf("after a clean stop, the node printed:\n%s\nwant no advice to start it alone", lines)
 	}
 	denial := news.mustAssert(protocol.NotIssuedBy, fileOf(w, "fake"))
-	revocation, err := protocol.NewKeyRevocation(w.signers[0].domain, protocol.Development, w.signers[0].key)
-	w.Must(err)
-	_, err = w.Client(0).Declare(t.Context(), revocation)
-	w.Must(err)
 
 	// After a crash, the node waits until its peer answers or is removed.
 	w.Must(w.Kill(0), w.Start(t.Context(), 0))

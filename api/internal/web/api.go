@@ -91,4 +91,6 @@ type API struct {
 	Examples fs.FS // the folder of pictures that the front page offers; nil for none
 
 	Coverage *coverage.View // nil: answers do not say what they cover
+
+	Machine func() client.Machine // for the state of publication; may be nil
 }

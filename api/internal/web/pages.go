@@ -64,7 +64,8 @@ func (a *API) manualPage(c *gin.Context) error {
 	return a.show(c, page)
 }
 
-// statusPage is GET /status. It shows nothing but what /node, /peers, /coverage and /log/heads do.
+// statusPage is GET /status. It shows nothing but what /node, /peers, /coverage, /log/heads and
+// /log/publication do.
 func (a *API) statusPage(c *gin.Context) error {
 	page := pages.Status{
 		Site: a.Wire.Site(c), Version: a.Software, Started: a.Started, Origin: a.LogOrigin, LogKey: a.LogKey,
@@ -75,6 +76,11 @@ func (a *API) statusPage(c *gin.Context) error {
 	}
 	if status, ok := a.LocalLog.LogStatus(); ok {
 		page.Entries, page.Stopped = status.Size, a.LocalLog.Stopped()
+	}
+	if a.Machine != nil {
+		if p := a.Machine().Publication; p != nil {
+			page.Unpublished = p.Reasons
+		}
 	}
 	if page.Stopped == "" && a.Store.Ready() != nil {
 		page.Stopped = words.Text("status.readonly")

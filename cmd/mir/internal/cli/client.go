@@ -35,6 +35,8 @@ const (
 	maxAnswerBytes = 8 << 20
 	// MaxRetryAfter bounds the wait that a node may ask for before another try.
 	MaxRetryAfter = time.Minute
+	// RebootPatience is a [Client.Patience] that outlasts a node's wait for its peers after a clean stop.
+	RebootPatience = 25 * time.Second
 	// slowestRestartPoll is the longest pause between two tries to reach a node that is restarting.
 	slowestRestartPoll = 4 * time.Second
 )

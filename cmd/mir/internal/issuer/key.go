@@ -157,6 +157,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	body := struct {
 		CompromisedAt time.Time `json:"compromisedAt,omitzero"`
 	}{compromisedAt}
+	home.Patience = cli.RebootPatience
 	revoked, raw, err := cli.Send[client.KeyAnswer](home, http.MethodPost, issuer+"/keys/"+fingerprint+"/revoke", body)
 	if err != nil {
 		return err
