@@ -51,13 +51,21 @@ func silence(s *client.Silence) string {
 
 // cover adds what the node may have missed. Only a node that is itself out of date says so in the headline.
 func (r *Reading) cover(a *position.Answer) *Reading {
-	if c := a.Evidence.Lookup.Coverage; c.OutOfDate() {
-		r.markOutOfDate(c)
-		if c.CutOff {
-			return r // that includes the homes
-		}
-	} else {
+	c := a.Evidence.Lookup.Coverage
+	switch {
+	case !c.OutOfDate():
 		r.Caveat = strings.TrimSpace(silence(position.SilenceBehindMiss(a)) + " " + r.Caveat)
+	case r.State != None && c.Silent != nil && c.State != client.CoveragePartial:
+		// The headline gets no time, because a statement can be newer than the longest silence.
+		if len(position.FromSilentHomes(a)) > 0 {
+			r.Headline = say("coverage.partial.found", r.Headline)
+		}
+		r.Cautions = append(r.Cautions, say("coverage.stale", Time(c.CurrentAsOf)))
+	default:
+		r.markOutOfDate(c)
+	}
+	if c != nil && c.CutOff {
+		return r // the caution covers the homes
 	}
 	for _, said := range position.FromSilentHomes(a) {
 		key := "coverage.home"

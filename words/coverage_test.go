@@ -30,7 +30,7 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 		{nil, silent, "No statement about this file was found", ""},
 		{said, silent, "is theirs", ""},
 		{said, silentHome, "is theirs", "so it may have missed a withdrawal."},
-		{said, cutOff, "is theirs (as of 1 March 2027, 09:30 UTC)", "such as a denial or a withdrawal."},
+		{said, cutOff, "is theirs", "such as a denial or a withdrawal."},
 		{nil, aside, "Nobody has said anything about this file", ""},
 		{nil, stale, "out of date since 1 March 2027, 09:30 UTC, so it may have missed statements about this file", ""},
 		{nil, partial, "lacks some records, so it may have missed statements about this file", ""},

@@ -23,26 +23,41 @@ type located struct {
 // The error is ErrUnknown, without any request, if the domain is blocked or its log is not followed.
 // Other errors are short, printable texts without local details.
 func (r *Registry) NodeOf(ctx context.Context, domain string) (Peer, error) {
-	if p, admitted := r.Peer(domain); admitted {
+	if p, known := r.KnownNodeOf(domain); known {
 		return p, nil
 	}
 	r.mu.Lock()
 	l, followed := r.relayedLog(domain)
-	now := r.o.Now()
-	known := followed && now.Before(l.node.until) && r.inForce(l.node.descriptor, now)
 	r.mu.Unlock()
 	if !followed {
 		return Peer{}, ErrUnknown
 	}
-	d := l.node.descriptor
-	if !known {
-		var err error
-		if d, err = r.locate(ctx, l.RelayedLog); err != nil {
-			return Peer{}, errors.New(clip(err.Error()))
-		}
-		r.keepLocated(d)
+	d, err := r.locate(ctx, l.RelayedLog)
+	if err != nil {
+		return Peer{}, errors.New(clip(err.Error()))
 	}
-	return Peer{Domain: domain, Origin: l.Origin, URL: d.URL, LogKey: l.Key, Verifier: l.verifier, Descriptor: d}, nil
+	r.keepLocated(d)
+	return l.nodeAt(d), nil
+}
+
+// KnownNodeOf returns an admitted peer, or the node of a relayed log that NodeOf has found lately. It
+// sends no request.
+func (r *Registry) KnownNodeOf(domain string) (Peer, bool) {
+	if p, admitted := r.Peer(domain); admitted {
+		return p, true
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	l, followed := r.relayedLog(domain)
+	now := r.o.Now()
+	if !followed || !now.Before(l.node.until) || !r.inForce(l.node.descriptor, now) {
+		return Peer{}, false
+	}
+	return l.nodeAt(l.node.descriptor), true
+}
+
+func (l *relayed) nodeAt(d *protocol.Descriptor) Peer {
+	return Peer{Domain: d.Domain, Origin: l.Origin, URL: d.URL, LogKey: l.Key, Verifier: l.verifier, Descriptor: d}
 }
 
 // locate finds the descriptor of a relayed log's node. The error is that of the best URL.

@@ -163,7 +163,7 @@ func (d desk) wantStaleAnswers(i int, assertion, claim string) {
 		d.t.Errorf("a batch has %+v, %v", all, err)
 	}
 	d.wantText(node, client.Request{Path: "/a/" + hash}, headline)
-	d.wantText(node, client.Request{Path: "/a/" + assertion}, "(as of ", "This node is out of date")
+	d.wantText(node, client.Request{Path: "/a/" + assertion}, "(from incomplete records)", headline)
 	d.wantText(node, client.Request{
 		Method: http.MethodPost, Path: "/assertions/states", Body: []byte(`{"hashes":["` + hash + `"]}`),
 	}, `"state":"unknown"`, headline)

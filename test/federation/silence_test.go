@@ -50,6 +50,7 @@ func TestSomebodyIsAway(t *testing.T) {
 	d.Must(d.Pause(relay))
 	deny("later.txt")
 	d.awaitPlainDenial(last, "later.txt")
+	d.says(last, true, `(?s)is not theirs.*\nPROVED: `, "lookup", "later.txt", "--prove")
 	d.awaitCoverage(first, client.CoverageStale, chainLength)
 	d.awaitCoverage(last, client.CoverageStale, chainLength)
 	d.wantNoQuestionFor(relay, d.Node(first).URL+","+d.Node(last).URL, "later.txt")

@@ -199,6 +199,7 @@ func (v *View) Follow(b Brief, logs []client.CoveredLog, now time.Time) {
 	}
 	if !b.JudgedAt.IsZero() && now.Sub(b.JudgedAt).Seconds() > b.StaleAfterSeconds {
 		b.Coverage.CutOff = true
+		b.Coverage.Silent = nil // there is no news of any node
 	}
 	details := client.CoverageDetails{StaleAfterSeconds: b.StaleAfterSeconds, Coverage: b.Coverage, Logs: logs}
 	v.publish(details, b.StaleHomes)

@@ -68,6 +68,9 @@ func (t *Tracker) Judge(f Facts) {
 // holds mu.
 func (t *Tracker) takeFacts(f Facts) {
 	for _, l := range t.logs {
+		if l.facts.named() && !f.Logs[l.origin].named() { // the operator has removed the peer
+			l.namedAt = time.Time{}
+		}
 		l.facts = Log{}
 	}
 	for origin, log := range f.Logs {

@@ -39,6 +39,14 @@ func TestOneSilentNodeLeavesTheOthersConnected(t *testing.T) {
 	a.wantSilent(t, 100*time.Hour+3*time.Minute, true, "b.example", "c.example")
 }
 
+func TestRemovingTheOnlyPeerEndsItsSilence(t *testing.T) {
+	a, b := newNode("a.example", "b.example", client.SourceNamed), origin("b.example")
+	a.Saw(b, 1, start)
+	a.wantSilent(t, time.Hour, true, "b.example")
+	a.logs[b] = coverage.Log{Held: true, Processed: 1}
+	a.wantSilent(t, time.Hour, false)
+}
+
 func TestAnotherOutageDoesNotKeepARemovedPeer(t *testing.T) {
 	a, b := chain()
 	a.logs[origin("dead.example")] = coverage.Log{Source: client.SourceNamed, Processed: 1, Failure: "it is down"}

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -122,6 +123,10 @@ func (n *node) restart(between func()) {
 	between()
 	n.must(n.store.Close())
 	n.open().run()
+}
+
+func (n *node) KnownNodeOf(domain string) (peers.Peer, bool) {
+	return peers.Peer{Domain: domain, Configured: true}, slices.Contains(n.peers, domain)
 }
 
 func (n *node) Admitted() (list []peers.Peer) {

@@ -26,6 +26,7 @@ import (
 // Registry knows the peers and the keys of logs. [*peers.Registry] implements it.
 type Registry interface {
 	Admitted() []peers.Peer
+	KnownNodeOf(domain string) (peers.Peer, bool)
 	Away(domain string) bool
 	OriginKey(origin string) (note.Verifier, bool)
 	Retired(origin string) (peers.RetiredLog, bool)
@@ -54,8 +55,9 @@ func (s *Service) sources(l *log) (list []peers.Peer) {
 		return nil
 	}
 	all := s.o.Registry.Admitted()
-	if at := slices.IndexFunc(all, func(p peers.Peer) bool { return p.Domain == l.origin.Domain }); at >= 0 {
-		list = append(list, all[at])
+	// The node of a relayed log is known while this node goes round a dead relay.
+	if home, known := s.o.Registry.KnownNodeOf(l.origin.Domain); known {
+		list = append(list, home)
 	}
 	for i, most := 0, len(list)+otherSources; i < len(all) && len(list) < most; i++ {
 		// The node signs the keys of its own logs, so only the peers that its operator named may supply them.
