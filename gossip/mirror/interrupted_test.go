@@ -189,3 +189,22 @@ func TestMissingRecordsArriveOverASlowLink(t *testing.T) {
 		reader.holds(list...)
 	})
 }
+
+func TestARelayWithAShorterCopyMakesNothingMissing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		home, relay, reader := w.node("node1.test"), w.node("node2.test"), w.node("node3.test", impatient)
+		home.takes(claims(t, 0, 2)...)
+		relay.pull(home, home.origin)
+		home.takes(claim(t, 2))
+		relay.tails = true
+		home.stall = "/records/fetch"
+		for _, source := range []*node{home, relay} {
+			_, err := reader.mirror.Pull(t.Context(), source.peer, home.origin, 3)
+			if got := reader.logStatus(home.origin); got.Processed != 2 || got.Missing != 0 {
+				t.Errorf("after a pull from %s (%v), %d are processed and %d missing, want 2 and 0", source.domain, err,
+					got.Processed, got.Missing)
+			}
+		}
+	})
+}

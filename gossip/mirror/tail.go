@@ -32,7 +32,7 @@ type tail struct {
 	start   uint64
 	entries []protocol.Entry
 	bodies  map[[32]byte][]byte // each as a line of POST /records/fetch
-	// pendingFrom is the first entry whose body the peer is still fetching itself, or nil.
+	// pendingFrom is the first entry whose body the peer has yet to fetch itself; nil without a tail.
 	pendingFrom *uint64
 }
 
@@ -72,7 +72,11 @@ func (r *remoteLog) checkpointAndTail(ctx context.Context, start uint64) (transl
 	for i, line := range answer.Records {
 		r.tail.bodies[r.tail.entries[i].Record] = line
 	}
-	return r.parseCheckpoint([]byte(answer.Checkpoint))
+	c, err := r.parseCheckpoint([]byte(answer.Checkpoint))
+	if r.tail.pendingFrom == nil {
+		r.tail.pendingFrom = &c.Size // this node may already have later entries from another peer
+	}
+	return c, err
 }
 
 // tailBodies returns what the tail has of the wanted records.
