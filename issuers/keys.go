@@ -59,8 +59,9 @@ func (d *Directory) keyObserved(o *protocol.Observation) {
 	defer d.mu.Unlock()
 	key := o.Key.Fingerprint
 	for _, check := range d.byZone[lookalike.Zone(o.Domain)][o.Domain] {
-		contradicts := slices.Contains(check.keys, key) && slices.Contains(check.anchors, key) == o.Gone
-		if !contradicts || !own && check.home != o.Observer {
+		contradicts := (own || check.home == o.Observer) && slices.Contains(check.anchors, key) == o.Gone
+		missed := o.Gone && d.options.Anchors.Of(check.id) == nil // see adoptEndedKeys
+		if !slices.Contains(check.keys, key) || !contradicts && !missed {
 			continue
 		}
 		if o.Gone { // the token may have gone with the key
@@ -87,6 +88,9 @@ func (d *Directory) updateKeys(
 	}
 	answer := anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
 	found, lost := d.recordKeys(check, record, answer)
+	if err := d.adoptEndedKeys(ctx, check, record); err != nil && ctx.Err() == nil {
+		d.options.Logger.Warn("cannot read the observations of an issuer's keys", "issuer", record.ID, "error", err)
+	}
 	if len(lost) > 0 && check.home == d.own && d.options.Unanchored != nil {
 		d.options.Unanchored(check.id, check.domain, lost)
 	}

@@ -43,6 +43,39 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 	return nil
 }
 
+// adoptEndedKeys takes from observers the keys that a confirmed domain withdrew in the day before this
+// node first saw it. Observers log no sighting on a domain's first day, so adoptAnchors would miss those
+// keys. The issuer would then seem never to have had an anchor, and all its keys would count.
+func (d *Directory) adoptEndedKeys(ctx context.Context, check *domainCheck, record *protocol.Issuer) error {
+	observers := d.options.Attestations
+	if observers == nil || observers.Published == nil || observers.KeyEnded == nil {
+		return nil
+	}
+	if d.options.Anchors.Of(record.ID) != nil {
+		return nil
+	}
+	d.mu.Lock()
+	notBefore := later(check.verifiedAt, check.firstSeen.Add(-sinceTolerance))
+	d.mu.Unlock()
+	for _, key := range fingerprintsOf(record) {
+		_, until, err := observers.Published(ctx, check.domain, key)
+		if err != nil {
+			return err
+		}
+		if !until.After(notBefore) {
+			continue
+		}
+		ended, err := observers.KeyEnded(ctx, check.domain, key)
+		if err != nil {
+			return err
+		}
+		if ended {
+			d.options.Anchors.Witnessed(record.ID, record.Home, check.domain, key, until)
+		}
+	}
+	return nil
+}
+
 // formerKeyEnd returns until when a key counts for a domain that the issuer no longer has. Observers
 // look about once a day, so their last sight of the key can precede the issuer's last statements and
 // its signed change of domain. Unless they have seen the key end, it therefore counts for a day longer
