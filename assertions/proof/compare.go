@@ -6,6 +6,7 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/client"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -54,6 +55,9 @@ func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
 	case shown.KeyStolen && !s.finding.Stolen:
 		q.gaps.Add(unproved, "The node says that the key which signed %s was stolen or revoked by then, but the proof "+
 			"does not show that.", id)
+	case position.Unanchored(shown) && s.finding.Domain != "" && !s.by.keyring.HasPublished():
+		q.gaps.Add(unproved, "The node says that the domain used to publish a key of the issuer, and does not vouch for "+
+			"the key which signed %s.", id)
 	case !s.hasDomainOf(shown):
 		q.gaps.Add(unproved, "The node and the proof disagree about the domain behind %s.", id)
 	}

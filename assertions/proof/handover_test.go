@@ -99,6 +99,11 @@ var handovers = []answerCase{
 	{"a gap that the node has not closed", func(s *scene) {
 		s.shown().DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded}
 	}, proof.Unproved, "herald.test false false"},
+	{"the node has seen the domain remove its only key", func(s *scene) {
+		s.askDomain(s.issuer)
+		s.published = nil
+		s.shown().Issuer.HasAnchoredKey, s.shown().Anchor = true, client.AnchorHome
+	}, proof.Unproved, "herald.test false false"},
 	{"www", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.options.Filter.Domain = "www." + herald

@@ -203,7 +203,7 @@ func (s *statement) issuer() client.Issuer {
 	}
 	issuer := client.Issuer{
 		ID: own.ID, Name: present.Name, Home: own.Home, Status: d.issuer.Status,
-		HasAnchoredKey: d.keyring.HasPublished(),
+		HasAnchoredKey: d.keyring.HasPublished(), DomainUnchecked: d.silent && d.issuer.Domain == "",
 	}
 	switch {
 	case d.issuer.Domain != "":

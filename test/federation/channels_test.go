@@ -183,10 +183,11 @@ func (c *channelCase) fate(ctx context.Context, reader desk) (got keyFate, _ err
 	return got, nil
 }
 
-// TestAPeerFollowsTheHomeToARemovedKey has nobody but the home's observation prompt the peer.
+// TestAPeerFollowsTheHomeToARemovedKey has nobody but the home's observation prompt the peer. A proof
+// and a node that joins later must not let the key speak again.
 func TestAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
 	t.Parallel()
-	w := startWorld(t, cluster.Options{Nodes: 2})
+	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{2}})
 	m := &moving{Cluster: w.Cluster, t: t}
 	key := newIssuerKey("key")
 	publish := func(keys ...cluster.Key) {
@@ -210,6 +211,16 @@ func TestAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
 		return keyOf(r, key).Anchor == client.AnchorHome
 	})
 	reader.says(1, true, "herald.test says this file is theirs", "lookup", hashOfFile("before"))
+
+	const unconfirmed = "Someone using a key that herald.test has not confirmed"
+	m.assert(herald, key, "after", protocol.IssuedBy)
+	publish(cluster.Key{
+		Public: protocol.EncodePublicKey(newIssuerKey("other").public()), Channels: []protocol.Channel{protocol.DNS},
+	})
+	reader.says(0, false, unconfirmed, "lookup", hashOfFile("after"), "--prove", "--domain", "herald.test")
+	w.restart(2)
+	reader.says(2, true, unconfirmed, "lookup", hashOfFile("after"))
+	reader.says(2, true, "herald.test says this file is theirs", "lookup", hashOfFile("before"))
 }
 
 func TestABlockedDomainCannotBeChecked(t *testing.T) {
@@ -227,6 +238,8 @@ func TestABlockedDomainCannotBeChecked(t *testing.T) {
 	d.says(0, true, ".", "cluster", "publish", "herald.test", "--dir", w.State().Dir, "--rcode", "blocked")
 	d.says(0, false, "herald.test could not be checked", "issuer", "verify-domain", "herald.test", "--check")
 	d.says(0, true, "herald.test says this file is theirs", "lookup", "later.txt")
+	d.says(0, false, `resolver\s+blocks`, "domain", "check", "herald.test")
+	d.says(0, false, "An issuer whose domain could not be checked", "lookup", "later.txt", "--prove")
 	w.restart(1)
 	d.says(1, true, "(?s)An issuer whose domain could not be checked.*has not been able", "lookup", "later.txt")
 }

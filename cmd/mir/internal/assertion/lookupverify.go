@@ -69,6 +69,9 @@ func (l *lookup) describeVerification(page *cli.Page) {
 		if said.Domain != "" && !said.OwnWord {
 			continue // its sentence already has a warning about the key
 		}
+		if said.Domain == "" && said.Assertion.Issuer.DomainUnchecked {
+			continue // its sentence already says that nothing could be checked
+		}
 		speaker := cli.Printable(said.Domain)
 		if speaker == "" {
 			speaker = "an issuer without a domain"

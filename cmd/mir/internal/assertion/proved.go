@@ -17,11 +17,12 @@ import (
 
 // printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
 // statements whose log cannot be proved, the IDs of any others that the proof does not cover, the
-// former domains and the warnings about namesakes.
+// former domains and the warnings about namesakes and removed keys.
 func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
 	page := cli.NewPage(cmd.OutOrStdout())
 	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
 		proved := lookup{filter: answer.filter, Lookup: derivedLookup(q.hash, r)}
+		noteRemovedKeys(proved.Assertions, answer.Assertions)
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err
 		}
@@ -95,6 +96,18 @@ func derivedLookup(hash string, r *proof.Completeness) client.Lookup {
 	}
 	sortForDisplay(derived.Assertions, derived.Conflicts)
 	return derived
+}
+
+// noteRemovedKeys keeps a headline from being stronger than the node's own. DNS cannot show that a domain
+// has removed all keys of its issuer, but a node remembers that. The verdict then says so too.
+func noteRemovedKeys(derived, answer []client.Assertion) {
+	for i := range derived {
+		a := &derived[i]
+		at := slices.IndexFunc(answer, func(shown client.Assertion) bool { return shown.ID == a.ID })
+		if at >= 0 && position.Unanchored(&answer[at]) {
+			a.Issuer.HasAnchoredKey = true
+		}
+	}
 }
 
 // describeUnproved shows the statements with some IDs as the node's word.

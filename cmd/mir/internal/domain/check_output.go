@@ -104,6 +104,9 @@ func (c *domainCheck) forProgram(
 			f.Fix = "is this resolver running? --resolver udp://ADDR:53 names another (env MIR_RESOLVERS). If it is, " +
 				"repair the domain's name server"
 		}
+		if filteredReply.MatchString(f.Message) {
+			f.Fix = "the resolver blocks this name, so choose another one with --resolver udp://ADDR:53"
+		}
 		by := ""
 		if f.Channel == protocol.WellKnown && c.served(report.DNS) {
 			by = "DNS"
@@ -112,7 +115,8 @@ func (c *domainCheck) forProgram(
 		}
 		if by != "" {
 			f.Level = discovery.Warn
-			f.Message += "; until it does, claims verify by " + by + " alone"
+			f.Message += "; until it does, claims verify by " + by + " alone, and a key that was published here " +
+				"is not withdrawn"
 		}
 		return f
 	case f.Level == discovery.Fail && f.Channel == protocol.WellKnown &&
@@ -217,3 +221,6 @@ func writeFinding(page *cli.Page, f discovery.Finding) {
 		lead = ""
 	}
 }
+
+// filteredReply matches the finding about a reply that a resolver's own policy has replaced (RFC 8914).
+var filteredReply = regexp.MustCompile(`: [A-Z]+, (?:Blocked|Censored|Filtered|Forged Answer)`)
