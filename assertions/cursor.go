@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"strings"
 
@@ -61,9 +62,9 @@ type ranking struct {
 func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter, cursor string) (*ranking, error) {
 	r := &ranking{survey: s.newSurvey(), ofFile: map[[32]byte]map[string][]*candidate{}}
 	if f.Domain != "" {
-		if _, err := protocol.ParseDomain(f.Domain); err != nil {
-			return nil, invalid("send a domain name such as example.org, without https:// and in its ASCII form",
-				"domain is not a domain name")
+		_, err := protocol.ParseDomain(f.Domain)
+		if malformed, ok := errors.AsType[*protocol.Error](err); ok {
+			return nil, invalid(malformed.Hint, "domain is not a domain name")
 		}
 		r.domain = strings.ToLower(f.Domain)
 	}

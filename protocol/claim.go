@@ -168,7 +168,7 @@ func (c *Claim) check() error {
 			"type %s is not well-formed", quote(c.Type))
 	}
 	if !validDomain(c.Domain) {
-		return refuse(InvalidSchema, domainHint, "domain %s is not a DNS host name", quote(c.Domain))
+		return refuse(InvalidSchema, hintForDomain(c.Domain), "domain %s is not a DNS host name", quote(c.Domain))
 	}
 	c.host = strings.ToLower(c.Domain)
 	if !validHash(c.Subject) {

@@ -1,6 +1,10 @@
 package protocol
 
-import "strings"
+import (
+	"strings"
+
+	"golang.org/x/net/idna"
+)
 
 const (
 	maxDomainBytes = 253 // RFC 1035 section 2.3.4, without the trailing dot
@@ -15,9 +19,22 @@ const domainHint = "a domain is two or more labels of letters, digits and hyphen
 // [InvalidSchema].
 func ParseDomain(s string) (string, error) {
 	if !validDomain(s) {
-		return "", refuse(InvalidSchema, domainHint, "%s is not a DNS host name", quote(s))
+		return "", refuse(InvalidSchema, hintForDomain(s), "%s is not a DNS host name", quote(s))
 	}
 	return strings.ToLower(s), nil
+}
+
+// hintForDomain returns the advice for an invalid domain, with the xn-- form of an international name.
+func hintForDomain(s string) string {
+	const maxUnicodeBytes = 4 * maxDomainBytes
+	if len(s) > maxUnicodeBytes {
+		return domainHint
+	}
+	ascii, err := idna.Lookup.ToASCII(s)
+	if err != nil || !validDomain(ascii) {
+		return domainHint
+	}
+	return "write this domain in its ASCII form, " + ascii
 }
 
 // validDomain reports whether s is two or more labels, the last one alphabetic or an xn-- label,
