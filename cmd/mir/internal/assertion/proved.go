@@ -22,6 +22,10 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	page := cli.NewPage(cmd.OutOrStdout())
 	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
 		proved := lookup{filter: answer.filter, Lookup: derivedLookup(q.hash, r)}
+		if c := answer.Coverage; c != nil && len(r.Assertions) == 0 && answer.filter == (client.Filter{}) {
+			// A silent log's head stays valid for a while. The node's word can only weaken this miss.
+			proved.Coverage = &client.Coverage{State: client.CoverageCurrent, Silent: c.Silent}
+		}
 		noteRemovedKeys(proved.Assertions, answer.Assertions)
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err
