@@ -8384,6 +8384,7 @@ components:
       properties:
         coverage: {$ref: '#/components/schemas/Coverage'}
         blocked: {$ref: '#/components/schemas/Blocks'}
+        domainUnchecked: {type: boolean, description: 'Whether the filter `domain` has left out assertions because this node has not been able to check that domain.'}
         positions: {$ref: '#/components/schemas/Positions'}
         similarTo: {type: string}
         bits: {type: integer}
@@ -8448,6 +8449,7 @@ components:
         artifactHash: {$ref: '#/components/schemas/Hash'}
         index: {$ref: '#/components/schemas/IndexProof'}
         blocked: {$ref: '#/components/schemas/Blocks'}
+        domainUnchecked: {type: boolean, description: 'Whether the filter `domain` has left out assertions because this node has not been able to check that domain.'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}, description: 'Active assertions come before revoked ones, and each group is sorted newest first. A truncated answer and its further pages are ranked instead'}
         positions: {$ref: '#/components/schemas/Positions'}
         conflicts: {type: boolean, description: 'Whether active assertions contradict each other. This is true if one issuer asserts ISSUED_BY and another asserts NOT_ISSUED_BY, or if there is any DISPUTE'}
@@ -8503,6 +8505,7 @@ components:
       properties:
         artifactHash: {$ref: '#/components/schemas/Hash'}
         blocked: {$ref: '#/components/schemas/Blocks'}
+        domainUnchecked: {type: boolean, description: 'Whether the filter `domain` has left out assertions because this node has not been able to check that domain.'}
         assertions: {type: array, maxItems: 200, items: {$ref: '#/components/schemas/Assertion'}}
         positions: {$ref: '#/components/schemas/Positions'}
         conflicts: {type: boolean}

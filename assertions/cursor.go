@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
 
@@ -56,6 +57,9 @@ type ranking struct {
 
 	ofFile    map[[32]byte]map[string][]*candidate // see spokenFor
 	withdrawn []*candidate                         // see noteWithdrawn
+	// unchecked is set once selects has met an issuer that lists the filter's domain, if this node has
+	// not been able to check that.
+	unchecked bool
 }
 
 // newRanking checks the filter and the cursor of a look-up of a hash or a content code.
@@ -93,6 +97,10 @@ func (s *Service) newRanking(ctx context.Context, asked string, f client.Filter,
 // selects reports whether the filter selects a candidate. A damaged record of an unknown issuer may
 // be one that the caller asks for.
 func (r *ranking) selects(c *candidate) bool {
+	if r.domain != "" && c.issuer != nil && c.issuer.Domain == "" && !c.domain.answersTo(r.domain) {
+		listed := slices.Contains(lookalike.Meant(r.domain), c.issuer.Record.Domain)
+		r.unchecked = r.unchecked || listed && c.issuer.Describe().DomainUnchecked
+	}
 	return c.Damaged && c.issuer == nil ||
 		(r.domain == "" || c.domain.answersTo(r.domain)) && (r.party == "" || c.party == r.party)
 }
@@ -133,4 +141,12 @@ func (r *ranking) cursorAfter(ranked []*candidate, n int) string {
 		at = place{shown: n, seq: slices.Max(sequencesOf(ranked)), digest: digestOf(ranked[:n])}
 	}
 	return r.service.store.SealCursor(at.encode(), r.query)
+}
+
+// appendUnchecked appends the member "domainUnchecked" with a comma before it, if it is true.
+func appendUnchecked(b []byte, unchecked bool) []byte {
+	if !unchecked {
+		return b
+	}
+	return append(b, `,"domainUnchecked":true`...)
 }

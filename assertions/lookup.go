@@ -126,7 +126,7 @@ func (s *Service) findRanked(ctx context.Context, p *page, i, room int, f client
 	seqs := sequencesOf(rest[:min(size, MaxShown, len(rest))])
 
 	e := &p.entries[i]
-	*e = entry{artifact: artifact, continued: cursor != ""}
+	*e = entry{artifact: artifact, continued: cursor != "", unchecked: r.unchecked}
 	p.begin(i, room)
 	if err := s.store.VisitHeadings(ctx, seqs, p.visit, p.damaged); err != nil {
 		return err
@@ -244,6 +244,7 @@ func (s *Service) appendEntry(ctx context.Context, b []byte, p *page, e *entry, 
 	}
 	b = appendGuidanceOf(append(b, `,"guidance":"`...), p, e, blocks)
 	b = appendBlocks(append(b, '"'), blocks)
+	b = appendUnchecked(b, e.unchecked)
 	if e.artifact == emptyArtifact {
 		b = append(b, `,"notice":"`+emptyNotice+`"`...)
 	}

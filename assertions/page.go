@@ -65,6 +65,7 @@ type entry struct {
 	first, last int // pieces[first:last]
 	summary     summary
 	truncated   bool
+	unchecked   bool     // see ranking
 	continued   bool     // it is a later page
 	cursor      string   // where the rest begins, if truncated
 	more        int      // how many the rest is

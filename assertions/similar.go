@@ -46,6 +46,7 @@ type similarFiles struct {
 	cursor     string
 	more       int
 	blocks     []client.Block // because of which content codes are missing here
+	unchecked  bool           // see ranking
 }
 
 // search is one question about similar files.
@@ -151,6 +152,7 @@ func (s *Service) appendSimilar(ctx context.Context, b []byte, asked search) ([]
 	if found.more > 0 {
 		b = fmt.Appendf(b, `,"cursor":"%s","more":%d`, found.cursor, found.more)
 	}
+	b = appendUnchecked(b, found.unchecked)
 	return fmt.Appendf(appendBlocks(b, found.blocks), `,"guidance":"%s"}`, similarGuidance), nil
 }
 
@@ -250,6 +252,7 @@ func (s *Service) findSimilar(ctx context.Context, p *page, asked search) (found
 			return found, err
 		}
 	}
+	found.unchecked = r.unchecked
 	found.blocks, err = s.blocks.About(ctx, store.AnyContentCode())
 	return found, err
 }

@@ -70,7 +70,8 @@ func (s *Service) Alike(ctx context.Context, q *iscc.Query) (*client.Similar, er
 	similar := &client.Similar{
 		Code: code.String(), Bits: code.Bits, Threshold: code.Threshold(), Matches: []client.Match{},
 		Truncated: found.truncated, Cursor: found.cursor, More: found.more, Guidance: similarGuidance,
-		Blocked: found.blocks, Views: len(q.Views), Frames: len(q.Frames), Keypoints: len(q.Keypoints),
+		DomainUnchecked: found.unchecked, Blocked: found.blocks,
+		Views: len(q.Views), Frames: len(q.Frames), Keypoints: len(q.Keypoints),
 		Sound: len(q.Sound),
 	}
 	for to, from := range map[*[]client.Match][]match{
@@ -163,7 +164,7 @@ func (s *Service) lookupOf(ctx context.Context, p *page, e *entry) (*client.Look
 	lookup := &client.Lookup{
 		ArtifactHash: hex.EncodeToString(e.artifact[:]), Assertions: assertions, Conflicts: e.summary.Conflicts(),
 		Guidance: string(appendGuidanceOf(nil, p, e, blocks)), Blocked: blocks,
-		Truncated: e.truncated, Cursor: e.cursor, More: e.more, Damaged: len(e.damaged),
+		Truncated: e.truncated, Cursor: e.cursor, More: e.more, Damaged: len(e.damaged), DomainUnchecked: e.unchecked,
 	}
 	if e.artifact == emptyArtifact {
 		lookup.Notice = emptyNotice

@@ -93,6 +93,9 @@ type Lookup struct {
 	More         int         `json:"more,omitzero"` // how many further assertions the cursor leads to
 	// Blocked has the blocks because of which this node lacks records that might belong here.
 	Blocked []Block `json:"blocked,omitempty"`
+	// DomainUnchecked means that a filter has left out assertions which may be its domain's, because the
+	// node has not been able to check that domain.
+	DomainUnchecked bool `json:"domainUnchecked,omitzero"`
 	// Positions sums up Assertions by domain. Later pages and older nodes have none.
 	Positions []Position `json:"positions,omitempty"`
 

@@ -19,6 +19,9 @@ type Similar struct {
 	// Blocked has up to ten blocks because of which this node lacks content codes. The node cannot
 	// tell whether any of those codes would have matched.
 	Blocked []Block `json:"blocked,omitempty"`
+	// DomainUnchecked means that a filter has left out assertions which may be its domain's, because the
+	// node has not been able to check that domain.
+	DomainUnchecked bool `json:"domainUnchecked,omitzero"`
 	// Positions sums up Matches by domain. Later pages and older nodes have none.
 	Positions []Position `json:"positions,omitempty"`
 	// Withdrawn has up to ten similar files with the assertions that a verified domain has withdrawn.

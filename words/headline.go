@@ -70,6 +70,8 @@ func (w wording) miss() *Reading {
 	switch {
 	case len(w.Listed) > 0:
 		r.Headline, r.Caveat = say("none.related"), Text("none.related.caveat")
+	case position.DomainUnchecked(w.Answer):
+		r.Headline, r.Caveat = say("none.unchecked", w.Only), Text("none.unchecked.caveat")
 	case w.Incomplete && !w.OnlySilence:
 		r.Headline = say("none.partial")
 	case w.Only != "":

@@ -243,3 +243,18 @@ func TestABlockedDomainCannotBeChecked(t *testing.T) {
 	w.restart(1)
 	d.says(1, true, "(?s)An issuer whose domain could not be checked.*has not been able", "lookup", "later.txt")
 }
+
+func TestAFilteredMissSaysThatItsDomainCouldNotBeChecked(t *testing.T) {
+	s := &story{world: startWorld(t, cluster.Options{Nodes: 2})}
+	s.Must(s.Stop(1))
+	s.assert(s.newPublisher(0, "The Herald", "herald.test", newIssuerKey("herald")), "fake", protocol.NotIssuedBy)
+	s.Must(cluster.UpdatePublished(s.State().Dir, func(p *cluster.Published) error {
+		p.Domain("herald.test").Rcode = "SERVFAIL"
+		return nil
+	}))
+	s.restart(1)
+	d := desk{dir: t.TempDir(), world: s.world}
+	d.says(1, false, `could not check whether a statement that it has is from herald.test`,
+		"lookup", hashOfText("fake"), "--domain", "herald.test")
+	d.says(1, false, `no statement about this file from other.test`, "lookup", hashOfText("fake"), "--domain", "other.test")
+}

@@ -21,6 +21,7 @@ func Weigh(e Evidence) *Answer {
 	if len(l.Assertions) == 0 && l.Coverage != nil && l.Coverage.Lacking > 0 {
 		a.Incomplete = true // a log that is set aside may have a statement
 	}
+	a.Incomplete = a.Incomplete || DomainUnchecked(a)
 	if e.Extent.OnePart() {
 		a.Extent = e.Extent
 	}
@@ -44,6 +45,12 @@ func Weigh(e Evidence) *Answer {
 	a.State = a.state()
 	a.noteSilence()
 	return a
+}
+
+// DomainUnchecked reports whether the node has left out statements that may be from the domain in
+// Answer.Only, because it could not check that domain.
+func DomainUnchecked(a *Answer) bool {
+	return a.Evidence.Lookup.DomainUnchecked || a.Evidence.Similar.DomainUnchecked
 }
 
 func searchOf(e Evidence) Search {
