@@ -132,7 +132,7 @@ func (network *testNetwork) runWatched(t *testing.T, watch logWatcher) running {
 	opened := make(chan struct{})
 	open := sync.OnceFunc(func() { close(opened) })
 	watcher := logWatcher(func(line string) {
-		if watch(line); strings.Contains(line, "the local log is complete") {
+		if watch(line); strings.Contains(line, "the local log is open") {
 			open()
 		}
 	})
