@@ -82,6 +82,7 @@ func (w *Watcher) choose() []peers.Status {
 		}
 		return 0
 	}
+	//nolint:gosec // the order only spreads the questions over the peers
 	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	slices.SortStableFunc(all, func(a, b peers.Status) int { return rank(a) - rank(b) })
 	return all[:min(len(all), maxAsked)]
