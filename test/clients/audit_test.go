@@ -202,7 +202,7 @@ func TestWhoAskedAboutMe(t *testing.T) {
 	sees(logIn(0, "ben@example.org"), "[] []")
 	sees(logIn(1, "anna@example.org"), "[] []")
 	c.Must(c.Stop(2))
-	sees(anna, both+"[{node3.test  it did not reply}]")
+	sees(anna, both+"[{node3.test  it did not reply }]")
 
 	// The third node was asked, and has neither in its access log nor in its own about whom.
 	for _, path := range []string{filepath.Join(c.Node(2).DataDir, "audit.db"), c.Node(2).LogFile} {
