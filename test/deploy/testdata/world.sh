@@ -103,6 +103,7 @@ start_peer() {
 	mir admin peer retry peer.example
 	soon says '1 cosigner' mir status
 	systemctl kill -s STOP peer
+	systemctl kill -s KILL mirnode # after a clean stop, the log would open without the peer
 	systemctl restart mirnode
 	soon says 'since 20.* is waiting for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
 	systemctl kill -s CONT peer
