@@ -388,3 +388,19 @@ func TestLogStatus(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestLogsReadsEveryPage(t *testing.T) {
+	pages := map[string]string{
+		"":  `{"heads":[{"origin":"a","size":1}],"next":"1"}`,
+		"1": `{"heads":[{"origin":"b","size":1},{"origin":"a","size":2}],"next":"2"}`,
+		"2": `{"heads":[],"next":"2"}`,
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = w.Write([]byte(pages[r.URL.Query().Get("since")]))
+	}))
+	t.Cleanup(server.Close)
+	logs, err := logread.Logs(t.Context(), server.Client(), server.URL)
+	if err != nil || len(logs) != 2 || logs[0].Size != 2 || logs[1].Origin != "b" {
+		t.Errorf("Logs = %+v, %v, want the log a with 2 entries, and the log b", logs, err)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"golang.org/x/mod/sumdb/tlog"
@@ -21,19 +22,42 @@ type LogStatus struct {
 	Frozen     bool   `json:"frozen"`
 }
 
-// Logs asks a node which logs it holds. node is its URL, without a final slash.
+// maxLogPages bounds the pages of one list of logs.
+const maxLogPages = 64
+
+// Logs asks a node which logs it holds. node is its URL, without a final slash. It follows the cursor
+// until a page adds no log, and keeps the latest status of a log that changes meanwhile.
 func Logs(ctx context.Context, client Doer, node string) ([]LogStatus, error) {
-	body, err := fetch(ctx, client, node+"/log/heads", maxJSONBytes)
-	if err != nil {
-		return nil, err
+	var logs []LogStatus
+	places := map[string]int{}
+	query := ""
+	for range maxLogPages {
+		body, err := fetch(ctx, client, node+"/log/heads"+query, maxJSONBytes)
+		if err != nil {
+			return nil, err
+		}
+		var page struct {
+			Logs []LogStatus `json:"heads"`
+			Next string      `json:"next"`
+		}
+		if err := json.Unmarshal(body, &page); err != nil {
+			return nil, fmt.Errorf("%w list of logs: %w", ErrMalformed, err)
+		}
+		before := len(logs)
+		for _, log := range page.Logs {
+			if place, known := places[log.Origin]; known {
+				logs[place] = log
+				continue
+			}
+			places[log.Origin] = len(logs)
+			logs = append(logs, log)
+		}
+		if len(logs) == before || page.Next == "" {
+			return logs, nil
+		}
+		query = "?since=" + url.QueryEscape(page.Next)
 	}
-	var answer struct {
-		Logs []LogStatus `json:"heads"`
-	}
-	if err := json.Unmarshal(body, &answer); err != nil {
-		return nil, fmt.Errorf("%w list of logs: %w", ErrMalformed, err)
-	}
-	return answer.Logs, nil
+	return nil, fmt.Errorf("%w list of logs: it has more than %d pages", ErrMalformed, maxLogPages)
 }
 
 // Check verifies the checkpoint with the log's key, and compares its members with it.
