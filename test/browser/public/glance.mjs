@@ -247,7 +247,12 @@ test("a node that may have missed records answers at a glance", async (t) => {
   t.after(() => mir("cluster", "start", "node2", "node3"));
   for (const [state, flag, found, missed] of [
     ["partial", "--peers-domains=node1.test,node2.test,absent.test", "from incomplete records", "lacks some records"],
-    ["stale", "--peers-stale-after=3s --peers-block=node1.test", "has been out of date since", "has been out of date since"],
+    [
+      "stale",
+      "--peers-stale-after=3s --peers-block=node1.test",
+      "has been out of date since",
+      "has been out of date since",
+    ],
   ]) {
     await withOtherNode(flag.split(" "), fake, state, async () => {
       for (const [kind, ...texts] of [
