@@ -254,6 +254,10 @@ func (h *Issuers) change(
 		// not a Refusal: the caller cannot correct it
 		return nil, fmt.Errorf("this node's own record would be rejected: %w", err)
 	}
+	// What the journal has takes effect sooner or later, so it must not get what the log will refuse.
+	if err := h.logReady(); err != nil {
+		return nil, err
+	}
 	if err := h.options.Revocations.Change(ctx, before, recordAccess(issuer.id, &draft)); err != nil {
 		return nil, err
 	}
@@ -263,6 +267,14 @@ func (h *Issuers) change(
 	issuer.setSummary(next)
 	h.options.Directory.Learned(next)
 	return next, nil
+}
+
+// logReady returns the error with which the store would refuse a record now, if it can tell.
+func (h *Issuers) logReady() error {
+	if log, ok := h.options.Store.(interface{ Ready() error }); ok {
+		return log.Ready()
+	}
+	return nil
 }
 
 // LockRecord keeps the issuer's record unchanged until release is called, which must be soon. A

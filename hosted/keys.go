@@ -80,6 +80,9 @@ func (h *Issuers) AddKey(
 	if err != nil {
 		return protocol.IssuerKey{}, err
 	}
+	if err := h.logReady(); err != nil { // the challenge stays valid, so the request can be repeated
+		return protocol.IssuerKey{}, err
+	}
 	if !issuer.useChallenge(challenge, h.options.Now()) {
 		return protocol.IssuerKey{}, refuse(Invalid,
 			"a challenge is valid for ten minutes and for one key; POST /issuers/"+

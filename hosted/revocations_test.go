@@ -12,6 +12,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/moderation/restore/restoretest"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 // restorable opens hosted issuers with a journal. backUp copies their data, and returns a function
@@ -117,4 +118,43 @@ func TestARestoreWithoutPeersLiftsNoRestriction(t *testing.T) {
 	}
 	set(suspended, protocol.IssuerUnverified)
 	wantKind(t, "after the operator has lifted the suspension", h.May(suspended, hosted.ActionCreate), 0)
+}
+
+// closableLog is a store that says beforehand whether it takes records, as the real one does.
+type closableLog struct{ *fakes }
+
+func (l closableLog) Ready() error { return l.failAppend }
+
+func TestARequestThatTheLogRefusesChangesNothing(t *testing.T) {
+	f, ctx := newFakes(t), t.Context()
+	h := f.open(t, func(o *hosted.Options) {
+		o.Store = closableLog{f}
+		o.Revocations = restoretest.Open(t, filepath.Join(t.TempDir(), "revocations"))
+	})
+	id, _ := create(t, h, "Harbour News")
+	first, err := addKey(t, h, id, ed25519Pair(1))
+	succeed(t, err)
+	challenge, _, err := h.Challenge(ctx, id)
+	succeed(t, err)
+	addSecond := func() error {
+		second := ed25519Pair(2)
+		_, err := h.AddKey(ctx, id, "", second.public, challenge, second.sign(protocol.PossessionText(id, challenge)))
+		return err
+	}
+
+	f.failAppend = store.ErrNotConfirmed
+	if _, err := h.RevokeKey(ctx, id, first.Fingerprint, time.Time{}); !errors.Is(err, store.ErrNotConfirmed) {
+		t.Errorf("RevokeKey while the log is closed = %v, want %v", err, store.ErrNotConfirmed)
+	}
+	if err := addSecond(); !errors.Is(err, store.ErrNotConfirmed) {
+		t.Errorf("AddKey while the log is closed = %v, want %v", err, store.ErrNotConfirmed)
+	}
+
+	f.failAppend = nil
+	if changed, err := h.ReapplyToRecords(ctx); changed != 0 || err != nil {
+		t.Errorf("ReapplyToRecords = %d, %v, want the refused revocation to change no record", changed, err)
+	}
+	if err := addSecond(); err != nil {
+		t.Errorf("AddKey again with the same challenge = %v, want success", err)
+	}
 }

@@ -192,6 +192,7 @@ func (k *keyFlags) register(
 			return nil, "", err
 		}
 	}
+	home.Patience = cli.RebootPatience
 	registered, err := registerKey(home, id.IssuerID, key, asked.Challenge)
 	exit, failed := errors.AsType[*cli.Exit](err)
 	if k.acceptRegistered && failed && exit.Code == cli.ExitRejected {
