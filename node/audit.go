@@ -14,7 +14,6 @@ import (
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
-	"mirnode/hosted"
 	"mirnode/internal/view"
 	"mirnode/node/internal/settings"
 	"mirnode/protocol"
@@ -68,7 +67,7 @@ func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 	var faults [3]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(lookups, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})
 	options.KeyFile, faults[1] = c.MasterKeyFile()
-	options.Issuers, faults[2] = p.hostedRecords(ctx)
+	options.Issuers, faults[2] = p.issuing.hosted.Records(ctx)
 	if err = errors.Join(faults[:]...); err == nil {
 		err = p.openSalvaging(backup.FeedFile, func() (err error) {
 			p.feed, err = feed.Open(options)
@@ -76,18 +75,6 @@ func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 		})
 	}
 	return view.Part{Close: p.feed.Close}, err
-}
-
-func (p *parts) hostedRecords(ctx context.Context) (records []*protocol.Issuer, _ error) {
-	for after := ""; ; after = records[len(records)-1].ID {
-		page, err := p.issuing.hosted.List(ctx, after, hosted.MaxPage)
-		if err != nil || len(page) == 0 {
-			return records, err
-		}
-		for _, issuer := range page {
-			records = append(records, issuer.Record)
-		}
-	}
 }
 
 // publishedKeys looks a domain up for the monitor. That has a discoverer of its own: its "no key" about a
