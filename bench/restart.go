@@ -3,12 +3,14 @@ package bench
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -107,6 +109,10 @@ func startAndStop(ctx context.Context, c *cluster.Cluster, further time.Duration
 	if err != nil {
 		return nil, err
 	}
+	used := processorTime(c.State().Nodes[0].PID)
+	if used > 0 {
+		measured = append(measured, Measurement{Name: "processor time until idle", Value: used.Seconds(), Unit: "s"})
+	}
 	address := strings.TrimPrefix(c.State().Nodes[0].URL, "http://")
 	page, err := exchange(ctx, address, get("/domains/"+establishedDomain(0), "Accept: text/html"))
 	if err != nil {
@@ -119,7 +125,12 @@ func startAndStop(ctx context.Context, c *cluster.Cluster, further time.Duration
 	return measured, c.Stop(0)
 }
 
-func establishedDomain(i int) string { return fmt.Sprintf("city-%d.test", i) }
+// establishedDomain returns the domain of an issuer. Numbered domains would be one typing error apart,
+// so that every issuer had dozens of namesakes.
+func establishedDomain(i int) string {
+	hash := sha256.Sum256([]byte(strconv.Itoa(i)))
+	return fmt.Sprintf("%x.test", hash[:6])
+}
 
 // fillEstablished fills the store of a node that has never run.
 func (w *suite) fillEstablished(ctx context.Context, node cluster.Node, issuers int) (err error) {
@@ -138,8 +149,8 @@ func (w *suite) fillEstablished(ctx context.Context, node cluster.Node, issuers 
 	return s.FlushIndex(ctx)
 }
 
-// addVerifiedIssuers also writes the results of the node's checks of their domains, in the stored form.
-// The node itself would take hours, because it checks one domain a second for each home.
+// addVerifiedIssuers also writes their private documents and the results of the node's checks of their
+// domains, in the stored form. The node itself would take hours, because it checks one domain a second.
 func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, count int) error {
 	key, err := pemfile.ReadPrivateKey(node.KeyFile)
 	if err != nil {
@@ -150,6 +161,13 @@ func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, 
 		return err
 	}
 	now := time.Now().UTC().Truncate(time.Second)
+	document, err := json.Marshal(map[string]any{
+		"version": 1, "created": now, "domain": map[string]any{"checked": now, "asked": now},
+	})
+	if err != nil {
+		return err
+	}
+	documents := make([]store.StateValue, count)
 	checks := make([]store.StateValue, count)
 	err = appendAll(ctx, s, 0, count, func(i int) (protocol.Record, error) {
 		draft := corpus.issuers[i].record.Draft()
@@ -168,10 +186,11 @@ func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, 
 			"verifiedAt": now, "since": now, "seen": now, "asked": now,
 			"sequence": 1, "latest": 1, "keys": keys, "anchors": keys,
 		})
+		documents[i] = store.StateValue{Space: "accounts", Key: issuer.ID, Value: document}
 		checks[i] = store.StateValue{Space: "issuers", Key: issuer.ID, Value: check}
 		return issuer, err
 	})
-	for part := range slices.Chunk(checks, store.MaxBatch) {
+	for part := range slices.Chunk(slices.Concat(documents, checks), store.MaxBatch) {
 		if err == nil {
 			err = s.PutStates(ctx, part)
 		}
