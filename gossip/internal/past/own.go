@@ -1,6 +1,7 @@
 package past
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"math"
@@ -14,7 +15,8 @@ import (
 )
 
 const (
-	// listAge is how long this node's list is kept. Making it costs two signature checks for each log.
+	// listAge is how long this node's list is kept. Making it costs two signature checks for each log
+	// whose checkpoint has changed.
 	listAge = time.Second
 	// descriptorWithin is how many of a log's first entries are searched for its descriptor.
 	descriptorWithin = 4_096
@@ -26,7 +28,13 @@ type ownList struct {
 	made   time.Time
 	logs   []loglist.Log
 	signed []byte
-	keys   map[string]ed25519.PublicKey // by origin
+	known  map[string]verifiedLog // by origin
+}
+
+// verifiedLog is a log as it was last described, with the stored checkpoint that it was made from.
+type verifiedLog struct {
+	log  loglist.Log
+	note []byte
 }
 
 // List returns this node's signed log list. The caller must not change it.
@@ -87,13 +95,17 @@ func (k *Keeper) describe(ctx context.Context, status store.LogStatus) (loglist.
 	if err != nil || status.Checkpoint.Size == 0 {
 		return loglist.Log{}, false
 	}
+	earlier, described := k.own.known[status.Origin]
+	if described && bytes.Equal(earlier.note, status.Checkpoint.Note) {
+		return earlier.log, true
+	}
 	signedBy := func(keys ...ed25519.PublicKey) (loglist.Log, bool) {
 		for _, key := range keys {
 			if l, err := loglist.NewLog(key, status.Checkpoint.Note); err == nil {
-				if k.own.keys == nil {
-					k.own.keys = make(map[string]ed25519.PublicKey)
+				if k.own.known == nil {
+					k.own.known = make(map[string]verifiedLog)
 				}
-				k.own.keys[status.Origin] = key
+				k.own.known[status.Origin] = verifiedLog{log: l, note: status.Checkpoint.Note}
 				return l, true
 			}
 		}
@@ -101,7 +113,7 @@ func (k *Keeper) describe(ctx context.Context, status store.LogStatus) (loglist.
 	}
 	retired, _ := k.o.Registry.Retired(status.Origin)
 	known := []ed25519.PublicKey{
-		k.own.keys[status.Origin], retired.Key, k.relayedKey(origin.Domain), k.o.Key.Public().(ed25519.PublicKey),
+		earlier.log.Key, retired.Key, k.relayedKey(origin.Domain), k.o.Key.Public().(ed25519.PublicKey),
 	}
 	if l, ok := signedBy(append(known, k.o.Registry.LogKeys(origin.Domain)...)...); ok {
 		return l, true
