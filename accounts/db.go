@@ -45,6 +45,7 @@ const (
 	endedTable         table[Subject]      = "ended"         // account ID, number
 	noticesTable       table[LinkNotice]   = "notices"       // number
 	carriedTable       table[struct{}]     = "carried"       // SHA-256 of the issuer and the link's ID
+	movesTable         table[begunMove]    = "moves"         // organisation ID, issuer ID
 )
 
 // ofAccounts are the tables with what belongs to an account.
@@ -54,7 +55,7 @@ var ofAccounts = []string{
 }
 
 // ofOrganisations are the tables with what belongs to an organisation.
-var ofOrganisations = []string{string(organisationsTable), string(keyNotesTable)}
+var ofOrganisations = []string{string(organisationsTable), string(keyNotesTable), string(movesTable)}
 
 // resealed are the tables whose documents keep their keys under a new master key.
 var resealed = slices.Concat(ofOrganisations, ofAccounts, []string{string(noticesTable), string(carriedTable)})

@@ -10,7 +10,7 @@ import (
 
 // AdoptSubject links a subject that the node in offered.Home has offered. It replaces an earlier
 // link of that subject, unless offered.Replaces says that the home has yet to end that link.
-// Sharing exact counts needs a confirmation.
+// If offered.Code is set, it stores a notice for the home too. Sharing exact counts needs a confirmation.
 func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subject, error) {
 	if err := a.mayShare(s, shared && !offered.Summary); err != nil {
 		return nil, err
@@ -33,7 +33,10 @@ func (a *Accounts) AdoptSubject(s *Session, offered Subject, shared bool) (*Subj
 		if err := a.cancelNotices(tx, &offered); err != nil { // of an attempt that has failed
 			return err
 		}
-		return a.addSubject(tx, s, &offered, shared)
+		if err := a.addSubject(tx, s, &offered, shared); err != nil || offered.Code == "" {
+			return err
+		}
+		return a.addNotice(tx, &offered, LinkNotice{To: offered.Home})
 	})
 	return &offered, err
 }

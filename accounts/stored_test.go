@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -114,7 +115,8 @@ func useSharing(n *node) {
 	}
 	_, err = n.ShareSubject(s, "current", false)
 	must(err)
-	_, err = n.AdoptSubject(s, accounts.Subject{ID: "rounded", Home: "peer.test", Summary: true, Ticket: "1.00"}, true)
+	rounded := accounts.Subject{ID: "rounded", Home: "peer.test", Summary: true, Ticket: "1.00", Code: code}
+	_, err = n.AdoptSubject(s, rounded, true)
 	must(err)
 	carried := accounts.Subject{ID: "carried", Issuer: "shop", Subject: "moved", Node: "peer.test", Expected: 1}
 	must(n.CarrySubject(carried, nil))
@@ -169,6 +171,10 @@ func useAll(n *node) {
 	_, err = n.Invite("cleo@example.org")
 	must(err)
 	must(n.MailManagers(shop.ID, neverSent, "This alert stays in the outbox."))
+	err = n.MoveIssuer(s, shop.ID, accounts.IssuerMove{Issuer: "shop"}, func() error { return os.ErrClosed })
+	if !errors.Is(err, os.ErrClosed) {
+		n.t.Fatalf("MoveIssuer = %v, want %v", err, os.ErrClosed)
+	}
 	n.invitesByLink("editor@example.org")
 }
 

@@ -29,6 +29,8 @@ type Subject struct {
 	WasShared bool   `json:"wasShared,omitzero"` // the person has turned sharing off
 	Summary   bool   `json:"summary,omitzero"`   // the link gives and receives only rounded counts
 
+	// Code is the code that the person has accepted, if the partner's home is another node.
+	Code string `json:"code,omitempty"`
 	// Ticket is what the person's node shows to the partner's next home, if the partner moves.
 	Ticket string `json:"ticket,omitempty"`
 	// Expected is the number of events that the partner's former home had about the subject.

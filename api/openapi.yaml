@@ -5053,6 +5053,10 @@ paths:
       description: |
         This replaces any earlier link of the subject. To share exact counts, you need a recent
         confirmation.
+
+        You can repeat the request with the same account and code while the link exists. If the platform's
+        home stops answering after your choice was saved, you get 503 with that explanation, and your node
+        completes the link as soon as the home is back.
       security: [{Session: []}]
       requestBody:
         required: true

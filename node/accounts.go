@@ -35,6 +35,17 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 	return view.Part{Close: p.accounts.Close}, err
 }
 
+// openTeamMoves sends the mails about issuers that joined or left a team just as the node stopped. It
+// comes after the journal's revocations have been repeated, since those can complete such a move.
+func (p *parts) openTeamMoves(context.Context) (view.Part, error) {
+	if p.accounts == nil {
+		return view.Part{}, nil
+	}
+	return view.Part{Load: func(context.Context) error {
+		return p.accounts.SettleMoves(p.issuing.hosted.OrganisationOf)
+	}}, nil
+}
+
 // openEvents opens what signs events for hosted issuers. Its master key is that of the accounts, which
 // are opened first: they make a missing one.
 func (p *parts) openEvents(context.Context) (view.Part, error) {

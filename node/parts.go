@@ -130,6 +130,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},
 		{Name: "store", Open: p.openScrub, Skip: p.sharing.onDatabase()},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},
+		{Name: "accounts", Open: p.openTeamMoves, Role: view.Leader, Skip: noDomain},
 		{Name: "api", Open: p.openAPI},
 	}
 }

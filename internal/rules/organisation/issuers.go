@@ -101,7 +101,7 @@ func (r *Rules) ReleaseAll(ctx context.Context, organisation string) (err error)
 }
 
 // move gives an issuer to the destination, which is the session's organisation or "" for none, and
-// tells the owners of that organisation. The move stands even if the mail cannot be stored.
+// tells the owners of that organisation.
 func (r *Rules) move(ctx context.Context, s *accounts.Session, organisation, id, destination string) error {
 	issuer, err := r.Hosted.Issuer(ctx, id)
 	if err != nil {
@@ -111,16 +111,11 @@ func (r *Rules) move(ctx context.Context, s *accounts.Session, organisation, id,
 	if err != nil {
 		return err
 	}
-	if err := r.Hosted.SetOrganisation(ctx, id, destination); err != nil {
-		return err
-	}
-	err = r.Accounts.ReportMove(s, organisation, accounts.IssuerMove{
+	move := accounts.IssuerMove{
 		Issuer: id, Name: issuer.Record.Name, Domain: issuer.Record.Domain, Joined: destination != "",
 		APIKeys: len(issuer.APIKeys), Webhooks: len(webhooks),
-	})
-	if err != nil {
-		r.Logger.Error("the owners of an organisation could not be told that an issuer has moved",
-			"organisation", organisation, "issuer", id, "error", err)
 	}
-	return nil
+	return r.Accounts.MoveIssuer(s, organisation, move, func() error {
+		return r.Hosted.SetOrganisation(ctx, id, destination)
+	})
 }

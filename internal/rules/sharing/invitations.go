@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -148,72 +147,4 @@ func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*acc
 		ID: a.ID, Domain: link.Domain, Subject: link.Subject, Issuer: a.Issuer, Name: shop.Describe().Name,
 		Expires: link.Expires, Home: home, ReturnURL: a.URL, Replaces: a.Replaces,
 	}, nil
-}
-
-// Accept links the subject of a code to a session's account, in place of any earlier link of that
-// subject. Sharing exact counts needs a confirmed session.
-func (e *Exchange) Accept(
-	ctx context.Context, s *accounts.Session, code string, consent accounts.Consent,
-) (*accounts.Subject, error) {
-	offer, err := e.Offer(ctx, code)
-	if err != nil {
-		return nil, err
-	}
-	code, _ = splitCode(code)
-	var linked *accounts.Subject
-	if offer.Home == "" {
-		linked, err = e.Accounts.AcceptWith(s, code, consent)
-	} else {
-		offer.Summary = consent.Summary
-		linked, err = e.redeem(ctx, s, code, offer, consent.Shared)
-	}
-	if err != nil {
-		return nil, err
-	}
-	e.linkedShops.Store(linked.Issuer, true)
-	return linked, e.dropReplaced(ctx, s, linked)
-}
-
-// redeem accepts the offer of a shop at another node.
-func (e *Exchange) redeem(
-	ctx context.Context, s *accounts.Session, code string, offer *accounts.Subject, shared bool,
-) (*accounts.Subject, error) {
-	// This end is stored first, because the shop may ask as soon as its home has the other end. A crash
-	// in between leaves a link that counts nowhere, and that the account's page shows as inactive.
-	linked, err := e.Accounts.AdoptSubject(s, *offer, shared)
-	if err != nil {
-		return nil, err
-	}
-	a, err := e.call(context.WithoutCancel(ctx), offer.Home, request{Action: actionRedeem, Code: code})
-	switch {
-	case err != nil:
-		err = unavailable(offer.Home, err)
-	case a.State != stateOK:
-		err = refusal.New(refusal.NotFound, "ask the platform for a new code", "this code has already been used")
-	default:
-		e.keepTicket(linked, a.Ticket)
-		return linked, nil
-	}
-	// If only the home's answer was lost, the notice of this step ends the link there too.
-	return nil, errors.Join(err, e.Accounts.UnlinkSubject(s, linked.ID))
-}
-
-// dropReplaced ends the earlier links of an account that a new one replaces: those of the same subject
-// with the same shop, also at a home that the shop has left or that has lost them.
-func (e *Exchange) dropReplaced(ctx context.Context, s *accounts.Session, next *accounts.Subject) error {
-	links, err := e.Accounts.Subjects(s)
-	if err != nil {
-		return err
-	}
-	for _, link := range links {
-		if link.ID == next.ID || !sameSubject(&link, next) {
-			continue
-		}
-		if link.Issuer == next.Issuer || e.movedTo(ctx, link.Issuer) != nil {
-			if err := e.Accounts.EndReplacedSubject(link.Home, link.Issuer, link.ID); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

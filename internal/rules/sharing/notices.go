@@ -56,15 +56,28 @@ func (e *Exchange) deliverAll(ctx context.Context, feed Feed) error {
 }
 
 func (e *Exchange) deliver(ctx context.Context, feed Feed, n accounts.LinkNotice) error {
+	if n.To != "" {
+		return e.tellPeer(ctx, n)
+	}
+	if err := feed.LinkChanged(n.Issuer, n.Domain, Reference(n.ID), n.Ended); err != nil {
+		return err
+	}
+	return e.Accounts.DismissLinkNotice(n)
+}
+
+// tellPeer delivers a notice to another node, and dismisses it. The error wraps a [Cause] if that node
+// has not answered.
+func (e *Exchange) tellPeer(ctx context.Context, n accounts.LinkNotice) error {
 	switch {
-	case n.To == "":
-		if err := feed.LinkChanged(n.Issuer, n.Domain, Reference(n.ID), n.Ended); err != nil {
-			return err
-		}
-	case e.Queries.Now().Sub(n.Time) < noticeLifetime:
+	case e.Queries.Now().Sub(n.Time) >= noticeLifetime:
+	case n.Ended:
 		end := request{Action: actionEnd, Issuer: n.Issuer, ID: n.ID, Erased: n.Erased, Replaced: n.Replaced}
 		if _, err := e.call(ctx, n.To, end); err != nil {
 			return fmt.Errorf("%s: %w", n.To, causeOf(err))
+		}
+	default:
+		if err := e.redeem(ctx, n); err != nil {
+			return fmt.Errorf("%s: %w", n.To, err)
 		}
 	}
 	return e.Accounts.DismissLinkNotice(n)

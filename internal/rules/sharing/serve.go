@@ -58,7 +58,9 @@ func (e *Exchange) answerUnknown(r *request) (answer, error) {
 		return answer{State: stateUnknown}, nil
 	}
 	notices, err := e.Accounts.LinkNotices()
-	ended := slices.ContainsFunc(notices, func(n accounts.LinkNotice) bool { return n.To == r.From && n.ID == r.ID })
+	ended := slices.ContainsFunc(notices, func(n accounts.LinkNotice) bool {
+		return n.To == r.From && n.ID == r.ID && n.Ended
+	})
 	return answer{State: stateUnknown, Ended: ended}, err
 }
 

@@ -14,9 +14,9 @@
 // Nothing is cached, and both ends of a link check it at every use, so a link stops counting as soon
 // as either end has dropped it. The notice that follows only tidies up the other end (notices.go).
 //
-// invitations.go creates links between nodes, validity.go checks and renews them, and moves.go lets
-// them follow a shop. person.go and preview.go serve the person's pages, and serve.go answers other
-// nodes. docs/spec/histories.md specifies the exchange.
+// invitations.go and redeem.go create links between nodes, validity.go checks and renews them, and
+// moves.go lets them follow a shop. person.go and preview.go serve the person's pages, and serve.go
+// answers other nodes. docs/spec/histories.md specifies the exchange.
 package sharing
 
 import (
