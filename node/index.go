@@ -16,7 +16,7 @@ func (p *parts) openIndex(context.Context) (view.Part, error) {
 		return view.Part{}, err
 	}
 	options := logindex.Options{
-		Store: p.store, Origin: origin, Signer: signer,
+		Store: p.store, Origin: origin, Signer: signer, RootEvery: p.config.Store.IndexRootEvery,
 		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders, Blocks: p.blocks.OfIssuer,
 		Shared: p.sharing.onDatabase(), Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "logindex"),

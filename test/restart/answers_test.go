@@ -40,9 +40,8 @@ var (
 		// A node that has just started looks at DNS again. What it has logged is compared separately.
 		`fetchedAt`, `expiresAt`, `history`, `domainSeenAt`,
 	}, "|") + `)$`)
-	// incidentalMail matches the subjects of digests and of log-in links. It also matches the one alert
-	// that a crash can lose, because its request stores it after the change (docs/reference/operations.md).
-	incidentalMail = regexp.MustCompile(`^(?:\d+ security alerts|Your link to (?:log in|sign up)|An issuer has joined)`)
+	// incidentalMail matches the subjects of digests and of log-in links.
+	incidentalMail = regexp.MustCompile(`^(?:\d+ security alerts|Your link to (?:log in|sign up))`)
 	timeOfDay      = regexp.MustCompile(`(?P<hour>\d{4}-\d\d-\d\dT\d\d):\d\d:[\d.]+Z`)
 	digestItem     = regexp.MustCompile(`\n\d+\. (?P<subject>.*)\n.* UTC\n`)
 	random         = regexp.MustCompile(`[\w+/-]{22,}=*`)
@@ -74,6 +73,7 @@ func (w *world) askEverybody() answers {
 	q.readLog(w.home)
 	q.readLog(w.peer)
 	q.askAsTheHerald()
+	q.askAboutLinks()
 	q.askAsAReader(w.home)
 	q.askAsAReader(w.peer)
 	q.readMails()
@@ -84,15 +84,19 @@ func (w *world) askEverybody() answers {
 	w.latecomer.start()
 	time.Sleep(joiningTakes)
 	if q.answers["peer.test has logged = "+string(protocol.KindDomainSighting)] {
-		time.Sleep(time.Minute) // for so long, a node may keep what it concluded from half of the evidence
+		// For a minute, a node may keep what it concluded from half of the evidence. The latecomer must
+		// have all the evidence by now, so the others need not spend that minute polling.
+		w.home.stop()
+		w.peer.stop()
+		time.Sleep(time.Minute)
 	}
 	q.askAsAReader(w.latecomer)
 	return q.answers
 }
 
 func (q *inquiry) note(format string, args ...any) {
-	line := timeOfDay.ReplaceAllString(q.naming.Replace(fmt.Sprintf(format, args...)), "${hour}h")
-	question, answer, _ := strings.Cut(line, " = ")
+	question, answer, _ := strings.Cut(q.naming.Replace(fmt.Sprintf(format, args...)), " = ")
+	answer = timeOfDay.ReplaceAllString(answer, "${hour}h")
 	q.answers[question+" = "+random.ReplaceAllString(answer, "…")] = true
 }
 
@@ -166,7 +170,7 @@ func (q *inquiry) askAsAReader(m *member) {
 	}
 }
 
-// askAsTheHerald asks for what only an issuer and its customers can see.
+// askAsTheHerald asks for what only an issuer can see.
 func (q *inquiry) askAsTheHerald() {
 	herald := q.Issuers["herald"]
 	if herald == nil {
@@ -189,17 +193,26 @@ func (q *inquiry) askAsTheHerald() {
 		}
 	}
 	q.receiving.Unlock()
-	for _, events := range ofLink { // not counted, because a failed attempt leaves a link that has ended
-		q.note("the Herald's events about a link = %s", events)
+	for _, events := range ofLink {
+		counts["about a link: "+events]++
 	}
 	for event, count := range counts {
 		q.note("the Herald's events %s = %d", event, count)
 	}
 	q.ask("the Herald", desk, "/issuers/"+herald.ID+"/attention")
-	for _, user := range q.Linked {
-		q.ask("the Herald", desk, "/links/status?userExternalId="+user)
-		q.ask("the Herald", desk, "/history?userExternalId="+user)
-		q.ask(user, q.logIn(q.peer, user), "/links")
+}
+
+// askAboutLinks asks both the shop and the customer about each link.
+func (q *inquiry) askAboutLinks() {
+	asked := make(map[string]bool)
+	for _, c := range q.Linked {
+		desk := q.desk(q.Issuers[c.Shop])
+		q.ask(c.Shop, desk, "/links/status?userExternalId="+c.User)
+		q.ask(c.Shop, desk, "/history?userExternalId="+c.User)
+		if !asked[c.User] {
+			asked[c.User] = true
+			q.ask(c.User, q.logIn(q.members[c.Node], c.User), "/links")
+		}
 	}
 }
 

@@ -122,6 +122,7 @@ func (m *member) runOnce(ctx context.Context, flags map[string][]string, recover
 	}
 	config.Store.MergeClaims = 16            // below the setting's range, so that the short story flushes the index
 	config.Feed.WatchEvery = 5 * time.Second // likewise, so that conflicts are reassessed within a chapter
+	config.Store.IndexRootEvery = m.world.indexRootEvery
 	opened, err := node.New(ctx, config, m.logger)
 	if err != nil {
 		return err

@@ -10,14 +10,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/cookiejar"
 	"net/netip"
-	"regexp"
 	"strings"
 	"time"
 
 	"mirnode/client"
-	"mirnode/cluster"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -28,9 +25,6 @@ import (
 // receiver is the host of the Herald's webhook.
 const receiver = "receiver.test"
 
-// subscribers are the Herald's customers.
-var subscribers = []string{"erin", "frank"}
-
 // memory is what lasts from one chapter to the next outside the nodes. It is copied as JSON.
 type memory struct {
 	Domains    map[string]testnet.Domain
@@ -40,7 +34,8 @@ type memory struct {
 	Files      map[string]bool
 	Keys       map[string]string // the fingerprints, by name
 	Erasures   []string          // the IDs of the requests
-	Linked     []string          // the subscribers who have ever linked their accounts
+	Linked     []customer        // those who have ever linked their accounts
+	Team       string            // the ID of the Herald's organisation
 	Delivered  map[string]bool   // the IDs of the events that the webhook has received
 }
 
@@ -248,6 +243,18 @@ func (w *world) revocation(i *issuer, id string) []byte {
 	return payload.Encode()
 }
 
+// sendEvents has an issuer's home record a private event for each user.
+func (w *world) sendEvents(i *issuer, users ...string) {
+	desk := w.desk(i)
+	var keys client.EventKeys
+	w.send(desk, http.MethodPost, "/issuers/"+i.ID+"/events/key", object{"visibility": client.EventsPrivate}, &keys)
+	w.changeDomain(i.Domain, func(d *testnet.Domain) { d.Texts[keys.Keys[0].Name] = []string{keys.Keys[0].Value} })
+	for _, user := range users {
+		event := client.Event{UserExternalID: user, Type: "transaction.completed", OccurredAt: w.timestamp()}
+		w.send(desk, http.MethodPost, "/events", event, nil)
+	}
+}
+
 func looksOf(file string) iscc.Code {
 	hash := sha256.Sum256([]byte(file))
 	code := iscc.Code{Medium: iscc.Image, Bits: iscc.MaxBits}
@@ -255,57 +262,6 @@ func looksOf(file string) iscc.Code {
 		code.Body[i] = binary.BigEndian.Uint64(hash[8*i:])
 	}
 	return code
-}
-
-var logInToken = regexp.MustCompile(`/auth/link\?token=(?P<token>[\w-]+)`)
-
-// logIn returns the browser of a person who has logged in at a node.
-func (w *world) logIn(at *member, user string) *client.Client {
-	jar, err := cookiejar.New(nil)
-	w.must(err)
-	browser, err := client.New("https://"+at.domain,
-		client.Options{HTTP: &http.Client{Transport: w.browser.Transport, Jar: jar}})
-	w.must(err)
-	email := user + "@mail.test"
-	w.insist("log in", func(ctx context.Context) error {
-		if err := exchange(ctx, browser, http.MethodPost, "/auth/magic-link", object{"email": email}, nil); err != nil {
-			return err
-		}
-		w.pass(time.Second)
-		mails, err := cluster.ReadMails(at.settings["accounts.mail_dir"], email)
-		w.must(err)
-		token := ""
-		for _, mail := range mails {
-			if found := logInToken.FindStringSubmatch(mail.Text); found != nil {
-				token = found[logInToken.SubexpIndex("token")]
-			}
-		}
-		return exchange(ctx, browser, http.MethodPost, "/auth/magic-link/consume", object{"token": token}, nil)
-	})
-	return browser
-}
-
-// adopt gives an issuer an organisation, whose owner, the editor, then gets its alerts by email.
-func (w *world) adopt(i *issuer) {
-	browser := w.logIn(w.members[i.Home], "editor")
-	var organisation struct{ ID string }
-	w.send(browser, http.MethodPost, "/orgs", object{"name": "The publisher"}, &organisation)
-	w.send(browser.WithAPIKey(i.APIKey), http.MethodPost, "/orgs/"+organisation.ID+"/issuers", object{}, nil)
-}
-
-// link has an issuer invite a user, who accepts with an account at the peer.
-func (w *world) link(i *issuer, user string) {
-	browser := w.logIn(w.peer, user)
-	// If the home's answer is lost, both nodes end the link, and the person needs a new code.
-	w.step("invite a customer, who accepts", func(ctx context.Context) error {
-		invitation, err := w.desk(i).Invite(ctx, client.Person{User: user})
-		if err != nil {
-			return err
-		}
-		w.pass(0)
-		return exchange(ctx, browser, http.MethodPost, "/links/accept", object{"code": invitation.Code, "shared": true}, nil)
-	})
-	w.Linked = append(w.Linked, user)
 }
 
 // receive is the Herald's webhook.

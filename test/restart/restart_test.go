@@ -1,3 +1,6 @@
+// The post-quantum key exchange would only make each connection slower.
+//go:debug tlsmlkem=0
+
 package restart_test
 
 import (
@@ -9,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -47,6 +51,8 @@ const schema = "home"
 func (s *stage) playStory(t *testing.T) {
 	// On one processor, the plays take less time and differ less.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	// Each play begins with a collection, and needs no other one.
+	defer debug.SetGCPercent(debug.SetGCPercent(1000))
 	s.dir = filepath.Join(t.TempDir(), "nodes")
 	s.memory = newMemory()
 	check(t, os.Mkdir(s.dir, 0o700))
@@ -131,14 +137,10 @@ func (s *stage) play(t *testing.T, c chapter, i interruption, judge func(*world,
 		if c.prepare != nil {
 			c.prepare(w)
 		}
-		if c.quiet == 0 {
-			w.home.wire.arm(i.points)
-		} else {
-			time.AfterFunc(c.quiet, func() { w.home.wire.arm(i.points) })
-		}
+		w.home.wire.arm(i.points)
 		w.peer.start()
 		w.home.start()
-		w.pass(c.quiet + stepTakes)
+		w.pass(stepTakes)
 		c.play(w)
 		w.pass(settlingTakes)
 		counts, left := w.home.wire.disarm()

@@ -9,7 +9,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/keypoint"
-	"mirnode/internal/logs/logindex"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/iscc"
 	"mirnode/protocol"
@@ -25,7 +24,6 @@ type chapter struct {
 	play    func(*world)
 	clock   time.Duration // how far the home's clock is ahead at first
 	prepare func(*world)  // what happens before the nodes start; may be nil
-	quiet   time.Duration // how long the nodes are idle before the points begin
 }
 
 var story = []chapter{
@@ -35,10 +33,11 @@ var story = []chapter{
 	{name: "statements", begins: 5 * time.Hour, play: newsroomsChangeTheirMinds},
 	{name: "keys", begins: 6 * time.Hour, play: keysAreReplaced},
 	{name: "customers", begins: 7 * time.Hour, play: aCustomerComesAndGoes},
+	{name: "accounts", begins: 8 * time.Hour, play: peopleUseTheirAccounts},
 	{name: "next-day", begins: 36 * time.Hour, prepare: recordsLeaveDNS, play: theDailyWorkIsDue},
 	{name: "moves", begins: 37 * time.Hour, play: newsroomsMove},
 	{name: "disputed-clock", begins: 38 * time.Hour, prepare: thePeersClockIsSlow, play: aSightingHasToWait},
-	{name: "index-root", begins: 39 * time.Hour, quiet: logindex.DefaultRootEvery - 3*time.Second, play: func(*world) {}},
+	{name: "index-root", begins: 39 * time.Hour, prepare: indexRootsAreDueSoon, play: func(*world) {}},
 }
 
 // The domains of the shops. Each one's first key has the same name.
@@ -147,18 +146,10 @@ func keysAreReplaced(w *world) {
 // and then have it erased.
 func aCustomerComesAndGoes(w *world) {
 	herald := w.Issuers["herald"]
-	desk := w.desk(herald)
-	var keys client.EventKeys
-	w.send(desk, http.MethodPost, "/issuers/"+herald.ID+"/events/key", object{"visibility": client.EventsPrivate}, &keys)
-	w.changeDomain(herald.Domain, func(d *testnet.Domain) { d.Texts[keys.Keys[0].Name] = []string{keys.Keys[0].Value} })
-	for _, user := range subscribers {
-		event := client.Event{UserExternalID: user, Type: "transaction.completed", OccurredAt: w.timestamp()}
-		w.send(desk, http.MethodPost, "/events", event, nil)
-	}
-	for _, user := range subscribers {
-		w.link(herald, user)
-	}
-	w.send(desk, http.MethodPost, "/issuers/"+herald.ID+"/events/erase", client.ErasureOrder{User: subscribers[0]}, nil)
+	w.sendEvents(herald, "erin", "frank")
+	w.link(customer{"erin", w.peer.domain, "herald"}, triesAgain)
+	w.link(customer{"frank", w.peer.domain, "herald"}, checksTheAccount)
+	w.send(w.desk(herald), http.MethodPost, "/issuers/"+herald.ID+"/events/erase", client.ErasureOrder{User: "erin"}, nil)
 
 	w.claim(w.home, herald.Domain, herald.Key, "bob", "carol")
 	request, err := protocol.ErasureRequestDraft{
@@ -167,6 +158,17 @@ func aCustomerComesAndGoes(w *world) {
 	}.Sign(herald.key().PrivateKey)
 	w.peer.declare(request, err)
 	w.Erasures = append(w.Erasures, request.ID())
+}
+
+// peopleUseTheirAccounts has the home as the node of customers, who link their histories at the Post
+// and at the Herald. The Herald's editor also lets a new issuer leave the team.
+func peopleUseTheirAccounts(w *world) {
+	post := w.Issuers["post"]
+	w.sendEvents(post, "grace", "heidi")
+	w.link(customer{"grace", w.home.domain, "post"}, triesAgain)
+	w.link(customer{"grace", w.home.domain, "herald"}, triesAgain)
+	w.link(customer{"heidi", w.home.domain, "post"}, checksTheAccount)
+	w.release("The Herald's archive")
 }
 
 func recordsLeaveDNS(w *world) {
@@ -215,3 +217,6 @@ func aSightingHasToWait(w *world) {
 	w.peer.setClock(0)
 	w.pass(recoveryTakes)
 }
+
+// indexRootsAreDueSoon saves the ten minutes for which a node runs before it logs the root of its index.
+func indexRootsAreDueSoon(w *world) { w.indexRootEvery = 10 * time.Second }

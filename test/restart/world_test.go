@@ -42,6 +42,8 @@ type world struct {
 	downtime time.Duration
 	logger   *slog.Logger
 
+	indexRootEvery time.Duration // zero means the default
+
 	network network
 	names   *testnet.Network
 	browser *http.Client

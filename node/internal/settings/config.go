@@ -106,6 +106,9 @@ type Store struct {
 	// NeverPromoted has the application names and slot names of the database's backups and read
 	// replicas, separated by commas.
 	NeverPromoted string
+	// IndexRootEvery is the least time between two entries with the root of the verifiable index. It has
+	// no setting, and zero means ten minutes.
+	IndexRootEvery time.Duration
 }
 
 // The networks.
