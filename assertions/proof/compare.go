@@ -6,7 +6,6 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/client"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -55,7 +54,7 @@ func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
 	case shown.KeyStolen && !s.finding.Stolen:
 		q.gaps.Add(unproved, "The node says that the key which signed %s was stolen or revoked by then, but the proof "+
 			"does not show that.", id)
-	case position.Unanchored(shown) && s.finding.Domain != "" && !s.by.keyring.HasPublished():
+	case s.keysRemoved:
 		q.gaps.Add(unproved, "The node says that the domain used to publish a key of the issuer, and does not vouch for "+
 			"the key which signed %s.", id)
 	case !s.hasDomainOf(shown):

@@ -84,7 +84,8 @@ type Completeness struct {
 	FormerDomains map[string]string `json:"formerDomains,omitempty"`
 	// Positions say what each domain says, in reading order, and Assertions are the statements behind
 	// them. Both follow from the proved records and the reader's own look-ups. Only the order of several
-	// domains is the node's, and is marked as unknown. Unless the verdict is Complete, records may be missing.
+	// domains is the node's, and is marked as unknown. Unless the verdict is Complete, records may be missing,
+	// and a key may be unconfirmed because the node has seen its domain remove all keys.
 	Positions  []client.Position  `json:"positions,omitzero"`
 	Assertions []client.Assertion `json:"-"`
 }
@@ -146,6 +147,7 @@ func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Co
 	if !q.filtered() {
 		borrowOrder(statements, answer.Assertions)
 	}
+	noteRemovedKeys(statements, answer.Assertions)
 	positions := decide(statements, q.options.Filter.Domain)
 	for i, s := range statements {
 		q.addDoubts(s, statements[:i])

@@ -103,7 +103,7 @@ var handovers = []answerCase{
 		s.askDomain(s.issuer)
 		s.published = nil
 		s.shown().Issuer.HasAnchoredKey, s.shown().Anchor = true, client.AnchorHome
-	}, proof.Unproved, "herald.test false false"},
+	}, proof.Unproved, "herald.test true false"},
 	{"www", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.options.Filter.Domain = "www." + herald

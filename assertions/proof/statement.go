@@ -23,6 +23,7 @@ type statement struct {
 	asked       string       // the domain that the reader has asked about, or ""
 	held        tenure       // the domain under which it was logged
 	adopted     bool         // only a later domain confirms it now
+	keysRemoved bool         // set by noteRemovedKeys
 
 	finding position.Finding // set by decide
 }
@@ -95,7 +96,7 @@ func decide(statements []*statement, asked string) []client.Position {
 		}
 		stated := position.Statement{
 			ID: s.ID(), Issuer: s.by.issuer.ID, Domain: s.by.issuer.Domain, Type: s.Payload.Type,
-			Disputes: s.Payload.Disputes, Signature: s.signature(),
+			Disputes: s.Payload.Disputes, Signature: s.signature(), KeysRemoved: s.keysRemoved,
 		}
 		if s.afterMove { // the old home no longer speaks for the issuer
 			stated.Issuer, stated.Domain = s.Payload.IssuerID, ""
@@ -142,8 +143,22 @@ func borrowOrder(statements []*statement, answer []client.Assertion) {
 	}
 }
 
+// noteRemovedKeys keeps a position from being stronger than the node's own. DNS cannot show that a domain
+// has removed all keys of its issuer, but a node remembers that. Such a statement is never proved.
+func noteRemovedKeys(statements []*statement, answer []client.Assertion) {
+	for _, s := range statements {
+		hasDomain := s.by.issuer.Domain != "" && !s.afterMove && !s.predatesDomain()
+		if !hasDomain || s.by.keyring.HasPublished() {
+			continue
+		}
+		s.keysRemoved = slices.ContainsFunc(answer, func(shown client.Assertion) bool {
+			return shown.ID == s.ID() && position.Unanchored(&shown)
+		})
+	}
+}
+
 // answer returns the statement as a node would show it. It lacks the unsigned metadata, and all that
-// only a node can know, apart from the time that borrowOrder has set.
+// only a node can know, apart from what borrowOrder and noteRemovedKeys have set.
 func (s *statement) answer() client.Assertion {
 	p, f := &s.Payload, &s.finding
 	a := client.Assertion{
@@ -203,7 +218,7 @@ func (s *statement) issuer() client.Issuer {
 	}
 	issuer := client.Issuer{
 		ID: own.ID, Name: present.Name, Home: own.Home, Status: d.issuer.Status,
-		HasAnchoredKey: d.keyring.HasPublished(), DomainUnchecked: d.silent && d.issuer.Domain == "",
+		HasAnchoredKey: d.keyring.HasPublished() || s.keysRemoved, DomainUnchecked: d.silent && d.issuer.Domain == "",
 	}
 	switch {
 	case d.issuer.Domain != "":

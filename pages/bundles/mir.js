@@ -1018,7 +1018,7 @@ function find(statement, issuer, keys) {
     domain: issuer?.domain,
     anchor,
     endorsedBy,
-    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && keys.hasPublished(),
+    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && (keys.hasPublished() || statement.keysRemoved),
     stolen: keys.stolen(statement),
     caution: [statement, similar2 ? code : void 0, revocations[first]].some(doubted),
     withdrawn: first >= 0,
@@ -1167,6 +1167,13 @@ function borrowOrder(statements, answer) {
     if (domain && domain === by.issuer.domain) Object.assign(by.issuer, { since, firstSight: true });
   }
 }
+function noteRemovedKeys(statements, answer) {
+  for (const s of statements) {
+    const hasDomain = s.by.issuer.domain && !s.afterMove && !predatesDomain(s);
+    if (!hasDomain || s.by.keyring.hasPublished()) continue;
+    s.keysRemoved = answer.some(({ id, issuer, anchor }) => id === s.id && issuer?.hasAnchoredKey && anchor === "home");
+  }
+}
 function predatesDomain(s) {
   const { issuer, present: present2, homes, keyring } = s.by;
   const isPresent = Boolean(issuer.domain) && issuer.domain === present2.domain && homes.length === 1;
@@ -1184,7 +1191,8 @@ function decideOn(statements, asked) {
       domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
       type: s.payload.type,
       disputes: s.payload.disputes?.toLowerCase(),
-      revocations: timelyRevocations(s).map(signatureOf)
+      revocations: timelyRevocations(s).map(signatureOf),
+      keysRemoved: s.keysRemoved
     }))
   });
   for (const [i, s] of statements.entries()) s.finding = decision.findings[i];
@@ -1565,14 +1573,13 @@ function difference(shown, s) {
   }
   let text = hiddenBy(shown, s);
   if (text) return { verdict: "incomplete", text };
-  const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
   if (shown.revoked && !finding.withdrawn) {
     text = `The answer shows ${id} as revoked, but the proof has no valid revocation. If it was revoked just now, ask again in a minute.`;
   } else if (!shown.revoked && finding.withdrawn) {
     text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
   } else if (shown.keyStolen && !finding.stolen) {
     text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
-  } else if (unanchored && finding.domain && !s.by.keyring.hasPublished()) {
+  } else if (s.keysRemoved) {
     text = `The node says that the domain used to publish a key of the issuer, and does not vouch for the key which signed ${id}.`;
   } else if (!hasDomainOf(shown, s)) {
     text = `The node and the proof disagree about the domain behind ${id}.`;
@@ -2491,6 +2498,7 @@ async function verifyLookup(answer, hash, options) {
   }
   const statements = await q.gather(answer.artifactHash);
   if (!q.filtered) borrowOrder(statements, listOf(answer.assertions));
+  noteRemovedKeys(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   for (const [i, s] of statements.entries()) {
     addDoubts(q, s, statements.slice(0, i));

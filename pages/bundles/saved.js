@@ -868,7 +868,7 @@ function find2(statement, issuer, keys) {
     domain: issuer?.domain,
     anchor,
     endorsedBy,
-    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && keys.hasPublished(),
+    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && (keys.hasPublished() || statement.keysRemoved),
     stolen: keys.stolen(statement),
     caution: [statement, similar ? code : void 0, revocations[first]].some(doubted),
     withdrawn: first >= 0,
@@ -1026,7 +1026,8 @@ function decideOn(statements, asked) {
       domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
       type: s.payload.type,
       disputes: s.payload.disputes?.toLowerCase(),
-      revocations: timelyRevocations(s).map(signatureOf)
+      revocations: timelyRevocations(s).map(signatureOf),
+      keysRemoved: s.keysRemoved
     }))
   });
   for (const [i, s] of statements.entries()) s.finding = decision.findings[i];

@@ -77,6 +77,8 @@ type Statement struct {
 	Disputes string                 `json:"disputes,omitzero"` // the ID of the assertion that it names
 	Signature
 	Revocations []Signature `json:"revocations,omitempty"` // in the order of the log
+	// KeysRemoved means that the domain used to publish keys of the issuer, although Issuer.Keys has none.
+	KeysRemoved bool `json:"keysRemoved,omitzero"`
 
 	// Similar is the hash of the file that the assertion is about, if that file only looks like the one
 	// in question. Code is then the signature on the content code that says so.
@@ -163,7 +165,7 @@ func find(s *Statement, issuer *Issuer, keys *Keyring) Finding {
 		Stolen: keys.Stolen(s.Signature), Ignored: len(s.Revocations), MovedTo: issuer.MovedTo,
 	}
 	f.Anchor, f.EndorsedBy = keys.Anchor(s.Signature)
-	f.Unconfirmed = f.Domain != "" && f.Anchor == client.AnchorHome && keys.HasPublished()
+	f.Unconfirmed = f.Domain != "" && f.Anchor == client.AnchorHome && (keys.HasPublished() || s.KeysRemoved)
 
 	doubted := func(signature Signature) bool {
 		return keys.Stolen(signature) || Compromised(issuer.Reported[signature.Key], signature.Logged)

@@ -5,7 +5,7 @@ import { addDoubts } from "./proof/doubts.js";
 import { Inquiry } from "./proof/gather.js";
 import { listOf } from "./proof/records.js";
 import { conclude } from "./proof/report.js";
-import { borrowOrder, decideOn } from "./proof/statement.js";
+import { borrowOrder, decideOn, noteRemovedKeys } from "./proof/statement.js";
 import { checkOptions } from "./rejection.js";
 
 /**
@@ -35,6 +35,7 @@ export async function verifyLookup(answer, hash, options) {
   }
   const statements = await q.gather(answer.artifactHash);
   if (!q.filtered) borrowOrder(statements, listOf(answer.assertions));
+  noteRemovedKeys(statements, listOf(answer.assertions));
   const { positions } = decideOn(statements, options.domain?.toLowerCase() ?? "");
   for (const [i, s] of statements.entries()) {
     addDoubts(q, s, statements.slice(0, i));

@@ -18,7 +18,8 @@ import { compromised, end, Keyring, millis } from "./keyring.js";
  */
 /**
  * @typedef {Signature & {id: string, issuer: string, domain?: string, type: string, disputes?: string,
- *   revocations?: Signature[], similar?: string, code?: Signature}} Statement an assertion with what amends it
+ *   revocations?: Signature[], similar?: string, code?: Signature, keysRemoved?: boolean}} Statement
+ * an assertion with what amends it; keysRemoved means that its domain used to publish keys, although none is listed
  */
 /**
  * @typedef {object} Finding what a domain's keys make of a statement; empty members are left out
@@ -83,7 +84,7 @@ function find(statement, issuer, keys) {
     domain: issuer?.domain,
     anchor,
     endorsedBy,
-    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && keys.hasPublished(),
+    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && (keys.hasPublished() || statement.keysRemoved),
     stolen: keys.stolen(statement),
     caution: [statement, similar ? code : undefined, revocations[first]].some(doubted),
     withdrawn: first >= 0,

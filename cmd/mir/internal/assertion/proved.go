@@ -26,7 +26,6 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 			// A silent log's head stays valid for a while. The node's word can only weaken this miss.
 			proved.Coverage = &client.Coverage{State: client.CoverageCurrent, Silent: c.Silent}
 		}
-		noteRemovedKeys(proved.Assertions, answer.Assertions)
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err
 		}
@@ -100,18 +99,6 @@ func derivedLookup(hash string, r *proof.Completeness) client.Lookup {
 	}
 	sortForDisplay(derived.Assertions, derived.Conflicts)
 	return derived
-}
-
-// noteRemovedKeys keeps a headline from being stronger than the node's own. DNS cannot show that a domain
-// has removed all keys of its issuer, but a node remembers that. The verdict then says so too.
-func noteRemovedKeys(derived, answer []client.Assertion) {
-	for i := range derived {
-		a := &derived[i]
-		at := slices.IndexFunc(answer, func(shown client.Assertion) bool { return shown.ID == a.ID })
-		if at >= 0 && position.Unanchored(&answer[at]) {
-			a.Issuer.HasAnchoredKey = true
-		}
-	}
 }
 
 // describeUnproved shows the statements with some IDs as the node's word.

@@ -46,7 +46,6 @@ function difference(shown, s) {
   }
   let text = hiddenBy(shown, s);
   if (text) return { verdict: "incomplete", text };
-  const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
   if (shown.revoked && !finding.withdrawn) {
     text =
       `The answer shows ${id} as revoked, but the proof has no valid revocation. ` +
@@ -55,7 +54,7 @@ function difference(shown, s) {
     text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
   } else if (shown.keyStolen && !finding.stolen) {
     text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
-  } else if (unanchored && finding.domain && !s.by.keyring.hasPublished()) {
+  } else if (s.keysRemoved) {
     text =
       "The node says that the domain used to publish a key of the issuer, and does not vouch for " +
       `the key which signed ${id}.`;

@@ -21,6 +21,7 @@ import { disowned, timely, undated } from "./keys.js";
  * @property {string} asked the domain that the reader has asked about, or ""
  * @property {import("./residence.js").Tenure} held the domain under which it was logged
  * @property {boolean} [adopted] only a later domain confirms it now
+ * @property {boolean} [keysRemoved] set by noteRemovedKeys
  * @property {Partial<import("../position.js").Finding>} finding set by decideOn
  */
 /** @typedef {Act & Context} Statement an assertion whose signature is verified */
@@ -92,6 +93,18 @@ export function borrowOrder(statements, answer) {
   }
 }
 
+/**
+ * noteRemovedKeys keeps a position from being stronger than that of a node which has seen a domain remove all keys.
+ * @param {Statement[]} statements @param {any[]} answer
+ */
+export function noteRemovedKeys(statements, answer) {
+  for (const s of statements) {
+    const hasDomain = s.by.issuer.domain && !s.afterMove && !predatesDomain(s);
+    if (!hasDomain || s.by.keyring.hasPublished()) continue;
+    s.keysRemoved = answer.some(({ id, issuer, anchor }) => id === s.id && issuer?.hasAnchoredKey && anchor === "home");
+  }
+}
+
 /** predatesDomain reports whether only the home vouches for the key, and the domain came later. @param {Statement} s */
 export function predatesDomain(s) {
   const { issuer, present, homes, keyring } = s.by;
@@ -116,6 +129,7 @@ export function decideOn(statements, asked) {
       type: s.payload.type,
       disputes: s.payload.disputes?.toLowerCase(),
       revocations: timelyRevocations(s).map(signatureOf),
+      keysRemoved: s.keysRemoved,
     })),
   });
   for (const [i, s] of statements.entries()) s.finding = decision.findings[i];

@@ -32,6 +32,7 @@ export type Statement = Signature & {
     revocations?: Signature[];
     similar?: string;
     code?: Signature;
+    keysRemoved?: boolean;
 };
 export type Finding = {
     id: string;
