@@ -181,6 +181,9 @@ func (f *Feed) monitor() {
 		var looking errgroup.Group
 		looking.SetLimit(lookers)
 		for _, domain := range f.due(all) {
+			if f.ctx.Err() != nil { // thousands of domains must not hold up a stop
+				break
+			}
 			looking.Go(func() error { return f.lookUp(domain) })
 		}
 		f.warn("a domain's keys are not in the feed yet", looking.Wait())
