@@ -25,8 +25,11 @@ const (
 	restartRounds = 5
 	// restartTarget is how many times as long as the other build this one may take to start.
 	restartTarget = 1.2
-	// runIn is for how many of Options.Interval a node runs before the starts that are measured.
-	runIn = 50
+	// Before the starts that are measured, a node runs until it has written nothing for quietFor times
+	// Options.Interval, and then for runIn times that interval.
+	quietFor, runIn = 10, 50
+	// settlesWithin bounds the wait for the end of those writes.
+	settlesWithin = 20 * time.Minute
 	// keptFor is how long kept data is used again. After a day, all its domains are due for a check.
 	keptFor = 20 * time.Hour
 )
@@ -49,7 +52,7 @@ func benchRestart(ctx context.Context, w *suite) (all []Measurement, err error) 
 	seconds := [2]map[string][]float64{{}, {}} // by side, and by the name of the measurement
 	for round := range restartRounds {
 		for _, side := range turnsOf(round) {
-			if all, err = startAndStop(ctx, sides[side], 0); err != nil {
+			if all, err = startAndStop(ctx, sides[side]); err != nil {
 				return nil, fmt.Errorf("starting %s: %w", builds[side].name, err)
 			}
 			for _, m := range all {
@@ -86,11 +89,11 @@ func (w *suite) establishedNode(ctx context.Context, b build, issuers int) (*clu
 	if err == nil && !kept {
 		err = w.fillEstablished(ctx, c.State().Nodes[0], issuers)
 	}
-	if err == nil {
-		_, err = startAndStop(ctx, c, runIn*w.Interval)
-	}
 	if err == nil && !kept {
 		err = os.WriteFile(marker, nil, 0o600)
+	}
+	if err == nil {
+		err = w.settle(ctx, c)
 	}
 	if err != nil {
 		return nil, errors.Join(err, c.Close())
@@ -98,8 +101,35 @@ func (w *suite) establishedNode(ctx context.Context, b build, issuers int) (*clu
 	return c, nil
 }
 
-// startAndStop measures a start, and lets the node run for a further time once it is idle.
-func startAndStop(ctx context.Context, c *cluster.Cluster, further time.Duration) ([]Measurement, error) {
+// settle runs a node until it has saved all that it derives from a newly filled store. It mostly waits
+// for the disk meanwhile, so its processor time would not show the end of that work.
+func (w *suite) settle(ctx context.Context, c *cluster.Cluster) error {
+	if err := c.Start(ctx, 0); err != nil {
+		return err
+	}
+	data := c.State().Nodes[0].DataDir
+	quiet := quietFor * w.Interval
+	for began := time.Now(); wait.For(ctx, quiet) && time.Since(lastWrite(data)) < quiet; {
+		if time.Since(began) > settlesWithin {
+			return fmt.Errorf("the node is still writing after %v", settlesWithin)
+		}
+	}
+	wait.For(ctx, runIn*w.Interval)
+	return c.Stop(0)
+}
+
+// lastWrite returns when a node last wrote to its log or its feed.
+func lastWrite(data string) (last time.Time) {
+	for _, name := range []string{"store/log.db", "feed.db"} {
+		if info, err := os.Stat(filepath.Join(data, name)); err == nil && info.ModTime().After(last) {
+			last = info.ModTime()
+		}
+	}
+	return last
+}
+
+// startAndStop measures a start.
+func startAndStop(ctx context.Context, c *cluster.Cluster) ([]Measurement, error) {
 	nodes, closeIdle, err := clientsOf(c)
 	if err != nil {
 		return nil, err
@@ -121,7 +151,6 @@ func startAndStop(ctx context.Context, c *cluster.Cluster, further time.Duration
 	if !strings.Contains(string(page), "The newsroom of city 0") {
 		return nil, errors.New("the node does not show the first issuer at its domain")
 	}
-	wait.For(ctx, further)
 	return measured, c.Stop(0)
 }
 
