@@ -126,6 +126,18 @@ func TestASummaryHasOnlyBandsAndYears(t *testing.T) {
 	}
 }
 
+func TestAnAccountCanRepeatItsAcceptance(t *testing.T) {
+	s := newHighStreet(t)
+	code := decoded[client.LinkStatus](t, s.boots.post(t, "/links", customer4711)).Code
+	link := decoded[client.Link](t, s.anna.send("POST", "/links/accept", `{"shared":true,"code":"`+code+`"}`))
+	unshared := `{"code":"` + strings.ToLower(code) + `"}`
+	if again := decoded[client.Link](t, s.anna.send("POST", "/links/accept", unshared)); again.ID != link.ID || again.Shared {
+		t.Errorf("accepting again without sharing gave %+v, want the link %s, unshared", again, link.ID)
+	}
+	expect(t, s.anna.send("DELETE", "/links/"+link.ID, ""), 200, "ended")
+	expect(t, s.anna.send("POST", "/links/accept", unshared), 404, "does not know this code")
+}
+
 func TestANewInvitationReplacesALink(t *testing.T) {
 	s := newHighStreet(t)
 	s.sell(s.books, "transaction.completed", 2, spring)
