@@ -80,6 +80,11 @@ type Machine struct {
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
 	BackupError        string    `json:"backupError,omitzero"` // of the last scheduled one
 
+	// UncheckedDomains is the number of issuers' domains that the node has not confirmed because it gets no
+	// DNS answer for them. UncheckedExample is the first of them in alphabetical order.
+	UncheckedDomains int    `json:"uncheckedDomains,omitzero"`
+	UncheckedExample string `json:"uncheckedExample,omitzero"`
+
 	// Scrub is nil until the node has read all of its data since it started.
 	Scrub *Scrub `json:"scrub,omitzero"`
 	// ReclaimableBytes is the unused space in files that are mostly empty, and should be compacted.

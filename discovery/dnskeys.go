@@ -70,6 +70,9 @@ func absence(others int) string {
 	if others == 0 {
 		return "there is no TXT record"
 	}
+	if others == 1 {
+		return "the only TXT record does not hold a key"
+	}
 	return fmt.Sprintf("none of %s holds a key", count(others, "TXT record"))
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/dnswait"
 	"mirnode/issuers"
 	"mirnode/protocol"
 )
@@ -185,6 +186,11 @@ func (h *Issuers) lookUp(ctx context.Context, t DomainTask) (DomainCheck, lookRe
 		check.Detail = "this node's own DNS resolver did not answer; nothing was decided"
 		check.Hint = "try again later; if the problem persists, tell the node's operator"
 		return check, resolverDown
+	}
+	if errors.Is(err, dnswait.ErrBlocked) {
+		check.Detail = fmt.Sprintf("this node's DNS resolver blocks %s; nothing was decided", t.Domain)
+		check.Hint = "ask the node's operator to unblock the domain, or to use a resolver that does not filter"
+		return check, domainSilent
 	}
 	if err != nil {
 		check.Detail = fmt.Sprintf("the DNS servers of %s did not answer; nothing was decided", t.Domain)

@@ -71,8 +71,7 @@ func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 // foundWildcard reports whether the records that a check has found come from a wildcard.
 func (h *Issuers) foundWildcard(ctx context.Context, c *DomainCheck) bool {
 	values, err := h.options.DNS.TXT(ctx, dnswait.UnusedSibling(c.Name))
-	wildcard := slices.Sorted(slices.Values(printable(values)))
-	return err == nil && slices.Equal(wildcard, slices.Sorted(slices.Values(c.Found)))
+	return err == nil && dnswait.SameRecords(printable(values), c.Found)
 }
 
 // timedDNS is implemented by a DNS that knows for how long its resolver keeps an answer.

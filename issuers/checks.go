@@ -3,6 +3,7 @@ package issuers
 import (
 	"cmp"
 	"container/heap"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -309,4 +310,18 @@ func (q *checkHeap) Pop() any {
 	*q = old[:len(old)-1]
 	c.index = -1
 	return c
+}
+
+// Unchecked returns the sorted domains that this node has not confirmed for an issuer, because its
+// last look-up got no answer. It reads memory only.
+func (d *Directory) Unchecked() (domains []string) {
+	d.mu.Lock()
+	for _, check := range d.byIssuer {
+		if check.unreachable && check.isAttempt() {
+			domains = append(domains, check.domain)
+		}
+	}
+	d.mu.Unlock()
+	slices.Sort(domains)
+	return slices.Compact(domains)
 }

@@ -90,6 +90,9 @@ func TestState(t *testing.T) {
 				if c.dns == "silent" || c.dns == "no resolver" {
 					unchecked = `"domainUnchecked":true,`
 				}
+				if got := d.Unchecked(); (len(got) == 1) != (unchecked != "") {
+					t.Errorf("Unchecked() = %q, want the domain only if DNS gave no answer", got)
+				}
 				want := `{"id":"` + r.ID + `","name":"News","status":"` + string(c.status) + `","verified":` +
 					verified + `,"home":"home.test",` + unchecked + `"verification":` + c.verification + `}`
 				if string(s.JSON) != want {

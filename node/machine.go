@@ -34,6 +34,11 @@ func (p *parts) machine() client.Machine {
 	if p.publication != nil {
 		m.Publication = new(p.publication.Status())
 	}
+	if p.issuing.directory != nil {
+		if unchecked := p.issuing.directory.Unchecked(); len(unchecked) > 0 {
+			m.UncheckedDomains, m.UncheckedExample = len(unchecked), unchecked[0]
+		}
+	}
 	p.describeRevocations(&m)
 	return m
 }

@@ -284,6 +284,9 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		{"a short life", func(d *cluster.Domain) {
 			d.Records = []string{`_mir-key 1 TXT "` + protocol.KeyRecord(publicOf(seededKey(7))) + `"`}
 		}, nil, 0, []string{"the TTL of the TXT records is 1s", "fix: _mir-key.d", " 300 IN TXT "}},
+		{"a wildcard", func(d *cluster.Domain) {
+			d.Records = []string{`* TXT "v=spf1 -all"`}
+		}, nil, 1, []string{"has no TXT record of its own", "wildcard"}},
 		{"a DNS that fails", func(d *cluster.Domain) { d.Rcode = "SERVFAIL" }, nil, 3, []string{"SERVFAIL", "fix: repair", ": unreachable"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -45,6 +45,8 @@ import (
 	"time"
 
 	"github.com/miekg/dns"
+
+	"mirnode/internal/base/dnswait"
 )
 
 // Limits of a look-up.
@@ -112,11 +114,15 @@ type Error struct {
 	Question string   // "TXT _mir-key.example.com"
 	Reason   string   // the error of each resolver
 	Bogus    bool     // DNSSEC validation failed at a resolver
+	Blocked  bool     // a resolver's own policy has replaced the answer
 	Notes    []string // extended DNS errors (RFC 8914)
 	Err      error    // the last cause; may be nil
 }
 
 func (e *Error) Error() string { return "no answer for " + e.Question + ": " + e.Reason }
+
+// Is makes the error of a blocked name match [dnswait.ErrBlocked].
+func (e *Error) Is(target error) bool { return e.Blocked && target == dnswait.ErrBlocked }
 
 // Unwrap returns the last resolver's error.
 func (e *Error) Unwrap() error { return e.Err }
@@ -304,6 +310,7 @@ func (c *Client) query(ctx context.Context, name string, qtype uint16) (*dns.Msg
 				return result.reply, result.from, nil
 			}
 			fault.Err, fault.Bogus = result.err, result.bogus
+			fault.Blocked = fault.Blocked || result.blocked
 			fault.Notes = append(fault.Notes, result.notes...)
 			reasons = append(reasons, result.from.name+": "+describe(result.err))
 		}
@@ -314,11 +321,12 @@ func (c *Client) query(ctx context.Context, name string, qtype uint16) (*dns.Msg
 
 // attempt is the result of querying one resolver.
 type attempt struct {
-	from  resolver
-	reply *dns.Msg // a positive or negative answer, unless err is set
-	err   error
-	bogus bool     // DNSSEC validation failed
-	notes []string // extended DNS errors
+	from    resolver
+	reply   *dns.Msg // a positive or negative answer, unless err is set
+	err     error
+	bogus   bool     // DNSSEC validation failed
+	blocked bool     // by the resolver's own policy
+	notes   []string // extended DNS errors
 }
 
 // consult queries one resolver, and finds out whether a failure is one of DNSSEC validation.
@@ -327,7 +335,7 @@ func (c *Client) consult(ctx context.Context, r resolver, name string, qtype uin
 	if err != nil || answered(reply) {
 		return attempt{from: r, reply: reply, err: err}
 	}
-	result := attempt{from: r, bogus: failedValidation(reply), notes: extendedErrors(reply)}
+	result := attempt{from: r, bogus: failedValidation(reply), blocked: filtered(reply), notes: extendedErrors(reply)}
 	words := append([]string{rcodeName(reply.Rcode)}, result.notes...)
 	if !result.bogus && reply.Rcode == dns.RcodeServerFailure {
 		unchecked, err := c.try(ctx, r, uncheckedQuestion(name, qtype))

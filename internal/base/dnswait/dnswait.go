@@ -1,12 +1,19 @@
-// Package dnswait helps to wait for a new record, which a resolver's cache or a wildcard can hide.
+// Package dnswait helps to wait for a new record, which a resolver's cache, its filter or a wildcard
+// can hide.
 package dnswait
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 )
+
+// ErrBlocked matches the error of a look-up that a resolver has refused by its own policy (RFC 8914).
+// Waiting does not help then.
+var ErrBlocked = errors.New("the resolver blocks the name")
 
 // Advice returns a clause about an answer that lacked a record. ttl is the answer's remaining lifetime,
 // or zero if that is not known. For an empty answer, it comes from the zone's SOA record (RFC 2308).
@@ -23,4 +30,9 @@ func Advice(ttl time.Duration) string {
 func UnusedSibling(name string) string {
 	_, parent, _ := strings.Cut(name, ".")
 	return "_mir-unused." + parent
+}
+
+// SameRecords reports whether two answers have the same values, in any order.
+func SameRecords(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }

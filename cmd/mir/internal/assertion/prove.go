@@ -131,6 +131,9 @@ func lookupOptions(
 	}
 	for _, domain := range lookalike.Meant(o.Filter.Domain) {
 		tokens, err := live.TXT(cmd.Context(), protocol.VerifyLabel+domain)
+		if silent, ok := errors.AsType[*protocol.UnreachableError](err); ok {
+			err = silent.Err // its own text is about keys
+		}
 		if err != nil {
 			return o, cli.Unreachable(fmt.Errorf("could not ask %s which issuers are its own: %w", domain, err))
 		}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/dnswait"
 	"mirnode/protocol"
 )
 
@@ -58,6 +59,9 @@ func (c *domainCheck) misplacedRecords(
 		for _, value := range answer.Values {
 			list = append(list, c.recordMistake(value, report.Keys)...)
 		}
+		if len(report.DNS.Keys) == 0 {
+			list = append(list, wildcardFinding(ctx, d, report.DNS.Where, answer.Values)...)
+		}
 	}
 	names := wrongNames(c.domain)
 	found := make([][]finding, len(names))
@@ -75,6 +79,21 @@ func (c *domainCheck) misplacedRecords(
 	}
 	looking.Wait()
 	return append(list, slices.Concat(found...)...)
+}
+
+// wildcardFinding says so if the TXT values at a name come from the zone's wildcard. That is no fault.
+func wildcardFinding(ctx context.Context, d *discovery.Discoverer, name string, values []string) []finding {
+	if len(values) == 0 {
+		return nil
+	}
+	unused, err := d.TXT(ctx, dnswait.UnusedSibling(name))
+	if err != nil || !dnswait.SameRecords(unused.Values, values) {
+		return nil
+	}
+	return []finding{{Finding: discovery.Finding{
+		Channel: protocol.DNS, Level: discovery.Pass,
+		Message: name + " has no TXT record of its own, so the zone's wildcard answers with " + displayValue(values[0]),
+	}}}
 }
 
 // recordMistake explains a TXT value at the right name. known are the keys that the domain does

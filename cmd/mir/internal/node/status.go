@@ -126,6 +126,11 @@ func (s *screen) checks() {
 			s.needs(check.Detail, "%s", s.mend(check.Name, check.Detail))
 		}
 	}
+	// Any issuer can have a broken domain, so this does not need the operator's attention.
+	if count := s.Machine.UncheckedDomains; count > 0 {
+		s.Addf("issuers", "%s could not be checked, because DNS gave no answer (try: mir domain check %s)",
+			cli.Plural(count, "domain"), cli.Printable(s.Machine.UncheckedExample))
+	}
 }
 
 // mend says what to do about a check that fails.
