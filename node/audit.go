@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -89,7 +88,7 @@ func (p *parts) publishedKeys(ctx context.Context, domain string) ([]protocol.Do
 }
 
 func (p *parts) holds(issuer, domain, fingerprint string) bool {
-	return domain == p.config.Domain && fingerprint == protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)) ||
+	return domain == p.config.Domain && fingerprint == p.fingerprint ||
 		slices.ContainsFunc(p.events.Keys(issuer, domain), func(k events.Key) bool { return k.Fingerprint == fingerprint })
 }
 

@@ -212,7 +212,7 @@ func (p *parts) watchOwnKey() view.Step {
 	public := p.key.Public().(ed25519.PublicKey)
 	warned := false
 	return func(ctx context.Context) (time.Duration, error) {
-		_, err := p.discoverer.FindKey(ctx, p.config.Domain, protocol.Fingerprint(public))
+		_, err := p.discoverer.FindKey(ctx, p.config.Domain, p.fingerprint)
 		refusal, missing := errors.AsType[*protocol.Error](err)
 		p.keyMissing.Store(missing)
 		switch {
@@ -236,7 +236,7 @@ func (p *parts) watchOwnKey() view.Step {
 // recheckKey notices soon that a missing key was published. It never fails: the node takes claims all the same.
 func (p *parts) recheckKey(ctx context.Context) error {
 	if p.keyMissing.Load() {
-		_, err := p.discoverer.FindKey(ctx, p.config.Domain, protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)))
+		_, err := p.discoverer.FindKey(ctx, p.config.Domain, p.fingerprint)
 		p.keyMissing.Store(err != nil)
 	}
 	return nil

@@ -74,6 +74,7 @@ type parts struct {
 
 	// A node without a domain also lacks these, since it has no log and no peers.
 	key         ed25519.PrivateKey
+	fingerprint string // the fingerprint of key, which every write checks for a revocation
 	federation  *gossip.Federation
 	peerClient  *peers.Client
 	publication *publication.Watcher

@@ -39,6 +39,7 @@ func (p *parts) openVerifier(context.Context) (_ view.Part, err error) {
 		if p.key, err = c.OpenNodeKey(p.logger); err != nil {
 			return view.Part{}, err
 		}
+		p.fingerprint = protocol.Fingerprint(p.key.Public().(ed25519.PublicKey))
 	}
 	p.makeKeyFacts()
 	p.verifier = verifier.New(p.discoverer, verifier.Options{
@@ -56,5 +57,5 @@ func (p *parts) ownKeyRevoked() bool {
 	if p.key == nil {
 		return false
 	}
-	return p.keyFacts.Status.Revoked(p.config.Domain, protocol.Fingerprint(p.key.Public().(ed25519.PublicKey)))
+	return p.keyFacts.Status.Revoked(p.config.Domain, p.fingerprint)
 }
