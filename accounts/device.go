@@ -3,6 +3,8 @@ package accounts
 import (
 	"bytes"
 	"strings"
+
+	"mirnode/internal/format/language"
 )
 
 // A Device is what a link is bound to beside the browser's nonce: the browser's family and the
@@ -44,16 +46,18 @@ func DeviceOf(userAgent string) Device {
 }
 
 // String names the device for its owner, as in "Firefox on Windows".
-func (d Device) String() string {
+func (d Device) String() string { return d.describe(language.English) }
+
+func (d Device) describe(in *language.Language) string {
 	switch {
 	case d.Browser == "" && d.System == "":
-		return "an unknown browser"
+		return in.Text("device.unknown")
 	case d.System == "":
 		return d.Browser
 	case d.Browser == "":
-		return "a browser on " + d.System
+		return in.Text("device.system", d.System)
 	}
-	return d.Browser + " on " + d.System
+	return in.Text("device", d.Browser, d.System)
 }
 
 // fingerprint is the keyed hash of a device, which is stored with a link.

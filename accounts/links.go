@@ -38,6 +38,8 @@ type LinkRequest struct {
 	Mark string
 	// Code is a shop's link code, which admits one customer under SignupInvited. It may be empty.
 	Code string
+	// Language is that of the email, such as "es". It is English if this is empty or has no translation.
+	Language string
 }
 
 // RequestLink has a link mailed to an address, if it may log in or sign up here. The answer is the
@@ -86,7 +88,7 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 		} else if may, _, err := a.admit(tx, l); err != nil || !may {
 			return err
 		}
-		made, err = a.newLink(tx, l, r.Nonce, r.Device)
+		made, err = a.newLink(tx, l, r)
 		return err
 	})
 	return made, err
@@ -103,31 +105,32 @@ func (a *Accounts) RequestConfirmation(s *Session, nonce string, d Device) error
 	}
 	return a.queue.add(func() (made *Mail, err error) {
 		err = a.db.Update(func(tx kv.Tx) error {
-			made, err = a.newLink(tx, &link{Email: s.Email, Account: s.account, Session: s.key}, nonce, d)
+			l := &link{Email: s.Email, Account: s.account, Session: s.key}
+			made, err = a.newLink(tx, l, LinkRequest{Nonce: nonce, Device: d})
 			return err
 		})
 		return made, err
 	})
 }
 
-func (a *Accounts) newLink(tx kv.Tx, l *link, nonce string, d Device) (*Mail, error) {
+func (a *Accounts) newLink(tx kv.Tx, l *link, r LinkRequest) (*Mail, error) {
 	if err := a.forgetExpired(tx); err != nil {
 		return nil, err
 	}
 	secret := random(secretBytes)
-	l.Browser, l.Device = hashOf(decode(nonce, secretBytes)), a.keys.fingerprint(d)
+	l.Browser, l.Device = hashOf(decode(r.Nonce, secretBytes)), a.keys.fingerprint(r.Device)
 	l.Expires = a.o.Now().UTC().Add(LinkLifetime)
 	if err := linksTable.put(a.keys, tx, hashOf(secret), l); err != nil {
 		return nil, err
 	}
 	if l.Session != nil {
-		return a.linkMail(l, encode(secret), "", d), nil
+		return a.linkMail(l, encode(secret), "", r)
 	}
 	code, err := a.newCode(tx, hashOf(secret), l)
 	if err != nil {
 		return nil, err
 	}
-	return a.linkMail(l, encode(secret), codeParagraph(code), d), nil
+	return a.linkMail(l, encode(secret), code, r)
 }
 
 // forgetExpired removes old links once in LinkLifetime: it reads them all. Transactions come one at a

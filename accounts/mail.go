@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
+
+	"mirnode/internal/format/language"
 )
 
 // Mail is a mail in plain text.
@@ -21,45 +24,37 @@ func (a *Accounts) SendsMail() bool { return a.o.Mailer != nil }
 var errNoMail = refuse(Forbidden, "use a passkey, or ask the node's operator for help", "this node does not send email")
 
 // linkMail has the link in a line of its own, so that every program makes it one.
-func (a *Accounts) linkMail(l *link, token, aboutCode string, d Device) *Mail {
-	use := "log in"
+func (a *Accounts) linkMail(l *link, token, code string, r LinkRequest) (*Mail, error) {
+	key := "mail.login"
 	switch {
 	case l.Session != nil:
-		use = "confirm your identity"
+		key = "mail.confirm"
 	case l.Account == nil:
-		use = "sign up"
+		key = "mail.signup"
 	}
-	return &Mail{
-		To:      l.Email,
-		Subject: fmt.Sprintf("Your link to %s at %s", use, a.host()),
-		Text: fmt.Sprintf(`Use this link to %s at %s.
-Open it in the browser where you asked for it (%s):
-
-%s/auth/link?token=%s
-
-The link works once, only in that browser, and expires after ten minutes.
-%s
-If you did not ask for it, you can ignore this email.
-`, use, a.host(), d, a.o.URL, token, aboutCode),
-	}
+	return language.Whole(language.Match(r.Language), func(in *language.Language) (*Mail, error) {
+		paragraphs := []string{
+			in.Text(key, a.host()) + "\n" + in.Text("mail.open", r.Device.describe(in)),
+			a.o.URL + "/auth/link?token=" + token,
+			in.Text("mail.once"),
+		}
+		if l.Session == nil {
+			paragraphs = append(paragraphs, codeParagraphs(in, code)...)
+		}
+		text := strings.Join(append(paragraphs, in.Text("mail.ignore")), "\n\n") + "\n"
+		return &Mail{To: l.Email, Subject: in.Text(key+".subject", a.host()), Text: text}, nil
+	})
 }
 
-// codeParagraph presents the code in a log-in email, or explains why there is none.
-func codeParagraph(code string) string {
+// codeParagraphs presents the code in a log-in email, or explains why there is none.
+func codeParagraphs(in *language.Language, code string) []string {
 	if code == "" {
-		return `
-This email has no code, because five wrong codes were entered for your address.
-Copy the link into your browser, or ask for a new email in an hour.
-`
+		return []string{in.Text("mail.code.none")}
 	}
-	return fmt.Sprintf(`
-To see or share your history, you can instead enter this code on the page where
-you asked for this email:
-
-%s %s
-
-Never tell anybody the code, not even a shop or its support team.
-`, code[:4], code[4:])
+	if !in.RightToLeft() { // there, two groups of digits would change places
+		code = code[:4] + " " + code[4:]
+	}
+	return []string{in.Text("mail.code"), code, in.Text("mail.code.secret")}
 }
 
 // interceptionAlert tells an account's owner that a link was opened in the wrong place.

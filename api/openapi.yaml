@@ -2700,6 +2700,8 @@ paths:
       operationId: logInPage
       tags: [accounts]
       summary: Show the log-in page
+      parameters:
+        - {$ref: '#/components/parameters/Language'}
       responses:
         '200':
           description: The page.
@@ -5254,6 +5256,7 @@ paths:
       summary: Show the look-up page
       parameters:
         - {name: q, in: query, description: 'What to look up: a hash (or at least its first 32 digits), a link, an ID, a domain, a subject, a log or the name of an issuer.', schema: {type: string}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: &pageRefusals
           '400': &pageRefusal
@@ -5295,6 +5298,7 @@ paths:
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
         - &extent {name: extent, in: query, description: 'The only part of the reader''s file that was compared: `first-page`, `first-frame` or `one-picture`.', schema: {type: string}}
         - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: *pageRefusals
         '200':
@@ -5317,6 +5321,7 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - *extent
         - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow. For a recording, each compared track comes last, with its share in per cent and the times that differ in tenths of a second, as in `~frames_no-difference_count6~sound_different_share91_retimed_extended_57to66`. For frames, `changed12` means that 12 thousandths of the picture differ.', schema: {type: array, items: {type: string}}}
+        - {$ref: '#/components/parameters/Language'}
       requestBody:
         required: true
         content:
@@ -5343,6 +5348,7 @@ paths:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - {name: domain, in: query, description: The domain whose position comes first., schema: {type: string}}
         - {name: search, in: query, description: 'Why you have not searched for copies: `failed` or `unsupported`.', schema: {type: string}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: *pageRefusals
         '200': &answered
@@ -5385,6 +5391,8 @@ paths:
                       search: {type: string, enum: [complete, partial, failed, unsupported, skipped]}
                       incomplete: {type: boolean, description: Statements about the exact file may be missing}
                       onlySilence: {type: boolean, description: The answer is incomplete only because some other node is silent}
+                      language: {type: string, description: 'The language of the sentences, unless they are in English'}
+                      notice: {type: string, description: Says that a model has translated the sentences}
                       headline: {type: string}
                       sentences: {type: array, items: {type: object, required: [text], additionalProperties: false, properties: {text: {type: string}, cautions: {type: array, items: {type: string}}, about: {type: string}, quote: {type: string}, source: {type: string}}}}
                       caveat: {type: string}
@@ -5444,6 +5452,7 @@ paths:
       summary: Get the QR code of a record's page
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: *pageRefusals
         '200':
@@ -5459,6 +5468,7 @@ paths:
       description: The image is 1200 by 630 pixels. The request counts as 25 reads.
       parameters:
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file, or the ID of an assertion or a claim.', schema: {type: string}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: *pageRefusals
         '200':
@@ -5577,6 +5587,7 @@ paths:
         - {name: node, in: query, description: 'The node at which the person has their account.', schema: {type: string}}
         - {name: here, in: query, description: 'Skips the question of where the account is.', schema: {type: boolean}}
         - {name: exact, in: query, description: 'Previews and offers exact counts instead of a summary.', schema: {type: boolean}}
+        - {$ref: '#/components/parameters/Language'}
       responses:
         <<: *pageRefusals
         '303':
@@ -5817,6 +5828,8 @@ paths:
       description: >-
         Returns what the badge shows, with up to three statements about each file. The request needs
         no API key, and each hash counts as one read.
+      parameters:
+        - {$ref: '#/components/parameters/Language'}
       requestBody:
         required: true
         content:
@@ -6379,6 +6392,13 @@ components:
         An issuer's API key (`mir_…`, `mir_staging_…`, `mir_dev_…`). The issuer's home node shows
         the key only once, when it is created.
   parameters:
+    Language:
+      name: lang
+      in: query
+      description: >-
+        The language of the sentences, such as `es` or `pt-BR`, or a list in the form of `Accept-Language`.
+        If it is missing or has no translation, a page follows that header, and everything else is in English.
+      schema: {type: string}
     LookupCursor:
       name: cursor
       in: query

@@ -79,6 +79,8 @@ type Options struct {
 	// LookupURL is the base of the links that pages pass on; "": where the request went. Contact is the operator's
 	// mailto: or https: address; "" for none.
 	LookupURL, Contact string
+	// TipLine is the mailto: or https: address that pages offer to readers who have found nothing; "" for none.
+	TipLine string
 	// Examples is a folder of pictures that the front page offers for a look-up, or nil for none. The
 	// page shows the first six JPEG and PNG files of at most 1 MiB.
 	Examples fs.FS

@@ -165,7 +165,7 @@ func (a *API) buildFoundations() {
 	})
 	a.wire = wire.NewServer(wire.Options{
 		Limit: a.limit, Logger: o.Logger, Now: o.Now, TrustedProxies: o.TrustedProxies, LogClients: o.LogClients,
-		Domain: o.Domain, Network: o.Network, LookupURL: o.LookupURL, Contact: o.Contact,
+		Domain: o.Domain, Network: o.Network, LookupURL: o.LookupURL, Contact: o.Contact, TipLine: o.TipLine,
 		HasAccounts: o.Accounts != nil || o.AccountsAtLeader, FetchesClaims: o.Partial != nil,
 	})
 }

@@ -140,6 +140,7 @@ func TestRefusedSettings(t *testing.T) {
 		{"accounts at an address", "accounts: {url: 'https://192.0.2.1', mail_dir: m}", "", "use a host name"},
 		{"accounts below a path", "accounts: {url: 'https://node.example/mir', mail_dir: m}", "", "leave the path out"},
 		{"accounts nowhere", "accounts: {signup: open}", "", "nobody can log in without it"},
+		{"a tip line that is a number", "tip_line: '+1 555 0100'", "", "https://wa.me/"},
 		{"a contact that is a script", "contact: 'javascript:alert(1)'", "", "write an email address"},
 		{"an unknown SMTP mechanism", "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: a@node.example, " +
 			"smtp_username: a, smtp_password_file: p, smtp_auth: md5}", "", "cram-md5"},

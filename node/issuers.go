@@ -196,6 +196,7 @@ func (p *parts) tellOfNamesake(id string, later client.Namesake) {
 func (p *parts) addIssuing(o *api.Options) {
 	o.Assertions, o.Withheld = p.issuing.assertions, p.issuing.withheld
 	o.Contact = p.config.ContactURL()
+	o.TipLine = p.config.TipLineURL()
 	if p.config.ExamplesDir != "" {
 		o.Examples = os.DirFS(p.config.ExamplesDir)
 	}

@@ -10,7 +10,9 @@ import (
 	"html/template"
 	"strings"
 	"sync"
+	"unicode/utf8"
 
+	"mirnode/internal/format/language"
 	"mirnode/words"
 )
 
@@ -33,8 +35,12 @@ type Site struct {
 	URL      string // the base of links to pass on, without a final slash
 	Network  string
 	Contact  string // a mailto: or https: address; "" for none
+	TipLine  string // like Contact, for readers who have found nothing
 	Accounts bool
+	Lang     language.Choice // the zero value means English, without a switch
 }
+
+func (s Site) shownIn() *language.Language { return s.Lang.Shown() }
 
 // Page is one of the types below.
 type Page interface{ template() string }
@@ -58,14 +64,23 @@ type Refusal struct {
 func (Lookup) template() string  { return "lookup.html" }
 func (Refusal) template() string { return "refused.html" }
 
-var templates = sync.OnceValue(Templates)
+var templates = language.Cached(TemplatesIn)
 
-// Templates returns a new set of the templates, to which package portal adds its own.
-func Templates() *template.Template {
-	scripts, _ := json.Marshal(words.With("js.", "type.", "caution.", "speaker.")) // texts
+// Templates returns a new set of the English templates.
+func Templates() *template.Template { return TemplatesIn(language.English) }
+
+// TemplatesIn returns a new set of the templates in a language, to which package portal adds its own.
+func TemplatesIn(l *language.Language) *template.Template {
+	scriptWords := sync.OnceValue(func() string {
+		texts, _ := json.Marshal(words.In(l).With("js.", "format.", "says.", "caution.", "speaker.")) // strings
+		return string(texts)
+	})
 	return template.Must(template.New("").Funcs(template.FuncMap{
-		"t": words.Text, "time": words.Time, "scriptWords": func() string { return string(scripts) },
-		"list": func(values ...any) []any { return values }, "fullStop": fullStop, "example": exampleOf,
+		"t": words.In(l).Text, "english": words.Text, "time": l.Time, "scriptWords": scriptWords,
+		"direction": func() string { return l.Direction }, "languages": language.All, "inLanguage": language.Link,
+		"characters": utf8.RuneCountInString, "withoutScheme": withoutScheme,
+		"searchText": func(a *Answer, suffix string) string { return a.text(l, suffix) },
+		"list":       func(values ...any) []any { return values }, "fullStop": fullStop, "example": exampleOf,
 	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
 }
 
@@ -79,7 +94,11 @@ func fullStop(message string) string {
 
 // Append appends a page's HTML.
 func Append(b []byte, p Page) ([]byte, error) {
+	in := language.English
+	if site, hasSite := p.(interface{ shownIn() *language.Language }); hasSite {
+		in = site.shownIn()
+	}
 	out := bytes.NewBuffer(b)
-	err := templates().ExecuteTemplate(out, p.template(), p)
+	err := templates(in).ExecuteTemplate(out, p.template(), p)
 	return out.Bytes(), err
 }

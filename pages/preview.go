@@ -11,12 +11,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/go-fonts/dejavu/dejavusans"
 	"golang.org/x/image/font"
 	"golang.org/x/image/font/gofont/gomedium"
 	"golang.org/x/image/font/gofont/gomonobold"
 	"golang.org/x/image/font/opentype"
 	"golang.org/x/image/math/fixed"
 
+	"mirnode/internal/format/language"
+	"mirnode/pages/internal/rtl"
 	"mirnode/words"
 )
 
@@ -38,7 +41,7 @@ var cautionPaper, cautionInk = color.RGBA{0xff, 0xe3, 0xa3, 0xff}, color.RGBA{0x
 // white, and cautions on yellow.
 func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	s.Reading = cmp.Or(s.Preview(), s.Reading)
-	p, err := newPreview(s.Colour)
+	p, err := newPreview(s.Colour, s.shownIn())
 	if err != nil {
 		return b, err
 	}
@@ -67,6 +70,9 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	if s.Others != "" {
 		notes = append(notes, words.Sentence{{Text: s.Others}})
 	}
+	if l := s.shownIn(); !l.Reviewed {
+		notes = append(notes, words.Sentence{{Text: l.Text("language.model")}})
+	}
 	for _, note := range append(notes, s.Bylines...) {
 		p.write(note, textStyle{size: 28, gap: 12})
 	}
@@ -77,10 +83,11 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 
 // preview is a picture that is filled from the top.
 type preview struct {
-	picture    *image.RGBA
-	tone       color.Color
-	text, mono *opentype.Font
-	y          int // where the next paragraph begins
+	picture     *image.RGBA
+	tone        color.Color
+	text, mono  *opentype.Font
+	rightToLeft bool
+	y           int // where the next paragraph begins
 }
 
 // textStyle describes a paragraph. Sizes are in pixels.
@@ -98,19 +105,37 @@ type piece struct {
 	domain   bool // it is a registrable domain
 }
 
-func newPreview(colour string) (*preview, error) {
+func newPreview(colour string, l *language.Language) (*preview, error) {
 	tone, _ := hex.DecodeString(colour[1:]) // from the table of states
 	p := &preview{
 		picture: image.NewRGBA(image.Rect(0, 0, previewWidth, previewHeight)),
-		tone:    color.RGBA{tone[0], tone[1], tone[2], 0xff}, y: previewMargin - 24,
+		tone:    color.RGBA{tone[0], tone[1], tone[2], 0xff}, y: previewMargin - 24, rightToLeft: l.RightToLeft(),
 	}
 	p.fill(p.picture.Rect, p.tone)
+	p.text = cmp.Or(typefaceOf(l), typefaceOf(language.English))
 	var err error
-	if p.text, err = opentype.Parse(gomedium.TTF); err != nil {
-		return nil, err
-	}
 	p.mono, err = opentype.Parse(gomonobold.TTF)
 	return p, err
+}
+
+// typefaceOf returns a typeface that has the letters of a language's name, or nil.
+var typefaceOf = language.Cached(func(l *language.Language) *opentype.Font {
+	for _, file := range [][]byte{gomedium.TTF, dejavusans.TTF} {
+		typeface, _ := opentype.Parse(file) // both files are valid
+		face := faceOf(typeface, 12)
+		if !strings.ContainsFunc(l.Name, func(r rune) bool { return !hasGlyph(face, r) }) {
+			return typeface
+		}
+	}
+	return nil
+})
+
+// CanPreview reports whether [Share.AppendPreview] has a typeface for a language.
+func CanPreview(l *language.Language) bool { return typefaceOf(l) != nil }
+
+func hasGlyph(face font.Face, r rune) bool {
+	_, has := face.GlyphAdvance(r)
+	return has
 }
 
 func (p *preview) fill(area image.Rectangle, with color.Color) {
@@ -142,6 +167,9 @@ func (p *preview) write(sentence words.Sentence, style textStyle) {
 	for _, line := range lines {
 		for _, piece := range line {
 			x, pen := previewMargin+piece.x, ink
+			if p.rightToLeft {
+				x = previewWidth - x - piece.width
+			}
 			if piece.domain && style.marked {
 				p.fill(image.Rect(x-style.size/10, top+2, x+piece.width+style.size/10, top+leading-2), color.White)
 				pen = p.tone
@@ -159,7 +187,7 @@ func (p *preview) wrap(sentence words.Sentence, size int) [][]piece {
 	lines, x := [][]piece{nil}, 0
 	add := func(text string, face font.Face, domain bool) {
 		width := font.MeasureString(face, text).Ceil()
-		if x > 0 && x+width > previewLine && strings.TrimRight(text, " .,") != "" {
+		if x > 0 && x+width > previewLine && strings.TrimRight(text, " .,،") != "" {
 			lines, x = append(lines, nil), 0
 		}
 		lines[len(lines)-1] = append(lines[len(lines)-1], piece{text, face, x, width, domain})
@@ -168,18 +196,30 @@ func (p *preview) wrap(sentence words.Sentence, size int) [][]piece {
 	plain := faceOf(p.text, size)
 	for _, part := range sentence {
 		if part.Domain == "" {
-			for word := range strings.SplitAfterSeq(drawable(plain, part), " ") {
+			for _, word := range p.wordsOf(drawable(plain, part)) {
 				add(word, plain, false)
 			}
 			continue
 		}
-		if subdomain := part.Subdomain(); subdomain != "" {
-			add(subdomain+" ", faceOf(p.text, size*2/3), false)
+		subdomain, small := part.Subdomain(), faceOf(p.text, size*2/3)
+		if subdomain != "" && !p.rightToLeft {
+			add(subdomain+" ", small, false)
 		}
 		fitting := previewLine * 8 / 5 / len(part.Domain) // a letter is just under 5/8 of the size wide
 		add(part.Domain, faceOf(p.mono, min(size, fitting)), true)
+		if subdomain != "" && p.rightToLeft { // it still stands to the left of its domain
+			add(subdomain+" ", small, false)
+		}
 	}
 	return lines
+}
+
+// wordsOf splits a text where a line may break. Each word is ready to be drawn from left to right.
+func (p *preview) wordsOf(text string) []string {
+	if p.rightToLeft {
+		return rtl.Words(text)
+	}
+	return strings.SplitAfter(text, " ")
 }
 
 func faceOf(typeface *opentype.Font, size int) font.Face {
@@ -187,11 +227,11 @@ func faceOf(typeface *opentype.Font, size int) font.Face {
 	return face
 }
 
-// drawable returns the text of a part. A name is shortened and quoted. The font has only Latin, Greek
-// and Cyrillic letters, so a name ends before the first letter of another script.
+// drawable returns the text of a part. A name is shortened and quoted. It ends before the first letter
+// that the typeface lacks.
 func drawable(face font.Face, part words.Part) string {
 	if name := []rune(part.Text); part.Name {
-		end := slices.IndexFunc(name, func(r rune) bool { _, has := face.GlyphAdvance(r); return !has })
+		end := slices.IndexFunc(name, func(r rune) bool { return !hasGlyph(face, r) })
 		if end < 0 {
 			end = len(name)
 		}

@@ -16,3 +16,8 @@ func (s Site) ReportLink(id string) string {
 	subject := strings.TrimSpace(words.Text("report.subject", s.Name) + " " + id)
 	return s.Contact + "?subject=" + strings.ReplaceAll(url.QueryEscape(subject), "+", "%20")
 }
+
+// withoutScheme returns a mailto: or https: address as people write it.
+func withoutScheme(address string) string {
+	return strings.TrimPrefix(strings.TrimPrefix(address, "mailto:"), "https://")
+}

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/net/idna"
 
+	"mirnode/internal/format/language"
 	"mirnode/protocol"
-	"mirnode/words"
 )
 
 // MinPrefix is how many hex digits of a SHA-256 the search needs. With 32, making another file that
@@ -22,7 +22,7 @@ const MinPrefix = 32
 const maxSearch = 2000
 
 // SearchKind says what somebody typed into the search box. The kinds that lead to no page have an
-// explanation under the key "search.KIND" in package words.
+// explanation under the key "search.KIND" in package language.
 type SearchKind string
 
 // The kinds, with the Value that a Search has for each.
@@ -219,10 +219,14 @@ type Answer struct {
 }
 
 // Title returns the answer's heading.
-func (a *Answer) Title() string { return words.Text(a.key()+".title", len(a.Value), MinPrefix) }
+func (a *Answer) Title() string { return a.text(language.English, ".title") }
 
 // Advice returns what the reader can do.
-func (a *Answer) Advice() string { return words.Text(a.key(), len(a.Value), MinPrefix) }
+func (a *Answer) Advice() string { return a.text(language.English, "") }
+
+func (a *Answer) text(l *language.Language, suffix string) string {
+	return l.Text(a.key()+suffix, len(a.Value), MinPrefix)
+}
 
 func (a *Answer) key() string {
 	if a.Kind == SearchPrefix && (a.More || len(a.Files) > 0) {

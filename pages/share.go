@@ -48,7 +48,7 @@ func FindID(text string) string {
 }
 
 // Link returns the address of a page that leads with the same sentences.
-func (s Share) Link() string { return s.URL + "/a/" + s.ID + s.Query() }
+func (s Share) Link() string { return s.Lang.Keep(s.URL + "/a/" + s.ID + s.Query()) }
 
 // DescriptionLink returns Link in the form that the protocol gives for a video's description.
 func (s Share) DescriptionLink() string {
@@ -57,7 +57,7 @@ func (s Share) DescriptionLink() string {
 
 // MoreLink returns the path of the page with further statements.
 func (s Share) MoreLink() string {
-	return "/a/" + s.ID + "?cursor=" + url.QueryEscape(s.Cursor) + strings.Replace(s.Query(), "?", "&", 1)
+	return s.Lang.Keep("/a/" + s.ID + "?cursor=" + url.QueryEscape(s.Cursor) + strings.Replace(s.Query(), "?", "&", 1))
 }
 
 // OfFile reports whether the page is about a file.
@@ -79,7 +79,7 @@ func (s Share) Notes() (notes []words.Sentence) {
 	}
 	notes = append(notes, s.allCautions()...)
 	if len(s.Quotes) > 0 && s.Quotes[0].Text != "" && !s.Doubtful && len(s.Additions) == 0 {
-		quoted := append(slices.Clone(notes), words.Quoted(s.Quotes[0].Text))
+		quoted := append(slices.Clone(notes), words.In(s.shownIn()).Quoted(s.Quotes[0].Text))
 		if utf8.RuneCountInString(slices.Concat(quoted...).String()) <= previewed {
 			return quoted
 		}
@@ -99,9 +99,9 @@ func (s Share) allCautions() []words.Sentence {
 // MoreLabel returns the text of the link to further statements.
 func (s Share) MoreLabel() string {
 	if s.More == 0 {
-		return words.Text("share.more")
+		return s.shownIn().Text("share.more")
 	}
-	return words.Count("share.more.count", s.More)
+	return s.shownIn().Text("share.more.count", s.More)
 }
 
 // Metadata returns the HTML for the head of an article.

@@ -28,6 +28,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/format/language"
 	"mirnode/internal/format/mediatype"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
@@ -55,6 +56,9 @@ type Options struct {
 	SearchSound bool
 	// NoKeyLookup asks no issuer's domain for its keys, so every statement remains the node's word.
 	NoKeyLookup bool
+	// Language is that of the sentences, such as "es" or "pt-BR". They are in English if it is "", or has
+	// no translation.
+	Language string
 }
 
 // Reader asks the fastest of some nodes. It moves on when a node is down, busy, not current, or does
@@ -65,6 +69,7 @@ type Reader struct {
 	domains     *verify.Domains // nil if none may be asked
 	onlyHash    bool
 	searchSound bool
+	language    *language.Language // nil for English
 }
 
 // New returns a reader of up to 16 nodes, whose addresses or domains are separated by commas. It sends
@@ -74,7 +79,7 @@ func New(nodes string, o Options) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{nodes: named, onlyHash: o.OnlyHash, searchSound: o.SearchSound}
+	r := &Reader{nodes: named, onlyHash: o.OnlyHash, searchSound: o.SearchSound, language: language.Match(o.Language)}
 	if !o.NoKeyLookup {
 		r.domains = verify.NewDomains(o.Discovery)
 	}
@@ -153,7 +158,8 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, fil
 	if err := verify.Answer(ctx, node.Client, r.domains, answer, found.Query); err != nil {
 		return nil, err
 	}
-	result := &Result{Report: report.New(answer, node.URL, address.Host), Codes: []string{}, Warnings: found.Warnings}
+	worded := report.NewIn(r.language, answer, node.URL, address.Host)
+	result := &Result{Report: worded, Codes: []string{}, Warnings: found.Warnings}
 	if found.SoundUnsearched && len(answer.Shown) == 0 {
 		result.Warnings = append(result.Warnings, words.Text("miss.sound", "Options.SearchSound"))
 	}

@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
@@ -285,5 +286,19 @@ func TestTheClientHasNoPictureDecoders(t *testing.T) {
 	out, err := proctest.Command(t.Context(), t, "go", "list", "-deps", "mirnode/client").Output()
 	if err != nil || strings.Contains(string(out), "image/") {
 		t.Errorf("package client depends on these packages (%v), want no decoders:\n%s", err, out)
+	}
+}
+
+func TestSentencesAreInTheNamedLanguage(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(behaviour{}.answer))
+	defer node.Close()
+	for named, tag := range map[string]string{"pt-BR": "pt", "ja": "en", "": "en"} {
+		result, err := newReader(t, node.URL, reader.Options{Language: named}).Check(t.Context(), writePicture(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := language.Match(tag).Text("state.none"); result.Headline != want {
+			t.Errorf("the headline in %q is %q, want %q", named, result.Headline, want)
+		}
 	}
 }

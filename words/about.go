@@ -6,5 +6,5 @@ import "mirnode/internal/format/lookalike"
 // on. The domain may be "" for a text without {0}.
 func About(key, domain string, values ...any) Sentence {
 	checked := Part{Text: domain, Domain: lookalike.Registrable(domain)}
-	return say(key, append([]any{checked}, values...)...)
+	return english.say(key, append([]any{checked}, values...)...)
 }

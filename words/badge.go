@@ -18,7 +18,11 @@ const maxOnBadge = 3
 // the badge speaks for that domain alone, and only mentions that others have objected. Otherwise it
 // has no issuer's name, and quotes only issuers with a checked domain that are not suspended.
 func ReadBadge(l *client.Lookup, node, site string) *Reading {
-	own, others := ownPosition(l, site)
+	return english.readBadge(l, node, site)
+}
+
+func (v voice) readBadge(l *client.Lookup, node, site string) *Reading {
+	own, others := v.ownPosition(l, site)
 	if own != "" {
 		narrowed := *l
 		narrowed.Conflicts = false
@@ -27,7 +31,7 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 		})
 		l = &narrowed
 	}
-	r := Read(l, node)
+	r := v.read(l, node)
 	if r.State == None && l.Coverage.OutOfDate() {
 		r.State = Unknown // the script shows no badge for None
 	}
@@ -40,10 +44,10 @@ func ReadBadge(l *client.Lookup, node, site string) *Reading {
 		s := &r.Statements[i]
 		a := &l.Assertions[slices.IndexFunc(l.Assertions, func(a client.Assertion) bool { return a.ID == s.ID })]
 		if Rank(a) != byDomain || position.DuringTheft(a) || own == "" && a.Issuer.Status == protocol.IssuerSuspended {
-			s.Says, s.Context = Says(a), ""
+			s.Says, s.Context = v.says(a), ""
 		}
 		if a.Withheld != nil && !isWithheld(a) {
-			s.Says = say("withheld.badge", s.Says, a.Withheld.By)
+			s.Says = v.say("withheld.badge", s.Says, a.Withheld.By)
 		}
 	}
 	return r
@@ -56,7 +60,7 @@ func speaksFor(a *client.Assertion, domain string) bool {
 
 // ownPosition returns the nearest domain with a position that a site belongs to, or "". It also returns
 // the remark that stands for what others say, or "".
-func ownPosition(l *client.Lookup, site string) (domain, others string) {
+func (v voice) ownPosition(l *client.Lookup, site string) (domain, others string) {
 	registrable := lookalike.Registrable(site)
 	for domain = site; domain != "" && len(domain) >= len(registrable); _, domain, _ = strings.Cut(domain, ".") {
 		speaks := func(a client.Assertion) bool { return !isWithheld(&a) && speaksFor(&a, domain) }
@@ -67,9 +71,9 @@ func ownPosition(l *client.Lookup, site string) (domain, others string) {
 		warns := func(s *position.Said) bool { return !s.Own && s.Topic == position.TopicElse }
 		switch {
 		case answer.Objected:
-			return domain, Text("conflict.objected")
+			return domain, v.text("conflict.objected")
 		case answer.Opposite != "" || slices.ContainsFunc(answer.Shown, warns):
-			return domain, Text("rest.others")
+			return domain, v.text("rest.others")
 		}
 		return domain, ""
 	}

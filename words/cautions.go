@@ -10,30 +10,34 @@ import (
 // that an issuer chose, because cautions also appear on other people's sites.
 
 // Cautions returns what a reader must know about an assertion's issuer and key.
-func Cautions(a *client.Assertion) []Sentence {
-	return appendNew(wordCautions(a, position.CautionsOf(a, nil)), recentCaution(a, "caution.recent.short"))
+func Cautions(a *client.Assertion) []Sentence { return english.cautions(a) }
+
+func (v voice) cautions(a *client.Assertion) []Sentence {
+	return appendNew(v.wordCautions(a, position.CautionsOf(a, nil)), v.recentCaution(a, "caution.recent.short"))
 }
 
 // IssuerCautions returns what a reader must know about an issuer, whatever it has signed.
 func IssuerCautions(i *client.Issuer) []Sentence {
 	a := &client.Assertion{Issuer: *i}
-	return appendNew(wordCautions(a, position.CautionsOf(a, nil)), recentCaution(a, "caution.recent"))
+	return appendNew(english.wordCautions(a, position.CautionsOf(a, nil)), english.recentCaution(a, "caution.recent"))
 }
 
 // cautionsAbout returns the cautions under a statement's sentence. A domain's youth is not among them,
 // since addRecent mentions it.
-func cautionsAbout(s *position.Said) []Sentence { return wordCautions(s.Assertion, s.Cautions) }
+func (v voice) cautionsAbout(s *position.Said) []Sentence {
+	return v.wordCautions(s.Assertion, s.Cautions)
+}
 
-func wordCautions(a *client.Assertion, codes []position.Caution) (cautions []Sentence) {
+func (v voice) wordCautions(a *client.Assertion, codes []position.Caution) (cautions []Sentence) {
 	for _, code := range codes {
-		for _, caution := range wordCaution(a, code) {
+		for _, caution := range v.wordCaution(a, code) {
 			cautions = appendNew(cautions, caution)
 		}
 	}
 	return cautions
 }
 
-// cautionKeys has the texts whose {0} is the issuer, and whose {1} is its home.
+// cautionKeys has the texts whose values are the issuer and its home.
 var cautionKeys = map[position.Caution]string{
 	position.CautionKeyUnconfirmed:   "caution.unanchored",
 	position.CautionKeyStolen:        "caution.stolen",
@@ -49,59 +53,59 @@ var cautionKeys = map[position.Caution]string{
 	position.CautionCodeStolen:       "caution.code",
 }
 
-func wordCaution(a *client.Assertion, code position.Caution) []Sentence {
+func (v voice) wordCaution(a *client.Assertion, code position.Caution) []Sentence {
 	if code == position.CautionUnverified && domainUnchecked(a) {
-		return []Sentence{say("caution.unchecked")}
+		return []Sentence{v.say("caution.unchecked")}
 	}
 	switch code {
 	case position.CautionAfterMove:
-		return []Sentence{say("caution.moved", a.Issuer.Home)}
+		return []Sentence{v.say("caution.moved", a.Issuer.Home)}
 	case position.CautionNamesake:
-		earlier, _ := namesakes(a)
+		earlier, _ := v.namesakes(a)
 		return earlier[:1]
 	case position.CautionWithheld:
-		return withheldNotices(a)
+		return v.withheldNotices(a)
 	case position.CautionDomainChanged:
-		return []Sentence{domainChange(a)}
+		return []Sentence{v.domainChange(a)}
 	case position.CautionWithdrawalIgnored:
-		return []Sentence{ignoredWithdrawal(a)}
+		return []Sentence{v.ignoredWithdrawal(a)}
 	default:
-		return []Sentence{sentence(cautionKeys[code], shortly(a), a.Issuer.Home)}
+		return []Sentence{v.sentence(cautionKeys[code], v.shortly(a), a.Issuer.Home)}
 	}
 }
 
-func ignoredWithdrawal(a *client.Assertion) Sentence {
+func (v voice) ignoredWithdrawal(a *client.Assertion) Sentence {
 	reported := a.ReportedRevocation
 	if a.RevocationKeyStolen {
-		return say("caution.reported.stolen", date(reported.At))
+		return v.say("caution.reported.stolen", v.Date(reported.At))
 	}
-	return say("caution.reported."+ending(reported.Revocation), a.Issuer.Home, date(reported.At), shortly(a))
+	return v.say("caution.reported."+ending(reported.Revocation), a.Issuer.Home, v.Date(reported.At), v.shortly(a))
 }
 
 // domainChange says what has happened to the issuer's domain since an assertion was logged.
-func domainChange(a *client.Assertion) Sentence {
+func (v voice) domainChange(a *client.Assertion) Sentence {
 	then := a.DomainWhenLogged
 	switch {
 	case then.Unconfirmed: // the domain is not set off like a checked one, since the home may be lying
-		return sentence("change.unconfirmed", a.Issuer.Home)
+		return v.sentence("change.unconfirmed", a.Issuer.Home)
 	case then.Domain == "":
-		return sentence("change.added")
+		return v.sentence("change.added")
 	case then.Change == client.DomainDropped:
-		return say("change.dropped", a.Issuer.Home, domainPart(then.Domain))
+		return v.say("change.dropped", a.Issuer.Home, domainPart(then.Domain))
 	case then.Change == client.DomainReplaced && then.MovedTo == "":
-		return say("change.unsigned", a.Issuer.Home, domainPart(then.Domain))
+		return v.say("change.unsigned", a.Issuer.Home, domainPart(then.Domain))
 	}
-	what := say("change.lapsed")
+	key := "change.lapsed"
 	switch {
 	case then.MovedTo != "":
-		what = say("change.replaced", domainPart(then.MovedTo))
+		key = "change.replaced"
 	case then.Change == client.DomainSucceeded:
-		what = say("change.succeeded")
+		key = "change.succeeded"
 	}
-	if then.ChangedAt.IsZero() {
-		return sentence("change", domainPart(then.Domain), what)
+	if !then.ChangedAt.IsZero() {
+		key += ".dated"
 	}
-	return sentence("change.dated", domainPart(then.Domain), what, date(then.ChangedAt))
+	return v.say(key, domainPart(then.Domain), v.Date(then.ChangedAt), domainPart(then.MovedTo))
 }
 
 func objected(i *client.Issuer) bool {

@@ -8,52 +8,59 @@ import (
 
 // ClaimWarnings returns what a reader should know before relying on a claim's time: that it was
 // logged after its key had ended, or is dated before the key was first seen.
-func ClaimWarnings(k *client.ClaimKey) (warnings []Sentence) {
+func ClaimWarnings(k *client.ClaimKey) (warnings []Sentence) { return english.claimWarnings(k) }
+
+func (v voice) claimWarnings(k *client.ClaimKey) (warnings []Sentence) {
 	if k.LoggedAfterEnd {
-		warnings = append(warnings, say("claimkey.late"))
+		warnings = append(warnings, v.say("claimkey.late"))
 	}
 	if k.PredatesKey {
-		warnings = append(warnings, say("claimkey.predates"))
+		warnings = append(warnings, v.say("claimkey.predates"))
 	}
 	return warnings
 }
 
 // AddClaimKey adds to the reading of a claim when it was logged, and what has become of its key.
 func (r *Reading) AddClaimKey(loggedAt time.Time, k *client.ClaimKey) {
-	r.Cautions = append(r.Cautions, ClaimWarnings(k)...)
+	v := voiceOf(r.from.Language)
+	r.Cautions = append(r.Cautions, v.claimWarnings(k)...)
 	if k.LoggedAfterEnd {
 		r.Doubtful, r.Colour = true, grey
 	}
 	s := &r.Statements[0]
 	if !loggedAt.IsZero() {
-		s.Since = Time(loggedAt)
+		s.Since = v.Time(loggedAt)
 	}
-	s.Facts = append(s.Facts, ClaimKeyFacts(time.Time{}, k)...)
+	s.Facts = append(s.Facts, v.claimKeyFacts(time.Time{}, k)...)
 }
 
 // ClaimKeyFacts returns when a claim was logged, and what has become of its key. It leaves out what
 // the node does not know.
 func ClaimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fact) {
-	add := func(label, value string) { facts = append(facts, Fact{Text("claimkey." + label), value}) }
+	return english.claimKeyFacts(loggedAt, k)
+}
+
+func (v voice) claimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fact) {
+	add := func(label, value string) { facts = append(facts, Fact{v.text("claimkey." + label), value}) }
 	if !loggedAt.IsZero() {
-		add("logged", Time(loggedAt))
+		add("logged", v.Time(loggedAt))
 	}
 	switch k.Status {
 	case client.KeyPublished:
-		add("status", Text("claimkey.published"))
+		add("status", v.text("claimkey.published"))
 	case client.KeyWithdrawn, client.KeyRevoked:
-		add("status", Text("claimkey."+k.Status, Time(k.Since)))
+		add("status", v.text("claimkey."+k.Status, v.Time(k.Since)))
 	}
 	if !k.CompromisedSince.IsZero() {
-		add("compromise", Text("claimkey.compromised", Time(k.CompromisedSince)))
+		add("compromise", v.text("claimkey.compromised", v.Time(k.CompromisedSince)))
 	}
 	if ended := !k.Since.IsZero() || !k.CompromisedSince.IsZero(); ended && !k.LoggedAfterEnd {
-		add("effect", Text("claimkey.counts"))
+		add("effect", v.text("claimkey.counts"))
 	}
 	if !k.ContinuesSince.IsZero() {
-		add("origin", Text("claimkey.continues", Time(k.ContinuesSince)))
+		add("origin", v.text("claimkey.continues", v.Time(k.ContinuesSince)))
 	} else if !k.FirstSeenAt.IsZero() {
-		add("origin", Text("claimkey.unlinked", Time(k.FirstSeenAt)))
+		add("origin", v.text("claimkey.unlinked", v.Time(k.FirstSeenAt)))
 	}
 	return facts
 }

@@ -15,7 +15,7 @@ func Coverage(c *client.Coverage) string {
 	case c == nil:
 		return ""
 	case !c.OutOfDate():
-		return silence(c.Silent)
+		return english.silence(c.Silent)
 	case c.State != client.CoveragePartial:
 		return Text("coverage.stale", Time(c.CurrentAsOf))
 	}
@@ -39,30 +39,30 @@ func reasonKey(c *client.Coverage) string {
 }
 
 // silence says how many nodes are silent, and since when. It returns "" for nil.
-func silence(s *client.Silence) string {
+func (v voice) silence(s *client.Silence) string {
 	switch {
 	case s == nil:
 		return ""
 	case s.Nodes > 1:
-		return Text("coverage.silent.several", s.Nodes, s.Of, Time(s.Since))
+		return v.text("coverage.silent.several", s.Nodes, s.Of, v.Time(s.Since))
 	}
-	return Text("coverage.silent.one", s.Of, Time(s.Since))
+	return v.text("coverage.silent.one", s.Of, v.Time(s.Since))
 }
 
 // cover adds what the node may have missed. Only a node that is itself out of date says so in the headline.
-func (r *Reading) cover(a *position.Answer) *Reading {
+func (v voice) cover(r *Reading, a *position.Answer) *Reading {
 	c := a.Evidence.Lookup.Coverage
 	switch {
 	case !c.OutOfDate():
-		r.Caveat = strings.TrimSpace(silence(position.SilenceBehindMiss(a)) + " " + r.Caveat)
+		r.Caveat = strings.TrimSpace(v.silence(position.SilenceBehindMiss(a)) + " " + r.Caveat)
 	case r.State != None && c.Silent != nil && c.State != client.CoveragePartial:
 		// The headline gets no time, because a statement can be newer than the longest silence.
 		if len(position.FromSilentHomes(a)) > 0 {
-			r.Headline = say("coverage.partial.found", r.Headline)
+			r.Headline = v.say("coverage.partial.found", r.Headline)
 		}
-		r.Cautions = append(r.Cautions, say("coverage.stale", Time(c.CurrentAsOf)))
+		r.Cautions = append(r.Cautions, v.say("coverage.stale", v.Time(c.CurrentAsOf)))
 	default:
-		r.markOutOfDate(c)
+		v.markOutOfDate(r, c)
 	}
 	if c != nil && c.CutOff {
 		return r // the caution covers the homes
@@ -72,24 +72,24 @@ func (r *Reading) cover(a *position.Answer) *Reading {
 		if said.Assertion.Revoked {
 			key = "coverage.home.revoked"
 		}
-		r.Cautions = appendNew(r.Cautions, say(key, speaker(said.Assertion, "")))
+		r.Cautions = appendNew(r.Cautions, v.say(key, v.speaker(said.Assertion, "")))
 	}
 	return r
 }
 
-func (r *Reading) markOutOfDate(c *client.Coverage) {
+func (v voice) markOutOfDate(r *Reading, c *client.Coverage) {
 	key, caution := "coverage.stale", "coverage.stale.undated" // the headline has the time
 	if c.State == client.CoveragePartial {
 		key, caution = "coverage.partial", "coverage.partial"
 	}
-	asOf := Time(c.CurrentAsOf)
+	asOf := v.Time(c.CurrentAsOf)
 	if r.State != None {
-		r.Headline = say(key+".found", r.Headline, asOf)
-		r.Cautions = append(r.Cautions, say(cmp.Or(reasonKey(c), caution)))
+		r.Headline = v.say(key+".found", r.Headline, asOf)
+		r.Cautions = append(r.Cautions, v.say(cmp.Or(reasonKey(c), caution)))
 		return
 	}
-	r.Headline, r.Caveat = say(key+".none", asOf), Text("coverage.caveat")+" "+Text("state.none.caveat")
+	r.Headline, r.Caveat = v.say(key+".none", asOf), v.text("coverage.caveat")+" "+v.text("state.none.caveat")
 	if reason := reasonKey(c); reason != "" {
-		r.Cautions = append(r.Cautions, say(reason))
+		r.Cautions = append(r.Cautions, v.say(reason))
 	}
 }

@@ -12,10 +12,10 @@ import (
 // This file words the lists on the pages of issuers, domains and subjects.
 
 // Day returns the day of a time, in UTC.
-func Day(t time.Time) string { return date(t) }
+func Day(t time.Time) string { return english.Date(t) }
 
 // Compose is Text for a sentence with names and domains, which may begin with a value.
-func Compose(key string, values ...any) Sentence { return sentence(key, values...) }
+func Compose(key string, values ...any) Sentence { return english.sentence(key, values...) }
 
 // Host returns a domain for a sentence, in which its registrable part stands out.
 func Host(domain string) Sentence { return Sentence{domainPart(domain)} }
@@ -90,7 +90,7 @@ func GapNotices(c *client.Coverage, blocks []client.Block, node string, issuers 
 	}
 	for _, issuer := range issuers {
 		if c != nil && slices.Contains(c.StaleHomes, issuer.Home) {
-			all = appendNew(all, say("coverage.home", speaker(&client.Assertion{Issuer: issuer}, "")))
+			all = appendNew(all, english.say("coverage.home", english.speaker(&client.Assertion{Issuer: issuer}, "")))
 		}
 	}
 	for i := range blocks {
@@ -124,8 +124,8 @@ func DomainKeyFacts(k *client.ClaimKey) []Fact {
 // KindName returns what an entry of a log is. The name of an unknown kind is left out, because a
 // log's owner can choose it.
 func KindName(kind protocol.Kind) string {
-	if name, known := texts()["directory.kind."+string(kind)]; known {
-		return name
+	if key := "directory.kind." + string(kind); Has(key) {
+		return Text(key)
 	}
 	if kind.Known() {
 		return Text("directory.named-kind", kind)

@@ -14,13 +14,13 @@ import (
 func (w wording) aboutScene(s *position.Said) Sentence {
 	switch {
 	case s.OtherFile:
-		return w.withClause("match.scene.other", s)
+		return w.withStatement("match.scene.other", s)
 	case s.Found.Matched == client.MatchedFrame:
-		return w.withClause("match.scene.still", s)
+		return w.withStatement("match.scene.still", s)
 	case w.followsScene(s):
-		return w.withClause("match.scene.again", s)
+		return w.withStatement("match.scene.again", s)
 	}
-	return w.withClause("match.scene", s)
+	return w.withStatement("match.scene", s)
 }
 
 // followsScene reports whether a statement stands under a headline that has already stated this limit.
@@ -32,9 +32,9 @@ func (w wording) followsScene(s *position.Said) bool {
 func (w wording) aboutOnePart(s *position.Said, form string) Sentence {
 	finding := w.aboutSimilarFile(s, form)
 	if key := "extent." + string(s.Match); Has(key) && !s.Partial() {
-		finding = w.withClause(key, s)
+		finding = w.withStatement(key, s)
 	}
-	return say("extent."+string(s.Extent), finding)
+	return w.say("extent."+string(s.Extent), finding)
 }
 
 // isDocument reports whether a statement is about a PDF, whose codes describe only its first page.
@@ -63,11 +63,11 @@ func (w wording) otherFile(s *position.Said) string {
 	case !mayDiffer || s.Match.Weak():
 		return ""
 	case position.IsVideo(w.Evidence.Similar, s.Found):
-		return Text("quote.about.video")
+		return w.text("quote.about.video")
 	case position.IsSound(s.Found):
-		return Text("quote.about.recording")
+		return w.text("quote.about.recording")
 	case isDocument(s):
-		return Text("quote.about.document")
+		return w.text("quote.about.document")
 	}
-	return Text("quote.about")
+	return w.text("quote.about")
 }

@@ -18,8 +18,9 @@ type Addition struct {
 	Quotes   []Quote    `json:"-"` // the issuer's own words
 }
 
-// wording is an answer, with the name of the node that it came from.
+// wording is an answer, with its language and the name of the node that it came from.
 type wording struct {
+	voice
 	*position.Answer
 	node string
 }
@@ -27,7 +28,11 @@ type wording struct {
 // ReadAnswer puts an answer into words. node is the name of the node that answered. It also returns all
 // that is said about similar files, which is never among the Statements.
 func ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
-	w := wording{a, node}
+	return english.readAnswer(a, node)
+}
+
+func (v voice) readAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
+	w := wording{v, a, node}
 	var r *Reading
 	if len(a.Shown) == 0 {
 		r = w.withoutSentence()
@@ -44,7 +49,7 @@ func ReadAnswer(a *position.Answer, node string) (*Reading, []Likeness) {
 	w.addGaps(r)
 	w.addRecent(r)
 	w.listStatements(r)
-	return r.cover(a), w.listAlike(r)
+	return w.cover(r, a), w.listAlike(r)
 }
 
 // withoutSentence returns the reading if nobody gets the headline.
@@ -52,13 +57,13 @@ func (w wording) withoutSentence() *Reading {
 	switch State(w.State) {
 	case Withheld:
 		hidden := w.firstWithheld()
-		r := newReading(Withheld, say("state.withheld", hidden.Withheld.By))
-		r.Cautions = Cautions(hidden)
+		r := w.newReading(Withheld, w.say("state.withheld", hidden.Withheld.By))
+		r.Cautions = w.cautions(hidden)
 		return r
 	case Blocked:
-		return blockedReading(w.Evidence.Lookup.Blocked, w.node, w.Asked)
+		return w.blockedReading(w.Evidence.Lookup.Blocked, w.node, w.Asked)
 	case Similar:
-		return newReading(Similar, say("state.similar"))
+		return w.newReading(Similar, w.say("state.similar"))
 	default:
 		return w.miss()
 	}
@@ -66,34 +71,34 @@ func (w wording) withoutSentence() *Reading {
 
 // miss says what was not found. Only a complete search without any result says "nobody" of the file.
 func (w wording) miss() *Reading {
-	r := newReading(None, say("state.none"))
+	r := w.newReading(None, w.say("state.none"))
 	switch {
 	case len(w.Listed) > 0:
-		r.Headline, r.Caveat = say("none.related"), Text("none.related.caveat")
+		r.Headline, r.Caveat = w.say("none.related"), w.text("none.related.caveat")
 	case position.DomainUnchecked(w.Answer):
-		r.Headline, r.Caveat = say("none.unchecked", w.Only), Text("none.unchecked.caveat")
+		r.Headline, r.Caveat = w.say("none.unchecked", w.Only), w.text("none.unchecked.caveat")
 	case w.Incomplete && !w.OnlySilence:
-		r.Headline = say("none.partial")
+		r.Headline = w.say("none.partial")
 	case w.Only != "":
-		r.Headline = say("state.none.filtered", w.Only)
+		r.Headline = w.say("state.none.filtered", w.Only)
 	case w.OnlySilence && w.Search == position.SearchComplete:
-		r.Headline, r.Caveat = say("coverage.silent.none"), Text("like.none")
+		r.Headline, r.Caveat = w.say("coverage.silent.none"), w.text("like.none")
 	case w.OnlySilence && w.Search == position.SearchSkipped:
-		r.Headline = say("coverage.silent.none.exact")
+		r.Headline = w.say("coverage.silent.none.exact")
 	case w.Search == position.SearchComplete:
-		r.Caveat = Text("like.none")
+		r.Caveat = w.text("like.none")
 	default:
-		r.Headline = say("none." + string(w.Search))
+		r.Headline = w.say("none." + string(w.Search))
 	}
 	return r
 }
 
 // headline returns the reading with its first sentence, its colour and its caveat.
 func (w wording) headline(lead *position.Said) *Reading {
-	r := newReading(State(w.State), w.sentenceOf(lead, ""))
+	r := w.newReading(State(w.State), w.sentenceOf(lead, ""))
 	switch {
 	case w.Undecided:
-		r.Caveat = Text("like.both.caveat")
+		r.Caveat = w.text("like.both.caveat")
 	case r.State == Similar:
 		r.Colour, r.Caveat = colourOfMatch(lead), w.caveatOfLead(lead)
 	case r.State == Disagree && w.Dispute != position.InShown:
@@ -101,15 +106,15 @@ func (w wording) headline(lead *position.Said) *Reading {
 		if lead.Denies() {
 			look = looks[NotTheirs]
 		}
-		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, Text("caveat.opposite")
+		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, w.text("caveat.opposite")
 	case !slices.Contains([]State{Theirs, NotTheirs, Described}, r.State): // only these say "their own statement"
 	case isDoubted(lead):
-		r.Caveat = Text("state.unconfirmed.caveat")
+		r.Caveat = w.text("state.unconfirmed.caveat")
 	case slices.ContainsFunc(w.Shown, isDoubted):
-		r.Caveat = Text("caveat.signers")
+		r.Caveat = w.text("caveat.signers")
 	}
 	r.introduce(lead.Assertion)
-	r.Cautions, r.Quotes = cautionsAbout(lead), w.quotesOf(lead)
+	r.Cautions, r.Quotes = w.cautionsAbout(lead), w.quotesOf(lead)
 	return r
 }
 
@@ -138,13 +143,13 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 		form = ".another"
 	}
 	added := Addition{
-		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(cautionsAbout(s), r.cautions), Quotes: w.quotesOf(s),
+		Says: w.sentenceOf(s, form), Cautions: slices.DeleteFunc(w.cautionsAbout(s), r.cautions), Quotes: w.quotesOf(s),
 		Denial: s.DeniesThis(),
 	}
 	if isOfCopy(s) {
 		added.Hash = s.File
 	} else {
-		r.Bylines = appendNew(r.Bylines, byline(a))
+		r.Bylines = appendNew(r.Bylines, w.byline(a))
 	}
 	// A withdrawal or a dispute must not seem to be about the sentence above it, unless it is.
 	sameFile := func(other *position.Said) bool { return other.Domain == s.Domain && other.File == s.File }
@@ -152,9 +157,9 @@ func (w wording) add(r *Reading, s *position.Said, earlier []*position.Said) {
 	switch {
 	case isOfCopy(s), s.Label != "" && !a.Revoked:
 	case a.Revoked && slices.ContainsFunc(earlier, sameFile):
-		added.Says = sentence("state.withdrawn.another", subjectOf(s, form), date(a.RevokedAt))
+		added.Says = w.sentence("state.withdrawn.another", w.subjectOf(s, form), w.Date(a.RevokedAt))
 	case s.State() == position.StateDisagree && a.Signed.Disputes != "" && !slices.ContainsFunc(earlier, isTarget):
-		added.Says = sentence("state.disagree.another", subjectOf(s, form))
+		added.Says = w.sentence("state.disagree.another", w.subjectOf(s, form))
 	}
 	r.Additions = append(r.Additions, added)
 }
@@ -174,10 +179,10 @@ func (w wording) addRelated(r *Reading) {
 		return
 	}
 	r.Related = []Addition{{
-		Says: w.sentenceOf(s, ""), Cautions: cautionsAbout(s), Quotes: linksOf(w.quotesOf(s)), Hash: s.File,
+		Says: w.sentenceOf(s, ""), Cautions: w.cautionsAbout(s), Quotes: linksOf(w.quotesOf(s)), Hash: s.File,
 	}}
 	if s.Match == position.MatchOverlap || s.Match == position.MatchRelated && !w.Linked {
-		r.remark(caveatOfMatch(s))
+		r.remark(w.caveatOfMatch(s))
 	}
 }
 
@@ -191,23 +196,23 @@ func (w wording) addRest(r *Reading) {
 	good := func(m position.Match) bool { return !exact(m) && !m.Weak() }
 	switch {
 	case len(w.Counted) > 0:
-		r.remark(Count("rest.counted", len(w.Counted)))
+		r.remark(w.text("rest.counted", len(w.Counted)))
 	case w.Dispute == position.InListed:
-		r.remark(Text("conflict.listed"))
+		r.remark(w.text("conflict.listed"))
 	case w.Opposite == position.InListed:
-		r.remark(Text("rest.opposite"))
+		r.remark(w.text("rest.opposite"))
 	case w.Unseen:
-		r.remark(Text("rest.unseen"))
+		r.remark(w.text("rest.unseen"))
 	case r.State == Similar && unshown(exact):
-		r.remark(Text("like.outranks"))
+		r.remark(w.text("like.outranks"))
 	case r.State == Similar:
 	case unshown(good):
-		r.remark(Text("like.too"))
+		r.remark(w.text("like.too"))
 	case unshown(position.Match.Weak):
-		r.remark(Text("like.weak.listed"))
+		r.remark(w.text("like.weak.listed"))
 	}
 	if w.OrderUnknown {
-		r.remark(Text("order.unknown"))
+		r.remark(w.text("order.unknown"))
 	}
 }
 
@@ -215,24 +220,24 @@ func (w wording) addRest(r *Reading) {
 func (w wording) addGaps(r *Reading) {
 	l := w.Evidence.Lookup
 	matters := w.Search == position.SearchFailed || w.Search == position.SearchUnsupported && r.State == None
-	if matters && !slices.Equal(r.Headline, say("none."+string(w.Search))) {
-		r.remark(Text("search.was." + string(w.Search)))
+	if matters && !slices.Equal(r.Headline, w.say("none."+string(w.Search))) {
+		r.remark(w.text("search.was." + string(w.Search)))
 	}
 	if r.State == None && w.Related == nil && w.Extent.OnePart() {
-		r.remark(Text("search.only." + string(w.Extent)))
+		r.remark(w.text("search.only." + string(w.Extent)))
 	}
 	if similar := w.Evidence.Similar; len(w.Listed) == 0 && similar.Code == "" && similar.Sound > 0 {
-		r.remark(Text("search.only.sound"))
+		r.remark(w.text("search.only.sound"))
 	}
 	if hidden := w.firstWithheld(); hidden != nil && r.State != Withheld {
-		r.Cautions = append(r.Cautions, say("withheld.others", hidden.Withheld.By))
+		r.Cautions = append(r.Cautions, w.say("withheld.others", hidden.Withheld.By))
 	}
 	for i := range l.Blocked {
-		r.Cautions = append(r.Cautions, BlockNotice(&l.Blocked[i], w.node))
+		r.Cautions = append(r.Cautions, w.blockNotice(&l.Blocked[i], w.node))
 	}
 	if len(w.Evidence.Similar.Blocked) > 0 && len(l.Blocked) == 0 {
 		// Every search has these blocks, so naming them would advertise their targets on every page.
-		r.Cautions = append(r.Cautions, say("blocked.similar", w.node))
+		r.Cautions = append(r.Cautions, w.say("blocked.similar", w.node))
 	}
 }
 

@@ -37,14 +37,14 @@ func (r *Reading) Preview() *Reading {
 		return nil
 	}
 	preview := *r
-	preview.Caveat, preview.Related, preview.Quotes = Text("caveat.unchecked"), nil, nil
+	preview.Caveat, preview.Related, preview.Quotes = w.text("caveat.unchecked"), nil, nil
 	all := slices.Concat([]Addition{{Says: r.Headline, Cautions: r.Cautions}}, r.Additions, r.Related)
 	if len(w.Shown) == 0 { // the headline only says that something was found
-		all = []Addition{{Cautions: slices.Concat(cautionsAbout(w.Grounds()[0]), r.Cautions)}}
+		all = []Addition{{Cautions: slices.Concat(w.cautionsAbout(w.Grounds()[0]), r.Cautions)}}
 	}
 	for i, s := range w.Grounds() {
 		if isOfCopy(s) {
-			all[i].Says = w.withClause("match.unchecked", s)
+			all[i].Says = w.withStatement("match.unchecked", s)
 		}
 	}
 	preview.Headline, preview.Cautions, preview.Additions = all[0].Says, all[0].Cautions, all[1:]
@@ -53,9 +53,9 @@ func (r *Reading) Preview() *Reading {
 		preview.Colour = grey
 	}
 	if lead.Extent.OnePart() {
-		preview.Caveat += " " + Text("search.only."+string(lead.Extent))
+		preview.Caveat += " " + w.text("search.only."+string(lead.Extent))
 	} else if lead.Match.Limited() {
-		preview.Caveat += " " + Text("caveat.unchecked.differs")
+		preview.Caveat += " " + w.text("caveat.unchecked.differs")
 	}
 	return &preview
 }

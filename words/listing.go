@@ -50,12 +50,12 @@ func (w wording) listStatements(r *Reading) {
 // statementOf describes a statement for the list below the headline. It avoids repeating a quotation
 // or a note about a new domain that the headline already has.
 func (w wording) statementOf(s *position.Said) Statement {
-	listed := StatementOf(s.Assertion, w.node)
-	listed.Cautions = cautionsAbout(s)
+	listed := w.statement(s.Assertion, w.node)
+	listed.Cautions = w.cautionsAbout(s)
 	listed.Quoted = slices.Contains(w.Shown, s) && !s.Assertion.Revoked && w.quotesOf(s) != nil
 	sameDomain := func(other *position.Said) bool { return other.Domain == s.Domain }
-	if note := recentNote(s); note != nil && !slices.ContainsFunc(w.withSentence(), sameDomain) {
-		listed.Facts = append(listed.Facts, Fact{Text("fact.recent"), note.String()})
+	if note := w.recentNote(s); note != nil && !slices.ContainsFunc(w.withSentence(), sameDomain) {
+		listed.Facts = append(listed.Facts, Fact{w.text("fact.recent"), note.String()})
 	}
 	return listed
 }
@@ -66,19 +66,19 @@ func (w wording) listAlike(r *Reading) (all []Likeness) {
 			Statement: w.statementOf(s), Hash: s.File, Weak: s.Match.Weak(), Detail: detailOf(s.Found),
 			Match: string(s.Match),
 		}
-		how := howAlike(w.Evidence.Similar, s.Found)
+		how := w.howAlike(w.Evidence.Similar, s.Found)
 		switch {
 		case s.Tracks.Frames.Outcome == client.ComparedUnknown:
-			how = Text("tracks.frames.unknown") + " " + how
+			how = w.text("tracks.frames.unknown") + " " + how
 		case s.Found.Compared == client.ComparedUnknown:
-			how = Text("like.compared.unknown") + " " + how
+			how = w.text("like.compared.unknown") + " " + how
 		case s.Match == position.MatchRelated && !w.Linked:
-			how = caveatOfMatch(s) + " " + how
+			how = w.caveatOfMatch(s) + " " + how
 		}
-		how = strings.Join(append(trackFindings(s), how), " ")
-		like.Facts = append(like.Facts, Fact{Text("like.how"), how})
+		how = strings.Join(append(w.trackFindings(s), how), " ")
+		like.Facts = append(like.Facts, Fact{w.text("like.how"), how})
 		if !isWithheld(s.Assertion) {
-			like.Says = append(w.sentenceOf(s, ""), like.Says[len(Says(s.Assertion)):]...) // the scope stays
+			like.Says = append(w.sentenceOf(s, ""), like.Says[len(w.says(s.Assertion)):]...) // the scope stays
 		}
 		all = append(all, like)
 		switch added := slices.Index(w.Shown, s) > 0; {

@@ -25,7 +25,7 @@ type Quote struct {
 const mostUnfolded = 280
 
 // quoteOf returns an assertion's signed context. An address that is not offered as a link stays in the text.
-func quoteOf(a *client.Assertion) Quote {
+func (v voice) quoteOf(a *client.Assertion) Quote {
 	text, link := sourcelink.Split(a.Signed.Context)
 	if !sourcelink.OnDomain(link, linkableDomain(a)) {
 		return Quote{Text: a.Signed.Context}
@@ -34,7 +34,7 @@ func quoteOf(a *client.Assertion) Quote {
 	if a.Type == protocol.IssuedBy {
 		key = "quote.original"
 	}
-	return Quote{Text: text, Link: link, Label: say(key, domainPart(sourcelink.Host(link)))}
+	return Quote{Text: text, Link: link, Label: v.say(key, domainPart(sourcelink.Host(link)))}
 }
 
 // linkableDomain returns the domain to which an assertion may send readers, or "". The assertion must
@@ -50,7 +50,7 @@ func linkableDomain(a *client.Assertion) string {
 // reason for its withdrawal. Words that a thief may have signed are only listed with the statement.
 func (w wording) quotesOf(s *position.Said) []Quote {
 	a := s.Assertion
-	q := quoteOf(a)
+	q := w.quoteOf(a)
 	switch {
 	case position.Disowned(a) || a.Revoked && a.RevocationKeyStolen:
 		return nil

@@ -9,17 +9,19 @@ import (
 )
 
 // recentNote says that the domain behind a statement is new. It is nil for an older one.
-func recentNote(s *position.Said) Sentence { return recentCaution(s.Assertion, "caution.recent.short") }
+func (v voice) recentNote(s *position.Said) Sentence {
+	return v.recentCaution(s.Assertion, "caution.recent.short")
+}
 
 // recentCaution says that the domain for which an assertion speaks is new. It is nil for an older one.
-func recentCaution(a *client.Assertion, key string) Sentence {
-	v := cmp.Or(droppedVerification(a), a.Issuer.Verification)
-	if v == nil || !v.Recent || v.Domain != domainOf(a) || isWithheld(a) {
+func (v voice) recentCaution(a *client.Assertion, key string) Sentence {
+	verified := cmp.Or(droppedVerification(a), a.Issuer.Verification)
+	if verified == nil || !verified.Recent || verified.Domain != domainOf(a) || isWithheld(a) {
 		return nil
 	}
-	domain := domainPart(v.Domain)
+	domain := domainPart(verified.Domain)
 	domain.recent = true
-	return say(key, domain, date(v.Since))
+	return v.say(key, domain, v.Date(verified.Since))
 }
 
 // Calm reports whether a caution only says that a domain is new, so that it needs no warning colour.
@@ -30,18 +32,18 @@ func (s Sentence) Calm() bool { return slices.ContainsFunc(s, func(p Part) bool 
 func (w wording) addRecent(r *Reading) {
 	var domains []Part
 	for _, s := range w.withSentence() {
-		if domain := domainPart(s.Domain); recentNote(s) != nil && !slices.Contains(domains, domain) {
+		if domain := domainPart(s.Domain); w.recentNote(s) != nil && !slices.Contains(domains, domain) {
 			domains = append(domains, domain)
 		}
 	}
 	switch last := len(domains) - 1; {
 	case last == 0:
-		r.remark(Text("caution.recent.short", domains[0]))
+		r.remark(w.text("caution.recent.short", domains[0]))
 	case last > 0:
 		named := Sentence{domains[0]}
 		for _, domain := range domains[1:last] {
-			named = append(named, Part{Text: ", "}, domain)
+			named = append(named, Part{Text: w.text("format.comma")}, domain)
 		}
-		r.remark(Text("caution.recent.several", named, domains[last]))
+		r.remark(w.text("caution.recent.several", named, domains[last]))
 	}
 }

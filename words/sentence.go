@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirnode/internal/format/extent"
+	"mirnode/internal/format/language"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -16,7 +17,7 @@ import (
 func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 	switch {
 	case s.Match == position.MatchExact:
-		return aboutExactFile(s, subjectOf(s, form))
+		return w.aboutExactFile(s, w.subjectOf(s, form))
 	case s.Extent == extent.Scene:
 		return w.aboutScene(s)
 	case s.Extent.OnePart():
@@ -28,39 +29,47 @@ func (w wording) sentenceOf(s *position.Said, form string) Sentence {
 }
 
 func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
-	who, medium := subjectOf(s, form), w.mediumOf(s)
-	alike := sentence(w.keyOf("like", s), who, medium, termOf(s))
+	who, medium := w.subjectOf(s, form), w.mediumOf(s)
+	alike := w.sentence(w.keyOf("like", s), who, medium)
 	switch {
 	case s.Match == position.MatchAlike:
 		return alike
 	case s.Match == position.MatchCopy:
-		return say(copyKey(s), alike)
+		return w.say(copyKey(s), alike)
 	case s.Match == position.MatchCrop && s.Partial():
-		return w.withClause("match.crop.part", s)
+		return w.withStatement("match.crop.part", s)
 	case s.Match == position.MatchDiffers && s.Claims():
-		return sentence("match.differs.published", who, medium)
+		return w.sentence("match.differs.published", who, medium)
 	}
 	// The limit comes first, so that a reader in a hurry does not apply the statement to their own file.
-	return w.withClause("match."+string(s.Match), s)
+	return w.withStatement("match."+string(s.Match), s)
 }
 
-// withClause returns a text about a similar file whose {0} is a clause such as "herald.test has published".
-func (w wording) withClause(key string, s *position.Said) Sentence {
-	return say(key, w.clauseOf(s), w.mediumOf(s))
+// withStatement returns a text that says how a similar file matches, and then what is said about it.
+func (w wording) withStatement(key string, s *position.Said) Sentence {
+	return w.withStatementAbout(w.mediumOf(s), key, s)
 }
 
-func (w wording) mediumOf(s *position.Said) string {
-	if isDocument(s) {
-		return Text("like.document")
+func (w wording) withStatementAbout(medium language.Form, key string, s *position.Said) Sentence {
+	return w.say(key, w.say(w.keyOf("other", s), w.subjectOf(s, ""), medium), medium)
+}
+
+// mediumOf says what kind of file a statement is about.
+func (w wording) mediumOf(s *position.Said) language.Form {
+	switch similar := w.Evidence.Similar; {
+	case isDocument(s):
+		return "document"
+	case position.IsVideo(similar, s.Found):
+		return "video"
+	case position.IsSound(s.Found):
+		return "recording"
+	case isLinked(similar) && s.Found.Matched == "":
+		return language.Other
 	}
-	return mediumOf(w.Evidence.Similar, s.Found)
+	return "picture"
 }
 
-func (w wording) clauseOf(s *position.Said) Sentence {
-	return say(w.keyOf("clause", s), subjectOf(s, ""), termOf(s))
-}
-
-// keyOf returns the key of a statement's text in one of the tables "like" and "clause".
+// keyOf returns the key of a statement's text in one of the tables "like" and "other".
 func (w wording) keyOf(table string, s *position.Said) string {
 	typ := "." + string(s.Assertion.Type)
 	switch {
@@ -71,7 +80,7 @@ func (w wording) keyOf(table string, s *position.Said) string {
 	case s.Assertion.Revoked:
 		return table + ".withdrawn"
 	case s.Label != "":
-		return table + labelForm(s)
+		return table + ".label." + s.Label
 	case isKnown(s.Assertion.Type):
 		return table + typ
 	}
@@ -90,61 +99,42 @@ func (w wording) stillStates(withdrawn *position.Said) bool {
 // isKnown is false for a type that is newer than this version.
 func isKnown(t protocol.AssertionType) bool { return slices.Contains(protocol.AssertionTypes(), t) }
 
-// termOf returns our words for a statement's label, or "".
-func termOf(s *position.Said) string {
-	if s.Label == "" {
-		return ""
-	}
-	return Text("term." + s.Label)
-}
-
-// labelForm returns the end of the key of the texts whose verb fits a statement's label.
-func labelForm(s *position.Said) string {
-	switch s.Label {
-	case "missing-context", "deepfake":
-		return ".INTENT.known" // "is"
-	case "edited", "staged":
-		return ".METHOD.known" // "was"
-	}
-	return "." + string(s.Assertion.Type) + ".known"
-}
-
-func aboutExactFile(s *position.Said, who Sentence) Sentence {
+func (v voice) aboutExactFile(s *position.Said, who Sentence) Sentence {
 	switch a := s.Assertion; {
 	case a.Revoked && position.Disowned(a):
-		return sentence("state.withdrawn.disowned", who, date(a.RevokedAt))
+		return v.sentence("state.withdrawn.disowned", who, v.Date(a.RevokedAt))
 	case a.Revoked:
-		return sentence("state.withdrawn."+ending(a.Revocation), who, date(a.RevokedAt))
+		return v.sentence("state.withdrawn."+ending(a.Revocation), who, v.Date(a.RevokedAt))
 	case s.Label != "":
-		return sentence("state.described"+labelForm(s), who, termOf(s))
+		return v.sentence("state.label."+s.Label, who)
 	case s.State() == position.StateDescribed && isKnown(a.Type):
-		return sentence("state.described."+string(a.Type), who)
+		return v.sentence("state.described."+string(a.Type), who)
 	}
-	return sentence("state."+string(s.State()), who)
+	return v.sentence("state."+string(s.State()), who)
 }
 
 // caveatOfMatch says what the match of a similar file does not show. The sentence about a mere
 // layout needs no caveat, and must not be passed.
-func caveatOfMatch(s *position.Said) string {
+func (v voice) caveatOfMatch(s *position.Said) string {
 	switch {
 	case restsOnTracks(s):
-		return caveatOfRecording(s)
+		return v.caveatOfRecording(s)
 	case s.Uncompared:
-		return Text("caveat.uncompared")
+		return v.text("caveat.uncompared")
 	case s.Extent != extent.Whole && !s.Match.Weak():
-		return Text("caveat." + string(s.Extent))
+		return v.text("caveat." + string(s.Extent))
 	case s.Match == position.MatchCopy && isDocument(s):
-		return Text("caveat.copy.document")
+		return v.text("caveat.copy.document")
 	case s.Match == position.MatchCrop && !s.Claims():
-		return Text("caveat.crop.warned")
+		return v.text("caveat.crop.warned")
 	case s.Partial():
-		return Text("caveat.part", max(5*math.Round(20*s.Share), 5)) // to the nearest five per cent
+		return v.text("caveat.part", max(5*math.Round(20*s.Share), 5)) // to the nearest five per cent
 	case s.Match == position.MatchRelated:
-		return whyWeak(s.Found).String()
+		return v.whyWeak(s.Found).String()
 	case s.Match == position.MatchAlike && s.Claims():
-		return Text("caveat.alike.published")
+		return v.text("caveat.alike.published")
 	case s.Match == position.MatchAlike && s.Denies():
-		return Text("caveat.alike.denied")
+		return v.text("caveat.alike.denied")
 	}
-	return Text("caveat." + string(s.Match))
+	return v.text("caveat." + string(s.Match))
 }

@@ -11,12 +11,13 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/extent"
+	"mirnode/internal/format/language"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/words"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/sentences.txt")
+var update = flag.Bool("update", false, "rewrite testdata/sentences*.txt")
 
 // matches has a result of a search for each kind of match but the exact file.
 var matches = map[string]client.Match{
@@ -114,7 +115,23 @@ var together = []string{
 }
 
 // Read testdata/sentences.txt as a reader would whenever you change it with -update.
+// Have the changed lines of a translation's file translated back into English, and compare the two.
 func TestEverySentence(t *testing.T) {
+	for _, l := range language.All() {
+		t.Run(l.Tag, func(t *testing.T) {
+			golden := "testdata/sentences." + l.Tag + ".txt"
+			if l.IsEnglish() {
+				golden = "testdata/sentences.txt"
+			}
+			compareWithGolden(t, golden, everySentence(func(e position.Evidence) *words.Reading {
+				r, _ := words.In(l).ReadAnswer(position.Weigh(e), "node.test")
+				return r
+			}))
+		})
+	}
+}
+
+func everySentence(readEvidence func(position.Evidence) *words.Reading) string {
 	statements := []string{
 		"METHOD ai", "INTENT satire", "ROLE_SCOPE photographer", "ISSUED_BY revoked", "NOT_ISSUED_BY revoked",
 		"METHOD ai revoked", "OF_A_LATER_VERSION",
@@ -162,11 +179,12 @@ func TestEverySentence(t *testing.T) {
 	for _, files := range together {
 		got.WriteString("\n" + files + "\n" + firstScreen("", readEvidence(evidence(files))))
 	}
-	got.WriteString(recordingSentences())
+	return got.String() + recordingSentences(readEvidence)
+}
 
-	const golden = "testdata/sentences.txt"
+func compareWithGolden(t *testing.T, golden, got string) {
 	if *update {
-		if err := os.WriteFile(golden, []byte(got.String()), 0o600); err != nil {
+		if err := os.WriteFile(golden, []byte(got), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -174,7 +192,7 @@ func TestEverySentence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	gotLines, wantLines := strings.Split(got.String()+"(end)", "\n"), strings.Split(string(want)+"(end)", "\n")
+	gotLines, wantLines := strings.Split(got+"(end)", "\n"), strings.Split(string(want)+"(end)", "\n")
 	for i := range min(len(gotLines), len(wantLines)) {
 		if gotLines[i] != wantLines[i] {
 			t.Fatalf("%s:%d: got %q, want %q; -update rewrites the file", golden, i+1, gotLines[i], wantLines[i])

@@ -19,8 +19,8 @@ func Proved(shown *client.Assertion, record *protocol.Issuer, logged time.Time) 
 	case domain == "" || position.Unanchored(shown):
 		return Says(shown), Cautions(shown)
 	}
-	who := say("speaker.listed", domainPart(record.Domain), shown.Issuer.Home)
-	return say("says", who, Meaning(shown.Type)), Cautions(shown)
+	who := english.say("speaker.listed", domainPart(record.Domain), shown.Issuer.Home)
+	return english.say(saysKey(shown.Type), who), Cautions(shown)
 }
 
 // unproved words an assertion for which the answer names a domain that the signed records do not
@@ -29,10 +29,10 @@ func unproved(a client.Assertion) (says Sentence, cautions []Sentence) {
 	a.Issuer.Verification, a.DomainWhenLogged = nil, nil
 	for _, code := range position.CautionsOf(&a, nil) {
 		if code == position.CautionUnverified {
-			cautions = append(cautions, say("caution.unproved"))
+			cautions = append(cautions, english.say("caution.unproved"))
 		} else {
-			cautions = append(cautions, wordCaution(&a, code)...)
+			cautions = append(cautions, english.wordCaution(&a, code)...)
 		}
 	}
-	return sentence("says", say("speaker.unproved"), Meaning(a.Type)), cautions
+	return english.sentence(saysKey(a.Type), english.say("speaker.unproved")), cautions
 }

@@ -94,50 +94,52 @@ func speakerKey(a *client.Assertion) string {
 
 // speaker returns who made an assertion, for the middle of a sentence. form is "", or ".another" for a
 // second issuer without a domain.
-func speaker(a *client.Assertion, form string) Sentence {
-	return say(speakerKey(a)+form, domainPart(domainOf(a)))
+func (v voice) speaker(a *client.Assertion, form string) Sentence {
+	return v.say(speakerKey(a)+form, domainPart(domainOf(a)))
 }
 
 // withdrawer returns who ended an assertion. That is the domain itself if it has withdrawn what a thief
 // signed. form is as for speaker.
-func withdrawer(a *client.Assertion, form string) Sentence {
+func (v voice) withdrawer(a *client.Assertion, form string) Sentence {
 	if speakerKey(a) == "speaker.disowned" && !a.RevocationKeyStolen {
 		return Host(domainOf(a))
 	}
-	return speaker(a, form)
+	return v.speaker(a, form)
 }
 
 // subjectOf returns the subject of a statement's sentence in an answer. form is as for speaker.
-func subjectOf(s *position.Said, form string) Sentence {
+func (v voice) subjectOf(s *position.Said, form string) Sentence {
 	if s.Holder != "" && !s.Unconfirmed {
-		return say("speaker.holder."+string(s.Holder), domainPart(s.Domain))
+		return v.say("speaker.holder."+string(s.Holder), domainPart(s.Domain))
 	}
 	if s.Assertion.Revoked {
-		return withdrawer(s.Assertion, form)
+		return v.withdrawer(s.Assertion, form)
 	}
-	return speaker(s.Assertion, form)
+	return v.speaker(s.Assertion, form)
 }
 
 // shortly refers to an issuer that a sentence before has introduced.
-func shortly(a *client.Assertion) Part {
+func (v voice) shortly(a *client.Assertion) Part {
 	if domain := domainOf(a); domain != "" {
 		return domainPart(domain)
 	}
-	return Part{Text: Text("speaker.this")}
+	return Part{Text: v.text("speaker.this")}
 }
 
 // Says returns who made an assertion, and what its type means: "herald.test says that this file is
 // not theirs".
-func Says(a *client.Assertion) Sentence {
+func Says(a *client.Assertion) Sentence { return english.says(a) }
+
+func (v voice) says(a *client.Assertion) Sentence {
 	if isWithheld(a) {
-		return say("withheld.says", a.Withheld.By)
+		return v.say("withheld.says", a.Withheld.By)
 	}
-	return sentence("says", speaker(a, ""), Meaning(a.Type))
+	return v.sentence(saysKey(a.Type), v.speaker(a, ""))
 }
 
 // Identity returns an issuer's checked domain, or says that it has none.
 func Identity(i *client.Issuer) Sentence {
-	return speaker(&client.Assertion{Issuer: *i}, "").capitalised()
+	return english.speaker(&client.Assertion{Issuer: *i}, "").capitalised()
 }
 
 // domainChanged reports whether the issuer has gained, lost or replaced a domain since an assertion was logged.
@@ -156,7 +158,7 @@ func verifiedSince(a *client.Assertion) time.Time {
 
 // byline returns the name that the issuer chose, and how long its domain has been verified. It sounds
 // sceptical only if a caution concerns who the issuer is. It is empty if the node does not know the name.
-func byline(a *client.Assertion) Sentence {
+func (v voice) byline(a *client.Assertion) Sentence {
 	if a.Issuer.Name == "" {
 		return nil
 	}
@@ -164,9 +166,9 @@ func byline(a *client.Assertion) Sentence {
 	if position.Doubts(a) != nil {
 		key = "byline.doubted"
 	}
-	line := sentence(key, shortly(a), nameOf(a))
+	line := v.sentence(key, v.shortly(a), nameOf(a))
 	if since := verifiedSince(a); !since.IsZero() {
-		line = append(line, Part{Text: " " + Text(sinceKey("byline.since", a), date(since))})
+		line = append(line, Part{Text: " " + v.text(sinceKey("byline.since", a), v.Date(since))})
 	}
 	return line
 }

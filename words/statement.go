@@ -1,7 +1,6 @@
 package words
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,24 +38,34 @@ type Fact struct{ Label, Value string }
 
 // Meaning returns what an issuer says by a type, to follow the issuer in a sentence.
 func Meaning(t protocol.AssertionType) string {
-	return cmp.Or(texts()["type."+string(t)], Text("type.other"))
+	return strings.TrimSpace(Text(saysKey(t), ""))
+}
+
+// saysKey returns the key of the sentence that says what a type means.
+func saysKey(t protocol.AssertionType) string {
+	if !isKnown(t) {
+		return "says.other"
+	}
+	return "says." + string(t)
 }
 
 // Standing returns how an issuer is verified. node is the name of the node that says so.
-func Standing(i *client.Issuer, node string) string {
-	text := Text("standing.none")
-	switch v := i.Verification; {
-	case v != nil && v.By == protocol.ByDomain:
-		text = Text("standing.domain", domainPart(v.Domain).Text, node)
-	case v != nil && v.By == protocol.ByActivity:
-		text = Text("standing.activity", v.VouchedBy)
+func Standing(i *client.Issuer, node string) string { return english.standing(i, node) }
+
+func (v voice) standing(i *client.Issuer, node string) string {
+	text := v.text("standing.none")
+	switch verified := i.Verification; {
+	case verified != nil && verified.By == protocol.ByDomain:
+		text = v.text("standing.domain", domainPart(verified.Domain).Text, node)
+	case verified != nil && verified.By == protocol.ByActivity:
+		text = v.text("standing.activity", verified.VouchedBy)
 	case i.DomainUnchecked:
-		text = Text("standing.unchecked", node)
+		text = v.text("standing.unchecked", node)
 	case i.Verified:
-		text = Text("standing.verified")
+		text = v.text("standing.verified")
 	}
 	if objected(i) {
-		return Text("standing."+string(i.Status), text)
+		return v.text("standing."+string(i.Status), text)
 	}
 	return text
 }
@@ -64,52 +73,54 @@ func Standing(i *client.Issuer, node string) string {
 var hashInText = regexp.MustCompile(`\b[0-9a-fA-F]{64}\b`)
 
 // StatementOf returns an assertion in words. node is the name of the node that shows it.
-func StatementOf(a *client.Assertion, node string) Statement {
+func StatementOf(a *client.Assertion, node string) Statement { return english.statement(a, node) }
+
+func (v voice) statement(a *client.Assertion, node string) Statement {
 	if isWithheld(a) {
-		return withheldStatement(a)
+		return v.withheldStatement(a)
 	}
 	s := Statement{
-		ID: a.ID, Says: Says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: Time(a.CreatedAt),
-		Standing: Standing(&a.Issuer, node), Evidence: evidence(a), Cautions: Cautions(a), Domain: domainOf(a),
-		Facts: append(IssuerFacts(a), Fact{Text("fact.reason"), a.RevocationReason}), IssuerID: a.Issuer.ID,
+		ID: a.ID, Says: v.says(a), Name: Name(&a.Issuer), Context: a.Signed.Context, Since: v.Time(a.CreatedAt),
+		Standing: v.standing(&a.Issuer, node), Evidence: v.evidence(a), Cautions: v.cautions(a), Domain: domainOf(a),
+		Facts: append(v.issuerFacts(a), Fact{v.text("fact.reason"), a.RevocationReason}), IssuerID: a.Issuer.ID,
 	}
-	s.Quote = quoteOf(a)
+	s.Quote = v.quoteOf(a)
 	if since := verifiedSince(a); !since.IsZero() {
-		s.Facts = slices.Insert(s.Facts, 0, Fact{Text(sinceKey("fact.since", a)), date(since)})
+		s.Facts = slices.Insert(s.Facts, 0, Fact{v.text(sinceKey("fact.since", a)), v.Date(since)})
 	}
 	if dated := a.Signed.Timestamp; !dated.IsZero() {
-		s.Dated = Time(dated)
+		s.Dated = v.Time(dated)
 	}
-	if v := droppedVerification(a); v != nil {
+	if verified := droppedVerification(a); verified != nil {
 		issuer := a.Issuer
-		issuer.Verification = v
-		s.Standing = Standing(&issuer, node)
+		issuer.Verification = verified
+		s.Standing = v.standing(&issuer, node)
 	} else if a.DomainWhenLogged != nil {
-		s.Standing = Text("standing.today", s.Standing)
+		s.Standing = v.text("standing.today", s.Standing)
 	}
 	if a.Scope != "" {
 		s.Says = append(s.Says, Part{Text: ": "}, Part{Text: a.Scope, Name: true})
 	}
 	if a.Revoked {
-		s.Ended = sentence("ended."+ending(a.Revocation), withdrawer(a, ""), Time(a.RevokedAt))
+		s.Ended = v.sentence("ended."+ending(a.Revocation), v.withdrawer(a, ""), v.Time(a.RevokedAt))
 	}
 	if anchor := a.RevocationAnchor; anchor != "" {
-		s.Facts = append(s.Facts, Fact{Text("fact.ending"), Text("signed."+anchorKey(anchor), a.Issuer.Home)})
+		s.Facts = append(s.Facts, Fact{v.text("fact.ending"), v.text("signed."+anchorKey(anchor), a.Issuer.Home)})
 	}
 	if reported := a.ReportedRevocation; reported != nil {
-		s.Facts = append(s.Facts, Fact{Text("fact.reported"), reported.Reason})
+		s.Facts = append(s.Facts, Fact{v.text("fact.reported"), reported.Reason})
 	}
 	if a.Type == protocol.TransformedBy {
 		s.Source = hashInText.FindString(a.Scope + " " + a.Signed.Context)
 	}
 	if !a.SeenAt.IsZero() {
-		s.Facts = append(s.Facts, Fact{Text("fact.seen"), Time(a.SeenAt)})
+		s.Facts = append(s.Facts, Fact{v.text("fact.seen"), v.Time(a.SeenAt)})
 	}
 	if m := a.Metadata; m != nil {
 		if m.DisplayName != m.OriginalFilename {
-			s.Facts = append(s.Facts, Fact{Text("fact.title"), m.DisplayName})
+			s.Facts = append(s.Facts, Fact{v.text("fact.title"), m.DisplayName})
 		}
-		s.Facts = append(s.Facts, Fact{Text("fact.file"), m.OriginalFilename}, Fact{Text("fact.note"), m.Context})
+		s.Facts = append(s.Facts, Fact{v.text("fact.file"), m.OriginalFilename}, Fact{v.text("fact.note"), m.Context})
 	}
 	s.Facts = slices.DeleteFunc(s.Facts, func(f Fact) bool { return f.Value == "" })
 	return s
@@ -118,25 +129,27 @@ func StatementOf(a *client.Assertion, node string) Statement {
 // IssuerFacts returns what else a node knows about who made an assertion: the whole of a domain that
 // sentences shorten, whether it is in punycode, moves between homes, and the namesakes that Cautions
 // leaves out.
-func IssuerFacts(a *client.Assertion) (facts []Fact) {
+func IssuerFacts(a *client.Assertion) (facts []Fact) { return english.issuerFacts(a) }
+
+func (v voice) issuerFacts(a *client.Assertion) (facts []Fact) {
 	domain := domainOf(a)
 	if domainPart(domain).Text != domain {
-		facts = append(facts, Fact{Text("fact.domain"), domain})
+		facts = append(facts, Fact{v.text("fact.domain"), domain})
 	}
 	if strings.Contains("."+domain, ".xn--") {
-		facts = append(facts, Fact{Text("fact.spelling"), Text("punycode")})
+		facts = append(facts, Fact{v.text("fact.spelling"), v.text("punycode")})
 	}
 	if to := a.Issuer.MovedTo; to != nil {
-		facts = append(facts, Fact{Text("fact.moved"), Text("moved", a.Issuer.Home, to.Home, date(to.At))})
+		facts = append(facts, Fact{v.text("fact.moved"), v.text("moved", a.Issuer.Home, to.Home, v.Date(to.At))})
 	}
 	if from := a.Issuer.MovedFrom; from != nil {
-		facts = append(facts, Fact{Text("fact.moved"), Text("moved", from.Home, a.Issuer.Home, date(from.At))})
+		facts = append(facts, Fact{v.text("fact.moved"), v.text("moved", from.Home, a.Issuer.Home, v.Date(from.At))})
 	}
-	return slices.Concat(renameFacts(a), facts, namesakeFacts(a))
+	return slices.Concat(v.renameFacts(a), facts, v.namesakeFacts(a))
 }
 
-func evidence(a *client.Assertion) string {
-	return Text("evidence", Text("signed."+anchorKey(a.Anchor), a.Issuer.Home), a.Issuer.Home)
+func (v voice) evidence(a *client.Assertion) string {
+	return v.text("evidence."+anchorKey(a.Anchor), a.Issuer.Home)
 }
 
 // anchorKey returns the end of the key of an anchor's text. An unknown anchor counts as the weakest.

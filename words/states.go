@@ -80,14 +80,16 @@ type Reading struct {
 	from wording // its Answer is nil for a claim
 }
 
-func newReading(state State, headline Sentence) *Reading {
+func (v voice) newReading(state State, headline Sentence) *Reading {
 	return &Reading{State: state, Colour: looks[state].colour, Icon: looks[state].icon, Headline: headline,
-		Caveat: Text("state." + string(state) + ".caveat")}
+		Caveat: v.text("state." + string(state) + ".caveat"), from: wording{voice: v}}
 }
 
 // Read puts a look-up into words. node is the name of the node that answered.
-func Read(l *client.Lookup, node string) *Reading {
-	r, _ := ReadAsked(l, &client.Similar{}, node, "")
+func Read(l *client.Lookup, node string) *Reading { return english.read(l, node) }
+
+func (v voice) read(l *client.Lookup, node string) *Reading {
+	r, _ := v.readAnswer(position.Weigh(position.Evidence{Lookup: l, Similar: &client.Similar{}}), node)
 	return r
 }
 
@@ -107,7 +109,7 @@ func (r *Reading) Continued(later *Reading) *Reading {
 
 // introduce adds the name of the issuer in the headline, and greys the reading if its identity is in doubt.
 func (r *Reading) introduce(a *client.Assertion) {
-	r.Bylines = appendNew(r.Bylines, byline(a))
+	r.Bylines = appendNew(r.Bylines, r.from.byline(a))
 	if !isWithheld(a) && position.Doubts(a) != nil {
 		r.Doubtful, r.Colour = true, grey
 	}
@@ -124,14 +126,16 @@ func appendNew(list []Sentence, s Sentence) []Sentence {
 }
 
 // ReadClaim puts a claim into words. AddClaimKey adds when it was recorded.
-func ReadClaim(c *protocol.Claim) *Reading {
+func ReadClaim(c *protocol.Claim) *Reading { return english.readClaim(c) }
+
+func (v voice) readClaim(c *protocol.Claim) *Reading {
 	name := domainPart(c.Host())
-	r := newReading(Claimed, say("state.claim", name))
+	r := v.newReading(Claimed, v.say("state.claim", name))
 	r.Quotes = []Quote{{Text: c.Type}}
 	r.Named, r.Statements = 1, []Statement{{
-		ID: c.ID(), Says: say("type.claim", name, c.Type), Dated: Time(c.Time()),
-		Standing: Text("standing.claim", c.Host()), Domain: c.Host(), Subject: c.Subject,
-		Evidence: Text("evidence.claim", c.Host()), Facts: []Fact{{Text("fact.subject"), c.Subject}},
+		ID: c.ID(), Says: v.say("type.claim", name, c.Type), Dated: v.Time(c.Time()),
+		Standing: v.text("standing.claim", c.Host()), Domain: c.Host(), Subject: c.Subject,
+		Evidence: v.text("evidence.claim", c.Host()), Facts: []Fact{{v.text("fact.subject"), c.Subject}},
 	}}
 	return r
 }

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/extent"
+	"mirnode/internal/format/language"
 	"mirnode/internal/trust/position"
 )
 
@@ -32,16 +33,16 @@ func restsOnTracks(s *position.Said) bool {
 func (w wording) aboutRecording(s *position.Said, form string) Sentence {
 	switch s.Match {
 	case position.MatchCopy:
-		return say("tracks.copy", w.likeRecording(s, form), unchangedTracks(s.Tracks))
+		return w.say("tracks.copy"+unchangedTracks(s.Tracks), w.likeRecording(s, form), s.Tracks.Frames.Count)
 	case position.MatchDiffers:
 		return w.aboutChangedRecording(s, form)
 	case position.MatchPart, position.MatchCrop:
 		return w.aboutPartOfRecording(s)
 	case position.MatchOverlap:
 		if s.Tracks.Sound.Share > 0 {
-			return w.withClause("tracks.overlap.sound", s)
+			return w.withStatement("tracks.overlap.sound", s)
 		}
-		return w.withClause("tracks.overlap", s)
+		return w.withStatement("tracks.overlap", s)
 	default:
 		return w.aboutSimilarFile(s, form)
 	}
@@ -51,9 +52,9 @@ func (w wording) aboutRecording(s *position.Said, form string) Sentence {
 func (w wording) likeRecording(s *position.Said, form string) Sentence {
 	switch key := w.keyOf("like", s); {
 	case !position.IsSound(s.Found):
-		return sentence(key, subjectOf(s, form), Text("like.video"), termOf(s))
+		return w.sentence(key, w.subjectOf(s, form), language.Form("video"))
 	case Has(key + ".sound"):
-		return sentence(key+".sound", subjectOf(s, form))
+		return w.sentence(key+".sound", w.subjectOf(s, form))
 	}
 	return w.withNoun("tracks.alike", s)
 }
@@ -62,7 +63,7 @@ func (w wording) aboutChangedRecording(s *position.Said, form string) Sentence {
 	dubbed := !position.IsSound(s.Found) && !position.Changed(s.Tracks.Frames)
 	switch {
 	case dubbed && s.Claims():
-		return sentence("tracks.differs.sound.published", subjectOf(s, form))
+		return w.sentence("tracks.differs.sound.published", w.subjectOf(s, form))
 	case dubbed:
 		return w.withNoun("tracks.differs.sound", s)
 	case s.Claims():
@@ -82,7 +83,7 @@ func (w wording) aboutPartOfRecording(s *position.Said) Sentence {
 		key = "tracks.part"
 	}
 	if s.Extent == extent.Frames {
-		return say("extent.frames", w.withNoun(key, s))
+		return w.say("extent.frames", w.withNoun(key, s))
 	}
 	return w.withNoun(key, s)
 }
@@ -92,38 +93,34 @@ func hasMore(s *position.Said) bool {
 	return s.Partial() || s.Tracks.Frames.Extended || s.Tracks.Sound.Extended
 }
 
-// withNoun returns a text whose {0} is the statement's clause, and whose {1} is "video" or "recording".
+// withNoun is withStatement for a text that calls both files a video, or both a recording.
 func (w wording) withNoun(key string, s *position.Said) Sentence {
 	if position.IsSound(s.Found) {
-		return say(key, w.clauseOf(s), Text("tracks.recording"))
+		return w.withStatementAbout("recording", key, s)
 	}
-	return say(key, w.clauseOf(s), Text("tracks.video"))
+	return w.withStatementAbout("video", key, s)
 }
 
-// unchangedTracks names the tracks in which no difference was found, or returns "".
+// unchangedTracks returns the end of the keys that name the tracks without a difference, or "".
 func unchangedTracks(t client.Tracks) string {
-	frames := Count("tracks.frames", t.Frames.Count)
-	if spelled := fmt.Sprint("tracks.frames.", t.Frames.Count); Has(spelled) {
-		frames = Text(spelled)
-	}
 	switch {
 	case position.Unchanged(t.Frames) && position.Unchanged(t.Sound):
-		return Text("tracks.both", frames)
+		return ".both"
 	case position.Unchanged(t.Frames):
-		return frames
+		return ".frames"
 	case position.Unchanged(t.Sound):
-		return Text("tracks.sound")
+		return ".sound"
 	}
 	return ""
 }
 
 // caveatOfLead says which file its findings are about, if a sentence about another file comes between.
 func (w wording) caveatOfLead(lead *position.Said) string {
-	hasFindings := restsOnTracks(lead) && lead.Match != position.MatchCopy && len(trackFindings(lead)) > 0
+	hasFindings := restsOnTracks(lead) && lead.Match != position.MatchCopy && len(w.trackFindings(lead)) > 0
 	if hasFindings && slices.ContainsFunc(w.Shown, func(s *position.Said) bool { return s.File != lead.File }) {
-		return Text("tracks.first") + " " + caveatOfMatch(lead)
+		return w.text("tracks.first") + " " + w.caveatOfMatch(lead)
 	}
-	return caveatOfMatch(lead)
+	return w.caveatOfMatch(lead)
 }
 
 // isOutOfStep reports whether nothing differs but the timing of the sound against the pictures.
@@ -131,7 +128,7 @@ func isOutOfStep(t client.Tracks) bool {
 	return position.Unchanged(t.Frames) && t.Sound.Retimed && len(t.Sound.Differs) == 0
 }
 
-func caveatOfRecording(s *position.Said) string {
+func (v voice) caveatOfRecording(s *position.Said) string {
 	key := string(s.Match)
 	switch {
 	case s.Uncompared:
@@ -148,43 +145,43 @@ func caveatOfRecording(s *position.Said) string {
 		key = "differs.sound"
 	}
 	if s.Match == position.MatchCopy { // the sentence has said what was compared
-		return Text("caveat.tracks." + key)
+		return v.text("caveat.tracks." + key)
 	}
-	return strings.Join(append(trackFindings(s), Text("caveat.tracks."+key)), " ")
+	return strings.Join(append(v.trackFindings(s), v.text("caveat.tracks."+key)), " ")
 }
 
 // trackFindings returns sentences about where a recording differs, and where it does not. A file that is
 // only possibly related gets none.
-func trackFindings(s *position.Said) (findings []string) {
+func (v voice) trackFindings(s *position.Said) (findings []string) {
 	if s.Match.Weak() {
 		return nil
 	}
 	frames, sound := s.Tracks.Frames, s.Tracks.Sound
 	if isOutOfStep(s.Tracks) {
-		findings = append(findings, Text("tracks.shifted"))
+		findings = append(findings, v.text("tracks.shifted"))
 	} else if frames.Retimed || sound.Retimed {
-		findings = append(findings, Text("tracks.retimed"))
+		findings = append(findings, v.text("tracks.retimed"))
 	}
 	if position.Changed(frames) && len(frames.Differs) > 0 {
-		findings = append(findings, Text("tracks.frames.at", listTimes(frames.Differs)))
+		findings = append(findings, v.withTimes("tracks.frames.at", frames.Differs))
 	}
 	if key := "tracks.sound." + string(sound.Outcome); position.Changed(sound) && Has(key) {
-		findings = append(findings, Text(key))
+		findings = append(findings, v.text(key))
 	} else if len(sound.Differs) > 0 {
-		findings = append(findings, Text("tracks.sound.at", listTimes(sound.Differs)))
+		findings = append(findings, v.withTimes("tracks.sound.at", sound.Differs))
 	}
 	switch unchanged := unchangedTracks(s.Tracks); {
 	case unchanged == "":
 	case hasMore(s) || frames.Outcome == client.ComparedCropped || sound.Outcome == client.ComparedCropped:
-		findings = append(findings, Text("tracks.unchanged.shared", unchanged))
+		findings = append(findings, v.text("tracks.unchanged.shared"+unchanged, frames.Count))
 	default:
-		findings = append(findings, Text("tracks.unchanged", unchanged))
+		findings = append(findings, v.text("tracks.unchanged"+unchanged, frames.Count))
 	}
 	return findings
 }
 
-// listTimes names the first of some spans in whole seconds, as in "0:05–0:07 and 1:10".
-func listTimes(spans []client.Span) string {
+// withTimes returns a text that names the first of some spans in seconds, as in "0:05–0:07 and 1:10".
+func (v voice) withTimes(key string, spans []client.Span) string {
 	var times []string
 	for _, span := range spans[:min(len(spans), position.MostSpans)] {
 		// A link has tenths of a second, and must give the same words.
@@ -197,13 +194,9 @@ func listTimes(spans []client.Span) string {
 	}
 	times = slices.Compact(times) // two frames can lie in one second
 	if len(spans) > position.MostSpans {
-		times = append(times, Text("tracks.later"))
+		return v.text(key+".more", v.Commas(times))
 	}
-	last := len(times) - 1
-	if last == 0 {
-		return times[0]
-	}
-	return Text("tracks.and", strings.Join(times[:last], ", "), times[last])
+	return v.text(key, v.List(times))
 }
 
 // playerTime writes a time as a player shows it: 0:07, or 1:02:03.

@@ -67,7 +67,7 @@ func recordingEvidence(compared, statement string) position.Evidence {
 }
 
 // recordingSentences returns the part of the golden file that is about recordings.
-func recordingSentences() string {
+func recordingSentences(readEvidence func(position.Evidence) *words.Reading) string {
 	var text strings.Builder
 	for _, r := range recordings {
 		fmt.Fprintf(&text, "\n%s\n", r.compared)

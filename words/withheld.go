@@ -7,7 +7,9 @@ import (
 
 // WithheldNotice says what a node withholds, since when and why. It concerns an issuer if its ID is an
 // issuer's, and an assertion otherwise.
-func WithheldNotice(w *client.Withheld) Sentence {
+func WithheldNotice(w *client.Withheld) Sentence { return english.withheldNotice(w) }
+
+func (v voice) withheldNotice(w *client.Withheld) Sentence {
 	key := "withheld.statement"
 	if protocol.IsIssuerID(w.ID) {
 		key = "withheld.issuer"
@@ -19,14 +21,14 @@ func WithheldNotice(w *client.Withheld) Sentence {
 	if w.Legal {
 		reason += ".legal"
 	}
-	return say(key, w.By, date(w.At), say(reason, closingQuote(w.Reason)))
+	return v.say(key, w.By, v.Date(w.At), v.say(reason, closingQuote(w.Reason)))
 }
 
 // withheldNotices returns the notices about an assertion and its issuer.
-func withheldNotices(a *client.Assertion) (notices []Sentence) {
+func (v voice) withheldNotices(a *client.Assertion) (notices []Sentence) {
 	for _, w := range []*client.Withheld{a.Withheld, a.Issuer.Withheld} {
 		if w != nil {
-			notices = append(notices, WithheldNotice(w))
+			notices = append(notices, v.withheldNotice(w))
 		}
 	}
 	return notices
@@ -35,10 +37,10 @@ func withheldNotices(a *client.Assertion) (notices []Sentence) {
 func isWithheld(a *client.Assertion) bool { return a.Withheld.Whole() }
 
 // withheldStatement returns what stands in for an assertion that is withheld as a whole.
-func withheldStatement(a *client.Assertion) Statement {
+func (v voice) withheldStatement(a *client.Assertion) Statement {
 	return Statement{
-		ID: a.ID, Says: Says(a), Since: Time(a.CreatedAt), Standing: Text("withheld.standing"),
-		Evidence: Text("withheld.evidence", a.Withheld.By), Cautions: Cautions(a),
+		ID: a.ID, Says: v.says(a), Since: v.Time(a.CreatedAt), Standing: v.text("withheld.standing"),
+		Evidence: v.text("withheld.evidence", a.Withheld.By), Cautions: v.cautions(a),
 	}
 }
 

@@ -8,7 +8,18 @@ function element(tag, className, ...children) {
   made.append(...children);
   return made;
 }
-var say = (key, ...values) => texts[key].split(/\{(\d)\}/).map((part, i) => i % 2 ? element("bdi", "", String(values[Number(part)])) : part);
+var language = document.documentElement.lang || "en";
+var plurals = new Intl.PluralRules(language);
+function written(value) {
+  if (value instanceof Node) return value.cloneNode(true);
+  const separator = Number.isInteger(value) && texts["format.thousands"];
+  return element("bdi", "", separator ? String(value).replace(/\B(?=(?:\d{3})+$)/g, separator) : String(value));
+}
+function say(key, ...values) {
+  const plural = typeof values[0] === "number" && texts[`${key}#${plurals.select(values[0])}`];
+  return (plural || texts[key]).split(/\{(\d)\}/).map((part, i) => i % 2 ? written(values[Number(part)]) : part);
+}
+var plainText = (key, ...values) => element("p", "", ...say(key, ...values)).textContent ?? "";
 var find = (selector, within = document) => (
   /** @type {HTMLElement} */
   within.querySelector(selector)
@@ -2408,7 +2419,11 @@ function signerOf2(shown, record, logged) {
 
 // js/steps.js
 var step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
-var minute = (at) => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
+function minute(at) {
+  const [year, month, day] = at.slice(0, 10).split("-");
+  const date = plainText("format.date", Number(day), plainText("format.months").split("|")[Number(month) - 1], year);
+  return plainText("format.time", date, at.slice(11, 16));
+}
 function logSteps(logged) {
   if (!logged) return [step("open", "unlogged")];
   const others = logged.cosigners.map((c) => c.domain).join(", ");
@@ -2434,7 +2449,8 @@ function assertionSteps(a) {
   const { decided: decided2 } = a, endedAt = decided2 ? decided2.withdrawnAt?.toISOString() : a.revocation?.logged.at;
   if (endedAt) steps.append(step("done", "revoked", minute(endedAt)));
   if (a.notRevokedAt) steps.append(step("done", "standing", minute(a.notRevokedAt.toISOString()), home));
-  const signer = decided2 ? speakerOf(decided2) : signerOf2(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
+  const signer = decided2 ? speakerOf(decided2) : signerOf2(a.shown, a.issuer, a.logged.at);
+  const who = new Text(plainText("speaker.this"));
   if (signer.key === "speaker.domain") steps.append(step("done", "vouched", signer.domain));
   else if (signer.domain && !decided2) steps.append(step("open", "domain", home, signer.domain));
   steps.append(...(decided2?.doubts ?? []).map((doubt) => element("li", "open", doubt)));
@@ -2443,13 +2459,17 @@ function assertionSteps(a) {
   const plain = status === "VERIFIED" || unproved && status === "UNVERIFIED";
   const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised || decided2?.caution ? "compromised" : ""].filter(Boolean);
   steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who, home)))));
-  const ended = endedAt ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
-  const subject = ["speaker.listed", "speaker.domain"].includes(signer.key) ? speaker : capitalised(speaker);
-  return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
+  const ended = endedAt ? say("js.ended") : [];
+  const speaker = new DocumentFragment();
+  speaker.append(...say(signer.key, signer.domain, home));
+  return [element("p", "says", ...ended, ...capitalised(say(`says.${a.type}`, speaker))), steps];
 }
 function capitalised(parts) {
-  const { textContent } = element("span", "", ...parts);
-  return [String(textContent).replace(/^./, (first) => first.toUpperCase())];
+  const sentence = element("span", "", ...parts);
+  sentence.normalize();
+  const start = sentence.firstChild;
+  if (start instanceof Text) start.data = start.data.replace(/^./, (letter) => letter.toUpperCase());
+  return [...sentence.childNodes];
 }
 async function showSteps(box, verify, limits) {
   const show = (outcome, ...rest) => {

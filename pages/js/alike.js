@@ -15,7 +15,7 @@ import { comparePicture, progressOf } from "./files.js";
 /** Says what a search compares. @param {import("./codes.js").Codes} codes */
 function checked({ list, video }) {
   if (!video) return list.length > 0 ? say("js.checked.views", list.length) : say("js.checked.whole");
-  const frames = say(list.length === 1 ? "js.checked.frames.1" : "js.checked.frames", list.length);
+  const frames = say("js.checked.frames", list.length);
   return [...frames, " ", ...say("js.checked.browser")];
 }
 

@@ -1,5 +1,5 @@
 // Marks where a reader's copy differs from the detail codes in an answer.
-import { element, find, say } from "./dom.js";
+import { element, find, plainText, say } from "./dom.js";
 import { previewOf } from "./files.js";
 
 /** @typedef {import("./detail/compare.js").Result} Result */
@@ -12,7 +12,7 @@ const MARK = "#e00000";
 export function placesOf(regions) {
   const third = (/** @type {number} */ share) => Math.min(Math.floor(3 * share), 2);
   const ninths = new Set(regions.map((r) => 3 * third(r.y + r.height / 2) + third(r.x + r.width / 2)));
-  return [...ninths].map((ninth) => say(`js.detail.place.${ninth}`).join("")).join(", ");
+  return [...ninths].map((ninth) => plainText(`js.detail.place.${ninth}`)).join(plainText("format.comma"));
 }
 
 /**
@@ -84,7 +84,7 @@ export async function addFigures(reading, file, results) {
     }
     if (shown.length > 1)
       caption.append(" ", ...parts.about, " ", element("q", "", `${find("h3", statement).textContent}`));
-    find(".how", reading).before(figure);
+    find(".next, .how", reading).before(figure);
   }
 }
 

@@ -13,9 +13,28 @@ export function element(tag, className, ...children) {
   return made;
 }
 
-/** say gives a text with values in place of {0}, {1}, …, each with its own direction. @param {string} key @param {...unknown} values */
-export const say = (key, ...values) =>
-  texts[key].split(/\{(\d)\}/).map((part, i) => (i % 2 ? element("bdi", "", String(values[Number(part)])) : part));
+const language = document.documentElement.lang || "en";
+const plurals = new Intl.PluralRules(language);
+
+/** Writes a value as the Go package language does. A node is taken as it is. @param {unknown} value */
+function written(value) {
+  if (value instanceof Node) return value.cloneNode(true);
+  const separator = Number.isInteger(value) && texts["format.thousands"];
+  return element("bdi", "", separator ? String(value).replace(/\B(?=(?:\d{3})+$)/g, separator) : String(value));
+}
+
+/**
+ * Returns a text with values in place of {0}, {1}, …, each with its own direction. If the first value is a
+ * number, it chooses the plural.
+ * @param {string} key @param {...unknown} values
+ */
+export function say(key, ...values) {
+  const plural = typeof values[0] === "number" && texts[`${key}#${plurals.select(values[0])}`];
+  return (plural || texts[key]).split(/\{(\d)\}/).map((part, i) => (i % 2 ? written(values[Number(part)]) : part));
+}
+
+/** Returns a text without markup. @param {string} key @param {...unknown} values */
+export const plainText = (key, ...values) => element("p", "", ...say(key, ...values)).textContent ?? "";
 
 /** find gives an element that the page's template has. @param {string} selector @param {ParentNode} within */
 export const find = (selector, within = document) => /** @type {HTMLElement} */ (within.querySelector(selector));
@@ -23,10 +42,11 @@ export const find = (selector, within = document) => /** @type {HTMLElement} */ 
 /** @param {string} text */
 export const parseHTML = (text) => new DOMParser().parseFromString(text, "text/html");
 
-/** fetchText asks this node. Its error has the node's reason. @param {string} path @param {number} patience in milliseconds @param {object} [body] to post as JSON */
+/** fetchText asks this node, in the page's language. Its error has the node's reason. @param {string} path @param {number} patience in milliseconds @param {object} [body] to post as JSON */
 export async function fetchText(path, patience = 30_000, body) {
-  const post = body && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  const answer = await fetch(path, { ...post, signal: AbortSignal.timeout(patience) }).catch(() => null);
+  const headers = { "Accept-Language": language, ...(body && { "Content-Type": "application/json" }) };
+  const post = body && { method: "POST", body: JSON.stringify(body) };
+  const answer = await fetch(path, { ...post, headers, signal: AbortSignal.timeout(patience) }).catch(() => null);
   if (answer?.ok) return answer.text();
   throw new Error((await answer?.json().catch(() => null))?.error ?? texts["js.unreachable"]);
 }

@@ -62,10 +62,14 @@ function outcomeOf({ id, role }, result) {
   return `${id}:${result.caveat ?? result.outcome}:${share.toFixed(3)}`;
 }
 
-/** Returns the query of a question with its "?", or "". @param {Question} question @param {string | null} [domain] */
-export function queryOf({ compared = [], search, extent }, domain) {
+/**
+ * Returns the query of a question with its "?", or "".
+ * @param {Question} question @param {string | null} [domain] @param {string} [language]
+ */
+export function queryOf({ compared = [], search, extent }, domain, language) {
   const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
   if (domain) parameters.set("domain", domain);
+  if (language) parameters.set("lang", language);
   if (search) parameters.set("search", search);
   if (extent) parameters.set("extent", extent);
   return String(parameters) && `?${parameters}`;

@@ -16,6 +16,7 @@
   if (!(script instanceof HTMLScriptElement) || customElements.get("mir-badge")) return;
   customElements.define("mir-badge", class extends HTMLElement {});
   const node = new URL(script.src).origin;
+  const languages = script.dataset.mirLang || navigator.languages.join(",");
   const BATCH = 100, MARGIN = 8, CONTROLS = 64; // hashes; pixels; pixels that a video's controls take
 
   const sheet = new CSSStyleSheet();
@@ -32,6 +33,7 @@
 svg { width: 50%; fill: none; stroke: currentColor; stroke-width: 2; stroke-linecap: round; stroke-linejoin: round }
 dialog { color-scheme: light dark; box-sizing: border-box; width: min(440px, 100% - 24px); padding: 20px 24px; border: 1px solid #888;
   border-top: 6px solid var(--tone); border-radius: 12px; font: 15px/1.5 system-ui, sans-serif; overflow-wrap: anywhere }
+dialog[dir=rtl] { quotes: "\\ab" "\\bb" }
 ::backdrop { background: #0008 }
 h2 { margin: 0; outline: 0; font: 22px/1.25 Charter, Georgia, serif }
 code { font: .85em ui-monospace, Menlo, Consolas, monospace }
@@ -40,7 +42,7 @@ h2 code { font-size: .6em }
 h2 code b { padding: 0 .25em; border-radius: .25em; background: #8883; font-size: 1.5em }
 p { margin: 12px 0 0; overflow: clip }
 small, .said > q[dir] { display: block }
-.said { padding-left: 12px; border-left: 3px solid #8888 }
+.said { padding-inline-start: 12px; border-inline-start: 3px solid #8888 }
 .caution { padding: 8px 12px; border-radius: 8px; background: #fff1d0; color: #3d2a00 }
 .end { display: flex; justify-content: space-between; align-items: center; gap: 16px; margin-top: 16px }
 .end button { flex: none; padding: 8px 16px; border: 1px solid #888; border-radius: 8px; background: none; font: inherit }`);
@@ -66,7 +68,7 @@ small, .said > q[dir] { display: block }
 
   /** The registrable part of a domain stands out. @param {Sentence} parts */
   const sentence = (parts) => parts.map(({ text, name, domain }) => {
-    if (domain) return element("code", { translate: false }, text.slice(0, -domain.length), element("b", {}, domain));
+    if (domain) return element("code", { translate: false, dir: "ltr" }, text.slice(0, -domain.length), element("b", {}, domain));
     return name ? element("q", {}, element("bdi", {}, text)) : text;
   });
 
@@ -77,7 +79,11 @@ small, .said > q[dir] { display: block }
     const caution = (text) => element("p", { className: "caution" }, ...sentence(text));
     const spoken = [reading.headline, ...reading.cautions, ...additions.map((added) => added.says)];
     const ariaLabel = `MIR: ${spoken.map((s) => s.map((p) => p.text).join("")).join(". ")}`;
-    const shared = { ariaLabel, lang: words["language"], dir: "ltr" };
+    const shared = { ariaLabel, lang: words["language"], dir: words["direction"] ?? "ltr" };
+    /** @param {string} label @param {string} [tag] of the page's language */
+    const link = (label, tag) =>
+      element("a", { href: `${node}/a/${hash}${tag ? `?lang=${tag}` : ""}`, target: "_blank", rel: "noreferrer" }, label);
+    const notice = words["language.model"];
     const dialog = element("dialog", shared,
       element("h2", { tabIndex: -1, autofocus: true }, ...sentence(reading.headline)),
       ...reading.cautions.map(caution),
@@ -88,8 +94,9 @@ small, .said > q[dir] { display: block }
         s.context && !s.ended.length ? element("q", { dir: "auto" }, s.context) : "",
         element("small", {}, `${s.since} · ${s.standing}`))),
       element("p", {}, element("small", {}, words[note])),
+      notice ? element("p", {}, element("small", {}, notice, " ", link(words["language.english"], "en"))) : "",
       element("div", { className: "end" },
-        element("a", { href: `${node}/a/${hash}`, target: "_blank", rel: "noreferrer" }, words["badge.more"]),
+        link(words["badge.more"], words["lang"]),
         element("button", { onclick: () => dialog.close() }, words["badge.close"])));
     const [icon, path] = ["svg", "path"].map((tag) => document.createElementNS("http://www.w3.org/2000/svg", tag));
     icon.setAttribute("viewBox", "0 0 24 24");
@@ -196,7 +203,7 @@ small, .said > q[dir] { display: block }
   /** @param {string[]} hashes */
   async function ask(hashes) {
     const request = { method: "POST", body: JSON.stringify({ hashes }), referrer: "" }; // as plain text it needs no preflight
-    const answer = await fetch(`${node}/assertions/states`, { ...request, credentials: "omit" });
+    const answer = await fetch(`${node}/assertions/states?lang=${encodeURIComponent(languages)}`, { ...request, credentials: "omit" });
     if (!answer.ok) throw new Error(await answer.text());
     return answer.json();
   }

@@ -45,6 +45,8 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {string} headline like all sentences, it comes from the node, and is not verified
  * @property {{text: string, cautions?: string[], about?: string, quote?: string, source?: string}[]} sentences
  * @property {string} caveat
+ * @property {string} [language] of the sentences, unless they are in English
+ * @property {string} [notice] says that a model has translated the sentences; show it with them
  * @property {Said[]} [shown] the statements behind the sentences, in reading order
  * @property {Said} [related]
  * @property {Said[]} [counted]
@@ -62,10 +64,14 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {string[]} matched the hashes of the other files that the answer is about, for `concerns`
  */
 
-/** @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Question} question */
-async function askAt(node, hash, question) {
+/**
+ * @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Question} question
+ * @param {string} [language]
+ */
+async function askAt(node, hash, question, language) {
   const { body } = question;
-  const reply = await node.request(body ? "POST" : "GET", `/a/${hash}/answer${queryOf(question)}`, body);
+  const query = queryOf(question, null, language);
+  const reply = await node.request(body ? "POST" : "GET", `/a/${hash}/answer${query}`, body);
   if (reply?.answer?.artifactHash !== hash) throw new Error("the node's answer is not about this file");
   // A node before version 0.6 would take the outcome for one frame to be about the whole file.
   if (question.extent && !reply.answer.extent) reply.comparables = [];
@@ -81,9 +87,9 @@ function matchedFiles(answer) {
 /**
  * Gets one node's answer, and verifies its statements.
  * @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Copy} copy
- * @param {Domains} domains
+ * @param {Domains} domains @param {string} [language]
  */
-async function checkAt(node, hash, copy, domains) {
+async function checkAt(node, hash, copy, domains, language) {
   /** @type {import("./verify.js").Seen["comparisons"]} */
   const comparisons = [];
   /** @type {typeof copy.compare} */
@@ -93,7 +99,7 @@ async function checkAt(node, hash, copy, domains) {
     return results;
   };
   const gathered = await gatherEvidence({ ...copy, compare: copy.compare && compare }, async (question) => {
-    const reply = await askAt(node, hash, question);
+    const reply = await askAt(node, hash, question, language);
     return { ...reply, answer: reply }; // so that the chosen answer comes back with its records
   });
   if (gathered.uncompared) throw gathered.uncompared;
@@ -130,9 +136,10 @@ export class Reader {
    * @param {boolean} [options.onlyHash]
    * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
    * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
+   * @param {string} [options.language] of the sentences, such as "es"; English by default
    * @returns {Promise<Result>}
    */
-  async check(file, { pixels, onlyHash = false, searchSound = false, samples } = {}) {
+  async check(file, { pixels, onlyHash = false, searchSound = false, samples, language } = {}) {
     if (!(file instanceof Blob || file instanceof Uint8Array || file instanceof ArrayBuffer)) {
       throw new TypeError("check takes a Blob or the bytes of a file");
     }
@@ -140,7 +147,7 @@ export class Reader {
     const hash = await hashFile(blob);
     const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
     const { value, node } = await this.#nodes.ask(async (client) => {
-      const answer = await checkAt(client, hash, copy, this.#domains);
+      const answer = await checkAt(client, hash, copy, this.#domains, language);
       // A node must not avoid an error by holding a record back.
       const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
       const lacks = (answer.incomplete && !answer.onlySilence) || unbacked;

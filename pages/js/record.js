@@ -14,7 +14,7 @@ export const failed = (error) => element("p", "caution", ...say("js.file.failed"
  * @param {import("./evidence.js").Question} [question] to find similar files too
  */
 export async function onRecord(id, question = {}) {
-  const query = queryOf(question, new URLSearchParams(location.search).get("domain"));
+  const query = queryOf(question, new URLSearchParams(location.search).get("domain"), document.body.dataset.lang);
   return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, question.body)));
 }
 

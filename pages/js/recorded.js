@@ -66,7 +66,7 @@ export async function withRecording(search, file, film, status) {
       if (agreed.has(file) || !mayHaveSound) return;
       // Anybody can make a statement about a file, so an answer must not take the question away.
       if (reading.dataset.state === "none") headline.append(soundQuestion(file));
-      else find(".how", reading).before(soundQuestion(file));
+      else find(".next, .how", reading).before(soundQuestion(file));
     },
   };
 }

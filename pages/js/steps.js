@@ -1,5 +1,5 @@
 // Shows a verification step by step. All that it says is from the verified records.
-import { element, reason, say } from "./dom.js";
+import { element, plainText, reason, say } from "./dom.js";
 import { signerOf } from "./signer.js";
 
 /** @typedef {Awaited<ReturnType<typeof import("./mir.js").verifySaved>>} Verified */
@@ -7,8 +7,12 @@ import { signerOf } from "./signer.js";
 /** @param {"done" | "open"} state @param {string} key @param {...unknown} values */
 const step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
 
-/** @param {string} at */
-export const minute = (at) => `${at.slice(0, 10)} ${at.slice(11, 16)} UTC`;
+/** Writes a time as the rest of the page does. @param {string} at in UTC, as in RFC 3339 */
+export function minute(at) {
+  const [year, month, day] = at.slice(0, 10).split("-");
+  const date = plainText("format.date", Number(day), plainText("format.months").split("|")[Number(month) - 1], year);
+  return plainText("format.time", date, at.slice(11, 16));
+}
 
 /** @param {Verified["assertions"][0]["logged"] | null} logged */
 function logSteps(logged) {
@@ -37,7 +41,8 @@ function assertionSteps(a) {
   const { decided } = a, endedAt = decided ? decided.withdrawnAt?.toISOString() : a.revocation?.logged.at;
   if (endedAt) steps.append(step("done", "revoked", minute(endedAt)));
   if (a.notRevokedAt) steps.append(step("done", "standing", minute(a.notRevokedAt.toISOString()), home));
-  const signer = decided ? speakerOf(decided) : signerOf(a.shown, a.issuer, a.logged.at), [who] = say("speaker.this");
+  const signer = decided ? speakerOf(decided) : signerOf(a.shown, a.issuer, a.logged.at);
+  const who = new Text(plainText("speaker.this"));
   if (signer.key === "speaker.domain") steps.append(step("done", "vouched", signer.domain));
   else if (signer.domain && !decided) steps.append(step("open", "domain", home, signer.domain));
   steps.append(...(decided?.doubts ?? []).map((doubt) => element("li", "open", doubt)));
@@ -46,15 +51,19 @@ function assertionSteps(a) {
   const plain = status === "VERIFIED" || (unproved && status === "UNVERIFIED");
   const cautions = [plain ? "" : status, unproved ? "unproved" : "", a.compromised || decided?.caution ? "compromised" : ""].filter(Boolean);
   steps.append(...cautions.map((key) => element("li", "open", ...capitalised(say(`caution.${key}`, who, home)))));
-  const ended = endedAt ? say("js.ended") : [], speaker = say(signer.key, signer.domain, home);
-  const subject = ["speaker.listed", "speaker.domain"].includes(signer.key) ? speaker : capitalised(speaker);
-  return [element("p", "says", ...ended, ...subject, " ", ...say(`type.${a.type}`)), steps];
+  const ended = endedAt ? say("js.ended") : [];
+  const speaker = new DocumentFragment();
+  speaker.append(...say(signer.key, signer.domain, home));
+  return [element("p", "says", ...ended, ...capitalised(say(`says.${a.type}`, speaker))), steps];
 }
 
-/** capitalised joins the parts of a sentence that begins with our own words. @param {(Node | string)[]} parts */
+/** Gives a sentence a capital letter if it begins with our own words. @param {(Node | string)[]} parts */
 function capitalised(parts) {
-  const { textContent } = element("span", "", ...parts);
-  return [String(textContent).replace(/^./, (first) => first.toUpperCase())];
+  const sentence = element("span", "", ...parts);
+  sentence.normalize();
+  const start = sentence.firstChild;
+  if (start instanceof Text) start.data = start.data.replace(/^./, (letter) => letter.toUpperCase());
+  return [...sentence.childNodes];
 }
 
 /**

@@ -1,6 +1,6 @@
 // Shows when a reader's recording differs from a signed one, and plays it from there.
 import { marked, placesOf } from "./closer.js";
-import { element, say } from "./dom.js";
+import { element, plainText, say } from "./dom.js";
 import { FRAME_LAG } from "./frames.js";
 import { withPlayer } from "./player.js";
 
@@ -18,7 +18,9 @@ function clock(seconds, round = Math.floor) {
 
 /** A frame gets its tenth of a second, since one second can have several. @param {Difference} difference */
 const timeOf = ({ from, to }) =>
-  from === to ? `${clock(from)}.${Math.round(10 * from) % 10}` : `${clock(from)}–${clock(to, Math.ceil)}`;
+  from === to
+    ? `${clock(from)}${plainText("format.decimal")}${Math.round(10 * from) % 10}`
+    : `${clock(from)}–${clock(to, Math.ceil)}`;
 
 /** @param {import("./recording.js").Result} result @returns {Difference[]} */
 function differencesIn({ tracks: { frames, sound }, sightings }) {

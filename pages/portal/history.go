@@ -2,13 +2,16 @@ package portal
 
 import (
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/rules/sharing"
-	"mirnode/words"
 )
+
+// historyWords describes a history in one language.
+type historyWords struct{ *language.Language }
 
 // answerPart is what a history says about one platform.
 type answerPart struct {
@@ -18,7 +21,7 @@ type answerPart struct {
 }
 
 // answerParts arranges the history that a domain would get by platform.
-func answerParts(h *client.History, asker string) []answerPart {
+func (w historyWords) answerParts(h *client.History, asker string) []answerPart {
 	platforms := h.Platforms
 	if !h.Linked {
 		platforms = []client.HistoryPlatform{{Domain: asker}}
@@ -30,7 +33,7 @@ func answerParts(h *client.History, asker string) []answerPart {
 		parts[i].Incomplete = slices.ContainsFunc(h.Unanswered, isAbout)
 		for _, count := range h.Counts {
 			if count.Domain == platform.Domain {
-				parts[i].Counts = append(parts[i].Counts, describeCount(count, platform.Summary))
+				parts[i].Counts = append(parts[i].Counts, w.describeCount(count, platform.Summary))
 			}
 		}
 	}
@@ -38,32 +41,31 @@ func answerParts(h *client.History, asker string) []answerPart {
 }
 
 // describeCount puts a count into words, as in "3 refunds", or "10+ refunds" if it is rounded down.
-func describeCount(count client.HistoryCount, rounded bool) string {
-	number := strconv.FormatUint(count.Events, 10)
+func (w historyWords) describeCount(count client.HistoryCount, rounded bool) string {
+	number, form := w.Value(count.Events), w.Plural(count.Events)
 	if rounded {
-		number = words.Text("history.at-least", number)
+		number = w.Text("history.at-least", count.Events)
 	}
-	switch key := "history." + count.Type; {
-	case !words.Has(key + ".1"):
-		return words.Text("history.custom", number, count.Type)
-	case number == "1":
-		return words.Text(key + ".1")
-	default:
-		return words.Text(key, number)
+	if rounded && form == "one" { // "1+" is not just one
+		form = language.Other
 	}
+	if key := "history." + count.Type; (count.Type == "other" || strings.HasPrefix(count.Type, "mir.")) && w.Has(key) {
+		return w.Text(key, number, form)
+	}
+	return w.Text("history.custom", number, count.Type)
 }
 
 // describeCause tells a person why the events of a platform at a node are missing.
-func describeCause(cause sharing.Cause, node string) string {
-	if key := "history.cause." + string(cause); words.Has(key) {
-		return words.Text(key, node)
+func (w historyWords) describeCause(cause sharing.Cause, node string) string {
+	if key := "history.cause." + string(cause); w.Has(key) {
+		return w.Text(key, node)
 	}
-	return words.Text("history.cause", node, cause)
+	return w.Text("history.cause", node, cause)
 }
 
 // describeGap tells a person why a history lacks a part.
-func describeGap(gap client.Unanswered) string {
-	return describeCause(sharing.Cause(gap.Cause), gap.Node)
+func (w historyWords) describeGap(gap client.Unanswered) string {
+	return w.describeCause(sharing.Cause(gap.Cause), gap.Node)
 }
 
 // isOutdated reports whether a gap in a preview shows that the asker's own home is too old for
@@ -74,17 +76,17 @@ func isOutdated(gap client.Unanswered, asker string) bool {
 
 // describeDates says when a history's events happened and were logged. The days in a summary only
 // stand for their years.
-func describeDates(h *client.History) string {
-	layout := words.Text("date")
+func (w historyWords) describeDates(h *client.History) string {
+	date := w.Date
 	if h.Summary {
-		layout = "2006"
+		date = func(t time.Time) string { return t.UTC().Format("2006") }
 	}
 	span := func(first, last time.Time) string {
-		from, to := first.UTC().Format(layout), last.UTC().Format(layout)
+		from, to := date(first), date(last)
 		if from == to {
 			return from
 		}
-		return words.Text("linking.answer.span", from, to)
+		return w.Text("linking.answer.span", from, to)
 	}
-	return words.Text("linking.answer.dates", span(h.FirstSeen, h.LastSeen), span(h.FirstLogged, h.LastLogged))
+	return w.Text("linking.answer.dates", span(h.FirstSeen, h.LastSeen), span(h.FirstLogged, h.LastLogged))
 }

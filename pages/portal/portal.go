@@ -16,6 +16,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/hosted"
+	"mirnode/internal/format/language"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
@@ -33,16 +34,20 @@ type Page struct {
 	Data     any
 }
 
-var templates = sync.OnceValue(func() *template.Template {
-	scripts, _ := json.Marshal(words.With("do.", "portal.type.", "portal.state.",
-		"js.file.", "js.code.", "js.problem.", "js.recording.skip", "js.unreachable", "js.copied", "js.selected"))
-	return template.Must(pages.Templates().Funcs(template.FuncMap{
+var templates = language.Cached(func(l *language.Language) *template.Template {
+	scriptWords := sync.OnceValue(func() string {
+		texts, _ := json.Marshal(words.In(l).With("do.", "portal.type.", "portal.state.",
+			"js.file.", "js.code.", "js.problem.", "js.recording.skip", "js.unreachable", "js.copied", "js.selected"))
+		return string(texts)
+	})
+	history := historyWords{l}
+	return template.Must(pages.TemplatesIn(l).Funcs(template.FuncMap{
 		"sentence": sentence, "standing": words.Standing, "statement": words.StatementOf, "title": title,
 		"types": protocol.AssertionTypes, "eventTypes": protocol.CoreTypes, "scopes": hosted.Scopes,
 		"trimPrefix": strings.TrimPrefix, "join": strings.Join, "addressForms": accounts.FormsOf,
-		"phrase": words.Phrase, "hasText": words.Has, "recordedAt": recordedAt,
-		"answerParts": answerParts, "describeCount": describeCount, "describeCause": describeCause,
-		"describeGap": describeGap, "describeDates": describeDates, "isOutdated": isOutdated,
+		"phrase": words.In(l).Phrase, "hasText": words.Has, "recordedAt": recordedAt,
+		"answerParts": history.answerParts, "describeCount": history.describeCount, "describeCause": history.describeCause,
+		"describeGap": history.describeGap, "describeDates": history.describeDates, "isOutdated": isOutdated,
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,
@@ -50,14 +55,14 @@ var templates = sync.OnceValue(func() *template.Template {
 		"labels": func() []position.Label { return position.Labels },
 		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
-		"scriptWords": func() string { return string(scripts) },
+		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })
 
 // Append appends the page's HTML.
 func (p *Page) Append(b []byte) ([]byte, error) {
 	out := bytes.NewBuffer(b)
-	err := templates().ExecuteTemplate(out, p.Template, p)
+	err := templates(p.Lang.Shown()).ExecuteTemplate(out, p.Template, p)
 	return out.Bytes(), err
 }
 
@@ -68,6 +73,17 @@ func File(name string) ([]byte, bool) {
 	}
 	body, err := embedded.ReadFile(name)
 	return body, err == nil
+}
+
+// refusalText is the message or the hint of an error, as a sentence.
+type refusalText struct {
+	Text         string
+	Untranslated bool // it is in English, and the page is not
+}
+
+func translate(l *language.Language, english string) refusalText {
+	text, translated := l.Refusal(english)
+	return refusalText{Text: sentence(text), Untranslated: !translated}
 }
 
 // sentence makes a text of an error one.

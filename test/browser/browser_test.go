@@ -38,6 +38,12 @@ func TestAnswers(t *testing.T) {
 	runScripts(t, "answers/*.test.mjs", cluster.Options{Nodes: 2})
 }
 
+func TestLanguages(t *testing.T) {
+	t.Parallel()
+	flags := func(int) []string { return []string{"--tip-line=https://check.test/tips"} }
+	runScripts(t, "languages/*.test.mjs", cluster.Options{Nodes: 1, Flags: flags})
+}
+
 func TestPortal(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})

@@ -54,7 +54,7 @@ func (a *API) linkingPage(c *gin.Context) error {
 	elsewhere, err := a.findOffer(c, &view)
 	if elsewhere != "" {
 		auth.DropCookie(c, auth.ReturnCookie)
-		c.Redirect(http.StatusSeeOther, elsewhere)
+		c.Redirect(http.StatusSeeOther, chooseLanguage(c).Keep(elsewhere))
 		return nil
 	}
 	if view.Person != nil && view.Offer != nil {
@@ -64,7 +64,7 @@ func (a *API) linkingPage(c *gin.Context) error {
 	if err != nil {
 		status, view.Refused = a.refusal(c, err)
 	}
-	return a.WritePage(c, status, "linking.html", view)
+	return a.WritePage(c, status, pageLinking, view)
 }
 
 // findOffer adds the code's offer to the view. If the person has chosen another node, it also returns

@@ -25,6 +25,9 @@ func (a *API) requestLink(c *gin.Context) error {
 	if err == nil && !a.Accounts.KnowsBrowser(r) { // whose network address a stranger may share
 		err = a.Limit.Mail.Spend(r.Requester, 1)
 	}
+	if form {
+		r.Language = chooseLanguage(c).Kept
+	}
 	if err == nil {
 		r.Nonce = auth.Nonce(c)
 		r.Code = codeOfLogIn(c, code)

@@ -11,6 +11,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/format/language"
 	"mirnode/pages/portal"
 )
 
@@ -19,6 +20,7 @@ const (
 	pageLogIn   = "login.html"
 	pageSent    = "sent.html"
 	pageLink    = "link.html"
+	pageLinking = "linking.html"
 	pageJoin    = "join.html"
 	pageAccount = "account.html"
 	pageQueries = "queries.html"
@@ -28,8 +30,16 @@ const (
 // WritePage answers with a page. data is text that the template escapes.
 func (a *API) WritePage(c *gin.Context, status int, name string, data any) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
-	page := portal.Page{Site: a.Wire.Site(c), Template: name, Origin: a.Accounts.URL(), Data: data}
-	return wire.WriteBuiltAs(c, status, wire.PageType, page.Append)
+	var in language.Choice
+	if slices.Contains(translatedPages, name) {
+		in = chooseLanguage(c)
+	}
+	return wire.WriteBuiltAs(c, status, wire.PageType, func(b []byte) ([]byte, error) {
+		return wire.InLanguage(c, in, func(in language.Choice) ([]byte, error) {
+			page := portal.Page{Site: a.Wire.SiteIn(c, in), Template: name, Origin: a.Accounts.URL(), Data: data}
+			return page.Append(b)
+		})
+	})
 }
 
 // refusedPage is an error on a page.

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 )
@@ -19,18 +20,18 @@ var errNoFile = wire.BadRequest("name the file by its SHA-256", "this link point
 // body has.
 func (a *API) alikePage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
-	return a.writeAlike(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
+	return a.writeAlike(c, wire.PageLanguage(c), wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
 		return pages.Append(b, s.Share)
 	})
 }
 
 // writeAlike is writeShared after a search for the codes in the request's body.
-func (a *API) writeAlike(c *gin.Context, contentType string, build func(*shared, []byte) ([]byte, error)) error {
+func (a *API) writeAlike(c *gin.Context, in language.Choice, contentType string, build builder) error {
 	q, err := a.Codes.AskedCodes(c)
 	if err != nil {
 		return err
 	}
-	return a.writeShared(c, contentType, func(s *shared, b []byte) ([]byte, error) {
+	return a.writeShared(c, in, contentType, func(s *shared, b []byte) ([]byte, error) {
 		if !s.OfFile() {
 			return b, errNoFile
 		}

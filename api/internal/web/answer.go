@@ -28,19 +28,19 @@ type candidate struct {
 
 // exactAnswer is GET /a/{id}/answer.
 func (a *API) exactAnswer(c *gin.Context) error {
-	return a.writeShared(c, wire.JSONType[0], (*shared).appendAnswer)
+	return a.writeShared(c, wire.NamedLanguage(c), wire.JSONType[0], (*shared).appendAnswer)
 }
 
 // alikeAnswer is POST /a/{id}/answer.
 func (a *API) alikeAnswer(c *gin.Context) error {
-	return a.writeAlike(c, wire.JSONType[0], (*shared).appendAnswer)
+	return a.writeAlike(c, wire.NamedLanguage(c), wire.JSONType[0], (*shared).appendAnswer)
 }
 
 func (s *shared) appendAnswer(b []byte) ([]byte, error) {
 	if !s.OfFile() {
 		return b, errNoFile
 	}
-	page := answered{Answer: report.New(s.answer, s.URL, s.Name), Comparables: s.Comparables()}
+	page := answered{Answer: report.NewIn(s.Lang.Language, s.answer, s.URL, s.Name), Comparables: s.Comparables()}
 	for i := range s.Alike {
 		like := &s.Alike[i]
 		page.Candidates = append(page.Candidates, candidate{ID: like.ID, Weak: like.Weak})

@@ -14,14 +14,20 @@ import (
 
 	"mirnode/api/internal/peerapi"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/format/language"
 	"mirnode/pages"
 	"mirnode/words"
 )
 
 func (a *API) show(c *gin.Context, p pages.Page) error {
+	return a.showIn(c, language.Choice{}, func(language.Choice) pages.Page { return p })
+}
+
+// showIn answers with a page that is translated.
+func (a *API) showIn(c *gin.Context, in language.Choice, page func(language.Choice) pages.Page) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.Wire.WritePage(c, wire.PageType, wire.FoundReserve, func(_ context.Context, b []byte) ([]byte, error) {
-		return pages.Append(b, p)
+		return wire.InLanguage(c, in, func(in language.Choice) ([]byte, error) { return pages.Append(b, page(in)) })
 	})
 }
 

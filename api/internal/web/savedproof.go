@@ -7,6 +7,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/pages"
 	"mirnode/words"
 )
@@ -17,7 +18,7 @@ func (a *API) savedProof(c *gin.Context) error {
 	if err := a.Wire.Charge(c, a.Limit.Read, costlyRead-1); err != nil {
 		return err
 	}
-	return a.writeShared(c, "application/octet-stream", func(s *shared, b []byte) ([]byte, error) {
+	return a.writeShared(c, language.Choice{}, "application/octet-stream", func(s *shared, b []byte) ([]byte, error) {
 		page, err := a.proofPage(c, s)
 		if err != nil {
 			return b, err

@@ -7,11 +7,13 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/pages"
 	"mirnode/store"
 	"mirnode/words"
@@ -37,27 +39,54 @@ func (a *API) lookupPage(c *gin.Context) error {
 		c.Redirect(http.StatusFound, next)
 		return nil
 	}
+	in := wire.PageLanguage(c)
 	next, answer, err := a.search(c, text)
 	if err != nil {
 		return err
+	}
+	if strings.HasPrefix(next, "/a/") { // the directory's pages are only in English
+		next = wire.NamedLanguage(c).Keep(next)
 	}
 	if next != "" {
 		c.Redirect(http.StatusFound, next)
 		return nil
 	}
-	page := pages.Lookup{Site: a.Wire.Site(c), Wrong: text, Answer: answer}
+	page := pages.Lookup{Site: a.Wire.Site(c), Wrong: text}
 	if examples := a.examples(); len(examples) > 0 {
 		page.Examples = &examples
 	}
-	return a.show(c, page)
+	return a.showIn(c, in, func(in language.Choice) pages.Page {
+		page.Lang = in
+		page.Answer = answer.worded(page.Site)
+		return page
+	})
+}
+
+// searchResult is the result of a search before it is put into words.
+type searchResult struct {
+	pages.Answer
+	files []*client.Lookup
+}
+
+// worded returns the answer in the site's language. It is nil if nothing was searched for.
+func (f *searchResult) worded(site pages.Site) *pages.Answer {
+	if f == nil {
+		return nil
+	}
+	answer := f.Answer
+	for _, lookup := range f.files {
+		reading := words.In(site.Lang.Language).Read(lookup, site.Name)
+		answer.Files = append(answer.Files, pages.Share{Site: site, Reading: reading, ID: lookup.ArtifactHash})
+	}
+	return &answer
 }
 
 // search returns the one page that answers a text, or else what the front page says about it.
-func (a *API) search(c *gin.Context, text string) (next string, answer *pages.Answer, err error) {
+func (a *API) search(c *gin.Context, text string) (next string, answer *searchResult, err error) {
 	if _, isLog := a.Store.LogStatus(text); isLog {
 		return pages.LogPath(text), nil, nil
 	}
-	answer = &pages.Answer{Search: pages.ParseSearch(text)}
+	answer = &searchResult{Answer: pages.Answer{Search: pages.ParseSearch(text)}}
 	switch answer.Kind {
 	case pages.SearchNothing:
 		return "", nil, nil
@@ -74,7 +103,7 @@ func (a *API) search(c *gin.Context, text string) (next string, answer *pages.An
 
 // searchHash tells a subject from a file by what is on record. Anybody can sign something about the
 // same digits as the other kind, so neither may hide the other.
-func (a *API) searchHash(c *gin.Context, answer *pages.Answer) (next string, err error) {
+func (a *API) searchHash(c *gin.Context, answer *searchResult) (next string, err error) {
 	hash := answer.Value
 	_, err = a.Store.Visit(c.Request.Context(), store.Query{Subject: hash, Limit: 1},
 		func(*store.Record) { answer.Subject = true })
@@ -82,7 +111,7 @@ func (a *API) searchHash(c *gin.Context, answer *pages.Answer) (next string, err
 		return "/a/" + hash, err
 	}
 	artifact, _ := wire.ParseHash(hash)
-	if answer.Files, err = a.readFiles(c, [][32]byte{artifact}); err != nil || len(answer.Files) > 0 {
+	if answer.files, err = a.readFiles(c, [][32]byte{artifact}); err != nil || len(answer.files) > 0 {
 		return "", err
 	}
 	return pages.SubjectPath(hash), nil
@@ -90,7 +119,7 @@ func (a *API) searchHash(c *gin.Context, answer *pages.Answer) (next string, err
 
 // searchPrefix finds the files whose hashes begin with the digits. Issuers need no file to sign a hash,
 // so anybody can make one up that begins alike. The reader is therefore sent on only if there is no other.
-func (a *API) searchPrefix(c *gin.Context, answer *pages.Answer) (next string, err error) {
+func (a *API) searchPrefix(c *gin.Context, answer *searchResult) (next string, err error) {
 	if a.Prefixes == nil {
 		answer.Kind = pages.SearchShort
 		return "", nil
@@ -106,29 +135,28 @@ func (a *API) searchPrefix(c *gin.Context, answer *pages.Answer) (next string, e
 		return "/a/" + hex.EncodeToString(found[0][:]), nil
 	}
 	answer.More = more
-	answer.Files, err = a.readFiles(c, found)
+	answer.files, err = a.readFiles(c, found)
 	return "", err
 }
 
 // readFiles returns those of the files about which the node has something to say. They keep their
 // order within each rank of issuers.
-func (a *API) readFiles(c *gin.Context, artifacts [][32]byte) (files []pages.Share, err error) {
+func (a *API) readFiles(c *gin.Context, artifacts [][32]byte) (files []*client.Lookup, err error) {
 	if a.Assertions == nil {
 		return nil, nil
 	}
-	site, covered, ranks := a.Wire.Site(c), a.Coverage.Now(), map[string]int{}
+	covered := a.Coverage.Now()
 	for _, artifact := range artifacts {
 		lookup, err := a.Assertions.Lookup(c.Request.Context(), artifact, "")
 		if err != nil {
 			return nil, err
 		}
 		lookup.Coverage = covered.Summary(lookup.Assertions...)
-		if reading := words.Read(lookup, site.Name); reading.State != words.None {
-			files = append(files, pages.Share{Site: site, Reading: reading, ID: lookup.ArtifactHash})
-			ranks[lookup.ArtifactHash] = bestRank(lookup.Assertions)
+		if words.Read(lookup, "").State != words.None {
+			files = append(files, lookup)
 		}
 	}
-	slices.SortStableFunc(files, func(x, y pages.Share) int { return cmp.Compare(ranks[x.ID], ranks[y.ID]) })
+	slices.SortStableFunc(files, func(x, y *client.Lookup) int { return bestRank(x.Assertions) - bestRank(y.Assertions) })
 	return files, nil
 }
 
@@ -150,6 +178,6 @@ func searchShortened(c *gin.Context) bool {
 	if found.Kind != pages.SearchPrefix && found.Kind != pages.SearchShort {
 		return false
 	}
-	c.Redirect(http.StatusFound, "/?q="+url.QueryEscape(named))
+	c.Redirect(http.StatusFound, wire.NamedLanguage(c).Keep("/?q="+url.QueryEscape(named)))
 	return true
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/url"
 	"slices"
 
@@ -13,6 +14,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/extent"
+	"mirnode/internal/format/language"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/moderation/withholding"
@@ -44,6 +46,8 @@ type shared struct {
 	extent  extent.Extent    // the part of the file from which the reader has made its codes
 }
 
+func (s *shared) words() words.Translator { return words.In(s.Lang.Language) }
+
 // read words the look-up together with an answer about similar files.
 func (s *shared) read(similar *client.Similar) {
 	lookup := s.lookup // a later page replaces it
@@ -55,14 +59,15 @@ func (s *shared) read(similar *client.Similar) {
 	s.answer = position.Weigh(position.Evidence{
 		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked,
 	})
-	s.Reading, s.Alike = words.ReadAnswer(s.answer, s.Name)
+	s.Reading, s.Alike = s.words().ReadAnswer(s.answer, s.Name)
 }
 
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores
 // unknown parameters, because social networks add their own to links.
-func (a *API) findNamed(c *gin.Context) (*shared, error) {
+func (a *API) findNamed(c *gin.Context, in language.Choice) (*shared, error) {
 	ctx := c.Request.Context()
-	s := &shared{Share: pages.Share{Site: a.Wire.Site(c), ID: pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))}}
+	id := pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))
+	s := &shared{Share: pages.Share{Site: a.Wire.SiteIn(c, in), ID: id}}
 	if s.ID == "" {
 		return nil, errNoFingerprint
 	}
@@ -75,7 +80,7 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 			return nil, err
 		}
 		facts, err := a.KeyHistory.Claim(ctx, &record)
-		s.Reading = words.ReadClaim(s.claim)
+		s.Reading = s.words().ReadClaim(s.claim)
 		s.Reading.AddClaimKey(cmp.Or(facts.LoggedAt, record.IngestedAt), &facts.Key)
 		for _, p := range record.Positions[:min(len(record.Positions), linkedPositions)] {
 			s.Statements[0].Positions = append(s.Statements[0].Positions, words.Position{Log: p.Origin, Index: p.Index})
@@ -96,8 +101,8 @@ func (a *API) findNamed(c *gin.Context) (*shared, error) {
 }
 
 // findShared finds what a link names and, for a file, what is asserted about it.
-func (a *API) findShared(c *gin.Context) (*shared, error) {
-	s, err := a.findNamed(c)
+func (a *API) findShared(c *gin.Context, in language.Choice) (*shared, error) {
+	s, err := a.findNamed(c, in)
 	if err != nil || s.claim != nil {
 		return s, err
 	}
@@ -121,7 +126,7 @@ func (a *API) findShared(c *gin.Context) (*shared, error) {
 			return nil, err
 		}
 		s.lookup, s.Later = *later, true
-		s.Reading = s.Continued(words.Read(later, s.Name))
+		s.Reading = s.Continued(s.words().Read(later, s.Name))
 	}
 	s.Cursor, s.Damaged, s.More = s.lookup.Cursor, s.lookup.Damaged > 0, s.lookup.More
 	return s, nil
@@ -143,15 +148,20 @@ func (a *API) assertion(ctx context.Context, id string) (*client.Assertion, erro
 	return &one.Assertion, nil
 }
 
-// writeShared answers with something that is made of what a link names.
-func (a *API) writeShared(c *gin.Context, contentType string, build func(*shared, []byte) ([]byte, error)) error {
+// builder appends something that is made of what a link names.
+type builder func(*shared, []byte) ([]byte, error)
+
+// writeShared finds what a link names, and answers with what build makes of it.
+func (a *API) writeShared(c *gin.Context, in language.Choice, contentType string, build builder) error {
 	return a.Wire.WritePage(c, []string{contentType}, wire.ManyReserve,
 		func(_ context.Context, b []byte) ([]byte, error) {
-			s, err := a.findShared(c)
-			if err != nil {
-				return b, err
-			}
-			return build(s, b)
+			return wire.InLanguage(c, in, func(in language.Choice) ([]byte, error) {
+				s, err := a.findShared(c, in)
+				if err != nil {
+					return b, err
+				}
+				return build(s, b)
+			})
 		})
 }
 
@@ -161,7 +171,7 @@ func (a *API) SharePage(c *gin.Context) error {
 		return nil
 	}
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
-	return a.writeShared(c, wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
+	return a.writeShared(c, wire.PageLanguage(c), wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
 		if s.OfFile() && assertionapi.AsksSimilar(c) {
 			found, err := a.findSimilar(c)
 			if err != nil {
@@ -181,7 +191,7 @@ func (a *API) qrCode(c *gin.Context) error {
 			if c.Query("domain") != "" || c.Query("like") != "" { // the code has them too
 				find = a.findShared
 			}
-			s, err := find(c)
+			s, err := find(c, wire.NamedLanguage(c))
 			if err != nil {
 				return b, err
 			}
@@ -194,7 +204,11 @@ func (a *API) preview(c *gin.Context) error {
 	if err := a.Wire.Charge(c, a.Limit.Read, costlyRead-1); err != nil {
 		return err
 	}
-	return a.writeShared(c, "image/png", (*shared).AppendPreview)
+	in := wire.NamedLanguage(c)
+	if !pages.CanPreview(in.Language) {
+		in.Language = language.English
+	}
+	return a.writeShared(c, in, "image/png", (*shared).AppendPreview)
 }
 
 // readings is the answer that a badge's script gets.
@@ -225,17 +239,29 @@ func (a *API) states(c *gin.Context) error {
 		if err != nil {
 			return b, err
 		}
-		results := map[string]*words.Reading{}
-		for hash, lookup := range lookups {
-			lookup.Coverage = covered.Summary(lookup.Assertions...)
-			results[hash] = words.ReadBadge(lookup, a.Wire.Site(c).Name, embeddingSite(c))
-		}
-		return strictjson.MarshalAnswer(readings{
-			Results: results,
-			Words: words.With("language", "badge.named", "badge.hashed", "badge.original",
-				"badge.more", "badge.close"),
+		return wire.InLanguage(c, wire.NamedLanguage(c), func(in language.Choice) ([]byte, error) {
+			results := map[string]*words.Reading{}
+			for hash, lookup := range lookups {
+				lookup.Coverage = covered.Summary(lookup.Assertions...)
+				results[hash] = words.In(in.Language).ReadBadge(lookup, a.Wire.Site(c).Name, embeddingSite(c))
+			}
+			return strictjson.MarshalAnswer(readings{Results: results, Words: badgeWords(in.Language)})
 		})
 	})
+}
+
+// badgeWords returns the badge's own texts. A translation adds its direction, and its tag for links.
+func badgeWords(l *language.Language) map[string]string {
+	texts := l.ForScripts("badge.")
+	texts["language"] = l.Text("language")
+	if !l.IsEnglish() {
+		texts["direction"] = l.Direction
+		texts[language.Parameter] = l.Tag
+	}
+	if !l.Reviewed {
+		maps.Copy(texts, l.ForScripts("language.model", "language.english"))
+	}
+	return texts
 }
 
 // embeddingSite returns the host name of the page that shows a badge, or "".

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/internal/format/language"
 	"mirnode/pages"
 )
 
@@ -25,7 +26,16 @@ func (srv *Server) ForPeople(h Handler) Handler {
 		p.SetRetryAfter(c.Writer.Header())
 		c.Writer.Header()["Content-Security-Policy"] = PublicCSP
 		return WriteBuiltAs(c, p.Status, PageType, func(b []byte) ([]byte, error) {
-			return pages.Append(b, pages.Refusal{Site: srv.Site(c), Message: p.Message, Hint: p.Hint})
+			choice := PageLanguage(c)
+			if _, translated := choice.Language.Refusal(p.Message); !translated {
+				choice.Language = nil
+			}
+			return InLanguage(c, choice, func(choice language.Choice) ([]byte, error) {
+				page := pages.Refusal{Site: srv.SiteIn(c, choice)}
+				page.Message, _ = choice.Shown().Refusal(p.Message)
+				page.Hint, _ = choice.Shown().Refusal(p.Hint)
+				return pages.Append(b, page)
+			})
 		})
 	}
 }
@@ -41,5 +51,13 @@ func (srv *Server) Site(c *gin.Context) pages.Site {
 		here = "https://" + c.Request.Host
 	}
 	return pages.Site{Name: cmp.Or(srv.Domain, c.Request.Host), URL: cmp.Or(srv.LookupURL, here),
-		Network: cmp.Or(srv.Network, "production"), Contact: srv.Contact, Accounts: srv.HasAccounts}
+		Network: cmp.Or(srv.Network, "production"), Contact: srv.Contact, TipLine: srv.TipLine,
+		Accounts: srv.HasAccounts}
+}
+
+// SiteIn is [Server.Site] for a page that is translated.
+func (srv *Server) SiteIn(c *gin.Context, choice language.Choice) pages.Site {
+	site := srv.Site(c)
+	site.Lang = choice
+	return site
 }

@@ -32,8 +32,8 @@ type Options struct {
 	LogClients     bool
 
 	// Pages describe the node with these.
-	Domain, Network, LookupURL, Contact string
-	HasAccounts                         bool
+	Domain, Network, LookupURL, Contact, TipLine string
+	HasAccounts                                  bool
 
 	FetchesClaims bool // the node is partial, and asks its peers for other claims
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/language"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
@@ -21,6 +22,10 @@ type Report struct {
 	// Sentences are those of the page, in its order. There is at least one.
 	Sentences []Sentence `json:"sentences"`
 	Caveat    string     `json:"caveat"` // what the answer does not mean, and what it leaves out
+	// Language is the tag of the sentences' language, or "" for English.
+	Language string `json:"language,omitzero"`
+	// Notice says that a model has translated the sentences. Show it with them.
+	Notice string `json:"notice,omitzero"`
 	// Coverage says which logs the answer draws on. It is nil if the node does not say.
 	Coverage *client.Coverage `json:"coverage,omitempty"`
 	Node     string           `json:"node"` // the URL of the node that answered
@@ -39,11 +44,30 @@ type Sentence struct {
 
 // New puts an answer into words. The node has a URL without a final slash, and a name for sentences.
 func New(a *position.Answer, nodeURL, nodeName string) Report {
-	reading, _ := words.ReadAnswer(a, nodeName)
+	return NewIn(language.English, a, nodeURL, nodeName)
+}
+
+// NewIn is New in a language. The report is in English if that is nil, or lacks one of its sentences.
+func NewIn(l *language.Language, a *position.Answer, nodeURL, nodeName string) Report {
+	r, _ := language.Whole(l, func(l *language.Language) (Report, error) {
+		return translated(l, a, nodeURL, nodeName), nil
+	})
+	return r
+}
+
+func translated(l *language.Language, a *position.Answer, nodeURL, nodeName string) Report {
+	reading, _ := words.In(l).ReadAnswer(a, nodeName)
 	r := Report{
 		Answer: *a, Headline: reading.Headline.String(), Coverage: a.Evidence.Lookup.Coverage,
 		Caveat: strings.TrimSpace(reading.Caveat + " " + reading.Others),
 		Node:   nodeURL, Link: nodeURL + "/a/" + a.Hash + reading.Query(),
+	}
+	if !l.IsEnglish() {
+		r.Language = l.Tag
+		r.Link = language.Link(r.Link, l.Tag)
+	}
+	if !l.Reviewed {
+		r.Notice = l.Text("language.model")
 	}
 	if ofSearch := a.Evidence.Similar.Coverage; ofSearch.OutOfDate() && !r.Coverage.OutOfDate() {
 		r.Coverage = ofSearch

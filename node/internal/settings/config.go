@@ -52,6 +52,7 @@ type Config struct {
 	Metrics             Metrics
 	LookupURL           string
 	Contact             string // of the operator: an e-mail address or an https:// URL
+	TipLine             string // like Contact, for readers who have found nothing
 	ExamplesDir         string // the folder of pictures that the front page offers; "" for none
 	Log                 Log
 	Discovery           Discovery

@@ -91,6 +91,8 @@ func (c *Config) issuerSettings() []Setting {
 			&c.LookupURL),
 		text("contact", "ADDRESS", "the operator's email address or https:// page, public on the pages and in "+
 			"/.well-known/security.txt", &c.Contact),
+		text("tip_line", "ADDRESS", "an email address or https:// link of fact-checkers, which the look-up page "+
+			"offers to readers who have found nothing", &c.TipLine),
 		path("examples_dir", "DIR", "a folder of up to six JPEG, PNG or MP4 files, of at most 1 MiB each, "+
 			"that the front page offers as examples, with their names as captions", &c.ExamplesDir),
 	}
@@ -127,6 +129,10 @@ func (c *Config) checkIssuers() error {
 	if c.Contact != "" && !contactForm.MatchString(c.effective().ContactURL()) {
 		faults = append(faults, fmt.Errorf("contact: %q: write an email address, or https:// and a page", c.Contact))
 	}
+	if c.TipLine != "" && !contactForm.MatchString(linkTo(c.TipLine)) {
+		faults = append(faults, fmt.Errorf("tip_line: %q: write an email address or an https:// link, such as "+
+			"https://wa.me/15555550100 for a WhatsApp number", c.TipLine))
+	}
 	return errors.Join(faults...)
 }
 
@@ -141,11 +147,17 @@ func (c Effective) LookupBase() string {
 var contactForm = regexp.MustCompile(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)
 
 // ContactURL returns the contact as a link, or "".
-func (c Effective) ContactURL() string {
-	if c.Contact == "" || strings.Contains(c.Contact, ":") {
-		return c.Contact
+func (c Effective) ContactURL() string { return linkTo(c.Contact) }
+
+// TipLineURL returns the tip line as a link, or "".
+func (c Effective) TipLineURL() string { return linkTo(c.TipLine) }
+
+// linkTo turns an email address into a link, and returns any other address as it is.
+func linkTo(address string) string {
+	if address == "" || strings.Contains(address, ":") {
+		return address
 	}
-	return "mailto:" + c.Contact
+	return "mailto:" + address
 }
 
 // PartnersOnly reports whether the node takes claims only from its own issuers.

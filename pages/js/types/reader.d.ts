@@ -123,6 +123,14 @@ export type Result = {
     }[];
     caveat: string;
     /**
+     * of the sentences, unless they are in English
+     */
+    language?: string;
+    /**
+     * says that a model has translated the sentences; show it with them
+     */
+    notice?: string;
+    /**
      * the statements behind the sentences, in reading order
      */
     shown?: Said[];
@@ -181,13 +189,15 @@ export declare class Reader {
      * @param {boolean} [options.onlyHash]
      * @param {boolean} [options.searchSound] also sends codes of the sound, which reveal something about what is said
      * @param {Float32Array} [options.samples] Node.js needs these for that search: mono, at 8,000 Hz, from -1 to 1
+     * @param {string} [options.language] of the sentences, such as "es"; English by default
      * @returns {Promise<Result>}
      */
-    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash, searchSound, samples }?: {
+    check(file: Blob | Uint8Array | ArrayBuffer, { pixels, onlyHash, searchSound, samples, language }?: {
         pixels?: Pixels;
         onlyHash?: boolean;
         searchSound?: boolean;
         samples?: Float32Array;
+        language?: string;
     }): Promise<Result>;
     /**
      * Reads anything else, such as a claim. The question may be called for several nodes in turn, so it must not write.

@@ -1,5 +1,5 @@
 // What the pages share: requests to this node, passkeys, and messages beside what they concern.
-import { element as make, say } from "../../js/dom.js";
+import { element as make, plainText } from "../../js/dom.js";
 
 const page = element("main").dataset;
 
@@ -16,8 +16,8 @@ const skew = Number(page.now) - Date.now();
 /** Signatures need the node's time, and the device's clock may be wrong. */
 export const nodeTime = () => new Date(Date.now() + skew);
 
-/** Returns a text of package words. @param {string} key @param {...unknown} values */
-export const text = (key, ...values) => make("p", "", ...say(key, ...values)).textContent;
+/** Returns a text of package words. */
+export const text = plainText;
 
 /** An answer that is no success. Its text is for people. */
 export class Refusal extends Error {

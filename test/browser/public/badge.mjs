@@ -25,7 +25,7 @@ async function newspaper(t, body, connect = "") {
   const page = await open(t), asked = [];
   let release;
   const released = new Promise((resolve) => (release = resolve));
-  await page.route("**/assertions/states", (route) => (asked.push(route.request().postDataJSON().hashes), released.then(() => route.continue())));
+  await page.route("**/assertions/states?*", (route) => (asked.push(route.request().postDataJSON().hashes), released.then(() => route.continue())));
   await page.goto(`http://127.0.0.1:${server.address().port}/`);
   return { page, asked, release };
 }

@@ -1,0 +1,34 @@
+package accountapi
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/internal/format/language"
+)
+
+// A log-in leads through forms, redirects and an email, so a cookie carries the language that a person
+// has named.
+const languageLifetime = time.Hour
+
+// translatedPages are the consent page and those of its log-in.
+var translatedPages = []string{pageLinking, pageLogIn, pageSent, pageLink, pageRefused}
+
+// chooseLanguage returns the language of a translated page, and remembers one that the query names.
+func chooseLanguage(c *gin.Context) language.Choice {
+	choice := wire.PageLanguage(c)
+	remembered := language.Match(auth.ReadCookie(c, auth.LanguageCookie))
+	if named := wire.NamedLanguage(c).Kept; named != "" {
+		auth.SetCookie(c, auth.LanguageCookie, named, languageLifetime)
+	} else if remembered != nil {
+		choice.Language, choice.Kept = remembered, remembered.Tag
+	}
+	if c.Request.Method == http.MethodPost {
+		choice.Here = "/login"
+	}
+	return choice
+}
