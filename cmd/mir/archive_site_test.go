@@ -84,6 +84,15 @@ func testOnlyOurPictures(_ *testing.T, n *newsroom) {
 	n.wantChosen("--credit 'Example News'", "/ferry.jpg /crane.jpg /c2.jpg")
 	n.publish("/sitemap.xml", sitemapOf("/reuse")) // the credit is now only in an article that was read before
 	n.wantChosen("--exclude-credit AP", "")
+
+	const preview = `<script type="application/ld+json">{"@type":"NewsArticle",` +
+		`"image":{"@type":"ImageObject","url":"/social-7731.jpg","author":"Kim Example"}}</script>`
+	n.publishPhotos(350, "/social-7731.jpg", "/lead.jpg", "/footer.jpg", "/beside.jpg", "/wide.jpg", "/pier.jpg")
+	n.publish("/sitemap.xml", sitemapOf("/credits"), "/credits", preview+story(captioned("/lead.jpg", "Photo: Kim Example/Wire")+
+		`<figure><img src="/footer.jpg"><figcaption>It leaves.</figcaption><footer>Wire</footer></figure>`+
+		`<figure><img src="/beside.jpg"><figcaption>It returns.</figcaption><span>Wire</span></figure>`+
+		captioned("/wide.jpg", "港のカモメ＝Ｗｉｒｅ")+captioned("/pier.jpg", "Photo: Example News")))
+	n.wantChosen("--exclude-credit Wire", "/pier.jpg")
 }
 
 func testNightlyRuns(_ *testing.T, n *newsroom) {

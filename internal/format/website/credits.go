@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"golang.org/x/net/html"
+	"golang.org/x/text/width"
 )
 
 // This file reads what a page says beside a picture.
@@ -37,7 +38,12 @@ var (
 	laterSentences = regexp.MustCompile(`\pL\pL(?P<sentences>\. \p{Lu}.*[.!?])$`)
 )
 
+func hasCreditMark(text string) bool { return creditMark.MatchString(width.Fold.String(text)) }
+
 func isCaption(n *html.Node) bool {
+	if (n.Data == "footer" || n.Data == "small") && isInside(n, "figure") {
+		return true
+	}
 	return n.Data == "figcaption" || n.Data == "cite" || isNamed(n, captionWords) || isNamed(n, creditWords)
 }
 
@@ -75,6 +81,9 @@ func (d *document) describe(p *Picture, n *html.Node) {
 		captioned = d.readCaptions(p, box)
 		if !captioned && d.extents[box].text > d.extents[outer].text {
 			p.addCaption(textOf(box))
+		}
+		if box.Data == "figure" { // a credit may stand beside the caption, without markup that says so
+			p.Captions = addText(p.Captions, textOf(box))
 		}
 		outer = box
 	}
@@ -149,9 +158,9 @@ func (d *document) readFollowing(p *Picture, box *html.Node, captioned bool) {
 		case text == "", advertLabel.MatchString(text):
 		case e != nil && d.readCaptions(p, next):
 			captioned = true
-		case captioned && !creditMark.MatchString(text), len(text) > captionLetters:
+		case captioned && !hasCreditMark(text), len(text) > captionLetters:
 			return
-		case creditMark.MatchString(text), creditIn(text) != "" && len(text) < 2*creditLetters && (e == nil || !e.around):
+		case hasCreditMark(text), creditIn(text) != "" && len(text) < 2*creditLetters && (e == nil || !e.around):
 			p.addCaption(text)
 		case len(text) < paragraphLetters:
 			p.Captions = addText(p.Captions, text)
@@ -173,7 +182,7 @@ func (d *document) readCaptions(p *Picture, box *html.Node) (found bool) {
 		}
 		found = true
 		text := textOf(n)
-		if (n.Data == "cite" || isNamed(n, creditWords)) && !creditMark.MatchString(text) {
+		if (n.Data == "cite" || isNamed(n, creditWords)) && !hasCreditMark(text) {
 			p.addCredit(text)
 		} else {
 			p.addCaption(text)
@@ -200,7 +209,7 @@ func (p *Picture) readAttributes(n *html.Node) {
 				p.addCredit(plainText(meta.Copyright))
 			}
 		case !textName.MatchString(a.Key):
-		case creditMark.MatchString(a.Val), strings.HasSuffix(a.Val, ")"):
+		case hasCreditMark(a.Val), strings.HasSuffix(a.Val, ")"):
 			p.addCaption(plainText(a.Val))
 		default: // a name here is usually that of the person in the picture
 			p.Captions = addText(p.Captions, plainText(a.Val))
@@ -223,6 +232,7 @@ func (p *Picture) addCredit(text string) {
 
 // creditIn returns the part of a caption that credits somebody, or "".
 func creditIn(caption string) string {
+	caption = width.Fold.String(caption)
 	if mark := creditMark.FindStringIndex(caption); mark != nil {
 		credit, _, _ := strings.Cut(caption[mark[1]:], ")")
 		return withoutDescription(credit)
@@ -246,7 +256,7 @@ func withoutDescription(credit string) string {
 		return credit
 	}
 	sentences := found[laterSentences.SubexpIndex("sentences")]
-	if isMostlyNames(sentences) || creditMark.MatchString(sentences) {
+	if isMostlyNames(sentences) || hasCreditMark(sentences) {
 		return credit
 	}
 	return strings.TrimSuffix(credit, sentences)

@@ -43,10 +43,15 @@ var (
 		regexp.MustCompile(`\b(?P<day>1[3-9]|[23]\d)/(?P<month>\d\d?)/(?P<year>\d{4})\b`),
 		regexp.MustCompile(`\b(?P<month>\d\d?)/(?P<day>1[3-9]|[23]\d)/(?P<year>\d{4})\b`),
 	}
+	// In an address, only whole folders say when an article was published.
+	dayInPath     = regexp.MustCompile(`/\d{4}[-/.]\d\d?[-/.]\d\d?(?:/|$)`)
+	monthInPath   = regexp.MustCompile(`/(?:19|20)\d\d/(?:0[1-9]|1[0-2])/`)
+	dayBeforeName = regexp.MustCompile(`/\d{4}-\d\d-\d\d\b`)
+
 	updateWords = regexp.MustCompile(`(?i)updat|modifi|edited|revised|aktualis|geändert|mis à jour|ac?tualiz|` +
 		`aggiorn|bijgewerkt|更新`)
 	dateWords     = set("date time timestamp dateline published pubdate posted byline meta datum")
-	otherDayWords = set("comment comments related tweet teaser recirc sidebar today current masthead")
+	otherDayWords = set("comment comments related tweet teaser recirc sidebar today current clock topbar masthead")
 )
 
 // findDay returns the first date in a text as it is written there, whatever its time zone, and the
@@ -78,6 +83,9 @@ func findDay(text string) (day time.Time, before string) {
 // isNear reports whether two days may be the same moment in different time zones.
 func isNear(a, b time.Time) bool { return a.Sub(b).Abs() <= 24*time.Hour }
 
+// isToday reports whether a clock in some time zone may show a day.
+func isToday(day, now time.Time) bool { return day.Add(12*time.Hour).Sub(now).Abs() <= 26*time.Hour }
+
 func formatDay(day time.Time) string {
 	if day.IsZero() {
 		return ""
@@ -87,16 +95,20 @@ func formatDay(day time.Time) string {
 
 // published returns the day of publication. What the page declares and what its address says must
 // agree. The dateline decides between neighbouring days, because it is in the newsroom's time zone.
-func (d *document) published() (_ string, inDoubt bool) {
+func (d *document) published(fetched time.Time) (_ string, inDoubt bool) {
 	var stated []time.Time
-	for _, text := range append(slices.Clone(d.dates), d.page.Path) {
+	for _, text := range append(slices.Clone(d.dates), dayInPath.FindString(d.page.Path)) {
 		if day, _ := findDay(text); !day.IsZero() {
 			stated = append(stated, day)
 		}
 	}
-	shown := d.dateline()
 	if len(stated) == 0 {
-		return formatDay(shown), false
+		return d.publishedByDateline(fetched), false
+	}
+	shown := d.dateline(func(n *html.Node, day time.Time) bool { return d.isMarkedAsOwn(n) || !isToday(day, fetched) })
+	// A date in the page's name may be its subject, so it can raise a doubt but never stands alone.
+	if named, _ := findDay(dayBeforeName.FindString(d.page.Path)); !named.IsZero() {
+		stated = append(stated, named)
 	}
 	first, last := slices.MinFunc(stated, time.Time.Compare), slices.MaxFunc(stated, time.Time.Compare)
 	switch {
@@ -108,6 +120,43 @@ func (d *document) published() (_ string, inDoubt bool) {
 		return "", true
 	}
 	return formatDay(stated[0]), false
+}
+
+// publishedByDateline returns the day of a page that declares none, or "". Many sites show a clock, so a
+// date has to stand in the article, or else be confirmed by its markup or by the month in the address.
+func (d *document) publishedByDateline(fetched time.Time) string {
+	folder := monthInPath.FindString(d.page.Path)
+	return formatDay(d.dateline(func(n *html.Node, day time.Time) bool {
+		isFiled := func(days int) bool { return day.AddDate(0, 0, days).Format("/2006/01/") == folder }
+		switch {
+		case folder != "" && !isFiled(-1) && !isFiled(1):
+			return false
+		case d.isMarkedAsOwn(n):
+			return true
+		case isToday(day, fetched):
+			return false
+		}
+		return folder != "" || d.isWithHeadline(n)
+	}))
+}
+
+// isMarkedAsOwn reports whether the markup says that a date belongs to the article.
+func (d *document) isMarkedAsOwn(n *html.Node) bool {
+	return isPublicationTime(n) || d.frame.Data == "article" && d.holds(d.frame, n)
+}
+
+// isWithHeadline reports whether an element is in the smallest part of the page that has both the headline
+// and the text. If that part is the whole page, a separate bar above the headline does not count.
+func (d *document) isWithHeadline(n *html.Node) bool {
+	part := d.frame
+	for d.headline != nil && !d.holds(part, d.headline) {
+		part = part.Parent
+	}
+	if isInside(part, "body") {
+		return d.holds(part, n) || d.headline == nil && d.holds(part.Parent, n)
+	}
+	sharesHeader := isInside(n.Parent, "body") && d.holds(n.Parent, d.headline)
+	return d.headline == nil || d.extents[n].first > d.extents[d.headline].first || sharesHeader
 }
 
 // PublishedWith returns the day of publication, given the page's entry in a list, or "". A list may
@@ -123,14 +172,16 @@ func (p *Page) PublishedWith(listed *Entry, now time.Time) string {
 	return formatDay(day)
 }
 
-// dateline returns the date that stands nearest to the headline, unless it is called an update.
-func (d *document) dateline() (nearest time.Time) {
+// dateline returns the date that stands nearest to the headline, among those that pass a test and
+// are not called an update.
+func (d *document) dateline(passes func(*html.Node, time.Time) bool) (nearest time.Time) {
 	const (
 		lineLetters = 100 // the most text in a dateline
 		above       = 6   // how much further away a date above the headline counts
 	)
 	anchor := d.extents[cmp.Or(d.headline, d.body)]
 	least := captionLetters
+	subject, _ := findDay(d.headlineText()) // which a breadcrumb or a subtitle may repeat
 	d.walk(d.root, func(n *html.Node, e *extent) bool {
 		if !d.holds(n, d.headline) && !d.holds(n, d.body) && d.hasOtherDates(n) || n == d.headline {
 			return false
@@ -153,7 +204,8 @@ func (d *document) dateline() (nearest time.Time) {
 		if isUpdate && !isPublicationTime(n) {
 			return false
 		}
-		if !day.IsZero() && (n.Data == "time" || isNamed(n, dateWords) || isBareDate(n, e)) {
+		isDateline := n.Data == "time" || isNamed(n, dateWords) || isBareDate(n, e) && !day.Equal(subject)
+		if !day.IsZero() && isDateline && passes(n, day) {
 			nearest, least = day, distance
 		}
 		return true

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
@@ -49,8 +50,9 @@ func NamesWall(address string) bool { return wallWords.MatchString(address) }
 
 // ParsePage reads the page that was found at an address. It leaves out the pictures that surround
 // the article, such as logos, advertisements and the teasers of other articles. contentType is the
-// header's value, which may name the encoding. The error says why the page cannot be parsed.
-func ParsePage(content []byte, contentType string, at *url.URL) (*Page, error) {
+// header's value, which may name the encoding, and fetched is when the site sent the page. The error
+// says why the page cannot be parsed.
+func ParsePage(content []byte, contentType string, at *url.URL, fetched time.Time) (*Page, error) {
 	if len(bytes.TrimSpace(content)) == 0 {
 		return nil, errors.New("the page is empty")
 	}
@@ -65,7 +67,7 @@ func ParsePage(content []byte, contentType string, at *url.URL) (*Page, error) {
 	}
 	d.findArticle()
 	page := &Page{Headline: d.headlineText(), Canonical: d.canonical, Kind: d.kind()}
-	page.Published, page.InDoubt = d.published()
+	page.Published, page.InDoubt = d.published(fetched)
 	page.Pictures = d.withDeclared(d.pictures())
 	d.readDetached(page.Pictures)
 	return page, nil

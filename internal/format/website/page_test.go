@@ -10,9 +10,11 @@ import (
 
 const prose = `<p>The first ferry left at six, after three weeks of repairs to the quay.</p>`
 
+var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+
 func parse(t *testing.T, content string) *website.Page {
 	t.Helper()
-	page, err := website.ParsePage([]byte(content), "text/html", address(t, "https://n.test/harbour/"))
+	page, err := website.ParsePage([]byte(content), "text/html", address(t, "https://n.test/harbour/"), now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,6 +39,9 @@ func TestPicturesAndTheirCredits(t *testing.T) {
 		structured(`{"@type":"ImageObject","contentUrl":"/a.jpg","creditText":"Wire"}`) + article(`<img src="/a-300x200.jpg">`): "/a-300x200.jpg©Wire",
 		`<meta property="og:image" content="/social/summit-600.jpg">` + article(`<img src="/summit.jpg">`):                      "/summit.jpg+/social/summit-600.jpg",
 		`<meta property="og:image" content="/logo.png">` + article(`<img src="/IMG_1001.jpg"><img src="/IMG_1002.jpg">`):        "/IMG_1001.jpg /IMG_1002.jpg",
+
+		article(`<figure><img src="/a.jpg"><figcaption>It leaves.</figcaption><footer>Wire</footer></figure>`): "/a.jpg©Wire",
+		article(`<img src="/a.jpg" alt="Ｐｈｏｔｏ：Ｗｉｒｅ">`):                                                         "/a.jpg©Wire",
 
 		article(`<img src="/a.jpg" data-image-meta='{"iso":100,"credit":"Ada","copyright":"Wire"}'>`): "/a.jpg©Ada©Wire",
 		article(`<img src="/a.jpg" alt="Photo: Wire. The editor of Desk speaks.">`):                   "/a.jpg©Wire",
@@ -76,9 +81,45 @@ func TestTheDayOfPublication(t *testing.T) {
 		{meta("1970-01-01T00:00:00Z"), "", "", ""},
 		{meta("2031-01-01"), "", "", ""},
 	} {
-		now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 		if got := parse(t, c.head+article(c.body)).PublishedWith(&website.Entry{Published: c.listed}, now); got != c.want {
 			t.Errorf("%s%s, listed for %q, was published on %q, want %q", c.head, c.body, c.listed, got, c.want)
+		}
+	}
+}
+
+func TestClocksAndTitlesDoNotDateAnArticle(t *testing.T) {
+	const (
+		stale    = `<div><span class="date">Monday, 24 December 2029</span></div>` // as on a cached page
+		clock    = `<div><span class="date">1 January 2030</span></div>`
+		dateline = `<div><span class="date">14 March 2013</span></div>`
+		headline = `<h1>The harbour reopens</h1>`
+	)
+	for _, c := range []struct{ path, page, want string }{
+		{"/a", stale + article(""), ""},
+		{"/a", article("") + stale, ""},
+		{"/a", stale + headline + prose, ""},
+		{"/a", stale + `<div>` + headline + prose + `</div>`, ""},
+		{"/a", `<div>` + clock + headline + prose + `</div>`, ""},
+		{"/2013/03/a", `<div>` + stale + headline + prose + `</div>`, ""},
+		{"/2029/12/31/a", clock + article(""), "2029-12-31"},
+		{"/a", clock + article(prose+prose+dateline), "2013-03-14"},
+		{"/a", `<div>` + dateline + headline + prose + `</div>`, "2013-03-14"},
+		{"/2013/03/a", dateline + article(""), "2013-03-14"},
+		{"/a", article(clock), "2030-01-01"},
+
+		{"/the-flood-of-1962-02-16-remembered", article(dateline), "2013-03-14"},
+		{"/the-flood-of-16.02.1962", article(""), ""},
+		{"/1962-02-16-remembered", article(""), ""},
+		{"/a", `<article><p>Home: 16 February 1962</p><h1>The flood of 16 February 1962</h1>` + prose, ""},
+		{"/2013-03-14/the-flood-of-1962-02-16", article(""), "2013-03-14"},
+		{"/2013-03-14-moved", `<meta name="date" content="2020-01-01">` + article(""), ""},
+	} {
+		page, err := website.ParsePage([]byte(c.page), "text/html", address(t, "https://n.test"+c.path), now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if page.Published != c.want {
+			t.Errorf("%s at %s was published on %q, want %q", c.page, c.path, page.Published, c.want)
 		}
 	}
 }
@@ -99,7 +140,7 @@ func FuzzPagesAndLists(f *testing.F) {
 	f.Add(article(`<figure><a href="/a.jpg"><picture><source srcset="/b.webp 2x"><img src="/b.jpg"></picture></a><cite>Wire</cite></figure>`))
 	f.Add(`<feed><entry><link href="/a"/><content type="xhtml"><p><img src="a.png"/>© Wire</p></content></entry></feed>`)
 	f.Fuzz(func(t *testing.T, content string) {
-		website.ParsePage([]byte(content), "", address(t, "https://n.test/a"))
+		website.ParsePage([]byte(content), "", address(t, "https://n.test/a"), now)
 		website.ParseList([]byte(content), "", address(t, "https://n.test/a"))
 	})
 }

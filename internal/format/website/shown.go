@@ -187,8 +187,8 @@ func (d *document) isForeign(p *Picture, n *html.Node) bool {
 		p.Link = resolve(d.base, attribute(link, "href"))
 		isOriginal := len(p.Link) > paragraphLetters && strings.HasPrefix(p.Files[0], p.Link)
 		enlarges := galleryPath.MatchString(p.Link) || isNamed(link, enlargingWords) || isOriginal ||
-			credited && isInside(link, "figure") || slices.ContainsFunc(p.Captions, creditMark.MatchString)
-		hasTitle := d.extents[link].text > paragraphLetters/3 && !creditMark.MatchString(textOf(link))
+			credited && isInside(link, "figure") || slices.ContainsFunc(p.Captions, hasCreditMark)
+		hasTitle := d.extents[link].text > paragraphLetters/3 && !hasCreditMark(textOf(link))
 		if !enlarges || hasTitle || d.isAbove(n) || strings.Contains(attribute(link, "rel"), "sponsored") {
 			return true
 		}
@@ -239,7 +239,7 @@ func (d *document) isCard(box *html.Node, pictureLink string) (found bool) {
 		case n.Data == "a":
 			target := resolve(d.base, attribute(n, "href"))
 			isTitle := e.text > paragraphLetters/3 && (2*e.text > whole.text || target == pictureLink)
-			found = isTitle && !creditMark.MatchString(textOf(box))
+			found = isTitle && !hasCreditMark(textOf(box))
 		}
 		return !isCaption(n)
 	})

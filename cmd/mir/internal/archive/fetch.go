@@ -57,7 +57,7 @@ func fetchDocument[T any](
 ) (content T, changed bool, _ error) {
 	// A feed and a sitemap give the same page different versions. The first word changes when more
 	// is read.
-	key := "document2 " + s.start + " " + of.URL
+	key := "document3 " + s.start + " " + of.URL
 	cached, header := s.cache.get(key), http.Header{"Accept-Encoding": {"gzip"}}
 	known := json.Unmarshal(cached.Content, &content) == nil
 	page, isPage := any(content).(shownPage)

@@ -42,7 +42,7 @@ func (s *site) note(article *Article, pictures []website.Picture, changed bool) 
 	var lead *showing
 	for _, p := range pictures {
 		shown := &showing{Picture: p, Article: article, current: true, changed: changed}
-		if p.Unseen && len(p.Credits)+len(p.FeedCredits) == 0 {
+		if p.Unseen {
 			shown.lead = lead
 		}
 		lead = cmp.Or(lead, shown)

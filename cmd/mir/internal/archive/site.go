@@ -249,7 +249,7 @@ func wallError(shown string) error {
 // the article.
 func (s *site) pageParser(asked *url.URL) func([]byte, string, *url.URL) (shownPage, error) {
 	return func(document []byte, contentType string, at *url.URL) (shownPage, error) {
-		page, err := website.ParsePage(document, contentType, at)
+		page, err := website.ParsePage(document, contentType, at, time.Now())
 		if err != nil {
 			return shownPage{}, err
 		}

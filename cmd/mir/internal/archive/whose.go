@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/width"
 )
 
 // credits are the texts that say whose a picture is.
@@ -45,8 +46,9 @@ func (c *credits) credit(name string) bool {
 	return strings.Contains(fold(strings.Join(c.fields, "|")), fold(name)) || hasWords(c.lines, name)
 }
 
+// fold removes the differences in case, spacing and encoding, and between full-width and ordinary letters.
 func fold(text string) string {
-	return strings.ToLower(norm.NFC.String(strings.Join(strings.Fields(text), " ")))
+	return strings.ToLower(norm.NFC.String(strings.Join(strings.Fields(width.Fold.String(text)), " ")))
 }
 
 // hasWords reports whether one of the texts has a name as whole words.
@@ -86,6 +88,12 @@ type picture struct {
 
 func newPicture() *picture { return &picture{known: make(chan struct{})} }
 
+// mayShow reports whether a preview may be a crop of an article's first picture. Only a credit in its own
+// metadata or in a feed can show otherwise, because sites fill in a preview's author automatically.
+func (p *picture) mayShow(lead *picture) bool {
+	return len(p.fields) == 0 || slices.ContainsFunc(p.fields, lead.credit)
+}
+
 // shareCredits gives each picture of a batch the credits of all its files, and waits for those of
 // the pictures that they are previews of, which may be in an earlier batch.
 func shareCredits(ctx context.Context, files []*file) error {
@@ -121,7 +129,7 @@ func (s *Selection) refusal(p *picture) string {
 	if name := matchCredits(s.excludeCredit, func(name string) bool { return hasWords(p.captions, name) }); name != "" {
 		return "has a description that names " + name
 	}
-	if lead := p.cropOf; lead != nil && len(named) == 0 {
+	if lead := p.cropOf; lead != nil && p.mayShow(lead) {
 		names := func(name string) bool { return lead.credit(name) || hasWords(lead.captions, name) }
 		if name := matchCredits(s.excludeCredit, names); name != "" {
 			return "may be a preview of a picture that is credited to " + name
