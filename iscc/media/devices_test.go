@@ -65,6 +65,21 @@ func withUnknownCodec(t *testing.T, to, from string) {
 	}
 }
 
+// makeLastPrimary makes the last visible item of a HEIC file its primary picture.
+func makeLastPrimary(t *testing.T, path string) {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const idAt = 8 // after a box's name, version and flags
+	last := bytes.LastIndex(data, []byte("infe\x02\x00\x00\x00"))
+	copy(data[bytes.Index(data, []byte("pitm"))+idAt:], data[last+idAt:][:2])
+	if err := os.WriteFile(path, data, 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestPicturesAsDevicesWriteThem(t *testing.T) {
 	testtier.Long(t)
 	script, _ := filepath.Abs("testdata/devices.py")
@@ -73,10 +88,13 @@ func TestPicturesAsDevicesWriteThem(t *testing.T) {
 	run(t, "/usr/bin/python3", script, photo)
 	run(t, "heif-enc", "-p", "preset=ultrafast", "-o", "-phone.heic", "upright.png")
 	run(t, "heif-enc", "-p", "preset=ultrafast", "-o", "burst.heic", "upright.png", "turned.png")
+	run(t, "heif-enc", "-p", "preset=ultrafast", "-o", "second.heic", "turned.png", "upright.png")
+	makeLastPrimary(t, "second.heic")
 	run(t, "heif-enc", "--avif", "-p", "speed=9", "-o", "web.avif", "upright.png")
 	run(t, "cjpeg", "-progressive", "-restart", "1", "-outfile", "restarts %d.jpg", "upright.ppm")
 	join(t, "cut.jpg", 60, "restarts %d.jpg")
 	join(t, "cut.heic", 60, "-phone.heic")
+	join(t, "cut.webp", 30, "moving.webp")
 	join(t, "cut.png", 60, "upright.png")
 	join(t, "DSC_0001.NEF", 100, "jpeg.tif") // like many RAW files, it is a TIFF with JPEG compression
 	withUnknownCodec(t, "future.heic", "-phone.heic")
@@ -85,14 +103,21 @@ func TestPicturesAsDevicesWriteThem(t *testing.T) {
 	checkDeviceFiles(t, original, []deviceFile{
 		{"-phone.heic", "image/heic", ""},
 		{"burst.heic", "image/heic", ""},
+		{"second.heic", "image/heic", ""},
 		{"web.avif", "image/avif", ""},
 		{"restarts %d.jpg", "image/jpeg", ""},
 		{"cmyk.tif", "image/tiff", ""},
 		{"planar.tif", "image/tiff", ""},
 		{"turned.webp", "image/webp", ""},
 		{"prefixed.webp", "image/webp", ""},
-		{"tiled-planar.tif", "image/tiff", "save a copy as JPEG or PNG"},
-		{"jpeg.tif", "image/tiff", "save a copy as JPEG or PNG"},
+		{"moving.webp", "image/webp", ""},
+		{"sticker.webp", "image/webp", ""},
+		{"lossless-sticker.webp", "image/webp", ""},
+		{"jpeg.tif", "image/tiff", ""},
+		{"scan.tif", "image/tiff", ""},
+		{"tiled-planar.tif", "image/tiff", "mir cannot read this kind of TIFF picture"},
+		{"jpeg-cmyk.tif", "image/tiff", "mir cannot read this kind of TIFF picture"},
+		{"cut.webp", "image/webp", "this WebP picture is cut off"},
 		{"cut.jpg", "image/jpeg", "this JPEG picture is cut off"},
 		{"cut.heic", "image/heic", "this HEIC picture is cut off"},
 		{"future.heic", "image/heic", "need libheif 1.18 or later"},

@@ -8,7 +8,7 @@ import (
 	"mirnode/iscc"
 )
 
-// MaxPixels bounds a picture. One of that size takes up to 2.3 GB while it is read.
+// MaxPixels bounds a picture. One of that size can take over 2 GB while it is read.
 const MaxPixels = picture.MaxPixels
 
 // ImageCode returns the code of a picture: upright, on white, without an empty border, grey, and 32 by 32.

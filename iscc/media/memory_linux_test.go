@@ -48,7 +48,7 @@ func TestAHeaderAloneTakesNoMemory(t *testing.T) {
 }
 
 func TestAPictureBeyondTheMemoryLimitIsRefused(t *testing.T) {
-	path := declaredPNG(t, 4000, 100_000)
+	path := declaredPNG(t, 6000, 100_000)
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
 		t.Fatal(err)

@@ -43,12 +43,25 @@ function greyRow(row, pixels, first) {
   }
 }
 
-/** Returns the range of a row's pixels without the border at its ends. @param {Int32Array} row @param {number} border */
-function insideBorder(row, border) {
+/**
+ * Returns the bits of a pixel that this browser's canvases report faithfully. Some resist fingerprinting
+ * by flipping the lowest bits of a few pixels, which would leave no border plain.
+ */
+function faithfulBits() {
+  const context = newCanvas(STRIP, STRIP);
+  context.fillRect(0, 0, STRIP, STRIP + 1);
+  return new Int32Array(pixelsOf(context).buffer).reduce((bits, white) => bits & white);
+}
+
+/**
+ * Returns the range of a row's pixels without the border at its ends.
+ * @param {Int32Array} row @param {number} border @param {number} bits those that count in each pixel
+ */
+function insideBorder(row, border, bits) {
   let start = 0;
   let end = row.length;
-  while (end > 0 && row[end - 1] === border) end--;
-  while (start < end && row[start] === border) start++;
+  while (end > 0 && (row[end - 1] & bits) === border) end--;
+  while (start < end && (row[start] & bits) === border) start++;
   return { start, end };
 }
 
@@ -86,15 +99,16 @@ function greyOf(picture) {
   const { width, height } = picture;
   const values = new Uint8ClampedArray(width * height);
   const strips = "data" in picture ? stripsOfPixels(picture) : stripsOfBitmap(picture);
+  const bits = "data" in picture ? ~0 : faithfulBits();
   let [left, right, top, bottom] = [width, 0, height, 0];
   let border;
   for (let from = 0; from < height; from += STRIP) {
     const rows = Math.min(STRIP, height - from); // WebKit loses a strip that overhangs the picture
     const pixels = new Int32Array(strips(from, rows).buffer);
-    border ??= pixels[0];
+    border ??= pixels[0] & bits;
     for (let y = from, i = 0; y < from + rows; y++, i += width) {
       greyRow(values.subarray(y * width, (y + 1) * width), pixels, i);
-      const { start, end } = insideBorder(pixels.subarray(i, i + width), border);
+      const { start, end } = insideBorder(pixels.subarray(i, i + width), border, bits);
       if (end === 0) continue;
       left = Math.min(left, start);
       right = Math.max(right, end);
@@ -193,7 +207,10 @@ export function drawsCorrectly() {
 async function decode(file) {
   if ("data" in file) return file.data.length === 4 * file.width * file.height ? greysOf(file) : {};
   if (file.size > MAX_PIXELS || /^(video|audio)/.test(file.type)) return {}; // it would be read into memory
-  const picture = await uprightPicture(file);
+  const picture = await uprightPicture(file).catch(async () => {
+    const { withEnding } = await import("./ending.js");
+    return uprightPicture(await withEnding(file, MAX_PIXELS));
+  });
   let small = picture;
   try {
     if (picture.width * picture.height > MAX_PIXELS) return {};

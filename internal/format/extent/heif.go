@@ -1,9 +1,11 @@
 package extent
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 	"iter"
+	"math"
 	"slices"
 )
 
@@ -16,8 +18,25 @@ const mostMetaBytes = 1 << 20
 // otherItems are the types of item that hold no picture of their own.
 var otherItems = []string{"Exif", "mime", "uri ", "tmap", "rgan", "mski"}
 
+// hiddenFlag marks an item that viewers do not show by itself.
+const hiddenFlag = 1
+
+// item is a picture in the box "meta".
+type item struct {
+	id    int
+	flags []byte // three bytes within that box
+}
+
 func ofHEIF(file io.ReaderAt) Extent {
-	var meta []byte
+	meta, _, extent := readMeta(file)
+	if extent == Whole && !hasOnePicture(meta) {
+		return OnePicture
+	}
+	return extent
+}
+
+// readMeta returns the content of the box "meta" with its offset, and what the other boxes show.
+func readMeta(file io.ReaderAt) (meta fields, offset int64, _ Extent) {
 	var at int64
 	for range mostParts {
 		header := bytesAt(file, at, 16)
@@ -27,22 +46,43 @@ func ofHEIF(file io.ReaderAt) Extent {
 		}
 		switch {
 		case kind == "moov":
-			return FirstFrame
-		case size < 8 && hasOnePicture(meta): // the end of the file, or a box that reaches it
-			return Whole
-		case size < 8:
-			return OnePicture
+			return meta, offset, FirstFrame
+		case size < 8: // the end of the file, or a box that reaches it
+			return meta, offset, Whole
 		case kind == "meta" && meta == nil && size <= mostMetaBytes:
-			meta = bytesAt(file, at+8, int(size-8))
+			offset = at + 8
+			meta = bytesAt(file, offset, int(size-8))
 		}
 		at += size
 	}
-	return OnePicture
+	return meta, offset, OnePicture
+}
+
+// OnlyPrimary returns the content of a HEIC or AVIF file in which the pictures beside the primary one
+// are marked as hidden. It returns nil if the file has no such pictures.
+func OnlyPrimary(file io.ReaderAt) io.Reader {
+	meta, offset, _ := readMeta(file)
+	others, _ := otherPictures(meta)
+	if len(others) == 0 {
+		return nil
+	}
+	for _, other := range others {
+		other.flags[2] |= hiddenFlag
+	}
+	end := offset + int64(len(meta))
+	return io.MultiReader(io.NewSectionReader(file, 0, offset), bytes.NewReader(meta),
+		io.NewSectionReader(file, end, math.MaxInt64-end))
 }
 
 // hasOnePicture reports whether every visible picture but the primary one only serves another.
 func hasOnePicture(meta fields) bool {
-	var pictures []int
+	others, hasPictures := otherPictures(meta)
+	return hasPictures && len(others) == 0
+}
+
+// otherPictures returns the visible pictures that are not the primary one, and serve no other.
+func otherPictures(meta fields) (_ []item, hasPictures bool) {
+	var pictures []item
 	accounted := map[int]bool{}
 	meta.next(4)
 	for kind, box := range meta.boxes() {
@@ -62,23 +102,24 @@ func hasOnePicture(meta fields) bool {
 			}
 		}
 	}
-	return len(pictures) > 0 && !slices.ContainsFunc(pictures, func(id int) bool { return !accounted[id] })
+	return slices.DeleteFunc(pictures, func(picture item) bool { return accounted[picture.id] }), len(pictures) > 0
 }
 
-func visiblePictures(entries fields) (ids []int) {
+func visiblePictures(entries fields) (pictures []item) {
 	for _, entry := range entries.boxes() {
 		idBytes := 2
 		if version := entry.number(1); version > 2 {
 			idBytes = 4
 		}
-		hidden := entry.number(3)&1 != 0
+		flags := entry.next(3)
+		hidden := len(flags) < 3 || flags[2]&hiddenFlag != 0
 		id := entry.number(idBytes)
 		entry.next(2) // its protection
 		if !hidden && !slices.Contains(otherItems, string(entry.next(4))) {
-			ids = append(ids, id)
+			pictures = append(pictures, item{id, flags})
 		}
 	}
-	return ids
+	return pictures
 }
 
 // servingItems returns the thumbnails, the auxiliary maps, and the tiles from which pictures are derived.

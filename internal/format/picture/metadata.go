@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/bep/imagemeta"
-	"golang.org/x/image/riff"
 )
 
 // format is a picture format, by the name that people know.
@@ -35,6 +34,8 @@ type metadata struct {
 	// unconvertible is set for a TIFF with tiles or JPEG compression. ffmpeg turns those into blank
 	// pictures, and reports no error.
 	unconvertible bool
+	// holdsJPEG is set for a TIFF whose strips or tiles are JPEG pictures.
+	holdsJPEG bool
 	// width and height are in pixels. They are read only for the formats that other programs convert.
 	width, height int
 }
@@ -49,6 +50,13 @@ var exifOrientations = map[string]orientation{
 
 func fromStart(file io.ReaderAt) *io.SectionReader {
 	return io.NewSectionReader(file, 0, math.MaxInt64)
+}
+
+// bytesAt returns a part of a file, with zeros for whatever cannot be read.
+func bytesAt(file io.ReaderAt, at int64, size int) []byte {
+	part := make([]byte, size)
+	_, _ = file.ReadAt(part, at) // a decoder reports what is missing
+	return part
 }
 
 // readMetadata ignores damaged metadata, as viewers do.
@@ -88,7 +96,8 @@ func (m *metadata) read(r io.ReadSeeker, as imagemeta.ImageFormat, sources image
 			case "TileWidth":
 				m.unconvertible = true
 			case "Compression":
-				m.unconvertible = m.unconvertible || value == "6" || value == "7"
+				m.holdsJPEG = value == "7"
+				m.unconvertible = m.unconvertible || m.holdsJPEG || value == "6"
 			}
 			return nil
 		},
@@ -97,9 +106,7 @@ func (m *metadata) read(r io.ReadSeeker, as imagemeta.ImageFormat, sources image
 }
 
 func formatOf(file io.ReaderAt) format {
-	var b [32]byte
-	_, _ = file.ReadAt(b[:], 0) // a shorter file leaves zeros
-	switch start := string(b[:]); {
+	switch start := string(bytesAt(file, 0, 32)); {
 	case strings.HasPrefix(start, "\xff\xd8"):
 		return jpegFormat
 	case strings.HasPrefix(start, "\x89PNG"):
@@ -116,24 +123,4 @@ func formatOf(file io.ReaderAt) format {
 		return heicFormat
 	}
 	return ""
-}
-
-// webpEXIF returns the EXIF data of a WebP file, or nil. Many programs put the prefix there that it
-// has in a JPEG file.
-func webpEXIF(file io.ReaderAt) []byte {
-	const maxBytes = 1 << 20
-	_, chunks, err := riff.NewReader(fromStart(file))
-	if err != nil {
-		return nil
-	}
-	for {
-		id, _, chunk, err := chunks.Next()
-		if err != nil {
-			return nil
-		}
-		if string(id[:]) == "EXIF" {
-			data, _ := io.ReadAll(io.LimitReader(chunk, maxBytes)) // the orientation is near the start
-			return bytes.TrimPrefix(data, []byte("Exif\x00\x00"))
-		}
-	}
 }

@@ -10,17 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"image"
-	_ "image/gif" // the formats that are read
-	_ "image/jpeg"
-	_ "image/png"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-
-	_ "golang.org/x/image/bmp" // as above
-	_ "golang.org/x/image/tiff"
-	_ "golang.org/x/image/webp"
 
 	"mirnode/internal/format/convert"
 )
@@ -48,12 +41,15 @@ func Read(ctx context.Context, path string) (Picture, error) {
 	}
 	content := io.NewSectionReader(file, 0, info.Size())
 	m := readMetadata(content)
+	if m.holdsJPEG && isRAW(path) { // its first picture is a small preview, or the sensor's data
+		return Picture{}, errRAW
+	}
 	picture, err := decode(file, m)
 	if err == nil || errors.Is(err, errTooLarge) {
 		return picture, err
 	}
 	if program, known := converters[m.format]; known && m.width != 0 && !m.unconvertible {
-		if err := checkSize(file, m.width, m.height); err != nil {
+		if err := checkSize(file, m.width, m.height, bufferedBytes); err != nil {
 			return Picture{}, err
 		}
 		picture, err = readConverted(ctx, path, m.orientation, program.run)
@@ -78,27 +74,6 @@ func ReadFirstPage(ctx context.Context, path string) (Picture, error) {
 		return page, fmt.Errorf("pdftoppm cannot draw its first page (%w). Use a picture of the page too", err)
 	}
 	return page, nil
-}
-
-// Decode returns a JPEG, PNG, WebP, GIF, TIFF or BMP picture at its full size. It runs no other program.
-func Decode(file io.ReaderAt) (Picture, error) { return decode(file, readMetadata(fromStart(file))) }
-
-func decode(file io.ReaderAt, m metadata) (Picture, error) {
-	if m.planar {
-		return Picture{}, errors.New("the TIFF stores each colour separately")
-	}
-	size, _, err := image.DecodeConfig(fromStart(file))
-	if err != nil {
-		return Picture{}, err
-	}
-	if err := checkSize(file, size.Width, size.Height); err != nil {
-		return Picture{}, err
-	}
-	picture, _, err := image.Decode(fromStart(file))
-	if err != nil {
-		return Picture{}, err
-	}
-	return greyOf(picture, image.Rect(0, 0, size.Width, size.Height), m.orientation), nil
 }
 
 // converter is a program that writes the picture in a file, whose path is absolute, as a PNG file.
@@ -140,5 +115,5 @@ func readConverted(
 		return Picture{}, err
 	}
 	defer file.Close() //nolint:errcheck // it was only read
-	return decode(file, metadata{orientation: o})
+	return decode(file, metadata{format: pngFormat, orientation: o})
 }

@@ -1,7 +1,9 @@
 package picture
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"image"
 	"image/jpeg"
 	"io"
@@ -18,10 +20,16 @@ const leastSide = 640
 // that the shorter one has 640 to 1,279 pixels. Its codes can then differ from the exact ones by a few
 // bits. A smaller picture keeps its exact values.
 func ReadReduced(ctx context.Context, path string) (Picture, error) {
-	if small, ok := readSmallJPEG(path); ok {
+	small, ok := readSmallJPEG(path)
+	if ok && small.Cropped == small.Whole {
 		return small.reduced(), nil
 	}
+	// A border ends at the first pixel that differs at all, and reducing hides faint specks. Only the
+	// full picture shows where the standard crops it, so it is read too, unless memory is short.
 	full, err := Read(ctx, path)
+	if ok && errors.Is(err, errTooLarge) {
+		return small.reduced(), nil
+	}
 	if err != nil {
 		return Picture{}, err
 	}
@@ -39,30 +47,33 @@ func readSmallJPEG(path string) (_ Picture, ok bool) {
 	defer file.Close() //nolint:errcheck // it was only read
 	size, err := jpeg.DecodeConfig(file)
 	shorter := min(size.Width, size.Height)
-	if err != nil || shorter < 2*leastSide || checkSize(file, size.Width, size.Height) != nil {
+	if err != nil || shorter < 2*leastSide {
 		return Picture{}, false
 	}
 	info, err := file.Stat()
 	if err != nil {
 		return Picture{}, false
 	}
-	pixels := size.Width * size.Height
-	data := make([]byte, min(info.Size(), maxBytesPerPixel*int64(pixels)))
-	if _, err := file.ReadAt(data, 0); err != nil {
+	outline := outlineJPEG(file)
+	pixels := int64(size.Width) * int64(size.Height)
+	length := min(cmp.Or(outline.end, info.Size())+int64(len(jpegEnd)), maxBytesPerPixel*pixels)
+	if checkSize(file, size.Width, size.Height, smallBytes+int(2*length/pixels)) != nil {
+		return Picture{}, false
+	}
+	data := make([]byte, length)
+	n, err := io.ReadFull(outline.content(file), data)
+	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
 		return Picture{}, false
 	}
 	scale := smalljpeg.Half
 	if shorter >= 4*leastSide {
 		scale = smalljpeg.Quarter
 	}
-	stored, err := smalljpeg.Decode(data, scale, pixels)
+	stored, err := smalljpeg.Decode(data[:n], scale, int(pixels))
 	if err != nil {
 		return Picture{}, false
 	}
-	small := greyOf(stored, stored.Rect, readMetadata(io.NewSectionReader(file, 0, info.Size())).orientation)
-	// A border ends at the first pixel that differs at all, and reducing hides faint specks. Only the
-	// full picture shows where the standard crops it, and a different crop would give another code.
-	return small, small.Cropped == small.Whole
+	return greyOf(stored, stored.Rect, readMetadata(io.NewSectionReader(file, 0, info.Size())).orientation), true
 }
 
 func (p Picture) reduced() Picture {

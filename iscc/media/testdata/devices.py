@@ -11,6 +11,13 @@ exif = Image.Exif()
 exif[0x112] = 6
 turned.save("turned.png")
 photo.save("jpeg.tif", compression="jpeg")
+turned.convert("YCbCr").save("scan.tif", exif=exif, compression="jpeg", strip_size=8000)
+photo.convert("CMYK").save("jpeg-cmyk.tif", compression="jpeg")
+photo.save("moving.webp", save_all=True, append_images=[photo.rotate(180)])
+sticker = Image.new("RGBA", (260, 200))
+sticker.paste(photo, (31, 21))
+for name, lossless in [("sticker.webp", False), ("lossless-sticker.webp", True)]:
+    sticker.save(name, save_all=True, append_images=[sticker.rotate(180)], lossless=lossless)
 turned.convert("CMYK").save("cmyk.tif", exif=exif, compression="raw")
 turned.save("turned.webp", exif=exif)
 
