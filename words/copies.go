@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/format/likeness"
 )
 
 // isLinked reports whether an answer's matches come from a link, and not from a search.
@@ -62,7 +63,7 @@ func checkedPictures(similar *client.Similar) string {
 		return ""
 	case similar.Frames > 0:
 		return Count("js.checked.frames", similar.Frames)
-	case similar.Views > 1:
+	case similar.Views > 1+likeness.MaxDocumentViews:
 		return Text("js.checked.views", similar.Views-1)
 	}
 	return Text("js.checked.whole")

@@ -13,6 +13,8 @@ var MOST_FRAME_DOUBT = 19;
 var ENOUGH_TWISTS = 80;
 var AGREEING_BITS = 24;
 var CONFIRMING_BITS = 64;
+var NEGATIVE_BITS = 192;
+var MAX_DOCUMENT_VIEWS = 2;
 var SUPPORTING_BITS = 28;
 var UNSUPPORTED_DOUBT = 6;
 var SHORTEST_EXCERPT = 4;
@@ -50,13 +52,17 @@ function nearestPair(asked, published) {
   }
   return best;
 }
+function showsLayout(view, own, views) {
+  if (view === own) return true;
+  return views.length <= 1 + MAX_DOCUMENT_VIEWS && views.some((other) => distance(view, other) > NEGATIVE_BITS);
+}
 function gradePicture(own, further, published) {
   const others = further.filter((view) => view.text !== own?.text);
   const views = own ? [own, ...others] : others;
   const best = nearestPair(views, published);
   const rest = views.filter((_, i) => i !== best.view);
   const second = nearestPair(rest, published).distance;
-  if (views.length === 0 || views[best.view] === own && second > CONFIRMING_BITS) return "layout";
+  if (views.length === 0 || second > CONFIRMING_BITS && showsLayout(views[best.view], own, views)) return "layout";
   const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
   const otherCodes = published.filter((_, j) => j !== best.code);
   const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);

@@ -13,8 +13,8 @@ import { comparePicture, progressOf } from "./files.js";
  */
 
 /** Says what a search compares. @param {import("./codes.js").Codes} codes */
-function checked({ list, video }) {
-  if (!video) return list.length > 0 ? say("js.checked.views", list.length) : say("js.checked.whole");
+function checked({ list, video, isDocument }) {
+  if (!video) return isDocument ? say("js.checked.whole") : say("js.checked.views", list.length);
   const frames = say("js.checked.frames", list.length);
   return [...frames, " ", ...say("js.checked.browser")];
 }

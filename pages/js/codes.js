@@ -6,6 +6,7 @@ import { codesOfPicture, failedSelfCheck } from "./files.js";
  * @typedef {object} Codes
  * @property {string} code that of the whole file, or "". A browser cannot make one for a video.
  * @property {string[]} list the codes of a picture's crops or views, or of a video's frames
+ * @property {boolean} [isDocument] the picture has too little detail for crops, so the list finds only whole copies
  * @property {string} [keypoints] the words of a reader's picture
  * @property {boolean} video
  * @property {boolean} [sound] the file has sound and no pictures, so it has no content codes

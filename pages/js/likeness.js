@@ -21,7 +21,7 @@ const SHADE_TOLERANCE = 3;
 const ANY_SHADE = -1;
 const SMALLEST_FRAMING = 10;
 const PLAIN_PERCENTS = [97, 60];
-const SMALLEST_SIDE = 48;
+export const SMALLEST_SIDE = 48;
 const TILES_PER_SIDE = 8;
 const PAPER_PERCENT = 20;
 const MOST_PAPER_TILES = 48;
@@ -40,10 +40,10 @@ const CLOSER_MARGINS = [...READER_MARGINS, [0.02, 0.065], [0.065, 0.02]];
 const distance = (a, b) => (a.length && b.length ? a.reduce((sum, bit, i) => sum + (bit ^ b[i]), 0) : 0);
 
 /** @param {Bits[]} list @param {Bits} code @param {number} bits */
-const isNew = (list, code, bits) => code.length > 0 && list.every((other) => distance(code, other) > bits);
+export const isNew = (list, code, bits) => code.length > 0 && list.every((other) => distance(code, other) > bits);
 
 /** Returns codes as text, without those that would find nothing new. @param {Bits[]} codes */
-function distinct(codes) {
+export function distinct(codes) {
   /** @type {Bits[]} */
   const list = [];
   for (const code of codes) if (isNew(list, code, SAME_BITS)) list.push(code);
@@ -54,7 +54,7 @@ function distinct(codes) {
 const boundsOf = ({ width, height }) => ({ left: 0, top: 0, width, height });
 
 /** @param {Grey} grey @param {Box} box @returns {Grey} */
-const partOf = ({ values, first, down }, { left, top, width, height }) => ({
+export const partOf = ({ values, first, down }, { left, top, width, height }) => ({
   values,
   width,
   height,

@@ -15,9 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"mirnode/internal/format/likeness"
 	"mirnode/iscc"
-	"mirnode/iscc/media"
 )
 
 // archived has the codes of one of many pictures, both a signer's and a reader's.
@@ -60,12 +58,11 @@ func readArchive(ctx context.Context, dir, cache string) ([]archived, error) {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			grey, err := media.Grey(ctx, path)
+			own, crops, views, err := openPicture(path).All(ctx)
 			if err != nil {
 				return fmt.Errorf("%s: %w", path, err)
 			}
-			own, crops, views := likeness.AllCodes(grey)
-			pictures[i] = archived{path, own, crops, views}
+			pictures[i] = archived{path, own, crops.List, views.List}
 			return nil
 		})
 	}

@@ -27,7 +27,7 @@ type Options struct {
 	Tuning bool
 	// Seed decides the positions and sizes of crops, bars and excerpts, and the generated documents.
 	Seed uint64
-	// Documents is how many pages, slides, title cards and chats to generate for each half.
+	// Documents is how many pages, slides, title cards, chats and letters to generate for each half.
 	Documents int
 	// Browser is the Chromium program that reads the videos a second time. If it is empty, the rows
 	// for the browser are left out.

@@ -39,7 +39,7 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 	ffmpeg(t, clouds("2"), "-frames 1", filepath.Join(dir, "b.jpg"))
 	ffmpeg(t, clouds("2")+",hflip", "-frames 1", filepath.Join(dir, "c.jpg"))
 	var table strings.Builder
-	if err := Measure(t.Context(), &table, dir, Options{Documents: 4, Unrelated: dir, Layouts: dir}); err != nil {
+	if err := Measure(t.Context(), &table, dir, Options{Documents: 5, Unrelated: dir, Layouts: dir}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -47,16 +47,17 @@ func TestTheTableCountsRightAndWrongMatches(t *testing.T) {
 		"| mirrored picture | 1 | 0 % | 100.0 % | 1 | 0 |",
 		"| phone screenshot with interface | 1 | 0 % | 100.0 % | 0 | 1 |",
 		"| title card at half size | 1 |",
+		"| letter at JPEG quality 40 to 90 | 1 |",
 		"| mirrored picture | 1 | 1 | 0 | 0 | 0 | 0 |",
-		"| post with a changed word | 4 | 0 | 4 | 4 | 0 | 0 |",
-		"There are 11 originals.",
+		"| post with a changed word | 5 | 0 | 5 | 5 | 0 | 0 |",
+		"There are 13 originals.",
 		// Copies of so small a picture leave too much doubt for a headline, unless they keep its pixels.
 		"cropped by up to 10 % | 0.0 %; ",
 		"| 100.0 % | 1 |\n| phone screenshot", // the end of the row for a border
 		// The mirror image has the same texture, but it is another file.
 		"unrelated pictures | 0 of 2 pairs",
 		"1 unrelated pictures were looked up among 3, leaving out 1 related pairs.",
-		"| 0 for 4 drawn documents; 1 for 1 real ones |",
+		"| 0 for 6 drawn documents; 1 for 1 real ones |",
 	} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("the table lacks %q:\n%s", want, &table)

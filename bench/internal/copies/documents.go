@@ -1,41 +1,90 @@
 package copies
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"image"
 	"image/color"
+	"image/png"
 	"math/rand/v2"
+	"os"
 	"path/filepath"
 )
 
 // documentKinds are pictures with little detail. All of a kind share their layout and differ only in
 // their words, which is the worst case for a content code.
-var documentKinds = []struct {
+var documentKinds = []documentKind{
+	{"page of text", page, false}, {"slide", slide, false}, {"title card", titleCard, false},
+	{"chat of text", textChat, false}, {"letter", shortLetter, true},
+}
+
+type documentKind struct {
 	name string
 	draw func(*rand.Rand) canvas
-}{{"page of text", page}, {"slide", slide}, {"title card", titleCard}, {"chat of text", textChat}}
+	// lossless means that the original has exactly plain margins, like the page of a PDF.
+	lossless bool
+}
 
 // writeDocuments generates the originals of both halves in a folder.
 func writeDocuments(dir string, options Options) (sources []source, _ error) {
 	for i := range 2 * options.Documents {
 		kind := documentKinds[i/2%len(documentKinds)]
-		name := fmt.Sprintf("document-%d.jpg", i)
+		name, write := fmt.Sprintf("document-%d.jpg", i), writeCompressed
+		if kind.lossless {
+			name, write = fmt.Sprintf("document-%d.png", i), writeLossless
+		}
 		path := filepath.Join(dir, name)
-		if err := writeJPEG(path, kind.draw(options.random("text of "+name)), 90); err != nil {
+		if err := write(path, kind.draw(options.random("text of "+name))); err != nil {
 			return nil, err
 		}
-		halveDocument := func(_ context.Context, random *rand.Rand, path, prefix string) ([]sample, error) {
-			document, err := openCanvas(path)
-			if err != nil {
-				return nil, err
-			}
-			half := sample{row: kind.name + " at half size", path: prefix + "half.jpg"}
-			return []sample{half}, writeJPEG(half.path, halve(random, document), 75)
-		}
-		sources = append(sources, source{path, options.selects(i), halveDocument})
+		sources = append(sources, source{path, options.selects(i), kind.copy})
 	}
 	return sources, nil
+}
+
+func writeCompressed(path string, document canvas) error { return writeJPEG(path, document, 90) }
+
+func writeLossless(path string, document canvas) error {
+	var file bytes.Buffer
+	if err := (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&file, document.RGBA); err != nil {
+		return err
+	}
+	return os.WriteFile(path, file.Bytes(), 0o600)
+}
+
+// copy makes a JPEG of a document at half its size, and of a lossless one also at its full size.
+func (kind documentKind) copy(_ context.Context, random *rand.Rand, path, prefix string) ([]sample, error) {
+	document, err := openCanvas(path)
+	if err != nil {
+		return nil, err
+	}
+	half := sample{row: kind.name + " at half size", path: prefix + "half.jpg"}
+	if err := writeJPEG(half.path, halve(random, document), 75); err != nil || !kind.lossless {
+		return []sample{half}, err
+	}
+	full := sample{row: kind.name + " at JPEG quality 40 to 90", path: prefix + "full.jpg"}
+	return []sample{half, full}, writeJPEG(full.path, document, 40+random.IntN(51))
+}
+
+// shortLetter draws an A4 page at 100 dots an inch, with a letterhead and two to twenty lines.
+func shortLetter(random *rand.Rand) canvas {
+	const width, height, margin = 827, 1170, 100
+	sheet := newCanvas(width, height, pick(random, white, white, rgb(0xfaf6ea)))
+	sheet.write(random, image.Pt(margin, margin), 400, 28, rgb(0x1f3864))
+	if random.IntN(2) == 0 {
+		sheet.fill(image.Rect(margin, 150, width-margin, 151), pick(random, black, silver, rgb(0xd0d0d0)))
+	}
+	y := 200
+	for range 2 + random.IntN(19) {
+		sheet.write(random, image.Pt(margin, y), width-2*margin-random.IntN(100), 15, black)
+		y += pick(random, 22, 22, 22, 44)
+	}
+	sheet.write(random, image.Pt(margin, y+30), 150, 15, black)
+	if random.IntN(2) == 0 {
+		sheet.write(random, image.Pt(margin, height-60), 400, 11, pick(random, black, silver))
+	}
+	return sheet
 }
 
 func page(random *rand.Rand) canvas {

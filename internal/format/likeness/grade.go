@@ -15,7 +15,7 @@ type Grade string
 const (
 	Strong Grade = "strong"
 	Weak   Grade = "weak"
-	Layout Grade = "layout" // the picture's own code is similar, and no other view confirms it
+	Layout Grade = "layout" // the picture as a whole is similar, and no other view confirms it
 )
 
 // MostDoubt is the greatest [Doubt] of a strong match between two pictures. Portraits of different people
@@ -60,7 +60,7 @@ func GradeOf(q *iscc.Query, published []iscc.Code) (grade Grade, seconds float64
 		views := allViews(q)
 		best := nearestPair(views, published)
 		confirmed := distanceWithout(views, best.view, published) <= confirmingBits
-		if len(views) == 0 || views[best.view] == q.Whole && !confirmed {
+		if len(views) == 0 || !confirmed && showsLayout(q, views[best.view]) {
 			return Layout, 0
 		}
 		strong = Doubt(q, published) <= MostDoubt
@@ -69,6 +69,14 @@ func GradeOf(q *iscc.Query, published []iscc.Code) (grade Grade, seconds float64
 		return Strong, seconds
 	}
 	return Weak, seconds
+}
+
+// showsLayout reports whether a view is of the picture as a whole: its own code, or a document's
+// view, which is recognised by being the negative of another.
+func showsLayout(q *iscc.Query, view iscc.Code) bool {
+	isNegative := func(other iscc.Code) bool { return view.Distance(other) > negativeBits }
+	views := allViews(q)
+	return view == q.Whole || len(views) <= 1+MaxDocumentViews && slices.ContainsFunc(views, isNegative)
 }
 
 // Doubt says how easily two unrelated pictures could be as alike as a reader's picture and a record's

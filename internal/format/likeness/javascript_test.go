@@ -29,9 +29,11 @@ func TestJavaScriptChoosesTheSameCodes(t *testing.T) {
 	var want [][]iscc.Code
 	var timelines [][]int
 	s := newScene(1)
-	for _, picture := range []*image.Gray{s.picture(entire), s.screenshot(), s.inChat(), s.story(), page(400, 560, 1), chat(1)} {
+	for _, picture := range []*image.Gray{
+		s.picture(entire), s.screenshot(), s.inChat(), s.story(), page(400, 560, 1), chat(1), speckledLetter(),
+	} {
 		inputs = append(inputs, input{Width: picture.Rect.Dx(), Frames: [][]byte{picture.Pix}})
-		want = append(want, likeness.Crops(picture), likeness.Views(picture))
+		want = append(want, likeness.Crops(picture), likeness.DocumentCrops(picture), documentQuery(picture, picture).Views)
 	}
 	black := slices.Repeat([]*image.Gray{plain(likeness.FrameSide, likeness.FrameSide, 0)}, 5)
 	withBars := slices.Concat(black, s.pan(0, 3, image.Rect(0, 40, 256, 220)))

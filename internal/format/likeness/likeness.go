@@ -3,6 +3,7 @@
 //
 //	           a signer publishes    a reader asks for    they match if
 //	picture    Crops                 Views                one code is similar to another
+//	document   DocumentCrops         AppendDocumentViews  the same, but never strongly
 //	video      Film.KeyFrames        Film.Frames          Agreeing is not zero
 //
 // [GradeOf] then says whether a match is strong enough for a headline.

@@ -22,6 +22,8 @@ const MOST_FRAME_DOUBT = 19;
 const ENOUGH_TWISTS = 80;
 const AGREEING_BITS = 24;
 const CONFIRMING_BITS = 64;
+const NEGATIVE_BITS = 192;
+const MAX_DOCUMENT_VIEWS = 2;
 const SUPPORTING_BITS = 28;
 const UNSUPPORTED_DOUBT = 6;
 const SHORTEST_EXCERPT = 4;
@@ -74,6 +76,15 @@ function nearestPair(asked, published) {
   return best;
 }
 
+/**
+ * Reports whether a view is of the picture as a whole: its own code, or a document's view.
+ * @param {Code} view @param {Code | undefined} own @param {Code[]} views
+ */
+function showsLayout(view, own, views) {
+  if (view === own) return true;
+  return views.length <= 1 + MAX_DOCUMENT_VIEWS && views.some((other) => distance(view, other) > NEGATIVE_BITS);
+}
+
 /** @param {Code | undefined} own @param {Code[]} further @param {Code[]} published */
 function gradePicture(own, further, published) {
   const others = further.filter((view) => view.text !== own?.text);
@@ -81,7 +92,7 @@ function gradePicture(own, further, published) {
   const best = nearestPair(views, published);
   const rest = views.filter((_, i) => i !== best.view);
   const second = nearestPair(rest, published).distance;
-  if (views.length === 0 || (views[best.view] === own && second > CONFIRMING_BITS)) return "layout";
+  if (views.length === 0 || (second > CONFIRMING_BITS && showsLayout(views[best.view], own, views))) return "layout";
   const unconfirmed = Math.floor(Math.max(second - AGREEING_BITS, 0) / 4);
   const otherCodes = published.filter((_, j) => j !== best.code);
   const beyond = Math.max(nearestPair(views, otherCodes).distance - SUPPORTING_BITS, 0);

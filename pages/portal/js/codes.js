@@ -28,9 +28,9 @@ export const publishPart = (sign, id, artifactHash, part) =>
   );
 
 /** Says what readers can find by these codes. @param {Codes} codes */
-function published({ code, list, video, sound, caution }) {
+function published({ code, list, video, sound, caution, isDocument }) {
   if (list.length === 0 && !code) return caution || sound ? "" : text("do.code.exact");
-  if (list.length === 0) return `${text("do.code.done")} ${text("do.code.plain")}`;
+  if (isDocument) return `${text("do.code.done")} ${text("do.code.plain")}`;
   const key = video ? "do.code.frames" : "do.code.crops";
   return `${code ? text("do.code.done") : ""} ${text(list.length === 1 ? `${key}.1` : key, list.length)}`;
 }

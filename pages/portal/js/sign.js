@@ -159,14 +159,14 @@ class Chosen {
   /** Returns how readers will find this file's copies, as the parameter `copies` of the preview. */
   async copies(data = new FormData(form), isPublic = this.isPublic(data)) {
     if (data.has("exact")) return "none";
-    const { code, list, video } = await (await this.captured).codes;
+    const { code, list, video, isDocument } = await (await this.captured).codes;
     const detail = isPublic ? await detailOf(this.file) : undefined;
     if (this.soundType) return detail?.tracks?.includes("sound") ? "sound" : "none";
     if (list.length > 0 && detail?.tracks?.includes("frames")) return `compared-${detail.tracks.join("-")}`;
     if (video) return list.length > 0 ? "frames" : "none";
     if (!code) return "none";
     if (detail?.code) return "detail";
-    return list.length > 0 ? "codes" : "layout";
+    return isDocument ? "layout" : "codes";
   }
 
   removeButton() {

@@ -41,15 +41,15 @@ func (f furtherCodes) words() (part, copies string) {
 func (a *artifact) furtherCodes(cmd *cobra.Command) furtherCodes {
 	made, err := a.scanned.Publish(cmd.Context())
 	withDetail, _ := cmd.Flags().GetBool("detail-code")
-	switch _, copies := furtherCodes(made).words(); {
+	switch part, copies := furtherCodes(made).words(); {
 	case err != nil:
 		cli.Note(cmd, "warning: %s has no codes of crops or frames, so only whole copies are found: %v.", a.path, err)
 		return furtherCodes{}
-	case len(made.List) > 0 || cli.WantsJSON(cmd):
+	case len(made.List) > 0 && !made.Document || cli.WantsJSON(cmd):
 	case withDetail || made.Video:
-		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found.", a.path, copies)
+		cli.Note(cmd, "%s has too little detail for codes of %ss, so %s may not be found.", a.path, part, copies)
 	default:
-		cli.Note(cmd, "%s has too little detail for further codes, so %s may not be found. Readers who look "+
+		cli.Note(cmd, "%s has too little detail for codes of crops, so %s may not be found. Readers who look "+
 			"up a copy will see it only as possibly related, unless it has a detail code (--detail-code).",
 			a.path, copies)
 	}
@@ -70,6 +70,11 @@ func (signer *assertionSigner) publishFurther(id string, a *artifact) (err error
 		done = "are published"
 	}
 	if cli.WantsJSON(signer.cmd) {
+		return nil
+	}
+	if further.Document {
+		cli.Note(signer.cmd, "Further codes %s for the picture without its margins, so that compressed copies lead "+
+			"here too.", done)
 		return nil
 	}
 	part, copies := further.words()

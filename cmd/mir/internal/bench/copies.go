@@ -19,7 +19,7 @@ func newCopiesCommand() *cobra.Command {
 	flags := cmd.Flags()
 	flags.BoolVar(&options.Tuning, "tuning", false, "measure the half of the files that is meant for tuning")
 	flags.Uint64Var(&options.Seed, "seed", 1, "the seed for the positions and sizes of crops, bars and excerpts")
-	flags.IntVar(&options.Documents, "documents", 160, "how many pages, slides, title cards and chats to measure")
+	flags.IntVar(&options.Documents, "documents", 160, "how many letters, slides and other documents to measure")
 	flags.StringVar(&options.Browser, "browser", "", "also read the videos in this Chromium program, such as chromium")
 	flags.StringVar(&options.Keep, "keep", "", "keep the copies in this folder")
 	flags.StringVar(&options.Unrelated, "unrelated", "", "count wrong matches among the photographs in this folder")

@@ -89,7 +89,10 @@ func (f *File) Code(ctx context.Context) (iscc.Code, error) {
 // Publish returns the further codes that a signer publishes.
 func (f *File) Publish(ctx context.Context) (Codes, error) {
 	if !media.IsVideo(f.mediaType) {
-		return f.pictureCodes(ctx, likeness.Crops)
+		if err := f.decode(ctx); err != nil {
+			return Codes{}, err
+		}
+		return f.published(likeness.Crops(f.picture.Cropped)), nil
 	}
 	video, err := f.Video(ctx)
 	if err != nil {
@@ -101,7 +104,10 @@ func (f *File) Publish(ctx context.Context) (Codes, error) {
 // Ask returns the further codes that a reader looks up.
 func (f *File) Ask(ctx context.Context) (Codes, error) {
 	if !media.IsVideo(f.mediaType) {
-		return f.pictureCodes(ctx, likeness.Views)
+		if err := f.decode(ctx); err != nil {
+			return Codes{}, err
+		}
+		return f.asked(likeness.OwnCode(f.picture.Cropped), likeness.Views(f.picture.Cropped)), nil
 	}
 	video, err := f.Video(ctx)
 	if err != nil {
@@ -114,10 +120,11 @@ func (f *File) Ask(ctx context.Context) (Codes, error) {
 // picture with too little detail is no error here: its own code is blank.
 func (f *File) All(ctx context.Context) (own iscc.Code, published, asked Codes, err error) {
 	if !media.IsVideo(f.mediaType) {
-		if err = f.decode(ctx); err == nil {
-			own, published.List, asked.List = likeness.AllCodes(f.picture.Cropped)
+		if err := f.decode(ctx); err != nil {
+			return own, published, asked, err
 		}
-		return own, published, asked, err
+		code, crops, views := likeness.AllCodes(f.picture.Cropped)
+		return code, f.published(crops), f.asked(code, views), nil
 	}
 	video, err := f.Video(ctx)
 	if err != nil {
@@ -134,9 +141,15 @@ func (f *File) Detail(ctx context.Context) ([]byte, error) {
 	return detail.Encode(f.picture.Whole)
 }
 
-func (f *File) pictureCodes(ctx context.Context, choose func(*image.Gray) []iscc.Code) (Codes, error) {
-	if err := f.decode(ctx); err != nil {
-		return Codes{}, err
+// published returns a signer's codes for the decoded picture, given its crops.
+func (f *File) published(crops []iscc.Code) Codes {
+	if len(crops) == 0 {
+		return Codes{Document: true, List: likeness.DocumentCrops(f.picture.Whole)}
 	}
-	return Codes{List: choose(f.picture.Cropped)}, nil
+	return Codes{List: crops}
+}
+
+// asked returns a reader's codes for the decoded picture, given its own code and its views.
+func (f *File) asked(own iscc.Code, views []iscc.Code) Codes {
+	return Codes{List: likeness.AppendDocumentViews(views, own, f.picture.Whole)}
 }

@@ -8,6 +8,9 @@ import "mirnode/iscc"
 type Codes struct {
 	// Video is true if List has frames, and false if it has crops or views of a picture.
 	Video bool
+	// Document is true if a signer's picture has too little detail for codes of crops. List then
+	// finds only whole copies, and never as a strong match.
+	Document bool
 	// List has distinct Image-Codes. It is empty if the file shows too little detail.
 	List []iscc.Code
 	// Timeline and Seconds are those of [iscc.Query]. Only a reader's video has them.

@@ -1,6 +1,8 @@
 // Reads pictures and videos as grey values, and prints the signer's and the reader's codes for each.
 import { json } from "node:stream/consumers";
+import { bitsOf, normalised } from "../../../../pages/js/iscc.js";
 import * as likeness from "../../../../pages/js/likeness.js";
+import { documentCrops, withDocumentViews } from "../../../../pages/js/margin.js";
 
 const lists = [];
 const timelines = [];
@@ -10,7 +12,9 @@ for (const { width, video, frames } of await json(process.stdin)) {
     return { values, width, height: values.length / width, first: 0, down: width };
   });
   if (!video) {
-    lists.push(likeness.crops(greys[0]), likeness.views(greys[0]));
+    const [grey] = greys;
+    const views = withDocumentViews(likeness.views(grey), bitsOf(normalised(grey)), grey);
+    lists.push(likeness.crops(grey), documentCrops(grey), views);
     continue;
   }
   const perSecond = 8;
