@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,6 +22,8 @@ const (
 	LongestVideo = 10 * 60 * 60
 	// SignatureRate is how many frames of each second a signature describes.
 	SignatureRate = 5
+	// mostThreads bounds the memory of a decoder, which takes 8 MB for each thread at 1080p.
+	mostThreads = 8
 )
 
 // Video is a file whose pictures ffmpeg reads. Its path may be relative. Times count from its first
@@ -133,6 +136,8 @@ func (v *Video) run(ctx context.Context, input, outputs []string, stdout io.Writ
 	}
 	// Without this option and the first filter, a change of size would start the filters again.
 	input = slices.Concat(input, []string{"-format_whitelist", videoContainers, "-reinit_filter", "0"})
+	// Our filters are so brief that sharing each frame among threads would only waste processor time.
+	input = append(input, "-filter_threads", "1", "-threads", strconv.Itoa(min(runtime.GOMAXPROCS(0), mostThreads)))
 	switch err := FFmpeg(ctx, input, path, outputs, stdout, dir); {
 	case errors.Is(err, exec.ErrNotFound):
 		return errors.New("videos need the program ffmpeg, which is not installed. With it, `mir assertion " +
