@@ -2,8 +2,12 @@
 
 /** @typedef {{id: string, start: number, size: number}} Header of an element, whose content begins at start */
 
-/** Bounds the elements of a container that one Walker reads. */
+/** Bounds the elements of a container that one Walker reads, unless it is given another limit. */
 const MOST_ELEMENTS = 4096;
+/** A header and the first eight bytes of its content fit into so many bytes. */
+const HEAD_BYTES = 24;
+/** So many bytes are read at once, because each read is slow and most packets are small. */
+const CHUNK_BYTES = 65_536;
 
 /** Returns one character for each byte. @param {Blob} file @param {number} from @param {number} length */
 export const textAt = async (file, from, length) =>
@@ -47,37 +51,53 @@ export const EBML = {
   block: "\xa1",
 };
 
+/** @param {Blob} file */
+export const isMatroska = async (file) => (await textAt(file, 0, 4)) === "\x1aE\xdf\xa3";
+
 /** Reads a bounded number of elements, and finds nothing after that. */
 export class Walker {
   #headerOf;
-  #elements = 0;
+  #remaining;
 
   /** @param {(bytes: string) => Header} headerOf */
-  constructor(headerOf) {
+  constructor(headerOf, mostElements = MOST_ELEMENTS) {
     this.#headerOf = headerOf;
+    this.#remaining = mostElements;
   }
 
   get exhausted() {
-    return this.#elements >= MOST_ELEMENTS;
+    return this.#remaining <= 0;
   }
 
-  /** @param {Blob} parent @param {string[]} [flattened] the elements that are replaced by their own children */
+  /**
+   * Yields where each element's content lies in the parent, and its first eight bytes.
+   * @param {Blob} parent @param {string[]} [flattened] the elements that are replaced by their own children
+   */
   async *children(parent, flattened = []) {
+    let chunk = new Uint8Array();
+    let chunkStart = 0;
     for (let at = 0; at < parent.size && !this.exhausted; ) {
-      this.#elements++;
-      const { id, start, size } = this.#headerOf(await textAt(parent, at, 16));
+      this.#remaining--;
+      if (at + HEAD_BYTES > chunkStart + chunk.length) {
+        chunk = new Uint8Array(await parent.slice(at, at + CHUNK_BYTES).arrayBuffer());
+        chunkStart = at;
+      }
+      const head = String.fromCharCode(...chunk.subarray(at - chunkStart).subarray(0, HEAD_BYTES));
+      const { id, start, size } = this.#headerOf(head.slice(0, 16));
       at += start;
       if (flattened.includes(id)) continue;
-      const end = Math.min(at + Math.max(size, 0), parent.size);
-      yield { id, content: parent.slice(at, end) };
-      at = end;
+      const to = Math.min(at + Math.max(size, 0), parent.size);
+      yield { id, from: at, to, bytes: head.slice(start, start + Math.min(to - at, 8)) };
+      at = to;
     }
   }
 
   /** Yields the contents at a path. @param {Blob} parent @param {string[]} path @returns {AsyncGenerator<Blob>} */
   async *all(parent, [wanted, ...below]) {
-    for await (const { id, content } of this.children(parent)) {
-      if (id === wanted) yield* below.length > 0 ? this.all(content, below) : [content];
+    for await (const { id, from, to } of this.children(parent)) {
+      if (id !== wanted) continue;
+      const content = parent.slice(from, to);
+      yield* below.length > 0 ? this.all(content, below) : [content];
     }
   }
 

@@ -74,8 +74,11 @@ export class Recording {
     this.#advance("sound");
     const tracks = await tracksOf(this.#file);
     if (tracks?.sound === 0) return sound.listen(new Float32Array());
-    const delay = tracks?.video ? await soundDelayOf(this.#file) : 0;
-    const read = samples ? { samples, complete: true } : await samplesOf(this.#file, sound.RATE, delay, signal);
+    const isVideo = Boolean(tracks?.video);
+    const delay = isVideo ? await soundDelayOf(this.#file) : 0;
+    const read = samples
+      ? { samples, complete: true }
+      : await samplesOf(this.#file, sound.RATE, { isVideo, delay, signal });
     if (!read.complete) this.problems.sound = new Error("the sound ends before the file does");
     if (tracks?.sound !== 1) this.problems.sound = new TracksError("the file may have several sound tracks");
     const rest = () => pause().then(() => this.#advance("sound"));

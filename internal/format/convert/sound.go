@@ -68,7 +68,28 @@ func SoundDelay(ctx context.Context, path string) (float64, error) {
 // Sound writes a recording's first sound track as mono samples at a rate, each a signed little-endian
 // number of 16 bits. The path may be relative.
 func Sound(ctx context.Context, path string, rate int, samples io.Writer) error {
-	return readSound(ctx, path, samples, "-map", "0:a:0", "-ac", "1", "-ar", strconv.Itoa(rate),
+	return readSamples(ctx, path, rate, "anull", samples)
+}
+
+// SoundOfVideo is [Sound] with silence wherever the container pauses the track, so that the samples stay in
+// step with the pictures.
+func SoundOfVideo(ctx context.Context, path string, rate int, samples io.Writer) error {
+	const shortestGap, longestGap = 0.2, 60 // seconds; ffmpeg holds a whole gap in memory
+	// ffmpeg would also drop samples whose times overlap, although a player may play them. So the samples
+	// get new times, which only ever jump forward. Variable 0 has the end of the previous packet, 1 has the
+	// gap after it, and 2 the sum of all gaps.
+	clock := strings.Join([]string{
+		"st(1,if(N,T-ld(0)))",
+		"st(0,T+S/SR)",
+		fmt.Sprintf("st(2,ld(2)+if(gt(ld(1),%g),min(ld(1),%d)))", shortestGap, longestGap),
+		"(N/SR+ld(2))/TB",
+	}, ";")
+	filters := fmt.Sprintf("asetpts='%s',aresample,aformat=s16:%d:mono,aresample=async=1", clock, rate)
+	return readSamples(ctx, path, rate, filters, samples)
+}
+
+func readSamples(ctx context.Context, path string, rate int, filters string, samples io.Writer) error {
+	return readSound(ctx, path, samples, "-map", "0:a:0", "-af", filters, "-ac", "1", "-ar", strconv.Itoa(rate),
 		"-flush_packets", "0", "-f", "s16le", "-")
 }
 

@@ -1,6 +1,7 @@
 package convert_test
 
 import (
+	"bytes"
 	"image"
 	"math"
 	"os/exec"
@@ -84,6 +85,30 @@ func TestSoundDelayIsWhatAPlayerShows(t *testing.T) {
 		got, err := convert.SoundDelay(t.Context(), filepath.Join(dir, c.name))
 		if err != nil || math.Abs(got-c.want) > 0.1 {
 			t.Errorf("SoundDelay(%s) = %g, %v; want %g", c.name, got, err, c.want)
+		}
+	}
+}
+
+func TestSoundOfVideoFillsGapsAndDropsNothing(t *testing.T) {
+	ffmpeg := testtier.Program(t, "ffmpeg")
+	t.Parallel()
+	const rate = 8000
+	for times, want := range map[string]float64{
+		"PTS+5/TB":            3,
+		"PTS+gt(T,1)*0.8/TB":  3.8,
+		"PTS+gt(T,1)*3000/TB": 63,
+		"PTS/2":               3,
+	} {
+		path := filepath.Join(t.TempDir(), "sound.mkv")
+		write := exec.CommandContext(t.Context(), ffmpeg,
+			"-f", "lavfi", "-i", "sine=d=3", "-af", "asetpts='"+times+"'", "-c:a", "pcm_s16le", path)
+		if output, err := write.CombinedOutput(); err != nil {
+			t.Fatalf("ffmpeg: %v: %s", err, output)
+		}
+		var samples bytes.Buffer
+		err := convert.SoundOfVideo(t.Context(), path, rate, &samples)
+		if got := float64(samples.Len()) / 2 / rate; err != nil || math.Abs(got-want) > 0.01 {
+			t.Errorf("with the times %s, SoundOfVideo gave %g seconds and %v, want %g", times, got, err, want)
 		}
 	}
 }

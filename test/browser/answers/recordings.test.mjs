@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { soundDelayOf } from "../../../pages/js/delay.js";
+import { gapsOf } from "../../../pages/js/gaps.js";
 import { Reader } from "../../../pages/js/reader.js";
 import { tracksOf } from "../../../pages/js/tracks.js";
 import { enter, files, look, otherNode, press, see } from "../harness.mjs";
@@ -94,6 +95,17 @@ test("sound that only its container delays is out of step", async () => {
   }
 });
 
+test("a gap that a container leaves in the sound counts as silence", async () => {
+  ffmpeg("-i talk.webm -c:v copy -af atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB' gap.webm");
+  await bothSay("gap.webm", "bank.test has published", "The sound differs at 0:01");
+  ffmpeg("-i gap.webm -c:v mpeg4 gap.mp4");
+  for (const [name, want] of Object.entries({ "talk.webm": [], "gap.webm": [[2, "0.8"]], "gap.mp4": [[2, "0.8"]] })) {
+    const gaps = await gapsOf(new Blob([bytesOf(name)]));
+    const got = gaps.map(({ at, seconds }) => [Math.round(at), seconds.toFixed(1)]);
+    assert.deepEqual(got, want, name);
+  }
+});
+
 test("a skipped comparison leaves only the scene", async () => {
   await phone.goto("/");
   await phone.evaluate(() => {
@@ -151,7 +163,7 @@ test("tracks are counted, and no damage to a container makes that fail", async (
     const start = bytesOf(name).subarray(0, 500);
     for (let at = 0; at < start.length; at += 5) {
       for (const damaged of [start.subarray(0, at), start.with(at, 1), start.with(at, 255)]) {
-        const reading = [tracksOf, soundDelayOf].map((read) => read(new Blob([damaged])));
+        const reading = [tracksOf, soundDelayOf, gapsOf].map((read) => read(new Blob([damaged])));
         await assert.doesNotReject(Promise.all(reading), `${name} with damage at byte ${at}`);
       }
     }

@@ -116,6 +116,8 @@ async function watch(browser, name) {
 
   // The sound lacks its first second, but the container plays the rest at the right time.
   await bothSay(ffmpeg(`-i ${name}.webm -c:v copy -af atrim=1 ${name}-rest.webm`), /matches only part/);
+  const gap = "atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB'";
+  await bothSay(ffmpeg(`-i ${name}.webm -c:v copy -af ${gap} ${name}-gap.webm`), /differs/);
 
   await headlineOf(browser, ffmpeg(`-i ${name}.webm -an -c copy -bsf:v noise=1 ${name}-damaged.webm`));
   assert.match(await shown(browser, ".result"), /Your browser (?:could not play|drew only blank frames)/);

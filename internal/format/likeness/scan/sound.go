@@ -38,6 +38,7 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 	}
 	tracks, err := convert.ListTracks(ctx, f.path, 60*sound.MostMinutes)
 	s := &Sound{partial: tracks.Sound > 1 || tracks.Pictures && IsSound(f.mediaType)}
+	decode := convert.Sound
 	switch {
 	case err != nil:
 		return nil, err
@@ -46,11 +47,12 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 	case tracks.TooLong:
 		return nil, sound.ErrTooLong
 	case tracks.Pictures && media.IsVideo(f.mediaType):
+		decode = convert.SoundOfVideo
 		if s.Delay, err = convert.SoundDelay(ctx, f.path); err != nil {
 			return nil, err
 		}
 	}
-	if err := convert.Sound(ctx, f.path, sound.Rate, s); err != nil {
+	if err := decode(ctx, f.path, sound.Rate, s); err != nil {
 		if s.Seconds() > 60*sound.MostMinutes-1 { // the file's own times were wrong, and ffmpeg saw only a closed pipe
 			err = sound.ErrTooLong
 		}
