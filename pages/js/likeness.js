@@ -320,15 +320,14 @@ export function timelineOf(codes) {
 }
 
 /**
- * Returns the central 9:16 window of a video, unless the video is too narrow or too short to get its codes.
+ * Returns the central 9:16 window of a video, unless the video is too narrow to get its codes.
  * @param {Grey[]} frames @param {Box} box the result of withoutBars
- * @param {number} aspect width / height @param {number} seconds
+ * @param {number} aspect width / height
  */
-export function uprightWindow(frames, box, aspect, seconds) {
+export function uprightWindow(frames, box, aspect) {
   const WIDEST = 0.9;
-  const SHORTEST = 5 * FRAMES_PER_SECOND;
   const width = ((9 / 16) * FRAME_SIDE) / aspect;
-  if (Math.ceil(seconds * FRAMES_PER_SECOND) < SHORTEST || width >= WIDEST * box.width) return undefined;
+  if (width >= WIDEST * box.width) return undefined;
   const margin = Math.round((FRAME_SIDE - width) / 2);
   return withoutBars(frames, { left: margin, top: 0, width: FRAME_SIDE - 2 * margin, height: FRAME_SIDE });
 }
@@ -341,7 +340,14 @@ export function uprightWindow(frames, box, aspect, seconds) {
  */
 export function keyFrames(codes, interval, windowCodes = []) {
   const UPRIGHT_FRAMES = 8;
-  const upright = steadyFrames(windowCodes, interval, UPRIGHT_FRAMES);
+  const ENOUGH_FRAMES = 3;
+  const SHORT_SECONDS = 5;
+  let most = UPRIGHT_FRAMES;
+  if (codes.length * interval < SHORT_SECONDS) {
+    // A short video is a strong match only if most of its published frames agree.
+    most = Math.min(Math.floor(steadyFrames(codes, interval, MAX_FRAMES).length / 2), ENOUGH_FRAMES);
+  }
+  const upright = steadyFrames(windowCodes, interval, most);
   const keys = steadyFrames(codes, interval, MAX_FRAMES - upright.length);
   for (const code of upright) if (isNew(keys, code, KEY_FRAME_BITS)) keys.push(code);
   return keys.map(textOf);

@@ -82,7 +82,7 @@ export async function videoCodes(file, role, options = {}) {
     blank: frames.every(({ values }) => values.every((value) => value === values[0])),
   };
   if (role === "publish") {
-    const upright = uprightWindow(frames, box, aspect, seconds);
+    const upright = uprightWindow(frames, box, aspect);
     const windowCodes = upright && (await codesWithin(frames, upright, signal));
     const list = keyFrames(codes, (interval * count) / frames.length, windowCodes);
     return { ...about, list, reframed: [], film: undefined };

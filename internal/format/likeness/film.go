@@ -3,6 +3,7 @@ package likeness
 import (
 	"image"
 	"slices"
+	"sync"
 
 	"mirnode/iscc"
 )
@@ -31,6 +32,8 @@ type Film struct {
 	halvings int
 	box      image.Rectangle // the part of the frames that counts; empty for that between the bars
 	mirrored bool            // the codes are those of the mirror image
+	// reduced returns the result of normalise, which a film shares with its mirror image.
+	reduced func() []*normalised
 }
 
 // Add offers the next frame, which must be a square of FrameSide. The film copies what it keeps.
@@ -48,6 +51,15 @@ func (f *Film) Add(frame *image.Gray) {
 		f.halvings++
 	}
 	f.frames = append(f.frames, &image.Gray{Pix: slices.Clone(frame.Pix), Stride: frame.Stride, Rect: frame.Rect})
+	f.reduced = sync.OnceValue(f.normalise)
+}
+
+// within returns a film that shares the frames, and of which only a box counts.
+func (f *Film) within(box image.Rectangle) *Film {
+	part := *f
+	part.box = box
+	part.reduced = sync.OnceValue(part.normalise)
+	return &part
 }
 
 // Frames returns the codes that a reader asks for, in the order of the video. It leaves out
@@ -67,15 +79,17 @@ func (f *Film) KeyFrames(aspect float64) []iscc.Code {
 		widestWindow  = 0.9 // of the video's width
 	)
 	width := FrameSide * uprightAspect / aspect
-	// A short video is a strong match only if most of its published frames agree.
-	short := f.offered < (shortestExcerpt+1)*FramesPerSecond
-	if short || width >= widestWindow*float64(f.Box().Dx()) {
+	if width >= widestWindow*float64(f.Box().Dx()) {
 		return f.steadiest(MaxFrames)
 	}
 	margin := int((FrameSide-width)/2 + 0.5)
-	window := *f
-	window.box = withoutBars(f.frames, image.Rect(margin, 0, FrameSide-margin, FrameSide))
-	upright := window.steadiest(uprightFrames)
+	window := f.within(withoutBars(f.frames, image.Rect(margin, 0, FrameSide-margin, FrameSide)))
+	most := uprightFrames
+	if f.offered < (shortestExcerpt+1)*FramesPerSecond {
+		// A short video is a strong match only if most of its published frames agree.
+		most = min(len(f.steadiest(MaxFrames))/2, enoughFrames)
+	}
+	upright := window.steadiest(most)
 	keys := f.steadiest(MaxFrames - len(upright))
 	for _, code := range upright {
 		keys = appendDistinct(keys, code, keyFrameBits)
@@ -111,18 +125,28 @@ func (f *Film) steadiest(most int) (keys []iscc.Code) {
 // gets the zero value.
 func (f *Film) codes() []iscc.Code {
 	codes := make([]iscc.Code, len(f.frames))
-	box := f.Box()
-	for i, frame := range f.frames {
-		if !detailed(frame, box) {
-			continue
+	for i := range codes {
+		switch pixels := f.reduced()[i]; {
+		case pixels == nil:
+		case f.mirrored:
+			codes[i] = iscc.OfPixels(mirrored(*pixels))
+		default:
+			codes[i] = iscc.OfPixels(*pixels)
 		}
-		pixels := whole(thumbnail(frame, box))
-		if f.mirrored {
-			pixels = mirrored(pixels)
-		}
-		codes[i] = iscc.OfPixels(pixels)
 	}
 	return codes
+}
+
+// normalise returns what each frame's code is made of, or nil for a frame with too little detail.
+func (f *Film) normalise() []*normalised {
+	all := make([]*normalised, len(f.frames))
+	box := f.Box()
+	for i, frame := range f.frames {
+		if detailed(frame, box) {
+			all[i] = new(whole(thumbnail(frame, box)))
+		}
+	}
+	return all
 }
 
 // Box returns the part of the frames that the film's codes describe.
@@ -156,13 +180,35 @@ func withoutBars(frames []*image.Gray, within image.Rectangle) image.Rectangle {
 func contentOf(frames []*image.Gray, within image.Rectangle, around background) image.Rectangle {
 	return content(within, func(line image.Rectangle) bool {
 		showing := 0
-		for _, frame := range frames {
-			if !around.fills(frame, line) {
+		for i := 0; i < len(frames) && 4*showing < len(frames); i++ {
+			if tooVaried(frames[i], line, around.percent) || !around.fills(frames[i], line) {
 				showing++
 			}
 		}
 		return 4*showing >= len(frames)
 	})
+}
+
+// tooVaried reports whether no shade can fill so many percent of a row or a column. It may miss such a
+// line, but usually needs only a few pixels: if two of them are far apart, one lacks the shade.
+func tooVaried(frame *image.Gray, line image.Rectangle, percent int) bool {
+	length := line.Dx() * line.Dy()
+	step := 1
+	if line.Dx() == 1 {
+		step = frame.Stride
+	}
+	first := frame.PixOffset(line.Min.X, line.Min.Y)
+	mostPlain := length
+	for i := range length / 2 {
+		a, b := frame.Pix[first+i*step], frame.Pix[first+(i+length/2)*step]
+		if max(a, b)-min(a, b) > 2*shadeTolerance {
+			mostPlain--
+		}
+		if 100*mostPlain < percent*length {
+			return true
+		}
+	}
+	return false
 }
 
 // Reframed returns the film as it is in up to two other guesses at where the video proper lies: on a
@@ -185,7 +231,8 @@ func (f *Film) Reframed() (others []*Film) {
 	} {
 		isKnown := slices.ContainsFunc(known, func(other image.Rectangle) bool { return nearlySame(box, other) })
 		if !isKnown && smallestFraming*box.Dx()*box.Dy() >= FrameSide*FrameSide && len(others) < mostOthers {
-			known, others = append(known, box), append(others, &Film{f.frames, f.offered, f.halvings, box, f.mirrored})
+			known = append(known, box)
+			others = append(others, f.within(box))
 		}
 	}
 	return others

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"mirnode/internal/format/likeness"
+	"mirnode/iscc"
 )
 
 // The aspects of videos.
@@ -25,14 +26,20 @@ func withColumns(frames []*image.Gray, from func(x int) int) (changed []*image.G
 
 func TestMirroredAndUprightCopiesOfAVideoAreFound(t *testing.T) {
 	t.Parallel()
-	frames := newScene(5).pan(0, 6, wholeFrame)
-	published := filmOf(frames).KeyFrames(wide)
-	for name, film := range map[string]*likeness.Film{
-		"mirrored":        filmOf(withColumns(frames, func(x int) int { return 255 - x })).Mirrored(),
-		"cropped to 9:16": filmOf(withColumns(frames, func(x int) int { return (175*128 + 81*x) / 256 })),
-	} {
-		if got := likeness.Agreeing(film.Frames(), published); got < 3 {
-			t.Errorf("%s: %d frames agree, want at least 3", name, got)
+	for _, frames := range [][]*image.Gray{newScene(5).pan(0, 6, wholeFrame), newScene(5).pan(0, 3, wholeFrame)} {
+		published := filmOf(frames).KeyFrames(wide)
+		for name, film := range map[string]*likeness.Film{
+			"mirrored":        filmOf(withColumns(frames, func(x int) int { return 255 - x })).Mirrored(),
+			"cropped to 9:16": filmOf(withColumns(frames, func(x int) int { return (175*128 + 81*x) / 256 })),
+		} {
+			if got := likeness.Agreeing(film.Frames(), published); got < 3 {
+				t.Errorf("%d frames, %s: %d agree, want at least 3", len(frames), name, got)
+			}
+		}
+		var whole iscc.Query
+		whole.Frames, whole.Timeline, whole.Seconds = filmOf(frames).Timeline()
+		if got, _ := likeness.GradeOf(&whole, published); got != likeness.Strong {
+			t.Errorf("a whole copy of %d frames is a %s match, want a strong one", len(frames), got)
 		}
 	}
 }

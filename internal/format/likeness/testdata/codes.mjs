@@ -22,7 +22,7 @@ for (const { width, video, frames } of await json(process.stdin)) {
   const sampled = Array.from({ length: count }, (_, i) => greys[i * interval * perSecond]);
   const box = likeness.withoutBars(sampled);
   const codes = sampled.map((frame) => likeness.frameCode(frame, box));
-  const upright = likeness.uprightWindow(sampled, box, 16 / 9, greys.length / perSecond);
+  const upright = likeness.uprightWindow(sampled, box, 16 / 9);
   const windowCodes = upright && sampled.map((frame) => likeness.frameCode(frame, upright));
   lists.push(likeness.keyFrames(codes, interval, windowCodes), likeness.askedFrames(codes));
   for (const other of likeness.reframed(sampled, box)) {
