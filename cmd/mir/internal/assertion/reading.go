@@ -45,11 +45,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		page.Add("sha256", q.hash)
 	}
 	for _, byline := range reading.Bylines {
-		page.Sentence(issuer.Spans(page, byline)...)
+		page.Fact("who", issuer.Spans(page, byline)...)
 	}
-	if checked := words.Checked(&l.copies.Similar); checked != "" {
-		page.Sentence(cli.Trusted(checked))
-	}
+	page.Add("search", words.Checked(&l.copies.Similar))
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 		l.describeRegions(page, alike[i].ID)
