@@ -55,7 +55,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 
 	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published",
 		"genuine.mp4 differs from the similar video that you have denied")
-	n.viewerSees(t, "genuine.mp4", published, "six frames")
+	n.viewerSees(t, "genuine.mp4", published, "six frames", "who video.test uses the name", "search The search")
 	n.viewerSees(t, "fakes/fake.mp4", denied)
 	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")
 	n.viewerSees(t, "genuine.mp4 -vf tpad=stop=8", "Only part of this video")
@@ -71,6 +71,9 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	const ffmpeg = "ffmpeg -nostdin -y -v error "
 	n.run(0, ffmpeg+"-i genuine.mp4 -c copy twin.mkv; "+denyInDetail+"twin.mkv",
 		"cannot tell twin.mkv from a file that you have claimed", "may lead to both statements")
+	n.run(0, "mkdir more; "+ffmpeg+"-i genuine.mp4 -map 0 -c copy more/twin.mov -f lavfi -i mandelbrot=s=96x96:r=2 "+
+		"-map 1 -t 3 more/other.mp4; mir assert more --type NOT_ISSUED_BY", "If more/other.mp4 was made from")
+	n.run(0, denyInDetail+"more --recordings", "cannot tell more/twin.mov from a file that you have claimed")
 	n.run(1, ffmpeg+"-f lavfi -i testsrc=s=32x32:r=1/600 -t 40000 long.mkv; mir lookup long.mkv",
 		"found: it lasts more than ten hours")
 

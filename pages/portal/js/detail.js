@@ -109,6 +109,17 @@ export async function publishDetail(sign, assertion, file) {
 }
 
 /**
+ * Compares a video with the issuer's similar ones, if its frames have just been published.
+ * @param {HTMLElement} place where the result is appended @param {File} file @param {Assertion} assertion
+ * @param {string[]} frames its content codes
+ */
+export async function reportTwins(place, file, { type }, frames) {
+  if (!(await detailOf(file)).tracks?.includes("frames")) return;
+  const { showTwins } = await import("./twins.js");
+  await showTwins(place, file, type, frames);
+}
+
+/**
  * Returns the detail code that readers get for one of the issuer's pictures, and whether they get
  * keypoints too. It returns null if they get no detail code.
  * @param {string} hash @param {string} code the picture's content code
@@ -158,10 +169,11 @@ export async function offerDetail(place, { file, hash, code, assertion }, publis
 /**
  * Appends a folded question whether a signed file is public. Its codes are made when it is unfolded.
  * @param {HTMLElement} place @param {string} key of the question
- * @param {{file: File, assertion: Assertion, isNeeded?: (attachment: Attachment) => boolean}} signed
+ * @param {{file: File, assertion: Assertion, frames?: string[], isNeeded?: (attachment: Attachment) => boolean}} signed
+ *   with the content codes of a video's frames
  * @param {() => Promise<void>} publishCodes publishes any missing content codes
  */
-export function addOffer(place, key, { file, assertion, isNeeded = () => true }, publishCodes) {
+export function addOffer(place, key, { file, assertion, frames = [], isNeeded = () => true }, publishCodes) {
   const button = make("button", "", text(`${key}.add`));
   const summary = make("summary", "", text(key));
   const offer = make("details", "", summary, make("p", "hint", text(`${key}.effect`)), button);
@@ -173,6 +185,7 @@ export function addOffer(place, key, { file, assertion, isNeeded = () => true },
       await send(await signer(), assertion, { ...detail, attachments: detail.attachments.filter(isNeeded) });
       place.querySelector("a")?.focus();
       offer.remove();
+      reportTwins(place, file, assertion, frames);
       return detail.code ? text("do.detail.added") : detail.done;
     }),
   );

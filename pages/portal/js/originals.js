@@ -22,11 +22,13 @@ export async function ownLookalikes(hash, { code, list, video }) {
   return [...new Map(claimed.map((one) => [one.id, one])).values()];
 }
 
+/** Returns a link to one of the issuer's statements. @param {Published} statement */
+export const linkToOwn = ({ id, artifactHash, metadata }) =>
+  linkTo(pageOf(id), metadata?.displayName || metadata?.originalFilename || artifactHash);
+
 /** Returns the warning about a file. @param {string} name @param {Published[]} lookalikes */
 export function warningAbout(name, lookalikes) {
-  const links = lookalikes.map(({ id, artifactHash, metadata }) =>
-    make("li", "", linkTo(pageOf(id), metadata?.displayName || metadata?.originalFilename || artifactHash)),
-  );
+  const links = lookalikes.map((one) => make("li", "", linkToOwn(one)));
   const heading = make("strong", "", ...say("do.original", name));
   return make("div", "caution", heading, make("ul", "", ...links), text("do.original.why"));
 }

@@ -31,23 +31,32 @@ function figureOf(name, { frames, sound, revealed }, problems) {
 }
 
 /**
- * Makes a recording's attachments. That can take minutes, so the signer sees the progress and may skip it.
- * @param {File} file @param {boolean} isVideo @param {HTMLElement} view shows the progress, and then the result
- * @returns {Promise<import("./detail.js").Detail>}
+ * Returns the options with which a recording shows its progress in a view, where the signer may also skip it.
+ * @param {File} file @param {HTMLElement} view @param {string} key of the sentence that says what is happening
  */
-export async function describeRecording(file, isVideo, view) {
+export function showingProgress(file, view, key) {
   const skipping = new AbortController();
   const progress = Object.assign(progressOf(file), { max: 2 });
   const skip = Object.assign(make("button", "", text("js.recording.skip")), { type: "button" });
   skip.addEventListener("click", () => skipping.abort());
-  view.replaceChildren(make("p", "hint", text("do.recording.reading", nameOf(file))), progress, skip);
+  view.replaceChildren(make("p", "hint", text(key, nameOf(file))), progress, skip);
   /** @param {string} step */
   const onProgress = (step, share = 0) => {
     if (!view.isConnected) skipping.abort(); // the signer has removed the file, or changed the answer
     progress.value = share + Number(step === "frames");
   };
+  return { signal: skipping.signal, onProgress };
+}
+
+/**
+ * Makes a recording's attachments, which can take minutes.
+ * @param {File} file @param {boolean} isVideo @param {HTMLElement} view shows the progress, and then the result
+ * @returns {Promise<import("./detail.js").Detail>}
+ */
+export async function describeRecording(file, isVideo, view) {
+  const options = showingProgress(file, view, "do.recording.reading");
   return inTurn(async () => {
-    const recording = new Recording(file, { signal: skipping.signal, onProgress });
+    const recording = new Recording(file, options);
     const codes = await recording.codes(isVideo);
     const problems = explain(recording.problems, "do.recording.later");
     view.replaceChildren(figureOf(nameOf(file), codes, problems));
@@ -59,22 +68,30 @@ export async function describeRecording(file, isVideo, view) {
   });
 }
 
-/**
- * Returns the attachments that readers get for one of the issuer's videos, in the order of their names.
- * @param {string} hash @param {string[]} frames its content codes @returns {Promise<Attachment[]>}
- */
-async function publishedFor(hash, frames) {
-  /** @type {{similar: {artifactHash: string, attachments?: string[]}[]}} */
-  const { similar } = await patiently(() => ask("POST", "/assertions/similar", { frames, issuer }));
-  const records = similar.find((match) => match.artifactHash === hash)?.attachments ?? [];
+/** Returns the attachments in some records, in the order of their names. @param {string[]} records */
+export function attachmentsIn(records = []) {
+  /** @type {Attachment[]} */
   const published = records.map((record) => JSON.parse(JSON.parse(record).payload));
   return published.sort((a, b) => a.attachment.localeCompare(b.attachment));
 }
 
+/** Returns the data of one family, in base64url. @param {Attachment[]} attachments @param {string} family */
+export const familyOf = (attachments, family) =>
+  attachments.filter(({ attachment }) => attachment.startsWith(`${family}.`)).map(({ data }) => data);
+
+/**
+ * Returns the attachments that readers get for one of the issuer's videos.
+ * @param {string} hash @param {string[]} frames its content codes
+ */
+async function publishedFor(hash, frames) {
+  /** @type {{similar: {artifactHash: string, attachments?: string[]}[]}} */
+  const { similar } = await patiently(() => ask("POST", "/assertions/similar", { frames, issuer }));
+  return attachmentsIn(similar.find((match) => match.artifactHash === hash)?.attachments);
+}
+
 /** Returns the families that need no further attachments. @param {File} file @param {Attachment[]} published */
 async function completeFamilies(file, published) {
-  const partsOf = (/** @type {string} */ family) =>
-    published.filter(({ attachment }) => attachment.startsWith(`${family}.`)).map(({ data }) => fromBase64url(data));
+  const partsOf = (/** @type {string} */ family) => familyOf(published, family).map(fromBase64url);
   const complete = new Set();
   if (parseAll(partsOf("frame")).length === MAX_FRAMES) complete.add("frame");
   if (parse(partsOf("sound")) || (await tracksOf(file))?.sound === 0) complete.add("sound");
@@ -100,5 +117,5 @@ export async function offerRecording(place, { file, hash, codes }, assertions, p
   // A replaced attachment still counts towards the limit of 16.
   const isNeeded = (/** @type {Attachment} */ { attachment, data }) =>
     !complete.has(attachment.split(".")[0]) && published.every((other) => other.data !== data);
-  addOffer(place, "do.public.recording", { file, assertion, isNeeded }, publishCodes);
+  addOffer(place, "do.public.recording", { file, assertion, frames: codes.list, isNeeded }, publishCodes);
 }

@@ -7,7 +7,7 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
-import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail } from "./detail.js";
+import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail, reportTwins } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
@@ -240,6 +240,7 @@ class Chosen {
     );
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
     element("#signed").append(make("li", "", done, share));
+    if (isPublic && this.isVideo) reportTwins(done, this.file, assertion, (await codes).list);
     this.remove();
   }
 }

@@ -149,5 +149,16 @@ test("the command compares copies with the recordings that a browser has signed"
   await push(desk, "Yes, publish these codes");
   await unlock(desk);
   await see(desk, "Readers can compare their copy's frames and sound");
+  await see(desk, "Readers will see that this video differs from a similar one that you have denied: address-fake");
   await arrived(copyOf("address", "scale=288:162"), /has\s+published[^.]*in\s+the\s+sound\s+or\s+in\s+six\s+frames/);
+
+  await follow(desk, "Sign files");
+  await choose(desk, "Choose files", { path: transcode("-i address-fake.webm -c copy -metadata title=2 twin.webm") });
+  await say(desk, "ISSUED_BY");
+  await enter(isPublic, "Space");
+  await see(desk, "The sound code of twin.webm");
+  await push(desk, /^Sign and publish: /);
+  await unlock(desk);
+  await see(desk, "The codes cannot tell this video from one that you have denied: address-fake");
+  await look(desk, "portal-twin");
 });

@@ -142,6 +142,7 @@ type run struct {
 
 	attachmentsRefused  sync.Once // gives the warning about an older home
 	recordingsMentioned sync.Once
+	genuineSuggested    sync.Once
 }
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {

@@ -175,7 +175,7 @@ func (r *run) code(ctx context.Context, f *file) error {
 		return err
 	}
 	scanned := scan.NewFile(f.path, f.cached.Facts.Type)
-	if needsContent {
+	if needsContent || media.IsVideo(f.cached.Facts.Type) { // the search for its twins needs them too
 		if err := r.codeContent(ctx, f, scanned); err != nil {
 			return err
 		}

@@ -133,6 +133,10 @@ func (r *run) assertionWrite(f *file) *write {
 			r.fail(f, err)
 			return
 		}
+		facts := f.cached.Facts
+		if r.Type == protocol.NotIssuedBy && media.IsVideo(facts.Type) && facts.Codes != nil && len(f.status.Claimed) == 0 {
+			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
+		}
 		f.status = client.FileStatus{Assertion: w.id, Lacks: r.Codes}
 		f.created = true
 		r.journal.addReceipt(result.Proven)
@@ -179,6 +183,7 @@ func (r *run) sendCodes(files []*file) error {
 			r.fail(f, fmt.Errorf("it is signed, but its codes are not published: %s", cli.FaultOf(err).Message))
 			continue
 		}
+		sent := *f.cached.Facts
 		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil || facts.Attachments != nil {
 			facts.Codes, facts.Detail, facts.Attachments = nil, nil, nil
 			f.dirty = true
@@ -186,6 +191,7 @@ func (r *run) sendCodes(files []*file) error {
 		if !f.created {
 			r.settle(f, completed, "")
 		}
+		r.reportTwins(f, sent)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/format/attachment"
@@ -71,6 +72,14 @@ func (signer *assertionSigner) publishAttachments(id string, a *artifact) error 
 		cli.Note(signer.cmd, "Its %s %s too. They %s.", words.noun, done, words.purpose)
 	}
 	return err
+}
+
+// reportTwins follows the frames of a video, if they are among the added families.
+func (signer *assertionSigner) reportTwins(kind protocol.AssertionType, a *artifact, added []string) {
+	if !signer.flags.dryRun && slices.Contains(added, footage.Family) {
+		twins := archive.Twins{Command: signer.cmd, Home: signer.anybody(), Issuer: signer.id.IssuerID, Type: kind}
+		twins.Report(a.path, a.hash, a.scanned)
+	}
 }
 
 // attachments computes a file's attachments, and warns of any that cannot be made.

@@ -221,8 +221,7 @@ func (signer *assertionSigner) warnOfClaims(a *artifact) {
 			"public, run: mir assertion match%s --detail-code %s", a.path, identity, cli.ShellQuote(a.path))
 	}
 	if !claimed {
-		cli.Note(signer.cmd, "If %s was made from a public video of yours, claim that one too, so that its copies "+
-			"lead to your claim: mir assert%s GENUINE --type ISSUED_BY --detail-code", a.path, identity)
+		archive.SuggestGenuine(signer.cmd, a.path)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/cmd/mir/internal/archive"
 	"mirnode/cmd/mir/internal/cli"
 	"mirnode/cmd/mir/internal/issuer"
 	"mirnode/cmd/mir/internal/keyfile"
@@ -117,15 +118,10 @@ func (signer *assertionSigner) anybody() *cli.Client {
 	return &anybody
 }
 
-// opposites has the types of assertion that contradict each other.
-var opposites = map[protocol.AssertionType]protocol.AssertionType{
-	protocol.IssuedBy: protocol.NotIssuedBy, protocol.NotIssuedBy: protocol.IssuedBy,
-}
-
 // warnOfContradiction warns about an active assertion of the same issuer that contradicts the new
 // one. If the node does not answer, there is no warning.
 func (signer *assertionSigner) warnOfContradiction(p *protocol.AssertionPayload) {
-	opposite := opposites[p.Type]
+	opposite := archive.Opposites[p.Type]
 	if opposite == "" {
 		return
 	}
