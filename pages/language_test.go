@@ -65,6 +65,8 @@ func TestAReviewEndsTheNotice(t *testing.T) {
 }
 
 // A translated page fails if it needs a text from words/en, even in a branch that is rarely shown.
+//
+//nolint:misspell // the name of a file
 func TestTranslatedPagesUseOnlyTranslatedTexts(t *testing.T) {
 	usedKey := regexp.MustCompile(`\b(?:t|phrase|list) "(?P<key>[a-z]+\.[\w.-]+)"`)
 	for _, name := range strings.Fields(`html/lookup html/share html/next html/parts html/refused

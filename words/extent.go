@@ -18,7 +18,7 @@ func (w wording) aboutScene(s *position.Said) Sentence {
 	case s.Found.Matched == client.MatchedFrame:
 		return w.withStatement("match.scene.still", s)
 	case w.followsScene(s):
-		return w.withStatement("match.scene.again", s)
+		return w.withStatementAbout("second-video", "match.scene.again", s)
 	}
 	return w.withStatement("match.scene", s)
 }

@@ -131,6 +131,6 @@ func Cached[T any](build func(*Language) T) func(*Language) T {
 		if !known {
 			once, _ = built.LoadOrStore(l, sync.OnceValue(func() T { return build(l) }))
 		}
-		return once.(func() T)() //nolint:errcheck,forcetypeassert // nothing else is stored
+		return once.(func() T)()
 	}
 }

@@ -27,7 +27,7 @@ func (l *Language) Plural(n uint64) Form {
 	if n > cycle {
 		n = cycle + n%cycle
 	}
-	return pluralForms[plural.Cardinal.MatchPlural(l.parsed, int(n), 0, 0, 0, 0)] //nolint:gosec // bounded above
+	return pluralForms[plural.Cardinal.MatchPlural(l.parsed, int(n), 0, 0, 0, 0)]
 }
 
 // Has reports whether there is a text with this key, even if only in English.
