@@ -33,9 +33,13 @@ func (a *Accounts) linkMail(l *link, token, code string, r LinkRequest) (*Mail, 
 		key = "mail.signup"
 	}
 	return language.Whole(language.Match(r.Language), func(in *language.Language) (*Mail, error) {
+		address := a.o.URL + "/auth/link?token=" + token
+		if !in.IsEnglish() { // a mail app may open another browser
+			address += "&" + language.Parameter + "=" + in.Tag
+		}
 		paragraphs := []string{
 			in.Text(key, a.host()) + "\n" + in.Text("mail.open", r.Device.describe(in)),
-			a.o.URL + "/auth/link?token=" + token,
+			address,
 			in.Text("mail.once"),
 		}
 		if l.Session == nil {

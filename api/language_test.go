@@ -54,6 +54,7 @@ func TestOnlyAMissOffersNextSteps(t *testing.T) {
 	f := newFixture(t, with(func(o *api.Options) { o.TipLine = "mailto:tips@check.example" }))
 	f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
 	f.browse(t, "/a/"+file("x"), 200).lacks("What you can do next")
+	answered(t, "a prefix", f.get(t, "/?q="+file("y")[:40], "Accept", "text/html"), 200, "What you can do next")
 	answered(t, "a miss", f.get(t, "/a/"+file("y")), 200,
 		"What you can do next", `href="mailto:tips@check.example"`, `href="https://tineye.com/"`, "will receive any picture")
 }
@@ -92,10 +93,14 @@ func TestConsentAndItsLogInKeepTheLanguage(t *testing.T) {
 	for _, code := range []string{"1", "12345678"} {
 		wantArabic("the code "+code, phone.form("/auth/code", url.Values{"email": {"ben@example.org"}, "code": {code}}))
 	}
+	wrong := phone.form("/auth/code", url.Values{"email": {"ben@example.org"}, "code": {"١٢٣٤٥٦٧٨"}})
+	expect(t, wrong, 404, consent+"&amp;lang=en") // it counts as eight digits, and the switch keeps the invitation
 	link := mailedLink.FindStringSubmatch(mail.Text)
+	token := strings.TrimSuffix(link[2], "&lang=ar")
 	wantArabic("the link", phone.send("GET", link[1], ""))
-	expect(t, phone.form("/auth/magic-link/consume", url.Values{"token": {link[2]}}), 303, "")
-	for _, token := range []string{"x", link[2]} {
+	wantLanguage(t, "the link in another browser", s.browser(browserUA).send("GET", link[1], ""), "ar")
+	expect(t, phone.form("/auth/magic-link/consume", url.Values{"token": {token}}), 303, "")
+	for _, token := range []string{"x", token} {
 		wantArabic("a useless link", phone.form("/auth/magic-link/consume", url.Values{"token": {token}}))
 	}
 	wantArabic("the preview", phone.send("GET", consent, ""))

@@ -58,6 +58,7 @@ export async function aboutFile(file, hash, status = () => {}) {
   if (cautions.length > 0) headline.append(element("p", "caution", ...cautions));
   copy.finish?.(reading);
   if (reading.dataset.state === "none") {
+    if (file.type.startsWith("audio/")) reading.querySelector(".by-picture")?.remove();
     const miss = await import("./miss.js").catch(() => null); // the answer stands without its hints
     headline.append(...((await miss?.hintsFor(file, { exact, searched: Boolean(copy.body) })) ?? []));
   }

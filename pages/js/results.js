@@ -19,6 +19,17 @@ async function answerFor(file, waiting, answer) {
   return answer(file, sum, (...shown) => waiting.replaceChildren(...shown));
 }
 
+/** A new page would have lost the file, so the links to other languages lead to its answer. @param {Element} shown */
+function keepOnSwitch(shown) {
+  const page = shown.querySelector(".page a");
+  if (!(page instanceof HTMLAnchorElement)) return;
+  for (const link of document.querySelectorAll(":is(header, footer) a[hreflang]")) {
+    const address = new URL(page.href);
+    address.searchParams.set("lang", String(link.getAttribute("hreflang")));
+    link.setAttribute("href", address.href);
+  }
+}
+
 /** @param {File} file @param {Answer} answer */
 function resultOf(file, answer) {
   const name = nameOf(file);
@@ -29,6 +40,7 @@ function resultOf(file, answer) {
   const show = async () => {
     const shown = await answerFor(file, waiting, answer).catch(failed);
     waiting.replaceWith(shown);
+    keepOnSwitch(shown);
     if (document.activeElement === result) result.scrollIntoView();
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   };

@@ -17,7 +17,7 @@ export function minute(at) {
 /** @param {Verified["assertions"][0]["logged"] | null} logged */
 function logSteps(logged) {
   if (!logged) return [step("open", "unlogged")];
-  const others = logged.cosigners.map((c) => c.domain).join(", ");
+  const others = logged.cosigners.map((c) => c.domain).join(plainText("format.comma"));
   return [
     step("done", "log", logged.index, logged.origin, minute(logged.at)),
     others ? step("done", "cosigned", others) : step("open", "alone"),

@@ -2,6 +2,7 @@ package accountapi
 
 import (
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -29,6 +30,21 @@ func chooseLanguage(c *gin.Context) language.Choice {
 	}
 	if c.Request.Method == http.MethodPost {
 		choice.Here = "/login"
+		if wanted := auth.WantedPage(c); strings.HasPrefix(wanted, linkingPath) {
+			choice.Here = wanted
+		}
 	}
 	return choice
+}
+
+// latinDigits replaces the digits that Arabic and Persian keyboards type with 0 to 9.
+func latinDigits(typed string) string {
+	return strings.Map(func(r rune) rune {
+		for _, zero := range []rune{'\u0660', '\u06f0'} {
+			if r >= zero && r <= zero+9 {
+				return '0' + r - zero
+			}
+		}
+		return r
+	}, typed)
 }

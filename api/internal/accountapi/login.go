@@ -67,7 +67,7 @@ func (a *API) useCode(c *gin.Context) error {
 	email, form, err := a.readField(c, "email", &code)
 	var s *accounts.Session
 	if err == nil {
-		s, err = a.Accounts.UseCode(email, code, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
+		s, err = a.Accounts.UseCode(email, latinDigits(code), auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
 	}
 	switch {
 	case form && err != nil:

@@ -18,6 +18,8 @@ package language
 import (
 	"embed"
 	"io/fs"
+	"slices"
+	"strings"
 	"sync"
 
 	bcp47 "golang.org/x/text/language"
@@ -85,12 +87,16 @@ var matcher = sync.OnceValue(func() bcp47.Matcher {
 const maxWanted = 512
 
 // Match returns the best language for a tag such as "pt-BR", or for a list in the form of
-// Accept-Language. It returns nil if none fits, or if the list is invalid or has over 512 bytes.
+// Accept-Language. It skips invalid entries, and returns nil if none fits or the list is too long.
 func Match(wanted string) *Language {
 	if wanted == "" || len(wanted) > maxWanted {
 		return nil
 	}
-	tags, _, err := bcp47.ParseAcceptLanguage(wanted)
+	valid := slices.DeleteFunc(strings.Split(wanted, ","), func(entry string) bool {
+		_, _, err := bcp47.ParseAcceptLanguage(entry)
+		return err != nil
+	})
+	tags, _, err := bcp47.ParseAcceptLanguage(strings.Join(valid, ","))
 	if err != nil {
 		return nil
 	}

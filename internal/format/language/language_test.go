@@ -42,7 +42,7 @@ func TestEveryTranslationIsCompleteAndCurrent(t *testing.T) {
 func TestMatch(t *testing.T) {
 	for wanted, want := range map[string]string{
 		"es": "es", "es-MX": "es", "pt-PT": "pt", "AR-eg": "ar", "de-CH,de;q=0.9,en;q=0.8": "de",
-		"en-US,de": "en", "ja, fr;q=0.5": "fr", "fr;q=0.1, de": "de",
+		"en-US,de": "en", "ja, fr;q=0.5": "fr", "fr;q=0.1, de": "de", "xx,de": "de", "de,en;q=abc": "de",
 		"": "", "ja": "", "*": "", "de;q=0": "", "../de": "", strings.Repeat("de,", 200): "",
 	} {
 		got := ""

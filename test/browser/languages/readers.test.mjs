@@ -113,11 +113,12 @@ test("a link keeps its language, the browser writes dates as the node does, and 
   const texts = catalogueOf("de");
   const phone = await openPhone(t, "fr");
   await phone.goto("/");
-  await phone.getByRole("link", { name: "Deutsch" }).click();
-  await phone.waitForURL("/?lang=de");
-  await lookUp(phone, "de", "denied.png", texts["state.not-theirs"]);
+  await phone.getByRole("link", { name: "Español" }).click();
+  await phone.waitForURL("/?lang=es");
+  await lookUp(phone, "es", "denied.png", catalogueOf("es")["state.not-theirs"]);
 
-  await phone.goto(`/a/${hash}?lang=de`);
+  await phone.getByRole("link", { name: "Deutsch" }).click();
+  await phone.waitForURL(`/a/${hash}?lang=de`);
   await phone.locator(".how summary").click();
   await phone.locator("[data-verify]").click();
   const steps = await phone.locator(".check .steps").innerText();
