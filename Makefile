@@ -157,7 +157,7 @@ simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about
 	$(GO) run ./cmd/mir bench simulate
 
 # The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
-soak: test-program ## run the long versions of the tests, and inject a thousand faults (over an hour)
+soak: test-program ## run the long versions of the tests, and inject a thousand faults (several hours)
 	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file test-program soak-faults soak-postgres soak-others
 	@rm -f .soak.json .soak-postgres.json
 

@@ -29,6 +29,15 @@ var (
 	seed        = flag.Uint64("seed", 1, "chooses the sample, the times between stop and start, and the second stops")
 )
 
+// alwaysSampled has, by chapter, the points on bbolt whose recovery no other test covers.
+var alwaysSampled = map[string][]string{
+	"customers": {"kill-after-accounts.db-3"}, // the home has used a code up, and its answer is lost
+	"accounts": {
+		"kill-after-accounts.db-14",  // the customer's node has a link, and has not redeemed its code
+		"kill-before-accounts.db-20", // an issuer has left its team, and the mail is not stored
+	},
+}
+
 func TestARestartChangesNoAnswer(t *testing.T) {
 	testtier.Scenario(t)
 	(&stage{}).playStory(t)
@@ -51,7 +60,7 @@ const schema = "home"
 func (s *stage) playStory(t *testing.T) {
 	// On one processor, the plays take less time and differ less.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	// Each play begins with a collection, and needs no other one.
+	// Each play begins with a collection, so it rarely needs another one.
 	defer debug.SetGCPercent(debug.SetGCPercent(1000))
 	s.dir = filepath.Join(t.TempDir(), "nodes")
 	s.memory = newMemory()
@@ -65,7 +74,7 @@ func (s *stage) playStory(t *testing.T) {
 		want = s.play(t, c, interruption{}, func(w *world, got outcome) { w.wantFacts(got.answers) })
 		var reached, played int
 		t.Run(c.name, func(t *testing.T) {
-			for _, i := range interruptions(pointsOf(want.counts), uint64(number)) {
+			for _, i := range interruptions(pointsOf(want.counts), uint64(number), alwaysSampled[c.name]) {
 				t.Run(i.points[0].String(), func(t *testing.T) {
 					rewind(t)
 					played++
@@ -96,7 +105,7 @@ type interruption struct {
 
 // interruptions returns those of a chapter. After one point in four, the home is stopped once more,
 // while it is starting again.
-func interruptions(points []point, chapter uint64) (all []interruption) {
+func interruptions(points []point, chapter uint64, always []string) (all []interruption) {
 	for _, p := range points {
 		random := rand.New(rand.NewPCG(*seed, p.hash()+chapter))
 		i := interruption{points: []point{p}, downtime: time.Duration(1+random.IntN(3000)) * time.Millisecond}
@@ -109,7 +118,12 @@ func interruptions(points []point, chapter uint64) (all []interruption) {
 		return all
 	}
 	// The sample hardly changes if the chapter has a few more writes.
-	rank := func(i interruption) uint64 { return rand.NewPCG(i.points[0].hash()+chapter, *seed).Uint64() }
+	rank := func(i interruption) uint64 {
+		if slices.Contains(always, i.points[0].String()) {
+			return 0
+		}
+		return rand.NewPCG(i.points[0].hash()+chapter, *seed).Uint64()
+	}
 	slices.SortFunc(all, func(a, b interruption) int { return cmp.Compare(rank(a), rank(b)) })
 	return all[:min(len(all), *sampleSize)]
 }
