@@ -98,12 +98,17 @@ func (d tiffDirectory) number(tag uint16) int { return cmp.Or(d.numbers(tag)...)
 // jpegStart returns what replaces the start marker of each strip or tile, to make it a JPEG file.
 func (d tiffDirectory) jpegStart() ([]byte, error) {
 	const adobeRGB = "\xff\xee\x00\x0eAdobe\x00\x64\x00\x00\x00\x00\x00"
+	const mostTableBytes = 4096 // more than all tables that JPEG allows, which each piece parses again
 	colours := d.number(tagColours)
 	if !slices.Contains([]int{greyColours, rgbColours, yCbCrColours}, colours) || d.number(tagSamples) > 3 {
 		return nil, tiff.UnsupportedError("JPEG compression with these colours")
 	}
+	tables, _ := d.values(tagJPEGTables)
+	if len(tables) > mostTableBytes {
+		return nil, tiff.UnsupportedError("more than 4 KB of JPEG tables")
+	}
 	start := []byte("\xff\xd8")
-	if tables, _ := d.values(tagJPEGTables); len(tables) > 4 {
+	if len(tables) > 4 {
 		start = bytes.TrimSuffix(tables, []byte(jpegEnd))
 	}
 	if colours == rgbColours {
