@@ -133,8 +133,8 @@ func (r *run) assertionWrite(f *file) *write {
 			r.fail(f, err)
 			return
 		}
-		facts := f.cached.Facts
-		if r.Type == protocol.NotIssuedBy && media.IsVideo(facts.Type) && facts.Codes != nil && len(f.status.Claimed) == 0 {
+		codedVideo := media.IsVideo(f.cached.Facts.Type) && f.cached.Facts.Codes != nil
+		if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
 			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
 		}
 		f.status = client.FileStatus{Assertion: w.id, Lacks: r.Codes}
