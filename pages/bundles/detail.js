@@ -564,13 +564,13 @@ function refine(code, whole, { frame: guessed, mirrored }) {
     pixels: frame.width * factor / code.columns
   };
 }
-function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
+function scoresOf(code, { values, contrast, seen, pixels }, { levels, share, miss: missIn }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
     const tolerance = (levels + share * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
-    const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
+    const miss = Math.min(Math.abs(missIn(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
   return blurred(own).values;
@@ -612,6 +612,7 @@ function cutOffAlong(start, length, cells) {
 var IN_PICTURE = {
   levels: 1,
   share: 0.25,
+  miss: missOf,
   peak: (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS))
 };
 function judge(code, aligned, tolerance = IN_PICTURE) {
@@ -629,11 +630,9 @@ function judge(code, aligned, tolerance = IN_PICTURE) {
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excesses = newPlane(code.columns, code.rows);
-  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
-  const excess = Math.max(...excesses.values);
+  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
   const covered = seen.length / scores.length;
-  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, limit: peak, regions };
 }
 function reductionOf(code, picture) {
   const widest = fitting(code, picture);

@@ -558,13 +558,13 @@ function refine(code, whole, { frame: guessed, mirrored }) {
     pixels: frame.width * factor / code.columns
   };
 }
-function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
+function scoresOf(code, { values, contrast, seen, pixels }, { levels, share, miss: missIn }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
     const tolerance = (levels + share * contrast[cell]) * USUAL_PIXELS / clamp(pixels, 1, MOST_PIXELS);
-    const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
+    const miss = Math.min(Math.abs(missIn(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
   return blurred(own).values;
@@ -606,6 +606,7 @@ function cutOffAlong(start, length, cells) {
 var IN_PICTURE = {
   levels: 1,
   share: 0.25,
+  miss: missOf,
   peak: (usual, pixels) => LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS))
 };
 function judge(code, aligned, tolerance = IN_PICTURE) {
@@ -623,11 +624,9 @@ function judge(code, aligned, tolerance = IN_PICTURE) {
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excesses = newPlane(code.columns, code.rows);
-  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
-  const excess = Math.max(...excesses.values);
+  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
   const covered = seen.length / scores.length;
-  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, limit: peak, regions };
 }
 function reductionOf(code, picture) {
   const widest = fitting(code, picture);
@@ -648,7 +647,7 @@ function frameIn({ columns, rows }, { x, y, width, height }) {
 }
 
 // js/detail/among.js
-var IN_VIDEO = { levels: 1.5, share: 0.15, peak: toleratedInVideo };
+var IN_VIDEO = { levels: 1.5, share: 0.15, miss: missOf, peak: toleratedInVideo };
 function toleratedInVideo(usual) {
   const CLEAN_PEAK = 8;
   const CLEAN_GAIN = 18;
@@ -690,6 +689,20 @@ function mayBeDropped(code, best, [before, after], share) {
   const fast = misfit > FAST_MISFIT && misfitOf(code, mixed) < misfit * 2 / 3;
   return fast || judge(code, mixed, IN_VIDEO).outcome === "no-difference";
 }
+function unexplainedMiss({ low, high }, i, value) {
+  const FADED = 0.7;
+  const SKETCH_WEIGHT = 2.7;
+  const CHECK_WEIGHT = 0.9;
+  const miss = clamp(value, Math.min(low[i], FADED * low[i]), Math.max(high[i], FADED * high[i])) - value;
+  return miss * (i % PER_CELL === 0 ? SKETCH_WEIGHT : CHECK_WEIGHT);
+}
+function excessesOf(code, frame, limit) {
+  return [missOf, unexplainedMiss].map((miss) => {
+    const scores = scoresOf(code, frame, { ...IN_VIDEO, miss });
+    const values = scores.map((score, cell) => frame.seen[cell] * score / limit);
+    return { values, width: code.columns, height: code.rows };
+  });
+}
 function compareAmong(code, frames, { box, mirrored, dropped }) {
   const middle = frames.length >> 1;
   const factor = reductionOf(code, frames[middle]);
@@ -710,19 +723,21 @@ function compareAmong(code, frames, { box, mirrored, dropped }) {
   }
   best = enlarged(best, frames[at], factor);
   const result = judge(code, best, IN_VIDEO);
+  if (result.limit) result.excesses = excessesOf(code, best, result.limit);
   if (dropped === 0 || result.outcome === "no-difference") return { at, result };
   const neighbours = [at - 1, at + 1].map((i) => refine(code, planeAt(i), guessFrom(best)));
   return { at, result: mayBeDropped(code, best, neighbours, dropped) ? { outcome: "unknown", regions: [] } : result };
 }
 function recurrenceOf(frames) {
-  const sums = [];
-  for (const { excesses } of frames) {
-    if (!excesses) continue;
-    for (const [cell, excess] of blurred(excesses).values.entries()) {
-      sums[cell] = (sums[cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+  const sums = [[], []];
+  for (const { excesses = [] } of frames) {
+    for (const [way, plane] of excesses.entries()) {
+      for (const [cell, excess] of blurred(plane).values.entries()) {
+        sums[way][cell] = (sums[way][cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+      }
     }
   }
-  return Math.max(0, ...sums);
+  return Math.max(0, ...sums.flat());
 }
 
 // js/footage/outline.js

@@ -50,6 +50,9 @@ func (c *Code) CompareAmong(frames []*image.Gray, hint Hint) (int, Result) {
 	}
 	best.enlarge(frames[at], factor)
 	result := c.judge(best, inVideo)
+	if result.limit > 0 {
+		result.excesses = c.excesses(best, result.limit)
+	}
 	if hint.Dropped == 0 || result.Outcome == NoDifference {
 		return at, result
 	}
@@ -63,7 +66,7 @@ func (c *Code) CompareAmong(frames []*image.Gray, hint Hint) (int, Result) {
 
 // inVideo depends less on contrast than inPicture does. A video's compression wipes out faint texture
 // and keeps strong edges, such as those of lips.
-var inVideo = tolerance{levels: 1.5, share: 0.15, peak: toleratedInVideo}
+var inVideo = tolerance{levels: 1.5, share: 0.15, miss: (*Code).miss, peak: toleratedInVideo}
 
 // toleratedInVideo is toleratedScore for a frame. A video's compression leaves a still background
 // nearly intact and spoils what moves, so the noise is taken from the worse cells. The median bounds
@@ -140,18 +143,51 @@ func (c *Code) mayBeDropped(a, before, after *aligned, share float64) bool {
 	return fast || c.judge(&mixed, inVideo).Outcome == NoDifference
 }
 
+// recurringMisses are the ways in which Recurrence counts. The first notices a face that is merely smoother.
+var recurringMisses = []func(*Code, int, float64) float64{(*Code).miss, (*Code).unexplainedMiss}
+
+// excesses returns the scores of a frame's cells by each of recurringMisses, as multiples of a limit.
+func (c *Code) excesses(a *aligned, limit float64) (all []plane) {
+	for _, miss := range recurringMisses {
+		t := inVideo
+		t.miss = miss
+		excesses := newPlane(c.columns, c.rows)
+		for cell, score := range c.scores(a, t) {
+			if a.seen[cell] {
+				excesses.values[cell] = score / limit
+			}
+		}
+		all = append(all, excesses)
+	}
+	return all
+}
+
+// unexplainedMiss weighs a miss by how unlike compression it is. Compression fades detail, so an interval
+// is widened towards zero. It keeps the coarse shapes of the sketch, so their misses count for more. In a
+// dark or soft picture, new lips change little else.
+func (c *Code) unexplainedMiss(value int, measured float64) float64 {
+	const faded = 0.7
+	const sketchWeight, checkWeight = 2.7, 0.9
+	low := min(c.low[value], faded*c.low[value])
+	high := max(c.high[value], faded*c.high[value])
+	miss := min(max(measured, low), high) - measured
+	if value%perCell == 0 {
+		return sketchWeight * miss
+	}
+	return checkWeight * miss
+}
+
 // Recurrence says how much the results for several frames of one video miss in the same place. It is 0
 // if they fit exactly, and 1 if one place is changed in all of them. Compression spoils another place in
 // each frame, whereas new lips stay where they are, even if they are too faint to show in one frame.
 func Recurrence(frames []Result) float64 {
-	sums := make([]float64, maxCells)
+	sums := make([]float64, len(recurringMisses)*maxCells)
 	for _, frame := range frames {
-		if frame.excesses.values == nil {
-			continue
-		}
-		// The blur allows a face to move a little. The bound and the root keep one frame from deciding.
-		for cell, excess := range frame.excesses.blurred().values {
-			sums[cell] += math.Sqrt(min(excess, 1)) / float64(len(frames))
+		for way, excesses := range frame.excesses {
+			// The blur allows a face to move a little. The bound and the root keep one frame from deciding.
+			for cell, excess := range excesses.blurred().values {
+				sums[way*maxCells+cell] += math.Sqrt(min(excess, 1)) / float64(len(frames))
+			}
 		}
 	}
 	return slices.Max(sums)

@@ -31,7 +31,8 @@ type Result struct {
 	// Regions are where the copy differs, from the top down.
 	Regions []Box `json:"regions,omitempty"`
 
-	excesses plane // of each cell of the signed picture
+	limit    float64 // the score above which a cell differs
+	excesses []plane // of each cell of a video's signed frame, by each of recurringMisses
 }
 
 const (
@@ -53,12 +54,14 @@ const (
 type tolerance struct {
 	// A value may miss its interval by some grey levels, and by a share of its cell's contrast.
 	levels, share float64
+	// miss returns how many grey levels count against a measured value.
+	miss func(c *Code, value int, measured float64) float64
 	// peak returns the score above which a cell differs, given the sorted scores of the cells that show
 	// something, and the pixels along a cell's side.
 	peak func(usual []float64, pixels float64) float64
 }
 
-var inPicture = tolerance{levels: 1, share: 0.25, peak: toleratedScore}
+var inPicture = tolerance{levels: 1, share: 0.25, miss: (*Code).miss, peak: toleratedScore}
 
 // aligned is a copy as it is measured in one frame.
 type aligned struct {
@@ -170,12 +173,11 @@ func (c *Code) judge(a *aligned, t tolerance) Result {
 	}
 	peak := t.peak(usual, a.pixels)
 	r := Result{Outcome: NoDifference, Frame: a.frame.clipped(), Covered: float64(seen) / float64(len(scores))}
-	r.excesses = newPlane(c.columns, c.rows)
+	r.limit = peak
 	changed := make([]bool, len(scores))
 	for cell, score := range scores {
 		if a.seen[cell] {
 			changed[cell] = score > peak
-			r.excesses.values[cell] = score / peak
 			r.Excess = max(r.Excess, score/peak)
 		}
 	}
@@ -215,7 +217,7 @@ func (c *Code) scores(a *aligned, t tolerance) []float64 {
 	for i, value := range a.values {
 		if cell := i / perCell; a.seen[cell] {
 			allowed := (t.levels + t.share*a.contrast[cell]) * usualPixels / min(max(a.pixels, 1), mostPixels)
-			miss := min(math.Abs(c.miss(i, value))/allowed, worstMiss)
+			miss := min(math.Abs(t.miss(c, i, value))/allowed, worstMiss)
 			own.values[cell] += 9 * miss * miss // blurred divides by nine
 		}
 	}

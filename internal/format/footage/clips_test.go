@@ -88,6 +88,17 @@ func (c clip) patched(percent int) clip {
 	})
 }
 
+// shaded darkens the middle of the face by some grey levels, and less towards its edges. The texture stays.
+func (c clip) shaded(levels int) clip {
+	const radius = 8
+	middle := face.Min.Add(face.Max).Div(2)
+	return c.redrawn(width, height, func(frame *image.Gray, x, y int) byte {
+		away := image.Pt(x, y).Sub(middle)
+		shadow := levels * max(radius*radius-away.X*away.X-away.Y*away.Y, 0) / (radius * radius)
+		return byte(max(int(frame.Pix[y*width+x])-shadow, 0))
+	})
+}
+
 // retimed returns count frames, each of which is chosen by its number.
 func (c clip) retimed(count int, from func(n int) int) (other clip) {
 	for n := range count {

@@ -3,7 +3,7 @@ import { fitOf } from "./align.js";
 import { frameIn } from "./at.js";
 import { missOf } from "./code.js";
 import { bestGuess, enlarged, judge, reductionOf, refine, scoresOf, USUAL_PIXELS } from "./compare.js";
-import { measure, visible } from "./measure.js";
+import { measure, PER_CELL, visible } from "./measure.js";
 import { blurred, clamp, mirrorImage, scaled, thinned } from "./plane.js";
 import { shrunk } from "./search.js";
 
@@ -12,7 +12,7 @@ import { shrunk } from "./search.js";
 /** @typedef {import("./compare.js").Measured} Measured */
 
 /** @type {import("./compare.js").Tolerance} */
-const IN_VIDEO = { levels: 1.5, share: 0.15, peak: toleratedInVideo };
+const IN_VIDEO = { levels: 1.5, share: 0.15, miss: missOf, peak: toleratedInVideo };
 
 /** @param {number[]} usual */
 function toleratedInVideo(usual) {
@@ -70,6 +70,27 @@ function mayBeDropped(code, best, [before, after], share) {
   return fast || judge(code, mixed, IN_VIDEO).outcome === "no-difference";
 }
 
+/** Weighs a miss by how unlike compression it is. @type {typeof missOf} */
+function unexplainedMiss({ low, high }, i, value) {
+  const FADED = 0.7;
+  const SKETCH_WEIGHT = 2.7;
+  const CHECK_WEIGHT = 0.9;
+  const miss = clamp(value, Math.min(low[i], FADED * low[i]), Math.max(high[i], FADED * high[i])) - value;
+  return miss * (i % PER_CELL === 0 ? SKETCH_WEIGHT : CHECK_WEIGHT);
+}
+
+/**
+ * Returns the scores of a frame's cells by each way of counting misses, as multiples of a limit.
+ * @param {Code} code @param {Measured} frame @param {number} limit
+ */
+function excessesOf(code, frame, limit) {
+  return [missOf, unexplainedMiss].map((miss) => {
+    const scores = scoresOf(code, frame, { ...IN_VIDEO, miss });
+    const values = scores.map((score, cell) => (frame.seen[cell] * score) / limit);
+    return { values, width: code.columns, height: code.rows };
+  });
+}
+
 /**
  * Returns the position of the frame that fits best, and the result for that frame.
  * @param {Code} code @param {import("./plane.js").Picture[]} frames at least one, all of the same size
@@ -96,6 +117,7 @@ export function compareAmong(code, frames, { box, mirrored, dropped }) {
   }
   best = enlarged(best, frames[at], factor);
   const result = judge(code, best, IN_VIDEO);
+  if (result.limit) result.excesses = excessesOf(code, best, result.limit);
   if (dropped === 0 || result.outcome === "no-difference") return { at, result };
   const neighbours = [at - 1, at + 1].map((i) => refine(code, planeAt(i), guessFrom(best)));
   return { at, result: mayBeDropped(code, best, neighbours, dropped) ? { outcome: "unknown", regions: [] } : result };
@@ -106,13 +128,14 @@ export function compareAmong(code, frames, { box, mirrored, dropped }) {
  * @param {import("./compare.js").Result[]} frames
  */
 export function recurrenceOf(frames) {
-  /** @type {number[]} */
-  const sums = [];
-  for (const { excesses } of frames) {
-    if (!excesses) continue;
-    for (const [cell, excess] of blurred(excesses).values.entries()) {
-      sums[cell] = (sums[cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+  /** @type {number[][]} */
+  const sums = [[], []];
+  for (const { excesses = [] } of frames) {
+    for (const [way, plane] of excesses.entries()) {
+      for (const [cell, excess] of blurred(plane).values.entries()) {
+        sums[way][cell] = (sums[way][cell] ?? 0) + Math.sqrt(Math.min(excess, 1)) / frames.length;
+      }
     }
   }
-  return Math.max(0, ...sums);
+  return Math.max(0, ...sums.flat());
 }

@@ -14,6 +14,7 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
  * @typedef {object} Tolerance
  * @property {number} levels by which a value may miss its interval
  * @property {number} share of its cell's contrast that is added to those
+ * @property {typeof missOf} miss gives the grey levels that count against a value
  * @property {(usual: number[], pixels: number) => number} peak gives the limit for some ascending scores
  */
 /**
@@ -23,7 +24,8 @@ import { fitting, SMALLEST_SCALE, search, shrunk } from "./search.js";
  * @property {number} [covered] the share of the signed picture that was compared
  * @property {number} [cutOff] the largest share of its width or height that lies beyond one edge of the copy
  * @property {number} [excess] the worst cell's score as a multiple of what is tolerated
- * @property {Plane} [excesses] that multiple for each cell of the signed picture
+ * @property {number} [limit] the score above which a cell differs
+ * @property {Plane[]} [excesses] of each cell of a video's signed frame, for recurrenceOf
  * @property {Box[]} regions where the copy differs
  */
 
@@ -84,13 +86,13 @@ export function refine(code, whole, { frame: guessed, mirrored }) {
  * Says for each cell how badly it and its neighbours miss their intervals.
  * @param {Code} code @param {Measured} cells @param {Tolerance} tolerance
  */
-export function scoresOf(code, { values, contrast, seen, pixels }, { levels, share }) {
+export function scoresOf(code, { values, contrast, seen, pixels }, { levels, share, miss: missIn }) {
   const WORST_MISS = 5;
   const own = newPlane(code.columns, code.rows);
   for (let i = 0; i < values.length; i++) {
     const cell = Math.floor(i / PER_CELL);
     const tolerance = ((levels + share * contrast[cell]) * USUAL_PIXELS) / clamp(pixels, 1, MOST_PIXELS);
-    const miss = Math.min(Math.abs(missOf(code, i, values[i])) / tolerance, WORST_MISS);
+    const miss = Math.min(Math.abs(missIn(code, i, values[i])) / tolerance, WORST_MISS);
     own.values[cell] += seen[cell] * 9 * miss * miss;
   }
   return blurred(own).values;
@@ -145,6 +147,7 @@ function cutOffAlong(start, length, cells) {
 const IN_PICTURE = {
   levels: 1,
   share: 0.25,
+  miss: missOf,
   peak: (usual, pixels) =>
     LEAST_PEAK + Math.min(NOISE_GAIN * median(usual), MOST_PER_PIXEL * clamp(pixels, USUAL_PIXELS, MOST_PIXELS)),
 };
@@ -165,11 +168,9 @@ export function judge(code, aligned, tolerance = IN_PICTURE) {
   const outcome = regions.length > 0 ? "different" : "no-difference";
   const { x, y, width, height } = aligned.frame;
   const cutOff = Math.max(cutOffAlong(x, width, code.columns), cutOffAlong(y, height, code.rows));
-  const excesses = newPlane(code.columns, code.rows);
-  for (const cell of seen) excesses.values[cell] = scores[cell] / peak;
-  const excess = Math.max(...excesses.values);
+  const excess = Math.max(...seen.map((cell) => scores[cell])) / peak;
   const covered = seen.length / scores.length;
-  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, excesses, regions };
+  return { outcome, frame: clipped(aligned.frame), covered, cutOff, excess, limit: peak, regions };
 }
 
 /**
