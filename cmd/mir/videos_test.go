@@ -34,6 +34,12 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	genuine, fake := demopictures.Speech()
 	n.write("genuine.mp4", string(genuine.MP4()), "fakes/fake.mp4", string(fake.MP4()))
 
+	const advice = "Try a screenshot"
+	n.run(1, "mir lookup genuine.mp4", advice)
+	if output := n.run(1, "mir lookup --no-content-code genuine.mp4"); strings.Contains(output, advice) {
+		t.Errorf("a look-up without a search printed\n%s\nwant no %q", output, advice)
+	}
+
 	n.run(0, "mir assert fakes/fake.mp4 --type NOT_ISSUED_BY",
 		"claim that one too", "match --detail-code fakes/fake.mp4")
 	n.write("fakes/voice.wav", string(voice.Speak(1, 6).WAV()))

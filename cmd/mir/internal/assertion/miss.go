@@ -2,7 +2,6 @@ package assertion
 
 import (
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -32,8 +31,8 @@ func (a *artifact) labels(cmd *cobra.Command) labels.Labels {
 	return found
 }
 
-// describeMiss writes the file's own labels with a place to check them, and what to try with a video.
-func describeMiss(page *cli.Page, found labels.Labels, mediaType string) {
+// describeLabels writes the file's own labels with a place to check them.
+func describeLabels(page *cli.Page, found labels.Labels) {
 	say := func(key string, values ...any) { page.Sentence(cli.Trusted(words.Text(key, values...))) }
 	if found.Source != "" {
 		say("js.label." + found.Source)
@@ -48,8 +47,5 @@ func describeMiss(page *cli.Page, found labels.Labels, mediaType string) {
 	}
 	if found.Credentials != "" {
 		say("js.label.credentials.verify", "https://contentcredentials.org/verify")
-	}
-	if strings.HasPrefix(mediaType, "video/") {
-		say("js.miss.video")
 	}
 }

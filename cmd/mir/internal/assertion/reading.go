@@ -30,7 +30,11 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		if answer.Search == position.SearchSkipped && scan.Has(q.mime) {
 			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
 		}
-		describeMiss(page, l.labels, q.mime)
+		describeLabels(page, l.labels)
+		// A screenshot is the next step only after a search for copies of the video itself.
+		if answer.Search != position.SearchSkipped && strings.HasPrefix(q.mime, "video/") {
+			page.Sentence(cli.Trusted(words.Text("js.miss.video")))
+		}
 		if l.copies.SoundUnsearched {
 			page.Sentence(cli.Trusted(words.Text("miss.sound", "--"+flagSearchSound)))
 		}
