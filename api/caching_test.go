@@ -28,6 +28,9 @@ func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 		if first.Get("Cache-Control") != brief || len(vary) != 1 || !strings.HasSuffix(vary[0], "Cache-Control, Cookie, X-Api-Key") {
 			t.Errorf("%s has %v", target, first)
 		}
+		if got := f.get(t, target, "Accept", "text/html").Header().Get("Vary"); got != first.Get("Vary") {
+			t.Errorf("%s has Vary: %s for browsers, want %s as for programs", target, got, first.Get("Vary"))
+		}
 		again := f.get(t, target, "If-None-Match", first.Get("Etag"))
 		if again.Code != http.StatusNotModified || again.Body.Len() > 0 || again.Header().Get("Cache-Control") != brief {
 			t.Errorf("%s with its ETag: %d %v", target, again.Code, again.Header())

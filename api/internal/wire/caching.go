@@ -39,8 +39,10 @@ var (
 const bypassingHeaders = "Cache-Control, Cookie, X-Api-Key" //nolint:gosec // names of headers
 
 var (
-	briefVary       = []string{"Accept-Encoding, " + bypassingHeaders}
-	briefVaryAccept = []string{"Accept, " + briefVary[0]}
+	briefVary = []string{"Accept-Encoding, " + bypassingHeaders}
+	// briefVaryAccept is for an address that has both JSON and a page. Only the page follows the
+	// browser's language, but if their Vary differed, nginx would evict each to store the other.
+	briefVaryAccept = []string{"Accept, Accept-Language, " + briefVary[0]}
 )
 
 func hasCredentials(h http.Header) bool {
