@@ -31,7 +31,7 @@ type sharer struct {
 // benchSharing compares a history of three shops at one home with one of three shops at three homes.
 // The second takes the longest way: the customer's account is not at the asking shop's home.
 func benchSharing(ctx context.Context, w *suite) (_ []Measurement, err error) {
-	c, err := cluster.Start(ctx, cluster.Options{
+	c, err := startCluster(ctx, cluster.Options{
 		Dir: filepath.Join(w.dir, "sharing"), Nodes: 3, Program: w.Program, Accounts: true,
 	})
 	if err != nil {

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"mirnode/client"
-	"mirnode/cluster"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
@@ -31,37 +29,6 @@ const (
 	// spreadPatience is how long a claim may take to reach a node.
 	spreadPatience = 30 * time.Second
 )
-
-// federation starts a cluster of so many nodes, in a folder of that name, whose DNS has the
-// corpus's domains. The nodes get further flags.
-func (w *suite) federation(
-	ctx context.Context, name string, nodes int, flags ...string,
-) (*cluster.Cluster, error) {
-	return w.federationOf(ctx, name, w.Program, nodes, flags...)
-}
-
-// federationOf is federation with any build of the program.
-func (w *suite) federationOf(
-	ctx context.Context, name, program string, nodes int, flags ...string,
-) (*cluster.Cluster, error) {
-	c, err := cluster.Start(ctx, cluster.Options{
-		Dir: filepath.Join(w.dir, name), Nodes: nodes, Program: program,
-		Flags: func(int) []string { return append(keysForAnHour(), flags...) },
-	})
-	if err != nil {
-		return nil, err
-	}
-	if err := cluster.UpdatePublished(c.State().Dir, w.corpus.publish); err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	return c, nil
-}
-
-// keysForAnHour returns the flags with which nodes keep keys as long as they do on the internet. A
-// cluster's nodes would forget them after a second.
-func keysForAnHour() []string {
-	return []string{"--discovery-max-ttl=1h", "--discovery-default-ttl=1h", "--discovery-min-ttl=1h"}
-}
 
 // benchSpread measures how long it takes until a claim that one node accepted can be read at all
 // others, for w.Spread claims one after the other.
@@ -120,57 +87,6 @@ func (w *suite) spread(ctx context.Context, nodes int) (_ []time.Duration, err e
 		})
 	}
 	return times, group.Wait()
-}
-
-// ready waits until every node takes claims: first its peers confirm where its log ends.
-func ready(ctx context.Context, nodes []*client.Client) error {
-	ctx, cancel := context.WithTimeout(ctx, spreadPatience)
-	defer cancel()
-	for i, node := range nodes {
-		for {
-			state, err := node.Ready(ctx)
-			if err != nil {
-				return err
-			}
-			if state.Ready {
-				break
-			}
-			if !wait.For(ctx, catchUpLook) {
-				return fmt.Errorf("node %d takes no claims: %+v", i+1, state.Checks)
-			}
-		}
-	}
-	return nil
-}
-
-// warmUp sends claims of every domain and waits until all nodes have them. Then connections are
-// open, and keys in the caches.
-func warmUp(ctx context.Context, nodes []*client.Client, claims []*protocol.Claim) error {
-	if err := ready(ctx, nodes); err != nil {
-		return err
-	}
-	if err := sendBatches(ctx, nodes[0], claims); err != nil {
-		return err
-	}
-	for _, node := range nodes[1:] {
-		if err := holds(ctx, node, len(claims)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// clientsOf returns a client of each node. They share connections, which closeIdle closes.
-func clientsOf(c *cluster.Cluster) (nodes []*client.Client, closeIdle func(), err error) {
-	sender := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}, Timeout: catchUpPatience}
-	for _, node := range c.State().Nodes {
-		one, err := client.New(node.URL, client.Options{HTTP: sender})
-		if err != nil {
-			return nil, nil, err
-		}
-		nodes = append(nodes, one)
-	}
-	return nodes, sender.CloseIdleConnections, nil
 }
 
 // reach submits a claim to one node, and returns how long after the answer the last of the others
