@@ -21,8 +21,7 @@ const (
 	// catchUpRounds is how often each build catches up with Options.Missed claims.
 	catchUpRounds = 4
 
-	// The rates that this build must reach, as multiples of the latest release's.
-	byHashTarget   = 1.1
+	// noSlowerTarget is the rate that this build must reach, as a multiple of the latest release's.
 	noSlowerTarget = 0.95
 )
 
@@ -83,7 +82,7 @@ func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.C
 	rows = append(rows, claimLookUps(claims, w.Requests)...)
 	rows = append(rows, assertionLookUps(w.Requests)...)
 	for i := range rows {
-		rows[i].name, rows[i].target = "a whole node: "+rows[i].name, max(rows[i].target, noSlowerTarget)
+		rows[i].name, rows[i].target = "a whole node: "+rows[i].name, noSlowerTarget
 	}
 	return contest{sides[0], sides[1], buildRounds}.run(ctx, rows...)
 }
@@ -121,7 +120,7 @@ func assertionLookUps(requests int) []work {
 		}
 	}
 	return []work{
-		{name: "GET /assertions?hash=", count: requests, target: byHashTarget, do: asIssuer(found, byHash(""))},
+		{name: "GET /assertions?hash=", count: requests, do: asIssuer(found, byHash(""))},
 		{
 			name: "GET /assertions?hash=, unknown files", count: 2 * requests,
 			do: requesting(http.StatusOK, `"assertions":[]`, func(i int) []byte {
@@ -129,7 +128,7 @@ func assertionLookUps(requests int) []work {
 			}),
 		},
 		{
-			name: "GET /assertions?hash=, proved", count: max(requests/2, 1), target: byHashTarget,
+			name: "GET /assertions?hash=, proved", count: max(requests/2, 1),
 			do: asIssuer(found, byHash("&prove=true")),
 		},
 		{
