@@ -10,7 +10,7 @@
 // which takes each new record through these steps. Nothing of a step counts before it is proven:
 //
 //	checkpoint   pull.go     read from the peer, and signed by the log's own key
-//	entries      pull.go     appended if they lead to the signed root, or to one proven under it
+//	entries      entries.go  appended if they lead to the signed root, or to one proven under it
 //	bodies       bodies.go   fetched by hash, from that peer or another
 //	signatures   verify.go   checked with the key that the signer's domain publishes, or that a
 //	                         quorum of observers saw it publish
