@@ -74,7 +74,11 @@ func TestThePackagedResolverForgetsAMissingRecord(t *testing.T) {
 
 func TestAnotherResolverIsNotAskedEarly(t *testing.T) {
 	d, provider, resolver := startBehindUnbound(t, "")
-	provider.AddTXT(t, "node.example", "_mir-key.node.example", keyRecord.FindString(d.setUp(resolver)))
+	first := d.setUp(resolver)
+	if !strings.Contains(first, "Now: it has not been checked yet") {
+		t.Errorf("the first mir setup prints:\n%s\nwant it to say that it has not checked the key document", first)
+	}
+	provider.AddTXT(t, "node.example", "_mir-key.node.example", keyRecord.FindString(first))
 	if output := d.setUp(resolver); !strings.Contains(output, "done: DNS has its key") {
 		t.Fatalf("after the record was added, mir setup prints:\n%s\nwant it to find the key", output)
 	}

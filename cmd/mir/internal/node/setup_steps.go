@@ -65,6 +65,14 @@ func whenToExpect(dns *discovery.ChannelReport) string {
 	return dnswait.Advice(dns.TTL)
 }
 
+// describeDocument says why the node's key was not found in its domain's key document.
+func describeDocument(document *discovery.ChannelReport) string {
+	if document.Status == "" {
+		return "it has not been checked yet"
+	}
+	return cmp.Or(document.Detail, "it lacks the key")
+}
+
 func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey, newKey bool) []step {
 	faults := checkAsOwner("", file, c)
 	operator, status, _, silent := askStatus(cmd)
@@ -108,7 +116,7 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		{"the node is running", silent == nil && status.Ready, start},
 		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
 			fmt.Sprintf("Now: %s\n%s\nThe node serves %s there, which needs this key:\n%s",
-				cmp.Or(found.WellKnown.Detail, "it lacks the key"), reach,
+				describeDocument(&found.WellKnown), reach,
 				cmp.Or(strings.Join(c.Publish[c.Domain], ", "), "the file in the publish setting"), documentOf(key))},
 	}
 }
