@@ -123,6 +123,11 @@ func (s *Service) poll(ctx context.Context, p peers.Peer, cursor string) polled 
 		query = "?since=" + url.QueryEscape(cursor)
 	}
 	fresh, next, err := s.fetchHeads(ctx, p, query)
+	status, answered := errors.AsType[*peers.StatusError](err)
+	if err != nil && (!answered || status.Code >= http.StatusInternalServerError) {
+		// The cursor outlasts an outage, because a partner without one is polled only rarely.
+		return polled{at: time.Now(), cursor: cursor, failed: true}
+	}
 	if err != nil || len(next) > maxCursorBytes { // the client has reported a failed request
 		return polled{at: time.Now(), failed: true}
 	}

@@ -139,3 +139,19 @@ func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
 		expect("for a cursor that was never given", 1, 0)
 	})
 }
+
+func TestAPartnerIsPolledAgainAfterItsRestart(t *testing.T) {
+	const longerThanAPoll = logindex.DefaultHeartbeat/3 + 2*time.Second
+	for offset := time.Duration(0); offset < logindex.DefaultHeartbeat; offset += 5 * time.Second {
+		synctest.Test(t, func(t *testing.T) {
+			nodes := idleFederation(&network{t: t}, 2, func(int, int) bool { return true }, nil)
+			time.Sleep(time.Minute + offset) // on synctest's clock
+			nodes[0].restart(func() { time.Sleep(logindex.DefaultHeartbeat + longerThanAPoll) })
+			_, want := nodes[0].read(nodes[0].origin, "fake")
+			time.Sleep(longerThanAPoll)
+			if _, got := nodes[1].read(nodes[0].origin, "fake"); got.Time.Before(want.Time) {
+				t.Errorf("after a restart at %v, the mirror's head is of %v, want that of %v", offset, got.Time, want.Time)
+			}
+		})
+	}
+}
