@@ -74,7 +74,7 @@ func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
 	f.browse(t, "/a/"+file("x"), 200).lacks(leads)
 	for _, path := range []string{"/a/" + file("x") + "?domain=Herald.example", "/a/" + id} {
 		answered(t, path, f.get(t, path), 200, leads,
-			`/a/`+file("x")+`?domain=herald.example">`, `/preview.png?domain=herald.example&`, `/qr.svg?domain=herald.example`)
+			`/a/`+file("x")+`?domain=herald.example">`, `/preview.png?domain=herald.example&amp;`, `/qr.svg?domain=herald.example`)
 		page := f.browse(t, path, 200)
 		answered(t, "its proof", f.get(t, page.link("Save the proof")), 200, leads, id)
 		answered(t, "its next page", f.get(t, page.link("Show ")), 200, leads)
