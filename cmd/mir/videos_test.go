@@ -88,3 +88,17 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.write("pairs.txt", "genuine.mp4 fakes/fake.mp4 fake\n")
 	n.run(0, "mir bench copies . --pairs pairs.txt", "| fake | 1 | 0 | 1 | 0 | 0 |", "leads for 4 of 4 forwards")
 }
+
+func TestAHeldBackVideoGetsNoAdviceThatOnlyHelpsPictures(t *testing.T) {
+	testtier.Program(t, "ffmpeg")
+	t.Parallel()
+	c := clustertest.Start(t, cluster.Options{Nodes: 1})
+	c.Must(c.Announce())
+	n := newNewsroom(t, c, "video.test")
+	// A shared intro gives only a weak match.
+	const video = "ffmpeg -nostdin -v error -t 2 -f lavfi -i mandelbrot=s=96x96:r=2 -filter_complex concat -t 18 -f lavfi -i "
+	n.run(0, "mkdir own; "+video+"life=s=12x12:r=2:seed=1,scale=96:96 fake.mp4; "+
+		video+"life=s=12x12:r=2:seed=2,scale=96:96 own/clip.mp4")
+	n.run(0, "mir assert fake.mp4 --type NOT_ISSUED_BY")
+	n.run(0, "mir assert own --type ISSUED_BY --dry-run", "if it is yours, name it alone\n")
+}

@@ -50,8 +50,12 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 	case i < 0 && len(undecided) > 0 && undecided[0].Distance <= sameCodeBits:
 		// A document has too little detail for a strong match, so even a plain copy is only
 		// possibly related.
-		r.settle(f, heldBack, fmt.Sprintf("cannot be told from a file that you have denied (%s); if it is yours, name "+
-			"it alone, or give that denial a detail code: mir assertion match --detail-code FAKE", undecided[0].ID))
+		advice := "if it is yours, name it alone"
+		if !media.IsVideo(f.cached.Facts.Type) { // only pictures are compared here
+			advice += ", or give that denial a detail code: mir assertion match --detail-code FAKE"
+		}
+		r.settle(f, heldBack, fmt.Sprintf("cannot be told from a file that you have denied (%s); %s",
+			undecided[0].ID, advice))
 		return nil
 	case i < 0:
 		if len(undecided) > 0 {
