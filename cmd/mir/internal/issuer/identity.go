@@ -105,6 +105,9 @@ func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 				id.path),
 			fmt.Sprintf("If it is yours, and did not come with somebody else's folder, name it: --%s %s, or %s.",
 				FlagIdentity, cli.ShellQuote(id.path), cli.EnvIdentity))
+	case cmd.Flags().Lookup(FlagIssuer) == nil:
+		return nil, cli.WithHint("which issuer? There is no "+id.path,
+			"Name the issuer's file with --"+FlagIdentity+", or set up the issuer in this folder with `mir issuer new`.")
 	}
 	return nil, cli.WithHint(fmt.Sprintf("which issuer? There is no %s, and no --%s", id.path, FlagIssuer),
 		"Give the issuer's ID with --"+FlagIssuer+", or set up the issuer in this folder with `mir issuer new`. The "+
