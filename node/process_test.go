@@ -87,7 +87,7 @@ func (s *shared) mir(args ...string) string {
 	s.t.Helper()
 	out, err := s.command(args...).CombinedOutput()
 	if err != nil {
-		s.t.Fatalf("%v: %v\n%s", args, err, out[max(0, len(out)-6000):])
+		s.t.Fatalf("%v: %v\n%s", args, err, out)
 	}
 	return string(out)
 }
