@@ -50,7 +50,11 @@ func (p *portions) measure(domain string, count, share int, took time.Duration, 
 		size = max(min(size, fitting), 1)
 	case took > portionTime:
 		size = min(size, max(fitting, p.small))
-	case count >= size: // a quick answer to a smaller request says little
+	case count < size: // a quick answer to a smaller request says little
+	case size < p.first:
+		// The last request of a pull has the link to itself, so a single answer can seem several times too fast.
+		size = max(min(fitting, size+size/4, p.first), size+1)
+	default:
 		size = min(max(fitting, size+1), p.most)
 	}
 	p.sizes.Add(domain, size)
