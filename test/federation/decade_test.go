@@ -57,6 +57,19 @@ func TestALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
 	d.check(lateMember)
 }
 
+// The closed home's log does not have the move, so its records seem to be those of an issuer with one domain.
+func TestAStatementAtAClosedHomeStaysProvedUnderANewDomain(t *testing.T) {
+	testtier.Scenario(t)
+	t.Parallel()
+	d := newDecade(t, 0)
+	d.replaceKey(time.Time{})
+	d.deny()
+	d.replaceKey(time.Time{})
+	theFirstHomeCloses(d)
+	d.changeDomain()
+	d.checkProofs(0)
+}
+
 func TestASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
 	testtier.Scenario(t)
 	t.Parallel()

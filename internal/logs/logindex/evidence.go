@@ -87,7 +87,11 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 			return err
 		}
 		p.dated = true
-		if held != nil && item.Kind == protocol.KindMove {
+		if item.Kind != protocol.KindMove {
+			continue
+		}
+		p.moved = append(p.moved, id)
+		if held != nil {
 			for _, name := range vindex.NamesOf(item.Kind, held.Raw) {
 				p.add(name.Space, name.Text)
 			}
@@ -112,8 +116,7 @@ func (p *prover) addIssuer(ctx context.Context, id string, items []vindex.Item) 
 	for _, key := range latest.Keys {
 		p.dated = p.dated || !key.RevokedAt.IsZero()
 	}
-	moved := slices.ContainsFunc(items, func(item vindex.Item) bool { return item.Kind == protocol.KindMove })
-	p.histories = append(p.histories, history{records: records, latest: latest, moved: moved})
+	p.histories = append(p.histories, history{records: records, latest: latest})
 	return p.addEvidence(ctx, latest)
 }
 

@@ -16,7 +16,6 @@ import (
 type history struct {
 	records []vindex.Item // in log order
 	latest  *protocol.Issuer
-	moved   bool
 }
 
 // settlingTime is how long after a verification an assertion's own timestamp may still seem to precede it.
@@ -27,7 +26,8 @@ const settlingTime = 2 * (protocol.AssertionSkew + protocol.AssertionSlack)
 func (p *prover) addHistory(ctx context.Context, h history) (err error) {
 	latest := h.latest
 	earlier := make([]*protocol.Issuer, len(h.records)-1)
-	plain := latest.Domain != "" && !h.moved && !p.hasEarlierLog(latest.Home) // one domain, in one log
+	moved := slices.Contains(p.moved, latest.ID)
+	plain := latest.Domain != "" && !moved && !p.hasEarlierLog(latest.Home) // one domain, in one log
 	for i := range earlier {
 		if earlier[i], err = p.issuerRecord(ctx, h.records[i]); err != nil {
 			return err

@@ -57,6 +57,8 @@ type prover struct {
 	records      map[vindex.Hash]int // the positions in proof.Records
 	items, bytes int
 	histories    []history
+	// moved has the issuers' IDs of which any log has a move. A home that has closed never logs the departure.
+	moved []string
 	// dated is set once an issuer is seen to have revoked or declared anything, so that times matter.
 	dated bool
 	// assertions counts those whose bodies the proof has. With two, the times matter as well: a domain's
