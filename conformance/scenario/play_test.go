@@ -79,7 +79,7 @@ func TestRequestsAndTemplates(t *testing.T) {
 		`{"request":{"node":2,"json":{"n":"${big}","inside":"${all.list.1}","text":"is ${status} $${x}","u":"${unique}"}},"expect":{"body":{"method":"POST","body":{"matches":"^.\"inside\":2,\"n\":9007199254740993,\"text\":\"is 200 ..x}\",\"u\":\"[0-9a-f]{12}\".$"}}}}`,
 		`{"request":{"body":"${hash:${hash:a}b}"},"expect":{"body":{"body":"`+hashed(hashed("a")+"b")+`"}}}`,
 		`{"request":{"base64":"/w=="},"expect":{"status":200}}`,
-		`{"request":{"path":"/${node:2.domain}/${domain:d1}/${upper:x}/${repeat:3:ab}/${b64:hi}/${b64url:hi}?q=${urlencode:a b&c}"},"each":"nodes","times":2,"expect":{"body":{"path":{"matches":"^/node.test/d1-[0-9a-f]{12}.suite.test/X/ababab/aGk=/aGk$"},"query.q":["a b&c"]}}}`,
+		`{"request":{"path":"/${node:2.domain}/${node:each.domain}/${domain:d1}/${upper:x}/${repeat:3:ab}/${b64:hi}/${b64url:hi}?q=${urlencode:a b&c}"},"each":"nodes","times":2,"expect":{"body":{"path":{"matches":"^/node.test/node.test/d1-[0-9a-f]{12}.suite.test/X/ababab/aGk=/aGk$"},"query.q":["a b&c"]}}}`,
 		`{"request":{"path":"/"},"save":{"me":"from"}}`, `{"request":{"path":"/"},"save":{"me2":"from"}}`, `{"expectSame":["me","me2"]}`,
 		`{"request":{"path":"/","from":"other"},"expect":{"body":{"from":{"not":"${me}"}}}}`,
 		`{"choice":{"when":{"body":{"path":"/"}},"says":"a","else":"b"}}`, `{"choice":{"when":{"status":404},"says":"a","else":"b"}}`)

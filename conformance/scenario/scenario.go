@@ -26,6 +26,7 @@
 //	${domain:d1}       one of the case's domains
 //	${key:alpha.pub}   part of one of the case's keys: .pub, .fingerprint, .txt or .seed
 //	${node:2.url}      a node's .url, .domain or .operator
+//	${node:each.url}   the same for the current node of "each"
 //	${hash:TEXT}       the SHA-256 of a text, in hex
 //	${b64:TEXT}        a text in base64
 //	${b64url:TEXT}     a text in base64url

@@ -93,6 +93,9 @@ func (p *play) keyPart(of string) (any, error) {
 
 func (p *play) nodePart(of string) (any, error) {
 	number, part, _ := strings.Cut(of, ".")
+	if number == "each" && p.each > 0 {
+		number = strconv.Itoa(p.each)
+	}
 	n, err := strconv.Atoi(number)
 	if err != nil || n < 1 || n > len(p.world.Nodes) {
 		return nil, fmt.Errorf("there is no node %q", number)
