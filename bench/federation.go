@@ -39,7 +39,7 @@ func (w *suite) federation(
 	return w.federationOf(ctx, name, w.Program, nodes, flags...)
 }
 
-// federationOf is federation with any build of the program.
+// federationOf starts a federation whose nodes run the given build of the program.
 func (w *suite) federationOf(
 	ctx context.Context, name, program string, nodes int, flags ...string,
 ) (*cluster.Cluster, error) {
