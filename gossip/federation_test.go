@@ -51,9 +51,24 @@ func TestHintsOverHTTP(t *testing.T) {
 			t.Error("memberlist is off and has an address")
 		}
 		for _, s := range n.f.Peers() {
-			if !s.Admitted || s.State != "in contact" || s.LastContact.IsZero() || s.BytesIn == 0 || s.MirroredSize != 4 || s.LagEntries != 0 || s.Hints != "off" {
+			if !s.Admitted || s.MirroredSize != 4 || s.LagEntries != 0 || s.Hints != "off" {
 				t.Errorf("%s: %+v", n.domain, s)
 			}
+		}
+	}
+}
+
+// There are only two nodes, because a third could relay a log before its own node has been asked for anything.
+func TestAPeersStatusShowsTheContact(t *testing.T) {
+	two := three[:2]
+	w := newWorld(t, two...)
+	nodes := []*node{w.node(two[0], two, polling), w.node(two[1], two, polling)}
+	introduce(t, nodes...)
+	spreads(t, 1, nodes...)
+	for _, n := range nodes {
+		got := n.f.Peers()
+		if len(got) != 1 || got[0].State != "in contact" || got[0].LastContact.IsZero() || got[0].BytesIn == 0 {
+			t.Errorf("%s has the peers %+v, want one that is in contact and has sent data", n.domain, got)
 		}
 	}
 }
