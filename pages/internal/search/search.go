@@ -104,10 +104,12 @@ func (e *entry) score(terms []string) (score int) {
 }
 
 // describes reports whether a symptom has all the terms. A single word, such as "key", names a topic
-// rather than a problem, but an error code such as KEY_EXPIRED counts as several words.
+// rather than a problem, unless it is a number such as 503. An error code such as KEY_EXPIRED counts as
+// several words.
 func describes(terms []string, symptom string) bool {
-	words := strings.Count(strings.Join(terms, ""), " ")
-	return words > 1 && countTerms(symptom, terms) == len(terms)
+	query := strings.Join(terms, "")
+	isTopic := strings.Count(query, " ") <= 1 && strings.ContainsFunc(query, unicode.IsLetter)
+	return !isTopic && countTerms(symptom, terms) == len(terms)
 }
 
 // normalise returns the words of a text in lower case, each after a space. A term that begins with
