@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -258,7 +259,10 @@ func (h *Issuers) change(
 	if err := h.logReady(); err != nil {
 		return nil, err
 	}
-	if err := h.options.Revocations.Change(ctx, before, recordAccess(issuer.id, &draft)); err != nil {
+	replaced := replacedVerification(issuer.id, before, &draft)
+	after := recordAccess(issuer.id, &draft)
+	maps.Copy(after, replaced)
+	if err := h.options.Revocations.Change(ctx, before, after); err != nil {
 		return nil, err
 	}
 	if _, err := h.options.Store.AppendStatement(context.WithoutCancel(ctx), next); err != nil {
@@ -266,6 +270,9 @@ func (h *Issuers) change(
 	}
 	issuer.setSummary(next)
 	h.options.Directory.Learned(next)
+	if err := h.options.Revocations.Change(ctx, replaced, nil); err != nil {
+		h.warn("cannot record the end of an issuer's earlier verification, so a restore could bring it back", issuer, err)
+	}
 	return next, nil
 }
 

@@ -63,6 +63,21 @@ func verificationName(id string, d *protocol.IssuerDraft) restore.Key {
 	return restore.Verification.Key(id, d.VerifiedBy, strings.ToLower(d.Domain))
 }
 
+// replacedVerification returns the earlier verification if a draft has another one in its place. It may
+// end in the journal only once the log has the new record. Otherwise a crash in between would leave the
+// issuer with neither.
+func replacedVerification(id string, before restore.States, d *protocol.IssuerDraft) restore.States {
+	if d.VerifiedBy == "" {
+		return nil
+	}
+	for name, state := range before {
+		if name.Kind == restore.Verification && name != verificationName(id, d) {
+			return restore.States{name: state}
+		}
+	}
+	return nil
+}
+
 // restriction is 0 for a status that allows everything, and higher the less a status allows.
 func restriction(status protocol.IssuerStatus) int {
 	return 1 + slices.Index([]protocol.IssuerStatus{protocol.IssuerRestricted, protocol.IssuerSuspended}, status)

@@ -158,3 +158,46 @@ func TestARequestThatTheLogRefusesChangesNothing(t *testing.T) {
 		t.Errorf("AddKey again with the same challenge = %v, want success", err)
 	}
 }
+
+// A failed append leaves what a crash between the journal and the log does.
+func TestAnInterruptedChangeOfDomainKeepsTheOldDomain(t *testing.T) {
+	f, h, _ := restorable(t)
+	ctx := t.Context()
+	id, _ := create(t, h, "Harbour News")
+	f.verify(t, h, id, "old.example")
+	task, err := h.StartDomain(ctx, id, "new.example")
+	succeed(t, err)
+	f.txt[task.Name] = []string{task.Value}
+
+	f.failAppend = store.ErrReadOnly
+	if _, err := h.CheckDomain(ctx, id); !errors.Is(err, store.ErrReadOnly) {
+		t.Fatalf("CheckDomain while the log fails = %v, want %v", err, store.ErrReadOnly)
+	}
+	f.failAppend = nil
+	wantDomainAfterAStart(t, h, id, "old.example")
+}
+
+func TestARestoreBringsBackNoReplacedDomain(t *testing.T) {
+	f, h, backUp := restorable(t)
+	left, _ := create(t, h, "Left")
+	returned, _ := create(t, h, "Returned")
+	f.verify(t, h, left, "old.example")
+	f.verify(t, h, returned, "first.example")
+	restore := backUp()
+	f.verify(t, h, left, "new.example")
+	f.verify(t, h, returned, "second.example")
+	f.verify(t, h, returned, "first.example")
+
+	h = restore()
+	wantDomainAfterAStart(t, h, left, "")
+	wantDomainAfterAStart(t, h, returned, "first.example")
+}
+
+func wantDomainAfterAStart(t *testing.T, h *hosted.Issuers, id, want string) {
+	t.Helper()
+	_, err := h.ReapplyToRecords(t.Context())
+	succeed(t, err)
+	if record := issuerOf(t, h, id).Record; record.Domain != want {
+		t.Errorf("%s is %s with the domain %q, want %q", record.Name, record.Status, record.Domain, want)
+	}
+}
