@@ -48,7 +48,7 @@ func (v *domainVerification) signChange() {
 		_, err = declareText(v.cmd, id, v.home, draft.Text(), draft.WithSignature)
 	}
 	if err == nil {
-		cli.Note(v.cmd, "You have signed the change from %[1]s. Once %[2]s publishes your key too, your earlier "+
+		cli.Note(v.cmd, "You have signed the change from %[1]s. If %[2]s publishes your key too, your earlier "+
 			"assertions are found under both domains. Keep the records of %[1]s for as long as you own it.",
 			v.from, v.domain)
 		return
