@@ -16,6 +16,7 @@ func TestTheSearchFindsSymptomsAndFlags(t *testing.T) {
 		"disk full":              {"guides/troubleshoot#a-node-needs-attention", "read-only"},
 		"domain not verified":    {"guides/troubleshoot#an-answer-is-unexpected", "_mir-verify"},
 		"connection refused":     {"guides/troubleshoot#a-request-fails", "MIR_NODE"},
+		"address already in use": {"guides/troubleshoot#a-node-needs-attention", "Another program"},
 		"503":                    {"guides/troubleshoot#a-request-fails", "/readyz"},
 		"429":                    {"guides/troubleshoot#a-request-fails", "Retry-After"},
 		"keypoints":              {"reference/copies#keypoints", "keypoint"},
