@@ -16,7 +16,6 @@ func lockFile(path string, waits bool) (unlock func(), err error) {
 	if !waits {
 		how |= syscall.LOCK_NB
 	}
-	// Go opens files close-on-exec: a child does not inherit the lock
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
@@ -34,5 +33,9 @@ func lockFile(path string, waits bool) (unlock func(), err error) {
 		}
 		return nil, err
 	}
-	return func() { _ = file.Close() }, nil
+	return func() {
+		// Closing is not enough: a child process has a copy of the file until it runs its program.
+		_ = syscall.Flock(int(file.Fd()), syscall.LOCK_UN)
+		_ = file.Close()
+	}, nil
 }
