@@ -89,6 +89,13 @@ func lockFolder(dir string) (*os.File, error) {
 	return folder, err
 }
 
+// unlockFolder undoes lockFolder. Closing the folder is not enough, because a child process has a
+// copy of it until it runs its program.
+func unlockFolder(folder *os.File) {
+	_ = unix.Flock(int(folder.Fd()), unix.LOCK_UN)
+	_ = folder.Close() // nothing was written
+}
+
 // sharedSettings returns the settings in which the processes must not differ. The keys are
 // abbreviated exactly as in release d074ff23, whose processes compare them too.
 func sharedSettings(c settings.Effective, nodeKey ed25519.PrivateKey) postgres.Shared {

@@ -297,6 +297,6 @@ func (p *process) close() error {
 	p.replicationLoop.stop()
 	p.lease.Release()
 	p.db.Close()
-	_ = p.folder.Close() // it was only locked
+	unlockFolder(p.folder)
 	return err
 }
