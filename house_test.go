@@ -37,7 +37,7 @@ var layers = [][]string{
 	{"api", "docs", "pages", "words", "internal/reading", "reader"},
 	{"node"},
 	{"internal/testkit", "bench", "cluster", "configs", "conformance"},
-	{"cmd", "test"},
+	{"cmd", "internal/command", "test"},
 }
 
 // The conformance suite treats a node as a black box, so it must not share the node's mistakes. Its
@@ -58,11 +58,11 @@ var libraries = map[string][]string{
 	"github.com/go-json-experiment/json": {"internal/format/strictjson"},
 	"filippo.io/edwards25519":            {"protocol", "verifier", "conformance"},
 	"github.com/evanw/esbuild":           {"pages/internal/bundle"},
-	"github.com/spf13/cobra":             {"cmd/mir"},
+	"github.com/spf13/cobra":             {"internal/command"},
 	"github.com/hashicorp/memberlist":    {"gossip"},
 	"github.com/transparency-dev":        {"translog", "internal/testkit/benchpeers"},
 	"sigsum.org/sigsum-go":               {"internal/testkit/witnesstest"},
-	"golang.org/x/mod/sumdb":             {"translog", "internal/logs/witnessing", "internal/logs/publication", "internal/format/vindex", "internal/logs/logindex", "internal/format/loglist", "store", "gossip", "node", "cluster", "cmd/mir", "conformance", "internal/testkit/reference", "bench", "internal/testkit/benchpeers"},
+	"golang.org/x/mod/sumdb":             {"translog", "internal/logs/witnessing", "internal/logs/publication", "internal/format/vindex", "internal/logs/logindex", "internal/format/loglist", "store", "gossip", "node", "cluster", "internal/command", "conformance", "internal/testkit/reference", "bench", "internal/testkit/benchpeers"},
 }
 
 // listed is what `go list -json` says of a package, as far as this test cares.

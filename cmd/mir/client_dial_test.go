@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/clustertest"
 )
 

@@ -18,7 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/command"
+	"mirnode/internal/command/cli"
 )
 
 const noClaim = "claim_0000000000000000000000000000000000000000000000000000000000000000"
@@ -33,7 +34,7 @@ func silent(server *httptest.Server) *httptest.Server {
 func runHere(t *testing.T, args ...string) (code int, out, errors string) {
 	t.Helper()
 	var o, e bytes.Buffer
-	code = run(t.Context(), args, cli.Streams{In: strings.NewReader(""), Out: &o, Err: &e})
+	code = command.Run(t.Context(), args, cli.Streams{In: strings.NewReader(""), Out: &o, Err: &e})
 	return code, o.String(), e.String()
 }
 

@@ -19,8 +19,9 @@ import (
 	"time"
 
 	"mirnode/cluster"
-	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/command"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
 )
 
@@ -61,7 +62,7 @@ func (n *names) publish(domain string, change func(*cluster.Domain)) {
 // check runs `mir domain check` and returns its exit code and its output.
 func (n *names) check(args ...string) (code int, output string) {
 	var out bytes.Buffer
-	code = run(context.Background(), append(append([]string{"domain", "check"}, args...), n.args...), cli.Streams{In: strings.NewReader(""), Out: &out, Err: &out})
+	code = command.Run(context.Background(), append(append([]string{"domain", "check"}, args...), n.args...), cli.Streams{In: strings.NewReader(""), Out: &out, Err: &out})
 	return code, out.String()
 }
 

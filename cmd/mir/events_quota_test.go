@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/command/cli"
 )
 
 // TestQuotaEndsAList sends a list to a home whose plan has a quota: it takes one event and refuses the

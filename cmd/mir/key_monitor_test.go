@@ -22,9 +22,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"mirnode/cluster"
-	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/command"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
 )
 
@@ -178,7 +179,7 @@ func TestKeyMonitorWebhook(t *testing.T) {
 	var out, talk bytes.Buffer
 	code := make(chan int, 1)
 	go func() {
-		code <- run(ctx, []string{
+		code <- command.Run(ctx, []string{
 			"key", "monitor", "shop.example.com", "--json", "--node", node.URL, "--fingerprint", protocol.Fingerprint(seedKey(9).Public().(ed25519.PublicKey)),
 			"--webhook", hook.URL, "--watch", "1s", "--resolver", "udp://" + names.DNS().String(), "--allow-range", "127.0.0.0/8",
 			"--well-known-port", at.Port(), "--ca-file", authority,

@@ -21,7 +21,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"mirnode/cmd/mir/internal/keyfile"
+	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/command/cli"
 )
 
 // TestLogOfANodeWithoutDomain requests the log of a node that keeps none.

@@ -11,18 +11,14 @@ import (
 	"os/signal"
 	"syscall"
 
-	"mirnode/cmd/mir/internal/cli"
+	"mirnode/internal/command"
+	"mirnode/internal/command/cli"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the program at once
-	code := run(ctx, os.Args[1:], cli.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
+	code := command.Run(ctx, os.Args[1:], cli.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
 	stop()
 	os.Exit(code)
-}
-
-// run executes one command line and returns the program's exit code.
-func run(ctx context.Context, args []string, s cli.Streams) int {
-	return cli.Run(ctx, newRootCommand(s), args)
 }

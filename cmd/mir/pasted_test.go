@@ -11,9 +11,10 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/cmd/mir/internal/cli"
-	"mirnode/cmd/mir/internal/keyfile"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/command"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keyfile"
 )
 
 // TestPastedSecrets checks that a secret in place of a name gives a helpful error, and gets into no
@@ -79,7 +80,7 @@ func TestPastedSecrets(t *testing.T) {
 	} {
 		for _, args := range [][]string{test.args, append(test.args[:len(test.args):len(test.args)], "--json")} {
 			var out, errors bytes.Buffer
-			code := run(t.Context(), args, cli.Streams{In: strings.NewReader(""), Out: &out, Err: &errors})
+			code := command.Run(t.Context(), args, cli.Streams{In: strings.NewReader(""), Out: &out, Err: &errors})
 			shown := out.String() + errors.String()
 			name := strings.ReplaceAll(strings.Join(args, " "), test.secret, "SECRET")
 			if code == 0 || !strings.Contains(shown, test.want) {

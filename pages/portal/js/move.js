@@ -24,7 +24,7 @@ const ROUTINE_ENTRY =
 
 /**
  * Returns the size of a log's signed index if only routine entries follow, and otherwise that of the log.
- * cmd/mir/internal/issuer/provablesize.go does the same, and explains why.
+ * internal/command/issuer/provablesize.go does the same, and explains why.
  * @param {{origin: string, size: number}} log
  */
 async function provableSize({ origin, size }) {

@@ -1,0 +1,245 @@
+package assertion
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/issuer"
+	"mirnode/internal/format/labels"
+	"mirnode/internal/reading/gather"
+	"mirnode/internal/trust/position"
+)
+
+// NewLookupCommand returns `mir lookup`.
+func NewLookupCommand() *cobra.Command {
+	var retryFor time.Duration
+	var filter client.Filter
+	cmd := &cobra.Command{
+		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
+		Short: "Look up who has said what about a file",
+		Long: "Hashes the file on this machine, and asks a node what has been said about it. The answer comes\n" +
+			"first, with the issuers' own words and a link to share. Every statement follows under \"How we\n" +
+			"know\". If nothing is on record, it reports any Content Credentials or IPTC label in the file, without\n" +
+			"verifying them. The file does not leave this machine. Several files are looked up in one request if\n" +
+			"an API key of this node is set up here.\n\n" +
+			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
+			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
+			"give a look-up link. Its hash is looked up at the link's node, unless --node or MIR_NODE names a\n" +
+			"node.\n\n" +
+			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
+			"cropped, mirrored or an excerpt. Codes of its sound are sent only with --search-sound.\n\n" +
+			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
+			"busy or not current. With --json, the member \"answer\" has the sentences and names the node.\n\n" +
+			"Each statement that gets a sentence is verified on this machine: its signatures, and that its domain\n" +
+			"vouches for the keys. The domain can see that request for its keys. The answer says if a statement\n" +
+			"is only the node's word. `mir assertion verify ASSERTION-ID` also checks when it was logged.\n\n" +
+			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
+			"evidence of anything; similar files do not count. 3: no node answers, the search for copies\n" +
+			"has failed there, or a statement differs from what was signed.",
+		Example: "  mir lookup photo.jpg\n  mir lookup " +
+			"2da83c25dd2153bae6876267f091d57e3374a073c6fab84f6fe7bd8622bf61b4 --node https://mir.example.com",
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			for _, flag := range []string{"domain", "issuer"} {
+				if cmd.Flags().Changed(flag) && cli.Flag(cmd, flag) == "" { // as from a variable that is not set
+					return cli.Misuse(cli.WithHint("--"+flag+" is empty", "Leave it out to see what all issuers say."))
+				}
+			}
+			prove, err := wantsProof(cmd)
+			if err != nil {
+				return err
+			}
+			var questions []*artifact
+			for _, arg := range args {
+				q, err := lookupArtifact(cmd, arg)
+				if err != nil {
+					return err
+				}
+				if q.remote && strings.Contains(arg, "like=") {
+					cli.Note(cmd, "This link is about a copy, and a hash finds no similar files. Look up the file itself.")
+				}
+				questions = append(questions, q)
+			}
+			node, err := lookupClient(cmd, questions)
+			if err != nil {
+				return err
+			}
+			node.Patience = retryFor
+			if prove {
+				return lookUpProved(cmd, node, questions, filter)
+			}
+			return lookUp(cmd, node, questions, filter)
+		},
+	}
+	addReadFlags(cmd)
+	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each request")
+	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
+	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
+	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos, and send only hashes")
+	cmd.Flags().Bool(flagNoKeyLookup, false, "ask no domain for its keys, and take the node's word for them")
+	cmd.Flags().Bool(flagSearchSound, false, "also search by a recording's sound; the codes that are sent reveal "+
+		"something about what is said")
+	cmd.MarkFlagsMutuallyExclusive(flagNoCode, flagSearchSound)
+	addProveFlags(cmd)
+	cmd.MarkFlagsMutuallyExclusive(flagProve, flagSearchSound)
+	cmd.MarkFlagsMutuallyExclusive(flagProve, flagNoKeyLookup)
+	return cmd
+}
+
+// lookup is a node's answer about one file.
+type lookup struct {
+	client.Lookup
+	raw    json.RawMessage
+	copies gather.Found
+	filter client.Filter // that the node applied
+	site   string        // the node's URL, for a link to the answer; "" for none
+	labels labels.Labels // of the file itself, if nothing is on record
+
+	verified *position.Answer // set by verify
+}
+
+// UnmarshalJSON also keeps the answer as it is.
+func (l *lookup) UnmarshalJSON(data []byte) error {
+	l.raw = bytes.Clone(data)
+	return json.Unmarshal(data, &l.Lookup)
+}
+
+// addCoverage gives one answer of a batch the coverage that the batch states once.
+func (l *lookup) addCoverage(coverage json.RawMessage) error {
+	object, whole := bytes.CutSuffix(l.raw, []byte("}"))
+	if coverage == nil || !whole {
+		return nil
+	}
+	return l.UnmarshalJSON(slices.Concat(object, []byte(`,"coverage":`), coverage, []byte("}")))
+}
+
+// lookUp looks up all files, and prints each answer at once.
+func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
+	domains, err := keyLookup(cmd)
+	if err != nil {
+		return err
+	}
+	nothing, first, several := false, "", len(questions) > 1
+	for len(questions) > 0 {
+		n := 1
+		if node.APIKey != "" {
+			n = min(len(questions), client.MaxHashes)
+		}
+		answers, err := askBest(cmd, node, domains, questions[:n], filter)
+		if n > 1 && node.APIKey == "" && err != nil {
+			continue // the node refuses the API key: continue one by one, as anyone can
+		}
+		if err != nil {
+			return err
+		}
+		for i, answer := range answers {
+			var failed error
+			if !node.Several() {
+				failed = answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
+				if err := answer.verify(cmd, node, domains); err != nil {
+					return err
+				}
+			}
+			if failed != nil && (len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
+				return failed
+			}
+			answer.site = strings.TrimSuffix(node.Base.String(), "/")
+			if len(answer.Assertions) == 0 {
+				nothing, answer.labels = true, questions[i].labels(cmd)
+			} else if first == "" && answer.Assertions[0].Withheld == nil {
+				first = answer.Assertions[0].ID
+			}
+			if cli.WantsJSON(cmd) {
+				err = answer.printJSON(cmd, node.Base.Host, questions[i])
+			} else {
+				err = answer.print(cmd.OutOrStdout(), node.Base.Host, questions[i], i+1 < len(questions))
+			}
+			if err := cmp.Or(err, failed); err != nil {
+				return err
+			}
+		}
+		questions = questions[n:]
+	}
+	if first != "" && !cli.WantsJSON(cmd) {
+		if several {
+			first = "ID, for each ID above"
+		}
+		cli.Note(cmd, "To check its log entry too: mir assertion verify%s %s", sameNodeFlags(cmd, node), first)
+	}
+	issuer.NoteNode(cmd, node)
+	if nothing {
+		return cli.Rejected(nil)
+	}
+	return nil
+}
+
+// askAbout returns the answers about files, in their order. One file needs no API key; several in
+// one request do.
+func askAbout(node *cli.Client, questions []*artifact) ([]lookup, error) {
+	return askFiltered(node, questions, client.Filter{})
+}
+
+// filterQuery returns a filter as further parameters of a query.
+func filterQuery(filter client.Filter) (query string) {
+	if filter.Domain != "" {
+		query += "&domain=" + url.QueryEscape(filter.Domain)
+	}
+	if filter.Issuer != "" {
+		query += "&issuer=" + url.QueryEscape(filter.Issuer)
+	}
+	return query
+}
+
+// askFiltered is askAbout for the issuers that the filter selects.
+func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+	answers := make([]lookup, len(questions))
+	if len(questions) == 1 {
+		answer, _, err := cli.Get[lookup](node, "/assertions?hash="+questions[0].hash+filterQuery(filter))
+		if err != nil {
+			return nil, err
+		}
+		answers[0] = *answer
+	} else {
+		hashes := make([]string, len(questions))
+		for i, q := range questions {
+			hashes[i] = q.hash
+		}
+		batch, _, err := cli.Send[struct {
+			Results  map[string]lookup `json:"results"`
+			Coverage json.RawMessage   `json:"coverage"`
+		}](node, http.MethodPost, "/assertions/lookup", struct {
+			Hashes []string `json:"hashes"`
+			Domain string   `json:"domain,omitempty"`
+			Issuer string   `json:"issuer,omitempty"`
+		}{hashes, filter.Domain, filter.Issuer})
+		if err != nil {
+			return nil, err
+		}
+		for i, hash := range hashes {
+			answers[i] = batch.Results[hash]
+			if err := answers[i].addCoverage(batch.Coverage); err != nil {
+				return nil, cli.WrongAnswer("its coverage is malformed")
+			}
+		}
+	}
+	for i, q := range questions {
+		answers[i].filter = filter
+		if answers[i].ArtifactHash != q.hash {
+			return nil, cli.WrongAnswer("it contains nothing about %s", q.hash)
+		}
+		if err := checkIDs(answers[i].Assertions...); err != nil {
+			return nil, err
+		}
+	}
+	return answers, nil
+}

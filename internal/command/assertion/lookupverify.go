@@ -1,0 +1,109 @@
+package assertion
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/reading/verify"
+	"mirnode/internal/trust/position"
+)
+
+// This file connects `mir lookup` with package verify, and says what was verified.
+
+const flagNoKeyLookup = "no-key-lookup"
+
+var unverifiedReasons = map[position.Unverified]string{
+	position.UnverifiedKey:      "it rests on a key that no domain currently vouches for",
+	position.UnverifiedNoDNS:    "its domain was not asked for its keys, or did not answer",
+	position.UnverifiedNoRecord: "the node did not supply all that was signed",
+	position.UnverifiedChanged:  "the node's answers differ on whether it is withdrawn",
+	position.UnverifiedMatch:    "its signed codes do not match your file as well as the node says",
+	position.UnverifiedTooMany:  "the answer has too many statements",
+}
+
+// keyLookup returns the source of domains' keys, or nil if a flag says that no domain may be asked.
+func keyLookup(cmd *cobra.Command) (*verify.Domains, error) {
+	if cli.Flag(cmd, flagNoKeyLookup) == "true" {
+		return nil, nil
+	}
+	settings, err := cli.DiscoveryConfig(cmd)
+	return verify.NewDomains(settings), err
+}
+
+// verify decides the answer, and verifies its statements. Its error has exit code 3.
+func (l *lookup) verify(cmd *cobra.Command, node *cli.Client, domains *verify.Domains) error {
+	sortForDisplay(l.Assertions, l.Conflicts) // the answer will point into this list
+	l.verified = l.copies.Weigh(&l.Lookup, l.filter)
+	err := verify.Answer(cmd.Context(), node, domains, l.verified, l.copies.Query)
+	if errors.Is(err, verify.ErrAltered) {
+		return cli.Unreachable(cli.WithHint(node.Base.String()+": "+err.Error(),
+			"Do not rely on this node. Ask another one with --"+cli.FlagNode+"."))
+	}
+	if _, explained := errors.AsType[*cli.Exit](err); explained {
+		return err
+	}
+	return node.Explain(err)
+}
+
+// answer returns what the reader is told.
+func (l *lookup) answer() *position.Answer {
+	if l.verified != nil {
+		return l.verified
+	}
+	return l.copies.Weigh(&l.Lookup, l.filter)
+}
+
+// describeVerification says which of the answer's sentences are verified, without repeating itself.
+func (l *lookup) describeVerification(page *cli.Page) {
+	if l.verified == nil {
+		return
+	}
+	sentences := position.Mentioned(l.verified)
+	sentences = sentences[:len(sentences)-len(l.verified.Counted)]
+	var printed []string
+	for _, said := range sentences {
+		if said.Domain != "" && !said.OwnWord {
+			continue // its sentence already has a warning about the key
+		}
+		if said.Domain == "" && said.Assertion.Issuer.DomainUnchecked {
+			continue // its sentence already says that nothing could be checked
+		}
+		speaker := cli.Printable(said.Domain)
+		if speaker == "" {
+			speaker = "an issuer without a domain"
+		}
+		if said.Holder != "" {
+			speaker += " (its " + string(said.Holder) + " holder)"
+		}
+		text := "Verified on this machine: " + speaker + " vouches for the key that signed what it says here."
+		if !said.Verified {
+			text = "Not verified on this machine: a statement in the name of " + speaker +
+				" is only the node's word, because " + unverifiedReasons[said.Unverified] + "."
+		}
+		isInDoubt := func(other *position.Said) bool {
+			return other.Domain == said.Domain && other.Holder == said.Holder && !other.Verified
+		}
+		if slices.Contains(printed, text) || said.Verified && slices.ContainsFunc(sentences, isInDoubt) {
+			continue
+		}
+		printed = append(printed, text)
+		page.Sentence(cli.Trusted(text))
+	}
+}
+
+// verificationOf says whether a listed assertion was verified, and returns the mark for its signed members.
+// The line is "" for a proved look-up.
+func (l *lookup) verificationOf(a *client.Assertion) (line, mark string) {
+	isIt := func(said *position.Said) bool { return said.Assertion == a && said.Verified }
+	switch {
+	case l.verified == nil:
+		return "", markSigned
+	case slices.ContainsFunc(l.verified.Listed, isIt):
+		return "signature and key, on this machine", markSigned
+	}
+	return "only by the node", markUnverified
+}

@@ -1,0 +1,36 @@
+package assertion
+
+import (
+	"encoding/json"
+	"regexp"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/assertions/proof"
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+)
+
+// provedAnswer is the document of --prove --json.
+type provedAnswer struct {
+	File         string              `json:"file"`
+	Completeness *proof.Completeness `json:"completeness"`
+	// Answer has the form of a node's answer, but is derived from the proof in its member "index".
+	Answer json.RawMessage `json:"answer"`
+}
+
+// unsetMember matches an empty text or a zero time, for which a node sends null or nothing. It cannot match
+// inside a text, whose quotes are escaped.
+var unsetMember = regexp.MustCompile(`(?P<text>[{,]"\w+":)""|(?P<time>[{,]"(?:\w+At|since)":)"0001-01-01T00:00:00Z"`)
+
+func printProvedJSON(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness) error {
+	index, err := indexIn(answer.raw)
+	if err != nil {
+		return err
+	}
+	derived, err := json.Marshal(client.ProvedLookup{Lookup: derivedLookup(q.hash, r), Index: index})
+	if err != nil {
+		return err
+	}
+	return cli.PrintJSON(cmd, provedAnswer{q.path, r, unsetMember.ReplaceAll(derived, []byte("${text}${time}null"))})
+}

@@ -1,0 +1,78 @@
+package assertion
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/issuer"
+)
+
+// lookupClient returns the client for a look-up. The node of a link is asked only if the user named
+// none, because the author of a link must not choose who answers. It gets only an API key that the
+// user names with a flag.
+func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error) {
+	link := ""
+	for _, q := range questions {
+		if q.node == "" || q.node == link {
+			continue
+		}
+		if link != "" && !namesNode(cmd) {
+			return nil, cli.WithHint("the links point to different nodes", "Name the node to ask with --"+
+				cli.FlagNode+".")
+		}
+		link = q.node
+	}
+	if link != "" && !namesNode(cmd) {
+		client, err := cli.NewClientOf(cmd, link)
+		if err == nil {
+			client.Linked = true
+			cli.Note(cmd, "The look-up uses the link's node, %s; --%s names another.", link, cli.FlagNode)
+		}
+		return client, err
+	}
+	client, err := cli.NewReader(cmd)
+	if err != nil || len(questions) < 2 {
+		return client, err
+	}
+	return client, maybeAPIKey(cmd, client)
+}
+
+// namesNode reports whether the user named the node.
+func namesNode(cmd *cobra.Command) bool {
+	return cmd.Flags().Changed(cli.FlagNode) || os.Getenv(cli.EnvNode) != ""
+}
+
+// maybeAPIKey is issuer.WithAPIKey for public data: an API key that is set up but cannot be read is
+// only a warning. One that a flag names must be readable.
+func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
+	if client.Several() {
+		return nil
+	}
+	client.Public = true
+	err := issuer.WithAPIKey(cmd, client)
+	if err == nil || errors.Is(err, cli.ErrInterrupted) || cmd.Flags().Changed(cli.FlagAPIKeyFile) ||
+		cmd.Flags().Changed(issuer.FlagIdentity) {
+		return err
+	}
+	client.APIKey = ""
+	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
+	return nil
+}
+
+// sameNodeFlags returns the flags that make another command use the same node in the same way: ""
+// if the defaults do.
+func sameNodeFlags(cmd *cobra.Command, c *cli.Client) string {
+	flags := ""
+	byIdentity := c.From != "" && os.Getenv(cli.EnvNode) != c.Base.String()
+	if c.Linked || byIdentity || cmd.Flags().Changed(cli.FlagNode) {
+		flags += fmt.Sprintf(" --%s %s", cli.FlagNode, cli.ShellQuote(c.Base.String()))
+	}
+	if c.CAFile != "" {
+		flags += fmt.Sprintf(" --%s %s", cli.FlagCAFile, cli.ShellQuote(c.CAFile))
+	}
+	return flags
+}

@@ -1,0 +1,141 @@
+package assertion
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/issuer"
+	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/trust/position"
+	"mirnode/words"
+)
+
+// This file prints a look-up in the order of the pages: the answer, and then how we know.
+
+// print writes the answer as text. The assertions are sorted for display. A blank line follows if
+// there is more.
+func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
+	answer := l.answer()
+	reading, alike := words.ReadAnswer(answer, node)
+	page := cli.NewPage(out)
+	page.Text(page.Bold(cli.Printable(q.path)))
+	page.Line()
+	describeReading(page, reading)
+	if conflict := conflictLine(page, answer); conflict != "" {
+		page.Text(conflict)
+	}
+	if reading.State == words.None {
+		if answer.Search == position.SearchSkipped && scan.Has(q.mime) {
+			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
+		}
+		describeLabels(page, l.labels)
+		// A screenshot is the next step only after a search for copies of the video itself.
+		if answer.Search != position.SearchSkipped && strings.HasPrefix(q.mime, "video/") {
+			page.Sentence(cli.Trusted(words.Text("js.miss.video")))
+		}
+		if l.copies.SoundUnsearched {
+			page.Sentence(cli.Trusted(words.Text("miss.sound", "--"+flagSearchSound)))
+		}
+	}
+	l.describeVerification(page)
+	if l.site != "" {
+		page.Add("share", l.site+"/a/"+q.hash+reading.Query())
+	}
+
+	page.Text("\n" + page.Bold(words.Text("share.how")))
+	if q.path != q.hash {
+		page.Add("sha256", q.hash)
+	}
+	for _, byline := range reading.Bylines {
+		page.Fact("who", issuer.Spans(page, byline)...)
+	}
+	page.Add("search", words.Checked(&l.copies.Similar))
+	for i := range alike {
+		describeLikeness(page, &alike[i])
+		l.describeRegions(page, alike[i].ID)
+		l.describeFrames(page, alike[i].ID)
+	}
+	l.describeStatements(page, node, reading)
+	if guidance := l.guidance(answer); guidance != "" {
+		page.Text("\n" + cli.Printable(guidance))
+	}
+	if more {
+		page.Line()
+	}
+	return page.Print()
+}
+
+// describeReading writes each leading sentence with its cautions and its issuer's words, and the caveat.
+func describeReading(page *cli.Page, r *words.Reading) {
+	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
+	for _, said := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
+		for _, line := range append([]words.Sentence{said.Says}, said.Cautions...) {
+			page.Sentence(issuer.Spans(page, line)...)
+		}
+		for _, quote := range said.Quotes {
+			if quote.About != "" {
+				page.Sentence(cli.Trusted(quote.About+" "), cli.Untrusted(quote.Text))
+			} else {
+				page.Fact("they say", cli.Untrusted(quote.Text))
+			}
+			page.Add("source", quote.Link)
+		}
+	}
+	page.Sentence(cli.Trusted(strings.TrimSpace(r.Caveat + " " + r.Others)))
+}
+
+// conflictLine returns the line that scripts look for if the file is disputed, or "".
+func conflictLine(page *cli.Page, a *position.Answer) string {
+	switch {
+	case a.Dispute == position.InShown:
+		return page.Red("CONFLICT: what is said about this file is disputed. Read who says what.")
+	case a.Dispute == position.InListed:
+		return "CONFLICT: there is a dispute among the statements below."
+	case a.Unseen && a.Only != "":
+		return "To read what other issuers say, remove the filter."
+	}
+	return ""
+}
+
+// describeStatements lists the assertions about the file itself.
+func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Reading) {
+	ended := false
+	for i := range l.Assertions {
+		a := &l.Assertions[i]
+		if a.Revoked && !ended {
+			ended = true
+			page.Text("\n" + page.Dim("Withdrawn or replaced:"))
+		}
+		page.Line()
+		listed := slices.IndexFunc(r.Statements, func(s words.Statement) bool { return s.ID == a.ID })
+		checked, mark := l.verificationOf(a)
+		describeWith(page, a, node, r.Statements[listed].Cautions, mark)
+		page.Add("checked", checked)
+	}
+	if l.Truncated {
+		rest := "There are more statements."
+		if l.More > 0 {
+			rest = words.Count("lookup.more", l.More)
+		}
+		page.Text("\n" + page.Bold(rest+" The cursor in --json continues the list."))
+	}
+}
+
+// guidance returns the node's own advice, without its sentences about blocks. Those refer to a member
+// of the JSON answer, and the reading has already described the blocks.
+func (l *lookup) guidance(a *position.Answer) string {
+	guidance := l.Guidance
+	switch {
+	case a.State == position.StateSimilar || a.State == position.StateNone && len(a.Listed) > 0:
+		guidance = l.copies.Similar.Guidance
+	case l.Conflicts && a.Dispute == "": // the node would call a correction, or two true statements, a disagreement
+		return ""
+	}
+	before, _, found := strings.Cut(guidance, "blocked")
+	if len(l.Blocked) == 0 || !found {
+		return guidance
+	}
+	return before[:strings.LastIndex(before, ". ")+1]
+}

@@ -1,0 +1,172 @@
+package assertion
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/assertions/proof"
+	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+	"mirnode/translog"
+)
+
+const flagSavedKeys = "saved-keys"
+
+// NewProofCommand returns `mir proof`.
+func NewProofCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "proof (FILE | SHA-256 | LINK | ASSERTION-ID | CLAIM-ID)",
+		Short: "Save what is on record as one HTML file that verifies itself offline",
+		Long: "Saves the assertions about a file, one of them, or a claim, with keys, receipts and cosignatures,\n" +
+			"and prints the name of the new file. Any browser opens it. `mir assertion verify FILE.html` checks\n" +
+			"it independently.\n\n" +
+			"Exit code 0: saved. 1: nothing is on record, which is not evidence of anything. 3: the node does not\n" +
+			"answer.",
+		Example: "  mir proof photo.jpg --out photo-proof.html",
+		Args:    cobra.ExactArgs(1),
+		RunE:    saveProof,
+	}
+	addReadFlags(cmd)
+	cmd.Flags().String("out", "", "new file to write; - is standard output (default: mir-proof-….html)")
+	return cmd
+}
+
+func saveProof(cmd *cobra.Command, args []string) (err error) {
+	about := &artifact{hash: args[0]}
+	_, noClaim := protocol.ParseClaimID(args[0])
+	if _, noAssertion := protocol.ParseAssertionID(args[0]); noClaim != nil && noAssertion != nil {
+		if about, err = lookupArtifact(cmd, args[0]); err != nil {
+			return err
+		}
+	}
+	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
+	if path != cli.StdinName && cli.Exists(path) {
+		return cli.WithHint(path+" already exists and will not be overwritten", "Name another file with --out.")
+	}
+	node, err := lookupClient(cmd, []*artifact{about})
+	if err != nil {
+		return err
+	}
+	answer, err := node.Ask(http.MethodGet, "/proof/"+about.hash, "", nil)
+	if err != nil {
+		return err
+	}
+	if err := answer.Err(); err != nil {
+		return err
+	}
+	if _, err := proof.ReadSaved(string(answer.Body)); err != nil {
+		return cli.WrongAnswer("it is not a proof")
+	}
+	if path == cli.StdinName {
+		_, err = cmd.OutOrStdout().Write(answer.Body)
+		return err
+	}
+	if err := atomicfile.WriteFile(path, answer.Body, 0o644); err != nil {
+		return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
+	}
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, map[string]string{"file": path})
+	}
+	return cli.Print(cmd, "%s\n", path)
+}
+
+func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text), "<") }
+
+// verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
+func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
+	show := func(r *assertionReport, end *cli.Exit) error {
+		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless &&
+			cli.Flag(cmd, flagSavedKeys) != "true" {
+			defer cli.Note(cmd, "If the domain no longer publishes the key, use --%s to trust the keys in the file.",
+				flagSavedKeys)
+		}
+		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
+	}
+	saved, err := proof.ReadSaved(page)
+	if err != nil {
+		return show(new(assertionReport).conclude(err))
+	}
+	open := []string{"that a browser shows the same for this file: rely on this output instead"}
+	if cli.Flag(cmd, flagSavedKeys) == "true" {
+		keys = func(domain string) ([]protocol.DomainKey, error) {
+			own, err := saved.KeysOf(domain)
+			for _, key := range own {
+				if line := "that " + domain + " had the key " +
+					protocol.EncodePublicKey(key.Public); !slices.Contains(open, line) {
+					open = append(open, line)
+				}
+			}
+			return own, err
+		}
+		o.Keys, o.Latest, o.Retired = keys.Public, nil, nil
+		o.Domains = nil
+		open = append(open, "WHOSE KEYS THESE ARE: they come from the file, and a forger would put in their own")
+	}
+	o.Indexes, o.Evidence = saved.Indexes, append([]string{}, saved.Evidence...) // not nil, even if it is empty
+	var reports []*assertionReport
+	for _, answer := range saved.Assertions {
+		r, end := verifyAssertion(answer, o, hash)
+		if reports = append(reports, r); end != nil {
+			return show(r, end)
+		}
+	}
+	if saved.Claim != nil {
+		if hash != "" || o.Cosigners != nil {
+			return errors.New("this is the proof of a claim: --file and --cosigner are for assertions")
+		}
+		network := cmp.Or(o.Network, protocol.Production)
+		r, end := claimReport(saved.Claim.VerifyRetired(cmd.Context(), network, keys, o.Retired))
+		if end == nil && o.Policy != nil {
+			r, end = r.addWitnesses(saved.Claim.Witnesses(o.Policy))
+		}
+		if reports = append(reports, r); end != nil {
+			return show(r, end)
+		}
+	}
+	for _, r := range reports {
+		r.Open = append(r.Open, open...)
+		shown := show(r, nil) // every report is shown, also after an error
+		err = cmp.Or(err, shown)
+	}
+	if saved.Claim == nil && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
+			"mir lookup %s",
+			reports[0].Artifact)
+	}
+	return err
+}
+
+func claimReport(c *protocol.Claim, logged *proof.Logged, err error) (*assertionReport, *cli.Exit) {
+	r := new(assertionReport)
+	if err != nil {
+		return r.conclude(err)
+	}
+	r.ClaimID, r.Type, r.Key, r.Open = c.ID(), c.Type, c.KeyFingerprint, []string{"that what the domain says is true"}
+	r.Proved = []string{fmt.Sprintf("%s signed %s about the subject %s, dated %s.", c.Host(), c.Type, c.Subject,
+		cli.FormatTime(c.Time()))}
+	if logged != nil {
+		r.Origin, r.Index, r.LoggedAt = logged.Origin, &logged.Index, logged.At
+		r.Proved = append(r.Proved, fmt.Sprintf("It is entry %d in the log %s.", logged.Index, logged.Origin))
+	}
+	return r.conclude(nil)
+}
+
+// addWitnesses adds the result of checking a claim's receipt against a policy.
+func (r *assertionReport) addWitnesses(found []translog.Cosignature, err error) (*assertionReport, *cli.Exit) {
+	if err != nil {
+		return new(assertionReport).conclude(err)
+	}
+	for _, witness := range found {
+		r.Proved = append(r.Proved, fmt.Sprintf("The witness %s cosigned a checkpoint with this entry, at %s by its "+
+			"clock.", witness.Name, cli.FormatTime(witness.Time)))
+	}
+	return r, nil
+}

@@ -1,0 +1,105 @@
+package claim
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keysource"
+	"mirnode/protocol"
+	"mirnode/verifier"
+	"mirnode/words"
+)
+
+func newClaimGetCommand() *cobra.Command {
+	var verify bool
+	cmd := &cobra.Command{
+		Use:   "get CLAIM-ID",
+		Short: "Get a claim from a node",
+		Long: "Prints a claim byte for byte as it was submitted, and prints what the node says about it on standard\n" +
+			"error. With --verify the claim is verified here, with keys that are looked up here or come from\n" +
+			"--keys, so that the node need not be trusted.",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if !verify && (cmd.Flags().Changed("keys") || cmd.Flags().Changed("key-name")) {
+				return fmt.Errorf("--keys and --key-name need --verify")
+			}
+			return runClaimGet(cmd, args[0], verify)
+		},
+	}
+	cmd.Flags().BoolVar(&verify, "verify", false, "verify the claim here")
+	cli.AddReaderFlags(cmd)
+	keysource.AddFlags(cmd)
+	return cmd
+}
+
+func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
+	sigHash, err := protocol.ParseClaimID(id)
+	if err != nil {
+		return cli.WithHint(fmt.Sprintf("%q is not a claim ID", id),
+			"A claim ID is claim_ followed by 64 hex digits, as `mir claim submit` and `mir claim list` print it.")
+	}
+	node, err := cli.NewReader(cmd)
+	if err != nil {
+		return err
+	}
+	stored, raw, err := cli.Get[client.StoredClaim](node, "/claims/"+strings.ToLower(id))
+	if err != nil {
+		return err
+	}
+	cli.NoteCoverage(cmd, stored.Coverage)
+	claim, err := protocol.ParseClaim(stored.Claim)
+	if err != nil {
+		return cli.RejectInvalid(err)
+	}
+	if claim.SigHash() != sigHash {
+		return cli.Rejected(fmt.Errorf("the node answered with another claim, %s", claim.ID()))
+	}
+	if cli.WantsJSON(cmd) {
+		err = cli.PrintRaw(cmd, raw)
+	} else {
+		err = printDocument(cmd, claim)
+		noteStored(cmd, node.Base.Host, stored)
+	}
+	if err != nil || !verify {
+		return err
+	}
+	return verifyHere(cmd, claim)
+}
+
+// noteStored prints what a node says about a claim on the error stream.
+func noteStored(cmd *cobra.Command, node string, stored *client.StoredClaim) {
+	how := "the node found the key in " + cli.JoinChannels(stored.Verified.Channels)
+	if observers := len(stored.Verified.Observers); observers > 0 {
+		how = cli.Plural(observers, "node") + " had seen the domain publish the key"
+	}
+	cli.Note(cmd, "Kept by %s since %s; %s.", node, stored.IngestedAt.Format(cli.AnswerTime), how)
+	if stored.Key == nil {
+		return
+	}
+	for _, fact := range words.ClaimKeyFacts(stored.LoggedAt, stored.Key) {
+		cli.Note(cmd, "%s: %s.", fact.Label, fact.Value)
+	}
+	for _, warning := range words.ClaimWarnings(stored.Key) {
+		cli.Note(cmd, "%s", warning)
+	}
+}
+
+// verifyHere verifies a claim that a node returned, and prints the result on the error stream.
+func verifyHere(cmd *cobra.Command, claim *protocol.Claim) error {
+	keys, err := keysource.ForClaims(cmd)
+	if err != nil {
+		return err
+	}
+	defer keys.Close() //nolint:errcheck // nothing was written
+	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})
+	var tally outcomes
+	tally.add(verdict, err)
+	if err := newVerifyReport(verdict, err).page(cmd.ErrOrStderr(), claim.ID()).Print(); err != nil {
+		return err
+	}
+	return tally.exit()
+}

@@ -1,0 +1,122 @@
+package conformance
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/renameio/v2"
+	"github.com/spf13/cobra"
+
+	"mirnode/conformance"
+	"mirnode/conformance/report"
+	"mirnode/internal/command/cli"
+)
+
+// conformanceOutput has the format and files of the report.
+type conformanceOutput struct {
+	format, out, badge string
+}
+
+func (o *conformanceOutput) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.format, "format", string(report.Text), "the format of the report: "+
+		strings.Join(cli.Words(report.Formats()), ", "))
+	cmd.Flags().StringVar(&o.out, "out", "", "write the report to this file (default: standard output)")
+	cmd.Flags().StringVar(&o.badge, "badge", "", "write a badge to this file, an SVG picture")
+}
+
+// complete refuses unknown formats, and files that would overwrite each other.
+func (o *conformanceOutput) complete(caOut string) error {
+	for _, pair := range []struct{ flag, path, other, otherPath string }{
+		{"--out", o.out, "--badge", o.badge}, {"--out", o.out, "--ca-out", caOut}, {"--badge", o.badge, "--ca-out",
+			caOut},
+	} {
+		if samePath(pair.path, pair.otherPath) {
+			return cli.WithHint(fmt.Sprintf("%s and %s name the same file", pair.flag, pair.other),
+				"Each would overwrite the other.")
+		}
+	}
+	if _, err := report.ParseFormat(o.format); err != nil {
+		return cli.WithHint("--format: "+err.Error(), "")
+	}
+	return nil
+}
+
+// samePath reports whether both paths name the same file, existing or not. Two empty paths are the
+// same.
+func samePath(a, b string) bool {
+	if a == "" || b == "" {
+		return false
+	}
+	wholeA, errA := filepath.Abs(a)
+	wholeB, errB := filepath.Abs(b)
+	if errA == nil && errB == nil && wholeA == wholeB {
+		return true
+	}
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// conformanceFiles are the files of a report. They are created before the run, so that it does not
+// fail at its end. Old files stay until the new ones are complete.
+type conformanceFiles struct {
+	o          *conformanceOutput
+	stdout     io.Writer
+	out, badge *renameio.PendingFile // nil: not requested
+}
+
+func (o *conformanceOutput) open(stdout io.Writer) (*conformanceFiles, error) {
+	f := &conformanceFiles{o: o, stdout: stdout}
+	for _, file := range []struct {
+		flag, path string
+		pending    **renameio.PendingFile
+	}{{"--out", o.out, &f.out}, {"--badge", o.badge, &f.badge}} {
+		if file.path == "" {
+			continue
+		}
+		var err error
+		if *file.pending, err = renameio.NewPendingFile(file.path, renameio.WithPermissions(0o644)); err != nil {
+			if failed, ok := errors.AsType[*fs.PathError](err); ok { // it names a temporary file
+				err = fmt.Errorf("%s: %w", file.path, failed.Err)
+			}
+			return nil, errors.Join(cli.Misuse(cli.WithHint(file.flag+": "+cli.Printable(err.Error()), "")),
+				f.discard())
+		}
+	}
+	return f, nil
+}
+
+// write writes the report and the badge.
+func (f *conformanceFiles) write(result *conformance.Result) error {
+	format, err := report.ParseFormat(f.o.format)
+	if err != nil {
+		return err
+	}
+	if f.out == nil {
+		err = report.Write(f.stdout, format, result)
+	} else if err = report.Write(f.out, format, result); err == nil {
+		err = f.out.CloseAtomicallyReplace()
+	}
+	if f.badge != nil && err == nil {
+		if err = report.Badge(f.badge, result); err == nil {
+			err = f.badge.CloseAtomicallyReplace()
+		}
+	}
+	return errors.Join(err, f.discard())
+}
+
+// discard removes unfinished files and keeps the old ones.
+func (f *conformanceFiles) discard() error {
+	var failed error
+	for _, pending := range []*renameio.PendingFile{f.out, f.badge} {
+		if pending != nil {
+			failed = errors.Join(failed, pending.Cleanup())
+		}
+	}
+	return failed
+}

@@ -1,0 +1,158 @@
+package conformance
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/conformance"
+	"mirnode/conformance/cases"
+	"mirnode/internal/command/cli"
+)
+
+// How often progress is shown.
+const (
+	caseLineEvery = 100 * time.Millisecond // the line that is updated on a terminal
+	caseNoteEvery = 10 * time.Second       // a new line elsewhere
+)
+
+// caseProgress shows the progress of a run on the error stream: one updated line on a terminal, an
+// occasional line elsewhere. Failures are shown at once, with verbose everything is.
+type caseProgress struct {
+	out               io.Writer
+	paint             cli.Paint
+	terminal, verbose bool
+	began, shown      time.Time
+
+	running         []string // IDs, in the order of their start
+	done, total     int
+	failed, skipped int
+	untold          bool // the note that further failures are not shown was printed
+}
+
+func newCaseProgress(r *conformanceRun) *caseProgress {
+	out, now := r.cmd.ErrOrStderr(), time.Now()
+	_, terminal := cli.Terminal(out)
+	return &caseProgress{
+		out: out, paint: cli.NewPaint(out), terminal: terminal, verbose: r.verbose, began: now, shown: now,
+	}
+}
+
+// event handles one event of the run. The engine calls it from one goroutine at a time.
+func (p *caseProgress) event(e conformance.Event) {
+	p.done, p.total = e.Done, e.Total
+	if e.Outcome == nil {
+		p.running = append(p.running, e.Case.ID)
+	} else {
+		if at := slices.Index(p.running, e.Case.ID); at >= 0 {
+			p.running = slices.Delete(p.running, at, at+1)
+		}
+		p.caseDone(e.Outcome)
+	}
+	p.count()
+}
+
+func (p *caseProgress) caseDone(o *conformance.Outcome) {
+	var bom string
+	switch o.Status {
+	case conformance.Fail:
+		p.failed++
+		if bom = p.paint.Red("FAIL"); o.Case.Requirement.Level == cases.Should {
+			bom = p.paint.Yellow("FAIL")
+		}
+	case conformance.UnexpectedPass:
+		p.failed++
+		bom = p.paint.Red("pass, unexpected")
+	case conformance.Skip:
+		p.skipped++
+		bom = p.paint.Dim("skip")
+	case conformance.ExpectedFailure:
+		bom = p.paint.Dim("fail, expected")
+	case conformance.Choice:
+		bom = p.paint.Green("choice")
+	default:
+		bom = p.paint.Green("pass")
+	}
+	if !p.verbose && o.Status != conformance.Fail && o.Status != conformance.UnexpectedPass {
+		return
+	}
+	if p.failed > maxFailuresShown && !p.verbose {
+		if !p.untold {
+			p.untold = true
+			p.clear()
+			fmt.Fprintln(p.out, "Further failures are in the report; -v prints them here.")
+		}
+		return
+	}
+	p.clear()
+	fmt.Fprintf(p.out, "%s %s %s", bom, o.Case.Requirement.Level, o.Case.ID)
+	if p.verbose && o.Status != conformance.Skip {
+		fmt.Fprintf(p.out, " %s", p.paint.Dim(o.Finding.Duration.Round(time.Millisecond).String()))
+	}
+	if why := o.Finding.Skipped + o.Finding.Message + o.Finding.Choice; why != "" {
+		fmt.Fprintf(p.out, ": %s", cli.Printable(caseText(why)))
+	}
+	fmt.Fprintln(p.out)
+}
+
+// maxFailuresShown bounds the failures that get a line, so that other messages stay visible.
+const maxFailuresShown = 10
+
+// maxProgressText bounds the text of a finding in a line, in runes. The report has all of it.
+const maxProgressText = 200
+
+func caseText(text string) string {
+	if runes := []rune(text); len(runes) > maxProgressText {
+		return string(runes[:maxProgressText]) + "…"
+	}
+	return text
+}
+
+// clear removes the progress line.
+func (p *caseProgress) clear() {
+	if p.terminal {
+		fmt.Fprint(p.out, "\r\x1b[K")
+	}
+}
+
+// count updates the progress if it is due.
+func (p *caseProgress) count() {
+	every := caseNoteEvery
+	if p.terminal {
+		every = caseLineEvery
+	}
+	now := time.Now()
+	if now.Sub(p.shown) < every {
+		return
+	}
+	p.shown = now
+	line := p.line()
+	if p.terminal {
+		fmt.Fprintf(p.out, "\r\x1b[K%s", line)
+	} else {
+		fmt.Fprintln(p.out, line)
+	}
+}
+
+// maxCasesShown bounds the running cases that a line names.
+const maxCasesShown = 2
+
+func (p *caseProgress) line() string {
+	line := fmt.Sprintf("%d of %d, %d failed", p.done, p.total, p.failed)
+	if p.skipped > 0 {
+		line += fmt.Sprintf(", %d skipped", p.skipped)
+	}
+	line += fmt.Sprintf(", %v", time.Since(p.began).Round(time.Second))
+	if len(p.running) > 0 {
+		line += ": " + strings.Join(p.running[:min(maxCasesShown, len(p.running))], ", ")
+		if more := len(p.running) - maxCasesShown; more > 0 {
+			line += fmt.Sprintf(" and %d more", more)
+		}
+	}
+	return line
+}
+
+// end clears the progress line for later output.
+func (p *caseProgress) end() { p.clear() }

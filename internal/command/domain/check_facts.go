@@ -1,0 +1,90 @@
+package domain
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"mirnode/client"
+	"mirnode/discovery"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+)
+
+// factsTimeout bounds the question to the node, which the check can do without.
+const factsTimeout = 10 * time.Second
+
+// askNode returns what the node knows about the domain's keys, or nothing if no node is named.
+func (c *domainCheck) askNode(ctx context.Context) ([]client.KeyFacts, error) {
+	if c.node == nil {
+		return nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, factsTimeout)
+	defer cancel()
+	report, err := c.node.DomainKeys(ctx, c.domain, "")
+	if err != nil {
+		return nil, err
+	}
+	return report.KeyFacts, nil
+}
+
+// keyFacts turns what a node knows about the domain's keys into findings.
+func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts) (list []finding) {
+	add := func(level discovery.Level, fix, format string, args ...any) {
+		list = append(list, finding{Finding: discovery.Finding{
+			Level: level, Message: fmt.Sprintf(format, args...), Fix: fix,
+		}})
+	}
+	usable := slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool {
+		return !slices.ContainsFunc(facts, func(f client.KeyFacts) bool {
+			return f.Fingerprint == k.Fingerprint && !f.RevokedAt.IsZero()
+		})
+	})
+	for _, f := range facts {
+		name, revoked := "the key "+short(f.Fingerprint), f.RevokedAt.UTC().Format(time.RFC3339)
+		published := slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool {
+			return k.Fingerprint == f.Fingerprint
+		})
+		switch {
+		case f.RevokedAt.IsZero():
+		case c.public != nil && protocol.Fingerprint(c.public) == f.Fingerprint, published && !usable:
+			add(discovery.Fail, "mir key new\nmir key publish "+c.domain,
+				"%s was revoked at %s, so nodes refuse new claims with it", name, revoked)
+		case published:
+			add(discovery.Warn, "remove it, because verifiers that do not ask a node still accept it",
+				"%s was revoked at %s, but it is still published", name, revoked)
+		default:
+			add(discovery.Pass, "", "%s was revoked at %s", name, revoked)
+		}
+		switch {
+		case !published || !f.RevokedAt.IsZero():
+		case len(f.Continues) > 0:
+			add(discovery.Pass, "",
+				"%s continues earlier keys, and was first seen on %s", name, cli.FormatDate(f.LinkedSince))
+		case !f.FirstSeen.IsZero():
+			add(discovery.Pass, "", "%s was first seen on %s, with no link to earlier keys", name,
+				cli.FormatDate(f.FirstSeen))
+		}
+		for _, n := range f.Compromises {
+			level, fix := discovery.Pass, ""
+			if published && f.RevokedAt.IsZero() {
+				level, fix = discovery.Warn, "if the report is right: mir key revoke "+c.domain+" --key FILE"
+			}
+			add(level, fix, "%s is reported as compromised since %s by the key %s, which %s", name,
+				n.Since.UTC().Format(time.RFC3339), short(n.SignedBy), standingOf(n))
+		}
+	}
+	return list
+}
+
+// standingOf describes the key that signed a notice, and says so if the notice has no effect.
+func standingOf(n client.CompromiseNotice) string {
+	switch {
+	case n.SignerRevoked:
+		return "has been revoked, so the report flags no claims"
+	case n.Linked:
+		return "continues it"
+	}
+	return "does not continue it, so the report flags no claims"
+}

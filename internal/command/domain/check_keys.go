@@ -1,0 +1,172 @@
+package domain
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirnode/discovery"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+)
+
+// keyTimes checks the keys' validity periods.
+func (c *domainCheck) keyTimes(report *discovery.Report) []finding {
+	var list []finding
+	add := func(level discovery.Level, fix, format string, args ...any) {
+		list = append(list, finding{
+			Finding: discovery.Finding{
+				Channel: protocol.WellKnown, Level: level, Message: fmt.Sprintf(format, args...), Fix: fix,
+			},
+		})
+	}
+	now, usable := c.now(), 0
+	for _, key := range report.Keys {
+		name := "the key " + key.Fingerprint[:16] + "…"
+		if key.Created.After(now.Add(protocol.ClockSkew)) {
+			add(discovery.Warn, "", "%s says that it was created in the future, %s: claims before that are flagged",
+				name, cli.FormatDate(key.Created))
+		}
+		switch {
+		case key.Expires.IsZero():
+			usable++
+		case key.Expires.After(now.Add(expiresSoon)):
+			usable++
+			add(discovery.Pass, "", "%s is valid until %s", name, cli.FormatDate(key.Expires))
+		case key.Expires.After(now):
+			usable++
+			add(discovery.Warn, "publish its successor now: mir key new", "%s expires soon, on %s", name,
+				cli.FormatDate(key.Expires))
+		case key.Expires.Add(keptAfterEnd).After(now):
+			add(discovery.Pass, "", "%s was retired on %s: older claims still verify; keep it until %s", name,
+				cli.FormatDate(key.Expires), cli.FormatDate(key.Expires.Add(keptAfterEnd)))
+		default:
+			add(discovery.Warn, "",
+				"%s was retired on %s, over a year ago: remove it, unless its claims must still verify", name,
+				cli.FormatDate(key.Expires))
+		}
+	}
+	if len(report.Keys) > 0 && usable == 0 {
+		list = append(list, finding{Finding: discovery.Finding{Level: discovery.Fail,
+			Message: "every key has expired: new claims are rejected with " + string(protocol.KeyExpired),
+			Fix:     c.newKey()}})
+	}
+	return list
+}
+
+// lifetimes checks how long the answers may be cached.
+func (c *domainCheck) lifetimes(report *discovery.Report) []finding {
+	var list []finding
+	record := "set it to 300, which is 5 minutes" // for an alias, whose records are in another domain
+	if len(report.DNS.Chain) == 0 {
+		public := make([]ed25519.PublicKey, len(report.DNS.Keys))
+		for i, key := range report.DNS.Keys {
+			public[i] = key.Public
+		}
+		record = c.records(public...)
+	}
+	for _, one := range []struct {
+		channel protocol.Channel
+		what    string
+		report  discovery.ChannelReport
+		fix     string
+	}{
+		{protocol.DNS, "TTL of the TXT records", report.DNS, record},
+		{protocol.WellKnown, "max-age of the document", report.WellKnown, "Cache-Control: max-age=300"},
+	} {
+		ttl := one.report.TTL
+		if len(one.report.Keys) == 0 || ttl == 0 {
+			continue
+		}
+		f := discovery.Finding{Channel: one.channel, Level: discovery.Warn, Fix: one.fix}
+		switch {
+		case ttl < shortLife:
+			f.Message = fmt.Sprintf("the %s is %v: caches expire at once, so verification depends on your servers "+
+				"being up", one.what, ttl)
+		case ttl > longLife:
+			f.Message = fmt.Sprintf(
+				"the %s is %v: a new key is seen late, and a withdrawn one stays trusted for a long time",
+				one.what, ttl)
+		default:
+			f.Level, f.Fix, f.Message = discovery.Pass, "", fmt.Sprintf("the %s is %v", one.what, ttl)
+		}
+		list = append(list, finding{Finding: f})
+	}
+	if chain := report.DNS.Chain; len(chain) > 0 {
+		list = append(list, finding{Finding: discovery.Finding{Channel: protocol.DNS, Level: discovery.Warn,
+			Message: fmt.Sprintf(
+				"the TXT records are an alias (CNAME) of %s: the owner of that name decides which keys are yours",
+				displayValue(chain[len(chain)-1]))}})
+	}
+	return list
+}
+
+// ownKey checks that the user's key is published.
+func (c *domainCheck) ownKey(report *discovery.Report) []finding {
+	if c.public == nil {
+		return nil
+	}
+	holds := func(r discovery.ChannelReport) bool {
+		return slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool { return bytes.Equal(k.Public, c.public) })
+	}
+	inDNS, inDocument := holds(report.DNS), holds(report.WellKnown)
+	var list []finding
+	for _, one := range []struct {
+		channel protocol.Channel
+		where   string
+		here    bool
+		there   bool
+		fix     string
+		status  discovery.Status
+	}{
+		{protocol.WellKnown, "the well-known document", inDocument, inDNS, c.documentWith(report.WellKnown.Keys),
+			report.WellKnown.Status},
+		{protocol.DNS, "DNS", inDNS, inDocument, c.records(c.public), report.DNS.Status},
+	} {
+		f := discovery.Finding{
+			Channel: one.channel, Level: discovery.Fail, Message: "your key is not in " + one.where, Fix: one.fix,
+		}
+		switch {
+		case one.here:
+			f = discovery.Finding{Channel: one.channel, Level: discovery.Pass, Message: "your key is in " + one.where}
+		case one.status == discovery.StatusUnreachable:
+			continue // unknown, and already reported
+		case one.there:
+			f.Level = discovery.Warn
+		}
+		list = append(list, finding{Finding: f})
+	}
+	return list
+}
+
+// documentWith returns where to serve the document, and its text with the key added.
+func (c *domainCheck) documentWith(keys []protocol.DomainKey) string {
+	all := append(slices.Clone(keys), protocol.DomainKey{Public: c.public, Fingerprint: protocol.Fingerprint(c.public)})
+	return discovery.DocumentFix(c.domain, all, c.now())
+}
+
+// served reports whether claims verify by a channel now: it has a key that has not expired, and is
+// the user's if one was given.
+func (c *domainCheck) served(r discovery.ChannelReport) bool {
+	return slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool {
+		return (k.Expires.IsZero() || k.Expires.After(c.now())) && (c.public == nil || bytes.Equal(k.Public, c.public))
+	})
+}
+
+// reservedNames are top-level domains that exist only in closed networks (RFC 6761).
+var reservedNames = []string{"test", "localhost", "invalid", "example"}
+
+// closedNetwork suggests a cluster's settings if such a name was looked up on the internet.
+func (c *domainCheck) closedNetwork(report *discovery.Report) []finding {
+	top := c.domain[strings.LastIndex(c.domain, ".")+1:]
+	if len(report.Keys) > 0 || len(c.settings.Resolvers) > 0 || !slices.Contains(reservedNames, top) {
+		return nil
+	}
+	return []finding{{Finding: discovery.Finding{Level: discovery.Warn,
+		Message: fmt.Sprintf(
+			"names under .%s exist only in closed networks, and you did not name a resolver for one. Did you mean a "+
+				"cluster?", top),
+		Fix: `eval "$(mir cluster env --dir DIR)"`}}}
+}

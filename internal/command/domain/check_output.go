@@ -1,0 +1,226 @@
+package domain
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/discovery"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+)
+
+// The results of a check, as --json shows them.
+const (
+	checkPassed     = "pass"
+	checkWarned     = "warn"
+	checkFailed     = "fail"
+	checkUnanswered = "unreachable"
+)
+
+// checkResult is the result of checking a domain.
+type checkResult struct {
+	Domain   string              `json:"domain"`
+	Result   string              `json:"result"` // pass, warn, fail or unreachable: that of the worst finding
+	Findings []discovery.Finding `json:"findings"`
+	Report   *discovery.Report   `json:"report"` // without its findings, which are in Findings
+	// KeyFacts are what the node knows about the keys, if one was asked.
+	KeyFacts []client.KeyFacts `json:"keyFacts,omitempty"`
+
+	outage     bool  // a channel did not answer
+	nodeSilent error // why the node gave no KeyFacts
+}
+
+// complete reports whether waiting can improve nothing more.
+func (r *checkResult) complete() bool {
+	return r.Result == checkPassed || r.Result == checkWarned && !r.outage
+}
+
+// finding is an additional finding of this program. It replaces the report's finding whose message
+// starts with replaces; "": none.
+type finding struct {
+	discovery.Finding
+	replaces string
+}
+
+// result merges the report's findings and the additional ones.
+func (c *domainCheck) result(report *discovery.Report, additional []finding) *checkResult {
+	bare := *report
+	bare.Findings = nil
+	r := &checkResult{Domain: report.Domain, Report: &bare}
+	for _, reported := range report.Findings {
+		if !isReplaced(reported, additional) {
+			r.Findings = append(r.Findings, c.forProgram(reported, report, additional))
+		}
+	}
+	for _, f := range additional {
+		r.Findings = append(r.Findings, f.Finding)
+	}
+	warned, failed, unanswered := false, false, false
+	for i, f := range r.Findings {
+		r.Findings[i].Fix = besideAlias(f.Fix, report)
+		outage := f.Level != discovery.Pass && isOutage(f, report)
+		r.outage = r.outage || outage
+		warned = warned || f.Level == discovery.Warn
+		failed = failed || f.Level == discovery.Fail && !outage
+		unanswered = unanswered || f.Level == discovery.Fail && outage
+	}
+	switch {
+	case failed:
+		r.Result = checkFailed
+	case unanswered:
+		r.Result = checkUnanswered
+	case warned:
+		r.Result = checkWarned
+	default:
+		r.Result = checkPassed
+	}
+	return r
+}
+
+// besideAlias moves proposed records to the target of a CNAME: DNS forbids other records beside one.
+func besideAlias(fix string, report *discovery.Report) string {
+	name, chain := keyLabel+"."+report.Domain+". ", report.DNS.Chain
+	if len(chain) == 0 || !strings.Contains(fix, name) {
+		return fix
+	}
+	return strings.ReplaceAll(fix, name, strings.TrimSuffix(chain[len(chain)-1], ".")+". ") +
+		"\nor remove the CNAME at " + name + "and put the record there: DNS allows no record beside a CNAME"
+}
+
+// silentResolver matches the message about a resolver that gives no answer, not even an error.
+var silentResolver = regexp.MustCompile(`(udp|tcp|tls)://\S+: (connection refused|no answer in time)`)
+
+// forProgram rewrites a finding of the report for users of this program.
+func (c *domainCheck) forProgram(
+	f discovery.Finding, report *discovery.Report, additional []finding,
+) discovery.Finding {
+	switch {
+	case f.Level == discovery.Fail && isOutage(f, report):
+		if silentResolver.MatchString(f.Message) {
+			f.Fix = "is this resolver running? --resolver udp://ADDR:53 names another (env MIR_RESOLVERS). If it is, " +
+				"repair the domain's name server"
+		}
+		if filteredReply.MatchString(f.Message) {
+			f.Fix = "the resolver blocks this name, so choose another one with --resolver udp://ADDR:53"
+		}
+		by := ""
+		if f.Channel == protocol.WellKnown && c.served(report.DNS) {
+			by = "DNS"
+		} else if f.Channel == protocol.DNS && c.served(report.WellKnown) {
+			by = "the well-known document"
+		}
+		if by != "" {
+			f.Level = discovery.Warn
+			f.Message += "; until it does, claims verify by " + by + " alone, and a key that was published here " +
+				"is not withdrawn"
+		}
+		return f
+	case f.Level == discovery.Fail && f.Channel == protocol.WellKnown &&
+		report.WellKnown.Status == discovery.StatusRefused:
+		f.Fix = "point the domain to a public address; in a closed network, allow its range: --" + cli.FlagAllowRange +
+			" 10.0.0.0/8, for example"
+		return f
+	}
+	return withoutPlaceholders(f, report, additional)
+}
+
+func isReplaced(reported discovery.Finding, additional []finding) bool {
+	return slices.ContainsFunc(additional, func(f finding) bool {
+		return f.replaces != "" && strings.HasPrefix(reported.Message, f.replaces)
+	})
+}
+
+// withoutPlaceholders removes fixes that contain a placeholder for the key, and adds one finding
+// about how to get a key. It adds none if the key is known, or if a malformed document is there:
+// that may contain the key that signed claims.
+func withoutPlaceholders(f discovery.Finding, report *discovery.Report, additional []finding) discovery.Finding {
+	if len(report.Keys) > 0 || f.Level == discovery.Pass || isOutage(f, report) {
+		return f
+	}
+	known := report.WellKnown.Status == discovery.StatusInvalid
+	for _, one := range additional {
+		known = known || one.Fix != ""
+	}
+	switch f.Fix = ""; {
+	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusInvalid:
+		f.Fix = "answer 200, with Content-Type: application/json and the document of\nmir key publish --format " +
+			"well-known " + report.Domain
+	case f.Channel == "" && report.Missing && known:
+		f.Fix = "is the name spelt correctly, and registered?"
+	case f.Channel == "" && report.Missing:
+		f.Fix = "is the name spelt correctly, and registered? Then publish a key:\nmir key new\nmir key publish " +
+			report.Domain
+	case f.Channel == "" && !known:
+		f.Fix = "mir key new\nmir key publish " + report.Domain
+	}
+	return f
+}
+
+// isOutage reports whether a channel did not answer, which may be temporary.
+func isOutage(f discovery.Finding, report *discovery.Report) bool {
+	return f.Channel == protocol.DNS && report.DNS.Status == discovery.StatusUnreachable ||
+		f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusUnreachable
+}
+
+// summary is the result in a few words.
+func (r *checkResult) summary() string {
+	failures, warnings := 0, 0
+	for _, f := range r.Findings {
+		switch f.Level {
+		case discovery.Fail:
+			failures++
+		case discovery.Warn:
+			warnings++
+		}
+	}
+	words := r.Result
+	if failures > 0 {
+		words += ", " + cli.Plural(failures, "failure")
+	}
+	if warnings > 0 {
+		words += ", " + cli.Plural(warnings, "warning")
+	}
+	return words
+}
+
+// page groups the findings by what the user has to edit.
+func (r *checkResult) page(out io.Writer) *cli.Page {
+	page := cli.NewPage(out)
+	for _, group := range []struct {
+		channel protocol.Channel
+		title   string
+	}{{protocol.DNS, "DNS"}, {protocol.WellKnown, "Well-known document"}, {"", "The domain"}} {
+		for _, f := range r.Findings {
+			if f.Channel != group.channel {
+				continue
+			}
+			if group.title != "" {
+				page.Text(page.Bold(group.title))
+				group.title = "" // only above the first
+			}
+			writeFinding(page, f)
+		}
+	}
+	page.Text(page.Bold(r.Domain + ": " + r.summary()))
+	return page
+}
+
+func writeFinding(page *cli.Page, f discovery.Finding) {
+	colour := map[discovery.Level]func(string) string{discovery.Pass: page.Green, discovery.Warn: page.Yellow,
+		discovery.Fail: page.Red}[f.Level]
+	page.Text("  " + colour(string(f.Level)) + "  " + cli.Printable(f.Message))
+	lead := "fix:"
+	for line := range strings.SplitSeq(strings.TrimSpace(f.Fix), "\n") {
+		if line != "" {
+			page.Text(fmt.Sprintf("        %-4s %s", lead, cli.Printable(line)))
+		}
+		lead = ""
+	}
+}
+
+// filteredReply matches the finding about a reply that a resolver's own policy has replaced (RFC 8914).
+var filteredReply = regexp.MustCompile(`: [A-Z]+, (?:Blocked|Censored|Filtered|Forged Answer)`)

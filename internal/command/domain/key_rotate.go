@@ -1,0 +1,102 @@
+package domain
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keyfile"
+	"mirnode/protocol"
+)
+
+func newKeyRotateCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rotate DOMAIN [--key FILE] --out FILE",
+		Short: "Create the key that replaces a domain's key, and link the two",
+		Long: "Creates a new key, signs a link with both keys, and submits the link to a node. Readers then see\n" +
+			"that the new key continues the old one. Publish the new key next; the old one stays valid.\n" +
+			"For a key without a link, use `mir key new`.",
+		Example: "  mir key rotate shop.example.com --key .mir/key.pem --out key-2027.pem",
+		Args:    cobra.ExactArgs(1),
+		RunE:    func(cmd *cobra.Command, args []string) error { return runKeyRotate(cmd, args[0]) },
+	}
+	cmd.Flags().String("key", keyfile.DefaultFile, "PEM file of the current private key")
+	cmd.Flags().String("out", "", "file to write the new key to")
+	cli.RequireFlags(cmd, "out")
+	addDeclarationFlags(cmd, "link")
+	return cmd
+}
+
+func runKeyRotate(cmd *cobra.Command, name string) error {
+	domain, err := cli.DomainArgument(name)
+	if err != nil {
+		return err
+	}
+	old, out := cli.Flag(cmd, "key"), cli.Flag(cmd, "out")
+	previous, err := keyfile.DomainSigner(cmd, old)
+	if err != nil {
+		return err
+	}
+	written := false
+	err = declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+		_, next, err := ed25519.GenerateKey(rand.Reader)
+		if err != nil {
+			return nil, err
+		}
+		// The key is on disk before any log names it.
+		if err := keyfile.Write(out, next); err != nil {
+			return nil, err
+		}
+		written = true
+		draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}
+		return draft.SignWith(previous, next)
+	})
+	switch {
+	case err == nil && !cli.WantsJSON(cmd):
+		cli.Note(cmd, "The new private key is in %s: keep it secret, and keep a copy in a safe place.", out)
+		cli.Note(cmd, "Next, publish it: mir key publish %s --key %s", domain, cli.ShellQuote(out))
+	case written && !cli.WantsJSON(cmd):
+		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish the new one "+
+			"without a link. Otherwise, try again:", out)
+		cli.Note(cmd, "mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
+			sameTarget(cmd))
+	}
+	return err
+}
+
+func newKeyLinkCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "link DOMAIN --previous FILE --key FILE",
+		Short: "Declare that a key continues an earlier one",
+		Long: "Signs a link with two keys that you have already, and submits it to a node. The domain must publish\n" +
+			"the earlier key, or have signed claims with it. A revoked key can no longer sign a link.",
+		Example: "  mir key link shop.example.com --previous old.pem --key new.pem",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			domain, err := cli.DomainArgument(args[0])
+			if err != nil {
+				return err
+			}
+			previous, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "previous"))
+			if err != nil {
+				return err
+			}
+			next, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
+			if err != nil {
+				return err
+			}
+			return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+				draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}
+				return draft.SignWith(previous, next)
+			})
+		},
+	}
+	cmd.Flags().String("previous", "", "PEM file of the earlier private key")
+	cmd.Flags().String("key", "", "PEM file of the new private key")
+	cli.RequireFlags(cmd, "previous", "key")
+	addDeclarationFlags(cmd, "link")
+	return cmd
+}

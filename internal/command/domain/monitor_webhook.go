@@ -1,0 +1,150 @@
+package domain
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"mirnode/discovery"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/format/strictjson"
+)
+
+const (
+	// maxWebhookKeys and maxWebhookFindings bound one POST to some 100 KB. The remaining keys
+	// follow in the next one.
+	maxWebhookKeys, maxWebhookFindings = 20, 10
+	// webhookTries is how often one POST is tried. The pause between tries starts at webhookPause
+	// and doubles.
+	webhookTries = 3
+	webhookPause = time.Second
+)
+
+// webhook receives reports of unexpected keys.
+type webhook struct {
+	url  string
+	http *http.Client
+	sent map[string]bool // fingerprints, and the IDs of erasure requests
+	wait time.Duration   // before the second try
+}
+
+// webhookBody is the posted document.
+type webhookBody struct {
+	Event   string           `json:"event"` // strange_key
+	Domain  string           `json:"domain"`
+	At      time.Time        `json:"at"`
+	Strange []*unexpectedKey `json:"strange"`
+}
+
+// erasureBody is the posted document about an erasure request.
+type erasureBody struct {
+	Event   string          `json:"event"` // erasure_request
+	Domain  string          `json:"domain"`
+	At      time.Time       `json:"at"`
+	Erasure *erasureFinding `json:"erasure"`
+}
+
+// newWebhook checks the URL. The client follows the rules for hosts that others name: HTTPS, and a
+// public address unless the flags allow more.
+func newWebhook(text string, cfg discovery.Config) (*webhook, error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil {
+		return nil, fmt.Errorf("--webhook %q: give an https:// URL without a user name or password", text)
+	}
+	client, err := discovery.NewHTTPClient(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return &webhook{url: u.String(), http: client, sent: make(map[string]bool), wait: webhookPause}, nil
+}
+
+// send posts the unexpected keys and the erasure requests that were not delivered yet.
+func (h *webhook) send(ctx context.Context, r *monitorResult) error {
+	defer h.http.CloseIdleConnections()
+	if err := h.sendKeys(ctx, r); err != nil {
+		return err
+	}
+	for _, e := range r.Erasures {
+		if h.sent[e.ID] || len(h.sent) >= maxReported {
+			continue
+		}
+		data, err := strictjson.Marshal(erasureBody{Event: "erasure_request", Domain: r.Domain, At: r.At, Erasure: e})
+		if err != nil {
+			return err
+		}
+		if err := h.post(ctx, data); err != nil {
+			return err
+		}
+		h.sent[e.ID] = true
+	}
+	return nil
+}
+
+func (h *webhook) sendKeys(ctx context.Context, r *monitorResult) error {
+	for {
+		body := webhookBody{Event: "strange_key", Domain: r.Domain, At: r.At}
+		for _, k := range r.Strange {
+			if len(body.Strange) == maxWebhookKeys {
+				break
+			}
+			if !h.sent[k.Fingerprint] && len(h.sent)+len(body.Strange) < maxReported {
+				short := *k
+				short.Findings = k.Findings[:min(len(k.Findings), maxWebhookFindings)]
+				body.Strange = append(body.Strange, &short)
+			}
+		}
+		if len(body.Strange) == 0 {
+			return nil
+		}
+		data, err := strictjson.Marshal(body)
+		if err != nil {
+			return err
+		}
+		if err = h.post(ctx, data); err != nil {
+			return err
+		}
+		for _, k := range body.Strange {
+			h.sent[k.Fingerprint] = true
+		}
+	}
+}
+
+// post tries to deliver, a few times.
+func (h *webhook) post(ctx context.Context, body []byte) error {
+	wait := h.wait
+	for try := 1; ; try++ {
+		again, err := h.try(ctx, body)
+		if err == nil || !again || try == webhookTries {
+			return err
+		}
+		if !cli.Sleep(ctx, wait) {
+			return err
+		}
+		wait *= 2
+	}
+}
+
+// try posts once, and reports whether another try makes sense.
+func (h *webhook) try(ctx context.Context, body []byte) (again bool, err error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, h.url, bytes.NewReader(body))
+	if err != nil {
+		return false, err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("User-Agent", "mir")
+	answer, err := h.http.Do(request)
+	if err != nil {
+		return true, err
+	}
+	_ = answer.Body.Close() // its content does not matter
+	switch {
+	case answer.StatusCode < 300:
+		return false, nil
+	case answer.StatusCode >= 500 || answer.StatusCode == http.StatusTooManyRequests:
+		return true, fmt.Errorf("it answered %d", answer.StatusCode)
+	}
+	return false, fmt.Errorf("it answered %d", answer.StatusCode)
+}

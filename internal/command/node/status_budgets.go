@@ -1,0 +1,79 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+)
+
+// maxUserLines is how many of the domains that store the most get a line.
+const maxUserLines = 5
+
+// budgets shows who has used the most disk space today, and how long the disk will last.
+func (s *screen) budgets() {
+	b := s.Machine.Budgets
+	if b == nil {
+		return
+	}
+	s.Addf("today", "strangers have stored %s", usedOf(b.StrangersBytes, b.StrangersLimit))
+	for _, user := range b.Largest[:min(len(b.Largest), maxUserLines)] {
+		switch {
+		case user.Exempt:
+			s.Addf("stored by", "%s: %s (exempt)", user.Domain, usedOf(user.Bytes, 0))
+		case s.isBlocked(user.Domain):
+			s.Addf("stored by", "%s: %s (blocked)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
+		case user.Refused > 0:
+			s.Addf("stored by", "%s: %s, and refused %s", user.Domain, usedOf(user.Bytes, b.DomainLimit),
+				cli.Plural(int(user.Refused), "time"))
+			s.needs(user.Domain+" has sent more than the storage budgets allow today",
+				"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
+				cli.ShellQuote(user.Domain))
+		default:
+			s.Addf("stored by", "%s: %s", user.Domain, usedOf(user.Bytes, b.DomainLimit))
+		}
+	}
+	if b.Postponed > 0 {
+		s.Addf("postponed", "%s of other nodes, which this node will fetch when its budgets allow",
+			cli.Plural(int(b.Postponed), "record"))
+	}
+	switch {
+	case b.Full:
+		s.needs("the disk is almost full, so the node stores no new records from strangers",
+			"Free some space or enlarge the disk. The manual has more: /manual/reference/budgets")
+	case b.Filling && b.DaysLeft != nil:
+		s.needs(fmt.Sprintf("the store grows by %s a day, so the node will refuse strangers within %s",
+			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
+			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/reference/budgets")
+	}
+}
+
+// blocksOf returns the node's blocks if its status lists domains. It returns nil if the node does not
+// list its blocks, because the status is useful without them.
+func blocksOf(operator *cli.Client, status *client.Status) []client.Block {
+	if b := status.Machine.Budgets; b == nil || len(b.Largest) == 0 {
+		return nil
+	}
+	list, _, err := cli.Get[client.Blocks](operator, "/admin/blocks")
+	if err != nil {
+		return nil
+	}
+	return list.Blocks
+}
+
+// isBlocked reports whether a block covers the domain with all its subdomains.
+func (s *screen) isBlocked(domain string) bool {
+	return slices.ContainsFunc(s.blocks, func(b client.Block) bool {
+		return !b.Lifted && strings.HasSuffix("."+domain, "."+b.Target)
+	})
+}
+
+// usedOf describes a number of bytes, and their limit unless that is 0.
+func usedOf(used, limit int64) string {
+	if limit == 0 {
+		return inBytes(uint64(used))
+	}
+	return inBytes(uint64(used)) + " of " + inBytes(uint64(limit))
+}
