@@ -31,16 +31,16 @@ type login struct {
 }
 
 // loginFile returns its path.
-func loginFile() (string, error) {
-	dir, err := os.UserConfigDir()
+func loginFile(cmd *cobra.Command) (string, error) {
+	dir, err := cli.ConfigDir(cmd)
 	if err != nil {
 		return "", cli.WithHint("there is no folder for settings: "+err.Error(), "Set HOME.")
 	}
 	return filepath.Join(dir, "mir", "login.json"), nil
 }
 
-func (l *login) save() (string, error) {
-	file, err := loginFile()
+func (l *login) save(cmd *cobra.Command) (string, error) {
+	file, err := loginFile(cmd)
 	if err != nil {
 		return "", err
 	}
@@ -56,7 +56,7 @@ func (l *login) save() (string, error) {
 
 // readLogin returns the log-in that is kept, and a client of its node.
 func readLogin(cmd *cobra.Command) (*cli.Client, error) {
-	file, err := loginFile()
+	file, err := loginFile(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func endSession(node *cli.Client) error {
 func keep(cmd *cobra.Command, node *cli.Client, token string) error {
 	node.Token = token
 	replaced, unread := readLogin(cmd)
-	file, err := (&login{Node: node.Base.String(), Token: token}).save()
+	file, err := (&login{Node: node.Base.String(), Token: token}).save(cmd)
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func NewLogoutCommand() *cobra.Command {
 			if err := endSession(node); err != nil {
 				return err
 			}
-			file, err := loginFile()
+			file, err := loginFile(cmd)
 			if err == nil {
 				err = os.Remove(file)
 			}

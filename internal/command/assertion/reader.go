@@ -3,7 +3,6 @@ package assertion
 import (
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -43,7 +42,7 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 
 // namesNode reports whether the user named the node.
 func namesNode(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed(cli.FlagNode) || os.Getenv(cli.EnvNode) != ""
+	return cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != ""
 }
 
 // maybeAPIKey is issuer.WithAPIKey for public data: an API key that is set up but cannot be read is
@@ -67,7 +66,7 @@ func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
 // if the defaults do.
 func sameNodeFlags(cmd *cobra.Command, c *cli.Client) string {
 	flags := ""
-	byIdentity := c.From != "" && os.Getenv(cli.EnvNode) != c.Base.String()
+	byIdentity := c.From != "" && cli.Getenv(cmd, cli.EnvNode) != c.Base.String()
 	if c.Linked || byIdentity || cmd.Flags().Changed(cli.FlagNode) {
 		flags += fmt.Sprintf(" --%s %s", cli.FlagNode, cli.ShellQuote(c.Base.String()))
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -80,7 +79,7 @@ func newClaimSubmitCommand() *cobra.Command {
 func addAPIKey(cmd *cobra.Command, node *cli.Client) error {
 	err := issuer.WithAPIKey(cmd, node)
 	named := cmd.Flags().Changed(cli.FlagAPIKeyFile) || cmd.Flags().Changed(issuer.FlagIdentity) ||
-		os.Getenv(cli.EnvAPIKey) != ""
+		cli.Getenv(cmd, cli.EnvAPIKey) != ""
 	if err == nil || named || errors.Is(err, cli.ErrInterrupted) {
 		return err
 	}

@@ -42,7 +42,7 @@ func AddOperatorFlag(cmd *cobra.Command) {
 
 // NamesOperator reports whether the user has chosen a node by its listener rather than by its settings.
 func NamesOperator(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed(flagOperator) || os.Getenv(EnvOperator) != "" && namedSettings(cmd) == ""
+	return cmd.Flags().Changed(flagOperator) || Getenv(cmd, EnvOperator) != "" && namedSettings(cmd) == ""
 }
 
 // NewOperatorClient returns a client of a node's operator listener. It needs no key: whoever can

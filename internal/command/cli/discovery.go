@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/x509"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 
@@ -102,7 +101,7 @@ func extraAuthorities(cmd *cobra.Command) ([]*x509.Certificate, error) {
 // Setting returns the flag's value if it is given, else the environment variable, else the flag's
 // default.
 func Setting(cmd *cobra.Command, flag, env string) string {
-	if value := os.Getenv(env); value != "" && !cmd.Flags().Changed(flag) {
+	if value := Getenv(cmd, env); value != "" && !cmd.Flags().Changed(flag) {
 		return value
 	}
 	return Flag(cmd, flag)
@@ -116,7 +115,7 @@ func ListSetting(cmd *cobra.Command, flag, env string) []string {
 		return values
 	}
 	var values []string
-	for value := range strings.SplitSeq(os.Getenv(env), ",") {
+	for value := range strings.SplitSeq(Getenv(cmd, env), ",") {
 		if value = strings.TrimSpace(value); value != "" {
 			values = append(values, value)
 		}

@@ -31,7 +31,7 @@ func addSettingsFlag(cmd *cobra.Command) {
 
 // namedSettings returns the file that --config or MIR_CONFIG names, or "".
 func namedSettings(cmd *cobra.Command) string {
-	return cmp.Or(Flag(cmd, "config"), strings.TrimSpace(os.Getenv(EnvConfig)))
+	return cmp.Or(Flag(cmd, "config"), strings.TrimSpace(Getenv(cmd, EnvConfig)))
 }
 
 // ConfigFile returns the file with the settings of the node that a command is about, or "" if there is none.
@@ -48,7 +48,7 @@ func ConfigFile(cmd *cobra.Command) string {
 func ReadConfig(cmd *cobra.Command) (node.Config, error) {
 	defaults := node.Default()
 	settings := defaults.Settings()
-	environ := slices.DeleteFunc(os.Environ(), func(line string) bool {
+	environ := slices.DeleteFunc(Environ(cmd), func(line string) bool {
 		return !slices.ContainsFunc(settings, func(s node.Setting) bool { return strings.HasPrefix(line, s.Env()+"=") })
 	})
 	return node.Load(node.Sources{File: ConfigFile(cmd), Environ: environ})

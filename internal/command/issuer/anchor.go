@@ -192,7 +192,7 @@ func endorseWithOwnKey(cmd *cobra.Command, id *Identity, home *cli.Client, endor
 	if own, _ := key.Fingerprint(); own == endorsed { // the new key has taken the name of a lost file
 		return errPreviousKeyMissing
 	}
-	markOwnKey(id.IssuerID, key)
+	markOwnKey(cmd, id.IssuerID, key)
 	_, err = endorse(home, id.IssuerID, key, endorsed)
 	return err
 }

@@ -85,7 +85,7 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 	if !same && from != cli.StdinName {
 		cli.Note(cmd, "%s still contains the key, so delete that file.", from)
 	}
-	if os.Getenv(cli.EnvAPIKey) != "" {
+	if cli.Getenv(cmd, cli.EnvAPIKey) != "" {
 		cli.Note(cmd, "warning: %s is set, and takes precedence over the file at the node that it is for",
 			cli.EnvAPIKey)
 	}

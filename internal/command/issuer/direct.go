@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -93,7 +92,7 @@ func (id *Identity) noteIfUnreachable(cmd *cobra.Command, err error) error {
 
 // hasAPIKeyFor reports whether an API key is set up or named for a node, without reading the key.
 func (id *Identity) hasAPIKeyFor(cmd *cobra.Command, node *url.URL) bool {
-	if cmd.Flags().Changed(cli.FlagAPIKeyFile) || os.Getenv(cli.EnvAPIKey) != "" {
+	if cmd.Flags().Changed(cli.FlagAPIKeyFile) || cli.Getenv(cmd, cli.EnvAPIKey) != "" {
 		return true
 	}
 	path, err := id.file(id.APIKeyFile)

@@ -118,15 +118,15 @@ func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 func identityIfAny(cmd *cobra.Command) (*Identity, error) {
 	id := &Identity{path: cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)}
 	data, err := textfile.Read(id.path, maxIdentityBytes)
-	named := cmd.Flags().Changed(FlagIdentity) || os.Getenv(cli.EnvIdentity) != ""
+	named := cmd.Flags().Changed(FlagIdentity) || cli.Getenv(cmd, cli.EnvIdentity) != ""
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !named: // the flags may say everything
 	case err != nil:
 		return nil, err
-	case !named && !isTrusted(id.path, data):
+	case !named && !isTrusted(cmd, id.path, data):
 		id.ignored = true
 	default:
-		id.trusted = isTrusted(id.path, data)
+		id.trusted = isTrusted(cmd, id.path, data)
 		err := strictjson.Unmarshal(data, id)
 		if err == nil && (id.Node == "" || id.IssuerID == "") {
 			err = errors.New(`it needs "node" and "issuerId"`)
@@ -276,7 +276,7 @@ func (id *Identity) writer(cmd *cobra.Command) (*cli.Client, error) {
 			"warning: the API key belongs to %s, so it is not sent to %s; use --%s to send one", id.home, id.Node,
 			cli.FlagAPIKeyFile)
 		return node, nil
-	case os.Getenv(cli.EnvAPIKey) != "":
+	case cli.Getenv(cmd, cli.EnvAPIKey) != "":
 		return nil, cli.WithHint(
 			fmt.Sprintf("this needs the issuer's API key, and the key in %s is not for %s", cli.EnvAPIKey, id.Node),
 			"It is sent to the node that "+cli.EnvNode+" names, or --"+cli.FlagNode+

@@ -34,8 +34,8 @@ type trustedIdentity struct {
 const maxTrustedBytes = 16 << 10
 
 // trustRecord returns the file of the record about an identity, and the record for this content.
-func trustRecord(path string, content []byte) (file string, known trustedIdentity, err error) {
-	base, err := os.UserConfigDir()
+func trustRecord(cmd *cobra.Command, path string, content []byte) (file string, known trustedIdentity, err error) {
+	base, err := cli.ConfigDir(cmd)
 	if err != nil {
 		return "", known, err
 	}
@@ -54,12 +54,12 @@ func trustRecord(path string, content []byte) (file string, known trustedIdentit
 
 // isTrusted reports whether the identity was written here and is unchanged. A link does not count:
 // its files would be looked for beside the link.
-func isTrusted(path string, content []byte) bool {
+func isTrusted(cmd *cobra.Command, path string, content []byte) bool {
 	info, err := os.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	file, want, err := trustRecord(path, content)
+	file, want, err := trustRecord(cmd, path, content)
 	if err != nil {
 		return false
 	}
@@ -69,8 +69,8 @@ func isTrusted(path string, content []byte) bool {
 }
 
 // markTrusted records that the identity was written here.
-func markTrusted(path string, content []byte) error {
-	file, known, err := trustRecord(path, content)
+func markTrusted(cmd *cobra.Command, path string, content []byte) error {
+	file, known, err := trustRecord(cmd, path, content)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (id *Identity) write(cmd *cobra.Command) error {
 	if err := atomicfile.WriteFile(id.path, data, 0o600); err != nil || !id.trusted {
 		return err
 	}
-	if err := markTrusted(id.path, data); err != nil {
+	if err := markTrusted(cmd, id.path, data); err != nil {
 		cli.Note(cmd, "warning: could not record that %s is yours (%v): from now on, name it with --%s or %s",
 			id.path, err,
 			FlagIdentity, cli.EnvIdentity)
@@ -149,11 +149,11 @@ func (id *Identity) inFolder(path string) bool {
 // MIR_NODE, or without that for the node of --node. The key of a flag is for the node of this
 // command.
 func (id *Identity) addAPIKey(cmd *cobra.Command, node *cli.Client) (err error) {
-	beside := os.Getenv(cli.EnvNode)
+	beside := cli.Getenv(cmd, cli.EnvNode)
 	if beside == "" && cmd.Flags().Changed(cli.FlagNode) {
 		beside = cli.Flag(cmd, cli.FlagNode)
 	}
-	switch key := os.Getenv(cli.EnvAPIKey); {
+	switch key := cli.Getenv(cmd, cli.EnvAPIKey); {
 	case cmd.Flags().Changed(cli.FlagAPIKeyFile):
 		node.APIKeyFile = cli.Flag(cmd, cli.FlagAPIKeyFile)
 	case key != "" && sameNode(beside, node.Base):

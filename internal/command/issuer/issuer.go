@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 
@@ -205,7 +204,7 @@ func (k *keyFlags) register(
 			keyfile.FlagIssuerKey, cli.ShellQuote(path))
 	}
 	if err == nil {
-		markOwnKey(id.IssuerID, key)
+		markOwnKey(cmd, id.IssuerID, key)
 	}
 	return registered, path, err
 }
@@ -295,7 +294,7 @@ func publicCommand(
 		} else if id, err = ReadIdentity(cmd); err != nil {
 			return err
 		}
-		if len(args) > 0 || cmd.Flags().Changed(cli.FlagNode) || os.Getenv(cli.EnvNode) != "" {
+		if len(args) > 0 || cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != "" {
 			id.Node = cli.Setting(cmd, cli.FlagNode, cli.EnvNode)
 		}
 		issuer, err := cli.IssuerArgument(id.IssuerID)

@@ -222,7 +222,7 @@ func predecessors(node *cli.Client, term string) []client.Declaration {
 // isOwn reports whether a key was registered on this machine, or is in the identity's folder. The
 // node's word is not enough, because the key that the user revokes may be one that the node has added.
 func (v *voucher) isOwn(fingerprint string) bool {
-	if mark, err := ownKeyMark(v.id.IssuerID, fingerprint); err == nil && cli.Exists(mark) {
+	if mark, err := ownKeyMark(v.cmd, v.id.IssuerID, fingerprint); err == nil && cli.Exists(mark) {
 		return true
 	}
 	files, _ := os.ReadDir(v.id.Folder()) // without the folder, there are no keys in it
@@ -233,16 +233,16 @@ func (v *voucher) isOwn(fingerprint string) bool {
 }
 
 // ownKeyMark returns the path of the empty file that says that the user has had an issuer's key.
-func ownKeyMark(issuer, fingerprint string) (string, error) {
-	base, err := os.UserConfigDir()
+func ownKeyMark(cmd *cobra.Command, issuer, fingerprint string) (string, error) {
+	base, err := cli.ConfigDir(cmd)
 	return filepath.Join(base, "mir", "keys", fmt.Sprintf("%x", sha256.Sum256([]byte(issuer+fingerprint)))), err
 }
 
 // markOwnKey remembers a key, so that it is recognised even if its file is encrypted or lost. After
 // a failure, the user is merely asked to run `mir issuer key vouch` when the key is revoked.
-func markOwnKey(issuer string, key keyfile.SigningKey) {
+func markOwnKey(cmd *cobra.Command, issuer string, key keyfile.SigningKey) {
 	fingerprint, _ := key.Fingerprint() // the key has just signed
-	if mark, err := ownKeyMark(issuer, fingerprint); err == nil && os.MkdirAll(filepath.Dir(mark), 0o700) == nil {
+	if mark, err := ownKeyMark(cmd, issuer, fingerprint); err == nil && os.MkdirAll(filepath.Dir(mark), 0o700) == nil {
 		_ = os.WriteFile(mark, nil, 0o600)
 	}
 }

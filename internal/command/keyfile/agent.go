@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"math/big"
 	"net"
-	"os"
 	"slices"
 
 	"golang.org/x/crypto/ssh"
@@ -25,12 +24,12 @@ type sshAgent struct {
 
 // findInAgent checks that the user's ssh-agent holds the private half of a key, so that a command
 // fails before it has done anything.
-func findInAgent(ctx context.Context, public crypto.PublicKey) (vault, error) {
+func findInAgent(ctx context.Context, socket string, public crypto.PublicKey) (vault, error) {
 	key, err := ssh.NewPublicKey(public)
 	if err != nil {
 		return nil, err
 	}
-	a := &sshAgent{socket: os.Getenv("SSH_AUTH_SOCK"), key: key}
+	a := &sshAgent{socket: socket, key: key}
 	if a.socket == "" {
 		return nil, errors.New("there is no ssh-agent to ask (SSH_AUTH_SOCK is not set)")
 	}

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,10 +22,11 @@ const maxCommandOutput = 4 << 10
 
 // signCommand is a vault: a command line of the user that prints the signature of a message.
 type signCommand struct {
-	line   string
-	path   string // of the public key
-	key    protocol.IssuerKey
-	stderr io.Writer
+	line    string
+	path    string // of the public key
+	key     protocol.IssuerKey
+	environ []string
+	stderr  io.Writer
 }
 
 func (c *signCommand) String() string { return "the command in " + EnvSignCommand }
@@ -44,7 +46,7 @@ func (c *signCommand) sign(ctx context.Context, message []byte) ([]string, error
 	var output boundedOutput
 	command := shellCommand(ctx, c.line)
 	command.Stdin, command.Stdout, command.Stderr = bytes.NewReader(message), &output, c.stderr
-	command.Env = append(os.Environ(), "MIR_SIGN_MESSAGE="+file.Name(), "MIR_SIGN_KEY="+c.path,
+	command.Env = append(slices.Clip(c.environ), "MIR_SIGN_MESSAGE="+file.Name(), "MIR_SIGN_KEY="+c.path,
 		"MIR_SIGN_FINGERPRINT="+c.key.Fingerprint, "MIR_SIGN_ALGORITHM="+string(c.key.Algorithm))
 	command.WaitDelay = time.Second // a helper that the command leaves running may keep its output open
 	err = command.Run()

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 
@@ -58,7 +57,7 @@ type externalKey struct {
 func openExternalKey(cmd *cobra.Command, path string, block *pem.Block) (SigningKey, error) {
 	key := &externalKey{cmd: cmd, path: path}
 	var err error
-	if key.limit, err = signLimit(); err != nil {
+	if key.limit, err = signLimit(cmd); err != nil {
 		return SigningKey{}, err
 	}
 	if key.verifier, err = protocol.ParseIssuerKey("", string(pem.EncodeToMemory(block))); err != nil {
@@ -67,13 +66,15 @@ func openExternalKey(cmd *cobra.Command, path string, block *pem.Block) (Signing
 	if key.public, err = pemfile.ParseKey(block, nil); err != nil {
 		return SigningKey{}, fmt.Errorf("%s: %w", path, err)
 	}
-	if line := os.Getenv(EnvSignCommand); line != "" {
-		key.vault = &signCommand{line: line, path: path, key: key.verifier, stderr: cmd.ErrOrStderr()}
+	if line := cli.Getenv(cmd, EnvSignCommand); line != "" {
+		key.vault = &signCommand{
+			line: line, path: path, key: key.verifier, environ: cli.Environ(cmd), stderr: cmd.ErrOrStderr(),
+		}
 		return SigningKey{key}, nil
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), signTimeout)
 	defer cancel()
-	if key.vault, err = findInAgent(ctx, key.public); err != nil {
+	if key.vault, err = findInAgent(ctx, cli.Getenv(cmd, "SSH_AUTH_SOCK"), key.public); err != nil {
 		return SigningKey{}, cli.WithHint(
 			fmt.Sprintf("%s holds a public key, but signing needs the private key, and %v", path, err),
 			"Name the private key's file, add the private key to ssh-agent with ssh-add, or set "+EnvSignCommand+

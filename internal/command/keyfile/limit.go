@@ -2,9 +2,11 @@ package keyfile
 
 import (
 	"fmt"
-	"os"
 	"strconv"
 
+	"github.com/spf13/cobra"
+
+	"mirnode/internal/command/cli"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -20,8 +22,8 @@ const (
 )
 
 // signLimit returns the value of EnvSignLimit, or 0 if it is not set.
-func signLimit() (int, error) {
-	text := os.Getenv(EnvSignLimit)
+func signLimit(cmd *cobra.Command) (int, error) {
+	text := cli.Getenv(cmd, EnvSignLimit)
 	limit, err := strconv.Atoi(text)
 	if text != "" && (err != nil || limit <= 0) {
 		return 0, fmt.Errorf("%s is %q: set it to a number of bytes, such as %d", EnvSignLimit, text, usualLimit)

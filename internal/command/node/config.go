@@ -19,7 +19,7 @@ import (
 const serviceUser = "mirnode"
 
 func loadConfig(cmd *cobra.Command) (node.Config, error) {
-	return node.Load(node.Sources{File: cli.ConfigFile(cmd), Environ: os.Environ(), Foreign: otherVariables})
+	return node.Load(node.Sources{File: cli.ConfigFile(cmd), Environ: cli.Environ(cmd), Foreign: otherVariables})
 }
 
 // becomeOwner has root go on as the node's user, so that it sees what the node would, and leaves no file that the node

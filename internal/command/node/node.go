@@ -39,7 +39,7 @@ func NewCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			sources := node.Sources{
-				File: orEnvironment(file, cli.EnvConfig), Environ: os.Environ(), Foreign: otherVariables,
+				File: orEnvironment(cmd, file, cli.EnvConfig), Environ: cli.Environ(cmd), Foreign: otherVariables,
 				Flags: flagValues(given),
 			}
 			config, err := node.Load(sources)
@@ -203,9 +203,9 @@ func flagValues(given map[string]*rawValue) map[string][]string {
 }
 
 // orEnvironment returns the flag's value, or the variable if the flag is not given.
-func orEnvironment(value, variable string) string {
+func orEnvironment(cmd *cobra.Command, value, variable string) string {
 	if value != "" {
 		return value
 	}
-	return strings.TrimSpace(os.Getenv(variable))
+	return strings.TrimSpace(cli.Getenv(cmd, variable))
 }
