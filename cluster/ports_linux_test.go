@@ -1,9 +1,10 @@
 package cluster
 
 import (
-	"net/netip"
 	"os/exec"
 	"testing"
+
+	"mirnode/internal/base/freeport"
 )
 
 // A process that is being started has copies of all open sockets until it runs its program. The
@@ -13,11 +14,11 @@ func TestAChosenPortIsFreeWhileProcessesStart(t *testing.T) {
 	if err := exec.CommandContext(t.Context(), "true").Run(); err != nil {
 		t.Fatal(err)
 	}
-	at, err := freePort(localhost, map[netip.AddrPort]bool{})
+	at, err := freeport.Reserve(localhost)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := repeatWhileProcessesStart(t, func() error { return tryPort(at) }); err != nil {
-		t.Errorf("tryPort(%s) = %q, want no error", at, err)
+	if err := repeatWhileProcessesStart(t, func() error { return freeport.Check(at) }); err != nil {
+		t.Errorf("freeport.Check(%s) = %q, want no error", at, err)
 	}
 }

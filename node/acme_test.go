@@ -14,6 +14,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/proxied"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -48,7 +49,7 @@ func TestANodeWaitsForASlowAuthority(t *testing.T) {
 	testtier.Scenario(t)
 	t.Parallel()
 	network, o := newTestNetwork(t), &operated{t: t}
-	network.config.Listen = freeAddress(t)
+	network.config.Listen = proctest.FreeAddress(t).String()
 	network.startPebble(t, o, func(w http.ResponseWriter, r *http.Request, authority http.Handler) {
 		if strings.HasPrefix(r.URL.Path, "/finalize-order/") { //nolint:misspell // ACME's word
 			<-time.After(discovery.DefaultPeerHeaderTimeout + time.Second)
@@ -65,7 +66,7 @@ func TestALostAnswerCostsNoSecondOrder(t *testing.T) {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
 			network, o := newTestNetwork(t), &operated{t: t}
-			network.config.Listen = freeAddress(t)
+			network.config.Listen = proctest.FreeAddress(t).String()
 			var orders atomic.Int32
 			var lost atomic.Bool
 			network.startPebble(t, o, func(w http.ResponseWriter, r *http.Request, authority http.Handler) {

@@ -21,6 +21,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/testkit/clustertest"
 	"mirnode/node"
 	"mirnode/protocol"
 )
@@ -298,21 +299,10 @@ func TestSubmissionsEndToEnd(t *testing.T) {
 	}
 }
 
-// closedPort returns an address where nothing listens.
-func closedPort(t *testing.T) string {
-	t.Helper()
-	listener, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.LocalAddr().String()
-}
-
 // TestUnreachableResolver expects 503 and no decision while the resolver does not answer.
 func TestUnreachableResolver(t *testing.T) {
 	network := newTestNetwork(t)
-	network.config.Discovery.Resolvers = []string{"udp://" + closedPort(t)}
+	network.config.Discovery.Resolvers = []string{"udp://" + clustertest.ClosedAddress(t)}
 	n := network.run(t)
 	status, header, answer := post(t, n.URL()+"/claims", claim(t, "shop.test", 1).Raw())
 	if status != 503 || header.Get("Retry-After") == "" || answer["code"] != nil {

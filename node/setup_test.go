@@ -21,23 +21,13 @@ import (
 	"mirnode/node"
 )
 
-// freeAddress returns an address on loopback at which nothing has listened a moment ago.
-func freeAddress(t *testing.T) string {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().String()
-}
-
 // startPebble runs Let's Encrypt's test authority, which validates names at the node's port. It sets the
 // node's tls.acme, and returns the root of the certificates that it issues. If front is not nil, the
 // node's requests pass through it.
 func (network *testNetwork) startPebble(t *testing.T, o *operated, front relay) *x509.CertPool {
 	ca := tlstest.NewCA(t)
 	certificate, key := ca.PEM(t, tlstest.Leaf{IPs: []net.IP{net.IPv4(127, 0, 0, 1)}})
-	c, listen, management := &network.config, freeAddress(t), freeAddress(t)
+	c, listen, management := &network.config, proctest.FreeAddress(t).String(), proctest.FreeAddress(t).String()
 	_, port, _ := net.SplitHostPort(c.Listen)
 	settings := writeFile(t, "pebble.json", fmt.Sprintf(`{"pebble": {"listenAddress": %q, "managementListenAddress": %q,
 		"certificate": %q, "privateKey": %q, "tlsPort": %s}}`, listen, management,
@@ -72,7 +62,7 @@ func TestANodeGetsAndRenewsItsCertificate(t *testing.T) {
 	t.Parallel()
 	network, s := newTestNetwork(t), newShell(t)
 	c := &network.config
-	c.Listen = freeAddress(t)
+	c.Listen = proctest.FreeAddress(t).String()
 	c.PublicURL = strings.Replace(c.Listen, "127.0.0.1", "https://node.test", 1)
 	roots := network.startPebble(t, s.operated, nil)
 	serial := func(other string) (found string) {

@@ -17,6 +17,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 )
 
 var withWordPress = flag.Bool("wordpress", false, "run TestWordPress, which needs Debian's WordPress and MariaDB")
@@ -74,10 +75,7 @@ func TestWordPress(t *testing.T) {
 	c.Must(c.Announce())
 	n := newNewsroom(t, c, "wordpress.test")
 	n.write("settings.php", wordPressSettings, "install.php", wordPressInstall, "router.php", wordPressRouter, "harbour.jpg", photo(60, 1200, ""))
-	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	c.Must(err)
-	php := listener.Addr().String()
-	c.Must(listener.Close())
+	php := proctest.FreeAddress(t).String()
 	start := func(script, network, address string) {
 		server := n.command(script)
 		c.Must(server.Start())

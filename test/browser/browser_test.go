@@ -111,6 +111,7 @@ func runScript(t *testing.T, script string, settings ...string) {
 	run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
 	run.Env = append(os.Environ(), settings...)
 	run.Env = append(run.Env, "PICTURES="+pictures, "FILES="+t.TempDir(),
+		fmt.Sprint("FREE_PORT=", proctest.FreeAddress(t).Port()),
 		fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
 	run.Stdout, run.Stderr = t.Output(), t.Output() // with -v, each journey is shown as it ends
 	if err := run.Run(); err != nil {

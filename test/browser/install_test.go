@@ -3,7 +3,6 @@ package browser_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -47,10 +46,8 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 	dir, err := os.MkdirTemp("", "mir") // a socket's path must be short
 	c.Must(err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	c.Must(err)
-	c.Must(free.Close())
-	site := fmt.Sprint("http://node.localhost:", free.Addr().(*net.TCPAddr).Port)
+	free := proctest.FreeAddress(t)
+	site := fmt.Sprint("http://node.localhost:", free.Port())
 
 	state := c.State()
 	env := []string{"MIR_CONFIG=" + filepath.Join(dir, "node.yaml")}
@@ -75,7 +72,7 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 			key := filepath.Join(dir, "data", "node-key.pem")
 			c.Must(mir(t.Context(), "cluster", "publish", "node.example", "--key", key, "--dir", state.Dir).Run())
 			node := mir(t.Context(), "node", "--config", filepath.Join(dir, "node.yaml"),
-				"--listen", free.Addr().String(), "--accounts-url", site)
+				"--listen", free.String(), "--accounts-url", site)
 			c.Must(node.Start())
 			t.Cleanup(func() { node.Wait() })
 		case line == "mir setup":
@@ -94,6 +91,6 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 	}
 	guidetest.CheckOutput(t, steps, transcript.String())
 	runScript(t, "install/editor.test.mjs", "SITE="+site, "OTHER_NODE="+site, "MAILS="+t.TempDir(),
-		"PROGRAM="+program, "CLUSTER="+state.Dir, "MIR_NODE=http://"+free.Addr().String(),
+		"PROGRAM="+program, "CLUSTER="+state.Dir, "MIR_NODE=http://"+free.String(),
 		"INVITATION="+regexp.MustCompile(`http\S+`).FindString(string(printed)))
 }

@@ -3,7 +3,6 @@ package federation_test
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -27,9 +26,7 @@ func (w *world) startNginx() string {
 	if len(blocks) != 2 {
 		w.t.Fatalf("the manual has %d blocks of settings for nginx", len(blocks))
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	w.Must(err)
-	dir, address := w.t.TempDir(), free.Addr().String()
+	dir, address := w.t.TempDir(), proctest.FreeAddress(w.t).String()
 	settings := "daemon off; master_process off; pid nginx.pid; events {}\nhttp { access_log off;\n"
 	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
 		settings += kind + "_temp_path temporary;\n"
@@ -41,7 +38,7 @@ func (w *world) startNginx() string {
 	program := testtier.Program(w.t, "nginx")
 	nginx := proctest.Command(w.t.Context(), w.t, program, "-p", dir, "-e", "stderr", "-c", dir+"/settings")
 	nginx.Stderr = w.t.Output()
-	w.Must(free.Close(), nginx.Start())
+	w.Must(nginx.Start())
 	w.t.Cleanup(func() { _ = nginx.Wait() })
 	w.Await("nginx listens", func(ctx context.Context) error { return read{path: "/healthz"}.fails(ctx, "http://"+address) })
 	return "http://" + address

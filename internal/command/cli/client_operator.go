@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/seam"
 )
 
 const (
@@ -107,7 +108,7 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 			"--" + flagOperator + " or " + EnvOperator + " to name it, or to name the folder " +
 			"of a running `mir cluster`.",
 	}
-	transport := new(http.Transport) // no proxy: it is on this machine
+	transport := &http.Transport{DialContext: seam.DialContext} // no proxy: it is on this machine
 	c.HTTP = &http.Client{
 		Timeout: client.DefaultTimeout, Transport: &namingTransport{RoundTripper: transport, cmd: cmd, address: value},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/seam"
 	"mirnode/internal/command/cli"
 )
 
@@ -57,7 +58,8 @@ type knownPeers struct {
 
 // askPeers asks every running node, and returns the answers by domain.
 func askPeers(ctx context.Context, nodes []cluster.Node) map[string]knownPeers {
-	sender := &http.Client{Timeout: statusTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	transport := &http.Transport{DialContext: seam.DialContext, DisableKeepAlives: true}
+	sender := &http.Client{Timeout: statusTimeout, Transport: transport}
 	answers := make([]knownPeers, len(nodes))
 	var all sync.WaitGroup
 	for i, n := range nodes {

@@ -15,6 +15,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/chaos"
+	"mirnode/internal/base/seam"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
@@ -165,7 +166,7 @@ func (up *testCluster) runPlan(ctx context.Context, plan *chaos.Plan) (*chaos.Re
 		}
 	}()
 	// no connection outlives its node
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Transport: &http.Transport{DialContext: seam.DialContext, DisableKeepAlives: true}}
 	o := chaos.Options{
 		Plan: plan, Faults: up.faults, Suffix: r.suffix, Client: client,
 		Publish: func(domain string, key ed25519.PublicKey) error {

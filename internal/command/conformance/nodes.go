@@ -18,6 +18,7 @@ import (
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
+	"mirnode/internal/base/seam"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/testnet"
@@ -186,7 +187,8 @@ func probeClient() *http.Client {
 		Timeout:       nodeProbeTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
-			DisableKeepAlives: true, MaxResponseHeaderBytes: maxProbeHeader, TLSHandshakeTimeout: nodeProbeTimeout,
+			DialContext: seam.DialContext, DisableKeepAlives: true,
+			MaxResponseHeaderBytes: maxProbeHeader, TLSHandshakeTimeout: nodeProbeTimeout,
 		},
 	}
 }

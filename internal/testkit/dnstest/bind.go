@@ -10,6 +10,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -84,7 +85,7 @@ func startBind(t testing.TB, options string, zones []Zone) *Bind {
 			z.Name, file)
 	}
 	start(t, "all zones loaded", named, func() []string {
-		b.Port = freePort(t)
+		b.Port = int(proctest.FreeAddress(t).Port())
 		write(t, filepath.Join(dir, "named.conf"), fmt.Sprintf(`options {
 	directory %q; pid-file none; session-keyfile none; lock-file none;
 	listen-on port %d { 127.0.0.1; }; listen-on-v6 { none; };

@@ -8,8 +8,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,32 +57,6 @@ func run(t testing.TB, path string, args ...string) string {
 		t.Fatalf("%s %s: %v\n%s", path, strings.Join(args, " "), err, errors.String())
 	}
 	return string(out)
-}
-
-// freePort returns a loopback port that is free for both UDP and TCP.
-func freePort(t testing.TB) int {
-	t.Helper()
-	for range 50 {
-		tcp, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		port := tcp.Addr().(*net.TCPAddr).Port
-		udp, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
-		closeAll(tcp)
-		if err == nil {
-			closeAll(udp)
-			return port
-		}
-	}
-	t.Fatal("no loopback port is free for both UDP and TCP")
-	return 0
-}
-
-func closeAll(list ...io.Closer) {
-	for _, c := range list {
-		_ = c.Close() // sockets of a test: errors do not matter
-	}
 }
 
 // daemon is a server process.

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/internal/base/freeport"
+
 	"github.com/miekg/dns"
 )
 
@@ -23,21 +25,9 @@ func Serve(t testing.TB, handler Handler) string {
 // ServeAt is Serve at another IPv4 loopback address.
 func ServeAt(t testing.TB, address string, handler Handler) string {
 	t.Helper()
-	var udp net.PacketConn
-	var tcp net.Listener
-	for range startTries {
-		var config net.ListenConfig
-		var err error
-		if tcp, err = config.Listen(t.Context(), "tcp4", net.JoinHostPort(address, "0")); err != nil {
-			t.Fatal(err)
-		}
-		if udp, err = config.ListenPacket(t.Context(), "udp4", tcp.Addr().String()); err == nil {
-			break
-		}
-		closeAll(tcp)
-	}
-	if udp == nil {
-		t.Fatal("no loopback port is free for both UDP and TCP")
+	tcp, udp, err := freeport.ListenBoth(net.JoinHostPort(address, "0"))
+	if err != nil {
+		t.Fatal(err)
 	}
 	answer := func(network string) dns.HandlerFunc {
 		return func(w dns.ResponseWriter, query *dns.Msg) {

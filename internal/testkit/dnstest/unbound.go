@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/tlstest"
 )
 
@@ -61,7 +62,7 @@ func startUnbound(t testing.TB, behind *Bind, ca *tlstest.CA, options string, la
 		fmt.Fprintf(&anchors, "  trust-anchor: %q\n", a)
 	}
 	start(t, "start of service", unbound, func() []string {
-		u.Port, u.TLSPort = freePort(t), freePort(t)
+		u.Port, u.TLSPort = int(proctest.FreeAddress(t).Port()), int(proctest.FreeAddress(t).Port())
 		write(t, filepath.Join(dir, "unbound.conf"), fmt.Sprintf(`server:
   directory: %[1]q
   chroot: ""

@@ -19,7 +19,6 @@ type Options struct {
 	// Suffix is the domain above the published ones; "" is the whole tree, as of a root server.
 	Suffix      string
 	DNSListen   string // host:port, UDP and TCP; "": any free port of 127.0.0.1
-	NoUDP       bool   // DNS is served over TCP alone
 	HTTPSListen string // "": any free port of 127.0.0.1
 	// Address is that of domains which name no other; the zero value: that of the HTTPS server.
 	Address   netip.Addr
@@ -75,7 +74,7 @@ func Start(o Options) (*Network, error) {
 	if !n.address.IsValid() {
 		n.address = n.https.address.Addr()
 	}
-	if n.dns, err = startDNS(n, o.DNSListen, o.NoUDP); err != nil {
+	if n.dns, err = startDNS(n, o.DNSListen); err != nil {
 		return nil, errors.Join(err, n.https.Close())
 	}
 	return n, nil

@@ -28,6 +28,7 @@ import (
 	"sigsum.org/sigsum-go/pkg/server"
 	"sigsum.org/sigsum-go/pkg/types"
 
+	"mirnode/internal/base/seam"
 	"mirnode/internal/testkit/tlstest"
 )
 
@@ -66,7 +67,12 @@ func Start(t testing.TB, name string) *Witness {
 	verifier := checkpoint.NewNoteVerifier(name, checkpoint.SigTypeCosignature, &public)
 	w := &Witness{Name: name, Key: verifier.String(), signer: signer, id: verifier.KeyId, logs: map[string]*log{}}
 	ca := tlstest.NewCA(t)
-	s := httptest.NewUnstartedServer(w.orAsOmniwitness(http.StripPrefix("/prefix", server.NewWitness(&server.Config{}, w))))
+	listener, err := seam.Listen(t.Context(), "127.0.0.1:0") // so that it also works in a bubble
+	if err != nil {
+		t.Fatal(err)
+	}
+	handler := w.orAsOmniwitness(http.StripPrefix("/prefix", server.NewWitness(&server.Config{}, w)))
+	s := &httptest.Server{Listener: listener, Config: &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}}
 	s.TLS = &tls.Config{
 		MinVersion:   tls.VersionTLS12,
 		Certificates: []tls.Certificate{ca.Issue(t, tlstest.Leaf{IPs: []net.IP{net.IPv4(127, 0, 0, 1)}})},

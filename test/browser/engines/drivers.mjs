@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { files, patience } from "../harness.mjs";
@@ -98,22 +98,13 @@ export async function firefox(t) {
   };
 }
 
-/** WebKit's driver cannot choose a port itself. */
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
-  await once(server.close(), "close");
-  return port;
-}
-
 /** WebKitGTK has no headless mode, so it gets a virtual screen. @param {Test} t @returns {Promise<Driver>} */
 export async function webKit(t) {
   let session = "";
   t.after(() => session && fetch(session, { method: "DELETE" })); // this closes the browser
   const screen = await start(t, "Xvfb", ["-displayfd", "1", "-nolisten", "tcp"]);
   const [display] = await once(screen.stdout, "data");
-  const port = await freePort();
+  const port = process.env.FREE_PORT; // WebKit's driver cannot choose a port itself
   const driver = await start(t, "WebKitWebDriver", [`--port=${port}`], {
     DISPLAY: `:${Number(display)}`,
     WEBKIT_DISABLE_COMPOSITING_MODE: "1", // without a real GPU, WebKit emulates one at great cost
