@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,8 +41,8 @@ type Vouchers struct {
 	live   *discovery.Discoverer
 	client *discovery.PeerClient
 
-	mu    sync.Mutex
-	nodes map[string]*voucher // owned by mu; by domain
+	turn  chan struct{}       // a lock that is held across requests, where a mutex would stop a test's clock
+	nodes map[string]*voucher // guarded by turn; by domain
 }
 
 // voucher is a node with its verified list, or the reason why there is none.
@@ -55,7 +54,7 @@ type voucher struct {
 
 // newVouchers reads the flags. It sends nothing.
 func newVouchers(cmd *cobra.Command, live *discovery.Discoverer) (*Vouchers, error) {
-	v := &Vouchers{live: live, nodes: make(map[string]*voucher)}
+	v := &Vouchers{live: live, turn: make(chan struct{}, 1), nodes: make(map[string]*voucher)}
 	names, _ := cmd.Flags().GetStringArray(flagVouchedBy) // a command without the flag names nobody
 	for _, name := range names {
 		domain, err := protocol.ParseDomain(name)
@@ -135,8 +134,8 @@ func cannotAsk(domain string, err error) error {
 
 // node returns a node's list, which it reads once.
 func (v *Vouchers) node(ctx context.Context, domain string) *voucher {
-	v.mu.Lock()
-	defer v.mu.Unlock()
+	v.turn <- struct{}{}
+	defer func() { <-v.turn }()
 	if v.nodes[domain] == nil {
 		ctx, cancel := context.WithTimeout(ctx, voucherTimeout)
 		defer cancel()

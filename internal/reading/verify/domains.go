@@ -29,9 +29,16 @@ type publishedKeys struct {
 
 // start begins a look-up, so that slow domains do not add up. Its result waits for the answer.
 func (d *Domains) start(ctx context.Context, domain string) func() publishedKeys {
-	result := sync.OnceValue(func() publishedKeys { return d.keysOf(ctx, domain) })
-	go result()
-	return result
+	var published publishedKeys
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		published = d.keysOf(ctx, domain)
+	}()
+	return func() publishedKeys {
+		<-done
+		return published
+	}
 }
 
 func (d *Domains) keysOf(ctx context.Context, domain string) (published publishedKeys) {
