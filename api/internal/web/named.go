@@ -74,7 +74,7 @@ func (a *API) linkedMatches(c *gin.Context) (*client.Similar, error) {
 	for _, id := range ids {
 		digits := pages.FindID(id) // the link may end a sentence
 		if _, whole := wire.ParseHash(digits); !whole {
-			return nil, errNoFingerprint
+			return nil, errNoFingerprint()
 		}
 		match, err := a.linkedMatch(c.Request.Context(), "assertion_"+digits)
 		if err != nil {

@@ -35,7 +35,7 @@ func (a *API) showIn(c *gin.Context, in language.Choice, page func(language.Choi
 func (a *API) badgePage(c *gin.Context) error {
 	page := pages.NewBadge(a.Wire.Site(c), c.Request.URL.Query())
 	if page.Hash == "" && c.Query("hash") != "" {
-		return errNoFingerprint
+		return errNoFingerprint()
 	}
 	return a.show(c, page)
 }

@@ -30,7 +30,10 @@ const costlyRead = 25
 // linkedPositions bounds the log entries that a claim's page links to.
 const linkedPositions = 3
 
-var errNoFingerprint = wire.BadRequest(words.Text("refused.fingerprint.hint"), "%s", words.Text("refused.fingerprint"))
+// errNoFingerprint is a function, because loading the texts at start-up would slow down every command.
+func errNoFingerprint() error {
+	return wire.BadRequest(words.Text("refused.fingerprint.hint"), "%s", words.Text("refused.fingerprint"))
+}
 
 // shared is what a link names: a claim, or what is asserted about a file.
 type shared struct {
@@ -69,7 +72,7 @@ func (a *API) findNamed(c *gin.Context, in language.Choice) (*shared, error) {
 	id := pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))
 	s := &shared{Share: pages.Share{Site: a.Wire.SiteIn(c, in), ID: id}}
 	if s.ID == "" {
-		return nil, errNoFingerprint
+		return nil, errNoFingerprint()
 	}
 	if sigHash, err := protocol.ParseClaimID(s.ID); err == nil {
 		record, _, err := a.Claims.FindClaim(c, sigHash)

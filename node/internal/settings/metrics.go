@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"regexp"
 	"strings"
+	"sync"
 
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
@@ -23,7 +24,8 @@ func (c *Config) metricsSettings() []Setting {
 	}
 }
 
-var tokenForm = regexp.MustCompile(`^[!-~]{16,512}$`)
+// tokenForm is compiled only when it is needed, because that takes longer than many a command.
+var tokenForm = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[!-~]{16,512}$`) })
 
 // token returns "" without a listener.
 func (m Metrics) token() (string, error) {
@@ -37,7 +39,7 @@ func (m Metrics) token() (string, error) {
 	if err != nil && m.TokenFile != "" {
 		return "", fmt.Errorf("metrics.token_file: %w", secret.File(err))
 	}
-	if token := strings.TrimSpace(string(text)); tokenForm.MatchString(token) {
+	if token := strings.TrimSpace(string(text)); tokenForm().MatchString(token) {
 		return token, nil
 	}
 	return "", errors.New("metrics.token_file: name a file with one word of at least 16 characters: openssl rand -hex 32")
