@@ -98,6 +98,16 @@ func TestTheSuiteStaysABlackBox(t *testing.T) {
 	}
 }
 
+// TEST_PATIENCE must not change how long a node, a command or a library waits for its user.
+func TestOnlyTheSuiteAndClustersArePatient(t *testing.T) {
+	may := []string{"cluster", "conformance", "internal/command/conformance", "internal/testkit"}
+	for _, p := range listPackages(t) {
+		if slices.Contains(p.Imports, "mirnode/internal/base/patience") && !within(p.ImportPath, may...) {
+			t.Errorf("%s imports package patience, which belongs to %q", p.ImportPath, may)
+		}
+	}
+}
+
 func TestLibrariesStayInTheirPackages(t *testing.T) {
 	for _, p := range listPackages(t) {
 		for _, imported := range p.Imports {

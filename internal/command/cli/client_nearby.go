@@ -42,7 +42,7 @@ func NewReader(cmd *cobra.Command) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.HTTP.Timeout = nearby.Timeout()
+	c.HTTP.Timeout = nearby.Timeout
 	c.HTTP.CheckRedirect = refuseRedirect
 	if c.nodes, err = nearby.New(list, c.HTTP, settings); err != nil {
 		return nil, fmt.Errorf("--%s: %w", FlagNode, err)

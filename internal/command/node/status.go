@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
-	"mirnode/internal/base/patience"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
@@ -56,7 +55,7 @@ func askStatus(cmd *cobra.Command) (*cli.Client, *client.Status, []byte, error) 
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	operator.Patience = patience.Scale(takeoverPatience)
+	operator.Patience = takeoverPatience
 	status, raw, err := cli.Get[client.Status](operator, "/admin/status")
 	return operator, status, raw, err
 }

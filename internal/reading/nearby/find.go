@@ -18,9 +18,9 @@ import (
 // Find finds a domain's node as peers do (docs/spec/peers.md, "Descriptors"). The domain chooses the
 // address, so the node's client connects only to the addresses that the settings allow.
 func Find(ctx context.Context, domain string, settings discovery.Config) (Node, error) {
-	ctx, cancel := context.WithTimeout(ctx, 3*Timeout())
+	ctx, cancel := context.WithTimeout(ctx, 3*Timeout)
 	defer cancel()
-	peers, err := discovery.NewPeerClient(settings, discovery.PeerOptions{HeaderTimeout: Timeout()})
+	peers, err := discovery.NewPeerClient(settings, discovery.PeerOptions{HeaderTimeout: Timeout})
 	if err != nil {
 		return Node{}, err
 	}
@@ -36,7 +36,7 @@ func Find(ctx context.Context, domain string, settings discovery.Config) (Node, 
 			err = checkDescriptor(ctx, descriptor, domain, keys)
 		}
 		if err == nil {
-			return nodeAt(descriptor.URL, http.Client{Transport: guarded{peers}, Timeout: Timeout()})
+			return nodeAt(descriptor.URL, http.Client{Transport: guarded{peers}, Timeout: Timeout})
 		}
 		failed = cmp.Or(failed, fmt.Errorf("%s: %w", place, err))
 	}

@@ -19,7 +19,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
-	"mirnode/internal/base/patience"
 	"mirnode/protocol"
 )
 
@@ -31,8 +30,8 @@ const (
 	stragglerAfter = 2 * time.Second
 )
 
-// Timeout returns how long a request should wait if there is another node to ask.
-func Timeout() time.Duration { return patience.Scale(10 * time.Second) }
+// Timeout is how long a request should wait if there is another node to ask.
+const Timeout = 10 * time.Second
 
 // Node is one of the named nodes.
 type Node struct {
@@ -83,7 +82,7 @@ func New(list string, sender *http.Client, settings discovery.Config) (*Nodes, e
 		return nil, fmt.Errorf("name 1 to %d nodes, such as https://node.example,other.example", maxNodes)
 	}
 	if sender == nil {
-		sender = &http.Client{Timeout: Timeout()}
+		sender = &http.Client{Timeout: Timeout}
 	}
 	for _, name := range n.names {
 		if IsDomain(name) {
@@ -141,7 +140,7 @@ func (n *Nodes) currentRace(ctx context.Context) *race {
 }
 
 func (n *Nodes) run(ctx context.Context, r *race, name string) {
-	probing, cancel := context.WithTimeout(ctx, Timeout())
+	probing, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	n.mu.Lock()
 	_, known := n.located[name]
@@ -183,7 +182,7 @@ func (n *Nodes) next(ctx context.Context, r *race, tried []*entrant, answered bo
 		changed := r.changed
 		n.mu.Unlock()
 		var timeUp <-chan time.Time
-		switch remaining := patience.Scale(stragglerAfter) - time.Since(r.began); {
+		switch remaining := stragglerAfter - time.Since(r.began); {
 		case well >= 0:
 			return left[well], nil
 		case !over && remaining > 0:

@@ -40,10 +40,10 @@ func TestAFrozenNodeDoesNotHoldUpAnswers(t *testing.T) {
 				t.Errorf("Ask took %v and asked %d nodes (%v), want at most %v and 2 nodes", took, asked, err, want)
 			}
 		}
-		check(nearby.Timeout() / 5)
+		check(nearby.Timeout / 5)
 		check(0)
-		time.Sleep(nearby.Timeout()) // on synctest's clock, until the probe has failed
-		check(nearby.Timeout() / 5)
-		time.Sleep(nearby.Timeout())
+		time.Sleep(nearby.Timeout) // on synctest's clock, until the probe has failed
+		check(nearby.Timeout / 5)
+		time.Sleep(nearby.Timeout)
 	})
 }

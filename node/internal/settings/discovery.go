@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/base/patience"
 	"mirnode/internal/base/pemfile"
 	"mirnode/protocol"
 )
@@ -80,7 +79,7 @@ func (c *Config) ReachOwn(ctx context.Context) (address string, _ error) {
 		return address, err
 	}
 	defer outside.CloseIdleConnections()
-	ctx, cancel := context.WithTimeout(ctx, patience.Scale(reachTimeout))
+	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
 	_, status, err := outside.Document(ctx, address+"/healthz")
 	switch {
