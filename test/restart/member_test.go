@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
 )
@@ -29,8 +30,8 @@ type member struct {
 	operator *client.Operator
 	wire     *tripwire // only the home's is connected
 
-	cancel      atomic.Pointer[context.CancelFunc] // of the present process
-	recoveredAt atomic.Pointer[time.Time]          // nil while the node is not running
+	process     atomic.Pointer[bubble.Process] // the present one
+	recoveredAt atomic.Pointer[time.Time]      // nil while the node is not running
 	stop        func()
 }
 
@@ -39,7 +40,7 @@ func (w *world) newMember(domain string, number byte, peers string) *member {
 		world: w, domain: domain, dir: filepath.Join(w.dir, domain), stop: func() {},
 		address: netip.AddrFrom4([4]byte{127, 0, number, 1}), logger: w.logger.With("node", domain),
 	}
-	m.wire = &tripwire{home: m, counts: map[string]int{}}
+	m.wire = newTripwire()
 	certificate, key, err := w.names.Authority().PEMPair(domain)
 	w.must(err, os.MkdirAll(m.dir, 0o700))
 	m.settings = map[string]string{
@@ -106,16 +107,12 @@ func (m *member) start() {
 				return
 			}
 			time.Sleep(m.world.downtime)
-			m.world.network.unplug(netip.Addr{})
 		}
 	}()
 }
 
 // runOnce does what one process of the program does.
 func (m *member) runOnce(ctx context.Context, flags map[string][]string, recovery time.Duration) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	m.cancel.Store(&cancel)
 	config, err := node.Load(node.Sources{Flags: flags})
 	if err != nil {
 		return err
@@ -123,19 +120,16 @@ func (m *member) runOnce(ctx context.Context, flags map[string][]string, recover
 	config.Store.MergeClaims = 16            // below the setting's range, so that the short story flushes the index
 	config.Feed.WatchEvery = 5 * time.Second // likewise, so that conflicts are reassessed within a chapter
 	config.Store.IndexRootEvery = m.world.indexRootEvery
-	opened, err := node.New(ctx, config, m.logger)
-	if err != nil {
-		return err
+	process := m.world.network.NewProcess(ctx, config)
+	process.Opened = func() { m.wire.setStarting(true) }
+	process.Ready = func() {
+		if stopping := m.wire.setStarting(false); !stopping {
+			m.recoveredAt.Store(new(time.Now().Add(recovery)))
+		}
 	}
-	m.wire.setStarting(true)
-	ended := make(chan error)
-	go func() { ended <- opened.Run(ctx) }()
-	opened.AwaitStart(ctx)
-	m.wire.setStarting(false)
-	m.recoveredAt.Store(new(time.Now().Add(recovery)))
-	<-ctx.Done()
-	m.recoveredAt.Store(nil)
-	return <-ended
+	m.process.Store(process)
+	defer m.recoveredAt.Store(nil)
+	return process.Run(m.logger)
 }
 
 // setClock restarts the node with a clock that is ahead by so much.
@@ -145,10 +139,14 @@ func (m *member) setClock(offset time.Duration) {
 	m.start()
 }
 
-// interrupt does what SIGTERM does.
-func (m *member) interrupt() {
+// interrupt does what SIGTERM does, or what kill -9 does if it is abrupt.
+func (m *member) interrupt(abrupt bool) {
 	m.recoveredAt.Store(nil)
-	(*m.cancel.Load())()
+	if abrupt {
+		m.process.Load().Kill()
+	} else {
+		m.process.Load().Stop()
+	}
 }
 
 // hasRecovered reports whether the node is running, and has had time to catch up after a point.

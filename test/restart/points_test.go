@@ -1,7 +1,6 @@
 package restart_test
 
 import (
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -10,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"mirnode/internal/testkit/bubble"
 )
 
 // What a point can count, besides the writes to one store.
@@ -51,8 +52,6 @@ func pointsOf(counts map[string]int) (points []point) {
 	return points
 }
 
-var errKilled = errors.New("the test has killed the node")
-
 // tripwire counts what the home does with its stores, and stops it at the chosen points. It is safe for
 // concurrent use.
 type tripwire struct {
@@ -66,9 +65,11 @@ type tripwire struct {
 	killed   bool
 }
 
+func newTripwire() *tripwire { return &tripwire{counts: map[string]int{}} }
+
 // concerns reports whether a store is the home's. No other node uses PostgreSQL.
 func (w *tripwire) concerns(store string) bool {
-	return !filepath.IsAbs(store) || strings.HasPrefix(store, w.home.dir)
+	return w.home != nil && (!filepath.IsAbs(store) || strings.HasPrefix(store, w.home.dir))
 }
 
 func (w *tripwire) write(store string, commit func() error) error {
@@ -82,7 +83,7 @@ func (w *tripwire) write(store string, commit func() error) error {
 		w.trip(p)
 	}
 	if w.killed {
-		return errKilled
+		return bubble.ErrKilled
 	}
 	err := commit()
 	if reached && p.after {
@@ -119,18 +120,17 @@ func (w *tripwire) trip(p point) {
 	w.points = w.points[1:]
 	w.tripped = true
 	w.home.logger.Info("THE TEST STOPS THE NODE", "point", p)
-	if p.abrupt {
-		w.killed = true
-		w.home.world.network.unplug(w.home.address)
-	}
-	w.home.interrupt()
+	w.killed = p.abrupt
+	w.home.interrupt(p.abrupt)
 	runtime.Gosched() // lets the node begin to stop before the access goes on
 }
 
-func (w *tripwire) setStarting(starting bool) {
+// setStarting says whether reads count, and reports whether a point is stopping the node.
+func (w *tripwire) setStarting(starting bool) (stopping bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.starting = starting
+	return w.tripped
 }
 
 func (w *tripwire) isKilled() bool {

@@ -7,12 +7,9 @@
 //
 // Three things make one such point cheap:
 //
-//   - The nodes run in a bubble of testing/synctest, on a network in memory. Waiting therefore takes no
-//     real time, and a busy machine cannot make a node miss a deadline.
+//   - The nodes run in virtual time, in internal/testkit/bubble.
 //   - The story has chapters, and a point plays only its own, on a copy of the nodes' data.
-//   - An abrupt stop needs no process. From that moment on, none of the node's writes and none of its
-//     answers get through, so its data stays as kill -9 would leave it. The store's own tests cover
-//     torn writes and real kills.
+//   - An abrupt stop needs no process, because the bubble imitates kill -9.
 //
 // The story waits while the home is away, so it does not cover what changes in DNS during that time.
 //

@@ -12,12 +12,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/testtier"
 )
@@ -26,7 +25,6 @@ var (
 	everyPoint  = flag.Bool("every-point", false, "stop the node at every point instead of a sample")
 	sampleSize  = flag.Int("points", 3, "how many points of each chapter the sample has")
 	showAnswers = flag.Bool("answers", false, "log the answers of the uninterrupted story")
-	seed        = flag.Uint64("seed", 1, "chooses the sample, the times between stop and start, and the second stops")
 )
 
 // alwaysSampled has, by chapter, the points on bbolt whose recovery no other test covers.
@@ -60,8 +58,6 @@ const schema = "home"
 func (s *stage) playStory(t *testing.T) {
 	// On one processor, the plays take less time and differ less.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	// Each play begins with a collection, so it rarely needs another one.
-	defer debug.SetGCPercent(debug.SetGCPercent(1000))
 	s.dir = filepath.Join(t.TempDir(), "nodes")
 	s.memory = newMemory()
 	check(t, os.Mkdir(s.dir, 0o700))
@@ -74,7 +70,7 @@ func (s *stage) playStory(t *testing.T) {
 		want = s.play(t, c, interruption{}, func(w *world, got outcome) { w.wantFacts(got.answers) })
 		var reached, played int
 		t.Run(c.name, func(t *testing.T) {
-			for _, i := range interruptions(pointsOf(want.counts), uint64(number), alwaysSampled[c.name]) {
+			for _, i := range interruptions(testtier.Seed(t), pointsOf(want.counts), uint64(number), alwaysSampled[c.name]) {
 				t.Run(i.points[0].String(), func(t *testing.T) {
 					rewind(t)
 					played++
@@ -104,10 +100,10 @@ type interruption struct {
 }
 
 // interruptions returns those of a chapter. After one point in four, the home is stopped once more,
-// while it is starting again.
-func interruptions(points []point, chapter uint64, always []string) (all []interruption) {
+// while it is starting again. The seed chooses the sample, the downtimes and those second stops.
+func interruptions(seed uint64, points []point, chapter uint64, always []string) (all []interruption) {
 	for _, p := range points {
-		random := rand.New(rand.NewPCG(*seed, p.hash()+chapter))
+		random := rand.New(rand.NewPCG(seed, p.hash()+chapter))
 		i := interruption{points: []point{p}, downtime: time.Duration(1+random.IntN(3000)) * time.Millisecond}
 		if random.IntN(4) == 0 {
 			i.points = append(i.points, point{of: anyWrites, number: 1 + random.IntN(8), abrupt: random.IntN(2) == 0})
@@ -122,7 +118,7 @@ func interruptions(points []point, chapter uint64, always []string) (all []inter
 		if slices.Contains(always, i.points[0].String()) {
 			return 0
 		}
-		return rand.NewPCG(i.points[0].hash()+chapter, *seed).Uint64()
+		return rand.NewPCG(i.points[0].hash()+chapter, seed).Uint64()
 	}
 	slices.SortFunc(all, func(a, b interruption) int { return cmp.Compare(rank(a), rank(b)) })
 	return all[:min(len(all), *sampleSize)]
@@ -137,12 +133,10 @@ type outcome struct {
 
 // play plays a chapter. Unless judge is nil, it then asks the nodes, and passes their answers to judge.
 func (s *stage) play(t *testing.T, c chapter, i interruption, judge func(*world, outcome)) (o outcome) {
-	// Two collections empty every sync.Pool, whose values may have channels of an earlier bubble.
-	runtime.GC()
-	runtime.GC()
-	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(firstDay.Add(c.begins)))
-		w := newWorld(t, s.dir, s.memory)
+	wire := newTripwire()
+	options := bubble.Options{Begins: firstDay.Add(c.begins), Write: wire.write, Reading: wire.reading}
+	bubble.Run(t, options, func(t *testing.T, n *bubble.Network) {
+		w := newWorld(t, n, wire, s.dir, s.memory)
 		w.downtime = i.downtime
 		if s.database != nil {
 			w.useDatabase(s.database.URL(schema))

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"net/netip"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -18,6 +17,7 @@ import (
 
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/seam"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/testnet"
 )
 
@@ -44,7 +44,7 @@ type world struct {
 
 	indexRootEvery time.Duration // zero means the default
 
-	network network
+	network *bubble.Network
 	names   *testnet.Network
 	browser *http.Client
 
@@ -54,20 +54,15 @@ type world struct {
 }
 
 // newWorld starts everything but the nodes. The world ends with the test.
-func newWorld(t *testing.T, dir string, m *memory) *world {
+func newWorld(t *testing.T, n *bubble.Network, wire *tripwire, dir string, m *memory) *world {
 	var log bytes.Buffer
 	w := &world{
 		memory: m, t: t, dir: dir, began: time.Now().UTC(), members: map[string]*member{},
 		logger:  slog.New(slog.NewTextHandler(&log, nil)),
-		network: network{listeners: map[netip.AddrPort]*listener{}},
+		network: n,
 	}
-	t.Cleanup(seam.Install(seam.Hooks{
-		Dial: w.network.dial, Listen: w.network.listen,
-		Write:   func(store string, commit func() error) error { return w.home.wire.write(store, commit) },
-		Reading: func(store string) { w.home.wire.reading(store) },
-	}))
 	var err error
-	w.names, err = testnet.Start(testnet.Options{DNSListen: "127.0.0.1:53", NoUDP: true, HTTPSListen: "127.0.0.1:443"})
+	w.names, err = testnet.Start(testnet.Options{DNSListen: "127.0.0.1:53", HTTPSListen: "127.0.0.1:443"})
 	w.must(err)
 	for name, domain := range w.Domains {
 		w.must(w.names.Publish(name, domain))
@@ -79,13 +74,14 @@ func newWorld(t *testing.T, dir string, m *memory) *world {
 	roots.AppendCertsFromPEM(w.names.Authority().PEM())
 	w.browser = &http.Client{Transport: &http.Transport{DialContext: w.dial, TLSClientConfig: &tls.Config{RootCAs: roots}}}
 	w.home = w.newMember("home.test", 1, "peer.test")
+	w.home.wire = wire
+	wire.home = w.home
 	w.peer = w.newMember("peer.test", 2, "home.test")
 	w.latecomer = w.newMember("late.test", 3, "home.test,peer.test")
 
 	t.Cleanup(func() {
 		w.stopNodes()
 		w.must(w.names.Close())
-		time.Sleep(time.Minute) // look-ups that nobody waits for must end within the bubble
 		if t.Failed() {
 			t.Logf("the nodes logged:\n%s", &log)
 		}
@@ -104,7 +100,7 @@ func (w *world) dial(ctx context.Context, network, address string) (net.Conn, er
 	if m := w.members[strings.TrimSuffix(address, ":443")]; m != nil {
 		address = net.JoinHostPort(m.address.String(), "443")
 	}
-	return w.network.dial(ctx, new(net.Dialer), network, address)
+	return seam.DialContext(ctx, network, address)
 }
 
 func (w *world) must(errs ...error) {

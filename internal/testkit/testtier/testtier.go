@@ -13,6 +13,10 @@ import (
 // Variable is the environment variable that turns the system tests on when it is not empty.
 const Variable = "TEST_SYSTEM"
 
+// LeftAttribute is the attribute of a test that has skipped itself because it belongs to a later tier.
+// The Makefile's next stage runs exactly the tests that have it.
+const LeftAttribute = "left-for"
+
 // SystemEnabled reports whether this run includes the system tests.
 func SystemEnabled() bool {
 	return os.Getenv(Variable) != ""
@@ -23,6 +27,7 @@ func SystemEnabled() bool {
 func System(t testing.TB, reason string) {
 	t.Helper()
 	if !SystemEnabled() {
+		t.Attr(LeftAttribute, "system")
 		t.Skipf("This test %s, so `make test-system` or %s=1 runs it.", reason, Variable)
 	}
 }
@@ -40,6 +45,7 @@ func Scenario(t testing.TB) {
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
+		t.Attr(LeftAttribute, "long")
 		t.Skip("This test is too long for -short, so run it without that flag.")
 	}
 }
