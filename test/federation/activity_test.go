@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 )
@@ -20,20 +20,19 @@ import (
 // An issuer can become VERIFIED by activity under a famous name. Readers at another node must still
 // see that it has no verified domain.
 func TestAnIssuerVerifiedByActivityIsShownWithoutADomain(t *testing.T) {
+	bubble.Test(t, testAnIssuerVerifiedByActivityIsShownWithoutADomain)
+}
+
+func testAnIssuerVerifiedByActivityIsShownWithoutADomain(t *testing.T) {
 	testtier.Scenario(t)
-	t.Parallel()
 	c := clustertest.Start(t, cluster.Options{Nodes: 2})
-	program, err := clustertest.Program()
-	c.Must(err)
 	folder := t.TempDir()
 	mir := func(node int, args ...string) string {
-		command := exec.CommandContext(t.Context(), program, append(args, "--node", c.Node(node).URL)...)
-		command.Dir, command.Env = folder, []string{"HOME=" + folder}
-		out, err := command.CombinedOutput()
+		out, err := program{dir: folder}.output(t.Context(), append(args, "--node", c.Node(node).URL)...)
 		if err != nil {
 			t.Fatalf("mir %s: %v\n%s", args, err, out)
 		}
-		return string(out)
+		return out
 	}
 	issuer, apiKey, err := c.Operator(0).CreateIssuer(t.Context(), "The Daily Herald")
 	c.Must(err, os.WriteFile(filepath.Join(folder, "api.key"), []byte(apiKey), 0o600),

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -21,8 +22,9 @@ var onlyANodeKnows = regexp.MustCompile(`(?m)^  share .*\n| This answer does not
 
 // Three domains, one of them with two issuers, make and withdraw statements at random. At the second node,
 // the command gives the same answer with and without a proof.
-func TestPlainAndProvedLookUpsAgree(t *testing.T) {
-	t.Parallel()
+func TestPlainAndProvedLookUpsAgree(t *testing.T) { bubble.Test(t, testPlainAndProvedLookUpsAgree) }
+
+func testPlainAndProvedLookUpsAgree(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	var issuers []*crowdIssuer
 	for _, domain := range []string{"wire.test", "herald.test", "check.test"} {

@@ -9,7 +9,6 @@ import (
 	"image/png"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,11 +17,11 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/bubble"
 )
 
-// These tests use only commands that the first release has too. With TEST_PROGRAM set to that release,
-// they fail on what a reader is shown.
+// These tests use only commands that the first release has too. With TEST_SOCKETS=real, and TEST_PROGRAM
+// set to that release, they fail on what a reader is shown.
 
 // newsdesk is a folder in which somebody runs the program for an issuer whose home is the first node.
 type newsdesk struct {
@@ -33,19 +32,8 @@ type newsdesk struct {
 
 // try runs the program and returns its standard output.
 func (d *newsdesk) try(args ...string) (string, error) {
-	program, err := clustertest.Program()
-	if err != nil {
-		return "", err
-	}
-	var notes strings.Builder
-	command := exec.CommandContext(d.w.t.Context(), program, args...)
-	command.Dir, command.Stderr = d.folder, &notes
-	command.Env = []string{"HOME=" + d.folder, "MIR_NODE=" + d.w.Node(0).URL, "MIR_OPERATOR=" + d.w.Node(0).Operator}
-	out, err := command.Output()
-	if err != nil {
-		err = fmt.Errorf("mir %s: %w\n%s", args, err, notes.String())
-	}
-	return string(out), err
+	env := []string{"MIR_NODE=" + d.w.Node(0).URL, "MIR_OPERATOR=" + d.w.Node(0).Operator}
+	return program{d.folder, env}.result(d.w.t.Context(), args...)
 }
 
 func (d *newsdesk) mir(args ...string) string {
@@ -138,7 +126,10 @@ func hasAll(where, text string, sentences []string) error {
 }
 
 func TestAnImpostorDoesNotLookLikeTheNewsroom(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAnImpostorDoesNotLookLikeTheNewsroom)
+}
+
+func testAnImpostorDoesNotLookLikeTheNewsroom(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	herald := w.openNewsdesk("The Daily Herald", "herald.test")
 	herald.assert("ISSUED_BY", "genuine")
@@ -150,7 +141,10 @@ func TestAnImpostorDoesNotLookLikeTheNewsroom(t *testing.T) {
 }
 
 func TestAStrangersDisputeLeavesTheHeadline(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAStrangersDisputeLeavesTheHeadline)
+}
+
+func testAStrangersDisputeLeavesTheHeadline(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	herald := w.openNewsdesk("The Daily Herald", "herald.test")
 	herald.assert("ISSUED_BY", "photo")
@@ -164,7 +158,10 @@ func TestAStrangersDisputeLeavesTheHeadline(t *testing.T) {
 }
 
 func TestAClaimedCopyStillLeadsToTheDenial(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAClaimedCopyStillLeadsToTheDenial)
+}
+
+func testAClaimedCopyStillLeadsToTheDenial(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	herald, spreader := w.openNewsdesk("The Daily Herald", "herald.test"), w.openNewsdesk("Spreader", "cheap.test")
 	picture := image.NewGray(image.Rect(0, 0, 64, 64))
@@ -192,7 +189,10 @@ func TestAClaimedCopyStillLeadsToTheDenial(t *testing.T) {
 
 // The operator has no key that the domain publishes, so nothing that it does may read as the domain's word.
 func TestTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testTheHomeDoesNotSpeakForTheDomain)
+}
+
+func testTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	const denied = "news.test says this file is not theirs"
 	news := w.openNewsdesk("Example News", "news.test")
@@ -228,7 +228,10 @@ func (w *world) awaitAssertions(hash string, want int) {
 }
 
 func TestAnOldAssertionKeepsItsDomainForReaders(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAnOldAssertionKeepsItsDomainForReaders)
+}
+
+func testAnOldAssertionKeepsItsDomainForReaders(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	seller := w.openNewsdesk("Example News", "old.test")
 	id := seller.assert("ISSUED_BY", "photo")

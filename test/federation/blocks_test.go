@@ -12,6 +12,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -19,8 +20,9 @@ import (
 
 // TestABlockIsOneNodesOwnDecision has the second node block a domain, with the issuer that has verified
 // it, while the first node goes on accepting both. Then the first node purges them.
-func TestABlockIsOneNodesOwnDecision(t *testing.T) {
-	t.Parallel()
+func TestABlockIsOneNodesOwnDecision(t *testing.T) { bubble.Test(t, testABlockIsOneNodesOwnDecision) }
+
+func testABlockIsOneNodesOwnDecision(t *testing.T) {
 	w, ctx := startWorld(t, cluster.Options{Nodes: 2}), t.Context()
 	spammer, issuer := w.newSigner("shop.spam.example"), w.newDomainHolder(0, "Spam Ltd")
 	issuer.takeOver("news.spam.example")

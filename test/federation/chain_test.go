@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 )
 
 // chainLength is the number of nodes in the chain.
@@ -56,7 +57,9 @@ func (w *world) wantText(node *client.Client, r client.Request, texts ...string)
 }
 
 // TestChainOfFive has five nodes that each name only their neighbours.
-func TestChainOfFive(t *testing.T) {
+func TestChainOfFive(t *testing.T) { bubble.Test(t, testChainOfFive) }
+
+func testChainOfFive(t *testing.T) {
 	const first, last = 0, chainLength - 1
 	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{
 		Nodes: chainLength, Flags: func(i int) []string { return chainFlags(i, "transitive") },

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/internal/testkit/testtier"
@@ -100,9 +101,10 @@ func (c *channelCase) zone(answers [2]string) testnet.Domain {
 
 // TestWhenAKeyIsGone changes what both channels answer, in every combination. The node restarts in
 // between, so it can know only from its store where it has seen each key.
-func TestWhenAKeyIsGone(t *testing.T) {
+func TestWhenAKeyIsGone(t *testing.T) { bubble.Test(t, testWhenAKeyIsGone) }
+
+func testWhenAKeyIsGone(t *testing.T) {
 	testtier.Scenario(t)
-	t.Parallel()
 	network, err := testnet.Start(testnet.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -186,7 +188,10 @@ func (c *channelCase) fate(ctx context.Context, reader desk) (got keyFate, _ err
 // TestAPeerFollowsTheHomeToARemovedKey has nobody but the home's observation prompt the peer. A proof
 // and a node that joins later must not let the key speak again.
 func TestAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAPeerFollowsTheHomeToARemovedKey)
+}
+
+func testAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{2}})
 	m := &moving{Cluster: w.Cluster, t: t}
 	key := newIssuerKey("key")
@@ -224,7 +229,10 @@ func TestAPeerFollowsTheHomeToARemovedKey(t *testing.T) {
 }
 
 func TestABlockedDomainCannotBeChecked(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testABlockedDomainCannotBeChecked)
+}
+
+func testABlockedDomainCannotBeChecked(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	w.Must(w.Stop(1))
 	d := desk{w, t.TempDir()}
@@ -249,6 +257,10 @@ func TestABlockedDomainCannotBeChecked(t *testing.T) {
 }
 
 func TestAFilteredMissSaysThatItsDomainCouldNotBeChecked(t *testing.T) {
+	bubble.Test(t, testAFilteredMissSaysThatItsDomainCouldNotBeChecked)
+}
+
+func testAFilteredMissSaysThatItsDomainCouldNotBeChecked(t *testing.T) {
 	s := &story{world: startWorld(t, cluster.Options{Nodes: 2})}
 	s.Must(s.Stop(1))
 	s.assert(s.newPublisher(0, "The Herald", "herald.test", newIssuerKey("herald")), "fake", protocol.NotIssuedBy)

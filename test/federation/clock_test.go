@@ -9,13 +9,15 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/bubble"
 )
 
 // With one named peer, nobody can tell whose clock is wrong, so the node goes on accepting claims.
 func TestAClockThatRanAheadDoesNoLastingHarm(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testAClockThatRanAheadDoesNoLastingHarm)
+}
+
+func testAClockThatRanAheadDoesNoLastingHarm(t *testing.T) {
 	const poll = "--peers-poll-every=250ms"
 	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return []string{poll} }})
 	claims := w.claims(3)

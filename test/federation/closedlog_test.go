@@ -2,7 +2,6 @@ package federation_test
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"strings"
@@ -10,23 +9,24 @@ import (
 	"testing"
 
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 )
 
 // A proxy gives the answer of a node that has just rebooted, so that the test does not race the node.
-func TestANewKeyWaitsForTheLog(t *testing.T) {
-	t.Parallel()
+func TestANewKeyWaitsForTheLog(t *testing.T) { bubble.Test(t, testANewKeyWaitsForTheLog) }
+
+func testANewKeyWaitsForTheLog(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 1})
 	home, err := url.Parse(w.Node(0).URL)
 	w.Must(err)
 	var closed atomic.Bool
-	proxy := httptest.NewServer(http.HandlerFunc(func(answer http.ResponseWriter, request *http.Request) {
+	proxy := bubble.NewServer(t, http.HandlerFunc(func(answer http.ResponseWriter, request *http.Request) {
 		if strings.HasSuffix(request.URL.Path, "/keys") && closed.Swap(false) {
 			http.Error(answer, `{"error":"the log is not open yet"}`, http.StatusServiceUnavailable)
 			return
 		}
 		httputil.NewSingleHostReverseProxy(home).ServeHTTP(answer, request)
 	}))
-	defer proxy.Close()
 	d := desk{w, t.TempDir()}
 	issuer := d.says(0, true, `issuer_\w+`, "admin", "issuer", "new", "--name", "Example News", "--api-key-file", "desk.key")
 	d.says(0, true, ".", "issuer", "new", "--issuer", issuer, "--api-key-file", "desk.key", "--node", proxy.URL)

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -17,8 +18,9 @@ const longDay = 25 * time.Hour
 
 // TestAQuorumOfConfirmations lets a key stay unchanged until its only observations are too old for a
 // quorum. Its domain then stops answering, and a new node has to rely on the confirmations.
-func TestAQuorumOfConfirmations(t *testing.T) {
-	t.Parallel()
+func TestAQuorumOfConfirmations(t *testing.T) { bubble.Test(t, testAQuorumOfConfirmations) }
+
+func testAQuorumOfConfirmations(t *testing.T) {
 	const late = 2
 	s := &story{offset: -10 * longDay, epochs: []int{1, 1, 1}, nodes: []int{0, 1}}
 	s.world = startWorld(t, cluster.Options{Nodes: late + 1, Idle: []int{late}, Flags: s.flags})

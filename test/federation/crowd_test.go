@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -94,7 +93,9 @@ func (i *crowdIssuer) deny(file [32]byte, code iscc.Code) (id string) {
 
 // Subdomains and new issuers flood a file before and after a newsroom denies it. The newsroom can
 // still assert, and both nodes show its denial everywhere.
-func TestAFloodDoesNotBuryADenial(t *testing.T) {
+func TestAFloodDoesNotBuryADenial(t *testing.T) { bubble.Test(t, testAFloodDoesNotBuryADenial) }
+
+func testAFloodDoesNotBuryADenial(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	ctx := t.Context()
 	herald := w.newCrowdIssuer("The Daily Herald", "herald.test")
@@ -192,17 +193,12 @@ func TestAFloodDoesNotBuryADenial(t *testing.T) {
 			t.Errorf("the batch with %+v has %d assertions, or does not begin with the denial", f, len(got))
 		}
 	}
-	program, err := clustertest.Program()
-	w.Must(err)
 	for flag, want := range map[string]string{
 		"--json": denials[after], "--domain=herald.test": denials[after], "--issuer=" + herald.id: denials[after],
 		"--domain=other.test": "no statement about this file from other.test", "--domain=": "domain is empty",
 	} {
-		lookup := exec.CommandContext(ctx, program, "lookup", hash, "--node", w.Node(1).URL, "--no-key-lookup", flag)
-		lookup.Dir = t.TempDir()
-		lookup.Env = []string{"HOME=" + lookup.Dir}
-		out, err := lookup.CombinedOutput()
-		if !strings.Contains(string(out), want) || strings.Contains(string(out), "Crowd") != (flag == "--json") {
+		out, err := program{dir: t.TempDir()}.output(ctx, "lookup", hash, "--node", w.Node(1).URL, "--no-key-lookup", flag)
+		if !strings.Contains(out, want) || strings.Contains(out, "Crowd") != (flag == "--json") {
 			t.Errorf("mir lookup %s: %v\n%.1000s", flag, err, out)
 		}
 	}

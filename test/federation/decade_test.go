@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
@@ -18,10 +19,7 @@ import (
 // ten years on real nodes, whose clocks start in the past, as in TestTenYears. decadeacts_test.go has
 // the acts, and decadechecks_test.go says what must hold after each of them.
 
-var (
-	decadeSeeds = flag.Uint64("decade-seeds", 1, "how many orders the tests of ten ordinary years play")
-	decadeActs  = flag.String("decade-acts", "", "a regular expression that selects their acts by name")
-)
+var decadeActs = flag.String("decade-acts", "", "a regular expression that selects the acts of ten ordinary years by name")
 
 // act is something that happens to the newsroom or to its federation. It must work after any other
 // acts, and leave the newsroom verified and able to sign.
@@ -33,7 +31,7 @@ type act struct {
 // honestActs are those in which everybody does only what the product tells them.
 func honestActs() []act { return slices.Concat(domainActs, nodeActs, keyActs) }
 
-// The name of a subtest is its seed.
+// The seed chooses the order of the acts.
 func TestTenOrdinaryYears(t *testing.T) { playDecades(t, honestActs()) }
 
 func TestTenOrdinaryYearsWithVillains(t *testing.T) {
@@ -42,8 +40,10 @@ func TestTenOrdinaryYearsWithVillains(t *testing.T) {
 
 // The peers last saw the key before the change, and a domain that does not answer withdraws nothing.
 func TestALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testALateNodeFollowsAChangeFromASilentDomain)
+}
+
+func testALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
 	d := newDecade(t, 0)
 	d.changeDomain()
 	d.Must(cluster.UpdatePublished(d.State().Dir, func(p *cluster.Published) error {
@@ -59,8 +59,10 @@ func TestALateNodeFollowsAChangeFromASilentDomain(t *testing.T) {
 
 // The closed home's log does not have the move, so its records seem to be those of an issuer with one domain.
 func TestAStatementAtAClosedHomeStaysProvedUnderANewDomain(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testAStatementAtAClosedHomeStaysProvedUnderANewDomain)
+}
+
+func testAStatementAtAClosedHomeStaysProvedUnderANewDomain(t *testing.T) {
 	d := newDecade(t, 0)
 	d.replaceKey(time.Time{})
 	d.deny()
@@ -71,8 +73,10 @@ func TestAStatementAtAClosedHomeStaysProvedUnderANewDomain(t *testing.T) {
 }
 
 func TestASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testASecondDeskDoesNotKeepAGapOpen)
+}
+
+func testASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
 	d := newDecade(t, 0)
 	d.Must(cluster.UpdatePublished(d.State().Dir, func(p *cluster.Published) error {
 		p.Domain(firstDomain).Keys = nil
@@ -93,26 +97,22 @@ func TestASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
 }
 
 func playDecades(t *testing.T, acts []act) {
-	testtier.Scenario(t)
-	t.Parallel()
 	selected := regexp.MustCompile(*decadeActs)
 	acts = slices.DeleteFunc(acts, func(a act) bool { return !selected.MatchString(a.name) })
-	for seed := range *decadeSeeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			d := newDecade(t, seed)
-			for done, n := range d.random.Perm(len(acts)) {
-				d.play(acts[n])
-				d.pass(max(day, (-year-d.offset)/time.Duration(len(acts)-done)))
-			}
-			d.check(d.nodes...)
-			aNodeWithOnePeerStarts(d)
-			d.wantNoForks()
-			for _, i := range d.nodes {
-				d.checkProofs(i)
-				d.wantNoComplaints(i)
-			}
-		})
-	}
+	bubble.Test(t, func(t *testing.T) {
+		d := newDecade(t, testtier.Seed(t)-1)
+		for done, n := range d.random.Perm(len(acts)) {
+			d.play(acts[n])
+			d.pass(max(day, (-year-d.offset)/time.Duration(len(acts)-done)))
+		}
+		d.check(d.nodes...)
+		aNodeWithOnePeerStarts(d)
+		d.wantNoForks()
+		for _, i := range d.nodes {
+			d.checkProofs(i)
+			d.wantNoComplaints(i)
+		}
+	})
 }
 
 // The nodes of a decade, besides the first two, which run throughout.

@@ -100,28 +100,30 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 // checkProofs waits until a reader who trusts only DNS finds what a node's plain look-ups say.
 func (d *decade) checkProofs(node int) {
 	d.t.Helper()
+	names, err := cluster.ReadPublished(d.State().Dir)
+	d.Must(err)
 	for _, signed := range d.denials {
 		for _, filter := range slices.Compact([]client.Filter{{}, {Domain: d.herald.domain}, {Domain: firstDomain}}) {
 			what := fmt.Sprintf("%s proves the denial of %q with %+v", d.Node(node).Name, signed.file, filter)
-			d.Await(what, func(ctx context.Context) error { return d.proves(ctx, node, signed, filter) })
+			d.Await(what, func(ctx context.Context) error { return d.proves(ctx, node, signed, filter, dnsOf{names}) })
 		}
 	}
 }
 
-func (d *decade) proves(ctx context.Context, node int, signed denial, filter client.Filter) error {
+func (d *decade) proves(ctx context.Context, node int, signed denial, filter client.Filter, dns dnsOf) error {
 	answer, err := d.Client(node).LookUpProved(ctx, hashOfFile(signed.file), filter)
 	if err != nil {
 		return err
 	}
-	asked, err := d.published(filter.Domain)
+	asked, err := dns.published(filter.Domain)
 	if err != nil {
 		return err
 	}
 	result := proof.VerifyLookup(answer, hashOfFile(signed.file), proof.LookupOptions{
 		Network: protocol.Development, Now: d.now(), Filter: filter, Tokens: asked.Tokens,
 		MaxAge:  20 * year, // after a jump of the clocks, a quiet log takes half a minute to show a new head
-		Domains: d.published, Keys: func(domain string) (keys []ed25519.PublicKey, _ error) {
-			published, err := d.published(domain)
+		Domains: dns.published, Keys: func(domain string) (keys []ed25519.PublicKey, _ error) {
+			published, err := dns.published(domain)
 			for _, key := range published.Keys {
 				keys = append(keys, key.Public)
 			}
@@ -150,12 +152,12 @@ func (d *decade) proves(ctx context.Context, node int, signed denial, filter cli
 	return nil
 }
 
+// dnsOf is what the domains of a cluster publish.
+type dnsOf struct{ all *cluster.Published }
+
 // published returns what a reader finds in a domain's DNS.
-func (d *decade) published(domain string) (found proof.Published, _ error) {
-	all, err := cluster.ReadPublished(d.State().Dir)
-	if err != nil {
-		return found, err
-	}
+func (dns dnsOf) published(domain string) (found proof.Published, err error) {
+	all := dns.all
 	found.Tokens = all.Domain(domain).Texts[protocol.VerifyLabel+domain]
 	for _, key := range all.Domain(domain).Keys {
 		public, invalid := base64.RawURLEncoding.DecodeString(key.Public)

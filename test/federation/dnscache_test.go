@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 
 	"mirnode/cluster"
-	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/dnstest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/tlstest"
@@ -39,13 +37,10 @@ var keyRecord = regexp.MustCompile(`mir-key=[\w-]+`)
 
 // setUp runs `mir setup` for node.example, and returns what it prints. The node never becomes live.
 func (d desk) setUp(resolver string) string {
-	program, err := clustertest.Program()
-	d.Must(err)
-	command := exec.CommandContext(d.t.Context(), program,
+	// The cluster's variables are left out, because they name its own resolver.
+	output, _ := program{dir: d.dir}.output(d.t.Context(),
 		"setup", "--dir", "server", "--domain", "node.example", "--proxy", "--resolver", resolver)
-	command.Dir, command.Env = d.dir, []string{"HOME=" + d.dir} // the cluster's variables name its own resolver
-	output, _ := command.CombinedOutput()
-	return string(output)
+	return output
 }
 
 func TestThePackagedResolverForgetsAMissingRecord(t *testing.T) {

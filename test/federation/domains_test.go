@@ -14,6 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 )
@@ -148,8 +149,9 @@ func (h *domainHolder) feedUntil(typ string) (events []*client.FeedEvent) {
 
 // TestADomainsPastIsNotRewritten follows a newsroom's domain through an impostor, a move and a sale,
 // at the home, at a second node, and at one that joins afterwards.
-func TestADomainsPastIsNotRewritten(t *testing.T) {
-	t.Parallel()
+func TestADomainsPastIsNotRewritten(t *testing.T) { bubble.Test(t, testADomainsPastIsNotRewritten) }
+
+func testADomainsPastIsNotRewritten(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{2}})
 	both := []int{0, 1}
 	herald := w.newDomainHolder(0, "The Daily Herald")

@@ -9,13 +9,15 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
 // TestAnErasureRequestTravels has a node that erases at once, one that waits a day although it trusts
 // the first one's notices, and one that joins later and could get the claim from the second.
-func TestAnErasureRequestTravels(t *testing.T) {
-	t.Parallel()
+func TestAnErasureRequestTravels(t *testing.T) { bubble.Test(t, testAnErasureRequestTravels) }
+
+func testAnErasureRequestTravels(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{2}, Flags: func(i int) []string {
 		if i == 1 {
 			return []string{"--erasure-delay", "24h", "--peers-trust-erasures", "node1.test"}

@@ -4,14 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/pgtest"
 )
 
@@ -40,13 +38,9 @@ func TestAFailoverIsNoRestore(t *testing.T) {
 	w.awaitLeader(follower)
 	takes(2)
 
-	program, err := clustertest.Program()
-	w.Must(err)
-	command := exec.CommandContext(t.Context(), program, "status", "--json")
-	command.Env = []string{"MIR_OPERATOR=" + operator}
-	out, _ := command.Output() // it exits with 1 if anything needs attention
+	out, _ := program{dir: dir}.result(t.Context(), "status", "--json", "--operator", operator) // it exits with 1 if anything needs attention
 	var status client.Status
-	if w.Must(json.Unmarshal(out, &status)); !status.Machine.Leads || status.Machine.Restore != nil {
+	if w.Must(json.Unmarshal([]byte(out), &status)); !status.Machine.Leads || status.Machine.Restore != nil {
 		t.Errorf("it leads: %v; restore: %+v", status.Machine.Leads, status.Machine.Restore)
 	}
 }

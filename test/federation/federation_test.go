@@ -14,13 +14,15 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
 // TestFederation runs one federation through what happens to nodes. Each step begins where the one
 // before it ended.
-func TestFederation(t *testing.T) {
-	t.Parallel()
+func TestFederation(t *testing.T) { bubble.Test(t, testFederation) }
+
+func testFederation(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{2}})
 	for _, step := range []struct {
 		name string
@@ -31,14 +33,7 @@ func TestFederation(t *testing.T) {
 		{"a node was down", (*world).catchUp},
 		{"a node was restored while its peers are silent", (*world).restore},
 	} {
-		if !t.Run(step.name, func(t *testing.T) {
-			within := &world{Cluster: w.In(t), t: t, signers: w.signers}
-			within.made.Store(w.made.Load())
-			step.play(within)
-			w.made.Store(within.made.Load())
-		}) {
-			return
-		}
+		playStep(t, step.name, func() { step.play(w) })
 	}
 }
 
@@ -141,8 +136,9 @@ func (w *world) restore() {
 }
 
 // TestPeersFollowTheNextLog does so without memberlist, which would name the new descriptor.
-func TestPeersFollowTheNextLog(t *testing.T) {
-	t.Parallel()
+func TestPeersFollowTheNextLog(t *testing.T) { bubble.Test(t, testPeersFollowTheNextLog) }
+
+func testPeersFollowTheNextLog(t *testing.T) {
 	flags := []string{"--gossip-listen=", "--gossip-advertise="}
 	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return flags }})
 	claims := w.claims(4)

@@ -14,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/bubble"
 )
 
 // Up to their first check, these tests use only commands that a419a0c0 has too. With TEST_PROGRAM set
@@ -33,8 +33,6 @@ const (
 
 // startEditor has the newsroom verify its domain, anchor its key and deny the file "fake".
 func startEditor(t *testing.T) *editor {
-	testtier.Scenario(t)
-	t.Parallel()
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{lateNode}, Flags: func(i int) []string {
 		return []string{
 			"--discovery-max-ttl=1s", "--discovery-default-ttl=1s", "--discovery-min-ttl=1s", "--origin-start-alone",
@@ -87,7 +85,9 @@ func (e *editor) reads(node int, succeeds bool, pattern, file string, flags ...s
 	return e.says(node, succeeds, `(?s).*`+pattern+`.*`, args...)
 }
 
-func TestStatementsOutlastTheirKey(t *testing.T) {
+func TestStatementsOutlastTheirKey(t *testing.T) { bubble.Test(t, testStatementsOutlastTheirKey) }
+
+func testStatementsOutlastTheirKey(t *testing.T) {
 	e := startEditor(t)
 	e.do("", "assertion", "revoke", e.sign("ISSUED_BY", "mistake"))
 	second := e.do(`fingerprint  \w+`, "issuer", "key", "new", "--out", "second.pem")
@@ -132,6 +132,10 @@ func TestStatementsOutlastTheirKey(t *testing.T) {
 }
 
 func TestRevokingAStrangeKeyDoesNotVouchForIt(t *testing.T) {
+	bubble.Test(t, testRevokingAStrangeKeyDoesNotVouchForIt)
+}
+
+func testRevokingAStrangeKeyDoesNotVouchForIt(t *testing.T) {
 	e := startEditor(t)
 	operator := &editor{desk: desk{e.world, t.TempDir()}}
 	added := operator.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", filepath.Join(e.dir, "api.key"))
@@ -141,6 +145,10 @@ func TestRevokingAStrangeKeyDoesNotVouchForIt(t *testing.T) {
 }
 
 func TestStatementsFollowASignedChangeOfDomain(t *testing.T) {
+	bubble.Test(t, testStatementsFollowASignedChangeOfDomain)
+}
+
+func testStatementsFollowASignedChangeOfDomain(t *testing.T) {
 	e := startEditor(t)
 	before, err := e.Client(1).Issuer(t.Context(), e.issuer)
 	e.Must(err)
@@ -182,6 +190,10 @@ func (e *editor) awaitAlert(kind, text string) {
 }
 
 func TestStatementsOutlastTheirFormerDomain(t *testing.T) {
+	bubble.Test(t, testStatementsOutlastTheirFormerDomain)
+}
+
+func testStatementsOutlastTheirFormerDomain(t *testing.T) {
 	e := startEditor(t)
 	e.openNewsdesk("The Herald", "heraid.test")
 	e.verifyDomain("courier.test")
@@ -210,6 +222,10 @@ func (e *editor) moveToSecondNode() {
 }
 
 func TestALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {
+	bubble.Test(t, testALateNodeAcceptsAMoveByAReplacedKey)
+}
+
+func testALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {
 	e := startEditor(t)
 	e.moveToSecondNode()
 	e.says(1, true, ".", "issuer", "key", "new", "--out", "second.pem")
@@ -222,7 +238,9 @@ func TestALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {
 	e.reads(lateNode, true, denies+`.*`+isProved, "fake", "--prove", "--domain", "herald.test")
 }
 
-func TestATheftOutlastsASecondMove(t *testing.T) {
+func TestATheftOutlastsASecondMove(t *testing.T) { bubble.Test(t, testATheftOutlastsASecondMove) }
+
+func testATheftOutlastsASecondMove(t *testing.T) {
 	e := startEditor(t)
 	e.moveToSecondNode()
 	e.says(1, true, ".", "issuer", "key", "new", "--out", "second.pem")
@@ -267,6 +285,10 @@ func (e *editor) awaitInherited(domain string, want time.Time) {
 }
 
 func TestAHomeCannotMoveStatementsToItsDomain(t *testing.T) {
+	bubble.Test(t, testAHomeCannotMoveStatementsToItsDomain)
+}
+
+func testAHomeCannotMoveStatementsToItsDomain(t *testing.T) {
 	e := startEditor(t)
 	operator := &editor{desk: desk{e.world, t.TempDir()}}
 	operator.do("", "issuer", "new", "--issuer", e.issuer, "--api-key-file", filepath.Join(e.dir, "api.key"))
@@ -288,6 +310,10 @@ func TestAHomeCannotMoveStatementsToItsDomain(t *testing.T) {
 }
 
 func TestAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
+	bubble.Test(t, testAClosedHomesDenialIsNotCalledNothing)
+}
+
+func testAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
 	e := startEditor(t)
 	last := e.claims(1)[0] // the home closes before its mirror has an index with this entry
 	e.submit(0, last)
@@ -299,13 +325,10 @@ func TestAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
 	}))
 	e.restart(1)
 	e.restart(lateNode)
-	t.Run("a proof", func(t *testing.T) {
-		e := &editor{desk: desk{&world{Cluster: e.In(t), t: t}, e.dir}}
-		e.reads(1, false, isProved+`nothing is on record`, "another file", "--prove")
-		const unproved = `UNPROVED[^\n]*herald.test says that this file is not theirs.*NOT PROVED`
-		e.reads(1, false, unproved, "fake", "--prove")
-		e.reads(1, false, unproved, "fake", "--prove", "--domain", "herald.test")
-	})
+	e.reads(1, false, isProved+`nothing is on record`, "another file", "--prove")
+	const unproved = `UNPROVED[^\n]*herald.test says that this file is not theirs.*NOT PROVED`
+	e.reads(1, false, unproved, "fake", "--prove")
+	e.reads(1, false, unproved, "fake", "--prove", "--domain", "herald.test")
 	e.Await("the late node has caught up, apart from the closed log", func(ctx context.Context) error {
 		details, err := e.Client(lateNode).Coverage(ctx)
 		if err != nil {
@@ -326,9 +349,9 @@ func TestAClosedHomesDenialIsNotCalledNothing(t *testing.T) {
 	}
 }
 
-func TestARemovedKeyIsNamedAsTheCause(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+func TestARemovedKeyIsNamedAsTheCause(t *testing.T) { bubble.Test(t, testARemovedKeyIsNamedAsTheCause) }
+
+func testARemovedKeyIsNamedAsTheCause(t *testing.T) {
 	quick := []string{"--discovery-max-ttl=1s", "--discovery-default-ttl=1s", "--discovery-min-ttl=1s"}
 	d := desk{startWorld(t, cluster.Options{Flags: func(int) []string { return quick }}), t.TempDir()}
 	claim := d.claims(1)[0]

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -17,8 +18,9 @@ var idleNodes = flag.Int("idle-nodes", 3, "the number of nodes in TestAnIdleFede
 
 // TestAnIdleFederationStaysSmall gives each node one issuer, and lets days pass on which nothing changes.
 // Once the first looks are logged, a day must cost one record for each node, however many domains there are.
-func TestAnIdleFederationStaysSmall(t *testing.T) {
-	t.Parallel()
+func TestAnIdleFederationStaysSmall(t *testing.T) { bubble.Test(t, testAnIdleFederationStaysSmall) }
+
+func testAnIdleFederationStaysSmall(t *testing.T) {
 	const days = 4
 	s := &story{offset: -days * longDay}
 	for i := range *idleNodes {

@@ -12,6 +12,7 @@ import (
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/translog"
 )
 
@@ -70,8 +71,9 @@ func (d desk) withEmptyIndex(signed string) string {
 
 // TestMirrorsProveWhatALogHas follows an assertion and its revocation into the index of its home and
 // of a mirror, through a restart of the mirror and the loss of the home's key.
-func TestMirrorsProveWhatALogHas(t *testing.T) {
-	t.Parallel()
+func TestMirrorsProveWhatALogHas(t *testing.T) { bubble.Test(t, testMirrorsProveWhatALogHas) }
+
+func testMirrorsProveWhatALogHas(t *testing.T) {
 	d := desk{startWorld(t, cluster.Options{Nodes: 2}), t.TempDir()}
 	origin := d.origin(0).String()
 	assertion := d.assert(0)

@@ -14,6 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -28,8 +29,9 @@ type knowledge struct {
 
 // TestNothingNeedsFullKnowledge has a newsroom deny files while its home withholds a name, forks its
 // log, is flooded and loses its key. The steps share one cluster, and each leaves it as the next needs it.
-func TestNothingNeedsFullKnowledge(t *testing.T) {
-	t.Parallel()
+func TestNothingNeedsFullKnowledge(t *testing.T) { bubble.Test(t, testNothingNeedsFullKnowledge) }
+
+func testNothingNeedsFullKnowledge(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3, Flags: func(i int) []string {
 		if i == 2 {
 			return []string{"--peers-poll-every=250ms", "--limits-domain-mb-per-day=1"}
@@ -38,7 +40,7 @@ func TestNothingNeedsFullKnowledge(t *testing.T) {
 	}})
 	herald, dir := w.newPublisher(0, "The Daily Herald", "herald.test", newIssuerKey("herald")), t.TempDir()
 	step := func(name string, play func(knowledge)) {
-		t.Run(name, func(t *testing.T) { play(knowledge{desk{&world{Cluster: w.In(t), t: t}, dir}, herald}) })
+		playStep(t, name, func() { play(knowledge{desk{w, dir}, herald}) })
 	}
 	step("a withheld name holds back only its own issuer", knowledge.withholdAName)
 	step("both branches of a fork count", knowledge.forkTheLog)

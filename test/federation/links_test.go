@@ -13,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -60,7 +61,10 @@ func (w *world) orderPeer(node, peer int, order string) {
 }
 
 func TestANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testANodeThatCanOnlyDialOutSaysSo)
+}
+
+func testANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	d := desk{w, t.TempDir()}
 	d.assert(0)
@@ -105,7 +109,10 @@ func TestANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
 }
 
 func TestANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testANodeRebootsWhileItsOnlyPeerIsAway)
+}
+
+func testANodeRebootsWhileItsOnlyPeerIsAway(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	news := w.newCrowdIssuer("The Daily Herald", "")
 	w.submit(0, w.claimOf(w.signers[0]))
@@ -170,8 +177,9 @@ func (i *crowdIssuer) publishPictures(random *rand.Rand, count int) (id string) 
 	return id
 }
 
-func TestANodeCatchesUpAt256Kbit(t *testing.T) {
-	t.Parallel()
+func TestANodeCatchesUpAt256Kbit(t *testing.T) { bubble.Test(t, testANodeCatchesUpAt256Kbit) }
+
+func testANodeCatchesUpAt256Kbit(t *testing.T) {
 	const pictures = 300 // about 500 KB, which take the link 15 seconds
 	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return []string{manyPictures} }})
 	news := w.newNewsroom("gazette.test")

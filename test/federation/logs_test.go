@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/exec"
 	"strings"
 
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -164,20 +161,14 @@ func (w *world) wantNoForks() {
 // wantSound runs `mir log verify --records` on each log that the i-th node holds.
 func (w *world) wantSound(i int) {
 	w.t.Helper()
-	program, err := clustertest.Program()
-	w.Must(err)
-	state := w.State()
-	for of := range state.Nodes {
-		command := exec.CommandContext(w.t.Context(), program, "log", "verify", w.Node(i).URL, "--records")
+	auditor := program{w.t.TempDir(), variablesOf(w.State())}
+	for of := range w.State().Nodes {
+		args := []string{"log", "verify", w.Node(i).URL, "--records"}
 		if of != i {
-			command.Args = append(command.Args, "--mirror", w.origin(of).String())
+			args = append(args, "--mirror", w.origin(of).String())
 		}
-		command.Env = os.Environ()
-		for _, v := range state.Environment() {
-			command.Env = append(command.Env, v[0]+"="+v[1])
-		}
-		if out, err := command.CombinedOutput(); err != nil {
-			w.t.Errorf("%q: %v\n%s", command.Args, err, out)
+		if out, err := auditor.output(w.t.Context(), args...); err != nil {
+			w.t.Errorf("mir %q: %v\n%s", args, err, out)
 		}
 	}
 }

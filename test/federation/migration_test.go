@@ -17,6 +17,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
@@ -28,9 +29,10 @@ const oldHome, newHome, bystander, latecomer = 0, 1, 2, 3
 // TestAnIssuerOutlivesItsHome follows a newsroom that revokes without its home and then moves, while
 // the home, a thief and a buyer of a domain try to speak for it. Each step builds on the ones before.
 // With an API key, a test can do everything that a dishonest home can write into an issuer's record.
-func TestAnIssuerOutlivesItsHome(t *testing.T) {
+func TestAnIssuerOutlivesItsHome(t *testing.T) { bubble.Test(t, testAnIssuerOutlivesItsHome) }
+
+func testAnIssuerOutlivesItsHome(t *testing.T) {
 	testtier.Scenario(t)
-	t.Parallel()
 	m := &moving{Cluster: clustertest.Start(t, cluster.Options{Nodes: 4, Idle: []int{latecomer}}), t: t}
 	for _, step := range []struct {
 		name string
@@ -47,12 +49,7 @@ func TestAnIssuerOutlivesItsHome(t *testing.T) {
 		{"the answers are proved to be complete", m.proveAnswers},
 		{"a restarted node and a late one give the same answers", m.joinLate},
 	} {
-		if !t.Run(step.name, func(t *testing.T) {
-			m.Cluster, m.t = m.In(t), t
-			step.play()
-		}) {
-			return
-		}
+		playStep(t, step.name, step.play)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/pgtest"
 )
 
@@ -63,10 +61,8 @@ func TestAPartialNode(t *testing.T) {
 	}
 
 	restartWith(narrow, 3)
-	program, err := clustertest.Program()
-	w.Must(err)
-	shown, err := exec.CommandContext(ctx, program, "status", "--operator", w.Node(0).Operator).CombinedOutput()
-	if !strings.Contains(string(shown), "the claims of shop1.example for 30 days") {
+	shown, err := program{dir: t.TempDir()}.output(ctx, "status", "--operator", w.Node(0).Operator)
+	if !strings.Contains(shown, "the claims of shop1.example for 30 days") {
 		t.Errorf("mir status: %v\n%s", err, shown)
 	}
 	follower := w.secondProcess(narrow)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,7 +17,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
-	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -31,17 +30,8 @@ type desk struct {
 
 // run runs a command for the i-th node, and returns all that it printed.
 func (d desk) run(i int, args ...string) (string, error) {
-	program, err := clustertest.Program()
-	d.Must(err)
-	command := exec.CommandContext(d.t.Context(), program, args...)
-	command.Dir, command.Env = d.dir, []string{"HOME=" + d.dir}
-	state := d.State()
-	for _, variable := range state.Environment() {
-		command.Env = append(command.Env, variable[0]+"="+variable[1])
-	}
-	command.Env = append(command.Env, "MIR_NODE="+d.Node(i).URL, "MIR_OPERATOR="+d.Node(i).Operator)
-	out, err := command.CombinedOutput()
-	return string(out), err
+	env := append(variablesOf(d.State()), "MIR_NODE="+d.Node(i).URL, "MIR_OPERATOR="+d.Node(i).Operator)
+	return program{d.dir, env}.output(d.t.Context(), args...)
 }
 
 // says runs a command until it ends as wanted and prints a match of the pattern, which it returns.
@@ -117,8 +107,9 @@ func startPast(t *testing.T) desk {
 
 // TestHistorySurvivesALostKey loses a node's key and disk. The node itself, and a node that joins
 // later, get the old log from the peers, and a thief of the old key cannot extend it.
-func TestHistorySurvivesALostKey(t *testing.T) {
-	t.Parallel()
+func TestHistorySurvivesALostKey(t *testing.T) { bubble.Test(t, testHistorySurvivesALostKey) }
+
+func testHistorySurvivesALostKey(t *testing.T) {
 	d := startPast(t)
 	assertion, claims := d.assert(0), d.claims(21)
 	d.write("old.receipt", d.submit(0, claims[:20]...)[0].receipt)
@@ -156,7 +147,10 @@ func TestHistorySurvivesALostKey(t *testing.T) {
 
 // A node caches its list of logs, which must not make it reject a receipt of a log that it has just fetched.
 func TestAnOldReceiptIsAcceptedAsSoonAsItsLogIsHeld(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testAnOldReceiptIsAcceptedAsSoonAsItsLogIsHeld)
+}
+
+func testAnOldReceiptIsAcceptedAsSoonAsItsLogIsHeld(t *testing.T) {
 	d := startPast(t)
 	claims := d.claims(1)
 	receipt := []byte(d.submit(0, claims...)[0].receipt)
@@ -176,8 +170,9 @@ func TestAnOldReceiptIsAcceptedAsSoonAsItsLogIsHeld(t *testing.T) {
 
 // TestHistorySurvivesAClosedNode removes a node and its domain. A new node that has never heard of
 // it gets its log once two named peers vouch for it, and says what it lacks until then.
-func TestHistorySurvivesAClosedNode(t *testing.T) {
-	t.Parallel()
+func TestHistorySurvivesAClosedNode(t *testing.T) { bubble.Test(t, testHistorySurvivesAClosedNode) }
+
+func testHistorySurvivesAClosedNode(t *testing.T) {
 	d := startPast(t)
 	assertion, claims := d.assert(0), d.claims(20)
 	d.submit(0, claims...)
@@ -211,7 +206,10 @@ func TestHistorySurvivesAClosedNode(t *testing.T) {
 // TestHistorySurvivesAPlannedKeyChange has no peer to vouch for the old log: the record that both keys
 // signed is enough, and until it arrives the new node says what it lacks.
 func TestHistorySurvivesAPlannedKeyChange(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testHistorySurvivesAPlannedKeyChange)
+}
+
+func testHistorySurvivesAPlannedKeyChange(t *testing.T) {
 	const alone = "--origin-start-alone"
 	w := startWorld(t, cluster.Options{Nodes: 2, Idle: []int{1}, Flags: func(int) []string { return []string{alone} }})
 	d, claims := desk{w, t.TempDir()}, w.claims(3)
@@ -230,7 +228,10 @@ func TestHistorySurvivesAPlannedKeyChange(t *testing.T) {
 // TestTheDamagedCheckpointOfAnEndedLogIsFetchedAgain matters because a node cannot vouch for a log
 // without its checkpoint, and no newer one will ever arrive.
 func TestTheDamagedCheckpointOfAnEndedLogIsFetchedAgain(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testTheDamagedCheckpointOfAnEndedLogIsFetchedAgain)
+}
+
+func testTheDamagedCheckpointOfAnEndedLogIsFetchedAgain(t *testing.T) {
 	d := startPast(t)
 	claims := d.claims(3)
 	d.submit(0, claims...)
@@ -267,8 +268,9 @@ func TestTheDamagedCheckpointOfAnEndedLogIsFetchedAgain(t *testing.T) {
 }
 
 // TestAllEarlierLogsAreFetched gives a node more logs than its descriptors can lead a peer to.
-func TestAllEarlierLogsAreFetched(t *testing.T) {
-	t.Parallel()
+func TestAllEarlierLogsAreFetched(t *testing.T) { bubble.Test(t, testAllEarlierLogsAreFetched) }
+
+func testAllEarlierLogsAreFetched(t *testing.T) {
 	const alone = "--origin-start-alone"
 	w := startWorld(t, cluster.Options{Nodes: 2, Idle: []int{1}, Flags: func(int) []string { return []string{alone} }})
 	claims := w.claims(10)

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 )
 
 // withoutGossip switches a node's hint channel off: it opens no UDP socket.
@@ -32,8 +33,9 @@ var routine = []string{"/witness/add-checkpoint", "/log/heads", "/log/forks", "/
 // TestPoliciesComeToRest runs four nodes that mirror different peers, one of them without the hint
 // channel. All come to hold what their policies let them. Then they ask each other for nothing but
 // news, though some records cannot be verified and some logs are not wanted.
-func TestPoliciesComeToRest(t *testing.T) {
-	t.Parallel()
+func TestPoliciesComeToRest(t *testing.T) { bubble.Test(t, testPoliciesComeToRest) }
+
+func testPoliciesComeToRest(t *testing.T) {
 	policies := [][]string{
 		{"--peers-domains", "node2.test,node3.test"},                              // some
 		{"--peers-domains", "node1.test,node3.test", "--peers-admission", "open"}, // all that others name

@@ -18,15 +18,15 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
 // Everything here is signed at the first node, and read at both. The tests use only routes that
-// earlier releases have too, so with TEST_PROGRAM set to one they fail on what a reader is shown.
+// earlier releases have too, so with TEST_SOCKETS=real and TEST_PROGRAM set to one, they fail on what a
+// reader is shown.
 func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
-	t.Parallel()
-	shared := startQuickWorld(t, cluster.Options{Nodes: 2})
 	for name, scene := range map[string]func(*world){
 		"a thief withdraws a denial after the runbook":  aThiefActsAfterTheRunbook,
 		"a thief acts before the theft is declared":     aThiefActsBeforeTheRunbook,
@@ -40,8 +40,7 @@ func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
 		"the home drops the verification":               theHomeDropsTheVerification,
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			scene(&world{Cluster: shared.In(t), t: t})
+			bubble.Test(t, func(t *testing.T) { scene(startQuickWorld(t, cluster.Options{Nodes: 2})) })
 		})
 	}
 }
@@ -49,7 +48,7 @@ func TestNobodyPutsWordsInADomainsMouth(t *testing.T) {
 func aThiefActsAfterTheRunbook(w *world) {
 	news, fake := w.newNewsroom("gazette.test"), fileOf(w, "fake")
 	denial := news.mustAssert(protocol.NotIssuedBy, fake)
-	news.declareTheft("gazette.test", time.Now())
+	news.declareTheft("gazette.test", nextMillisecond())
 	if err := news.withdraw(denial); status(err) != http.StatusBadRequest {
 		w.t.Errorf("the home answered the thief's withdrawal with %v, want the status 400", err)
 	}
@@ -77,7 +76,7 @@ func aThiefActsBeforeTheRunbook(w *world) {
 	news, fake, forged := w.newNewsroom("courier.test"), fileOf(w, "fake"), fileOf(w, "forged")
 	denial := news.mustAssert(protocol.NotIssuedBy, fake)
 	w.previewsShow(pageOf(fake), `^courier.test says this file is not theirs`)
-	stolen := time.Now()
+	stolen := nextMillisecond()
 	w.Must(news.withdraw(denial))
 	news.mustAssert(protocol.IssuedBy, fake)
 	news.mustAssert(protocol.IssuedBy, forged)

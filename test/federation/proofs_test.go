@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"os/exec"
 	"regexp"
 	"strings"
 	"sync"
@@ -19,14 +17,16 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/protocol"
 )
 
 // TestADomainsProof has a reader ask a second node what herald.test says, while a proxy, the
 // newsroom's home and strangers at that home try to change or spoil the proof.
-func TestADomainsProof(t *testing.T) {
-	t.Parallel()
+func TestADomainsProof(t *testing.T) { bubble.Test(t, testADomainsProof) }
+
+func testADomainsProof(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 3})
 	p := &proving{moving: &moving{Cluster: w.Cluster, t: t}, desk: desk{world: w, dir: t.TempDir()}}
 	p.publish()
@@ -47,12 +47,7 @@ func TestADomainsProof(t *testing.T) {
 		{"the home drops the verification", p.dropVerification},
 		{"the former home stops", p.stopFormerHome},
 	} {
-		t.Run(step.name, func(t *testing.T) {
-			in := w.In(t)
-			p.moving.Cluster, p.moving.t = in, t
-			p.desk.world = &world{Cluster: in, t: t}
-			step.play()
-		})
+		playStep(t, step.name, step.play)
 	}
 }
 
@@ -89,8 +84,8 @@ func (p *proving) ask(node, file string, code int, pattern string, flags ...stri
 	args := append([]string{"lookup", hashOfFile(file), "--prove", "--domain", "herald.test", "--node", node}, flags...)
 	out, err = p.desk.run(bystander, args...)
 	got := 0
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		got = exit.ExitCode()
+	if exit, ok := errors.AsType[exitCode](err); ok {
+		got = int(exit)
 	}
 	if got != code || !regexp.MustCompile(`(?s)`+pattern).MatchString(out) {
 		return out, fmt.Errorf("want exit code %d and %q, got %d:\n%s", code, pattern, got, out)
@@ -113,7 +108,7 @@ func firstOf(answer object) object { return answer["assertions"].([]any)[0].(obj
 
 // proxy returns the address of a server that passes on the bystander's answers, and changes the proved ones.
 func (p *proving) proxy(change func(answer object)) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := bubble.NewServer(p.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		honest, err := p.Client(bystander).Do(r.Context(), client.Request{Path: r.URL.Path, Query: r.URL.Query()})
 		var answer object
 		if err != nil || json.Unmarshal(honest.Body, &answer) != nil {
@@ -127,7 +122,6 @@ func (p *proving) proxy(change func(answer object)) string {
 		w.WriteHeader(honest.Status)
 		_, _ = io.WriteString(w, asJSON(answer))
 	}))
-	p.t.Cleanup(server.Close)
 	return server.URL
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/traces"
 	"mirnode/protocol"
 )
@@ -60,9 +60,9 @@ func (d desk) withStatements() (thief signer, texts [][]byte) {
 	return thief, [][]byte{[]byte(`NOT_ISSUED_BY\"`), []byte(`REVOKE\"`), revocation.Raw()}
 }
 
-func TestAPeerHealsWhatABackupFinds(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+func TestAPeerHealsWhatABackupFinds(t *testing.T) { bubble.Test(t, testAPeerHealsWhatABackupFinds) }
+
+func testAPeerHealsWhatABackupFinds(t *testing.T) {
 	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{Nodes: 2})}
 	config := "--config=" + d.Node(0).ConfigFile
 	claim := d.submit(0, d.claims(1)...)[0].claim
@@ -97,8 +97,10 @@ func lookUpOf(content string) client.Request {
 }
 
 func TestANodeWithoutPeersAdmitsItsDamageAndGoesOn(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testANodeWithoutPeersAdmitsItsDamageAndGoesOn)
+}
+
+func testANodeWithoutPeersAdmitsItsDamageAndGoesOn(t *testing.T) {
 	const partial = `"reasons":["damaged"]`
 	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{Nodes: 1})}
 	config := "--config=" + d.Node(0).ConfigFile

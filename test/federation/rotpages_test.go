@@ -8,7 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/traces"
 )
 
@@ -28,8 +28,10 @@ func (w *world) zeroPages(i int, text []byte) {
 }
 
 func TestLostPagesLoseNothingWithAPeer(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+	bubble.Test(t, testLostPagesLoseNothingWithAPeer)
+}
+
+func testLostPagesLoseNothingWithAPeer(t *testing.T) {
 	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{Nodes: 2})}
 	config := "--config=" + d.Node(0).ConfigFile
 	d.assert(0)

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"testing"
@@ -15,6 +13,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/market"
 	"mirnode/internal/testkit/testtier"
@@ -24,32 +23,28 @@ import (
 // TestTenYearsOfSharedHistories plays the chapters in an order that depends on the seed. Every answer
 // along the way must have each shared shop's events or say that they are missing, and must have nothing
 // else. After each chapter, only the parts that cannot be had may stay missing.
-func TestTenYearsOfSharedHistories(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
-	for seed := range *decadeSeeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			m := newMall(t)
-			chapters := []struct {
-				name string
-				play func()
-			}{
-				{"a shop replaces its key", func() { m.replaceKey(m.shops[1]) }},
-				{"a public shop moves", func() { m.moveShop(m.shops[0], 1) }},
-				{"a home closes, and its shop moves", m.closeHome},
-				{"a shop changes its domain", func() { m.changeDomain(m.shops[1]) }},
-				{"a home is restored", func() { m.restoreHome(m.shops[2]) }},
-				{"a shop closes", func() { m.closeShop(m.shops[4]) }},
-			}
-			for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(chapters)) {
-				t.Logf("%d: %s", m.now().Year(), chapters[i].name)
-				chapters[i].play()
-				m.awaitHistories()
-				m.pass(10 * year / time.Duration(len(chapters)))
-				m.trade()
-				m.awaitHistories()
-			}
-		})
+func TestTenYearsOfSharedHistories(t *testing.T) { bubble.Test(t, testTenYearsOfSharedHistories) }
+
+func testTenYearsOfSharedHistories(t *testing.T) {
+	m := newMall(t)
+	chapters := []struct {
+		name string
+		play func()
+	}{
+		{"a shop replaces its key", func() { m.replaceKey(m.shops[1]) }},
+		{"a public shop moves", func() { m.moveShop(m.shops[0], 1) }},
+		{"a home closes, and its shop moves", m.closeHome},
+		{"a shop changes its domain", func() { m.changeDomain(m.shops[1]) }},
+		{"a home is restored", func() { m.restoreHome(m.shops[2]) }},
+		{"a shop closes", func() { m.closeShop(m.shops[4]) }},
+	}
+	for _, i := range rand.New(rand.NewPCG(testtier.Seed(t)-1, 0)).Perm(len(chapters)) {
+		t.Logf("%d: %s", m.now().Year(), chapters[i].name)
+		chapters[i].play()
+		m.awaitHistories()
+		m.pass(10 * year / time.Duration(len(chapters)))
+		m.trade()
+		m.awaitHistories()
 	}
 }
 
@@ -218,15 +213,12 @@ func (m *mall) changeDomain(shop *mallShop) {
 
 func (m *mall) restoreHome(shop *mallShop) {
 	mir := func(args ...string) string {
-		program, err := clustertest.Program()
-		m.Must(err)
-		command := exec.CommandContext(m.t.Context(), program, args...)
-		command.Env = append(os.Environ(), "MIR_CLOCK_OFFSET="+m.offset.String())
-		output, err := command.CombinedOutput()
+		operator := program{m.t.TempDir(), []string{"MIR_CLOCK_OFFSET=" + m.offset.String()}}
+		output, err := operator.output(m.t.Context(), args...)
 		if err != nil {
 			m.t.Fatalf("mir %v: %v\n%s", args, err, output)
 		}
-		return string(output)
+		return output
 	}
 	home := m.Node(shop.node)
 	backup := regexp.MustCompile(`(?m)^/.*`).FindString(mir("backup", m.t.TempDir(), "--operator", home.Operator))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
@@ -15,11 +14,14 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/reader"
 )
 
 // TestSomebodyIsAway has a chain of five nodes, of which first the last one stops, and then a relay freezes.
-func TestSomebodyIsAway(t *testing.T) {
+func TestSomebodyIsAway(t *testing.T) { bubble.Test(t, testSomebodyIsAway) }
+
+func testSomebodyIsAway(t *testing.T) {
 	const first, relay, last = 0, 2, chainLength - 1
 	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{
 		Nodes: chainLength, Flags: func(i int) []string { return chainFlags(i, "transitive") },
@@ -111,16 +113,13 @@ func (d desk) wantNoQuestionFor(frozen int, others, file string) {
 	d.t.Helper()
 	target, err := url.Parse(d.Node(frozen).URL)
 	d.Must(err)
-	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	front := bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/healthz" {
 			d.t.Errorf("the frozen node was asked for %s, want only probes", r.URL)
 		}
 		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
 	}))
-	d.t.Cleanup(func() {
-		front.CloseClientConnections()
-		front.Close()
-	})
+	d.t.Cleanup(front.CloseClientConnections)
 	r, err := reader.New(front.URL+","+others, reader.Options{OnlyHash: true, NoKeyLookup: true})
 	d.Must(err)
 	result, err := r.Check(d.t.Context(), filepath.Join(d.dir, file))

@@ -9,12 +9,14 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 )
 
 // TestASnapshotOfTheWholeMachine puts back the files outside the data folder too, so that only a peer
 // can show the node what has happened.
-func TestASnapshotOfTheWholeMachine(t *testing.T) {
-	t.Parallel()
+func TestASnapshotOfTheWholeMachine(t *testing.T) { bubble.Test(t, testASnapshotOfTheWholeMachine) }
+
+func testASnapshotOfTheWholeMachine(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	claims := w.claims(2)
 	w.submit(0, claims[0])

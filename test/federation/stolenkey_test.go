@@ -10,13 +10,17 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
 // TestARevokedKeyIsStoppedEverywhere revokes a key that DNS still publishes and that the nodes have
 // cached for an hour. The second node is down meanwhile, and is restarted again afterwards.
 func TestARevokedKeyIsStoppedEverywhere(t *testing.T) {
-	t.Parallel()
+	bubble.Test(t, testARevokedKeyIsStoppedEverywhere)
+}
+
+func testARevokedKeyIsStoppedEverywhere(t *testing.T) {
 	w := startWorld(t, cluster.Options{Nodes: 2})
 	shop, network := w.signers[0], w.origin(0).Network
 	honest := w.claimOf(shop)

@@ -14,7 +14,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/cluster"
-	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
 
@@ -32,9 +32,9 @@ const year = 365 * 24 * time.Hour
 // TestTenYears plays ten years of a federation, and then compares the answers of a node that was there
 // throughout with those of a new one. The nodes' clocks start ten years ago. To let a year pass, the
 // test stops all nodes and starts them with a smaller clock_offset.
-func TestTenYears(t *testing.T) {
-	testtier.Scenario(t)
-	t.Parallel()
+func TestTenYears(t *testing.T) { bubble.Test(t, testTenYears) }
+
+func testTenYears(t *testing.T) {
 	s := &story{offset: -10 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{veteran, careful, unlucky, closing}}
 	s.world = startWorld(t, cluster.Options{Nodes: newcomer + 1, Idle: []int{newcomer}, Flags: s.flags})
 	for _, chapter := range []struct {

@@ -3,7 +3,8 @@ package federation_test
 import (
 	"io"
 	"net/http"
-	"net/http/httptest"
+
+	"mirnode/internal/testkit/bubble"
 )
 
 // explainsVerdicts checks that `mir lookup --prove` says what a verdict covers, and what to do if
@@ -20,11 +21,10 @@ func (d desk) explainsVerdicts(i int, story string) {
 	prove(false, `(?s)NOT PROVED: .*add --network development`, "other.txt", "--network", "production")
 
 	// This is how a node of the first release answers.
-	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	older := bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusBadRequest)
 		_, _ = io.WriteString(w, `{"error":"unknown query parameter \"prove\"","hint":"this route knows hash, cursor"}`)
 	}))
-	defer older.Close()
 	prove(false, `(?s)cannot prove its answers.*Ask another node`, "other.txt", "--node", older.URL, "--network", "production")
 }

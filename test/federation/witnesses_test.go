@@ -9,6 +9,7 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/witnesstest"
 	"mirnode/translog"
 )
@@ -16,8 +17,9 @@ import (
 // TestIndependentWitnesses has a witness outside the federation cosign the first node's log. Readers
 // get its cosignature from that node and from a mirror, even after the log has grown further. When
 // the log is rolled back, the operator sees the witness's alarm.
-func TestIndependentWitnesses(t *testing.T) {
-	t.Parallel()
+func TestIndependentWitnesses(t *testing.T) { bubble.Test(t, testIndependentWitnesses) }
+
+func testIndependentWitnesses(t *testing.T) {
 	d := desk{startWorld(t, cluster.Options{Nodes: 2, Idle: []int{0, 1}}), t.TempDir()}
 	witness, stranger := witnesstest.Start(t, "witness.test"), witnesstest.Start(t, "stranger.test")
 	key, err := pemfile.ReadPrivateKey(d.Node(0).KeyFile)

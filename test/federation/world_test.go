@@ -73,6 +73,24 @@ func startQuickWorld(t *testing.T, o cluster.Options) *world {
 	return w
 }
 
+// playStep plays one step of a story, and ends the test if the step fails. A bubble cannot have subtests.
+func playStep(t *testing.T, name string, play func()) {
+	t.Helper()
+	defer func() {
+		if t.Failed() {
+			t.Fatalf("FAIL step %q", name)
+		}
+	}()
+	play()
+}
+
+// nextMillisecond waits until everything that has been logged has an earlier time, and returns the time.
+// A log counts whole milliseconds, and a theft includes the one in which it begins.
+func nextMillisecond() time.Time {
+	time.Sleep(time.Millisecond)
+	return time.Now()
+}
+
 // newSigner makes a domain with a key that it publishes.
 func (w *world) newSigner(domain string) signer {
 	w.t.Helper()
