@@ -100,10 +100,24 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 		r.result.Broke = cause.Error()
 	}
 	r.result.Took = o.Now().Sub(r.result.Started)
-	slices.SortStableFunc(r.result.Outcomes, func(a, b Outcome) int {
+	r.result.sort()
+	return r.result, nil
+}
+
+// Append adds the result of a later run of other cases, as if both had been one run.
+func (r *Result) Append(later *Result) {
+	r.Took = later.Started.Add(later.Took).Sub(r.Started)
+	r.Interrupted = r.Interrupted || later.Interrupted
+	r.Stopped = cmp.Or(r.Stopped, later.Stopped)
+	r.Broke = cmp.Or(r.Broke, later.Broke)
+	r.Outcomes = append(r.Outcomes, later.Outcomes...)
+	r.sort()
+}
+
+func (r *Result) sort() {
+	slices.SortStableFunc(r.Outcomes, func(a, b Outcome) int {
 		return cmp.Or(compareSections(a.Case.Section(), b.Case.Section()), cmp.Compare(a.Case.ID, b.Case.ID))
 	})
-	return r.result, nil
 }
 
 // run is a run in progress.

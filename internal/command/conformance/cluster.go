@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/netip"
 	"os"
@@ -22,6 +21,7 @@ import (
 	"mirnode/conformance/peer"
 	"mirnode/conformance/scenario"
 	"mirnode/internal/base/patience"
+	"mirnode/internal/base/seam"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
@@ -40,6 +40,7 @@ type clusterTarget struct {
 	run      *conformanceRun
 	accounts bool // people can log in at its nodes
 	partners bool // its nodes have organisations, events and plans
+	started  bool // an earlier group of cases has had a cluster
 }
 
 func newClusterTarget(r *conformanceRun) (*clusterTarget, error) {
@@ -120,8 +121,7 @@ var clientPrefix = netip.MustParsePrefix("127.64.0.0/10")
 // clientAddresses returns the addresses of this machine that requests can come from; the zero
 // Prefix if there is only one, as on macOS.
 func clientAddresses() netip.Prefix {
-	listener, err := new(net.ListenConfig).Listen(context.Background(), "tcp4",
-		netip.AddrPortFrom(clientPrefix.Addr().Next(), 0).String())
+	listener, err := seam.Listen(context.Background(), netip.AddrPortFrom(clientPrefix.Addr().Next(), 0).String())
 	if err != nil {
 		return netip.Prefix{}
 	}
@@ -132,7 +132,10 @@ func clientAddresses() netip.Prefix {
 func (t *clusterTarget) open(
 	ctx context.Context, chosen []cases.Case, o *conformance.Options, abort func(error),
 ) (func() error, error) {
-	cli.Note(t.run.cmd, "Starting %s …", cli.Plural(t.run.cluster, "node"))
+	if !t.started {
+		cli.Note(t.run.cmd, "Starting %s …", cli.Plural(t.run.cluster, "node"))
+	}
+	t.started = true
 	up, err := startTestCluster(ctx, t.run, peer.Plans(chosen, t.run.suffix), t.accounts, t.partners)
 	if err != nil {
 		return nil, err

@@ -55,6 +55,7 @@ type conformanceRun struct {
 	dnsListen, httpsListen      string
 	caOut                       string
 	static, verbose             bool
+	split                       bool
 	privateAddresses            bool
 	parallel                    int
 	wait, timeout               time.Duration
@@ -108,6 +109,9 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 			"in the file $CONFORMANCE_SETTINGS (default: this program)")
 	f.IntVar(&r.programNodes, "program-nodes", 0,
 		"how many nodes run the --program, while this program runs the others (default: 1 with --profile, otherwise all)")
+	f.BoolVar(&r.split, "split", false,
+		"split the cases among several small clusters, which start one after the other with new data "+
+			"(default: true, but false with --program)")
 	f.StringSliceVar(&r.nodes, "node", nil, "test the node at this URL; may be repeated for nodes of one federation")
 	f.StringVar(&r.verifier, "verifier", "", "test this verifier: a command line, run once for each case")
 	f.StringVar(&r.signer, "signer", "", "test this signer: a command line, run once for each case")
@@ -169,6 +173,12 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	}
 	if r.program != "" && r.profile != "" && !cmd.Flags().Changed("program-nodes") {
 		r.programNodes = 1 // among real nodes, so that it cannot merely agree with copies of itself
+	}
+	if cmd.Flags().Changed("split") && r.cluster == 0 {
+		return cli.WithHint("--split has no effect without --cluster", "The suite restarts only nodes that it has started.")
+	}
+	if !cmd.Flags().Changed("split") {
+		r.split = r.cluster > 0 && r.program == "" // another program may keep data outside the cluster's folder
 	}
 	if r.programNodes < 0 || r.programNodes > r.cluster {
 		return cli.WithHint(fmt.Sprintf("--program-nodes %d is not possible", r.programNodes),
@@ -273,29 +283,11 @@ func runConformance(r *conformanceRun) (err error) {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	progress := newCaseProgress(r)
-	options := conformance.Options{
-		Parallel: r.parallel, Timeout: r.timeout, Expected: plan.expected, Offers: target.offers(),
-		Progress: progress.event,
-	}
-	closeTarget, err := target.open(ctx, plan.chosen, &options, cancel)
+	result, cleanup, err := r.runGroups(ctx, target, plan)
 	if err != nil {
-		return errors.Join(err, out.discard())
+		return errors.Join(err, cleanup, out.discard())
 	}
-	defer func() { err = cli.JoinCleanup(err, closeTarget()) }()
-	if options.Cases, err = r.preparedCases(plan.chosen); err != nil {
-		return errors.Join(err, out.discard())
-	}
-	if options.Verifier != nil {
-		options.Verifier = vectors.Fresh(options.Verifier, r.vectorOptions(), time.Now)
-	}
-	result, err := conformance.Run(ctx, options)
-	progress.end()
-	if err != nil {
-		return errors.Join(err, out.discard())
-	}
+	defer func() { err = cli.JoinCleanup(err, cleanup) }()
 	if program, ok := target.(*programTarget); ok && r.targetName != "" {
 		program.hide(result, r.targetName)
 	}

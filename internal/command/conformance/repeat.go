@@ -16,7 +16,7 @@ import (
 // notRepeated are the flags that do not affect a case's result: which cases run, and how they are
 // reported. The seed is that of the run, which may be random.
 var notRepeated = []string{"only", "skip", "seed", "expected-failures", "format", "out", "badge", "json", "verbose",
-	"parallel", "timeout", "wait", "target-name"}
+	"parallel", "split", "timeout", "wait", "target-name"}
 
 // repeatedFlags returns the flags that a run of a single case needs too, quoted for a shell.
 func repeatedFlags(cmd *cobra.Command) string {
