@@ -20,8 +20,8 @@
 // of them can add something before or after it.
 //
 // table.json lists the cases that detect each mutant. `make test-system` checks that for a sample of
-// the mutants, and `make soak` for all. `make mutants` runs the whole suite against each mutant and
-// writes the table.
+// the mutants in virtual time, and `make soak` for all of them with real processes. `make mutants` runs
+// the whole suite against each mutant and writes the table.
 package mutants
 
 import (

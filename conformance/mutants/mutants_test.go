@@ -1,6 +1,7 @@
 package mutants_test
 
 import (
+	"context"
 	"flag"
 	"os"
 	"path/filepath"
@@ -12,11 +13,10 @@ import (
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/mutants"
+	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/testtier"
 )
-
-func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
 
 var (
 	everyMutant  = flag.Bool("all", false, "run every mutant, as make soak does, instead of a sample")
@@ -25,9 +25,6 @@ var (
 
 // fail is the status of a case that the target failed.
 const fail = "fail"
-
-// atOnce is how many mutants run in parallel on each processor: most of a run is waiting.
-const atOnce = 3
 
 // root is the project's folder.
 func root(t *testing.T) string {
@@ -116,7 +113,7 @@ func TestEachMutantIsCaught(t *testing.T) {
 	suite := build(t, patches)
 	// t.Parallel is not used: its bound is the number of processors.
 	results := make([]result, len(rows))
-	slots := make(chan struct{}, atOnce*runtime.GOMAXPROCS(0))
+	slots := make(chan struct{}, suite.atOnce)
 	var wait sync.WaitGroup
 	for _, i := range largestFirst(rows) {
 		row := rows[i]
@@ -230,16 +227,34 @@ func casesByNodes(rows []mutants.Row) map[int][]string {
 	return all
 }
 
+// suites runs the cases of a cluster in virtual time, unless TEST_SOCKETS says otherwise. A verifier is
+// always a process.
+type suites struct {
+	ofVerifiers, ofClusters mutants.Suite
+	atOnce                  int // how many mutants run in parallel
+}
+
+func (s *suites) Run(ctx context.Context, mutant string, nodes int, only []string) (map[string]string, error) {
+	if nodes == 0 {
+		return s.ofVerifiers.Run(ctx, mutant, nodes, only)
+	}
+	return s.ofClusters.Run(ctx, mutant, nodes, only)
+}
+
 // build builds the mutated program beside the plain one.
-func build(t *testing.T, patches []mutants.Patch) *mutants.Suite {
+func build(t *testing.T, patches []mutants.Patch) *suites {
 	t.Helper()
 	program, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)
 	}
-	mutated, err := mutants.Build(t.Context(), root(t), t.TempDir(), patches)
+	mutated, err := mutants.BuildTests(t.Context(), root(t), t.TempDir(), patches)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &mutants.Suite{Program: program, Mutated: mutated}
+	processes := mutants.Suite{Program: program, Mutated: mutated}
+	if bubble.RealSockets() {
+		return &suites{processes, processes, 3 * runtime.GOMAXPROCS(0)} // most of a run is waiting
+	}
+	return &suites{processes, mutants.Suite{Program: mutated, Mutated: mutated}, runtime.GOMAXPROCS(0)}
 }

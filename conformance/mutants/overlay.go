@@ -23,6 +23,11 @@ var skipWord = regexp.MustCompile(`\b` + skip + `\b`)
 // Build builds the program with all mutants in dir, and returns its path. root is the folder of the
 // project's go.mod.
 func Build(ctx context.Context, root, dir string, patches []Patch) (string, error) {
+	return build(ctx, root, dir, patches, []string{"build"}, "./cmd/mir")
+}
+
+// build is Build for any package, and for any command of go that writes a program.
+func build(ctx context.Context, root, dir string, patches []Patch, command []string, pkg string) (string, error) {
 	files, err := apply(root, patches)
 	if err != nil {
 		return "", err
@@ -44,11 +49,11 @@ func Build(ctx context.Context, root, dir string, patches []Patch) (string, erro
 		return "", err
 	}
 	program := filepath.Join(dir, "mir-mutant")
-	//nolint:gosec // the paths are the caller's own
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-overlay", at, "-o", program, "./cmd/mir")
-	build.Dir = root
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // the flags of other tests, which have compiled most of it
-	if out, err := build.CombinedOutput(); err != nil {
+	args := slices.Concat(command, []string{"-trimpath", "-overlay", at, "-o", program, pkg})
+	compiler := exec.CommandContext(ctx, "go", args...) //nolint:gosec // the paths are the caller's own
+	compiler.Dir = root
+	compiler.Env = append(os.Environ(), "CGO_ENABLED=0") // the flags of other tests, which have compiled most of it
+	if out, err := compiler.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building the mutants: %w\n%s", err, out)
 	}
 	return program, nil
@@ -136,7 +141,15 @@ func switchSource(patches []Patch) string {
 	return fmt.Sprintf(`// Package mutant tells which mutant of itself the program is.
 package mutant
 
-import "os"
+import (
+	"os"
+	"unsafe"
+
+	"mirnode/internal/base/seam"
+)
+
+//go:linkname labels runtime/pprof.runtime_getProfLabel
+func labels() unsafe.Pointer
 
 var name = os.Getenv(%q)
 
@@ -151,7 +164,8 @@ var known = func() bool {
 	return true
 }()
 
-// Is reports whether the program is this mutant.
-func Is(mutant string) bool { return known && name == mutant }
+// Is reports whether the program is this mutant. In virtual time, the suite and honest nodes share the
+// process with the mutant, whose goroutines are those with a profiler's label.
+func Is(mutant string) bool { return known && name == mutant && (!seam.InMemory() || labels() != nil) }
 `, Variable, names.String())
 }
