@@ -48,7 +48,7 @@ var versions = sync.OnceValue(func() []version {
 		{"another face in one sixth", "unknown", slices.Concat(fake[:38], s[38:])},
 		{"a faint change throughout", "unknown", faint},
 		{"a faint change that is clear once", "different", slices.Concat(fake[:38], faint[38:])},
-		{"a soft shadow throughout", "unknown", s.shaded(18)},
+		{"a soft shadow throughout", "unknown", s.shaded(22)}, // far from both limits, since processors round differently
 		{"cut", "different retimed", slices.Concat(s[:4*rate], s[5*rate:])},
 		{"reordered", "different retimed", slices.Concat(s[4*rate:], s[:4*rate])},
 		{"slowed", "different retimed", s.retimed(len(s)*4/3, func(n int) int { return n * 3 / 4 })},
