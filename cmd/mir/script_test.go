@@ -51,6 +51,8 @@ func TestMain(m *testing.M) {
 //	logfault NAME                make the fake logs lie in some way, or not (none)
 //	readenv FILE                 set the variables of a file with lines NAME=VALUE
 //	alter WHAT RECEIPT NEW       alter a receipt: its entry, proof, signature or cosignature; or add the witness's cosignature of its next epoch
+//	reserve NAME…                set each variable to an address on loopback whose port is free
+//	rewrite FILE PATTERN TEXT    replace the first match of a regular expression in a file
 //	resave FORM FILE NEW         write a text in another encoding (a name of encodings) or with other line ends (CRLF)
 func TestScripts(t *testing.T) {
 	testtier.Long(t)
@@ -107,6 +109,8 @@ func TestScripts(t *testing.T) {
 			"logfault": setFault,
 			"alter":    alterReceipt,
 			"resave":   resaveText,
+			"reserve":  reserveAddresses,
+			"rewrite":  rewriteFile,
 			"readenv":  readEnvironment,
 			"observed": addObservation,
 		},

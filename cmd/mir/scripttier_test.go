@@ -1,6 +1,9 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -28,5 +31,26 @@ func declares(need func(testing.TB)) func(*testscript.TestScript, bool, []string
 			ts.Fatalf("this command takes no arguments")
 		}
 		need(ts.Value(scriptTest{}).(testing.TB))
+	}
+}
+
+// gnuOption matches the uses of common tools that fail on a Mac, or do something else there.
+var gnuOption = regexp.MustCompile(
+	`\b(sed -[irz]|sed [^|]*\\[r+?]|head -[cn] ?-\d|stat -c|date -d|base64 -w|readlink -f|grep -\w*P|xargs -d)`)
+
+func TestTheFirstTiersScriptsNeedNoGNUOptions(t *testing.T) {
+	scripts, err := filepath.Glob("testdata/script/*.txtar")
+	if err != nil || len(scripts) == 0 {
+		t.Fatalf("found %d scripts (%v), want some", len(scripts), err)
+	}
+	secondTier := regexp.MustCompile(`(?m)^(scenario|needs )`)
+	for _, script := range scripts {
+		text, err := os.ReadFile(script)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if use := gnuOption.Find(text); use != nil && !secondTier.Match(text) {
+			t.Errorf("%s uses %q, want only options that macOS has too", script, use)
+		}
 	}
 }
