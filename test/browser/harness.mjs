@@ -46,7 +46,7 @@ export function newIssuer(name, domain, keyFile = `${domain}.key`) {
 // The full browser draws its own interface for each context, which costs ten times as much as opening a page.
 const FIND_CHROMIUM = "command -v chromium-headless-shell || command -v chromium";
 
-const browser = await chromium.launch({
+const launch = () => chromium.launch({
   executablePath: process.env.CHROMIUM ??
     execFileSync("sh", ["-c", FIND_CHROMIUM], { encoding: "utf8" }).trim(),
   args: [
@@ -57,7 +57,10 @@ const browser = await chromium.launch({
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1",
   ],
 });
-after(() => browser.close());
+
+/** The browser, from when a script first needs it. @type {ReturnType<typeof launch> | undefined} */
+let browser;
+after(async () => (await browser)?.close());
 
 /** What pages did wrong: scripts that fail, and what the content security policy blocks. @type {string[]} */
 const faults = [];
@@ -68,7 +71,8 @@ after(() => assert.deepEqual(faults, []));
  * @param {import("playwright-core").BrowserContextOptions} [options]
  */
 export async function newBrowser(options) {
-  const context = await browser.newContext({ baseURL: site, ...options });
+  browser ??= launch();
+  const context = await (await browser).newContext({ baseURL: site, ...options });
   context.setDefaultTimeout(patience);
   context.on("weberror", (error) => faults.push(String(error.error())));
   context.on("console", (message) => {
@@ -82,14 +86,30 @@ export async function newBrowser(options) {
 /** Presses a button. @param {Page} page @param {string} name */
 export const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
+/**
+ * Returns the key that moves the focus towards an element, "" if it has the focus, or null if it has left the page.
+ * @param {Element} e
+ */
+function keyTowards(e) {
+  if (!e.isConnected) return null;
+  if (e.matches(":focus")) return "";
+  const isPassed = e.compareDocumentPosition(document.activeElement ?? e) === Node.DOCUMENT_POSITION_FOLLOWING;
+  return isPassed ? "Shift+Tab" : "Tab";
+}
+
 /** Reaches a control by the tab key alone. @param {import("playwright-core").Locator} control */
 export async function tabTo(control) {
+  // Finding a control costs several times as much as a key press, so that is only repeated if the page has changed.
+  let element = await control.elementHandle();
   for (let presses = 0; ; presses++) {
-    const key = await control.evaluate((e) => e.matches(":focus") ? "" :
-      e.compareDocumentPosition(document.activeElement ?? e) === Node.DOCUMENT_POSITION_FOLLOWING ? "Shift+Tab" : "Tab");
-    if (!key) return;
+    const key = await element?.evaluate(keyTowards).catch(() => null); // it fails if the browser has left the page
+    if (key === "") return;
     assert(presses < 200, `the keyboard does not reach ${control}`);
-    await control.page().keyboard.press(key);
+    if (key) {
+      await control.page().keyboard.press(key);
+    } else {
+      element = await control.elementHandle();
+    }
   }
 }
 

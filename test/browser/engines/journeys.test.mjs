@@ -1,8 +1,8 @@
 // One reader's and one signer's journey in each of the other browser engines. The command line plays the
-// other part, so a browser cannot pass by making the same mistake twice.
+// other part, so a browser cannot pass by making the same mistake twice. What it signs and
+// answers does not depend on the engine, so the readers share that.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fake, ffmpeg, film, mirror } from "../answers/clips.mjs";
@@ -81,45 +81,59 @@ async function headlineOf(browser, path) {
   return shown(browser, ".result .headline h2");
 }
 
-/** @param {Driver} browser @param {string} name */
-async function read(browser, name) {
-  const { photo, copy, changed } = photographs(`${name}-read`);
-  mkdirSync(join(files, name));
-  const identity = ["--identity", `${name}/issuer.json`];
-  mir("issuer", "new", ...newIssuer(`${name} News`, `${name}.test`), ...identity);
-  mir("assert", copy, "--type", "ISSUED_BY", "--detail-code", ...identity);
-  assert.match(await headlineOf(browser, photo), new RegExp(`${name}.test has published .*no difference was found`));
+/** Has a newsroom sign a picture and a recording. Returns versions of both, with the command's headlines. */
+function publish() {
+  const pictures = photographs("read");
+  mir("issuer", "new", ...newIssuer("Engine News", "engine.test"));
+  for (const path of [pictures.copy, film("clip", "our results are good")]) {
+    mir("assert", path, "--type", "ISSUED_BY", "--detail-code");
+  }
+  /** @param {string} path */
+  const answered = (path) => ({ path, headline: commandsAnswer(path).answer.headline });
+  const gap = "atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB'";
+  return {
+    ...pictures,
+    mirrored: answered(mirror("clip")),
+    faked: answered(fake("clip", "our results aren't good")),
+    // The sound lacks its first second, but the container plays the rest at the right time.
+    rest: answered(ffmpeg("-i clip.webm -c:v copy -af atrim=1 clip-rest.webm")),
+    withGap: answered(ffmpeg(`-i clip.webm -c:v copy -af ${gap} clip-gap.webm`)),
+    damaged: ffmpeg("-i clip.webm -an -c copy -bsf:v noise=1 clip-damaged.webm"),
+  };
+}
+
+/** @typedef {ReturnType<typeof publish>} Published */
+
+/** @param {Driver} browser @param {Published} published */
+async function read(browser, { photo, changed }) {
+  assert.match(await headlineOf(browser, photo), /engine.test has published .*no difference was found/);
   await shown(browser, ".result .thumbnail");
   assert.match(await headlineOf(browser, changed), /differs/);
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
 }
 
-/** Looks up recordings that the issuer of `read` signs. @param {Driver} browser @param {string} name */
-async function watch(browser, name) {
-  const identity = ["--identity", `${name}/issuer.json`];
-  mir("assert", film(name, "our results are good"), "--type", "ISSUED_BY", "--detail-code", ...identity);
-  /** @param {string} path @param {RegExp} want */
-  const bothSay = async (path, want) => {
-    const headline = await headlineOf(browser, path);
+/** @param {Driver} browser @param {Published} published */
+async function watch(browser, { mirrored, faked, rest, withGap, damaged }) {
+  /** @param {{path: string, headline: string}} recording @param {RegExp} want */
+  const bothSay = async (recording, want) => {
+    const headline = await headlineOf(browser, recording.path);
     assert.match(headline, want);
-    assert.equal(headline, commandsAnswer(path).answer.headline);
+    assert.equal(headline, recording.headline);
   };
-  await bothSay(mirror(name), /no difference was found in the sound or in six frames/);
+  await bothSay(mirrored, /no difference was found in the sound or in six frames/);
   assert.match(await browser.run("return document.body.dataset.steps", []), /Reading the sound.*Comparing the video/);
 
-  await bothSay(fake(name, "our results aren't good"), /differs/);
+  await bothSay(faked, /differs/);
   assert.match(await shown(browser, ".timeline"), /differs at 0:01: top left\..*sound differs.*0:0[12]–0:0[34]$/);
   await press(browser, ".timeline fieldset:last-of-type button");
   const hasSought = `const { readyState, currentTime } = document.querySelector(".timeline video");
     return readyState > 0 && currentTime > 1;`;
   await until("the player to reach the changed word", () => browser.run(hasSought, []));
 
-  // The sound lacks its first second, but the container plays the rest at the right time.
-  await bothSay(ffmpeg(`-i ${name}.webm -c:v copy -af atrim=1 ${name}-rest.webm`), /matches only part/);
-  const gap = "atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB'";
-  await bothSay(ffmpeg(`-i ${name}.webm -c:v copy -af ${gap} ${name}-gap.webm`), /differs/);
+  await bothSay(rest, /matches only part/);
+  await bothSay(withGap, /differs/);
 
-  await headlineOf(browser, ffmpeg(`-i ${name}.webm -an -c copy -bsf:v noise=1 ${name}-damaged.webm`));
+  await headlineOf(browser, damaged);
   assert.match(await shown(browser, ".result"), /Your browser (?:could not play|drew only blank frames)/);
 }
 
@@ -166,12 +180,14 @@ async function sign(browser, name) {
   assert.deepEqual(outcomesOf(changed).outcomes, ["different"]);
 }
 
+const published = publish();
+
 for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
   const skip = name === "webkit" && process.platform !== "linux" && "WebKitGTK runs only on Linux";
   test(name, { skip }, async (t) => {
     const browser = await launch(t);
-    await read(browser, name);
-    await watch(browser, name);
+    await read(browser, published);
+    await watch(browser, published);
     await sign(browser, name);
   });
 }
