@@ -4,8 +4,11 @@ package deploy_test
 
 import (
 	"context"
+	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
@@ -58,11 +61,31 @@ func commandsOf(t *testing.T, page string) (script string) {
 	return script
 }
 
+// debianArchive returns the path of an archive with a newly installed Debian. Installing one takes minutes, so it stays
+// in the user's cache for a week.
+func debianArchive(t *testing.T) string {
+	t.Helper()
+	const packages = "systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2,pebble"
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive := filepath.Join(cache, "mirnode-tests", fmt.Sprintf("bookworm-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
+	if info, err := os.Stat(archive); err == nil && time.Since(info.ModTime()) < 7*24*time.Hour {
+		return archive
+	}
+	unfinished := fmt.Sprint(archive, ".", os.Getpid())
+	defer os.Remove(unfinished)
+	run(t, "mkdir", "-p", filepath.Dir(archive))
+	run(t, "mmdebstrap", "--variant=apt", "--format=tar", "--dpkgopt=force-unsafe-io", "--include="+packages, "bookworm", unfinished)
+	run(t, "mv", unfinished, archive)
+	return archive
+}
+
 // TestEmptyServer boots a new Debian without a network, and follows the pages word for word.
 func TestEmptyServer(t *testing.T) {
 	program, root := needs(t, "mmdebstrap", "systemd-nspawn"), t.TempDir()
-	run(t, "mmdebstrap", "--variant=apt", "--dpkgopt=force-unsafe-io",
-		"--include=systemd-sysv,dbus,ca-certificates,curl,unbound,caddy,age,zstd,nginx-light,nftables,iproute2,pebble", "bookworm", root)
+	run(t, "tar", "--xattrs", "--numeric-owner", "-C", root, "-xf", debianArchive(t))
 	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
 	run(t, "../../deploy/deb", program, "1", runtime.GOARCH, root+"/root")
 	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")
