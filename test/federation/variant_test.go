@@ -30,6 +30,7 @@ import (
 // docs/spec/peers.md allows it to, and that knows nothing but the documented contract of --program.
 func TestThePeerProfilePassesAVariant(t *testing.T) {
 	testtier.Scenario(t)
+	t.Parallel()
 	program, err := clustertest.Program()
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +39,8 @@ func TestThePeerProfilePassesAVariant(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	suite := exec.CommandContext(t.Context(), program, "conformance", "--profile", "peer", "--program", self, "--json")
+	suite := exec.CommandContext(t.Context(), program,
+		"conformance", "--profile", "peer", "--program", self, "--split", "--json")
 	suite.Env = append(os.Environ(), patience.Setting(), variantVariable+"=on")
 	var progress strings.Builder
 	suite.Stderr = &progress
