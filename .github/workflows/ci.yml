@@ -1,5 +1,5 @@
 # This workflow only calls the make targets, so that you can repeat any failure on your own machine.
-# It passes actionlint, but has not yet run on GitHub.
+# It passes actionlint, but has not yet run on GitHub. Nor has `make test` run on any other Mac.
 name: CI
 
 on:
@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, test-system]
+        target: [lint, test-system RACE=1] # test-system runs `make test` first
     env:
       # The checkout belongs to another user than the container's root.
       GIT_CONFIG_COUNT: "1"
@@ -39,6 +39,19 @@ jobs:
         with:
           node-version: 22
       - run: make ${{ matrix.target }}
+
+  macos:
+    if: github.event_name != 'schedule'
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: make test
 
   vulnerabilities:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
