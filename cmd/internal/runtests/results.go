@@ -68,7 +68,7 @@ func readLogs(logs []string) (all []*results, err error) {
 }
 
 func readLog(log string) (*results, error) {
-	data, err := os.ReadFile(log + ".json") //nolint:gosec // the Makefile names the log
+	data, err := os.ReadFile(log + ".json")
 	if errors.Is(err, os.ErrNotExist) {
 		return &results{log: log}, nil
 	}

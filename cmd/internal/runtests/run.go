@@ -20,15 +20,15 @@ const maxEventBytes = 16 << 20
 
 // run runs `go test` with the arguments, of which those that begin with a dot are packages.
 func run(ctx context.Context, log string, leftBy, args []string, out io.Writer) (err error) {
-	if err := os.MkdirAll(filepath.Dir(log), 0o750); err != nil { //nolint:gosec // the Makefile names the log
+	if err := os.MkdirAll(filepath.Dir(log), 0o750); err != nil {
 		return err
 	}
-	events, err := os.Create(log + ".json") //nolint:gosec // likewise
+	events, err := os.Create(log + ".json")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, events.Close()) }()
-	text, err := os.Create(log + ".log") //nolint:gosec // likewise
+	text, err := os.Create(log + ".log")
 	if err != nil {
 		return err
 	}
