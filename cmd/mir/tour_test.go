@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/proctest"
@@ -58,7 +59,7 @@ func TestTour(t *testing.T) {
 		t.Fatalf("the cluster does not start: %v\n%s", err, out)
 	}
 
-	commands := strings.NewReplacer("bin/mir", program, "/tmp/mir-demo", filepath.Join(dir, "demo")).Replace(script.String())
+	commands := strings.NewReplacer("bin/mir", cli.ShellQuote(program), "/tmp/mir-demo", filepath.Join(dir, "demo")).Replace(script.String())
 	shell := proctest.Command(t.Context(), t, "sh", "-eu", "-c", commands)
 	shell.Dir = dir
 	shell.Env = asUser(t, dir)

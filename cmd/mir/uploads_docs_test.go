@@ -19,8 +19,9 @@ import (
 const hostSources = `
 git init --quiet --bare --initial-branch main host/mirnode.git
 export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00:00Z
-snapshot="git --git-dir $PWD/host/mirnode.git --work-tree $SOURCE -c user.name=Test -c user.email=test@example.com"
-(cd "$SOURCE" && $snapshot add --all && $snapshot commit --quiet --message Sources)
+repository=$PWD/host/mirnode.git
+snapshot() { git --git-dir "$repository" --work-tree "$SOURCE" -c user.name=Test -c user.email=test@example.com "$@"; }
+(cd "$SOURCE" && snapshot add --all && snapshot commit --quiet --message Sources)
 export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0="url.file://$PWD/host/.insteadOf" GIT_CONFIG_VALUE_0=https://127.0.0.1/you/
 export GOPROXY=file://$GOMODCACHE/cache/download GOSUMDB=off GOMODCACHE=$PWD/modules CGO_ENABLED=0
 export GOFLAGS="${GOFLAGS:-} -modcacherw -trimpath"
