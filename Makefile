@@ -25,8 +25,9 @@ WITH_RACE      = $(IN_MEMORY) CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 LOGS          := bin/test/logs
 RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
-# These tests repeat the store's tests or a deployment on PostgreSQL, or play random faults. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres)$$
+# These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, or run all benchmarks.
+# Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark)$$
 # Fewer collections save a quarter of the time that compiling and linking take.
 QUICK_TOOLS   := -toolexec 'env GOGC=400'
 TEST_FLAGS    := $(QUICK_TOOLS) -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)'
@@ -45,7 +46,8 @@ CHOSEN_TEST    = $(BOTH_TIERS) TEST_PICTURES=$(TEST_PICTURES) \
 	$(if $(RACE),$(WITH_RACE) GOFLAGS='$(GOFLAGS) -race',$(PLAIN)) $(ISOLATED)
 
 # Packages start in the order in which they are named, so the slowest come first.
-SLOWEST       := ./test/browser ./cmd/mir ./node ./test/federation ./api ./store ./gossip/mirror ./test/clients
+SLOWEST       := ./test/browser ./cmd/mir ./node ./test/federation ./api ./store ./gossip/mirror ./test/clients \
+	./assertions ./store/kv ./conformance/javascript ./reader ./assertions/proof
 TESTED         = $(patsubst mirnode%,.%,$(shell $(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 PACKAGES       = $(SLOWEST) $(filter-out $(SLOWEST),$(TESTED))
 # The tests of these packages run goroutines side by side, and those of ./node do so in whole nodes. With RACE=1, their
@@ -194,6 +196,7 @@ soak-sockets: deps test-program
 
 soak-programs: deps test-program
 	scripts/test-deps soak
+	$(SOAK_TEST) -run EveryBenchmark ./bench
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
 	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
@@ -207,7 +210,7 @@ soak-mutants: deps test-program
 	TEST_SOCKETS=real $(SOAK_TEST) ./conformance/mutants -all
 
 soak-race: deps test-program
-	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 -skip '$(ONLY_IN_SOAK)' \
+	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
 		$(filter-out ./conformance/mutants $(DEPLOYMENT),$(PACKAGES))
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)

@@ -73,6 +73,7 @@ func floodUntilRefused(t *testing.T, network *testNetwork, spaces int, most int6
 
 // TestAFloodStaysWithinItsBudget measures the store's files, for claims that fill pages well and badly.
 func TestAFloodStaysWithinItsBudget(t *testing.T) {
+	testtier.Long(t)
 	for _, c := range []struct {
 		spaces, megabytes int
 		most              int64

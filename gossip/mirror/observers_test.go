@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
 
@@ -78,6 +79,7 @@ func TestWhichObserversCount(t *testing.T) {
 // TestAFloodOfObservationsHidesNoOthers: one peer's observations, however many, do not displace
 // those of others.
 func TestAFloodOfObservationsHidesNoOthers(t *testing.T) {
+	testtier.Long(t)
 	synctest.Test(t, testAFloodOfObservationsHidesNoOthers)
 }
 
