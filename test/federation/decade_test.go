@@ -137,6 +137,9 @@ type decade struct {
 	denials  []denial   // all that it has signed
 	impostor *publisher // uses the same name, and claims every file that the newsroom denies
 	misused  []string   // the files about which somebody else has signed in the newsroom's name
+
+	// The node with one peer saw the impostor's domain before the newsroom had its present one.
+	impostorSeenFirst bool
 }
 
 // denial is a statement that must keep its sentence and its place.

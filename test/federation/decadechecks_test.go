@@ -90,7 +90,9 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 	for _, a := range []*client.Assertion{own, forged} {
 		got := cautionsAbout(a)
 		cannotTell := strings.Contains(got, "cannot tell which") || a.DomainWhenLogged != nil && a.DomainWhenLogged.Unconfirmed
-		if !cannotTell || strings.Contains(got, "30 days") || strings.Contains(got, "verified earlier") {
+		// Without a quorum for the former domain, that node rightly knows of no namesake that may be older.
+		needsNone := a == forged && d.impostorSeenFirst
+		if (!cannotTell && !needsNone) || strings.Contains(got, "30 days") || strings.Contains(got, "verified earlier") {
 			return fmt.Errorf("the cautions are %s, want neither an age nor an order; the statement is %s", got, asJSON(a))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/protocol"
 )
 
@@ -66,6 +67,7 @@ func (d *decade) changeDomain() {
 	}
 	draft := protocol.DomainChange{IssuerID: h.id, From: h.domain, To: "herald.example", Issued: d.now()}
 	h.domain = draft.To
+	d.impostorSeenFirst = d.Node(loneNode).Status != cluster.Idle
 	d.Publish(h.domain, h.key.public())
 	d.desk.verify(h.newsroom, h.domain, h.key)
 	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
