@@ -232,6 +232,30 @@ func testClaimsLoggedAfterAWithdrawalAreFlaggedAndDoNotCount(t *testing.T) {
 	}
 }
 
+// Assertions and erasure requests count a theft in the same way.
+func TestATheftIncludesTheMillisecondInWhichItBegins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.domains.publish("old.test", public("old"))
+		one, two := w.node("node1.test"), w.judgingNode("node2.test")
+		honest, forged := datedClaim(t, "old", start), datedClaim(t, "old", start.Add(-time.Hour))
+		one.takes(honest)
+		w.clock.move(time.Millisecond)
+		one.takes(forged)
+		two.pullsAll(one)
+		two.learnsOfLink("old", "new")
+		two.learns(protocol.KeyCompromiseDraft{
+			Domain: "old.test", Network: protocol.Development, Compromised: protocol.Fingerprint(public("old")),
+			Since: two.facts(forged).LoggedAt, Issued: w.clock.Now(),
+		}.Sign(keyOf("new")))
+		for claim, want := range map[*protocol.Claim]bool{honest: false, forged: true} {
+			if got := two.facts(claim); got.Key.LoggedAfterEnd != want {
+				t.Errorf("the claim that was logged at %v has the key %+v, want LoggedAfterEnd to be %t", got.LoggedAt, got.Key, want)
+			}
+		}
+	})
+}
+
 func TestARevocationOverridesTheDomain(t *testing.T) {
 	synctest.Test(t, testARevocationOverridesTheDomain)
 }

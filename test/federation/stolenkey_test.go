@@ -36,7 +36,7 @@ func testARevokedKeyIsStoppedEverywhere(t *testing.T) {
 	revocation, err := protocol.NewKeyRevocation(shop.domain, network, shop.key)
 	w.Must(err)
 	notice, err := protocol.KeyCompromiseDraft{
-		Domain: shop.domain, Network: network, Compromised: revocation.Fingerprint, Since: time.Now(), Issued: time.Now(),
+		Domain: shop.domain, Network: network, Compromised: revocation.Fingerprint, Since: nextMillisecond(), Issued: time.Now(),
 	}.Sign(key)
 	w.Must(err)
 	for _, d := range []protocol.Declaration{link, revocation, notice} {

@@ -401,7 +401,7 @@ func (w *world) moveUpTo(old *publisher, log protocol.Origin, size uint64, to in
 }
 
 func (s *story) stealKey() {
-	stolen, since := s.robbed, s.now()
+	stolen, since := s.robbed, nextMillisecond().Add(s.offset).UTC()
 	s.forged = s.claimAt(unlucky, stolen, since.Add(-3*year))
 	s.awaitHeld(s.forged)
 	s.robbed = s.replaceStolen(veteran, stolen, since, s.now)

@@ -30,7 +30,7 @@ type Claim struct {
 // key has the facts about a key, apart from any claim.
 type key struct {
 	facts client.ClaimKey
-	ended time.Time // zero if it has not
+	ended time.Time // the last moment at which it counted; zero if it has not ended
 	began time.Time // when it or the first key that it continues was first seen; zero if unknown
 }
 
@@ -53,7 +53,10 @@ func (h *History) key(name keyName, from source) (k key, complete bool) {
 	} else if !p.withdrawnAt.IsZero() {
 		k.facts.Status, k.facts.Since = client.KeyWithdrawn, p.withdrawnAt
 	}
-	k.ended = earliest(earliest(p.withdrawnAt, declared.RevokedAt), declared.CompromisedSince)
+	k.ended = earliest(p.withdrawnAt, declared.RevokedAt)
+	if stolen := declared.CompromisedSince; !stolen.IsZero() {
+		k.ended = earliest(k.ended, stolen.Add(-time.Nanosecond)) // a theft includes the moment at which it begins
+	}
 
 	// Anybody can make up an earlier key, so only those count that an observer saw the domain
 	// publish.
