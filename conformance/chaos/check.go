@@ -60,12 +60,14 @@ func (r *run) check(ctx context.Context) *Report {
 	return c.report()
 }
 
-// recovered waits until every node accepts claims.
+// recovered waits until every node accepts claims. A node whose clock was far ahead only has to answer,
+// because it rightly accepts none while its log ends in the future.
 func (c *checking) recovered(ctx context.Context) {
 	for i := range c.Nodes {
 		for {
 			status, answer, err := c.get(ctx, i, "/readyz")
-			if err == nil && status == http.StatusOK {
+			mayWait := status == http.StatusServiceUnavailable && c.wasAhead(i)
+			if err == nil && (status == http.StatusOK || mayWait) {
 				break
 			}
 			if !wait.For(c.deadline, pollInterval) {
