@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/emersion/go-sasl"
@@ -302,4 +303,18 @@ func TestLoggingInWithAToken(t *testing.T) {
 			t.Errorf("with %q in the token file, Send returned %v; want success: %t, and no token", text, err, good)
 		}
 	}
+}
+
+func TestMailboxKeepsMailsOfTheSameInstant(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		box := accounts.Mailbox{Folder: t.TempDir()}
+		for range 2 {
+			if err := box.Send(t.Context(), &accounts.Mail{To: "ann@example.org", Subject: "Hello", Text: "Hello"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if files, err := os.ReadDir(box.Folder); len(files) != 2 {
+			t.Errorf("after two mails, the folder has %v (%v), want two files", files, err)
+		}
+	})
 }

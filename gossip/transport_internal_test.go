@@ -214,3 +214,24 @@ func TestShutdownWithNobodyListening(t *testing.T) {
 		_ = packets.Close()
 	}
 }
+
+func TestTransportAdvertisesTheGivenAddressOrItsOwn(t *testing.T) {
+	tr := listenLoopback(t, netip.Addr{})
+	for _, test := range []struct {
+		given, want string
+		wantPort    int
+	}{
+		{"", "127.0.0.1", tr.port()},
+		{"127.0.0.9", "127.0.0.9", 7946},
+		{"::ffff:127.0.0.9", "127.0.0.9", 7946},
+		{"::1", "::1", 7946},
+	} {
+		ip, port, err := tr.FinalAdvertiseAddr(test.given, 7946)
+		if got, _ := netip.AddrFromSlice(ip); err != nil || got.String() != test.want || port != test.wantPort {
+			t.Errorf("FinalAdvertiseAddr(%q) = %v, %d, %v, want %s and %d", test.given, got, port, err, test.want, test.wantPort)
+		}
+	}
+	if _, _, err := tr.FinalAdvertiseAddr("node.test", 7946); err == nil {
+		t.Error("FinalAdvertiseAddr accepted a name, want an error")
+	}
+}
