@@ -56,6 +56,7 @@ func testPlainAndProvedLookUpsAgree(t *testing.T) {
 		_, err := reader.run(1, "lookup", fmt.Sprintf("%x", last), "--prove")
 		return err
 	})
+	w.awaitCoverage(1, client.CoverageCurrent, 2)
 
 	answer := func(args ...string) string {
 		out, err := reader.run(1, append([]string{"lookup"}, args...)...)

@@ -193,6 +193,7 @@ func testAFloodDoesNotBuryADenial(t *testing.T) {
 			t.Errorf("the batch with %+v has %d assertions, or does not begin with the denial", f, len(got))
 		}
 	}
+	w.awaitCoverage(1, client.CoverageCurrent, 2)
 	for flag, want := range map[string]string{
 		"--json": denials[after], "--domain=herald.test": denials[after], "--issuer=" + herald.id: denials[after],
 		"--domain=other.test": "no statement about this file from other.test", "--domain=": "domain is empty",
