@@ -63,12 +63,12 @@ func TestOurNodesConformUnderFaults(t *testing.T) {
 	})
 }
 
-// A time limit ends the run in a later cluster, and the report still has every case.
+// The limit usually runs out in the second cluster. The report still has the cases of those that never started.
 func TestATimeLimitCoversAllClusters(t *testing.T) {
 	testtier.Scenario(t)
 	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
-		got := runSuite(t, "--only", "federation", "--timeout", "3s")
-		const reason = "its time limit of 3s was reached"
+		got := runSuite(t, "--only", "federation", "--timeout", "15s")
+		const reason = "its time limit of 15s was reached"
 		if got.code != cli.ExitUnreachable || !strings.Contains(got.messages, reason) {
 			t.Errorf("mir conformance exited with %d, want %d and %q:\n%s", got.code, cli.ExitUnreachable, reason, got.messages)
 		}
