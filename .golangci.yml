@@ -55,5 +55,9 @@ linters:
       - path: ^conformance/peer/
         linters: [gosec]
         text: G705
+      # This tool reads and writes the logs that the Makefile names.
+      - path: ^cmd/internal/runtests/
+        linters: [gosec]
+        text: G703
 formatters:
   enable: [gofmt]
