@@ -28,11 +28,15 @@ func TestOwnModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	link := filepath.Join(t.TempDir(), "mirnode") // go cannot vendor a module whose path has a space
+	if err := os.Symlink(source, link); err != nil {
+		t.Fatal(err)
+	}
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "main.go"), []byte(program[1]), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	script := "go mod init example.com/shop\n" + strings.ReplaceAll(commands[1], "/src/mirnode", "'"+source+"'") + "go run -mod=vendor . " + resolver
+	script := "go mod init example.com/shop\n" + strings.ReplaceAll(commands[1], "/src/mirnode", link) + "go run -mod=vendor . " + resolver
 	run := exec.CommandContext(t.Context(), "sh", "-eu", "-c", script)
 	// The modules come from the cache that this module has filled and verified, so no network is needed.
 	run.Dir, run.Env = dir, append(os.Environ(), "MIR_NODE="+nodeURL, "GOSUMDB=off", "GOPROXY=off")
