@@ -51,7 +51,7 @@ SLOWEST       := ./test/browser ./cmd/mir ./node ./test/federation ./api ./store
 TESTED         = $(patsubst mirnode%,.%,$(shell $(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 PACKAGES       = $(SLOWEST) $(filter-out $(SLOWEST),$(TESTED))
 # The tests of these packages run goroutines side by side, and those of ./node do so in whole nodes. With RACE=1, their
-# quick tests run with the race detector. `make soak` uses it for all tests.
+# quick tests run with the race detector. `make soak` uses it for the other packages too.
 CONCURRENT    := ./node ./store ./gossip/mirror ./accounts ./api/internal/limit ./audit ./discovery ./feed ./gossip \
 	./gossip/peers ./hosted ./issuers ./node/internal/server ./observer ./verifier ./internal/base/coalesce \
 	./internal/logs/logindex ./internal/rules/intake ./internal/trust/anchors ./internal/view

@@ -12,7 +12,7 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// actionEnd is the event that a run adds when `go test` has exited.
+// actionEnd marks the last line of a log, which runtests adds after `go test` has exited.
 const actionEnd = "end"
 
 // event is a line of a log. `go doc test2json` describes the first group of fields.
@@ -23,7 +23,7 @@ type event struct {
 	Race, Failed bool   `json:",omitempty"`
 }
 
-// test is a test, a subtest or a whole package.
+// test has the result and the output of one test, subtest or whole package.
 type test struct {
 	pkg, name string // the name is empty for a package
 	action    string // pass, fail or skip; empty if it never ended
