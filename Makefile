@@ -25,9 +25,9 @@ WITH_RACE      = $(IN_MEMORY) CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 LOGS          := bin/test/logs
 RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
-# These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, or run all benchmarks.
-# Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark)$$
+# These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks, or
+# compare dozens of videos. Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|AFakeIsTold.*)$$
 # Fewer collections save a quarter of the time that compiling and linking take.
 QUICK_TOOLS   := -toolexec 'env GOGC=400'
 TEST_FLAGS    := $(QUICK_TOOLS) -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)'
@@ -199,7 +199,8 @@ soak-programs: deps test-program
 	$(SOAK_TEST) -run EveryBenchmark ./bench
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
 	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
-	$(SOAK_TEST) -run WordPress ./cmd/mir -wordpress
+	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
+	TEST_SOAK=1 $(SOAK_TEST) ./test/browser
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
 
 soak-windows: deps test-program

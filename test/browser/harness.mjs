@@ -24,6 +24,9 @@ export const pictureFolder = setting("PICTURES");
 
 const takesPictures = process.env.TEST_PICTURES !== "off"; // no test reads them, and they are slow
 
+/** `make soak` sets TEST_SOAK, and then takes none of the shortcuts that CONTRIBUTING.md lists. */
+export const thorough = Boolean(process.env.TEST_SOAK);
+
 export const patience = Number(setting("PATIENCE_MS")); // how long to wait for what must come
 
 export const files = setting("FILES"); // the script's own folder
@@ -53,6 +56,7 @@ const launch = () => chromium.launch({
     "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
     "--disable-sync",
     "--disable-gpu", // without a real one, Chromium emulates it at great cost
+    "--in-process-gpu", "--enable-features=NetworkServiceInProcess2", // fewer processes pass fewer messages
     // Chromium looks up its maker's hosts all the same, so only names of this machine resolve.
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1",
   ],
@@ -72,7 +76,8 @@ after(() => assert.deepEqual(faults, []));
  */
 export async function newBrowser(options) {
   browser ??= launch();
-  const context = await (await browser).newContext({ baseURL: site, ...options });
+  const deviceScaleFactor = takesPictures ? 1 : 0.25; // the layout is the same, with far fewer pixels to paint
+  const context = await (await browser).newContext({ baseURL: site, deviceScaleFactor, ...options });
   context.setDefaultTimeout(patience);
   context.on("weberror", (error) => faults.push(String(error.error())));
   context.on("console", (message) => {
@@ -97,10 +102,24 @@ function keyTowards(e) {
   return isPassed ? "Shift+Tab" : "Tab";
 }
 
-/** Reaches a control by the tab key alone. @param {import("playwright-core").Locator} control */
+/** Focuses an element, and reports whether that has moved the focus to it. @param {HTMLElement | SVGElement} e */
+function takeFocus(e) {
+  if (e.matches(":focus")) return false;
+  e.focus();
+  return e.matches(":focus");
+}
+
+/**
+ * Reaches a control by the tab key. Only the soak walks there from wherever the focus is. The other runs start at the
+ * control before it, which still shows that it is in the tab order.
+ * @param {import("playwright-core").Locator} control
+ */
 export async function tabTo(control) {
   // Finding a control costs several times as much as a key press, so that is only repeated if the page has changed.
   let element = await control.elementHandle();
+  if (!thorough && (await element?.evaluate(takeFocus).catch(() => false))) {
+    await control.page().keyboard.press("Shift+Tab");
+  }
   for (let presses = 0; ; presses++) {
     const key = await element?.evaluate(keyTowards).catch(() => null); // it fails if the browser has left the page
     if (key === "") return;
@@ -191,19 +210,26 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 
 const rules = { light: ["wcag2a", "wcag2aa", "wcag21aa", "wcag22aa", "best-practice"], dark: ["color-contrast"] };
 
+let looks = Number(process.env.TEST_SEED ?? 1) - 1; // the seed chooses the pages that get a full look
+
 /**
  * Looks at a page as it is: in light and dark, on a phone, a tablet and a desk. It fails if the page is
- * wider than the screen, or if axe finds barriers. The pictures are for people.
+ * wider than the screen, or if axe finds barriers. The pictures are for people. Without pictures and outside
+ * the soak, three looks of four take only the light page on the narrowest and the widest screen.
  * @param {Page} page @param {string} name
  */
 export async function look(page, name) {
   const before = page.viewportSize();
   const dialog = takesPictures && (await page.getByRole("dialog").isVisible()); // it stands in the middle of the screen
   mkdirSync(pictureFolder, { recursive: true });
-  for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
+  const inFull = thorough || takesPictures || looks++ % 4 === 0;
+  const widths = inFull ? [320, 360, 768, 1280] : [320, 1280];
+  /** @type {("light" | "dark")[]} */
+  const colorSchemes = inFull ? ["light", "dark"] : ["light"];
+  for (const colorScheme of colorSchemes) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     // The colours do not change the layout, so only the pictures need every width twice.
-    for (const width of takesPictures || colorScheme === "light" ? [320, 360, 768, 1280] : [1280]) {
+    for (const width of takesPictures || colorScheme === "light" ? widths : [1280]) {
       await page.setViewportSize({ width, height: 800 });
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done)))));
       const wide = await page.evaluate(() => document.documentElement.scrollWidth);

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fake, ffmpeg, film, mirror } from "../answers/clips.mjs";
-import { files, mir, newIssuer, nextLink, otherNode, site } from "../harness.mjs";
+import { files, mir, newIssuer, nextLink, otherNode, site, thorough } from "../harness.mjs";
 import { passphrase } from "../portal/steps.mjs";
 import { firefox, until, webKit } from "./drivers.mjs";
 
@@ -81,6 +81,9 @@ async function headlineOf(browser, path) {
   return shown(browser, ".result .headline h2");
 }
 
+/** @param {string} path */
+const answered = (path) => ({ path, headline: commandsAnswer(path).answer.headline });
+
 /** Has a newsroom sign a picture and a recording. Returns versions of both, with the command's headlines. */
 function publish() {
   const pictures = photographs("read");
@@ -88,16 +91,10 @@ function publish() {
   for (const path of [pictures.copy, film("clip", "our results are good")]) {
     mir("assert", path, "--type", "ISSUED_BY", "--detail-code");
   }
-  /** @param {string} path */
-  const answered = (path) => ({ path, headline: commandsAnswer(path).answer.headline });
-  const gap = "atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB'";
   return {
     ...pictures,
-    mirrored: answered(mirror("clip")),
     faked: answered(fake("clip", "our results aren't good")),
-    // The sound lacks its first second, but the container plays the rest at the right time.
-    rest: answered(ffmpeg("-i clip.webm -c:v copy -af atrim=1 clip-rest.webm")),
-    withGap: answered(ffmpeg(`-i clip.webm -c:v copy -af ${gap} clip-gap.webm`)),
+    mirrored: answered(mirror("clip")),
     damaged: ffmpeg("-i clip.webm -an -c copy -bsf:v noise=1 clip-damaged.webm"),
   };
 }
@@ -112,29 +109,36 @@ async function read(browser, { photo, changed }) {
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
 }
 
+/** @param {Driver} browser @param {{path: string, headline: string}} recording @param {RegExp} want */
+async function bothSay(browser, recording, want) {
+  const headline = await headlineOf(browser, recording.path);
+  assert.match(headline, want);
+  assert.equal(headline, recording.headline);
+}
+
 /** @param {Driver} browser @param {Published} published */
-async function watch(browser, { mirrored, faked, rest, withGap, damaged }) {
-  /** @param {{path: string, headline: string}} recording @param {RegExp} want */
-  const bothSay = async (recording, want) => {
-    const headline = await headlineOf(browser, recording.path);
-    assert.match(headline, want);
-    assert.equal(headline, recording.headline);
-  };
-  await bothSay(mirrored, /no difference was found in the sound or in six frames/);
+async function watch(browser, { mirrored, faked, damaged }) {
+  await bothSay(browser, mirrored, /no difference was found in the sound or in six frames/);
   assert.match(await browser.run("return document.body.dataset.steps", []), /Reading the sound.*Comparing the video/);
 
-  await bothSay(faked, /differs/);
+  await bothSay(browser, faked, /differs/);
   assert.match(await shown(browser, ".timeline"), /differs at 0:01: top left\..*sound differs.*0:0[12]–0:0[34]$/);
   await press(browser, ".timeline fieldset:last-of-type button");
   const hasSought = `const { readyState, currentTime } = document.querySelector(".timeline video");
     return readyState > 0 && currentTime > 1;`;
   await until("the player to reach the changed word", () => browser.run(hasSought, []));
 
-  await bothSay(rest, /matches only part/);
-  await bothSay(withGap, /differs/);
-
   await headlineOf(browser, damaged);
   assert.match(await shown(browser, ".result"), /Your browser (?:could not play|drew only blank frames)/);
+}
+
+/** Looks up recordings whose containers shift their sound. @param {Driver} browser @param {string} name */
+async function watchShifted(browser, name) {
+  // The sound lacks its first second, but the container plays the rest at the right time.
+  const rest = ffmpeg(`-i clip.webm -c:v copy -af atrim=1 ${name}-rest.webm`);
+  await bothSay(browser, answered(rest), /matches only part/);
+  const gap = "atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB'";
+  await bothSay(browser, answered(ffmpeg(`-i clip.webm -c:v copy -af ${gap} ${name}-gap.webm`)), /differs/);
 }
 
 /** Returns what `mir lookup --json` prints. @param {string} path */
@@ -188,6 +192,7 @@ for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
     const browser = await launch(t);
     await read(browser, published);
     await watch(browser, published);
+    await t.test("shifted sound", { skip: !thorough && "make soak runs it" }, () => watchShifted(browser, name));
     await sign(browser, name);
   });
 }
