@@ -7317,9 +7317,10 @@ components:
         status: {type: string, enum: [published, withdrawn, revoked]}
         since: {type: string, format: date-time, description: 'When the key was first found to be gone, or when its revocation was first logged'}
         compromisedSince: {type: string, format: date-time, description: The domain has declared that somebody else has had the key since this time}
+        expiredAt: {type: string, format: date-time, description: 'When the key''s expiry took effect, which is no earlier than nodes first saw it published. It is missing until then'}
         firstSeenAt: {type: string, format: date-time, description: When an observer first saw the domain publish the key}
         continuesSince: {type: string, format: date-time, description: 'Earlier keys of the domain have signed this key, and this is when the first of them was first seen'}
-        loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had been withdrawn, revoked or compromised. It does not count in any history'}
+        loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had expired, or had been withdrawn, revoked or compromised. It does not count in any history'}
         predatesKey: {type: boolean, description: 'The claim''s timestamp is earlier than the first sighting of the key, and of any key that it continues'}
     Salt:
       type: string
@@ -7483,7 +7484,7 @@ components:
               selections: {type: array, items: {$ref: '#/components/schemas/IndexSelection'}}
               unfiled:
                 type: array
-                description: The entries of endorsements and of selected assertions, which `keys` need not list.
+                description: The entries of declarations and of selected assertions, which `keys` need not list.
                 items: {$ref: '#/components/schemas/IndexItem'}
         records:
           type: array
@@ -7910,7 +7911,7 @@ components:
         issuer: {$ref: '#/components/schemas/IssuerStanding'}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         checked: {type: array, items: {type: string}, description: 'For a document that an issuer signed, a human-readable account of what was checked'}
-        warning: {type: string, description: 'For a document that an issuer signed, this accompanies the flag `key_compromised`. The signature is valid, but the issuer reports that others may have had the key by then'}
+        warning: {type: string, description: 'The signature is valid, but its key has ended or is reported as stolen. For a document that an issuer signed, this accompanies the flag `key_compromised`'}
         record: {$ref: '#/components/schemas/Hash'}
         receipt:
           type: object

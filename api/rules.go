@@ -60,7 +60,7 @@ func (a *API) buildRules(has optional) (r rules) {
 	r.judge = &verdict.Judge{
 		Verifier: r.verifier, Logger: o.Logger, Assertions: o.Assertions, Directory: o.Issuers,
 		Origin: o.Origin, LogKey: o.LogKey, Log: o.Store, Peers: o.Federation, Revoked: o.KeyStatus.Revoked,
-		KeyHistory: o.KeyHistory, HeldLogs: has.checkpoints,
+		KeyHistory: o.KeyHistory, HeldLogs: has.checkpoints, Now: o.Now,
 	}
 	r.prover = &savedproof.Prover{
 		Logs: o.Store, Assertions: has.typed, Keys: r.keys, Peers: o.Federation, LogKey: o.LogKey,

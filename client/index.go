@@ -36,7 +36,7 @@ type IndexedLog struct {
 	// Selections are signed notes in which the log lists one issuer's assertions about the file. They
 	// come with a filtered look-up if the proof cannot show all the other assertions.
 	Selections []string `json:"selections,omitzero"`
-	// Unfiled are the entries of endorsements and of selected assertions, which Keys need not list.
+	// Unfiled are the entries of declarations and of selected assertions, which Keys need not list.
 	Unfiled []IndexItem `json:"unfiled,omitzero"`
 }
 

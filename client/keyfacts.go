@@ -4,7 +4,7 @@ import "time"
 
 // The values of [ClaimKey.Status].
 const (
-	KeyPublished = "published" // the node knows of no end of the key
+	KeyPublished = "published" // the domain publishes the key, and has not revoked it
 	KeyWithdrawn = "withdrawn" // the domain no longer publishes the key
 	KeyRevoked   = "revoked"   // the key has signed its own revocation, which is final
 )
@@ -21,6 +21,9 @@ type ClaimKey struct {
 	// CompromisedSince is the time from which, as the domain has declared, somebody else had the
 	// key.
 	CompromisedSince time.Time `json:"compromisedSince,omitzero"`
+	// ExpiredAt is when the key's expiry took effect for logged claims, which is no earlier than nodes first
+	// saw it published. It is zero until then. An expired key keeps its Status.
+	ExpiredAt time.Time `json:"expiredAt,omitzero"`
 	// FirstSeenAt is when an observer first saw the domain publish the key; zero if none has logged
 	// it.
 	FirstSeenAt time.Time `json:"firstSeenAt,omitzero"`
@@ -28,8 +31,8 @@ type ClaimKey struct {
 	// chain. It is when the first of them was first seen.
 	ContinuesSince time.Time `json:"continuesSince,omitzero"`
 
-	// LoggedAfterEnd means that the claim was first logged after the key had been withdrawn,
-	// revoked or compromised. Whoever had the key then may have made the claim, so no history
+	// LoggedAfterEnd means that the claim was first logged after the key had expired, or had been
+	// withdrawn, revoked or compromised. Whoever had the key then may have made the claim, so no history
 	// counts it.
 	LoggedAfterEnd bool `json:"loggedAfterEnd,omitzero"`
 	// PredatesKey means that the claim's timestamp lies before the key, and any key that it

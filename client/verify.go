@@ -27,15 +27,16 @@ type Verdict struct {
 	// KEY_NOT_FOUND. A receipt is still accepted, but it may have been forged with the key.
 	KeyRevoked bool `json:"keyRevoked,omitzero"`
 	// KeyStatus is what [StoredClaim.Key] says about a claim. It is set if the claim is accepted, and if
-	// the node holds a claim that is rejected because its key is gone.
+	// the node holds a claim that is rejected because its key has ended.
 	KeyStatus *ClaimKey `json:"keyStatus,omitzero"`
+	// Warning accompanies ACCEPT if the signing key has ended, or is reported as stolen.
+	Warning string `json:"warning,omitzero"`
 
 	// Of what an issuer signed.
 	AssertionID    string          `json:"assertionId,omitzero"`
 	KeyFingerprint string          `json:"keyFingerprint,omitzero"`
 	Issuer         json.RawMessage `json:"issuer,omitzero"` // an Issuer
 	Checked        []string        `json:"checked,omitzero"`
-	Warning        string          `json:"warning,omitzero"`
 }
 
 // FoundKey is the key that a document was verified with, and how it was found.

@@ -14,6 +14,8 @@ import (
 
 	"mirnode/audit"
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/keystatus"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -42,13 +44,14 @@ type Verifier interface {
 
 // Queries finds who asked about subjects. Its fields do not change, and it is safe for concurrent use.
 type Queries struct {
-	Node     string // this node's domain
-	Network  protocol.Network
-	Key      ed25519.PrivateKey // this node's
-	Counter  Counter
-	Log      *audit.Log
-	Verifier Verifier
-	Peers    Peers // nil: there are none
+	Node      string // this node's domain
+	Network   protocol.Network
+	Key       ed25519.PrivateKey // this node's
+	Counter   Counter
+	Log       *audit.Log
+	Verifier  Verifier
+	KeyStatus *keystatus.Index // knows of stolen keys; may be nil
+	Peers     Peers            // nil: there are none
 	// Secret reports whether a link's subject must not be named to peers; nil: all may be.
 	Secret func(ctx context.Context, link Link) (bool, error)
 	Now    func() time.Time
@@ -75,10 +78,21 @@ func (q *Queries) VerifyLink(ctx context.Context, link *protocol.Link, node stri
 		return Refusal("the link has expired: " + link.Domain + " can renew it")
 	}
 	verdict, err := q.Verifier.VerifyStatement(ctx, link)
-	if err == nil && !verdict.Accepted() {
+	if err != nil {
+		return err
+	}
+	if !verdict.Accepted() {
 		return Refusal("the link is not valid: " + verdict.Reason)
 	}
-	return err
+	// No log dates a link, so its key must be able to sign now.
+	ends := keyend.Ends{Stolen: q.KeyStatus.Status(link.Signer()).CompromisedSince}
+	if verdict.Key != nil {
+		ends.Expired = verdict.Key.Key.Expires
+	}
+	if cause := ends.At(q.Now()); cause != "" {
+		return Refusal(fmt.Sprintf("the link's key is %s: %s can renew the link with a new key", cause, link.Domain))
+	}
+	return nil
 }
 
 // owns reports whether claims show that a subject is a domain's. If they show otherwise, the error is

@@ -186,3 +186,23 @@ func TestAKeyThatFollowsAChangeOfDomainIsFoundSoon(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAnchorEndsWithItsKeysExpiryAndNotADayLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakes()
+		d := f.directory(t)
+		key := newKey(t, 1)
+		draft := draft("home.test", 1, "news.example")
+		draft.Keys = []protocol.IssuerKey{key}
+		r := f.add(t, draft)
+		f.keys["news.example"] = map[string]protocol.DomainKey{key.Fingerprint: {Expires: time.Now().Add(time.Hour)}}
+		f.publish(r)
+		if !stateAfterCheck(t, d, r.ID).Anchored(key.Fingerprint) {
+			t.Fatal("the key is not anchored before its expiry, want an anchor")
+		}
+		time.Sleep(time.Hour + time.Second)
+		if stateOf(t, d, r.ID).Anchored(key.Fingerprint) {
+			t.Error("the key is anchored a second after its expiry, want no anchor")
+		}
+	})
+}

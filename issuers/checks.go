@@ -54,6 +54,7 @@ type domainCheck struct {
 	keyCheck            uint64    // the number of that check; see Directory.Progress
 	doubted             bool      // the token may have gone since it was last found
 	staleKeys           bool      // the cache may have a key that an observer has seen go
+	keyExpiry           time.Time // of the first of the anchors to expire, or zero
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed
 	absent              time.Time // see Sighting.Absent
 	attested            time.Time // see Sighting.Attested

@@ -6,6 +6,7 @@ import (
 
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/anchors"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -48,24 +49,28 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 }
 
 // keyObserved has a domain checked at once if an observation contradicts the last check: the issuer's
-// home has seen a new key of the issuer, or the home or this node has seen one go. The observation is
-// only a hint, and the node's own check decides.
+// home has seen a new key of the issuer, or the home or this node has seen one go or get an
+// expiry. The observation is only a hint, and the node's own check decides.
 func (d *Directory) keyObserved(o *protocol.Observation) {
 	own := o.Observer == d.own
-	if own && !o.Gone || d.follows() {
+	ending := o.Gone || !o.Key.Expires.IsZero()
+	if own && !ending || d.follows() {
 		return
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	key := o.Key.Fingerprint
 	for _, check := range d.byZone[lookalike.Zone(o.Domain)][o.Domain] {
-		contradicts := (own || check.home == o.Observer) && slices.Contains(check.anchors, key) == o.Gone
+		anchored := slices.Contains(check.anchors, key)
+		isNew := !anchored && !own && !o.Gone && keyend.Published(o.Key).At(d.options.Now()) == ""
+		contradicts := (own || check.home == o.Observer) && (isNew || (anchored && ending))
 		missed := o.Gone && d.options.Anchors.Of(check.id) == nil // see adoptEndedKeys
 		if !slices.Contains(check.keys, key) || !contradicts && !missed {
 			continue
 		}
-		if o.Gone { // the token may have gone with the key
-			check.doubted, check.staleKeys = true, true
+		if ending {
+			check.doubted = check.doubted || o.Gone // the token may have gone with the key
+			check.staleKeys = true
 			d.unsaved.Add(check.id)
 		}
 		check.due = earlier(check.due, d.options.Now())
@@ -121,6 +126,7 @@ func (d *Directory) recordKeys(
 	before := d.options.Anchors.Of(check.id)
 	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
 	check.anchors = stillPublished(answer, check.anchors)
+	check.keyExpiry = answer.NextExpiry
 	d.keyChecks++
 	check.keyCheck = d.keyChecks
 	d.followKeys(check, d.options.Now())

@@ -275,6 +275,9 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		if wait, awaited := d.awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
 			check.due = now.Add(wait)
 		}
+		if !check.keyExpiry.IsZero() { // the wait keeps a domain from having itself checked all the time
+			check.due = earlier(check.due, now.Add(max(firstRetry, check.keyExpiry.Sub(now))))
+		}
 		if d.owesLasting(check) {
 			d.attestSoon(check.id)
 		}

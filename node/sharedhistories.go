@@ -50,7 +50,7 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 		Queries: &history.Queries{
 			Node: p.config.Domain, Network: p.config.LogOrigin().Network, Key: p.key, Log: p.audit,
 			Counter: p.privateEvents().Counter(p.subjectCounter()), Secret: p.keptFromPeers,
-			Verifier: p.verifier, Peers: p.historyPeers(calls), Now: p.now,
+			Verifier: p.verifier, KeyStatus: p.keyFacts.Status, Peers: p.historyPeers(calls), Now: p.now,
 		},
 	}
 	p.histories.exchange = exchange

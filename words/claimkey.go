@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
 )
 
 // ClaimWarnings returns what a reader should know before relying on a claim's time: that it was
@@ -51,10 +52,13 @@ func (v voice) claimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fa
 	case client.KeyWithdrawn, client.KeyRevoked:
 		add("status", v.text("claimkey."+k.Status, v.Time(k.Since)))
 	}
+	if !k.ExpiredAt.IsZero() {
+		add("expiry", v.text("claimkey.expired", v.Time(k.ExpiredAt)))
+	}
 	if !k.CompromisedSince.IsZero() {
 		add("compromise", v.text("claimkey.compromised", v.Time(k.CompromisedSince)))
 	}
-	if ended := !k.Since.IsZero() || !k.CompromisedSince.IsZero(); ended && !k.LoggedAfterEnd {
+	if ended := !keyend.OfClaim(k).First().IsZero(); ended && !k.LoggedAfterEnd {
 		add("effect", v.text("claimkey.counts"))
 	}
 	if !k.ContinuesSince.IsZero() {

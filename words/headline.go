@@ -44,6 +44,7 @@ func (v voice) readAnswer(a *position.Answer, node string) (*Reading, []Likeness
 	}
 	r.from = w
 	r.Contested = a.Dispute != "" || a.Unseen
+	w.addContradiction(r)
 	w.addRelated(r)
 	w.addRest(r)
 	w.addGaps(r)
@@ -169,6 +170,22 @@ func (r *Reading) cautions(caution Sentence) bool {
 	same := func(other Sentence) bool { return slices.Equal(caution, other) }
 	return slices.ContainsFunc(r.Cautions, same) ||
 		slices.ContainsFunc(r.Additions, func(a Addition) bool { return slices.ContainsFunc(a.Cautions, same) })
+}
+
+// addContradiction explains why a sentence begins with a doubt. If the headline does, that takes the place
+// of its caveat, which may call it the domain's own statement.
+func (w wording) addContradiction(r *Reading) {
+	said := w.withSentence()
+	at := slices.IndexFunc(said, func(s *position.Said) bool { return s.Contradicted })
+	if at < 0 {
+		return
+	}
+	reason := w.text("contradicted.caveat", said[at].Domain)
+	if at == 0 && len(w.Shown) > 0 {
+		r.Caveat = reason
+	} else {
+		r.remark(reason)
+	}
 }
 
 // addRelated adds the possibly related statement. Words such as "Fake" may well be about another file,

@@ -15,6 +15,14 @@ import (
 
 // sentenceOf words a statement without any text of its issuer's. form is as for speaker.
 func (w wording) sentenceOf(s *position.Said, form string) Sentence {
+	if s.Contradicted {
+		return w.say("contradicted", w.plainSentenceOf(s, form))
+	}
+	return w.plainSentenceOf(s, form)
+}
+
+// plainSentenceOf words a statement as the node has reported it.
+func (w wording) plainSentenceOf(s *position.Said, form string) Sentence {
 	switch {
 	case s.Match == position.MatchExact:
 		return w.aboutExactFile(s, w.subjectOf(s, form))

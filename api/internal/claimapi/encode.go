@@ -49,6 +49,7 @@ func appendKey(b []byte, k *client.ClaimKey) []byte {
 	b = strictjson.AppendString(append(b, `,"key":{"status":`...), k.Status)
 	b = appendTime(b, `,"since":`, k.Since)
 	b = appendTime(b, `,"compromisedSince":`, k.CompromisedSince)
+	b = appendTime(b, `,"expiredAt":`, k.ExpiredAt)
 	b = appendTime(b, `,"firstSeenAt":`, k.FirstSeenAt)
 	b = appendTime(b, `,"continuesSince":`, k.ContinuesSince)
 	if k.LoggedAfterEnd {

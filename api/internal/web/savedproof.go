@@ -35,7 +35,7 @@ func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error)
 	ctx, asker := c.Request.Context(), a.Wire.ClientKey(c)
 	page = pages.Saved{Share: s.Share, Time: a.Now()}
 	if s.claim != nil {
-		page.Data, err = a.Prover.ProveClaim(ctx, asker, s.claim)
+		page.Data, err = a.Prover.ProveClaim(ctx, asker, s.claim, s.claimFacts)
 		return page, err
 	}
 	proved := client.Lookup{Conflicts: s.State == words.Disagree}

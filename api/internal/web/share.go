@@ -18,6 +18,7 @@ import (
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
@@ -38,15 +39,16 @@ func errNoFingerprint() error {
 // shared is what a link names: a claim, or what is asserted about a file.
 type shared struct {
 	pages.Share
-	covered *coverage.Judgement // from before the look-up
-	claim   *protocol.Claim
-	lookup  client.Lookup
-	answer  *position.Answer // nil for a claim
-	only    string           // the ID of the assertion by which the file was named; "" for none
-	named   client.Assertion // that assertion
-	asked   string           // the domain that the reader asked about; "" for none
-	search  position.Search  // why the page's script has sent no codes
-	extent  extent.Extent    // the part of the file from which the reader has made its codes
+	covered    *coverage.Judgement // from before the look-up
+	claim      *protocol.Claim
+	claimFacts keyhistory.Claim
+	lookup     client.Lookup
+	answer     *position.Answer // nil for a claim
+	only       string           // the ID of the assertion by which the file was named; "" for none
+	named      client.Assertion // that assertion
+	asked      string           // the domain that the reader asked about; "" for none
+	search     position.Search  // why the page's script has sent no codes
+	extent     extent.Extent    // the part of the file from which the reader has made its codes
 }
 
 func (s *shared) words() words.Translator { return words.In(s.Lang.Language) }
@@ -83,6 +85,7 @@ func (a *API) findNamed(c *gin.Context, in language.Choice) (*shared, error) {
 			return nil, err
 		}
 		facts, err := a.KeyHistory.Claim(ctx, &record)
+		s.claimFacts = facts
 		s.Reading = s.words().ReadClaim(s.claim)
 		s.Reading.AddClaimKey(cmp.Or(facts.LoggedAt, record.IngestedAt), &facts.Key)
 		for _, p := range record.Positions[:min(len(record.Positions), linkedPositions)] {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/keystatus"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -170,7 +171,7 @@ func (q *Requests) progressOf(r *request) progress {
 // matter: the owner usually learns of a theft from the thief's request.
 func (q *Requests) cancelled(r *request) bool {
 	status := q.o.Keys.Status(r.Domain, r.key)
-	return status.Revoked || !status.CompromisedSince.IsZero() && !status.CompromisedSince.After(r.arrived)
+	return status.Revoked || keyend.Ends{Stolen: status.CompromisedSince}.At(r.arrived) != ""
 }
 
 func (q *Requests) dueAt(r *request) time.Time { return r.arrived.Add(q.o.Delay) }

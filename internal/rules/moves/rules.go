@@ -9,6 +9,7 @@ import (
 
 	"mirnode/internal/base/secret"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyend"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -359,7 +360,7 @@ func (s *Service) checkEarlierDomains(ctx context.Context, issuer *issuers.State
 				return false
 			}
 			found, err := s.o.Keys.FindKey(ctx, earlier, k.Fingerprint)
-			return err == nil && (found.Key.Expires.IsZero() || found.Key.Expires.After(s.o.Now()))
+			return err == nil && keyend.Published(found.Key).At(s.o.Now()) == ""
 		}
 		own, _ := issuer.Record.Key(key)
 		if issuer.VouchedFor(key, earlier, s.o.Now()) || own != nil && publishes(*own) {

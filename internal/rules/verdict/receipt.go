@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -43,7 +44,11 @@ func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) 
 		}
 		entry, checkpoint, err := receipt.Verify(signer)
 		if err == nil {
-			return j.provenReceipt(ctx, &receipt, entry, checkpoint, foundKey(report, origin.Domain, key)), nil
+			verdict := j.provenReceipt(ctx, &receipt, entry, checkpoint, foundKey(report, origin.Domain, key))
+			if ends := keyend.Published(key); verdict.Result == "ACCEPT" && ends.At(j.Now()) != "" {
+				return j.expiredReceipt(ctx, &receipt, origin, verdict, ends.At(entry.IngestedAt) != ""), nil
+			}
+			return verdict, nil
 		}
 		if !errors.Is(err, translog.ErrSignature) {
 			broken = err
@@ -65,6 +70,24 @@ func (j *Judge) receipt(ctx context.Context, asker netip.Addr, document []byte) 
 	return rejectedReceipt(protocol.InvalidSignature,
 		"the checkpoint is not signed by any key that "+origin.Domain+" publishes",
 		"the receipt was changed, or the node's key has since been replaced"), nil
+}
+
+// expiredReceipt amends the verdict on a receipt whose key has expired, and whose holder can therefore
+// choose its date. late says that this date follows the expiry.
+func (j *Judge) expiredReceipt(
+	ctx context.Context, r *translog.Receipt, origin protocol.Origin, verdict client.Verdict, late bool,
+) client.Verdict {
+	_, held := j.heldReceipt(ctx, r, origin)
+	switch {
+	case held:
+		verdict.Warning = "the log's key has expired, but this node's copy of the log has the entry"
+	case late:
+		return rejectedReceipt(protocol.KeyExpired, "the log's key had expired before the entry was made",
+			"somebody else may have the key; get a receipt from the node's present log")
+	default:
+		verdict.Warning = "the log's key has expired, and whoever still has it can backdate an entry"
+	}
+	return verdict
 }
 
 // parseReceipt parses a receipt and the origin of its log.

@@ -14,11 +14,14 @@ import (
 	"encoding/hex"
 	"log/slog"
 	"net/netip"
+	"slices"
+	"time"
 
 	"mirnode/assertions"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/rules/metered"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/keyhistory"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -67,6 +70,7 @@ type Judge struct {
 	Revoked func(domain, fingerprint string) bool
 	// KeyHistory says what has become of the keys of claims. Nil: verdicts do not say it.
 	KeyHistory *keyhistory.History
+	Now        func() time.Time
 }
 
 // Document is something to verify. Exactly one field is set.
@@ -114,8 +118,25 @@ func (j *Judge) claim(
 		return answer, err
 	}
 	// The verdict does not depend on the store, so it is given even if the store fails.
-	if answer.KeyStatus, err = j.KeyHistory.KeyOf(ctx, claim, verdict.Accepted()); err != nil && ctx.Err() == nil {
+	facts, err := j.KeyHistory.Verified(ctx, claim, verdict.Accepted())
+	if err != nil && ctx.Err() == nil {
 		j.Logger.Warn("cannot read what has become of a claim's key", "error", err)
+	}
+	if facts == nil {
+		return answer, nil
+	}
+	answer.KeyStatus = &facts.Key
+	if !verdict.Accepted() {
+		return answer, nil
+	}
+	note, late := keyend.Judge(&facts.Key, facts.LoggedAt)
+	if late != nil {
+		answer.Form, answer.Flags = "", nil
+		return rejected(answer, late.Code, late.Message, late.Hint), nil
+	}
+	answer.Warning = note
+	if note == "" && slices.Contains(verdict.Flags, verifier.FlagKeyExpiredSince) { // no observer has logged that yet
+		answer.Warning = "its key has since expired"
 	}
 	return answer, nil
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
 )
@@ -15,6 +16,8 @@ type Answer struct {
 	Published []string
 	Gone      []string // not published, expired or revoked
 	Undecided []string // a channel that may have them did not answer
+	// NextExpiry is when the first of the published keys expires. It is zero if none does.
+	NextExpiry time.Time
 }
 
 // Ask asks a domain about each Ed25519 key in an issuer's record. If only one channel answers, some
@@ -40,14 +43,17 @@ func Ask(ctx context.Context, source verifier.KeySource, domain string, record *
 	var answer Answer
 	for _, r := range results {
 		_, rejected := errors.AsType[*protocol.Error](r.err)
-		expires := r.found.Key.Expires
 		switch {
-		case rejected, !expires.IsZero() && !expires.After(now):
+		case rejected, keyend.Published(r.found.Key).At(now) != "":
 			answer.Gone = append(answer.Gone, r.fingerprint)
 		case r.err != nil:
 			answer.Undecided = append(answer.Undecided, r.fingerprint)
 		default:
 			answer.Published = append(answer.Published, r.fingerprint)
+			expires := r.found.Key.Expires
+			if answer.NextExpiry.IsZero() || (!expires.IsZero() && expires.Before(answer.NextExpiry)) {
+				answer.NextExpiry = expires
+			}
 		}
 	}
 	return answer

@@ -16,8 +16,8 @@
 //   - If it is about a log's honesty in dating entries, it belongs in logtime.
 //   - If it is about an issuer's key and not a domain's, it belongs in package anchors.
 //
-// Whatever readers are told about the key of a claim comes from keyhistory. Whenever the word of
-// other nodes decides, count it with package quorum.
+// Whatever readers are told about the key of a claim comes from keyhistory. Package keyend says
+// whether a key could sign. Whenever the word of other nodes decides, count it with package quorum.
 package keyfacts
 
 import (

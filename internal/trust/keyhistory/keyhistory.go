@@ -3,10 +3,10 @@
 //
 // # When a key ends
 //
-// A key ends at the earliest of three times: when it was found to be withdrawn, when its revocation
-// was logged, and the time since which its domain has declared it compromised. A claim that was
-// first logged after that is flagged, and no history counts it. The claim's own timestamp plays no
-// part, since a thief writes that too.
+// This package finds four times for package keyend: when the key's expiry took effect, when it was found
+// to be withdrawn, when its revocation was logged, and since when its domain has declared it compromised.
+// A claim that was first logged after any of them is flagged, and no history counts it. The claim's own
+// timestamp plays no part, since a thief writes that too.
 //
 // Claims are judged when they are read, not when they arrive. The answer therefore does not depend
 // on the order in which a node got the records, and it changes if a domain publishes a key again.
@@ -18,8 +18,8 @@
 // looked up in the background, through discovery's cache, so that a withdrawal is noticed even if
 // no new claim arrives.
 //
-// observed.go has the rules for withdrawals, reader.go the facts about a claim, and counts.go those
-// about a subject.
+// observed.go has the rules for withdrawals, expiry.go those for expiries, reader.go the facts about a
+// claim, and counts.go those about a subject.
 package keyhistory
 
 import (

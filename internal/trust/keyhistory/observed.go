@@ -24,6 +24,7 @@ type observed struct {
 	goneHere time.Time
 	// goneElsewhere has the same for the other observers.
 	goneElsewhere []time.Time
+	expiries      []sight // the result of History.expiries
 }
 
 // readObserved reads the observations of a key.
@@ -31,6 +32,7 @@ func (h *History) readObserved(
 	ctx context.Context, domain, fingerprint string, observers *quorum.Electorate,
 ) (o observed, err error) {
 	newest, first := make(map[string]*protocol.Observation), make(map[string]time.Time)
+	sights := make(map[string][]sight)
 	err = h.Store.Observed(ctx, domain, fingerprint, observers.Observers(),
 		func(one *protocol.Observation) bool {
 			if one.Network() != h.options.Network {
@@ -40,6 +42,7 @@ func (h *History) readObserved(
 				newest[one.Observer] = one
 			}
 			first[one.Observer] = earliest(first[one.Observer], one.FirstSeen)
+			sights[one.Observer] = append(sights[one.Observer], sightOf(one.LastSeen, one.Key))
 			return true
 		})
 	if err != nil {
@@ -61,6 +64,7 @@ func (h *History) readObserved(
 	o.lastSeen = latest(o.lastSeen, observers.Latest(lastSeen))
 	o.firstSeen = h.firstSeen(first, observers)
 	o.channels = h.channelsIn(newest)
+	o.expiries = h.expiries(sights, observers)
 	return o, nil
 }
 
@@ -101,10 +105,22 @@ func lookOf(r *discovery.Report) look {
 	return look{at: r.FetchedAt, expires: r.ExpiresAt, report: brief}
 }
 
+// key returns a key as the look-up found it.
+func (l look) key(fingerprint string) (key protocol.DomainKey, found bool) {
+	if l.report == nil {
+		return key, false
+	}
+	at := slices.IndexFunc(l.report.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint })
+	if at < 0 {
+		return key, false
+	}
+	return l.report.Keys[at], true
+}
+
 // found reports whether the look-up found a key.
 func (l look) found(fingerprint string) bool {
-	return l.report != nil &&
-		slices.ContainsFunc(l.report.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint })
+	_, found := l.key(fingerprint)
+	return found
 }
 
 // compare notes whether a look-up found the key, or found that it is gone.
@@ -126,6 +142,7 @@ func (k *knownKey) compare(l look, fingerprint string) {
 type publication struct {
 	firstSeen   time.Time // zero if no observer has logged the key
 	withdrawnAt time.Time // zero while it is published
+	expiredAt   time.Time // zero until its expiry has taken effect
 }
 
 // publication decides whether a key is withdrawn, and since when.
@@ -135,6 +152,7 @@ type publication struct {
 // that: its word is void once this node or a quorum has seen the key at a later time.
 func (k *knownKey) publication(l look, fingerprint string, now time.Time) publication {
 	p, lastSeen := publication{firstSeen: k.observed.firstSeen}, k.observed.lastSeen
+	p.expiredAt = k.expiredAt(l, fingerprint, now, protocol.ClockSkew) // as the protocol allows a claim
 	if l.found(fingerprint) {
 		if now.Before(l.expires) && l.at.After(k.observed.goneHere) {
 			return p

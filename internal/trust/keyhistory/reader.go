@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -30,7 +31,7 @@ type Claim struct {
 // key has the facts about a key, apart from any claim.
 type key struct {
 	facts client.ClaimKey
-	ended time.Time // the last moment at which it counted; zero if it has not ended
+	ends  keyend.Ends
 	began time.Time // when it or the first key that it continues was first seen; zero if unknown
 }
 
@@ -46,17 +47,16 @@ func (h *History) key(name keyName, from source) (k key, complete bool) {
 	p, complete := from(name.domain, name.fingerprint)
 	declared := h.options.Status.Status(name.domain, name.fingerprint)
 	k.facts = client.ClaimKey{
-		Status: client.KeyPublished, CompromisedSince: declared.CompromisedSince, FirstSeenAt: p.firstSeen,
+		Status: client.KeyPublished, CompromisedSince: declared.CompromisedSince, ExpiredAt: p.expiredAt,
+		FirstSeenAt: p.firstSeen,
 	}
 	if !declared.RevokedAt.IsZero() {
 		k.facts.Status, k.facts.Since = client.KeyRevoked, declared.RevokedAt
 	} else if !p.withdrawnAt.IsZero() {
 		k.facts.Status, k.facts.Since = client.KeyWithdrawn, p.withdrawnAt
 	}
-	k.ended = earliest(p.withdrawnAt, declared.RevokedAt)
-	if stolen := declared.CompromisedSince; !stolen.IsZero() {
-		k.ended = earliest(k.ended, stolen.Add(-time.Nanosecond)) // a theft includes the moment at which it begins
-	}
+	k.ends = keyend.OfClaim(&k.facts)
+	k.ends.Withdrawn = keyend.JustAfter(p.withdrawnAt) // the facts do not mention it after a revocation
 
 	// Anybody can make up an earlier key, so only those count that an observer saw the domain
 	// publish.
@@ -87,7 +87,7 @@ func (h *History) loadKey(ctx context.Context, name keyName) (k key, err error) 
 }
 
 // endedBefore reports whether the key had ended when something was logged.
-func (k *key) endedBefore(logged time.Time) bool { return !k.ended.IsZero() && logged.After(k.ended) }
+func (k *key) endedBefore(logged time.Time) bool { return k.ends.At(logged) != "" }
 
 // beganAfter reports whether the key, and any that it continues, was first seen after a claimed time.
 func (k *key) beganAfter(claimed time.Time) bool {

@@ -5,24 +5,24 @@ import (
 	"errors"
 	"strings"
 
-	"mirnode/client"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
-// KeyOf returns the facts about the key of a claim that the node may or may not hold. verified says
-// that the claim's signature was just found good. Without that, the result is nil unless the node holds
-// the claim, since anybody can name any key. The error is the store's.
-func (h *History) KeyOf(ctx context.Context, claim *protocol.Claim, verified bool) (*client.ClaimKey, error) {
-	var facts *client.ClaimKey
-	if verified {
+// Verified returns the facts about a claim that the node may or may not hold. Its LoggedAt is zero if the
+// node does not, and may be zero if its key has not ended. accepted says that the claim's signature was just
+// found good. Without that, the result is nil unless the node holds the claim, since anybody can name any
+// key. The error is the store's.
+func (h *History) Verified(ctx context.Context, claim *protocol.Claim, accepted bool) (*Claim, error) {
+	var facts *Claim
+	if accepted {
 		k, err := h.loadKey(ctx, keyName{strings.ToLower(claim.Domain), strings.ToLower(claim.KeyFingerprint)})
 		if err != nil {
 			return nil, err
 		}
-		facts = &k.facts
-		facts.PredatesKey = k.beganAfter(claim.Time())
-		if k.ended.IsZero() { // the time of logging does not matter
+		facts = &Claim{Key: k.facts}
+		facts.Key.PredatesKey = k.beganAfter(claim.Time())
+		if k.ends.First().IsZero() { // the time of logging does not matter
 			return facts, nil
 		}
 	}
@@ -37,5 +37,5 @@ func (h *History) KeyOf(ctx context.Context, claim *protocol.Claim, verified boo
 	if err != nil {
 		return nil, err
 	}
-	return &held.Key, nil
+	return &held, nil
 }

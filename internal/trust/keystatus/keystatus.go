@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
 	"mirnode/internal/view"
@@ -269,7 +270,8 @@ func (x *Index) continues(k keys, fingerprint string) (earlier []string) {
 		if d.kind != protocol.KindKeySuccession {
 			continue
 		}
-		if revoked := x.revokedAt(k, d.other); revoked.IsZero() || !x.loggedAt(d).After(revoked) {
+		ends := keyend.Ends{Revoked: keyend.JustAfter(x.revokedAt(k, d.other))}
+		if ends.At(x.loggedAt(d)) == "" {
 			earlier = append(earlier, d.other)
 		}
 	}

@@ -151,6 +151,9 @@ type Said struct {
 	// sets them after [Weigh], and a node sets neither.
 	Verified   bool       `json:"verified,omitzero"`
 	Unverified Unverified `json:"unverified,omitzero"`
+	// Contradicted means that the node says that the domain vouches for the keys, but the domain's answer to
+	// the reader does not show that. Unverified is then "key", and the statement's sentence begins with the doubt.
+	Contradicted bool `json:"contradicted,omitzero"`
 
 	Assertion *client.Assertion `json:"assertion"`
 	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file

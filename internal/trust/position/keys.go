@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
 )
 
-// This file has the first rule: which signatures are a domain's own.
+// This file has the first rule: which signatures are a domain's own. It passes the ends of each key
+// (package keyend) on to the keys that it has endorsed.
 
 // Key is what a domain has said about one key.
 type Key struct {
@@ -78,7 +80,8 @@ func NewKeyring(keys []Key, endorsements []Endorsement) *Keyring {
 	k := &Keyring{declared: map[string]Key{}, endorsements: endorsements, reach: map[string]reach{}}
 	for _, key := range keys {
 		k.declared[key.Fingerprint] = key
-		if until := min(end(key.Removed), end(key.Revoked)); !key.Unseen {
+		if !key.Unseen {
+			until := end(keyend.Ends{Withdrawn: key.Removed, Revoked: key.Revoked}.First())
 			k.reach[key.Fingerprint] = reach{
 				published: until, vouched: until, anchored: until, unrevoked: end(key.Revoked), unstolen: end(key.Stolen),
 				inherited: never,

@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
 )
 
 // Compromised reports whether a signature was logged at or after the time since which others are said
 // to have had its key. since is zero if nobody says so. logged is zero if it is not known, and the
 // signature is then in doubt too.
 func Compromised(since, logged time.Time) bool {
-	return !since.IsZero() && (logged.IsZero() || !logged.Before(since))
+	return keyend.Ends{Stolen: since}.At(logged) != ""
 }
 
 // DuringTheft reports whether the domain or the issuer's record says that others had an assertion's key.
