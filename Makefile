@@ -198,7 +198,7 @@ soak-programs: deps test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run EveryBenchmark ./bench
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
-	$(SOAK_TEST) -run NoLieChanges ./assertions/proof -newsrooms 1000
+	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
 	TEST_SOAK=1 $(SOAK_TEST) ./test/browser
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy

@@ -68,6 +68,11 @@ func (c *check) decide() {
 		return
 	}
 	decide([]*statement{s}, "")
+	now := position.Signature{Key: s.KeyFingerprint, Logged: d.dns.now}
+	if c.undated && !s.finding.Stolen && d.keyring.Vouched(s.signature()) && !d.keyring.Vouched(now) {
+		c.open("that %s vouched for its key: that key has ended too, so all depends on the time", d.issuer.Domain)
+		return
+	}
 	decided := s.answer()
 	v.Decided = &decided
 	for _, doubt := range s.doubts() {

@@ -1,7 +1,6 @@
 package proof
 
 import (
-	"crypto/ed25519"
 	"errors"
 	"slices"
 	"time"
@@ -14,10 +13,13 @@ import (
 
 // check verifies an answer step by step, and collects the results in verified.
 type check struct {
-	bundle       *bundle
-	options      Options
-	domain       string // of the node whose keys these are
-	keys         []ed25519.PublicKey
+	bundle  *bundle
+	options Options
+	domain  string // of the node whose keys these are
+	keysOf  DomainKeys
+	keys    []protocol.DomainKey
+	// undated means that a receipt rests only on an expired key, whose holder may have chosen its time.
+	undated      bool
 	epoch        int                    // expected epoch of the home's log
 	witnessed    map[string]time.Time   // by cosigner: when it last saw a checkpoint that is used here, by its clock
 	witnesses    []translog.Cosignature // of the policy's witnesses, on the receipt that was checked last
@@ -81,7 +83,7 @@ func (c *check) logged(what, receipt string, record protocol.Record) (Logged, er
 	if c.witnesses, err = c.cosigned(what, checkpoint); err != nil {
 		return Logged{}, err
 	}
-	return Logged{Origin: name, Index: r.Index, Size: checkpoint.Size, At: entry.IngestedAt}, nil
+	return Logged{Origin: name, Index: r.Index, Size: checkpoint.Size, At: entry.IngestedAt, Undated: c.undated}, nil
 }
 
 // entry verifies a receipt with the home's key that signed it.
@@ -89,11 +91,15 @@ func (c *check) entry(
 	origin string, r translog.Receipt,
 ) (entry protocol.Entry, checkpoint translog.Checkpoint, err error) {
 	for _, key := range c.keys {
-		log, keyErr := translog.NewVerifier(origin, key)
+		log, keyErr := translog.NewVerifier(origin, key.Public)
 		if keyErr != nil {
 			return entry, checkpoint, keyErr
 		}
-		if entry, checkpoint, err = r.Verify(log); err == nil || !errors.Is(err, translog.ErrSignature) {
+		entry, checkpoint, err = r.Verify(log)
+		if err == nil {
+			return entry, checkpoint, c.checkExpiry(key, entry, checkpoint)
+		}
+		if !errors.Is(err, translog.ErrSignature) {
 			return entry, checkpoint, err
 		}
 	}

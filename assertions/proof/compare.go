@@ -45,6 +45,9 @@ func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
 		q.gaps.Add(misstated, "The answer does not show %s as it was signed. It is %s by %s.",
 			id, withArticle(p.Type), p.IssuerID)
 	case s.hiddenBy(shown) != "":
+		if shown.Issuer.MovedTo != nil && shown.Issuer.MovedTo.IssuerID != s.by.homes[0].id {
+			misstated = unproved // the node may follow a later home than the proof can
+		}
 		q.gaps.Add(misstated, "%s", s.hiddenBy(shown))
 	case shown.Revoked && !s.finding.Withdrawn:
 		q.gaps.Add(unproved, "The answer shows %s as revoked, but the proof has no valid revocation. If it was revoked "+
@@ -54,6 +57,9 @@ func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
 	case shown.KeyStolen && !s.finding.Stolen:
 		q.gaps.Add(unproved, "The node says that the key which signed %s was stolen or revoked by then, but the proof "+
 			"does not show that.", id)
+	case !shown.KeyStolen && s.finding.Stolen:
+		q.gaps.Add(unproved, "The node does not count the report that the key which signed %s was stolen, but the proof "+
+			"does not show why.", id)
 	case s.keysRemoved:
 		q.gaps.Add(unproved, "The node says that the domain used to publish a key of the issuer, and does not vouch for "+
 			"the key which signed %s.", id)
@@ -100,9 +106,10 @@ func (s *statement) hasDomainOf(shown *client.Assertion) bool {
 	return now == "" || addedLater || s.by.dns.options.Domains == nil
 }
 
-// findUncovered returns the IDs of the answer's assertions that the proof does not have, and those of them
-// whose log could not be verified.
-func (q *inquiry) findUncovered(answer *client.Lookup, statements []*statement) (uncovered, unproved []string) {
+// findUncovered returns the IDs of the answer's assertions that the proof does not have, those of them that
+// can only be the node's word, and those of these whose issuer the asked domain does not name.
+func (q *inquiry) findUncovered(answer *client.Lookup, statements []*statement) (uncovered, unproved, unnamed []string) {
+	domain := q.options.Filter.Domain
 	for i := range answer.Assertions {
 		shown := &answer.Assertions[i]
 		if slices.ContainsFunc(statements, func(s *statement) bool { return s.ID() == shown.ID }) {
@@ -115,10 +122,15 @@ func (q *inquiry) findUncovered(answer *client.Lookup, statements []*statement) 
 		case len(homes) == 0 && len(q.options.Nodes) > 0 && !q.filtered(): // the reader has not asked about its log
 		case len(q.logs) == 0 || slices.ContainsFunc(homes, func(log *evidence.Log) bool { return !log.Verified() }):
 			unproved = append(unproved, shown.ID) // a gap already says why
+		case domain != "" && !q.unexplained && q.issuers[shown.Issuer.ID] == nil:
+			unproved = append(unproved, shown.ID)
+			unnamed = append(unnamed, shown.ID)
+			q.gaps.Add(evidence.Gap{}, "The node shows a statement by an issuer that %s does not name today. A proof covers "+
+				"only the issuers that are in the domain's DNS.", domain)
 		default:
 			q.gaps.Add(evidence.Gap{}, "The node shows an assertion that is not in the proof. If it was made just now, "+
 				"ask again in a minute.")
 		}
 	}
-	return uncovered, unproved
+	return uncovered, unproved, unnamed
 }

@@ -29,8 +29,9 @@ type LookupOptions struct {
 	// fixes one issuer and its home, so the node must show a record that matches it. If the domain
 	// begins with "www.", add the records of the domain without that label.
 	Tokens []string
-	// Domains looks up the domains of issuers. If it is nil, Keys is asked, and a domain other than the
-	// filter's is confirmed only if it publishes one of the issuer's keys.
+	// Domains looks up the domains of issuers, and the expiries of nodes' keys. If it is nil, Keys must
+	// leave out expired keys, and a domain other than the filter's is confirmed only if it publishes one of
+	// the issuer's keys.
 	Domains Domains
 	// Nodes are the domains of nodes whose logs must be proved. If there are none and there is no
 	// filter, the verdict rests on the logs that the answering node chooses to list.
@@ -70,14 +71,17 @@ type Completeness struct {
 	Logs []LogVerdict `json:"logs"`
 	// Findings explain every verdict but Complete, the worst first.
 	Findings []Finding `json:"findings,omitzero"`
-	// Issuers are the IDs that the filter stands for, including those before and after a move.
+	// Issuers are the IDs that the filter stands for, including those before and after a move. The verdict
+	// covers no others, so it says nothing about an issuer that a domain no longer names.
 	Issuers []string `json:"issuers,omitzero"`
 	// Uncovered are the IDs of assertions in the answer about which the proof says nothing, because
 	// they are newer than the heads, from other logs or issuers, or invented.
 	Uncovered []string `json:"uncovered,omitzero"`
 	// Unproved are those of Uncovered whose log could not be verified, for example because its node has
-	// closed. Show them as the answering node's word.
+	// closed, or whose issuer the asked domain does not name today. Show them as the answering node's word.
 	Unproved []string `json:"unproved,omitzero"`
+	// Unnamed are those of Unproved whose issuer the domain does not name. No other node can prove them.
+	Unnamed []string `json:"unnamed,omitzero"`
 	// FormerDomains has, by the ID of an assertion, the domain under which its home logged it, if that
 	// domain no longer confirms it. Positions then name the domain to which the issuer has moved with its
 	// own signature. Show the former domain as unproved.
@@ -153,13 +157,13 @@ func VerifyLookup(answer *client.ProvedLookup, hash string, o LookupOptions) *Co
 		q.addDoubts(s, statements[:i])
 		q.compare(&answer.Lookup, s)
 	}
-	uncovered, unproved := q.findUncovered(&answer.Lookup, statements)
+	uncovered, unproved, unnamed := q.findUncovered(&answer.Lookup, statements)
 	if covered := answer.Coverage; covered != nil && covered.State == client.CoveragePartial && len(statements) == 0 {
 		q.gaps.Add(evidence.Gap{}, "The node says that it lacks some records, so it cannot prove that there are none.")
 	}
 
 	result := q.conclude()
-	result.Uncovered, result.Unproved = uncovered, unproved
+	result.Uncovered, result.Unproved, result.Unnamed = uncovered, unproved, unnamed
 	if q.filtered() {
 		result.Issuers = slices.Sorted(maps.Keys(q.issuers))
 	}

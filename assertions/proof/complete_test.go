@@ -151,7 +151,7 @@ func (s *scene) replaceStolenKey(with string, since int) {
 		Since: timeOfEntry(since), Issued: timeOfEntry(since),
 	}
 	s.published, s.dated = []string{with}, true
-	s.evidence = append(s.evidence, must(notice.Sign(keyOf(with))))
+	s.evidence = append(s.evidence, must(notice.Sign(keyOf(with))), signer{key: with, at: noon}.link(herald, "desk"))
 	s.revokeDesk()
 }
 
@@ -356,8 +356,19 @@ var answers = []answerCase{
 		notice := protocol.KeyCompromiseDraft{
 			Domain: herald, Network: protocol.Development, Compromised: s.denial.KeyFingerprint, Since: noon, Issued: noon,
 		}
-		s.evidence = append(s.evidence, must(notice.Sign(keyOf("desk"))))
+		s.published = append(s.published, "new")
+		s.evidence = append(s.evidence, must(notice.Sign(keyOf("new"))), signer{key: "new", at: noon}.link(herald, "desk"))
 	}, proof.Unproved, "does not show when"},
+	{"a notice by a key that has no link to the stolen one", func(s *scene) {
+		s.replaceStolenKey("spare", 1)
+		s.endorseDesk()
+		s.evidence = slices.DeleteFunc(s.evidence, func(r protocol.Record) bool { return r.Kind() == protocol.KindKeySuccession })
+		s.shown().KeyStolen = true
+	}, proof.Unproved, "which report counts"},
+	{"a theft that the node does not count", func(s *scene) {
+		s.replaceStolenKey("spare", 1)
+		s.endorseDesk()
+	}, proof.Unproved, "does not count the report"},
 	{"a thief's withdrawal, after the key has left the domain", func(s *scene) {
 		s.askDomain(s.issuer)
 		s.withdrawAsThief()
@@ -598,7 +609,7 @@ func TestVerifyLookupCatchesWhatANodeLeavesOut(t *testing.T) {
 func TestVerifyLookupSaysWhatTheVerdictRestsOn(t *testing.T) {
 	s := played(func(s *scene) {
 		s.askDomain(s.issuer)
-		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: "invented"})
+		s.answer.Assertions = append(s.answer.Assertions, client.Assertion{ID: "invented", Issuer: client.Issuer{ID: s.issuer.ID}})
 		s.shown().Revoked = true
 	})
 	want := &proof.Completeness{

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -71,11 +72,30 @@ func (r *resolver) ask(domain string) (p Published, _ error) {
 	if r.options.Domains != nil {
 		return r.options.Domains(domain)
 	}
-	keys, err := r.options.Keys(domain)
-	for _, key := range keys {
-		p.Keys = append(p.Keys, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
+	keys, err := withExpiries(r.options.Keys, nil)(domain)
+	return Published{Keys: keys}, err
+}
+
+// withExpiries adds to a node's keys the expiries that domains finds. That function may be nil, and is
+// asked once about each node.
+func withExpiries(keys Keys, domains Domains) DomainKeys {
+	listed := map[string][]protocol.DomainKey{}
+	return func(domain string) (found []protocol.DomainKey, _ error) {
+		public, err := keys(domain)
+		if _, asked := listed[domain]; !asked && domains != nil && len(public) > 0 {
+			published, _ := domains(domain) // it may know only the domains of issuers
+			listed[domain] = published.Keys
+		}
+		for _, key := range public {
+			at := slices.IndexFunc(listed[domain], func(k protocol.DomainKey) bool { return key.Equal(k.Public) })
+			if at >= 0 {
+				found = append(found, listed[domain][at])
+			} else {
+				found = append(found, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
+			}
+		}
+		return found, err
 	}
-	return p, err
 }
 
 var domainToken = regexp.MustCompile(`^` + protocol.VerifyPrefix + `[0-9a-f]{32}$`)
@@ -93,6 +113,6 @@ func tokensIn(records []string) (tokens []string) {
 // hasKey reports whether the domain publishes a key that has not expired.
 func (p publication) hasKey(fingerprint string) bool {
 	return slices.ContainsFunc(p.keys, func(key protocol.DomainKey) bool {
-		return key.Fingerprint == fingerprint && (key.Expires.IsZero() || key.Expires.After(p.at))
+		return key.Fingerprint == fingerprint && keyend.Published(key).At(p.at) == ""
 	})
 }

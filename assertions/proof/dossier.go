@@ -22,7 +22,9 @@ type dossier struct {
 	silent  bool        // a domain that may be the issuer's did not answer
 	issuer  position.Issuer
 	keyring *position.Keyring
-	former  map[string]*dossier // the results of under, by domain
+	// openThefts has the thefts whose start the proof does not settle, by fingerprint.
+	openThefts map[string]theft
+	former     map[string]*dossier // the results of under, by domain
 }
 
 // present returns the record of the issuer's present ID.

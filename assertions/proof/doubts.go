@@ -35,6 +35,7 @@ func (s *statement) doubts() (doubts []string) {
 	if !s.afterMove {
 		add(d.doubtAbout(s.signature(), s.ID()))
 		add(s.doubtAboutDomain())
+		add(s.doubtAboutNotices())
 	}
 	if s.at.At.IsZero() && d.retired(s.KeyFingerprint) {
 		add(fmt.Sprintf("The proof does not show when %s was logged, although its key has been revoked or stolen.", s.ID()))
@@ -71,6 +72,23 @@ func (d *dossier) unvouched(record string) string {
 	return fmt.Sprintf("There is no sign that %s vouches for the key which signed %s. Either the issuer's home added "+
 		"that key, or the domain does not publish it, or the node leaves out its endorsement.",
 		cmp.Or(d.issuer.Domain, "the issuer's domain"), record)
+}
+
+// doubtAboutNotices returns a doubt if the choice of a notice matters to the statement, to one of its
+// revocations or to a change of domain, and otherwise "".
+func (s *statement) doubtAboutNotices() string {
+	signatures := []position.Signature{s.signature()}
+	for _, r := range s.revocations {
+		signatures = append(signatures, r.signature())
+	}
+	for _, c := range s.by.changes() {
+		signatures = append(signatures, c.Signature)
+	}
+	if !slices.ContainsFunc(signatures, s.by.dependsOnNotice) {
+		return ""
+	}
+	return fmt.Sprintf("A report of a stolen key may concern %s, but the proof does not show which report counts, "+
+		"if any.", s.ID())
 }
 
 // doubtAboutDomain returns why the statement may be another domain's than it seems, or "".

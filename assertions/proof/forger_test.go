@@ -12,7 +12,7 @@ import (
 	"mirnode/translog"
 )
 
-// forger is the answering node. It has its own key and all that the newsroom has lost.
+// forger is the answering node. It has its own key, all that the newsroom has lost, and the homes' expired keys.
 type forger struct {
 	*newsroom
 	deeds    []string
@@ -82,7 +82,7 @@ func (f *forger) forge() {
 	if target == s.key {
 		target = f.key
 	}
-	statement, domain := oneOf(f.Rand, f.facts...), oneOf(f.Rand, herald, courier)
+	statement, domain := oneOf(f.Rand, slices.Concat(f.facts, f.unnamed)...), oneOf(f.Rand, herald, courier)
 	var record protocol.Record
 	switch f.IntN(16) {
 	case 0:
@@ -143,9 +143,11 @@ func (f *forger) prove() *client.IndexProof {
 	for _, node := range nodes {
 		log := f.served[node]
 		head := headSigners{key: node, at: f.now, checkers: list(liar, f.draft.Home)}
-		if _, stopped := f.stopped[node]; f.invented[node] {
-			head.key, head.checkers = liar, list(liar)
-		} else if stopped || len(log) < len(f.logs[node]) {
+		rewound := len(log) < len(f.logs[node])
+		if _, stopped := f.stopped[node]; f.invented[node] || (rewound && f.chance()) {
+			head.key, head.checkers = oneOf(f.Rand, liar, expiredKeyOf(node)), list(liar)
+			f.did("signs the head of %s with %q", node, head.key)
+		} else if stopped || rewound {
 			head.at = log[len(log)-1].at
 		}
 		index.Logs = append(index.Logs, proveLog(originOf(node).String(), log, names, head))

@@ -2,6 +2,7 @@ package proof
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -122,6 +123,8 @@ func (d *dossier) continuedBy(present *dossier) *dossier {
 		stolen[i].Unseen = true
 	}
 	shared.issuer.Keys = slices.Concat(stolen, present.issuer.Keys)
+	shared.openThefts = maps.Clone(d.openThefts)
+	maps.Copy(shared.openThefts, present.openThefts)
 	shared.keyring = position.NewKeyring(shared.issuer.Keys, shared.issuer.Endorsements)
 	return &shared
 }

@@ -23,6 +23,8 @@ type inquiry struct {
 	chosen  []*evidence.Log        // of the nodes that the reader has named, or else of all, if there is no filter
 	traced  map[[2]string]*dossier // by the present ID and the asked domain
 	issuers map[string]*dossier    // those that the verdict rests on, by each of their IDs
+	// unexplained means that the asked domain has a token whose issuer the proof does not show.
+	unexplained bool
 	report
 }
 
@@ -34,7 +36,9 @@ func newInquiry(index *client.IndexProof, o LookupOptions) *inquiry {
 	}
 	q := &inquiry{options: o, traced: map[[2]string]*dossier{}, issuers: map[string]*dossier{}}
 	q.report = report{network: o.Network, optional: map[string]bool{}}
-	reader := evidence.Reader{Keys: o.Keys, Network: o.Network, Now: o.Now, MaxAge: cmp.Or(o.MaxAge, DefaultMaxAge)}
+	reader := evidence.Reader{
+		Keys: withExpiries(o.Keys, o.Domains), Network: o.Network, Now: o.Now, MaxAge: cmp.Or(o.MaxAge, DefaultMaxAge),
+	}
 	q.store = evidence.NewStore(cmp.Or(index, new(client.IndexProof)), reader, &q.gaps)
 	q.dns = &resolver{
 		options: &q.options, meant: lookalike.Meant(o.Filter.Domain), now: o.Now, store: q.store,
@@ -123,6 +127,7 @@ func (q *inquiry) selectIssuers() (selected []*dossier) {
 	for _, token := range tokens {
 		at := slices.IndexFunc(q.dns.meant, func(meant string) bool { return q.store.Holder(meant, token) != "" })
 		if at < 0 {
+			q.unexplained = true
 			q.gaps.Add(evidence.Gap{}, "%s publishes %s, but the node shows no issuer with that token. Either the node "+
 				"leaves the issuer out, or the domain should remove a token that it no longer uses.", domain, token)
 			continue

@@ -30,15 +30,21 @@ func (q *question) dnsForJavaScript() map[string]any {
 	documents, tokens := map[string]json.RawMessage{}, map[string][]string{}
 	input := map[string]any{"documents": documents}
 	for _, domain := range q.domains {
-		var document protocol.KeyDocument
-		for _, key := range must(q.options.Keys(domain)) {
-			document.Keys = append(document.Keys, protocol.DomainKey{Public: key, Fingerprint: protocol.Fingerprint(key)})
-		}
-		documents[domain] = document.JSON()
+		var published proof.Published
 		if q.options.Domains != nil {
-			tokens[domain] = must(q.options.Domains(domain)).Tokens
+			published = must(q.options.Domains(domain))
+			tokens[domain] = published.Tokens
 			input["tokens"] = tokens
 		}
+		var document protocol.KeyDocument
+		for _, public := range must(q.options.Keys(domain)) {
+			key := protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)}
+			if at := slices.IndexFunc(published.Keys, func(k protocol.DomainKey) bool { return public.Equal(k.Public) }); at >= 0 {
+				key.Expires = published.Keys[at].Expires
+			}
+			document.Keys = append(document.Keys, key)
+		}
+		documents[domain] = document.JSON()
 	}
 	return input
 }

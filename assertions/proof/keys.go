@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -31,7 +32,11 @@ func (d *dossier) useKeysOf(domain publication, warnings ...position.Key) {
 	if present.Status == protocol.IssuerVerified && present.VerifiedBy == protocol.ByDomain {
 		d.issuer.Status = protocol.IssuerUnverified // the domain decides that
 	}
+	d.openThefts = map[string]theft{}
 	for _, key := range d.keys() {
+		if t := d.theftOf(domain, key.Fingerprint); !t.earliest.Equal(t.latest) {
+			d.openThefts[key.Fingerprint] = t
+		}
 		if revoked, compromised := d.ended(key.Fingerprint); !revoked.IsZero() {
 			d.issuer.Reported[key.Fingerprint] = earliest(revoked, compromised)
 		}
@@ -47,29 +52,20 @@ func (d *dossier) useKeysOf(domain publication, warnings ...position.Key) {
 // until then. That counts only if a token names the issuer, because a thief can give the key to any other.
 func (d *dossier) domainKeys(domain publication) (keys []position.Key) {
 	for _, listed := range d.keys() {
-		key := position.Key{Fingerprint: listed.Fingerprint, Unseen: true}
-		var reported time.Time
+		stolen := d.theftOf(domain, listed.Fingerprint)
+		key := position.Key{Fingerprint: listed.Fingerprint, Unseen: true, Stolen: stolen.since}
 		for _, own := range domain.keys {
-			declared := d.dns.store.DeclaredByDomain(own.Public)
-			revoked := revokedIn(declared, domain.name)
-			if own.Fingerprint == key.Fingerprint {
-				key.Unseen, key.Removed = false, own.Expires
-				if revoked {
-					key.Removed = longAgo
-				}
+			if own.Fingerprint != key.Fingerprint {
+				continue
 			}
-			for _, notice := range declared.Notices {
-				if notice.Domain != domain.name || notice.Compromised != key.Fingerprint || !domain.hasKey(own.Fingerprint) {
-					continue
-				}
-				key.Stolen = earliest(key.Stolen, notice.Since)
-				if domain.hasTokens && !revoked {
-					reported = earliest(reported, notice.Issued)
-				}
+			key.Unseen, key.Removed = false, keyend.Published(own).First()
+			if revokedIn(d.dns.store.DeclaredByDomain(own.Public), domain.name) {
+				key.Removed = longAgo
 			}
 		}
-		if gone := key.Unseen || key.Removed.Equal(longAgo); gone && !reported.IsZero() {
-			key.Unseen, key.Removed = false, reported
+		gone := key.Unseen || key.Removed.Equal(longAgo)
+		if gone && domain.hasTokens && !stolen.reported.IsZero() {
+			key.Unseen, key.Removed = false, stolen.reported
 		}
 		if !key.Unseen || !key.Stolen.IsZero() {
 			keys = append(keys, key)
@@ -84,7 +80,7 @@ func (d *dossier) endorsementsBy(key *protocol.IssuerKey) (valid []position.Endo
 	add := func(id string, record protocol.Record, e position.Endorsement) {
 		e.By = key.Fingerprint
 		e.Logged = d.loggedAt(record)
-		inUse := revoked.IsZero() || !e.Logged.IsZero() && !e.Logged.After(revoked)
+		inUse := keyend.Ends{Revoked: keyend.JustAfter(revoked)}.At(e.Logged) == ""
 		e.Logged = cmp.Or(e.Logged, d.dns.now)
 		if d.home(id) != nil && inUse && !position.Compromised(compromised, e.Logged) {
 			valid = append(valid, e)
@@ -146,5 +142,5 @@ func (d *dossier) timely(fingerprint string, logged time.Time) bool {
 		return !expired && !d.retired(fingerprint)
 	}
 	revoked, _ := d.ended(fingerprint)
-	return revoked.IsZero() || !logged.After(revoked)
+	return keyend.Ends{Revoked: keyend.JustAfter(revoked)}.At(logged) == ""
 }

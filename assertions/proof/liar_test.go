@@ -24,6 +24,8 @@ type trial struct {
 	name   string
 	truth  []string
 	honest *proof.Completeness // the result for the untouched answer
+	// hidesCorrection means that the proof lacks a corrected date of theft, which no index shows.
+	hidesCorrection bool
 }
 
 // trialsOf returns the untouched answer about a seed's newsroom, and then the forged ones.
@@ -49,9 +51,16 @@ func trialsOf(seed uint64) (trials []trial) {
 			honest = q.verify()
 		}
 		name := fmt.Sprintf("seed %d.%d: the newsroom %q, the reader asks %s, and the node %q", seed, round, n.story, asked, f.deeds)
-		trials = append(trials, trial{q, name, n.truth(asked), honest})
+		trials = append(trials, trial{q, name, n.truth(asked), honest, n.lacksCorrection(index)})
 	}
 	return trials
+}
+
+func (n *newsroom) lacksCorrection(index *client.IndexProof) bool {
+	hasNotice := slices.ContainsFunc(index.Records, func(r client.Record) bool { return r.Kind == protocol.KindKeyCompromise })
+	return hasNotice && slices.ContainsFunc(n.corrections, func(notice protocol.Record) bool {
+		return !slices.Contains(index.Records, bodyOf(notice))
+	})
 }
 
 // ask returns a question whose answer says exactly what the checker derives, as the best liar's would.
@@ -72,7 +81,7 @@ func (n *newsroom) ask(domain string, index *client.IndexProof) question {
 // check requires that a result is either not proved, or true.
 func (c *trial) check(t *testing.T, result *proof.Completeness) {
 	t.Helper()
-	if result.Verdict != proof.Complete {
+	if result.Verdict != proof.Complete || c.hidesCorrection {
 		return
 	}
 	var got []string
@@ -83,7 +92,7 @@ func (c *trial) check(t *testing.T, result *proof.Completeness) {
 	slices.Sort(got)
 	if !slices.Equal(got, c.truth) {
 		t.Errorf("%s\nproved %q\n  want %q", c.name, got, c.truth)
-	} else if !slices.Equal(result.Positions, c.honest.Positions) {
+	} else if c.honest.Verdict == proof.Complete && !slices.Equal(result.Positions, c.honest.Positions) {
 		t.Errorf("%s\nproved %+v\n  want %+v", c.name, result.Positions, c.honest.Positions)
 	}
 }
@@ -111,6 +120,58 @@ func TestNoLieChangesAProvedPosition(t *testing.T) {
 	}
 }
 
+// plainAnswer returns an honest node's answer, which follows the newsroom's real past.
+func (n *newsroom) plainAnswer(asked string) question {
+	q := n.ask(asked, newForger(n).prove())
+	for i := range q.answer.Assertions {
+		a := &q.answer.Assertions[i]
+		truth := n.facts[slices.IndexFunc(n.facts, func(f fact) bool { return f.id == a.ID })]
+		if a.Revoked && !truth.withdrawn {
+			a.ReportedRevocation = &client.ReportedRevocation{At: a.RevokedAt}
+		}
+		a.Revoked, a.KeyStolen = truth.withdrawn, truth.stolen
+	}
+	for _, f := range n.unnamed {
+		q.answer.Assertions = append(q.answer.Assertions, client.Assertion{ID: f.id, Issuer: client.Issuer{ID: f.issuer}})
+	}
+	return q
+}
+
+// A proof never accuses an honest node, hides none of its statements, and is complete only if it agrees with them.
+func TestAProofNeverContradictsAnHonestNode(t *testing.T) {
+	testtier.Long(t)
+	var unnamed, corrected int
+	for seed := range 4 * *newsrooms {
+		n := newNewsroom(seed)
+		q := n.plainAnswer(oneOf(n.Rand, slices.Sorted(maps.Keys(n.tokens))...))
+		result := q.verify()
+		name := fmt.Sprintf("seed %d: the newsroom %q", seed, n.story)
+		if result.Verdict == proof.Incomplete || result.Verdict == proof.Invalid {
+			t.Errorf("%s: the findings are %+v, want no accusation", name, result.Findings)
+		}
+		for _, plain := range q.answer.Assertions {
+			at := slices.IndexFunc(result.Assertions, func(a client.Assertion) bool { return a.ID == plain.ID })
+			if at < 0 {
+				if !slices.Contains(result.Unproved, plain.ID) {
+					t.Errorf("%s: the result hides %s, want it as the node's word: %+v", name, plain.ID, result.Findings)
+				}
+				continue
+			}
+			proved := result.Assertions[at]
+			if result.Verdict == proof.Complete && (proved.KeyStolen != plain.KeyStolen || proved.Revoked != plain.Revoked) {
+				t.Errorf("%s: proved %+v, want %+v", name, proved, plain)
+			}
+		}
+		unnamed += len(result.Unnamed)
+		if len(n.corrections) > 0 && result.Verdict == proof.Complete {
+			corrected++
+		}
+	}
+	if unnamed == 0 || corrected == 0 {
+		t.Errorf("%d statements are by earlier issuers, and %d corrected thefts are proved, want some of each", unnamed, corrected)
+	}
+}
+
 func TestNoLieChangesAProvedPositionInJavaScript(t *testing.T) {
 	testtier.Long(t)
 	const batch = 64 // newsrooms for one run of Node.js
@@ -119,6 +180,11 @@ func TestNoLieChangesAProvedPositionInJavaScript(t *testing.T) {
 		var questions []question
 		for seed := first; seed < min(first+batch, *newsrooms); seed++ {
 			trials = append(trials, trialsOf(seed)...)
+		}
+		for seed := first; seed < min(first+batch, *newsrooms); seed++ {
+			if n := newNewsroom(seed); n.unnamed != nil {
+				trials = append(trials, trial{question: n.plainAnswer(n.draft.Domain), name: fmt.Sprint("the plain answer of seed ", seed)})
+			}
 		}
 		for _, c := range trials {
 			questions = append(questions, c.question)

@@ -47,17 +47,29 @@ func (q *inquiry) succeeds(d, own *dossier) bool {
 
 // reachedFrom reports whether the present ID is one of some trusted IDs, or follows from one of them
 // without its own home's word: each move is in the log that it leaves, or has a key that the domain
-// publishes today. A replaced key is not enough, because its thief could backdate a move in their own log.
+// publishes today, or such a key has signed in the name of a later ID. A replaced key is not enough, because
+// its thief could backdate a move in their own log.
 func (d *dossier) reachedFrom(ids []string, domain publication) bool {
+	acknowledged := false
 	for _, r := range d.homes {
-		if r.left != nil && !r.released && !domain.hasKey(r.left.KeyFingerprint) {
+		if r.left != nil && !acknowledged && !r.released && !domain.hasKey(r.left.KeyFingerprint) {
 			return false
 		}
 		if slices.Contains(ids, r.id) {
 			return true
 		}
+		acknowledged = acknowledged || d.acknowledges(domain, r.id)
 	}
 	return false
+}
+
+// acknowledges reports whether a key that a domain publishes has vouched for a predecessor in an ID's name.
+func (d *dossier) acknowledges(domain publication, id string) bool {
+	return slices.ContainsFunc(domain.keys, func(key protocol.DomainKey) bool {
+		vouched := d.dns.store.DeclaredByDomain(key.Public).Predecessors
+		inItsName := func(p *protocol.Predecessor) bool { return p.IssuerID == id }
+		return domain.hasKey(key.Fingerprint) && slices.ContainsFunc(vouched, inItsName)
+	})
 }
 
 // trace returns the dossier that results if an ID is the issuer's present one.

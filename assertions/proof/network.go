@@ -34,8 +34,8 @@ type Options struct {
 	// Evidence, unless it is nil, has the issuer's domain asked which keys it vouches for, and sets
 	// [Verified.Decided]. It has the endorsements and the domain's notices, as [Saved] keeps them.
 	Evidence []string
-	// Domains looks up the issuer's domain. If it is nil, Keys is asked, and a domain is confirmed only
-	// if it publishes one of the issuer's keys.
+	// Domains looks up the issuer's domain, and the expiries of the home's keys. If it is nil, no key of the
+	// home counts as expired, and a domain is confirmed only if it publishes one of the issuer's keys.
 	Domains Domains
 }
 

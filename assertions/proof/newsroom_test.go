@@ -40,6 +40,10 @@ type newsroom struct {
 	lost    []string             // the keys that have been replaced or stolen
 	tokens  map[string][]string  // by the domains that it still has
 	stopped map[string]bool      // the homes that have stopped; true if their keys are gone too
+
+	expired     map[string]time.Time // the replaced keys that its domains still list, with their expiries
+	corrections []protocol.Record    // the notices that correct the date of a theft
+	unnamed     []fact               // the statements of an issuer whose token it has replaced
 }
 
 func oneOf[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
@@ -60,6 +64,7 @@ func newNewsroom(seed uint64) *newsroom {
 	n := &newsroom{
 		Rand: rand.New(rand.NewPCG(seed, 0)), now: noon, key: "first key",
 		logs: map[string][]entry{}, tokens: map[string][]string{}, stopped: map[string]bool{},
+		expired: map[string]time.Time{},
 	}
 	n.join(herald)
 	n.state(n.key)
@@ -78,12 +83,15 @@ func newNewsroom(seed uint64) *newsroom {
 		n.now = n.now.Add(oneOf(n.Rand, 0, time.Hour))
 		events[name]()
 	}
-	endsBadly := n.chance()
-	if endsBadly && n.chance() { // the theft is so recent that the issuer does not have the new key yet
+	switch ending := n.IntN(8); {
+	case ending == 0 && len(n.tokens) == 1:
+		n.story = append(n.story, "replaces its issuer and its token")
+		n.replaceIssuer()
+	case ending < 3: // the theft is so recent that the issuer does not have the new key yet
 		n.story = append(n.story, "has just lost its key")
 		since := n.steal(n.key)
 		n.key = "unregistered key"
-		n.reportTheft(since)
+		n.reportTheft(since, true)
 	}
 	n.now = n.now.Add(time.Hour)
 	return n
@@ -159,6 +167,16 @@ func (n *newsroom) move() {
 	}
 }
 
+// replaceIssuer starts afresh at a new home, without a move.
+func (n *newsroom) replaceIssuer() {
+	n.unnamed, n.facts = n.facts, nil
+	n.tokens[n.draft.Domain] = nil
+	n.join(n.draft.Domain)
+	if n.chance() {
+		n.state(n.key)
+	}
+}
+
 func (n *newsroom) addKey() (name string) {
 	name = fmt.Sprint("key ", len(n.records))
 	n.draft.Keys = append(n.draft.Keys, listedKey(name))
@@ -179,6 +197,9 @@ func (n *newsroom) replaceKey(stolen time.Time, vouch bool) {
 	if stolen.IsZero() {
 		n.lost = append(n.lost, old)
 		until = n.now
+		if n.chance() {
+			n.expired[old] = n.now
+		}
 	}
 	if n.chance() {
 		n.revokeKey(old, stolen)
@@ -205,17 +226,38 @@ func (n *newsroom) steal(key string) (since time.Time) {
 	return since
 }
 
-// reportTheft has each domain declare that the last lost key was stolen.
-func (n *newsroom) reportTheft(since time.Time) {
+// reportTheft has each domain declare that the last lost key was stolen, perhaps after a report with a
+// wrong date. Unless the present key has vouched for that key, the report needs a link.
+func (n *newsroom) reportTheft(since time.Time, needsLink bool) {
+	stolen := n.lost[len(n.lost)-1]
+	declare := func(record protocol.Record) {
+		if n.chance() {
+			n.log(record)
+		} else {
+			n.loose = append(n.loose, record)
+			n.now = n.now.Add(time.Second)
+		}
+	}
 	for _, domain := range slices.Sorted(maps.Keys(n.tokens)) {
-		n.loose = append(n.loose, signer{key: n.key, at: n.now}.notice(domain, n.lost[len(n.lost)-1], since))
+		if needsLink || n.chance() {
+			declare(signer{key: n.key, at: n.now}.link(domain, stolen))
+		}
+		mistaken := n.IntN(3) == 0
+		if mistaken {
+			declare(signer{key: n.key, at: n.now}.notice(domain, stolen, oneOf(n.Rand, noon, n.now)))
+		}
+		notice := signer{key: n.key, at: n.now}.notice(domain, stolen, since)
+		declare(notice)
+		if mistaken {
+			n.corrections = append(n.corrections, notice)
+		}
 	}
 }
 
 func (n *newsroom) loseKey() {
-	since := n.steal(n.key)
-	n.replaceKey(since, n.chance())
-	n.reportTheft(since)
+	since, vouch := n.steal(n.key), n.chance()
+	n.replaceKey(since, vouch)
+	n.reportTheft(since, !vouch)
 }
 
 // useLaptop signs with an endorsed key. If that key is stolen, the newsroom revokes it at its home too,
@@ -227,7 +269,7 @@ func (n *newsroom) useLaptop() {
 	if n.chance() {
 		since := n.steal(laptop)
 		n.revokeKey(laptop, since)
-		n.reportTheft(since)
+		n.reportTheft(since, true)
 	}
 }
 
@@ -242,17 +284,25 @@ func (n *newsroom) changeDomain() {
 	}
 }
 
+// expiredKeyOf names the key that a node used before any of this, and still lists.
+func expiredKeyOf(node string) string { return "the old key of " + node }
+
 // published is the reader's DNS. Every node's key has the name of its domain.
 func (n *newsroom) published(domain string) (proof.Published, error) {
-	key := domain
+	expiries := map[string]time.Time{domain: {}, expiredKeyOf(domain): noon}
 	switch {
 	case n.tokens[domain] != nil:
-		key = n.key
+		expiries = map[string]time.Time{n.key: {}}
+		maps.Copy(expiries, n.expired)
 	case domain == herald, domain == courier, n.stopped[domain]:
 		return proof.Published{}, nil
 	}
-	keys := list(protocol.DomainKey{Public: publicOf(key), Fingerprint: fingerprintOf(key)})
-	return proof.Published{Tokens: n.tokens[domain], Keys: keys}, nil
+	found := proof.Published{Tokens: n.tokens[domain]}
+	for _, key := range slices.Sorted(maps.Keys(expiries)) {
+		found.Keys = append(found.Keys,
+			protocol.DomainKey{Public: publicOf(key), Fingerprint: fingerprintOf(key), Expires: expiries[key]})
+	}
+	return found, nil
 }
 
 // truth returns the statements of a domain, sorted. The new domain speaks for one that was given up.
@@ -329,4 +379,9 @@ func (s signer) notice(domain, key string, since time.Time) protocol.Record {
 	return must(protocol.KeyCompromiseDraft{
 		Domain: domain, Network: protocol.Development, Compromised: fingerprintOf(key), Since: since, Issued: s.at,
 	}.Sign(keyOf(s.key)))
+}
+
+func (s signer) link(domain, previous string) protocol.Record {
+	draft := protocol.KeySuccessionDraft{Domain: domain, Network: protocol.Development, Issued: s.at}
+	return must(draft.Sign(keyOf(previous), keyOf(s.key)))
 }

@@ -26,6 +26,7 @@
 //	residence.go              a home's key verifies its head, and the head lists the issuer's records
 //	moves.go                  a move in that list leads to the former home
 //	keys.go                   the domain's keys vouch for the issuer's keys
+//	thefts.go                 their notices say since when one of those was stolen
 //	gather.go, statement.go   the listed assertions go to package position, as at a node
 //	doubts.go, compare.go     whatever is missing or contradicted lowers the verdict
 //
@@ -106,6 +107,8 @@ type Logged struct {
 	Index  uint64    // from 0
 	Size   uint64    // of the tree that the receipt is for
 	At     time.Time // when the home accepted the record, by its clock
+	// Undated means that the log's key has expired and nobody vouches for the log, so At may be backdated.
+	Undated bool
 }
 
 // VerifyProof checks an answer of GET /assertions/{id}. The error is a *[protocol.Error] that names
@@ -115,7 +118,7 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &check{bundle: b, options: o}
+	c := &check{bundle: b, options: o, keysOf: withExpiries(o.Keys, o.Domains)}
 	if err := c.issuer(); err != nil {
 		return nil, err
 	}

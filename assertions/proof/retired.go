@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -31,7 +33,7 @@ const unpublishedHint = "The node may have changed its key, or closed. Name node
 // findKeys finds the keys of a node. A domain without any is no error if others vouch for its logs.
 func (c *check) findKeys(domain string) (err error) {
 	c.domain = domain
-	if c.keys, err = c.options.Keys(domain); err == nil && len(c.keys) > 0 {
+	if c.keys, err = c.keysOf(domain); err == nil && len(c.keys) > 0 {
 		return nil
 	}
 	retired, failed := c.retiredKeys()
@@ -62,7 +64,10 @@ func (c *check) retiredKeys() ([]ed25519.PublicKey, error) {
 func (c *check) statement(what string, s protocol.Statement) error {
 	domain, fingerprint := s.Signer()
 	named := func(key ed25519.PublicKey) bool { return protocol.Fingerprint(key) == fingerprint }
-	keys := c.keys
+	var keys []ed25519.PublicKey
+	for _, key := range c.keys {
+		keys = append(keys, key.Public)
+	}
 	if !slices.ContainsFunc(keys, named) {
 		var err error
 		if keys, err = c.retiredKeys(); err != nil {
@@ -88,7 +93,7 @@ func (c *check) retiredEntry(origin string, r translog.Receipt) (protocol.Entry,
 	none := func(err error) (protocol.Entry, translog.Checkpoint, error) {
 		return protocol.Entry{}, translog.Checkpoint{}, err
 	}
-	if slices.ContainsFunc(c.keys, func(key ed25519.PublicKey) bool { return namesKey(r.Checkpoint, origin, key) }) {
+	if slices.ContainsFunc(c.keys, func(key protocol.DomainKey) bool { return namesKey(r.Checkpoint, origin, key.Public) }) {
 		return none(translog.ErrSignature) // the key is published, and its signature is wrong
 	}
 	keys, err := c.retiredKeys()
@@ -112,11 +117,39 @@ func (c *check) retiredEntry(origin string, r translog.Receipt) (protocol.Entry,
 			return none(&evidenceError{err})
 		}
 		if len(vouchers) > 0 {
-			c.noteRetired(origin, vouchers)
+			c.noteRetired(origin, "is no longer published", vouchers)
 			return entry, checkpoint, nil
 		}
 	}
 	return none(errUnpublished)
+}
+
+// errExpired reports an entry that is dated after the expiry of its log's key.
+var errExpired = errors.New("the log's key had expired before the entry was made")
+
+// checkExpiry takes an entry that a published key has signed. If that key has expired, the entry's time is
+// proved only if somebody vouches for the log.
+func (c *check) checkExpiry(key protocol.DomainKey, entry protocol.Entry, checkpoint translog.Checkpoint) error {
+	ends := keyend.Published(key)
+	if ends.At(time.Now()) == "" {
+		return nil
+	}
+	if c.options.Retired != nil {
+		// Without an answer the receipt is still valid, so an error only leaves the doubt.
+		if vouchers, _ := c.options.Retired.Vouchers(key.Public, checkpoint); len(vouchers) > 0 {
+			c.noteRetired(checkpoint.Origin, "has expired", vouchers)
+			return nil
+		}
+	}
+	if ends.At(entry.IngestedAt) != "" {
+		return errExpired
+	}
+	if !c.undated {
+		c.open("that the log %s had it at that time: its key has expired, and whoever still has that key can backdate "+
+			"an entry", checkpoint.Origin)
+	}
+	c.undated = true
+	return nil
 }
 
 // namesKey reports whether a checkpoint has a signature line of a key, valid or not.
@@ -126,9 +159,10 @@ func namesKey(checkpoint []byte, origin string, key ed25519.PublicKey) bool {
 }
 
 // noteRetired records that the proof rests on the word of those who vouch for a log.
-func (c *check) noteRetired(origin string, vouchers []string) {
-	line := fmt.Sprintf("the key of the log %s is no longer published; this part of the log is vouched for by %s",
-		origin, strings.Join(vouchers, " and "))
+// The fate completes the words "the key".
+func (c *check) noteRetired(origin, fate string, vouchers []string) {
+	line := fmt.Sprintf("the key of the log %s %s; this part of the log is vouched for by %s",
+		origin, fate, strings.Join(vouchers, " and "))
 	if !slices.Contains(c.verified.Changed, line) {
 		c.changed("%s", line)
 	}
@@ -143,6 +177,9 @@ func (e *evidenceError) Error() string { return e.err.Error() }
 func receiptFault(what string, err error) error {
 	if evidence, ok := errors.AsType[*evidenceError](err); ok {
 		return evidence.err
+	}
+	if errors.Is(err, errExpired) {
+		return fault(protocol.KeyExpired, "%s: %v", what, err)
 	}
 	if errors.Is(err, errUnpublished) {
 		return &protocol.Error{Code: protocol.InvalidSignature, Message: what + ": " + err.Error(), Hint: unpublishedHint}

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 	"mirnode/verifier"
@@ -39,6 +41,10 @@ type Saved struct {
 type SavedClaim struct {
 	Record  string `json:"record"`
 	Receipt string `json:"receipt,omitempty"` // "" if no log has it
+	// Key and LoggedAt are as in [client.StoredClaim] when the proof was saved. They are the node's word, and
+	// can only weaken a verdict. Files from older nodes have neither.
+	Key      *client.ClaimKey `json:"key,omitempty"`
+	LoggedAt time.Time        `json:"loggedAt,omitzero"`
 }
 
 // DomainKeys returns the keys of a domain, which is in lower case.
@@ -112,8 +118,9 @@ func ReadSaved(page string) (*Saved, error) {
 			"encoding also changes it."}
 }
 
-// Verify verifies the claim, and that a log of the network has it. Logged is nil without a receipt. The error is a
-// *[protocol.Error], or one of keys.
+// Verify verifies the claim, and that a log of the network has it. It rejects a claim that was logged after
+// its key had ended, according to s.Key. Logged is nil without a receipt. The error is a *[protocol.Error], or
+// one of keys.
 func (s *SavedClaim) Verify(
 	ctx context.Context, network protocol.Network, keys DomainKeys,
 ) (*protocol.Claim, *Logged, error) {
@@ -137,6 +144,9 @@ func (s *SavedClaim) VerifyRetired(
 	if err == nil && !verdict.Accepted() {
 		err = &protocol.Error{Code: verdict.Code, Message: verdict.Reason}
 	}
+	if _, late := keyend.Judge(s.Key, s.LoggedAt); err == nil && late != nil {
+		err = late
+	}
 	if err != nil || s.Receipt == "" {
 		return claim, nil, err
 	}
@@ -148,7 +158,7 @@ func (s *SavedClaim) VerifyRetired(
 			"use --network.",
 			Message: fmt.Sprintf("the claim's receipt is from %q, which is not a log of the %s network", name, network)}
 	}
-	c := &check{options: Options{Keys: keys.Public, Retired: retired}}
+	c := &check{options: Options{Retired: retired}, keysOf: keys}
 	if err := c.findKeys(origin.Domain); err != nil {
 		return nil, nil, err
 	}
@@ -159,7 +169,9 @@ func (s *SavedClaim) VerifyRetired(
 	if entry.Kind != claim.Kind() || entry.Record != claim.RecordHash() {
 		return nil, nil, fault(protocol.InvalidSchema, "the receipt is for another record")
 	}
-	return claim, &Logged{Origin: name, Index: receipt.Index, Size: checkpoint.Size, At: entry.IngestedAt}, nil
+	return claim, &Logged{
+		Origin: name, Index: receipt.Index, Size: checkpoint.Size, At: entry.IngestedAt, Undated: c.undated,
+	}, nil
 }
 
 // Witnesses checks the claim's receipt against a policy, and returns the cosignatures of the

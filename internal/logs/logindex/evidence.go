@@ -133,8 +133,8 @@ func (s *Service) parseIssuer(held *store.Record) (*protocol.Issuer, error) {
 }
 
 // Evidence returns the records about an issuer's keys that the index does not file: what they have
-// declared, and the revocations and compromise notices that name them. The errors are those of the
-// store. A nil Service has none.
+// declared, the revocations and compromise notices that name them, and the links that make such a notice
+// count. The errors are those of the store. A nil Service has none.
 func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) ([]store.LoggedDeclaration, error) {
 	if s == nil {
 		return nil, nil
@@ -153,7 +153,36 @@ func (s *Service) Evidence(ctx context.Context, issuer *protocol.Issuer) ([]stor
 			queries = append(queries, store.DeclarationQuery{Kind: kind, Term: key.Fingerprint, Limit: maxNotices})
 		}
 	}
-	return s.o.Store.DeclarationsOf(ctx, queries)
+	evidence, err := s.o.Store.DeclarationsOf(ctx, queries)
+	if queries = linksFor(evidence); err != nil || len(queries) == 0 {
+		return evidence, err
+	}
+	links, err := s.o.Store.DeclarationsOf(ctx, queries)
+	for _, link := range links {
+		if !slices.ContainsFunc(evidence, func(e store.LoggedDeclaration) bool { return e.RecordHash() == link.RecordHash() }) {
+			evidence = append(evidence, link)
+		}
+	}
+	return evidence, err
+}
+
+// linksFor returns the queries for the links of the keys that compromise notices name. That covers a
+// chain of two links from a stolen key to the notice's signer.
+func linksFor(evidence []store.LoggedDeclaration) (queries []store.DeclarationQuery) {
+	for _, e := range evidence {
+		notice, isNotice := e.Declaration.(*protocol.KeyCompromise)
+		if !isNotice {
+			continue
+		}
+		_, signer := notice.Signer()
+		for _, key := range []string{notice.Compromised, signer} {
+			query := store.DeclarationQuery{Kind: protocol.KindKeySuccession, Term: key, Limit: maxNotices}
+			if !slices.Contains(queries, query) {
+				queries = append(queries, query)
+			}
+		}
+	}
+	return queries
 }
 
 func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error {
@@ -184,10 +213,10 @@ func (p *prover) addEvidence(ctx context.Context, issuer *protocol.Issuer) error
 // datedKinds are the kinds whose effect depends on when they were logged.
 var datedKinds = []protocol.Kind{
 	protocol.KindAssertion, protocol.KindRevocation, protocol.KindDirectRevocation, protocol.KindEndorsement,
-	protocol.KindPredecessor, protocol.KindDomainChange, protocol.KindMove,
+	protocol.KindPredecessor, protocol.KindDomainChange, protocol.KindMove, protocol.KindKeyCompromise,
 }
 
-// addTimes proves when the logs took the records that the issuers have signed.
+// addTimes proves when the logs took the records that the issuers and their domains have signed.
 func (p *prover) addTimes(ctx context.Context) error {
 	for i := range p.logs {
 		indexed := &p.proof.Logs[i]

@@ -25,6 +25,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -66,8 +67,10 @@ type Prover struct {
 	Index      *logindex.Service // nil: no proof says that an assertion was not revoked
 }
 
-// ProveClaim returns the proof of a claim. The asker pays for key look-ups.
-func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protocol.Claim) (*proof.Saved, error) {
+// ProveClaim returns the proof of a claim, with the facts about its key. The asker pays for key look-ups.
+func (p *Prover) ProveClaim(
+	ctx context.Context, asker netip.Addr, claim *protocol.Claim, facts keyhistory.Claim,
+) (*proof.Saved, error) {
 	g := p.begin(asker)
 	g.saved.Claim = &proof.SavedClaim{Record: string(claim.Raw())}
 	if receipt, err := p.Logs.LogReceipt(ctx, claim.RecordHash()); err == nil {
@@ -84,6 +87,9 @@ func (p *Prover) ProveClaim(ctx context.Context, asker netip.Addr, claim *protoc
 			"ask "+claim.Host()+" to publish that key again in its mir.json, with an expiry time. The claim stays on "+
 				"record, and `mir claim get` shows when this node accepted it",
 			"%s no longer publishes the key that signed this claim, so nobody could verify a proof", claim.Host())
+	}
+	if facts.Key.Status != "" { // only now, since the proof of a thief's claim is evidence too
+		g.saved.Claim.Key, g.saved.Claim.LoggedAt = &facts.Key, facts.LoggedAt
 	}
 	return g.saved, unprovable(err)
 }

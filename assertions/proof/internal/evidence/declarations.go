@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"crypto/ed25519"
+	"slices"
 
 	"mirnode/protocol"
 )
@@ -14,6 +15,7 @@ type Declarations struct {
 	Changes      []*protocol.DomainChange
 	Revocations  []*protocol.KeyRevocation // of the key itself
 	Notices      []*protocol.KeyCompromise
+	Links        []*protocol.KeySuccession // from earlier keys to this one
 	Withdrawals  []*protocol.DirectRevocation
 }
 
@@ -29,6 +31,8 @@ func signerOf(record protocol.Record) (fingerprint string) {
 	case *protocol.DirectRevocation:
 		return r.KeyFingerprint
 	case *protocol.KeyRevocation:
+		return r.Fingerprint
+	case *protocol.KeySuccession:
 		return r.Fingerprint
 	case *protocol.KeyCompromise:
 		_, fingerprint = r.Signer()
@@ -54,6 +58,8 @@ func (s *Store) DeclaredBy(key *protocol.IssuerKey) Declarations {
 			d.Withdrawals = appendIf(d.Withdrawals, r, key.Verify(r.Signed, r.Signature()))
 		case *protocol.KeyRevocation: // its parser has verified it
 			d.Revocations = appendIf(d.Revocations, r, r.Network() == s.reader.Network)
+		case *protocol.KeySuccession: // its parser has verified both signatures
+			d.Links = appendIf(d.Links, r, r.Network() == s.reader.Network)
 		case *protocol.KeyCompromise:
 			valid := r.Network() == s.reader.Network && key.Verify(r.Canonical(), r.Signature())
 			d.Notices = appendIf(d.Notices, r, valid)
@@ -70,6 +76,20 @@ func (s *Store) DeclaredByDomain(public ed25519.PublicKey) Declarations {
 		return Declarations{}
 	}
 	return s.DeclaredBy(&key)
+}
+
+// Lineage returns the fingerprints of the keys that a domain's key continues, directly or not.
+func (s *Store) Lineage(domain string, public ed25519.PublicKey) (earlier []string) {
+	keys := []ed25519.PublicKey{public}
+	for i := 0; i < len(keys); i++ { // the list grows
+		for _, link := range s.DeclaredByDomain(keys[i]).Links {
+			if link.Domain == domain && !slices.Contains(earlier, link.PreviousFingerprint) {
+				earlier = append(earlier, link.PreviousFingerprint)
+				keys = append(keys, link.Previous)
+			}
+		}
+	}
+	return earlier
 }
 
 func appendIf[T any](list []T, record T, valid bool) []T {

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -66,15 +67,32 @@ func (s *Store) examine(origin, node string) *head {
 		h.faults.Add(invalid, "The time of an entry does not match the log that %s has signed.", origin)
 		return h
 	}
-	switch keys, err := s.reader.Keys(node); {
+	switch keys, ended, err := s.keysOf(node); {
 	case err != nil:
 		h.unsigned.Add(unproved, "The keys of %s could not be looked up.", node)
-	case !signedNote(h.Note, h.signer, keys):
+	case signedNote(h.Note, h.signer, keys):
+	case signedNote(h.Note, h.signer, ended):
+		h.unsigned.Add(unproved, "The head of %s is signed by a key that %s no longer uses.", origin, node)
+	default:
 		// The node may have changed its key since, so this is no evidence of a forgery.
 		h.unsigned.Add(unproved, "The head of %s is not signed by a known key of %s.", origin, node)
 	}
 	h.checkedBy = s.checkedBy(node, h.Head, given.Checks)
 	return h
+}
+
+// keysOf returns the keys with which a node can sign now, and the others that its domain publishes. Whoever
+// has a key chooses the date of what it signs, so only the present counts.
+func (s *Store) keysOf(node string) (current, ended []ed25519.PublicKey, _ error) {
+	keys, err := s.reader.Keys(node)
+	for _, key := range keys {
+		if keyend.Published(key).At(s.reader.Now) == "" {
+			current = append(current, key.Public)
+		} else {
+			ended = append(ended, key.Public)
+		}
+	}
+	return current, ended, err
 }
 
 // signedNote reports whether one of the keys has signed a note under a log's name.
@@ -124,7 +142,7 @@ func (s *Store) checkedBy(node string, head vindex.Head, checks []string) (domai
 		if err != nil || origin.Domain == node || slices.Contains(domains, origin.Domain) {
 			continue
 		}
-		keys, _ := s.reader.Keys(origin.Domain)
+		keys, _, _ := s.keysOf(origin.Domain)
 		if slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool {
 			verifier, err := translog.NewVerifier(signer, key)
 			return err == nil && head.VerifyCheck(line, verifier) == nil

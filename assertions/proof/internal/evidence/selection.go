@@ -39,7 +39,7 @@ func (l *Log) selection(id, hash string) vindex.Selection {
 		if err != nil || s.Origin != l.Origin || s.Artifact != hash || s.Issuer != id {
 			continue
 		}
-		if keys, err := l.store.reader.Keys(l.Node); err == nil && signedNote(s.Note, signer, keys) {
+		if keys, _, err := l.store.keysOf(l.Node); err == nil && signedNote(s.Note, signer, keys) {
 			return s
 		}
 	}

@@ -9,7 +9,6 @@
 package evidence
 
 import (
-	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
@@ -23,7 +22,7 @@ import (
 
 // Reader has what the reader knows without the node. All its fields are required.
 type Reader struct {
-	Keys    func(domain string) ([]ed25519.PublicKey, error)
+	Keys    func(domain string) ([]protocol.DomainKey, error)
 	Network protocol.Network
 	Now     time.Time
 	MaxAge  time.Duration // of the head of a log that is still open
@@ -78,7 +77,7 @@ func NewStore(index *client.IndexProof, reader Reader, gaps *Gaps) *Store {
 var kinds = []protocol.Kind{
 	protocol.KindAssertion, protocol.KindIssuer, protocol.KindRevocation, protocol.KindDirectRevocation,
 	protocol.KindMove, protocol.KindIssuerKeyRevocation, protocol.KindEndorsement, protocol.KindPredecessor,
-	protocol.KindDomainChange, protocol.KindKeyRevocation, protocol.KindKeyCompromise,
+	protocol.KindDomainChange, protocol.KindKeyRevocation, protocol.KindKeyCompromise, protocol.KindKeySuccession,
 }
 
 // Add files a further record, and returns its hash in hex. Call it before any other method.
