@@ -26,9 +26,10 @@ type (
 	outcome struct {
 		Error, Node string
 		Shown       []struct {
-			Match, Unverified string
-			Verified          bool
+			Match, Unverified      string
+			Verified, Contradicted bool
 		}
+		Headline, Caveat string
 	}
 	lookUp func(*testing.T, question) outcome
 )
@@ -43,6 +44,12 @@ func (o outcome) String() string {
 		return cmp.Or(o.Error, "nothing")
 	case o.Shown[0].Verified:
 		return o.Shown[0].Match + " verified" + o.Shown[0].Unverified
+	case o.Shown[0].Contradicted:
+		doubtLeads := strings.HasPrefix(o.Headline, "Not confirmed on this device: ")
+		if !doubtLeads || !strings.HasPrefix(o.Caveat, "Your own DNS look-up did not show that") {
+			return o.Headline + " " + o.Caveat
+		}
+		return o.Shown[0].Match + " " + o.Shown[0].Unverified + " contradicted"
 	}
 	return o.Shown[0].Match + " " + o.Shown[0].Unverified
 }
@@ -61,6 +68,7 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 			n.testRequests(t, ask)
 			n.testNextNode(t, ask, spoil("mirAssertion"))
 			n.testNextNode(t, ask, refuse("/assertions/assertion_"))
+			n.testNextNode(t, ask, inLookUp(`news\.test`, "other.test"))
 		})
 	}
 	// Only JavaScript gets these members from the node.
@@ -96,8 +104,8 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 				{"an earlier denial", "denied.txt", nil, "exact verified"},
 				{"earlier codes", "plain-copy.jpg", nil, "alike verified"},
 				{"an earlier endorsement", "endorsed.txt", nil, "exact verified"},
-				{"a later date", "denied.txt", inLookUp(`"createdAt":"2`, `"createdAt":"3`), "exact key"},
-				{"no predecessor", "denied.txt", refuse("/declarations/predecessor"), "exact key"},
+				{"a later date", "denied.txt", inLookUp(`"createdAt":"2`, `"createdAt":"3`), "exact key contradicted"},
+				{"no predecessor", "denied.txt", refuse("/declarations/predecessor"), "exact key contradicted"},
 				{"a wrong predecessor", "denied.txt", spoil("mirPredecessor"), refuted},
 			})
 		})
@@ -133,10 +141,10 @@ func alterations(t *testing.T) []altered {
 		{"wrong keypoints", "detailed-copy.jpg", spoil("mirAttachment"), refuted},
 		{"an added attachment", "plain-copy.jpg", addAttachment(t), refuted},
 
-		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), "exact key"},
-		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), "exact key"},
+		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), "exact key contradicted"},
+		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), "exact key contradicted"},
 		{"no records", "denied.txt", refuse("/assertions/assertion_"), "exact no-record"},
-		{"no endorsement", "endorsed.txt", refuse("/declarations"), "exact key"},
+		{"no endorsement", "endorsed.txt", refuse("/declarations"), "exact key contradicted"},
 		{"a dropped reason", "withdrawn.txt", inLookUp("Our mistake", ""), "exact no-record"},
 		{"an unsigned withdrawal", "withdrawn.txt", everywhere(`"revocation":\{`, `"unknown":{`), "exact changed"},
 	}

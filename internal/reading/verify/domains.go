@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/position"
 )
 
@@ -23,7 +24,8 @@ func NewDomains(settings discovery.Config) *Domains {
 
 // publishedKeys is a domain's answer.
 type publishedKeys struct {
-	fingerprints []string // of the keys that have not expired
+	fingerprints []string               // of the keys that can sign now
+	ended        map[string]keyend.Ends // of the others, by fingerprint
 	answered     bool
 }
 
@@ -54,9 +56,12 @@ func (d *Domains) keysOf(ctx context.Context, domain string) (published publishe
 		return published
 	}
 	published.answered = len(report.Keys) > 0 || report.Agreement != discovery.Uncertain
+	published.ended = map[string]keyend.Ends{}
 	for _, key := range report.Keys {
-		if key.Expires.IsZero() || time.Now().Before(key.Expires) {
+		if ends := keyend.Published(key); ends.At(time.Now()) == "" {
 			published.fingerprints = append(published.fingerprints, key.Fingerprint)
+		} else {
+			published.ended[key.Fingerprint] = ends
 		}
 	}
 	return published

@@ -58,9 +58,10 @@ type check struct {
 
 // findings collects what one statement rests on.
 type findings struct {
-	signatures []signature
-	issuers    []string            // the IDs under which endorsements may be filed
-	gap        position.Unverified // the first reason why it cannot be verified
+	signatures   []signature
+	issuers      []string            // the IDs under which endorsements may be filed
+	gap          position.Unverified // the first reason why it cannot be verified
+	contradicted bool                // the reason is its domain's own answer
 }
 
 func (f *findings) lacks(reason position.Unverified) { f.gap = cmp.Or(f.gap, reason) }
@@ -87,46 +88,48 @@ func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer
 		}
 	}
 	for _, said := range checked {
-		gap, err := c.statement(ctx, said)
+		var f findings
+		err := c.statement(ctx, said, &f)
 		if errors.Is(err, ErrAltered) {
 			return fmt.Errorf("%w (%s)", err, said.Assertion.ID)
 		}
 		if err != nil {
 			return err
 		}
-		said.Unverified = gap
-		said.Verified = gap == ""
+		said.Unverified = f.gap
+		said.Verified = f.gap == ""
+		said.Contradicted = f.contradicted
 	}
 	return ctx.Err()
 }
 
-// Lacks reports whether another node may have a better answer: this one is incomplete, or its node has
-// not backed a statement with records. Otherwise a node could avoid an error by holding a record back.
+// Lacks reports whether another node may have a better answer: this one is incomplete, a domain
+// contradicts it, or its node has not backed a statement with records. Otherwise a node could avoid an
+// error by holding a record back.
 func Lacks(a *position.Answer) bool {
 	unbacked := []position.Unverified{position.UnverifiedNoRecord, position.UnverifiedChanged, position.UnverifiedMatch}
 	if a.Incomplete && !a.OnlySilence {
 		return true
 	}
 	return slices.ContainsFunc(position.Mentioned(a), func(s *position.Said) bool {
-		return slices.Contains(unbacked, s.Unverified)
+		return s.Contradicted || slices.Contains(unbacked, s.Unverified)
 	})
 }
 
-// statement returns why a statement remains the node's word, or "" if it is verified.
-func (c *check) statement(ctx context.Context, said *position.Said) (position.Unverified, error) {
-	var f findings
-	if err := c.compare(ctx, said, &f); err != nil {
-		return "", err
+// statement notes why a statement remains the node's word, unless it is verified.
+func (c *check) statement(ctx context.Context, said *position.Said, f *findings) error {
+	if err := c.compare(ctx, said, f); err != nil {
+		return err
 	}
-	if err := c.codes(ctx, said, &f); err != nil {
-		return "", err
+	if err := c.codes(ctx, said, f); err != nil {
+		return err
 	}
 	for _, s := range f.signatures {
 		switch key := c.keys[s.key]; {
 		case key == nil:
 			f.lacks(position.UnverifiedNoRecord)
 		case !key.Verify(s.message, s.bytes):
-			return "", altered("the signature of its %s record is wrong", s.kind)
+			return altered("the signature of its %s record is wrong", s.kind)
 		}
 	}
 	if len(vouchers(said)) == 0 {
@@ -135,9 +138,9 @@ func (c *check) statement(ctx context.Context, said *position.Said) (position.Un
 	slices.Sort(f.issuers)
 	f.issuers = slices.Compact(f.issuers)
 	for _, domain := range vouchers(said) {
-		if err := c.vouch(ctx, domain, &f); err != nil {
-			return "", err
+		if err := c.vouch(ctx, domain, f); err != nil {
+			return err
 		}
 	}
-	return f.gap, nil
+	return nil
 }

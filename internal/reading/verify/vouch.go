@@ -47,6 +47,9 @@ func (c *check) vouch(ctx context.Context, domain string, f *findings) error {
 		vouched, err := c.vouchedAt(s.made, published.fingerprints, endorsements)
 		if !slices.Contains(vouched, s.key) {
 			f.lacks(position.UnverifiedKey)
+			// An expired key's earlier signature rests on the node's word for its time, but agrees with DNS.
+			ends, listed := published.ended[s.key]
+			f.contradicted = !listed || ends.At(s.made) != ""
 			return err
 		}
 	}
