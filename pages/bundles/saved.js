@@ -201,10 +201,20 @@ function parse(bytes, depth) {
 }
 var lookup = (object, name) => object.members.find((m) => !m.bad && m.name === name)?.value;
 
-// js/mir/keyring.js
+// js/mir/keyend.js
+var CAUSES = ["stolen", "revoked", "withdrawn", "expired"];
 var millis = (time2) => new Date(time2).getTime();
-var end = (time2) => time2 ? millis(time2) : Infinity;
-var compromised = (since, logged) => Boolean(since) && since !== Infinity && end(logged) >= end(since);
+var end = (time2) => time2 && time2 !== Infinity ? millis(time2) : Infinity;
+var endAt = (ends, logged) => CAUSES.find((cause) => end(ends[cause]) < Infinity && end(logged) >= end(ends[cause]));
+var firstEnd = (ends) => Math.min(...CAUSES.map((cause) => end(ends[cause])));
+var justAfter = (logged) => end(logged) + 1;
+function endsOfClaim(key) {
+  const cause = key?.status === "revoked" ? "revoked" : "withdrawn";
+  return { stolen: key?.compromisedSince, expired: key?.expiredAt, [cause]: justAfter(key?.since) };
+}
+
+// js/mir/keyring.js
+var compromised = (since, logged) => Boolean(endAt({ stolen: since }, logged));
 var NEVER = -Infinity;
 var UNKNOWN = 0;
 var NONE = {
@@ -228,7 +238,7 @@ var Keyring = class {
     for (const key of keys) {
       this.#declared.set(key.fingerprint, key);
       if (key.unseen) continue;
-      const until = Math.min(end(key.removed), end(key.revoked));
+      const until = firstEnd({ withdrawn: key.removed, revoked: key.revoked });
       const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
       this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
     }
@@ -449,7 +459,19 @@ function readKeys(document2, usable = isKey) {
     const key = entry.kind === "object" ? readKey(entry) : null;
     if (key && !keys.has(key.fingerprint) && usable(key.raw)) keys.set(key.fingerprint, key);
   }
+  if (root2?.kind === "object" && lookup(root2, "keyFacts")?.kind === "array") {
+    addFacts(keys, JSON.parse(new TextDecoder().decode(bytes)).keyFacts);
+  }
   return keys;
+}
+function addFacts(keys, keyFacts) {
+  for (const facts of keyFacts) {
+    const ends = keys.get(facts?.fingerprint)?.ends;
+    if (!ends) continue;
+    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+    ends.stolen = notices.at(-1)?.since;
+    ends.revoked = justAfter(facts.revokedAt);
+  }
 }
 function readKey(entry) {
   const text = (name) => lookup(entry, name)?.text;
@@ -458,7 +480,8 @@ function readKey(entry) {
   const fingerprint = hex(sha256(raw));
   const [created, expires] = [time(lookup(entry, "created")), time(lookup(entry, "expires"))];
   if (text("fingerprint") !== fingerprint || created === void 0 || expires === void 0) return null;
-  return { fingerprint, raw, expires };
+  const expired = expires === null ? void 0 : new Date(Number(expires / 1000000n));
+  return { fingerprint, raw, expires, ends: { expired } };
 }
 var [FIRST, LAST] = ["0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999999Z"].map((s) => timestamp(s) ?? 0n);
 function time(value) {
@@ -628,17 +651,15 @@ function forms(claim) {
   return [text, sdk];
 }
 var plainVersion = (m) => m.name === "mir" ? { ...m, value: { kind: "number", literal: "1" } } : m;
-async function verifyClaim(claim, options) {
-  checkOptions(options);
-  return judge(bytesOf(claim), async (domain) => readKeys(await options.keys(domain)), options);
-}
-async function judge(bytes, keysOf2, policy) {
+async function judge(bytes, keysOf2, policy, logged) {
   const claim = readClaim(bytes);
   const { type, domain, subject, keyFingerprint } = claim;
   const [text, sdk] = forms(claim);
   need(domain === (policy.expectDomain?.toLowerCase() ?? domain), "DOMAIN_MISMATCH", "another domain was expected");
   const key = (await keysOf2(domain)).get(keyFingerprint);
   need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
+  const late = endAt({ revoked: key.ends.revoked, stolen: logged && key.ends.stolen }, logged);
+  need(!late, "KEY_NOT_FOUND", logged ? `the claim was logged after its key was ${late}` : `this key of ${domain} has been revoked`);
   const now = BigInt(Date.now()) * 1000000n;
   const expired = (at) => key.expires !== null && at > key.expires + SKEW;
   need(!expired(claim.at), "KEY_EXPIRED", "the key had expired before the claim's timestamp");
@@ -650,7 +671,9 @@ async function judge(bytes, keysOf2, policy) {
     need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature does not match the claim");
   }
   const record = hex(sha256(canonical(claim.root, false).text));
-  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };
+  const keyEnded = endAt(key.ends, Date.now());
+  const id = `claim_${hex(sha256(claim.sig))}`;
+  return { id, type, domain, subject, timestamp: claim.time, keyFingerprint, record, ...keyEnded && { keyEnded } };
 }
 
 // js/mir/receipt.js
@@ -692,6 +715,9 @@ async function verifyReceipt(receipt, trust) {
   need(await verifies(key.raw, checkpoint, own.bytes.subarray(4)), "INVALID_SIGNATURE", "the log's signature is wrong");
   const reached = rootOf(entry, BigInt(index), BigInt(size) - 1n, path.split("\n").slice(0, -1));
   need(reached === top, "INVALID_SIGNATURE", "the log does not have this entry");
+  const [, at, kind, record] = fields;
+  need(!endAt(key.ends, at), "KEY_EXPIRED", "the log's key had ended before the entry was made");
+  const keyEnded = endAt(key.ends, Date.now());
   const cosigners = [], counted = /* @__PURE__ */ new Set([key.fingerprint, log.domain]);
   for (const line of lines.filter((l) => l.bytes.length === 76).slice(0, MAX_COSIGNERS)) {
     const domain = readOrigin(line.name)?.domain;
@@ -706,8 +732,8 @@ ${checkpoint}`, line.bytes.subarray(12));
     counted.add(domain).add(other.fingerprint);
     cosigners.push({ domain, at: new Date(Number(seconds) * 1e3) });
   }
-  const [, at, kind, record] = fields;
-  return { origin, domain: log.domain, index: Number(index), size: Number(size), at, kind, record, cosigners };
+  const place = { origin, domain: log.domain, index: Number(index), size: Number(size) };
+  return { ...place, at, kind, record, cosigners, ...keyEnded && { keyEnded } };
 }
 
 // js/mir/assertion.js
@@ -825,10 +851,11 @@ var Resolver = class {
     const found = this.#known.size < MAX_DOMAINS ? await this.#ask(name) : null;
     const isMeant = this.meant.includes(name);
     const keys = [];
-    for (const { fingerprint, raw, expires: nanoseconds } of found?.keys.values() ?? []) {
-      const expires = nanoseconds ? Number(nanoseconds / 1000000n) : void 0;
-      const current = !expires || expires > this.now;
-      keys.push({ fingerprint, expires, current, declared: await this.store.declaredBy(fingerprint, () => raw) });
+    for (const { fingerprint, raw, ends } of found?.keys.values() ?? []) {
+      const declared = await this.store.declaredBy(fingerprint, () => raw);
+      const hasNotices = declared.some(({ kind }) => kind === "key-compromise");
+      const lineage = hasNotices ? await this.store.lineage(name, declared) : [];
+      keys.push({ fingerprint, ends, current: !endAt(ends, this.now), lineage, declared });
     }
     const issuers = tokensIn(isMeant ? this.options.tokens : found?.tokens).map((t) => this.store.holder(name, t));
     const publication = { name, silent: !found, hasTokens: isMeant || Boolean(this.options.tokensOf), keys, issuers };
@@ -1138,6 +1165,53 @@ var Residence = class {
   }
 };
 
+// js/mir/proof/thefts.js
+var UNRELATED = 0;
+var VOUCHING = 1;
+var CONTINUING = 2;
+var corrects = (n, other) => (n.logged ?? -Infinity) > (other.logged ?? Infinity) && n.issued >= other.issued;
+function noticesAbout(d, domain, fingerprint) {
+  return domain.keys.flatMap(({ current, declared, lineage }) => {
+    const own = declared.filter(({ value }) => value.domain === domain.name);
+    if (!current || own.some(({ kind }) => kind === "key-revocation")) return [];
+    const vouches = declared.some(
+      ({ kind, value }) => kind === "predecessor" && value.previousKey === fingerprint && d.home(value.issuerId)
+    );
+    let standing2 = vouches ? VOUCHING : UNRELATED;
+    if (lineage.includes(fingerprint)) standing2 = CONTINUING;
+    return own.filter(({ kind, value }) => kind === "key-compromise" && value.compromised === fingerprint).map((record) => {
+      const { since, issuedAt } = record.value;
+      return { since: end(since), issued: end(issuedAt), logged: loggedAt(d.homes, record), standing: standing2 };
+    });
+  });
+}
+function theftOf(d, domain, fingerprint) {
+  const all = noticesAbout(d, domain, fingerprint);
+  if (all.length === 0) return void 0;
+  const best = Math.max(...all.map(({ standing: standing2 }) => standing2));
+  const notices = all.filter(({ standing: standing2 }) => standing2 === best);
+  const starts = notices.filter((n) => !notices.some((later) => corrects(later, n))).sort((a, b) => a.issued - b.issued || a.since - b.since).map(({ since }) => since);
+  return {
+    since: starts[starts.length - 1],
+    earliest: Math.min(...starts),
+    latest: best === UNRELATED ? Infinity : Math.max(...starts),
+    reported: Math.min(...all.map(({ issued }) => issued))
+  };
+}
+function dependsOnNotice({ openThefts, issuer }, signature) {
+  if (openThefts.size === 0) return false;
+  function keyringIf(start) {
+    const keys = (issuer.keys ?? []).map((key) => {
+      const theft = key.stolen && openThefts.get(key.fingerprint);
+      return theft ? { ...key, stolen: theft[start] } : key;
+    });
+    return new Keyring(keys, issuer.endorsements);
+  }
+  const strict = keyringIf("earliest");
+  const lenient = keyringIf("latest");
+  return strict.stolen(signature) !== lenient.stolen(signature) || strict.vouched(signature) !== lenient.vouched(signature);
+}
+
 // js/mir/proof/keys.js
 var LONG_AGO = 1;
 var END_OF_TIME = "9999-01-01T00:00:00Z";
@@ -1146,8 +1220,11 @@ async function useKeysOf(d, domain, warnings = []) {
   d.domain = domain;
   d.former = /* @__PURE__ */ new Map();
   d.declared = [];
+  d.openThefts = /* @__PURE__ */ new Map();
   const reported = {};
   for (const [fingerprint, key] of d.keys()) {
+    const theft = theftOf(d, domain, fingerprint);
+    if (theft && theft.earliest !== theft.latest) d.openThefts.set(fingerprint, theft);
     const ended = d.ended(fingerprint);
     if (ended.revoked < Infinity) reported[fingerprint] = Math.min(ended.revoked, ended.compromised);
     d.declared.push(...await d.dns.store.declaredBy(fingerprint, () => publicKeyOf(key)));
@@ -1165,18 +1242,16 @@ async function useKeysOf(d, domain, warnings = []) {
 }
 function domainKeys(d, domain) {
   const declared = domain.keys.flatMap((key) => key.declared);
-  const notices = domain.keys.flatMap((key) => key.current ? key.declared : []).filter(({ kind, value }) => kind === "key-compromise" && value.domain === domain.name);
-  const revoked = (key) => revokedIn(declared, key, [domain.name]);
   const keys = [];
   for (const fingerprint of d.keys().keys()) {
     const own = domain.keys.find((key) => key.fingerprint === fingerprint);
-    const thefts = notices.filter(({ value }) => value.compromised === fingerprint);
-    const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ value }) => end(value.since))) : void 0;
-    const reports = thefts.filter(({ keyFingerprint }) => domain.hasTokens && !revoked(keyFingerprint));
-    if ((!own || revoked(fingerprint)) && reports.length > 0) {
-      keys.push({ fingerprint, stolen, removed: Math.min(...reports.map(({ value }) => end(value.issuedAt))) });
+    const theft = theftOf(d, domain, fingerprint);
+    const stolen = theft?.since ?? own?.ends.stolen;
+    const revoked = revokedIn(declared, fingerprint, [domain.name]) || endAt({ revoked: own?.ends.revoked });
+    if ((!own || revoked) && theft && domain.hasTokens) {
+      keys.push({ fingerprint, stolen, removed: theft.reported });
     } else if (own || stolen) {
-      keys.push({ fingerprint, stolen, unseen: !own, removed: revoked(fingerprint) ? LONG_AGO : own?.expires });
+      keys.push({ fingerprint, stolen, unseen: !own, removed: revoked ? LONG_AGO : own?.ends.expired });
     }
   }
   return keys;
@@ -1186,7 +1261,7 @@ function endorsementIn(d, record) {
   const ended = d.ended(by);
   const dated = loggedAt(d.homes, record);
   const logged = dated ?? d.dns.now;
-  const inUse = (dated ?? Infinity) <= ended.revoked;
+  const inUse = !endAt({ revoked: justAfter(ended.revoked) }, dated);
   if (!d.home(value.issuerId) || !inUse || compromised(ended.compromised, logged)) return null;
   if (kind === "predecessor") return { by, logged, key: value.previousKey, past: value.until };
   return kind === "endorsement" ? { by, logged, key: value.endorsedKey } : null;
@@ -1197,7 +1272,7 @@ var declaredStolen = (d, key) => d.keyring.stolen({ key, logged: END_OF_TIME });
 var undated = (d, signature) => disowned(d, signature.key) && !declaredStolen(d, signature.key) && !d.keyring.inherited(signature);
 var retired = (d, key) => d.ended(key).revoked < Infinity || declaredStolen(d, key) || d.keyring.replaced(key);
 function timely(d, { key, logged }) {
-  if (logged) return logged <= d.ended(key).revoked;
+  if (logged) return !endAt({ revoked: justAfter(d.ended(key).revoked) }, logged);
   const expired = d.keyring.vouched({ key, logged: LONG_AGO }) && !d.keyring.vouched({ key, logged: d.dns.now });
   return !expired && !retired(d, key);
 }
@@ -1272,14 +1347,15 @@ function continuedBy(former, present2) {
   const stolen = (former.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
   const keys = [...stolen, ...present2.issuer.keys ?? []];
   const issuer = { ...former.issuer, keys, movedTo: present2.issuer.domain };
-  return former.copy({ issuer, keyring: new Keyring(keys, issuer.endorsements) });
+  const openThefts = new Map([...former.openThefts, ...present2.openThefts]);
+  return former.copy({ issuer, openThefts, keyring: new Keyring(keys, issuer.endorsements) });
 }
 
 // js/mir/proof/doubts.js
 function doubtsOf(s) {
   const { id, by, finding } = s;
   const revocation = `a revocation of ${id}`;
-  const doubts = s.afterMove ? [] : [doubtAbout(by, signatureOf(s), id), doubtAboutDomain(s)];
+  const doubts = s.afterMove ? [] : [doubtAbout(by, signatureOf(s), id), doubtAboutDomain(s), doubtAboutNotices(s)];
   if (!s.logged && retired(by, s.key)) {
     doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
   }
@@ -1305,6 +1381,11 @@ function doubtAbout(d, signature, record) {
   return `The key that signed ${record} is reported stolen, and the proof cannot show whether ${d.domain.name} has declared that theft.`;
 }
 var unvouched = (d, record) => `There is no sign that ${d.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${record}. Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.`;
+function doubtAboutNotices(s) {
+  const signatures = [signatureOf(s), ...s.revocations.map(signatureOf), ...changesOf(s.by)];
+  if (!signatures.some((signature) => dependsOnNotice(s.by, signature))) return "";
+  return `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, if any.`;
+}
 function doubtAboutDomain(s) {
   const { domain, movedTo } = s.by.issuer;
   if (!s.held.certain) {
@@ -1362,6 +1443,7 @@ var KINDS = {
     text: (c) => `mir-domain-change:1:${c.issuerId}:${c.from}:${c.to}:${c.issuedAt}`
   },
   mirKeyRevocation: { kind: "key-revocation", valid: (r) => areTexts(r.network) },
+  mirKeySuccession: { kind: "key-succession", valid: (s) => areTexts(s.network, s.previous, s.previousSig) },
   mirKeyCompromise: {
     kind: "key-compromise",
     valid: (n) => areTexts(n.network) && [n.since, n.issuedAt].every(isTime)
@@ -1384,6 +1466,7 @@ function readRecord(body) {
     throw error;
   }
 }
+var linkText = (value) => readObject(JSON.stringify({ ...value, previousSig: void 0 }), "a link").form;
 var formerHome = (move) => move.value.log.split("/")[0];
 var listOf = (value) => Array.isArray(value) ? value.filter((one) => one && typeof one === "object") : [];
 
@@ -1419,6 +1502,8 @@ var Dossier = class _Dossier {
   keyring = new Keyring();
   /** @type {Parsed[]} the declarations that the issuer's keys have signed */
   declared = [];
+  /** @type {Map<string, import("./thefts.js").Theft>} those whose start the proof does not settle, by fingerprint */
+  openThefts = /* @__PURE__ */ new Map();
   /** @type {Map<string, Dossier>} the results of under, by domain */
   former = /* @__PURE__ */ new Map();
   /**
@@ -1512,13 +1597,17 @@ var Dossier = class _Dossier {
   }
   /**
    * reachedFrom reports whether the present ID is one of some trusted IDs, or follows from one of them without its
-   * own home's word: each move is in the log that it leaves, or has a key that the domain publishes today.
+   * own home's word: each move is in the log that it leaves, or has a key that the domain publishes today, or such a
+   * key has signed in the name of a later ID.
    * @param {string[]} ids @param {Publication} domain
    */
   reachedFrom(ids, domain) {
+    const declared = domain.keys.flatMap((key) => key.current ? key.declared : []);
+    let acknowledged = false;
     for (const { id, left, released } of this.homes) {
-      if (left && !released && !hasKey(domain, left.keyFingerprint)) return false;
+      if (left && !acknowledged && !released && !hasKey(domain, left.keyFingerprint)) return false;
       if (ids.includes(id)) return true;
+      acknowledged ||= declared.some(({ kind, value }) => kind === "predecessor" && value.issuerId === id);
     }
     return false;
   }
@@ -1693,12 +1782,12 @@ ${facts}${time2}
 ${facts}`];
   return { origin, signer, size: Number(size), logRoot, root: root2, time: new Date(Number(time2)), line, text, checkText };
 }
-async function signsNote(document2, text, line) {
+async function signsNote(keys, text, line) {
   const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
   const bytes = base64(encoded ?? "");
   if (bytes?.length !== 68) return false;
   const id = hex(bytes.subarray(0, 4));
-  const key = [...readKeys(document2).values()].find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
+  const key = keys.find(({ raw }) => hex(sha256(name, "\n", raw)).startsWith(id));
   return key ? verifies(key.raw, text, bytes.slice(4)) : false;
 }
 
@@ -1735,12 +1824,14 @@ async function examine({ origin, node }, given, reader) {
   let unsigned = "";
   if (keys === null) {
     unsigned = `The keys of ${node} could not be looked up.`;
-  } else if (!await signsNote(keys, head.text, head.line)) {
+  } else if (await signsNote(keys.ended, head.text, head.line)) {
+    unsigned = `The head of ${origin} is signed by a key that ${node} no longer uses.`;
+  } else if (!await signsNote(keys.current, head.text, head.line)) {
     unsigned = `The head of ${origin} is not signed by a known key of ${node}.`;
   }
   const selections = [];
   for (const s of [given.selections].flat().map(readSelection)) {
-    if (s?.origin === origin && await signsNote(keys ?? "", s.text, s.line)) selections.push(s);
+    if (s?.origin === origin && await signsNote(keys?.current ?? [], s.text, s.line)) selections.push(s);
   }
   const lists = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
   const checkedBy = await checkersOf(reader, node, head.checkText, given.checks);
@@ -1748,7 +1839,9 @@ async function examine({ origin, node }, given, reader) {
 }
 async function keysOf(reader, domain) {
   try {
-    return await reader.keys(domain);
+    const keys = [...readKeys(await reader.keys(domain)).values()];
+    const ended = keys.filter(({ ends }) => endAt(ends, reader.now));
+    return { current: keys.filter((key) => !ended.includes(key)), ended };
   } catch {
     return null;
   }
@@ -1758,7 +1851,7 @@ async function checkersOf(reader, node, text, checks) {
   for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
     const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
     if (!mirror || mirror === node || mirrors.includes(mirror)) continue;
-    if (await signsNote(await keysOf(reader, mirror) ?? "", text, line)) mirrors.push(mirror);
+    if (await signsNote((await keysOf(reader, mirror))?.current ?? [], text, line)) mirrors.push(mirror);
   }
   return mirrors;
 }
@@ -1891,6 +1984,7 @@ var DECLARATIONS = [
   "domain-change",
   "key-revocation",
   "key-compromise",
+  "key-succession",
   "direct-revocation"
 ];
 var LOG_NAMES = { production: "mir", staging: "mir-staging", development: "mir-dev" };
@@ -2032,6 +2126,24 @@ ${value.domainNonce}`)).slice(0, 32);
     this.#declared.set(fingerprint, valid);
     return valid;
   }
+  /**
+   * lineage returns the fingerprints of the keys that a domain's key continues, directly or not.
+   * @param {string} domain @param {Parsed[]} declared what that key has signed
+   */
+  async lineage(domain, declared) {
+    const earlier = [];
+    const records = [...declared];
+    for (const { kind, value } of records) {
+      const previous = kind === "key-succession" && value.domain === domain && base64url(value.previous, 43);
+      if (!previous || !isKey(previous)) continue;
+      const fingerprint = hex(sha256(previous));
+      if (earlier.includes(fingerprint)) continue;
+      if (!await verifies(previous, linkText(value), base64url(value.previousSig, 86))) continue;
+      earlier.push(fingerprint);
+      records.push(...await this.declaredBy(fingerprint, () => previous));
+    }
+    return earlier;
+  }
 };
 
 // js/mir/proof/gather.js
@@ -2049,6 +2161,8 @@ var Inquiry = class {
   traced = /* @__PURE__ */ new Map();
   /** @type {Map<string, Dossier>} those that the verdict rests on, by each of their IDs */
   issuers = /* @__PURE__ */ new Map();
+  /** The asked domain has a token whose issuer the proof does not show. */
+  unexplained = false;
   /** @type {Map<string, import("./statement.js").Statement>} by ID */
   #statements = /* @__PURE__ */ new Map();
   /** @param {unknown} index the member of the answer @param {import("./types.js").LookupOptions} options */
@@ -2122,6 +2236,7 @@ var Inquiry = class {
         selected.push(await this.relyOn(this.store.holder(asked, token), asked));
         continue;
       }
+      this.unexplained = true;
       const text = `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node leaves the issuer out, or the domain should remove a token that it no longer uses.`;
       this.gaps.push({ text });
     }
@@ -2299,6 +2414,8 @@ async function decided(saved) {
   const dropped = Boolean(shown) && shown !== verified.present.domain;
   if (!s.by.issuer.domain && (dropped || s.by.silent || !trust.tokensOf)) return null;
   const [finding] = decideOn([s], "").findings;
+  const onlyThen = s.by.keyring.vouched(signatureOf(s)) && !s.by.keyring.vouched({ key: s.key, logged: Date.now() });
+  if (verified.logged.keyEnded && !finding.stolen && onlyThen) return null;
   const doubts = doubtsOf(s);
   if (s.by.homes.length < issuersIn(answer.proof).length) {
     doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");
@@ -2398,11 +2515,28 @@ async function verifySaved(page, trust) {
     const finding = await decided(parts);
     assertions.push({ ...verified, notRevokedAt: standing2, decided: finding, shown: answer.assertion });
   }
-  const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
-  const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
-  need(!logged || logged.kind === "claim" && logged.record === claim?.record, "INVALID_SCHEMA", "the claim is not the one in the log");
+  const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
-  return { assertions, claim: claim && { ...claim, logged } };
+  return { assertions, claim };
+}
+async function verifySavedClaim({ record, receipt, key, loggedAt: loggedAt2 }, trust) {
+  checkOptions(trust);
+  const logged = receipt ? await verifyReceipt(receipt, trust) : null;
+  const keysOf2 = async (domain) => readKeys(await trust.keys(domain));
+  const claim = await judge(
+    bytesOf(String(record)),
+    keysOf2,
+    /** @type {import("./claim.js").Policy} */
+    trust,
+    logged?.at
+  );
+  need(!logged || logged.kind === "claim" && logged.record === claim.record, "INVALID_SCHEMA", "the claim is not the one in the log");
+  const ends = endsOfClaim(key);
+  const late = loggedAt2 && endAt(ends, loggedAt2);
+  const code = late === "expired" ? "KEY_EXPIRED" : "KEY_NOT_FOUND";
+  need(!late && !key?.loggedAfterEnd, code, "the claim was logged after its key had expired, or had been withdrawn, revoked or stolen");
+  const keyEnded = endAt(ends) ?? claim.keyEnded;
+  return { ...claim, logged, ...keyEnded && { keyEnded } };
 }
 
 // js/signer.js
@@ -2429,7 +2563,8 @@ function logSteps(logged) {
   const others = logged.cosigners.map((c) => c.domain).join(plainText("format.comma"));
   return [
     step("done", "log", logged.index, logged.origin, minute(logged.at)),
-    others ? step("done", "cosigned", others) : step("open", "alone")
+    others ? step("done", "cosigned", others) : step("open", "alone"),
+    ...logged.keyEnded ? [step("open", "ended")] : []
   ];
 }
 function speakerOf({ domain = "", unconfirmed }) {
@@ -2482,7 +2617,8 @@ async function showSteps(box, verify, limits) {
     const parts = verified.assertions.flatMap(assertionSteps);
     if (claim) {
       const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
-      parts.push(element("ul", "steps", signed, ...logSteps(claim.logged)));
+      const ended = claim.keyEnded && !claim.logged?.keyEnded ? [step("open", "ended")] : [];
+      parts.push(element("ul", "steps", signed, ...logSteps(claim.logged), ...ended));
     }
     show("passed", element("p", "", ...say("js.check.passed.why")), ...parts, element("p", "quiet", ...say(limits)));
     return verified;

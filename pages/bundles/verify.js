@@ -1,6 +1,13 @@
 // Generated from mirnode's pages/js by `go generate ./pages`. Do not edit.
 // Every node serves the manual for this code at /manual/guides/look-up-a-file.
 
+// js/mir/keyend.js
+var CAUSES = ["stolen", "revoked", "withdrawn", "expired"];
+var millis = (time2) => new Date(time2).getTime();
+var end = (time2) => time2 && time2 !== Infinity ? millis(time2) : Infinity;
+var endAt = (ends, logged) => CAUSES.find((cause) => end(ends[cause]) < Infinity && end(logged) >= end(ends[cause]));
+var justAfter = (logged) => end(logged) + 1;
+
 // js/mir/grade.js
 var MAX_BITS = 256;
 var MAX_FRAMES = 64;
@@ -399,7 +406,19 @@ function readKeys(document, usable = isKey) {
     const key = entry.kind === "object" ? readKey(entry) : null;
     if (key && !keys.has(key.fingerprint) && usable(key.raw)) keys.set(key.fingerprint, key);
   }
+  if (root2?.kind === "object" && lookup(root2, "keyFacts")?.kind === "array") {
+    addFacts(keys, JSON.parse(new TextDecoder().decode(bytes)).keyFacts);
+  }
   return keys;
+}
+function addFacts(keys, keyFacts) {
+  for (const facts of keyFacts) {
+    const ends = keys.get(facts?.fingerprint)?.ends;
+    if (!ends) continue;
+    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+    ends.stolen = notices.at(-1)?.since;
+    ends.revoked = justAfter(facts.revokedAt);
+  }
 }
 function readKey(entry) {
   const text = (name) => lookup(entry, name)?.text;
@@ -408,7 +427,8 @@ function readKey(entry) {
   const fingerprint = hex(sha256(raw));
   const [created, expires] = [time(lookup(entry, "created")), time(lookup(entry, "expires"))];
   if (text("fingerprint") !== fingerprint || created === void 0 || expires === void 0) return null;
-  return { fingerprint, raw, expires };
+  const expired = expires === null ? void 0 : new Date(Number(expires / 1000000n));
+  return { fingerprint, raw, expires, ends: { expired } };
 }
 var [FIRST, LAST] = ["0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999999Z"].map((s) => timestamp(s) ?? 0n);
 function time(value) {
@@ -713,12 +733,12 @@ async function keysInDNS(domain) {
   });
   return texts.flatMap((parts) => {
     const raw = base64url(/^mir-key=(?<key>.*)$/.exec(parts.join("").trim())?.groups?.key, 43);
-    return raw && isKey(raw) ? [hex(sha256(raw))] : [];
+    return raw && isKey(raw) ? [{ fingerprint: hex(sha256(raw)), ends: {} }] : [];
   });
 }
 var Domains = class {
   #keys;
-  /** @type {Map<string, {until: number, fingerprints: Promise<string[] | undefined>}>} oldest first */
+  /** @type {Map<string, {until: number, keys: Promise<PublishedKey[] | undefined>}>} oldest first */
   #cache = /* @__PURE__ */ new Map();
   /** @param {import("../mir/keys.js").Keys} [keys] takes the place of DNS */
   constructor(keys) {
@@ -729,18 +749,15 @@ var Domains = class {
     if (!/^(?:[a-z0-9-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(domain)) return void 0;
     if (!this.#keys) return keysInDNS(domain);
     const document = await this.#keys(domain);
-    if (!document) return void 0;
-    const now = BigInt(Date.now()) * 1000000n;
-    const current = [...readKeys(document).values()].filter(({ expires }) => expires === null || now < expires);
-    return current.map((key) => key.fingerprint);
+    return document ? [...readKeys(document).values()] : void 0;
   }
-  /** Returns the fingerprints of a domain's keys, or undefined without an answer. @param {string} domain */
+  /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
   published(domain) {
     const cached = this.#cache.get(domain);
-    if (cached && performance.now() < cached.until) return cached.fingerprints;
+    if (cached && performance.now() < cached.until) return cached.keys;
     const entry = {
       until: performance.now() + KEEP_ANSWER,
-      fingerprints: this.#lookUp(domain).catch(() => {
+      keys: this.#lookUp(domain).catch(() => {
         entry.until = performance.now() + KEEP_FAILURE;
         return void 0;
       })
@@ -749,7 +766,7 @@ var Domains = class {
     this.#cache.set(domain, entry);
     const [oldest] = this.#cache.keys();
     if (this.#cache.size > MAX_CACHED) this.#cache.delete(oldest);
-    return entry.fingerprints;
+    return entry.keys;
   }
 };
 
@@ -794,8 +811,12 @@ async function gapOf(said, seen, records, domains) {
   for (const domain of vouchers(said)) {
     const published = await domains.published(domain);
     if (!published) return "no-dns";
+    const current = published.filter(({ ends }) => !endAt(ends, Date.now())).map((key) => key.fingerprint);
     for (const signature of findings.signatures) {
-      if (!await isVouchedFor(signature, published, findings.issuers, records)) return "key";
+      if (await isVouchedFor(signature, current, findings.issuers, records)) continue;
+      const listed = published.find((key) => key.fingerprint === signature.key);
+      if (!listed || endAt(listed.ends, signature.made || void 0)) said.contradicted = true;
+      return "key";
     }
   }
   return void 0;
@@ -805,10 +826,28 @@ async function verifyAnswer(answer, seen, node, domains) {
   const records = new Records(node);
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
   for (const [i, said] of statements.entries()) {
+    said.contradicted = void 0;
     said.unverified = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
     said.verified = !said.unverified;
   }
   compareState(answer);
+  putDoubtsFirst(answer);
+}
+function putDoubtsFirst(answer) {
+  const { shown = [], related, sentences = [] } = answer;
+  const worded = related ? [...shown, related] : shown;
+  const first = worded.find((said) => said.contradicted);
+  if (!first) return;
+  const doubted = (text) => `Not confirmed on this device: ${text}`;
+  const skipped = shown.length === 0 ? 1 : 0;
+  for (const [i, said] of worded.entries()) {
+    const sentence = sentences[i + skipped];
+    if (said.contradicted && sentence) sentence.text = doubted(sentence.text);
+  }
+  const reason = `Your own DNS look-up did not show that ${first.domain} vouches for the signing key. A filtering resolver or a removed key can cause this, so ask another node too.`;
+  const leads = first === shown[0];
+  if (leads) answer.headline = doubted(answer.headline);
+  answer.caveat = leads ? reason : `${answer.caveat} ${reason}`;
 }
 export {
   Domains,

@@ -30,6 +30,7 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {string} [label] a standard term, such as "ai" or "satire"
  * @property {boolean} verified its signatures and its match were checked here, and its domain vouches for the keys
  * @property {string} [unverified] why it is only the node's word, such as "no-dns"
+ * @property {boolean} [contradicted] the domain's own answer does not show that it vouches for the keys, as the node says
  * @property {string} file the hash of the file that it is about
  * @property {string} match such as "exact", "copy", "differs" or "alike"
  * @property {string} [extent] the part of your file on which the match rests, such as "first-frame" or "scene"
@@ -150,7 +151,8 @@ export class Reader {
       const answer = await checkAt(client, hash, copy, this.#domains, language);
       // A node must not avoid an error by holding a record back.
       const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
-      const lacks = (answer.incomplete && !answer.onlySilence) || unbacked;
+      const contradicted = mentioned(answer).some((said) => said.contradicted);
+      const lacks = (answer.incomplete && !answer.onlySilence) || unbacked || contradicted;
       return { value: answer, coverage: answer.coverage, lacks };
     });
     return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };

@@ -21,6 +21,7 @@ function logSteps(logged) {
   return [
     step("done", "log", logged.index, logged.origin, minute(logged.at)),
     others ? step("done", "cosigned", others) : step("open", "alone"),
+    ...(logged.keyEnded ? [step("open", "ended")] : []),
   ];
 }
 
@@ -82,7 +83,8 @@ export async function showSteps(box, verify, limits) {
     const parts = verified.assertions.flatMap(assertionSteps);
     if (claim) {
       const signed = step("done", "claim", claim.domain, claim.type, claim.subject, claim.timestamp);
-      parts.push(element("ul", "steps", signed, ...logSteps(claim.logged)));
+      const ended = claim.keyEnded && !claim.logged?.keyEnded ? [step("open", "ended")] : [];
+      parts.push(element("ul", "steps", signed, ...logSteps(claim.logged), ...ended));
     }
     show("passed", element("p", "", ...say("js.check.passed.why")), ...parts, element("p", "quiet", ...say(limits)));
     return verified;

@@ -1,5 +1,6 @@
 // Verifies the statements in a node's answer for reader.js. The Go package internal/reading/verify takes the same
 // steps, and explains them. The answer's sentences are the node's, and are not verified.
+import { endAt } from "./mir/keyend.js";
 import { compareCodes } from "./verify/codes.js";
 import { demand, Records } from "./verify/records.js";
 import { compareState, compareStatement } from "./verify/statement.js";
@@ -62,7 +63,8 @@ async function isVouchedFor(signature, published, issuers, records) {
 }
 
 /**
- * Returns why a statement remains the node's word, or undefined if it is verified.
+ * Returns why a statement remains the node's word, or undefined if it is verified. It marks a statement that its domain
+ * contradicts.
  * @param {Said} said @param {Seen} seen @param {Records} records @param {KeySource} domains
  */
 async function gapOf(said, seen, records, domains) {
@@ -79,8 +81,13 @@ async function gapOf(said, seen, records, domains) {
   for (const domain of vouchers(said)) {
     const published = await domains.published(domain);
     if (!published) return "no-dns";
+    const current = published.filter(({ ends }) => !endAt(ends, Date.now())).map((key) => key.fingerprint);
     for (const signature of findings.signatures) {
-      if (!(await isVouchedFor(signature, published, findings.issuers, records))) return "key";
+      if (await isVouchedFor(signature, current, findings.issuers, records)) continue;
+      // An ended key's earlier signature rests on the node's word for its time, but agrees with the domain.
+      const listed = published.find((key) => key.fingerprint === signature.key);
+      if (!listed || endAt(listed.ends, signature.made || undefined)) said.contradicted = true;
+      return "key";
     }
   }
   return undefined;
@@ -98,8 +105,35 @@ export async function verifyAnswer(answer, seen, node, domains) {
   // The look-ups start together, so that slow domains do not add up.
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
   for (const [i, said] of statements.entries()) {
+    said.contradicted = undefined;
     said.unverified = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
     said.verified = !said.unverified;
   }
   compareState(answer);
+  putDoubtsFirst(answer);
+}
+
+/**
+ * Words the doubt about each statement that its domain contradicts, as package words does. The node cannot be asked to
+ * do that, so these words are always in English.
+ * @param {import("./reader.js").Result} answer
+ */
+function putDoubtsFirst(answer) {
+  const { shown = [], related, sentences = [] } = answer;
+  const worded = related ? [...shown, related] : shown;
+  const first = worded.find((said) => said.contradicted);
+  if (!first) return;
+  /** @param {string} text */
+  const doubted = (text) => `Not confirmed on this device: ${text}`;
+  const skipped = shown.length === 0 ? 1 : 0; // the headline is then about no statement
+  for (const [i, said] of worded.entries()) {
+    const sentence = sentences[i + skipped];
+    if (said.contradicted && sentence) sentence.text = doubted(sentence.text);
+  }
+  const reason =
+    `Your own DNS look-up did not show that ${first.domain} vouches for the signing key. ` +
+    "A filtering resolver or a removed key can cause this, so ask another node too.";
+  const leads = first === shown[0];
+  if (leads) answer.headline = doubted(answer.headline);
+  answer.caveat = leads ? reason : `${answer.caveat} ${reason}`;
 }

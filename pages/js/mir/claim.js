@@ -2,6 +2,7 @@
 import { base64url, bytesOf, hex } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { lookup, parse } from "./json.js";
+import { endAt } from "./keyend.js";
 import { readKeys, verifies } from "./keys.js";
 import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -86,7 +87,8 @@ export function forms(claim) {
 const plainVersion = (m) => (m.name === "mir" ? { ...m, value: { kind: "number", literal: "1" } } : m);
 
 /**
- * verifyClaim gives what a claim says, or throws a Rejection.
+ * verifyClaim gives what a claim says, or throws a Rejection. If `keyEnded` is set, the key has expired or is
+ * reported as stolen, and the claim counts only if a log had it before that.
  * @param {string | Bytes} claim as it was received @param {Policy & {keys: import("./keys.js").Keys}} options
  */
 export async function verifyClaim(claim, options) {
@@ -97,14 +99,18 @@ export async function verifyClaim(claim, options) {
 /**
  * judge goes through the steps in their order. A Rejection is the first that fails.
  * @param {Bytes} bytes @param {(domain: string) => Promise<ReturnType<typeof readKeys>>} keysOf @param {Policy} policy
+ * @param {import("./keyend.js").Time} [logged] when a log took the claim, if that is proved
  */
-export async function judge(bytes, keysOf, policy) {
+export async function judge(bytes, keysOf, policy, logged) {
   const claim = readClaim(bytes);
   const { type, domain, subject, keyFingerprint } = claim;
   const [text, sdk] = forms(claim);
   need(domain === (policy.expectDomain?.toLowerCase() ?? domain), "DOMAIN_MISMATCH", "another domain was expected");
   const key = (await keysOf(domain)).get(keyFingerprint);
   need(key, "KEY_NOT_FOUND", `${domain} publishes no such key`);
+  // Only a node knows since when an expiry has counted, and a theft does not end a key that is still published.
+  const late = endAt({ revoked: key.ends.revoked, stolen: logged && key.ends.stolen }, logged);
+  need(!late, "KEY_NOT_FOUND", logged ? `the claim was logged after its key was ${late}` : `this key of ${domain} has been revoked`);
   const now = BigInt(Date.now()) * 1_000_000n;
   /** @param {bigint} at */
   const expired = (at) => key.expires !== null && at > key.expires + SKEW;
@@ -117,5 +123,7 @@ export async function judge(bytes, keysOf, policy) {
     need(await verifies(key.raw, sdk.text, claim.signature), "INVALID_SIGNATURE", "the signature does not match the claim");
   }
   const record = hex(sha256(canonical(claim.root, false).text));
-  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, timestamp: claim.time, keyFingerprint, record };
+  const keyEnded = endAt(key.ends, Date.now());
+  const id = `claim_${hex(sha256(claim.sig))}`;
+  return { id, type, domain, subject, timestamp: claim.time, keyFingerprint, record, ...(keyEnded && { keyEnded }) };
 }

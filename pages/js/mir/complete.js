@@ -12,7 +12,8 @@ import { checkOptions } from "./rejection.js";
  * verifyLookup derives what the logs have about a file, and what each domain therefore says. Show its `positions`
  * instead of the answer's, because only the main members of the answer are compared with the proof. Only the verdict
  * "complete" means that nothing is missing. `uncovered` lists the answer's assertions about which the proof
- * says nothing. `unproved` lists those of them whose log could not be verified: show them as the node's word.
+ * says nothing. `unproved` lists those of them whose log could not be verified, or whose issuer the asked domain does
+ * not name today: show them as the node's word. `unnamed` has only the latter, which no other node can prove either.
  * Do the same with `formerDomains`, which has by ID the domains that issuers have left, and that no longer confirm
  * their assertions.
  * @param {any} answer of GET /assertions?hash=…&prove=true, parsed
@@ -31,7 +32,7 @@ export async function verifyLookup(answer, hash, options) {
   if (!answer.index || answer.artifactHash !== hash.toLowerCase()) {
     if (answer.index) q.gaps.push({ verdict: "invalid", text: "The answer is about another file." });
     else q.gaps.push({ text: "The node gave no proof. It may run an older version." });
-    return { ...conclude(q), issuers: [], formerDomains, uncovered: [], unproved: [], positions: [] };
+    return { ...conclude(q), issuers: [], formerDomains, uncovered: [], unproved: [], unnamed: [], positions: [] };
   }
   const statements = await q.gather(answer.artifactHash);
   if (!q.filtered) borrowOrder(statements, listOf(answer.assertions));
@@ -42,10 +43,10 @@ export async function verifyLookup(answer, hash, options) {
     compare(q, answer, s);
     if (s.adopted && s.held.domain) formerDomains[s.id] = s.held.domain;
   }
-  const { uncovered, unproved } = findUncovered(q, answer, statements);
+  const { uncovered, unproved, unnamed } = findUncovered(q, answer, statements);
   if (answer.coverage?.state === "partial" && statements.length === 0) {
     q.gaps.push({ text: "The node says that it lacks some records, so it cannot prove that there are none." });
   }
   const issuers = q.filtered ? [...q.issuers.keys()].sort() : [];
-  return { ...conclude(q), issuers, formerDomains, uncovered, unproved, positions };
+  return { ...conclude(q), issuers, formerDomains, uncovered, unproved, unnamed, positions };
 }

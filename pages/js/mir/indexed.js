@@ -1,7 +1,7 @@
 // A log's verifiable index: signed heads, and paths that prove what it has under a name.
 // Package internal/format/vindex describes the formats.
 import { base64, bytesOf, hex, latin1 } from "./bytes.js";
-import { readKeys, verifies } from "./keys.js";
+import { verifies } from "./keys.js";
 import { rootOf as logRootOf, readOrigin } from "./receipt.js";
 import { sha256 } from "./sha256.js";
 
@@ -128,14 +128,14 @@ export function readHead(note) {
 }
 
 /**
- * signsNote reports whether a signature line is by one of the keys in a domain's mir.json.
- * @param {string | Bytes} document @param {string} text @param {string} line
+ * signsNote reports whether a signature line is by one of some keys.
+ * @param {import("./keys.js").Key[]} keys @param {string} text @param {string} line
  */
-export async function signsNote(document, text, line) {
+export async function signsNote(keys, text, line) {
   const [, name, encoded] = /^— (\S+) (\S+)\n$/.exec(line) ?? [];
   const bytes = base64(encoded ?? "");
   if (bytes?.length !== 68) return false;
   const id = hex(bytes.subarray(0, 4));
-  const key = [...readKeys(document).values()].find(({ raw }) => hex(sha256(name, "\n\x01", raw)).startsWith(id));
+  const key = keys.find(({ raw }) => hex(sha256(name, "\n\x01", raw)).startsWith(id));
   return key ? verifies(key.raw, text, bytes.slice(4)) : false;
 }

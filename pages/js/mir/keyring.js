@@ -1,6 +1,7 @@
 // Which signatures are a domain's own. internal/trust/position/keys.go does the same in Go, and explains the rules.
+import { end, endAt, firstEnd, millis } from "./keyend.js";
 
-/** @typedef {string | number | Date} Time in RFC 3339, or in milliseconds since 1970 */
+/** @typedef {import("./keyend.js").Time} Time */
 /** @typedef {{key: string, logged: Time}} Signature a key's verified signature, and when its record was logged */
 /** @typedef {{fingerprint: string, unseen?: boolean, removed?: Time, revoked?: Time, stolen?: Time}} DomainKey */
 /** @typedef {{by: string, key: string, logged?: Time, until?: Time, past?: Time}} Endorsement */
@@ -16,18 +17,12 @@
  * @property {string} endorser of the endorsement that lasts longest
  */
 
-/** millis returns a time in milliseconds. @param {Time} time */
-export const millis = (time) => new Date(time).getTime();
-
-/** end returns when something ends, which is never if there is no time. @param {Time | undefined} time */
-export const end = (time) => (time ? millis(time) : Infinity);
-
 /**
  * compromised reports whether a signature was logged at or after the time since which others are said to have had its
  * key. A signature without a time is in doubt too.
  * @param {Time | undefined} since absent or Infinity if nobody says so @param {Time | undefined} logged
  */
-export const compromised = (since, logged) => Boolean(since) && since !== Infinity && end(logged) >= end(since);
+export const compromised = (since, logged) => Boolean(endAt({ stolen: since }, logged));
 
 const NEVER = -Infinity;
 const UNKNOWN = 0; // a time that is before every revocation
@@ -56,7 +51,7 @@ export class Keyring {
     for (const key of keys) {
       this.#declared.set(key.fingerprint, key);
       if (key.unseen) continue;
-      const until = Math.min(end(key.removed), end(key.revoked));
+      const until = firstEnd({ withdrawn: key.removed, revoked: key.revoked });
       const own = { unrevoked: end(key.revoked), unstolen: end(key.stolen) };
       this.#reach.set(key.fingerprint, { ...NONE, ...own, published: until, vouched: until, anchored: until });
     }

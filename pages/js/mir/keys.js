@@ -1,6 +1,8 @@
 // What a domain publishes: {"keys":[{pub, fingerprint, alg, created, expires}]}. An entry that is not in order is no key.
+// A node adds keyFacts to that document, which say whether a key is revoked or stolen.
 import { base64url, bytesOf, hex } from "./bytes.js";
 import { lookup, parse } from "./json.js";
+import { justAfter } from "./keyend.js";
 import { Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 import { timestamp } from "./time.js";
@@ -11,7 +13,7 @@ const D = mod(-121665n * inverse(121666n));
 export const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null}} Key expires: in nanoseconds */
+/** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null, ends: import("./keyend.js").Ends}} Key expires: in nanoseconds */
 /** @typedef {(domain: string) => string | Bytes | Promise<string | Bytes>} Keys gives a domain's mir.json */
 
 /**
@@ -44,7 +46,21 @@ export function readKeys(document, usable = isKey) {
     const key = entry.kind === "object" ? readKey(entry) : null;
     if (key && !keys.has(key.fingerprint) && usable(key.raw)) keys.set(key.fingerprint, key);
   }
+  if (root?.kind === "object" && lookup(root, "keyFacts")?.kind === "array") {
+    addFacts(keys, JSON.parse(new TextDecoder().decode(bytes)).keyFacts);
+  }
   return keys;
+}
+
+/** addFacts adds the ends that a node knows of. @param {Map<string, Key>} keys @param {any[]} keyFacts */
+function addFacts(keys, keyFacts) {
+  for (const facts of keyFacts) {
+    const ends = keys.get(facts?.fingerprint)?.ends;
+    if (!ends) continue;
+    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+    ends.stolen = notices.at(-1)?.since;
+    ends.revoked = justAfter(facts.revokedAt);
+  }
 }
 
 /** @param {import("./json.js").JSONObject} entry @returns {Key | null} */
@@ -56,7 +72,8 @@ function readKey(entry) {
   const fingerprint = hex(sha256(raw));
   const [created, expires] = [time(lookup(entry, "created")), time(lookup(entry, "expires"))];
   if (text("fingerprint") !== fingerprint || created === undefined || expires === undefined) return null;
-  return { fingerprint, raw, expires };
+  const expired = expires === null ? undefined : new Date(Number(expires / 1_000_000n));
+  return { fingerprint, raw, expires, ends: { expired } };
 }
 
 const [FIRST, LAST] = ["0001-01-01T00:00:00Z", "9999-12-31T23:59:59.999999999Z"].map((s) => timestamp(s) ?? 0n);

@@ -1,6 +1,7 @@
 // What each domain says about a file, and in which order a reader hears it. Package internal/trust/position does the
 // same in Go and explains the rules, and both pass its testdata/vectors.json.
-import { compromised, end, Keyring, millis } from "./keyring.js";
+import { end, millis } from "./keyend.js";
+import { compromised, Keyring } from "./keyring.js";
 
 /** @typedef {import("./keyring.js").Signature} Signature */
 /** @typedef {import("./keyring.js").Time} Time */

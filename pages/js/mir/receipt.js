@@ -1,6 +1,7 @@
 // Receipts (c2sp.org/tlog-proof): an entry, its path in a Merkle tree, and the tree's signed checkpoint.
 import { base64, hex, latin1 } from "./bytes.js";
 import { isDomain } from "./claim.js";
+import { endAt } from "./keyend.js";
 import { readKeys, verifies } from "./keys.js";
 import { checkOptions, need } from "./rejection.js";
 import { sha256 } from "./sha256.js";
@@ -43,7 +44,8 @@ const signerOf = (keys, { name, bytes }, type) =>
 
 /**
  * verifyReceipt gives the entry that a log is proved to have, or throws a Rejection. Compare its record with yours.
- * Cosigners whose keys cannot be found are left out.
+ * Cosigners whose keys cannot be found are left out. If `keyEnded` is set, the log's key has expired, or is revoked or
+ * stolen, so its holder may have backdated the entry.
  * @param {string} receipt @param {Trust} trust
  */
 export async function verifyReceipt(receipt, trust) {
@@ -62,6 +64,9 @@ export async function verifyReceipt(receipt, trust) {
   need(await verifies(key.raw, checkpoint, own.bytes.subarray(4)), "INVALID_SIGNATURE", "the log's signature is wrong");
   const reached = rootOf(entry, BigInt(index), BigInt(size) - 1n, path.split("\n").slice(0, -1));
   need(reached === top, "INVALID_SIGNATURE", "the log does not have this entry");
+  const [, at, kind, record] = fields;
+  need(!endAt(key.ends, at), "KEY_EXPIRED", "the log's key had ended before the entry was made");
+  const keyEnded = endAt(key.ends, Date.now());
 
   const cosigners = [], counted = new Set([key.fingerprint, log.domain]);
   for (const line of lines.filter((l) => l.bytes.length === 76).slice(0, MAX_COSIGNERS)) {
@@ -75,6 +80,6 @@ export async function verifyReceipt(receipt, trust) {
     counted.add(domain).add(other.fingerprint);
     cosigners.push({ domain, at: new Date(Number(seconds) * 1000) });
   }
-  const [, at, kind, record] = fields;
-  return { origin, domain: log.domain, index: Number(index), size: Number(size), at, kind, record, cosigners };
+  const place = { origin, domain: log.domain, index: Number(index), size: Number(size) };
+  return { ...place, at, kind, record, cosigners, ...(keyEnded && { keyEnded }) };
 }

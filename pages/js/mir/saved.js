@@ -1,11 +1,13 @@
 // Saved proofs: HTML files with records and receipts. They are read as text, and never run. This code stands in each of
 // them, and a proof must contain each of its marks only once, so the tags below begin with LT instead of the character.
 import { verifyAssertion } from "./assertion.js";
-import { hex } from "./bytes.js";
-import { verifyClaim } from "./claim.js";
+import { bytesOf, hex } from "./bytes.js";
+import { judge } from "./claim.js";
+import { endAt, endsOfClaim } from "./keyend.js";
+import { readKeys } from "./keys.js";
 import { decided, notRevokedAt } from "./proof/decided.js";
 import { verifyReceipt } from "./receipt.js";
-import { need, Rejection } from "./rejection.js";
+import { checkOptions, need, Rejection } from "./rejection.js";
 import { sha256 } from "./sha256.js";
 
 /** The size of the largest saved proof. */
@@ -67,9 +69,26 @@ export async function verifySaved(page, trust) {
     const finding = await decided(parts);
     assertions.push({ ...verified, notRevokedAt: standing, decided: finding, shown: answer.assertion });
   }
-  const claim = saved.claim ? await verifyClaim(String(saved.claim.record), trust) : null;
-  const logged = saved.claim?.receipt ? await verifyReceipt(saved.claim.receipt, trust) : null;
-  need(!logged || (logged.kind === "claim" && logged.record === claim?.record), "INVALID_SCHEMA", "the claim is not the one in the log");
+  const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;
   need(saved.intact, "INVALID_SCHEMA", "the file was changed after it was saved");
-  return { assertions, claim: claim && { ...claim, logged } };
+  return { assertions, claim };
+}
+
+/**
+ * verifySavedClaim also applies what the saving node knew about the claim's key, which can only weaken the result.
+ * @param {any} saved @param {import("./receipt.js").Trust} trust
+ */
+async function verifySavedClaim({ record, receipt, key, loggedAt }, trust) {
+  checkOptions(trust);
+  const logged = receipt ? await verifyReceipt(receipt, trust) : null;
+  /** @param {string} domain */
+  const keysOf = async (domain) => readKeys(await trust.keys(domain));
+  const claim = await judge(bytesOf(String(record)), keysOf, /** @type {import("./claim.js").Policy} */ (trust), logged?.at);
+  need(!logged || (logged.kind === "claim" && logged.record === claim.record), "INVALID_SCHEMA", "the claim is not the one in the log");
+  const ends = endsOfClaim(key);
+  const late = loggedAt && endAt(ends, loggedAt);
+  const code = late === "expired" ? "KEY_EXPIRED" : "KEY_NOT_FOUND";
+  need(!late && !key?.loggedAfterEnd, code, "the claim was logged after its key had expired, or had been withdrawn, revoked or stolen");
+  const keyEnded = endAt(ends) ?? claim.keyEnded;
+  return { ...claim, logged, ...(keyEnded && { keyEnded }) };
 }

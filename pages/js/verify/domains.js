@@ -10,7 +10,9 @@ const KEEP_ANSWER = 300_000;
 const KEEP_FAILURE = 10_000;
 const DNS_TIMEOUT = 2_000;
 
-/** @param {string} domain @returns {Promise<string[] | undefined>} */
+/** @typedef {{fingerprint: string, ends: import("../mir/keyend.js").Ends}} PublishedKey */
+
+/** @param {string} domain @returns {Promise<PublishedKey[] | undefined>} */
 async function keysInDNS(domain) {
   // Unlike an import, this call is invisible to bundlers for browsers.
   const dns = Object(globalThis).process?.getBuiltinModule?.("node:dns");
@@ -24,13 +26,13 @@ async function keysInDNS(domain) {
   });
   return texts.flatMap((parts) => {
     const raw = base64url(/^mir-key=(?<key>.*)$/.exec(parts.join("").trim())?.groups?.key, 43);
-    return raw && isKey(raw) ? [hex(sha256(raw))] : [];
+    return raw && isKey(raw) ? [{ fingerprint: hex(sha256(raw)), ends: {} }] : [];
   });
 }
 
 export class Domains {
   #keys;
-  /** @type {Map<string, {until: number, fingerprints: Promise<string[] | undefined>}>} oldest first */
+  /** @type {Map<string, {until: number, keys: Promise<PublishedKey[] | undefined>}>} oldest first */
   #cache = new Map();
 
   /** @param {import("../mir/keys.js").Keys} [keys] takes the place of DNS */
@@ -43,19 +45,16 @@ export class Domains {
     if (!/^(?:[a-z0-9-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(domain)) return undefined;
     if (!this.#keys) return keysInDNS(domain);
     const document = await this.#keys(domain);
-    if (!document) return undefined;
-    const now = BigInt(Date.now()) * 1_000_000n;
-    const current = [...readKeys(document).values()].filter(({ expires }) => expires === null || now < expires);
-    return current.map((key) => key.fingerprint);
+    return document ? [...readKeys(document).values()] : undefined;
   }
 
-  /** Returns the fingerprints of a domain's keys, or undefined without an answer. @param {string} domain */
+  /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
   published(domain) {
     const cached = this.#cache.get(domain);
-    if (cached && performance.now() < cached.until) return cached.fingerprints;
+    if (cached && performance.now() < cached.until) return cached.keys;
     const entry = {
       until: performance.now() + KEEP_ANSWER,
-      fingerprints: this.#lookUp(domain).catch(() => {
+      keys: this.#lookUp(domain).catch(() => {
         entry.until = performance.now() + KEEP_FAILURE;
         return undefined;
       }),
@@ -64,6 +63,6 @@ export class Domains {
     this.#cache.set(domain, entry);
     const [oldest] = this.#cache.keys();
     if (this.#cache.size > MAX_CACHED) this.#cache.delete(oldest);
-    return entry.fingerprints;
+    return entry.keys;
   }
 }

@@ -45,7 +45,9 @@ function difference(shown, s) {
     return { verdict: "incomplete", admitted: Boolean(shown.withheld), text };
   }
   let text = hiddenBy(shown, s);
-  if (text) return { verdict: "incomplete", text };
+  // The node may follow a later home than the proof can.
+  const movedOn = shown.issuer.movedTo && shown.issuer.movedTo.issuerId !== s.by.homes[0].id;
+  if (text) return { verdict: movedOn ? "unproved" : "incomplete", text };
   if (shown.revoked && !finding.withdrawn) {
     text =
       `The answer shows ${id} as revoked, but the proof has no valid revocation. ` +
@@ -54,6 +56,8 @@ function difference(shown, s) {
     text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
   } else if (shown.keyStolen && !finding.stolen) {
     text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
+  } else if (!shown.keyStolen && finding.stolen) {
+    text = `The node does not count the report that the key which signed ${id} was stolen, but the proof does not show why.`;
   } else if (s.keysRemoved) {
     text =
       "The node says that the domain used to publish a key of the issuer, and does not vouch for " +
@@ -99,24 +103,33 @@ function hasDomainOf({ issuer, domainWhenLogged }, s) {
 }
 
 /**
- * findUncovered returns the IDs of the answer's assertions that the proof does not have, and those of them whose log
- * could not be verified.
+ * findUncovered returns the IDs of the answer's assertions that the proof does not have, those of them that can
+ * only be the node's word, and those of these whose issuer the asked domain does not name.
  * @param {Inquiry} q @param {any} answer @param {Statement[]} statements
  */
 export function findUncovered(q, answer, statements) {
   const uncovered = listOf(answer.assertions).filter((shown) => !statements.some(({ id }) => id === shown.id));
   const unproved = [];
+  const unnamed = [];
+  const [domain] = q.dns.meant;
   for (const shown of uncovered) {
     const homes = q.logs.filter(({ node }) => node === shown.issuer?.home);
     q.require(homes);
     if (homes.length === 0 && q.options.nodes?.length && !q.filtered) continue; // the reader has not asked about its log
     if (q.logs.length === 0 || homes.some((log) => !log.verified)) {
       unproved.push(String(shown.id)); // a gap already says why
+    } else if (domain && !q.unexplained && !q.issuers.has(shown.issuer?.id)) {
+      unproved.push(String(shown.id));
+      unnamed.push(String(shown.id));
+      const text =
+        `The node shows a statement by an issuer that ${domain} does not name today. A proof covers ` +
+        "only the issuers that are in the domain's DNS.";
+      q.gaps.push({ text });
     } else {
       q.gaps.push({
         text: "The node shows an assertion that is not in the proof. If it was made just now, ask again in a minute.",
       });
     }
   }
-  return { uncovered: uncovered.map(({ id }) => String(id)), unproved };
+  return { uncovered: uncovered.map(({ id }) => String(id)), unproved, unnamed };
 }

@@ -1,6 +1,6 @@
 // Applies the steps of a proved look-up to one assertion of a saved proof.
 // assertions/proof/standing.go and anchor.go do the same in Go, and explain the rules.
-import { millis } from "../keyring.js";
+import { millis } from "../keyend.js";
 import { need } from "../rejection.js";
 import { hiddenBy } from "./compare.js";
 import { hasKey } from "./dns.js";
@@ -89,6 +89,8 @@ export async function decided(saved) {
   const dropped = Boolean(shown) && shown !== verified.present.domain;
   if (!s.by.issuer.domain && (dropped || s.by.silent || !trust.tokensOf)) return null;
   const [finding] = decideOn([s], "").findings;
+  const onlyThen = s.by.keyring.vouched(signatureOf(s)) && !s.by.keyring.vouched({ key: s.key, logged: Date.now() });
+  if (verified.logged.keyEnded && !finding.stolen && onlyThen) return null; // all depends on a time that is not proved
   const doubts = doubtsOf(s);
   if (s.by.homes.length < issuersIn(answer.proof).length) {
     doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");

@@ -1,11 +1,13 @@
 // The reader's own look-ups, where all trust begins. assertions/proof/dns.go does the same in Go.
+import { endAt } from "../keyend.js";
 import { readKeys } from "../keys.js";
 
 /**
  * @typedef {object} PublishedKey
  * @property {string} fingerprint
- * @property {number | undefined} expires
- * @property {boolean} current it has not expired
+ * @property {import("../keyend.js").Ends} ends
+ * @property {boolean} current it can sign now
+ * @property {string[]} lineage the keys that it continues, if it has signed a compromise notice
  * @property {import("./records.js").Parsed[]} declared what it has signed
  */
 /**
@@ -26,7 +28,7 @@ export const NO_DOMAIN = { keys: [], issuers: [] };
 export const tokensIn = (records) => (records ?? []).flatMap((text) => /mir-verify=[0-9a-f]{32}/.exec(text) ?? []);
 
 /**
- * hasKey reports whether a domain publishes a key that has not expired.
+ * hasKey reports whether a domain publishes a key that can sign now.
  * @param {Publication} domain @param {string} key
  */
 export const hasKey = (domain, key) => domain.keys.some(({ fingerprint, current }) => fingerprint === key && current);
@@ -55,10 +57,11 @@ export class Resolver {
     const found = this.#known.size < MAX_DOMAINS ? await this.#ask(name) : null;
     const isMeant = this.meant.includes(name);
     const keys = [];
-    for (const { fingerprint, raw, expires: nanoseconds } of found?.keys.values() ?? []) {
-      const expires = nanoseconds ? Number(nanoseconds / 1_000_000n) : undefined;
-      const current = !expires || expires > this.now;
-      keys.push({ fingerprint, expires, current, declared: await this.store.declaredBy(fingerprint, () => raw) });
+    for (const { fingerprint, raw, ends } of found?.keys.values() ?? []) {
+      const declared = await this.store.declaredBy(fingerprint, () => raw);
+      const hasNotices = declared.some(({ kind }) => kind === "key-compromise");
+      const lineage = hasNotices ? await this.store.lineage(name, declared) : [];
+      keys.push({ fingerprint, ends, current: !endAt(ends, this.now), lineage, declared });
     }
     const issuers = tokensIn(isMeant ? this.options.tokens : found?.tokens).map((t) => this.store.holder(name, t));
     const publication = { name, silent: !found, hasTokens: isMeant || Boolean(this.options.tokensOf), keys, issuers };

@@ -1,6 +1,7 @@
 // The verified records about one issuer, under all its IDs, as one of its domains sees them.
 // assertions/proof/dossier.go does the same in Go, and explains the rules.
-import { end, Keyring } from "../keyring.js";
+import { end } from "../keyend.js";
+import { Keyring } from "../keyring.js";
 import { signedBy } from "../migration.js";
 import { hasKey, NO_DOMAIN } from "./dns.js";
 import { domainKeys, useKeysOf } from "./keys.js";
@@ -26,6 +27,8 @@ export class Dossier {
   keyring = new Keyring();
   /** @type {Parsed[]} the declarations that the issuer's keys have signed */
   declared = [];
+  /** @type {Map<string, import("./thefts.js").Theft>} those whose start the proof does not settle, by fingerprint */
+  openThefts = new Map();
   /** @type {Map<string, Dossier>} the results of under, by domain */
   former = new Map();
 
@@ -132,13 +135,17 @@ export class Dossier {
 
   /**
    * reachedFrom reports whether the present ID is one of some trusted IDs, or follows from one of them without its
-   * own home's word: each move is in the log that it leaves, or has a key that the domain publishes today.
+   * own home's word: each move is in the log that it leaves, or has a key that the domain publishes today, or such a
+   * key has signed in the name of a later ID.
    * @param {string[]} ids @param {Publication} domain
    */
   reachedFrom(ids, domain) {
+    const declared = domain.keys.flatMap((key) => (key.current ? key.declared : []));
+    let acknowledged = false;
     for (const { id, left, released } of this.homes) {
-      if (left && !released && !hasKey(domain, left.keyFingerprint)) return false;
+      if (left && !acknowledged && !released && !hasKey(domain, left.keyFingerprint)) return false;
       if (ids.includes(id)) return true;
+      acknowledged ||= declared.some(({ kind, value }) => kind === "predecessor" && value.issuerId === id);
     }
     return false;
   }

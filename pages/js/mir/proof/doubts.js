@@ -1,8 +1,9 @@
 // A missing record can only weaken a verdict. assertions/proof/doubts.go does the same in Go, and explains the rules.
 import { compromised } from "../keyring.js";
-import { isElsewhere } from "./formerdomain.js";
+import { changesOf, isElsewhere } from "./formerdomain.js";
 import { retired } from "./keys.js";
 import { endsInTime, loggedBetween, signatureOf, timelyRevocations } from "./statement.js";
+import { dependsOnNotice } from "./thefts.js";
 
 /** @typedef {import("./dossier.js").Dossier} Dossier */
 /** @typedef {import("./statement.js").Statement} Statement */
@@ -14,7 +15,7 @@ import { endsInTime, loggedBetween, signatureOf, timelyRevocations } from "./sta
 export function doubtsOf(s) {
   const { id, by, finding } = s;
   const revocation = `a revocation of ${id}`;
-  const doubts = s.afterMove ? [] : [doubtAbout(by, signatureOf(s), id), doubtAboutDomain(s)];
+  const doubts = s.afterMove ? [] : [doubtAbout(by, signatureOf(s), id), doubtAboutDomain(s), doubtAboutNotices(s)];
   if (!s.logged && retired(by, s.key)) {
     doubts.push(`The proof does not show when ${id} was logged, although its key has been revoked or stolen.`);
   }
@@ -52,6 +53,17 @@ function doubtAbout(d, signature, record) {
 const unvouched = (d, record) =>
   `There is no sign that ${d.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${record}. ` +
   "Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.";
+
+/**
+ * doubtAboutNotices returns a doubt if the choice of a notice matters to a statement, to one of its revocations or to
+ * a change of domain, and otherwise "".
+ * @param {Statement} s
+ */
+function doubtAboutNotices(s) {
+  const signatures = [signatureOf(s), ...s.revocations.map(signatureOf), ...changesOf(s.by)];
+  if (!signatures.some((signature) => dependsOnNotice(s.by, signature))) return "";
+  return `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, if any.`;
+}
 
 /** doubtAboutDomain returns why a statement may be another domain's than it seems, or "". @param {Statement} s */
 function doubtAboutDomain(s) {

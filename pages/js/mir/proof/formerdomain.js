@@ -1,6 +1,7 @@
 // Finds out whose statement an assertion is if its issuer has had several domains.
 // assertions/proof/formerdomain.go does the same in Go, and explains the rules.
-import { Keyring, millis } from "../keyring.js";
+import { millis } from "../keyend.js";
+import { Keyring } from "../keyring.js";
 import { hasKey, NO_DOMAIN } from "./dns.js";
 import { timely, useKeysOf } from "./keys.js";
 import { loggedAt } from "./residence.js";
@@ -48,7 +49,7 @@ function mayBeNamedBy(d, { issuers }) {
  * changesOf returns the changes of domain that were signed while their keys were in use.
  * @param {Dossier} d @returns {Change[]}
  */
-function changesOf(d) {
+export function changesOf(d) {
   return d.declared.flatMap((record) => {
     const { kind, value, keyFingerprint: key } = record;
     const logged = loggedAt(d.homes, record);
@@ -124,5 +125,6 @@ function continuedBy(former, present) {
   const stolen = (former.issuer.keys ?? []).filter((key) => key.stolen).map((key) => ({ ...key, unseen: true }));
   const keys = [...stolen, ...(present.issuer.keys ?? [])];
   const issuer = { ...former.issuer, keys, movedTo: present.issuer.domain };
-  return former.copy({ issuer, keyring: new Keyring(keys, issuer.endorsements) });
+  const openThefts = new Map([...former.openThefts, ...present.openThefts]);
+  return former.copy({ issuer, openThefts, keyring: new Keyring(keys, issuer.endorsements) });
 }

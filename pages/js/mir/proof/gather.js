@@ -27,6 +27,8 @@ export class Inquiry {
   traced = new Map();
   /** @type {Map<string, Dossier>} those that the verdict rests on, by each of their IDs */
   issuers = new Map();
+  /** The asked domain has a token whose issuer the proof does not show. */
+  unexplained = false;
   /** @type {Map<string, import("./statement.js").Statement>} by ID */
   #statements = new Map();
 
@@ -106,6 +108,7 @@ export class Inquiry {
         selected.push(await this.relyOn(this.store.holder(asked, token), asked));
         continue;
       }
+      this.unexplained = true;
       const text =
         `${domain} publishes ${token}, but the node shows no issuer with that token. Either the node ` +
         "leaves the issuer out, or the domain should remove a token that it no longer uses.";

@@ -1,6 +1,8 @@
 // Checks the signatures and the paths in the proof of one log. log.js decides whether the signatures are good enough.
 import { hex } from "../bytes.js";
 import { keyOf, readHead, readSelection, rootOf, signsNote, timeOf } from "../indexed.js";
+import { endAt } from "../keyend.js";
+import { readKeys } from "../keys.js";
 import { readOrigin } from "../receipt.js";
 import { listOf } from "./records.js";
 
@@ -55,22 +57,30 @@ export async function examine({ origin, node }, given, reader) {
   let unsigned = "";
   if (keys === null) {
     unsigned = `The keys of ${node} could not be looked up.`;
-  } else if (!(await signsNote(keys, head.text, head.line))) {
+  } else if (await signsNote(keys.ended, head.text, head.line)) {
+    unsigned = `The head of ${origin} is signed by a key that ${node} no longer uses.`;
+  } else if (!(await signsNote(keys.current, head.text, head.line))) {
     unsigned = `The head of ${origin} is not signed by a known key of ${node}.`;
   }
   const selections = [];
   for (const s of [given.selections].flat().map(readSelection)) {
-    if (s?.origin === origin && (await signsNote(keys ?? "", s.text, s.line))) selections.push(s);
+    if (s?.origin === origin && (await signsNote(keys?.current ?? [], s.text, s.line))) selections.push(s);
   }
   const lists = new Map(proofs.map((proof) => [hex(keyOf(proof.space, proof.name)), proof]));
   const checkedBy = await checkersOf(reader, node, head.checkText, given.checks);
   return { ...head, unsigned, checkedBy, lists, times, selections };
 }
 
-/** keysOf returns a domain's mir.json, or null if it cannot be had. @param {Reader} reader @param {string} domain */
+/**
+ * keysOf returns the keys with which a node can sign now, and the others that its domain publishes. It returns null
+ * if they cannot be had.
+ * @param {Reader} reader @param {string} domain
+ */
 async function keysOf(reader, domain) {
   try {
-    return await reader.keys(domain);
+    const keys = [...readKeys(await reader.keys(domain)).values()];
+    const ended = keys.filter(({ ends }) => endAt(ends, reader.now));
+    return { current: keys.filter((key) => !ended.includes(key)), ended };
   } catch {
     return null;
   }
@@ -86,7 +96,7 @@ async function checkersOf(reader, node, text, checks) {
   for (const line of (Array.isArray(checks) ? checks : []).slice(0, MAX_CHECKS).map(String)) {
     const mirror = readOrigin(line.split(" ")[1] ?? "")?.domain;
     if (!mirror || mirror === node || mirrors.includes(mirror)) continue;
-    if (await signsNote((await keysOf(reader, mirror)) ?? "", text, line)) mirrors.push(mirror);
+    if (await signsNote((await keysOf(reader, mirror))?.current ?? [], text, line)) mirrors.push(mirror);
   }
   return mirrors;
 }

@@ -1,8 +1,10 @@
 // Finds the keys that a domain vouches for, as the input of position.js. A declaration that no home's log dates counts
 // as signed just now. assertions/proof/keys.go does the same in Go, and explains the rules.
-import { compromised, end, Keyring } from "../keyring.js";
+import { endAt, justAfter } from "../keyend.js";
+import { compromised, Keyring } from "../keyring.js";
 import { publicKeyOf } from "../migration.js";
 import { loggedAt } from "./residence.js";
+import { theftOf } from "./thefts.js";
 
 /** @typedef {import("../keyring.js").DomainKey} DomainKey */
 /** @typedef {import("./dns.js").Publication} Publication */
@@ -21,9 +23,12 @@ export async function useKeysOf(d, domain, warnings = []) {
   d.domain = domain;
   d.former = new Map();
   d.declared = [];
+  d.openThefts = new Map();
   /** @type {Record<string, number>} */
   const reported = {};
   for (const [fingerprint, key] of d.keys()) {
+    const theft = theftOf(d, domain, fingerprint);
+    if (theft && theft.earliest !== theft.latest) d.openThefts.set(fingerprint, theft);
     const ended = d.ended(fingerprint);
     if (ended.revoked < Infinity) reported[fingerprint] = Math.min(ended.revoked, ended.compromised);
     d.declared.push(...(await d.dns.store.declaredBy(fingerprint, () => publicKeyOf(key))));
@@ -46,22 +51,18 @@ export async function useKeysOf(d, domain, warnings = []) {
  */
 export function domainKeys(d, domain) {
   const declared = domain.keys.flatMap((key) => key.declared);
-  const notices = domain.keys
-    .flatMap((key) => (key.current ? key.declared : []))
-    .filter(({ kind, value }) => kind === "key-compromise" && value.domain === domain.name);
-  /** @param {string} key */
-  const revoked = (key) => revokedIn(declared, key, [domain.name]);
   /** @type {DomainKey[]} */
   const keys = [];
   for (const fingerprint of d.keys().keys()) {
     const own = domain.keys.find((key) => key.fingerprint === fingerprint);
-    const thefts = notices.filter(({ value }) => value.compromised === fingerprint);
-    const stolen = thefts.length > 0 ? Math.min(...thefts.map(({ value }) => end(value.since))) : undefined;
-    const reports = thefts.filter(({ keyFingerprint }) => domain.hasTokens && !revoked(keyFingerprint));
-    if ((!own || revoked(fingerprint)) && reports.length > 0) {
-      keys.push({ fingerprint, stolen, removed: Math.min(...reports.map(({ value }) => end(value.issuedAt))) });
+    const theft = theftOf(d, domain, fingerprint);
+    // The node that supplies the keys may know what the proof leaves out.
+    const stolen = theft?.since ?? own?.ends.stolen;
+    const revoked = revokedIn(declared, fingerprint, [domain.name]) || endAt({ revoked: own?.ends.revoked });
+    if ((!own || revoked) && theft && domain.hasTokens) {
+      keys.push({ fingerprint, stolen, removed: theft.reported });
     } else if (own || stolen) {
-      keys.push({ fingerprint, stolen, unseen: !own, removed: revoked(fingerprint) ? LONG_AGO : own?.expires });
+      keys.push({ fingerprint, stolen, unseen: !own, removed: revoked ? LONG_AGO : own?.ends.expired });
     }
   }
   return keys;
@@ -76,7 +77,7 @@ function endorsementIn(d, record) {
   const ended = d.ended(by);
   const dated = loggedAt(d.homes, record);
   const logged = dated ?? d.dns.now;
-  const inUse = (dated ?? Infinity) <= ended.revoked;
+  const inUse = !endAt({ revoked: justAfter(ended.revoked) }, dated);
   if (!d.home(value.issuerId) || !inUse || compromised(ended.compromised, logged)) return null;
   if (kind === "predecessor") return { by, logged, key: value.previousKey, past: value.until };
   return kind === "endorsement" ? { by, logged, key: value.endorsedKey } : null;
@@ -107,7 +108,7 @@ export const retired = (d, key) => d.ended(key).revoked < Infinity || declaredSt
  * @param {Dossier} d @param {{key: string, logged?: number}} signature
  */
 export function timely(d, { key, logged }) {
-  if (logged) return logged <= d.ended(key).revoked;
+  if (logged) return !endAt({ revoked: justAfter(d.ended(key).revoked) }, logged);
   const expired = d.keyring.vouched({ key, logged: LONG_AGO }) && !d.keyring.vouched({ key, logged: d.dns.now });
   return !expired && !retired(d, key);
 }

@@ -75,6 +75,7 @@ const KINDS = {
     text: (c) => `mir-domain-change:1:${c.issuerId}:${c.from}:${c.to}:${c.issuedAt}`,
   },
   mirKeyRevocation: { kind: "key-revocation", valid: (r) => areTexts(r.network) },
+  mirKeySuccession: { kind: "key-succession", valid: (s) => areTexts(s.network, s.previous, s.previousSig) },
   mirKeyCompromise: {
     kind: "key-compromise",
     valid: (n) => areTexts(n.network) && [n.since, n.issuedAt].every(isTime),
@@ -104,6 +105,9 @@ export function readRecord(body) {
     throw error;
   }
 }
+
+/** linkText returns what the earlier key of a key succession has signed. @param {object} value of that record */
+export const linkText = (value) => readObject(JSON.stringify({ ...value, previousSig: undefined }), "a link").form;
 
 /** formerHome returns the node that a move leaves. @param {Parsed} move @returns {string} */
 export const formerHome = (move) => move.value.log.split("/")[0];

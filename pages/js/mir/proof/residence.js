@@ -1,5 +1,5 @@
 // What a home's verified logs have about one of an issuer's IDs. assertions/proof/residence.go does the same in Go.
-import { millis } from "../keyring.js";
+import { millis } from "../keyend.js";
 import { covers } from "../migration.js";
 import { loggedBetween } from "./statement.js";
 

@@ -1,6 +1,6 @@
 // Runs position.js on verified records. assertions/proof/statement.go does the same in Go, and explains the rules.
 import { hex } from "../bytes.js";
-import { millis } from "../keyring.js";
+import { millis } from "../keyend.js";
 import { decide } from "../position.js";
 import { sha256 } from "../sha256.js";
 import { disowned, timely, undated } from "./keys.js";

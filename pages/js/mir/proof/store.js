@@ -2,12 +2,12 @@
 // declaration that verifies with the caller's key. Package assertions/proof/internal/evidence does the same in Go.
 import { base64url, hex } from "../bytes.js";
 import { readHead } from "../indexed.js";
-import { verifies } from "../keys.js";
+import { isKey, verifies } from "../keys.js";
 import { readOrigin } from "../receipt.js";
 import { sha256 } from "../sha256.js";
 import { examine } from "./head.js";
 import { Log } from "./log.js";
-import { formerHome, listOf, readRecord } from "./records.js";
+import { formerHome, linkText, listOf, readRecord } from "./records.js";
 
 /** @typedef {import("./records.js").Parsed} Parsed */
 /** @typedef {{keys: import("../keys.js").Keys, network: string, now: number, maxAge: number}} Reader in milliseconds */
@@ -21,6 +21,7 @@ const DECLARATIONS = [
   "domain-change",
   "key-revocation",
   "key-compromise",
+  "key-succession",
   "direct-revocation",
 ];
 /** @type {Record<string, string>} */
@@ -173,5 +174,26 @@ export class Store {
     }
     this.#declared.set(fingerprint, valid);
     return valid;
+  }
+
+  /**
+   * lineage returns the fingerprints of the keys that a domain's key continues, directly or not.
+   * @param {string} domain @param {Parsed[]} declared what that key has signed
+   */
+  async lineage(domain, declared) {
+    /** @type {string[]} */
+    const earlier = [];
+    const records = [...declared];
+    // The loop also visits the records that it adds.
+    for (const { kind, value } of records) {
+      const previous = kind === "key-succession" && value.domain === domain && base64url(value.previous, 43);
+      if (!previous || !isKey(previous)) continue;
+      const fingerprint = hex(sha256(previous));
+      if (earlier.includes(fingerprint)) continue;
+      if (!(await verifies(previous, linkText(value), base64url(value.previousSig, 86)))) continue;
+      earlier.push(fingerprint);
+      records.push(...(await this.declaredBy(fingerprint, () => previous)));
+    }
+    return earlier;
   }
 }
