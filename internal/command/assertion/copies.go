@@ -112,7 +112,7 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 		return err
 	}
 	printed := slices.Concat(l.raw[:len(l.raw)-1], []byte(","), added[1:])
-	if err := checkUnambiguous(printed); err != nil {
+	if err := cli.CheckUnambiguous(printed); err != nil {
 		return cli.WrongAnswer("%w", err)
 	}
 	if l.copies.SoundUnsearched && l.answer().State == position.StateNone {

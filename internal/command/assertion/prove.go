@@ -32,7 +32,7 @@ const (
 
 const proveHelp = "\n\n" +
 	"With --prove, the node must prove that it leaves out no assertion and no revocation, and the proof\n" +
-	"is checked here. Add --domain to prove what one domain says: its DNS then decides which logs count,\n" +
+	"is checked here. Add --domain to prove what one domain says: its DNS then decides which issuers count,\n" +
 	"and not the node. What is shown is worked out here, from the proved records and from what the\n" +
 	"issuers' domains publish. Exit codes 0 and 1 then mean that it is proved, and 3 that it is not."
 
@@ -214,13 +214,20 @@ func askBestProved(
 	}
 	best, err := cli.AskAny(node, func(one *cli.Client) (nearby.Reply[checked], error) {
 		answer, result, err := askProved(one, q, o, nil)
-		unproved := err == nil && result.Verdict != proof.Complete
+		unproved := err == nil && anotherNodeMayProve(result)
 		if unproved {
 			cli.Note(cmd, "The answer of the node at %s is %s.", one.Base, result.Verdict)
 		}
 		return nearby.Reply[checked]{Value: checked{answer, result}, Lacks: unproved}, err
 	})
 	return best.answer, best.result, err
+}
+
+// anotherNodeMayProve reports whether asking again can improve a result. It cannot if all that is unproved
+// are statements of a domain's earlier issuers: a node would get a better verdict only by hiding them.
+func anotherNodeMayProve(r *proof.Completeness) bool {
+	onlyUnnamed := len(r.Unnamed) > 0 && len(r.Findings) == 1
+	return r.Verdict != proof.Complete && !onlyUnnamed
 }
 
 // askProved returns the answer about a file, and the verdict on it. It first asks for all logs, since
@@ -290,7 +297,7 @@ func otherNetwork(index *client.IndexProof, wanted protocol.Network) (other prot
 
 // crowded reports whether a proof may fail only because other logs have taken the room in the answer.
 func crowded(index *client.IndexProof, r *proof.Completeness) bool {
-	if r.Verdict == proof.Complete || len(r.Logs) == 0 || len(r.Logs) > client.MaxProvedLogs {
+	if !anotherNodeMayProve(r) || len(r.Logs) == 0 || len(r.Logs) > client.MaxProvedLogs {
 		return false
 	}
 	against := func(f proof.Finding) bool { return f.Verdict != proof.Unproved && !f.Admitted }

@@ -1,7 +1,6 @@
 package assertion
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +15,12 @@ import (
 )
 
 // printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
-// statements whose log cannot be proved, the IDs of any others that the proof does not cover, the
+// statements whose log or issuer cannot be proved, the IDs of any others that the proof does not cover, the
 // former domains and the warnings about namesakes and removed keys.
 func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
 	page := cli.NewPage(cmd.OutOrStdout())
-	if len(r.Assertions) > 0 || r.Verdict == proof.Complete {
+	// A domain's earlier issuers may have said something, so only the verdict can word a miss for a domain.
+	if len(r.Assertions) > 0 || (r.Verdict == proof.Complete && answer.filter.Domain == "") {
 		proved := lookup{filter: answer.filter, Lookup: derivedLookup(q.hash, r)}
 		if c := answer.Coverage; c != nil && len(r.Assertions) == 0 && answer.filter == (client.Filter{}) {
 			// A silent log's head stays valid for a while. The node's word can only weaken this miss.
@@ -109,6 +109,8 @@ func describeUnproved(page *cli.Page, answer []client.Assertion, ids []string) {
 			continue
 		}
 		page.Text(page.Red("UNPROVED") + ", on the node's word alone: " + cli.Printable(words.Says(a).String()))
+		page.Fact("they say", cli.Untrusted(a.Signed.Context))
+		page.Add("since", shortTime(a.CreatedAt))
 		page.Add("id", a.ID)
 		if a.Revoked {
 			page.Add("note", "The node says that this statement has been withdrawn.")
@@ -195,12 +197,14 @@ func unanchoredDomains(assertions []client.Assertion) (domains []string) {
 	return slices.Compact(domains)
 }
 
-// scopeOf returns the words that limit "nothing is on record" to what the verdict covers, since other
+// scopeOf returns the words that limit a verdict to what it covers, since other
 // issuers and logs may well have records about the file.
 func scopeOf(cmd *cobra.Command, filter client.Filter, r *proof.Completeness) string {
 	switch {
-	case filter != client.Filter{}:
-		return " from " + cmp.Or(filter.Domain, filter.Issuer)
+	case filter.Domain != "":
+		return " from the issuers that " + filter.Domain + " names today,"
+	case filter.Issuer != "":
+		return " from " + filter.Issuer
 	case cmd.Flags().Changed(flagLog):
 		return " in the logs that you named"
 	case slices.ContainsFunc(r.Logs, func(log proof.LogVerdict) bool { return log.SetAside }):
@@ -216,7 +220,7 @@ func describeVerdict(page *cli.Page, r *proof.Completeness, scope string) {
 	case r.Verdict == proof.Complete && len(r.Assertions) == 0:
 		page.Text(page.Green("PROVED") + ": nothing is on record" + scope + " as of " + at + ".")
 	case r.Verdict == proof.Complete:
-		page.Text(page.Green("PROVED") + ": this answer leaves nothing out as of " + at + ".")
+		page.Text(page.Green("PROVED") + ": this answer leaves nothing out" + scope + " as of " + at + ".")
 	case r.Verdict == proof.Incomplete:
 		page.Text(page.Red("INCOMPLETE") + ": the node's answer hides or misstates records. Ask another node.")
 	case r.Verdict == proof.Invalid:

@@ -3,6 +3,7 @@ package assertion
 import (
 	"encoding/json"
 	"regexp"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +18,8 @@ type provedAnswer struct {
 	Completeness *proof.Completeness `json:"completeness"`
 	// Answer has the form of a node's answer, but is derived from the proof in its member "index".
 	Answer json.RawMessage `json:"answer"`
+	// Unproved has the node's own description of the statements in Completeness.Unproved.
+	Unproved json.RawMessage `json:"unproved,omitempty"`
 }
 
 // unsetMember matches an empty text or a zero time, for which a node sends null or nothing. It cannot match
@@ -32,5 +35,20 @@ func printProvedJSON(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.C
 	if err != nil {
 		return err
 	}
-	return cli.PrintJSON(cmd, provedAnswer{q.path, r, unsetMember.ReplaceAll(derived, []byte("${text}${time}null"))})
+	printed := provedAnswer{File: q.path, Completeness: r, Answer: withNulls(derived)}
+	unproved := slices.DeleteFunc(slices.Clone(answer.Assertions), func(a client.Assertion) bool {
+		return !slices.Contains(r.Unproved, a.ID)
+	})
+	if len(unproved) > 0 {
+		list, err := json.Marshal(unproved)
+		if err != nil {
+			return err
+		}
+		printed.Unproved = withNulls(list)
+	}
+	return cli.PrintJSON(cmd, printed)
+}
+
+func withNulls(document []byte) []byte {
+	return unsetMember.ReplaceAll(document, []byte("${text}${time}null"))
 }

@@ -123,7 +123,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			return errors.New("this is the proof of a claim: --file and --cosigner are for assertions")
 		}
 		network := cmp.Or(o.Network, protocol.Production)
-		r, end := claimReport(saved.Claim.VerifyRetired(cmd.Context(), network, keys, o.Retired))
+		r, end := verifySavedClaim(cmd, saved.Claim, o.Retired, network, keys)
 		if end == nil && o.Policy != nil {
 			r, end = r.addWitnesses(saved.Claim.Witnesses(o.Policy))
 		}
@@ -142,21 +142,6 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			reports[0].Artifact)
 	}
 	return err
-}
-
-func claimReport(c *protocol.Claim, logged *proof.Logged, err error) (*assertionReport, *cli.Exit) {
-	r := new(assertionReport)
-	if err != nil {
-		return r.conclude(err)
-	}
-	r.ClaimID, r.Type, r.Key, r.Open = c.ID(), c.Type, c.KeyFingerprint, []string{"that what the domain says is true"}
-	r.Proved = []string{fmt.Sprintf("%s signed %s about the subject %s, dated %s.", c.Host(), c.Type, c.Subject,
-		cli.FormatTime(c.Time()))}
-	if logged != nil {
-		r.Origin, r.Index, r.LoggedAt = logged.Origin, &logged.Index, logged.At
-		r.Proved = append(r.Proved, fmt.Sprintf("It is entry %d in the log %s.", logged.Index, logged.Origin))
-	}
-	return r.conclude(nil)
 }
 
 // addWitnesses adds the result of checking a claim's receipt against a policy.

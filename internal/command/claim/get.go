@@ -9,6 +9,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
 	"mirnode/words"
@@ -21,7 +22,8 @@ func newClaimGetCommand() *cobra.Command {
 		Short: "Get a claim from a node",
 		Long: "Prints a claim byte for byte as it was submitted, and prints what the node says about it on standard\n" +
 			"error. With --verify the claim is verified here, with keys that are looked up here or come from\n" +
-			"--keys, so that the node need not be trusted.",
+			"--keys, so that the node need not be trusted for the signature. It is then printed only if it is\n" +
+			"accepted. It is rejected if the node says that it was logged after its key had ended.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !verify && (cmd.Flags().Changed("keys") || cmd.Flags().Changed("key-name")) {
@@ -50,6 +52,9 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 	if err != nil {
 		return err
 	}
+	if err := cli.CheckUnambiguous(raw); err != nil {
+		return cli.WrongAnswer("%w", err)
+	}
 	cli.NoteCoverage(cmd, stored.Coverage)
 	claim, err := protocol.ParseClaim(stored.Claim)
 	if err != nil {
@@ -58,16 +63,21 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 	if claim.SigHash() != sigHash {
 		return cli.Rejected(fmt.Errorf("the node answered with another claim, %s", claim.ID()))
 	}
-	if cli.WantsJSON(cmd) {
-		err = cli.PrintRaw(cmd, raw)
-	} else {
-		err = printDocument(cmd, claim)
+	if claim.ID() != stored.ClaimID {
+		return cli.WrongAnswer("it gives the claim %s another ID", claim.ID())
+	}
+	if !cli.WantsJSON(cmd) {
 		noteStored(cmd, node.Base.Host, stored)
 	}
-	if err != nil || !verify {
-		return err
+	if verify {
+		if err := verifyHere(cmd, claim, stored); err != nil {
+			return err
+		}
 	}
-	return verifyHere(cmd, claim)
+	if cli.WantsJSON(cmd) {
+		return cli.PrintRaw(cmd, raw)
+	}
+	return printDocument(cmd, claim)
 }
 
 // noteStored prints what a node says about a claim on the error stream.
@@ -89,16 +99,26 @@ func noteStored(cmd *cobra.Command, node string, stored *client.StoredClaim) {
 }
 
 // verifyHere verifies a claim that a node returned, and prints the result on the error stream.
-func verifyHere(cmd *cobra.Command, claim *protocol.Claim) error {
+func verifyHere(cmd *cobra.Command, claim *protocol.Claim, stored *client.StoredClaim) error {
 	keys, err := keysource.ForClaims(cmd)
 	if err != nil {
 		return err
 	}
 	defer keys.Close() //nolint:errcheck // nothing was written
 	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})
+	note, late := keyend.Judge(stored.Key, stored.LoggedAt)
+	if err == nil && verdict.Accepted() && late != nil {
+		verdict.Code, verdict.Hint = late.Code, late.Hint
+		verdict.Reason = "the node says that " + late.Message
+		verdict.Flags = nil
+	}
 	var tally outcomes
 	tally.add(verdict, err)
-	if err := newVerifyReport(verdict, err).page(cmd.ErrOrStderr(), claim.ID()).Print(); err != nil {
+	report := newVerifyReport(verdict, err)
+	if note != "" {
+		report.warnings = append(report.warnings, "the node says that "+note)
+	}
+	if err := report.page(cmd.ErrOrStderr(), claim.ID()).Print(); err != nil {
 		return err
 	}
 	return tally.exit()

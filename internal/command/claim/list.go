@@ -47,8 +47,11 @@ func newClaimListCommand() *cobra.Command {
 				if !warned {
 					warned = cli.NoteListCoverage(cmd, page.Coverage)
 				}
-				return rows(page)
+				return rows(page, query)
 			})
+			if err == nil {
+				cli.Note(cmd, "This list is the node's word. To verify a claim, run: mir claim get CLAIM-ID --verify")
+			}
 			if err == nil && node.Several() {
 				cli.Note(cmd, "Answered by the node at %s", node.Base)
 			}
@@ -94,12 +97,17 @@ func subjectFilter(flag, value string) (string, error) {
 	return value, nil
 }
 
-// rows returns a page of a list as the rows of a table.
-func rows(page *client.ClaimPage) (rows [][]string, next string, err error) {
+// rows returns a page of a list as the rows of a table. It refuses a claim that the query did not ask for.
+func rows(page *client.ClaimPage, query url.Values) (rows [][]string, next string, err error) {
 	for _, stored := range page.Claims {
 		claim, err := protocol.ParseClaim(stored.Claim)
 		if err != nil {
 			return nil, "", cli.WrongAnswer("%q is not a claim: %w", stored.ClaimID, err)
+		}
+		for name, value := range map[string]string{"domain": claim.Host(), "subject": claim.Subject} {
+			if query.Has(name) && !strings.EqualFold(query.Get(name), value) {
+				return nil, "", cli.WrongAnswer("%s has another %s than you asked for", claim.ID(), name)
+			}
 		}
 		rows = append(rows, []string{
 			claim.Timestamp, claim.Type, claim.Domain, claim.Subject[:12] + "…", claim.ID(), keyColumn(stored.Key),
@@ -116,6 +124,9 @@ func keyColumn(k *client.ClaimKey) string {
 	text := k.Status
 	if !k.Since.IsZero() {
 		text += " " + cli.FormatDate(k.Since)
+	}
+	if !k.ExpiredAt.IsZero() {
+		text += ", expired " + cli.FormatDate(k.ExpiredAt)
 	}
 	if !k.CompromisedSince.IsZero() {
 		text += ", compromised " + cli.FormatDate(k.CompromisedSince)

@@ -65,7 +65,7 @@ func PrintList[T any](
 			return err
 		}
 		if WantsJSON(c.cmd) {
-			err = PrintRaw(c.cmd, raw)
+			err = PrintUnambiguous(c.cmd, raw)
 		} else {
 			err = PrintTable(c.cmd, header, rows)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -151,7 +152,7 @@ func (c *domainCheck) documentWith(keys []protocol.DomainKey) string {
 // the user's if one was given.
 func (c *domainCheck) served(r discovery.ChannelReport) bool {
 	return slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool {
-		return (k.Expires.IsZero() || k.Expires.After(c.now())) && (c.public == nil || bytes.Equal(k.Public, c.public))
+		return keyend.Published(k).At(c.now()) == "" && (c.public == nil || bytes.Equal(k.Public, c.public))
 	})
 }
 

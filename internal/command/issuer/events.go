@@ -34,7 +34,8 @@ func newEventsStartCommand() *cobra.Command {
 		"Create a signing key at the issuer's home, and print the TXT record to publish",
 		"The home signs what `mir events send` sends, once the domain publishes the record, and until it removes "+
 			"it.\n"+
-			"It also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
+			"A key that your domain publishes can also sign statements about files.\n"+
+			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
 			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
 			"stays the same. Events are public until you have chosen.")
 	cmd.Flags().Bool(client.EventsPrivate, false,
@@ -69,6 +70,19 @@ func noteVisibility(cmd *cobra.Command, answer *client.EventKeys) {
 	}
 }
 
+// warnOfAnchoredKey tells an issuer whose home cannot yet speak for it that publishing the home's key
+// changes that. The path is that of the issuer.
+func warnOfAnchoredKey(cmd *cobra.Command, home *cli.Client, path string) {
+	record, _, err := cli.Get[client.IssuerRecord](home, path)
+	if err != nil || !record.Issuer.HasAnchoredKey { // the next request reports a failure
+		return
+	}
+	cli.Note(cmd, "warning: your domain has anchored a key of its own. Once you publish the key below, your home can "+
+		"also use it to sign and withdraw statements about files in your domain's name.")
+	cli.Note(cmd, "To avoid that, send events as another issuer under a subdomain, or sign them yourself with "+
+		"`mir claim sign`.")
+}
+
 // newEventKeysCommand returns a command that shows the keys that a request returns.
 func newEventKeysCommand(name, method, path, short, long string) *cobra.Command {
 	cmd := &cobra.Command{
@@ -77,6 +91,9 @@ func newEventKeysCommand(name, method, path, short, long string) *cobra.Command 
 			home, issuer, _, err := atHome(cmd, nil)
 			if err != nil {
 				return err
+			}
+			if name == "start" {
+				warnOfAnchoredKey(cmd, home, issuer)
 			}
 			body := chosenVisibility(cmd)
 			return cli.Show(home, method, issuer+"/events/key"+path, body, func(answer *client.EventKeys) error {

@@ -48,7 +48,7 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 			return closableKeys{}, err
 		}
 		// Only computation: blocks of lines, a few for each core.
-		return closableKeys{verifier.StaticKeys(keys...), nothingToClose{}, cli.LineWork{PerBlock: 64, Ahead: 8}}, nil
+		return closableKeys{keys, nothingToClose{}, cli.LineWork{PerBlock: 64, Ahead: 8}}, nil
 	}
 	if name != "" {
 		return closableKeys{}, errors.New("--key-name selects a key from a file: name the file with --keys")
@@ -63,7 +63,7 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 
 // readKeys reads the file of keys that a flag names. If name is set, it returns only the key of that
 // name.
-func readKeys(cmd *cobra.Command, flag, path, name string) ([]protocol.DomainKey, error) {
+func readKeys(cmd *cobra.Command, flag, path, name string) (*givenKeys, error) {
 	data, err := textfile.Read(path, protocol.MaxKeyDocumentBytes)
 	if err != nil {
 		return nil, fmt.Errorf("--%s: %w", flag, err)
@@ -81,7 +81,11 @@ func readKeys(cmd *cobra.Command, flag, path, name string) ([]protocol.DomainKey
 		cli.Note(cmd, "warning: %s: %s", path, problem)
 	}
 	var keys []protocol.DomainKey
-	for _, k := range file.Keys {
+	domains := map[string][]string{}
+	for i, k := range file.Keys {
+		if file.domains != nil {
+			domains[k.Key.Fingerprint] = append(domains[k.Key.Fingerprint], file.domains[i])
+		}
 		if name == "" || k.Name == name {
 			k.Key.Channels = []protocol.Channel{protocol.File}
 			keys = append(keys, k.Key)
@@ -91,7 +95,7 @@ func readKeys(cmd *cobra.Command, flag, path, name string) ([]protocol.DomainKey
 	if name != "" && len(keys) == 0 && len(file.Problems) == 0 {
 		return nil, fmt.Errorf("--key-name %q: %s has no usable key of that name", name, path)
 	}
-	return keys, nil
+	return &givenKeys{keys: keys, all: verifier.StaticKeys(keys...), domains: domains, revoked: revokedIn(data)}, nil
 }
 
 // holdsEntries reports whether a document lists keys, usable or not, so that it is not another file

@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -65,6 +66,9 @@ func (k LogKey) Reported(origin string) *ReportedLogKey {
 		Fingerprint: k.Key.Fingerprint, VerifierKey: translog.VerifierKey(origin, k.Key.Public), Domain: k.domain,
 		Channels: k.Key.Channels, VouchedBy: k.VouchedBy,
 	}
+	if keyend.Published(k.Key).At(time.Now()) != "" {
+		r.ExpiredAt = k.Key.Expires
+	}
 	switch {
 	case k.VouchedBy != nil:
 		r.Channels = []protocol.Channel{}
@@ -81,10 +85,18 @@ type ReportedLogKey struct {
 	Domain      string             `json:"domain,omitzero"` // the domain that publishes it
 	Channels    []protocol.Channel `json:"channels"`
 	VouchedBy   []string           `json:"vouchedBy,omitzero"` // set if the domain no longer publishes it
+	ExpiredAt   time.Time          `json:"expiredAt,omitzero"` // set if its published expiry has passed
 }
 
-// Found says where the key was found.
+// Found says where the key was found, and whether it has expired.
 func (k *ReportedLogKey) Found() string {
+	if k.ExpiredAt.IsZero() {
+		return k.source()
+	}
+	return k.source() + "; it expired on " + cli.FormatDate(k.ExpiredAt) + ", and whoever still has it can backdate entries"
+}
+
+func (k *ReportedLogKey) source() string {
 	if k.VouchedBy != nil {
 		return "in the log list of " + strings.Join(k.VouchedBy, " and ") + "; this key is no longer published"
 	}
@@ -195,11 +207,14 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 	switch text := bytes.TrimSpace(data); {
 	case bytes.HasPrefix(text, []byte("{")):
 		entries, err := readKeys(cmd, cli.FlagLogKey, value, "")
+		if err != nil {
+			return nil, err
+		}
 		var keys []LogKey
-		for _, key := range entries {
+		for _, key := range entries.keys {
 			keys = append(keys, LogKey{Key: key})
 		}
-		return keys, err
+		return keys, nil
 	case bytes.Contains(text, []byte("-----BEGIN")):
 		public, err := keyfile.ReadPublic(value)
 		if err == nil {

@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -177,9 +178,10 @@ func (r *receiptReport) verify(
 		return &cli.Rejection{Fault: fault, Message: err.Error()}
 	}
 	r.Index, r.Entry = &receipt.Index, &reportedEntry{entry.IngestedAt, entry.Kind, hex.EncodeToString(entry.Record[:])}
-	if end := key.Key.Expires; !end.IsZero() && entry.IngestedAt.After(end) {
+	if keyend.Published(key.Key).At(entry.IngestedAt) != "" {
 		return &cli.Rejection{
-			Fault: "key", Message: fmt.Sprintf("the key expired on %s, before the entry was made", cli.FormatDate(end)),
+			Fault:   "key",
+			Message: fmt.Sprintf("the key expired on %s, before the entry was made", cli.FormatDate(key.Key.Expires)),
 		}
 	}
 	if err := keys.CheckPolicy(checkpoint, "A new receipt has no cosignatures. After a few minutes, get it again "+

@@ -1,16 +1,19 @@
-package assertion
+package cli
 
 import (
 	"fmt"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"mirnode/internal/format/strictjson"
 )
 
-// checkUnambiguous returns an error if two members of an object have the same name apart from case. Package
+// CheckUnambiguous returns an error if two members of an object have the same name apart from case. Package
 // encoding/json reads the last of those, while jq and JavaScript read the one whose case is right.
-// A node could otherwise have one statement verified, and another printed.
-func checkUnambiguous(data []byte) error {
+// A node could otherwise have one statement verified, and another printed. The metadata of a claim are
+// exempt, because their names are their signer's.
+func CheckUnambiguous(data []byte) error {
 	document, err := strictjson.Parse(data, strictjson.Limits{Depth: 64, Values: len(data)})
 	if err != nil {
 		return err
@@ -34,6 +37,9 @@ func checkNames(v strictjson.Value) error {
 				return fmt.Errorf("it has the member %.40q in two spellings", name)
 			}
 			seen[name] = true
+			if _, isClaim := v.Lookup("mir"); isClaim && name == "metadata" {
+				continue
+			}
 			inner = member.Value
 		}
 		if err := checkNames(inner); err != nil {
@@ -41,4 +47,12 @@ func checkNames(v strictjson.Value) error {
 		}
 	}
 	return nil
+}
+
+// PrintUnambiguous prints a node's answer as it is, unless [CheckUnambiguous] refuses it.
+func PrintUnambiguous(cmd *cobra.Command, answer []byte) error {
+	if err := CheckUnambiguous(answer); err != nil {
+		return WrongAnswer("%w", err)
+	}
+	return PrintRaw(cmd, answer)
 }
