@@ -72,6 +72,23 @@ func testAStatementAtAClosedHomeStaysProvedUnderANewDomain(t *testing.T) {
 	d.checkProofs(0)
 }
 
+// The first domain does not know the key of the last move, so its proof ends at the second home. Only that home has
+// revoked the first key, which nodes no longer mention.
+func TestANeglectedFormerDomainAccusesNoHonestNode(t *testing.T) {
+	bubble.Test(t, testANeglectedFormerDomainAccusesNoHonestNode)
+}
+
+func testANeglectedFormerDomainAccusesNoHonestNode(t *testing.T) {
+	d := newDecade(t, 0)
+	d.changeDomain()
+	theFirstHomeCloses(d)
+	d.keptDomains = []string{d.herald.domain}
+	d.replaceKey(time.Time{})
+	d.moveHome()
+	d.check(d.nodes...)
+	d.checkProofs(0)
+}
+
 func TestASecondDeskDoesNotKeepAGapOpen(t *testing.T) {
 	bubble.Test(t, testASecondDeskDoesNotKeepAGapOpen)
 }
@@ -138,6 +155,8 @@ type decade struct {
 	impostor *publisher // uses the same name, and claims every file that the newsroom denies
 	misused  []string   // the files about which somebody else has signed in the newsroom's name
 
+	// keptDomains are those in which the newsroom replaces its key. The guide says to do so in the first one too.
+	keptDomains []string
 	// The node with one peer saw the impostor's domain before the newsroom had its present one.
 	impostorSeenFirst bool
 }
@@ -150,6 +169,7 @@ func newDecade(t *testing.T, seed uint64) *decade {
 	s := &story{offset: -12 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{0, 1, firstHome}}
 	s.world = startWorld(t, cluster.Options{Nodes: loneNode + 1, Idle: []int{lateMember, loneNode}, Flags: s.flags})
 	d := &decade{story: s, desk: &moving{Cluster: s.Cluster, t: t}, random: rand.New(rand.NewPCG(seed, 0)), home: firstHome}
+	d.keptDomains = []string{firstDomain}
 	d.herald = d.newPublisher(firstHome, "The Daily Herald", firstDomain, newIssuerKey("herald"))
 	record, err := d.herald.home.Issuer(t.Context(), d.herald.id)
 	d.Must(err)

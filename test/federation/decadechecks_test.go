@@ -83,6 +83,8 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 		return fmt.Errorf("the denial is %s, want a key that its domain has confirmed", asJSON(own))
 	case homeClosed && found.Coverage.Incomplete():
 		return nil
+	case own != nil && own.Issuer.ID != d.herald.id && own.Issuer.MovedTo == nil && d.formerTokensRemoved():
+		return nil // only a quorum could confirm the move
 	case own == nil || forged == nil:
 		return fmt.Errorf("it has %d statements and the coverage %s, want both or a warning",
 			len(found.Assertions), asJSON(found.Coverage))
@@ -97,6 +99,13 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 		}
 	}
 	return nil
+}
+
+// formerTokensRemoved reports whether the newsroom's domain names only its present ID.
+func (d *decade) formerTokensRemoved() bool {
+	names, err := cluster.ReadPublished(d.State().Dir)
+	d.Must(err)
+	return len(names.Domain(d.herald.domain).Texts[protocol.VerifyLabel+d.herald.domain]) == 1
 }
 
 // checkProofs waits until a reader who trusts only DNS finds what a node's plain look-ups say.
@@ -133,7 +142,8 @@ func (d *decade) proves(ctx context.Context, node int, signed denial, filter cli
 		},
 	})
 	// No reader can ask a domain that was given up, or rule out that a forged statement has an endorsement.
-	unprovable := filter.Domain != "" && len(asked.Tokens) == 0 || slices.Contains(d.misused, signed.file)
+	givenUp := filter.Domain != "" && !slices.Contains(d.keptDomains, filter.Domain)
+	unprovable := givenUp || slices.Contains(d.misused, signed.file)
 	if result.Verdict != proof.Complete && (result.Verdict != proof.Unproved || !unprovable) {
 		return fmt.Errorf("the result is %s, want a complete proof", asJSON(result))
 	}
@@ -164,7 +174,11 @@ func (dns dnsOf) published(domain string) (found proof.Published, err error) {
 	for _, key := range all.Domain(domain).Keys {
 		public, invalid := base64.RawURLEncoding.DecodeString(key.Public)
 		err = errors.Join(err, invalid)
-		found.Keys = append(found.Keys, protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)})
+		listed := protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)}
+		if key.Expires != nil {
+			listed.Expires = *key.Expires
+		}
+		found.Keys = append(found.Keys, listed)
 	}
 	return found, err
 }

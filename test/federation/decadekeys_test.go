@@ -18,6 +18,7 @@ var keyActs = []act{
 		d.changeDomain()
 		d.pass(2 * day)
 		d.expire(firstDomain)
+		d.keptDomains = []string{d.herald.domain}
 		d.pass(2 * day)
 	}},
 	{"the first home closes", theFirstHomeCloses},
@@ -27,8 +28,11 @@ var keyActs = []act{
 func (d *decade) replaceKey(lost time.Time) {
 	h, old := d.herald, d.herald.key
 	h.key = newIssuerKey(fmt.Sprint("herald ", len(d.denials)))
-	d.Publish(h.domain, h.key.public())
+	for _, domain := range d.keptDomains {
+		d.Publish(domain, h.key.public())
+	}
 	d.desk.addKeys(h.newsroom, h.key)
+	nextMillisecond() // a key vouches only for what its predecessor signed before the revocation
 	revoked, err := h.home.RevokeKey(d.t.Context(), h.id, old.fingerprint(), lost)
 	d.Must(err)
 	draft := protocol.Predecessor{IssuerID: h.id, Previous: old.fingerprint(), Until: lost}
@@ -37,7 +41,9 @@ func (d *decade) replaceKey(lost time.Time) {
 	}
 	record, err := draft.WithSignature(h.key.fingerprint(), h.key.sign(draft.Text()))
 	d.declare(d.home, record, err)
-	d.withdraw(signer{h.domain, old.PrivateKey})
+	for _, domain := range d.keptDomains {
+		d.withdraw(signer{domain, old.PrivateKey})
+	}
 	d.pass(2 * day)
 	d.desk.awaitIssuer(h.id, "the new key is anchored", func(r *client.IssuerRecord) bool {
 		return keyOf(r, h.key).Anchor == client.AnchorDomain
@@ -47,15 +53,16 @@ func (d *decade) replaceKey(lost time.Time) {
 // loseDevice follows the portal's checklist, after something has happened while the device was missing.
 func (d *decade) loseDevice(meanwhile func()) {
 	notice := protocol.KeyCompromiseDraft{
-		Domain: d.herald.domain, Network: protocol.Development, Compromised: d.herald.key.fingerprint(),
-		Since: d.now().Add(time.Hour),
+		Network: protocol.Development, Compromised: d.herald.key.fingerprint(), Since: d.now().Add(time.Hour),
 	}
 	d.pass(day)
 	meanwhile()
 	d.replaceKey(notice.Since)
 	notice.Issued = d.now()
-	record, err := notice.Sign(d.herald.key.PrivateKey)
-	d.declare(d.home, record, err)
+	for _, notice.Domain = range d.keptDomains {
+		record, err := notice.Sign(d.herald.key.PrivateKey)
+		d.declare(d.home, record, err)
+	}
 }
 
 // changeDomain changes only the suffix, so the impostor resembles the new domain too. It does nothing
@@ -67,6 +74,7 @@ func (d *decade) changeDomain() {
 	}
 	draft := protocol.DomainChange{IssuerID: h.id, From: h.domain, To: "herald.example", Issued: d.now()}
 	h.domain = draft.To
+	d.keptDomains = append(d.keptDomains, h.domain)
 	d.impostorSeenFirst = d.Node(loneNode).Status != cluster.Idle
 	d.Publish(h.domain, h.key.public())
 	d.desk.verify(h.newsroom, h.domain, h.key)

@@ -80,9 +80,10 @@ func (k issuerKey) signed(payload []byte) client.Signed {
 
 // newsroom is an issuer with a client of its home that has its API key.
 type newsroom struct {
-	id    string
-	home  *client.Client
-	token string // of its domain
+	id     string
+	home   *client.Client
+	apiKey string
+	token  string // of its domain
 }
 
 func (m *moving) newNewsroom(node int, name string, keys ...issuerKey) *newsroom {
@@ -90,7 +91,7 @@ func (m *moving) newNewsroom(node int, name string, keys ...issuerKey) *newsroom
 	m.Must(err)
 	home, err := client.New(m.Node(node).URL, client.Options{APIKey: apiKey})
 	m.Must(err)
-	d := &newsroom{id: issuer.ID, home: home}
+	d := &newsroom{id: issuer.ID, home: home, apiKey: apiKey}
 	m.addKeys(d, keys...)
 	return d
 }
