@@ -81,6 +81,7 @@ func TestANeglectedFormerDomainAccusesNoHonestNode(t *testing.T) {
 func testANeglectedFormerDomainAccusesNoHonestNode(t *testing.T) {
 	d := newDecade(t, 0)
 	d.changeDomain()
+	d.deny() // once this is proved, the home's last index also shows when the change was logged
 	theFirstHomeCloses(d)
 	d.keptDomains = []string{d.herald.domain}
 	d.replaceKey(time.Time{})

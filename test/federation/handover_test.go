@@ -167,7 +167,7 @@ func testStatementsFollowASignedChangeOfDomain(t *testing.T) {
 
 	e.sign("NOT_ISSUED_BY", "later fake")
 	e.reads(1, true, `courier.test says.*`+isProved, "later fake", "--prove", "--domain", "courier.test")
-	e.reads(1, false, isProved+`nothing is on record from herald.test`, "later fake", "--prove", "--domain", "herald.test")
+	e.reads(1, false, isProved+`nothing is on record from the issuers that herald.test names today`, "later fake", "--prove", "--domain", "herald.test")
 	e.awaitAlert(client.FeedDomainChanged, "from herald.test to courier.test, by the key "+e.key)
 
 	e.openNewsdesk("The Tribune", "tribune.test")

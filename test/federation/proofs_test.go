@@ -258,7 +258,7 @@ func (p *proving) reportTheft() {
 }
 
 func (p *proving) lackRecords() {
-	p.awaitProof("nothing on record", 1, isProved+`nothing is on record from herald.test`)
+	p.awaitProof("nothing on record", 1, isProved+`nothing is on record from the issuers that herald.test names today`)
 	p.catch("nothing on record", func(answer object) { answer["coverage"].(object)["state"] = client.CoveragePartial },
 		`NOT PROVED.*lacks some records`, `Nobody has said anything`)
 }
@@ -299,7 +299,7 @@ func (p *proving) blockSpammer() {
 		p.desk.says(node, true, "Records removed: 2", "admin", "block", spammer.id, "--reason", "Spam", "--purge")
 	}
 	p.awaitProof("spammed", 0, denies+`.*`+isProved+`.*its own node has picked out`)
-	p.awaitProof("only spam", 1, isProved+`nothing is on record from herald.test`)
+	p.awaitProof("only spam", 1, isProved+`nothing is on record from the issuers that herald.test names today`)
 
 	// The home must not state that the spammer itself has said nothing.
 	answer, err := p.Client(oldHome).Do(p.t.Context(), client.Request{Path: "/log/index/selection", Query: map[string][]string{
