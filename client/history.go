@@ -43,7 +43,7 @@ type History struct {
 	FirstLogged time.Time `json:"firstLogged,omitzero"`
 	LastLogged  time.Time `json:"lastLogged,omitzero"`
 	// Excluded is the number of claims that do not count, because they were logged after their key
-	// had been withdrawn, revoked or compromised.
+	// had expired or had been withdrawn, revoked or compromised.
 	Excluded uint64 `json:"excluded,omitzero"`
 	// Blocked has the blocks because of which this node lacks claims that might have counted.
 	Blocked []Block `json:"blocked,omitempty"`

@@ -27,6 +27,7 @@ func (r *Reading) AddClaimKey(loggedAt time.Time, k *client.ClaimKey) {
 	r.Cautions = append(r.Cautions, v.claimWarnings(k)...)
 	if k.LoggedAfterEnd {
 		r.Doubtful, r.Colour = true, grey
+		r.Caveat = v.text("state.unconfirmed.caveat")
 	}
 	s := &r.Statements[0]
 	if !loggedAt.IsZero() {

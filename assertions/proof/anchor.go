@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mirnode/assertions/proof/internal/evidence"
+	"mirnode/client"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -67,6 +68,9 @@ func (c *check) decide() {
 	if d.issuer.Domain == "" && (d.silent || o.Domains == nil || c.domainDropped()) {
 		return
 	}
+	if shown, err := c.bundle.assertion(); err == nil { // an earlier step has reported the error
+		noteRemovedKeys([]*statement{s}, []client.Assertion{*shown})
+	}
 	decide([]*statement{s}, "")
 	now := position.Signature{Key: s.KeyFingerprint, Logged: d.dns.now}
 	if c.undated && !s.finding.Stolen && d.keyring.Vouched(s.signature()) && !d.keyring.Vouched(now) {
@@ -77,6 +81,10 @@ func (c *check) decide() {
 	v.Decided = &decided
 	for _, doubt := range s.doubts() {
 		c.open("whose word this is. %s", doubt)
+	}
+	if s.keysRemoved {
+		c.open("whose word this is. The node says that the domain used to publish a key of the issuer, and does not " +
+			"vouch for this one.")
 	}
 	if d.undated(s.signature()) {
 		c.open("that it was signed while its key was in use: the issuer's domain has revoked that key, and no proof " +

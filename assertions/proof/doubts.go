@@ -7,6 +7,7 @@ import (
 
 	"mirnode/assertions/proof/internal/evidence"
 	"mirnode/internal/trust/position"
+	"mirnode/protocol"
 )
 
 // This file has the rule that a missing record can only weaken a verdict. No index files endorsements,
@@ -49,7 +50,7 @@ func (s *statement) doubts() (doubts []string) {
 			add(fmt.Sprintf("The key that signed %s has been revoked or stolen, and the proof does not show that this "+
 				"came later.", revocation))
 		} else if !d.keyring.Barred(r.signature()) {
-			add(d.unvouched(revocation))
+			add(d.unvouched(r.KeyFingerprint, revocation))
 		}
 	}
 	return doubts
@@ -60,7 +61,7 @@ func (d *dossier) doubtAbout(signature position.Signature, record string) string
 	switch {
 	case len(d.domain.keys) == 0: // without a key, the domain can have declared nothing
 	case !d.keyring.Vouched(signature):
-		return d.unvouched(record)
+		return d.unvouched(signature.Key, record)
 	case position.Compromised(d.issuer.Reported[signature.Key], signature.Logged) && !d.keyring.Barred(signature):
 		return fmt.Sprintf("The key that signed %s is reported stolen, and the proof cannot show whether %s has "+
 			"declared that theft.", record, d.domain.name)
@@ -68,7 +69,17 @@ func (d *dossier) doubtAbout(signature position.Signature, record string) string
 	return ""
 }
 
-func (d *dossier) unvouched(record string) string {
+// unvouched returns the doubt about a record for whose key the domain does not vouch.
+func (d *dossier) unvouched(key, record string) string {
+	isListed := func(listed protocol.DomainKey) bool { return listed.Fingerprint == key }
+	if d.issuer.Domain != "" && d.disowned(key) {
+		return fmt.Sprintf("There is no sign that %s vouches for the key which signed %s. It has revoked that key, and "+
+			"no proof shows when.", d.issuer.Domain, record)
+	}
+	if slices.ContainsFunc(d.domain.keys, isListed) {
+		return fmt.Sprintf("There is no sign that %s vouches for the key which signed %s. That key had expired by then.",
+			d.issuer.Domain, record)
+	}
 	return fmt.Sprintf("There is no sign that %s vouches for the key which signed %s. Either the issuer's home added "+
 		"that key, or the domain does not publish it, or the node leaves out its endorsement.",
 		cmp.Or(d.issuer.Domain, "the issuer's domain"), record)

@@ -1533,18 +1533,27 @@ function doubtsOf(s) {
         `The key that signed ${revocation} has been revoked or stolen, and the proof does not show that this came later.`
       );
     } else if (!by.keyring.barred(signatureOf(r))) {
-      doubts.push(unvouched(by, revocation));
+      doubts.push(unvouched(by, r.key, revocation));
     }
   }
   return doubts.filter(Boolean);
 }
 function doubtAbout(d, signature, record) {
   if (d.domain.keys.length === 0) return "";
-  if (!d.keyring.vouched(signature)) return unvouched(d, record);
+  if (!d.keyring.vouched(signature)) return unvouched(d, signature.key, record);
   if (!compromised(d.issuer.reported?.[signature.key], signature.logged) || d.keyring.barred(signature)) return "";
   return `The key that signed ${record} is reported stolen, and the proof cannot show whether ${d.domain.name} has declared that theft.`;
 }
-var unvouched = (d, record) => `There is no sign that ${d.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${record}. Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.`;
+function unvouched(d, key, record) {
+  const { domain } = d.issuer;
+  const doubt = `There is no sign that ${domain ?? "the issuer's domain"} vouches for the key which signed ${record}.`;
+  const listed = d.domain.keys.find(({ fingerprint }) => fingerprint === key);
+  if (domain && disowned(d, key) || endAt({ revoked: listed?.ends.revoked })) {
+    return `${doubt} It has revoked that key, and no proof shows when.`;
+  }
+  if (listed) return `${doubt} That key had expired by then.`;
+  return `${doubt} Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.`;
+}
 function doubtAboutNotices(s) {
   const signatures = [signatureOf(s), ...s.revocations.map(signatureOf), ...changesOf(s.by)];
   if (!signatures.some((signature) => dependsOnNotice(s.by, signature))) return "";
@@ -2706,12 +2715,16 @@ async function decided(saved) {
   const { domain: shown } = heldDomain(answer.assertion);
   const dropped = Boolean(shown) && shown !== verified.present.domain;
   if (!s.by.issuer.domain && (dropped || s.by.silent || !trust.tokensOf)) return null;
+  noteRemovedKeys([s], [answer.assertion]);
   const [finding] = decideOn([s], "").findings;
   const onlyThen = s.by.keyring.vouched(signatureOf(s)) && !s.by.keyring.vouched({ key: s.key, logged: Date.now() });
   if (verified.logged.keyEnded && !finding.stolen && onlyThen) return null;
   const doubts = doubtsOf(s);
   if (s.by.homes.length < issuersIn(answer.proof).length) {
     doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");
+  }
+  if (s.keysRemoved) {
+    doubts.push("The node says that the domain used to publish a key of the issuer, and does not vouch for this one.");
   }
   if (undated(s.by, signatureOf(s))) {
     doubts.push(`The issuer's domain has revoked the key which signed ${s.id}, and no proof shows when.`);

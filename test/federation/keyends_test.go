@@ -53,6 +53,22 @@ var keyStories = map[string]func(s *keyStory){
 		s.withdraw(s.signer(s.first))
 		s.awaitNoticed()
 	},
+	"The domain removed all its keys later": func(s *keyStory) {
+		s.sign()
+		s.removeAllKeys()
+	},
+	"It was logged after the domain had removed all its keys": func(s *keyStory) {
+		s.removeAllKeys()
+		s.sign()
+	},
+	"The key was stolen later, and is revoked and removed": func(s *keyStory) {
+		s.sign()
+		s.linkKeys()
+		s.reportTheft(nextMillisecond())
+		s.revokeKey()
+		s.withdraw(s.signer(s.first))
+		s.awaitNoticed()
+	},
 	"The key was replaced later": func(s *keyStory) {
 		s.sign()
 		s.issuers.addKeys(s.desk.newsroom, s.next)
@@ -145,6 +161,12 @@ func (s *keyStory) lacksAnchor(ctx context.Context) error {
 		return fmt.Errorf("the key is %s, want it without an anchor", asJSON(keyOf(record, s.first)))
 	}
 	return err
+}
+
+func (s *keyStory) removeAllKeys() {
+	s.withdraw(s.signer(s.next))
+	s.withdraw(s.signer(s.first))
+	s.awaitNoticed()
 }
 
 func (s *keyStory) linkKeys() { s.link(0, s.signer(s.first), s.signer(s.next), time.Now()) }
@@ -246,6 +268,8 @@ func TestEveryVerifierKnowsWhenAKeyEnds(t *testing.T) {
 	}
 	w.askJavaScript()
 	w.checkRelays(claims["Nothing"], claims["The key expired later"])
+	w.checkAdvice(claims["The key was stolen later, and is revoked and removed"])
+	w.checkCorrection(claims["It was logged during a theft"])
 	w.checkEventsWarning(statements["Nothing"])
 	w.checkExpiredLogKey(claims["Nothing"], statements["Nothing"], statements["The key expired later"])
 }

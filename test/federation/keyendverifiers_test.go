@@ -175,7 +175,7 @@ func (s *keyStory) savedStanding(flags ...string) string {
 		Proved, NotProved, Cautions []string
 	}
 	s.decode(&report, append([]string{"assertion", "verify", s.id + ".html"}, flags...)...)
-	open := strings.Join(report.NotProved, " ")
+	proved, open := strings.Join(report.Proved, " "), strings.Join(report.NotProved, " ")
 	switch {
 	case report.Result != "ACCEPT":
 		return report.Result
@@ -183,7 +183,7 @@ func (s *keyStory) savedStanding(flags ...string) string {
 		return "unproved"
 	case strings.Contains(strings.Join(report.Cautions, " "), "stolen"):
 		return "stolen"
-	case strings.Contains(strings.Join(report.Proved, " "), s.domain+" vouches for the key"):
+	case strings.Contains(proved, s.domain+" vouches for the key"), strings.Contains(proved, s.domain+" names the issuer"):
 		return "own word"
 	}
 	return "unproved"
@@ -284,6 +284,23 @@ func (w *keyWorld) checkRelays(own, other *keyStory) {
 	// A file of keys must not let one domain's key sign for another.
 	record := fmt.Sprintf("_mir-key.%s. 300 IN TXT %q\n", other.domain, protocol.KeyRecord(own.first.public()))
 	w.wantOutput(1, "KEY_NOT_FOUND", "claim", "verify", "--keys", w.save("keys.txt", []byte(record)), w.save("claim.json", genuine))
+}
+
+// checkAdvice checks that nobody is told to publish a stolen key again.
+func (w *keyWorld) checkAdvice(s *keyStory) {
+	for _, args := range [][]string{{"proof", s.claim.ID()}, {"claim", "get", "--verify", s.claim.ID()}} {
+		out, err := w.mir.output(w.t.Context(), args...)
+		if !errors.Is(err, exitCode(1)) || regexp.MustCompile(`publish\s+th(is|at)\s+key`).MatchString(out) {
+			w.t.Errorf("mir %s ended with %v after\n%s\nwant code 1, and no advice to publish the key", args, err, out)
+		}
+	}
+}
+
+// checkCorrection checks that a named node's facts replace those in a saved proof.
+func (w *keyWorld) checkCorrection(s *keyStory) {
+	s.reportTheft(nextMillisecond())
+	saved := s.claim.ID() + ".html"
+	w.expect("a saved proof after a correction", w.verdictOf(w.mir, "assertion", "verify", saved), "note")
 }
 
 func (w *keyWorld) checkEventsWarning(s *keyStory) {

@@ -66,7 +66,7 @@ func (l *lookup) describeVerification(page *cli.Page) {
 	sentences = sentences[:len(sentences)-len(l.verified.Counted)]
 	var printed []string
 	for _, said := range sentences {
-		if said.Domain != "" && !said.OwnWord {
+		if said.Contradicted || (said.Domain != "" && !said.OwnWord) {
 			continue // its sentence already has a warning about the key
 		}
 		if said.Domain == "" && said.Assertion.Issuer.DomainUnchecked {

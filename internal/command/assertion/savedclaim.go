@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -22,6 +23,11 @@ func verifySavedClaim(
 	r := new(assertionReport)
 	source := refreshKeyFacts(cmd, saved)
 	c, logged, err := saved.VerifyRetired(cmd.Context(), network, keys, retired)
+	note, late := keyend.Judge(saved.Key, saved.LoggedAt)
+	if rejection, ok := errors.AsType[*protocol.Error](err); ok && late != nil && c != nil && rejection.Code == late.Code {
+		rejection.Message, rejection.Hint = source+" says that "+late.Message, late.Hint
+		r.keyEnded = true
+	}
 	if err != nil {
 		return r.conclude(err)
 	}
@@ -36,7 +42,7 @@ func verifySavedClaim(
 	if logged != nil && logged.Undated {
 		r.Open = append(r.Open, "when it was logged: the log's key has expired, and whoever still has it can backdate an entry")
 	}
-	if note, _ := keyend.Judge(saved.Key, saved.LoggedAt); note != "" {
+	if note != "" {
 		r.Changed = append(r.Changed, source+" says that "+note)
 	} else if hasExpired(c, keys) {
 		r.Changed = append(r.Changed, "its key has expired, and whoever still has it can backdate a claim")
@@ -46,12 +52,12 @@ func verifySavedClaim(
 }
 
 // refreshKeyFacts replaces the file's facts about the claim's key with those of the node that the user has
-// named, unless the file says that the claim was logged too late. It returns whose facts they are.
+// named, which may know of a later theft or of a correction. It returns whose facts they are.
 func refreshKeyFacts(cmd *cobra.Command, saved *proof.SavedClaim) (source string) {
 	const file = "the node that saved the file"
 	offline := cli.Flag(cmd, flagSavedKeys) == "true" || cli.Flag(cmd, cli.FlagLogKey) != ""
 	claim, err := protocol.ParseClaim([]byte(saved.Record))
-	if _, late := keyend.Judge(saved.Key, saved.LoggedAt); err != nil || late != nil || offline || !namesNode(cmd) {
+	if err != nil || offline || !namesNode(cmd) {
 		return file
 	}
 	node, err := cli.NewReader(cmd)
@@ -59,7 +65,7 @@ func refreshKeyFacts(cmd *cobra.Command, saved *proof.SavedClaim) (source string
 		return file
 	}
 	stored, _, err := cli.Get[client.StoredClaim](node, "/claims/"+claim.ID())
-	if err != nil || keyend.OfClaim(stored.Key).First().IsZero() {
+	if err != nil || stored.Key == nil {
 		return file // the report says that a later end is not ruled out
 	}
 	saved.Key, saved.LoggedAt = stored.Key, stored.LoggedAt

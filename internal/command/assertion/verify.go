@@ -139,6 +139,7 @@ type assertionReport struct {
 	Open        []string      `json:"notProved,omitzero"`
 	Changed     []string      `json:"changedSince,omitzero"`
 
+	keyEnded bool // the rejection is for that, so other keys would not help
 	payload  *protocol.AssertionPayload
 	says     words.Sentence
 	cautions []words.Sentence

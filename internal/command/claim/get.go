@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -112,11 +113,17 @@ func verifyHere(cmd *cobra.Command, claim *protocol.Claim, stored *client.Stored
 		verdict.Reason = "the node says that " + late.Message
 		verdict.Flags = nil
 	}
+	if verdict.Code == protocol.KeyNotFound && verdict.Key == nil && keyend.OfClaim(stored.Key).Disowned() {
+		verdict.Hint = "The domain has given up this key, so only the node's record shows whether the claim came first."
+	}
 	var tally outcomes
 	tally.add(verdict, err)
 	report := newVerifyReport(verdict, err)
 	if note != "" {
 		report.warnings = append(report.warnings, "the node says that "+note)
+	}
+	if end := tally.exit(); end != nil && cli.WantsJSON(cmd) { // the report takes the place of the claim
+		return cmp.Or(cli.PrintJSON(cmd, report), end)
 	}
 	if err := report.page(cmd.ErrOrStderr(), claim.ID()).Print(); err != nil {
 		return err

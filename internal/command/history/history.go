@@ -52,7 +52,7 @@ func printLogged(cmd *cobra.Command, h *client.History) error {
 	if h.Excluded == 0 {
 		return nil
 	}
-	return cli.Print(cmd, "This leaves out %s logged after the key was withdrawn, revoked or compromised.\n",
+	return cli.Print(cmd, "This leaves out %s logged after the key had expired or was withdrawn, revoked or compromised.\n",
 		cli.Plural(int(h.Excluded), "claim"))
 }
 

@@ -77,7 +77,7 @@ func warnOfAnchoredKey(cmd *cobra.Command, home *cli.Client, path string) {
 	if err != nil || !record.Issuer.HasAnchoredKey { // the next request reports a failure
 		return
 	}
-	cli.Note(cmd, "warning: your domain has anchored a key of its own. Once you publish the key below, your home can "+
+	cli.Note(cmd, "warning: your domain has anchored a key of its own. As long as it publishes the key for events, your home can "+
 		"also use it to sign and withdraw statements about files in your domain's name.")
 	cli.Note(cmd, "To avoid that, send events as another issuer under a subdomain, or sign them yourself with "+
 		"`mir claim sign`.")

@@ -139,7 +139,8 @@ func newKeyRevokeCommand() *cobra.Command {
 	AddSigningFlags(cmd)
 	cmd.Flags().Bool(flagVouch, true, "have the key that signs here vouch for what the revoked key signed before")
 	cmd.Flags().StringVar(&since, "compromised-at", "",
-		"the earliest time at which it may have been compromised, such as 2026-02-16T15:30:00Z or 2026-02-16")
+		"the earliest time at which it may have been compromised, such as 2026-02-16T15:30:00Z or 2026-02-16; "+
+			"you cannot change it to a later time")
 	return cmd
 }
 

@@ -47,7 +47,7 @@ func parseRecords(text string) (file keyFile, _ error) {
 	var owners []string
 	for i, line := range strings.Split(text, "\n") {
 		zone.read(line)
-		match := keyRecord.FindStringSubmatch(line)
+		match := keyRecord.FindStringSubmatch(strings.ReplaceAll(line, `" "`, "")) // a record may have several strings
 		if match == nil {
 			continue
 		}
@@ -114,8 +114,11 @@ func (z *zoneNames) domainsOf(owner string) (domains []string) {
 			}
 		}
 	}
-	if domains == nil {
-		return []string{""}
+	switch {
+	case domains != nil:
+		return domains
+	case strings.Contains(strings.TrimPrefix(owner, keyLabel), "."):
+		return []string{owner} // the label is missing, but the record is still no other domain's
 	}
-	return domains
+	return []string{""}
 }

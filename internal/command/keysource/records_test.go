@@ -38,6 +38,8 @@ func TestARecordNamesItsDomain(t *testing.T) {
 		`_mir-key.Shop.test. 300 IN TXT "RECORD"`:                                          "shop.test",
 		"  _mir-key.shop.test\ttext = \"RECORD\"\r":                                        "shop.test",
 		`_mir-key.shop.test descriptive text "RECORD"`:                                     "shop.test",
+		`bank.test. IN TXT "RECORD"`:                                                       "bank.test",
+		`_mir-key.a.test. TXT "` + record[:20] + `" "` + record[20:] + `"`:                 "a.test",
 		`_mir-key IN TXT "RECORD"`:                                                         "",
 		`_mir-key.eu IN TXT "RECORD"`:                                                      "",
 		"$ORIGIN shop.test.\n_mir-key IN TXT \"RECORD\"\n_mir-key.eu TXT \"RECORD\"":       "shop.test eu.shop.test",

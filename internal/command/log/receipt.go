@@ -181,7 +181,7 @@ func (r *receiptReport) verify(
 	if keyend.Published(key.Key).At(entry.IngestedAt) != "" {
 		return &cli.Rejection{
 			Fault:   "key",
-			Message: fmt.Sprintf("the key expired on %s, before the entry was made", cli.FormatDate(key.Key.Expires)),
+			Message: fmt.Sprintf("the key expired at %s, before the entry was made", cli.FormatTime(key.Key.Expires)),
 		}
 	}
 	if err := keys.CheckPolicy(checkpoint, "A new receipt has no cosignatures. After a few minutes, get it again "+

@@ -25,6 +25,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/keyhistory"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -82,16 +83,32 @@ func (p *Prover) ProveClaim(
 		_, _, err := g.saved.Claim.Verify(ctx, p.Network, keys)
 		return err
 	})
-	if err != nil && g.hasRemovedKey(ctx, claim) {
-		return nil, refusal.New(refusal.NotFound,
-			"ask "+claim.Host()+" to publish that key again in its mir.json, with an expiry time. The claim stays on "+
-				"record, and `mir claim get` shows when this node accepted it",
-			"%s no longer publishes the key that signed this claim, so nobody could verify a proof", claim.Host())
+	if ended := g.endedKey(ctx, claim, &facts.Key, err); ended != nil {
+		return nil, ended
 	}
 	if facts.Key.Status != "" { // only now, since the proof of a thief's claim is evidence too
 		g.saved.Claim.Key, g.saved.Claim.LoggedAt = &facts.Key, facts.LoggedAt
 	}
 	return g.saved, unprovable(err)
+}
+
+// endedKey returns the refusal for a claim that has failed verification because of what its domain has
+// done with the key, and otherwise nil.
+func (g *gathering) endedKey(ctx context.Context, claim *protocol.Claim, key *client.ClaimKey, failure error) error {
+	const stays = "the claim stays on record, and `mir claim get` shows when this node accepted it"
+	domain := claim.Host()
+	if rejection, ok := errors.AsType[*protocol.Error](failure); ok && rejection.Code == protocol.KeyExpired {
+		return refusal.New(refusal.NotFound, stays, "nobody could verify a proof, because %s", rejection.Message)
+	}
+	if failure == nil || !g.hasRemovedKey(ctx, claim) {
+		return nil
+	}
+	hint := stays
+	if !keyend.OfClaim(key).Disowned() {
+		hint = "ask " + domain + " to publish that key again in its mir.json, with an expiry time; " + stays
+	}
+	return refusal.New(refusal.NotFound, hint,
+		"%s no longer publishes the key that signed this claim, so nobody could verify a proof", domain)
 }
 
 // hasRemovedKey reports whether a claim's domain answers, and does not publish the claim's key.

@@ -122,23 +122,28 @@ func (j *Judge) claim(
 	if err != nil && ctx.Err() == nil {
 		j.Logger.Warn("cannot read what has become of a claim's key", "error", err)
 	}
-	if facts == nil {
-		return answer, nil
+	if facts != nil {
+		answer = withKeyFacts(answer, facts)
 	}
+	return answer, nil
+}
+
+// withKeyFacts adds to the verdict on a claim what has become of its key, which may turn it into a rejection.
+func withKeyFacts(answer client.Verdict, facts *keyhistory.Claim) client.Verdict {
 	answer.KeyStatus = &facts.Key
-	if !verdict.Accepted() {
-		return answer, nil
+	if answer.Code != "" {
+		return answer
 	}
 	note, late := keyend.Judge(&facts.Key, facts.LoggedAt)
 	if late != nil {
 		answer.Form, answer.Flags = "", nil
-		return rejected(answer, late.Code, late.Message, late.Hint), nil
+		return rejected(answer, late.Code, late.Message, late.Hint)
 	}
 	answer.Warning = note
-	if note == "" && slices.Contains(verdict.Flags, verifier.FlagKeyExpiredSince) { // no observer has logged that yet
+	if note == "" && slices.Contains(answer.Flags, verifier.FlagKeyExpiredSince) { // no observer has logged that yet
 		answer.Warning = "its key has since expired"
 	}
-	return answer, nil
+	return answer
 }
 
 func (j *Judge) statement(ctx context.Context, asker netip.Addr, s protocol.Statement) (client.Verdict, error) {

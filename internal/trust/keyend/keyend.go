@@ -62,6 +62,9 @@ func (e Ends) First() (first time.Time) {
 	return first
 }
 
+// Disowned reports whether the key is revoked or stolen, so that its domain must not publish it again.
+func (e Ends) Disowned() bool { return !e.Revoked.IsZero() || !e.Stolen.IsZero() }
+
 // JustAfter returns the end for a record that leaves the entries of its own millisecond alone, because
 // a log may have accepted those first. The zero time stays zero.
 func JustAfter(logged time.Time) time.Time {

@@ -13,7 +13,15 @@ import { checkMoves, succeeds } from "./moves.js";
 import { readRecord } from "./records.js";
 import { accuses, conclude } from "./report.js";
 import { loggedAt, Residence } from "./residence.js";
-import { actOf, decideOn, heldDomain, signatureOf, statementOf, timelyRevocations } from "./statement.js";
+import {
+  actOf,
+  decideOn,
+  heldDomain,
+  noteRemovedKeys,
+  signatureOf,
+  statementOf,
+  timelyRevocations,
+} from "./statement.js";
 
 /** @typedef {import("./records.js").Parsed} Parsed */
 /**
@@ -88,12 +96,16 @@ export async function decided(saved) {
   const { domain: shown } = heldDomain(answer.assertion);
   const dropped = Boolean(shown) && shown !== verified.present.domain;
   if (!s.by.issuer.domain && (dropped || s.by.silent || !trust.tokensOf)) return null;
+  noteRemovedKeys([s], [answer.assertion]);
   const [finding] = decideOn([s], "").findings;
   const onlyThen = s.by.keyring.vouched(signatureOf(s)) && !s.by.keyring.vouched({ key: s.key, logged: Date.now() });
   if (verified.logged.keyEnded && !finding.stolen && onlyThen) return null; // all depends on a time that is not proved
   const doubts = doubtsOf(s);
   if (s.by.homes.length < issuersIn(answer.proof).length) {
     doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");
+  }
+  if (s.keysRemoved) {
+    doubts.push("The node says that the domain used to publish a key of the issuer, and does not vouch for this one.");
   }
   if (undated(s.by, signatureOf(s))) {
     doubts.push(`The issuer's domain has revoked the key which signed ${s.id}, and no proof shows when.`);

@@ -1,7 +1,8 @@
 // A missing record can only weaken a verdict. assertions/proof/doubts.go does the same in Go, and explains the rules.
+import { endAt } from "../keyend.js";
 import { compromised } from "../keyring.js";
 import { changesOf, isElsewhere } from "./formerdomain.js";
-import { retired } from "./keys.js";
+import { disowned, retired } from "./keys.js";
 import { endsInTime, loggedBetween, signatureOf, timelyRevocations } from "./statement.js";
 import { dependsOnNotice } from "./thefts.js";
 
@@ -29,7 +30,7 @@ export function doubtsOf(s) {
         `The key that signed ${revocation} has been revoked or stolen, and the proof does not show that this came later.`,
       );
     } else if (!by.keyring.barred(signatureOf(r))) {
-      doubts.push(unvouched(by, revocation));
+      doubts.push(unvouched(by, r.key, revocation));
     }
   }
   return doubts.filter(Boolean);
@@ -41,7 +42,7 @@ export function doubtsOf(s) {
  */
 function doubtAbout(d, signature, record) {
   if (d.domain.keys.length === 0) return ""; // without a key, the domain can have declared nothing
-  if (!d.keyring.vouched(signature)) return unvouched(d, record);
+  if (!d.keyring.vouched(signature)) return unvouched(d, signature.key, record);
   if (!compromised(d.issuer.reported?.[signature.key], signature.logged) || d.keyring.barred(signature)) return "";
   return (
     `The key that signed ${record} is reported stolen, and the proof cannot show whether ${d.domain.name} has ` +
@@ -49,10 +50,23 @@ function doubtAbout(d, signature, record) {
   );
 }
 
-/** @param {Dossier} d @param {string} record */
-const unvouched = (d, record) =>
-  `There is no sign that ${d.issuer.domain ?? "the issuer's domain"} vouches for the key which signed ${record}. ` +
-  "Either the issuer's home added that key, or the domain does not publish it, or the node leaves out its endorsement.";
+/**
+ * unvouched returns the doubt about a record for whose key the domain does not vouch.
+ * @param {Dossier} d @param {string} key @param {string} record
+ */
+function unvouched(d, key, record) {
+  const { domain } = d.issuer;
+  const doubt = `There is no sign that ${domain ?? "the issuer's domain"} vouches for the key which signed ${record}.`;
+  const listed = d.domain.keys.find(({ fingerprint }) => fingerprint === key);
+  if ((domain && disowned(d, key)) || endAt({ revoked: listed?.ends.revoked })) {
+    return `${doubt} It has revoked that key, and no proof shows when.`;
+  }
+  if (listed) return `${doubt} That key had expired by then.`;
+  return (
+    `${doubt} Either the issuer's home added that key, or the domain does not publish it, or the node leaves out ` +
+    "its endorsement."
+  );
+}
 
 /**
  * doubtAboutNotices returns a doubt if the choice of a notice matters to a statement, to one of its revocations or to
