@@ -168,23 +168,30 @@ func (p *play) meanwhile(ctx context.Context, node NodeAddress, m *meanwhileChec
 		want = json.RawMessage("200")
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	fault := make(chan error, 1)
-	go func() { fault <- p.askOften(ctx, m.From, node.URL+path, within, want) }()
+	fault, answered := make(chan error, 1), make(chan struct{})
+	go func() {
+		ask := func() error { return p.askOnce(ctx, m.From, node.URL+path, within, want) }
+		fault <- p.askOften(ctx, ask, sync.OnceFunc(func() { close(answered) }))
+	}()
 	return func() error {
+		<-answered // otherwise a quick step would pass although nobody else was served
 		cancel()
 		return <-fault
 	}
 }
 
-// askOften repeats a request until the context ends or an answer is not as expected.
-func (p *play) askOften(ctx context.Context, from, at string, within time.Duration, want json.RawMessage) error {
+// askOften repeats a request until the context ends or an answer is not as expected. It calls answered
+// once it has judged the first answer, or when it returns.
+func (p *play) askOften(ctx context.Context, ask func() error, answered func()) error {
+	defer answered()
 	for ctx.Err() == nil {
 		offset := p.exchanges.offset()
 		// a request that was interrupted by the end is no failure
-		if err := p.askOnce(ctx, from, at, within, want); err != nil && ctx.Err() == nil {
+		if err := ask(); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("meanwhile another client was not served: %w", err)
 		}
 		p.exchanges.cut(offset) // successful ones would hide the others
+		answered()
 		wait.For(ctx, meanwhileEvery)
 	}
 	return nil
