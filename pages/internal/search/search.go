@@ -55,9 +55,9 @@ func (x *Index) Add(p Passage) {
 	})
 }
 
-// Find returns up to 20 passages that contain every word of the query, with the best first. Case,
-// punctuation and common English endings do not matter. Only the query's first eight words and
-// first 200 bytes count.
+// Find returns up to 20 passages that contain every word of the query, with the best first. If there
+// are none, it returns those that contain the most words. Case, punctuation and common English endings
+// do not matter. Only the query's first eight words and first 200 bytes count.
 func (x *Index) Find(query string) []Result {
 	terms := termsOf(query)
 	type match struct {
@@ -65,8 +65,13 @@ func (x *Index) Find(query string) []Result {
 		score int
 	}
 	var matches []match
+	most := 1
 	for i := range x.entries {
-		if score := x.entries[i].score(terms); score > 0 {
+		found, score := x.entries[i].score(terms)
+		if found > most {
+			matches, most = nil, found
+		}
+		if found == most {
 			matches = append(matches, match{&x.entries[i], score})
 		}
 	}
@@ -78,9 +83,9 @@ func (x *Index) Find(query string) []Result {
 	return results
 }
 
-// score is 0 if the passage lacks a term. A heading counts for more than any number of mentions,
-// so that long passages do not always win.
-func (e *entry) score(terms []string) (score int) {
+// score returns how many terms the passage has, and how well it matches them. A heading counts for more
+// than any number of mentions, so that long passages do not always win.
+func (e *entry) score(terms []string) (found, score int) {
 	for _, term := range terms {
 		points := min(strings.Count(e.body, term), 4)
 		if strings.Contains(e.heading, term) {
@@ -89,18 +94,18 @@ func (e *entry) score(terms []string) (score int) {
 		if strings.Contains(e.page, term) {
 			points += 3
 		}
-		if points == 0 {
-			return 0
+		if points > 0 {
+			found++
 		}
 		score += points
 	}
 	if e.Background {
-		return score
+		return found, score
 	}
 	if slices.ContainsFunc(e.Symptoms, func(symptom string) bool { return describes(terms, symptom) }) {
 		score += symptomPoints * len(terms)
 	}
-	return 2 * score
+	return found, 2 * score
 }
 
 // describes reports whether a symptom has all the terms. A single word, such as "key", names a topic
