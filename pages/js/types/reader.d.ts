@@ -79,6 +79,10 @@ export type Said = {
      */
     unverified?: string;
     /**
+     * the domain's own answer does not show that it vouches for the keys, as the node says
+     */
+    contradicted?: boolean;
+    /**
      * the hash of the file that it is about
      */
     file: string;

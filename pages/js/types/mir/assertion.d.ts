@@ -32,6 +32,7 @@ export declare function verifyAssertion(answer: any, trust: Trust): Promise<{
             domain: string;
             at: Date;
         }[];
+        keyEnded?: import("./keyend.js").Cause | undefined;
     };
     type: any;
     artifactHash: string;

@@ -28,7 +28,8 @@ export declare function forms(claim: ReturnType<typeof readClaim>): {
     fault: string;
 }[];
 /**
- * verifyClaim gives what a claim says, or throws a Rejection.
+ * verifyClaim gives what a claim says, or throws a Rejection. If `keyEnded` is set, the key has expired or is
+ * reported as stolen, and the claim counts only if a log had it before that.
  * @param {string | Bytes} claim as it was received @param {Policy & {keys: import("./keys.js").Keys}} options
  */
 export declare function verifyClaim(claim: string | Bytes, options: Policy & {
@@ -41,12 +42,14 @@ export declare function verifyClaim(claim: string | Bytes, options: Policy & {
     timestamp: string;
     keyFingerprint: string;
     record: string;
+    keyEnded?: import("./keyend.js").Cause | undefined;
 }>;
 /**
  * judge goes through the steps in their order. A Rejection is the first that fails.
  * @param {Bytes} bytes @param {(domain: string) => Promise<ReturnType<typeof readKeys>>} keysOf @param {Policy} policy
+ * @param {import("./keyend.js").Time} [logged] when a log took the claim, if that is proved
  */
-export declare function judge(bytes: Bytes, keysOf: (domain: string) => Promise<ReturnType<typeof readKeys>>, policy: Policy): Promise<{
+export declare function judge(bytes: Bytes, keysOf: (domain: string) => Promise<ReturnType<typeof readKeys>>, policy: Policy, logged?: import("./keyend.js").Time): Promise<{
     id: string;
     type: string;
     domain: string;
@@ -54,4 +57,5 @@ export declare function judge(bytes: Bytes, keysOf: (domain: string) => Promise<
     timestamp: string;
     keyFingerprint: string;
     record: string;
+    keyEnded?: import("./keyend.js").Cause | undefined;
 }>;

@@ -1,4 +1,4 @@
-export type Time = string | number | Date;
+export type Time = import("./keyend.js").Time;
 export type Signature = {
     key: string;
     logged: Time;
@@ -51,7 +51,7 @@ export type Reach = {
      */
     endorser: string;
 };
-/** @typedef {string | number | Date} Time in RFC 3339, or in milliseconds since 1970 */
+/** @typedef {import("./keyend.js").Time} Time */
 /** @typedef {{key: string, logged: Time}} Signature a key's verified signature, and when its record was logged */
 /** @typedef {{fingerprint: string, unseen?: boolean, removed?: Time, revoked?: Time, stolen?: Time}} DomainKey */
 /** @typedef {{by: string, key: string, logged?: Time, until?: Time, past?: Time}} Endorsement */
@@ -66,10 +66,6 @@ export type Reach = {
  * @property {number} inherited a successor vouches for it, or for its endorser
  * @property {string} endorser of the endorsement that lasts longest
  */
-/** millis returns a time in milliseconds. @param {Time} time */
-export declare const millis: (time: Time) => number;
-/** end returns when something ends, which is never if there is no time. @param {Time | undefined} time */
-export declare const end: (time: Time | undefined) => number;
 /**
  * compromised reports whether a signature was logged at or after the time since which others are said to have had its
  * key. A signature without a time is in doubt too.

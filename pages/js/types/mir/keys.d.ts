@@ -4,10 +4,11 @@ export type Key = {
     fingerprint: string;
     raw: Bytes;
     expires: bigint | null;
+    ends: import("./keyend.js").Ends;
 };
 export type Keys = (domain: string) => string | Bytes | Promise<string | Bytes>;
 /** @typedef {import("./bytes.js").Bytes} Bytes */
-/** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null}} Key expires: in nanoseconds */
+/** @typedef {{fingerprint: string, raw: Bytes, expires: bigint | null, ends: import("./keyend.js").Ends}} Key expires: in nanoseconds */
 /** @typedef {(domain: string) => string | Bytes | Promise<string | Bytes>} Keys gives a domain's mir.json */
 /**
  * verifies checks a signature in its normal form. It throws where the platform has no such algorithm.

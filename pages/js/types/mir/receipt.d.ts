@@ -14,7 +14,8 @@ export declare function readOrigin(name: string): {
 export declare function rootOf(entry: Bytes, index: bigint, last: bigint, path: string[]): string | null;
 /**
  * verifyReceipt gives the entry that a log is proved to have, or throws a Rejection. Compare its record with yours.
- * Cosigners whose keys cannot be found are left out.
+ * Cosigners whose keys cannot be found are left out. If `keyEnded` is set, the log's key has expired, or is revoked or
+ * stolen, so its holder may have backdated the entry.
  * @param {string} receipt @param {Trust} trust
  */
 export declare function verifyReceipt(receipt: string, trust: Trust): Promise<{
@@ -29,4 +30,5 @@ export declare function verifyReceipt(receipt: string, trust: Trust): Promise<{
         domain: string;
         at: Date;
     }[];
+    keyEnded?: import("./keyend.js").Cause | undefined;
 }>;

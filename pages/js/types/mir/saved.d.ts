@@ -31,6 +31,7 @@ export declare function verifySaved(page: string, trust: import("./receipt.js").
                 domain: string;
                 at: Date;
             }[];
+            keyEnded?: import("./keyend.js").Cause | undefined;
         };
         type: any;
         artifactHash: string;
@@ -75,6 +76,7 @@ export declare function verifySaved(page: string, trust: import("./receipt.js").
         timestamp: string;
         keyFingerprint: string;
         record: string;
+        keyEnded?: import("./keyend.js").Cause | undefined;
         logged: {
             origin: string;
             domain: string;
@@ -87,6 +89,7 @@ export declare function verifySaved(page: string, trust: import("./receipt.js").
                 domain: string;
                 at: Date;
             }[];
+            keyEnded?: import("./keyend.js").Cause | undefined;
         } | null;
     } | null;
 }>;
