@@ -13,7 +13,7 @@ import (
 // signer must continue the stolen key, or else vouch for it, and the last one in the logs decides. A proof
 // may lack the link or the order, and a signature is then in doubt if the choice matters to it.
 
-// standing is the right of a notice's signer to report a theft, as far as the proof shows it.
+// standing says how far the proof shows that the signer of a notice was entitled to report the theft.
 type standing int
 
 // A notice of a higher standing outranks all of a lower one.

@@ -23,7 +23,7 @@ var (
 	aliasTarget = regexp.MustCompile(`(?i)\s(?:CNAME|is an alias for|canonical name =)\s+(?P<name>[\w.-]+)`)
 )
 
-// keyFile is a file of keys.
+// keyFile holds the public keys that a user has given in a file, as TXT records or as a mir.json.
 type keyFile struct {
 	protocol.KeyFile
 	// domains has the domain that the record of each key names, or "" if it names none. It is nil for JSON.

@@ -13,10 +13,10 @@ import (
 // It therefore takes effect no earlier than an observer first saw it. As with a withdrawal, one observer is
 // enough, until this node or a quorum sees the key with a later expiry, or without one.
 
-// never is the expiry of a key that has none.
+// never stands in for a missing expiry, so that such a key compares as expiring last.
 var never = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// sight is the expiry with which a key was published at a time.
+// sight records when a key was seen in its domain, and the expiry that it was published with then.
 type sight struct{ at, expires time.Time }
 
 func sightOf(at time.Time, key protocol.DomainKey) sight {
