@@ -16,6 +16,8 @@
 // [Log.Add] queues a row, and one goroutine writes all that wait in one transaction, four times a
 // second. [Log.Write] has that happen at once, and returns when the row is on disk.
 //
+// Once 8,192 rows are complete, they are indexed (file.go) and compressed (pack.go).
+//
 // A [Log] is safe for concurrent use. docs/spec/storage.md has the format of its file.
 package audit
 
@@ -80,10 +82,13 @@ type Options struct {
 type Log struct {
 	o         Options
 	db        kv.DB
+	codec     codec
 	strangers *rate.Limiter
 	wake      chan struct{} // has the writer write at once
 	stop      context.CancelFunc
 	stopped   chan struct{}
+
+	damageNotes rate.Sometimes // logs a damaged pack the first time that one is met
 
 	mu      sync.Mutex
 	waiting *group
@@ -117,13 +122,14 @@ func Open(o Options) (*Log, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	db, err := kv.OpenFormat(o.DB, o.Path, format, rowsBucket, termsBucket, tilesBucket, rootsBucket)
+	db, err := kv.OpenFormats(o.DB, o.Path, formats, rowsBucket, termsBucket, tilesBucket, rootsBucket)
 	if err != nil {
 		return nil, err
 	}
 	l := &Log{
 		o: o, db: db, strangers: rate.NewLimiter(strangersPerSecond, strangersBurst), wake: make(chan struct{}, 1),
 		stopped: make(chan struct{}), waiting: &group{done: make(chan struct{})}, grown: make(chan struct{}),
+		codec: newCodec(),
 	}
 	if err := l.load(); err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -144,6 +150,14 @@ func (l *Log) Close() error {
 // Add queues a row, which is on disk within a second. It never blocks. Rows beyond a limit are only
 // counted, in a row of their own: those of strangers, and those for which the disk has no room.
 func (l *Log) Add(r Row) { l.add(&r) }
+
+// Omit counts a request for whose row there is no room. The count is written in a row of its own, at most
+// once a minute.
+func (l *Log) Omit() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.omitted++
+}
 
 func (l *Log) add(r *Row) *group {
 	r.time = l.o.Now()
@@ -282,7 +296,7 @@ func (l *Log) flush(last bool) {
 	l.waiting.rows, l.fault = all[:kept], g.err
 }
 
-// append writes rows, the tiles of the tree, and the index of segments that are full, in one transaction.
+// append writes rows, the tiles of the tree, and the index and the packs of full segments, in one transaction.
 func (l *Log) append(rows []Row) error {
 	first := l.tree.Size()
 	values, leaves := make([][]byte, len(rows)), make([]translog.Hash, len(rows))
@@ -306,7 +320,7 @@ func (l *Log) append(rows []Row) error {
 				return err
 			}
 		}
-		if err := indexRows(tx, indexed(first), indexed(grown.Size())); err != nil {
+		if err := l.in(tx).closeSegments(indexed(first), indexed(grown.Size())); err != nil {
 			return err
 		}
 		grown.Tiles(func(t translog.Tile, hashes []byte) {

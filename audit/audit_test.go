@@ -272,7 +272,7 @@ func TestFullDisk(t *testing.T) {
 
 func TestNewerFormat(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.db")
-	db, err := kv.OpenFormat(nil, path, "2")
+	db, err := kv.OpenFormat(nil, path, "3")
 	if err != nil || db.Close() != nil {
 		t.Fatal(err)
 	}

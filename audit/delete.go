@@ -3,7 +3,7 @@ package audit
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
+	"slices"
 
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -38,11 +38,11 @@ func (l *Log) Forget(ctx context.Context, account string) error {
 	}
 	return l.db.Update(func(tx kv.Tx) error {
 		var sequences []uint64
-		(&Query{Of: []string{account}}).each(tx, func(sequence uint64) bool {
-			sequences = append(sequences, sequence)
+		l.noteDamage((&Query{Of: []string{account}}).each(l.in(tx), func(row numbered) bool {
+			sequences = append(sequences, row.sequence)
 			return true
-		})
-		return remove(tx, sequences)
+		}))
+		return l.in(tx).remove(sequences)
 	})
 }
 
@@ -51,44 +51,84 @@ func (l *Log) expire() (more bool, err error) {
 	var sequences []uint64
 	oldest := l.o.Now().Add(-l.o.Keep)
 	err = l.db.View(func(tx kv.Tx) error {
-		c := tx.Bucket(rowsBucket).Cursor()
-		for k, v := c.First(); k != nil && stored(v).time().Before(oldest) && !more; k, v = c.Next() {
-			sequences = append(sequences, binary.BigEndian.Uint64(k))
+		l.noteDamage(l.in(tx).eachRow(0, tx.Bucket(rowsBucket).Sequence(), func(row numbered) bool {
+			if !row.time().Before(oldest) {
+				return false
+			}
+			sequences = append(sequences, row.sequence)
 			more = len(sequences) == maxExpired
-		}
+			return !more
+		}))
 		return nil
 	})
 	if err != nil || len(sequences) == 0 {
 		return false, err
 	}
-	// Proofs of later rows need the tiles above these, and not the leaves.
-	needed := tileKey(translog.Tile{Index: sequences[len(sequences)-1] / translog.TileWidth})
+	last := sequences[len(sequences)-1]
 	return more, l.db.Update(func(tx kv.Tx) error {
-		for bucket := tx.Bucket(tilesBucket); ; {
-			first, _ := bucket.Cursor().First()
-			if first == nil || bytes.Compare(first, needed) >= 0 {
-				return remove(tx, sequences)
-			}
-			if err := bucket.Delete(first); err != nil {
-				return err
-			}
+		if err := l.in(tx).remove(sequences); err != nil {
+			return err
 		}
+		if err := deleteBelow(tx.Bucket(rowsBucket), number(last)); err != nil { // only damaged packs are left there
+			return err
+		}
+		// Proofs of later rows need the tiles above these, and not the leaves.
+		return deleteBelow(tx.Bucket(tilesBucket), tileKey(translog.Tile{Index: last / translog.TileWidth}))
 	})
 }
 
-func remove(tx kv.Tx, sequences []uint64) error {
-	rows, index := tx.Bucket(rowsBucket), tx.Bucket(termsBucket)
-	for _, sequence := range sequences {
-		value := stored(rows.Get(number(sequence)))
-		if value == nil {
+func deleteBelow(bucket kv.Bucket, kept []byte) error {
+	for {
+		first, _ := bucket.Cursor().First()
+		if first == nil || bytes.Compare(first, kept) >= 0 {
+			return nil
+		}
+		if err := bucket.Delete(first); err != nil {
+			return err
+		}
+	}
+}
+
+// remove deletes the rows with these sequences, which are in order.
+func (tx rowTx) remove(sequences []uint64) error {
+	for len(sequences) > 0 {
+		count, _ := slices.BinarySearch(sequences, packOf(sequences[0])+packSize)
+		if err := tx.removeFromPack(sequences[:count]); err != nil {
+			return err
+		}
+		sequences = sequences[count:]
+	}
+	return nil
+}
+
+// removeFromPack deletes rows that one pack covers, whether they are packed or loose, and the index keys
+// that no other row needs.
+func (tx rowTx) removeFromPack(sequences []uint64) error {
+	bucket, first := tx.Bucket(rowsBucket), packOf(sequences[0])
+	rows, _ := tx.readRows(first, first+packSize) // a damaged pack has no rows that could be named
+	var kept []numbered
+	var needed, unneeded []termKey
+	for _, row := range rows {
+		if !slices.Contains(sequences, row.sequence) {
+			kept = append(kept, row)
+			needed = appendTermKeys(needed, row.terms(), row.indexedAt())
 			continue
 		}
-		for _, key := range appendTermKeys(nil, value.terms(), sequence) {
-			if err := index.Delete(key[:]); err != nil {
-				return err
-			}
+		unneeded = appendTermKeys(unneeded, row.terms(), row.indexedAt())
+	}
+	for i, key := range unneeded {
+		if slices.Contains(needed, key) || slices.Contains(unneeded[:i], key) {
+			continue
 		}
-		if err := rows.Delete(number(sequence)); err != nil {
+		if err := tx.Bucket(termsBucket).Delete(key[:]); err != nil {
+			return err
+		}
+	}
+	if len(rows) > 0 && rows[0].packed {
+		return tx.putPack(bucket, first, kept)
+	}
+	for _, sequence := range sequences {
+		if err := bucket.Delete(number(sequence)); err != nil {
 			return err
 		}
 	}

@@ -13,11 +13,14 @@ import (
 	"mirnode/translog"
 )
 
-// format is the version of audit.db.
-const format = "1"
+// format is the version of audit.db. A file of version 1 has no packs, and becomes one of this version
+// when it gets its first.
+const format = "2"
+
+var formats = []string{format, "1"}
 
 var (
-	rowsBucket  = []byte("rows")  // sequence → stored; the bucket's sequence is the size of the tree
+	rowsBucket  = []byte("rows")  // sequence → stored, or packKey → pack; the bucket's sequence is the size of the tree
 	termsBucket = []byte("terms") // termKey → nothing
 	tilesBucket = []byte("tiles") // level, index → hashes
 	rootsBucket = []byte("roots") // size of the tree → root, in JSON
@@ -41,7 +44,8 @@ func termOf(text string) term {
 // queries read its rows.
 const segmentRows = 1 << 13
 
-// termKey is a segment's number (4 bytes), a term, and the place of a row in the segment (2).
+// termKey is a segment's number (4 bytes), a term, and a place in the segment (2). That is the first
+// place of a pack that has the term, or the row's own place if version 1 has indexed the segment.
 type termKey [4 + len(term{}) + 2]byte
 
 func keyOf(t term, sequence uint64) (k termKey) {
@@ -63,32 +67,39 @@ func appendTermKeys(keys []termKey, terms [2]term, sequence uint64) []termKey {
 // indexed returns how many of so many rows are in full segments.
 func indexed(rows uint64) uint64 { return rows - rows%segmentRows }
 
-// eachRow passes the rows from one sequence up to another to visit.
-func eachRow(tx kv.Tx, from, to uint64, visit func(sequence uint64, row stored)) {
-	c := tx.Bucket(rowsBucket).Cursor()
-	for k, v := c.Seek(number(from)); k != nil && binary.BigEndian.Uint64(k) < to; k, v = c.Next() {
-		visit(binary.BigEndian.Uint64(k), v)
+// closeSegments indexes and packs the rows of full segments.
+func (tx rowTx) closeSegments(from, to uint64) error {
+	if from == to {
+		return nil
 	}
-}
-
-func indexRows(tx kv.Tx, from, to uint64) (err error) {
-	keys := make([]termKey, 0, 2*(to-from))
-	eachRow(tx, from, to, func(sequence uint64, row stored) { keys = appendTermKeys(keys, row.terms(), sequence) })
+	rows, err := tx.readRows(from, to)
+	if err != nil {
+		return err
+	}
+	var keys []termKey
+	for _, row := range rows {
+		keys = appendTermKeys(keys, row.terms(), packOf(row.sequence))
+	}
 	slices.SortFunc(keys, func(a, b termKey) int { return bytes.Compare(a[:], b[:]) })
 	index := tx.Bucket(termsBucket)
 	kv.Ascending(index)
-	for i := 0; i < len(keys) && err == nil; i++ {
-		err = index.Put(keys[i][:], nil)
+	for _, key := range slices.Compact(keys) {
+		if err := index.Put(key[:], nil); err != nil {
+			return err
+		}
 	}
-	return err
+	if err := tx.packRows(rows); err != nil {
+		return err
+	}
+	return tx.Bucket([]byte("meta")).Put([]byte("format"), []byte(format))
 }
 
-// appendSequences appends the rows with a term, from a sequence to the end of its segment.
-func appendSequences(found []uint64, index kv.Cursor, t term, from uint64) []uint64 {
-	first := keyOf(t, from)
+// appendPacks appends the packs that have rows with a term, from a sequence to the end of its segment.
+func appendPacks(found []uint64, index kv.Cursor, t term, from uint64) []uint64 {
+	first := keyOf(t, packOf(from))
 	prefix := first[:len(first)-2]
 	for k, _ := index.Seek(first[:]); bytes.HasPrefix(k, prefix); k, _ = index.Next() {
-		found = append(found, from-from%segmentRows+uint64(binary.BigEndian.Uint16(k[len(prefix):])))
+		found = append(found, packOf(indexed(from)+uint64(binary.BigEndian.Uint16(k[len(prefix):]))))
 	}
 	return found
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -38,29 +39,37 @@ type Page struct {
 // Read returns a page of the rows that are on disk.
 func (l *Log) Read(ctx context.Context, q Query) (page Page, err error) {
 	err = l.db.View(func(tx kv.Tx) (err error) {
-		rows, scanned := tx.Bucket(rowsBucket), 0
-		page.Next = rows.Sequence()
-		q.each(tx, func(sequence uint64) bool {
-			value := stored(rows.Get(number(sequence)))
-			wanted := value != nil && q.matches(value)
+		scanned := 0
+		page.Next = tx.Bucket(rowsBucket).Sequence()
+		l.noteDamage(q.each(l.in(tx), func(found numbered) bool {
+			wanted := q.matches(found.stored)
 			if scanned++; scanned > maxScanned || wanted && len(page.Rows) == q.Limit {
-				if page.Next, page.More = sequence, true; q.Newest {
+				if page.Next, page.More = found.sequence, true; q.Newest {
 					page.Next++
 				}
 				return false
 			}
 			if wanted {
-				row := client.ProvenRow{Row: string(value.row())}
+				row := client.ProvenRow{Row: string(found.row())}
 				if q.Proofs {
-					row.Proof, err = prove(ctx, tx, sequence, value)
+					row.Proof, err = prove(ctx, tx, found.sequence, found.stored)
 				}
 				page.Rows = append(page.Rows, row)
 			}
 			return err == nil
-		})
+		}))
 		return err
 	})
 	return page, err
+}
+
+// noteDamage logs that a pack cannot be read. Its rows are lost, but all others stay available.
+func (l *Log) noteDamage(err error) {
+	if err != nil {
+		l.damageNotes.Do(func() {
+			l.o.Logger.Error("some rows of the access log cannot be read; only a backup has them", "error", err)
+		})
+	}
 }
 
 func (q *Query) matches(s stored) bool {
@@ -68,54 +77,94 @@ func (q *Query) matches(s stored) bool {
 		(q.Match == nil || q.Match(s.row()))
 }
 
-// each passes the sequences that the index has for the query to visit, until that returns false.
-func (q *Query) each(tx kv.Tx, visit func(sequence uint64) bool) {
+// each passes the rows of the query's owners and subjects to visit, until that returns false. Its error is
+// that of a damaged pack, which it has passed over.
+func (q *Query) each(tx rowTx, visit func(numbered) bool) (damaged error) {
 	rows := tx.Bucket(rowsBucket)
 	oldest, _ := rows.Cursor().First()
 	if oldest == nil {
-		return
+		return nil
 	}
-	start, end := binary.BigEndian.Uint64(oldest), rows.Sequence()
+	start, end := packOf(binary.BigEndian.Uint64(oldest)), rows.Sequence()
 	if !q.Newest {
 		start = max(start, q.From)
 	} else if q.From > 0 {
 		end = min(end, q.From)
 	}
-	index := tx.Bucket(termsBucket).Cursor()
-	var found []uint64
-	var terms []term
+	s := search{Query: q, tx: tx, index: tx.Bucket(termsBucket).Cursor(), open: indexed(rows.Sequence()), visit: visit}
 	for _, of := range q.Of {
 		if of != "" {
-			terms = append(terms, termOf(of))
+			s.terms = append(s.terms, termOf(of))
 		}
 	}
 	for start < end {
 		from, to := start, end // within one segment
 		if q.Newest {
-			from = max(start, (end-1)/segmentRows*segmentRows)
+			from = max(start, indexed(end-1))
 			end = from
 		} else {
-			to = min(end, (start/segmentRows+1)*segmentRows)
+			to = min(end, indexed(start)+segmentRows)
 			start = to
 		}
-		found = found[:0]
-		if q.All || from >= indexed(rows.Sequence()) {
-			eachRow(tx, from, to, func(sequence uint64, row stored) {
-				if own := row.terms(); q.All || slices.Contains(terms, own[0]) || slices.Contains(terms, own[1]) {
-					found = append(found, sequence)
-				}
-			})
-		}
-		for _, t := range terms {
-			found = appendSequences(found, index, t, from)
-		}
-		if slices.Sort(found); q.Newest {
-			slices.Reverse(found)
-		}
-		for _, sequence := range slices.Compact(found) {
-			if sequence < to && !visit(sequence) {
-				return
-			}
+		if !s.inSegment(from, to) {
+			break
 		}
 	}
+	return s.damaged
+}
+
+// search is one pass of a query over the file. Its methods report whether the pass should go on.
+type search struct {
+	*Query
+	tx      rowTx
+	index   kv.Cursor
+	open    uint64 // the first sequence that is not indexed
+	terms   []term
+	visit   func(numbered) bool
+	damaged error
+}
+
+// inSegment visits the rows from one sequence up to another in the same segment.
+func (s *search) inSegment(from, to uint64) bool {
+	if from >= s.open {
+		return s.scan(from, to)
+	}
+	var packs []uint64
+	for first := packOf(from); s.All && first < to; first += packSize {
+		packs = append(packs, first)
+	}
+	for _, t := range s.terms {
+		packs = appendPacks(packs, s.index, t, from)
+	}
+	slices.Sort(packs)
+	if s.Newest {
+		slices.Reverse(packs)
+	}
+	for _, first := range slices.Compact(packs) {
+		if first < to && !s.scan(max(from, first), min(to, first+packSize)) {
+			return false
+		}
+	}
+	return true
+}
+
+// scan reads all rows from one sequence up to another, and visits those that the query asks for.
+func (s *search) scan(from, to uint64) bool {
+	var found []numbered
+	err := s.tx.eachRow(from, to, func(row numbered) bool {
+		if own := row.terms(); s.All || slices.Contains(s.terms, own[0]) || slices.Contains(s.terms, own[1]) {
+			found = append(found, row)
+		}
+		return true
+	})
+	s.damaged = cmp.Or(s.damaged, err)
+	if s.Newest {
+		slices.Reverse(found)
+	}
+	for _, row := range found {
+		if !s.visit(row) {
+			return false
+		}
+	}
+	return true
 }

@@ -45,9 +45,10 @@ func (l *Log) load() error {
 				return &kv.CorruptError{File: l.o.Path, Reason: "its last root: " + err.Error()}
 			}
 		}
-		if _, value := rows.Cursor().Seek(number(l.root.Size)); value != nil {
-			l.unrooted = stored(value).time()
-		}
+		l.noteDamage(l.in(tx).eachRow(l.root.Size, rows.Sequence(), func(first numbered) bool {
+			l.unrooted = first.time()
+			return false
+		}))
 		return nil
 	})
 	if err != nil || l.o.Public == nil {

@@ -3,6 +3,7 @@ package kv
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -13,6 +14,12 @@ var ErrFormat = errors.New("use a newer version of mir")
 // buckets. It writes nothing to one that exists, so that it opens on a full disk. Errors: ErrFormat, and
 // those of OpenBolt. A db that is not nil is used in place of the file.
 func OpenFormat(db DB, path, format string, buckets ...[]byte) (_ DB, err error) {
+	return OpenFormats(db, path, []string{format}, buckets...)
+}
+
+// OpenFormats is [OpenFormat] for a file that may have any of several formats. A new file gets the first.
+func OpenFormats(db DB, path string, formats []string, buckets ...[]byte) (_ DB, err error) {
+	format := formats[0]
 	if db == nil {
 		if db, err = OpenBolt(path, 2*time.Second); err != nil {
 			return nil, err
@@ -26,7 +33,7 @@ func OpenFormat(db DB, path, format string, buckets ...[]byte) (_ DB, err error)
 		return nil
 	})
 	switch {
-	case err != nil || found == format:
+	case err != nil || slices.Contains(formats, found):
 	case found != "":
 		err = fmt.Errorf("%s has format %q, and this version reads %q: %w", path, found, format, ErrFormat)
 	default:
