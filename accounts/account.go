@@ -75,6 +75,11 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator",
 			"this address is no longer allowed to sign up"))
 	}
+	if a.o.PayForAccount != nil {
+		if err := a.o.PayForAccount(); err != nil {
+			return nil, nil, err
+		}
+	}
 	if offer != nil {
 		offer.Admitted = true
 		if err := offersTable.put(a.keys, tx, l.Offer, offer); err != nil {

@@ -84,6 +84,9 @@ type Options struct {
 	Node string
 	// LinksChanged is called when there may be new [Accounts.LinkNotices]. It must not block; may be nil.
 	LinksChanged func()
+	// PayForAccount is called before an account is created, which its error prevents. It must not block;
+	// may be nil.
+	PayForAccount func() error
 }
 
 // Accounts are the accounts of a node.

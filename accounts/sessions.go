@@ -77,14 +77,8 @@ func (s *session) rotate(key []byte, now time.Time) string {
 // begin opens a session for an account, and removes those that have ended.
 func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, by string) (*Session, error) {
 	now := a.o.Now().UTC()
-	for _, key := range keysOf(tx.Bucket([]byte(sessionsTable)), id) {
-		s, err := sessionsTable.get(a.keys, tx, key)
-		if err == nil && !now.Before(s.expires()) {
-			err = sessionsTable.remove(tx, key)
-		}
-		if err != nil {
-			return nil, err
-		}
+	if err := a.makeRoomForSession(tx, id, now); err != nil {
+		return nil, err
 	}
 	key := slices.Concat(id, random(sessionBytes))
 	s := &session{Created: now, Used: now, Fresh: now, By: by, Device: d.String()}
@@ -95,6 +89,32 @@ func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, by strin
 	shown := s.shown(owner, id, key)
 	shown.Token = token
 	return shown, a.record(tx, id, Event{Kind: EventLogIn, Device: d.String()})
+}
+
+// maxSessions bounds the sessions of an account, since no storage budget may refuse a log-in.
+const maxSessions = 100
+
+// makeRoomForSession removes an account's expired sessions, and those that were used longest ago if the
+// account has too many.
+func (a *Accounts) makeRoomForSession(tx kv.Tx, id []byte, now time.Time) error {
+	var all []held
+	err := sessionsTable.each(a.keys, tx, id, func(key []byte, s *session) error {
+		all = append(all, held{session: s, key: bytes.Clone(key)})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(all, func(a, b held) int { return b.Used.Compare(a.Used) })
+	kept := 0
+	for _, s := range all {
+		if now.Before(s.expires()) && kept < maxSessions-1 {
+			kept++
+		} else if err := sessionsTable.remove(tx, s.key); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 var errNoSession = refuse(Unauthenticated, "log in", "there is no session, or it has ended")

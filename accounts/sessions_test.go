@@ -94,3 +94,18 @@ func TestEndingSessions(t *testing.T) {
 		t.Error("another person is logged out: ", err)
 	}
 }
+
+func TestAnAccountHasAtMostAHundredSessions(t *testing.T) {
+	n := open(t, accounts.SignupOpen)
+	var sessions []*accounts.Session
+	for range 101 {
+		sessions = append(sessions, n.logsIn("anna@example.org", accounts.NewNonce(), firefox))
+		n.wait(5 * time.Minute)
+	}
+	if _, err := n.Session(sessions[0].Token); err == nil {
+		t.Error("the oldest of 101 sessions still works, want it ended")
+	}
+	if _, err := n.Session(sessions[1].Token); err != nil {
+		t.Errorf("the second oldest session gave %v, want it to work", err)
+	}
+}

@@ -38,11 +38,12 @@ func newPeopleWithSignup(t *testing.T, signup accounts.Signup, change ...func(*s
 	t.Helper()
 	p := people{t: t, mail: make(chan *accounts.Mail, 100)}
 	dir := t.TempDir()
-	p.fixture = newFixture(t, append(append([]func(*setup){unlimited}, change...), with(func(o *api.Options) {
+	p.fixture = newFixture(t, append(append([]func(*setup){unlimited}, change...), func(s *setup) {
 		var err error
+		o := &s.api
 		o.Accounts, err = accounts.Open(accounts.Options{
 			Path: filepath.Join(dir, "accounts.db"), KeyFile: filepath.Join(dir, "key"), Signup: signup, URL: "https://node.example",
-			Mailer: p, Now: o.Now,
+			Mailer: p, Now: o.Now, DB: s.database("accounts"), PayForAccount: o.Storage.SignUp,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -52,7 +53,7 @@ func newPeopleWithSignup(t *testing.T, signup accounts.Signup, change ...func(*s
 				t.Error(err)
 			}
 		})
-	}))...)
+	})...)
 	return p
 }
 

@@ -38,10 +38,10 @@
 //	limit    budgets, semaphores and the pacing of clients
 //	metrics  the counters of requests
 //	wire     routes, reading requests, writing answers, and the table from errors to statuses
-//	auth     who sent a request, and its row in the access log
+//	auth     who sent a request, whether they can pay for it, and its row in the access log
 //
 // The others are parts, each for one audience. A part declares what it needs in its api.go, and its
-// routes with their budgets, deadlines and body limits in its routes.go.
+// routes with their payers, budgets, deadlines and body limits in its routes.go.
 //
 //	claimapi      claims and events
 //	assertionapi  assertions about files

@@ -19,6 +19,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/events"
 	"mirnode/hosted"
+	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/erasure"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/declaration"
@@ -60,6 +61,14 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 			Lifted:  func(ctx context.Context, id string) error { return own.RestoreName(ctx, id) },
 		})
 	}
+	if s.blocks {
+		var err error
+		s.api.Blocks, err = block.Open(block.Options{
+			Store: f.store, Decisions: f.decisionBook(t, s), Node: "node.example", Logger: s.api.Logger,
+			Issuers: func() block.Issuers { return directory },
+		})
+		must(t, err)
+	}
 	directory, err := issuers.New(issuers.Options{
 		Store: f.store, DNS: f.dns, Keys: f.domains, Home: "node.example", Now: s.api.Now, Withheld: s.api.Withheld,
 	})
@@ -72,6 +81,7 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 		own, err = hosted.New(t.Context(), hosted.Options{
 			Store: f.store, Directory: directory, DNS: f.dns, Home: "node.example", Network: protocol.Development, Policy: s.policy, Now: s.api.Now,
 			Sign: func(d protocol.IssuerDraft) (*protocol.Issuer, error) { return d.Sign(nodeKey) }, Withheld: s.api.Withheld,
+			Blocked: s.api.Blocks.WhyIssuerBlocked,
 		})
 		must(t, err)
 		options.Hosted = own

@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"mirnode/accounts"
-	"mirnode/api"
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/discovery"
@@ -31,10 +30,13 @@ import (
 // audited gives a fixture the access log and the feed.
 func audited(s *setup) { s.audited = true }
 
-func (f *fixture) addAudit(t testing.TB, o *api.Options) {
+func (f *fixture) addAudit(t testing.TB, s *setup) {
 	t.Helper()
 	var err error
-	o.Audit, err = audit.Open(audit.Options{Path: filepath.Join(f.dir, "audit.db"), Node: o.Domain, Public: f.store, Now: o.Now})
+	o := &s.api
+	o.Audit, err = audit.Open(audit.Options{
+		Path: filepath.Join(f.dir, "audit.db"), DB: s.database("audit"), Node: o.Domain, Public: f.store, Now: o.Now,
+	})
 	must(t, err)
 	o.Queries = &history.Queries{
 		Node: o.Domain, Network: protocol.Development, Counter: f.store, Log: o.Audit, Verifier: o.Verifier, Now: o.Now,
@@ -46,7 +48,7 @@ func (f *fixture) addAudit(t testing.TB, o *api.Options) {
 	}, discovery.PeerOptions{})
 	must(t, err)
 	f.feed = feed.Options{
-		Path: filepath.Join(f.dir, "feed.db"), Store: f.store, Node: o.Domain, Now: o.Now, HTTP: guarded,
+		Path: filepath.Join(f.dir, "feed.db"), DB: s.database("feed"), Store: f.store, Node: o.Domain, Now: o.Now, HTTP: guarded,
 		KeyFile: filepath.Join(t.TempDir(), "master"), MayCreate: func() bool { return true }, WatchEvery: 20 * time.Millisecond,
 		Keys: func(ctx context.Context, domain string) ([]protocol.DomainKey, error) {
 			report, err := f.domains.Keys(ctx, domain)

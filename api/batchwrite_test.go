@@ -113,17 +113,17 @@ func TestABatchCountsAgainstTheStorageBudget(t *testing.T) {
 		must(t, err)
 		t.Cleanup(func() { must(t, state.Close()) })
 		o.Storage, err = budget.Open(budget.Options{
-			Limits: budget.Limits{Domain: 20_000}, Store: state, Now: time.Now,
+			Limits: budget.Limits{Domain: 80_000}, Store: state, Now: time.Now,
 			Disk: func() budget.Disk { return budget.Disk{} }, Logger: slog.New(slog.DiscardHandler),
 		})
 		must(t, err)
 	}))
 	news := f.publisher(t, "News")
 	(&seller{news, "news.example"}).verifies(t, "news.example")
-	results, statuses := news.writes(t, news.newAssertions(40)...)
+	results, statuses := news.writes(t, news.newAssertions(100)...)
 	refused := slices.Index(statuses, 429)
 	if refused < 0 || !slices.Contains(statuses, 201) || !strings.Contains(results[refused].Message, "storage budget") {
-		t.Fatalf("40 assertions get the statuses %v, want 429 for those beyond 20,000 bytes", statuses)
+		t.Fatalf("100 assertions get the statuses %v, want 429 for those beyond 80,000 bytes", statuses)
 	}
 	id := news.asserts(t, "NOT_ISSUED_BY", file("an urgent denial"))
 	if _, statuses := news.writes(t, object{"assertionId": id, "revocation": news.revocation(id, "REVOKE")}); statuses[0] != 201 {

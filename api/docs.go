@@ -13,6 +13,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/moderation/budget"
 )
 
 //go:embed openapi.yaml
@@ -123,7 +124,7 @@ func (a *API) docsFile(c *gin.Context) error {
 
 // documentRoutes returns the routes that describe the API.
 func (a *API) documentRoutes() []wire.Route {
-	return wire.Group(wire.Route{Budget: a.limit.Read, Follower: wire.Public}, []wire.Route{
+	return wire.Group(wire.Route{Pays: budget.RowOnly, Budget: a.limit.Read, Follower: wire.Public}, []wire.Route{
 		{Pattern: "GET /openapi.json", Handle: a.openAPI},
 		{Pattern: "GET /docs", Handle: a.docsPage},
 		{Pattern: "GET /docs/:file", Handle: a.docsFile},

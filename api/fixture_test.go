@@ -32,6 +32,7 @@ import (
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
+	"mirnode/store/kv"
 	"mirnode/translog"
 	"mirnode/verifier"
 )
@@ -183,6 +184,8 @@ type fixture struct {
 	log     *syncBuffer
 	router  routers.Router
 	dns     *texts
+	// unchecked is set while requests are sent whose answers the document need not describe.
+	unchecked bool
 	// of one that is audited
 	feed     feed.Options
 	receiver *receiver
@@ -202,6 +205,9 @@ type setup struct {
 	audited   bool
 	policy    hosted.Policy
 	withholds bool // the operator can withhold assertions and issuers
+	blocks    bool // the operator can block domains and issuers
+	// database returns what to use in place of the file of the accounts, the access log or the feed, or nil.
+	database func(name string) kv.DB
 }
 
 // with changes the API's options.
@@ -248,6 +254,7 @@ func newFixture(t testing.TB, change ...func(*setup)) *fixture {
 	}
 	var err error
 	settings := setup{store: store.Options{Now: f.clock.Now, Log: ownLog(t, nodeOrigin)}}
+	settings.database = func(string) kv.DB { return nil }
 	settings.api = api.Options{
 		Keys: f.domains, Verifier: verifier.New(f.domains, verifier.Options{Now: f.clock.Now}),
 		Logger: slog.New(slog.NewTextHandler(f.log, nil)), Now: f.clock.Now, Domain: "node.example", Network: "development", Version: api.BuildVersion(), Requests: api.LogAll,
@@ -274,7 +281,7 @@ func newFixture(t testing.TB, change ...func(*setup)) *fixture {
 	})
 	directory = f.addIssuing(t, &settings)
 	if settings.audited {
-		f.addAudit(t, &settings.api)
+		f.addAudit(t, &settings)
 	}
 	settings.api.Store = f.store
 	if settings.api.Events != nil {
@@ -368,7 +375,9 @@ func (f *fixture) do(t testing.TB, r *http.Request) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
 	f.api.Handler().ServeHTTP(w, r)
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	f.check(t, r, w)
+	if !f.unchecked {
+		f.check(t, r, w)
+	}
 	return w
 }
 

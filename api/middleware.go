@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -66,8 +67,8 @@ func (a *API) middleware(c *gin.Context) {
 			a.recovered(c, id, fault)
 		}
 	}()
-	if a.auth.NoteKey(c); refused != nil {
-		a.wire.Fail(c, refused)
+	if err := cmp.Or(refused, a.auth.AdmitKey(c)); err != nil {
+		a.wire.Fail(c, err)
 	}
 	c.Next()
 }

@@ -47,7 +47,6 @@ func TestWhoMayDoWhat(t *testing.T) {
 	testtier.Long(t)
 	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
-	path := "/orgs/" + w.id
 	w.adopt(news)
 	// Keys from before the move, and those that they create, would not act for the organisation.
 	news.apiKey = members(t, owner.send("POST", "/issuers/"+news.id+"/api-keys", `{"label":"x"}`))["apiKey"].(string)
@@ -60,47 +59,7 @@ func TestWhoMayDoWhat(t *testing.T) {
 	news.apiKey, _ = news.newAPIKey(t, "lookup", "write", "manage", "claims", "events", "history", "audit")
 	shop.verifies(t, shop.domain)
 	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
-	signer := w.publish(shop.domain, shop.domain)
-
-	owner.send("POST", path+"/invitations", `{"email":"eve@example.org"}`)
-	eve := w.browser(browserUA)
-	<-w.mail
-	eve.logsIn("eve@example.org")
-	expect(t, eve.send("POST", path+"/invitations/answer", `{"accept":true}`), 200, "true")
-	account := members(t, eve.send("GET", "/auth/session", ""))["session"].(map[string]any)["account"].(string)
-	invited := func(*publisher, *testing.T) (target, body string) {
-		owner.send("POST", path+"/invitations", `{"email":"dan@example.org"}`)
-		return path + "/invitations/answer", `{"accept":false}`
-	}
-	joined := func(p *publisher, _ *testing.T) (target, body string) {
-		owner.send("POST", path+"/issuers", "", "x-api-key", p.apiKey)
-		return path + "/issuers/" + p.id, ""
-	}
-	claim := func(*publisher, *testing.T) (target, body string) { return "/claims", string(signer.claim(t).Raw()) }
-	batch := func(*publisher, *testing.T) (target, body string) {
-		return "/claims/batch", "[" + string(signer.claim(t).Raw()) + "]"
-	}
-	routes := append([]guardedRoute{
-		{"POST /claims", claim},
-		{"POST /claims/batch", batch},
-	}, slices.Insert(slices.Clone(guarded), len(guarded)-1, slices.Concat(w.auditedRoutes(), w.teamRoutes())...)...) // while the node has a key
-	routes = append(routes,
-		guardedRoute{"GET /orgs", fixed("/orgs", "")},
-		guardedRoute{"POST /orgs", fixed("/orgs", `{"name":"x"}`)},
-		guardedRoute{"GET /orgs/:orgId", fixed(path, "")},
-		guardedRoute{"POST /issuers", fixed("/issuers", `{"name":"x","organisation":"`+w.id+`"}`)},
-		guardedRoute{"POST /orgs/:orgId/issuers", fixed(path+"/issuers", "")},
-		guardedRoute{"PATCH /orgs/:orgId", fixed(path, `{"name":"x"}`)},
-		guardedRoute{"POST /orgs/:orgId/invitations", fixed(path+"/invitations", `{"email":"fay@example.org"}`)},
-		guardedRoute{"POST /orgs/:orgId/invitations/withdraw", fixed(path+"/invitations/withdraw", `{"email":"fay@example.org"}`)},
-		guardedRoute{"PATCH /orgs/:orgId/members/:account", fixed(path+"/members/"+account, `{"role":"admin"}`)},
-		guardedRoute{"GET /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
-		guardedRoute{"DELETE /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
-		guardedRoute{"DELETE /orgs/:orgId/members/:account", fixed(path+"/members/"+account, "")},
-		guardedRoute{"POST /orgs/:orgId/invitations/answer", invited},
-		guardedRoute{"DELETE /orgs/:orgId/issuers/:issuerId", joined},
-		guardedRoute{"DELETE /orgs/:orgId", fixed(path, "")},
-	)
+	routes := w.guardedRoutes(t, shop.domain)
 
 	var table rights
 	for _, r := range routes {
@@ -155,6 +114,55 @@ func TestWhoMayDoWhat(t *testing.T) {
 			t.Errorf("%s asks who is there, and is not in the table: %d %s", route, answer.Code, answer.Body)
 		}
 	}
+}
+
+// guardedRoutes returns a request for each route that needs somebody, apart from those under /auth/. They
+// must be sent in order. domain is the one that the issuer has verified.
+func (w *team) guardedRoutes(t *testing.T, domain string) []guardedRoute {
+	t.Helper()
+	owner, path := w.members[accounts.RoleOwner], "/orgs/"+w.id
+	signer := w.publish(domain, domain)
+
+	owner.send("POST", path+"/invitations", `{"email":"eve@example.org"}`)
+	eve := w.browser(browserUA)
+	<-w.mail
+	eve.logsIn("eve@example.org")
+	expect(t, eve.send("POST", path+"/invitations/answer", `{"accept":true}`), 200, "true")
+	account := members(t, eve.send("GET", "/auth/session", ""))["session"].(map[string]any)["account"].(string)
+	invited := func(*publisher, *testing.T) (target, body string) {
+		owner.send("POST", path+"/invitations", `{"email":"dan@example.org"}`)
+		return path + "/invitations/answer", `{"accept":false}`
+	}
+	joined := func(p *publisher, _ *testing.T) (target, body string) {
+		owner.send("POST", path+"/issuers", "", "x-api-key", p.apiKey)
+		return path + "/issuers/" + p.id, ""
+	}
+	claim := func(*publisher, *testing.T) (target, body string) { return "/claims", string(signer.claim(t).Raw()) }
+	batch := func(*publisher, *testing.T) (target, body string) {
+		return "/claims/batch", "[" + string(signer.claim(t).Raw()) + "]"
+	}
+	routes := append([]guardedRoute{
+		{"POST /claims", claim},
+		{"POST /claims/batch", batch},
+	}, slices.Insert(slices.Clone(guarded), len(guarded)-1, slices.Concat(w.auditedRoutes(), w.teamRoutes())...)...) // while the node has a key
+	routes = append(routes,
+		guardedRoute{"GET /orgs", fixed("/orgs", "")},
+		guardedRoute{"POST /orgs", fixed("/orgs", `{"name":"x"}`)},
+		guardedRoute{"GET /orgs/:orgId", fixed(path, "")},
+		guardedRoute{"POST /issuers", fixed("/issuers", `{"name":"x","organisation":"`+w.id+`"}`)},
+		guardedRoute{"POST /orgs/:orgId/issuers", fixed(path+"/issuers", "")},
+		guardedRoute{"PATCH /orgs/:orgId", fixed(path, `{"name":"x"}`)},
+		guardedRoute{"POST /orgs/:orgId/invitations", fixed(path+"/invitations", `{"email":"fay@example.org"}`)},
+		guardedRoute{"POST /orgs/:orgId/invitations/withdraw", fixed(path+"/invitations/withdraw", `{"email":"fay@example.org"}`)},
+		guardedRoute{"PATCH /orgs/:orgId/members/:account", fixed(path+"/members/"+account, `{"role":"admin"}`)},
+		guardedRoute{"GET /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
+		guardedRoute{"DELETE /orgs/:orgId/members/:account/credentials", fixed(path+"/members/"+account+"/credentials", "")},
+		guardedRoute{"DELETE /orgs/:orgId/members/:account", fixed(path+"/members/"+account, "")},
+		guardedRoute{"POST /orgs/:orgId/invitations/answer", invited},
+		guardedRoute{"DELETE /orgs/:orgId/issuers/:issuerId", joined},
+		guardedRoute{"DELETE /orgs/:orgId", fixed(path, "")},
+	)
+	return routes
 }
 
 func (w *team) withKey(name, apiKey string) asker {

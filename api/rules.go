@@ -114,6 +114,6 @@ func localSharing(o *Options) *sharing.Exchange {
 	}
 	return &sharing.Exchange{
 		Accounts: o.Accounts, Queries: o.Queries, Counter: o.Private.Counter(counter), Issuers: o.Issuers,
-		Public: counter, Events: o.Events, Blocks: o.Blocks,
+		Public: counter, Private: o.Private, Events: o.Events, Blocks: o.Blocks,
 	}
 }

@@ -45,7 +45,7 @@ func (a *API) build() []wire.Route {
 	a.auth = &auth.Authenticator{
 		Wire: a.wire, Limit: a.limit, Callers: o.Hosted, Issuers: o.Issuers, Peers: peers,
 		Organisations: rules.organisations, Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
-		Domain: o.Domain,
+		Domain: o.Domain, Storage: o.Storage, Blocks: o.Blocks,
 	}
 
 	started, logOrigin := o.Now(), ""
@@ -101,7 +101,7 @@ func (a *API) build() []wire.Route {
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
 	}
 	declarations := &declarationapi.API{
-		Wire: a.wire, Limit: a.limit, Declarations: o.Declarations, Withheld: o.Withheld,
+		Wire: a.wire, Limit: a.limit, Declarations: o.Declarations, Intake: rules.intake, Withheld: o.Withheld,
 	}
 	erasures := &erasureapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,

@@ -17,8 +17,11 @@ type StorageBudgets struct {
 
 	FreeBytes    int64 `json:"freeBytes"`    // 0 if the capacity is not known
 	ReserveBytes int64 `json:"reserveBytes"` // the free space that strangers cannot use
-	GrowthBytes  int64 `json:"growthBytes"`  // of the store, during the last day
-	// DaysLeft is the time until only the reserve is free. It is nil if the store is not growing, or if
+	GrowthBytes  int64 `json:"growthBytes"`  // of all the node's data, during the last day
+	// Files has the size of each file or folder in the data folder, by its name. Backups are left out. It is
+	// nil for a node on PostgreSQL.
+	Files map[string]int64 `json:"files,omitempty"`
+	// DaysLeft is the time until only the reserve is free. It is nil if the data is not growing, or if
 	// its capacity is not known.
 	DaysLeft *float64 `json:"daysLeft,omitempty"`
 	Filling  bool     `json:"filling,omitzero"` // less than a week is left
@@ -31,4 +34,7 @@ type StorageUser struct {
 	Bytes   int64  `json:"bytes"`
 	Exempt  bool   `json:"exempt,omitzero"`
 	Refused uint64 `json:"refused,omitzero"` // how often a record did not fit into its budget
+	// NoDomain is set for a sender without a verified domain. Domain then has the ID of its issuer or
+	// account, or "sign-ups" for all new accounts.
+	NoDomain bool `json:"noDomain,omitzero"`
 }

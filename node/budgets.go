@@ -2,10 +2,15 @@ package node
 
 import (
 	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/view"
@@ -38,7 +43,7 @@ func (p *parts) partnerDomains() (created, signedUp []string) {
 	return p.issuing.hosted.PartnerDomains()
 }
 
-// verifiedDomain is asked only about mirrored records, so the directory is open by then.
+// verifiedDomain is asked only about records that name an issuer, so the directory is open by then.
 func (p *parts) verifiedDomain(issuer string) string {
 	if domain, confirmed := p.issuing.directory.DomainOf(issuer); confirmed {
 		return domain
@@ -65,11 +70,37 @@ func (p *parts) dataDisk() (free, size uint64) {
 	return disk.Bavail * uint64(disk.Bsize), disk.Blocks * uint64(disk.Bsize)
 }
 
-// storeDisk measures the space of the store: its disk, or limits.store_mb if that leaves less. A node
-// cannot see the disk of a database.
-func (p *parts) storeDisk() budget.Disk {
-	stats := p.store.Stats()
-	disk := budget.Disk{Stored: stats.LogBytes + stats.IndexBytes}
+// dataSizes returns the bytes of each file or folder in data_dir. For the store, it counts the used
+// parts of the files, and on PostgreSQL that includes all other data. Backups come and go, so they are
+// left out.
+func (p *parts) dataSizes() map[string]int64 {
+	stats, storeFolder := p.store.Stats(), filepath.Dir(backup.LogFile)
+	sizes := map[string]int64{storeFolder: stats.LogBytes + stats.IndexBytes}
+	if p.sharing.onDatabase() {
+		return sizes
+	}
+	backups, _ := filepath.Rel(p.config.DataDir, p.config.Backup.Dir) // after an error they are elsewhere
+	// A file that cannot be read is left out, so the walk returns no error.
+	_ = fs.WalkDir(os.DirFS(p.config.DataDir), ".", func(path string, entry fs.DirEntry, _ error) error {
+		if path == storeFolder || (path == backups && path != ".") {
+			return fs.SkipDir
+		}
+		var file unix.Stat_t
+		if entry != nil && entry.Type().IsRegular() && unix.Stat(filepath.Join(p.config.DataDir, path), &file) == nil {
+			top, _, _ := strings.Cut(path, "/")
+			sizes[top] += min(file.Size, file.Blocks*512) // bbolt's files are sparse
+		}
+		return nil
+	})
+	return sizes
+}
+
+// storeDisk measures the space of the node's data: its disk, or limits.store_mb if that leaves less. A
+// node cannot see the disk of a database.
+func (p *parts) storeDisk() (disk budget.Disk) {
+	for _, size := range p.dataSizes() {
+		disk.Stored += size
+	}
 	if !p.sharing.onDatabase() {
 		free, size := p.dataDisk()
 		disk.Free, disk.Capacity = int64(free), int64(size)
@@ -82,8 +113,12 @@ func (p *parts) storeDisk() budget.Disk {
 
 func (p *parts) describeBudgets() *client.StorageBudgets {
 	status := p.budgets.Status()
-	if status != nil {
-		status.Postponed = p.store.Stats().Postponed
+	if status == nil {
+		return nil
+	}
+	status.Postponed = p.store.Stats().Postponed
+	if !p.sharing.onDatabase() {
+		status.Files = p.dataSizes()
 	}
 	return status
 }

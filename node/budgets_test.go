@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -142,5 +144,23 @@ func TestAFullStoreRefusesStrangersFirst(t *testing.T) {
 	if _, metrics := get(t, http.DefaultClient, n.Operator()+"/metrics"); !strings.Contains(metrics,
 		"mir_budget_refusals_total 1\n") {
 		t.Error("the metrics do not count the refusal")
+	}
+}
+
+func TestTheStatusCoversTheWholeDataFolder(t *testing.T) {
+	network := floodNetwork(t)
+	network.config.Storage.StoreMB = 2
+	n := network.run(t)
+	if b := n.status(t).Machine.Budgets; b.Full || b.Files["audit.db"] == 0 || b.Files["store"] == 0 {
+		t.Errorf("a new node reports %+v, want room, and the sizes of its store and its access log", b)
+	}
+	if err := n.stop(); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(network.config.DataDir, "other"), bytes.Repeat([]byte{1}, 2e6), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if b := network.run(t).status(t).Machine.Budgets; !b.Full || b.Files["other"] != 2e6 {
+		t.Errorf("with 2 MB in another file, the node reports %+v, want that file and no room", b)
 	}
 }

@@ -15,6 +15,7 @@ func (p *parts) privateEvents() *private.Events {
 	}
 	return &private.Events{
 		Store: p.store, KeyHistory: p.keyFacts.History, Revocations: p.revoking.journal, Forget: subjectTraces{p}.Forget,
+		IDs: p.issuing.directory.IDs,
 	}
 }
 

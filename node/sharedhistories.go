@@ -45,7 +45,7 @@ func (p *parts) openHistories(context.Context) (view.Part, error) {
 	}
 	exchange := &histories.Exchange{
 		Accounts: p.accounts, Counter: p.privateEvents().Counter(public), Issuers: p.issuing.directory,
-		Public: public, Events: p.events, Blocks: p.blocks, Questions: p.historyPeers(questions),
+		Public: public, Private: p.privateEvents(), Events: p.events, Blocks: p.blocks, Questions: p.historyPeers(questions),
 		Mirrored: mirroredNodes{p.federation.Registry()}, Lost: p.feed.EventsLost,
 		Queries: &history.Queries{
 			Node: p.config.Domain, Network: p.config.LogOrigin().Network, Key: p.key, Log: p.audit,

@@ -259,8 +259,25 @@ func (s *Store) PrivateOwner(ctx context.Context, subject string) (domain string
 // EachPrivate passes all private claims about a subject (in lower case) to visit, whichever issuer
 // they belong to. visit must neither wait nor call the store.
 func (s *Store) EachPrivate(ctx context.Context, subject string, visit func(r *Record, domain, typ string)) error {
+	return s.eachPrivate(ctx, subject, func(indexkey.Key) bool { return false }, visit)
+}
+
+// EachPrivateOf is [Store.EachPrivate] for the private claims of some issuers.
+func (s *Store) EachPrivateOf(
+	ctx context.Context, issuers []string, subject string, visit func(r *Record, domain, typ string),
+) error {
+	shelves := make([]uint64, len(issuers))
+	for i, issuer := range issuers {
+		shelves[i] = s.privateShelf(issuer)
+	}
+	return s.eachPrivate(ctx, subject, func(key indexkey.Key) bool { return !slices.Contains(shelves, key.IndexKey) }, visit)
+}
+
+func (s *Store) eachPrivate(
+	ctx context.Context, subject string, skip func(indexkey.Key) bool, visit func(r *Record, domain, typ string),
+) error {
 	return s.viewPrivate(ctx, func(db privatedb.DB) error {
-		keys := db.KeysAbout(s.subjectMark(subject))
+		keys := slices.DeleteFunc(db.KeysAbout(s.subjectMark(subject)), skip)
 		db.ExpectClaims(keys)
 		for _, key := range keys {
 			claim, err := db.Claim(key)

@@ -8,6 +8,7 @@ import (
 	"github.com/gin-gonic/gin"
 	"golang.org/x/sync/errgroup"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/hosted"
@@ -147,14 +148,14 @@ func (a *API) chargeItem(c *gin.Context, caller *hosted.Caller, item *batchItem)
 	return imports.Charge(c.Writer.Header(), key, 1)
 }
 
-// writeItem carries out one write. What a verified domain adds counts against its storage budget.
+// writeItem carries out one write. Unless that is a revocation, it counts against the issuer's storage budget.
 func (a *API) writeItem(ctx context.Context, caller hosted.Caller, item *batchItem) (err error) {
 	if err := item.check(ctx); err != nil {
 		return err
 	}
 	refund := func() {}
-	if caller.Domain != "" && item.outcome != writeRevoked {
-		if refund, err = a.Storage.Spend(budget.OfImported(item.document, caller.Domain)); err != nil {
+	if item.outcome != writeRevoked {
+		if refund, err = a.Storage.Spend(budget.OfImported(item.document, auth.SenderOf(&caller))); err != nil {
 			return err
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/api/internal/auth"
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
@@ -54,9 +53,7 @@ func (a *API) narrowToReader(c *gin.Context, r *RowRequest) (owner string, _ err
 		if err := a.Organisations.RowsForMember(&r.Query, s, r.Organisation); err != nil {
 			return "", err
 		}
-		row := auth.RowOf(c) // reading the log is logged
-		row.Keyed, row.Organisation = true, r.Organisation
-		return r.Organisation, nil
+		return r.Organisation, a.Auth.LogReading(c, r.Organisation)
 	}
 	caller, err := a.Auth.CallerFor(c, hosted.ScopeAudit)
 	if p, ok := errors.AsType[*wire.Problem](err); ok && p.Status == http.StatusUnauthorized && a.Auth.HasSession(c) {

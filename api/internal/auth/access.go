@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/hosted"
+	"mirnode/internal/moderation/budget"
 )
 
 // This file writes the access log. The middleware and the handlers fill a request's row, and the
@@ -22,6 +23,10 @@ type Row struct {
 	audit.Row
 	Keyed  bool // it has an API key or a program's token, right or wrong
 	logged bool
+
+	billing budget.Billing // if it differs from the route's
+	decided bool           // whether the sender is admitted
+	refused error          // why the sender is not admitted
 }
 
 type accessKey struct{}
@@ -47,21 +52,26 @@ func (r *Row) setCaller(caller *hosted.Caller) {
 	r.Organisation, r.Issuer, r.Name, r.Domain = caller.Organisation, caller.Issuer, caller.Name, caller.Domain
 }
 
-// NoteKey notes whose API key a request has, also on routes that need none. It comes first, since
-// the request may be refused before its key is looked at, or may revoke that key.
-func (a *Authenticator) NoteKey(c *gin.Context) {
+// AdmitKey notes whose API key a request has, also on routes that need none, and returns the refusal if
+// that issuer is not admitted. It comes first, since the request may be refused before its key is looked
+// at, or may revoke that key.
+func (a *Authenticator) AdmitKey(c *gin.Context) error {
 	keys := c.Request.Header[APIKeyHeader]
-	if a.Audit == nil || len(keys) == 0 || keys[0] == "" {
-		return
+	if len(keys) == 0 || keys[0] == "" {
+		return nil
 	}
 	row := RowOf(c)
-	if row.Keyed = true; a.Callers == nil || len(keys[0]) > maxAPIKey {
-		return
+	row.Keyed = true
+	if a.Callers == nil || len(keys[0]) > maxAPIKey {
+		return nil
 	}
-	if caller, err := a.Callers.Authenticate(keys[0]); err == nil {
-		row.setCaller(&caller)
-		row.Key = caller.KeyID
+	caller, err := a.Callers.Authenticate(keys[0])
+	if err != nil {
+		return nil //nolint:nilerr // only the routes that need a key refuse a wrong one
 	}
+	row.setCaller(&caller)
+	row.Key = caller.KeyID
+	return a.admit(c)
 }
 
 // NoteSubject notes what a partner learns about a subject, for the person behind it.
@@ -92,10 +102,18 @@ func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {
 }
 
 // LogAccess logs a request with a key, for an issuer or an organisation's log, or of a peer; and
-// one by which a person changes something, or tries to.
+// one by which a person changes something, or tries to. Its sender pays for the row.
 func (a *Authenticator) LogAccess(c *gin.Context) {
 	r := accessOf(c)
-	if a.Audit == nil || r == nil || r.logged || !r.Keyed && r.Issuer == "" && wire.Reads(c.Request.Method) {
+	if r == nil || (!r.Keyed && r.Issuer == "" && wire.Reads(c.Request.Method)) {
+		return
+	}
+	hasRoom := a.settle(c, r)
+	if a.Audit == nil || r.logged {
+		return
+	}
+	if !hasRoom {
+		a.Audit.Omit()
 		return
 	}
 	row := a.FinishRow(c, c.Writer.Status())

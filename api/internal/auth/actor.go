@@ -27,12 +27,12 @@ func (a *Authenticator) Actor(c *gin.Context) (*organisation.Actor, error) {
 		return actor, organisation.MayManage(&actor.Caller, id)
 	}
 	c.Writer.Header().Del("Access-Control-Allow-Origin")
-	if actor.Session, err = a.Person(c, false); err != nil {
+	if actor.Session, err = a.browserSession(c); err != nil {
 		return nil, err
 	}
 	if actor.Caller, err = a.Organisations.ActFor(c.Request.Context(), actor.Session, id); err != nil {
 		return nil, err
 	}
 	RowOf(c).setCaller(&actor.Caller)
-	return actor, nil
+	return actor, a.admit(c)
 }

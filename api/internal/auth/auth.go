@@ -2,8 +2,8 @@
 //
 // A program of an issuer sends an API key (apikey.go). A person's browser sends the cookie of a
 // session, and a person's program a token (session.go, cookies.go). A person acts for an issuer as
-// a member of its organisation (member.go). issuer.go admits requests that manage an issuer, and
-// access.go decides which requests get a row in the access log.
+// a member of its organisation (member.go). issuer.go admits requests that manage an issuer,
+// access.go decides which requests get a row in the access log, and payer.go has their senders pay.
 package auth
 
 import (
@@ -16,6 +16,8 @@ import (
 	"mirnode/audit"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/moderation/block"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/rules/organisation"
 	"mirnode/issuers"
 )
@@ -51,6 +53,9 @@ type Authenticator struct {
 	AccountsSealed bool               // there are accounts, and their master key is missing
 	Audit          *audit.Log         // nil for a node without an access log
 	Domain         string             // the node's own
+
+	Storage *budget.Ledger // nil for no storage budgets
+	Blocks  *block.List    // nil if nothing is blocked
 
 	// CrossOrigin checks the requests that a cookie authenticates. Its zero value is ready for use.
 	CrossOrigin http.CrossOriginProtection

@@ -15,7 +15,7 @@ func (a *Authenticator) memberCaller(
 	if a.Accounts == nil || len(c.Request.Header[APIKeyHeader]) > 0 || ReadCookie(c, SessionCookie) == "" {
 		return caller, false, nil
 	}
-	s, err := a.Person(c, false)
+	s, err := a.browserSession(c)
 	if err != nil {
 		return caller, true, err
 	}
@@ -23,6 +23,9 @@ func (a *Authenticator) memberCaller(
 		return caller, true, err
 	}
 	RowOf(c).setCaller(&caller)
+	if err := a.admit(c); err != nil {
+		return caller, true, err
+	}
 	if sensitive {
 		err = a.Accounts.Confirmed(s)
 	}

@@ -64,19 +64,43 @@ func (a *Authenticator) OfPerson(h PersonHandler, programs bool) wire.Handler {
 	}
 }
 
-// Person is session, and refuses programs unless they are allowed.
+// Person is [Authenticator.Session], but refuses programs unless they are allowed.
 func (a *Authenticator) Person(c *gin.Context, programs bool) (*accounts.Session, error) {
 	s, err := a.Session(c)
 	if err == nil && s.Scopes != nil && !programs {
-		err = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account",
-			"programs are not allowed to do this")
+		err = errProgram
 	}
 	return s, err
 }
 
+var errProgram = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account",
+	"programs are not allowed to do this")
+
 // Session returns the session of a request: of the token that a program sends, or of a browser's
-// cookie. Requests that other sites have a browser send are refused.
+// cookie. Requests that other sites have a browser send are refused. The person pays for the request,
+// unless it is a browser's read, which leaves nothing on disk.
 func (a *Authenticator) Session(c *gin.Context) (*accounts.Session, error) {
+	s, err := a.findSession(c)
+	if err != nil || (s.Scopes == nil && wire.Reads(c.Request.Method)) {
+		return s, err
+	}
+	if err := a.admit(c); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// browserSession returns the session of a person who acts for an issuer, and refuses programs. The
+// issuer pays for such a request, so the caller has to admit it.
+func (a *Authenticator) browserSession(c *gin.Context) (*accounts.Session, error) {
+	s, err := a.findSession(c)
+	if err == nil && s.Scopes != nil {
+		err = errProgram
+	}
+	return s, err
+}
+
+func (a *Authenticator) findSession(c *gin.Context) (*accounts.Session, error) {
 	if scheme, token, ok := strings.Cut(c.GetHeader("Authorization"), " "); ok && strings.EqualFold(scheme, "Bearer") {
 		s, err := a.Accounts.Session(token)
 		if RowOf(c).Keyed = true; err == nil {

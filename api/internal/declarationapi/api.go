@@ -13,7 +13,9 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/textfile"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/rules/intake"
 	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -27,17 +29,18 @@ type API struct {
 	Wire         *wire.Server
 	Limit        *limit.Set
 	Declarations *declaration.Service // nil: the node keeps none
-	Withheld     *withholding.List    // nil: nothing is withheld
+	Intake       *intake.Intake
+	Withheld     *withholding.List // nil: nothing is withheld
 }
 
 // Routes returns the routes for declarations. A submission may make the node look up a domain's
 // keys, so it is charged as a look-up.
 func (a *API) Routes() []wire.Route {
 	return []wire.Route{
-		{Pattern: "POST /declarations/:kind", Handle: a.submit, Budget: a.Limit.Lookup,
+		{Pattern: "POST /declarations/:kind", Pays: budget.ByRecord, Handle: a.submit, Budget: a.Limit.Lookup,
 			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody},
-		{Pattern: "GET /declarations/:kind", Handle: a.list, Budget: a.Limit.Read, Compress: wire.Always,
-			Follower: wire.Public, Cache: wire.Briefly},
+		{Pattern: "GET /declarations/:kind", Pays: budget.RowOnly, Handle: a.list, Budget: a.Limit.Read,
+			Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly},
 	}
 }
 
@@ -60,7 +63,7 @@ func (a *API) submit(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	appended, err := a.Declarations.Receive(c.Request.Context(), kind, textfile.Decode(body))
+	appended, err := a.Declarations.Receive(c.Request.Context(), kind, textfile.Decode(body), a.Intake.AdmitDeclaration)
 	if err != nil {
 		return err
 	}

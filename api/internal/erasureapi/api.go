@@ -14,6 +14,7 @@ import (
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/rules/partner"
 	"mirnode/protocol"
 )
@@ -29,9 +30,10 @@ type API struct {
 // Routes returns the routes for erasure requests. An issuer of any status may erase its claims.
 func (a *API) Routes() []wire.Route {
 	return []wire.Route{
-		{Pattern: "GET /erasures/:erasureId", Handle: a.show, Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline},
-		{Pattern: "POST /issuers/:issuerId/events/erase", Budget: a.Limit.Submit, Deadline: a.Limit.Work.Deadline,
-			Body: wire.MaxClaimBody, Category: audit.Configuration,
+		{Pattern: "GET /erasures/:erasureId", Pays: budget.RowOnly, Handle: a.show, Budget: a.Limit.Read,
+			Deadline: a.Limit.Work.Deadline},
+		{Pattern: "POST /issuers/:issuerId/events/erase", Pays: budget.Protected, Budget: a.Limit.Submit,
+			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody, Category: audit.Configuration,
 			Handle: a.Auth.Own(http.StatusCreated, hosted.ActionErase, a.Auth.ChargeWrite, a.request)},
 	}
 }

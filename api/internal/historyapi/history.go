@@ -18,6 +18,7 @@ import (
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/rules/partner"
 )
 
@@ -209,12 +210,23 @@ func (a *API) peerQueries(c *gin.Context) error {
 	if a.Queries == nil {
 		return refusal.ErrNoAccessLog
 	}
-	return a.answerPeer(c, a.Queries.Answer)
+	return a.answerPeer(c, func(ctx context.Context, body []byte) (string, any, error) {
+		peer, answer, err := a.Queries.Answer(ctx, body)
+		if err != nil {
+			return peer, nil, err
+		}
+		return peer, answer, a.Auth.AdmitPeer(c, peer, budget.RowOnly) // answering has changed nothing
+	})
 }
 
 // peerLinks is POST /peers/links.
 func (a *API) peerLinks(c *gin.Context) error {
-	charge := func(peer string) error { return a.Limit.Links.Spend(peer, 1) }
+	charge := func(peer string, billing budget.Billing) error {
+		if err := a.Limit.Links.Spend(peer, 1); err != nil {
+			return err
+		}
+		return a.Auth.AdmitPeer(c, peer, billing)
+	}
 	return a.answerPeer(c, func(ctx context.Context, body []byte) (string, any, error) {
 		return a.Sharing.Answer(ctx, body, charge)
 	})

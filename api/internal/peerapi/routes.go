@@ -6,12 +6,15 @@ import (
 	"strings"
 
 	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
 )
 
 // Routes returns the logs, which anybody can read, and what nodes ask each other.
 func (a *API) Routes() []wire.Route {
 	deadline := a.Limit.Work.Deadline
-	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Peer, Follower: wire.Public}, []wire.Route{
+	return slices.Concat(wire.Group(wire.Route{
+		Pays: budget.RowOnly, Budget: a.Limit.Peer, Follower: wire.Public,
+	}, []wire.Route{
 		{Pattern: "GET /log/checkpoint", Handle: a.checkpoint},
 		{Pattern: "GET /log/tile/*tile", Handle: a.tile, Deadline: deadline, Compress: hasEntries},
 		{Pattern: "GET /log/entries", Handle: a.entries, Deadline: deadline, Compress: wire.Always},
@@ -30,11 +33,14 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /records/fetch", Handle: a.fetchRecords, Deadline: fetchTime, Body: maxFetchBody,
 			Compress: wire.Always},
 	}), wire.Group(wire.Route{Budget: a.Limit.Peer}, []wire.Route{
-		{Pattern: "GET /log/index/keys", Handle: a.indexKeys, Deadline: deadline},
-		{Pattern: "POST /hint", Handle: a.hint, Deadline: deadline, Body: maxHintBody},
-		{Pattern: "POST /witness/add-checkpoint", Handle: a.addCheckpoint, Deadline: deadline, Body: maxWitnessBody},
+		{Pattern: "GET /log/index/keys", Pays: budget.RowOnly, Handle: a.indexKeys, Deadline: deadline},
+		{Pattern: "POST /hint", Pays: budget.ByRecord, Handle: a.hint, Deadline: deadline, Body: maxHintBody},
+		// A witness keeps one checkpoint of each log that it follows, and replaces it.
+		{Pattern: "POST /witness/add-checkpoint", Pays: budget.RowOnly, Handle: a.addCheckpoint, Deadline: deadline,
+			Body: maxWitnessBody},
 	}), []wire.Route{
-		{Pattern: "GET /log/proof", Handle: a.proof, Budget: a.Limit.Read, Deadline: deadline, Follower: wire.Public},
+		{Pattern: "GET /log/proof", Pays: budget.RowOnly, Handle: a.proof, Budget: a.Limit.Read, Deadline: deadline,
+			Follower: wire.Public},
 	})
 }
 

@@ -1,11 +1,14 @@
 package statusapi
 
-import "mirnode/api/internal/wire"
+import (
+	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
+)
 
 // Routes returns the routes that describe the node. Probes count against no budget, and each
 // process answers them for itself.
 func (a *API) Routes() []wire.Route {
-	return []wire.Route{
+	return wire.Group(wire.Route{Pays: budget.RowOnly}, []wire.Route{
 		{Pattern: "GET /node", Handle: a.describeNode, Budget: a.Limit.Read, Follower: wire.Public},
 		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always, Follower: wire.Public},
 		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always, Polled: true,
@@ -14,5 +17,5 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /healthz", Handle: a.healthz, Follower: wire.Served(wire.AtOnce)},
 		{Pattern: "GET /readyz", Handle: a.readyz, Deadline: a.Limit.Work.Deadline,
 			Follower: wire.Served(wire.AsProbe)},
-	}
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/rules/organisation"
 )
 
@@ -33,19 +34,26 @@ func (a *API) Routes() []wire.Route {
 	show, write, revoke := a.Auth.ShowWrite, a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	deadline := a.Limit.Work.Deadline
 	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Read}, []wire.Route{
-		{Pattern: "GET " + issuer + "/attention", Handle: a.acting(ok, show, a.attention)},
-		{Pattern: "GET " + issuer + "/conflicts", Handle: a.acting(ok, show, a.conflicts, "item", "cursor", "limit")},
-		{Pattern: "GET " + issuer + "/signing-keys", Handle: a.acting(ok, show, a.listKeys)},
+		{Pattern: "GET " + issuer + "/attention", Pays: budget.RowOnly, Handle: a.acting(ok, show, a.attention)},
+		{Pattern: "GET " + issuer + "/conflicts", Pays: budget.RowOnly,
+			Handle: a.acting(ok, show, a.conflicts, "item", "cursor", "limit")},
+		{Pattern: "GET " + issuer + "/signing-keys", Pays: budget.Protected, Handle: a.acting(ok, show, a.listKeys)},
 	}), wire.Group(wire.Route{
 		Budget: a.Limit.Submit, Deadline: deadline, Body: wire.MaxAccountBody, Category: audit.Configuration,
 	}, []wire.Route{
-		{Pattern: "POST " + issuer + "/attention/dismiss", Handle: a.acting(ok, write, a.dismiss)},
-		{Pattern: "PATCH " + issuer + "/signing-keys/:fingerprint", Handle: a.acting(ok, write, a.noteKey)},
-		{Pattern: "POST " + issuer + "/key-requests", Handle: a.acting(http.StatusCreated, write, a.requestKey)},
-		{Pattern: "POST " + issuer + "/key-requests/:fingerprint/approve", Handle: a.acting(ok, write, a.approveKey)},
-		{Pattern: "DELETE " + issuer + "/key-requests/:fingerprint", Handle: a.acting(ok, revoke, a.declineKey)},
-		{Pattern: "POST /auth/lost-device", Handle: a.Auth.WithAccounts(a.Auth.OfPerson(a.loseDevice, false)),
-			Budget: a.Limit.LogIn, Category: audit.Authentication},
+		{Pattern: "POST " + issuer + "/attention/dismiss", Pays: budget.BySender,
+			Handle: a.acting(ok, write, a.dismiss)},
+		{Pattern: "PATCH " + issuer + "/signing-keys/:fingerprint", Pays: budget.BySender,
+			Handle: a.acting(ok, write, a.noteKey)},
+		{Pattern: "POST " + issuer + "/key-requests", Pays: budget.BySender,
+			Handle: a.acting(http.StatusCreated, write, a.requestKey)},
+		{Pattern: "POST " + issuer + "/key-requests/:fingerprint/approve", Pays: budget.BySender,
+			Handle: a.acting(ok, write, a.approveKey)},
+		{Pattern: "DELETE " + issuer + "/key-requests/:fingerprint", Pays: budget.Protected,
+			Handle: a.acting(ok, revoke, a.declineKey)},
+		{Pattern: "POST /auth/lost-device", Pays: budget.Protected,
+			Handle: a.Auth.WithAccounts(a.Auth.OfPerson(a.loseDevice, false)), Budget: a.Limit.LogIn,
+			Category: audit.Authentication},
 	}))
 }
 

@@ -1,11 +1,14 @@
 package verifyapi
 
-import "mirnode/api/internal/wire"
+import (
+	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
+)
 
 // Routes returns the routes for verification and for keys.
 func (a *API) Routes() []wire.Route {
 	deadline := a.Limit.Work.Deadline
-	return wire.Group(wire.Route{Follower: wire.Public}, []wire.Route{
+	return wire.Group(wire.Route{Pays: budget.RowOnly, Follower: wire.Public}, []wire.Route{
 		{Pattern: "POST /verify", Handle: a.verifyDocument, Budget: a.Limit.Verify, Deadline: deadline,
 			Body: maxVerifyBody},
 		{Pattern: "GET /domains/:domain/keys", Handle: a.domainKeys, Budget: a.Limit.Read, Deadline: deadline},

@@ -3,13 +3,15 @@ package web
 import (
 	"mirnode/api/internal/assertionapi"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
 )
 
 // Routes returns the pages that need no account, and what they load.
 func (a *API) Routes() []wire.Route {
 	page := a.Wire.ForPeople
 	public := wire.Route{
-		Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline, Follower: a.Wire.PublicLink, Cache: wire.Briefly,
+		Pays: budget.RowOnly, Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline, Follower: a.Wire.PublicLink,
+		Cache: wire.Briefly,
 	}
 	return wire.Group(public, []wire.Route{
 		{Pattern: "GET /", Handle: page(a.lookupPage), Compress: wire.Always},

@@ -1,6 +1,9 @@
 package webdirectory
 
-import "mirnode/api/internal/wire"
+import (
+	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
+)
 
 // Routes returns the pages that have no answer for programs. The parts that answer GET /claims and
 // GET /issuers/{issuerId} pass browsers on to [API.ClaimsPage] and [API.IssuerPage].
@@ -8,7 +11,7 @@ func (a *API) Routes() []wire.Route {
 	page := func(pattern string, handle wire.Handler) wire.Route {
 		return wire.Route{
 			Pattern: pattern, Handle: a.Wire.ForPeople(handle), Budget: a.Limit.Read, Deadline: a.Limit.Work.Deadline,
-			Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly,
+			Pays: budget.RowOnly, Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly,
 		}
 	}
 	return []wire.Route{

@@ -6,6 +6,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/internal/moderation/budget"
 )
 
 // Routes returns the pages of the portal.
@@ -16,7 +17,9 @@ func (a *API) Routes() []wire.Route {
 			return a.portalPage(c, cmp.Or(c.Param("tab"), usual))
 		}))
 	}
-	return wire.Group(wire.Route{Budget: a.Limit.LogIn, Deadline: a.Limit.Work.Deadline}, []wire.Route{
+	return wire.Group(wire.Route{
+		Pays: budget.RowOnly, Budget: a.Limit.LogIn, Deadline: a.Limit.Work.Deadline,
+	}, []wire.Route{
 		{Pattern: "GET /portal", Handle: page("overview")},
 		{Pattern: "GET /portal/:tab", Handle: page("overview")},
 		{Pattern: "GET /portal/dns", Handle: a.Wire.ForPeople(a.Auth.WithAccounts(a.recordsPage))},

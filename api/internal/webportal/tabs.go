@@ -9,7 +9,6 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/auditapi"
-	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
@@ -121,8 +120,9 @@ func portalRows(a *API, c *gin.Context, v *portal.View) (err error) {
 	if a.Audit == nil {
 		return refusal.ErrNoAccessLog
 	}
-	row := auth.RowOf(c) // reading the log is logged
-	row.Keyed, row.Organisation = true, v.Organisation.ID
+	if err := a.Auth.LogReading(c, v.Organisation.ID); err != nil {
+		return err
+	}
 	q := audit.Query{Newest: true, Limit: wire.DefaultPage}
 	a.Organisations.RowsOf(&q, v.Organisation.ID)
 	if q.From, err = wire.CursorNumber(cmp.Or(v.Query.Get("cursor"), "0")); err != nil {

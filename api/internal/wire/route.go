@@ -12,6 +12,7 @@ import (
 
 	"mirnode/api/internal/limit"
 	"mirnode/audit"
+	"mirnode/internal/moderation/budget"
 )
 
 // Handler answers a request, or returns the error to answer with.
@@ -24,6 +25,8 @@ type Route struct {
 	Pattern string
 	Handle  Handler
 
+	// Pays says who pays for what the request leaves on disk. Package auth enforces it.
+	Pays budget.Billing
 	// Budget is the client's budget that each request counts against; nil for none.
 	Budget *limit.Budget[netip.Addr]
 	// Deadline bounds the request. A route that waits for something needs one, and a route that
@@ -102,11 +105,12 @@ func (srv *Server) PublicLink(r *http.Request) Serving {
 	return Public(r)
 }
 
-// Group gives routes the Budget, Deadline, Body, Follower, Cache and Category of shared where they
+// Group gives routes the Pays, Budget, Deadline, Body, Follower, Cache and Category of shared where they
 // have none of their own, and its NoHead.
 func Group(shared Route, routes []Route) []Route {
 	for i := range routes {
 		r := &routes[i]
+		r.Pays = cmp.Or(r.Pays, shared.Pays)
 		r.Budget, r.Deadline = cmp.Or(r.Budget, shared.Budget), cmp.Or(r.Deadline, shared.Deadline)
 		r.Body, r.Category = cmp.Or(r.Body, shared.Body), cmp.Or(r.Category, shared.Category)
 		r.NoHead, r.Cache = r.NoHead || shared.NoHead, cmp.Or(r.Cache, shared.Cache)

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,14 +11,21 @@ import (
 	"mirnode/internal/command/cli"
 )
 
-// maxUserLines is how many of the domains that store the most get a line.
-const maxUserLines = 5
+const (
+	// maxUserLines is how many of the domains that store the most get a line.
+	maxUserLines = 5
+	// maxFiles is how many parts of the data folder are named.
+	maxFiles = 4
+)
 
 // budgets shows who has used the most disk space today, and how long the disk will last.
 func (s *screen) budgets() {
 	b := s.Machine.Budgets
 	if b == nil {
 		return
+	}
+	if len(b.Files) > 0 {
+		s.Add("data folder", describeFiles(b.Files))
 	}
 	s.Addf("today", "strangers have stored %s", usedOf(b.StrangersBytes, b.StrangersLimit))
 	for _, user := range b.Largest[:min(len(b.Largest), maxUserLines)] {
@@ -25,6 +34,8 @@ func (s *screen) budgets() {
 			s.Addf("stored by", "%s: %s (exempt)", user.Domain, usedOf(user.Bytes, 0))
 		case s.isBlocked(user.Domain):
 			s.Addf("stored by", "%s: %s (blocked)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
+		case user.NoDomain:
+			s.Addf("stored by", "%s: %s (no domain)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
 		case user.Refused > 0:
 			s.Addf("stored by", "%s: %s, and refused %s", user.Domain, usedOf(user.Bytes, b.DomainLimit),
 				cli.Plural(int(user.Refused), "time"))
@@ -41,13 +52,25 @@ func (s *screen) budgets() {
 	}
 	switch {
 	case b.Full:
-		s.needs("the disk is almost full, so the node stores no new records from strangers",
+		s.needs("the disk is almost full, so the node stores nothing new for strangers",
 			"Free some space or enlarge the disk. The manual has more: /manual/reference/budgets")
 	case b.Filling && b.DaysLeft != nil:
-		s.needs(fmt.Sprintf("the store grows by %s a day, so the node will refuse strangers within %s",
+		s.needs(fmt.Sprintf("the data grows by %s a day, so the node will refuse strangers within %s",
 			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
 			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/reference/budgets")
 	}
+}
+
+// describeFiles adds up the data folder, and names its largest parts.
+func describeFiles(sizes map[string]int64) string {
+	largestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(sizes[b], sizes[a]), cmp.Compare(a, b)) }
+	var total int64
+	var parts []string
+	for _, name := range slices.SortedFunc(maps.Keys(sizes), largestFirst) {
+		total += sizes[name]
+		parts = append(parts, name+" "+usedOf(sizes[name], 0))
+	}
+	return usedOf(total, 0) + ": " + strings.Join(parts[:min(len(parts), maxFiles)], ", ")
 }
 
 // blocksOf returns the node's blocks if its status lists domains. It returns nil if the node does not

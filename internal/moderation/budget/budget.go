@@ -19,6 +19,13 @@
 // Anybody with a domain can sign up where the operator allows it. Such a partner is not exempt. It
 // passes the same checks with larger limits, and is counted apart from the strangers.
 //
+// # Requests
+//
+// Records are not all that reaches the disk. A request with an API key, a session or a peer's signature
+// leaves a row in the access log, and may store an invitation or a webhook. Its route has a [Billing],
+// which says what its sender pays for (request.go). Senders without a verified domain cost nothing, so
+// they are counted apart from all domains.
+//
 // # Replays
 //
 // A signature shows who made a claim, but not who sent it. Callers therefore charge only verified
@@ -94,6 +101,8 @@ type Ledger struct {
 	accounts  map[payer]*account
 	strangers int64 // bytes of all strangers
 	signedUp  int64 // bytes of all partners that signed themselves up
+	noDomain  int64 // bytes of all senders without a verified domain
+	overdrawn int64 // bytes of all rows that were kept although they did not fit
 	refused   uint64
 	warned    bool // the log has said that the budget of all strangers is used up today
 	charged   *simplelru.LRU[[32]byte, int64]
@@ -110,11 +119,12 @@ type Ledger struct {
 	wasFull       bool
 }
 
-// payer names an account: a stranger's registrable domain, or an exempt domain.
+// payer names an account: a stranger's registrable domain, an exempt domain, or a sender without one.
 type payer struct {
 	Domain   string `json:"domain"`
 	Exempt   bool   `json:"exempt,omitzero"`
 	SignedUp bool   `json:"signedUp,omitzero"`
+	NoDomain bool   `json:"noDomain,omitzero"` // Domain has the ID of an issuer or an account instead
 	// Home is set for a verified domain's share, so that no home can use up the share at another. It is a
 	// hash of the home's domain, which keeps the saved accounts small.
 	Home uint64 `json:"home,omitzero"`
@@ -126,7 +136,12 @@ type account struct {
 	refused uint64
 }
 
-func (a *account) total() int64 { return a.bytes[ordinary] + a.bytes[old] + a.bytes[padded] }
+func (a *account) total() (bytes int64) {
+	for _, ofClass := range a.bytes {
+		bytes += ofClass
+	}
+	return bytes
+}
 
 // Open returns a ledger with the accounts that were saved last.
 func Open(o Options) (*Ledger, error) {
@@ -168,6 +183,9 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 	who := l.choosePayer(c, share)
 	if err := l.check(who, c); err != nil {
 		return nil, err
+	}
+	if c.isChange && !l.fits(who, c) {
+		c.class = margin
 	}
 	l.add(who, c.class, c.bytes)
 	l.charged.Add(c.record, c.bytes)
@@ -227,6 +245,9 @@ func (l *Ledger) choosePayer(c Charge, share payer) payer {
 }
 
 func (l *Ledger) payerOf(c Charge) payer {
+	if c.domain == "" {
+		return payer{Domain: c.sender, NoDomain: true}
+	}
 	exempt, partner := l.partners[c.domain]
 	if c.domain == l.options.Own || exempt {
 		return payer{Domain: c.domain, Exempt: true}
@@ -241,8 +262,11 @@ func (l *Ledger) payerOf(c Charge) payer {
 
 // limitsOf returns the limit of a payer that is not exempt, and the limit and the usage of its group.
 func (l *Ledger) limitsOf(who payer) (own, group int64, used *int64) {
-	if who.SignedUp {
+	switch {
+	case who.SignedUp:
 		return signedUpFactor * l.options.Domain, signedUpFactor * l.options.Strangers, &l.signedUp
+	case who.NoDomain:
+		return l.options.Domain, l.options.Strangers, &l.noDomain
 	}
 	return l.options.Domain, l.options.Strangers, &l.strangers
 }
@@ -252,7 +276,7 @@ func (l *Ledger) turnDay() time.Time {
 	now := l.options.Now()
 	if today := now.UTC().Truncate(day); !today.Equal(l.today) {
 		l.today, l.accounts, l.warned = today, make(map[payer]*account), false
-		l.strangers, l.signedUp = 0, 0
+		l.strangers, l.signedUp, l.noDomain, l.overdrawn = 0, 0, 0, 0
 	}
 	return now
 }
@@ -266,9 +290,12 @@ func (l *Ledger) check(who payer, c Charge) error {
 	if l.isFull() {
 		l.refused++
 		l.short = true
-		return errDiskFull
+		return diskFull(c)
 	}
 	a := cmp.Or(l.accounts[who], &account{})
+	if c.isChange && l.fitsMargin(who, a, c) {
+		return nil
+	}
 	message, hint := l.overDomain(who, a, c)
 	switch {
 	case message != "":
@@ -278,6 +305,10 @@ func (l *Ledger) check(who payer, c Charge) error {
 		}
 	case l.overTotal(who, a, c):
 		message, hint = "this node has stored as much as it accepts from other domains in one day", askOperator
+		if who.NoDomain {
+			message = "this node has stored as much as it accepts in one day from senders without a verified domain"
+			hint = verifyDomain
+		}
 		if !l.warned {
 			l.warned = true
 			l.options.Logger.Warn("strangers have used up their daily storage budget; `mir status` shows who "+
@@ -290,7 +321,11 @@ func (l *Ledger) check(who payer, c Charge) error {
 	return &refusal.Error{Kind: refusal.TooMany, Message: message, Hint: hint, RetryAfter: l.today.Add(day).Sub(now)}
 }
 
-const askOperator = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
+const (
+	askOperator  = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
+	verifyDomain = "try again after midnight UTC; an issuer with a verified domain has a larger budget"
+	withoutKey   = "send public look-ups without an API key, or try again after midnight UTC"
+)
 
 // overDomain explains why a record does not fit into its payer's budget, or returns "".
 func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint string) {
@@ -299,6 +334,8 @@ func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint stri
 	switch {
 	case most == 0:
 		return "", ""
+	case a.total()+c.bytes > most && who.NoDomain:
+		return fmt.Sprintf("%s has used up its storage budget of %d MB for today", domain, most/1e6), verifyDomain
 	case a.total()+c.bytes > most:
 		return fmt.Sprintf("%s and its subdomains have used up their storage budget of %d MB for today",
 			domain, most/1e6), askOperator
@@ -308,6 +345,8 @@ func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint stri
 	case c.class == old && a.bytes[old]+c.bytes > most/oldShare:
 		return fmt.Sprintf("%s has used up today's storage budget of %d MB for claims that are more than two "+
 			"days old", domain, most/oldShare/1e6), askOperator
+	case c.class == rows && a.bytes[rows]+c.bytes > most/rowsShare:
+		return fmt.Sprintf("%s has used up today's storage budget for rows of the access log", domain), withoutKey
 	}
 	return "", ""
 }

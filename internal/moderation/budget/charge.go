@@ -9,13 +9,16 @@ import (
 	"mirnode/protocol"
 )
 
-// class tells apart the records that somebody other than their payer may have chosen to send.
+// class tells apart what may use only a part of a budget, or may exceed it. The order is a stored format.
 type class int
 
 const (
-	ordinary class = iota
-	old            // a claim that was sent more than oldAfter after its own time
-	padded         // a claim that is much longer than what its domain signed
+	ordinary  class = iota
+	old             // a claim that was sent more than oldAfter after its own time
+	padded          // a claim that is much longer than what its domain signed
+	rows            // a row of the access log, for a request that changes nothing else
+	margin          // a change that was accepted although the budget was used up
+	overdraft       // the row of a protected request, which was kept although it did not fit
 	classes
 )
 
@@ -37,10 +40,10 @@ const (
 // Cost estimates how many bytes a record takes on disk at most. It counts the document as it was
 // received, the unused rest of its page, its log entry and its index keys. It ignores what packing
 // saves, because a sender can write a claim so that it cannot be packed.
-func Cost(record protocol.Record) int64 { return costOf(record.Raw()) }
+func Cost(record protocol.Record) int64 { return costOf(len(record.Raw())) }
 
-func costOf(document []byte) int64 {
-	stored := int64(len(document)) + envelopeBytes
+func costOf(documentBytes int) int64 {
+	stored := int64(documentBytes) + envelopeBytes
 	if perPage := (pageBytes - pageHeader) / stored; perPage >= 2 {
 		return pageBytes/perPage + indexBytes
 	}
@@ -56,7 +59,10 @@ type Charge struct {
 	issuer              string // whose verified domain pays first, if it has one
 	bytes               int64
 	class               class
-	essential           bool // it is counted, but never refused
+	sender              string // who pays if there is no domain
+	essential           bool   // it is counted, but never refused
+	isChange            bool   // it is a single change, which may use the margin
+	isClaim             bool
 }
 
 // Submitted returns the charge for a claim that is submitted now. The Ledger must not be nil.
@@ -65,6 +71,7 @@ func (l *Ledger) Submitted(claim *protocol.Claim) Charge { return ofClaim(claim,
 // ofClaim returns the charge for a claim that was submitted, or logged by another node, at a time.
 func ofClaim(claim *protocol.Claim, sent time.Time) Charge {
 	c := newCharge(claim, claim.Host())
+	c.isClaim = true
 	switch {
 	case len(claim.Raw()) > len(claim.Canonical())+unsignedBytes:
 		c.class = padded
@@ -108,13 +115,39 @@ func OfMirrored(record protocol.Record, home string, logged time.Time) (Charge, 
 	return c, true
 }
 
-// OfImported returns the charge for a signed write that an issuer with a verified domain sends to its
-// home in a batch.
-func OfImported(document []byte, domain string) Charge {
-	return Charge{
-		record: sha256.Sum256(document), domain: domain, registrable: lookalike.Registrable(domain),
-		bytes: costOf(document),
+// OfImported returns the charge for a signed write that an issuer sends to its home in a batch.
+func OfImported(document []byte, from Sender) Charge {
+	c := from.charge(costOf(len(document)))
+	c.record = sha256.Sum256(document)
+	return c
+}
+
+// Declared returns the charge for a verified declaration that somebody submits. The domain that it is
+// about pays. The Ledger must not be nil.
+func (l *Ledger) Declared(d protocol.Declaration) Charge {
+	var from Sender
+	switch about := d.Terms()[0]; {
+	case protocol.IsIssuerID(about) && l.options.Verified != nil:
+		from = Sender{Domain: l.options.Verified(about), ID: about}
+	case d.Kind() != protocol.KindDirectRevocation: // it names only an assertion
+		from.Domain = about
 	}
+	c := from.charge(Cost(d))
+	c.record = d.RecordHash()
+	c.essential = TakesBack(d.Kind())
+	c.isChange = true
+	return c
+}
+
+// TakesBack reports whether a declaration that anybody can submit is a revocation or asks for a deletion.
+// Neither a budget nor a block refuses it, and the rule of its kind bounds how many there are.
+func TakesBack(kind protocol.Kind) bool {
+	switch kind {
+	case protocol.KindKeyRevocation, protocol.KindKeyCompromise, protocol.KindIssuerKeyRevocation,
+		protocol.KindDirectRevocation, protocol.KindErasureRequest:
+		return true
+	}
+	return false
 }
 
 func newCharge(record protocol.Record, domain string) Charge {

@@ -13,26 +13,38 @@ const (
 	warnDays = 7
 	// warnEvery is the time between two such warnings in the log.
 	warnEvery = 6 * time.Hour
-	// sampleEvery is the time between two samples of the store's size.
+	// sampleEvery is the time between two samples of the data's size.
 	sampleEvery = time.Hour
 	// listed is how many payers a status names.
 	listed = 10
 )
 
-var errDiskFull = &refusal.Error{
-	Kind: refusal.Unavailable, RetryAfter: time.Hour,
-	Message: "this node is running out of disk space, and accepts new claims only from its partners",
-	Hint:    "send the claim to another node, or try again later",
+// diskFull returns the refusal of a stranger once only the reserve is free.
+func diskFull(c Charge) error {
+	refused := &refusal.Error{
+		Kind: refusal.Unavailable, RetryAfter: time.Hour,
+		Message: "this node is running out of disk space, and stores new data only for its partners",
+		Hint:    "try again later, or tell the node's operator; revocations and deletions still work",
+	}
+	switch {
+	case c.isClaim:
+		refused.Message = "this node is running out of disk space, and accepts new claims only from its partners"
+		refused.Hint = "send the claim to another node, or try again later"
+	case c.class == rows:
+		refused.Message = "this node is running out of disk space, so it cannot add your request to its access log"
+		refused.Hint = "send public look-ups without an API key, or try again later"
+	}
+	return refused
 }
 
-// Disk describes the space of the store, in bytes.
+// Disk describes the space of the node's data, in bytes.
 type Disk struct {
-	Stored   int64 // what the store takes
+	Stored   int64 // what the store, the access log, the accounts and all other data take
 	Free     int64
 	Capacity int64 // 0 if it is not known, in which case Free means nothing
 }
 
-// sample is the size of the store at a time.
+// sample is the size of the data at a time.
 type sample struct {
 	At     time.Time `json:"at"`
 	Stored int64     `json:"stored"`
@@ -59,7 +71,7 @@ func (l *Ledger) Shortages() uint64 {
 	return l.shortages
 }
 
-// growth returns by how many bytes the store has grown during the last day. It never extrapolates from
+// growth returns by how many bytes the data has grown during the last day. It never extrapolates from
 // a shorter time, which would turn each import into an alarm.
 func (l *Ledger) growth(now time.Time) int64 {
 	if len(l.samples) == 0 {
@@ -142,7 +154,7 @@ func (l *Ledger) Status() *client.StorageBudgets {
 	for _, who := range l.largest(listed) {
 		a := l.accounts[who]
 		s.Largest = append(s.Largest, client.StorageUser{
-			Domain: who.Domain, Exempt: who.Exempt, Bytes: a.total(), Refused: a.refused,
+			Domain: who.Domain, Exempt: who.Exempt, NoDomain: who.NoDomain, Bytes: a.total(), Refused: a.refused,
 		})
 	}
 	return s

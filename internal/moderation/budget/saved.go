@@ -39,8 +39,11 @@ type snapshot struct {
 	Day       time.Time      `json:"day"`
 	Strangers int64          `json:"strangers"`
 	SignedUp  int64          `json:"signedUp,omitzero"`
+	NoDomain  int64          `json:"noDomain,omitzero"`
+	Overdrawn int64          `json:"overdrawn,omitzero"`
 	Accounts  []savedAccount `json:"accounts"`
-	Samples   []sample       `json:"samples"`
+	// Samples does not have the name "samples", under which versions up to 0.6 save the size of the store alone.
+	Samples []sample `json:"sizes"`
 	// Partners is a hash of the saved partners, so that followers read them only after a change.
 	Partners string `json:"partners,omitzero"`
 }
@@ -104,6 +107,8 @@ func (l *Ledger) load() error {
 	}
 	l.strangers = max(l.strangers, saved.Strangers)
 	l.signedUp = max(l.signedUp, saved.SignedUp)
+	l.noDomain = max(l.noDomain, saved.NoDomain)
+	l.overdrawn = max(l.overdrawn, saved.Overdrawn)
 	for _, one := range saved.Accounts {
 		a := l.account(one.payer)
 		for class, stored := range one.Bytes {
@@ -136,8 +141,8 @@ func (l *Ledger) takeSnapshot() (saved snapshot, changed bool) {
 	}
 	l.changed = false
 	saved = snapshot{
-		Day: l.today, Strangers: l.strangers, SignedUp: l.signedUp, Samples: slices.Clone(l.samples),
-		Partners: l.partnersSaved,
+		Day: l.today, Strangers: l.strangers, SignedUp: l.signedUp, NoDomain: l.noDomain, Overdrawn: l.overdrawn,
+		Samples: slices.Clone(l.samples), Partners: l.partnersSaved,
 	}
 	for _, who := range l.largest(savedAccounts) {
 		saved.Accounts = append(saved.Accounts, savedAccount{who, l.accounts[who].bytes})

@@ -146,9 +146,12 @@ func (l *Links) status(ctx context.Context, caller *hosted.Caller, subject, user
 	ctx, cancel := context.WithTimeout(ctx, keyWait)
 	defer cancel()
 	// A key that cannot be looked up gets no warning, because renewing the link would not help.
-	lapsed := errors.Is(l.Sharing.Activate(ctx, &links[0]), sharing.CauseLapsed)
+	invalid := l.Sharing.Activate(ctx, &links[0])
 	status := l.describe(caller, &links[0])
-	if lapsed {
+	switch {
+	case errors.Is(invalid, sharing.CauseBlocked):
+		status.Warning = "Nothing is shared through this link while this node's operator blocks your platform."
+	case errors.Is(invalid, sharing.CauseLapsed):
 		status.Warning = "Nothing is shared through this link, because your signature has expired or its key " +
 			"is no longer valid. Invite the person again to renew it; they need not accept a second time."
 	}

@@ -11,18 +11,32 @@ import (
 	"mirnode/store"
 )
 
-// Counter returns a counter that adds private events to the counts of public claims. Use it only for
-// answers to the linked person, and to partners whose queries are audited.
-func (e *Events) Counter(public history.Counter) history.Counter {
+// Counter returns a counter that adds the private events of all issuers to the counts of public claims.
+// Use it only to find out whose a subject is, and never show its counts.
+func (e *Events) Counter(public history.Counter) history.Counter { return e.CounterFor("", public) }
+
+// CounterFor returns a counter that adds an issuer's private events to the counts of public claims. They
+// include the events from before the issuer's moves, but not those of another issuer with the same
+// domain. Use it only for answers to the linked person, and to partners whose queries are audited.
+func (e *Events) CounterFor(issuer string, public history.Counter) history.Counter {
 	if e == nil {
 		return public
 	}
-	return counter{e, public}
+	return counter{e, issuer, public}
 }
 
 type counter struct {
 	*Events
+	issuer string // "" for all
 	public history.Counter
+}
+
+// each visits the private events about a subject that the counter includes.
+func (c counter) each(ctx context.Context, subject string, visit func(r *store.Record, domain, typ string)) error {
+	if c.issuer == "" {
+		return c.Store.EachPrivate(ctx, subject, visit)
+	}
+	return c.Store.EachPrivateOf(ctx, c.idsOf(c.issuer), subject, visit)
 }
 
 // Counts implements [history.Counter].
@@ -48,7 +62,7 @@ func (c counter) Counts(ctx context.Context, subject string) (store.Counts, erro
 		all = public
 		all.Owner, all.Counts = owner, slices.Clone(public.Counts)
 		signer := store.Signer{Domain: owner}
-		err := c.Store.EachPrivate(ctx, subject, func(r *store.Record, domain, typ string) {
+		err := c.each(ctx, subject, func(r *store.Record, domain, typ string) {
 			switch {
 			case published[r.IDHash]:
 			case keys.Claim(r).Key.LoggedAfterEnd:

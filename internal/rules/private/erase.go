@@ -20,7 +20,7 @@ type erasure struct {
 // If the subject has no public claims, its links and its rows in the access log go too; otherwise the
 // erasure request for those claims removes them. After an error it can be called again.
 func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ error) {
-	traces, _, err := e.Store.TracePrivate(ctx, scope.Issuer, scope.Subject, nil)
+	traces, _, err := e.trace(ctx, scope.Issuer, scope.Subject, nil)
 	if err != nil {
 		return 0, err
 	}
@@ -42,7 +42,7 @@ func (e *Events) EraseSubject(ctx context.Context, scope Scope) (erased int, _ e
 func (e *Events) EraseClaims(
 	ctx context.Context, issuer string, sigHashes [][32]byte,
 ) (erased int, public []string, _ error) {
-	traces, others, err := e.Store.TracePrivate(ctx, issuer, "", sigHashes)
+	traces, others, err := e.trace(ctx, issuer, "", sigHashes)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -57,6 +57,22 @@ func (e *Events) EraseClaims(
 	}
 	erased, err = e.erase(ctx, traces)
 	return erased, public, err
+}
+
+// trace is [store.Store.TracePrivate] for all the IDs that an issuer has had.
+func (e *Events) trace(
+	ctx context.Context, issuer, subject string, sigHashes [][32]byte,
+) (traces []store.PrivateTrace, others [][32]byte, _ error) {
+	others = sigHashes
+	for _, id := range e.idsOf(issuer) {
+		found, rest, err := e.Store.TracePrivate(ctx, id, subject, others)
+		if err != nil {
+			return nil, nil, err
+		}
+		traces = append(traces, found...)
+		others = rest
+	}
+	return traces, others, nil
 }
 
 // EraseAny erases a private event for the node's operator, whichever issuer it belongs to. Errors are

@@ -7,7 +7,7 @@
 //
 //   - the issuer, which lists, shows and erases its own events;
 //   - a person, who lists and shows the events of a subject that they have linked;
-//   - a partner with an API key, whose audited history query counts them ([Events.Counter]).
+//   - a partner with an API key, whose audited history query counts them ([Events.CounterFor]).
 //
 // The operator can erase an event by its ID, but cannot list events. The caller has authenticated
 // the reader.
@@ -36,6 +36,16 @@ type Events struct {
 	Revocations *restore.Journal
 	// Forget removes a subject from the access log and from the links of accounts.
 	Forget func(ctx context.Context, domain, subject string, owned bool) error
+	// IDs returns all IDs that an issuer has had, which its signed moves connect.
+	IDs func(issuer string) []string
+}
+
+// idsOf returns the IDs whose private events belong to an issuer.
+func (e *Events) idsOf(issuer string) []string {
+	if e.IDs == nil {
+		return []string{issuer}
+	}
+	return e.IDs(issuer)
 }
 
 // Scope is what a reader may see: an issuer's events, or only those of one domain and subject.
@@ -50,7 +60,7 @@ func (e *Events) Show(ctx context.Context, scope Scope, sigHash [32]byte) (*clie
 	if e == nil {
 		return nil, errUnknown
 	}
-	held, err := e.Store.PrivateClaim(ctx, scope.Issuer, sigHash)
+	held, err := e.find(ctx, scope.Issuer, sigHash)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, errUnknown
 	}
@@ -65,6 +75,16 @@ func (e *Events) Show(ctx context.Context, scope Scope, sigHash [32]byte) (*clie
 		return nil, errUnknown
 	}
 	return e.prove(ctx, &held)
+}
+
+// find returns one of an issuer's private events, or store.ErrNotFound.
+func (e *Events) find(ctx context.Context, issuer string, sigHash [32]byte) (store.HeldClaim, error) {
+	for _, id := range e.idsOf(issuer) {
+		if held, err := e.Store.PrivateClaim(ctx, id, sigHash); !errors.Is(err, store.ErrNotFound) {
+			return held, err
+		}
+	}
+	return store.HeldClaim{}, store.ErrNotFound
 }
 
 func (e *Events) prove(ctx context.Context, held *store.HeldClaim) (*client.PrivateEvent, error) {

@@ -56,6 +56,9 @@ func (e *Exchange) fetch(ctx context.Context, q question, p *part, summary bool)
 	if err := e.follow(ctx, &p.link); err != nil {
 		return err
 	}
+	if err := e.checkBlock(&p.link); err != nil {
+		return err
+	}
 	if p.link.Home != "" {
 		p.statement, err = e.askHome(ctx, q, &p.link, summary)
 		return err

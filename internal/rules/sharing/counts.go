@@ -66,7 +66,7 @@ func (e *Exchange) tag(q question, s *accounts.Subject) string {
 
 // count returns exactly what one of this node's shops has recorded about its own subject.
 func (e *Exchange) count(ctx context.Context, s *accounts.Subject) (*shopCounts, error) {
-	all, err := e.Counter.Counts(ctx, s.Subject)
+	all, err := e.Private.CounterFor(s.Issuer, e.Public).Counts(ctx, s.Subject)
 	if err != nil {
 		return nil, err
 	}

@@ -139,6 +139,8 @@ func (g *gathering) addStatements(ctx context.Context, own *accounts.Subject, st
 		case counted[c.Home+" "+c.Tag]:
 		case g.Blocks.Blocked("", c.Domain) != "":
 			g.addBlocks(g.Blocks.OfDomain(c.Domain))
+		case g.Blocks.Blocked(c.Issuer, "") != "":
+			g.miss(gap{g.Queries.Node, c.Domain, CauseBlocked})
 		default:
 			counted[c.Home+" "+c.Tag] = true
 			g.shared = append(g.shared, c)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -105,7 +106,10 @@ func tryLater(format string, args ...any) error {
 // [Exchange.Nodes]. It changes nothing. A code is a secret, so only the node that it names is asked.
 func (e *Exchange) Offer(ctx context.Context, text string) (*accounts.Subject, error) {
 	code, named := splitCode(text)
-	offer, unknown := e.Accounts.Offer(code)
+	offer, unknown := e.offerHere(code)
+	if errors.Is(unknown, CauseBlocked) {
+		return nil, blocked("this node", offer.Domain)
+	}
 	if !isUnknown(unknown) {
 		return offer, unknown
 	}
@@ -121,10 +125,27 @@ func (e *Exchange) Offer(ctx context.Context, text string) (*accounts.Subject, e
 	if err != nil {
 		return nil, unavailable(homes[0], err)
 	}
+	if a.Cause == CauseBlocked {
+		return nil, blocked(homes[0], "this platform")
+	}
 	if a.State != stateOK {
 		return nil, unknown
 	}
 	return e.checkOffer(ctx, homes[0], &a)
+}
+
+// offerHere returns the subject that a code of one of this node's shops would link. If the shop is
+// blocked, it also returns CauseBlocked.
+func (e *Exchange) offerHere(code string) (*accounts.Subject, error) {
+	offer, err := e.Accounts.Offer(code)
+	if err != nil {
+		return nil, err
+	}
+	return offer, e.checkBlock(offer)
+}
+
+func blocked(node, shop string) error {
+	return refusal.New(refusal.Forbidden, "ask the node's operator", "%s has blocked %s", node, shop)
 }
 
 // checkOffer makes sure that the domain which the person is going to read has made the offer.
@@ -134,7 +155,7 @@ func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*acc
 		return nil, unavailable(home, client.ErrAnswer)
 	}
 	if e.Blocks.Blocked(a.Issuer, link.Domain) != "" {
-		return nil, refusal.New(refusal.Forbidden, "ask this node's operator", "this node has blocked %s", link.Domain)
+		return nil, blocked("this node", link.Domain)
 	}
 	shop, err := e.hostedShop(ctx, home, a.Issuer, link.Domain)
 	if err != nil {

@@ -62,7 +62,7 @@ func (e *Exchange) countOffered(ctx context.Context, offer *accounts.Subject, co
 
 // answerPreview runs at the shop's home. Whoever has the code could also accept it, and ask for counts.
 func (e *Exchange) answerPreview(ctx context.Context, r *request) (answer, error) {
-	offer, err := e.Accounts.Offer(r.Code)
+	offer, err := e.offerHere(r.Code)
 	if err != nil {
 		return answer{}, err
 	}

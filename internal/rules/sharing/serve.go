@@ -10,6 +10,7 @@ import (
 	"mirnode/audit"
 	"mirnode/history"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/trust/peercall"
 )
 
@@ -21,10 +22,10 @@ const (
 )
 
 // Answer returns the answer to a peer's request, for JSON. peer is the sender, once that is certain.
-// charge counts the request against the sender's budget. The errors are those of charge,
+// charge counts the request against the sender's budgets. The errors are those of charge,
 // [history.ErrNotNamed], refusals, and those that mean "not now".
 func (e *Exchange) Answer(
-	ctx context.Context, body []byte, charge func(peer string) error,
+	ctx context.Context, body []byte, charge func(peer string, billing budget.Billing) error,
 ) (peer string, _ any, _ error) {
 	if e.Queries == nil {
 		return "", nil, refusal.ErrNoAccessLog
@@ -37,7 +38,7 @@ func (e *Exchange) Answer(
 	if err != nil {
 		return "", nil, err
 	}
-	if err := charge(r.From); err != nil {
+	if err := charge(r.From, billingOf(r.Action)); err != nil {
 		return r.From, nil, err
 	}
 	a, err := e.answer(ctx, &r)
@@ -50,6 +51,17 @@ func (e *Exchange) Answer(
 		return r.From, answer{State: stateUnavailable, Cause: cause}, nil
 	}
 	return r.From, a, err
+}
+
+// billingOf says what a peer pays for when it asks for an action.
+func billingOf(action string) budget.Billing {
+	switch action {
+	case actionEnd:
+		return budget.Protected
+	case actionPages, actionOffer, actionPreview, actionHistory, actionCounts, actionGrant:
+		return budget.RowOnly
+	}
+	return budget.BySender
 }
 
 // answerUnknown tells a link whose end the sender has yet to hear of from one that a restore has lost.
@@ -77,7 +89,7 @@ func (e *Exchange) answer(ctx context.Context, r *request) (answer, error) {
 	case actionPages:
 		return answer{State: stateOK, URL: e.Accounts.URL(), Ambiguous: len(e.homesOf(r.Code)) > 1}, nil
 	case actionOffer:
-		s, err := e.Accounts.Offer(r.Code)
+		s, err := e.offerHere(r.Code)
 		if err != nil {
 			return answer{}, err
 		}
@@ -127,7 +139,7 @@ func (e *Exchange) heldBySender(r *request) (*accounts.Subject, error) {
 }
 
 func (e *Exchange) answerRedeem(ctx context.Context, r *request) (answer, error) {
-	s, err := e.Accounts.Offer(r.Code)
+	s, err := e.offerHere(r.Code)
 	if err != nil {
 		return answer{}, err
 	}
@@ -174,7 +186,7 @@ func (e *Exchange) answerHistory(ctx context.Context, r *request) (answer, error
 	if len(links) == 1 {
 		return answer{State: stateOK}, nil // nothing is shared, so nothing can be missing
 	}
-	shop, err := e.hostedShop(ctx, r.From, own.Issuer, own.Domain)
+	shop, err := e.linkedShop(ctx, r.From, own)
 	if err == nil {
 		err = e.verifyLink(ctx, shop, own, r.Link)
 	}

@@ -12,7 +12,8 @@
 // before it signs them (summary.go), and a part that cannot be counted has a cause (causes.go).
 //
 // Nothing is cached, and both ends of a link check it at every use, so a link stops counting as soon
-// as either end has dropped it. The notice that follows only tidies up the other end (notices.go).
+// as either end has dropped it, and for as long as either end blocks its shop. The notice that follows a
+// link's end only tidies up the other node (notices.go).
 //
 // invitations.go and redeem.go create links between nodes, validity.go checks and renews them, and
 // moves.go lets them follow a shop. person.go and preview.go serve the person's pages, and serve.go
@@ -27,6 +28,7 @@ import (
 	"mirnode/events"
 	"mirnode/history"
 	"mirnode/internal/moderation/block"
+	"mirnode/internal/rules/private"
 	"mirnode/internal/trust/peercall"
 	"mirnode/issuers"
 )
@@ -41,8 +43,9 @@ type Exchange struct {
 	Accounts *accounts.Accounts // nil if nobody links subjects here
 	// Queries has the node's identity, peers and access log. It is nil for a node without a domain.
 	Queries *history.Queries
-	Counter history.Counter // includes private events
-	Public  history.Counter // leaves them out
+	Counter history.Counter // knows whose a subject is, also from private events
+	Public  history.Counter // counts public claims
+	Private *private.Events // nil if the node keeps no private events
 	Events  *events.Service // holds the keys that renew links; nil if the node signs no events
 	Issuers Directory
 	Blocks  *block.List // nil if nothing is blocked

@@ -30,6 +30,23 @@ func (e *Exchange) hostedShop(ctx context.Context, home, issuer, domain string) 
 	return shop, nil
 }
 
+// checkBlock returns CauseBlocked if this node has blocked the shop of a link or an offer.
+func (e *Exchange) checkBlock(s *accounts.Subject) error {
+	if e.Blocks.Blocked(s.Issuer, s.Domain) != "" {
+		return CauseBlocked
+	}
+	return nil
+}
+
+// linkedShop returns the shop of a link whose home is this node or a peer, if the link can be in force.
+// Both ends of a link ask it. The error is a [Cause].
+func (e *Exchange) linkedShop(ctx context.Context, home string, s *accounts.Subject) (*issuers.State, error) {
+	if err := e.checkBlock(s); err != nil {
+		return nil, err
+	}
+	return e.hostedShop(ctx, home, s.Issuer, s.Domain)
+}
+
 // continues reports whether a shop holds a domain, or has signed every change since it did.
 func continues(shop *issuers.State, domain string) bool {
 	if shop.Domain == domain {
@@ -58,7 +75,7 @@ func (e *Exchange) verifyLink(ctx context.Context, shop *issuers.State, s *accou
 // Activate makes sure that a link of one of this node's shops is in force. It renews the link if
 // that is necessary and the node holds a key for it. The error is a [Cause], or that of the store.
 func (e *Exchange) Activate(ctx context.Context, s *accounts.Subject) error {
-	shop, err := e.hostedShop(ctx, e.Queries.Node, s.Issuer, s.Domain)
+	shop, err := e.linkedShop(ctx, e.Queries.Node, s)
 	if err != nil {
 		return err
 	}

@@ -134,8 +134,12 @@ func (s *Service) Check(ctx context.Context, c Candidate) error {
 	return rule.Check(ctx, c)
 }
 
+// Admit may refuse a declaration that is new and has passed its checks. Otherwise it returns the function
+// to call if the declaration is not stored after all.
+type Admit func(protocol.Declaration) (refund func(), err error)
+
 // Receive parses and submits a document that a client sent. It refuses kinds that are not public.
-func (s *Service) Receive(ctx context.Context, kind protocol.Kind, document []byte) (store.Appended, error) {
+func (s *Service) Receive(ctx context.Context, kind protocol.Kind, document []byte, admit Admit) (store.Appended, error) {
 	if rule, _ := s.rule(kind); !rule.Public {
 		return store.Appended{}, refusal.New(refusal.NotFound, "check the kind, or try a node with a newer version",
 			"this node does not accept declarations of this kind")
@@ -144,27 +148,38 @@ func (s *Service) Receive(ctx context.Context, kind protocol.Kind, document []by
 	if err != nil {
 		return store.Appended{}, err
 	}
-	return s.Submit(ctx, d)
+	return s.submit(ctx, d, admit)
 }
 
 // Submit checks a declaration and appends it to the local log. Submissions with the same first term
 // take turns, so that a check can count what is held. Errors: *protocol.Error, *refusal.Error if a
 // record is missing that the declaration depends on, and those of the verifier and the store.
 func (s *Service) Submit(ctx context.Context, d protocol.Declaration) (store.Appended, error) {
+	return s.submit(ctx, d, func(protocol.Declaration) (func(), error) { return func() {}, nil })
+}
+
+func (s *Service) submit(ctx context.Context, d protocol.Declaration, admit Admit) (store.Appended, error) {
 	end, err := s.takeTurn(ctx, d.Terms()[0])
 	if err != nil {
 		return store.Appended{}, err
 	}
 	defer end()
 	have, err := s.Store.Have(ctx, [][32]byte{d.RecordHash()})
-	if err == nil && have[0] != store.Held {
-		err = s.checkSubmission(ctx, d)
-	}
 	if err != nil {
 		return store.Appended{}, err
 	}
+	refund := func() {}
+	if have[0] != store.Held {
+		if err := s.checkSubmission(ctx, d); err != nil {
+			return store.Appended{}, err
+		}
+		if refund, err = admit(d); err != nil {
+			return store.Appended{}, err
+		}
+	}
 	appended, err := s.Store.AppendRecords(ctx, []store.RecordToAppend{{Record: d}})
 	if err != nil {
+		refund()
 		return store.Appended{}, err
 	}
 	return appended[0], appended[0].Err

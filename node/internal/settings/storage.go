@@ -37,7 +37,7 @@ func (c *Config) storageSettings() []Setting {
 			"node's own domain and its verified partners are always exempt", &s.ExemptDomains),
 		megabytes("limits.disk_reserve_mb", "the free space that only exempt domains can use, but at most a "+
 			"twentieth of the disk; 0 for no reserve", &s.ReserveMB),
-		megabytes("limits.store_mb", "the space that the store has, if that is less than its disk or if it is in "+
+		megabytes("limits.store_mb", "the space for the node's data, if that is less than its disk or if it is in "+
 			"PostgreSQL; 0 for the whole disk", &s.StoreMB),
 	}
 }
