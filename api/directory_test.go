@@ -229,7 +229,7 @@ func TestNoStrangerWritesOnADomainsPage(t *testing.T) {
 		t.Errorf("the feed:\n%s", text)
 	}
 	f.browse(t, "/domains/slander.example", 200).has("slander.example is not news.example")
-	f.browse(t, "/issuers/"+namesake.id, 200).has("An issuer with no verified domain", "is not verified", "news.example uses the same name")
+	f.browse(t, "/issuers/"+namesake.id, 200).has("A signer with no verified domain", "is not verified", "news.example uses the same name")
 	f.browse(t, pages.NamePath("the  news"), 200).has("news.example", "slander.example is not news.example").lacks(namesake.id)
 	f.browse(t, pages.NamePath("Nobody"), 200).has("knows of no issuer")
 }
@@ -317,7 +317,7 @@ func TestTheDirectoryWithholds(t *testing.T) {
 	f.withhold(t, news.id, "text", false)
 	for _, path := range []string{"/domains/news.example", "/issuers/" + news.id} {
 		f.browse(t, path, 200).
-			has("this issuer's name", "Denials", "may be incomplete", "withheld the text", "Withheld statements", "Case 17").
+			has("this signer's name", "Denials", "may be incomplete", "withheld the text", "Withheld statements", "Case 17").
 			lacks("Abuse", "Secret", "not theirs", whole)
 	}
 	for _, path := range []string{"/logs?record=" + text, "/logs?record=" + whole, record} {
@@ -332,7 +332,7 @@ func TestTheDirectoryWithholds(t *testing.T) {
 
 	f.withhold(t, news.id, "record", true)
 	f.browse(t, "/issuers/"+news.id, 451).lacks("Secret")
-	f.browse(t, "/domains/news.example", 200).has("this issuer and all its statements").lacks(file("x"), news.id)
+	f.browse(t, "/domains/news.example", 200).has("this signer and all its statements").lacks(file("x"), news.id)
 }
 
 func TestClaimsAndTheirLogEntries(t *testing.T) {

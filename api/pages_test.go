@@ -58,10 +58,13 @@ func TestStatesCountEachFile(t *testing.T) {
 func TestQRCodeNeedsNoLookUp(t *testing.T) {
 	f := newFixture(t)
 	id := f.publisher(t, "News").asserts(t, "ISSUED_BY", file("x"))
-	byID := f.get(t, "/a/"+id+"/qr.svg").Body.String()
+	byHash := f.get(t, "/a/"+file("x")+"/qr.svg").Body.String()
+	if byID := f.get(t, "/a/"+id+"/qr.svg").Body.String(); byID == byHash {
+		t.Error("a statement has the QR code of its file, want that of its own link")
+	}
 	must(t, f.store.Close())
 	answered(t, "the page", f.get(t, "/a/"+file("x")), 503)
-	answered(t, "the code", f.get(t, "/a/"+file("x")+"/qr.svg"), 200, "<svg", byID)
+	answered(t, "the code", f.get(t, "/a/"+file("x")+"/qr.svg"), 200, "<svg", byHash)
 }
 
 func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
@@ -81,6 +84,25 @@ func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
 	}
 }
 
+func TestALinkKeepsItsSignerWithoutADomainInACrowd(t *testing.T) {
+	f := newFixture(t, unlimited)
+	for i := range assertions.MaxShown {
+		f.newsroom(t, fmt.Sprint("Paper ", i), fmt.Sprintf("paper%d.example", i)).asserts(t, "ISSUED_BY", file("x"))
+	}
+	council := f.publisher(t, "Council")
+	id := council.asserts(t, "NOT_ISSUED_BY", file("x"))
+	const leads = `<h2>A signer with no verified domain says this file is not theirs`
+	query := "?issuer=" + council.id
+	f.browse(t, "/a/"+file("x"), 200).lacks("no verified domain says this file is not theirs</h2>")
+	for _, path := range []string{"/a/" + id, "/a/" + file("x") + query + "&utm_source=x&fbclid=y"} {
+		answered(t, path, f.get(t, path), 200, leads, file("x")+query+`">`, "/preview.png"+query, "/qr.svg"+query)
+		page := f.browse(t, path, 200)
+		answered(t, "its proof", f.get(t, page.link("Save the proof")), 200, leads, id)
+		answered(t, "its next page", f.get(t, page.link("Show ")), 200, leads)
+	}
+	leadsTo(t, f.searchBox(t, "https://other.example/a/"+file("x")+query), "/a/"+file("x")+query)
+}
+
 func TestALinkToACopyNamesRealStatements(t *testing.T) {
 	f := newFixture(t, unlimited)
 	id := f.newsroom(t, "Herald", "herald.example").asserts(t, "NOT_ISSUED_BY", file("x"))
@@ -90,7 +112,7 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 	digits := strings.TrimPrefix(id, "assertion_")
 	f.browse(t, link+digits+"&differs="+digits, 200).has("This picture differs from a similar one")
 	for suffix, want := range map[string]string{
-		"": "like this one is not theirs", "-copy": "no difference was found", "-part42": "covers about 40 %",
+		"": "like this one is not theirs", "-copy": "No difference was found", "-part42": "covers about 40 %",
 		"-related": "is possibly related", "-layout": "shares only its layout",
 		"-crop": "only part of a larger one", "-crop40": "matches part of one", "-overlap": "has a part in common",
 	} {

@@ -12,6 +12,9 @@ type Track struct {
 	Outcome Comparison `json:"outcome"`
 	// Count is how many frames were compared. It is 0 for sound.
 	Count int `json:"count,omitzero"`
+	// Gap is the longest time without a compared frame, in seconds and rounded up. A change of the picture
+	// that lasts no longer can be missed. It is 0 for sound, and unless the frames had no difference.
+	Gap int `json:"gap,omitzero"`
 	// Share is how much of the reader's recording the signed one accounts for, up to 1.
 	Share float64 `json:"share,omitzero"`
 	// Changed is the share of the picture that differs, as a mean over the frames. It is 0 for sound.

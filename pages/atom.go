@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/format/sharelink"
 	"mirnode/words"
 )
 
@@ -72,7 +73,7 @@ func (d Domain) AppendFeed(b []byte) ([]byte, error) {
 }
 
 func (d Domain) entryOf(s *words.Listed, list string) atomEntry {
-	title, link := entryTitle(s), d.URL+"/a/"+s.ID
+	title, link := entryTitle(s), sharelink.To(d.URL, s.ID, "")
 	var lines []string
 	if len(s.Ended) > 0 {
 		title, lines = words.Text("directory.feed.ended", title), append(lines, s.Ended.String()+".")

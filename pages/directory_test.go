@@ -65,7 +65,7 @@ func TestDirectoryWarnsOfTrouble(t *testing.T) {
 			directory.View{}), warning, "No denials are on record"},
 		"stale claims":  {pages.Claims{Found: &directory.Claims{Gaps: stale}, Filter: pages.ClaimFilter{Subject: hash}}, warning, "are on record"},
 		"a stale name":  {pages.Named{Found: &directory.Namesakes{Coverage: stale.Coverage}}, warning, "Verified since"},
-		"a silent home": {domain(directory.Statements{Gaps: lostHome}), "home node of", "No denials are on record"},
+		"a silent home": {domain(directory.Statements{Gaps: lostHome}), "home server of", "No denials are on record"},
 		"a key of the home's": {domain(directory.Statements{Denials: directory.List{Assertions: []client.Assertion{forged}}}),
 			"has not confirmed", "We lied"},
 		"a frozen log":    {pages.Log{Log: frozen}, "two different histories", "up to date"},

@@ -45,6 +45,7 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	if err != nil {
 		return b, err
 	}
+	p.drawSign(s.Sign, s.Denied)
 	top := "MIR · " + s.Name
 	if s.Network != "production" {
 		top += " · " + s.Network
@@ -66,7 +67,7 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	for _, caution := range s.allCautions() {
 		p.write(caution, textStyle{size: 28, gap: 12, caution: true})
 	}
-	notes := []words.Sentence{{{Text: s.Caveat}}}
+	notes := []words.Sentence{{{Text: strings.TrimSpace(s.Method + " " + s.Caveat)}}}
 	if s.Others != "" {
 		notes = append(notes, words.Sentence{{Text: s.Others}})
 	}

@@ -58,7 +58,7 @@ var (
 	recordID        = regexp.MustCompile(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
 	webAddress      = regexp.MustCompile(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
 	fileName        = regexp.MustCompile(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
-	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
+	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
 	hexDigits       = regexp.MustCompile(`\b[0-9a-f]{8,}\b`)
 )
 
@@ -91,6 +91,8 @@ func parseID(text string) Search {
 	found := recordID.FindStringSubmatch(text)
 	switch {
 	case found == nil:
+		return Search{}
+	case strings.Contains(sharedQuery(text), found[0]) && linkedDigits(text) != "": // it only leads a file's page
 		return Search{}
 	case protocol.IsIssuerID(found[0]):
 		return Search{SearchPage, IssuerPath(found[0])}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/boombuler/barcode/qr"
 
+	"mirnode/internal/format/sharelink"
 	"mirnode/words"
 )
 
@@ -48,7 +49,7 @@ func FindID(text string) string {
 }
 
 // Link returns the address of a page that leads with the same sentences.
-func (s Share) Link() string { return s.Lang.Keep(s.URL + "/a/" + s.ID + s.Query()) }
+func (s Share) Link() string { return s.Lang.Keep(sharelink.To(s.URL, s.ID, s.Query())) }
 
 // DescriptionLink returns Link in the form that the protocol gives for a video's description.
 func (s Share) DescriptionLink() string {

@@ -11,24 +11,25 @@ import (
 
 func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 	const (
-		uncompared = " says a picture like this one is not theirs"
-		denied     = uncompared + " (no difference was found)"
-		published  = " has published a picture that looks like this one (no difference was found)"
+		uncompared = "Not compared in detail: a.test says a picture like this one is not theirs"
+		denied     = " says is not theirs"
+		published  = " has published"
+		copyOf     = "This looks like a picture that "
 		notDenied  = "This picture differs from a similar one that a.test says is not theirs"
 		cropOf     = "This picture matches only part of a larger one that a.test "
-		altered    = "a.test has published a picture like this one, but your copy differs from it"
+		altered    = "This picture differs from a similar one that a.test has published"
 	)
 	// Each file has its statement, its grade and the outcome of its comparison.
 	for files, want := range map[string]string{
-		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/different":     "a.test" + published,
-		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/no-difference":     "a.test" + denied,
-		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/":              "a.test" + published + "|a.test" + uncompared,
-		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/no-difference": "a.test" + denied + "|a.test" + published,
+		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/different":     copyOf + "a.test" + published,
+		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/no-difference":     copyOf + "a.test" + denied,
+		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/":              copyOf + "a.test" + published + "|" + uncompared,
+		"a.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY/strong/no-difference": copyOf + "a.test" + denied + "|" + copyOf + "a.test" + published,
 		"a.test ISSUED_BY/strong/different; a.test NOT_ISSUED_BY/strong/different":         notDenied + "|" + altered,
 
 		"a.test ISSUED_BY/strong/different":         altered,
 		"a.test NOT_ISSUED_BY/strong/different":     notDenied,
-		"a.test NOT_ISSUED_BY/layout/no-difference": "a.test" + denied,
+		"a.test NOT_ISSUED_BY/layout/no-difference": copyOf + "a.test" + denied,
 		"a.test NOT_ISSUED_BY/layout/different":     notDenied,
 		"a.test NOT_ISSUED_BY/strong/layout":        "Only a possible match was found",
 
@@ -37,14 +38,14 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		"a.test ISSUED_BY/layout/different; a.test ISSUED_BY/layout/": "Only a possible match was found",
 
 		// A genuine photograph is a part of the forgery that was made from it.
-		"a.test NOT_ISSUED_BY/strong/cropped; a.test ISSUED_BY/weak/no-difference": "a.test" + published,
+		"a.test NOT_ISSUED_BY/strong/cropped; a.test ISSUED_BY/weak/no-difference": copyOf + "a.test" + published,
 		"a.test NOT_ISSUED_BY/strong/cropped; a.test ISSUED_BY/weak/cropped":       cropOf + "has published|" + cropOf + "says is not theirs",
 
 		// A later domain gets one sentence, about the file that the copy matches.
-		"a.test ISSUED_BY older/strong/no-difference; new.test NOT_ISSUED_BY/strong/no-difference; new.test ISSUED_BY/strong/different": "a.test" + published + "|new.test" + denied,
+		"a.test ISSUED_BY older/strong/no-difference; new.test NOT_ISSUED_BY/strong/no-difference; new.test ISSUED_BY/strong/different": copyOf + "a.test" + published + "|" + copyOf + "new.test" + denied,
 
 		// A forger who adds a sticker and signs the result does not displace the denial.
-		"new.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY older/strong/different": notDenied + "|new.test" + published,
+		"new.test ISSUED_BY/strong/no-difference; a.test NOT_ISSUED_BY older/strong/different": notDenied + "|" + copyOf + "new.test" + published,
 	} {
 		similar := client.Similar{Code: "ISCC:EE"}
 		for i, file := range strings.Split(files, ";") {
@@ -59,7 +60,7 @@ func TestTheFileThatACopyMatchesLeads(t *testing.T) {
 		for _, added := range r.Additions {
 			got += "|" + added.Says.String()
 		}
-		if differs := strings.Contains(r.Query(), "differs="); strings.HasSuffix(want, "differs from it") && !differs {
+		if differs := strings.Contains(r.Query(), "differs="); want == altered && !differs {
 			t.Errorf("%s: the link has the query %q, which does not say that the copy differs", files, r.Query())
 		}
 		if got != want || len(listed) != len(similar.Matches) {

@@ -15,7 +15,7 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 	stale := client.Coverage{State: client.CoverageStale, CurrentAsOf: time.Date(2027, 3, 1, 9, 30, 0, 0, time.UTC)}
 	partial := client.Coverage{State: client.CoveragePartial}
 	forked := client.Coverage{State: client.CoveragePartial, Reasons: []string{client.ReasonFork, client.ReasonHeldBack}}
-	const fork = "two different histories, so this node may have missed records, such as a denial or a withdrawal."
+	const fork = "two different histories, so this server may have missed records, such as a denial or a withdrawal."
 	aside := client.Coverage{State: client.CoverageCurrent, SetAside: 1, StaleHomes: []string{"home.test"}}
 	silent := stale
 	silent.Silent = &client.Silence{Nodes: 1, Of: 100, Since: stale.CurrentAsOf}
@@ -47,7 +47,7 @@ func TestHeadlinesStateCoverage(t *testing.T) {
 			for _, caution := range r.Cautions {
 				cautions += caution.String()
 			}
-			noted := strings.Contains(r.Caveat, "One of 100 nodes has been silent since 1 March 2027, 09:30 UTC")
+			noted := strings.Contains(r.Caveat, "One of 100 servers has been silent since 1 March 2027, 09:30 UTC")
 			if want := c.said == nil && c.coverage.Silent != nil; noted != want {
 				t.Errorf("%+v has the caveat %q, want it to mention the silence: %v", c.coverage, r.Caveat, want)
 			}

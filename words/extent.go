@@ -47,13 +47,13 @@ func isDocument(s *position.Said) bool {
 func copyKey(s *position.Said) string {
 	switch {
 	case isDocument(s):
-		return "match.copy.page"
+		return "method.copy.page"
 	case s.Assertion.Signed.ArtifactMimeType == "image/gif":
-		return "match.copy.frame"
+		return "method.copy.frame"
 	case s.Label == "edited": // the usual words would seem to contradict the label
-		return "match.copy.edited"
+		return "method.copy.edited"
 	}
-	return "match.copy"
+	return "method.copy"
 }
 
 // otherFile returns the words that introduce a quote which may not be about the reader's file, or "".

@@ -76,6 +76,9 @@ func (w wording) miss() *Reading {
 	switch {
 	case len(w.Listed) > 0:
 		r.Headline, r.Caveat = w.say("none.related"), w.text("none.related.caveat")
+		r.setSign(signUncertain)
+	case position.AwaitsSound(w.Answer):
+		r.Headline, r.Caveat = w.say("none.unheard"), w.text("none.unheard.caveat")
 	case position.DomainUnchecked(w.Answer):
 		r.Headline, r.Caveat = w.say("none.unchecked", w.Only), w.text("none.unchecked.caveat")
 	case w.Incomplete && !w.OnlySilence:
@@ -94,20 +97,26 @@ func (w wording) miss() *Reading {
 	return r
 }
 
-// headline returns the reading with its first sentence, its colour and its caveat.
+// headline returns the reading with its first sentence, its sign, its colour and its caveat.
 func (w wording) headline(lead *position.Said) *Reading {
 	r := w.newReading(State(w.State), w.sentenceOf(lead, ""))
+	r.Denied = lead.DeniesThis()
+	if r.State == Similar {
+		r.setSign(w.signOfMatch(lead))
+		r.Method = w.methodOf(lead)
+	}
 	switch {
 	case w.Undecided:
 		r.Caveat = w.text("like.both.caveat")
 	case r.State == Similar:
-		r.Colour, r.Caveat = colourOfMatch(lead), w.caveatOfLead(lead)
+		r.Colour, r.Caveat = colourOfMatch(lead), w.caveatOfMatch(lead)
 	case r.State == Disagree && w.Dispute != position.InShown:
 		look := looks[Described]
 		if lead.Denies() {
 			look = looks[NotTheirs]
 		}
-		r.Colour, r.Icon, r.Caveat = look.colour, look.icon, w.text("caveat.opposite")
+		r.Colour, r.Caveat = look.colour, w.text("caveat.opposite")
+		r.setSign(look.sign)
 	case !slices.Contains([]State{Theirs, NotTheirs, Described}, r.State): // only these say "their own statement"
 	case isDoubted(lead):
 		r.Caveat = w.text("state.unconfirmed.caveat")

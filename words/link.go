@@ -9,8 +9,9 @@ import (
 // Query returns the query, with its "?", that makes the page of the file show this reading again. It is
 // "" if the file's hash is enough, or if the reading is nil.
 //
-// The parameter domain names the domain that the reader asked about. The parameters like and differs
-// name statements about similar files and say how well those matched, so a link reveals no content code.
+// The parameter domain names the domain that the reader asked about, and issuer the speaker of the
+// statement whose link the reader has followed. The parameters like and differs name statements about
+// similar files and say how well those matched, so a link reveals no content code.
 func (r *Reading) Query() string {
 	if r == nil || r.from.Answer == nil {
 		return ""
@@ -30,7 +31,7 @@ func isOfCopy(s *position.Said) bool { return s.Match != position.MatchExact }
 
 // Preview returns the reading for a link's preview, or nil if this one will do. Anybody can write a link
 // that names any statement, and a preview appears under the node's name. So where only the link says
-// that a file matches, the preview asks the reader to check, and has neither a colour nor a quote.
+// that a file matches, the preview asks the reader to check, and has no position in its sign or colour, and no quote.
 func (r *Reading) Preview() *Reading {
 	w := r.from
 	if !r.OfCopy() || !w.Linked {
@@ -50,7 +51,8 @@ func (r *Reading) Preview() *Reading {
 	preview.Headline, preview.Cautions, preview.Additions = all[0].Says, all[0].Cautions, all[1:]
 	lead := w.Grounds()[0]
 	if isOfCopy(lead) {
-		preview.Colour = grey
+		preview.Colour, preview.Denied, preview.Method = grey, false, ""
+		preview.setSign(signUncertain)
 	}
 	if lead.Extent.OnePart() {
 		preview.Caveat += " " + w.text("search.only."+string(lead.Extent))

@@ -30,7 +30,7 @@ func TestHeadlinesRepeatOnlyKnownTerms(t *testing.T) {
 		}
 		// Every term has a sentence about a similar file too.
 		similar := client.Similar{Matches: []client.Match{{ArtifactHash: "other", Assertions: all}}}
-		if r, _ := words.ReadSimilar(&client.Lookup{}, &similar, ""); r.Headline[0].Domain != "a.test" {
+		if r, _ := words.ReadSimilar(&client.Lookup{}, &similar, ""); r.Headline[1].Domain != "a.test" {
 			t.Errorf("%+v: a similar file got %q", c, r.Headline)
 		}
 	}

@@ -1,6 +1,7 @@
 package words
 
 import (
+	"slices"
 	"unicode/utf8"
 
 	"mirnode/client"
@@ -16,8 +17,8 @@ type Quote struct {
 	Label Sentence // the text of the link
 	// About introduces words that are about another file than the reader's. It is "" otherwise.
 	About string
-	// Folded means that a page should let the reader unfold the text, because it is long and not by the
-	// issuer in the headline. A text is never cut, since its last sentence may be "This is false".
+	// Folded means that a page should let the reader unfold the text, because it is long and could hide
+	// another speaker. A text is never cut, since its last sentence may be "This is false".
 	Folded bool
 }
 
@@ -69,7 +70,10 @@ func (w wording) quotesOf(s *position.Said) []Quote {
 	if q.Text != "" {
 		q.About = w.otherFile(s)
 	}
-	q.Folded = !s.Own && utf8.RuneCountInString(q.Text) > mostUnfolded
+	// The words of a signer without a domain must not push a domain's sentence off the screen.
+	hasDomain := func(other *position.Said) bool { return other.Domain != "" }
+	yields := !s.Own || (s.Domain == "" && slices.ContainsFunc(w.Shown, hasDomain))
+	q.Folded = yields && utf8.RuneCountInString(q.Text) > mostUnfolded
 	return []Quote{q}
 }
 

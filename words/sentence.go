@@ -3,6 +3,7 @@ package words
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"mirnode/internal/format/extent"
 	"mirnode/internal/format/language"
@@ -37,20 +38,40 @@ func (w wording) plainSentenceOf(s *position.Said, form string) Sentence {
 }
 
 func (w wording) aboutSimilarFile(s *position.Said, form string) Sentence {
-	who, medium := w.subjectOf(s, form), w.mediumOf(s)
-	alike := w.sentence(w.keyOf("like", s), who, medium)
 	switch {
-	case s.Match == position.MatchAlike:
-		return alike
 	case s.Match == position.MatchCopy:
-		return w.say(copyKey(s), alike)
+		return w.aboutCopy(s, form, w.mediumOf(s))
+	case s.Match == position.MatchAlike:
+		return w.say("match.alike", w.sentence(w.keyOf("like", s), w.subjectOf(s, form), w.mediumOf(s)))
 	case s.Match == position.MatchCrop && s.Partial():
 		return w.withStatement("match.crop.part", s)
-	case s.Match == position.MatchDiffers && s.Claims():
-		return w.sentence("match.differs.published", who, medium)
 	}
 	// The limit comes first, so that a reader in a hurry does not apply the statement to their own file.
 	return w.withStatement("match."+string(s.Match), s)
+}
+
+// aboutCopy words a statement about a file in which no difference was found. The sentence of a domain's
+// claim or denial ends with that position. Any other speaker comes first, so that nobody overlooks it.
+func (w wording) aboutCopy(s *position.Said, form string, medium language.Form) Sentence {
+	isDomain := s.Domain != "" && !s.Unconfirmed && s.Holder == ""
+	switch {
+	case isDomain && s.Topic == position.TopicWhose:
+		return w.say("copy."+string(s.Assertion.Type), w.subjectOf(s, form), medium)
+	case medium == "recording": // sound does not look like anything
+		return w.withStatementAbout(medium, "tracks.alike", s)
+	}
+	return w.sentence(w.keyOf("like", s), w.subjectOf(s, form), medium)
+}
+
+// methodOf says what the comparison with a similar file has found, as far as its sentence does not.
+func (w wording) methodOf(s *position.Said) string {
+	switch {
+	case restsOnTracks(s):
+		return strings.Join(w.trackFindings(s), " ")
+	case s.Match == position.MatchCopy:
+		return w.text(copyKey(s))
+	}
+	return ""
 }
 
 // withStatement returns a text that says how a similar file matches, and then what is said about it.
@@ -139,8 +160,6 @@ func (v voice) caveatOfMatch(s *position.Said) string {
 		return v.text("caveat.part", max(5*math.Round(20*s.Share), 5)) // to the nearest five per cent
 	case s.Match == position.MatchRelated:
 		return v.whyWeak(s.Found).String()
-	case s.Match == position.MatchAlike && s.Claims():
-		return v.text("caveat.alike.published")
 	case s.Match == position.MatchAlike && s.Denies():
 		return v.text("caveat.alike.denied")
 	}

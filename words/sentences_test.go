@@ -63,17 +63,76 @@ func readEvidence(e position.Evidence) *words.Reading {
 func firstScreen(label string, r *words.Reading) string {
 	var lines []string
 	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
-	for _, one := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
+	for i, one := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
 		lines = append(lines, one.Says.String())
 		for _, caution := range one.Cautions {
 			lines = append(lines, "  ! "+caution.String())
+		}
+		if i == 0 && r.Method != "" {
+			lines = append(lines, "  "+r.Method)
 		}
 		for _, quote := range one.Quotes {
 			lines = append(lines, "  "+strings.TrimSpace(quote.About+" “"+quote.Text+"”"))
 		}
 	}
 	lines = append(lines, "  ("+strings.TrimSpace(r.Caveat+" "+r.Others)+")")
-	return fmt.Sprintf("  %-12s%s\n", label, strings.Join(lines, "\n"+strings.Repeat(" ", 14)))
+	return fmt.Sprintf("  %-12s%s %s\n", label, signOf(r), strings.Join(lines, "\n"+strings.Repeat(" ", 18)))
+}
+
+// signOf draws a reading's sign in its circle or its diamond.
+func signOf(r *words.Reading) string {
+	if r.Denied {
+		return "<" + r.Sign + ">"
+	}
+	return "(" + r.Sign + ")"
+}
+
+// linkedFirst has situations in which a reader follows the link to the first statement.
+var linkedFirst = []string{
+	"council NOT_ISSUED_BY unverified quoted, posters.test ISSUED_BY",
+	"creator ISSUED_BY unverified, creator METHOD ai unverified, herald.test NOT_ISSUED_BY, check.test DISPUTE",
+	"creator ISSUED_BY unverified revoked, herald.test ISSUED_BY",
+	"council.test NOT_ISSUED_BY added, posters.test ISSUED_BY older",
+	"council.test NOT_ISSUED_BY added, council.test METHOD ai newer, posters.test ISSUED_BY older",
+	"council.test NOT_ISSUED_BY added superseded, council.test NOT_ISSUED_BY newer, posters.test ISSUED_BY older",
+	"council.test ISSUED_BY added, council.test NOT_ISSUED_BY second newer, posters.test ISSUED_BY older",
+	"herald.test ISSUED_BY unanchored, posters.test NOT_ISSUED_BY older",
+	"herald.test ISSUED_BY unanchored newer, herald.test NOT_ISSUED_BY second, posters.test ISSUED_BY older",
+	"herald.test ISSUED_BY stolen newer, herald.test NOT_ISSUED_BY second, posters.test ISSUED_BY older",
+	"herald.test ISSUED_BY second newer, herald.test NOT_ISSUED_BY sold",
+}
+
+func TestADomainsHeadlineIsShortAndItsSignGivesItsPosition(t *testing.T) {
+	const mostWords = 14
+	statements := said("herald.test ISSUED_BY revoked, herald.test METHOD revoked")
+	for _, typ := range protocol.AssertionTypes() {
+		statements = append(statements, said("herald.test "+string(typ))...)
+	}
+	for _, label := range position.Labels {
+		labelled := said("herald.test " + string(label.Types[0]))
+		labelled[0].Scope = label.Terms[0]
+		statements = append(statements, labelled...)
+	}
+	for _, statement := range statements {
+		exact, picture := evidence(""), evidence("copy: herald.test METHOD")
+		video := recordingEvidence("video~frames_no-difference_count6~sound_no-difference_share100", "METHOD")
+		sound := recordingEvidence("audio/audio~sound_no-difference_share100", "METHOD")
+		exact.Lookup.Assertions = []client.Assertion{statement}
+		picture.Similar.Matches[0].Assertions[0] = statement
+		video.Similar.Matches[0].Assertions[0] = statement
+		statement.Signed.ArtifactMimeType = "audio/mp4"
+		sound.Similar.Candidates[0].Assertions[0] = statement
+		want := signOf(readEvidence(exact))
+		for _, e := range []position.Evidence{exact, picture, video, sound} {
+			r := readEvidence(e)
+			if got := len(strings.Fields(r.Headline.String())); got > mostWords {
+				t.Errorf("%q has %d words, want at most %d", r.Headline, got, mostWords)
+			}
+			if got := signOf(r); got != want {
+				t.Errorf("%q has the sign %s, want the exact file's %s", r.Headline, got, want)
+			}
+		}
+	}
 }
 
 // together has the situations in which one statement could hide another.
@@ -97,6 +156,8 @@ var together = []string{
 	"scene: herald.test ISSUED_BY; scene: herald.test NOT_ISSUED_BY quoted",
 	"exact: herald.test ISSUED_BY; scene: herald.test NOT_ISSUED_BY quoted",
 	"exact: herald.test ISSUED_BY; alike: herald.test NOT_ISSUED_BY quoted",
+	"copy: wire.test ISSUED_BY older, check.test DISPUTE",
+	"copy: wire.test ISSUED_BY older, herald.test NOT_ISSUED_BY",
 	"copy: herald.test NOT_ISSUED_BY pdf",
 	"copy: herald.test NOT_ISSUED_BY gif",
 	"copy: check.test METHOD edited",
@@ -154,7 +215,9 @@ func everySentence(readEvidence func(position.Evidence) *words.Reading) string {
 	blocked := evidence("")
 	blocked.Similar.Blocked = []client.Block{{}}
 	got.WriteString(firstScreen("partial", readEvidence(blocked)))
-	for _, why := range []position.Search{position.SearchSkipped, position.SearchFailed, position.SearchUnsupported} {
+	for _, why := range []position.Search{
+		position.SearchSkipped, position.SearchFailed, position.SearchUnsupported, position.SearchUnheard,
+	} {
 		got.WriteString(firstScreen(string(why), readEvidence(position.Evidence{Lookup: &client.Lookup{}, Search: why})))
 	}
 	for _, part := range []extent.Extent{extent.FirstPage, extent.FirstFrame, extent.OnePicture} {
@@ -173,11 +236,17 @@ func everySentence(readEvidence func(position.Evidence) *words.Reading) string {
 		for _, typ := range label.Types {
 			e := evidence("exact: check.test " + string(typ))
 			e.Lookup.Assertions[0].Scope = label.Terms[0]
-			fmt.Fprintf(&got, "  %-12s%s\n", typ, readEvidence(e).Headline)
+			r := readEvidence(e)
+			fmt.Fprintf(&got, "  %-12s%s %s\n", typ, signOf(r), r.Headline)
 		}
 	}
 	for _, files := range together {
 		got.WriteString("\n" + files + "\n" + firstScreen("", readEvidence(evidence(files))))
+	}
+	for _, statements := range linkedFirst {
+		e := evidence("exact: " + statements)
+		e.Issuer = e.Lookup.Assertions[0].Issuer.ID
+		got.WriteString("\nlink: " + statements + "\n" + firstScreen("", readEvidence(e)))
 	}
 	return got.String() + recordingSentences(readEvidence)
 }

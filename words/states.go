@@ -31,24 +31,25 @@ const (
 
 const grey = "#566072"
 
-const pen = "M4 20l1-5L16 4l4 4L9 19zM14 6l4 4M13 20h7"
+// looks has each state's colour and sign. No state is green or red, which would pass for a verdict.
+var looks = map[State]struct {
+	colour string
+	sign   sign
+}{
+	Disagree:  {"#9a5b00", signDisputed},
+	NotTheirs: {"#8e2f6c", signDenied},
+	Shared:    {"#1d55c9", signClaimed},
+	Theirs:    {"#1d55c9", signClaimed},
+	Claimed:   {"#1d55c9", signClaimed},
+	Version:   {"#0f6b76", signVersion},
+	Described: {"#0f6b76", signDescribed},
+	Withdrawn: {grey, signWithdrawn},
+	Withheld:  {grey, signWithheld},
+	Similar:   {grey, signUncertain},
+	None:      {grey, signNothing},
+	Blocked:   {grey, signBlocked},
 
-// looks has no green tick and no red cross: people read those as "true" and "fake".
-var looks = map[State]struct{ colour, icon string }{
-	Disagree:  {"#9a5b00", "M3 8h13M12 4l4 4-4 4M21 16H8M12 12l-4 4 4 4"},
-	NotTheirs: {"#8e2f6c", "M5 9h14M5 15h14M16 4L8 20"},
-	Shared:    {"#1d55c9", pen},
-	Theirs:    {"#1d55c9", pen},
-	Claimed:   {"#1d55c9", pen},
-	Version:   {"#0f6b76", "M9 9h11v11H9zM5 15H4V4h11v1"},
-	Described: {"#0f6b76", "M4 5h16v11H10l-4 4v-4H4z"},
-	Withdrawn: {grey, "M9 4L4 9l5 5M4 9h10a5 5 0 010 11h-3"},
-	Withheld:  {grey, "M4 7h16M4 12h16M4 17h9"},
-	Similar:   {grey, "M4 10c5-7 11 5 16-2M4 17c5-7 11 5 16-2"},
-	None:      {grey, "M5 12h1M11.5 12h1M18 12h1"},
-	Blocked:   {grey, "M5 12h14"},
-
-	State(position.StateDisowned): {grey, "M12 5v9M12 18v1"},
+	State(position.StateDisowned): {grey, signDisowned},
 }
 
 // Reading is a look-up in words.
@@ -57,6 +58,13 @@ type Reading struct {
 	Colour   string   `json:"colour"` // #rrggbb, on which white is legible
 	Icon     string   `json:"icon"`   // an SVG path to stroke, 24 by 24
 	Headline Sentence `json:"headline"`
+	// Sign is Icon as one character, for places that cannot draw a path.
+	Sign string `json:"-"`
+	// Denied means that the headline is a denial that may well be about the reader's file. The sign then
+	// stands in a diamond instead of a circle, so that it differs from a claim without colour.
+	Denied bool `json:"-"`
+	// Method says what a comparison with the headline's file has found, or is "". Show it under the headline.
+	Method string `json:"method,omitzero"`
 	// Additions are the further sentences, such as labels and other domains' positions.
 	Additions  []Addition  `json:"additions,omitempty"`
 	Bylines    []Sentence  `json:"bylines"`    // the names that those in the headline chose
@@ -81,8 +89,12 @@ type Reading struct {
 }
 
 func (v voice) newReading(state State, headline Sentence) *Reading {
-	return &Reading{State: state, Colour: looks[state].colour, Icon: looks[state].icon, Headline: headline,
-		Caveat: v.text("state." + string(state) + ".caveat"), from: wording{voice: v}}
+	r := &Reading{
+		State: state, Colour: looks[state].colour, Headline: headline,
+		Caveat: v.text("state." + string(state) + ".caveat"), from: wording{voice: v},
+	}
+	r.setSign(looks[state].sign)
+	return r
 }
 
 // Read puts a look-up into words. node is the name of the node that answered.

@@ -102,7 +102,7 @@ func sentences(r *words.Reading) string {
 }
 
 func TestStates(t *testing.T) {
-	const nobody = "An issuer with no verified domain "
+	const nobody = "A signer with no verified domain "
 	for _, c := range []struct {
 		said  string
 		state words.State
@@ -131,7 +131,7 @@ func TestStates(t *testing.T) {
 
 		// A domain has one position, and two issuers without one never read the same.
 		{"a.test ISSUED_BY, a.test NOT_ISSUED_BY second newer", words.NotTheirs, "a.test says this file is not theirs []"},
-		{"a ISSUED_BY unverified, b DISPUTE unverified", words.Disagree, nobody + "says this file is theirs|Another issuer with no"},
+		{"a ISSUED_BY unverified, b DISPUTE unverified", words.Disagree, nobody + "says this file is theirs|Another signer with no"},
 
 		// What is cheap does not take the headline.
 		{"x DISPUTE unverified, a.test ISSUED_BY", words.Theirs, "a.test says this file is theirs []"},
@@ -143,35 +143,35 @@ func TestStates(t *testing.T) {
 		{"a.test NOT_ISSUED_BY unanchored, b.test ISSUED_BY", words.Disagree, "b.test says this file is theirs|Someone using a key that a.test has not"},
 
 		// What the home says changes no position.
-		{"a.test NOT_ISSUED_BY older suspended, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs [The node home.test has suspended the account of a.test."},
+		{"a.test NOT_ISSUED_BY older suspended, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test says this file is theirs [The server home.test has suspended the account of a.test."},
 		{"a.test NOT_ISSUED_BY older compromised, b.test ISSUED_BY", words.Disagree, "a.test says this file is not theirs|b.test"},
 		{"a.test ISSUED_BY stolen newer, a.test NOT_ISSUED_BY", words.NotTheirs, "a.test says this file is not theirs []"},
 
 		// Cautions stand with the headline.
 		{"a.test ISSUED_BY older recent, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs []"},
 		{"a.test ISSUED_BY older, b.test NOT_ISSUED_BY recent", words.Disagree, "a.test says this file is theirs|b.test says this file is not theirs []"},
-		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This issuer is not verified"},
-		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This issuer has not proved who it is"},
-		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [The node home.test has restricted the account of a.test"},
-		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [The node home.test has suspended the account of a.test"},
+		{"a ISSUED_BY unverified", words.Theirs, nobody + "says this file is theirs [This signer is not verified"},
+		{"a ISSUED_BY active", words.Theirs, nobody + "says this file is theirs [This signer has not proved who it is"},
+		{"a.test ISSUED_BY restricted", words.Theirs, "a.test says this file is theirs [The server home.test has restricted the account of a.test"},
+		{"a.test ISSUED_BY suspended", words.Theirs, "a.test says this file is theirs [The server home.test has suspended the account of a.test"},
 		{"a.test ISSUED_BY compromised", words.Theirs, "a.test says this file is theirs [The signing key has been reported as stolen"},
 		{"a.test ISSUED_BY unanchored newer, a.test NOT_ISSUED_BY compromised", words.NotTheirs, "a.test says this file is not theirs"},
 		{"a.test ISSUED_BY unanchored", words.Theirs, "Someone using a key that a.test has not confirmed says this file is theirs [a.test has"},
-		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The node home.test reports that this statement was withdrawn"},
+		{"a.test ISSUED_BY reported", words.Theirs, "a.test says this file is theirs [The server home.test reports that this statement was withdrawn"},
 		{"a.test ISSUED_BY namesake", words.Theirs, "a.test says this file is theirs [a.test is not other.test, which was verified earlier"},
-		{"a.test ISSUED_BY namesake late", words.Theirs, "a.test says this file is theirs [a.test is not other.test, although the two are easy to confuse. This node cannot tell"},
+		{"a.test ISSUED_BY namesake late", words.Theirs, "a.test says this file is theirs [a.test is not other.test, although the two are easy to confuse. This server cannot tell"},
 		{"a.test ISSUED_BY stolen", "disowned", "Someone using a key reported as stolen from a.test says this file is theirs [a.test reports that the signing key was stolen"},
 		{"a.test ISSUED_BY revoked by-thief", words.Withdrawn, "a.test withdrew its statement on 4 March 2026 [The key that signed the withdrawal has been reported"},
 		{"a.test ISSUED_BY reported by-thief", words.Theirs, "a.test says this file is theirs [A withdrawal was recorded on 4 March 2026"},
 		{"a.test ISSUED_BY namesake older", words.Theirs, "a.test says this file is theirs []"},
 
 		// The domain that the issuer held at the time counts.
-		{"a.test ISSUED_BY replaced", words.Theirs, "old.test says this file is theirs [This issuer held old.test when the statement was recorded, but it has since moved to a.test"},
-		{"a ISSUED_BY unverified lapsed", words.Theirs, "old.test says this file is theirs [This issuer held old.test"},
-		{"a ISSUED_BY unverified unconfirmed", words.Theirs, nobody + "says this file is theirs [The node home.test says"},
+		{"a.test ISSUED_BY replaced", words.Theirs, "old.test says this file is theirs [This signer held old.test when the statement was recorded, but it has since moved to a.test"},
+		{"a ISSUED_BY unverified lapsed", words.Theirs, "old.test says this file is theirs [This signer held old.test"},
+		{"a ISSUED_BY unverified unconfirmed", words.Theirs, nobody + "says this file is theirs [The server home.test says"},
 		{"a.test ISSUED_BY moved, a.test NOT_ISSUED_BY newer", words.NotTheirs, "a.test says this file is not theirs []"},
-		{"a ISSUED_BY unverified moved after lapsed", words.Theirs, nobody + "says this file is theirs [The node home.test recorded"},
-		{"a.test ISSUED_BY added", words.Theirs, nobody + "says this file is theirs [This issuer had no verified domain"},
+		{"a ISSUED_BY unverified moved after lapsed", words.Theirs, nobody + "says this file is theirs [The server home.test recorded"},
+		{"a.test ISSUED_BY added", words.Theirs, nobody + "says this file is theirs [This signer had no verified domain"},
 	} {
 		l := client.Lookup{Assertions: said(c.said)}
 		r := words.Read(&l, "node.example")

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/format/extent"
@@ -13,7 +12,7 @@ import (
 )
 
 // This file words a recording whose frames or sound were compared. The sentence says how it matches,
-// and the caveat says what was compared and which seconds differ.
+// and the line below it says what was compared and which seconds differ.
 
 // restsOnTracks reports whether the comparison of a recording has anything to say about its match.
 func restsOnTracks(s *position.Said) bool {
@@ -33,9 +32,9 @@ func restsOnTracks(s *position.Said) bool {
 func (w wording) aboutRecording(s *position.Said, form string) Sentence {
 	switch s.Match {
 	case position.MatchCopy:
-		return w.say("tracks.copy"+unchangedTracks(s.Tracks), w.likeRecording(s, form), s.Tracks.Frames.Count)
+		return w.aboutCopy(s, form, nounOf(s))
 	case position.MatchDiffers:
-		return w.aboutChangedRecording(s, form)
+		return w.aboutChangedRecording(s)
 	case position.MatchPart, position.MatchCrop:
 		return w.aboutPartOfRecording(s)
 	case position.MatchOverlap:
@@ -48,26 +47,9 @@ func (w wording) aboutRecording(s *position.Said, form string) Sentence {
 	}
 }
 
-// likeRecording avoids saying that sound looks like something.
-func (w wording) likeRecording(s *position.Said, form string) Sentence {
-	switch key := w.keyOf("like", s); {
-	case !position.IsSound(s.Found):
-		return w.sentence(key, w.subjectOf(s, form), language.Form("video"))
-	case Has(key + ".sound"):
-		return w.sentence(key+".sound", w.subjectOf(s, form))
-	}
-	return w.withNoun("tracks.alike", s)
-}
-
-func (w wording) aboutChangedRecording(s *position.Said, form string) Sentence {
-	dubbed := !position.IsSound(s.Found) && !position.Changed(s.Tracks.Frames)
-	switch {
-	case dubbed && s.Claims():
-		return w.sentence("tracks.differs.sound.published", w.subjectOf(s, form))
-	case dubbed:
+func (w wording) aboutChangedRecording(s *position.Said) Sentence {
+	if !position.IsSound(s.Found) && !position.Changed(s.Tracks.Frames) {
 		return w.withNoun("tracks.differs.sound", s)
-	case s.Claims():
-		return w.aboutSimilarFile(s, form)
 	}
 	return w.withNoun("tracks.differs", s)
 }
@@ -95,10 +77,14 @@ func hasMore(s *position.Said) bool {
 
 // withNoun is withStatement for a text that calls both files a video, or both a recording.
 func (w wording) withNoun(key string, s *position.Said) Sentence {
+	return w.withStatementAbout(nounOf(s), key, s)
+}
+
+func nounOf(s *position.Said) language.Form {
 	if position.IsSound(s.Found) {
-		return w.withStatementAbout("recording", key, s)
+		return "recording"
 	}
-	return w.withStatementAbout("video", key, s)
+	return "video"
 }
 
 // unchangedTracks returns the end of the keys that name the tracks without a difference, or "".
@@ -114,15 +100,6 @@ func unchangedTracks(t client.Tracks) string {
 	return ""
 }
 
-// caveatOfLead says which file its findings are about, if a sentence about another file comes between.
-func (w wording) caveatOfLead(lead *position.Said) string {
-	hasFindings := restsOnTracks(lead) && lead.Match != position.MatchCopy && len(w.trackFindings(lead)) > 0
-	if hasFindings && slices.ContainsFunc(w.Shown, func(s *position.Said) bool { return s.File != lead.File }) {
-		return w.text("tracks.first") + " " + w.caveatOfMatch(lead)
-	}
-	return w.caveatOfMatch(lead)
-}
-
 // isOutOfStep reports whether nothing differs but the timing of the sound against the pictures.
 func isOutOfStep(t client.Tracks) bool {
 	return position.Unchanged(t.Frames) && t.Sound.Retimed && len(t.Sound.Differs) == 0
@@ -135,6 +112,8 @@ func (v voice) caveatOfRecording(s *position.Said) string {
 		key = "uncompared"
 	case s.Extent == extent.Scene || s.Extent == extent.Frames:
 		key = string(s.Extent)
+	case s.Match == position.MatchCopy && position.Unchanged(s.Tracks.Frames):
+		return v.caveatOfGap(s.Tracks.Frames.Gap)
 	case s.Match == position.MatchAlike:
 		key = string(extent.Scene)
 	case s.Match == position.MatchCrop && !s.Claims():
@@ -144,10 +123,20 @@ func (v voice) caveatOfRecording(s *position.Said) string {
 	case s.Match == position.MatchDiffers && !position.Changed(s.Tracks.Frames):
 		key = "differs.sound"
 	}
-	if s.Match == position.MatchCopy { // the sentence has said what was compared
-		return v.text("caveat.tracks." + key)
+	return v.text("caveat.tracks." + key)
+}
+
+// caveatOfGap says how long a change of the picture can be without touching a compared frame. The
+// seconds are 0 if they are not known, as in an older link.
+func (v voice) caveatOfGap(seconds int) string {
+	const mostSeconds = 120
+	switch {
+	case seconds == 0:
+		return v.text("caveat.gap")
+	case seconds > mostSeconds:
+		return v.text("caveat.gap.minutes", (seconds+59)/60)
 	}
-	return strings.Join(append(v.trackFindings(s), v.text("caveat.tracks."+key)), " ")
+	return v.text("caveat.gap.seconds", seconds)
 }
 
 // trackFindings returns sentences about where a recording differs, and where it does not. A file that is

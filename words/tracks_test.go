@@ -16,7 +16,8 @@ var recordings = []struct {
 	compared string
 	want     position.Match
 }{
-	{"video~frames_no-difference_count6~sound_no-difference_share100", position.MatchCopy},
+	{"video~frames_no-difference_count6_gap12~sound_no-difference_share100", position.MatchCopy},
+	{"video~frames_no-difference_count6_gap601", position.MatchCopy},
 	{"video~frames_no-difference_count6", position.MatchCopy},
 	{"video~frames_no-difference_count6~sound_unknown", position.MatchPart},
 	{"video~frames_no-difference_count6~sound_unrelated", position.MatchDiffers},
@@ -117,10 +118,6 @@ func TestTheVideoWithFewerDifferencesLeads(t *testing.T) {
 		e.Similar.Matches = append(e.Similar.Matches, denial)
 		if shown := position.Weigh(e).Shown; len(shown) != 2 || shown[0].Claims() != c.claimLeads {
 			t.Errorf("the answer is\n%swant two sentences and %+v", firstScreen("", readEvidence(e)), c)
-		}
-		const want = "the first one mentioned"
-		if got := readEvidence(e).Caveat; c.claimLeads && !strings.Contains(got, want) {
-			t.Errorf("the caveat for %+v is %q, want %q in it", c, got, want)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func testForgedQuote(t *testing.T, n *newsroom) {
 	if answer := n.readerSees(t, "photo.jpg", genuine, "quote.test has published"); strings.Contains(answer, "not theirs") {
 		t.Errorf("the answer about the published photo is %q, want no denial", answer)
 	}
-	n.readerSees(t, "quote.jpg", forged, "quote.test says a picture like this one is not theirs (no difference")
+	n.readerSees(t, "quote.jpg", forged, "This looks like a picture that quote.test says is not theirs")
 }
 
 func testTextPost(t *testing.T, n *newsroom) {
@@ -87,7 +87,7 @@ func testTextPost(t *testing.T, n *newsroom) {
 	n.write("fake.jpg", fake.JPEG(100))
 	n.run(0, "mir assert --type NOT_ISSUED_BY fake.jpg && mir assertion match --detail-code fake.jpg")
 	// Compression moves the edge of the white margin, and with it the content code.
-	n.readerSees(t, "copy.jpg", fake.Scaled(400, 250), "post.test says a picture like this one is not theirs (no diff")
+	n.readerSees(t, "copy.jpg", fake.Scaled(400, 250), "This looks like a picture that post.test says is not theirs")
 	n.readerSees(t, "screenshot.jpg", screenshot(fake), "Only part of this picture matches one that post.test says is")
 	n.readerSees(t, "genuine.jpg", screenshot(post("Roadworks begin on Monday.")), "Only a possible match")
 }
@@ -99,8 +99,8 @@ func testDailyCards(t *testing.T, n *newsroom) {
 		n.write(fmt.Sprintf("%d/%d.jpg", day/11, day), card(day).JPEG(90))
 	}
 	n.run(0, publishInDetail+"0 && "+publishInDetail+"1")
-	n.readerSees(t, "last.jpg", card(11), "series.test has published a picture that looks like this one (no difference")
-	n.readerSees(t, "forged.jpg", card(20), "series.test has published a picture like this one, but your copy differs")
+	n.readerSees(t, "last.jpg", card(11), "This looks like a picture that series.test has published")
+	n.readerSees(t, "forged.jpg", card(20), "This picture differs from a similar one that series.test has published")
 	if got := n.run(1, "mir lookup forged.jpg --json --domain series.test"); strings.Count(got, `"regions"`) < 12 {
 		t.Errorf("a forged card was compared with fewer than all 12 cards:\n%s", got)
 	}

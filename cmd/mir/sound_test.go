@@ -35,9 +35,9 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, "mir assert silent.wav --type NOT_ISSUED_BY --detail-code", "too quiet")
 	n.run(0, "mir assert silent.wav --type ROLE_SCOPE --scope editor --detail-code", "gets no sound code")
 
-	n.run(1, "mir lookup excerpt.wav", "Nobody has said anything about this exact file", "--search-sound")
+	n.run(1, "mir lookup excerpt.wav", "Search by sound to check this recording", "--search-sound")
 	n.run(1, ffmpeg+"-i note.wav -compression_level 0 copy.webm; "+search+"copy.webm",
-		"says a recording like this one is not theirs")
+		"This sounds like a recording that", "says is not theirs")
 	n.run(1, ffmpeg+"-i excerpt.wav -c:a aac excerpt.3gp; "+search+"excerpt.3gp", "This recording matches only part")
 	n.run(1, search+"edited.wav", "This recording differs", "The sound differs at 0:04–0:05.")
 	n.run(1, search+"--json edited.wav", `"tracks":{"sound":{"outcome":"different"`)

@@ -108,7 +108,7 @@ func TestGuideForUploads(t *testing.T) {
 		"after a refused cursor: 3 uploads\nlisted: demo.test,facts.test.\nlisted: demo.test.\n" +
 		"after the block: demo/examples/2-forwarded-fake.jpg.\n== one node is dead\n" +
 		answers + denial + answers + denial + "== by domain\n" + answers +
-		`"headline":"demo.test says a picture like this one is not theirs` + "\n" + `"node":"https://node2.test:` +
+		`"headline":"This looks like a picture that demo.test says is not theirs` + "\n" + `"node":"https://node2.test:` +
 		"\nexit code 1\nAnswered by the node at https://node3.test:\n" + `"views":["ISCC:`
 	rest := string(out)
 	for want := range strings.SplitSeq(wanted, "\n") {

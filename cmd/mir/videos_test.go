@@ -54,14 +54,16 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.run(0, denyInDetail+"fakes --recordings", "(already signed: 2)")
 	n.run(0, "mir assert fakes --type INTENT --detail-code --dry-run", "only if you add --recordings")
 
-	const denied, published = "video.test says a video like this one is not theirs", "video.test has published"
+	const denied = "This looks like a video that video.test says is not theirs"
+	const published = "This looks like a video that video.test has published"
 	n.viewerSees(t, "genuine.mp4", "This video differs", "differs at 0:03", "in theirs): differs (")
 	n.viewerSees(t, "fakes/fake.mp4 -vf hflip", denied, "six frames")
 	n.viewerSees(t, "fakes/fake.mp4 -vf crop=108:192", "This may be a different video")
 
 	n.run(0, publishInDetail+"genuine.mp4", "detailed frame codes are published",
 		"genuine.mp4 differs from the similar video that you have denied")
-	n.viewerSees(t, "genuine.mp4", published, "six frames", "who video.test uses the name", "search The search")
+	n.viewerSees(t, "genuine.mp4", published, "six frames", "A change to the picture that lasts up to",
+		"who video.test uses the name", "search The search")
 	n.viewerSees(t, "fakes/fake.mp4", denied)
 	n.viewerSees(t, "genuine.mp4 -vf setpts=1.4*PTS", "", "The timing differs")
 	n.viewerSees(t, "genuine.mp4 -vf tpad=stop=8", "Only part of this video")
@@ -69,7 +71,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 
 	// With a logo, a copy differs from both videos, and the one with fewer differences leads.
 	const logo = " -vf drawbox=240:20:14:14:white:fill"
-	n.viewerSees(t, "genuine.mp4"+logo, published, "differs at 0:00")
+	n.viewerSees(t, "genuine.mp4"+logo, "This video differs from a similar one that video.test has published", "differs at 0:00")
 	n.viewerSees(t, "fakes/fake.mp4"+logo, "This video differs from a similar one that video.test says is not theirs")
 	n.run(1, "mir lookup copy.mp4 --json",
 		`"comparedVideos":[`, `"tracks":{"frames":{"outcome":"different"`, "_changed")

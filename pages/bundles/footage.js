@@ -1032,6 +1032,12 @@ function extentInTime({ seconds }, anchors, length) {
   const added = Math.max(before, after) > MOST_DRIFT ? Math.max(before, 0) + Math.max(after, 0) : 0;
   return { excerpt: Math.min(before, after) < -MOST_DRIFT, share: 1 - added / seconds };
 }
+function longestGap(outline, frames, length) {
+  const start = Math.max(offsetOf(frames[0]), 0);
+  const end = Math.min(offsetOf(frames[frames.length - 1]) + length, outline.seconds);
+  const times = [start, ...frames.map(({ seconds }) => seconds), end];
+  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])));
+}
 function verdict(outline, seen, length) {
   const frames = seen.filter(({ outcome }) => outcome !== "unknown");
   const altered = frames.filter(isChanged);
@@ -1047,7 +1053,9 @@ function verdict(outline, seen, length) {
   const extent = { ...extentInSpace(outline, anchors), ...extentInTime(outline, anchors, length) };
   const misfit = sumOf(seen.map(misfitOf2)) / seen.length;
   const fitsWell = misfit <= MOST_MISFIT && recurrenceOf(frames) <= MOST_RECURRENCE;
-  if (altered.length === 0 && fitsWell) return { outcome: "no-difference", frames, ...extent };
+  if (altered.length === 0 && fitsWell) {
+    return { outcome: "no-difference", frames, gap: longestGap(outline, anchors, length), ...extent };
+  }
   if (altered.length < leastChanged(frames) || !surelyAligned(outline, anchors, length)) return UNKNOWN;
   const differs = altered.map(({ seconds }) => ({ from: seconds, to: seconds }));
   return { outcome: "different", frames, changed, differs, ...extent };

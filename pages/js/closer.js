@@ -43,13 +43,17 @@ export function marked(picture, size, { frame, regions }) {
   return canvas;
 }
 
-/** Returns the parts of a figure, if a result has one. @param {File} file @param {Result} result */
+/**
+ * Returns the parts of a figure, or null if there is no difference to mark. A picture without marks would
+ * only spread what may be a scam.
+ * @param {File} file @param {Result} result
+ */
 async function pictureFigure(file, result) {
-  if (!result.frame) return null;
+  if (!result.frame || result.regions.length === 0) return null;
   const picture = await previewOf(file);
   const content = marked(picture, picture, result);
   picture.close();
-  return { content, text: say(`js.detail.${result.outcome}`, placesOf(result.regions)), about: say("js.detail.about") };
+  return { content, text: say("js.detail.different", placesOf(result.regions)), about: say("js.detail.about") };
 }
 
 /** @param {File} file @param {import("./recording.js").Result} result */

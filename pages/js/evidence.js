@@ -11,7 +11,7 @@
  * @property {object} [body] the codes to send
  * @property {string[]} [compared] the outcomes of comparing the file with detail codes
  * @property {import("./extent.js").Extent} [extent] the part of the file that the codes describe
- * @property {"failed" | "unsupported"} [search] why there are no codes, unless the reader chose to send none
+ * @property {"failed" | "unsupported" | "unheard"} [search] why there are no codes, unless the reader chose to send none
  */
 /**
  * @typedef {object} Copy
@@ -33,12 +33,13 @@ const likenessIn = ({ candidates }) => (candidates.some(({ weak }) => !weak) ? S
 /** Writes a track for position.CutTracks in Go. @param {string} name @param {import("./recording.js").Track} [track] */
 function trackText(name, track) {
   if (!track) return "";
-  const { outcome, count, share, changed, retimed, extended, differs = [] } = track;
+  const { outcome, count, share, changed, gap, retimed, extended, differs = [] } = track;
   const fields = [
     outcome,
     count && `count${count}`,
     share && `share${Math.ceil(100 * share)}`,
     changed && `changed${Math.ceil(1000 * changed)}`,
+    gap && `gap${gap}`,
     retimed && "retimed",
     extended && "extended",
     ...differs.slice(0, MOST_SPANS).map(({ from, to }) => `${Math.round(10 * from)}to${Math.round(10 * to)}`),

@@ -59,7 +59,8 @@ export async function prepare(file, options) {
   const isVideo = !isPicture && (VIDEO.test(start) || file.type.startsWith("video/"));
   if (!pixels && !isPicture) {
     const tracks = await (await import("./tracks.js")).tracksOf(file);
-    if (tracks?.video === 0) return { codes: [], ...(searchSound && (await prepareRecording(file, options))) };
+    if (tracks?.video === 0 && !searchSound) return { search: "unheard", codes: [] };
+    if (tracks?.video === 0) return { codes: [], ...(await prepareRecording(file, options)) };
     return isVideo ? prepareVideo(file, options) : { search: "unsupported", codes: [] };
   }
   if (!pixels && !("createImageBitmap" in globalThis)) {

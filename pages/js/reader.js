@@ -15,6 +15,7 @@ import { Domains, mentioned, verifyAnswer } from "./verify.js";
  * @property {number} [share] how much of your recording the signed one accounts for, up to 1
  * @property {number} [changed] how much of the picture differs, up to 1
  * @property {{from: number, to: number}[]} [differs] in seconds from the start of your recording
+ * @property {number} [gap] the longest time without a compared frame, in seconds
  * @property {boolean} [retimed] something was cut, inserted or reordered, or the speed differs
  * @property {boolean} [extended] your recording has more before or after the signed one
  */

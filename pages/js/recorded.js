@@ -9,14 +9,28 @@ import { tracksOf } from "./tracks.js";
 /** The files whose sound the reader has agreed to search by. @type {WeakSet<File>} */
 const agreed = new WeakSet();
 
-/** @param {File} file */
-function soundQuestion(file) {
-  const button = element("button", "", ...say("js.sound.ask"));
+/** @param {File} file @param {string} className */
+function soundButton(file, className) {
+  const button = element("button", className, ...say("js.sound.ask"));
   button.addEventListener("click", () => {
     agreed.add(file);
     button.dispatchEvent(new Event("lookagain", { bubbles: true }));
   });
-  return element("div", "sound-search", element("p", "", ...say("js.sound.ask.why")), button);
+  return button;
+}
+
+/** Makes the search by sound the only next step, because there is no result to share yet. @param {HTMLElement} reading @param {File} file */
+function askFirst(reading, file) {
+  find(".headline div", reading).append(element("p", "caveat", ...say("js.sound.ask.why")));
+  find(".actions", reading).replaceChildren(soundButton(file, "main"));
+  reading.querySelector(".next")?.remove();
+}
+
+/** Offers the search by sound below an answer. Anybody can claim a copy, so no answer takes it away. @param {HTMLElement} reading @param {File} file */
+function offerQuietly(reading, file) {
+  const summary = element("summary", "", ...say("js.sound.more"));
+  const why = element("p", "", ...say("js.sound.ask.why"));
+  find(".next, .how", reading).before(element("details", "sound-search", summary, why, soundButton(file, "")));
 }
 
 /**
@@ -53,20 +67,22 @@ export async function withRecording(search, file, film, status) {
   const sound = agreed.has(file) ? await recording.marks() : "";
   const lacksMarks = agreed.has(file) && !sound;
   const isPlain = lacksMarks && !recording.problems.sound;
+  const mayAsk = mayHaveSound && !agreed.has(file);
+  let unsearched = search.search;
+  if (!search.body && lacksMarks && !isPlain) unsearched ??= "failed";
+  if (!search.body && mayAsk) unsearched ??= "unheard";
   return {
     ...search,
     sound,
-    search: search.search ?? (lacksMarks && !isPlain && !search.body ? "failed" : undefined),
+    search: unsearched,
     checked: sound ? [...search.checked, " ", ...say("js.checked.sound")] : search.checked,
     compare: (signed) => recording.compare(signed),
     finish(reading) {
       const headline = find(".headline div", reading);
       const cautions = [explain(recording.problems, "js.code.lookup"), isPlain ? say("js.sound.plain").join("") : ""];
       headline.append(...cautions.filter(Boolean).map((caution) => element("p", "caution", caution)));
-      if (agreed.has(file) || !mayHaveSound) return;
-      // Anybody can make a statement about a file, so an answer must not take the question away.
-      if (reading.dataset.state === "none") headline.append(soundQuestion(file));
-      else find(".next, .how", reading).before(soundQuestion(file));
+      if (unsearched === "unheard" && reading.dataset.state === "none") askFirst(reading, file);
+      else if (mayAsk) offerQuietly(reading, file);
     },
   };
 }

@@ -40,10 +40,11 @@ class TracksError extends Error {
 const bytesOf = (parts) => parts.split(" ").map(fromBase64url);
 
 /** @param {import("./footage/verdict.js").Result} result @returns {Track} */
-function trackOf({ outcome, frames, share, changed, retimed, differs, excerpt, cropped }) {
+function trackOf({ outcome, frames, share, changed, gap, retimed, differs, excerpt, cropped }) {
   const lacksSome = outcome === "no-difference" && (excerpt || cropped);
   const extended = share !== undefined && share < 1;
-  return { outcome: lacksSome ? "cropped" : outcome, count: frames.length, share, changed, retimed, differs, extended };
+  const count = frames.length;
+  return { outcome: lacksSome ? "cropped" : outcome, count, share, changed, gap, retimed, differs, extended };
 }
 
 /** A recording during one look-up or one signing. */

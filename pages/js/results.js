@@ -30,6 +30,14 @@ function keepOnSwitch(shown) {
   }
 }
 
+/** Leaves the page's one main button with the topmost answer. */
+function keepOneMainButton() {
+  const kept = document.querySelector("#results .main");
+  for (const button of kept ? document.querySelectorAll("main .main") : []) {
+    button.classList.toggle("main", button === kept);
+  }
+}
+
 /** @param {File} file @param {Answer} answer */
 function resultOf(file, answer) {
   const name = nameOf(file);
@@ -41,6 +49,7 @@ function resultOf(file, answer) {
     const shown = await answerFor(file, waiting, answer).catch(failed);
     waiting.replaceWith(shown);
     keepOnSwitch(shown);
+    keepOneMainButton();
     if (document.activeElement === result) result.scrollIntoView();
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   };

@@ -67,8 +67,8 @@ func testAnIssuerVerifiedByActivityIsShownWithoutADomain(t *testing.T) {
 		})
 	}
 	for where, text := range shown {
-		if !strings.Contains(text, "An issuer with no verified domain says this file is theirs") ||
-			!regexp.MustCompile(`(?m)(^|"|>)This issuer has not proved who it is`).MatchString(text) {
+		if !strings.Contains(text, "A signer with no verified domain says this file is theirs") ||
+			!regexp.MustCompile(`(?m)(^|"|>)This signer has not proved who it is`).MatchString(text) {
 			t.Errorf("%s does not say that the issuer has no domain:\n%.3000s", where, text)
 		}
 	}

@@ -209,7 +209,7 @@ func testTheHomeDoesNotSpeakForTheDomain(t *testing.T) {
 	operator.mir("issuer", "key", "revoke", key, "--compromised-at", before)
 	operator.assert("ISSUED_BY", "fake")
 	w.awaitAssertions(hashOfText("fake"), 2)
-	news.readersSee("fake", denied, "The report may come from news.test or from its home node")
+	news.readersSee("fake", denied, "The report may come from news.test or from its home server")
 
 	operator.mir("admin", "issuer", "status", news.issuer, "UNVERIFIED", "--reason", "none")
 	w.previewShows(1, "/a/"+hashOfText("fake"), "^"+denied+".*but news.test still confirms it")
@@ -247,7 +247,7 @@ func testAnOldAssertionKeepsItsDomainForReaders(t *testing.T) {
 	for name, text := range map[string]string{"whole.json": answer, "stripped.json": stripped} {
 		w.Must(os.WriteFile(filepath.Join(seller.folder, name), []byte(text), 0o600))
 		out := seller.mir("assertion", "verify", name, "--key", w.Node(0).KeyFile, "--network", "development")
-		w.Must(hasAll(name, out, []string{"An issuer whose earlier domain this proof does not show says"}))
+		w.Must(hasAll(name, out, []string{"A signer whose earlier domain this proof does not show says"}))
 		if strings.Contains(out, "is not verified") {
 			t.Errorf("%s calls a verified issuer unverified:\n%s", name, out)
 		}

@@ -130,7 +130,7 @@ func testChainOfFive(t *testing.T) {
 	d.Must(d.Stop(1), d.SetFlags(1, append(chainFlags(1, "open")[1:], "--peers-domains=node3.test")...))
 	d.restart(1)
 	d.Must(d.Stop(first))
-	d.says(last, true, `file is theirs\n(?s:.*)has lost touch with the home node`, "lookup", "story.txt")
+	d.says(last, true, `file is theirs\n(?s:.*)has lost touch with the home server`, "lookup", "story.txt")
 	d.awaitCoverage(last, client.CoverageCurrent, chainLength+1)
 	d.says(last, false, "This exact file is not on record", "lookup", "other.txt")
 
@@ -139,13 +139,13 @@ func testChainOfFive(t *testing.T) {
 	d.restart(last)
 	d.submit(2, d.claims(1)...)
 	d.awaitCoverage(last, client.CoveragePartial, chainLength+1)
-	d.says(last, false, "This node lacks some records", "lookup", "other.txt")
+	d.says(last, false, "This server lacks some records", "lookup", "other.txt")
 }
 
 // wantStaleAnswers checks each kind of answer of a node that is out of date.
 func (d desk) wantStaleAnswers(i int, assertion, claim string) {
 	d.t.Helper()
-	const member, headline = `"coverage":{"state":"stale","logs":5,"currentAsOf":"`, "This node has been out of date since"
+	const member, headline = `"coverage":{"state":"stale","logs":5,"currentAsOf":"`, "This server has been out of date since"
 	node, hash := d.Client(i), strings.Repeat("0", 64)
 	for _, r := range []client.Request{
 		{Path: "/assertions", Query: url.Values{"hash": {hash}}},

@@ -248,9 +248,9 @@ func testABlockedDomainCannotBeChecked(t *testing.T) {
 		"issuer", "verify-domain", "herald.test", "--check")
 	d.says(0, true, "herald.test says this file is theirs", "lookup", "later.txt")
 	d.says(0, false, `resolver\s+blocks`, "domain", "check", "herald.test")
-	d.says(0, false, "An issuer whose domain could not be checked", "lookup", "later.txt", "--prove")
+	d.says(0, false, "A signer whose domain could not be checked", "lookup", "later.txt", "--prove")
 	w.restart(1)
-	d.says(1, true, "(?s)An issuer whose domain could not be checked.*has not been able", "lookup", "later.txt")
+	d.says(1, true, "(?s)A signer whose domain could not be checked.*has not been able", "lookup", "later.txt")
 	d.says(1, true, `(?s)1 domain could not be checked.*herald.test`, "status")
 	d.says(0, false, "which issuers are its own: no answer for TXT",
 		"lookup", "later.txt", "--prove", "--domain", "herald.test")

@@ -94,7 +94,7 @@ func theHomeAttachesACode(w *world) {
 	operator.mustAssert(protocol.Method, other) // so that a node which shows this has the code too
 	w.previewsShow(pageOf(other)+codesOf(other), `^Someone using a key that observer.test has not`)
 	w.previewsShow(pageOfCopy(other), `^Nobody has said anything`)
-	w.previewsShow(pageOfCopy(fake), `^observer.test says a picture like this one is not theirs`)
+	w.previewsShow(pageOfCopy(fake), `^Not compared in detail: observer.test says a picture like this one is not theirs`)
 }
 
 func anotherDomainClaimsADeniedFile(w *world) {
@@ -140,7 +140,8 @@ func tenDomainsCopyACode(w *world) {
 		copier.mustAssert(protocol.Method, last) // so that a node which shows this has the code too
 	}
 	w.awaitAssertions(fmt.Sprintf("%x", last), 2)
-	w.previewsShow(pageOfCopy(photo), `^times.test has published a picture .* \| .*copier0.test says .* not theirs`)
+	w.previewsShow(pageOfCopy(photo),
+		`^Not compared in detail: times.test has published a picture .* \| .*copier0.test says .* not theirs`)
 }
 
 func theHomeSuspendsTheNewsroom(w *world) {
@@ -149,7 +150,7 @@ func theHomeSuspendsTheNewsroom(w *world) {
 	forger.mustAssert(protocol.IssuedBy, fake)
 	news.setStatus(protocol.IssuerSuspended)
 	w.previewsShow(pageOf(fake),
-		`^post.test says this file is not theirs \| forger.test says .* The node node1.test has suspended the account of post.test\.`)
+		`^post.test says this file is not theirs \| forger.test says .* The server node1.test has suspended the account of post.test\.`)
 }
 
 func theHomeDropsTheVerification(w *world) {
@@ -166,7 +167,7 @@ func theHomeDropsTheVerification(w *world) {
 			return hasAll(path, string(answer.Body), []string{denial, laterDenial})
 		})
 	}
-	w.previewShows(1, pageOf(later), `^mercury.test says this file is not theirs \| .*The node node1.test no longer lists`)
+	w.previewShows(1, pageOf(later), `^mercury.test says this file is not theirs \| .*The server node1.test no longer lists`)
 }
 
 // fileOf returns the hash of a file that no other test has.

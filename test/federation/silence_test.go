@@ -40,7 +40,7 @@ func testSomebodyIsAway(t *testing.T) {
 	d.awaitCoverage(1, client.CoverageStale, chainLength)
 	deny("fake.txt")
 	d.awaitPlainDenial(1, "fake.txt")
-	d.says(1, false, `No statement about this exact file was found(?s:.*)One of 5 nodes has been silent since`,
+	d.says(1, false, `No statement about this exact file was found(?s:.*)One of 5 servers has been silent since`,
 		"lookup", hashOfText("unknown"))
 	d.says(1, false, `One of 5 nodes has been silent since(?s:.*)\nPROVED: `, "lookup", hashOfText("unknown"), "--prove")
 	d.says(1, true, `coverage +connected, from 5 logs; 1 of 5 nodes silent: node5.test`, "status")

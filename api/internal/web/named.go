@@ -14,7 +14,7 @@ import (
 	"mirnode/protocol"
 )
 
-// This file finds what a link names besides its file: an assertion, a domain, and similar files.
+// This file finds what a link names besides its file: an assertion, a speaker, and similar files.
 
 var errTooManyLinked = wire.BadRequest("look the file up again, and share the new link",
 	"this link names more than %d similar files", position.MaxLinked)
@@ -25,14 +25,50 @@ func (s *shared) askedDomain(query string) string {
 	if domain, err := protocol.ParseDomain(strings.TrimRight(query, ".,)")); err == nil {
 		return domain
 	}
-	if named := position.FindingOf(&s.named, nil); !named.Unconfirmed {
-		return named.Domain
+	return position.FindingOf(&s.named, nil).Domain
+}
+
+// askedIssuer returns the issuer that leads the page: the one in the link's query, or else that of the
+// assertion which the link names. It is "" for none.
+func (s *shared) askedIssuer(query string) string {
+	if id := strings.TrimRight(query, ".,)"); protocol.IsIssuerID(id) {
+		return id
 	}
-	return ""
+	if position.FindingOf(&s.named, nil).Domain != s.asked { // the reader has asked about another domain
+		return ""
+	}
+	return s.named.Issuer.ID
+}
+
+// speakersStatements returns what the asked issuer, its domains and the asked domain say about a file.
+func (a *API) speakersStatements(ctx context.Context, s *shared, artifact [32]byte) ([]client.Assertion, error) {
+	var found []client.Assertion
+	domains := []string{s.asked}
+	if s.issuer != "" {
+		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Issuer: s.issuer}, "")
+		if err != nil {
+			return nil, err
+		}
+		found = own.Assertions
+		if len(found) > 0 {
+			domains = append(domains, position.DomainsOf(&found[0])...)
+		}
+	}
+	for _, domain := range slices.Compact(domains) {
+		if domain == "" {
+			continue
+		}
+		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Domain: domain}, "")
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, own.Assertions...)
+	}
+	return found, nil
 }
 
 // firstPage looks a file up. If the answer is cut off, it adds the assertion that the link names and
-// those of the asked domain, so that no crowd can hide them from their own page.
+// those of its speaker, so that no crowd can hide them from their own page.
 func (a *API) firstPage(ctx context.Context, s *shared) (client.Lookup, error) {
 	artifact, _ := wire.ParseHash(s.ID)
 	page, err := a.Assertions.Lookup(ctx, artifact, "")
@@ -40,12 +76,10 @@ func (a *API) firstPage(ctx context.Context, s *shared) (client.Lookup, error) {
 		return client.Lookup{}, err
 	}
 	var wanted []client.Assertion
-	if page.Truncated && s.asked != "" {
-		own, err := a.Assertions.LookupFiltered(ctx, artifact, client.Filter{Domain: s.asked}, "")
-		if err != nil {
+	if page.Truncated {
+		if wanted, err = a.speakersStatements(ctx, s, artifact); err != nil {
 			return client.Lookup{}, err
 		}
-		wanted = own.Assertions
 	}
 	if s.only != "" {
 		wanted = append(wanted, s.named)

@@ -8,6 +8,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/words"
 )
@@ -42,7 +43,8 @@ func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error)
 	if page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs()); err != nil {
 		return page, err
 	}
-	page.Reading, _ = words.ReadAsked(&proved, &client.Similar{}, s.Name, s.asked)
+	answer := position.Weigh(position.Evidence{Lookup: &proved, Asked: s.asked, Issuer: s.issuer})
+	page.Reading, _ = words.ReadAnswer(answer, s.Name)
 	page.Partly = len(proved.Assertions) < len(s.Statements) || s.lookup.Truncated || s.Damaged
 	return page, nil
 }

@@ -47,6 +47,7 @@ type shared struct {
 	only       string           // the ID of the assertion by which the file was named; "" for none
 	named      client.Assertion // that assertion
 	asked      string           // the domain that the reader asked about; "" for none
+	issuer     string           // the ID of the issuer whose link this is; "" for none
 	search     position.Search  // why the page's script has sent no codes
 	extent     extent.Extent    // the part of the file from which the reader has made its codes
 }
@@ -62,7 +63,7 @@ func (s *shared) read(similar *client.Similar) {
 	}
 	lookup.Coverage = s.covered.Summary(statements...)
 	s.answer = position.Weigh(position.Evidence{
-		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked,
+		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked, Issuer: s.issuer,
 	})
 	s.Reading, s.Alike = s.words().ReadAnswer(s.answer, s.Name)
 }
@@ -115,6 +116,7 @@ func (a *API) findShared(c *gin.Context, in language.Choice) (*shared, error) {
 	ctx := c.Request.Context()
 	s.covered = a.Coverage.Now()
 	s.asked = s.askedDomain(c.Query("domain"))
+	s.issuer = s.askedIssuer(c.Query("issuer"))
 	s.search = position.Search(c.Query("search"))
 	s.extent = extent.Extent(c.Query("extent"))
 	linked, err := a.linkedMatches(c)
@@ -194,13 +196,14 @@ func (a *API) qrCode(c *gin.Context) error {
 	return a.Wire.WritePage(c, []string{"image/svg+xml"}, wire.ManyReserve,
 		func(_ context.Context, b []byte) ([]byte, error) {
 			find := a.findNamed
-			if c.Query("domain") != "" || c.Query("like") != "" { // the code has them too
+			if c.Query("domain") != "" || c.Query("issuer") != "" || c.Query("like") != "" { // the code has them too
 				find = a.findShared
 			}
 			s, err := find(c, wire.NamedLanguage(c))
 			if err != nil {
 				return b, err
 			}
+			s.ID = cmp.Or(s.only, s.ID) // a statement's link keeps its speaker
 			return s.AppendQR(b)
 		})
 }

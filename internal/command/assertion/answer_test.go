@@ -23,7 +23,7 @@ func TestLookupForAPerson(t *testing.T) {
 		{"conflict", `{"id":"a1","type":"METHOD",` + issuer + `},{"id":"a2","type":"ISSUED_BY",` + issuer + `},
 			{"id":"a3","type":"NOT_ISSUED_BY","revoked":true,"revocation":"REVOKED","revokedAt":"2026-11-02T03:04:05.678Z",` + issuer + `},
 			{"id":"a4","type":"NOT_ISSUED_BY",` + issuer + `},{"id":"a5","type":"DISPUTE","signed":{"disputes":"a2"},` + strings.Replace(issuer, "_0", "_1", 1) + `}`, true,
-			[]string{"CONFLICT", "DISPUTE  An issuer with no verified domain disputes", "“N” (chosen by the issuer)", "disputes  a2", "a5", "NOT_ISSUED_BY", "a4", "ISSUED_BY", "a2", "METHOD", "a1",
+			[]string{"CONFLICT", "DISPUTE  A signer with no verified domain disputes", "“N” (chosen by the issuer)", "disputes  a2", "a5", "NOT_ISSUED_BY", "a4", "ISSUED_BY", "a2", "METHOD", "a1",
 				"Withdrawn or replaced:", "NOT_ISSUED_BY", "revoked 2026-11-02 03:04:05 UTC", "a3", "guidance"}, nil},
 		{"no conflict: the node's order", `{"id":"a1","type":"METHOD",` + issuer + `},{"id":"a2","type":"NOT_ISSUED_BY",` + issuer + `}`, false,
 			[]string{"METHOD", "a1", "NOT_ISSUED_BY", "a2"}, []string{"CONFLICT", "Withdrawn or replaced"}},
@@ -55,7 +55,7 @@ func TestLookupForAPerson(t *testing.T) {
 			[]string{"NOT TRUSTED since"}, []string{"WARNING"}},
 		{"made then, and revoked", `{"id":"a1","type":"ISSUED_BY","revoked":true,"createdAt":"2026-11-01T00:00:00.000Z","keyCompromisedAt":"2026-11-01T00:00:00Z",` + issuer + `}`, false,
 			[]string{"Withdrawn or replaced"}, []string{"WARNING"}},
-		{"a type of tomorrow", `{"id":"a1","type":"FORETOLD",` + issuer + `}`, false, []string{"FORETOLD  An issuer with no verified domain says something about this file"}, nil},
+		{"a type of tomorrow", `{"id":"a1","type":"FORETOLD",` + issuer + `}`, false, []string{"FORETOLD  A signer with no verified domain says something about this file"}, nil},
 		{"dangerous words", `{"id":"a\u001b[1","type":"M\nETHOD","scope":"s\u202e","context":"c\r","signed":{"disputes":"\u001b"},"metadata":{"displayName":"\u001b[2J"},
 			"issuer":{"id":"i","name":"\u001b]0;x\u0007","status":"\u001b","home":"\u001b","verified":true,"detail":"\u001b"}}`, false, []string{`M\u000aETHOD`}, nil},
 	} {

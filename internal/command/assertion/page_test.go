@@ -86,7 +86,7 @@ func shownAt80(t interface {
 	labels := map[string]bool{"name": true, "ended": true, "since": true, "issuer": true, "key": true, "scope": true, "context": true, "title": true, "file": true, "tags": true, "id": true}
 	seen := map[string]bool{}
 	// The headline and the cautions are the program's own sentences, which only a terminal wraps.
-	own := regexp.MustCompile(`(?m)^(ISSUED_BY  An issuer|  CAUTION   )[^“”\n]*\n`)
+	own := regexp.MustCompile(`(?m)^(ISSUED_BY  A signer|  CAUTION   )[^“”\n]*\n`)
 	for _, row := range onTerminal(own.ReplaceAllString(out.String(), ""), 80) {
 		switch label := strings.TrimSpace(row[:min(len(row), 12)]); {
 		case strings.HasPrefix(row, strings.Repeat(" ", 12)):

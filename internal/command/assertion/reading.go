@@ -8,6 +8,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
@@ -41,7 +42,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	l.describeVerification(page)
 	if l.site != "" {
-		page.Add("share", l.site+"/a/"+q.hash+reading.Query())
+		page.Add("share", sharelink.To(l.site, q.hash, reading.Query()))
 	}
 
 	page.Text("\n" + page.Bold(words.Text("share.how")))
@@ -70,9 +71,12 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 // describeReading writes each leading sentence with its cautions and its issuer's words, and the caveat.
 func describeReading(page *cli.Page, r *words.Reading) {
 	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
-	for _, said := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
+	for i, said := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
 		for _, line := range append([]words.Sentence{said.Says}, said.Cautions...) {
 			page.Sentence(issuer.Spans(page, line)...)
+		}
+		if i == 0 && r.Method != "" {
+			page.Sentence(cli.Trusted(r.Method))
 		}
 		for _, quote := range said.Quotes {
 			if quote.About != "" {

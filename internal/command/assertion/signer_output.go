@@ -11,7 +11,9 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -57,8 +59,9 @@ func (signer *assertionSigner) printCreated(
 	page.Add("hash", hex.EncodeToString(p.Artifact[:]))
 	page.Add("id", p.ID())
 	page.Add("link", created.Lookup)
-	if domain := words.StatementOf(&created.Assertion, "").Domain; domain != "" && created.Lookup != "" {
-		page.Add("share", created.Lookup+"&domain="+domain) // its page leads with this domain
+	if site, found := sharelink.SiteOf(created.Lookup); found {
+		speaker := "?" + position.LinkTo(&created.Assertion).Encode()
+		page.Add("share", sharelink.To(site, hex.EncodeToString(p.Artifact[:]), speaker))
 	}
 	page.Add("receipt", kept)
 	if created.Duplicate {

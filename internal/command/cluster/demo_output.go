@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/sharelink"
 )
 
 func (d *demo) print(text string) { fmt.Fprintln(d.out, text) }
@@ -39,9 +40,9 @@ func (d *demo) stayUp() {
 	d.print("\n" + d.paint.Bold("In a browser:"))
 	d.line("look up", d.node.URL+"/")
 	if d.result.Passed {
-		d.line("the denial", fmt.Sprintf("%s/a/%x", d.node.URL, d.fake.hash))
+		d.line("the denial", sharelink.To(d.node.URL, fmt.Sprintf("%x", d.fake.hash), ""))
 		d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.fake.hash))
-		d.line("the claim", d.node.URL+"/a/"+d.claim.ID())
+		d.line("the claim", sharelink.To(d.node.URL, d.claim.ID(), ""))
 	}
 	d.line("status", d.node.URL+"/status")
 	d.line("the API", d.node.URL+"/docs")

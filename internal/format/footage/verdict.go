@@ -47,6 +47,9 @@ type Result struct {
 	Area  float64 `json:"area,omitempty"`
 	// Changed is the share of the picture that differs, as a mean over the frames.
 	Changed float64 `json:"changed,omitempty"`
+	// Gap is the longest time in which the videos overlap and no frame was compared, in seconds and
+	// rounded up. It is set only with NoDifference.
+	Gap int `json:"gap,omitempty"`
 }
 
 func (s Sighting) changed() bool { return s.Outcome != detail.NoDifference }
@@ -104,11 +107,24 @@ func (o *Outline) verdict(seen []Sighting, length float64) Result {
 		return Result{Outcome: detail.Unknown}
 	case len(r.Differs) == 0 && misfit <= mostMisfit && recurrence(r.Frames) <= mostRecurrence:
 		r.Outcome = detail.NoDifference
+		r.Gap = o.longestGap(anchors, length)
 	case len(r.Differs) < leastChanged(r.Frames) || !o.surelyAligned(anchors, length):
 		return Result{Outcome: detail.Unknown}
 	}
 	o.measureExtent(&r, anchors, length)
 	return r
+}
+
+// longestGap returns the Gap of a result with these frames, for a signed video with a length in seconds.
+func (o *Outline) longestGap(frames []Sighting, length float64) int {
+	previous := max(frames[0].offset(), 0)
+	longest := 0.0
+	for _, s := range frames {
+		longest = max(longest, s.Seconds-previous)
+		previous = s.Seconds
+	}
+	end := min(frames[len(frames)-1].offset()+length, o.seconds())
+	return int(math.Ceil(max(longest, end-previous)))
 }
 
 func recurrence(frames []Sighting) float64 {

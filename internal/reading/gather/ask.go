@@ -39,7 +39,11 @@ type Found struct {
 // the error together with a result that says so, with which the exact file can still be weighed.
 func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Filter) (Found, error) {
 	if f.whole.Bits == 0 && f.sound.marks == nil {
-		return Found{unsearched: f.unsearched, SoundUnsearched: f.sound.unsearched()}, nil
+		found := Found{unsearched: f.unsearched, SoundUnsearched: f.sound.unsearched()}
+		if found.SoundUnsearched && f.unsearched != position.SearchFailed && f.unsearched != position.SearchUnsupported {
+			found.unsearched = position.SearchUnheard
+		}
+		return found, nil
 	}
 	found, err := f.searchWithSound(ctx, node, filter)
 	if err == nil {

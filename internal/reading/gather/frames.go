@@ -49,7 +49,7 @@ func (f *File) compareFrames(ctx context.Context, hash string, found *Found) err
 func NoteFrames(m *client.Match, r footage.Result) {
 	track := client.Track{
 		Outcome: client.Comparison(r.Outcome), Count: len(r.Frames), Share: r.Share, Changed: r.Changed,
-		Retimed: r.Retimed, Extended: r.Share > 0 && r.Share < 1,
+		Gap: r.Gap, Retimed: r.Retimed, Extended: r.Share > 0 && r.Share < 1,
 	}
 	if r.Outcome == detail.NoDifference && (r.Excerpt || r.Cropped) {
 		track.Outcome = client.ComparedCropped

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/format/language"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
@@ -21,7 +22,7 @@ type Report struct {
 	Headline string `json:"headline"` // the text of the first sentence
 	// Sentences are those of the page, in its order. There is at least one.
 	Sentences []Sentence `json:"sentences"`
-	Caveat    string     `json:"caveat"` // what the answer does not mean, and what it leaves out
+	Caveat    string     `json:"caveat"` // what was compared, what that does not mean, and what is left out
 	// Language is the tag of the sentences' language, or "" for English.
 	Language string `json:"language,omitzero"`
 	// Notice says that a model has translated the sentences. Show it with them.
@@ -59,8 +60,8 @@ func translated(l *language.Language, a *position.Answer, nodeURL, nodeName stri
 	reading, _ := words.In(l).ReadAnswer(a, nodeName)
 	r := Report{
 		Answer: *a, Headline: reading.Headline.String(), Coverage: a.Evidence.Lookup.Coverage,
-		Caveat: strings.TrimSpace(reading.Caveat + " " + reading.Others),
-		Node:   nodeURL, Link: nodeURL + "/a/" + a.Hash + reading.Query(),
+		Caveat: strings.TrimSpace(reading.Method + " " + reading.Caveat + " " + reading.Others),
+		Node:   nodeURL, Link: sharelink.To(nodeURL, a.Hash, reading.Query()),
 	}
 	if !l.IsEnglish() {
 		r.Language = l.Tag

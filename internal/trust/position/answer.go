@@ -12,13 +12,14 @@ type Evidence struct {
 	// Similar has the statements about similar files, with the reader's comparisons. It may be nil. If it
 	// has matches but no code, they are only those that a shared link names.
 	Similar *client.Similar
-	// Search says why there is no result of a search for copies: SearchFailed or SearchUnsupported. Any
-	// other value means that nobody tried.
+	// Search says why there is no result of a search for copies: SearchFailed, SearchUnsupported or
+	// SearchUnheard. Any other value means that nobody tried.
 	Search Search
 	// Extent is the part of the reader's file from which its codes were made. Unknown values are ignored.
 	Extent extent.Extent
 	Asked  string // the domain that the reader asked about, in lower case, or ""
 	Only   string // the domain or the issuer to which the node was told to limit its answers, or ""
+	Issuer string // the ID of the issuer whose link the reader has followed, or ""
 }
 
 // Search says how far copies of a file were looked for.
@@ -31,6 +32,9 @@ const (
 	SearchFailed      Search = "failed"      // the file could not be decoded, or the node did not answer
 	SearchUnsupported Search = "unsupported" // copies of this kind of file cannot be found
 	SearchSkipped     Search = "skipped"     // only the hash was looked up
+	// SearchUnheard means that the file has only sound, and that the reader has not yet agreed to search by
+	// it. Only evidence has this value, and its answer has SearchSkipped.
+	SearchUnheard Search = "unheard"
 )
 
 // Answer is what a reader is told about a file. Pages, previews, badges and commands only put it into

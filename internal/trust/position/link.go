@@ -42,8 +42,11 @@ func (a *Answer) Link() url.Values {
 	if a.Asked != "" {
 		query.Set("domain", a.Asked)
 	}
-	if a.Search == SearchFailed && a.State == StateNone {
-		query.Set("search", string(a.Search))
+	if a.Evidence.Issuer != "" && !a.leadsWithAsked() {
+		query.Set("issuer", a.Evidence.Issuer)
+	}
+	if (a.Search == SearchFailed && a.State == StateNone) || AwaitsSound(a) {
+		query.Set("search", string(a.Evidence.Search))
 	}
 	hasCrop := slices.ContainsFunc(a.Shown, func(s *Said) bool { return s.Match == MatchCrop })
 	named := map[[2]string]bool{}
@@ -66,6 +69,21 @@ func (a *Answer) Link() url.Values {
 		}
 	}
 	return query
+}
+
+// leadsWithAsked reports whether the asked domain is enough to name the speaker in the headline.
+func (a *Answer) leadsWithAsked() bool {
+	if len(a.Shown) == 0 {
+		return false
+	}
+	lead := a.Shown[0]
+	return lead.OwnWord && lead.Domain == a.Asked && lead.Holder == ""
+}
+
+// LinkTo returns the parameters with which the page of an assertion's file leads with its speaker.
+func LinkTo(a *client.Assertion) url.Values {
+	alone := &client.Lookup{Assertions: []client.Assertion{*a}}
+	return Weigh(Evidence{Lookup: alone, Asked: FindingOf(a, nil).Domain, Issuer: a.Issuer.ID}).Link()
 }
 
 // linkSuffix says how well the file matched. Beside a crop, a nearly whole copy keeps its share,

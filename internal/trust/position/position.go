@@ -8,7 +8,8 @@
 //     counts for the domain if the domain vouched for the key when the record was logged. What the
 //     issuer's home says about it changes neither the position nor its place (keys.go, Decide).
 //  2. Others add sentences, and never replace one. The domain that the reader asked about leads, and
-//     otherwise the one that has been verified longest (arrange.go).
+//     otherwise the one that has been verified longest (arrange.go). A link to a statement puts its
+//     speaker before them (speaker.go).
 //  3. "Nothing" needs full knowledge, so the result says if records may be missing.
 //
 // # From records to an answer

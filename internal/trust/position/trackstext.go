@@ -13,10 +13,10 @@ import (
 
 // A link, and a page that reports its comparisons, write each track after a tilde:
 //
-//	~frames_no-difference_count6_share100~sound_different_share91_retimed_extended_57to66
+//	~frames_no-difference_count6_share100_gap12~sound_different_share91_retimed_extended_57to66
 //
 // Its name and its outcome come first, and the rest is optional. The share is in per cent, changedN is in
-// thousandths, and the times that differ are in tenths of a second.
+// thousandths, gapN is in seconds, and the times that differ are in tenths of a second.
 
 // MostSpans is how many of a track's differences a sentence names. A link has one more, which shows that
 // there are others.
@@ -28,7 +28,7 @@ var (
 		client.ComparedUnrelated, client.ComparedUnknown,
 	}
 	trackText   = regexp.MustCompile(`~(?:frames|sound)(?:_[a-z0-9-]+){1,16}`)
-	trackNumber = regexp.MustCompile(`^(?P<name>count|share|changed|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
+	trackNumber = regexp.MustCompile(`^(?P<name>count|share|changed|gap|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
 )
 
 func formatTracks(t client.Tracks) string {
@@ -48,6 +48,9 @@ func formatTrack(name string, t client.Track) string {
 	}
 	if t.Changed > 0 {
 		fields = append(fields, fmt.Sprint("changed", thousandths(t.Changed)))
+	}
+	if t.Gap > 0 {
+		fields = append(fields, fmt.Sprint("gap", t.Gap))
 	}
 	if t.Retimed {
 		fields = append(fields, "retimed")
@@ -101,6 +104,8 @@ func parseTrack(fields []string) client.Track {
 		switch value := number("value"); found[trackNumber.SubexpIndex("name")] {
 		case "count":
 			t.Count = int(value)
+		case "gap":
+			t.Gap = int(value)
 		case "share":
 			t.Share = min(value/100, 1)
 		case "changed":

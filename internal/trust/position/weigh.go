@@ -28,6 +28,11 @@ func Weigh(e Evidence) *Answer {
 	good, weak := a.list()
 	speakers := gather(good, e.Asked)
 	shown := choose(speakers)
+	if lead := speakerFor(e.Issuer, speakers); lead != nil {
+		shown = leadWith(lead, shown)
+		rest := slices.DeleteFunc(speakers, func(s speaker) bool { return s[0] == lead[0] })
+		speakers = append([]speaker{lead}, rest...)
+	}
 	nameHolders(shown)
 	noteOtherFiles(shown)
 	for _, f := range shown {
@@ -51,6 +56,12 @@ func Weigh(e Evidence) *Answer {
 // Answer.Only, because it could not check that domain.
 func DomainUnchecked(a *Answer) bool {
 	return a.Evidence.Lookup.DomainUnchecked || a.Evidence.Similar.DomainUnchecked
+}
+
+// AwaitsSound reports whether nothing was found about a recording whose sound has not been searched for.
+// Nearly every forwarded recording is a copy, so that is no result yet.
+func AwaitsSound(a *Answer) bool {
+	return a.Evidence.Search == SearchUnheard && a.Search == SearchSkipped && a.State == StateNone
 }
 
 func searchOf(e Evidence) Search {

@@ -18,6 +18,7 @@ import { SIDE } from "./outline.js";
  * @property {number} [share]
  * @property {number} [area]
  * @property {number} [changed]
+ * @property {number} [gap]
  */
 
 export const MOST_DRIFT = 0.4;
@@ -105,6 +106,17 @@ function extentInTime({ seconds }, anchors, length) {
   return { excerpt: Math.min(before, after) < -MOST_DRIFT, share: 1 - added / seconds };
 }
 
+/**
+ * Returns the longest time without a compared frame, in whole seconds.
+ * @param {Outline} outline @param {Sighting[]} frames @param {number} length
+ */
+function longestGap(outline, frames, length) {
+  const start = Math.max(offsetOf(frames[0]), 0);
+  const end = Math.min(offsetOf(frames[frames.length - 1]) + length, outline.seconds);
+  const times = [start, ...frames.map(({ seconds }) => seconds), end];
+  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])));
+}
+
 /** @param {Outline} outline @param {Sighting[]} seen @param {number} length of the signed video @returns {Result} */
 export function verdict(outline, seen, length) {
   const frames = seen.filter(({ outcome }) => outcome !== "unknown");
@@ -121,7 +133,9 @@ export function verdict(outline, seen, length) {
   const extent = { ...extentInSpace(outline, anchors), ...extentInTime(outline, anchors, length) };
   const misfit = sumOf(seen.map(misfitOf)) / seen.length;
   const fitsWell = misfit <= MOST_MISFIT && recurrenceOf(frames) <= MOST_RECURRENCE;
-  if (altered.length === 0 && fitsWell) return { outcome: "no-difference", frames, ...extent };
+  if (altered.length === 0 && fitsWell) {
+    return { outcome: "no-difference", frames, gap: longestGap(outline, anchors, length), ...extent };
+  }
   if (altered.length < leastChanged(frames) || !surelyAligned(outline, anchors, length)) return UNKNOWN;
   const differs = altered.map(({ seconds }) => ({ from: seconds, to: seconds }));
   return { outcome: "different", frames, changed, differs, ...extent };

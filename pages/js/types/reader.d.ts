@@ -29,6 +29,10 @@ export type Track = {
         to: number;
     }[];
     /**
+     * the longest time without a compared frame, in seconds
+     */
+    gap?: number;
+    /**
      * something was cut, inserted or reordered, or the speed differs
      */
     retimed?: boolean;

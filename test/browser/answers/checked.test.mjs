@@ -81,7 +81,7 @@ for (const [kind, extent] of Object.entries({
   test(`a change after the beginning of a file in ${kind} is never "no difference"`, async () => {
     const changed = `${kind}-changed.${kind}`;
     company("assert", `${kind}-signed.${kind}`, "--type", "ISSUED_BY", "--detail-code");
-    await commandSays([`${kind}-single.${kind}`], ["company.test has published", "(no difference was found"]);
+    await commandSays([`${kind}-single.${kind}`], ["This looks like", "company.test has published"]);
     await commandSays([changed], [LIMITS[extent]]);
     leadHas(commandAnswers(changed), { match: "part", extent });
     assert.doesNotMatch(attempt("lookup", changed, "--node", otherNode), /no difference/i);
@@ -95,7 +95,7 @@ test("a browser names the first frame too", async () => {
   // Only a browser can decode an animated WebP.
   company("assert", "webp-single.webp", "--type", "ISSUED_BY", "--detail-code");
   ffmpeg("-i webp-single.webp still.png");
-  await commandSays(["still.png"], ["company.test has published", "(no difference was found)"]);
+  await commandSays(["still.png"], ["This looks like", "company.test has published"]);
   await lookUp("webp-changed.webp");
   await screenSays("webp-changed", [LIMITS["first-frame"]]);
 });
@@ -147,7 +147,7 @@ test("a thief's denial is not the domain's own word", async () => {
 test("a denial that is reworded at another home keeps its codes and its link", async () => {
   const tribune = anchoredDesk("Tribune", "tribune.test");
   const id = says(tribune, "moved", "NOT_ISSUED_BY", "--context", "Fake. https://tribune.test/fix");
-  const denied = "tribune.test says a picture like this one is not theirs (no difference was found)";
+  const denied = "This looks like a picture that tribune.test says is not theirs";
   await commandSays(["moved-copy.jpg"], [denied]);
 
   const operator = mir("cluster", "status", "--json").match(/(?<="operator": *")[^"]+/g)[1];

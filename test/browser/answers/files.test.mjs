@@ -33,7 +33,7 @@ mkdirSync(join(files, "port"));
 const identity = ["--identity", "port/issuer.json"];
 mir("issuer", "new", ...newIssuer("Port Office", "port-office.test"), ...identity);
 for (const name of ["letter.png", "view.jpg"]) mir("assert", name, "--type", "ISSUED_BY", "--detail-code", ...identity);
-const found = /port-office\.test has published .*no difference was found/;
+const found = /This looks like a picture that port-office\.test has published/;
 
 /**
  * Returns the headline for a file, and the file's own code as the page has sent it.

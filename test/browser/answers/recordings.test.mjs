@@ -45,15 +45,19 @@ test("a reader of a picture loads no code for recordings", async () => {
 test("a mirrored copy has no difference, and comparing it sends no sound", async () => {
   await bothSay(
     "talk-mirrored.webm",
-    "bank.test has published",
-    "no difference was found in the sound or in six frames",
+    "This looks like a video that bank.test has published",
+    "No difference was found in the sound or in six frames",
+    "A change to the picture that lasts up to",
   );
   assert.equal(await phone.locator(".timeline").count(), 0);
   assert(!hasSentSound(), "codes of the sound were sent without asking");
+  await phone.getByText("Also search by sound").click();
+  await see(phone, "reveal something about what is said");
+  assert.deepEqual(await phone.locator(".main").allInnerTexts(), ["Share"]);
 });
 
 test("a fake gets a timeline that plays it from each difference", async () => {
-  await bothSay("talk-fake.webm", "bank.test has published", "picture differs at 0:01, 0:02", "The sound differs at");
+  await bothSay("talk-fake.webm", "This video differs", "picture differs at 0:01, 0:02", "The sound differs at");
   await see(phone, /where your copy differs at 0:01: top left/);
   await phone.locator(".timeline video").evaluate((video) => {
     video.addEventListener("seeking", () => video.setAttribute("data-sought", video.currentTime));
@@ -87,7 +91,7 @@ test("a second sound track weakens the answer", async () => {
 
 test("sound that only its container delays is out of step", async () => {
   ffmpeg("-i talk.webm -c:v copy -af atrim=0:3,asetpts=PTS+1/TB late.webm");
-  await bothSay("late.webm", "bank.test has published", "shifted against the pictures");
+  await bothSay("late.webm", "The sound differs", "shifted against the pictures");
   ffmpeg("-i late.webm -c:v mpeg4 late.mp4");
   for (const [name, want] of Object.entries({ "talk.webm": 0, "late.webm": 1, "late.mp4": 1 })) {
     const got = await soundDelayOf(new Blob([bytesOf(name)]));
@@ -97,7 +101,7 @@ test("sound that only its container delays is out of step", async () => {
 
 test("a gap that a container leaves in the sound counts as silence", async () => {
   ffmpeg("-i talk.webm -c:v copy -af atrim=0:3.2,asetpts='PTS+gt(T,1.6)*0.8/TB' gap.webm");
-  await bothSay("gap.webm", "bank.test has published", "The sound differs at 0:01");
+  await bothSay("gap.webm", "The sound differs", "The sound differs at 0:01");
   ffmpeg("-i gap.webm -c:v mpeg4 gap.mp4");
   for (const [name, want] of Object.entries({ "talk.webm": [], "gap.webm": [[2, "0.8"]], "gap.mp4": [[2, "0.8"]] })) {
     const gaps = await gapsOf(new Blob([bytesOf(name)]));
@@ -122,6 +126,9 @@ test("a WebM without pictures is sound, and is searched for once the reader agre
   await commandSays(["edited.webm", "--search-sound"], texts);
   await lookUp("edited.webm");
   await see(phone, "reveal something about what is said");
+  await screenSays("sound-question", ["Search by sound to check this recording"]);
+  assert.deepEqual(await phone.locator(".main").allInnerTexts(), ["Search by sound"]);
+  assert.equal(await phone.locator("[data-share]").count(), 0, "there is nothing to share yet");
   await look(phone, "lookup-sound-question");
   assert(!hasSentSound(), "codes of the sound were sent without asking");
   await enter(phone.getByRole("button", { name: "Search by sound" }));
@@ -145,7 +152,8 @@ test("the page says why it cannot search for a sound", async () => {
 test("Node.js searches by sound if it is asked to, and has the samples", async () => {
   const reader = new Reader(otherNode, { keys: () => "" });
   const file = bytesOf("edited.webm");
-  assert.equal((await reader.check(file)).search, "skipped");
+  const { search, headline } = await reader.check(file);
+  assert.deepEqual([search, headline], ["skipped", "Search by sound to check this recording"]);
   await assert.rejects(reader.check(file, { searchSound: true }), { name: "TypeError", message: /`samples`/ });
   const decoded = execFileSync("ffmpeg", "-v error -i - -ac 1 -ar 8000 -f f32le -".split(" "), { input: file });
   const samples = new Float32Array(Uint8Array.from(decoded).buffer);

@@ -5,8 +5,8 @@ import { look, newBrowser, press, see } from "../harness.mjs";
 
 const headlines = {
   "Original photo": "demo.test says this file is theirs",
-  "Forwarded fake": "demo.test says a picture like this one is not theirs (no difference was found)",
-  "Recaptioned photo": "demo.test has published a picture like this one, but your copy differs from it",
+  "Forwarded fake": "This looks like a picture that demo.test says is not theirs",
+  "Recaptioned photo": "This picture differs from a similar one that demo.test has published",
 };
 
 test("each example gets its answer, at another node than the signer's", async (t) => {

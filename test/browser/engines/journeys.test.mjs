@@ -103,7 +103,7 @@ function publish() {
 
 /** @param {Driver} browser @param {Published} published */
 async function read(browser, { photo, changed }) {
-  assert.match(await headlineOf(browser, photo), /engine.test has published .*no difference was found/);
+  assert.match(await headlineOf(browser, photo), /This looks like a picture that engine.test has published/);
   await shown(browser, ".result .thumbnail");
   assert.match(await headlineOf(browser, changed), /differs/);
   assert.match(await shown(browser, ".marked figcaption"), /differs: bottom/);
@@ -118,7 +118,8 @@ async function bothSay(browser, recording, want) {
 
 /** @param {Driver} browser @param {Published} published */
 async function watch(browser, { mirrored, faked, damaged }) {
-  await bothSay(browser, mirrored, /no difference was found in the sound or in six frames/);
+  await bothSay(browser, mirrored, /This looks like a video that engine.test has published/);
+  assert.equal(await shown(browser, ".method"), "No difference was found in the sound or in six frames.");
   assert.match(await browser.run("return document.body.dataset.steps", []), /Reading the sound.*Comparing the video/);
 
   await bothSay(browser, faked, /differs/);

@@ -1,17 +1,17 @@
-// A denial, a changed video and a miss on a phone, in each language.
+// Claims, denials, their copies and a miss on a phone, in each language.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Reader } from "../../../pages/js/reader.js";
-import { fake, ffmpeg, film } from "../answers/clips.mjs";
+import { fake, ffmpeg, film, mirror, speak } from "../answers/clips.mjs";
 import { commandSays, desk, oneLine } from "../answers/readers.mjs";
 import { files, look, newBrowser, pictureFolder, see, site } from "../harness.mjs";
 
 const TEXTS = "../../internal/format/language/texts";
 const tags = readdirSync(TEXTS).filter((name) => !name.endsWith(".json"));
-const viewport = { width: 360, height: 740 };
+const viewport = { width: 360, height: 640 };
 
 /** Returns a language's texts by their keys, together with the members of its about.json. */
 function catalogueOf(tag) {
@@ -22,15 +22,30 @@ function catalogueOf(tag) {
 
 const visible = (text) => oneLine(text.replace(/\p{Cf}/gu, "")).trim();
 const byIssuer = (text) => visible(text.replace("{issuer}", "24news.test")); // digits first, to need isolation
+const literal = (text) => text.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+const pattern = (text) => (text instanceof RegExp ? text : new RegExp(`^${literal(byIssuer(text))}$`));
 
 const news = desk("News", "24news.test");
 film("talk", "our results are good");
 fake("talk", "our results aren't good");
 ffmpeg("-f lavfi -i testsrc=s=160x120 -frames 1 denied.png");
 ffmpeg("-f lavfi -i mandelbrot=s=160x120 -frames 1 unknown.png");
+for (const [seed, name] of ["scam", "photo"].entries()) {
+  ffmpeg(
+    `-f lavfi -i color=gray:s=48x32,format=gbrp,noise=alls=100:all_seed=${seed + 1},scale=600:400 -frames 1 ${name}.png`,
+  );
+  ffmpeg(`-i ${name}.png -vf scale=450:-2 -q 2 ${name}-copy.jpg`);
+}
+mirror("talk");
+speak("note.opus", "please send the money");
+const warning = "This is a scam. The council never asks you to pay your water bill to a new account.";
+const caption = "The mayor presents the results for the year at the town hall.";
 news("assert", "denied.png", "--type", "NOT_ISSUED_BY", "--context", "We never published this!");
-news("assert", "talk.webm", "--type", "ISSUED_BY", "--detail-code");
-await commandSays(["talk-fake.webm"], ["24news.test has published", "differs"]);
+news("assert", "scam.png", "--type", "NOT_ISSUED_BY", "--detail-code", "--context", warning);
+for (const name of ["photo.png", "talk.webm"]) {
+  news("assert", name, "--type", "ISSUED_BY", "--detail-code", "--context", caption);
+}
+await commandSays(["talk-fake.webm"], ["This video differs", "24news.test has published"]);
 const denied = readFileSync(join(files, "denied.png"));
 const hash = createHash("sha256").update(denied).digest("hex");
 
@@ -40,19 +55,31 @@ async function openPhone(t, locale) {
   return context.newPage();
 }
 
-/** Looks a file up, checks its headline and that the answer fits the screen, and returns the answer. */
+/**
+ * Looks a file up, checks its headline, and returns the answer. The sign, the headline, the quote and the
+ * page's one main button must be on the screen.
+ */
 async function lookUp(phone, tag, name, headline) {
   await phone.locator("#files").setInputFiles(join(files, name));
   const answer = phone.locator(".result", { hasText: name }).locator(".reading");
-  assert.equal(visible(await answer.locator("h2").innerText()), byIssuer(headline));
-  const { y, height } = await answer.locator(".headline").boundingBox();
-  assert(y >= 0 && y + height <= viewport.height, `the answer about ${name} is from ${y} to ${y + height} px`);
+  assert.match(visible(await answer.locator("h2").innerText()), pattern(headline));
+  assert.equal(await phone.locator(".main").count(), 1, `${name} has no single main button`);
+  for (const part of [answer.locator(".headline"), answer.locator(".main")]) {
+    const { y, height } = await part.boundingBox();
+    assert(y >= 0 && y + height <= viewport.height, `${name}: ${part} is from ${y} to ${y + height} px`);
+  }
   assert.equal(await phone.evaluate(() => document.documentElement.scrollWidth), viewport.width);
   if (process.env.TEST_PICTURES !== "off") {
-    await answer.screenshot({ path: join(pictureFolder, `language-${tag}-${name.split(".")[0]}.png`) });
+    await phone.screenshot({ path: join(pictureFolder, `language-${tag}-${name.split(".")[0]}.png`) });
   }
   return answer;
 }
+
+/** Describes the shapes of an answer's sign, without their colour. */
+const signOf = (answer) =>
+  answer
+    .locator(".headline svg > *")
+    .evaluateAll((all) => all.map((shape) => shape.getAttribute("d") ?? shape.tagName));
 
 /** Scripts and styles are the same for everybody, so each is fetched only once. */
 const assets = new Map();
@@ -97,7 +124,18 @@ for (const tag of tags) {
     });
     assert.equal(visible(headline), byIssuer(texts["state.not-theirs"]));
 
-    const video = await lookUp(phone, tag, "talk-fake.webm", texts["match.differs.published"].video);
+    const scam = await lookUp(phone, tag, "scam-copy.jpg", texts["copy.NOT_ISSUED_BY"].picture);
+    assert.equal(await scam.locator(".headline blockquote").innerText(), warning);
+    assert.equal(await scam.locator(".marked").count(), 0, "the scam is shown again");
+    const photo = await lookUp(phone, tag, "photo-copy.jpg", texts["copy.ISSUED_BY"].picture);
+    const [deniedSign, claimedSign] = [await signOf(scam), await signOf(photo)];
+    assert.deepEqual(deniedSign, await signOf(denial));
+    assert(!deniedSign.some((shape) => claimedSign.includes(shape)), `both signs have a shape of ${deniedSign}`);
+    await lookUp(phone, tag, "talk-mirrored.webm", texts["copy.ISSUED_BY"].video);
+    await lookUp(phone, tag, "note.opus", texts["none.unheard"]);
+
+    const differs = new RegExp(`^${literal(visible(texts["tracks.differs"].video).slice(0, 30))}`);
+    const video = await lookUp(phone, tag, "talk-fake.webm", differs);
     await video.getByRole("group", { name: texts["js.timeline.sound"] }).waitFor();
 
     const miss = await lookUp(phone, tag, "unknown.png", texts["state.none"]);

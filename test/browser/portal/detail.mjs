@@ -7,9 +7,9 @@ import { setTimeout as pause } from "node:timers/promises";
 import { enter, files, look, mir, newBrowser, otherNode, patience, see } from "../harness.mjs";
 import { arrive, choose, connectDomain, makeIssuer, makeKey, signAs } from "./steps.mjs";
 
-const published = "lantern.test has published a picture that looks like this one (no difference was found)";
-const differs = "lantern.test has published a picture like this one, but your copy differs from it";
-const denied = "lantern.test says a picture like this one is not theirs (no difference was found)";
+const published = "This looks like a picture that lantern.test has published";
+const differs = "This picture differs from a similar one that lantern.test has published";
+const denied = "This looks like a picture that lantern.test says is not theirs";
 
 /** Draws a photograph with a caption along its bottom, whose second line can be chosen. */
 function captioned(name, words, width = 640) {
@@ -85,7 +85,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await look(desk, "sign-detail");
   await signAs(desk, "ISSUED_BY");
   await see(desk, "The detail code is published too");
-  assert.match(await lookUpWith(1, fakeCopy), /your copy differs from it[\s\S]*differs +bottom/);
+  assert.match(await lookUpWith(1, fakeCopy), /This picture differs from a similar one[\s\S]*differs +bottom/);
 
   const context = await newBrowser({ viewport: { width: 360, height: 740 } });
   t.after(() => context.close());
@@ -113,7 +113,7 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await desk.getByText("The detail code is published too").nth(1).waitFor();
   assert((await lookUpWith(2, photoCopy)).replace(/\s+/g, " ").includes(`.jpg ${published}`));
   assert.equal(await headlineOf(photoCopy), published);
-  await see(phone, "The dashed line shows the part that was compared");
+  assert.equal(await phone.locator(".marked").count(), 0, "a picture without a difference is shown again");
   await see(phone, "and so can a small caption");
   assert.equal(await headlineOf(fakeCopy), denied);
   assert.match(await headlineOf(photo), /says this file is theirs/);

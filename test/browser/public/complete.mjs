@@ -82,7 +82,7 @@ test("a node that leaves something out is caught by the command and in the brows
   await both(
     /^exit 3: (?!.*file is theirs).*harbour.test says this file is not theirs.* NOT PROVED: .* not in the proof/,
   );
-  await verifyAt(node.url, "The node has not proved that this answer is complete", "that is not in the proof");
+  await verifyAt(node.url, "The server has not proved that this answer is complete", "that is not in the proof");
 
   // It hides the home's log too, which only a reader who names the domain or the log can notice.
   node.rewrite = ({ index, ...answer }) => {
@@ -96,9 +96,9 @@ test("a node that leaves something out is caught by the command and in the brows
   node.rewrite = () => before;
   assert.match(await prove(node.url, fake, "--max-age", `${Date.now() - deniedAt}ms`), /^exit 3: .* STALE: /);
   await page.clock.setFixedTime(Date.now() + 3_600_000);
-  await verifyAt(node.url, "The node's proof is too old");
+  await verifyAt(node.url, "The server's proof is too old");
   await page.clock.setFixedTime(Date.now());
-  await verifyAt(node.url, "This page does not match the node's proof");
+  await verifyAt(node.url, "This page does not match the server's proof");
 
   // It hides the revocation.
   news("assertion", "revoke", denial);

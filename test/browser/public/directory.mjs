@@ -31,7 +31,7 @@ for (const width of [360, 1280]) {
     await follow(page, "About the domain harbour.test", "harbour.test");
     assert.deepEqual((await page.locator("main h2").allTextContents()).slice(0, 2), ["Denials", "Other statements"]);
     await page.getByRole("region", { name: "Denials" }).getByText("evacuation notice").waitFor();
-    await follow(page, /About the issuer.*Harbour News/, "harbour.test");
+    await follow(page, /About the signer.*Harbour News/, "harbour.test");
     await page.waitForURL(/\/issuers\/issuer_/);
     await follow(page, "Harbour News", "Issuers that use this name");
     await follow(page, "harbour.test", "harbour.test");
@@ -83,7 +83,7 @@ test("the directory's pages fit every screen, and have no barriers", async (t) =
 test("the directory shows a stranger's words as text", async (t) => {
   const page = await open(t, `/a/${strange.hash}`);
   await unfold(page);
-  await follow(page, "About the issuer", "An issuer with no verified domain");
+  await follow(page, "About the signer", "A signer with no verified domain");
   await look(page, "directory-stranger");
   await showsAsText(page.locator("main"));
 

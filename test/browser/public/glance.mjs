@@ -282,8 +282,8 @@ test("a node that has blocked an issuer answers at a glance", async (t) => {
   for (const [name, path, ...texts] of [
     ["blocked", advert.path, "does not keep what was said", "has blocked spam.test", reason],
     ["blocked-exact", fake.exact, "this file is not theirs", denial, "has blocked spam.test", reason],
-    ["blocked-copy", fake.copy, "like this one is not theirs", denial, "has blocked some issuers"],
-    ["blocked-unknown", fake.unknown, "the search was incomplete", "has blocked some issuers"],
+    ["blocked-copy", fake.copy, "like this one is not theirs", denial, "has blocked some signers"],
+    ["blocked-unknown", fake.unknown, "the search was incomplete", "has blocked some signers"],
   ]) {
     await lookUp(page, path);
     counts.push(`${name} ${await atAGlance(page, name, ...texts)}`);

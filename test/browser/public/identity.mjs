@@ -104,7 +104,7 @@ test("a stranger's dispute does not replace the newsroom's headline or badge", a
     const seen = await shown(t, story, `disputed-${status}`);
     everywhere(seen, /^herald\.test says this file is theirs/);
     assert.doesNotMatch(seen.badge + seen.preview, /Heckler|disagree/);
-    assert.match(seen.command, /An issuer with no verified domain disputes.*Heckler/);
+    assert.match(seen.command, /A signer with no verified domain disputes.*Heckler/);
   }
   const only = (...filter) => mir("lookup", story.hash, "--node", otherNode, ...filter);
   assert.doesNotMatch(only("--domain", "herald.test"), /Heckler/);

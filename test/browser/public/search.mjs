@@ -48,7 +48,7 @@ test("a search that needs the reader's help explains itself", async (t) => {
   await search(page, hash.slice(0, 32));
   assert.deepEqual(await page.locator(".headline h2").allTextContents(), [
     "harbour.test says this file is theirs",
-    "An issuer with no verified domain says this file is theirs",
+    "A signer with no verified domain says this file is theirs",
   ]);
   await look(page, "search-several");
 });

@@ -31,7 +31,7 @@ test("an editor passes a record on", async (t) => {
     assert.deepEqual([picture.readUint32BE(16), picture.readUint32BE(20)], [1200, 630]);
     writeFileSync(join(pictureFolder, `preview-${name}.png`), picture);
   }
-  assert.equal(await preview("title"), "An issuer with no verified domain says this file is not theirs");
+  assert.equal(await preview("title"), "A signer with no verified domain says this file is not theirs");
   assert.match(await preview("description"), /is not verified/);
   await unfold(page);
   await showsAsText(page.locator("main"));
