@@ -40,6 +40,9 @@ type LinkRequest struct {
 	Code string
 	// Language is that of the email, such as "es". It is English if this is empty or has no translation.
 	Language string
+	// LinkOnly leaves the log-in code out of the email, because the person wants to do something that
+	// a limited session may not.
+	LinkOnly bool
 }
 
 // RequestLink has a link mailed to an address, if it may log in or sign up here. The answer is the
@@ -123,7 +126,7 @@ func (a *Accounts) newLink(tx kv.Tx, l *link, r LinkRequest) (*Mail, error) {
 	if err := linksTable.put(a.keys, tx, hashOf(secret), l); err != nil {
 		return nil, err
 	}
-	if l.Session != nil {
+	if l.Session != nil || r.LinkOnly {
 		return a.linkMail(l, encode(secret), "", r)
 	}
 	code, err := a.newCode(tx, hashOf(secret), l)

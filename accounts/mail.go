@@ -42,7 +42,7 @@ func (a *Accounts) linkMail(l *link, token, code string, r LinkRequest) (*Mail, 
 			address,
 			in.Text("mail.once"),
 		}
-		if l.Session == nil {
+		if l.Session == nil && !r.LinkOnly {
 			paragraphs = append(paragraphs, codeParagraphs(in, code)...)
 		}
 		text := strings.Join(append(paragraphs, in.Text("mail.ignore")), "\n\n") + "\n"

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"mirnode/api/internal/auth"
 )
 
 var mailedCode = regexp.MustCompile(`(?m)^\d{4} \d{4}$`)
@@ -38,6 +40,19 @@ func TestLinkOpenedInMailApp(t *testing.T) {
 	expect(t, app.form("/auth/code", form), http.StatusNotFound, "This code is wrong")
 	expect(t, b.form("/auth/code", form), http.StatusSeeOther, "")
 	expect(t, b.send("GET", "/auth/session", ""), http.StatusOK, `"warnings":[]`)
+}
+
+func TestLogInForThePortalOffersNoCode(t *testing.T) {
+	for _, wanted := range []string{"/sign", "/portal/keys"} {
+		p := newPeople(t)
+		b := p.browser(phoneUA)
+		b.cookies[auth.ReturnCookie] = wanted
+		sent := b.form("/auth/magic-link", url.Values{"email": {"anna@example.org"}})
+		mail := (<-p.mail).Text
+		if strings.Contains(sent.Body.String(), "/auth/code") || strings.Contains(mail, "code") {
+			t.Errorf("on the way to %s, the page is %s and the email is %q, want no code", wanted, sent.Body, mail)
+		}
+	}
 }
 
 func TestCodeGivesNoRightsOverCredentials(t *testing.T) {

@@ -170,7 +170,6 @@ test("the wanted page is remembered across the node's names", async () => {
   await page.getByLabel("Email address").fill("elsewhere@example.org");
   await press(page, "Email me a link");
   await see(page, "a link is on its way");
-  await page.goto(await nextLink("elsewhere@example.org"));
-  await press(page, "Continue");
+  await page.goto(await nextLink("elsewhere@example.org"), { waitUntil: "commit" });
   await page.waitForURL(`${site}/sign`);
 });

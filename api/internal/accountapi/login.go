@@ -31,18 +31,29 @@ func (a *API) requestLink(c *gin.Context) error {
 	if err == nil {
 		r.Nonce = auth.Nonce(c)
 		r.Code = codeOfLogIn(c, code)
+		if r.LinkOnly = form && wantsPortal(c); r.LinkOnly {
+			auth.SetCookie(c, auth.ReturnCookie, auth.WantedPage(c), accounts.LinkLifetime) // as long as the link
+		}
 		err = a.Accounts.RequestLink(r)
 	}
 	switch {
 	case form && err != nil:
 		return a.logInAgain(c, email, err)
 	case form:
-		return a.WritePage(c, http.StatusOK, pageSent, sentView{Email: email, Wanted: auth.WantedPage(c)})
+		view := sentView{Email: email, Wanted: auth.WantedPage(c), LinkOnly: r.LinkOnly}
+		return a.WritePage(c, http.StatusOK, pageSent, view)
 	case err != nil:
 		return err
 	}
 	return wire.WriteValue(c, http.StatusAccepted,
 		client.LinkSent{ExpiresInSeconds: int(accounts.LinkLifetime / time.Second)})
+}
+
+// wantsPortal reports whether a page of the portal has sent the person to the log-in. A session that a
+// code has opened cannot see those pages.
+func wantsPortal(c *gin.Context) bool {
+	wanted := auth.WantedPage(c)
+	return strings.HasPrefix(wanted, "/sign") || strings.HasPrefix(wanted, "/portal")
 }
 
 // useLink is POST /auth/magic-link/consume.

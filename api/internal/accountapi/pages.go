@@ -68,11 +68,12 @@ type logInView struct {
 	Limited bool // the person has logged in with a code, which is not enough for the wanted page
 }
 
-// sentView is what the page that waits for the emailed code shows.
+// sentView is what the page that waits for the email shows.
 type sentView struct {
-	Email   string // as it was typed
-	Wanted  string // the page that has sent the person to the log-in, if any
-	Refused *refusedPage
+	Email    string // as it was typed
+	Wanted   string // the page that has sent the person to the log-in, if any
+	Refused  *refusedPage
+	LinkOnly bool // the email has no code
 }
 
 func (a *API) newLogInView(c *gin.Context) logInView {
@@ -180,6 +181,7 @@ func currentFirst(a, b accounts.Session) int {
 
 // linkPage is GET /auth/link?token=: the page of a link in a mail. It uses no link: programs that scan
 // mails open every link in them. Its button does, so the page has none where the link would fail.
+// In a browser that is on its way to the portal, which no scanner is, a script presses the button.
 func (a *API) linkPage(c *gin.Context) error {
 	if token, invited := c.GetQuery("invitation"); invited {
 		return a.joinPage(c, token)
@@ -192,7 +194,8 @@ func (a *API) linkPage(c *gin.Context) error {
 	view := struct {
 		Token     string
 		Elsewhere bool
-	}{token, elsewhere}
+		Continues bool
+	}{token, elsewhere, wantsPortal(c)}
 	return a.WritePage(c, http.StatusOK, pageLink, view)
 }
 
