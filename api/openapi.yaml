@@ -7025,7 +7025,7 @@ components:
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `conflict` or `namesake`. More kinds may be added.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `before-domain`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
@@ -7034,8 +7034,8 @@ components:
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         webhookId: {type: string}
         error: {type: string, description: 'Why the last delivery to the webhook failed.'}
-        files: {type: integer, minimum: 1, maximum: 100, description: 'How many files are contested.'}
-        moreFiles: {type: boolean, description: More files are contested than `files` says.}
+        files: {type: integer, minimum: 1, maximum: 100, description: 'How many files are contested, or how many statements were signed before the domain was verified.'}
+        moreFiles: {type: boolean, description: There are more than `files` says.}
         conflicts: {type: array, items: {$ref: '#/components/schemas/Conflict'}}
     Conflict:
       type: object

@@ -96,6 +96,7 @@ func (a *API) buildRules(has optional) (r rules) {
 		r.organisations.Webhooks, r.organisations.Feed = o.Feed, o.Feed
 	}
 	r.organisations.Keys = has.signingKeys
+	r.organisations.Lists = has.portalLists
 	r.organisations.Directory, r.organisations.Assertions = o.Issuers, has.typed
 	r.people = &personal.Data{
 		Accounts: o.Accounts, Sharing: r.sharing, Organisations: r.organisations, Audit: o.Audit, Private: o.Private,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/issuers"
@@ -22,6 +23,19 @@ type Listing struct {
 	Denials bool
 	Limit   int    // 1 to MaxListed
 	Cursor  string // from the previous page; empty for the first
+	// Before leaves out what the issuers' homes logged at this time or later, unless it is zero.
+	Before time.Time
+}
+
+// listed returns the IDs whose assertions the listing has, each with the time at which it ends.
+func (l *Listing) listed() []store.ListedIssuer {
+	ids := listedIDs(l.Issuers)
+	for i := range ids {
+		if id := &ids[i]; !l.Before.IsZero() && (id.Before.IsZero() || l.Before.Before(id.Before)) {
+			id.Before = l.Before
+		}
+	}
+	return ids
 }
 
 // Listed returns a page of assertions, newest first, and the cursor of the next page, which is
@@ -38,7 +52,7 @@ func (s *Service) Listed(ctx context.Context, l Listing) (_ []client.Assertion, 
 	p.prepare([32]byte{})
 	p.begin(0, l.Limit*maxEntryBytes)
 	next, err = s.store.VisitIssuers(ctx, store.IssuersQuery{
-		Name: l.Name, Issuers: listedIDs(l.Issuers), SkipDenials: !l.Denials, SkipOthers: l.Denials,
+		Name: l.Name, Issuers: l.listed(), SkipDenials: !l.Denials, SkipOthers: l.Denials,
 		Limit: l.Limit, Cursor: l.Cursor,
 	}, p.visit)
 	if errors.Is(err, store.ErrCursor) {
@@ -56,7 +70,7 @@ func (s *Service) Listed(ctx context.Context, l Listing) (_ []client.Assertion, 
 // CountListed returns how many assertions a listing has on all its pages, up to most. Withheld ones
 // count too, so the number is for the issuer and not for the public. The error is the store's.
 func (s *Service) CountListed(ctx context.Context, l Listing, most int) (int, error) {
-	q := store.IssuersQuery{Issuers: listedIDs(l.Issuers), SkipDenials: !l.Denials, SkipOthers: l.Denials}
+	q := store.IssuersQuery{Issuers: l.listed(), SkipDenials: !l.Denials, SkipOthers: l.Denials}
 	return s.store.CountIssuers(ctx, q, most)
 }
 

@@ -27,6 +27,7 @@ const (
 	AttentionNewKey        = "new-key"        // the issuer has a further signing key
 	AttentionKeyRequest    = "key-request"    // a member's key is waiting for approval
 	AttentionWebhook       = "webhook"        // a webhook keeps failing, or is disabled
+	AttentionBeforeDomain  = "before-domain"  // statements that were signed before the domain was verified
 	AttentionConflict      = "conflict"       // another issuer contests some of the issuer's files
 	AttentionNamesake      = "namesake"       // another issuer could be mistaken for this one
 )
@@ -56,7 +57,7 @@ type AttentionItem struct {
 	Webhook     string `json:"webhookId,omitzero"`
 	Error       string `json:"error,omitzero"` // why the webhook's last delivery failed
 
-	Files     int        `json:"files,omitzero"`     // how many are contested; counting stops at 100
+	Files     int        `json:"files,omitzero"`     // how many are concerned; counting stops at 100
 	MoreFiles bool       `json:"moreFiles,omitzero"` // there are more than Files
 	Conflicts []Conflict `json:"conflicts,omitzero"` // the first three
 }

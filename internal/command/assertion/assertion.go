@@ -19,8 +19,8 @@ import (
 // NewCommand returns `mir assertion`.
 func NewCommand() *cobra.Command {
 	return cli.Group("assertion", "Get, list, revoke, supersede, edit and verify assertions about files",
-		newGetCommand(), newListCommand(), newRevokeCommand(), newSupersedeCommand(), newEditCommand(),
-		newMatchCommand(), newVerifyCommand())
+		newGetCommand(), newListCommand(), newRevokeCommand(), newSupersedeCommand(), newSignAgainCommand(),
+		newEditCommand(), newMatchCommand(), newVerifyCommand())
 }
 
 // askAssertion gets one assertion, and checks that its signed record hashes to the requested ID.
@@ -102,7 +102,7 @@ func addReadFlags(cmd *cobra.Command) {
 
 func newListCommand() *cobra.Command {
 	var withNotes bool
-	list := cli.List{Noun: "assertion", Header: "SINCE\tTYPE\tSTATE\tNAME\tHASH\tASSERTION"}
+	list := cli.List{Noun: "assertion", Header: listHeader}
 	cmd := &cobra.Command{
 		Use:   "list [--issuer ISSUER-ID]",
 		Short: "List an issuer's assertions, newest first",
@@ -140,6 +140,9 @@ func newListCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&withNotes, "note", false, "with --json: include the issuer's private notes")
 	return cmd
 }
+
+// listHeader names the columns of [rows].
+const listHeader = "SINCE\tTYPE\tSTATE\tNAME\tHASH\tASSERTION"
 
 // rows returns a page of a list as the rows of a table.
 func rows(page *client.AssertionPage) (rows [][]string, next string, err error) {

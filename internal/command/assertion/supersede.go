@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
 )
 
@@ -65,11 +66,20 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 	if err != nil {
 		return err
 	}
-	if record.KeyFingerprint == signer.fingerprint && sameContent(record, before, draft, &beside) {
+	unchanged := record.KeyFingerprint == signer.fingerprint && sameContent(record, before, draft, &beside)
+	if unchanged && !checklist.SignedBeforeDomain(&before.Assertion) {
 		return cli.WithHint("say what to change: the new assertion would be the same as the old one",
 			"For example: mir assertion supersede "+id+" --context TEXT. To end it without a new one: mir assertion "+
 				"revoke "+id)
 	}
+	defer signer.noteReceipts()
+	return signer.replace(id, draft, beside, file, reason)
+}
+
+// replace signs and sends the successor of an assertion, and prints the result.
+func (signer *assertionSigner) replace(
+	id string, draft *protocol.AssertionPayload, beside metadataPart, file, reason string,
+) error {
 	draft.IssuerID, draft.Supersedes = signer.id.IssuerID, id
 	request, payload, err := signer.request(draft, beside)
 	if err != nil {
@@ -79,7 +89,6 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 	if err != nil {
 		return err
 	}
-	defer signer.noteReceipts()
 	return signer.create("/assertions/"+id+"/supersede", supersession{revocation, *request}, request, payload, file)
 }
 

@@ -73,6 +73,12 @@ func describeItem(item *client.AttentionItem) string {
 			files = "more than " + files
 		}
 		return fmt.Sprintf("%s of your files, contested by %s", files, who)
+	case client.AttentionBeforeDomain:
+		count := cli.Plural(item.Files, "statement")
+		if item.MoreFiles {
+			count = "more than " + count
+		}
+		return fmt.Sprintf("readers do not see %s on %s: run `mir assertion sign-again`", item.Domain, count)
 	case client.AttentionLostEvents:
 		return "the node was restored: send your private events again, then run `mir watch dismiss lost-events`"
 	case client.AttentionWebhook:

@@ -14,11 +14,13 @@ import (
 var attentionOrder = []string{
 	client.AttentionLostKey, client.AttentionUnknownKey, client.AttentionDomainLost, client.AttentionDomainFailing,
 	client.AttentionUnanchoredKey, client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook,
-	client.AttentionLostEvents, client.AttentionConflict, client.AttentionNamesake,
+	client.AttentionLostEvents, client.AttentionBeforeDomain, client.AttentionConflict, client.AttentionNamesake,
 }
 
 // forMembers are the kinds that members see too. The others are about what only admins can open.
-var forMembers = []string{client.AttentionLostKey, client.AttentionConflict, client.AttentionNamesake}
+var forMembers = []string{
+	client.AttentionLostKey, client.AttentionBeforeDomain, client.AttentionConflict, client.AttentionNamesake,
+}
 
 // Attention returns what needs the attention of those who act for an issuer.
 func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, error) {
@@ -47,6 +49,11 @@ func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, erro
 		return answer, err
 	}
 	answer.Items = append(answer.Items, keyItems(keys, state.HasAnchoredKey() && state.Domain != "")...)
+	early, err := r.earlyItems(ctx, state)
+	if err != nil {
+		return answer, err
+	}
+	answer.Items = append(answer.Items, early...)
 	answer.Items = slices.DeleteFunc(answer.Items, func(item client.AttentionItem) bool {
 		// The same person in another session may be a thief, so only this session's own keys are left out.
 		ownKey := item.Kind == client.AttentionNewKey && a.added(findKey(keys, item.Fingerprint))

@@ -75,6 +75,7 @@ type Rules struct {
 	Directory  Directory
 	Keys       SigningKeys
 	Assertions Assertions
+	Lists      Lists // nil if Assertions has no such lists
 	Feed       *feed.Feed
 
 	// deciding is held while a request for a key is approved or cancelled, so that a key which was
