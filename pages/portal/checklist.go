@@ -56,7 +56,7 @@ func (v *View) Next() Step {
 		return Step{"events", "events"}
 	case !hasKey || !v.Manages() && !v.ownsKeyIn(client.TeamKeyActive, client.TeamKeyWaiting):
 		return Step{"key", "sign"}
-	case v.Manages() && v.Caller.Domain == "": // an assertion never gains a domain that is verified later
+	case v.Manages() && v.Caller.Domain == "":
 		return Step{"domain", "sign"}
 	case v.Manages() && list.DNS == checklist.Now:
 		return Step{"anchor", "sign"}

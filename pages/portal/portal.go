@@ -17,6 +17,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/hosted"
 	"mirnode/internal/format/language"
+	"mirnode/internal/rules/checklist"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
@@ -51,7 +52,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"nameHistory": words.NameHistory, "namesakeCautions": words.NamesakeCautions,
 		"keyName": keyName, "grouped": grouped, "attentionHeadline": attentionHeadline,
 		"conflictSentence": conflictSentence, "signedAfterLoss": signedAfterLoss,
-		"signedBeforeDomain": signedBeforeDomain, "contextOf": contextOf,
+		"signedBeforeDomain": checklist.SignedBeforeDomain, "contextOf": contextOf,
 		"labels": func() []position.Label { return position.Labels },
 		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,

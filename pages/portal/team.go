@@ -22,6 +22,10 @@ type Team struct {
 	Attention client.Attention
 	Conflicts []client.Conflict // about the files that the page lists
 	Titles    map[string]string // of the assertions that the page names, by their IDs
+	// Early has statements that were signed before the domain was verified, and MoreEarly reports that
+	// there may be others.
+	Early     []client.Assertion
+	MoreEarly bool
 	// LossSettled reports that nothing which a compromised key has signed since its loss is left to check.
 	LossSettled bool
 
@@ -95,12 +99,6 @@ func (v *View) OtherLosses() (issuers []string) {
 // signedAfterLoss reports whether an active assertion was logged after its key had been lost.
 func signedAfterLoss(a *client.Assertion) bool {
 	return !a.Revoked && position.Compromised(a.KeyCompromisedAt, a.CreatedAt)
-}
-
-// signedBeforeDomain reports whether an active assertion would gain its issuer's domain if it were
-// signed again.
-func signedBeforeDomain(a *client.Assertion) bool {
-	return !a.Revoked && a.DomainWhenLogged != nil && a.DomainWhenLogged.Change == client.DomainAdded
 }
 
 // signedContext is an assertion's context, as the signer's form shows it.

@@ -36,10 +36,14 @@ func (a *API) portalPage(c *gin.Context, tab string) error {
 	if err := a.findChoices(c, v); err != nil {
 		return err
 	}
-	switch hasNoIssuer := len(v.Choices) == 0; {
+	hasNoIssuer := len(v.Choices) == 0
+	isNewcomer := hasNoIssuer && !v.Query.Has("issuer")
+	switch {
 	case tab == "invitation", tab != "new" && hasNoIssuer && len(v.Invitations) > 0:
 		return a.People.WritePage(c, http.StatusOK, "invitation.html", v)
-	case tab == "new", hasNoIssuer && !v.Query.Has("issuer"):
+	case tab == "sign" && isNewcomer:
+		return a.People.WritePage(c, http.StatusOK, "setup.html", v)
+	case tab == "new", isNewcomer:
 		return a.People.WritePage(c, http.StatusOK, "new.html", v)
 	}
 	if err := a.chooseIssuer(c, v); err != nil {

@@ -27,9 +27,9 @@ var portalTabs = map[string][]portalPart{
 
 	"overview": {
 		portalKeys, portalChecklist, portalAttention, portalSettled, portalAssertions(5), portalConflicts,
-		portalEvents(1), portalTotals,
+		portalEvents(1), portalTotals, portalEarly,
 	},
-	"sign":       {portalKeys, portalChecklist},
+	"sign":       {portalKeys, portalChecklist, portalEarly},
 	"keys":       {portalKeys, portalChecklist, portalKeyRecords},
 	"lost":       {portalKeys, portalChecklist, portalLoss},
 	"assertions": {portalKeys, portalList, portalConflicts, portalCounts},

@@ -41,6 +41,12 @@ func portalAttention(a *API, c *gin.Context, v *portal.View) (err error) {
 	return err
 }
 
+// portalEarly reads the statements that were signed before the domain was verified.
+func portalEarly(a *API, c *gin.Context, v *portal.View) (err error) {
+	v.Early, v.MoreEarly, err = a.Organisations.SignedBeforeDomain(c.Request.Context(), v.Issuer.ID)
+	return err
+}
+
 // portalSettled finds out whether the item about a lost key still has anything to lead to.
 func portalSettled(a *API, c *gin.Context, v *portal.View) error {
 	aboutLoss := func(item client.AttentionItem) bool { return item.Kind == client.AttentionLostKey }

@@ -1,5 +1,5 @@
 // Runs what buttons and forms name in data-do, asks for confirmations, and shows the page as it is afterwards.
-import { addPasskey, ask, element, Refusal, run, text, usePasskey } from "./common.js";
+import { addPasskey, ask, element, readPage, Refusal, run, text, usePasskey } from "./common.js";
 
 /**
  * An action gets the data-id of its button or form, and returns what to tell the person. If the node wants a
@@ -19,7 +19,31 @@ function localTimes(within) {
 }
 
 /** What the node wrote last. A part that is the same keeps its focus, and what was typed into it. */
-const written = new Map([...document.querySelectorAll("[data-live]")].map((part) => [part, part.innerHTML]));
+let written = liveParts();
+
+function liveParts() {
+  return new Map([...document.querySelectorAll("[data-live]")].map((part) => [part, part.innerHTML]));
+}
+
+/**
+ * Shows another page of the portal in place of this one, so that scripts keep what they hold in memory. The
+ * caller has to import the new page's scripts.
+ * @param {string} path
+ */
+export async function become(path) {
+  const answer = await fetch(path).catch(() => null);
+  if (!answer?.ok || answer.redirected) return leave(path);
+  const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+  history.replaceState(null, "", path);
+  document.title = page.title;
+  for (const fallback of page.querySelectorAll("noscript")) fallback.remove(); // DOMParser has made them visible
+  document.body.replaceChildren(...page.body.childNodes);
+  readPage();
+  written = liveParts();
+  localTimes(document);
+  element("main").focus();
+  scrollTo(0, 0);
+}
 
 /** Fetches what the node shows now. */
 export async function refresh() {
@@ -119,16 +143,22 @@ async function start(asked, button, form) {
   if (focused && document.activeElement === document.body) section?.querySelector("h2")?.focus();
 }
 
+/** Runs the action of a button, and shows the outcome beside it. @param {HTMLElement} button */
+export const press = (button) => start(button, button, document.createElement("form"));
+
+/** Runs the action of a form, and shows the outcome beside it. @param {HTMLFormElement} form */
+export const submit = (form) => start(form, element("button:not([type])", HTMLButtonElement, form), form);
+
 document.addEventListener("click", (event) => {
   const button = event.target instanceof Element && event.target.closest("button[data-do]");
-  if (button instanceof HTMLElement) start(button, button, document.createElement("form"));
+  if (button instanceof HTMLElement) press(button);
 });
 // These forms have method="dialog": before this script runs they send nothing, and so no passphrase either.
 document.addEventListener("submit", (event) => {
   const form = event.target;
   if (!(form instanceof HTMLFormElement && form.dataset.do)) return;
   event.preventDefault();
-  start(form, element("button:not([type])", HTMLButtonElement, form), form);
+  submit(form);
 });
 
 localTimes(document);

@@ -5,6 +5,7 @@ import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
 import { resumeWatching, watchOnNextPage } from "./publication.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
+import { supersede } from "./supersede.js";
 
 const assertionId = element("#record").dataset.id ?? "", path = `/assertions/${assertionId}`;
 const hash = element("#record").dataset.hash ?? "";
@@ -23,15 +24,10 @@ define({
   },
   async supersede(_, __, form) {
     const saying = await sayingOf(form, hash), sign = await signer();
-    const { artifactHash, revoked, metadata, signed: { artifactMimeType, artifactByteSize } } = (await ask("GET", path)).assertion;
-    if (revoked) return refresh().then(() => text("do.ended"));
-    const { assertion } = await ask("POST", `${path}/supersede`, {
-      ...metadata, context: saying.context ? undefined : metadata?.context, note: element("[name=note]", HTMLTextAreaElement).defaultValue,
-      ...await sign({ ...saying, artifactHash, artifactMimeType, artifactByteSize, supersedes: assertionId }),
-      revocation: await sign({ action: "SUPERSEDE", assertionId }),
-    });
+    const successor = await supersede(sign, assertionId, saying);
+    if (!successor) return refresh().then(() => text("do.ended"));
     watchOnNextPage();
-    await leave(pageOf(assertion.id));
+    await leave(pageOf(successor.id));
   },
   async revoke(_, __, form) {
     const sign = await signer();

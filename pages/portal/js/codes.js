@@ -36,7 +36,7 @@ function published({ code, list, video, sound, caution, isDocument }) {
 }
 
 /**
- * Publishes all codes of a file, and returns sentences about the outcome. A failure leaves the
+ * Publishes all codes of a file, and describes the outcome. A failure leaves the
  * assertion as it is.
  * @param {Sign} sign @param {string} id of an assertion @param {string} artifactHash @param {Codes} codes
  */
@@ -44,9 +44,9 @@ export async function publishCodes(sign, id, artifactHash, codes) {
   try {
     for (const part of partsOf(codes)) await publishPart(sign, id, artifactHash, part);
   } catch (error) {
-    return text("do.code.failed", reason(error));
+    return { message: text("do.code.failed", reason(error)), failed: true };
   }
-  return `${published(codes)} ${lacking(codes)}`.trim();
+  return { message: `${published(codes)} ${lacking(codes)}`.trim(), failed: false };
 }
 
 /**

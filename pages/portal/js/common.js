@@ -10,9 +10,17 @@ if (home instanceof HTMLLinkElement && new URL(home.href).origin !== location.or
 }
 
 /** The ID of the issuer that the page acts for, or "". */
-export const issuer = page.issuer ?? "";
+export let issuer = "";
+let skew = 0;
 
-const skew = Number(page.now) - Date.now();
+/** Reads the issuer and the node's time from the page. */
+export function readPage() {
+  const { dataset } = element("main");
+  issuer = dataset.issuer ?? "";
+  skew = Number(dataset.now) - Date.now();
+}
+readPage();
+
 /** Signatures need the node's time, and the device's clock may be wrong. */
 export const nodeTime = () => new Date(Date.now() + skew);
 

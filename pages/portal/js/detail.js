@@ -64,6 +64,9 @@ function described(file) {
 /** @param {File} file */
 export const detailOf = (file) => described(file).detail;
 
+/** Returns the element that shows the progress of a file's codes, and then what they reveal. @param {File} file */
+export const viewOf = (file) => described(file).view;
+
 /**
  * Shows the question while there are files, and after a "yes" what their codes would reveal. The answer ends
  * with its files, because the next ones may be private. An answer about pictures does not cover recordings.
@@ -82,7 +85,7 @@ export function askWhetherPublic(files, hasRecording) {
   element("#public [value=yes] + span small").textContent = text(`${key}.effect`);
   element("#public [value=no] + span small").textContent = text(`${key}.no.effect`);
   const isPublic = element("#public [value=yes]", HTMLInputElement).checked;
-  element("#revealed").replaceChildren(...(isPublic ? files.map((file) => described(file).view) : []));
+  element("#revealed").replaceChildren(...(isPublic ? files.map(viewOf) : []));
 }
 
 /** @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {Detail} detail */
@@ -95,16 +98,16 @@ async function send(sign, { id, type }, { code, attachments }) {
 }
 
 /**
- * Publishes a file's detail codes, and returns a sentence about the outcome, or "" if the file gets none.
+ * Publishes a file's detail codes, and describes the outcome. The message is "" if the file gets none.
  * @param {import("./codes.js").Sign} sign @param {Assertion} assertion @param {File} file
  */
 export async function publishDetail(sign, assertion, file) {
   try {
     const detail = await detailOf(file);
     await send(sign, assertion, detail);
-    return detail.done;
+    return { message: detail.done, failed: false };
   } catch (error) {
-    return text("do.detail.failed", reason(error));
+    return { message: text("do.detail.failed", reason(error)), failed: true };
   }
 }
 
@@ -177,7 +180,7 @@ export function addOffer(place, key, { file, assertion, frames = [], isNeeded = 
   const button = make("button", "", text(`${key}.add`));
   const summary = make("summary", "", text(key));
   const offer = make("details", "", summary, make("p", "hint", text(`${key}.effect`)), button);
-  summary.addEventListener("click", () => button.before(described(file).view));
+  summary.addEventListener("click", () => button.before(viewOf(file)));
   button.addEventListener("click", () =>
     run(button, async () => {
       const detail = await detailOf(file);

@@ -72,6 +72,7 @@ async function add(pkcs8, passphrase, saved, form) {
   keep({ label, ...held(fingerprint), ...described, file: await writeKeyFile(pkcs8, passphrase), chosen: Date.now(), saved });
   navigator.storage?.persist?.();
   form.reset();
+  element("[name=passphrase]", HTMLInputElement, form).type = "password"; // the person may have revealed it
   const state = (await heldKeys()).find(({ key }) => key.fingerprint === fingerprint)?.state;
   if (state === "revoked") throw new Error(text("do.key.ended"));
   if (state === "unregistered") await confirming(() => register(fingerprint));
@@ -83,7 +84,6 @@ async function add(pkcs8, passphrase, saved, form) {
 const actions = {
   async "make-key"(_, data, form) {
     const passphrase = String(data.get("passphrase"));
-    if (passphrase !== data.get("again")) throw new Error(text("do.key.differ"));
     const pkcs8 = await newPrivateKey(algorithms[String(data.get("algorithm"))]).catch(() => {
       throw new Error(text("do.key.old"));
     });

@@ -7,6 +7,7 @@ import { ask, element, linkTo, pageOf, run, text } from "./common.js";
 import { hasWrongDetail, offerDetail, replaceWrongDetail } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently } from "./many.js";
+import { settle } from "./pending.js";
 
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {
@@ -28,6 +29,7 @@ async function match(file, found, progress) {
   found.append(make("small", "", uncoded.length > 0 ? text("do.code.missing") : lacking(made)));
   const publishCodes = async () => {
     for (const part of uncoded) await publishPart(await signer(), active.id, artifactHash, part);
+    settle(artifactHash);
   };
   if (uncoded.length > 0) mends.push(publishCodes);
   // A detail code can only be checked once the right content code leads to it.

@@ -24,6 +24,18 @@ async function teamOf(form, name) {
   return option.value ||= (await ask("POST", "/orgs", { name: shortened })).id;
 }
 
+/** Creates the issuer that a form names, and returns its ID. @param {FormData} data @param {HTMLFormElement} form */
+export async function createIssuer(data, form) {
+  const name = String(data.get("name")).trim();
+  const { id } = await ask("POST", "/issuers", { name, organisation: await teamOf(form, name), apiKey: false });
+  return String(id);
+}
+
+document.addEventListener("change", ({ target: box }) => {
+  if (!(box instanceof HTMLInputElement && box.dataset.reveals && box.form)) return;
+  element(`[name=${box.dataset.reveals}]`, HTMLInputElement, box.form).type = box.checked ? "text" : "password";
+});
+
 define({
   async send(request, _, form) {
     const [method, path] = request.split(" "), members = membersOf(form);
@@ -39,9 +51,7 @@ define({
     return form.dataset.done;
   },
   async "new-issuer"(_, data, form) {
-    const name = String(data.get("name")).trim();
-    const { id } = await ask("POST", "/issuers", { name, organisation: await teamOf(form, name), apiKey: false });
-    await leave(`${data.get("first")}?issuer=${id}`);
+    await leave(`${data.get("first")}?issuer=${await createIssuer(data, form)}`);
   },
   async "adopt-issuer"(_, data, form) {
     const team = await teamOf(form, text("do.team"));

@@ -118,7 +118,6 @@ class Saying {
     this.action = this.button.textContent;
     this.box = element("#headline");
     this.copyBox = element("#copy-headline");
-    this.prompt = [...this.box.childNodes];
     this.form.addEventListener("input", ({ target }) => {
       this.followLabel(target);
       if (target instanceof Element && target.matches(PREVIEWED_FIELDS)) this.update();
@@ -164,7 +163,7 @@ class Saying {
     clearTimeout(this.timer);
     const asked = ++this.asked;
     const file = this.file;
-    this.box.replaceChildren(...(type ? [] : this.prompt));
+    this.box.replaceChildren();
     this.copyBox.replaceChildren();
     if (!type || !file) return;
     this.timer = window.setTimeout(() => this.showPreview(file, asked), PREVIEW_DELAY);

@@ -1,4 +1,5 @@
 // The browser signer: files are hashed and signed here, and published one after the other.
+import "./early.js";
 import "./keys.js";
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
@@ -7,15 +8,25 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
-import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail, reportTwins } from "./detail.js";
+import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail, reportTwins, viewOf } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
+import { inBackground, remember, settle } from "./pending.js";
 import { watchPublication } from "./publication.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
 
-/** @typedef {Awaited<ReturnType<typeof signer>>} Sign */
+/** @typedef {import("./detail.js").Assertion} Assertion */
+/**
+ * What the form said when its button was pressed.
+ * @typedef {object} Batch
+ * @property {Awaited<ReturnType<typeof signer>>} sign
+ * @property {ReturnType<typeof readSaying>} sayingAbout
+ * @property {FormData} data
+ * @property {Set<Chosen>} publicFiles those that the signer has said are public
+ * @property {Set<Element>} warnings those about the issuer's own files that the signer has seen
+ */
 
 const form = element("[data-do=sign]", HTMLFormElement);
 /** The files that are waiting to be signed, in order. @type {Set<Chosen>} */
@@ -63,12 +74,18 @@ function deniesCopies() {
   return data.get("choice") === "NOT_ISSUED_BY" && !data.has("exact");
 }
 
-/** Shows the warnings about the issuer's own pictures that apply, and reports whether one of them is new. */
+/**
+ * Shows the warnings about the issuer's own pictures that apply, and reports whether one of them is new. It does
+ * not wait for the codes of a video.
+ */
 async function warnOfOriginals() {
   const box = element("#originals");
   const shown = new Set(box.children);
   const warnings = new Map();
-  for (const one of deniesCopies() ? chosen : []) warnings.set(one, await one.warning());
+  for (const one of deniesCopies() ? chosen : []) {
+    await one.captured.catch(() => {}); // its row shows the error
+    if (!one.isVideo || one.hasCodes) warnings.set(one, await one.warning());
+  }
   const due = deniesCopies() ? [...chosen].map((one) => warnings.get(one)).filter(Boolean) : [];
   if (due.length !== box.children.length || due.some((warning) => warning.parentNode !== box)) {
     box.replaceChildren(...due);
@@ -81,6 +98,8 @@ class Chosen {
   /** The file's SHA-256, once it has been read. */
   hash = "";
   isVideo = false;
+  /** Whether its content codes have been made. */
+  hasCodes = false;
   /** The media type of a file that has only sound. It is signed, because readers must know that it has no pictures. */
   soundType = "";
   /** @type {Promise<HTMLElement | undefined> | undefined} */
@@ -100,20 +119,20 @@ class Chosen {
     this.fault = make("small", "bad");
     const size = file.size.toLocaleString(document.documentElement.lang);
     const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
-    const progress = progressOf(file);
+    this.progress = progressOf(file);
     const others = make("div", "on-record");
     this.row = make(
       "li",
       "",
-      make("div", "about-file", this.title, facts, progress, this.fault),
+      make("div", "about-file", this.title, facts, this.progress, this.fault),
       this.removeButton(),
       others,
     );
     thumbnail(file).then((picture) => this.row.firstElementChild?.before(picture));
 
-    this.captured = capture(file, progress);
+    this.captured = capture(file, this.progress);
     this.captured.then(
-      ({ artifactHash, code, isVideo, soundType }) => {
+      ({ artifactHash, code, codes, isVideo, soundType }) => {
         this.isVideo = isVideo;
         this.soundType = soundType;
         if (soundType) this.metadata.artifactMimeType = soundType;
@@ -123,6 +142,10 @@ class Chosen {
         facts.after(make("small", "fingerprint", make("code", "", artifactHash)));
         showOthers(others, artifactHash, code);
         listChanged();
+        codes.then(() => {
+          this.hasCodes = true;
+          if (isVideo && !publishing) warnOfOriginals();
+        });
       },
       (error) => this.fail(error),
     );
@@ -214,34 +237,84 @@ class Chosen {
   }
 
   /**
-   * @param {Sign} sign @param {ReturnType<typeof readSaying>} sayingAbout @param {FormData} data
-   * @param {boolean} isPublic
+   * Publishes the statement. The codes of a recording follow in the background, and those of other files at once.
+   * @param {Batch} batch
    */
-  async publish(sign, sayingAbout, data, isPublic) {
-    const { artifactHash, codes } = await this.captured;
+  async publish(batch) {
+    const { sign, sayingAbout, data } = batch;
+    const { artifactHash } = await this.captured;
     const saying = await sayingAbout(artifactHash);
     await refuseRepeat(artifactHash, saying.type);
     const members = { ...saying, artifactHash, artifactMimeType: this.soundType || undefined };
     const { assertion } = await patiently(async () =>
       ask("POST", "/assertions", { ...(await sign(members)), ...this.unsigned(data) }),
     );
-    const coded = data.has("exact") ? "" : await publishCodes(sign, assertion.id, artifactHash, await codes);
-    const detailed = isPublic ? await publishDetail(sign, assertion, this.file) : "";
-    const advice = this.advice(saying.type, await this.copies(data, isPublic));
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
-    const done = make(
-      "div",
-      "",
-      title,
-      " ",
-      make("b", "", text(`portal.type.${saying.type}`)),
-      make("small", "", [coded, detailed, advice].filter(Boolean).join(" ")),
-    );
+    const outcome = make("div", "");
+    const done = make("div", "", title, " ", make("b", "", text(`portal.type.${saying.type}`)), outcome);
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
-    element("#signed").append(make("li", "", done, share));
-    if (isPublic && this.isVideo) reportTwins(done, this.file, assertion, (await codes).list);
+    const row = make("li", "", done, share);
+    const hasSlowCodes = (this.isVideo && !data.has("exact")) || (this.soundType && batch.publicFiles.has(this));
+    if (hasSlowCodes) {
+      element("#signed").append(row);
+      this.publishCodesLater(batch, assertion, outcome);
+    } else {
+      await this.publishAllCodes(batch, assertion, outcome);
+      element("#signed").append(row);
+    }
     this.remove();
+  }
+
+  /**
+   * Publishes the file's codes, and says what readers can find by them. It reports whether the node took them all.
+   * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
+   */
+  async publishAllCodes({ sign, data, publicFiles }, assertion, outcome) {
+    const codes = await (await this.captured).codes;
+    const isPublic = publicFiles.has(this);
+    const results = [];
+    if (!data.has("exact")) results.push(await publishCodes(sign, assertion.id, this.hash, codes));
+    if (isPublic) results.push(await publishDetail(sign, assertion, this.file));
+    const advice = this.advice(assertion.type, await this.copies(data, isPublic));
+    const sentences = [...results.map(({ message }) => message), advice].filter(Boolean);
+    const failed = results.some((result) => result.failed);
+    const lacksCodes = failed || (this.isVideo && Boolean(codes.caution));
+    outcome.replaceChildren(make(lacksCodes ? "p" : "small", lacksCodes ? "caution" : "", sentences.join(" ")));
+    if (isPublic && this.isVideo) reportTwins(outcome, this.file, assertion, codes.list);
+    return !failed;
+  }
+
+  /**
+   * Shows that a recording's codes are still to come, and publishes them when they are ready. If they show that a
+   * denial would reach one of the issuer's own videos, and the signer has not seen that warning, the signer decides.
+   * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
+   */
+  publishCodesLater(batch, assertion, outcome) {
+    remember(this.hash, this.name);
+    const waiting = make("p", "caution", text("do.pending"));
+    const question = make("div", "");
+    outcome.ariaLive = "polite";
+    outcome.append(waiting, question);
+    if (!this.hasCodes) outcome.append(this.progress);
+    // The work on a recording stops once its view has left the page.
+    if (batch.publicFiles.has(this)) outcome.append(viewOf(this.file));
+    const finish = async () => {
+      if (await this.publishAllCodes(batch, assertion, outcome)) settle(this.hash);
+    };
+    inBackground(async () => {
+      const warning = assertion.type === "NOT_ISSUED_BY" ? await this.warning() : undefined;
+      if (!warning || batch.warnings.has(warning)) return finish();
+      const button = make("button", "", text("do.pending.add"));
+      button.addEventListener("click", () => {
+        question.remove();
+        waiting.textContent = text("do.pending");
+        outcome.closest("li")?.querySelector("a")?.focus();
+        inBackground(finish);
+      });
+      waiting.textContent = text("do.pending.held");
+      question.append(warning, make("p", "", button));
+    });
   }
 }
 
@@ -265,8 +338,9 @@ define({
     const all = [...chosen];
     // The question did not cover a recording that is still being read.
     const publicFiles = new Set(all.filter((one) => one.isPublic(data)));
+    const warnings = new Set(element("#originals").children);
     if (await warnOfOriginals()) throw new Error(text("do.original.read"));
-    const sign = await signer();
+    const batch = { sign: await signer(), sayingAbout, data, publicFiles, warnings };
     let published = 0;
     const summary = () => text("do.published", published, all.length);
     publishing = true;
@@ -274,7 +348,7 @@ define({
       await withProgress(all, summary, async (one) => {
         if (!chosen.has(one)) return;
         try {
-          await one.publish(sign, sayingAbout, data, publicFiles.has(one));
+          await one.publish(batch);
           published++;
         } catch (error) {
           if (error instanceof Refusal && error.status !== 400) throw error; // the next file would fail too

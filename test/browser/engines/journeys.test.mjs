@@ -164,10 +164,8 @@ async function sign(browser, name) {
   await browser.open(`${site}/sign`);
   await submit(browser, "form:has(#email)", { email });
   await browser.open(await nextLink(email));
-  await submit(browser, "main form", {});
-  await submit(browser, "[data-do=new-issuer]", { name: `${name} Desk` });
-  await submit(browser, "[open] > [data-do=make-key]", { passphrase, again: passphrase });
-  await until("the key", async () => (await shown(browser, "main")).includes("The key is ready.")).catch(async () =>
+  await submit(browser, "[data-do=set-up]", { name: `${name} Desk`, passphrase });
+  await shown(browser, "#keyring.folded").catch(async () =>
     assert.fail(`the key is not ready, and the page says:\n${await shown(browser, "#keyring")}`),
   );
 

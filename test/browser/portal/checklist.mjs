@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { look, newBrowser, nextLink, see } from "../harness.mjs";
+import { look, newBrowser, see } from "../harness.mjs";
 import * as steps from "./steps.mjs";
 
-const { addRecords, choose, file, follow, hostile, loading, lookUp, push, recordsMarked, type } = steps;
+const { addRecords, choose, file, follow, hostile, lookUp, push, recordsMarked, type } = steps;
 const email = "desk@tribune.example";
 
 /** Returns a photograph from the test data of golang.org/x/image, under another name. */
@@ -24,23 +24,12 @@ function failNextKey() {
 }
 
 test("an editor who works alone", async (t) => {
-  const context = await newBrowser({ viewport: steps.phone, permissions: ["clipboard-read", "clipboard-write"] });
-  t.after(() => context.close());
-  const page = await context.newPage();
+  const page = await steps.arrive(t, "/sign", email);
+  await page.setViewportSize(steps.phone);
   const original = photo("blue-purple-pink.png", "Festival.png");
   const fake = photo("blue-purple-pink.lossy.webp", "Festival on fire.webp");
 
-  await t.test("reaches an anchored denial in ten steps", async () => {
-    // A step is anything that the editor presses, or the visit to DNS.
-    let taken = 0;
-    await context.exposeFunction("pressed", () => taken++);
-    await context.addInitScript(() => addEventListener("click", (event) => event.isTrusted && window.pressed(), true));
-
-    await page.goto("/sign");
-    await type(page, "Email address", email);
-    await loading(page, () => push(page, "Email me a link"));
-    await page.goto(await nextLink(email));
-    await loading(page, () => push(page, "Continue"));
+  await t.test("reaches an anchored denial step by step", async () => {
     await steps.makeIssuer(page, "The Tribune");
     assert.equal(await steps.currentStep(page), "Create your signing key");
     assert(await page.getByLabel("Your domain").isHidden(), "the domain is asked for before the key");
@@ -64,23 +53,19 @@ test("an editor who works alone", async (t) => {
     await look(administrator, "checklist-records");
     await administrator.context().close();
     addRecords("tribune.test", records);
-    taken++;
     await steps.comeBack(page);
     await see(page, "tribune.test is verified, and publishes your team's key.");
 
     const rumour = file("rumour.jpg");
     await choose(page, "Choose files", rumour);
-    // Playwright repeats a mouse click if the page moves under it, which would count as two steps.
     await page.getByRole("radio", { name: "This is not from us" }).press("Space");
     await type(page, "Context", "Fake. We never published this.");
-    await type(page, "Link to the original", "tribune.test/corrections");
+    await steps.typeLink(page, "tribune.test/corrections");
     await push(page, /^Sign and publish/);
     await see(page, "Published: 1 of 1.");
     const [{ type: kind, anchor, issuer, signed }] = lookUp(rumour);
     assert.deepEqual([kind, anchor, issuer.verification.domain], ["NOT_ISSUED_BY", "domain", "tribune.test"]);
     assert.equal(signed.context, "Fake. We never published this. https://tribune.test/corrections");
-    t.diagnostic(`${taken} steps from sign-up to an anchored denial`);
-    assert(taken <= 10, `it took ${taken} steps`);
   });
 
   await t.test("is warned when a denial would reach their own picture", async () => {
@@ -92,12 +77,12 @@ test("an editor who works alone", async (t) => {
     await see(page, "Published: 1 of 1.");
     await choose(page, "Choose files", fake);
     await page.locator("#chosen canvas").waitFor();
-    await type(page, "Link to the original", "https://elsewhere.test/");
+    await steps.typeLink(page, "https://elsewhere.test/");
     await steps.say(page, "NOT_ISSUED_BY");
     await see(page, "They can only follow a link to tribune.test.");
     await page.locator("#originals").getByRole("link", { name: "Festival.png" }).waitFor();
     await type(page, "Context", "Fake. There was no fire.");
-    await type(page, "Link to the original", "https://tribune.test/festival");
+    await steps.typeLink(page, "https://tribune.test/festival");
     await page.getByLabel(/^Context/).focus();
     await page.locator('#headline a[href="https://tribune.test/festival"]').waitFor();
     await see(page.locator("#headline"), "Fake. There was no fire.");

@@ -6,6 +6,7 @@ import "./copies.mjs";
 import "./video.mjs";
 import "./move.mjs";
 import "./checklist.mjs";
+import "./urgent.mjs";
 import "./meaning.mjs";
 import "./detail.mjs";
 import "./forwarded.mjs";

@@ -47,6 +47,12 @@ export async function choose(page, label, ...chosen) {
   await (await chooser).setFiles(chosen.map(({ path }) => path));
 }
 
+/** Fills in the link of a statement, whose field is folded away at first. */
+export async function typeLink(page, link) {
+  if (await page.getByLabel("Link to the original").isHidden()) await unfold(page, "Add a link");
+  await type(page, "Link to the original", link);
+}
+
 export async function save(page, name, control) {
   const download = page.waitForEvent("download");
   await enter(control);
@@ -62,12 +68,15 @@ export async function arrive(t, address, email) {
   await page.goto(address);
   await type(page, "Email address", email);
   await loading(page, () => push(page, "Email me a link"));
-  await page.goto(await nextLink(email));
-  await loading(page, () => push(page, "Continue"));
+  await page.goto(await nextLink(email), { waitUntil: "commit" });
+  if (address === "/account") await push(page, "Continue"); // on the way to the portal, the page goes on by itself
+  await page.waitForURL((url) => !url.pathname.startsWith("/auth/"));
   return page;
 }
 
+/** Creates an issuer without a key or a domain. */
 export async function makeIssuer(page, name) {
+  if (new URL(page.url()).pathname === "/sign") await follow(page, "Other ways to start");
   await type(page, "Public name", name);
   await loading(page, () => push(page, "Create the issuer"));
   return new URL(page.url()).searchParams.get("issuer");
@@ -76,7 +85,6 @@ export async function makeIssuer(page, name) {
 /** Fills in and sends the form for a new key. */
 export async function createKey(page, { algorithm = "Ed", label = "" } = {}) {
   await type(page, "New passphrase", passphrase);
-  await type(page, "Repeat passphrase", passphrase);
   if (algorithm !== "Ed" || label) {
     if (await page.getByLabel("Algorithm").isHidden()) await unfold(page, "Label and algorithm");
     await pick(page, "Algorithm", algorithm);

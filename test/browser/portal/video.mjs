@@ -140,7 +140,7 @@ test("the command compares copies with the recordings that a browser has signed"
   // Without a yes, the frames and the sound stay private, and can be added later.
   await choose(desk, "Choose files", { path: genuine });
   await signAs(desk, "ISSUED_BY");
-  await see(desk, "Published: 1 of 1.");
+  await desk.locator("#signed li", { hasText: /address\.webm.*The codes of \d+ frames/ }).waitFor();
   await follow(desk, "Match a file");
   await choose(desk, "Choose files", { path: forged }, { path: genuine });
   await see(desk, "Files looked up: 2.");
