@@ -16,6 +16,7 @@ import { showOthers } from "./others.js";
 import { inBackground, remember, settle } from "./pending.js";
 import { watchPublication } from "./publication.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
+import { latestOf } from "./supersede.js";
 
 /** @typedef {import("./detail.js").Assertion} Assertion */
 /**
@@ -251,10 +252,10 @@ class Chosen {
     );
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
-    const outcome = make("div", "");
-    const done = make("div", "", title, " ", make("b", "", text(`portal.type.${saying.type}`)), outcome);
+    const outcome = make("div", "outcome");
+    const done = make("div", "", title, " ", make("b", "", text(`portal.type.${saying.type}`)));
     const share = Object.assign(linkTo(`/a/${assertion.id}`, text("do.share")), { className: "button" });
-    const row = make("li", "", done, share);
+    const row = make("li", "", done, share, outcome);
     const hasSlowCodes = (this.isVideo && !data.has("exact")) || (this.soundType && batch.publicFiles.has(this));
     if (hasSlowCodes) {
       element("#signed").append(row);
@@ -269,13 +270,17 @@ class Chosen {
   /**
    * Publishes the file's codes, and says what readers can find by them. It reports whether the node took them all.
    * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
+   * @param {() => Promise<Assertion>} [target] finds the statement that gets the codes
    */
-  async publishAllCodes({ sign, data, publicFiles }, assertion, outcome) {
+  async publishAllCodes({ sign, data, publicFiles }, assertion, outcome, target = async () => assertion) {
     const codes = await (await this.captured).codes;
     const isPublic = publicFiles.has(this);
     const results = [];
-    if (!data.has("exact")) results.push(await publishCodes(sign, assertion.id, this.hash, codes));
-    if (isPublic) results.push(await publishDetail(sign, assertion, this.file));
+    if (!data.has("exact")) results.push(await publishCodes(sign, (await target()).id, this.hash, codes));
+    if (isPublic) {
+      await detailOf(this.file).catch(() => {}); // publishDetail reports the error
+      results.push(await publishDetail(sign, await target(), this.file));
+    }
     const advice = this.advice(assertion.type, await this.copies(data, isPublic));
     const sentences = [...results.map(({ message }) => message), advice].filter(Boolean);
     const failed = results.some((result) => result.failed);
@@ -300,7 +305,9 @@ class Chosen {
     // The work on a recording stops once its view has left the page.
     if (batch.publicFiles.has(this)) outcome.append(viewOf(this.file));
     const finish = async () => {
-      if (await this.publishAllCodes(batch, assertion, outcome)) settle(this.hash);
+      // The signer may sign the statement again while its codes are being made.
+      const target = () => latestOf(assertion).catch(() => assertion);
+      if (await this.publishAllCodes(batch, assertion, outcome, target)) settle(this.hash);
     };
     inBackground(async () => {
       const warning = assertion.type === "NOT_ISSUED_BY" ? await this.warning() : undefined;

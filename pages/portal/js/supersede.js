@@ -26,3 +26,12 @@ export async function supersede(sign, assertionId, saying) {
   });
   return assertion;
 }
+
+/**
+ * Returns the statement that has taken the place of another, or else that one itself.
+ * @param {{id: string}} statement @returns {Promise<{id: string, type: string}>}
+ */
+export async function latestOf({ id }) {
+  const { assertion } = await ask("GET", `/assertions/${id}`);
+  return assertion.supersededBy ? latestOf({ id: assertion.supersededBy }) : assertion;
+}

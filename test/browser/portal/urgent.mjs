@@ -196,3 +196,27 @@ test("a creator without a domain, who leaves before a video's codes are ready", 
   await follow(page, "Overview");
   assert.equal(await page.locator("#unfinished li").count(), 0, "the reminder stays although the codes are published");
 });
+
+test("codes that are ready only after a statement was signed again belong to its successor", async (t) => {
+  const page = await steps.arrive(t, "/sign", "press@lakeside.example");
+  const goOn = await delayCodes(page);
+  await steps.type(page, "Public name", "Lakeside Council");
+  await steps.type(page, "Your domain", "lakeside.test");
+  await steps.type(page, "New passphrase", passphrase);
+  await push(page, "Create my key and save a backup");
+  await see(page, "Not found yet");
+  await choose(page, "Choose files", { path: film("lake", "the lake is closed") });
+  await steps.say(page, "NOT_ISSUED_BY");
+  await page.getByLabel("Yes, already public").check();
+  await push(page, /^Sign and publish/);
+  await see(page, "readers cannot find copies yet");
+
+  steps.addRecords("lakeside.test", await steps.recordsMarked(page, "Not found yet"));
+  await steps.comeBack(page);
+  await push(page, "Sign them again");
+  await see(page, "Signed again: 1 of 1.");
+  goOn();
+  await see(page, "Readers can compare their copy's frames and sound");
+  const copy = transcode(`-i lake.webm -vf scale=288:162 ${VP8} lake-copy.webm`);
+  assert.match(lookUpCopy(copy), /lakeside\.test says[^.]*not theirs.*in the sound or in six frames/);
+});
