@@ -6888,10 +6888,10 @@ components:
         tier: {type: integer, minimum: 0, maximum: 3, description: 'Tier 1 needs 10 events over 14 days. Tier 2 needs 50 events over 30 days. Tier 3 needs 200 events over 90 days, from 3 registrable domains. A tier is not a score.'}
         events: {type: integer, minimum: 0}
         ignored: {type: array, items: {type: string}, description: 'The parameters that had no effect (`GET /v1/resolve` only).'}
-        days: {type: integer, minimum: 0, description: The number of whole days from the first event to the last.}
+        days: {type: integer, minimum: 0, description: 'The number of whole days from the first event to the last. With `summary`, the true span is at least this long.'}
         linked: {type: boolean, description: 'Whether the history includes other subjects that the person shares. If it does, times are given in whole days.'}
-        firstSeen: {type: string, format: date-time}
-        lastSeen: {type: string, format: date-time}
+        firstSeen: {type: string, format: date-time, description: 'When the first event happened. With `summary`, it is only a bound: the latest day on which that can have been.'}
+        lastSeen: {type: string, format: date-time, description: 'When the last event happened. With `summary`, it is only a bound: the earliest day on which that can have been, or `firstSeen` if that is later. Take the span from `days`.'}
         firstLogged: {type: string, format: date-time, description: 'When the first of the events was logged. Unlike `firstSeen`, this time is not chosen by the signer.'}
         lastLogged: {type: string, format: date-time, description: 'When the last of the events was logged.'}
         excluded: {type: integer, minimum: 1, description: 'The number of claims that do not count, because they were logged after their key had ended.'}
@@ -6899,7 +6899,7 @@ components:
         sources: {type: array, description: The domains whose counts another node has signed., items: {type: object, required: [domain, home], additionalProperties: false, properties: {domain: {type: string}, home: {type: string}, vouchedOnly: {type: boolean, description: 'Whether `home` is also `vouchedBy`, so that no second node backs the counts.'}}}}
         vouchedBy: {type: string, description: The node which says that the subjects of a linked history are one person.}
         unanswered: {type: array, description: 'The nodes whose part is missing. The counts and the tier may then be too low.', items: {type: object, required: [node, why], additionalProperties: false, properties: {node: {type: string}, why: {type: string}, about: {type: string, description: 'The domain whose part is missing, if that is known.'}, cause: {type: string, description: 'The reason as a word for programs, such as `silent` or `moved`.'}}}}
-        summary: {type: boolean, description: 'Whether some counts are rounded down to 1, 10, 50 or 200, and their times to years. `events`, `days` and `tier` are then lower bounds, and the times give the shortest span that those years allow.'}
+        summary: {type: boolean, description: 'Whether some counts are rounded down to 1, 10, 50 or 200, and their times to years. `events`, `days` and `tier` are then lower bounds, and the times are only bounds.'}
         sameAccount: {type: integer, minimum: 2, description: 'How many of your customers share this account''s history, if there are several.'}
         platforms:
           type: array

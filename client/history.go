@@ -54,8 +54,8 @@ type History struct {
 	// Platforms has every domain of a linked history, including the asker's own, sorted by domain.
 	Platforms []HistoryPlatform `json:"platforms,omitempty"`
 	// Summary reports that some platforms' counts are rounded down to 1, 10, 50 or 200, and their
-	// times to years. Events, Days and Tier are then lower bounds, and the first and last times give
-	// the shortest span that those years allow.
+	// times to years. Events, Days and Tier are then lower bounds. The first and last times are only
+	// bounds too, at which nothing need have happened, so take the span from Days.
 	Summary bool `json:"summary,omitzero"`
 	// SameAccount is the number of the asker's customers who share one account's history, including
 	// this customer. It is 0 if there is only one.

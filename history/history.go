@@ -26,6 +26,9 @@ type Counter interface {
 type Link struct {
 	Domain, Subject string
 	Signed          string // the domain's protocol.Link
+	// LeastDays is a span that the subject's events are known to have, although their rounded times
+	// may show less. Only [Summarise] reads it.
+	LeastDays int
 
 	// The remaining fields tell [Queries.About] where to look.
 
@@ -53,6 +56,7 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 		if slices.ContainsFunc(shared[:i], func(l Link) bool { return l.Domain == link.Domain && l.Subject == link.Subject }) {
 			continue // two issuers of one domain
 		}
+		h.Days = max(h.Days, link.LeastDays)
 		counts, err := counter.Counts(ctx, link.Subject)
 		if err != nil {
 			return nil, err
@@ -74,7 +78,7 @@ func Summarise(ctx context.Context, counter Counter, subject string, shared []Li
 	return h, nil
 }
 
-// measure fills in the counts, the span and the tier of an empty history.
+// measure fills in the counts and the tier of a history, and extends its span to that of the counts.
 func measure(h *client.History, all []store.Count) {
 	sum(h, all)
 	// A summary gives the latest possible start and the earliest possible end, which can cross.
@@ -84,7 +88,8 @@ func measure(h *client.History, all []store.Count) {
 	if h.LastLogged.Before(h.FirstLogged) {
 		h.LastLogged = h.FirstLogged
 	}
-	h.Days = int((h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds())) // a Duration ends at 292 years
+	days := (h.LastSeen.Unix() - h.FirstSeen.Unix()) / int64(day.Seconds()) // a Duration ends at 292 years
+	h.Days = max(h.Days, int(days))
 	h.Tier = tier(h)
 }
 

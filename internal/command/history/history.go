@@ -86,7 +86,7 @@ func printTotal(cmd *cobra.Command, h *client.History) error {
 			span = " over at least " + cli.Plural(h.Days, "day")
 		}
 		return cli.Print(cmd, "at least %s%s, at the platforms that the person shares: tier %d\n"+
-			"This is a summary, so other platforms' counts are rounded down, and their dates are years.\n",
+			"This is a summary, so other platforms' counts and spans are rounded down.\n",
 			cli.Plural(int(h.Events), "event"), span, h.Tier)
 	}
 	shared := ""

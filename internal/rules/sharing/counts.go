@@ -46,6 +46,7 @@ type shopCounts struct {
 	LastSeen    time.Time         `json:"lastSeen,omitzero"`
 	FirstLogged time.Time         `json:"firstLogged,omitzero"`
 	LastLogged  time.Time         `json:"lastLogged,omitzero"`
+	Days        int               `json:"days,omitzero"` // in a summary, the band of the span from FirstSeen to LastSeen
 	Summary     bool              `json:"summary,omitzero"`
 	Incomplete  Cause             `json:"incomplete,omitempty"` // why events may be missing
 }
@@ -124,7 +125,7 @@ func (c *shopCounts) wellFormed() bool {
 		}
 	}
 	dated := len(c.Events) == 0 || !c.FirstSeen.IsZero() && !c.LastSeen.Before(c.FirstSeen)
-	return dated && c.Excluded <= maxEvents
+	return dated && c.Excluded <= maxEvents && c.hasPossibleSpan()
 }
 
 // countLinked returns the exact counts for a link of one of this node's shops, if it is in force.

@@ -19,8 +19,11 @@ const (
 	countBytes   = 24
 )
 
-// bands are the only counts in a summary. They are the thresholds of the tiers.
-var bands = []uint64{200, 50, 10, 1}
+// These are the only counts and the only spans in a summary. They are the thresholds of the tiers.
+var (
+	eventBands = []uint64{200, 50, 10, 1}
+	dayBands   = []int{90, 30, 14}
+)
 
 // round removes what another shop must not learn. Exact times would lead to the public claims, and
 // so to the subject. Exact counts and days usually do too, which is why a summary has neither.
@@ -31,6 +34,7 @@ func (c *shopCounts) round(summary bool) {
 		return
 	}
 	c.Summary = true
+	c.Days = roundDown(int(c.LastSeen.Sub(c.FirstSeen)/day), dayBands)
 	c.changeTimes(startOfYear)
 	c.Excluded = band(c.Excluded)
 	for _, typ := range slices.Collect(maps.Keys(c.Events)) {
@@ -60,13 +64,25 @@ func (c *shopCounts) countAsOther(typ string) {
 	c.Events[store.Other] += events
 }
 
-func band(events uint64) uint64 {
+func band(events uint64) uint64 { return roundDown(events, eventBands) }
+
+// roundDown returns the largest band that a number reaches, or 0. The bands are in descending order.
+func roundDown[N int | uint64](number N, bands []N) N {
 	for _, least := range bands {
-		if events >= least {
+		if number >= least {
 			return least
 		}
 	}
 	return 0
+}
+
+// hasPossibleSpan reports whether Days is absent, or belongs to a summary whose years have room for it.
+func (c *shopCounts) hasPossibleSpan() bool {
+	if c.Days == 0 {
+		return true
+	}
+	room := c.LastSeen.AddDate(1, 0, 0).Sub(c.FirstSeen)
+	return c.Summary && len(c.Events) > 0 && c.Days > 0 && c.Days < int(room/day)
 }
 
 // changeTimes applies a function that leaves the zero time as it is.

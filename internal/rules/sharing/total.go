@@ -27,7 +27,7 @@ func (g *gathering) total(ctx context.Context, subject string) (*client.History,
 		}
 		name := strconv.Itoa(i)
 		counts[name] = g.asStored(c)
-		links = append(links, history.Link{Domain: c.Domain, Subject: name})
+		links = append(links, history.Link{Domain: c.Domain, Subject: name, LeastDays: c.Days})
 	}
 	h, err := history.Summarise(ctx, counts, subject, links)
 	if err != nil {
@@ -57,7 +57,7 @@ func (p storedParts) Counts(_ context.Context, name string) (store.Counts, error
 }
 
 // asStored returns counts in the form in which the store has them. A summary starts as late and ends
-// as early as its years allow, so that it never makes a history look longer than it is.
+// as early as its years allow, so that these times never make a history look longer than it is.
 func (g *gathering) asStored(c *shopCounts) store.Counts {
 	firstSeen, firstLogged := c.FirstSeen, c.FirstLogged
 	if c.Summary {
