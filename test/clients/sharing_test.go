@@ -222,6 +222,12 @@ func aSummaryIsChosen(r *regular) {
 	r.counts(0, 1+2+1)
 	r.counts(1, 1+2+1)
 	r.counts(2, 1+1+4)
+
+	// The span crosses from one home to another, whether or not the events lie in one year.
+	r.Must(r.shops[2].Sell(r.context(), r.user, 20))
+	if h := r.counts(0, 1+2+10); h.Days < 14 || h.Tier != 1 {
+		r.t.Errorf("a summary of 20 days has days = %d and tier = %d, want at least 14 and 1", h.Days, h.Tier)
+	}
 }
 
 func anotherAccountTakesALink(r *regular) {
