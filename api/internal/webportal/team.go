@@ -42,8 +42,17 @@ func portalAttention(a *API, c *gin.Context, v *portal.View) (err error) {
 }
 
 // portalEarly reads the statements that were signed before the domain was verified.
-func portalEarly(a *API, c *gin.Context, v *portal.View) (err error) {
-	v.Early, v.MoreEarly, err = a.Organisations.SignedBeforeDomain(c.Request.Context(), v.Issuer.ID)
+func portalEarly(a *API, c *gin.Context, v *portal.View) error {
+	early, more, err := a.Organisations.SignedBeforeDomain(c.Request.Context(), v.Issuer.ID)
+	if err != nil {
+		return err
+	}
+	ids := make([]string, len(early))
+	for i := range early {
+		ids[i] = early[i].ID
+	}
+	v.MoreEarly = more
+	v.Early, err = a.readAssertions(c, v, ids) // with the team's notes, which their successors keep
 	return err
 }
 

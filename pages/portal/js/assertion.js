@@ -24,7 +24,8 @@ define({
   },
   async supersede(_, __, form) {
     const saying = await sayingOf(form, hash), sign = await signer();
-    const successor = await supersede(sign, assertionId, saying);
+    const note = element("[name=note]", HTMLTextAreaElement).defaultValue;
+    const successor = await supersede(sign, assertionId, note, saying);
     if (!successor) return refresh().then(() => text("do.ended"));
     watchOnNextPage();
     await leave(pageOf(successor.id));

@@ -18,8 +18,10 @@ define({
     let failure;
     for (const row of rows) {
       message.textContent = `${summary()} ${text("do.working")}`;
+      const id = row.getAttribute("data-early") ?? "";
+      const note = row.getAttribute("data-note") ?? "";
       try {
-        if (await patiently(() => supersede(sign, row.getAttribute("data-early") ?? ""))) signed++;
+        if (await patiently(() => supersede(sign, id, note))) signed++;
       } catch (error) {
         failure = error;
         if (!(error instanceof Refusal && error.status === 400)) break; // the next one would fail too

@@ -5,14 +5,15 @@ import { ask } from "./common.js";
 
 /**
  * Replaces a statement, and returns its successor, or null if the statement has ended in the meantime. The
- * successor keeps the unsigned details and the note, and readers find it by the same codes.
+ * successor keeps the unsigned details, and readers find it by the same codes.
  * @param {import("./codes.js").Sign} sign @param {string} assertionId
+ * @param {string} note the team's note, which only the portal's pages have
  * @param {Saying} [saying] what the successor says; by default the same
  * @returns {Promise<{id: string} | null>}
  */
-export async function supersede(sign, assertionId, saying) {
+export async function supersede(sign, assertionId, note, saying) {
   const path = `/assertions/${assertionId}`;
-  const { assertion: old, note } = await ask("GET", path);
+  const { assertion: old } = await ask("GET", path);
   if (old.revoked) return null;
   const { scope, disputes, context, artifactMimeType, artifactByteSize } = old.signed;
   const said = saying ?? { type: old.type, scope, disputes, context };
@@ -20,7 +21,7 @@ export async function supersede(sign, assertionId, saying) {
   const { assertion } = await ask("POST", `${path}/supersede`, {
     ...old.metadata,
     context: said.context ? undefined : old.metadata?.context,
-    note: note ?? old.note,
+    note,
     ...(await sign({ ...members, supersedes: assertionId })),
     revocation: await sign({ action: "SUPERSEDE", assertionId }),
   });

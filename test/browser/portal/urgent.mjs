@@ -208,6 +208,8 @@ test("codes that are ready only after a statement was signed again belong to its
   await choose(page, "Choose files", { path: film("lake", "the lake is closed") });
   await steps.say(page, "NOT_ISSUED_BY");
   await page.getByLabel("Yes, already public").check();
+  await steps.unfold(page, "Tags, note and privacy");
+  await steps.type(page, "Note for your team", "Ask Ben");
   await push(page, /^Sign and publish/);
   await see(page, "readers cannot find copies yet");
 
@@ -217,6 +219,8 @@ test("codes that are ready only after a statement was signed again belong to its
   await see(page, "Signed again: 1 of 1.");
   goOn();
   await see(page, "Readers can compare their copy's frames and sound");
+  await page.goto("/portal/assertions?state=ACTIVE&q=Ask+Ben");
+  assert.deepEqual(await page.locator("main li a").allTextContents(), ["lake.webm"], "the note was lost");
   const copy = transcode(`-i lake.webm -vf scale=288:162 ${VP8} lake-copy.webm`);
   assert.match(lookUpCopy(copy), /lakeside\.test says[^.]*not theirs.*in the sound or in six frames/);
 });
