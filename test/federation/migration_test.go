@@ -43,7 +43,7 @@ func testAnIssuerOutlivesItsHome(t *testing.T) {
 		{"any node accepts a revocation", m.revokeElsewhere},
 		{"any node accepts the revocation of a key", m.revokeKeyElsewhere},
 		{"a move needs the domain and the key", m.refuseMoves},
-		{"a home's own domain does not speak for the signer", m.refuseTheHomesDomain},
+		{"a home's own domain does not speak for the issuer", m.refuseTheHomesDomain},
 		{"the issuer moves while its home goes on logging", m.move},
 		{"the new ID ends old assertions", m.endOldAssertions},
 		{"the answers are proved to be complete", m.proveAnswers},
@@ -404,7 +404,7 @@ func (m *moving) move() {
 	m.assert(m.old, m.spare, "last", protocol.IssuedBy)
 	m.Must(m.Heal())
 
-	m.awaitFile("last", "it does not speak for the signer", func(l *client.Lookup) bool {
+	m.awaitFile("last", "it does not speak for the issuer", func(l *client.Lookup) bool {
 		issuer := l.Assertions[0].Issuer
 		return issuer.AfterMove && !issuer.Verified && issuer.Verification == nil && issuer.Party() == m.old.id
 	})

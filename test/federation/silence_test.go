@@ -42,7 +42,7 @@ func testSomebodyIsAway(t *testing.T) {
 	d.awaitPlainDenial(1, "fake.txt")
 	d.says(1, false, `No statement about this exact file was found(?s:.*)One of 5 servers has been silent since`,
 		"lookup", hashOfText("unknown"))
-	d.says(1, false, `One of 5 nodes has been silent since(?s:.*)\nPROVED: `, "lookup", hashOfText("unknown"), "--prove")
+	d.says(1, false, `One of 5 servers has been silent since(?s:.*)\nPROVED: `, "lookup", hashOfText("unknown"), "--prove")
 	d.says(1, true, `coverage +connected, from 5 logs; 1 of 5 nodes silent: node5.test`, "status")
 	d.awaitHealth(1, last, client.HealthNoContact, client.CauseUnreachable)
 	d.awaitHealth(last-1, last, client.HealthNoContact, client.CauseUnreachable)

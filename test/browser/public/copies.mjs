@@ -25,7 +25,7 @@ test("a pasted copy of a newsroom's picture leads with the newsroom", async (t) 
   }, copyBytes);
   await page.keyboard.press("ControlOrMeta+V");
   await page.getByRole("heading", { name: published, level: 2 }).waitFor();
-  await see(page, "This is not their exact file");
+  await see(page, "Not compared in detail");
   const colours = await page.locator(".thumbnail").evaluate((canvas) => {
     const { data } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
     return new Set(new Uint32Array(data.buffer)).size;

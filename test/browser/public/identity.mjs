@@ -125,7 +125,7 @@ test("a copy leads to the denial, whatever a verified issuer says about the copy
   await arrived(`hash=${sha256(readFileSync(copy))}`, /"verified":true/);
   await arrived(`similar=${mir("code", copy).split(" ")[0]}`, /NOT_ISSUED_BY/);
 
-  const denial = "herald.test says a picture like this one is not theirs";
+  const denial = "Not compared in detail: herald.test says a picture like this one is not theirs";
   const lines = mir("lookup", copy, "--node", otherNode).split("\n");
   assert.equal(lines[2], denial);
   assert.match(lines.join(" "), /spreader\.test says how this file was made/);

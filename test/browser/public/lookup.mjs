@@ -33,7 +33,7 @@ test("a reader looks up files, and verifies one", async (t) => {
   await see(page, "The check could not be completed");
   await enter(verify);
   await see(page, "The signatures are valid");
-  assert.match(await page.locator(".check .steps").textContent(), /Ed25519 key signed.*issuer's record.*entry \d+ of the log node1.test/);
+  assert.match(await page.locator(".check .steps").textContent(), /Ed25519 key signed.*signer's record.*entry \d+ of the log node1.test/);
   const [plain, checked] = await Promise.all([".headline h2", ".check .outcome"].map((selector) =>
     page.locator(selector).first().evaluate((e) => getComputedStyle(e).color)));
   assert.equal(checked, plain, "a valid signature has a colour of its own");
