@@ -69,7 +69,8 @@ func testForgedQuote(t *testing.T, n *newsroom) {
 		t.Errorf("the answer about the genuine photo is %q, want the caveat that it may be genuine", answer)
 	}
 	n.run(0, publishInDetail+"genuine.jpg")
-	if answer := n.readerSees(t, "photo.jpg", genuine, "quote.test has published"); strings.Contains(answer, "not theirs") {
+	answer = n.readerSees(t, "photo.jpg", genuine, "This looks like a picture that quote.test has published")
+	if strings.Contains(answer, "not theirs") {
 		t.Errorf("the answer about the published photo is %q, want no denial", answer)
 	}
 	n.readerSees(t, "quote.jpg", forged, "This looks like a picture that quote.test says is not theirs")

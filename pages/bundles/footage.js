@@ -983,6 +983,7 @@ function partOf(picture, box) {
 // js/footage/verdict.js
 var MOST_DRIFT = 0.4;
 var MOST_CUT_OFF = 0.02;
+var GAP_SLACK = 0.1;
 var MOST_EXCESS = 8;
 var MOST_MISFIT = 0.75;
 var MOST_RECURRENCE = 0.5;
@@ -1036,7 +1037,7 @@ function longestGap(outline, frames, length) {
   const start = Math.max(offsetOf(frames[0]), 0);
   const end = Math.min(offsetOf(frames[frames.length - 1]) + length, outline.seconds);
   const times = [start, ...frames.map(({ seconds }) => seconds), end];
-  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])));
+  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])) - GAP_SLACK);
 }
 function verdict(outline, seen, length) {
   const frames = seen.filter(({ outcome }) => outcome !== "unknown");

@@ -12,6 +12,8 @@ const (
 	mostDrift = 0.4
 	// mostCutOff is the share of the signed picture that a whole copy may lack at an edge.
 	mostCutOff = 0.02
+	// gapSlack is about as long as a frame, in seconds. A missed change is that much shorter than its gap.
+	gapSlack = 0.1
 	// mostExcess bounds what one frame adds to the misfit.
 	mostExcess = 8
 	// Above mostMisfit, so many frames are nearly changed that the video does not count as a copy.
@@ -124,7 +126,7 @@ func (o *Outline) longestGap(frames []Sighting, length float64) int {
 		previous = s.Seconds
 	}
 	end := min(frames[len(frames)-1].offset()+length, o.seconds())
-	return int(math.Ceil(max(longest, end-previous)))
+	return int(math.Ceil(max(longest, end-previous) - gapSlack))
 }
 
 func recurrence(frames []Sighting) float64 {

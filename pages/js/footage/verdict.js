@@ -23,6 +23,7 @@ import { SIDE } from "./outline.js";
 
 export const MOST_DRIFT = 0.4;
 const MOST_CUT_OFF = 0.02;
+const GAP_SLACK = 0.1;
 const MOST_EXCESS = 8;
 const MOST_MISFIT = 0.75;
 const MOST_RECURRENCE = 0.5;
@@ -114,7 +115,7 @@ function longestGap(outline, frames, length) {
   const start = Math.max(offsetOf(frames[0]), 0);
   const end = Math.min(offsetOf(frames[frames.length - 1]) + length, outline.seconds);
   const times = [start, ...frames.map(({ seconds }) => seconds), end];
-  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])));
+  return Math.ceil(Math.max(...times.slice(1).map((time, i) => time - times[i])) - GAP_SLACK);
 }
 
 /** @param {Outline} outline @param {Sighting[]} seen @param {number} length of the signed video @returns {Result} */
