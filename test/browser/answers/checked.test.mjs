@@ -168,7 +168,12 @@ test("a photo that is used again keeps its first date", async () => {
   ffmpeg("-i reused.png -vf scale=560:-1 again.png");
   says(company, "again", "ISSUED_BY", "--context", "Published on 1 March 2026.");
   await commandSays(["again.png"], ["company.test says this file is theirs"]);
-  await everybodySees("reused-copy.jpg", { match: "copy" }, "This looks like a picture that company.test has", `${dated} By our staff.`);
+  await everybodySees(
+    "reused-copy.jpg",
+    { match: "copy" },
+    "This looks like a picture that company.test has",
+    `${dated} By our staff.`,
+  );
 });
 
 test("a domain's buyer does not replace the seller's denial", async () => {
