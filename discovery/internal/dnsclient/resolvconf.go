@@ -6,9 +6,10 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/textfile"
 )
 
 const (
@@ -23,13 +24,13 @@ func readResolvConf(path string, logger *slog.Logger) ([]resolver, error) {
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
 	}
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path, textfile.MaxSmall)
 	if err != nil {
 		return nil, fmt.Errorf("no resolver is configured and %s cannot be read: %w (%s)", path, err, nameOne)
 	}
 	var list []resolver
 	trustAD := false
-	for line := range strings.Lines(strings.TrimPrefix(string(text), "\ufeff")) {
+	for line := range strings.Lines(string(text)) {
 		words := strings.Fields(line)
 		switch {
 		case len(words) < 2:

@@ -1,5 +1,5 @@
-// Package textfile reads local files of text as editors and shells save them: with a byte order mark, or in UTF-16.
-// It is not for secrets of which each byte counts.
+// Package textfile reads local files of text as editors and shells save them: with a byte order mark, in UTF-16,
+// or with lines that end in CR alone. It is not for secrets of which each byte counts.
 package textfile
 
 import (
@@ -19,8 +19,20 @@ var ErrTooLarge = errors.New("too large")
 // MaxSmall bounds a file of keys, a password or a token, in bytes.
 const MaxSmall = 1 << 20
 
-// Read returns a file's text, at most max bytes of UTF-8. Its errors are of the type *fs.PathError.
+// Read returns a file's text, at most max bytes of UTF-8, in which every line ends in LF or CR LF. Its
+// errors are of the type *fs.PathError.
 func Read(path string, max int64) ([]byte, error) {
+	text, err := read(path, max, NewReader)
+	return WithLineFeeds(text), err
+}
+
+// ReadBytes returns at most max bytes of a file that may be binary, unchanged. Its errors are of the
+// type *fs.PathError.
+func ReadBytes(path string, max int64) ([]byte, error) {
+	return read(path, max, func(in io.Reader) io.Reader { return in })
+}
+
+func read(path string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -29,7 +41,7 @@ func Read(path string, max int64) ([]byte, error) {
 	if info, err := f.Stat(); err == nil && info.IsDir() {
 		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is a folder")}
 	}
-	text, err := ReadBounded(NewReader(f), max)
+	text, err := ReadBounded(decode(f), max)
 	if errors.Is(err, ErrTooLarge) {
 		err = &fs.PathError{Op: "read", Path: path, Err: err}
 	}

@@ -61,9 +61,9 @@ var (
 func findDigest(data []byte) (string, error) {
 	mostCharacters, long := maxCharactersBeside, len(data) > maxDigestText
 	if long { // the beginning shows whether it is a list
-		mostCharacters, data = maxCharactersInLists, data[:bytes.LastIndexByte(data[:maxDigestText], '\n')+1]
+		mostCharacters, data = maxCharactersInLists, data[:bytes.LastIndexAny(data[:maxDigestText], "\r\n")+1]
 	}
-	text := string(textfile.Decode(data))
+	text := string(textfile.WithLineFeeds(textfile.Decode(data)))
 	if strings.ContainsRune(text, 0) {
 		return "", nil
 	}

@@ -35,8 +35,10 @@ func ReadFile(path string, max int64) ([]byte, error) {
 
 // ReadInput reads the named file, or standard input for "-", of at most max bytes.
 func ReadInput(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	return readInput(cmd, name, max, func(in io.Reader) io.Reader { return in })
+	return readInput(cmd, name, max, undecoded)
 }
+
+func undecoded(in io.Reader) io.Reader { return in }
 
 func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
 	in, err := OpenInput(cmd, name)
@@ -59,10 +61,11 @@ func InputName(name string) string {
 	return name
 }
 
-// ReadText is ReadInput for text in any usual encoding: see textfile.NewReader. The limit counts bytes of
-// UTF-8. Read secrets with ReadInput: there each byte counts.
+// ReadText reads a file or standard input as textfile.Read does, so it accepts all usual encodings and line
+// ends. The limit counts bytes of UTF-8. Read secrets with ReadInput: there each byte counts.
 func ReadText(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	return readInput(cmd, name, max, textfile.NewReader)
+	text, err := readInput(cmd, name, max, textfile.NewReader)
+	return textfile.WithLineFeeds(text), err
 }
 
 // ByteOrderMark returns the encoding of a byte order mark at the beginning, "" if there is none.
@@ -151,11 +154,11 @@ func OpenInput(cmd *cobra.Command, name string) (io.ReadCloser, error) {
 // is too large for a claim too. Files may have any text encoding. Standard input is read byte for
 // byte, because implementations of the protocol are tested through it.
 func ReadDocument(cmd *cobra.Command, name string) ([]byte, error) {
-	read := ReadText
+	decode := textfile.NewReader
 	if name == StdinName {
-		read = ReadInput
+		decode = undecoded
 	}
-	document, err := read(cmd, name, MaxDocumentBytes)
+	document, err := readInput(cmd, name, MaxDocumentBytes, decode)
 	if errors.Is(err, textfile.ErrTooLarge) {
 		return make([]byte, MaxDocumentBytes+1), nil // too large for a claim
 	}

@@ -16,6 +16,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
 	"mirnode/internal/moderation/restore"
@@ -280,7 +281,7 @@ func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, err error) {
 	case given != nil:
 		identities = []byte(given.Key.String())
 	case cli.ConfigFile(cmd) != "":
-		identities, _ = os.ReadFile(recoveryPath(cli.ConfigFile(cmd))) // the backup may need none
+		identities, _ = textfile.Read(recoveryPath(cli.ConfigFile(cmd)), recovery.MaxBytes) // the backup may need none
 	}
 	buffered := bufio.NewReader(file)
 	start, _ := buffered.Peek(len("age-"))

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -86,7 +87,7 @@ func withoutListItem(text []byte, group, name, value string) ([]byte, error) {
 	if after == before {
 		return nil, errNotListed
 	}
-	lines := strings.SplitAfter(string(text), "\n")
+	lines := yamlLines(text)
 	if list.Style == yaml.FlowStyle && list.Line <= len(lines) && strings.Count(lines[list.Line-1], before) == 1 {
 		lines[list.Line-1] = strings.Replace(lines[list.Line-1], before, after, 1)
 		return []byte(strings.Join(lines, "")), nil
@@ -138,7 +139,7 @@ func withValue(text []byte, group, name, value string) ([]byte, error) {
 		if block.Kind == yaml.MappingNode && block.Style != yaml.FlowStyle && entryOf(block, name) == nil {
 			first := block.Content[0]
 			line := fmt.Sprintf("%s%s: %q\n", strings.Repeat(" ", first.Column-1), name, value)
-			lines := slices.Insert(strings.SplitAfter(string(text), "\n"), first.Line-1, line)
+			lines := slices.Insert(yamlLines(text), first.Line-1, line)
 			return []byte(strings.Join(lines, "")), nil
 		}
 		entry = needEntry(block, name)
@@ -146,6 +147,12 @@ func withValue(text []byte, group, name, value string) ([]byte, error) {
 	*entry = yaml.Node{Kind: yaml.ScalarNode, Value: value, LineComment: entry.LineComment}
 	return encodeSettings(document)
 }
+
+// yamlLine matches a line as the YAML parser counts them, with its end.
+var yamlLine = regexp.MustCompile(`[^\r\n\x{85}\x{2028}\x{2029}]*(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)
+
+// yamlLines splits a text so that the line numbers of its YAML nodes refer to the result.
+func yamlLines(text []byte) []string { return yamlLine.FindAllString(string(text), -1) }
 
 // parseSettings returns a document whose first node is a mapping.
 func parseSettings(text []byte) (*yaml.Node, error) {
@@ -171,7 +178,7 @@ func insertAfterBracket(text []byte, list *yaml.Node, value string) []byte {
 	if len(list.Content) > 0 {
 		value += ", "
 	}
-	lines := strings.SplitAfter(string(text), "\n")
+	lines := yamlLines(text)
 	line := []rune(lines[list.Line-1])
 	before, after, _ := strings.Cut(string(line[list.Column-1:]), "[")
 	lines[list.Line-1] = string(line[:list.Column-1]) + before + "[" + value + after

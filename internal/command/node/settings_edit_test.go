@@ -15,6 +15,8 @@ func TestAPeerIsAddedToAnyFormOfTheList(t *testing.T) {
 		{"peers:\n  domains: []\n", "new.test"},
 		{"peers: {domains: [a.test]} # Größe\n", "a.test new.test"},
 		{"peers:\r\n  domains: [a.test,\r\n    b.test]\r\n", "a.test b.test new.test"},
+		{"peers:\r  domains: [a.test] # ours\r", "a.test new.test"},
+		{"# pasted\u2028\npeers: {domains: [a.test]}", "a.test new.test"},
 		{"peers:\n  domains:\n    - a.test\n", "a.test new.test"},
 		{"peers:\n  domains: a.test, b.test\n", "a.test b.test new.test"},
 		{"peers.domains: [a.test]\n", "a.test new.test"},

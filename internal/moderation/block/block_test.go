@@ -111,6 +111,7 @@ func TestAnInterruptedPurgeIsFinishedAtTheNextStart(t *testing.T) {
 func TestAFaultyLineIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		"a.test\n\nhttps://b.test/\n":         "line 3: \"https://b.test/\" is neither",
+		"# ours\ra.test\rexample.org\r":       "line 3: a block of example.org",
 		"# ours\nexample.org\n":               "line 2: a block of example.org would cover this node's own domain",
 		"a.test " + strings.Repeat("x", 1025): "line 1: the reason",
 	} {
