@@ -86,15 +86,22 @@ func ReadCertificates(path string) ([]*x509.Certificate, error) {
 }
 
 // ReadBlocks reads the PEM blocks of a key file, which may be none. It converts public keys in the
-// formats of SSH to blocks. The error wraps fs.ErrNotExist if there is no such file.
+// formats of SSH, Vault and AWS KMS to blocks. The error wraps fs.ErrNotExist if there is no such file.
 func ReadBlocks(path string) ([]*pem.Block, error) {
-	data, err := textfile.Read(path, MaxKeyBytes)
+	raw, err := textfile.ReadBytes(path, MaxKeyBytes)
 	if err != nil {
 		return nil, err
 	}
+	data := textfile.WithLineFeeds(textfile.Decode(raw))
 	blocks := decode(data)
+	if len(blocks) == 0 {
+		blocks = printedBlocks(raw, string(data))
+	}
 	if len(blocks) > 0 {
 		return blocks, nil
+	}
+	if err := refuseBareKey(path, raw, string(data)); err != nil {
+		return nil, err
 	}
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte(puttyPrivateKey)) {
 		return nil, fmt.Errorf("%s is a private key in PuTTY's format: convert it with `puttygen %[1]s -O "+

@@ -1,7 +1,6 @@
 package domain
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -174,14 +173,14 @@ func readExpected(cmd *cobra.Command, path string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if bytes.Contains(data, []byte("-----BEGIN ")) {
+	file, err := protocol.ParseKeyFile(data)
+	if (err != nil || len(file.Keys) == 0) && pemfile.HasKey(data) {
 		public, err := pemfile.ReadPublicKey(path)
 		if err != nil {
 			return nil, err
 		}
 		return []string{protocol.Fingerprint(public)}, nil
 	}
-	file, err := protocol.ParseKeyFile(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

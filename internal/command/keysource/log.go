@@ -16,6 +16,7 @@ import (
 	sumdb "golang.org/x/mod/sumdb/note"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -215,7 +216,7 @@ func logKeyArgument(cmd *cobra.Command, value string) ([]LogKey, error) {
 			keys = append(keys, LogKey{Key: key})
 		}
 		return keys, nil
-	case bytes.Contains(text, []byte("-----BEGIN")):
+	case pemfile.HasKey(text):
 		public, err := keyfile.ReadPublic(value)
 		if err == nil {
 			err = protocol.CheckPublicKey(public)
