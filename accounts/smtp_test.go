@@ -2,6 +2,7 @@ package accounts_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -58,7 +59,8 @@ func (s *postSession) Data(r io.Reader) error {
 func (s *postSession) Reset()        {}
 func (s *postSession) Logout() error { return nil }
 
-// TestSMTP sends by both kinds of TLS, and never without, or with a wrong password or certificate.
+// TestSMTP sends by both kinds of TLS, and never with a wrong password. Only a relay on loopback
+// may lack TLS or a valid certificate.
 func TestSMTP(t *testing.T) {
 	ca, err := testnet.NewAuthority("post", time.Now)
 	if err != nil {
@@ -76,6 +78,7 @@ func TestSMTP(t *testing.T) {
 		password      string
 		known         *x509.CertPool
 		sent          bool
+		loopback      string // the name of a relay on loopback
 		wrongScheme   bool   // the client expects TLS from the beginning, but the server does not
 		advice        string // part of the error
 	}{
@@ -84,6 +87,9 @@ func TestSMTP(t *testing.T) {
 		{name: "a server without TLS", plain: true, password: "secret", known: known},
 		{name: "a wrong password", password: "guess", known: known},
 		{name: "an unknown certificate", password: "secret", known: x509.NewCertPool(), advice: "extra_ca_file"},
+		{name: "a relay without TLS", loopback: "localhost", plain: true, password: "secret", sent: true},
+		{name: "a relay with another certificate", loopback: "127.0.0.1", password: "secret", sent: true},
+		{name: "such a relay with smtps", loopback: "localhost", direct: true, password: "secret", sent: true},
 		{name: "smtps at a STARTTLS port", wrongScheme: true, known: known, advice: "try smtp://"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -110,7 +116,8 @@ func TestSMTP(t *testing.T) {
 				<-ended
 			}()
 			mailer, err := accounts.NewSMTP(accounts.SMTPOptions{
-				Host: "localhost", Port: port, TLS: c.direct || c.wrongScheme,
+				// The unspecified address reaches the test's server too, but does not count as loopback.
+				Host: cmp.Or(c.loopback, "0.0.0.0"), Port: port, TLS: c.direct || c.wrongScheme,
 				From: "node@node.test", Username: "node", Password: c.password,
 				Config: &tls.Config{RootCAs: c.known, ServerName: "localhost"},
 			})

@@ -16,11 +16,15 @@ type mechanism struct {
 	auth func(o *SMTPOptions) smtp.Auth
 }
 
-// mechanisms are in the order of preference. PLAIN and LOGIN come first: the connection is always
-// encrypted, and many servers advertise challenge mechanisms that their stored passwords cannot serve.
+// mechanisms are in the order of preference. PLAIN and LOGIN come first: the connection is encrypted
+// or on loopback, and many servers advertise challenge mechanisms that their stored passwords cannot serve.
 var mechanisms = []mechanism{
-	{"plain", func(o *SMTPOptions) smtp.Auth { return smtp.PlainAuth("", o.Username, o.Password, o.Host, false) }},
-	{"login", func(o *SMTPOptions) smtp.Auth { return smtp.LoginAuth(o.Username, o.Password, o.Host, false) }},
+	{"plain", func(o *SMTPOptions) smtp.Auth {
+		return smtp.PlainAuth("", o.Username, o.Password, o.Host, isLoopback(o.Host))
+	}},
+	{"login", func(o *SMTPOptions) smtp.Auth {
+		return smtp.LoginAuth(o.Username, o.Password, o.Host, isLoopback(o.Host))
+	}},
 	{"scram-sha-256", func(o *SMTPOptions) smtp.Auth { return smtp.ScramSHA256Auth(o.Username, o.Password) }},
 	{"scram-sha-1", func(o *SMTPOptions) smtp.Auth { return smtp.ScramSHA1Auth(o.Username, o.Password) }},
 	{"cram-md5", func(o *SMTPOptions) smtp.Auth { return smtp.CRAMMD5Auth(o.Username, o.Password) }},
