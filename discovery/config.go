@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"net/netip"
+	"net/url"
 	"time"
 
 	"mirnode/protocol"
@@ -61,6 +63,12 @@ type Config struct {
 	ExtraCAs []*x509.Certificate
 	// WellKnownPort is the port of all outgoing HTTPS. 0: 443.
 	WellKnownPort int
+	// Proxy, if set, chooses the proxy for a request, as in [http.Transport]. The proxy is only asked for
+	// addresses that were resolved and checked here, and a direct connection is tried if it fails.
+	Proxy func(*http.Request) (*url.URL, error)
+	// OwnDomains are served by this machine. If it cannot reach one of them, the cause is probably its own
+	// network, so that is never the domain's answer.
+	OwnDomains []string
 
 	// MinTTL and MaxTTL bound how long keys are cached, whatever their TTL or max-age; DefaultTTL
 	// applies if there is none.

@@ -166,7 +166,7 @@ func (d *Discoverer) missing(ctx context.Context, e *entry, fingerprint string, 
 }
 
 // WebServerError is the cause of a [protocol.UnreachableError] if the fault is in the domain's web
-// server, not in the network of this node.
+// server, or on the way to one of Config.OwnDomains.
 type WebServerError struct {
 	Cause string // without addresses, so that it may be published
 	Err   error  // all details

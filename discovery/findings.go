@@ -117,7 +117,7 @@ func channelFinding(r *Report, c, other ChannelReport, fix func(string, []protoc
 				r.Domain + " --wait 5m"}
 	case StatusRefused:
 		return Finding{Level: Fail, Message: fmt.Sprintf("%s was not read: %s", c.Where, c.Detail),
-			Fix: "point the domain to a public address, or have the operator of this node allow the range"}
+			Fix: "point the domain to a public address; " + splitDNS}
 	}
 	return Finding{
 		Level: Fail, Message: fmt.Sprintf("%s is not a key document: %s", c.Where, c.Detail),
@@ -219,11 +219,19 @@ func warnings(r *Report, k protocol.DomainKey) []string {
 // reportText returns the hint for a key that was not found: what to do, and the results of the
 // look-up.
 func reportText(r *Report, now time.Time) string {
-	return fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
+	text := fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
 		"check it with `mir domain check %s`; asked %s ago, %s: %s; %s: %s",
 		r.Domain, r.Domain, age(now.Sub(r.FetchedAt)), r.WellKnown.Where, publicDetail(&r.WellKnown),
 		r.DNS.Where, publicDetail(&r.DNS))
+	if r.WellKnown.Status == StatusRefused {
+		text += "; " + splitDNS
+	}
+	return text
 }
+
+// splitDNS is the advice for a domain whose address is not public.
+const splitDNS = "if only this network sees a private address (split DNS), allow it with a node's " +
+	"discovery.allow_ranges or a command's --allow-range"
 
 // publicDetail returns a channel's detail without the text of a failure, which can name the addresses
 // of this node's resolvers.

@@ -55,8 +55,8 @@ func (e *hostError) Unwrap() error { return e.err }
 // NewHTTPClient returns a client for requests to untrusted hosts. It allows only HTTPS to the
 // configured port and resolves names with the configured resolvers. It rejects addresses that are
 // not public (see Config.AllowRanges) when the socket connects. It follows at most MaxRedirects
-// redirects, by the same rules, and limits bodies to MaxBody. It has no cookies and no proxy and
-// requests no compression, but decompresses gzip, up to MaxBody. It is safe for concurrent use.
+// redirects, by the same rules, and limits bodies to MaxBody. It has no cookies, and no proxy but
+// Config.Proxy. It requests no compression, but decompresses gzip, up to MaxBody. It is safe for concurrent use.
 func NewHTTPClient(cfg Config) (*http.Client, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -82,7 +82,9 @@ func newDNSClient(cfg Config) (*dnsclient.Client, error) {
 
 func newHTTPClient(cfg Config, resolve *dnsclient.Client) *http.Client {
 	g := guard.New(uint16(cfg.WellKnownPort), cfg.AllowRanges) // withDefaults checked the port's range
-	d := guardedDialer{resolve: resolve, guard: g, dialer: g.Dialer(dialTimeout), timeout: cfg.HTTPTimeout}
+	d := guardedDialer{
+		resolve: resolve, guard: g, dialer: g.Dialer(dialTimeout), timeout: cfg.HTTPTimeout, proxies: cfg.proxies(),
+	}
 	transport := &guardedTransport{
 		port: strconv.Itoa(cfg.WellKnownPort),
 		base: &http.Transport{
@@ -110,6 +112,7 @@ type guardedDialer struct {
 	// ended
 	timeout time.Duration
 	source  netip.Addr // source address of connections; the zero Addr: the system chooses
+	proxies proxies
 }
 
 // dial resolves the host and tries its permitted addresses in turn. It waits for an address family
@@ -121,16 +124,23 @@ func (d guardedDialer) dial(ctx context.Context, network, address string) (net.C
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.timeout)
 	defer cancel()
-	addresses, partial, err := d.addresses(ctx, host, false)
+	proxy, err := d.proxies.of(address)
 	if err != nil {
 		return nil, &hostError{host, err}
 	}
-	conn, err := d.connect(ctx, network, port, addresses)
+	addresses, partial, err := d.addresses(ctx, host, false)
+	if err != nil && proxy != nil {
+		err = d.doubtResolver(ctx, host, err)
+	}
+	if err != nil {
+		return nil, &hostError{host, err}
+	}
+	conn, err := d.connect(ctx, network, port, addresses, proxy)
 	if err != nil && partial && ctx.Err() == nil {
 		if all, _, late := d.addresses(ctx, host, true); late == nil {
 			others := slices.DeleteFunc(all, func(ip netip.Addr) bool { return slices.Contains(addresses, ip) })
 			if len(others) > 0 {
-				conn, err = d.connect(ctx, network, port, others)
+				conn, err = d.connect(ctx, network, port, others, proxy)
 			}
 		}
 	}
@@ -140,12 +150,17 @@ func (d guardedDialer) dial(ctx context.Context, network, address string) (net.C
 	return conn, nil
 }
 
-// connect tries the addresses in turn. There must be at least one.
+// connect tries the addresses in turn. There must be at least one, and all must be permitted. The proxy
+// may be nil.
 func (d guardedDialer) connect(
-	ctx context.Context, network, port string, addresses []netip.Addr,
+	ctx context.Context, network, port string, addresses []netip.Addr, proxy *url.URL,
 ) (conn net.Conn, err error) {
 	for _, ip := range addresses {
-		conn, err = seam.Dial(ctx, d.dialer, network, net.JoinHostPort(ip.String(), port))
+		if proxy == nil {
+			conn, err = seam.Dial(ctx, d.dialer, network, net.JoinHostPort(ip.String(), port))
+		} else {
+			conn, err = d.connectWithProxy(ctx, network, ip, port, proxy)
+		}
 		if err == nil || ctx.Err() != nil {
 			break
 		}

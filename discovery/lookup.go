@@ -184,6 +184,9 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	go func() { document <- d.readWellKnown(ctx, domain) }()
 	dns := d.readDNS(ctx, domain)
 	wellKnown := <-document
+	if wellKnown.insideResolver && dns.Status == StatusAbsent {
+		dns = d.finish(ChannelReport{Where: dns.Where, FetchedAt: at}, StatusUnreachable, "the resolver cannot tell")
+	}
 	if old := d.cache.get(domain); old != nil {
 		wellKnown = retained(wellKnown, old.report.WellKnown, at)
 		dns = retained(dns, old.report.DNS, at)

@@ -87,6 +87,7 @@ func (b *patientBody) Close() error {
 func Explain(err error) string {
 	var (
 		rule        *ruleError
+		proxy       *proxyError
 		resolve     *dnsclient.Error
 		certificate *tls.CertificateVerificationError
 	)
@@ -95,6 +96,8 @@ func Explain(err error) string {
 		return ""
 	case errors.Is(err, context.Canceled):
 		return "the request was cancelled"
+	case errors.As(err, &proxy):
+		return proxy.message
 	case errors.Is(err, errNoName):
 		return "its host name does not exist in DNS"
 	case errors.Is(err, errNoAddress):

@@ -65,11 +65,12 @@ type ChannelReport struct {
 	FetchedAt time.Time     // when Keys were read
 	ExpiresAt time.Time     // when Keys must be read again
 
-	cause         string // well-known document: the fault of its server, if any, without private details
-	page          bool   // well-known document: the server returned a web page instead
-	unlimited     bool   // well-known document: it has no cache lifetime
-	noName        bool   // well-known document: the domain does not exist in DNS
-	authoritative bool   // DNS: the answer came from the domain's name servers, not from a resolver
+	cause          string // well-known document: the fault of its server, if any, without private details
+	page           bool   // well-known document: the server returned a web page instead
+	unlimited      bool   // well-known document: it has no cache lifetime
+	noName         bool   // well-known document: the domain does not exist in DNS
+	insideResolver bool   // well-known document: the resolver knows no public names
+	authoritative  bool   // DNS: the answer came from the domain's name servers, not from a resolver
 }
 
 // Report is what a domain publishes. It is shared: callers must not change it.

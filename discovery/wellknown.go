@@ -2,6 +2,7 @@ package discovery
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -15,6 +16,7 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,6 +24,7 @@ import (
 	"mirnode/discovery/internal/cachecontrol"
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/discovery/internal/guard"
+	"mirnode/internal/base/ownaddress"
 	"mirnode/protocol"
 )
 
@@ -52,6 +55,11 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 		status, detail, chain := fetchFault(err, domain)
 		c.Notes, c.cause = chain, serverFault(err)
 		c.noName = errors.Is(err, errNoName) && detail == noSuchDomain
+		c.insideResolver = errors.Is(err, errInsideResolver)
+		if slices.Contains(d.cfg.OwnDomains, domain) && mayBeOwnNetwork(err, status) {
+			status = StatusUnreachable
+			c.cause = ownNetworkFault(c.cause)
+		}
 		return d.finish(c, status, detail)
 	}
 	defer func() { _ = answer.Body.Close() }() // read to its end or given up
@@ -96,6 +104,20 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 	c.ExpiresAt = c.FetchedAt.Add(d.cfg.lifetime(c.TTL, given, len(c.Keys) > 0))
 	c = bounded(c)
 	return d.finish(c, StatusOK, count(len(c.Keys), "key"))
+}
+
+// mayBeOwnNetwork reports whether a failed request looks like split DNS, or like a router that does not lead
+// its public address back inside. Such a router drops the connection, or answers with its own certificate.
+func mayBeOwnNetwork(err error, status Status) bool {
+	_, ofResolver := errors.AsType[*dnsclient.Error](err)
+	return status == StatusRefused || (status == StatusUnreachable && !ofResolver)
+}
+
+// ownNetworkFault returns the cause that is published when a node cannot reach a domain that it serves. The
+// fault of the server that has answered may be "".
+func ownNetworkFault(fault string) string {
+	return cmp.Or(fault, "this node serves that domain, but cannot reach it at a public address") + "; " +
+		"tell the node's operator. " + strings.TrimSuffix(strings.ReplaceAll(ownaddress.Advice, "\n", " "), ".")
 }
 
 // finish sets a channel's status. If ExpiresAt is not set, it uses the lifetime of a failure or a

@@ -53,6 +53,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if warning := c.UnexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}
+	if warning := c.ProxyWarning(); warning != "" {
+		n.logger.Warn(warning)
+	}
 	if n.certificates, err = c.Certificates(n.logger); err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ type Options struct {
 	// HTTP reaches the nodes that are named by address. If it is nil, a request may take ten seconds.
 	HTTP *http.Client
 	// Discovery has the resolvers, authorities and private address ranges for looking up domains' keys,
-	// and for nodes that are named by domain.
+	// and for nodes that are named by domain. If its Proxy is nil, HTTPS_PROXY and NO_PROXY apply.
 	Discovery discovery.Config
 	// OnlyHash sends nothing but the file's hash, so only the exact file is found.
 	OnlyHash bool
@@ -75,6 +75,9 @@ type Reader struct {
 // New returns a reader of up to 16 nodes, whose addresses or domains are separated by commas. It sends
 // nothing.
 func New(nodes string, o Options) (*Reader, error) {
+	if o.Discovery.Proxy == nil {
+		o.Discovery.Proxy = http.ProxyFromEnvironment
+	}
 	named, err := nearby.New(nodes, o.HTTP, o.Discovery)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"crypto/x509"
 	"fmt"
+	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/net/http/httpproxy"
 
 	"mirnode/discovery"
 	"mirnode/internal/base/address"
@@ -53,7 +56,7 @@ func AddCAFlag(cmd *cobra.Command) {
 // DiscoveryConfig builds a configuration from the flags and the environment. Invalid values are
 // misuse.
 func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
-	var cfg discovery.Config
+	cfg := discovery.Config{Proxy: proxyOf(cmd)}
 	cfg.Resolvers = ListSetting(cmd, flagResolver, envResolvers)
 	for _, text := range ListSetting(cmd, FlagAllowRange, envAllowRanges) {
 		prefix, err := address.ParseRange(text)
@@ -74,6 +77,19 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 	authorities, err := extraAuthorities(cmd)
 	cfg.ExtraCAs = authorities
 	return cfg, err
+}
+
+// proxyOf returns the function that chooses a proxy by the command's environment, or nil if that names none.
+func proxyOf(cmd *cobra.Command) func(*http.Request) (*url.URL, error) {
+	settings := httpproxy.Config{
+		HTTPSProxy: cmp.Or(Getenv(cmd, "HTTPS_PROXY"), Getenv(cmd, "https_proxy")),
+		NoProxy:    cmp.Or(Getenv(cmd, "NO_PROXY"), Getenv(cmd, "no_proxy")),
+	}
+	if settings.HTTPSProxy == "" {
+		return nil
+	}
+	choose := settings.ProxyFunc()
+	return func(r *http.Request) (*url.URL, error) { return choose(r.URL) }
 }
 
 // NewDiscoverer returns the live discovery of keys that the flags configure. Close it after use.

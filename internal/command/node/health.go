@@ -73,6 +73,7 @@ func askHealth(ctx context.Context, cmd *cobra.Command, target *url.URL) (string
 		if err != nil {
 			return "", err
 		}
+		settings.Proxy = nil // peers use none
 		client, err := discovery.NewPeerClient(settings, discovery.PeerOptions{})
 		if err != nil {
 			return "", err

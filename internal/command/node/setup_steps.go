@@ -15,6 +15,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/base/ownaddress"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/command/cli"
 	"mirnode/node"
@@ -102,6 +103,9 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		}
 		reach += "\nConfigure the proxy to forward requests to " + c.Listen + ": see Caddyfile and nginx.conf in " +
 			examples + "."
+	}
+	if found.WellKnown.Status == discovery.StatusUnreachable {
+		reach += "\n" + ownaddress.Advice
 	}
 	if len(found.WellKnown.Keys) > 0 {
 		reach = "Keep the keys that it already lists: `mir key publish --merge` adds a key."

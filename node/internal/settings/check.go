@@ -75,6 +75,9 @@ func (c *Config) Warnings() []string {
 	if warning := c.effective().UnexpandedWarning(); warning != "" {
 		warnings = append(warnings, warning)
 	}
+	if warning := c.effective().ProxyWarning(); warning != "" {
+		warnings = append(warnings, warning)
+	}
 	if c.Domain != "" && c.Origin.SignedFile == "" && checkDataDir(filepath.Dir(filepath.Clean(c.DataDir))) != nil {
 		warnings = append(warnings, "origin.signed_file: the node cannot write beside data_dir, and would not notice "+
 			"an older copy of its data: name a file outside data_dir that it can write")

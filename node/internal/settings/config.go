@@ -62,6 +62,8 @@ type Config struct {
 
 	unexpanded string   // data_dir as written, if its ~ or $ is the name of a folder that has a store
 	sources    *Sources // that Load has read; nil without a file
+	// proxyVariable is the variable that names a proxy in the environment that Load has read, or "".
+	proxyVariable string
 }
 
 // TLS says where the certificate comes from.

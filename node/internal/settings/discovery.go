@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
+	"slices"
 	"time"
 
 	"mirnode/discovery"
@@ -30,7 +32,8 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 		FailureTTL: d.FailureTTL, Timeout: d.Timeout,
 		RefetchAge: d.RefetchAge, RefetchEvery: d.RefetchEvery, RefetchBurst: d.RefetchBurst,
 		CacheDomains: d.CacheDomains, MaxLookups: d.MaxLookups, MaxWaiting: d.MaxWaiting,
-		Now: c.Now, Logger: logger.With("package", "discovery"),
+		OwnDomains: append(slices.Collect(maps.Keys(c.Publish)), c.Domain),
+		Now:        c.Now, Logger: logger.With("package", "discovery"),
 	}, nil
 }
 

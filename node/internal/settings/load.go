@@ -72,7 +72,13 @@ func (c *Config) loadEnviron(environ, foreign []string) error {
 	}
 	for _, line := range environ {
 		name, value, _ := strings.Cut(line, "=")
+		if value != "" && slices.Contains(proxyVariables, name) {
+			c.proxyVariable = name
+		}
 		if !strings.HasPrefix(name, "MIR_") || slices.Contains(foreign, name) || value == "" {
+			continue
+		}
+		if describesService(name, value) {
 			continue
 		}
 		i := slices.Index(names, name)

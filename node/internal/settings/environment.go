@@ -1,0 +1,30 @@
+package settings
+
+import "regexp"
+
+// Kubernetes and Docker's links describe each neighbouring service in variables that begin with its name. Those
+// of a service such as mir-node begin with MIR_, although they are not settings.
+var (
+	// serviceVariable matches the names that only those platforms produce.
+	serviceVariable = regexp.MustCompile(`_SERVICE_(?:HOST|PORT|PORT_.+)$|_PORT_\d+_(?:TCP|UDP|SCTP)(?:_|$)|_ENV_.`)
+	// serviceAssignment matches the two variables whose names alone could be those of settings.
+	serviceAssignment = regexp.MustCompile(`^[^=]+_(?:PORT=(?:tcp|udp|sctp)://|NAME=/[^/]+/[^/]+$)`)
+)
+
+// describesService reports whether Kubernetes or Docker has set a variable to describe a service.
+func describesService(name, value string) bool {
+	return serviceVariable.MatchString(name) || serviceAssignment.MatchString(name+"="+value)
+}
+
+// proxyVariables name the proxy that other programs use for HTTPS.
+var proxyVariables = []string{"HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy"}
+
+// ProxyWarning says that the node ignores the proxy in its environment. It is "" if none is set. It
+// leaves out the proxy's URL, which may contain a password.
+func (c Effective) ProxyWarning() string {
+	if c.proxyVariable == "" {
+		return ""
+	}
+	return c.proxyVariable + " is set, but a node does not use a proxy. It needs a resolver that knows public " +
+		"names, and direct connections to domains and peers"
+}
