@@ -61,7 +61,6 @@ func TestErrors(t *testing.T) {
 			client.Error{Message: "gone", Hint: "h", Reason: "asked for", ErasedAt: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}},
 		{"busy", 503, `{"error":"busy","hint":"later"}`, client.Error{Message: "busy", Hint: "later"}},
 		{"a proxy", 502, `<html>`, client.Error{Message: "the node answered 502 Bad Gateway"}},
-		{"other JSON", 404, `[]`, client.Error{Message: "the node answered 404 Not Found"}},
 	} {
 		c := fake(t, client.Options{}, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "7")
@@ -74,6 +73,18 @@ func TestErrors(t *testing.T) {
 		test.want.Status, test.want.RetryAfter, test.want.RequestID = test.status, 7*time.Second, "42"
 		if !ok || *got != test.want || got.Temporary() != (test.status >= 500) || !strings.Contains(err.Error(), got.Message) {
 			t.Errorf("%s: %#v, want %#v", test.name, err, test.want)
+		}
+	}
+}
+
+func TestAGatewaysRefusalIsNotTheNodes(t *testing.T) {
+	for _, status := range []int{http.StatusMultipleChoices, 400, 401, 403, 404, 410, 451} {
+		for _, body := range []string{"", "<title>One moment</title>", `[]`, `{"message":"no"}`, `{"error":"Forbidden"}`} {
+			err := (&client.Answer{Status: status, Body: []byte(body)}).Err()
+			foreign, ok := errors.AsType[*client.ForeignError](err)
+			if !ok || foreign.Status != status || !errors.Is(err, client.ErrAnswer) || errors.As(err, new(*client.Error)) {
+				t.Errorf("status %d with %q is %#v, want a ForeignError", status, body, err)
+			}
 		}
 	}
 }

@@ -45,8 +45,27 @@ func (e *Error) Temporary() bool {
 	return e.Status == http.StatusTooManyRequests || e.Status >= http.StatusInternalServerError
 }
 
-// Err is nil for an answer of success, and else an *Error, also where something else than a node
-// answered.
+// ForeignError is a refusal or a redirect that is not a node's own JSON. It comes from a gateway, a filter for
+// robots or another server, so it says nothing about the request. It wraps [ErrAnswer].
+type ForeignError struct {
+	Status   int
+	Location string // where it redirects to, or ""
+}
+
+// Error names the status.
+func (e *ForeignError) Error() string {
+	text := fmt.Sprintf("something other than a node answered %d %s", e.Status, http.StatusText(e.Status))
+	if e.Location != "" {
+		text += ": it points to " + e.Location
+	}
+	return text
+}
+
+// Unwrap returns [ErrAnswer].
+func (e *ForeignError) Unwrap() error { return ErrAnswer }
+
+// Err is nil for an answer of success, an *[Error] for a node's refusal, and a *[ForeignError] for anybody
+// else's. A temporary failure is always an *Error, because a node's proxy reports those too.
 func (a *Answer) Err() error {
 	if a.Status >= 200 && a.Status < 300 {
 		return nil
@@ -54,10 +73,20 @@ func (a *Answer) Err() error {
 	e := new(Error)
 	if json.Unmarshal(a.Body, e) != nil || e.Message == "" {
 		*e = Error{Message: fmt.Sprintf("the node answered %d %s", a.Status, http.StatusText(a.Status))}
-		if location := a.Header.Get("Location"); location != "" {
-			e.Hint = "it points to " + location
-		}
 	}
 	e.Status, e.RetryAfter, e.RequestID = a.Status, a.RetryAfter(), a.Header.Get("X-Request-Id")
+	if !e.Temporary() && !a.isNodeRefusal() {
+		return &ForeignError{Status: a.Status, Location: a.Header.Get("Location")}
+	}
 	return e
+}
+
+// isNodeRefusal reports whether the body has both members that all of a node's refusals have. Many gateways
+// send JSON with the first one.
+func (a *Answer) isNodeRefusal() bool {
+	var members struct {
+		Error string  `json:"error"`
+		Hint  *string `json:"hint"`
+	}
+	return json.Unmarshal(a.Body, &members) == nil && members.Error != "" && members.Hint != nil
 }

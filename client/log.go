@@ -70,14 +70,22 @@ func (l *Log) readGrown(
 	ctx context.Context, t translog.Tile, pathOf func(translog.Tile) string, limit int,
 ) ([]byte, error) {
 	data, err := l.read(ctx, pathOf(t), nil, limit)
-	if refusal, ok := errors.AsType[*Error](err); ok && refusal.Status == http.StatusNotFound &&
-		t.Width < translog.TileWidth {
+	if isNotFound(err) && t.Width < translog.TileWidth {
 		t.Width = translog.TileWidth
 		if full, err := l.read(ctx, pathOf(t), nil, limit); err == nil {
 			return full, nil
 		}
 	}
 	return data, err
+}
+
+// isNotFound reports whether a node, or a web server that has a copy of its tiles, has answered 404.
+func isNotFound(err error) bool {
+	if foreign, ok := errors.AsType[*ForeignError](err); ok {
+		return foreign.Status == http.StatusNotFound
+	}
+	refusal, ok := errors.AsType[*Error](err)
+	return ok && refusal.Status == http.StatusNotFound
 }
 
 // firstEntries cuts a bundle behind its first n entries, each of which has its length before it.

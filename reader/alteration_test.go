@@ -41,7 +41,7 @@ func startMock(t *testing.T, node string, alter alteration) *mockNode {
 			}
 		}
 		if body == "" {
-			status, body = http.StatusNotFound, `{"error":"not found"}`
+			status, body = http.StatusNotFound, `{"error":"not found","hint":"ask another node"}`
 		}
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)

@@ -57,7 +57,7 @@ func (b behaviour) answer(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	case b.search != 0 && (r.Method == http.MethodPost || strings.HasPrefix(r.URL.Path, "/claims")):
 		w.Header().Set("Location", "/elsewhere")
-		http.Error(w, `{"error":"refused"}`, b.search)
+		http.Error(w, `{"error":"refused","hint":"ask another node"}`, b.search)
 	case r.FormValue("hash") != "": // the command refuses a look-up that has the members which it adds itself
 		fmt.Fprintf(w, `{"artifactHash":%q,"assertions":[],"coverage":%s,"blocked":%s}`,
 			r.FormValue("hash"), coverage, blocked)

@@ -141,7 +141,7 @@ func (h *fakeHome) answer(w http.ResponseWriter, r *http.Request, do func(*http.
 	var text string
 	switch {
 	case r.Method != http.MethodGet && !strings.HasSuffix(r.Header.Get("Content-Type"), "json"):
-		status, text = 415, `{"error":"not labelled as JSON"}`
+		status, text = 415, `{"error":"not labelled as JSON","hint":""}`
 	case !open && key != h.apiKey:
 		status, text = 401, `{"error":"this API key is none","hint":"the operator makes one"}`
 	case !open && h.busy > 0:
@@ -158,7 +158,7 @@ func (h *fakeHome) answer(w http.ResponseWriter, r *http.Request, do func(*http.
 func (h *fakeHome) create(_ *http.Request, body []byte) (int, string) {
 	var asked struct{ Name string }
 	if json.Unmarshal(body, &asked) != nil || asked.Name == "" {
-		return 400, `{"error":"an issuer has a name"}`
+		return 400, `{"error":"an issuer has a name","hint":""}`
 	}
 	return 201, fmt.Sprintf(`{"issuer":%s,"apiKey":%q}`, fakeIssuerObject(), fakeAPIKey)
 }
@@ -191,15 +191,15 @@ func (h *fakeHome) issuer(*http.Request, []byte) (int, string) {
 func (h *fakeHome) register(r *http.Request, body []byte) (int, string) {
 	var asked struct{ Algorithm, PublicKey, Challenge, Signature string }
 	if err := json.Unmarshal(body, &asked); err != nil || asked.Challenge != h.challenge {
-		return 400, `{"error":"no such challenge"}`
+		return 400, `{"error":"no such challenge","hint":""}`
 	}
 	key, err := protocol.ParseIssuerKey(asked.Algorithm, asked.PublicKey)
 	if err != nil {
-		return 400, `{"error":"no key"}`
+		return 400, `{"error":"no key","hint":""}`
 	}
 	sig, err := protocol.ParseSignature(key.Algorithm, asked.Signature)
 	if err != nil || !key.Verify(protocol.PossessionText(r.PathValue("id"), h.challenge), sig) {
-		return 400, `{"error":"the signature does not show that you hold the key","code":"INVALID_SIGNATURE"}`
+		return 400, `{"error":"the signature does not show that you hold the key","hint":"","code":"INVALID_SIGNATURE"}`
 	}
 	h.keys = append(h.keys, key)
 	return 201, fmt.Sprintf(`{"key":{"algorithm":%q,"created":"2026-11-01T00:00:00Z","fingerprint":%q}}`, key.Algorithm, key.Fingerprint)
@@ -228,7 +228,7 @@ func (h *fakeHome) take(request postedAssertion) (int, string) {
 	}
 	a, err := protocol.NewAssertion(request.Payload, key.Fingerprint, sig, nil)
 	if err != nil {
-		return 400, `{"error":"no assertion","code":"INVALID_SCHEMA"}`
+		return 400, `{"error":"no assertion","hint":"","code":"INVALID_SCHEMA"}`
 	}
 	for _, s := range h.said {
 		if s.Payload.Artifact == a.Payload.Artifact && s.Payload.Type == a.Payload.Type && !s.revoked {
@@ -272,7 +272,7 @@ func (s *fakeAssertion) object() string {
 func (h *fakeHome) assert(_ *http.Request, body []byte) (int, string) {
 	var request postedAssertion
 	if err := json.Unmarshal(body, &request); err != nil {
-		return 400, `{"error":"no JSON"}`
+		return 400, `{"error":"no JSON","hint":""}`
 	}
 	return h.take(request)
 }
@@ -307,12 +307,12 @@ func (h *fakeHome) revoke(r *http.Request, body []byte) (int, string) {
 		return 404, fakeNotFound
 	}
 	if err := json.Unmarshal(body, &part); err != nil {
-		return 400, `{"error":"no JSON"}`
+		return 400, `{"error":"no JSON","hint":""}`
 	}
 	key, _ := h.verified(part)
 	payload, err := protocol.ParseRevocationPayload(part.Payload)
 	if key == nil || err != nil || payload.AssertionID != s.ID() {
-		return 400, `{"error":"no revocation of this"}`
+		return 400, `{"error":"no revocation of this","hint":""}`
 	}
 	s.revoked = true
 	return 200, fmt.Sprintf(`{"assertion":%s}`, s.object())
@@ -321,7 +321,7 @@ func (h *fakeHome) revoke(r *http.Request, body []byte) (int, string) {
 func (h *fakeHome) supersede(r *http.Request, body []byte) (int, string) {
 	var request postedSupersession
 	if err := json.Unmarshal(body, &request); err != nil {
-		return 400, `{"error":"no JSON"}`
+		return 400, `{"error":"no JSON","hint":""}`
 	}
 	revocation, err := json.Marshal(request.Revocation)
 	if err != nil {
@@ -341,13 +341,13 @@ func (h *fakeHome) edit(r *http.Request, body []byte) (int, string) {
 	var all, patch map[string]any // null removes a member, as in RFC 7396
 	before, err := json.Marshal(s.metadata)
 	if err != nil || json.Unmarshal(before, &all) != nil || json.Unmarshal(body, &patch) != nil {
-		return 400, `{"error":"no JSON"}`
+		return 400, `{"error":"no JSON","hint":""}`
 	}
 	maps.Copy(all, patch)
 	after, err := json.Marshal(all)
 	s.metadata = postedMetadata{}
 	if err != nil || json.Unmarshal(after, &s.metadata) != nil {
-		return 400, `{"error":"no such metadata"}`
+		return 400, `{"error":"no such metadata","hint":""}`
 	}
 	return 200, fmt.Sprintf(`{"assertion":%s}`, s.object())
 }
@@ -374,7 +374,7 @@ func (h *fakeHome) lookup(r *http.Request, _ []byte) (int, string) {
 func (h *fakeHome) batch(_ *http.Request, body []byte) (int, string) {
 	var asked struct{ Hashes []string }
 	if json.Unmarshal(body, &asked) != nil || len(asked.Hashes) > 100 {
-		return 400, `{"error":"1 to 100 hashes"}`
+		return 400, `{"error":"1 to 100 hashes","hint":""}`
 	}
 	var results []string
 	for _, hash := range asked.Hashes {

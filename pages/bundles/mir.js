@@ -2858,6 +2858,13 @@ var NodeError = class extends Error {
     this.retryAfter = Number(response.headers.get("Retry-After")) || void 0;
   }
 };
+async function errorOf(response) {
+  const answer = await response.json().catch(() => null);
+  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
+  if (isRefusal) return new NodeError(response, answer);
+  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
+  return new Error(`something other than a node answered with status ${response.status}`);
+}
 var Client = class {
   #url;
   #apiKey;
@@ -2903,7 +2910,7 @@ var Client = class {
       // a redirect would take the API key along
       signal: AbortSignal.timeout(this.#timeout)
     });
-    if (!response.ok) throw new NodeError(response, await response.json().catch(() => null) ?? {});
+    if (!response.ok) throw await errorOf(response);
     const text = await response.text();
     return text ? JSON.parse(text) : void 0;
   }
@@ -2924,8 +2931,10 @@ var Client = class {
     return this.request("POST", "/resolve", person);
   }
   /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-  lookUp(hash) {
-    return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+  async lookUp(hash) {
+    const answer = await this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+    if (!Array.isArray(answer?.assertions)) throw new Error("something other than a node answered the look-up");
+    return answer;
   }
   /**
    * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.

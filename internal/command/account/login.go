@@ -151,7 +151,7 @@ func doubtPath(base *url.URL, err error) error {
 // endSession ends the log-in of a client at its node.
 func endSession(node *cli.Client) error {
 	answer, err := node.Ask(http.MethodPost, "/auth/logout", "", []byte("{}"))
-	if err != nil || answer.Status == http.StatusUnauthorized { // it has ended already
+	if err != nil || answer.Refuses(http.StatusUnauthorized) { // it has ended already
 		return err
 	}
 	return answer.Err()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -76,9 +77,9 @@ func NewLookupCommand() *cobra.Command {
 			}
 			node.Patience = retryFor
 			if prove {
-				return lookUpProved(cmd, node, questions, filter)
+				return refusalIsNoAnswer(lookUpProved(cmd, node, questions, filter))
 			}
-			return lookUp(cmd, node, questions, filter)
+			return refusalIsNoAnswer(lookUp(cmd, node, questions, filter))
 		},
 	}
 	addReadFlags(cmd)
@@ -94,6 +95,15 @@ func NewLookupCommand() *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive(flagProve, flagSearchSound)
 	cmd.MarkFlagsMutuallyExclusive(flagProve, flagNoKeyLookup)
 	return cmd
+}
+
+// refusalIsNoAnswer gives a node's refusal exit code 3, because code 1 means that nothing is on record.
+func refusalIsNoAnswer(err error) error {
+	exit, ok := errors.AsType[*cli.Exit](err)
+	if ok && exit.Code == cli.ExitRejected && exit.Err != nil && cli.FaultOf(exit.Err).Refusal != nil {
+		return cli.Unreachable(exit.Err)
+	}
+	return err
 }
 
 // lookup is a node's answer about one file.

@@ -178,7 +178,7 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 		if logsRecord(method, path, answer.Status) {
 			c.Wrote()
 		}
-		keyRefused := answer.Status == http.StatusUnauthorized || answer.Status == http.StatusForbidden
+		keyRefused := answer.Refuses(http.StatusUnauthorized) || answer.Refuses(http.StatusForbidden)
 		switch {
 		case keyRefused && c.Public && c.APIKey != "":
 			c.APIKey = ""
@@ -227,24 +227,49 @@ func (a *Answer) refusal() (e client.Error) {
 	return e
 }
 
+// Refuses reports whether the node itself, and not a gateway in front of it, has answered with a status.
+func (a *Answer) Refuses(status int) bool {
+	refusal, ok := errors.AsType[*client.Error](a.Answer.Err())
+	return ok && refusal.Status == status
+}
+
 // Err returns nil for an answer of success, and else the error that ends the command.
 func (a *Answer) Err() error {
-	refusal, ok := errors.AsType[*client.Error](a.Answer.Err())
+	err := a.Answer.Err()
+	if foreign, ok := errors.AsType[*client.ForeignError](err); ok {
+		if foreign.Status == http.StatusBadRequest && bytes.Contains(a.Body, []byte("HTTPS")) { // as web servers say
+			return Unreachable(WithHint(foreign.Error(), "It seems to speak HTTPS: write its URL with https://."))
+		}
+		return a.from.noNode(foreign)
+	}
+	refusal, ok := errors.AsType[*client.Error](err)
 	if !ok {
 		return nil
 	}
-	if location := a.Header.Get("Location"); a.Status < 400 && location != "" {
-		refusal.Hint = "It points to " + location + ": if that is the node, use that URL."
-	} else if refusal.Hint == "" && bytes.Contains(a.Body, []byte("HTTPS")) { // as web servers answer HTTP
-		refusal.Hint = "It seems to speak HTTPS: write its URL with https://."
-	} else if a.from != nil {
+	if a.from != nil {
 		a.from.doubtNode(refusal)
 	}
 	return refused(refusal, a.read)
 }
 
+// noNode returns the error for an answer that is not the node's, which is no verdict. c may be nil.
+func (c *Client) noNode(e *client.ForeignError) error {
+	message := fmt.Sprintf("something other than a node answered %s", StatusText(e.Status))
+	hint := "A gateway, a proxy or a filter for robots may be in the way."
+	switch {
+	case e.Status < http.StatusBadRequest && e.Location != "":
+		hint = "It points to " + Printable(e.Location) + ": if that is the node, use that URL."
+	case c != nil:
+		hint += " " + c.IsNode()
+	}
+	return Unreachable(WithHint(message, hint))
+}
+
 // Explain turns an error of package client into the one that ends the command.
 func (c *Client) Explain(err error) error {
+	if foreign, ok := errors.AsType[*client.ForeignError](err); ok {
+		return c.noNode(foreign)
+	}
 	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		c.doubtNode(refusal)
 		return refused(refusal, true)

@@ -128,7 +128,7 @@ func sendDeclaration(cmd *cobra.Command, d protocol.Declaration) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	if answer.Status == http.StatusNotFound {
+	if answer.Refuses(http.StatusNotFound) {
 		return nil, cli.Rejected(cli.WithHint("this node is too old to accept the record",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}

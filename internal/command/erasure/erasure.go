@@ -130,7 +130,7 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 	if err != nil {
 		return nil, "", err
 	}
-	if answer.Status == http.StatusNotFound {
+	if answer.Refuses(http.StatusNotFound) {
 		return nil, "", cli.Rejected(cli.WithHint("this node is too old to accept erasure requests",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}

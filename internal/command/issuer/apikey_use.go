@@ -149,7 +149,7 @@ func (id *Identity) tryAPIKey(cmd *cobra.Command, key string) error {
 // does not say which key a request used, but it refuses that key now.
 func warnOfOwnKey(cmd *cobra.Command, home *cli.Client, issuer, next string) {
 	answer, err := home.Ask(http.MethodGet, issuer+"/api-keys", "", nil)
-	if err == nil && answer.Status == http.StatusUnauthorized {
+	if err == nil && answer.Refuses(http.StatusUnauthorized) {
 		cli.Note(cmd, "warning: this was the API key in use here, and it is refused now. %s", next)
 	}
 }

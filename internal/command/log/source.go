@@ -163,7 +163,7 @@ func (s *source) explain(ctx context.Context, err error, path string) error {
 		return ctx.Err()
 	case refused && refusal.Status == http.StatusNotFound:
 		return &missingError{s.prefix + path}
-	case errors.Is(err, client.ErrAnswer):
+	case errors.Is(err, client.ErrAnswer) && !errors.As(err, new(*client.ForeignError)):
 		return &cli.Rejection{Fault: "size", Message: err.Error()}
 	}
 	return s.client.Explain(err)

@@ -83,6 +83,19 @@ export class NodeError extends Error {
   }
 }
 
+/**
+ * Returns the error for an answer other than success. A gateway's page says nothing about the request, so it is only
+ * a NodeError if it reports a temporary failure. All of a node's refusals have the members `error` and `hint`.
+ * @param {Response} response
+ */
+async function errorOf(response) {
+  const answer = await response.json().catch(() => null);
+  const isRefusal = typeof answer?.error === "string" && typeof answer.hint === "string";
+  if (isRefusal) return new NodeError(response, answer);
+  if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
+  return new Error(`something other than a node answered with status ${response.status}`);
+}
+
 /** Calls one node. Its methods throw a NodeError if the node refuses, and never repeat a request. */
 export class Client {
   #url;
@@ -132,7 +145,7 @@ export class Client {
       redirect: "error", // a redirect would take the API key along
       signal: AbortSignal.timeout(this.#timeout),
     });
-    if (!response.ok) throw new NodeError(response, (await response.json().catch(() => null)) ?? {});
+    if (!response.ok) throw await errorOf(response);
     const text = await response.text();
     return text ? JSON.parse(text) : undefined;
   }
@@ -157,8 +170,10 @@ export class Client {
   }
 
   /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
-  lookUp(hash) {
-    return this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+  async lookUp(hash) {
+    const answer = await this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+    if (!Array.isArray(answer?.assertions)) throw new Error("something other than a node answered the look-up");
+    return answer;
   }
 
   /**
