@@ -7783,6 +7783,7 @@ components:
         settledSize: {type: integer, minimum: 0, description: 'The number of entries whose records the node has fetched and verified, or has given up on'}
         quarantined: {type: integer, minimum: 0, description: The number of records whose key cannot currently be found. They are not served}
         missing: {type: integer, minimum: 0, description: The number of records that no node has sent yet}
+        refused: {type: integer, minimum: 1, description: The number of records that the node has refused or given up on}
         frozen: {type: string, description: Why the peer's log is frozen. Absent if it is not frozen}
         missingLogs: {type: integer, minimum: 1, description: 'The number of logs that this node wants but does not hold, among those that the peer lists or wrote'}
         cosignedUpTo: {type: integer, minimum: 0, description: The size of this node's log that the peer has cosigned}

@@ -206,6 +206,8 @@ type Peer struct {
 	Frozen         string    `json:"frozen"`       // why its log is; "" while it is not
 	CosignedUpTo   uint64    `json:"cosignedUpTo"` // the size of the node's own log that it cosigned
 	CosignedAt     time.Time `json:"cosignedAt"`
+	// Refused counts the records in its log that the node has refused or given up on.
+	Refused uint64 `json:"refused,omitzero"`
 	// MissingLogs counts the wanted logs that the peer lists or wrote, and that the node does not hold.
 	MissingLogs int `json:"missingLogs,omitempty"`
 }

@@ -66,6 +66,7 @@ func (f *Federation) logStatus(s *peers.Status, v view, now time.Time) {
 	s.CheckpointSize = max(h.Size, h.Checkpoint.Size, v.origin.Verified)
 	s.LagEntries = s.CheckpointSize - h.Size
 	s.Quarantined, s.Missing = int(h.Quarantined), int(h.Missing)
+	s.Refused = h.Refused + h.GivenUp
 	s.LagSeconds = max(0, now.Sub(cmp.Or(f.coverage.CurrentAsOf(s.Origin), f.started)).Seconds())
 	if h.Frozen {
 		s.Frozen = h.FrozenWhy

@@ -42,6 +42,8 @@ type Status struct {
 	Frozen         string    `json:"frozen,omitempty"` // why
 	CosignedUpTo   uint64    `json:"cosignedUpTo"`     // the size of the local log that it cosigned
 	CosignedAt     time.Time `json:"cosignedAt,omitzero"`
+	// Refused counts the records in its log that were refused or given up on.
+	Refused uint64 `json:"refused,omitzero"`
 	// MissingLogs counts the wanted logs that the peer lists or wrote, and that are not held here.
 	MissingLogs int `json:"missingLogs,omitempty"`
 }

@@ -32,10 +32,9 @@ const (
 	// explainAfter is when a peer is also asked for its view of this node, which is a larger answer.
 	explainAfter = 1500 * time.Millisecond
 
-	maxRecordBytes = 128 << 10 // one record as a line of JSON
-	maxPeersBytes  = 2 << 20
-	maxRows        = 8192 // in a list of peers, which includes blocked domains
-	maxQuoteBytes  = 240
+	maxPeersBytes = 2 << 20
+	maxRows       = 8192 // in a list of peers, which includes blocked domains
+	maxQuoteBytes = 240
 )
 
 // inquire asks peers until one has the log's first size entries, and then returns nil. Otherwise it
@@ -128,27 +127,45 @@ func (w *Watcher) ask(
 	if err != nil {
 		return 0, "", err
 	}
-	if entries >= size && w.serves(ctx, p, size-1) { // a mirror stores records in log order
-		return size, "", nil
+	var view *client.Peer
+	answered := false
+	if explain { // before the records, so that one that arrives meanwhile is not taken for refused
+		view, answered = w.viewAt(ctx, p)
+	}
+	var lacking uint64
+	if entries >= size {
+		var hasAll bool
+		if lacking, hasAll, err = w.lackingAt(ctx, p, size); err != nil {
+			return 0, "", err
+		}
+		if hasAll {
+			return size, "", nil
+		}
 	}
 	reason = p.Domain + " has not fetched the newest records yet."
-	if !explain {
-		return 0, reason, nil
-	}
-	view, answered := w.viewAt(ctx, p)
 	switch {
 	case !answered:
 		return 0, reason, nil
 	case view == nil: // any entries have come through a relay, and the peer says no more about them
-		return entries, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
-	case view.Origin == w.o.Origin.String() && view.Missing == 0: // the last record may be one that it leaves out
+		return 0, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
+	case view.Origin != w.o.Origin.String() || view.Missing > 0: // the records may still arrive
+	case !hasRefused(view): // it leaves out on purpose whatever it lacks, as a partial node does
 		held = min(entries, view.ProcessedSize)
+	case min(entries, view.ProcessedSize) >= size:
+		w.noteRefusal(refusal{index: lacking, size: size})
+		reason = fmt.Sprintf("%s has not accepted entry %d of this node's log.", p.Domain, lacking)
 	}
 	if problem := problemIn(view); problem != "" {
 		reason = fmt.Sprintf("%s says about %s: “%s”.", p.Domain, w.o.Origin.Domain,
 			untrusted.Printable(problem, maxQuoteBytes))
 	}
 	return held, reason, nil
+}
+
+// hasRefused reports whether a peer has refused any of this node's records, or cannot verify some. Nodes before
+// 0.6 do not count refusals, but they complain of them.
+func hasRefused(view *client.Peer) bool {
+	return view.Refused > 0 || view.Quarantined > 0 || view.Complaint != ""
 }
 
 // problemIn returns what keeps a peer from mirroring this node, in its own words, or "".
@@ -176,20 +193,6 @@ func (w *Watcher) entriesAt(ctx context.Context, p peers.Peer) (uint64, error) {
 		return 0, errors.New("its copy of the log is not signed with this node's key")
 	}
 	return checkpoint.Size, nil
-}
-
-// serves reports whether a peer returns the record of one entry of the local log.
-func (w *Watcher) serves(ctx context.Context, p peers.Peer, index uint64) bool {
-	entry, err := w.entry(ctx, index)
-	if err != nil {
-		return false
-	}
-	request := fmt.Appendf(nil, `{"records":["%x"]}`, entry.Record)
-	data, err := w.o.Client.Post(ctx, p, "/records/fetch", "application/json", request, maxRecordBytes)
-	var line struct {
-		Body string `json:"body"`
-	}
-	return err == nil && json.Unmarshal(data, &line) == nil && line.Body != ""
 }
 
 // viewAt returns this node's row in a peer's list of peers, or nil if it has none. Other

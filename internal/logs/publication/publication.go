@@ -5,7 +5,10 @@
 // know, and otherwise every few seconds. One peer's word is enough, because that peer passes the
 // records on. If no peer confirms them, the Watcher keeps the reason that each peer gives.
 //
-// An idle node sends nothing. inquiry.go has the requests, which nodes of every release answer.
+// A peer also mirrors the entries of records that it refuses, so it must return the records themselves. A
+// refused record keeps the log unpublished until a signer has been told. After that, only later records count.
+//
+// An idle node sends nothing. inquiry.go and records.go have the requests, which nodes of every release answer.
 package publication
 
 import (
@@ -73,16 +76,22 @@ type Watcher struct {
 	mu        sync.Mutex
 	published uint64        // owned by mu: the most entries that a peer has confirmed
 	holder    string        // owned by mu: that peer's domain
+	cosigned  uint64        // owned by mu: entries that peers cosigned in earlier runs, until the first inquiry ends
+	refusal   refusal       // owned by mu: the last one that a peer has shown
+	reported  uint64        // owned by mu: the size of the log when a signer was last told of a refusal
 	reasons   []string      // owned by mu: why the last inquiry failed; nil if it did not
 	since     time.Time     // owned by mu: when the oldest entry that it left unconfirmed was logged
 	ended     chan struct{} // owned by mu; closed and replaced at the end of each inquiry
 }
 
 // New returns a Watcher, which sends nothing before Run. What peers have cosigned in earlier runs counts
-// as published.
+// as published, unless the first inquiry shows that the last of those records was refused.
 func New(o Options) *Watcher {
 	log, _ := o.Store.LogStatus(o.Origin.String())
-	return &Watcher{o: o, published: log.Cosigned.Size, wanted: make(chan struct{}, 1), ended: make(chan struct{})}
+	return &Watcher{
+		o: o, cosigned: log.Cosigned.Size, published: max(log.Cosigned.Size, 1) - 1,
+		wanted: make(chan struct{}, 1), ended: make(chan struct{}),
+	}
 }
 
 // Run asks the peers until ctx ends, and then returns nil. It must be called once.
@@ -101,6 +110,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 		var reasons []string
 		if state, _ := w.describe(w.size()); isOpen(state) {
 			reasons = w.inquire(ctx, state.Size)
+			if w.trustCosignatures() >= state.Size {
+				reasons = nil
+			}
 		}
 		if ctx.Err() == nil {
 			w.conclude(ctx, reasons)
@@ -139,7 +151,22 @@ func (w *Watcher) Await(ctx context.Context) client.Publication {
 			break
 		}
 	}
+	if state.State == client.PublicationFailed {
+		w.noteReported(state.Size)
+	}
 	return state
+}
+
+// trustCosignatures counts what was cosigned in earlier runs as published, unless a peer has shown a refusal. It
+// returns the number of published entries.
+func (w *Watcher) trustCosignatures() uint64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.refusal.size == 0 {
+		w.published = max(w.published, w.cosigned)
+	}
+	w.cosigned = 0
+	return w.published
 }
 
 // isOpen reports whether asking the peers could change a state.

@@ -4,8 +4,12 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,6 +35,7 @@ type remote struct {
 	entries uint64
 	serves  bool   // the last record
 	row     string // the members of the log's row in GET /peers; "" for no row
+	lacks   []int  // the indexes of earlier records that it does not return
 	hangs   bool
 	from    time.Duration // it refuses connections until then
 }
@@ -38,13 +43,20 @@ type remote struct {
 // federation is a node's store, registry and client.
 type federation struct {
 	remotes  map[string]remote
+	cosigned uint64
+	grown    atomic.Uint64 // entries after the first five
 	began    time.Time
 	requests atomic.Int64
 	output   bytes.Buffer
 }
 
 func watch(t *testing.T, remotes map[string]remote) (*publication.Watcher, *federation) {
-	f := &federation{remotes: remotes, began: time.Now()}
+	return watchCosigned(t, remotes, 0)
+}
+
+// watchCosigned starts a watcher after a run in which peers have cosigned some entries.
+func watchCosigned(t *testing.T, remotes map[string]remote, cosigned uint64) (*publication.Watcher, *federation) {
+	f := &federation{remotes: remotes, cosigned: cosigned, began: time.Now()}
 	verifier, err := translog.NewVerifier(origin.String(), key.Public().(ed25519.PublicKey))
 	if err != nil {
 		t.Fatal(err)
@@ -56,10 +68,18 @@ func watch(t *testing.T, remotes map[string]remote) (*publication.Watcher, *fede
 	return w, f
 }
 
-func (*federation) LogStatus(string) (store.LogStatus, bool) { return store.LogStatus{Size: 5}, true }
+func (f *federation) LogStatus(string) (status store.LogStatus, _ bool) {
+	status.Size = 5 + f.grown.Load()
+	status.Cosigned.Size = f.cosigned
+	return status, true
+}
 
-func (*federation) Entries(context.Context, string, uint64, uint64) ([]protocol.Entry, error) {
-	return make([]protocol.Entry, 1), nil
+// Entries returns entries whose records' hashes begin with their indexes.
+func (*federation) Entries(_ context.Context, _ string, start, end uint64) (entries []protocol.Entry, _ error) {
+	for index := start; index < end; index++ {
+		entries = append(entries, protocol.Entry{Record: [32]byte{byte(index)}})
+	}
+	return entries, nil
 }
 
 func (*federation) Admitted() []peers.Peer { return nil }
@@ -106,11 +126,18 @@ func (f *federation) Get(ctx context.Context, p peers.Peer, path string, _ int64
 	return checkpoint.Note, err
 }
 
-func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, _ []byte, _ int64) ([]byte, error) {
-	if f.remotes[p.Domain].serves {
-		return []byte(`{"body":"{}"}`), nil
+func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, body []byte, _ int64) (lines []byte, _ error) {
+	var request struct{ Records []string }
+	err := json.Unmarshal(body, &request)
+	for _, record := range request.Records {
+		index, _ := strconv.ParseInt(record[:2], 16, 0)
+		if r := f.remotes[p.Domain]; r.serves && !slices.Contains(r.lacks, int(index)) {
+			lines = fmt.Appendln(lines, `{"body":"{}"}`)
+		} else {
+			lines = fmt.Appendln(lines, `{"missing":true}`)
+		}
 	}
-	return []byte(`{"missing":true}`), nil
+	return lines, err
 }
 
 func TestWhatCountsAsPublished(t *testing.T) {
@@ -123,6 +150,28 @@ func TestWhatCountsAsPublished(t *testing.T) {
 		"no peers":                    {nil, "no-peers"},
 		"one of three has it":         {all{"a.test": {hangs: true}, "b.test": {}, "c.test": complete}, "published"},
 		"the last record is left out": {all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5`}}, "published"},
+		"the last record is refused": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"refused":1`}},
+			"unpublished a.test has not accepted entry 4 of this node's log.",
+		},
+		"an earlier record is refused": {
+			all{"a.test": {entries: 5, serves: true, lacks: []int{2}, row: `"admitted":true,"settledSize":5,"refused":1`}},
+			"unpublished a.test has not accepted entry 2 of this node's log.",
+		},
+		"an older node has refused it": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"complaint":"entry 4 is refused"`}},
+			"unpublished a.test says about home.test: “entry 4 is refused”.",
+		},
+		"the record is in quarantine": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"quarantined":1`}},
+			"unpublished a.test has not accepted entry 4 of this node's log.",
+		},
+		"a relay has brought only the entries": {
+			all{"a.test": {entries: 5}}, "unpublished a.test has not added home.test as a peer.",
+		},
+		"one refuses it, and another has it": {
+			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"refused":1`}, "b.test": complete}, "published",
+		},
 		"entries without their records": {
 			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":2`}},
 			"unpublished a.test has not fetched the newest records yet.",
@@ -185,6 +234,36 @@ func TestManyQuestionsCauseFewRequests(t *testing.T) {
 					t.Errorf("the peer got %d requests in a minute, want at most 200", got)
 				}
 			})
+		})
+	}
+}
+
+func TestARefusalDoesNotHoldUpLaterRecords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		peer := remote{entries: 6, serves: true, lacks: []int{4}, row: `"admitted":true,"settledSize":6,"refused":1`}
+		w, f := watch(t, map[string]remote{"a.test": peer})
+		for range 2 {
+			if got := w.Await(t.Context()).State; got != client.PublicationFailed {
+				t.Errorf("the refused record is %s, want unpublished", got)
+			}
+		}
+		f.grown.Add(1)
+		if got := w.Await(t.Context()).State; got != client.PublicationDone {
+			t.Errorf("the next record is %s, want published", got)
+		}
+	})
+}
+
+func TestCosignedRecordsAfterAStart(t *testing.T) {
+	for want, peer := range map[string]remote{
+		client.PublicationDone:   {from: time.Hour},
+		client.PublicationFailed: {entries: 5, row: `"admitted":true,"settledSize":5,"refused":1`},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w, _ := watchCosigned(t, map[string]remote{"a.test": peer}, 5)
+			if got := w.Await(t.Context()).State; got != want {
+				t.Errorf("with the peer %+v, the log is %s, want %s", peer, got, want)
+			}
 		})
 	}
 }
