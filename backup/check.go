@@ -11,6 +11,7 @@ import (
 
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/format/damage"
+	"mirnode/internal/logs/owner"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -97,7 +98,7 @@ func checkUsable(ctx context.Context, dir string, want Expect) (r Report, err er
 			return r, err
 		}
 	}
-	s, err := store.Open(filepath.Join(dir, filepath.Dir(LogFile)), store.Options{})
+	s, err := store.Open(filepath.Join(dir, filepath.Dir(LogFile)), store.Options{CheckLogs: want.checkOwner})
 	if err != nil {
 		return r, err
 	}
@@ -126,26 +127,33 @@ func checkUsable(ctx context.Context, dir string, want Expect) (r Report, err er
 }
 
 // AcceptLoss is [store.AcceptLoss] for a stopped node's data folder, or for the URL of its database. Of
-// the options it uses those that describe the database. The error is kv.ErrLocked if the node runs.
+// the options it uses Expect and those that describe the database. The error is kv.ErrLocked if the node runs.
 func AcceptLoss(ctx context.Context, where string, o CopyOptions) (lost []string, _ error) {
 	var p place
 	defer p.close()
 	if err := p.connect(where, o); err != nil {
 		return nil, err
 	}
+	options := store.Options{CheckLogs: o.Expect.checkOwner}
 	if p.server == nil {
 		if _, err := os.Stat(filepath.Join(where, LogFile)); err != nil {
 			return nil, err
 		}
-		return store.AcceptLoss(ctx, filepath.Join(where, filepath.Dir(LogFile)), store.Options{})
+		return store.AcceptLoss(ctx, filepath.Join(where, filepath.Dir(LogFile)), options)
 	}
 	dir, err := os.MkdirTemp("", "mir-store-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
-	shared := &store.SharedOptions{DB: func(name string) kv.Shared { return p.server.DB(name, 0) }}
-	return store.AcceptLoss(ctx, dir, store.Options{Shared: shared})
+	options.Shared = &store.SharedOptions{DB: func(name string) kv.Shared { return p.server.DB(name, 0) }}
+	return store.AcceptLoss(ctx, dir, options)
+}
+
+// checkOwner refuses the data of another domain or network.
+func (want Expect) checkOwner(logs []store.LogStatus) error {
+	key, _ := pemfile.ReadPublicKey(want.KeyPath) // only mixed data needs it
+	return owner.Node{Domain: want.Origin.Domain, Network: want.Origin.Network, Key: key}.Check(logs)
 }
 
 // ownLog returns the node's latest log, which its key must have signed. A node without a domain has none.

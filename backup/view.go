@@ -89,6 +89,9 @@ func (v *View) check(ctx context.Context, want Expect) (err error) {
 	}
 	found.Files = v.Damage.Files
 	v.Damage = found
+	if err := want.checkOwner(logs); err != nil {
+		return err
+	}
 	_, err = want.ownLog(logs)
 	return err
 }

@@ -96,6 +96,11 @@ type Machine struct {
 	// Budgets is what domains have stored today. It is nil for a node that has no storage budgets.
 	Budgets *StorageBudgets `json:"budgets,omitzero"`
 
+	// ForeignLogs names the logs of another domain or network that an earlier release has mixed into the data.
+	ForeignLogs []string `json:"foreignLogs,omitempty"`
+	// ProxyWarning is set if the node's environment names a proxy, which the node does not use.
+	ProxyWarning string `json:"proxyWarning,omitzero"`
+
 	// RevocationsError is why the file of revocations cannot be read or written, or "".
 	RevocationsError string `json:"revocationsError,omitzero"`
 	// Restore is set from a restore until the operator acknowledges it.

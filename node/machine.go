@@ -11,6 +11,8 @@ import (
 func (p *parts) machine() client.Machine {
 	c := p.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
+	m.ForeignLogs = p.foreignLogs
+	m.ProxyWarning = c.ProxyWarning()
 	if p.sharing.onDatabase() {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	} else {

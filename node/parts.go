@@ -44,6 +44,8 @@ type parts struct {
 	leader  leaderNews // only a follower hears any
 	runtime *view.Runtime
 
+	foreignLogs []string // those of another domain or network, in mixed data
+
 	store      *store.Store
 	discoverer *discovery.Discoverer
 	verifier   *verifier.Verifier

@@ -2,11 +2,15 @@ package node
 
 import (
 	"context"
+	"crypto/ed25519"
 	"fmt"
 	"path/filepath"
+	"strings"
 
+	"mirnode/internal/logs/owner"
 	"mirnode/internal/view"
 	"mirnode/node/internal/settings"
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -20,7 +24,8 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 		Log: log, Logger: p.logger.With("package", "store"), Now: p.now, FlushClaims: p.config.Store.MergeClaims,
 		QueueRequests: p.config.Store.QueueRequests,
 		Learned:       p.runtime.Learned, Erased: p.recordErasure, Relearning: p.rolledBack,
-		MayEnd: p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
+		CheckLogs: p.checkOwner,
+		MayEnd:    p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
 	}
 	if p.sharing.onDatabase() {
 		setting = "store.url"
@@ -33,4 +38,20 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 	p.store.PreloadCodes()
 	p.declarations.Store = p.store
 	return view.Part{Retire: p.store.Retire, Close: p.closeStore}, nil
+}
+
+// checkOwner refuses the data of another domain or network, and warns of data that an earlier release has mixed.
+func (p *parts) checkOwner(logs []store.LogStatus) error {
+	self := owner.Node{Domain: p.config.Domain, Network: protocol.Network(p.config.Network)}
+	if p.key != nil {
+		self.Key = p.key.Public().(ed25519.PublicKey)
+	}
+	if err := self.Check(logs); err != nil {
+		return err
+	}
+	if p.foreignLogs = self.Foreign(logs); p.foreignLogs != nil {
+		p.logger.Warn("the data is mixed with that of another domain or network, whose records the node serves too",
+			"logs", strings.Join(p.foreignLogs, ", "), "hint", owner.Repair)
+	}
+	return nil
 }

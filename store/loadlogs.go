@@ -46,6 +46,18 @@ func (s *Store) loadLogs() error {
 	return nil
 }
 
+// checkLogs asks Options.CheckLogs. It runs before the goroutines.
+func (s *Store) checkLogs() error {
+	if s.options.CheckLogs == nil {
+		return nil
+	}
+	statuses := make([]LogStatus, len(s.logs.all))
+	for i, log := range s.logs.all {
+		statuses[i], _ = s.logs.status(log)
+	}
+	return s.options.CheckLogs(statuses)
+}
+
 func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog, error) {
 	stored, err := logtree.Load(s.db.Path, tx, number, key, value)
 	if err != nil {

@@ -257,6 +257,9 @@ func (s *Store) load(file *index.File) (caughtUp uint64, err error) {
 	if err := s.loadLogs(); err != nil {
 		return 0, err
 	}
+	if err := s.checkLogs(); err != nil {
+		return 0, err
+	}
 	if err := s.openLocalLog(); err != nil {
 		return 0, err
 	}
@@ -310,6 +313,9 @@ type counters struct {
 type Options struct {
 	// Log is the local log. Nil: there is none, and records get no entries and no receipts.
 	Log *LogOptions
+	// CheckLogs gets the logs in the order in which they were created, before the local log is opened.
+	// Its error ends Open. It must not call the store. Nil: any logs are accepted.
+	CheckLogs func([]LogStatus) error
 	// Shared puts the store into a database. Nil: it is in files.
 	Shared *SharedOptions
 	// Logger gets a line for opening, rebuilding, read-only mode and damage. Default: nothing is

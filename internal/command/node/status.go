@@ -82,6 +82,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.Addf("version", "%s, running for %s", s.Node.Software.Version,
 		roughly(time.Duration(s.UptimeSeconds)*time.Second))
 	s.Add("network", s.Node.Network)
+	s.surroundings()
 	s.revocations()
 	s.checks()
 	s.federation()

@@ -1,10 +1,24 @@
 package node
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/ownaddress"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/logs/owner"
 )
+
+// surroundings shows what the node has found out of place when it started.
+func (s *screen) surroundings() {
+	if logs := s.Machine.ForeignLogs; len(logs) > 0 {
+		s.needs("the data is mixed with that of another domain or network: "+strings.Join(logs, ", "), "%s", owner.Repair)
+	}
+	if s.Machine.ProxyWarning != "" {
+		s.Add("proxy", cli.Printable(s.Machine.ProxyWarning))
+	}
+}
 
 // outside adds what the node cannot see from within, such as a proxy that has stopped or an old
 // recovery file. That needs the node's settings, so it adds nothing for a node that was named by its
@@ -29,5 +43,6 @@ func (s *screen) outside(cmd *cobra.Command) {
 	}
 	s.Add("address", address+" does not answer")
 	s.needs(address+" cannot be reached from this machine: "+err.Error(),
-		"Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and AAAA records.")
+		"Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and AAAA records."+
+			"\n    %s", strings.ReplaceAll(ownaddress.Advice, "\n", "\n    "))
 }

@@ -13,6 +13,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/logs/owner"
 	"mirnode/node"
 	"mirnode/store/kv"
 	"mirnode/translog"
@@ -69,7 +70,9 @@ func runAcceptLoss(cmd *cobra.Command, _ []string) error {
 	if _, err := becomeOwner("", c.DataDir); err != nil {
 		return err
 	}
-	database := backup.CopyOptions{Synchronous: c.Store.Synchronous, NeverPromoted: c.Store.NeverPromoted}
+	database := backup.CopyOptions{
+		Synchronous: c.Store.Synchronous, NeverPromoted: c.Store.NeverPromoted, Expect: c.Expect(),
+	}
 	lost, err := backup.AcceptLoss(cmd.Context(), cmp.Or(c.Store.URL, c.DataDir), database)
 	for _, what := range lost {
 		cli.Note(cmd, "Gave up %s.", what)
@@ -92,18 +95,20 @@ func noteDamage(cmd *cobra.Command, lines []string) {
 }
 
 func runCompact(cmd *cobra.Command, _ []string) error {
-	dir, _, err := asOwner(cmd)
+	dir, want, err := asOwner(cmd)
 	if err != nil {
 		return err
 	}
-	switch view, err := (backup.Source{Dir: dir}).View(cmd.Context(), backup.Expect{}); {
+	switch view, err := (backup.Source{Dir: dir}).View(cmd.Context(), want); {
 	case err == nil:
 		view.Close()
 		noteDamage(cmd, view.Damage.Lines())
 		for _, name := range view.Damage.Files {
 			cli.Note(cmd, "The damaged %s is kept under another name, with any erased data, until you delete it.", name)
 		}
-	case errors.Is(err, kv.ErrLocked), errors.Is(err, fs.ErrNotExist), cmd.Context().Err() != nil:
+	case errors.As(err, new(*owner.Error)):
+		return storeFailure(errors.Unwrap(err)) // without the words about a restore
+	case errors.Is(err, kv.ErrLocked), cmd.Context().Err() != nil, !cli.Exists(filepath.Join(dir, backup.LogFile)):
 		return storeFailure(err)
 	default: // erased records can be removed all the same
 		cli.Note(cmd, "warning: %v", err)

@@ -1,0 +1,99 @@
+// Package owner decides whether stored data belongs to a node. Data belongs to one domain and one network, in
+// any epoch, and every way of opening it asks [Node.Check].
+//
+// A node creates its own log before it mirrors any other, so the first log names the node that created the data.
+// Releases up to 0.5 also opened data with another domain or network, and added a second log of their own. Such
+// mixed data belongs to both nodes, and [Node.Foreign] lists what is out of place in it.
+package owner
+
+import (
+	"crypto/ed25519"
+	"fmt"
+	"slices"
+
+	"mirnode/protocol"
+	"mirnode/store"
+	"mirnode/translog"
+)
+
+// Node is whoever opens the data.
+type Node struct {
+	Domain  string            // "" for a node without a log
+	Network protocol.Network  // "" if it is not known, and any data is accepted
+	Key     ed25519.PublicKey // nil if there is none
+}
+
+// Error means that data belongs to another node.
+type Error struct {
+	Node  Node
+	Owner protocol.Origin // the first log in the data
+}
+
+// Error says how to go on.
+func (e *Error) Error() string {
+	lacks := fmt.Sprintf("no log of %s in the %s network", e.Node.Domain, e.Node.Network)
+	if e.Node.Domain == "" {
+		lacks = fmt.Sprintf("no log in the %s network", e.Node.Network)
+	}
+	return fmt.Sprintf("the data has %s, so it belongs to another node. To use this data, set domain to %s and "+
+		"network to %s. To start a new node, give it an empty data_dir or database, and publish its key",
+		lacks, e.Owner.Domain, e.Owner.Network)
+}
+
+// Check returns an *[Error] unless the data is the node's, or has no logs yet. The logs must be in the order in
+// which they were created.
+func (n Node) Check(logs []store.LogStatus) error {
+	if len(logs) == 0 || n.Network == "" {
+		return nil
+	}
+	first := originOf(logs[0])
+	if n.matches(first) || slices.ContainsFunc(logs, n.wrote) {
+		return nil
+	}
+	return &Error{Node: n, Owner: first}
+}
+
+// Foreign returns the names of the logs that show that the data is mixed: those of other networks, and that of
+// the other domain that created it. It leaves out empty logs, and takes the logs as Check does.
+func (n Node) Foreign(logs []store.LogStatus) (names []string) {
+	for _, log := range logs {
+		origin, first := originOf(log), originOf(logs[0])
+		isOfCreator := origin.Domain == first.Domain && origin.Network == first.Network
+		if log.Size > 0 && (origin.Network != n.Network || (isOfCreator && !n.matches(origin))) {
+			names = append(names, log.Origin)
+		}
+	}
+	return names
+}
+
+// matches reports whether a log has the node's names.
+func (n Node) matches(origin protocol.Origin) bool {
+	return origin.Network == n.Network && (n.Domain == "" || origin.Domain == n.Domain)
+}
+
+// wrote reports whether a log is the node's own, rather than another node's mirror of it.
+func (n Node) wrote(log store.LogStatus) bool {
+	if !n.matches(originOf(log)) {
+		return false
+	}
+	if n.Domain == "" || log.Size == 0 {
+		return true
+	}
+	if n.Key == nil {
+		return false
+	}
+	verifier, err := translog.NewVerifier(log.Origin, n.Key)
+	if err == nil {
+		_, err = translog.ParseCheckpoint(log.Checkpoint.Note, verifier)
+	}
+	return err == nil
+}
+
+func originOf(log store.LogStatus) protocol.Origin {
+	origin, _ := protocol.ParseOrigin(log.Origin) // the store has parsed it before
+	return origin
+}
+
+// Repair says how to get rid of mixed data.
+const Repair = "Move the node to an empty data_dir or database, with the same key and a higher origin.epoch. " +
+	"The steps are at /manual/guides/runbooks#data-of-another-domain-or-network"
