@@ -2,36 +2,35 @@ package textfile
 
 import (
 	"bytes"
-	"io"
+	"cmp"
 
 	"golang.org/x/text/transform"
 )
 
-// WithLineFeeds replaces each CR that no LF follows by an LF. It may return text itself.
+// WithLineFeeds returns a text in which the lines that ended in CR alone end in LF.
 func WithLineFeeds(text []byte) []byte {
-	if bytes.IndexByte(text, '\r') < 0 {
-		return text
-	}
 	text = bytes.Clone(text)
-	for i := range text {
-		if isLoneCR(text, i) {
-			text[i] = '\n'
-		}
-	}
+	replaceLoneCRs(text)
 	return text
 }
 
-func isLoneCR(text []byte, i int) bool {
-	return text[i] == '\r' && (i+1 == len(text) || text[i+1] != '\n')
+// replaceLoneCRs changes a text in place. It keeps the CRs before an LF, of which some Windows programs write two.
+func replaceLoneCRs(text []byte) {
+	beforeLF := false
+	for i := len(text) - 1; i >= 0; i-- {
+		switch {
+		case text[i] != '\r':
+			beforeLF = text[i] == '\n'
+		case !beforeLF:
+			text[i] = '\n'
+		}
+	}
 }
 
-// NewLineFeedReader reads a stream of UTF-8. If its first line ends in CR alone, each CR that no LF follows
-// becomes an LF. Any other stream is unchanged, because a CR inside one of its lines is part of the data.
-func NewLineFeedReader(in io.Reader) io.Reader {
-	return transform.NewReader(in, new(lineFeeds))
-}
+// maxHeldBack bounds the CRs at the end of a piece of text that wait for the next byte.
+const maxHeldBack = 2
 
-// lineFeeds is the transformer of NewLineFeedReader.
+// lineFeeds is the transformer that replaces lone CRs in a stream whose first line ends in one.
 type lineFeeds struct {
 	decided  bool // the first line has ended
 	converts bool // it ended in CR alone
@@ -40,23 +39,27 @@ type lineFeeds struct {
 // Reset prepares for another text.
 func (l *lineFeeds) Reset() { *l = lineFeeds{} }
 
-// Transform holds back a final CR until it knows the next byte.
+// Transform implements [transform.Transformer].
 func (l *lineFeeds) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
 	n := copy(dst, src)
-	for i := 0; i < n && (l.converts || !l.decided); i++ {
-		switch {
-		case src[i] == '\r' && i+1 == len(src) && !atEOF:
-			return i, i, transform.ErrShortSrc
-		case isLoneCR(src, i):
-			l.decided = true
-			l.converts = true
-			dst[i] = '\n'
-		case src[i] == '\n':
-			l.decided = true
-		}
-	}
 	if n < len(src) {
 		err = transform.ErrShortDst
+	}
+	if l.decided && !l.converts {
+		return n, n, err
+	}
+	held := min(n-len(bytes.TrimRight(dst[:n], "\r")), maxHeldBack)
+	if held > 0 && (err != nil || !atEOF) {
+		n -= held
+		err = cmp.Or(err, transform.ErrShortSrc)
+	}
+	text := dst[:n]
+	if end := bytes.IndexAny(text, "\r\n"); !l.decided && end >= 0 {
+		l.decided = true
+		l.converts = !bytes.HasPrefix(bytes.TrimLeft(text[end:], "\r"), []byte("\n"))
+	}
+	if l.converts {
+		replaceLoneCRs(text)
 	}
 	return n, n, err
 }

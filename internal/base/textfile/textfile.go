@@ -60,12 +60,13 @@ func ReadBounded(r io.Reader, max int64) ([]byte, error) {
 	return data, nil
 }
 
-// NewReader converts text to UTF-8 without a byte order mark. UTF-16 is recognised. Line ends stay.
+// NewReader converts text to UTF-8 without a byte order mark. UTF-16 is recognised. If the first line ends
+// in CR alone, all such line ends become LF. In any other text, a CR inside a line is part of the data.
 func NewReader(in io.Reader) io.Reader {
-	return transform.NewReader(in, textDecoder())
+	return transform.NewReader(transform.NewReader(in, textDecoder()), new(lineFeeds))
 }
 
-// Decode is NewReader for text in memory. It may return data itself.
+// Decode converts a text in memory to UTF-8, and keeps its line ends. It may return data itself.
 func Decode(data []byte) []byte {
 	if len(data) > 1 && data[0] != 0 && data[1] != 0 && data[0] < 0xef {
 		return data // no mark, no UTF-16

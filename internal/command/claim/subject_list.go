@@ -174,9 +174,7 @@ var errTable = cli.WithHint("this looks like a table, not a list of IDs",
 // bytes of their lines, unchecked.
 func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() error) error {
 	mark := ""
-	newReader := cli.NewExactLineReader
 	if !asIs {
-		newReader = cli.NewLineReader
 		raw := bufio.NewReader(in)
 		// An error is returned again by the next read.
 		if start, _ := raw.Peek(len(byteOrderMark)); cli.ByteOrderMark(start) != "" {
@@ -184,7 +182,7 @@ func eachUser(in io.Reader, asIs bool, do func(text string) error, flush func() 
 		}
 		in = textfile.NewReader(raw)
 	}
-	lines := newReader(in)
+	lines := cli.NewLineReader(in)
 	var first cli.InputLine
 	last := 0
 	for {

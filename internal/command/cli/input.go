@@ -35,10 +35,8 @@ func ReadFile(path string, max int64) ([]byte, error) {
 
 // ReadInput reads the named file, or standard input for "-", of at most max bytes.
 func ReadInput(cmd *cobra.Command, name string, max int64) ([]byte, error) {
-	return readInput(cmd, name, max, undecoded)
+	return readInput(cmd, name, max, func(in io.Reader) io.Reader { return in })
 }
-
-func undecoded(in io.Reader) io.Reader { return in }
 
 func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
 	in, err := OpenInput(cmd, name)
@@ -154,11 +152,11 @@ func OpenInput(cmd *cobra.Command, name string) (io.ReadCloser, error) {
 // is too large for a claim too. Files may have any text encoding. Standard input is read byte for
 // byte, because implementations of the protocol are tested through it.
 func ReadDocument(cmd *cobra.Command, name string) ([]byte, error) {
-	decode := textfile.NewReader
+	read := ReadText
 	if name == StdinName {
-		decode = undecoded
+		read = ReadInput
 	}
-	document, err := readInput(cmd, name, MaxDocumentBytes, decode)
+	document, err := read(cmd, name, MaxDocumentBytes)
 	if errors.Is(err, textfile.ErrTooLarge) {
 		return make([]byte, MaxDocumentBytes+1), nil // too large for a claim
 	}

@@ -8,8 +8,6 @@ import (
 	"io"
 
 	"github.com/spf13/cobra"
-
-	"mirnode/internal/base/textfile"
 )
 
 // maxLineBytes bounds one line of an NDJSON input. A longer one is invalid, and only its beginning
@@ -68,13 +66,8 @@ type LineReader struct {
 	number int // of the last line read, from 1
 }
 
-// NewLineReader returns a reader of a text whose lines end in LF, in CR LF, or all in CR alone.
+// NewLineReader returns a reader of in.
 func NewLineReader(in io.Reader) *LineReader {
-	return NewExactLineReader(textfile.NewLineFeedReader(in))
-}
-
-// NewExactLineReader returns a reader for which only LF ends a line. Use it where each byte counts.
-func NewExactLineReader(in io.Reader) *LineReader {
 	return &LineReader{Reader: bufio.NewReaderSize(in, 2*maxLineBytes)}
 }
 

@@ -67,11 +67,6 @@ func NewInput(in io.Reader, file *io.SectionReader) (*Input, error) {
 	}
 	text := bufio.NewReader(textfile.NewReader(raw))
 	start, _ := text.Peek(startBytes) // as above
-	// A carriage return at the very end of what was seen may be the first half of a Windows line end.
-	if at := bytes.IndexByte(start, '\r'); at >= 0 && at < startBytes-1 && !bytes.Contains(start, []byte("\n")) {
-		text = bufio.NewReader(macLines{text})
-		start, _ = text.Peek(startBytes)
-	}
 	input := &Input{Text: text, Stopped: never, start: bytes.Clone(start), file: file}
 	if len(start) == startBytes && !input.IsJSON() { // complete the last line, which may hold the names
 		_, _ = text.Discard(startBytes) // they are in the buffer
@@ -91,19 +86,6 @@ func never() error { return nil }
 func (in *Input) IsJSON() bool {
 	start := bytes.TrimSpace(in.start)
 	return len(start) > 0 && (start[0] == '{' || start[0] == '[')
-}
-
-// macLines reads text whose lines end with a carriage return alone, as in Excel's "CSV (Macintosh)".
-type macLines struct{ in io.Reader }
-
-func (m macLines) Read(p []byte) (int, error) {
-	n, err := m.in.Read(p)
-	for i := range p[:n] {
-		if p[i] == '\r' {
-			p[i] = '\n'
-		}
-	}
-	return n, err
 }
 
 // legible decodes a name or a status that is not in UTF-8 as Windows-1252. That is never done for an
