@@ -19,7 +19,7 @@ import (
 // TestNodeOfAClosedNetwork connects to a node by a name that only the resolvers of MIR_RESOLVERS
 // know.
 func TestNodeOfAClosedNetwork(t *testing.T) {
-	node := httptest.NewServer(http.NotFoundHandler())
+	node := httptest.NewServer(http.HandlerFunc(notFound))
 	defer node.Close()
 	dir := t.TempDir()
 	served, err := cluster.StartNames(dir, time.Now, slog.New(slog.DiscardHandler))

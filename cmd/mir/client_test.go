@@ -40,7 +40,7 @@ func runHere(t *testing.T, args ...string) (code int, out, errors string) {
 
 // TestTLSFaultsAreNamed connects to nodes with wrong URLs and certificates.
 func TestTLSFaultsAreNamed(t *testing.T) {
-	handler := http.NotFoundHandler()
+	handler := http.HandlerFunc(notFound)
 	plain := httptest.NewServer(handler)
 	defer plain.Close()
 	secure := silent(httptest.NewUnstartedServer(handler))
@@ -103,7 +103,7 @@ func TestOtherServersAreNoNode(t *testing.T) {
 		status int
 		answer string
 		code   int
-	}{{200, `{"hello":1}`, cli.ExitUnreachable}, {404, "no", cli.ExitRejected}, {405, "no", cli.ExitRejected}} {
+	}{{200, `{"hello":1}`, cli.ExitUnreachable}, {404, "no", cli.ExitUnreachable}, {405, "no", cli.ExitUnreachable}} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(test.status)
 			fmt.Fprint(w, test.answer)

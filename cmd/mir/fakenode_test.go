@@ -161,6 +161,11 @@ func (n *fakeNode) get(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, `{"error":"there is no such claim here","hint":"ask another node"}`)
 }
 
+// notFound answers as a node does for something that it lacks.
+func notFound(w http.ResponseWriter, _ *http.Request) {
+	http.Error(w, `{"error":"404: there is no such thing here","hint":"ask another node"}`, http.StatusNotFound)
+}
+
 // list returns pages of two.
 func (n *fakeNode) list(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()

@@ -206,7 +206,7 @@ func (l *fakeLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (l *fakeLog) resource(w http.ResponseWriter, r *http.Request, path, fault string) {
 	t, entries, err := translog.ParseTilePath(path)
 	if err != nil || fault == "missing" && path == "tile/entries/000" || fault == "grown" && t.Width < translog.TileWidth && t.Index == 0 && t.Level == 0 {
-		http.NotFound(w, r)
+		notFound(w, r)
 		return
 	}
 	var data []byte
@@ -218,7 +218,7 @@ func (l *fakeLog) resource(w http.ResponseWriter, r *http.Request, path, fault s
 	data = bytes.Clone(data)
 	switch {
 	case len(data) == 0:
-		http.NotFound(w, r)
+		notFound(w, r)
 		return
 	case fault == "tile" && !entries:
 		data[len(data)-4] ^= 1 // within the last hash

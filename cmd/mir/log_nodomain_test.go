@@ -17,7 +17,7 @@ func TestLogOfANodeWithoutDomain(t *testing.T) {
 	} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path != "/node" {
-				http.NotFound(w, r)
+				notFound(w, r)
 				return
 			}
 			_, _ = w.Write([]byte(`{"domain":` + domain + `}`))

@@ -44,7 +44,7 @@ func TestPastedSecrets(t *testing.T) {
 		if strings.Contains(r.URL.String(), apiKey) {
 			t.Errorf("%s is sent a secret", r.URL.Path)
 		}
-		http.NotFound(w, r)
+		notFound(w, r)
 	}))
 	defer node.Close()
 	t.Setenv("MIR_NODE", node.URL)

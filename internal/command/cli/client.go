@@ -238,7 +238,7 @@ func (a *Answer) Err() error {
 	err := a.Answer.Err()
 	if foreign, ok := errors.AsType[*client.ForeignError](err); ok {
 		if foreign.Status == http.StatusBadRequest && bytes.Contains(a.Body, []byte("HTTPS")) { // as web servers say
-			return Unreachable(WithHint(foreign.Error(), "It seems to speak HTTPS: write its URL with https://."))
+			return Misuse(WithHint(foreign.Error(), "It seems to speak HTTPS: write its URL with https://."))
 		}
 		return a.from.noNode(foreign)
 	}
