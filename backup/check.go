@@ -134,7 +134,10 @@ func AcceptLoss(ctx context.Context, where string, o CopyOptions) (lost []string
 	if err := p.connect(where, o); err != nil {
 		return nil, err
 	}
-	options := store.Options{CheckLogs: o.Expect.checkOwner}
+	var options store.Options
+	if o.Expect != nil {
+		options.CheckLogs = o.Expect.checkOwner
+	}
 	if p.server == nil {
 		if _, err := os.Stat(filepath.Join(where, LogFile)); err != nil {
 			return nil, err

@@ -159,8 +159,8 @@ type CopyOptions struct {
 	NeverPromoted string
 	// Again allows a source that was copied before: no node has run on that copy, and none will.
 	Again bool
-	// Expect names the node whose data [AcceptLoss] may open. Copy takes the data of any node.
-	Expect Expect
+	// Expect names the node whose data [AcceptLoss] may open, or is nil for any. Copy does not use it.
+	Expect *Expect
 }
 
 // ErrMoved means that the source was copied to another place before, where its log may have gone on.

@@ -112,7 +112,7 @@ type guardedDialer struct {
 	// ended
 	timeout time.Duration
 	source  netip.Addr // source address of connections; the zero Addr: the system chooses
-	proxies proxies
+	proxies *proxies
 }
 
 // dial resolves the host and tries its permitted addresses in turn. It waits for an address family

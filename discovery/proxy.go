@@ -25,10 +25,10 @@ type proxies struct {
 	roots  func() *x509.CertPool
 }
 
-func (c Config) proxies() proxies { return proxies{choose: c.Proxy, roots: c.roots} }
+func (c Config) proxies() *proxies { return &proxies{choose: c.Proxy, roots: c.roots} }
 
 // of returns the proxy for HTTPS to a host and port, or nil if there is none.
-func (p proxies) of(address string) (*url.URL, error) {
+func (p *proxies) of(address string) (*url.URL, error) {
 	if p.choose == nil {
 		return nil, nil
 	}

@@ -71,7 +71,7 @@ func runAcceptLoss(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	database := backup.CopyOptions{
-		Synchronous: c.Store.Synchronous, NeverPromoted: c.Store.NeverPromoted, Expect: c.Expect(),
+		Synchronous: c.Store.Synchronous, NeverPromoted: c.Store.NeverPromoted, Expect: new(c.Expect()),
 	}
 	lost, err := backup.AcceptLoss(cmd.Context(), cmp.Or(c.Store.URL, c.DataDir), database)
 	for _, what := range lost {
