@@ -39,6 +39,7 @@ func startFakeNode(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	node := &fakeNode{busy: map[string]int{"/claims": 1, "/claims/batch": 1}}
 	mux := http.NewServeMux()
+	mux.HandleFunc("/", notFound)
 	mux.HandleFunc("POST /claims", node.submit)
 	mux.HandleFunc("POST /claims/batch", node.batch)
 	mux.HandleFunc("GET /claims/{id}", node.get)

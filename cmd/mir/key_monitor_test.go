@@ -146,6 +146,7 @@ func TestKeyMonitorWebhook(t *testing.T) {
 	}
 	strange(2)
 	mux := http.NewServeMux()
+	mux.HandleFunc("/", notFound)
 	mux.HandleFunc("GET /domains/{domain}/keys", past.serve)
 	node := httptest.NewServer(mux)
 	defer node.Close()
