@@ -118,7 +118,7 @@ test("the command compares copies with the recordings that a browser has signed"
   const isPublic = desk.getByLabel("Yes, already public");
   await choose(desk, "Choose files", { path: forged }, { path: note });
   await say(desk, "NOT_ISSUED_BY");
-  await see(desk, "They reveal something about faces and words");
+  await see(desk, "reveal something about faces and words");
   await enter(isPublic, "Space");
   await see(desk, "The sound code of voice.webm");
   assert.match(await desk.locator("#copy-headline .headline").innerText(), /in the sound or in six frames/);
