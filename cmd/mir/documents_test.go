@@ -48,7 +48,7 @@ func TestDocuments(t *testing.T) {
 	if strings.Contains(output, "unless it has a detail code") {
 		t.Errorf("signing with --detail-code warns that there is none:\n%s", output)
 	}
-	const denied = "says a document like this one is not theirs"
+	const denied = "This looks like a document that documents.test says is not theirs"
 	n.run(1, "pdftoppm -r 80 -png -singlefile forged.pdf page; mir lookup page.png", denied)
 	n.run(1, "mir lookup resaved.pdf", denied)
 	n.run(0, "mir assert broken.pdf --type NOT_ISSUED_BY", "only exact copies", "cannot draw its first page")
