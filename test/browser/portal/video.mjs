@@ -126,7 +126,7 @@ test("the command compares copies with the recordings that a browser has signed"
   await look(desk, "portal-recordings");
   const draft = new URLSearchParams({ issuer, hash: "a".repeat(64), type: "NOT_ISSUED_BY", copies: "sound" });
   const preview = await desk.evaluate(async (path) => (await fetch(path)).text(), `/sign/preview?${draft}`);
-  assert.match(preview, /sounds like a recording that .* says is not theirs.*No difference was found in the sound/s);
+  assert.match(preview, /recording sounds like one that .* says is not theirs.*No difference was found in the sound/s);
   await push(desk, /^Sign and publish: /);
   await see(desk, "Published: 2 of 2.");
   await see(desk, "sign the genuine video as yours too");
