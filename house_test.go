@@ -23,7 +23,7 @@ import (
 // entry here.
 var layers = [][]string{
 	{"internal/base"},
-	{"internal/format", "protocol", "iscc", "translog", "verifier", "discovery", "client"},
+	{"internal/format", "internal/media", "protocol", "iscc", "translog", "verifier", "discovery", "client"},
 	{"store", "gossip/planner", "gossip/peers"},
 	{"internal/view"},
 	{"internal/trust"},

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/keypoint"
 )
 
 // keypoints returns what a signer publishes and what a reader sends for one imaginary picture.

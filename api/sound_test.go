@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/keypoint"
 )
 
 // lastSoundPart returns the data of sound.7, with one mark and one check.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/protocol"

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/sound"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/sound"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
 )
 

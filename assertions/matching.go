@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"

@@ -22,7 +22,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/cluster"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 )
 
 // The photographs of the benchmark archive have the size that a website shows. Those of archive-scale are

@@ -29,7 +29,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/format/language"
-	"mirnode/internal/format/mediatype"
+	"mirnode/internal/media/mediatype"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"

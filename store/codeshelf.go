@@ -2,7 +2,7 @@ package store
 
 import (
 	"mirnode/internal/base/mapped"
-	"mirnode/internal/format/hamming"
+	"mirnode/internal/media/hamming"
 	"mirnode/iscc"
 	"mirnode/store/internal/logdb"
 )

@@ -7,9 +7,9 @@ import (
 	"sync"
 
 	"mirnode/internal/base/mapped"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/sound"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/sound"
 	"mirnode/protocol"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/footage"
-	"mirnode/internal/format/sound"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/footage"
+	"mirnode/internal/media/sound"
 	"mirnode/protocol"
 )
 

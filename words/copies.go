@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 )
 
 // isLinked reports whether an answer's matches come from a link, and not from a search.

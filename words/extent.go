@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 )
 

@@ -3,7 +3,7 @@ package words
 import (
 	"slices"
 
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/extent"
 	"mirnode/internal/format/language"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
 	"mirnode/internal/format/language"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/words"

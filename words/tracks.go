@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
 	"mirnode/internal/format/language"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 )
 

@@ -3,8 +3,8 @@ package media
 import (
 	"io"
 
-	"mirnode/internal/format/likeness"
-	"mirnode/internal/format/picture"
+	"mirnode/internal/media/likeness"
+	"mirnode/internal/media/picture"
 	"mirnode/iscc"
 )
 

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"strings"
 
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"mirnode/internal/format/convert"
+	"mirnode/internal/media/convert"
 	"mirnode/iscc"
 )
 

@@ -1,5 +1,5 @@
 // Finds a picture or a video in the middle of its own blurred enlargement. The Go package
-// internal/format/likeness takes the same steps in backdrop.go, and explains them.
+// internal/media/likeness takes the same steps in backdrop.go, and explains them.
 
 /** @typedef {import("./iscc.js").Grey} Grey */
 /** @typedef {import("./likeness.js").Box} Box */

@@ -1,5 +1,5 @@
 // Decodes a picture file once, for all its codes and its previews. Pages run this in their worker. The
-// Go package internal/format/picture takes the same steps.
+// Go package internal/media/picture takes the same steps.
 import { newCanvas, normalised, ofPixels, pixelsOf } from "./iscc.js";
 import { uprightPicture } from "./upright.js";
 

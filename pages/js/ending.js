@@ -1,5 +1,5 @@
 // Gives a JPEG or PNG file the end marker that it lacks, if it has all its pixels. The Go package
-// internal/format/picture finds the end in the same way.
+// internal/media/picture finds the end in the same way.
 import { newCanvas, pixelsOf } from "./iscc.js";
 
 const BASELINE_FRAME = 0xc0;

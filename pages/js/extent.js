@@ -1,5 +1,5 @@
 // Says whether a file has further pages, frames or pictures besides the one that is compared. The Go
-// package internal/format/extent explains the formats, and its test gives both the same files.
+// package internal/media/extent explains the formats, and its test gives both the same files.
 
 /** @typedef {"" | "first-page" | "first-frame" | "one-picture"} Extent "" is the whole file */
 

@@ -1,4 +1,4 @@
-// The signed frames of a video, as one bundle. The Go package internal/format/footage takes the same steps as
+// The signed frames of a video, as one bundle. The Go package internal/media/footage takes the same steps as
 // the files in the folder footage, and explains them. Nothing here decodes a file.
 export { revealedBy } from "./detail/reveal.js";
 export { compare } from "./footage/compare.js";

@@ -1,4 +1,4 @@
-// The Image-Code of ISO 24138, with 256 bits. The Go packages iscc and internal/format/likeness take
+// The Image-Code of ISO 24138, with 256 bits. The Go packages iscc and internal/media/likeness take
 // the same steps, and explain them.
 
 /** The width and the height of a normalised picture. */

@@ -1,5 +1,5 @@
 // Finds Content Credentials (C2PA) and IPTC labels in a file, and verifies neither.
-// The Go package internal/format/labels describes how.
+// The Go package internal/media/labels describes how.
 
 /**
  * @typedef {object} Labels

@@ -1,5 +1,5 @@
 // Chooses the further content codes that lead from a forwarded copy to its original. The Go package
-// internal/format/likeness takes the same steps and explains them, so change both together.
+// internal/media/likeness takes the same steps and explains them, so change both together.
 import { nearlySame, withinBackdrop } from "./backdrop.js";
 import { bitsOf, normalised, resample, SIDE, textOf, times } from "./iscc.js";
 

@@ -1,5 +1,5 @@
 // The codes of what lies inside a document's margins, whatever specks those have. The Go package
-// internal/format/likeness takes the same steps and explains them, so change both together.
+// internal/media/likeness takes the same steps and explains them, so change both together.
 import { bitsOf, normalised, textOf } from "./iscc.js";
 import { distinct, isNew, partOf, SMALLEST_SIDE } from "./likeness.js";
 

@@ -1,5 +1,5 @@
 // Codes and compares the frames and the sound of a recording, for the pages and the library. The Go packages
-// internal/format/likeness/scan and internal/reading/gather take the same steps. The file stays on the device.
+// internal/media/likeness/scan and internal/reading/gather take the same steps. The file stays on the device.
 import { fromBase64url } from "./base64url.js";
 import { soundDelayOf } from "./delay.js";
 import * as footage from "./footage.js";

@@ -1,4 +1,4 @@
-// Sound codes, as one bundle. The Go package internal/format/sound takes the same steps as the files in
+// Sound codes, as one bundle. The Go package internal/media/sound takes the same steps as the files in
 // the folder sound, and explains them. Nothing here decodes a file.
 export { toBase64url } from "./mir/bytes.js";
 export { encode, isSteady, parse } from "./sound/code.js";

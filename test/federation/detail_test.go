@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/keypoint"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

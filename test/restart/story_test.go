@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/keypoint"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/iscc"
 	"mirnode/protocol"

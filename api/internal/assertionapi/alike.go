@@ -11,8 +11,8 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/keypoint"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/media/keypoint"
 	"mirnode/iscc"
 )
 

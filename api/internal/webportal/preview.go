@@ -9,7 +9,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/format/footage"
+	"mirnode/internal/media/footage"
 	"mirnode/protocol"
 	"mirnode/words"
 )

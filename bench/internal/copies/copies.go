@@ -17,7 +17,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 	"golang.org/x/sync/errgroup"
 
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 )

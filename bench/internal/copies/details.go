@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/detail"
+	"mirnode/internal/media/detail"
 )
 
 // This file measures the second check, in which a reader compares a copy with a detail code.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/convert"
+	"mirnode/internal/media/convert"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )

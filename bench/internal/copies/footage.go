@@ -8,7 +8,7 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 
 	"mirnode/client"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"mirnode/internal/format/hamming"
+	"mirnode/internal/media/hamming"
 	"mirnode/iscc"
 )
 

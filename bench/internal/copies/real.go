@@ -9,9 +9,9 @@ import (
 
 	"mirnode/assertions"
 	"mirnode/client"
-	"mirnode/internal/format/detail"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/detail"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"

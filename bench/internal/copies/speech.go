@@ -12,8 +12,8 @@ import (
 	"strconv"
 
 	"mirnode/client"
-	"mirnode/internal/format/convert"
-	"mirnode/internal/format/sound"
+	"mirnode/internal/media/convert"
+	"mirnode/internal/media/sound"
 )
 
 // This file measures sound codes. It joins recordings of speech into up to an hour, and denies both the

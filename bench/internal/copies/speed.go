@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/format/detail"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/detail"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc/media"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/likeness"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
 )
 

@@ -32,7 +32,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/attachment"
+	"mirnode/internal/media/attachment"
 	"mirnode/protocol"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/detail"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/detail"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc/media"
 	"mirnode/protocol"

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"mirnode/client"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/website"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"

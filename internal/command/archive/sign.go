@@ -10,7 +10,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/attachment"
+	"mirnode/internal/media/attachment"
 	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"

@@ -8,9 +8,9 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/footage"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/footage"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"

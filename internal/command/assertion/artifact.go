@@ -20,8 +20,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/likeness/scan"
-	"mirnode/internal/format/mediatype"
+	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/media/mediatype"
 	"mirnode/protocol"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"mirnode/internal/format/mediatype"
+	"mirnode/internal/media/mediatype"
 	"mirnode/protocol"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/detail"
+	"mirnode/internal/media/detail"
 	"mirnode/words"
 )
 

@@ -11,7 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/gather"
 	"mirnode/protocol"
 )

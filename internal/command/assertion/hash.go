@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/mediatype"
+	"mirnode/internal/media/mediatype"
 )
 
 // NewHashCommand returns `mir hash`.

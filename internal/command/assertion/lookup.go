@@ -16,7 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
-	"mirnode/internal/format/labels"
+	"mirnode/internal/media/labels"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/trust/position"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/labels"
+	"mirnode/internal/media/labels"
 	"mirnode/words"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
-	"mirnode/internal/format/likeness/scan"
 	"mirnode/internal/format/sharelink"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/protocol"
 )
 

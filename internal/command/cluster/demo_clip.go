@@ -12,9 +12,9 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/demopictures"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/footage"
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/footage"
+	"mirnode/internal/media/likeness"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

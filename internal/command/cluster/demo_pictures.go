@@ -16,7 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/demopictures"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

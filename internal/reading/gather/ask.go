@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"

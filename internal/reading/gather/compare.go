@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"mirnode/client"
-	"mirnode/internal/format/detail"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/detail"
+	"mirnode/internal/media/keypoint"
 	"mirnode/protocol"
 )
 

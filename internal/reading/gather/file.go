@@ -18,9 +18,9 @@ import (
 	"os"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/extent"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/detail"
-	"mirnode/internal/format/footage"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/detail"
+	"mirnode/internal/media/footage"
 )
 
 // ComparedVideo has the frames of one similar video that were compared.

@@ -11,8 +11,8 @@ import (
 	"slices"
 
 	"mirnode/client"
-	"mirnode/internal/format/likeness"
-	"mirnode/internal/format/likeness/scan"
+	"mirnode/internal/media/likeness"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )

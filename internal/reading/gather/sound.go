@@ -7,10 +7,10 @@ import (
 	"net/http"
 
 	"mirnode/client"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/keypoint"
-	"mirnode/internal/format/likeness/scan"
-	"mirnode/internal/format/sound"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/media/sound"
 	"mirnode/internal/trust/position"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"mirnode/internal/format/likeness"
+	"mirnode/internal/media/likeness"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/protocol"

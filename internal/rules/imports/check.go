@@ -13,8 +13,8 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
-	"mirnode/internal/format/attachment"
-	"mirnode/internal/format/keypoint"
+	"mirnode/internal/media/attachment"
+	"mirnode/internal/media/keypoint"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
 	"mirnode/issuers"

@@ -2,7 +2,7 @@ package position
 
 import (
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 	"mirnode/protocol"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 )
 
 // This file keeps a match from claiming more of the reader's file than was compared.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 )
 
 // A shared link names each similar file by one statement about it, as like=ID. A suffix says how well

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/format/extent"
+	"mirnode/internal/media/extent"
 )
 
 // This file grades a recording by the comparisons of its frames and its sound. Sound can weaken a

@@ -1,4 +1,4 @@
-// Grey values, and how they are scaled and blurred. The Go package internal/format/detail takes the
+// Grey values, and how they are scaled and blurred. The Go package internal/media/detail takes the
 // same steps as the files in this folder, and explains them.
 //
 // A page usually compares only once, so the time until the browser has optimised the code matters. That

@@ -1,4 +1,4 @@
-// The keypoints of a picture, and their bytes. The Go package internal/format/keypoint takes the same
+// The keypoints of a picture, and their bytes. The Go package internal/media/keypoint takes the same
 // steps as the files in this folder, and explains them.
 
 /** @typedef {{x: number, y: number, size: number, high: number, low: number}} Point with the halves of its word */

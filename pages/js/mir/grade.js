@@ -1,4 +1,4 @@
-// Grades a match between content codes. internal/format/likeness/grade.go has the same rule and explains it, and
+// Grades a match between content codes. internal/media/likeness/grade.go has the same rule and explains it, and
 // that package's testdata/grades.json holds both to the same results.
 
 /**

@@ -18,7 +18,7 @@ const ffmpeg = (args) => run("ffmpeg", "-v", "error", ...args.split(" "));
 /** Runs the program, whatever its exit code. */
 const attempt = (...args) => spawnSync(process.env.PROGRAM, args, { cwd: files, encoding: "utf8" }).stdout.trim();
 
-draw("../../../internal/format/extent/testdata/files.py", SEED);
+draw("../../../internal/media/extent/testdata/files.py", SEED);
 draw("pictures.py", "stolen", "sold", "moved", "reused", "speech", "interview");
 
 /** Returns a desk whose domain publishes its key. */
