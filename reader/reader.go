@@ -29,6 +29,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/format/language"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
@@ -119,7 +120,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	}
 	file := new(gather.File)
 	if !r.onlyHash {
-		file = gather.Read(ctx, path, mediaType)
+		file = gather.Of(ctx, scan.Open(ctx, path, mediaType))
 	}
 	if r.searchSound {
 		file.SearchSound(ctx)
@@ -166,9 +167,11 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, fil
 	if found.SoundUnsearched && len(answer.Shown) == 0 {
 		result.Warnings = append(result.Warnings, words.Text("miss.sound", "Options.SearchSound"))
 	}
-	if codes := file.Codes(); codes.Code != "" {
-		result.Codes = slices.Concat([]string{codes.Code}, codes.Views, codes.Frames)
+	codes := file.Codes()
+	if codes.Code != "" {
+		result.Codes = []string{codes.Code}
 	}
+	result.Codes = append(result.Codes, slices.Concat(codes.Views, codes.Frames)...)
 	result.Matched = matchedFiles(answer)
 	return result, nil
 }
@@ -194,15 +197,13 @@ func identify(ctx context.Context, path string) (hash, mediaType string, _ error
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
 	sum := sha256.New()
 	start, err := io.ReadAll(io.TeeReader(io.LimitReader(file, mediatype.SniffBytes), sum))
-	var rest int64
 	if err == nil {
-		rest, err = io.Copy(sum, file)
+		_, err = io.Copy(sum, file)
 	}
 	if err != nil {
 		return "", "", errors.Join(ctx.Err(), err)
 	}
-	mediaType = mediatype.ByTracks(mediatype.Of(path, start), file, int64(len(start))+rest)
-	return hex.EncodeToString(sum.Sum(nil)), mediaType, nil
+	return hex.EncodeToString(sum.Sum(nil)), mediatype.Of(path, start), nil
 }
 
 // Ask reads anything else, such as a claim, from the first node that has a current answer. It returns

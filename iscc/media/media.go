@@ -29,7 +29,7 @@ func IsVideo(mediaType string) bool {
 func Code(ctx context.Context, path, mediaType string) (c iscc.Code, err error) {
 	switch {
 	case IsVideo(mediaType):
-		c, err = videoCode(ctx, path, mediaType)
+		c, err = videoCode(ctx, path)
 	case strings.HasPrefix(mediaType, "image/"):
 		c, err = fileImageCode(ctx, path)
 	default:

@@ -11,11 +11,13 @@ import (
 // maxFrames is ten hours.
 const maxFrames = convert.LongestVideo * convert.SignatureRate
 
-func videoCode(ctx context.Context, path, mediaType string) (iscc.Code, error) {
-	video := convert.Video{Path: path, MediaType: mediaType}
-	scanned, err := video.Scan(ctx, convert.Pass{Signature: true})
+func videoCode(ctx context.Context, path string) (iscc.Code, error) {
+	scanned, err := convert.Open(ctx, path).Scan(ctx, convert.Pass{Signature: true})
 	if err != nil {
 		return iscc.Code{}, err
+	}
+	if scanned.Signature == nil {
+		return iscc.Code{}, convert.ErrNoSignature
 	}
 	frames, err := ReadSignature(scanned.Signature)
 	return iscc.OfFrames(frames), err

@@ -123,13 +123,20 @@ export class Recording {
     return (await this.#attempt("sound", making)) ?? "";
   }
 
+  /** A browser cannot choose among several tracks. With the code of the wrong one, honest copies would differ. */
+  async #encodeSound() {
+    const tracks = await tracksOf(this.#file);
+    if (tracks && tracks.sound > 1) throw new TracksError("the file has several sound tracks");
+    return sound.encode(await this.#listen());
+  }
+
   /**
    * Returns the parts of the codes that a signer may publish, in base64url, and what each frame reveals. A track has
    * none if it is too plain, or if `problems` says why it cannot be read.
    * @param {boolean} isVideo
    */
   async codes(isVideo) {
-    const parts = (await this.#attempt("sound", this.#listen().then(sound.encode))) ?? [];
+    const parts = (await this.#attempt("sound", this.#encodeSound())) ?? [];
     const frames = (isVideo && (await this.#attempt("frames", this.#watch(footage.encode)))) || [];
     const revealed = footage.parseAll(frames).map(({ code }) => footage.revealedBy(code));
     return { frames: frames.map(sound.toBase64url), sound: parts.map(sound.toBase64url), revealed };
@@ -139,13 +146,14 @@ export class Recording {
   async #compareSound(codes) {
     /** @type {Map<string, import("./sound/compare.js").Heard>} */
     const results = new Map();
-    const hasUnseenPictures = !this.#options.film && (await tracksOf(this.#file))?.video !== 0;
+    const isAlone = (await tracksOf(this.#file))?.video === 0;
+    const hasUnseenPictures = !this.#options.film && !isAlone;
     for (const parts of codes) {
       const heard = await this.#listen();
       const isPartial = hasUnseenPictures || Boolean(this.problems.sound);
       if (!parts && !isPartial && (await sound.isSteady(heard))) continue;
       const code = sound.parse(bytesOf(parts));
-      const track = code ? await sound.compare(heard, code) : UNKNOWN;
+      const track = code ? await sound.compare(heard, code, isAlone) : UNKNOWN;
       const agrees = track.outcome === "no-difference" || track.outcome === "cropped";
       results.set(parts, agrees && isPartial ? { ...track, ...UNKNOWN } : track);
     }

@@ -58,6 +58,7 @@ const FORMATS = [
   [/^FORM.{4}AIF/s, "audio/aiff"],
   [/^fLaC/, "audio/flac"],
   [/^#!AMR/, "audio/amr"],
+  [/^caff\0/, "audio/x-caf"],
 ];
 
 /** Returns null unless a file is a recording in a known format. @param {Blob} file @returns {Promise<Tracks | null>} */

@@ -79,7 +79,8 @@ func (c *speechCopy) forward(ctx context.Context, s samples, work string) (*soun
 		return nil, err
 	}
 	heard := new(sound.Sound)
-	return heard, convert.Sound(ctx, encoded, sound.Rate, heard)
+	_, err := convert.Open(ctx, encoded).Sound(ctx, sound.Rate, heard)
+	return heard, err
 }
 
 // deniedSpeech has the codes and the index of some recordings.
@@ -121,7 +122,7 @@ func (r *speechRow) count(d *deniedSpeech, own int, heard *sound.Sound, edit cli
 			r.others++
 		}
 	}
-	track := heard.Compare(d.codes[own])
+	track := heard.CompareAlone(d.codes[own])
 	if track.Share > 0.5 && scores[own] > 0 {
 		r.found++
 		if scores[own] >= sound.ClearScore {
@@ -154,7 +155,7 @@ func readSpeech(ctx context.Context, dir string) (minutes []samples, _ error) {
 		if ext := filepath.Ext(path); ext != ".flac" && ext != ".wav" || len(minutes) == mostMinutes {
 			continue
 		}
-		if err := convert.Sound(ctx, path, sound.Rate, &speech); err != nil {
+		if _, err := convert.Open(ctx, path).Sound(ctx, sound.Rate, &speech); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 		for speech.Len() >= minuteBytes && len(minutes) < mostMinutes {

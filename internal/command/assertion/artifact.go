@@ -103,8 +103,8 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
-	if file, ok := in.(io.ReaderAt); ok {
-		a.mime = mediatype.ByTracks(a.mime, file, whole)
+	if file, ok := in.(*os.File); ok {
+		a.mime = scan.Open(cmd.Context(), file.Name(), a.mime).MediaType()
 	}
 	a.digest, a.digestError = findDigest(start)
 	a.placeholder, a.pointer = placeholder(path, start, a.mime)

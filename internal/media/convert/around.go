@@ -2,6 +2,7 @@ package convert
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"image"
@@ -18,14 +19,12 @@ const (
 )
 
 // indexed lists the containers in which ffmpeg finds a time exactly. Others are read from their start.
-var indexed = []string{
-	"video/mp4", "video/x-m4v", "video/quicktime", "video/webm", "video/x-matroska", "video/matroska",
-}
+var indexed = []string{"mov", "matroska"}
 
 // Around passes to take, in order, the frames that a player shows within reach seconds of any of the
 // moments, which must be ascending. They are grey, and reduced to fit a size. take may keep them, and
-// gets the same pointer again for as long as the picture stays. Call [Video.Scan] for frames first.
-func (v *Video) Around(ctx context.Context, moments []float64, reach float64, size image.Point,
+// gets the same pointer again for as long as the picture stays. Call [Recording.Scan] for frames first.
+func (r *Recording) Around(ctx context.Context, moments []float64, reach float64, size image.Point,
 	take func(seconds float64, frame *image.Gray),
 ) error {
 	latest := -1.0
@@ -35,31 +34,31 @@ func (v *Video) Around(ctx context.Context, moments []float64, reach float64, si
 			take(seconds, frame)
 		}
 	}
-	for len(moments) > 0 && slices.Contains(indexed, v.MediaType) {
+	for len(moments) > 0 && slices.Contains(indexed, r.format) {
 		n := 1
 		for n < len(moments) && moments[n]-moments[n-1] < shortestSkip {
 			n++
 		}
-		if err := v.readFrom(ctx, moments[0]-reach, ticksAround(moments[:n], reach), size, once); err != nil {
-			break // some files can only be decoded with what their first frame says about the encoder
+		if err := r.readFrom(ctx, moments[0]-reach, ticksAround(moments[:n], reach), size, once); err != nil {
+			break // a frame is damaged, or needs what the first frame says about the encoder
 		}
 		moments = moments[n:]
 	}
 	if len(moments) == 0 {
 		return nil
 	}
-	return v.readFrom(ctx, 0, ticksAround(moments, reach), size, once)
+	return r.readFrom(ctx, 0, ticksAround(moments, reach), size, once)
 }
 
 // readFrom runs ffmpeg once. It skips to a time in seconds, if that is above 0.
-func (v *Video) readFrom(
+func (r *Recording) readFrom(
 	ctx context.Context, from float64, wanted selection, size image.Point, take func(float64, *image.Gray),
 ) error {
 	var input []string
 	clock := "PTS-STARTPTS"
 	if from > 0 {
 		// An accurate seek would drop a frame that has begun earlier and is still shown.
-		input = []string{"-xerror", "-noaccurate_seek", "-ss", fmt.Sprintf("%f", v.start+from)}
+		input = []string{"-xerror", "-noaccurate_seek", "-ss", fmt.Sprintf("%f", r.firstPicture+from)}
 		clock = fmt.Sprintf("PTS+%f/TB", from)
 	}
 	zoom := fmt.Sprintf("min(1,min(%d/(iw*sar),%d/ih))", size.X, size.Y)
@@ -68,7 +67,12 @@ func (v *Video) readFrom(
 		clock, ticksPerSecond, float64(wanted.ticks[0])/ticksPerSecond, strings.Join(wanted.terms, "+"), zoom)
 	limits := []string{"-r", fmt.Sprint(ticksPerSecond), "-frames:v", fmt.Sprint(len(wanted.ticks))}
 	output := slices.Concat(limits, filtered(greyFormat, filters))
-	return v.run(ctx, input, output, &greyStream{take: timed(wanted.ticks, take)}, "")
+	stream := greyStream{take: timed(wanted.ticks, take)}
+	err := r.readPictures(ctx, input, output, &stream, "")
+	if from <= 0 && stream.count == len(wanted.ticks) { // ffmpeg may still report a damaged frame
+		return nil
+	}
+	return cmp.Or(ctx.Err(), unreadableVideo(err))
 }
 
 // selection has some ticks in ascending order, and the terms of ffmpeg's expression for them.

@@ -1,109 +1,110 @@
 package convert
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// soundContainers are the formats from which sound is read.
-const soundContainers = videoContainers + ",mp3,aac,wav,flac,aiff,au,amr,ape,qcp"
-
-// Tracks describes the tracks of a recording.
-type Tracks struct {
-	Sound    int  // how many sound tracks it has
-	Pictures bool // it has moving pictures, and not just a cover
-	TooLong  bool
+// Heard says what [Recording.Sound] has decoded.
+type Heard struct {
+	Track    Track
+	Complete bool // false if the track goes on with something that could not be decoded
 }
 
-// ListTracks reads a recording without decoding it, and notes whether it lasts beyond so many seconds.
-// The path may be relative.
-func ListTracks(ctx context.Context, path string, mostSeconds int) (t Tracks, _ error) {
-	// The listing has a comment for each track, and a line for the first packet after the limit.
-	var listing tail
-	err := readSound(ctx, path, &listing, "-map", "0:a?", "-map", "0:V:0?", "-c", "copy",
-		"-ss", strconv.Itoa(mostSeconds), "-frames", "1", "-f", "framecrc", "-")
-	for line := range strings.Lines(string(listing)) {
-		switch line = strings.TrimSpace(line); {
-		case !strings.HasPrefix(line, "#"):
-			t.TooLong = true
-		case strings.HasSuffix(line, ": audio"):
-			t.Sound++
-		case strings.HasSuffix(line, ": video"):
-			t.Pictures = true
+// Sound writes the track that a player would play, as mono samples at a rate. Each is a signed
+// little-endian number of 16 bits. That track is the default one, or else the first, among those that
+// ffmpeg can decode. Wherever its timestamps have a gap, the samples have silence.
+func (r *Recording) Sound(ctx context.Context, rate int, samples io.Writer) (Heard, error) {
+	failure := cmp.Or(r.err, errors.New("it has none"))
+	for i, t := range r.soundsByPreference() {
+		written := counter{Writer: samples}
+		output := []string{
+			"-map", t.specifier(), "-af", timedSound(rate), "-ac", "1", "-ar", strconv.Itoa(rate),
+			"-flush_packets", "0", "-f", "s16le", "-",
+		}
+		err := r.read(ctx, nil, output, &written, "")
+		switch {
+		case ctx.Err() != nil || written.err != nil:
+			return Heard{}, cmp.Or(ctx.Err(), written.err)
+		case written.bytes > 0 || err == nil:
+			return Heard{t, r.hasAllSound(ctx, t, float64(written.bytes)/2/float64(rate))}, nil
+		case i == 0:
+			failure = err
 		}
 	}
-	return t, err
+	if errors.Is(failure, exec.ErrNotFound) {
+		return Heard{}, errors.New("sound needs the program ffmpeg, which is not installed")
+	}
+	return Heard{}, fmt.Errorf("ffmpeg cannot read its sound (%w)", failure)
 }
 
-// SoundDelay returns how many seconds after a video's first picture its first sound track begins. It is
-// negative if the sound begins first, and 0 if either track is empty. The path may be relative.
-func SoundDelay(ctx context.Context, path string) (float64, error) {
-	// Both are decoded, because a file that was cut can begin with packets that no player shows.
-	var listing tail
-	err := readSound(ctx, path, &listing, "-map", "0:V:0", "-map", "0:a:0",
-		"-vf", "trim=end_frame=1", "-af", "atrim=end_sample=1", "-f", "framecrc", "-")
-	units, starts := map[int]float64{}, map[int]float64{} // in seconds, by track
-	for line := range strings.Lines(string(listing)) {
-		var track int
-		var numerator, denominator, ticks float64
-		if _, err := fmt.Sscanf(line, "#tb %d: %f/%f", &track, &numerator, &denominator); err == nil {
-			units[track] = numerator / denominator
-		}
-		if _, err := fmt.Sscanf(line, "%d, %f,", &track, &ticks); err == nil {
-			starts[track] = ticks * units[track]
+// mostTried bounds the sound tracks that are tried in turn.
+const mostTried = 4
+
+func (r *Recording) soundsByPreference() []Track {
+	isOther := func(t Track) bool { return !t.isDefault || !t.isKnown }
+	preferred := slices.DeleteFunc(slices.Clone(r.Sounds), isOther)
+	for _, t := range r.Sounds {
+		if isOther(t) {
+			preferred = append(preferred, t)
 		}
 	}
-	if len(starts) < 2 {
-		return 0, err
-	}
-	return starts[1] - starts[0], err
+	return preferred[:min(len(preferred), mostTried)]
 }
 
-// Sound writes a recording's first sound track as mono samples at a rate, each a signed little-endian
-// number of 16 bits. The path may be relative.
-func Sound(ctx context.Context, path string, rate int, samples io.Writer) error {
-	return readSamples(ctx, path, rate, "anull", samples)
-}
-
-// SoundOfVideo is [Sound] with silence wherever the container pauses the track, so that the samples stay in
-// step with the pictures.
-func SoundOfVideo(ctx context.Context, path string, rate int, samples io.Writer) error {
-	const shortestGap, longestGap = 0.2, 60 // seconds; ffmpeg holds a whole gap in memory
-	// ffmpeg would also drop samples whose times overlap, although a player may play them. So the samples
-	// get new times, which only ever jump forward. Variable 0 has the end of the previous packet, 1 has the
-	// gap after it, and 2 the sum of all gaps.
+// timedSound returns the filters that fill the gaps of a track with silence.
+//
+// ffmpeg would also drop samples whose times overlap, although a player may play them. So the samples get
+// new times, which only ever jump forward. Variable 0 has the time of the first sample, 1 how late the
+// present packet is, 2 the silence that this adds, and 3 the sum of all silence. Packets that are merely
+// uneven therefore add silence only once. If the clock jumps back or far ahead, variable 0 follows it.
+func timedSound(rate int) string {
+	const shortestGap, longestGap, longestOverlap = 0.015, 60, 0.2 // seconds; ffmpeg holds a whole gap in memory
 	clock := strings.Join([]string{
-		"st(1,if(N,T-ld(0)))",
-		"st(0,T+S/SR)",
-		fmt.Sprintf("st(2,ld(2)+if(gt(ld(1),%g),min(ld(1),%d)))", shortestGap, longestGap),
-		"(N/SR+ld(2))/TB",
+		"st(0,if(N,ld(0),T))",
+		"st(1,T-ld(0)-N/SR-ld(3))",
+		fmt.Sprintf("st(2,if(gt(ld(1),%g),min(ld(1),%d)))", shortestGap, longestGap),
+		fmt.Sprintf("st(0,ld(0)+if(gt(ld(1),%d)+lt(ld(1),-%g),ld(1)-ld(2)))", longestGap, longestOverlap),
+		"st(3,ld(3)+ld(2))",
+		"(N/SR+ld(3))/TB",
 	}, ";")
-	filters := fmt.Sprintf("asetpts='%s',aresample,aformat=s16:%d:mono,aresample=async=1", clock, rate)
-	return readSamples(ctx, path, rate, filters, samples)
+	return fmt.Sprintf("asetpts='%s',aresample,aformat=s16:%d:mono,aresample=async=1:min_hard_comp=0.01", clock, rate)
 }
 
-func readSamples(ctx context.Context, path string, rate int, filters string, samples io.Writer) error {
-	return readSound(ctx, path, samples, "-map", "0:a:0", "-af", filters, "-ac", "1", "-ar", strconv.Itoa(rate),
-		"-flush_packets", "0", "-f", "s16le", "-")
+// counter counts the bytes that a writer has taken, and keeps its error.
+type counter struct {
+	io.Writer
+	bytes int64
+	err   error
 }
 
-func readSound(ctx context.Context, path string, stdout io.Writer, output ...string) error {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return err
+func (c *counter) Write(p []byte) (n int, _ error) {
+	n, c.err = c.Writer.Write(p)
+	c.bytes += int64(n)
+	return n, c.err
+}
+
+// SoundDelay returns how many seconds after a video's first picture one of its sound tracks begins. It is
+// negative if the sound begins first, and 0 if either track is empty.
+func (r *Recording) SoundDelay(ctx context.Context, t Track) (float64, error) {
+	// Both are decoded, because a file that was cut can begin with packets that no player shows.
+	output := []string{
+		"-map", "0:V:0", "-map", t.specifier(), "-vf", "trim=end_frame=1", "-af", "atrim=end_sample=1", "-f", "framecrc", "-",
 	}
-	switch err := FFmpeg(ctx, []string{"-format_whitelist", soundContainers}, path, output, stdout, ""); {
-	case errors.Is(err, exec.ErrNotFound):
-		return errors.New("sound needs the program ffmpeg, which is not installed")
-	case err != nil && ctx.Err() == nil:
-		return fmt.Errorf("ffmpeg cannot read its sound (%w)", err)
-	default:
-		return err
+	starts := map[int]float64{}
+	err := r.read(ctx, nil, output, packetLines(func(n int, start, _ float64) { starts[n] = start }), "")
+	switch {
+	case len(starts) == 2:
+		return starts[1] - starts[0], nil
+	case err != nil:
+		return 0, fmt.Errorf("ffmpeg cannot tell when its sound begins (%w)", cmp.Or(ctx.Err(), err))
 	}
+	return 0, nil
 }

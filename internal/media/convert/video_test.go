@@ -20,20 +20,20 @@ func TestAroundReadsTheFramesThatScanHasTimed(t *testing.T) {
 	// The picture brightens by ten levels in each second, and its pixels are twice as wide as high.
 	const clock = "-f lavfi -i color=s=32x32:r=10:d=20,geq=lum=16+N*219/255:cb=128:cr=128,setsar=2"
 	for _, c := range []struct {
-		name, mediaType, args string
-		tracks                int
+		name, args string
+		tracks     int
 	}{
-		{"plain.mp4", "video/mp4", clock, 1},
-		{"late-pictures.mkv", "video/x-matroska", "-f lavfi -i sine=d=1 -itsoffset 1.5 " + clock, 1},
-		{"stream.ts", "video/mp2t", clock, 1},
-		{"two-tracks.mp4", "video/mp4", clock + " -map 0 -map 0", 2},
+		{"plain.mp4", clock, 1},
+		{"late-pictures.mkv", "-f lavfi -i sine=d=1 -itsoffset 1.5 " + clock, 1},
+		{"stream.ts", clock, 1},
+		{"two-tracks.mp4", clock + " -map 0 -map 0", 2},
 	} {
-		video := convert.Video{Path: filepath.Join(t.TempDir(), c.name), MediaType: c.mediaType}
-		args := append(strings.Fields(c.args), "-c:v", "libx264", "-qp", "1", "-g", "30", video.Path)
+		path := filepath.Join(t.TempDir(), c.name)
+		args := append(strings.Fields(c.args), "-c:v", "libx264", "-qp", "1", "-g", "30", path)
 		if output, err := exec.CommandContext(t.Context(), ffmpeg, args...).CombinedOutput(); err != nil {
 			t.Fatalf("ffmpeg: %v: %s", err, output)
 		}
-		count := 0
+		video, count := convert.Open(t.Context(), path), 0
 		scanned, err := video.Scan(t.Context(),
 			convert.Pass{PerSecond: 1, Side: 8, Take: func(*image.Gray) { count++ }})
 		if err != nil || scanned.Aspect != 2 || count != 20 {
@@ -54,9 +54,9 @@ func TestAroundReadsTheFramesThatScanHasTimed(t *testing.T) {
 				c.name, len(distinct), err)
 		}
 		for _, limit := range []int{19, 25} {
-			want := convert.Probed{Tracks: c.tracks, TooLong: limit < 20}
-			if got := video.Probe(t.Context(), limit); got != want {
-				t.Errorf("%s: Probe(%d) = %+v, want %+v", c.name, limit, got, want)
+			if got := video.LastsBeyond(t.Context(), limit); got != (limit < 20) || len(video.Pictures) != c.tracks {
+				t.Errorf("%s: LastsBeyond(%d) = %t with %d tracks, want 20 seconds and %d tracks",
+					c.name, limit, got, len(video.Pictures), c.tracks)
 			}
 		}
 	}
@@ -82,22 +82,25 @@ func TestSoundDelayIsWhatAPlayerShows(t *testing.T) {
 		if output, err := write.CombinedOutput(); err != nil {
 			t.Fatalf("ffmpeg: %v: %s", err, output)
 		}
-		got, err := convert.SoundDelay(t.Context(), filepath.Join(dir, c.name))
+		video := convert.Open(t.Context(), filepath.Join(dir, c.name))
+		got, err := video.SoundDelay(t.Context(), video.Sounds[0])
 		if err != nil || math.Abs(got-c.want) > 0.1 {
 			t.Errorf("SoundDelay(%s) = %g, %v; want %g", c.name, got, err, c.want)
 		}
 	}
 }
 
-func TestSoundOfVideoFillsGapsAndDropsNothing(t *testing.T) {
+func TestSoundFillsGapsAndDropsNothing(t *testing.T) {
 	ffmpeg := testtier.Program(t, "ffmpeg")
 	t.Parallel()
 	const rate = 8000
 	for times, want := range map[string]float64{
-		"PTS+5/TB":            3,
-		"PTS+gt(T,1)*0.8/TB":  3.8,
-		"PTS+gt(T,1)*3000/TB": 63,
-		"PTS/2":               3,
+		"PTS+5/TB":                   3,
+		"PTS+gt(T,1)*0.8/TB":         3.8,
+		"PTS+gt(T,1)*3000/TB":        63,
+		"PTS+floor(T*2)*0.04/TB":     3.2, // as silence suppression leaves them
+		"PTS+mod(N/1024,2)*0.012/TB": 3,   // uneven packets
+		"PTS/2":                      3,
 	} {
 		path := filepath.Join(t.TempDir(), "sound.mkv")
 		write := exec.CommandContext(t.Context(), ffmpeg,
@@ -106,9 +109,9 @@ func TestSoundOfVideoFillsGapsAndDropsNothing(t *testing.T) {
 			t.Fatalf("ffmpeg: %v: %s", err, output)
 		}
 		var samples bytes.Buffer
-		err := convert.SoundOfVideo(t.Context(), path, rate, &samples)
+		_, err := convert.Open(t.Context(), path).Sound(t.Context(), rate, &samples)
 		if got := float64(samples.Len()) / 2 / rate; err != nil || math.Abs(got-want) > 0.01 {
-			t.Errorf("with the times %s, SoundOfVideo gave %g seconds and %v, want %g", times, got, err, want)
+			t.Errorf("with the times %s, Sound gave %g seconds and %v, want %g", times, got, err, want)
 		}
 	}
 }

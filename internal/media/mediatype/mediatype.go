@@ -44,7 +44,8 @@ func namedMediaTypes(found string) map[string]string {
 	case "video/mp4":
 		return map[string]string{".m4a": "audio/mp4"}
 	case unknownMediaType:
-		return map[string]string{".aac": "audio/aac", ".mp3": "audio/mpeg",
+		return map[string]string{".aac": "audio/aac", ".mp3": "audio/mpeg", ".mp2": "audio/mpeg",
+			".ac3": "audio/ac3", ".eac3": "audio/eac3",
 			".parquet": "application/vnd.apache.parquet", ".ts": transportStream}
 	}
 	return nil
@@ -55,7 +56,7 @@ func namedMediaTypes(found string) map[string]string {
 func Of(name string, start []byte) string {
 	found, _, _ := strings.Cut(mimetype.Detect(start).String(), ";")
 	if found == unknownMediaType {
-		found = broadcastMediaType(start)
+		found = recordingMediaType(start)
 	}
 	if named, ok := namedMediaTypes(found)[strings.ToLower(filepath.Ext(name))]; ok {
 		return named
@@ -63,13 +64,26 @@ func Of(name string, start []byte) string {
 	return found
 }
 
-// broadcastMediaType recognises the formats of camcorders and broadcasters, which the library does not know.
-func broadcastMediaType(start []byte) string {
-	const mxfHeader = "\x06\x0e\x2b\x34\x02\x05\x01\x01\x0d\x01\x02\x01\x01\x02"
-	switch {
-	case bytes.HasPrefix(start, []byte(mxfHeader)):
-		return "application/mxf"
-	case hasPackets(start, 0), hasPackets(start, 4): // .MTS and .m2ts put a time before each packet
+// recordingHeaders has the first bytes of the recordings that the library does not know.
+var recordingHeaders = map[string]string{
+	"\x06\x0e\x2b\x34\x02\x05\x01\x01\x0d\x01\x02\x01\x01\x02": "application/mxf",
+
+	"caff\x00\x01":         "audio/x-caf",
+	"riff\x2e\x91\xcf\x11": "audio/x-w64",
+	"RF64":                 "audio/wav",
+	"TTA1":                 "audio/x-tta",
+	"wvpk":                 "audio/x-wavpack",
+}
+
+// recordingMediaType recognises the formats of messengers, recorders and broadcasters that the library does
+// not know.
+func recordingMediaType(start []byte) string {
+	for header, mediaType := range recordingHeaders {
+		if bytes.HasPrefix(start, []byte(header)) {
+			return mediaType
+		}
+	}
+	if hasPackets(start, 0) || hasPackets(start, 4) { // .MTS and .m2ts put a time before each packet
 		return transportStream
 	}
 	return unknownMediaType

@@ -19,6 +19,7 @@ const (
 	sameSpeed     = 0.01 // speeds that differ by no more than this share count as equal
 	joinedSeconds = 0.5  // differences that are closer than this are reported as one
 	mostLag       = 0.5  // seconds by which the sound of a whole video may have moved
+	longestEdge   = 2    // seconds that may differ at the start or the end of an edited recording
 )
 
 // Compare compares the reader's sound with a signed code. The outcome is one of these:
@@ -41,6 +42,18 @@ func (s *Sound) CompareInVideo(c *Code) client.Track {
 	if unchanged && best.shifted(c.delay) {
 		r.Outcome = client.ComparedDifferent
 		r.Retimed = true
+	}
+	return r
+}
+
+// CompareAlone is like [Sound.Compare], for a file without pictures. Two callers behind one mailbox greeting
+// agree for most of their length, and nothing else tells them from an edited copy. So a long difference that
+// reaches the start or the end leaves only a ComparedSharedPart.
+func (s *Sound) CompareAlone(c *Code) client.Track {
+	best := s.bestComparison(c)
+	r := best.result()
+	if r.Outcome == client.ComparedDifferent && best.differsAtAnEdge() {
+		return client.Track{Outcome: client.ComparedSharedPart, Share: r.Share}
 	}
 	return r
 }
@@ -111,12 +124,26 @@ func (c *comparison) judge(check, shift int) {
 	}
 }
 
-// addDifference notes the time between two frames, as a player shows it, in tenths of a second.
-func (c *comparison) addDifference(from, to int) {
-	seconds := func(frame int) float64 {
-		return math.Round((max(c.delay, 0)+float64(frame)*c.own.pace.frames*frameSeconds)*10) / 10
+// secondsAt returns the time of a frame as a player shows it, in tenths of a second.
+func (c *comparison) secondsAt(frame int) float64 {
+	return math.Round((max(c.delay, 0)+float64(frame)*c.own.pace.frames*frameSeconds)*10) / 10
+}
+
+// differsAtAnEdge reports whether more than longestEdge seconds differ before the first hit, or after the last.
+func (c *comparison) differsAtAnEdge() bool {
+	run := c.runs[len(c.runs)-1]
+	first, last := c.secondsAt(c.runs[0][0].frame), c.secondsAt(run[len(run)-1].frame)
+	var before, after float64
+	for _, span := range c.differs {
+		before += max(0, min(span.To, first)-span.From)
+		after += max(0, span.To-max(span.From, last))
 	}
-	span := client.Span{From: seconds(from), To: seconds(to)}
+	return max(before, after) > longestEdge
+}
+
+// addDifference notes the time between two frames.
+func (c *comparison) addDifference(from, to int) {
+	span := client.Span{From: c.secondsAt(from), To: c.secondsAt(to)}
 	if n := len(c.differs); n > 0 && span.From < c.differs[n-1].To+joinedSeconds {
 		c.differs[n-1].To = max(c.differs[n-1].To, span.To)
 		return

@@ -58,10 +58,12 @@ type vector struct {
 	Hiss, Speed float64
 	Delay       float64
 	InVideo     bool // the frames have shown a whole copy
+	Alone       bool // the file has no pictures
 
 	Outcome           client.Comparison
 	Retimed, Extended bool
 	At                []float64 // a second in each span that differs
+	Longest           float64   // seconds of such a span, if that is more than 1.6
 }
 
 func vectors(t *testing.T) []vector {
@@ -94,7 +96,7 @@ func (v *vector) samples() (all voice.Samples) {
 func (v *vector) check(t *testing.T, got client.Track) {
 	t.Helper()
 	located := slices.EqualFunc(got.Differs, v.At, func(s client.Span, at float64) bool {
-		return s.From <= at && at <= s.To && s.To-s.From < 1.6
+		return s.From <= at && at <= s.To && s.To-s.From < max(1.6, v.Longest)
 	})
 	if got.Outcome != v.Outcome || got.Retimed != v.Retimed || got.Extended != v.Extended || !located {
 		t.Errorf("comparing %s gave %+v, want %+v", v.Name, got, *v)
@@ -106,9 +108,12 @@ func TestCopiesAreCompared(t *testing.T) {
 	for _, v := range vectors(t) {
 		heard := listen(t, v.samples())
 		heard.Delay = v.Delay
-		if v.InVideo {
+		switch {
+		case v.InVideo:
 			v.check(t, heard.CompareInVideo(code))
-		} else {
+		case v.Alone:
+			v.check(t, heard.CompareAlone(code))
+		default:
 			v.check(t, heard.Compare(code))
 		}
 	}

@@ -38,7 +38,7 @@ type Found struct {
 // Ask searches a node for the file's copies, and compares the file with them. If that fails, it returns
 // the error together with a result that says so, with which the exact file can still be weighed.
 func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Filter) (Found, error) {
-	if f.whole.Bits == 0 && f.sound.marks == nil {
+	if !f.hasPictures() && f.sound.marks == nil {
 		found := Found{unsearched: f.unsearched, SoundUnsearched: f.sound.unsearched()}
 		if found.SoundUnsearched && f.unsearched != position.SearchFailed && f.unsearched != position.SearchUnsupported {
 			found.unsearched = position.SearchUnheard

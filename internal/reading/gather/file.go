@@ -1,7 +1,7 @@
 // Package gather leads from a reader's file to the answer about it. `mir lookup` and package reader
 // both use it, and pages/js/evidence.js takes the same steps in JavaScript.
 //
-//  1. [Read] makes the file's content codes. This needs no node, so it is done once, however many
+//  1. [Of] makes the file's content codes. This needs no node, so it is done once, however many
 //     nodes are tried.
 //  2. [File.Ask] sends the codes to one node (search.go), and compares the file with the detail codes of
 //     the matches (compare.go), or with their frames and sound (frames.go, sound.go).
@@ -15,9 +15,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"mirnode/client"
+	"mirnode/internal/media/convert"
 	"mirnode/internal/media/extent"
 	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness/scan"
@@ -35,20 +35,14 @@ type File struct {
 	picture    *keypoint.Copy // nil for a video
 	video      *scan.Video    // nil for a picture
 	extent     extent.Extent  // how much of the file the picture shows
-	whole      iscc.Code      // it has no bits if there is no search
+	whole      iscc.Code      // it has no bits if ffmpeg cannot make it, or if there is no search
 	further    scan.Codes
 	sound      soundTrack
 	unsearched position.Search // why there is no search
 	warnings   []string
 }
 
-// Read makes the codes of a file with a media type like image/jpeg. The path is "" for a file that
-// cannot be read again. A file without codes can still be looked up by its hash.
-func Read(ctx context.Context, path, mediaType string) *File {
-	return Of(ctx, scan.NewFile(path, mediaType))
-}
-
-// Of makes the codes of a file that the caller may have decoded already, and is otherwise like [Read].
+// Of makes the codes of a file. A file without codes can still be looked up by its hash.
 func Of(ctx context.Context, scanned *scan.File) *File {
 	f := &File{path: scanned.Path()}
 	mediaType := scanned.MediaType()
@@ -67,18 +61,15 @@ func Of(ctx context.Context, scanned *scan.File) *File {
 	return f
 }
 
-func (f *File) checkRegular() error {
-	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
-		return errors.New("it comes from a pipe: name the file instead")
-	}
-	return nil
-}
+// hasPictures reports whether the file is searched for by what it shows.
+func (f *File) hasPictures() bool { return f.picture != nil || f.video != nil }
 
 func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
-	if err := f.checkRegular(); err != nil {
+	if err := decoded.CheckRegular(); err != nil {
 		return err
 	}
-	if f.whole, err = decoded.Code(ctx); err != nil {
+	f.whole, err = decoded.Code(ctx)
+	if err != nil && !errors.Is(err, convert.ErrNoSignature) { // a video's frames find it without its own code
 		return err
 	}
 	if f.further, err = decoded.Ask(ctx); err != nil {
@@ -95,7 +86,7 @@ func (f *File) makeCodes(ctx context.Context, decoded *scan.File) (err error) {
 
 // Codes returns the codes that a search sends first, or the zero value if the file has none.
 func (f *File) Codes() client.Codes {
-	if f.whole.Bits == 0 {
+	if !f.hasPictures() {
 		return client.Codes{}
 	}
 	return f.codesWith(f.further)
@@ -103,7 +94,9 @@ func (f *File) Codes() client.Codes {
 
 func (f *File) codesWith(further scan.Codes) client.Codes {
 	codes := QueryOf(further)
-	codes.Code = f.whole.String()
+	if f.whole.Bits > 0 {
+		codes.Code = f.whole.String()
+	}
 	if f.picture != nil {
 		codes.Keypoints = keypoint.FormatWords(f.picture.Words())
 	}

@@ -47,7 +47,7 @@ func (f *File) SearchSound(ctx context.Context) {
 	f.sound.wanted = true
 	switch err := f.makeMarks(ctx); {
 	case err == nil:
-	case f.whole.Bits == 0:
+	case !f.hasPictures():
 		f.Unreadable = err
 		if !errors.Is(err, scan.ErrPlainSound) { // nothing has failed if there is nothing to search for
 			f.unsearched = position.SearchFailed
@@ -58,7 +58,7 @@ func (f *File) SearchSound(ctx context.Context) {
 }
 
 func (f *File) makeMarks(ctx context.Context) error {
-	if err := f.checkRegular(); err != nil {
+	if err := f.sound.file.CheckRegular(); err != nil {
 		return err
 	}
 	heard, err := f.sound.listen(ctx)
@@ -79,7 +79,7 @@ func (f *File) makeMarks(ctx context.Context) error {
 // searchWithSound searches by a file's pictures, and then by its sound if the reader has agreed to that.
 // The marks go in a request of their own, so that they are sent only once for all framings of a video.
 func (f *File) searchWithSound(ctx context.Context, node Node, filter client.Filter) (found Found, err error) {
-	if f.whole.Bits > 0 {
+	if f.hasPictures() {
 		found, err = f.searchAllFramings(ctx, node, filter)
 	}
 	if err != nil || f.sound.marks == nil {
@@ -89,7 +89,7 @@ func (f *File) searchWithSound(ctx context.Context, node Node, filter client.Fil
 	if refusedWith(err, http.StatusBadRequest, http.StatusNotFound, http.StatusMethodNotAllowed) {
 		err = errNoSoundSearch
 	}
-	if err != nil || f.whole.Bits == 0 {
+	if err != nil || !f.hasPictures() {
 		return heard, err
 	}
 	addCandidates(&found.Similar, &heard.Similar)

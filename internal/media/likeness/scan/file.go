@@ -2,8 +2,11 @@ package scan
 
 import (
 	"context"
+	"errors"
 	"image"
+	"os"
 
+	"mirnode/internal/media/convert"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/picture"
@@ -32,8 +35,9 @@ type File struct {
 	picture picture.Picture
 	err     error // why the picture cannot be decoded
 
-	video    *Video
-	videoErr error
+	recording *convert.Recording // see tracks
+	video     *Video
+	videoErr  error
 }
 
 // NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
@@ -44,6 +48,17 @@ func (f *File) Path() string { return f.path }
 
 // MediaType returns the type that [NewFile] was given.
 func (f *File) MediaType() string { return f.mediaType }
+
+// CheckRegular returns an error unless the file can be read again, which a pipe cannot.
+func (f *File) CheckRegular() error {
+	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
+		return errors.New("it comes from a pipe: name the file instead")
+	}
+	return nil
+}
+
+// Forget frees what was decoded, since one command can name thousands of files.
+func (f *File) Forget() { *f = File{OnLongVideo: f.OnLongVideo, path: f.path, mediaType: f.mediaType} }
 
 // decode fills in f.picture, unless that was tried before.
 func (f *File) decode(ctx context.Context) error {
@@ -67,12 +82,16 @@ func (f *File) Picture(ctx context.Context) (*image.Gray, error) {
 }
 
 // Code returns the file's own content code, or likeness.ErrBlank. For a large picture, it can differ
-// from the exact code of media.Code by a few bits.
+// from the exact code of media.Code by a few bits. After convert.ErrNoSignature, a video still has all its
+// other codes.
 func (f *File) Code(ctx context.Context) (iscc.Code, error) {
 	if media.IsVideo(f.mediaType) {
 		video, err := f.Video(ctx)
 		if err != nil {
 			return iscc.Code{}, err
+		}
+		if video.code.Bits == 0 {
+			return iscc.Code{}, convert.ErrNoSignature
 		}
 		return video.code, nil
 	}
@@ -117,7 +136,8 @@ func (f *File) Ask(ctx context.Context) (Codes, error) {
 }
 
 // All returns what Code, Publish and Ask return, in less time and without a video's other framings. A
-// picture with too little detail is no error here: its own code is blank.
+// picture with too little detail is no error here: its own code is blank. That of a video has no bits if
+// ffmpeg cannot make it.
 func (f *File) All(ctx context.Context) (own iscc.Code, published, asked Codes, err error) {
 	if !media.IsVideo(f.mediaType) {
 		if err := f.decode(ctx); err != nil {

@@ -1,4 +1,4 @@
-// Package scan makes all the codes of a file that is signed or looked up. Start with [NewFile]. Nodes
+// Package scan makes all the codes of a file that is signed or looked up. Start with [Open]. Nodes
 // never use this package.
 package scan
 

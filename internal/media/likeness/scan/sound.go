@@ -3,11 +3,11 @@ package scan
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/media/attachment"
-	"mirnode/internal/media/convert"
 	"mirnode/internal/media/sound"
 	"mirnode/iscc/media"
 )
@@ -24,11 +24,14 @@ func IsSound(mediaType string) bool {
 // IsRecording reports whether files of a media type are videos or sound.
 func IsRecording(mediaType string) bool { return media.IsVideo(mediaType) || IsSound(mediaType) }
 
-// Sound is the first sound track of a recording. It is empty if the recording has none.
+// Sound is the sound that a player would play. It is empty if the recording has none.
 type Sound struct {
 	sound.Sound
+	// Track is the number of the track that was decoded, counting from 1 among so many sound Tracks.
+	Track, Tracks int
 
-	partial bool // the file has further tracks, which nothing compares
+	partial     bool // the file has further tracks, or further sound, which nothing compares
+	hasPictures bool
 }
 
 // Sound decodes the sound of a recording, each time that it is called.
@@ -36,34 +39,29 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 	if !IsRecording(f.mediaType) {
 		return nil, media.ErrOther
 	}
-	tracks, err := convert.ListTracks(ctx, f.path, 60*sound.MostMinutes)
-	s := &Sound{partial: tracks.Sound > 1 || tracks.Pictures && IsSound(f.mediaType)}
-	decode := convert.Sound
-	switch {
-	case err != nil:
-		return nil, err
-	case tracks.Sound == 0:
+	file := f.tracks(ctx)
+	s := &Sound{Tracks: len(file.Sounds), hasPictures: len(file.Pictures) > 0}
+	if s.Tracks == 0 && file.Err() == nil {
 		return s, nil
-	case tracks.TooLong:
-		return nil, sound.ErrTooLong
-	case tracks.Pictures && media.IsVideo(f.mediaType):
-		decode = convert.SoundOfVideo
-		if s.Delay, err = convert.SoundDelay(ctx, f.path); err != nil {
-			return nil, err
-		}
 	}
-	if err := decode(ctx, f.path, sound.Rate, s); err != nil {
-		if s.Seconds() > 60*sound.MostMinutes-1 { // the file's own times were wrong, and ffmpeg saw only a closed pipe
-			err = sound.ErrTooLong
-		}
+	if file.LastsBeyond(ctx, 60*sound.MostMinutes) {
+		return nil, sound.ErrTooLong
+	}
+	heard, err := file.Sound(ctx, sound.Rate, s)
+	if err != nil {
 		return nil, err
 	}
-	return s, nil
+	s.Track = slices.Index(file.Sounds, heard.Track) + 1
+	s.partial = s.Tracks > 1 || !heard.Complete || (s.hasPictures && IsSound(f.mediaType))
+	if s.hasPictures {
+		s.Delay, err = file.SoundDelay(ctx, heard.Track)
+	}
+	return s, err
 }
 
 // CompareParts compares the sound with the parts of a signed code, of which there may be none. The result
 // is empty if neither side has any sound to compare. Its outcome is ComparedUnknown if only one side has,
-// if the code is malformed, or if the first track agrees and the file has others. wholeVideo means
+// if the code is malformed, or if the track agrees and the file has other sound. wholeVideo means
 // that the frames have shown a whole copy.
 func (s *Sound) CompareParts(parts [][]byte, wholeVideo bool) client.Track {
 	if len(parts) == 0 && !s.partial && s.Steady() {
@@ -74,8 +72,11 @@ func (s *Sound) CompareParts(parts [][]byte, wholeVideo bool) client.Track {
 		return client.Track{Outcome: client.ComparedUnknown}
 	}
 	compare := s.Compare
-	if wholeVideo {
+	switch {
+	case wholeVideo:
 		compare = s.CompareInVideo
+	case !s.hasPictures:
+		compare = s.CompareAlone
 	}
 	track := compare(code)
 	if s.partial && (track.Outcome == client.ComparedNoDifference || track.Outcome == client.ComparedCropped) {

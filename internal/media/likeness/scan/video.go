@@ -19,9 +19,8 @@ var errSeveralTracks = errors.New("it has several video tracks, of which only on
 // Video is what remains of a video after it was decoded once: up to 8 MB, and 30 MB for each of up to
 // two hours. It is safe for concurrent use.
 type Video struct {
-	file     convert.Video
-	tracks   int // of moving pictures
-	code     iscc.Code
+	file     *convert.Recording
+	code     iscc.Code // it has no bits if ffmpeg cannot make it
 	film     likeness.Film
 	reframed []*likeness.Film
 	outline  footage.Outline
@@ -39,13 +38,11 @@ func (f *File) Video(ctx context.Context) (*Video, error) {
 }
 
 func (f *File) readVideo(ctx context.Context) (*Video, error) {
-	v := &Video{file: convert.Video{Path: f.path, MediaType: f.mediaType}}
-	probed := v.file.Probe(ctx, footage.MaxSeconds)
-	v.tracks = probed.Tracks
-	if probed.TooLong && v.file.Probe(ctx, convert.LongestVideo).TooLong {
+	v := &Video{file: f.tracks(ctx)}
+	if v.file.LastsBeyond(ctx, convert.LongestVideo) {
 		return nil, errors.New("it lasts more than ten hours")
 	}
-	if probed.TooLong && f.OnLongVideo != nil {
+	if f.OnLongVideo != nil && v.file.LastsBeyond(ctx, footage.MaxSeconds) {
 		f.OnLongVideo()
 	}
 	scanned, err := v.file.Scan(ctx, convert.Pass{
@@ -58,12 +55,8 @@ func (f *File) readVideo(ctx context.Context) (*Video, error) {
 	if err != nil {
 		return nil, err
 	}
-	signature, err := media.ReadSignature(scanned.Signature)
-	if err != nil {
+	if err := v.makeCode(scanned.Signature); err != nil {
 		return nil, err
-	}
-	if v.code = iscc.OfFrames(signature); v.code.Blank() {
-		return nil, likeness.ErrBlank
 	}
 	v.reframed = v.film.Reframed()
 	v.outline.Aspect = scanned.Aspect
@@ -71,6 +64,25 @@ func (f *File) readVideo(ctx context.Context) (*Video, error) {
 		v.outline.Framings = append(v.outline.Framings, other.Box())
 	}
 	return v, nil
+}
+
+// makeCode computes the video's own code, if there is a signature. It returns likeness.ErrBlank if the video
+// shows too little to be recognised.
+func (v *Video) makeCode(signature []byte) error {
+	if signature == nil {
+		if len(askedOf(&v.film).List) == 0 {
+			return likeness.ErrBlank
+		}
+		return nil
+	}
+	frames, err := media.ReadSignature(signature)
+	if err != nil {
+		return err
+	}
+	if v.code = iscc.OfFrames(frames); v.code.Blank() {
+		return likeness.ErrBlank
+	}
+	return nil
 }
 
 // Frames returns the frames that a signer may attach, as [footage.Encode] does.
@@ -82,7 +94,7 @@ func (v *Video) Frames(ctx context.Context) ([][]byte, error) {
 // returns an error instead of finding no difference if a player might show another track.
 func (v *Video) Compare(ctx context.Context, attached [][]byte) (footage.Result, error) {
 	result, err := footage.Compare(footage.ParseAll(attached), &v.outline, v.source(ctx))
-	if result.Outcome == detail.NoDifference && v.tracks != 1 {
+	if result.Outcome == detail.NoDifference && len(v.file.Pictures) != 1 {
 		return footage.Result{Outcome: detail.Unknown}, errSeveralTracks
 	}
 	return result, err

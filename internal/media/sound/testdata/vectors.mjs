@@ -10,7 +10,9 @@ function hear(base64) {
 const { part, recordings, vectors, delay } = await json(process.stdin);
 const [original, ...copies] = await Promise.all(recordings.map(hear));
 const code = parse([Buffer.from(part, "base64")]);
-const heard = await Promise.all(copies.map((copy, i) => compare({ ...copy, delay: vectors[i].Delay }, code)));
+const heard = await Promise.all(
+  copies.map((copy, i) => compare({ ...copy, delay: vectors[i].Delay }, code, vectors[i].Alone)),
+);
 const results = heard.map((one, i) => inVideo(one, vectors[i].InVideo ? { outcome: "no-difference" } : undefined));
 const codes = Buffer.concat([...(await encode({ ...original, delay })), askedMarks(original)]).toString("base64");
 console.log(JSON.stringify({ codes, results }));

@@ -1,0 +1,47 @@
+package scan
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"mirnode/internal/media/convert"
+	"mirnode/iscc/media"
+)
+
+// These have the other media type of a container that turns out to have only sound, or to have pictures.
+// A video's type that is not listed only changes its first part.
+var (
+	withoutPictures = map[string]string{
+		"video/quicktime": "audio/mp4", "video/x-m4v": "audio/mp4", "video/x-ms-asf": "audio/x-ms-wma",
+		"application/mxf": "audio/x-mxf",
+	}
+	withPictures = map[string]string{
+		"audio/mp4": "video/mp4", "audio/x-m4a": "video/mp4", "application/ogg": "video/ogg",
+	}
+)
+
+// Open is [NewFile] for a type that package mediatype has found. The first bytes of a container often do not
+// show whether it has a video or only sound, so ffmpeg's list of tracks decides that. Without ffmpeg, and
+// for a file that it cannot read, the type stays as it is.
+func Open(ctx context.Context, path, found string) *File {
+	f := NewFile(path, found)
+	if (!media.IsVideo(found) && withPictures[found] == "") || f.CheckRegular() != nil {
+		return f
+	}
+	switch tracks := f.tracks(ctx); {
+	case len(tracks.Pictures) > 0:
+		f.mediaType = cmp.Or(withPictures[found], found)
+	case len(tracks.Sounds) > 0:
+		f.mediaType = cmp.Or(withoutPictures[found], strings.Replace(found, "video/", "audio/", 1))
+	}
+	return f
+}
+
+// tracks lists the tracks of a recording on first use.
+func (f *File) tracks(ctx context.Context) *convert.Recording {
+	if f.recording == nil {
+		f.recording = convert.Open(ctx, f.path)
+	}
+	return f.recording
+}
