@@ -34,7 +34,7 @@ var layers = [][]string{
 		"observer",
 	},
 	{"internal/rules"},
-	{"api", "docs", "pages", "words", "internal/reading", "reader"},
+	{"api", "docs", "pages", "words", "internal/reading", "internal/signing", "reader"},
 	{"node"},
 	{"internal/testkit", "bench", "cluster", "configs", "conformance"},
 	{"cmd", "internal/command", "test"},

@@ -158,7 +158,7 @@ func TestACheckFindsWhatStandsInTheWay(t *testing.T) {
 		{"ISSUED_BY", "taken", "", client.FileStatus{}},
 		{"ISSUED_BY", "our copy", codes[0], client.FileStatus{}},
 		{"METHOD", "fake", codes[1], client.FileStatus{}},
-		{"ISSUED_BY", "ours", "", client.FileStatus{Assertion: signed, Lacks: []protocol.Kind{protocol.KindFurtherCodes, protocol.KindDetailCode, protocol.KindAttachment}}},
+		{"ISSUED_BY", "ours", "", client.FileStatus{Assertion: signed, Published: []string{"code"}, Lacks: []protocol.Kind{protocol.KindFurtherCodes, protocol.KindDetailCode, protocol.KindAttachment}}},
 		{"ISSUED_BY", "mistake", "", client.FileStatus{Revoked: revoked}},
 		{"ISSUED_BY", "fake", "", client.FileStatus{Opposite: &related{ID: denied, Domain: "news.example"}}},
 		{"NOT_ISSUED_BY", "ours", "", client.FileStatus{Opposite: &related{ID: signed, Domain: "news.example"}}},

@@ -8732,6 +8732,7 @@ components:
         hash: {$ref: '#/components/schemas/AnyCaseHash'}
         assertion: {type: string, description: The ID of the issuer's active assertion of the type}
         lacks: {type: array, items: {type: string}, description: The kinds of code that the issuer has not published for that assertion. `attachment` stands for the keypoints of a picture or the codes of a recording}
+        published: {type: array, items: {type: string}, description: 'What readers get for that assertion: `code`, `further`, `detail` and the names of attachments. It includes what the assertion inherits, apart from keypoints and sound that no search leads to'}
         revoked: {type: string, description: The ID of an assertion of the type that the issuer has revoked}
         opposite: {$ref: '#/components/schemas/RelatedAssertion'}
         denied: {type: array, maxItems: 10, items: {$ref: '#/components/schemas/RelatedAssertion'}, description: 'The most similar files that the issuer or its domain has denied, for a closer comparison. It is left out if the file itself is denied, or if more than ten match strongly'}

@@ -7,7 +7,7 @@
 //     (sidecar.go, pictures.go). Unchanged files are neither read nor downloaded again (cache.go).
 //  2. The others are hashed, each picture is chosen by all its credits (whose.go), and the home node says
 //     which files are signed already (prepare.go).
-//  3. The codes that are needed are computed, on all cores.
+//  3. The codes that are needed are computed, on all cores (codes.go).
 //  4. The home compares the codes with the issuer's denials and with other domains' claims (sign.go).
 //  5. The IDs of the new assertions are synced to the run's list (journal.go). After a crash, that list
 //     may name assertions that never arrived, but it lacks none that did.
@@ -32,7 +32,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/media/attachment"
+	"mirnode/internal/signing"
 	"mirnode/protocol"
 )
 
@@ -55,8 +55,8 @@ type Signer interface {
 	// Redate returns the body that supersedes an assertion with one that has the article's date,
 	// and the new ID.
 	Redate(old string, article Article) (body any, id string, err error)
-	// Sign returns the body that consists of a payload and its signature.
-	Sign(payload []byte) (body any, err error)
+	// SignCode returns the body that adds a code to a statement.
+	SignCode(record signing.Record, statement signing.Statement) (body any, err error)
 }
 
 // Account says for whom a command acts.
@@ -72,11 +72,8 @@ type Options struct {
 	Account
 	Selection
 	Type protocol.AssertionType
-	// Codes has the kinds of code to publish. Without any, no file is compared with similar ones.
-	Codes []protocol.Kind
-	// Recordings extends detail codes to the frames of videos, and to sound. These reveal something about
-	// faces and words, so a job that has asked for the detail codes of pictures does not get them.
-	Recordings bool
+	// Consent says which codes to publish. Without Copies, no file is compared with similar ones.
+	Consent signing.Consent
 	// Hosts may be asked for files, besides the issuer's verified domain. Delay is the least time
 	// between two requests to a website.
 	Hosts []string
@@ -100,12 +97,10 @@ type Facts struct {
 	Placeholder string `json:"placeholder,omitzero"`
 	Icon        bool   `json:"icon,omitzero"` // it is too small to be an article's picture
 
-	Credits []string        `json:"credits,omitempty"`
-	Without []protocol.Kind `json:"without,omitempty"` // the kinds of code for which it has too little detail
-	Codes   *codes          `json:"codes,omitzero"`    // kept only until they are published
-	Detail  []byte          `json:"detail,omitempty"`  // its detail code, likewise
-	// Attachments are kept until all of them are published.
-	Attachments []attachment.Named `json:"attachments,omitempty"`
+	Credits []string `json:"credits,omitempty"`
+	// Asked has the codes by which similar files are found. It is kept only until the file's codes are published.
+	Asked *client.Codes `json:"asked,omitzero"`
+	Made  signing.Codes `json:"made,omitempty"` // see [signing.Codes.Forget]
 }
 
 // file is one file on its way through a run.
@@ -182,7 +177,7 @@ func Sign(cmd *cobra.Command, o Options, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	if len(o.Codes) == 0 && o.Type == protocol.IssuedBy {
+	if !o.Consent.Copies && o.Type == protocol.IssuedBy {
 		r.report.note("warning: without content codes, this run cannot recognise copies of the files that you have " +
 			"denied or that others have claimed.")
 	}

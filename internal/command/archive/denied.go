@@ -64,7 +64,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 		s.Opposite = nil
 	case shown[i].Match == position.MatchDiffers:
 		command := "mir assert FILE --type ISSUED_BY"
-		if slices.Contains(r.Codes, protocol.KindDetailCode) {
+		if r.Consent.Detail {
 			command += " --detail-code" // without it, copies of the fake would match this picture too
 		}
 		r.settle(f, heldBack, fmt.Sprintf("looks like a file that you have denied (%s), but differs from it; if it "+
@@ -132,11 +132,11 @@ func shownOf(matches []client.Match) []*position.Said {
 // The denial stands in any case, so a failure is only a warning. It reports whether it has named any.
 func WarnOfClaims(cmd *cobra.Command, node *cli.Client, name, hash string, file *scan.File) bool {
 	own, _, asked, err := file.All(cmd.Context())
-	if err != nil || own.Blank() { // the signer has been told that the file has no codes
+	if err != nil || (own.Bits > 0 && own.Blank()) { // the signer has been told that the file has no codes
 		return false
 	}
 	h := &home{cmd: cmd, node: node}
-	statuses, err := h.check(protocol.NotIssuedBy, []question{{Hash: hash, Codes: new(queryOf(own, asked))}})
+	statuses, err := h.check(protocol.NotIssuedBy, []question{{Hash: hash, Codes: new(asked.Search(own))}})
 	if err != nil {
 		cli.Note(cmd, "warning: %s is not compared with your claims: %s.", name, cli.FaultOf(err).Message)
 		return false

@@ -37,6 +37,9 @@ func newHome(cmd *cobra.Command, node *cli.Client) *home {
 	return &home{cmd: cmd, node: node}
 }
 
+var errNoBatches = cli.Rejected(cli.WithHint("the issuer's home node is too old to accept batches",
+	"Ask its operator to upgrade it. Until then, name each file."))
+
 // post sends a request to one of the routes that older nodes lack.
 func post[T any](h *home, path string, body any) (*T, error) {
 	answer, _, err := cli.Send[T](h.node, http.MethodPost, path, body)
@@ -44,8 +47,7 @@ func post[T any](h *home, path string, body any) (*T, error) {
 		return answer, nil
 	}
 	if refusal := cli.FaultOf(err).Refusal; refusal != nil && refusal.Status == http.StatusMethodNotAllowed {
-		return nil, cli.Rejected(cli.WithHint("the issuer's home node is too old to accept batches",
-			"Ask its operator to upgrade it. Until then, name each file."))
+		return nil, errNoBatches
 	}
 	if fault := cli.FaultOf(err); fault.Refusal != nil && strings.Contains(fault.Message, "supersession") {
 		return nil, cli.Rejected(cli.WithHint("the issuer's home node is too old for --add-dates",

@@ -2,16 +2,11 @@ package archive
 
 import (
 	"cmp"
-	"encoding/hex"
 	"fmt"
-	"net/http"
 	"slices"
-	"time"
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/media/attachment"
-	"mirnode/iscc"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
@@ -28,6 +23,11 @@ func (r *run) sign(files []*file) error {
 			r.report.note("warning: %s has no content code, so it is not compared with other files, and only "+
 				"exact copies of it are found: %v.", f.name, f.uncoded)
 		}
+		for _, family := range r.openFamilies(f) {
+			if caution := f.cached.Facts.Made[family].Caution; caution != "" {
+				r.report.note("warning: %s %s.", f.name, caution)
+			}
+		}
 		if r.Type == protocol.NotIssuedBy {
 			for _, warning := range claimWarnings(r.cmd, f.name, f.status.Claimed) {
 				r.report.note("%s", warning)
@@ -40,7 +40,7 @@ func (r *run) sign(files []*file) error {
 			assertions = append(assertions, r.dateWrite(f))
 		case r.approved != nil && f.status.Assertion == "" && !r.approved[hash]:
 			r.settle(f, leftOut, "was not in the summary that you agreed to")
-		case f.status.Assertion != "" && !slices.ContainsFunc(r.missingCodes(f), f.cached.Facts.has):
+		case f.status.Assertion != "" && len(r.missingRecords(f)) == 0:
 			r.settle(f, signedBefore, "")
 		case !r.DryRun && f.status.Assertion == "":
 			assertions = append(assertions, r.assertionWrite(f))
@@ -66,9 +66,9 @@ func (r *run) check(files []*file, withCodes bool) error {
 	for i, f := range files {
 		questions[i].Hash = f.cached.Facts.Hash
 		saysWhose := r.Type == protocol.IssuedBy || r.Type == protocol.NotIssuedBy
-		compared := withCodes && len(r.Codes) > 0 && saysWhose && f.status.Assertion == ""
-		if compared && f.cached.Facts.Codes != nil {
-			questions[i].Codes = &f.cached.Facts.Codes.Asked
+		compared := withCodes && r.Consent.Copies && saysWhose && f.status.Assertion == ""
+		if compared {
+			questions[i].Codes = f.cached.Facts.Asked
 		}
 	}
 	statuses, err := r.home.check(r.Type, questions)
@@ -92,7 +92,7 @@ func (r *run) check(files []*file, withCodes bool) error {
 	for _, f := range unsettled(files) {
 		if reason := r.objection(&f.status); reason != "" {
 			r.settle(f, heldBack, reason)
-		} else if f.status.Assertion != "" && len(r.missingCodes(f)) == 0 && (!r.AddDates || !r.lacksDate(f)) {
+		} else if f.status.Assertion != "" && len(r.openFamilies(f)) == 0 && (!r.AddDates || !r.lacksDate(f)) {
 			r.settle(f, signedBefore, "")
 		}
 	}
@@ -133,11 +133,11 @@ func (r *run) assertionWrite(f *file) *write {
 			r.fail(f, err)
 			return
 		}
-		codedVideo := media.IsVideo(f.cached.Facts.Type) && f.cached.Facts.Codes != nil
+		codedVideo := media.IsVideo(f.cached.Facts.Type) && f.cached.Facts.Asked != nil
 		if r.Type == protocol.NotIssuedBy && codedVideo && len(f.status.Claimed) == 0 {
 			r.genuineSuggested.Do(func() { SuggestGenuine(r.cmd, f.name) })
 		}
-		f.status = client.FileStatus{Assertion: w.id, Lacks: r.Codes}
+		f.status = client.FileStatus{Assertion: w.id, Published: []string{}}
 		f.created = true
 		r.journal.addReceipt(result.Proven)
 		r.settle(f, signed, "")
@@ -155,135 +155,4 @@ func (r *run) noteAssertions(writes []*write) error {
 		r.report.note("This run is called %s.", r.journal.name)
 	}
 	return nil
-}
-
-// sendCodes publishes the codes of the files that have just been signed, and of those that lacked them.
-func (r *run) sendCodes(files []*file) error {
-	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return f.settled && !f.created })
-	var writes []*write
-	refused := map[*file]error{}
-	for _, f := range files {
-		writes = append(writes, r.codeWrites(f, func(kind protocol.Kind, err error) {
-			refusal := cli.FaultOf(err).Refusal
-			if kind != protocol.KindAttachment || refusal == nil || refusal.Status != http.StatusBadRequest {
-				refused[f] = err
-				return
-			}
-			r.attachmentsRefused.Do(func() {
-				r.report.note("warning: attachments such as keypoints are not published (%s). Older nodes do not "+
-					"accept them. Run this command again once yours is upgraded.", cli.FaultOf(err).Message)
-			})
-		})...)
-	}
-	if err := r.home.send(writes, nil); err != nil {
-		return err
-	}
-	for _, f := range files {
-		if err := refused[f]; err != nil {
-			r.fail(f, fmt.Errorf("it is signed, but its codes are not published: %s", cli.FaultOf(err).Message))
-			continue
-		}
-		sent := *f.cached.Facts
-		if facts := f.cached.Facts; facts.Codes != nil || facts.Detail != nil || facts.Attachments != nil {
-			facts.Codes, facts.Detail, facts.Attachments = nil, nil, nil
-			f.dirty = true
-		}
-		if !f.created {
-			r.settle(f, completed, "")
-		}
-		r.reportTwins(f, sent)
-	}
-	return nil
-}
-
-// codeWrites returns a write for each code that a signed file lacks, and that has been computed.
-func (r *run) codeWrites(f *file, failed func(protocol.Kind, error)) (writes []*write) {
-	for _, kind := range r.missingCodes(f) {
-		if !f.cached.Facts.has(kind) {
-			continue
-		}
-		done := func(_ *client.WriteResult, err error) {
-			if err != nil {
-				failed(kind, err)
-			}
-		}
-		add := func(payload func() ([]byte, error)) {
-			sign := func() (writeRequest, error) { return r.signCode(f, payload) }
-			writes = append(writes, &write{file: f, done: done, sign: sign})
-		}
-		if kind != protocol.KindAttachment {
-			add(func() ([]byte, error) { return r.codePayload(f, kind) })
-			continue
-		}
-		for _, a := range f.cached.Facts.Attachments {
-			add(func() ([]byte, error) { return r.attachmentPayload(f, a), nil })
-		}
-	}
-	return writes
-}
-
-// signCode builds a payload only when it is about to be sent, because the payload states the time.
-func (r *run) signCode(f *file, build func() ([]byte, error)) (request writeRequest, _ error) {
-	payload, err := build()
-	if err != nil {
-		return request, err
-	}
-	request.AssertionID = f.status.Assertion
-	request.ContentCode, err = r.Signer.Sign(payload)
-	return request, err
-}
-
-func (r *run) attachmentPayload(f *file, a attachment.Named) []byte {
-	p := protocol.AttachmentPayload{
-		AssertionID: f.status.Assertion, AssertionType: r.Type, IssuerID: r.Issuer, Time: time.Now(),
-		Name: a.Name, Data: a.Data,
-	}
-	return p.Encode()
-}
-
-// has reports whether the codes of a kind have been computed.
-func (f *Facts) has(kind protocol.Kind) bool {
-	switch kind {
-	case protocol.KindDetailCode:
-		return f.Detail != nil
-	case protocol.KindAttachment:
-		return f.Attachments != nil
-	default:
-		return f.Codes != nil
-	}
-}
-
-// codePayload returns what is signed for one kind of code.
-func (r *run) codePayload(f *file, kind protocol.Kind) ([]byte, error) {
-	facts := f.cached.Facts
-	if kind == protocol.KindDetailCode {
-		p := protocol.DetailCodePayload{
-			AssertionID: f.status.Assertion, IssuerID: r.Issuer, Time: time.Now(), Code: facts.Detail,
-		}
-		return p.Encode(), nil
-	}
-	p := protocol.ContentCodePayload{IssuerID: r.Issuer, Timestamp: time.Now().UTC().Format(cli.AnswerTime)}
-	if _, err := hex.Decode(p.Artifact[:], []byte(facts.Hash)); err != nil {
-		return nil, err
-	}
-	texts := facts.Codes.Further
-	if kind == protocol.KindContentCode {
-		texts = []string{facts.Codes.Asked.Code}
-	}
-	parsed := make([]iscc.Code, len(texts))
-	for i, text := range texts {
-		var err error
-		if parsed[i], err = iscc.Parse(text); err != nil {
-			return nil, err
-		}
-	}
-	switch {
-	case kind == protocol.KindContentCode:
-		p.Code = parsed[0]
-	case media.IsVideo(facts.Type):
-		p.Further = &protocol.FurtherCodes{Frames: parsed}
-	default:
-		p.Further = &protocol.FurtherCodes{Crops: parsed}
-	}
-	return p.Encode(), nil
 }

@@ -8,8 +8,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/media/attachment"
-	"mirnode/internal/media/footage"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/trust/position"
@@ -93,13 +91,10 @@ func SuggestGenuine(cmd *cobra.Command, name string) {
 	}
 }
 
-// reportTwins follows the codes that a run has published for a file, if they include a video's frames.
-// Few videos have a twin, so it searches with those codes before it decodes the file again.
-func (r *run) reportTwins(f *file, sent Facts) {
-	hasFrames := slices.ContainsFunc(sent.Attachments, func(a attachment.Named) bool {
-		return attachment.Family(a.Name) == footage.Family
-	})
-	if !hasFrames || sent.Codes == nil || Opposites[r.Type] == "" || cli.WantsJSON(r.cmd) {
+// reportTwins follows the frames that a run has published for a video. Few videos have a twin, so it searches
+// with the video's codes before it decodes the file again.
+func (r *run) reportTwins(f *file, asked *client.Codes) {
+	if Opposites[r.Type] == "" || cli.WantsJSON(r.cmd) {
 		return
 	}
 	anybody := *r.Home
@@ -108,7 +103,7 @@ func (r *run) reportTwins(f *file, sent Facts) {
 	similar, _, err := cli.Send[client.Similar](t.Home, http.MethodPost, "/assertions/similar", struct {
 		client.Codes
 		Issuer string `json:"issuer"`
-	}{sent.Codes.Asked, r.Issuer})
+	}{*asked, r.Issuer})
 	if err != nil {
 		t.warnOfFailure(f.name, err)
 		return
@@ -121,5 +116,5 @@ func (r *run) reportTwins(f *file, sent Facts) {
 		t.warnOfFailure(f.name, err)
 		return
 	}
-	t.Report(f.name, sent.Hash, scan.NewFile(f.path, sent.Type))
+	t.Report(f.name, f.cached.Facts.Hash, scan.NewFile(f.path, f.cached.Facts.Type))
 }

@@ -34,8 +34,7 @@ type artifact struct {
 	size   uint64
 	mime   string // type/subtype
 
-	// scanned keeps the decoded picture from wantedCode until forgetPicture.
-	scanned *scan.File
+	scanned *scan.File // see scan; nil if the file is remote
 
 	// What a short text is, or a file that its owner may take for another one.
 	digest      string // the SHA-256 in the text
@@ -51,6 +50,28 @@ func (a *artifact) name(most int) string {
 		return ""
 	}
 	return plainName(filepath.Base(a.path), most)
+}
+
+func (a *artifact) isSound() bool { return !a.remote && scan.IsSound(a.mime) }
+
+// scan returns what decodes the file, and keeps it decoded until forgetPicture. The user hears at once if it
+// is a video that is too long to compare.
+func (a *artifact) scan(cmd *cobra.Command) *scan.File {
+	if a.scanned == nil {
+		a.scanned = scan.NewFile("", a.mime)
+	}
+	a.scanned.OnLongVideo = func() {
+		cli.Note(cmd, "%s lasts more than two hours, so its frames cannot be compared. Making its content codes "+
+			"can take many minutes.", a.path)
+	}
+	return a.scanned
+}
+
+// forgetPicture frees the decoded picture, since one command can name thousands of files.
+func (a *artifact) forgetPicture() {
+	if a.scanned != nil {
+		a.scanned.Forget()
+	}
 }
 
 // plainName replaces characters that metadata cannot contain, and shortens a long name in the
@@ -103,9 +124,12 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
-	if file, ok := in.(*os.File); ok {
-		a.mime = scan.Open(cmd.Context(), file.Name(), a.mime).MediaType()
+	onDisk := "" // standard input cannot be read again
+	if file, ok := in.(*os.File); ok && path != cli.StdinName {
+		onDisk = file.Name()
 	}
+	a.scanned = scan.Open(cmd.Context(), onDisk, a.mime)
+	a.mime = a.scanned.MediaType()
 	a.digest, a.digestError = findDigest(start)
 	a.placeholder, a.pointer = placeholder(path, start, a.mime)
 	h := sha256.New()

@@ -72,8 +72,8 @@ func NewAssertCommand() *cobra.Command {
 		"do not publish a content code; re-encoded copies of pictures and videos will not be found")
 	cmd.Flags().StringVar(&a.link, "link", "",
 		"the address of the original or of your correction, on your verified domain; signed")
-	cmd.Flags().BoolVar(&a.detail, "detail-code", false, detailCodeHelp)
-	cmd.MarkFlagsMutuallyExclusive("detail-code", flagNoCode)
+	cmd.Flags().BoolVar(&a.detail, flagDetail, false, detailCodeHelp)
+	cmd.MarkFlagsMutuallyExclusive(flagDetail, flagNoCode)
 	many.addTo(cmd)
 	cli.RequireFlags(cmd, "type")
 	return cmd

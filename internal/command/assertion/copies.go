@@ -27,7 +27,8 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	if a.remote || cli.Flag(cmd, flagNoCode) == "true" {
 		return new(gather.File)
 	}
-	file := gather.Of(cmd.Context(), a.newScan(cmd))
+	defer func() { a.scanned = nil }() // only the result keeps the decoded file
+	file := gather.Of(cmd.Context(), a.scan(cmd))
 	if cli.Flag(cmd, flagSearchSound) == "true" {
 		file.SearchSound(cmd.Context())
 	}

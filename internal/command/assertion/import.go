@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/command/archive"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/signing"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
 )
@@ -49,7 +50,7 @@ func (i *importFlags) addTo(cmd *cobra.Command) {
 	f.DurationVar(&i.Delay, "delay", 250*time.Millisecond, "the pause between two requests to a website")
 	f.BoolVar(&i.AddDates, "add-dates", false,
 		"replace your earlier claims to a website's files with ones that say when they were published")
-	f.BoolVar(&i.Recordings, "recordings", false,
+	f.BoolVar(&i.Consent.Recordings, "recordings", false,
 		"make --detail-code also apply to the videos and the sound in a folder or on a website")
 	f.BoolVar(&i.FailOnHeld, "fail-on-held", false, "end with exit code 1 if a file is held back for the first time")
 	cmd.Flags().BoolVar(&i.Yes, "yes", false, "do not ask before the first run over a folder or a website")
@@ -87,7 +88,7 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 	switch {
 	case a.hash != "" || slices.Contains(args, cli.StdinName) || slices.ContainsFunc(args, isLink):
 		return errors.New("hashes, look-up links and standard input cannot be signed in a run over many files")
-	case o.Recordings && !a.detail:
+	case o.Consent.Recordings && !a.detail:
 		return errors.New("--recordings needs --detail-code")
 	case a.unsignedContext && slices.ContainsFunc(args, isWebsite):
 		return errors.New("--unsigned-context cannot be used for a website, whose links are part of the signed context")
@@ -100,12 +101,7 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 		}
 	}
 	o.AsIs, o.DryRun = a.asIs, a.dryRun
-	if without, _ := cmd.Flags().GetBool(flagNoCode); !without {
-		o.Codes = []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes}
-	}
-	if a.detail {
-		o.Codes = append(o.Codes, protocol.KindDetailCode)
-	}
+	o.Consent.Copies, o.Consent.Detail = consentOf(cmd).Copies, a.detail
 	a.dryRun = false // even a dry run asks the home, and needs the API key for that
 	signer, err := newAssertionSigner(cmd, a)
 	if err != nil {
@@ -208,7 +204,7 @@ func (s *importSigner) Redate(old string, article archive.Article) (body any, id
 // warnOfClaims names the issuer's claims to files that resemble one which it has denied. For a video,
 // it also suggests what readers need to tell the fake from the genuine one.
 func (signer *assertionSigner) warnOfClaims(a *artifact) {
-	if a.scanned == nil { // it has no codes, or the signer keeps them private
+	if a.remote || !consentOf(signer.cmd).Copies || a.scanned.CheckRegular() != nil {
 		return
 	}
 	claimed := archive.WarnOfClaims(signer.cmd, signer.home, a.path, a.hash, a.scanned)
@@ -225,11 +221,11 @@ func (signer *assertionSigner) warnOfClaims(a *artifact) {
 	}
 }
 
-// Sign implements archive.Signer. Of a list of codes, it signs as many as the key's vault allows.
-func (s *importSigner) Sign(payload []byte) (body any, err error) {
-	if codes, err := protocol.ParseContentCodePayload(payload); err == nil {
-		fitted := s.key.FitCodes(*codes)
-		payload = fitted.Encode()
+// SignCode implements archive.Signer. Of a list of codes, it signs as many as the key's vault allows.
+func (s *importSigner) SignCode(record signing.Record, statement signing.Statement) (body any, err error) {
+	payload, _, err := record.Payload(statement, time.Now(), s.key.FitCodes)
+	if err != nil {
+		return nil, err
 	}
 	return s.sign(payload)
 }

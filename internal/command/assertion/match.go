@@ -13,7 +13,6 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
-	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
@@ -36,6 +35,9 @@ func newMatchCommand() *cobra.Command {
 			}
 			m.cmd, m.issuer, m.home = cmd, id.IssuerID, home
 			m.signer = sync.OnceValues(func() (*assertionSigner, error) {
+				if m.dryRun {
+					return nil, nil //nolint:nilnil // a dry run signs nothing, so it asks for no passphrase
+				}
 				return newAssertionSigner(cmd, &assertFlags{retryFor: time.Minute})
 			})
 			return m.files(args)
@@ -44,8 +46,8 @@ func newMatchCommand() *cobra.Command {
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 	cmd.Flags().Bool(flagNoCode, false, "publish no content codes")
-	cmd.Flags().BoolVar(&m.withDetail, "detail-code", false, detailCodeHelp)
-	cmd.MarkFlagsMutuallyExclusive(flagNoCode, "detail-code")
+	cmd.Flags().Bool(flagDetail, false, detailCodeHelp)
+	cmd.MarkFlagsMutuallyExclusive(flagNoCode, flagDetail)
 	cmd.Flags().BoolVar(&m.overwrite, "overwrite", false, "also replace existing names, sizes and types")
 	cmd.Flags().BoolVar(&m.dryRun, "dry-run", false, "only print what would change")
 	cmd.Flags().BoolVar(&m.withoutName, "no-filename", false, "do not publish the files' names")
@@ -59,7 +61,7 @@ type matching struct {
 	home   *cli.Client
 	signer func() (*assertionSigner, error) // only content codes need the key
 
-	overwrite, dryRun, withoutName, withDetail bool
+	overwrite, dryRun, withoutName bool
 }
 
 // matched is the result for one file and one assertion about it.
@@ -109,6 +111,9 @@ func (m *matching) files(names []string) error {
 
 // file matches one file, and reports whether the issuer has an assertion about it.
 func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err error) {
+	defer a.forgetPicture()
+	codes := &matchedCodes{matching: m}
+	codes.publisher = publisher{cmd: m.cmd, file: a, dryRun: m.dryRun, onlyNew: true, signer: m.signer}
 	for _, own := range got {
 		if own.Issuer.ID != m.issuer || own.Revoked {
 			continue
@@ -123,13 +128,11 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 				return false, err
 			}
 		}
-		if !found {
-			if err := m.addMissingCodes(a, &result); err != nil {
-				return false, err
-			}
-			found = true
-			result.Changed = result.Changed || result.coded() && !m.dryRun
+		if err := codes.addTo(&result); err != nil {
+			return false, err
 		}
+		found = true
+		result.Changed = result.Changed || (result.coded() && !m.dryRun)
 		if err := m.print(result); err != nil {
 			return false, err
 		}
@@ -138,54 +141,6 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		return false, m.print(matched{File: a.path, Hash: a.hash})
 	}
 	return true, nil
-}
-
-// addMissingCodes publishes the codes that an assertion lacks, and notes them in its result.
-func (m *matching) addMissingCodes(a *artifact, result *matched) (err error) {
-	defer a.forgetPicture()
-	if a.isSound() {
-		if kind := protocol.AssertionType(result.Type); a.wantsSoundCode(m.cmd, kind) {
-			result.DetailCode, err = m.addAttachments(a, result.AssertionID, kind)
-		}
-		return err
-	}
-	code, ok := a.wantedCode(m.cmd)
-	if !ok {
-		return nil
-	}
-	if result.ContentCode, err = m.addCode(a, result.AssertionID, code); err != nil {
-		return err
-	}
-	if result.FurtherCodes, err = m.addFurther(a, result.AssertionID, result.ContentCode != ""); err != nil {
-		return err
-	}
-	result.DetailCode, err = m.addDetail(a, result.AssertionID, protocol.AssertionType(result.Type))
-	return err
-}
-
-// decoderBits is how far the code of one picture can move, because JPEG decoders differ.
-const decoderBits = 10
-
-// addCode publishes and returns the file's content code, unless the assertion has the right one already.
-// The error is that of [unsignedCodes].
-func (m *matching) addCode(a *artifact, id string, code iscc.Code) (string, error) {
-	found, _, err := cli.Get[client.Similar](m.home, "/assertions?similar="+code.String())
-	if err == nil && slices.ContainsFunc(found.Matches, func(like client.Match) bool {
-		right := code.Medium != iscc.Image || like.Distance <= decoderBits
-		return right && slices.ContainsFunc(like.Assertions, func(own client.Assertion) bool { return own.ID == id })
-	}) {
-		return "", nil
-	}
-	if err == nil && !m.dryRun {
-		var signer *assertionSigner
-		if signer, err = m.signer(); err == nil {
-			_, err = signer.addCodes(id, a, protocol.ContentCodePayload{Code: code})
-		}
-	}
-	if err != nil {
-		return "", reportCode(m.cmd, a, err)
-	}
-	return code.String(), nil
 }
 
 func (m *metadataPart) isZero() bool { return m.words() == "" }

@@ -64,7 +64,7 @@ func (signer *assertionSigner) signAgain() error {
 			continue
 		}
 		draft, beside := unchangedSuccessor(record, before)
-		if err := signer.replace(id, draft, beside, hex.EncodeToString(draft.Artifact[:]), ""); err != nil {
+		if _, err := signer.replace(id, draft, beside, hex.EncodeToString(draft.Artifact[:]), ""); err != nil {
 			return err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/command/keyfile"
 	"mirnode/internal/format/sourcelink"
+	"mirnode/internal/signing"
 	"mirnode/protocol"
 )
 
@@ -108,7 +109,9 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
 		defer signer.warnOfClaims(a) // last, where it is seen
 	}
-	return signer.publishCode(payload.ID(), a)
+	// The codes follow the assertion, which must not wait for a long video.
+	statement := signing.Statement{ID: payload.ID(), Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
+	return signer.publisherOf(a).complete(statement, signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)})
 }
 
 // anybody returns a client of the home without the API key, which waits for nothing.

@@ -30,7 +30,9 @@ func newSupersedeCommand() *cobra.Command {
 		Long: "Creates a new assertion and ends the old one in a single step, so exactly one of them is active\n" +
 			"at any time. Values for which you give no flag stay the same. If you give FILE, the command\n" +
 			"reads its name, type and size again, and it must be the same file. An edited version is a\n" +
-			"different file, so sign a new assertion about it and revoke the old one if necessary.",
+			"different file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
+			"The new assertion keeps the codes of the old one. If it turns a claim into a denial, a dispute or a\n" +
+			"label, give FILE, so that its keypoints or its sound codes are published again.",
 		Example: "  mir assertion supersede assertion_5d2c… --context \"Fabricated; we have informed the police\"",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -73,23 +75,32 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 				"revoke "+id)
 	}
 	defer signer.noteReceipts()
-	return signer.replace(id, draft, beside, file, reason)
+	plan, lost, err := signer.successorPlan(record, draft.Type, file)
+	if err != nil {
+		return err
+	}
+	next, err := signer.replace(id, draft, beside, file.path, reason)
+	if err != nil {
+		return err
+	}
+	return signer.completeSuccessor(next, plan, lost, file)
 }
 
-// replace signs and sends the successor of an assertion, and prints the result.
+// replace signs and sends the successor of an assertion, prints the result, and returns the successor's ID.
 func (signer *assertionSigner) replace(
 	id string, draft *protocol.AssertionPayload, beside metadataPart, file, reason string,
-) error {
+) (next string, _ error) {
 	draft.IssuerID, draft.Supersedes = signer.id.IssuerID, id
 	request, payload, err := signer.request(draft, beside)
 	if err != nil {
-		return err
+		return "", err
 	}
 	revocation, err := signer.revocation(protocol.ActionSupersede, id, reason)
 	if err != nil {
-		return err
+		return "", err
 	}
-	return signer.create("/assertions/"+id+"/supersede", supersession{revocation, *request}, request, payload, file)
+	body := supersession{revocation, *request}
+	return payload.ID(), signer.create("/assertions/"+id+"/supersede", body, request, payload, file)
 }
 
 // sameContent reports whether a successor has the same content as the assertion that it replaces,
@@ -126,19 +137,20 @@ func unchangedSuccessor(
 // values, unless flags or the file change them.
 func (signer *assertionSigner) successor(
 	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
-) (*protocol.AssertionPayload, metadataPart, string, error) {
+) (*protocol.AssertionPayload, metadataPart, *artifact, error) {
 	old := record.Payload
 	draft, beside := unchangedSuccessor(record, before)
-	file := fmt.Sprintf("%x", old.Artifact)
+	hash := fmt.Sprintf("%x", old.Artifact)
+	file := &artifact{path: hash, hash: hash, remote: true, mime: old.MimeType}
 	if len(files) > 0 {
-		file = files[0]
-		a, err := readArtifact(signer.cmd, file)
+		a, err := readArtifact(signer.cmd, files[0])
 		if err != nil {
-			return nil, beside, "", err
+			return nil, beside, nil, err
 		}
-		if a.hash != fmt.Sprintf("%x", old.Artifact) {
-			return nil, beside, "", cli.Rejected(cli.WithHint(fmt.Sprintf("%s is not the file that the "+
-				"assertion is about: its SHA-256 is %s", file, a.hash),
+		file = a
+		if a.hash != hash {
+			return nil, beside, nil, cli.Rejected(cli.WithHint(fmt.Sprintf("%s is not the file that the "+
+				"assertion is about: its SHA-256 is %s", a.path, a.hash),
 				"An edited version is a different file. Use `mir assert` for it, and revoke the old assertion if "+
 					"needed."))
 		}

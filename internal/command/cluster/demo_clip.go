@@ -5,16 +5,14 @@ import (
 	"image"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/google/renameio/v2"
 
 	"mirnode/client"
-	"mirnode/internal/command/cli"
 	"mirnode/internal/command/demopictures"
-	"mirnode/internal/media/attachment"
 	"mirnode/internal/media/footage"
 	"mirnode/internal/media/likeness"
+	"mirnode/internal/signing"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -46,19 +44,8 @@ func (d *demo) signClip(ctx context.Context, issuer demoPublisher) error {
 	if d.clip, err = codesOf(genuine); err != nil {
 		return err
 	}
-	further := protocol.ContentCodePayload{
-		Artifact: signed.hash, IssuerID: issuer.ID, Timestamp: time.Now().UTC().Format(cli.AnswerTime),
-		Further: &protocol.FurtherCodes{Frames: d.clip.keyFrames},
-	}
-	payloads := [][]byte{further.Encode()}
-	for _, named := range attachment.Series(footage.Family, d.clip.attached) {
-		frame := protocol.AttachmentPayload{
-			AssertionID: signed.assertion, AssertionType: protocol.IssuedBy, IssuerID: issuer.ID, Time: time.Now(),
-			Name: named.Name, Data: named.Data,
-		}
-		payloads = append(payloads, frame.Encode())
-	}
-	return d.addCodes(ctx, issuer, signed.assertion, payloads...)
+	plan := signing.Plan{MediaType: "video/mp4", Type: signed.kind, Consent: demoConsent}
+	return d.addCodes(ctx, issuer, signed, plan, signing.OfFrames(d.clip.keyFrames, d.clip.attached))
 }
 
 func codesOf(clip demopictures.Clip) (clipCodes, error) {

@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/demopictures"
 	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/signing"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
@@ -38,6 +39,7 @@ type signedPicture struct {
 	hash      [32]byte
 	code      iscc.Code
 	assertion string // its ID
+	kind      protocol.AssertionType
 }
 
 func (d *demo) picturePath(name string) string { return filepath.Join(d.state.Dir, name) }
@@ -78,6 +80,7 @@ func (d *demo) assert(
 		return picture, err
 	}
 	picture.hash = sha256.Sum256(content)
+	picture.kind = kind
 	known, err := d.at(d.node).LookUp(ctx, hex.EncodeToString(picture.hash[:]), "")
 	if err != nil {
 		return picture, err
@@ -108,27 +111,36 @@ func (d *demo) assert(
 func (d *demo) publishCodes(
 	ctx context.Context, issuer demoPublisher, path string, picture signedPicture,
 ) (iscc.Code, error) {
-	file := scan.NewFile(path, pictureType)
-	code, crops, _, err := file.All(ctx)
-	if err != nil {
-		return code, err
+	file, codes := scan.NewFile(path, pictureType), signing.Codes{}
+	plan := signing.Plan{MediaType: pictureType, Type: picture.kind, Consent: demoConsent}
+	for _, family := range plan.Wanted() {
+		if err := codes.Make(ctx, file, family); err != nil {
+			return iscc.Code{}, err
+		}
 	}
-	detail := protocol.DetailCodePayload{AssertionID: picture.assertion, IssuerID: issuer.ID, Time: time.Now()}
-	if detail.Code, err = file.Detail(ctx); err != nil {
-		return code, err
+	if err := d.addCodes(ctx, issuer, picture, plan, codes); err != nil {
+		return iscc.Code{}, err
 	}
-	now := time.Now().UTC().Format(cli.AnswerTime)
-	whole := protocol.ContentCodePayload{Artifact: picture.hash, IssuerID: issuer.ID, Timestamp: now, Code: code}
-	parts := protocol.ContentCodePayload{
-		Artifact: picture.hash, IssuerID: issuer.ID, Timestamp: now, Further: &protocol.FurtherCodes{Crops: crops.List},
-	}
-	return code, d.addCodes(ctx, issuer, picture.assertion, whole.Encode(), parts.Encode(), detail.Encode())
+	return file.Code(ctx)
 }
 
-func (d *demo) addCodes(ctx context.Context, issuer demoPublisher, assertion string, payloads ...[]byte) error {
-	for _, payload := range payloads {
-		if _, err := d.home(issuer).AddContentCode(ctx, assertion, d.sign(payload)); err != nil {
-			return err
+// demoConsent publishes everything, because the demo's files are public.
+var demoConsent = signing.Consent{Copies: true, Detail: true, Recordings: true}
+
+// addCodes sends all records of a plan. The home does not log those of an earlier run again.
+func (d *demo) addCodes(
+	ctx context.Context, issuer demoPublisher, file signedPicture, plan signing.Plan, codes signing.Codes,
+) error {
+	statement := signing.Statement{ID: file.assertion, Issuer: issuer.ID, Hash: hex.EncodeToString(file.hash[:]), Type: file.kind}
+	for _, family := range plan.Wanted() {
+		for _, record := range plan.Missing(codes, family) {
+			payload, _, err := record.Payload(statement, time.Now(), nil)
+			if err != nil {
+				return err
+			}
+			if _, err := d.home(issuer).AddContentCode(ctx, file.assertion, d.sign(payload)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@
 package attachment
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,23 @@ const Most = 16
 // SearchedTypes returns the types of the statements that warn, whose keypoints and sound a node indexes.
 func SearchedTypes() []protocol.AssertionType {
 	return []protocol.AssertionType{protocol.NotIssuedBy, protocol.Dispute, protocol.Method, protocol.Intent}
+}
+
+// These name the codes that are no attachments, in a list of all that is published for a statement.
+const (
+	Code    = "code"    // the file's own content code
+	Further = "further" // the codes of its crops or frames
+	Detail  = "detail"  // its detail code
+)
+
+// IsSearched reports whether a node indexes the keypoints and the sound of a type of statement.
+func IsSearched(kind protocol.AssertionType) bool { return slices.Contains(SearchedTypes(), kind) }
+
+// NeedsSigningAgain reports whether an attachment of one type of statement is not enough for a successor of
+// another type. The successor inherits it, but a node indexes it by the type that it was signed for.
+func NeedsSigningAgain(name string, signedFor, successor protocol.AssertionType) bool {
+	isIndexed := name == "keypoints" || Family(name) == "sound"
+	return isIndexed && IsSearched(successor) && !IsSearched(signedFor)
 }
 
 // Named is an attachment before it is signed.

@@ -93,20 +93,9 @@ func (f *File) Codes() client.Codes {
 }
 
 func (f *File) codesWith(further scan.Codes) client.Codes {
-	codes := QueryOf(further)
-	if f.whole.Bits > 0 {
-		codes.Code = f.whole.String()
-	}
+	codes := further.Search(f.whole)
 	if f.picture != nil {
 		codes.Keypoints = keypoint.FormatWords(f.picture.Words())
 	}
 	return codes
-}
-
-// QueryOf returns views or frames in the form that a search has.
-func QueryOf(codes scan.Codes) client.Codes {
-	if codes.Video {
-		return client.Codes{Frames: iscc.Strings(codes.List), Timeline: codes.Timeline, Seconds: codes.Seconds}
-	}
-	return client.Codes{Views: iscc.Strings(codes.List)}
 }

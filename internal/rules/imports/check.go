@@ -19,7 +19,6 @@ import (
 	"mirnode/iscc"
 	"mirnode/issuers"
 	"mirnode/protocol"
-	"mirnode/store"
 )
 
 // Lookups appends the answer about a file, as package assertions does.
@@ -28,13 +27,12 @@ type Lookups interface {
 		cursor string) ([]byte, error)
 	AppendAlikeForClaim(ctx context.Context, dst []byte, q *iscc.Query, claimant string, f client.Filter,
 		cursor string) ([]byte, error)
+	AttachedNames(ctx context.Context, id [32]byte) ([]string, error)
 }
 
 // Codes finds the codes that an issuer has published, as package store does.
 type Codes interface {
 	LatestCodes(ctx context.Context, like *protocol.ContentCodePayload) (*protocol.ContentCode, error)
-	Declarations(ctx context.Context, kind protocol.Kind, term string, after uint64,
-		limit int) ([]store.LoggedDeclaration, error)
 }
 
 // Issuers finds what the node knows about an issuer, as package issuers does.
@@ -76,7 +74,8 @@ func (c *Checker) Check(
 	case s.Assertion != "":
 		s.FileStatus = client.FileStatus{Hash: s.Hash, Assertion: s.Assertion, Context: s.Context}
 		if !s.signedElsewhere {
-			s.Lacks, err = c.lackingCodes(ctx, caller.Issuer, s.Assertion, file.Hash)
+			s.Published, err = c.published(ctx, caller.Issuer, s.Assertion, file.Hash)
+			s.Lacks = lackingKinds(s.Published)
 		}
 	case kind == protocol.IssuedBy && file.Codes != nil:
 		err = s.readPages(func(f client.Filter, cursor string) ([]byte, error) {
@@ -94,42 +93,45 @@ func (c *Checker) Check(
 	return s.FileStatus, err
 }
 
-// lackingCodes returns the kinds of code that an issuer has not published for its assertion about a file.
-// An attachment stands for a picture's keypoints, or for the codes of a recording.
-func (c *Checker) lackingCodes(
-	ctx context.Context, issuer, assertion string, hash [32]byte,
-) (lacks []protocol.Kind, _ error) {
-	for _, kind := range []protocol.Kind{protocol.KindContentCode, protocol.KindFurtherCodes} {
+// published returns the names of the codes that an issuer has published for its assertion about a file.
+func (c *Checker) published(ctx context.Context, issuer, assertion string, hash [32]byte) ([]string, error) {
+	names := []string{}
+	for _, name := range []string{attachment.Code, attachment.Further} {
 		like := &protocol.ContentCodePayload{Artifact: hash, IssuerID: issuer}
-		if kind == protocol.KindFurtherCodes {
+		if name == attachment.Further {
 			like.Further = new(protocol.FurtherCodes)
 		}
 		held, err := c.Codes.LatestCodes(ctx, like)
 		if err != nil {
 			return nil, err
 		}
-		if held == nil {
-			lacks = append(lacks, kind)
+		if held != nil {
+			names = append(names, name)
 		}
 	}
-	details, err := c.Codes.Declarations(ctx, protocol.KindDetailCode, assertion, 0, 1)
-	if len(details) == 0 {
-		lacks = append(lacks, protocol.KindDetailCode)
-	}
+	id, err := protocol.ParseAssertionID(assertion)
 	if err != nil {
 		return nil, err
 	}
-	attachments, err := c.Codes.Declarations(ctx, protocol.KindAttachment, assertion, 0, store.MaxLimit)
-	if !slices.ContainsFunc(attachments, isComparedCode) {
-		lacks = append(lacks, protocol.KindAttachment)
-	}
-	return lacks, err
+	attached, err := c.Lookups.AttachedNames(ctx, id)
+	return append(names, attached...), err
 }
 
-// isComparedCode reports whether an attachment has keypoints, or begins a series.
-func isComparedCode(d store.LoggedDeclaration) bool {
-	a, ok := d.Declaration.(*protocol.Attachment)
-	return ok && (a.Name == keypoint.Attachment || a.Name == attachment.Name(attachment.Family(a.Name), 0))
+// lackingKinds returns the kinds of code that are not among the published ones. An attachment stands for a
+// picture's keypoints, or for the codes of a recording.
+func lackingKinds(published []string) (lacks []protocol.Kind) {
+	note := func(kind protocol.Kind, isPublished bool) {
+		if !isPublished {
+			lacks = append(lacks, kind)
+		}
+	}
+	note(protocol.KindContentCode, slices.Contains(published, attachment.Code))
+	note(protocol.KindFurtherCodes, slices.Contains(published, attachment.Further))
+	note(protocol.KindDetailCode, slices.Contains(published, attachment.Detail))
+	note(protocol.KindAttachment, slices.ContainsFunc(published, func(name string) bool {
+		return name == keypoint.Attachment || name == attachment.Name(attachment.Family(name), 0)
+	}))
+	return lacks
 }
 
 // survey collects the status of one file.

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/internal/media/convert"
 	"mirnode/internal/media/detail"
+	"mirnode/internal/media/keypoint"
 	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/picture"
 	"mirnode/iscc"
@@ -34,6 +35,11 @@ type File struct {
 
 	picture picture.Picture
 	err     error // why the picture cannot be decoded
+
+	// The picture's codes are kept once they are computed.
+	own    iscc.Code
+	crops  *Codes
+	detail []byte
 
 	recording *convert.Recording // see tracks
 	video     *Video
@@ -98,11 +104,13 @@ func (f *File) Code(ctx context.Context) (iscc.Code, error) {
 	if err := f.decode(ctx); err != nil {
 		return iscc.Code{}, err
 	}
-	code := likeness.OwnCode(f.picture.Cropped)
-	if code.Blank() {
+	if f.own.Bits == 0 {
+		f.own = likeness.OwnCode(f.picture.Cropped)
+	}
+	if f.own.Blank() {
 		return iscc.Code{}, likeness.ErrBlank
 	}
-	return code, nil
+	return f.own, nil
 }
 
 // Publish returns the further codes that a signer publishes.
@@ -111,7 +119,10 @@ func (f *File) Publish(ctx context.Context) (Codes, error) {
 		if err := f.decode(ctx); err != nil {
 			return Codes{}, err
 		}
-		return f.published(likeness.Crops(f.picture.Cropped)), nil
+		if f.crops == nil {
+			f.crops = new(f.published(likeness.Crops(f.picture.Cropped)))
+		}
+		return *f.crops, nil
 	}
 	video, err := f.Video(ctx)
 	if err != nil {
@@ -144,7 +155,9 @@ func (f *File) All(ctx context.Context) (own iscc.Code, published, asked Codes, 
 			return own, published, asked, err
 		}
 		code, crops, views := likeness.AllCodes(f.picture.Cropped)
-		return code, f.published(crops), f.asked(code, views), nil
+		f.own = code
+		f.crops = new(f.published(crops))
+		return code, *f.crops, f.asked(code, views), nil
 	}
 	video, err := f.Video(ctx)
 	if err != nil {
@@ -158,7 +171,20 @@ func (f *File) Detail(ctx context.Context) ([]byte, error) {
 	if err := f.decode(ctx); err != nil {
 		return nil, err
 	}
-	return detail.Encode(f.picture.Whole)
+	var err error
+	if f.detail == nil {
+		f.detail, err = detail.Encode(f.picture.Whole)
+	}
+	return f.detail, err
+}
+
+// Keypoints returns the keypoints that a signer publishes after the detail code. It returns nil if the
+// picture has too few, or if [File.Picture] fails.
+func (f *File) Keypoints(ctx context.Context) []byte {
+	if f.decode(ctx) != nil {
+		return nil
+	}
+	return keypoint.Encode(f.picture.Whole)
 }
 
 // published returns a signer's codes for the decoded picture, given its crops.

@@ -2,7 +2,10 @@
 // never use this package.
 package scan
 
-import "mirnode/iscc"
+import (
+	"mirnode/client"
+	"mirnode/iscc"
+)
 
 // Codes are the further codes of one file. The file's own code is made by [File.Code].
 type Codes struct {
@@ -18,6 +21,18 @@ type Codes struct {
 	Seconds  float64
 	// Reframed has the codes that a reader of a video tries next, if these find no strong match.
 	Reframed []Codes
+}
+
+// Search returns the body of a search with these codes, and with the file's own code if that has any bits.
+func (c Codes) Search(own iscc.Code) client.Codes {
+	codes := client.Codes{Views: iscc.Strings(c.List)}
+	if c.Video {
+		codes = client.Codes{Frames: iscc.Strings(c.List), Timeline: c.Timeline, Seconds: c.Seconds}
+	}
+	if own.Bits > 0 {
+		codes.Code = own.String()
+	}
+	return codes
 }
 
 // Query returns the look-up of a file that has these codes of a reader, and its own code.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"mirnode/client"
-	"mirnode/internal/media/attachment"
 	"mirnode/internal/media/sound"
 	"mirnode/iscc/media"
 )
@@ -83,17 +82,4 @@ func (s *Sound) CompareParts(parts [][]byte, wholeVideo bool) client.Track {
 		track.Outcome = client.ComparedUnknown
 	}
 	return track
-}
-
-// soundAttachments returns the parts of a recording's sound code. A silent video has none.
-func (f *File) soundAttachments(ctx context.Context) ([]attachment.Named, error) {
-	s, err := f.Sound(ctx)
-	if err != nil {
-		return nil, err
-	}
-	parts := s.Encode()
-	if parts == nil && IsSound(f.mediaType) {
-		return nil, ErrPlainSound
-	}
-	return attachment.Series(sound.Attachment, parts), nil
 }
