@@ -15,6 +15,7 @@
 package reader
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -31,6 +32,7 @@ import (
 	"mirnode/internal/format/language"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
+	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
@@ -125,12 +127,9 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	if r.searchSound {
 		file.SearchSound(ctx)
 	}
+	question := check.Question{Hash: hash, File: file, Domains: r.domains}
 	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
-		result, err := r.checkAt(ctx, node, hash, file)
-		if err != nil {
-			return nearby.Reply[*Result]{}, err
-		}
-		return nearby.Reply[*Result]{Value: result, Coverage: result.Coverage, Lacks: verify.Lacks(&result.Answer)}, nil
+		return r.checkAt(ctx, node, question)
 	})
 	if err == nil && file.Unreadable != nil {
 		err = fmt.Errorf("%s: %w: %w", path, ErrUnreadable, file.Unreadable)
@@ -138,42 +137,36 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	return reply.Value, err
 }
 
-// checkAt takes all the evidence from one node, so that the answer has one coverage.
-func (r *Reader) checkAt(ctx context.Context, node nearby.Node, hash string, file *gather.File) (*Result, error) {
+// checkAt asks one node.
+func (r *Reader) checkAt(ctx context.Context, node nearby.Node, q check.Question) (none nearby.Reply[*Result], _ error) {
 	address, err := url.Parse(node.URL)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	exact, err := node.Client.LookUp(ctx, hash, "")
+	exact, err := node.Client.LookUp(ctx, q.Hash, "")
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	if exact.ArtifactHash != hash {
-		return nil, fmt.Errorf("%w: it contains nothing about %s", client.ErrAnswer, hash)
+	if err := check.Exact(exact, q.Hash); err != nil {
+		return none, fmt.Errorf("%w: %w", client.ErrAnswer, err)
 	}
-	if err := gather.CheckIDs(exact.Assertions...); err != nil {
-		return nil, fmt.Errorf("%w: %w", client.ErrAnswer, err)
+	checked, err := check.At(ctx, node.Client, q, exact)
+	if err = cmp.Or(checked.SearchErr, err); err != nil {
+		return none, err
 	}
-	found, err := file.Ask(ctx, node.Client, hash, client.Filter{})
-	if err != nil {
-		return nil, err
-	}
-	answer := found.Weigh(exact, client.Filter{})
-	if err := verify.Answer(ctx, node.Client, r.domains, answer, found.Query); err != nil {
-		return nil, err
-	}
+	found, answer := &checked.Found, checked.Answer
 	worded := report.NewIn(r.language, answer, node.URL, address.Host)
 	result := &Result{Report: worded, Codes: []string{}, Warnings: found.Warnings}
 	if found.SoundUnsearched && len(answer.Shown) == 0 {
 		result.Warnings = append(result.Warnings, words.Text("miss.sound", "Options.SearchSound"))
 	}
-	codes := file.Codes()
+	codes := q.File.Codes()
 	if codes.Code != "" {
 		result.Codes = []string{codes.Code}
 	}
 	result.Codes = append(result.Codes, slices.Concat(codes.Views, codes.Frames)...)
 	result.Matched = matchedFiles(answer)
-	return result, nil
+	return check.Reply(result, checked), nil
 }
 
 func matchedFiles(a *position.Answer) []string {

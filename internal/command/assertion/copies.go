@@ -1,24 +1,25 @@
 package assertion
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
 	"mirnode/internal/reading/report"
-	"mirnode/internal/reading/verify"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
 
-// This file connects `mir lookup` with package gather, which searches for a file's copies.
+// This file connects `mir lookup` with package check, which searches for a file's copies and verifies the answer.
 
 const flagSearchSound = "search-sound"
 
@@ -43,15 +44,41 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	return file
 }
 
-// addCopies searches for copies, whatever the hash has found. Its error has exit code 3.
-func (l *lookup) addCopies(cmd *cobra.Command, node *cli.Client, q *artifact, file *gather.File) (err error) {
-	l.copies, err = file.Ask(cmd.Context(), node, q.hash, l.filter)
-	for _, warning := range l.copies.Warnings {
-		cli.Note(cmd, "warning: %s", warning)
-	}
-	if err == nil {
-		return nil
-	}
+// askBest answers a question at the best of the named nodes. batched is the only node's answer about the hash
+// if that has come in a batch, and otherwise nil. If the search for copies has failed, there may be both an
+// error and an answer about the exact file.
+func askBest(cmd *cobra.Command, node *cli.Client, q *artifact, question check.Question, batched *lookup) (*lookup, error) {
+	var onlyExact *lookup
+	best, err := cli.AskAny(node, func(one *cli.Client) (none nearby.Reply[*lookup], _ error) {
+		l := batched
+		if l == nil {
+			answers, err := askFiltered(one, []*artifact{q}, question.Filter)
+			if err != nil {
+				return none, err
+			}
+			l = &answers[0]
+		}
+		l.site, l.host = strings.TrimSuffix(one.Base.String(), "/"), one.Base.Host
+		sortForDisplay(l.Assertions, l.Conflicts) // the answer will point into this list
+		checked, err := check.At(cmd.Context(), one, question, &l.Lookup)
+		l.copies, l.verified = checked.Found, checked.Answer
+		for _, warning := range l.copies.Warnings {
+			cli.Note(cmd, "warning: %s", warning)
+		}
+		if err != nil {
+			return none, unverifiable(one, err)
+		}
+		if checked.SearchErr != nil {
+			onlyExact = l
+			return none, failedSearch(one, q, checked.SearchErr)
+		}
+		return check.Reply(l, checked), nil
+	})
+	return cmp.Or(best, onlyExact), err
+}
+
+// failedSearch returns the error for a search for copies that has failed. It has exit code 3.
+func failedSearch(node *cli.Client, q *artifact, err error) error {
 	if _, explained := errors.AsType[*cli.Exit](err); !explained {
 		err = node.Explain(err)
 	}
@@ -59,30 +86,6 @@ func (l *lookup) addCopies(cmd *cobra.Command, node *cli.Client, q *artifact, fi
 	failure.Message = fmt.Sprintf("the search for copies of %s failed: %s", cli.Printable(q.path), failure.Message)
 	failure.Hint = "Try again, or ask another node. To look up only the exact file, add --" + flagNoCode + "."
 	return cli.Unreachable(&failure)
-}
-
-// askBest is askFiltered at the best of the named nodes. With several nodes there is no API key, and so only
-// one file. It is then searched for and verified here, because all requests have to succeed at the same node.
-func askBest(
-	cmd *cobra.Command, node *cli.Client, domains *verify.Domains, questions []*artifact, filter client.Filter,
-) ([]lookup, error) {
-	if !node.Several() {
-		return askFiltered(node, questions, filter)
-	}
-	file := questions[0].searchable(cmd)
-	return cli.AskAny(node, func(one *cli.Client) (reply nearby.Reply[[]lookup], err error) {
-		if reply.Value, err = askFiltered(one, questions, filter); err != nil {
-			return reply, err
-		}
-		l := &reply.Value[0]
-		if err := l.addCopies(cmd, one, questions[0], file); err != nil {
-			return reply, err
-		}
-		err = l.verify(cmd, one, domains)
-		reply.Coverage = l.Coverage
-		reply.Lacks = verify.Lacks(l.answer())
-		return reply, err
-	})
 }
 
 // searchMembers are the members that --json takes from the node's answer to a search.

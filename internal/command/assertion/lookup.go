@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/media/labels"
+	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/trust/position"
 )
@@ -113,9 +114,10 @@ type lookup struct {
 	copies gather.Found
 	filter client.Filter // that the node applied
 	site   string        // the node's URL, for a link to the answer; "" for none
+	host   string        // the node's name in the answer's sentences
 	labels labels.Labels // of the file itself, if nothing is on record
 
-	verified *position.Answer // set by verify
+	verified *position.Answer // set by askBest
 }
 
 // UnmarshalJSON also keeps the answer as it is.
@@ -140,45 +142,35 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		return err
 	}
 	nothing, first, several := false, "", len(questions) > 1
-	for len(questions) > 0 {
-		n := 1
-		if node.APIKey != "" {
-			n = min(len(questions), client.MaxHashes)
-		}
-		answers, err := askBest(cmd, node, domains, questions[:n], filter)
-		if n > 1 && node.APIKey == "" && err != nil {
-			continue // the node refuses the API key: continue one by one, as anyone can
-		}
-		if err != nil {
-			return err
-		}
-		for i, answer := range answers {
-			var failed error
-			if !node.Several() {
-				failed = answer.addCopies(cmd, node, questions[i], questions[i].searchable(cmd))
-				if err := answer.verify(cmd, node, domains); err != nil {
-					return err
-				}
-			}
-			if failed != nil && (len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
-				return failed
-			}
-			answer.site = strings.TrimSuffix(node.Base.String(), "/")
-			if len(answer.Assertions) == 0 {
-				nothing, answer.labels = true, questions[i].labels(cmd)
-			} else if first == "" && answer.Assertions[0].Withheld == nil {
-				first = answer.Assertions[0].ID
-			}
-			if cli.WantsJSON(cmd) {
-				err = answer.printJSON(cmd, node.Base.Host, questions[i])
-			} else {
-				err = answer.print(cmd.OutOrStdout(), node.Base.Host, questions[i], i+1 < len(questions))
-			}
-			if err := cmp.Or(err, failed); err != nil {
+	var batch []lookup
+	for i, q := range questions {
+		if len(batch) == 0 {
+			if batch, err = askBatch(node, questions[i:], filter); err != nil {
 				return err
 			}
 		}
-		questions = questions[n:]
+		var batched *lookup
+		if len(batch) > 0 {
+			batched, batch = &batch[0], batch[1:]
+		}
+		question := check.Question{Hash: q.hash, File: q.searchable(cmd), Filter: filter, Domains: domains}
+		answer, failed := askBest(cmd, node, q, question, batched)
+		if failed != nil && (answer == nil || len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
+			return failed
+		}
+		if len(answer.Assertions) == 0 {
+			nothing, answer.labels = true, q.labels(cmd)
+		} else if first == "" && answer.Assertions[0].Withheld == nil {
+			first = answer.Assertions[0].ID
+		}
+		if cli.WantsJSON(cmd) {
+			err = answer.printJSON(cmd, answer.host, q)
+		} else {
+			err = answer.print(cmd.OutOrStdout(), answer.host, q, i+1 < len(questions))
+		}
+		if err := cmp.Or(err, failed); err != nil {
+			return err
+		}
 	}
 	if first != "" && !cli.WantsJSON(cmd) {
 		if several {
@@ -191,6 +183,19 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		return cli.Rejected(nil)
 	}
 	return nil
+}
+
+// askBatch asks about the hashes of the next files in one request. It returns no answers if there is only one
+// file, or no API key that the node accepts: the files are then asked about one by one, as anyone can.
+func askBatch(node *cli.Client, questions []*artifact, filter client.Filter) ([]lookup, error) {
+	if len(questions) == 1 || node.APIKey == "" {
+		return nil, nil
+	}
+	answers, err := askFiltered(node, questions[:min(len(questions), client.MaxHashes)], filter)
+	if err != nil && node.APIKey == "" { // the client drops a key that is refused
+		return nil, nil
+	}
+	return answers, err
 }
 
 // askAbout returns the answers about files, in their order. One file needs no API key; several in
@@ -244,11 +249,8 @@ func askFiltered(node *cli.Client, questions []*artifact, filter client.Filter) 
 	}
 	for i, q := range questions {
 		answers[i].filter = filter
-		if answers[i].ArtifactHash != q.hash {
-			return nil, cli.WrongAnswer("it contains nothing about %s", q.hash)
-		}
-		if err := checkIDs(answers[i].Assertions...); err != nil {
-			return nil, err
+		if err := check.Exact(&answers[i].Lookup, q.hash); err != nil {
+			return nil, cli.WrongAnswer("%w", err)
 		}
 	}
 	return answers, nil

@@ -34,11 +34,8 @@ func keyLookup(cmd *cobra.Command) (*verify.Domains, error) {
 	return verify.NewDomains(settings), err
 }
 
-// verify decides the answer, and verifies its statements. Its error has exit code 3.
-func (l *lookup) verify(cmd *cobra.Command, node *cli.Client, domains *verify.Domains) error {
-	sortForDisplay(l.Assertions, l.Conflicts) // the answer will point into this list
-	l.verified = l.copies.Weigh(&l.Lookup, l.filter)
-	err := verify.Answer(cmd.Context(), node, domains, l.verified, l.copies.Query)
+// unverifiable returns the error for an answer that could not be verified. It has exit code 3.
+func unverifiable(node *cli.Client, err error) error {
 	if errors.Is(err, verify.ErrAltered) {
 		return cli.Unreachable(cli.WithHint(node.Base.String()+": "+err.Error(),
 			"Do not rely on this node. Ask another one with --"+cli.FlagNode+"."))

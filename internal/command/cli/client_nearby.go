@@ -88,9 +88,13 @@ func (e attemptError) Unwrap() error {
 	return nil
 }
 
-// AskAny puts a question of one or more requests to the best of a client's several nodes. It waits for a
+// AskAny puts a question of one or more requests to the best of a client's nodes. It waits for a
 // busy node only if no other node has answered.
 func AskAny[T any](c *Client, question func(one *Client) (nearby.Reply[T], error)) (value T, _ error) {
+	if !c.Several() {
+		reply, err := question(c)
+		return reply.Value, err
+	}
 	attempt := func(node nearby.Node) (reply nearby.Reply[T], err error) {
 		one := Client{cmd: c.cmd, HTTP: c.HTTP, CAFile: c.CAFile}
 		if one.Base, err = nodeURL(node.URL); err == nil {

@@ -25,7 +25,7 @@ func (s *screen) budgets() {
 		return
 	}
 	if len(b.Files) > 0 {
-		s.Add("data folder", describeFiles(b.Files))
+		s.Add("data", describeFiles(b.Files))
 	}
 	s.Addf("today", "strangers have stored %s", usedOf(b.StrangersBytes, b.StrangersLimit))
 	for _, user := range b.Largest[:min(len(b.Largest), maxUserLines)] {

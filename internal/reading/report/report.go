@@ -59,7 +59,7 @@ func NewIn(l *language.Language, a *position.Answer, nodeURL, nodeName string) R
 func translated(l *language.Language, a *position.Answer, nodeURL, nodeName string) Report {
 	reading, _ := words.In(l).ReadAnswer(a, nodeName)
 	r := Report{
-		Answer: *a, Headline: reading.Headline.String(), Coverage: a.Evidence.Lookup.Coverage,
+		Answer: *a, Headline: reading.Headline.String(), Coverage: CoverageOf(a),
 		Caveat: strings.TrimSpace(reading.Method + " " + reading.Caveat + " " + reading.Others),
 		Node:   nodeURL, Link: sharelink.To(nodeURL, a.Hash, reading.Query()),
 	}
@@ -69,9 +69,6 @@ func translated(l *language.Language, a *position.Answer, nodeURL, nodeName stri
 	}
 	if !l.Reviewed {
 		r.Notice = l.Text("language.model")
-	}
-	if ofSearch := a.Evidence.Similar.Coverage; ofSearch.OutOfDate() && !r.Coverage.OutOfDate() {
-		r.Coverage = ofSearch
 	}
 	lead := words.Addition{Says: reading.Headline, Cautions: reading.Cautions, Quotes: reading.Quotes}
 	for _, said := range slices.Concat([]words.Addition{lead}, reading.Additions, reading.Related) {
@@ -101,4 +98,13 @@ var zeroTime = regexp.MustCompile(`(?P<name>"\w*(?:At|[Ss]ince)":)"0001-01-01T00
 func Marshal(value any) ([]byte, error) {
 	text, err := strictjson.MarshalAnswer(value)
 	return zeroTime.ReplaceAll(text, []byte("${name}null")), err
+}
+
+// CoverageOf returns the coverage of an answer's look-up, or that of its search if only that one is out of date.
+func CoverageOf(a *position.Answer) *client.Coverage {
+	ofLookup, ofSearch := a.Evidence.Lookup.Coverage, a.Evidence.Similar.Coverage
+	if ofSearch.OutOfDate() && !ofLookup.OutOfDate() {
+		return ofSearch
+	}
+	return ofLookup
 }
