@@ -384,6 +384,7 @@ var MUTED_LEVEL = 0.1;
 var SAME_SPEED = 0.01;
 var JOINED_SECONDS = 0.5;
 var MOST_LAG = 0.5;
+var LONGEST_EDGE = 2;
 var loudOutside = (checks, from, to) => checks.some((check, i) => isLoud(check) && (i < Math.trunc(from) || i >= Math.trunc(to)));
 var Comparison = class {
   /** @type {number[]} of the checks that agree */
@@ -430,10 +431,27 @@ var Comparison = class {
     if (agreement >= LEAST_AGREEMENT && level > MUTED_LEVEL) this.agreements.push(agreement);
     else this.addDifference(t - STEP / 2, t + STEP / 2);
   }
+  /** Returns the time of a frame as a player shows it, in tenths of a second. @param {number} frame */
+  secondsAt(frame) {
+    return Math.round((Math.max(this.delay, 0) + frame * this.own.frames * FRAME_SECONDS) * 10) / 10;
+  }
+  /** Says whether more than LONGEST_EDGE seconds differ before the first hit, or after the last. */
+  differsAtAnEdge() {
+    const hits = this.runs.flat();
+    const first = this.secondsAt(hits[0].frame);
+    const last = this.secondsAt(hits[hits.length - 1].frame);
+    let before = 0;
+    let after = 0;
+    for (const { from, to } of this.differs) {
+      before += Math.max(0, Math.min(to, first) - from);
+      after += Math.max(0, to - Math.max(from, last));
+    }
+    return Math.max(before, after) > LONGEST_EDGE;
+  }
   /** Notes the time between two frames. @param {number} start @param {number} end */
   addDifference(start, end) {
-    const times = [start, end].map((frame) => Math.max(this.delay, 0) + frame * this.own.frames * FRAME_SECONDS);
-    const [from, to] = times.map((seconds) => Math.round(seconds * 10) / 10);
+    const from = this.secondsAt(start);
+    const to = this.secondsAt(end);
     const last = this.differs.at(-1);
     if (last && from < last.to + JOINED_SECONDS) last.to = Math.max(last.to, to);
     else this.differs.push({ from, to });
@@ -449,8 +467,8 @@ var Comparison = class {
       excerpt: loudOutside(signed, (STEP - 1 - first) / STEP, (own.checks.length - last + STEP + MOST_SLIP) / STEP)
     };
   }
-  /** @returns {Heard} */
-  result() {
+  /** @param {boolean} isAlone @returns {Heard} */
+  result(isAlone) {
     const { share, differs } = this;
     if (share === 0) return { outcome: countLoud(this.own.checks) < LEAST_OTHER * STEP ? "unknown" : "unrelated" };
     const retimed = this.runs.length > 1 || Math.abs(this.speed - 1) > SAME_SPEED;
@@ -458,6 +476,7 @@ var Comparison = class {
     const { extended, excerpt } = this.ends();
     if (share <= 0.5) return { outcome: "shared-part", share, extended: extended && !changed };
     if (!retimed && this.clarity < CLEAR_AGREEMENT) return { outcome: "unknown", share };
+    if (changed && isAlone && this.differsAtAnEdge()) return { outcome: "shared-part", share };
     if (changed) return { outcome: "different", share, retimed, differs, extended };
     const frame = this.own.frames * FRAME_SECONDS;
     const lag = (shiftOf(this.runs[0][0]) - STEP / 2) * frame + this.delay - this.signedDelay;
@@ -470,12 +489,12 @@ async function compareAt(sound, code, speed, pitch) {
   const { runs } = await align(code.checks, own.checks, sound.rest);
   return new Comparison(code, own, runs, speed * speedOf(runs), sound.delay);
 }
-async function compare(sound, code) {
+async function compare(sound, code, isAlone = false) {
   const plain = await compareAt(sound, code, 1, 1);
-  if (plain.share > 0.5 && plain.speed === 1) return plain.result();
+  if (plain.share > 0.5 && plain.speed === 1) return plain.result(isAlone);
   const { speed, pitch } = await guessSpeed(sound, code);
   const other = speed > 0 ? await compareAt(sound, code, speed, pitch) : plain;
-  return (other.share * other.clarity > plain.share * plain.clarity ? other : plain).result();
+  return (other.share * other.clarity > plain.share * plain.clarity ? other : plain).result(isAlone);
 }
 function inVideo({ shifted, ...track }, frames) {
   const wholeVideo = frames?.outcome === "no-difference" && !frames.extended;
