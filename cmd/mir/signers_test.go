@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -21,6 +22,7 @@ import (
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/testkit/voice"
+	"mirnode/internal/trust/position"
 	"mirnode/reader"
 )
 
@@ -72,7 +74,7 @@ func signingFiles(t *testing.T) (files, copies string) {
 		}
 	}
 	script := proctest.Command(t.Context(), t, "bash", "-euc", `f() { ffmpeg -nostdin -v error "$@"; }
-		f -i pictures.mp4 -i speech.wav -shortest -vf scale=240:-2 -preset ultrafast "$0/video.mp4"
+		f -i pictures.mp4 -i speech.wav -t 4 -vf scale=192:-2 -preset ultrafast "$0/video.mp4"
 		f -i "$0/video.mp4" -preset ultrafast -crf 28 video.mp4
 		f -i "$0/picture.jpg" -vf crop=iw*0.6:ih*0.6:iw*0.3:ih*0.1 picture.jpg
 		f -i "$0/voice.wav" -f caf -c:a pcm_mulaw voice.wav`, files)
@@ -93,15 +95,18 @@ func TestEveryWayOfSigningPublishesTheSame(t *testing.T) {
 	files, copies := signingFiles(t)
 	first := map[string][]string{}
 	for i, way := range signingWays {
-		for j, types := range [][2]string{{"ISSUED_BY", "METHOD"}, {"NOT_ISSUED_BY", "ISSUED_BY"}} {
+		for j, types := range [][2]string{{"ISSUED_BY", "ROLE_SCOPE --scope editor"}, {"NOT_ISSUED_BY", "ISSUED_BY"}} {
 			kind := types[0]
 			n := newNewsroom(t, c, fmt.Sprintf("way%d-%d.test", i, j))
 			n.copySalted(files)
 			fill := strings.NewReplacer("TYPE", kind, "OTHER", types[1])
 			n.run(0, fill.Replace(way.before))
 			n.signTwice(fill.Replace(way.command), kind)
+			var statements []string
 			for name, families := range wantedFamilies {
-				got := n.published(name, kind)
+				status := n.status(name, kind)
+				statements = append(statements, status.Assertion)
+				got := slices.Sorted(slices.Values(status.Published))
 				if first[kind+name] == nil {
 					first[kind+name] = got
 				}
@@ -112,6 +117,8 @@ func TestEveryWayOfSigningPublishesTheSame(t *testing.T) {
 			if kind == "NOT_ISSUED_BY" {
 				n.wantCopiesFound(copies)
 			}
+			// Otherwise the next newsroom's files would be held back, since they look like these.
+			n.run(0, "for id in "+strings.Join(statements, " ")+"; do mir assertion revoke $id; done")
 		}
 	}
 }
@@ -135,7 +142,8 @@ func (n *newsroom) signTwice(command, kind string) {
 	}
 	foreseen, done := n.run(0, dry), n.run(0, strings.Replace(command, "DRY", "", 1))
 	report := regexp.MustCompile(`(?m)^(Its .*|Further .*|The content code .*)$|(signed|codes added): \d+|ISCC:\w+, .*`)
-	tense := strings.NewReplacer("would be published", "published", "is published", "published", "are published", "published")
+	tense := strings.NewReplacer("would be published", "published", "is published", "published", "are published", "published",
+		"would sign", "signed", "would add codes", "codes added")
 	if want, got := report.FindAllString(tense.Replace(foreseen), -1), report.FindAllString(tense.Replace(done), -1); !slices.Equal(got, want) {
 		n.t.Errorf("%s\nreports %q, but its dry run has reported %q", command, got, want)
 	}
@@ -145,19 +153,25 @@ func (n *newsroom) signTwice(command, kind string) {
 	}
 }
 
-// published returns the sorted names of the records that the home has for a file's statement.
-func (n *newsroom) published(name, kind string) []string {
+// status returns what the home has for a file's statement.
+func (n *newsroom) status(name, kind string) client.FileStatus {
 	n.t.Helper()
 	key, err := os.ReadFile(filepath.Join(n.dir, "desk.key"))
 	n.cluster.Must(err)
-	hash := strings.TrimSpace(n.run(0, "mir hash files/"+name))[:64]
+	hash := n.hashOf(name)
 	answer, err := n.cluster.Client(0).WithAPIKey(strings.TrimSpace(string(key))).Do(n.t.Context(), client.Request{
 		Method: "POST", Path: "/assertions/check", Body: fmt.Appendf(nil, `{"type":%q,"files":[{"hash":%q}]}`, kind, hash),
 	})
 	n.cluster.Must(err)
 	var checked struct{ Files []client.FileStatus }
 	n.cluster.Must(answer.Err(), json.Unmarshal(answer.Body, &checked))
-	return slices.Sorted(slices.Values(checked.Files[0].Published))
+	return checked.Files[0]
+}
+
+func (n *newsroom) hashOf(name string) string {
+	content, err := os.ReadFile(filepath.Join(n.dir, "files", name))
+	n.cluster.Must(err)
+	return fmt.Sprintf("%x", sha256.Sum256(content))
 }
 
 func familiesIn(names []string) string {
@@ -174,18 +188,14 @@ func (n *newsroom) wantCopiesFound(copies string) {
 	n.t.Helper()
 	nodes, err := reader.New(n.cluster.Node(1).URL, reader.Options{SearchSound: true, NoKeyLookup: true})
 	n.cluster.Must(err)
+	isOwn := func(said *position.Said) bool { return said.Domain == n.domain }
 	for _, name := range []string{"picture.jpg", "voice.wav", "video.mp4"} {
 		n.cluster.Await("a copy of "+name+" leads to "+n.domain, func(ctx context.Context) error {
 			result, err := nodes.Check(ctx, filepath.Join(copies, name))
-			if err != nil {
-				return err
+			if err == nil && !slices.ContainsFunc(position.Mentioned(&result.Answer), isOwn) {
+				return fmt.Errorf("the answer is %q", result.Headline)
 			}
-			for _, said := range result.Shown {
-				if said.Domain == n.domain {
-					return nil
-				}
-			}
-			return fmt.Errorf("the answer is %q", result.Headline)
+			return err
 		})
 	}
 }
