@@ -21,7 +21,7 @@ type Mailer interface {
 // links, and sends no invitations or security alerts.
 func (a *Accounts) SendsMail() bool { return a.o.Mailer != nil }
 
-var errNoMail = refuse(Forbidden, "use a passkey, or ask the node's operator for help", "this node does not send email")
+var errNoMail = refuse(Forbidden, "use a passkey, or ask the server's operator for help", "this server does not send email")
 
 // linkMail has the link in a line of its own, so that every program makes it one.
 func (a *Accounts) linkMail(l *link, token, code string, r LinkRequest) (*Mail, error) {

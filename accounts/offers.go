@@ -140,8 +140,8 @@ func (a *Accounts) offer(tx kv.Tx, code string) (*Subject, error) {
 	s, err := offersTable.get(a.keys, tx, a.keys.offerKey(code))
 	if err == nil && (s == nil || a.o.Now().Sub(s.Since) >= OfferLifetime) {
 		return nil, refuse(NotFound, "open the platform's link, or ask it for a new code; a code works only once, "+
-			"only in the federation of the platform's node, and expires after a week",
-			"this node does not know this code")
+			"only in the federation of the platform's server, and expires after a week",
+			"this server does not know this code")
 	}
 	return s, err
 }

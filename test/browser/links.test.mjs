@@ -27,7 +27,7 @@ test("who asked about me", async () => {
 
   await page.getByLabel("Link code from a platform").fill('"><b>wrong');
   await press(page, "Continue");
-  await see(page, "This node does not know this code.");
+  await see(page, "This server does not know this code.");
   await look(page, "link-code-refused");
   await page.getByLabel("Link code from a platform").fill(code.toLowerCase());
   await press(page, "Continue");

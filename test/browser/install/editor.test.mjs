@@ -41,7 +41,7 @@ test("the first editor denies a file without any email", async () => {
   await page.goto(invitation);
   await see(page, "has already been used");
   await page.goto("/portal/team");
-  await see(page, "This node does not send email");
+  await see(page, "This server does not send email");
   await loading(page, () => push(page, "Log in with a passkey"));
   await page.locator("input[type=email]").fill("ben@news.example");
   await page.keyboard.press("Enter");
