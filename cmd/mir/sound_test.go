@@ -65,6 +65,24 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, ffmpeg+"-i pictures.mp4 -t 1 moving.gif; mir assert moving.gif --type ISSUED_BY", "only its first frame")
 }
 
+// Version 0.6 coded the first sound track. A wrapper around ffmpeg does the same here, by hiding which is the default.
+func TestTheDefaultSoundTrackIsCoded(t *testing.T) {
+	ffmpeg := testtier.Program(t, "ffmpeg")
+	t.Parallel()
+	c := clustertest.Start(t, cluster.Options{Nodes: 1})
+	c.Must(c.Announce())
+	n := newNewsroom(t, c, "tracks.test")
+	n.write("first.wav", string(voice.Speak(1, 6).WAV()), "played.wav", string(voice.Speak(2, 6).WAV()),
+		"old/ffmpeg", "#!/bin/bash\n{ '"+ffmpeg+"' \"$@\" 2>&1 >&3 | sed 's/(default)//' >&2; } 3>&1\nexit ${PIPESTATUS[0]}\n")
+	n.run(0, "chmod +x old/ffmpeg; ffmpeg -nostdin -v error -i first.wav -i played.wav -map 0 -map 1 "+
+		"-disposition:a:0 0 -disposition:a:1 default -c copy two.mka")
+	n.run(0, `PATH="$PWD/old:$PATH" mir assert two.mka --type NOT_ISSUED_BY --detail-code`, "describe track 1")
+	n.run(1, "mir lookup --search-sound played.wav", "Nobody has said anything")
+	n.run(0, "mir assertion match two.mka --detail-code", "has 2 sound tracks", "describe track 2", "filled in")
+	n.run(1, "mir lookup --search-sound played.wav", "This sounds like a recording that")
+	n.run(0, "mir assertion match two.mka --detail-code", "is complete")
+}
+
 // checkSoundInGo looks up an excerpt of a denied recording with the library.
 func checkSoundInGo(t *testing.T, node string, excerpt voice.Samples) {
 	t.Helper()

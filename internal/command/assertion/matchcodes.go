@@ -1,8 +1,6 @@
 package assertion
 
 import (
-	"slices"
-
 	"mirnode/internal/command/archive"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/signing"
@@ -27,7 +25,7 @@ func (c *matchedCodes) addTo(result *matched) error {
 	plan := signing.Plan{MediaType: a.mime, Type: statement.Type, Consent: consentOf(m.cmd)}
 	if len(plan.Wanted()) > 0 {
 		var err error
-		if plan.Published, err = c.published(statement); err != nil {
+		if plan.Published, err = c.published(statement, plan); err != nil {
 			return err
 		}
 	}
@@ -45,22 +43,21 @@ func (c *matchedCodes) addTo(result *matched) error {
 }
 
 // published returns the records of a statement that need not be published again.
-func (c *matchedCodes) published(s signing.Statement) (signing.Published, error) {
+func (c *matchedCodes) published(s signing.Statement, plan signing.Plan) (_ signing.Published, err error) {
 	m, file := c.matching, c.publisher.file.scan(c.matching.cmd)
-	published, err := archive.PublishedFor(m.cmd, m.home, s)
-	if err != nil {
+	if plan.Published, err = archive.PublishedFor(m.cmd, m.home, s); err != nil {
 		return nil, err
 	}
 	if c.isChecked { // the content codes belong to the file, and the first statement has taken care of them
-		return append(published.Without(c.wrong...), string(signing.Code), string(signing.Further)), nil
+		return append(plan.Published.Without(c.wrong...), string(signing.Code), string(signing.Further)), nil
 	}
 	c.isChecked = true
-	hasCodes := slices.ContainsFunc([]signing.Family{signing.Code, signing.Further}, published.Has)
-	if hasCodes && file.CheckRegular() == nil {
-		if c.wrong, err = signing.Wrong(m.cmd.Context(), m.home, file, s.Hash, s.Issuer); err != nil {
-			cli.Note(m.cmd, "warning: the published codes of %s are not checked: %s.", c.publisher.file.path,
-				cli.FaultOf(err).Message)
-		}
+	if file.CheckRegular() != nil {
+		return plan.Published, nil
 	}
-	return published.Without(c.wrong...), nil
+	if c.wrong, err = plan.Wrong(m.cmd.Context(), m.home, file, s); err != nil {
+		cli.Note(m.cmd, "warning: the published codes of %s are not checked: %s.", c.publisher.file.path,
+			cli.FaultOf(err).Message)
+	}
+	return plan.Published.Without(c.wrong...), nil
 }
