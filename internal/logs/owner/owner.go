@@ -2,7 +2,7 @@
 // any epoch, and every way of opening it asks [Node.Check].
 //
 // A node creates its own log before it mirrors any other, so the first log names the node that created the data.
-// Releases up to 0.5 also opened data with another domain or network, and added a second log of their own. Such
+// Releases up to 0.6 also opened data with another domain or network, and added a second log of their own. Such
 // mixed data belongs to both nodes, and [Node.Foreign] lists what is out of place in it.
 package owner
 
