@@ -872,214 +872,8 @@ var Resolver = class {
   }
 };
 
-// js/mir/position.js
-var present = (members) => (
-  /** @type {T} */
-  Object.fromEntries(Object.entries(members).filter(([, value]) => value))
-);
-function decide({ asked = "", issuers, statements, coverage }) {
-  const holders = new Map(
-    issuers.map((issuer) => [
-      `${issuer.id} ${issuer.domain ?? ""}`,
-      { issuer, keys: new Keyring(issuer.keys, issuer.endorsements) }
-    ])
-  );
-  const findings = [];
-  const found = [];
-  for (const statement of statements) {
-    const { issuer, keys = new Keyring() } = holders.get(`${statement.issuer} ${statement.domain ?? ""}`) ?? {};
-    const finding = find2(statement, issuer, keys);
-    const { similar = "", code = { key: "", logged: 0 } } = statement;
-    if (similar && (finding.withdrawn || !keys.mayExtend(statement, code))) continue;
-    findings.push(finding);
-    found.push({ ...finding, statement, issuer, similar });
-  }
-  return { findings, positions: arrange(found, asked), incomplete: Boolean(coverage) && coverage !== "current" };
-}
-function find2(statement, issuer, keys) {
-  const { id, revocations = [], similar, code } = statement;
-  const { anchor, endorsedBy } = keys.anchor(statement);
-  const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
-  const doubted = (s) => s && (keys.stolen(s) || compromised(issuer?.reported?.[s.key], s.logged));
-  return present({
-    id,
-    domain: issuer?.domain,
-    anchor,
-    endorsedBy,
-    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && (keys.hasPublished() || statement.keysRemoved),
-    stolen: keys.stolen(statement),
-    caution: [statement, similar ? code : void 0, revocations[first]].some(doubted),
-    withdrawn: first >= 0,
-    ignored: first >= 0 ? first : revocations.length
-  });
-}
-var claims = (f) => f.statement.type === "ISSUED_BY" && !f.withdrawn;
-var denies = (f) => f.statement.type === "NOT_ISSUED_BY" && !f.withdrawn;
-var disputes = (f, other) => f.statement.type === "DISPUTE" && f.statement.disputes === other.id;
-var isAsked = (f, domain) => domain !== "" && !f.unconfirmed && [domain, domain.replace(/^www\./, "")].some((meant) => f.domain === meant || f.issuer?.movedTo === meant);
-var isHearsay = (f) => f.similar !== "" && !f.domain;
-var WEIGHTS = new Map(Object.entries({ ISSUED_BY: 0, NOT_ISSUED_BY: 0, DISPUTE: 1, TRANSFORMED_BY: 2 }));
-var weight = (f) => WEIGHTS.get(f.statement.type) ?? 3;
-var [OF_DOMAIN, WITHDRAWN_BY_DOMAIN, OF_UNCONFIRMED_KEY, OF_ACTIVE_ISSUER, OF_ANYBODY, OF_SUSPENDED] = Array(6).keys();
-function classOf(f) {
-  if (f.unconfirmed) return OF_UNCONFIRMED_KEY;
-  if (f.domain) return f.withdrawn ? WITHDRAWN_BY_DOMAIN : OF_DOMAIN;
-  if (f.issuer?.status === "SUSPENDED") return OF_SUSPENDED;
-  return f.issuer?.status === "VERIFIED" ? OF_ACTIVE_ISSUER : OF_ANYBODY;
-}
-var order = (criteria) => (a, b) => {
-  const [ours, theirs] = [criteria(a), criteria(b)];
-  const at = ours.findIndex((value, i) => value !== theirs[i]);
-  if (at < 0) return 0;
-  return ours[at] < theirs[at] ? -1 : 1;
-};
-var byAuthority = order((f) => [
-  Boolean(f.stolen),
-  Boolean(f.withdrawn),
-  f.anchor === "home",
-  f.similar !== "",
-  weight(f),
-  -millis(f.statement.logged),
-  !denies(f),
-  f.id
-]);
-var byPrecedence = (asked) => order((f) => [
-  !isAsked(f, asked),
-  isHearsay(f),
-  classOf(f),
-  Boolean(f.withdrawn),
-  end(f.issuer?.since),
-  weight(f),
-  f.similar !== "",
-  millis(f.statement.logged),
-  f.id
-]);
-function arrange(found, asked) {
-  const byName = /* @__PURE__ */ new Map();
-  for (const f of found.toSorted(byAuthority)) {
-    const name = `${Boolean(f.unconfirmed)} ${f.issuer?.movedTo ?? f.domain ?? ` ${f.statement.issuer}`}`;
-    byName.set(name, [...byName.get(name) ?? [], f]);
-  }
-  const precedence = byPrecedence(asked);
-  const speakers = [...byName.values()].sort((a, b) => precedence(a[0], b[0]));
-  const leading = chooseLeading(speakers);
-  return [.../* @__PURE__ */ new Set([...leading, ...speakers])].map((speaker, i, [first]) => {
-    const [[f], [lead]] = [speaker, first];
-    const byAge = i > 0 && !isAsked(lead, asked) && Boolean(lead.domain) && classOf(f) === classOf(lead);
-    return present({
-      domain: f.domain,
-      unconfirmed: f.unconfirmed,
-      assertion: f.id,
-      type: f.statement.type,
-      withdrawn: f.withdrawn,
-      similar: f.similar,
-      also: alsoOf(speaker),
-      caution: f.caution,
-      leading: i < leading.length,
-      contradicts: i > 0 && contradicts(speaker, first),
-      orderUnknown: byAge && (f.issuer?.firstSight || !f.issuer?.since)
-    });
-  });
-}
-function chooseLeading(sorted) {
-  if (sorted.length === 0 || isHearsay(sorted[0][0])) return [];
-  const [[lead]] = sorted;
-  const others = sorted.filter(([f], i) => {
-    const heard = f.domain ? sorted.findIndex(([other]) => other.domain === f.domain) === i : classOf(f) === classOf(lead);
-    return i > 0 && heard && !f.withdrawn && !isHearsay(f);
-  });
-  const chosen = [
-    sorted[0],
-    others.find((speaker) => contradicts(speaker, sorted[0])),
-    others.find(([f]) => !f.similar && lead.similar),
-    others.find(([f]) => denies(f)),
-    others.find(([f]) => claims(f) && (!f.similar || !claims(lead)))
-  ];
-  return [...new Set(chosen)].filter((speaker) => speaker !== void 0);
-}
-function standing(speaker) {
-  const [first] = speaker;
-  const weaker = (f) => f.withdrawn || f.stolen !== first.stolen || f.anchor === "home" && first.anchor !== "home";
-  const count = speaker.findIndex(weaker);
-  return count < 0 ? speaker : speaker.slice(0, count);
-}
-function contradicts(speaker, lead) {
-  if (claims(speaker[0]) && denies(lead[0]) || denies(speaker[0]) && claims(lead[0])) return true;
-  const agree = denies(speaker[0]) && denies(lead[0]) && speaker[0].similar === lead[0].similar;
-  return standing(speaker).some(
-    (own) => standing(lead).some((other) => {
-      const unaimed = own.statement.type === "DISPUTE" && !own.statement.disputes && other.statement.type !== "DISPUTE";
-      return own.similar === other.similar && (unaimed && !agree || disputes(own, other) || disputes(other, own));
-    })
-  );
-}
-function alsoOf(speaker) {
-  const [f] = speaker;
-  const decided2 = /* @__PURE__ */ new Set(["", f.similar]);
-  for (const other of standing(speaker)) {
-    if (decided2.has(other.similar)) continue;
-    if (denies(other) && !denies(f) || claims(other) && denies(f) && f.similar) return other.id;
-    decided2.add(other.similar);
-  }
-  return void 0;
-}
-
-// js/mir/proof/statement.js
-var TOLERANCE = 33e4;
-var actOf = ({ keyFingerprint, value }, logged) => ({ key: keyFingerprint, payload: value, logged });
-function statementOf(assertion, by, at, logged) {
-  const id = `assertion_${hex(sha256(assertion.form))}`;
-  return { ...actOf(assertion, logged), id, by, at, asked: by.asked, revocations: [], held: {}, finding: {} };
-}
-function loggedBetween({ logged, payload }) {
-  const signed = millis(payload.timestamp);
-  return { from: logged ?? signed - TOLERANCE, until: logged ?? signed + TOLERANCE };
-}
-var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
-var endsInTime = (by, act) => timely(by, act) && !undated(by, signatureOf(act));
-function timelyRevocations({ key, by, revocations }) {
-  return revocations.filter((r) => {
-    const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
-    return endsInTime(by, r) && !(foreign && disowned(by, key));
-  });
-}
-function heldDomain({ issuer, domainWhenLogged }) {
-  const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
-  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.inheritedSince ?? held.since } : {};
-}
-function noteRemovedKeys(statements, answer) {
-  for (const s of statements) {
-    const hasDomain = s.by.issuer.domain && !s.afterMove && !predatesDomain(s);
-    if (!hasDomain || s.by.keyring.hasPublished()) continue;
-    s.keysRemoved = answer.some(({ id, issuer, anchor }) => id === s.id && issuer?.hasAnchoredKey && anchor === "home");
-  }
-}
-function predatesDomain(s) {
-  const { issuer, present: present2, homes, keyring } = s.by;
-  const isPresent = Boolean(issuer.domain) && issuer.domain === present2.domain && homes.length === 1;
-  const later = s.held.later || millis(present2.verifiedAt) > loggedBetween(s).until;
-  return isPresent && later && !keyring.hasPublished();
-}
-function decideOn(statements, asked) {
-  const decision = decide({
-    asked,
-    issuers: [...new Set(statements.map(({ by }) => by.issuer))],
-    statements: statements.map((s) => ({
-      ...signatureOf(s),
-      id: s.id,
-      issuer: s.afterMove ? s.payload.issuerId : s.by.issuer.id,
-      domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
-      type: s.payload.type,
-      disputes: s.payload.disputes?.toLowerCase(),
-      revocations: timelyRevocations(s).map(signatureOf),
-      keysRemoved: s.keysRemoved
-    }))
-  });
-  for (const [i, s] of statements.entries()) s.finding = decision.findings[i];
-  return decision;
-}
-
 // js/mir/proof/residence.js
+var TOLERANCE = 33e4;
 function keyRevocationsAt(entry, id, gaps) {
   const record = entry.kind === "issuer-key-revocation" && entry.require(`a revocation of a key of ${id}`, gaps);
   return record ? [record] : [];
@@ -1087,6 +881,10 @@ function keyRevocationsAt(entry, id, gaps) {
 function loggedAt(homes, record) {
   const times = homes.flatMap(({ logs }) => logs).flatMap((log) => log.timeOf(record) ?? []);
   return times.length > 0 ? Math.min(...times) : void 0;
+}
+function loggedBetween({ logged, payload }) {
+  const signed = millis(payload.timestamp);
+  return { from: logged ?? signed - TOLERANCE, until: logged ?? signed + TOLERANCE };
 }
 var Residence = class {
   /** @type {any} the latest; absent if the proof does not show it */
@@ -1282,6 +1080,208 @@ function timely(d, { key, logged }) {
   if (logged) return !endAt({ revoked: justAfter(d.ended(key).revoked) }, logged);
   const expired = d.keyring.vouched({ key, logged: LONG_AGO }) && !d.keyring.vouched({ key, logged: d.dns.now });
   return !expired && !retired(d, key);
+}
+
+// js/mir/position.js
+var present = (members) => (
+  /** @type {T} */
+  Object.fromEntries(Object.entries(members).filter(([, value]) => value))
+);
+function decide({ asked = "", issuers, statements, coverage }) {
+  const holders = new Map(
+    issuers.map((issuer) => [
+      `${issuer.id} ${issuer.domain ?? ""}`,
+      { issuer, keys: new Keyring(issuer.keys, issuer.endorsements) }
+    ])
+  );
+  const findings = [];
+  const found = [];
+  for (const statement of statements) {
+    const { issuer, keys = new Keyring() } = holders.get(`${statement.issuer} ${statement.domain ?? ""}`) ?? {};
+    const finding = find2(statement, issuer, keys);
+    const { similar = "", code = { key: "", logged: 0 } } = statement;
+    if (similar && (finding.withdrawn || !keys.mayExtend(statement, code))) continue;
+    findings.push(finding);
+    found.push({ ...finding, statement, issuer, similar });
+  }
+  return { findings, positions: arrange(found, asked), incomplete: Boolean(coverage) && coverage !== "current" };
+}
+function find2(statement, issuer, keys) {
+  const { id, revocations = [], similar, code } = statement;
+  const { anchor, endorsedBy } = keys.anchor(statement);
+  const first = revocations.findIndex((revocation) => keys.mayEnd(statement, revocation));
+  const doubted = (s) => s && (keys.stolen(s) || compromised(issuer?.reported?.[s.key], s.logged));
+  return present({
+    id,
+    domain: issuer?.domain,
+    anchor,
+    endorsedBy,
+    unconfirmed: Boolean(issuer?.domain) && anchor === "home" && (keys.hasPublished() || statement.keysRemoved),
+    stolen: keys.stolen(statement),
+    caution: [statement, similar ? code : void 0, revocations[first]].some(doubted),
+    withdrawn: first >= 0,
+    ignored: first >= 0 ? first : revocations.length
+  });
+}
+var claims = (f) => f.statement.type === "ISSUED_BY" && !f.withdrawn;
+var denies = (f) => f.statement.type === "NOT_ISSUED_BY" && !f.withdrawn;
+var disputes = (f, other) => f.statement.type === "DISPUTE" && f.statement.disputes === other.id;
+var isAsked = (f, domain) => domain !== "" && !f.unconfirmed && [domain, domain.replace(/^www\./, "")].some((meant) => f.domain === meant || f.issuer?.movedTo === meant);
+var isHearsay = (f) => f.similar !== "" && !f.domain;
+var WEIGHTS = new Map(Object.entries({ ISSUED_BY: 0, NOT_ISSUED_BY: 0, DISPUTE: 1, TRANSFORMED_BY: 2 }));
+var weight = (f) => WEIGHTS.get(f.statement.type) ?? 3;
+var [OF_DOMAIN, WITHDRAWN_BY_DOMAIN, OF_UNCONFIRMED_KEY, OF_ACTIVE_ISSUER, OF_ANYBODY, OF_SUSPENDED] = Array(6).keys();
+function classOf(f) {
+  if (f.unconfirmed) return OF_UNCONFIRMED_KEY;
+  if (f.domain) return f.withdrawn ? WITHDRAWN_BY_DOMAIN : OF_DOMAIN;
+  if (f.issuer?.status === "SUSPENDED") return OF_SUSPENDED;
+  return f.issuer?.status === "VERIFIED" ? OF_ACTIVE_ISSUER : OF_ANYBODY;
+}
+var order = (criteria) => (a, b) => {
+  const [ours, theirs] = [criteria(a), criteria(b)];
+  const at = ours.findIndex((value, i) => value !== theirs[i]);
+  if (at < 0) return 0;
+  return ours[at] < theirs[at] ? -1 : 1;
+};
+var byAuthority = order((f) => [
+  Boolean(f.stolen),
+  Boolean(f.withdrawn),
+  f.anchor === "home",
+  f.similar !== "",
+  weight(f),
+  -millis(f.statement.logged),
+  !denies(f),
+  f.id
+]);
+var byPrecedence = (asked) => order((f) => [
+  !isAsked(f, asked),
+  isHearsay(f),
+  classOf(f),
+  Boolean(f.withdrawn),
+  end(f.issuer?.since),
+  weight(f),
+  f.similar !== "",
+  millis(f.statement.logged),
+  f.id
+]);
+function arrange(found, asked) {
+  const byName = /* @__PURE__ */ new Map();
+  for (const f of found.toSorted(byAuthority)) {
+    const name = `${Boolean(f.unconfirmed)} ${f.issuer?.movedTo ?? f.domain ?? ` ${f.statement.issuer}`}`;
+    byName.set(name, [...byName.get(name) ?? [], f]);
+  }
+  const precedence = byPrecedence(asked);
+  const speakers = [...byName.values()].sort((a, b) => precedence(a[0], b[0]));
+  const leading = chooseLeading(speakers);
+  return [.../* @__PURE__ */ new Set([...leading, ...speakers])].map((speaker, i, [first]) => {
+    const [[f], [lead]] = [speaker, first];
+    const byAge = i > 0 && !isAsked(lead, asked) && Boolean(lead.domain) && classOf(f) === classOf(lead);
+    return present({
+      domain: f.domain,
+      unconfirmed: f.unconfirmed,
+      assertion: f.id,
+      type: f.statement.type,
+      withdrawn: f.withdrawn,
+      similar: f.similar,
+      also: alsoOf(speaker),
+      caution: f.caution,
+      leading: i < leading.length,
+      contradicts: i > 0 && contradicts(speaker, first),
+      orderUnknown: byAge && (f.issuer?.firstSight || !f.issuer?.since)
+    });
+  });
+}
+function chooseLeading(sorted) {
+  if (sorted.length === 0 || isHearsay(sorted[0][0])) return [];
+  const [[lead]] = sorted;
+  const others = sorted.filter(([f], i) => {
+    const heard = f.domain ? sorted.findIndex(([other]) => other.domain === f.domain) === i : classOf(f) === classOf(lead);
+    return i > 0 && heard && !f.withdrawn && !isHearsay(f);
+  });
+  const chosen = [
+    sorted[0],
+    others.find((speaker) => contradicts(speaker, sorted[0])),
+    others.find(([f]) => !f.similar && lead.similar),
+    others.find(([f]) => denies(f)),
+    others.find(([f]) => claims(f) && (!f.similar || !claims(lead)))
+  ];
+  return [...new Set(chosen)].filter((speaker) => speaker !== void 0);
+}
+function standing(speaker) {
+  const [first] = speaker;
+  const weaker = (f) => f.withdrawn || f.stolen !== first.stolen || f.anchor === "home" && first.anchor !== "home";
+  const count = speaker.findIndex(weaker);
+  return count < 0 ? speaker : speaker.slice(0, count);
+}
+function contradicts(speaker, lead) {
+  if (claims(speaker[0]) && denies(lead[0]) || denies(speaker[0]) && claims(lead[0])) return true;
+  const agree = denies(speaker[0]) && denies(lead[0]) && speaker[0].similar === lead[0].similar;
+  return standing(speaker).some(
+    (own) => standing(lead).some((other) => {
+      const unaimed = own.statement.type === "DISPUTE" && !own.statement.disputes && other.statement.type !== "DISPUTE";
+      return own.similar === other.similar && (unaimed && !agree || disputes(own, other) || disputes(other, own));
+    })
+  );
+}
+function alsoOf(speaker) {
+  const [f] = speaker;
+  const decided2 = /* @__PURE__ */ new Set(["", f.similar]);
+  for (const other of standing(speaker)) {
+    if (decided2.has(other.similar)) continue;
+    if (denies(other) && !denies(f) || claims(other) && denies(f) && f.similar) return other.id;
+    decided2.add(other.similar);
+  }
+  return void 0;
+}
+
+// js/mir/proof/statement.js
+var actOf = ({ keyFingerprint, value }, logged) => ({ key: keyFingerprint, payload: value, logged });
+function statementOf(assertion, by, at, logged) {
+  const id = `assertion_${hex(sha256(assertion.form))}`;
+  return { ...actOf(assertion, logged), id, by, at, asked: by.asked, revocations: [], held: {}, finding: {} };
+}
+var signatureOf = ({ key, payload, logged }) => ({ key, logged: logged ?? millis(payload.timestamp) });
+var endsInTime = (by, act) => timely(by, act) && !undated(by, signatureOf(act));
+function timelyRevocations({ key, by, revocations }) {
+  return revocations.filter((r) => {
+    const foreign = r.key !== key && !by.keyring.vouched(signatureOf(r));
+    return endsInTime(by, r) && !(foreign && disowned(by, key));
+  });
+}
+function heldDomain({ issuer, domainWhenLogged }) {
+  const held = domainWhenLogged ?? (issuer?.verification?.by === "domain" ? issuer.verification : null);
+  return held && !held.unconfirmed && !issuer?.afterMove ? { domain: held.domain, since: held.inheritedSince ?? held.since } : {};
+}
+function noteRemovedKeys(statements, answer) {
+  for (const s of statements) {
+    const hasDomain = s.by.issuer.domain && !s.afterMove && !predatesDomain(s);
+    if (!hasDomain || s.by.keyring.hasPublished()) continue;
+    s.keysRemoved = answer.some(({ id, issuer, anchor }) => id === s.id && issuer?.hasAnchoredKey && anchor === "home");
+  }
+}
+function predatesDomain(s) {
+  const { issuer, present: present2, homes, keyring } = s.by;
+  const isPresent = Boolean(issuer.domain) && issuer.domain === present2.domain && homes.length === 1;
+  const later = s.held.later || millis(present2.verifiedAt) > loggedBetween(s).until;
+  return isPresent && later && !keyring.hasPublished();
+}
+function decideOn(statements, asked) {
+  const decision = decide({
+    asked,
+    issuers: [...new Set(statements.map(({ by }) => by.issuer))],
+    statements: statements.map((s) => ({
+      ...signatureOf(s),
+      id: s.id,
+      issuer: s.afterMove ? s.payload.issuerId : s.by.issuer.id,
+      domain: s.afterMove || predatesDomain(s) ? void 0 : s.by.issuer.domain,
+      type: s.payload.type,
+      disputes: s.payload.disputes?.toLowerCase(),
+      revocations: timelyRevocations(s).map(signatureOf),
+      keysRemoved: s.keysRemoved
+    }))
+  });
+  for (const [i, s] of statements.entries()) s.finding = decision.findings[i];
+  return decision;
 }
 
 // js/mir/proof/formerdomain.js

@@ -1,7 +1,7 @@
 // Shows when a reader's recording differs from a signed one, and plays it from there.
-import { marked, placesOf } from "./closer.js";
 import { element, plainText, say } from "./dom.js";
 import { FRAME_LAG } from "./frames.js";
+import { marked, placesOf } from "./marks.js";
 import { withPlayer } from "./player.js";
 
 /** @typedef {import("./footage/verdict.js").Sighting} Sighting */

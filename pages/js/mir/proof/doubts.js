@@ -3,7 +3,8 @@ import { endAt } from "../keyend.js";
 import { compromised } from "../keyring.js";
 import { changesOf, isElsewhere } from "./formerdomain.js";
 import { disowned, retired } from "./keys.js";
-import { endsInTime, loggedBetween, signatureOf, timelyRevocations } from "./statement.js";
+import { loggedBetween } from "./residence.js";
+import { endsInTime, signatureOf, timelyRevocations } from "./statement.js";
 import { dependsOnNotice } from "./thefts.js";
 
 /** @typedef {import("./dossier.js").Dossier} Dossier */

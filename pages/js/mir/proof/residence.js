@@ -1,7 +1,6 @@
 // What a home's verified logs have about one of an issuer's IDs. assertions/proof/residence.go does the same in Go.
 import { millis } from "../keyend.js";
 import { covers } from "../migration.js";
-import { loggedBetween } from "./statement.js";
 
 /** @typedef {import("./log.js").Entry} Entry */
 /** @typedef {import("./records.js").Parsed} Parsed */
@@ -12,6 +11,8 @@ import { loggedBetween } from "./statement.js";
  * @property {boolean} [later] the issuer had none yet, and this is its first
  * @property {boolean} [certain] no missing record could change that
  */
+
+const TOLERANCE = 330_000; // milliseconds between a timestamp and the clock of a home that accepts it
 
 /**
  * keyRevocationsAt returns an entry's revocation of a key, if it has one.
@@ -29,6 +30,15 @@ export function keyRevocationsAt(entry, id, gaps) {
 export function loggedAt(homes, record) {
   const times = homes.flatMap(({ logs }) => logs).flatMap((log) => log.timeOf(record) ?? []);
   return times.length > 0 ? Math.min(...times) : undefined;
+}
+
+/**
+ * loggedBetween returns the earliest and the latest time at which a home can have logged a statement.
+ * @param {import("./statement.js").Act} s
+ */
+export function loggedBetween({ logged, payload }) {
+  const signed = millis(payload.timestamp);
+  return { from: logged ?? signed - TOLERANCE, until: logged ?? signed + TOLERANCE };
 }
 
 export class Residence {

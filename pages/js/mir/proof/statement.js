@@ -4,6 +4,7 @@ import { millis } from "../keyend.js";
 import { decide } from "../position.js";
 import { sha256 } from "../sha256.js";
 import { disowned, timely, undated } from "./keys.js";
+import { loggedBetween } from "./residence.js";
 
 /** @typedef {import("./records.js").Parsed} Parsed */
 /** @typedef {import("./dossier.js").Dossier} Dossier */
@@ -26,8 +27,6 @@ import { disowned, timely, undated } from "./keys.js";
  */
 /** @typedef {Act & Context} Statement an assertion whose signature is verified */
 
-const TOLERANCE = 330_000; // milliseconds between a timestamp and the clock of a home that accepts it
-
 /** @param {Parsed} record @param {number} [logged] @returns {Act} */
 export const actOf = ({ keyFingerprint, value }, logged) => ({ key: keyFingerprint, payload: value, logged });
 
@@ -38,15 +37,6 @@ export const actOf = ({ keyFingerprint, value }, logged) => ({ key: keyFingerpri
 export function statementOf(assertion, by, at, logged) {
   const id = `assertion_${hex(sha256(assertion.form))}`;
   return { ...actOf(assertion, logged), id, by, at, asked: by.asked, revocations: [], held: {}, finding: {} };
-}
-
-/**
- * loggedBetween returns the earliest and the latest time at which a home can have logged a statement.
- * @param {Act} s
- */
-export function loggedBetween({ logged, payload }) {
-  const signed = millis(payload.timestamp);
-  return { from: logged ?? signed - TOLERANCE, until: logged ?? signed + TOLERANCE };
 }
 
 /** signatureOf uses the signer's time if the log's is not proved. @param {Act} act */
