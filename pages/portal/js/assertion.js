@@ -5,34 +5,46 @@ import { signer } from "./keyring.js";
 import { membersOf } from "./portal.js";
 import { resumeWatching, watchOnNextPage } from "./publication.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
+import { neededBySuccessor, showNeeded, warnOnPageOf } from "./successor.js";
 import { supersede } from "./supersede.js";
 
-const assertionId = element("#record").dataset.id ?? "", path = `/assertions/${assertionId}`;
+const assertionId = element("#record").dataset.id ?? "";
+const path = `/assertions/${assertionId}`;
 const hash = element("#record").dataset.hash ?? "";
 previewFor({ hash, replaces: assertionId });
 resumeWatching(element("#record"));
+showNeeded(assertionId, element("#record"));
 
 define({
   // Only what was changed is sent: a colleague may have changed the rest.
   async edit(_, __, form) {
-    const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[name]")), members = membersOf(form);
+    const fields = /** @type {NodeListOf<HTMLInputElement>} */ (form.querySelectorAll("[name]"));
+    const members = membersOf(form);
     const changed = [...fields].filter((field) => field.value !== field.defaultValue);
     members.tags = tagsOf(members.tags);
-    if (changed.length > 0) await ask("PATCH", path, Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null])));
+    const changes = Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null]));
+    if (changed.length > 0) await ask("PATCH", path, changes);
     for (const field of changed) field.defaultValue = field.value;
     return text("do.saved");
   },
   async supersede(_, __, form) {
-    const saying = await sayingOf(form, hash), sign = await signer();
+    const saying = await sayingOf(form, hash);
+    const sign = await signer();
     const note = element("[name=note]", HTMLTextAreaElement).defaultValue;
+    const needed = await neededBySuccessor(assertionId, saying.type);
     const successor = await supersede(sign, assertionId, note, saying);
     if (!successor) return refresh().then(() => text("do.ended"));
+    warnOnPageOf(successor.id, needed);
     watchOnNextPage();
     await leave(pageOf(successor.id));
   },
   async revoke(_, __, form) {
     const sign = await signer();
-    const { assertion } = await ask("POST", `${path}/revoke`, await sign({ action: "REVOKE", assertionId, ...membersOf(form) }));
+    const { assertion } = await ask(
+      "POST",
+      `${path}/revoke`,
+      await sign({ action: "REVOKE", assertionId, ...membersOf(form) }),
+    );
     if (!assertion.revoked) throw new Error(text("do.unanchored"));
     watchOnNextPage();
     await leave(pageOf(assertionId));

@@ -1,31 +1,20 @@
 // Publishing a file's content codes, by which readers find its copies.
 import { reason } from "../../js/dom.js";
-import { ask, issuer, text } from "./common.js";
-import { patiently } from "./many.js";
+import { text } from "./common.js";
+import { COPIES, complete } from "./records.js";
 
 /** @typedef {import("../../js/codes.js").Codes} Codes */
-/** @typedef {(members: object) => Promise<object>} Sign */
-/** @typedef {{value?: string, crops?: string[], frames?: string[]}} Part what one record says about a file */
 
-/** JPEG decoders differ, which moves the code of one file by up to so many bits. */
-const DECODER_BITS = 10;
-
-/** Returns the records to publish: the file's own code, and its crops or frames. @param {Codes} codes */
-export function partsOf({ code, list, video }) {
-  /** @type {Part[]} */
-  const parts = code ? [{ value: code }] : [];
-  if (list.length > 0) parts.push(video ? { frames: list } : { crops: list });
-  return parts;
+/** Returns the records of the file's own code, and of its crops or frames. @param {Codes} codes */
+export function recordsOf({ code, list, video }) {
+  /** @type {import("./records.js").Unsigned[]} */
+  const records = code ? [{ name: "code", value: code }] : [];
+  if (list.length > 0) records.push({ name: "further", value: list, video });
+  return records;
 }
 
 /** Says why a picture or a video lacks codes, or returns "". @param {Codes} codes */
 export const lacking = ({ caution }) => caution && `${caution} ${text("do.code.later")}`;
-
-/** @param {Sign} sign @param {string} id of an assertion @param {string} artifactHash @param {Part} part */
-export const publishPart = (sign, id, artifactHash, part) =>
-  patiently(async () =>
-    ask("POST", `/assertions/${id}/content-code`, await sign({ artifactHash, algorithm: "io.iscc.v0", ...part })),
-  );
 
 /** Says what readers can find by these codes. @param {Codes} codes */
 function published({ code, list, video, sound, caution, isDocument }) {
@@ -38,31 +27,14 @@ function published({ code, list, video, sound, caution, isDocument }) {
 /**
  * Publishes all codes of a file, and describes the outcome. A failure leaves the
  * assertion as it is.
- * @param {Sign} sign @param {string} id of an assertion @param {string} artifactHash @param {Codes} codes
+ * @param {import("./records.js").Sign} sign @param {import("./records.js").Statement} statement
+ * @param {Codes} codes
  */
-export async function publishCodes(sign, id, artifactHash, codes) {
+export async function publishCodes(sign, statement, codes) {
   try {
-    for (const part of partsOf(codes)) await publishPart(sign, id, artifactHash, part);
+    await complete(sign, [statement], COPIES, recordsOf(codes));
   } catch (error) {
     return { message: text("do.code.failed", reason(error)), failed: true };
   }
   return { message: `${published(codes)} ${lacking(codes)}`.trim(), failed: false };
-}
-
-/**
- * Returns the records that the issuer has yet to publish, because they are missing or have wrong codes.
- * If a picture's own code is wrong, the codes of its crops are wrong too.
- * @param {string} artifactHash @param {Codes} codes
- */
-export async function missingParts(artifactHash, codes) {
-  const missing = [];
-  for (const part of partsOf(codes)) {
-    const asked = { code: part.value, views: part.crops, frames: part.frames, issuer };
-    /** @type {{similar: {artifactHash: string, matched: string, distance: number}[]}} */
-    const { similar } = await patiently(() => ask("POST", "/assertions/similar", asked));
-    const found = similar.find((m) => m.artifactHash === artifactHash && (m.matched === "whole") === "value" in part);
-    if (part.value && (!found || found.distance > DECODER_BITS)) return partsOf(codes);
-    if (!found) missing.push(part);
-  }
-  return missing;
 }

@@ -8,17 +8,19 @@ import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
 import { publishCodes } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
-import { askWhetherPublic, detailOf, isSearchedBySound, publishDetail, reportTwins, viewOf } from "./detail.js";
+import { askWhetherPublic, detailOf, publishDetail, reportTwins, viewOf } from "./detail.js";
 import { signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
 import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
 import { inBackground, remember, settle } from "./pending.js";
 import { watchPublication } from "./publication.js";
+import { mediaTypeOf, PUBLIC } from "./records.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
+import { wanted } from "./signing.js";
 import { latestOf } from "./supersede.js";
 
-/** @typedef {import("./detail.js").Assertion} Assertion */
+/** @typedef {{id: string, type: string}} Assertion */
 /**
  * What the form said when its button was pressed.
  * @typedef {object} Batch
@@ -171,8 +173,13 @@ class Chosen {
   /** Reports whether readers could find this file's detail codes, if it had any. @param {FormData} data */
   takesDetail(data) {
     if (data.has("exact")) return false;
-    if (this.soundType) return isSearchedBySound(data.get("kind") ?? data.get("choice"));
-    return this.isPicture || this.isVideo;
+    const type = String(data.get("kind") ?? data.get("choice"));
+    return wanted({ mediaType: mediaTypeOf(this), type, consent: PUBLIC }).length > 0;
+  }
+
+  /** Describes a new statement about this file, which has no codes yet. @param {Assertion} assertion */
+  statementOf({ id, type }) {
+    return { id, type, hash: this.hash, mediaType: mediaTypeOf(this), published: [] };
   }
 
   /** Reports whether the signer was asked about this file, and has said that it is public. @param {FormData} data */
@@ -189,7 +196,7 @@ class Chosen {
     if (list.length > 0 && detail?.tracks?.includes("frames")) return `compared-${detail.tracks.join("-")}`;
     if (video) return list.length > 0 ? "frames" : "none";
     if (!code) return "none";
-    if (detail?.code) return "detail";
+    if (detail?.records.length) return "detail";
     return isDocument ? "layout" : "codes";
   }
 
@@ -275,16 +282,17 @@ class Chosen {
   async publishAllCodes({ sign, data, publicFiles }, assertion, outcome, target = async () => assertion) {
     const codes = await (await this.captured).codes;
     const isPublic = publicFiles.has(this);
+    /** @type {{message: string, failed: boolean, problems?: string}[]} */
     const results = [];
-    if (!data.has("exact")) results.push(await publishCodes(sign, (await target()).id, this.hash, codes));
+    if (!data.has("exact")) results.push(await publishCodes(sign, this.statementOf(await target()), codes));
     if (isPublic) {
       await detailOf(this.file).catch(() => {}); // publishDetail reports the error
-      results.push(await publishDetail(sign, await target(), this.file));
+      results.push(await publishDetail(sign, this.statementOf(await target()), this.file));
     }
     const advice = this.advice(assertion.type, await this.copies(data, isPublic));
     const sentences = [...results.map(({ message }) => message), advice].filter(Boolean);
     const failed = results.some((result) => result.failed);
-    const lacksCodes = failed || (this.isVideo && Boolean(codes.caution));
+    const lacksCodes = failed || results.some((result) => result.problems) || (this.isVideo && Boolean(codes.caution));
     outcome.replaceChildren(make(lacksCodes ? "p" : "small", lacksCodes ? "caution" : "", sentences.join(" ")));
     if (isPublic && this.isVideo) reportTwins(outcome, this.file, assertion, codes.list);
     return !failed;

@@ -6,7 +6,7 @@ import { ask } from "./common.js";
 /**
  * Replaces a statement, and returns its successor, or null if the statement has ended in the meantime. The
  * successor keeps the unsigned details, and readers find it by the same codes.
- * @param {import("./codes.js").Sign} sign @param {string} assertionId
+ * @param {import("./records.js").Sign} sign @param {string} assertionId
  * @param {string} note the team's note, which only the portal's pages have
  * @param {Saying} [saying] what the successor says; by default the same
  * @returns {Promise<{id: string} | null>}

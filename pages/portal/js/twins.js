@@ -9,7 +9,8 @@ import { videoCodes } from "../../js/video.js";
 import { ask, issuer, text } from "./common.js";
 import { patiently } from "./many.js";
 import { linkToOwn } from "./originals.js";
-import { attachmentsIn, familyOf, showingProgress } from "./recordings.js";
+import { showingProgress } from "./recordings.js";
+import { familyOf } from "./signing.js";
 
 /** @typedef {import("./originals.js").Published & {revoked?: boolean, supersededBy?: string}} Statement */
 /** @typedef {import("../../js/reader.js").Track} Track */
@@ -24,14 +25,25 @@ const isUnchanged = (track) =>
 /** @param {Track} [track] */
 const isChanged = (track) => track && track.outcome !== "unknown" && !isUnchanged(track);
 
+/** Returns the data of one family in order, with spaces between. @param {string} family @param {string[]} records */
+function partsOf(family, records = []) {
+  /** @type {{attachment: string, data: string}[]} */
+  const attachments = records.map((record) => JSON.parse(JSON.parse(record).payload));
+  return attachments
+    .filter(({ attachment }) => familyOf(attachment) === family)
+    .sort((a, b) => a.attachment.localeCompare(b.attachment))
+    .map(({ data }) => data)
+    .join(" ");
+}
+
 /** @param {string} type of the signer's statement @param {object} codes the members of a search */
 async function searchTwins(type, codes) {
   /** @type {{similar: {grade: string, assertions: Statement[], attachments?: string[]}[]}} */
   const { similar } = await patiently(() => ask("POST", "/assertions/similar", { ...codes, issuer }));
   return similar.flatMap(({ grade, assertions, attachments }) => {
     const statement = assertions.find((a) => a.type === OPPOSITES[type] && !a.revoked && !a.supersededBy);
-    const partsOf = (/** @type {string} */ family) => familyOf(attachmentsIn(attachments), family).join(" ");
-    return statement ? [{ statement, grade, frames: partsOf("frame"), sound: partsOf("sound") }] : [];
+    if (!statement) return [];
+    return [{ statement, grade, frames: partsOf("frame", attachments), sound: partsOf("sound", attachments) }];
   });
 }
 
