@@ -113,7 +113,8 @@ test("a recaptioned copy has its caption marked at another node", async (t) => {
   await desk.getByText("The detail code is published too").nth(1).waitFor();
   assert((await lookUpWith(2, photoCopy)).replace(/\s+/g, " ").includes(`.jpg ${published}`));
   assert.equal(await headlineOf(photoCopy), published);
-  assert.equal(await phone.locator(".marked").count(), 0, "a picture without a difference is shown again");
+  assert.equal(await phone.locator(".marked:visible").count(), 0, "a picture without a difference is shown again");
+  assert.equal(await phone.locator(".marked").count(), 1, "only the folded denial has a difference to mark");
   await see(phone, "and so can a small caption");
   assert.equal(await headlineOf(fakeCopy), denied);
   assert.match(await headlineOf(photo), /says this file is theirs/);

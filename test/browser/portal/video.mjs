@@ -132,7 +132,7 @@ test("the command compares copies with the recordings that a browser has signed"
   await see(desk, "sign the genuine video as yours too");
   await arrived(
     transcode("-i voice.webm voice.mp3"),
-    /no\s+difference\s+was\s+found\s+in\s+the\s+sound/,
+    /is not theirs\nNo difference was found in the sound/,
     "--search-sound",
   );
   await arrived(copyOf("address-fake", "crop=102:180"), /not\s+theirs/);
@@ -150,7 +150,10 @@ test("the command compares copies with the recordings that a browser has signed"
   await unlock(desk);
   await see(desk, "Readers can compare their copy's frames and sound");
   await see(desk, "Readers will see that this video differs from a similar one that you have denied: address-fake");
-  await arrived(copyOf("address", "scale=288:162"), /has\s+published[^.]*in\s+the\s+sound\s+or\s+in\s+six\s+frames/);
+  await arrived(
+    copyOf("address", "scale=288:162"),
+    /has published\nNo difference was found in the sound or in six frames/,
+  );
 
   await follow(desk, "Sign files");
   await choose(desk, "Choose files", { path: transcode("-i address-fake.webm -c copy -metadata title=2 twin.webm") });
