@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { resolve } from "node:path";
 import { test } from "node:test";
-import { enter, files, look, mir, see } from "../harness.mjs";
-import { arrive, choose, file, follow, makeIssuer, makeKey, push, signAs, unfold, unlock } from "./steps.mjs";
+import { files, look, mir, see } from "../harness.mjs";
+import { arrive, choose, file, makeIssuer, makeKey, signAs } from "./steps.mjs";
 
 test("a copy of a picture finds what was said about the original", async (t) => {
   const photos = `${execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "golang.org/x/image"], { encoding: "utf8" }).trim()}/testdata`;
@@ -29,23 +29,6 @@ test("a copy of a picture finds what was said about the original", async (t) => 
   await see(page, "The content code is published too");
   await see(page, "crops help them to find cropped copies");
   await see(page, "could not play this video");
-  const later = { path: `${photos}/video-001.png` }, copy = () => mir("lookup", `${photos}/video-001.lossy.webp`);
-  await choose(page, "Choose files", later);
-  await unfold(page, "Tags, note and privacy");
-  await enter(page.getByLabel("Publish only the fingerprint"), "Space");
-  await signAs(page, "NOT_ISSUED_BY");
-  await see(page, "Published: 1 of 1.");
-  assert.throws(copy, ({ stdout }) => !stdout.includes("Garden News"));
-  await follow(page, "Match a file");
-  await choose(page, "Choose files", later);
-  await push(page, "Publish the missing details");
-  await unlock(page);
-  await see(page, "Saved.");
-  await page.reload();
-  await choose(page, "Choose files", later);
-  await see(page, "Files looked up: 1.");
-  assert.equal(await page.getByText("Content codes are missing").count(), 0);
-  assert.throws(copy, ({ stdout, status }) => stdout.includes("Garden News") && status === 1);
 
   for (const address of ["/badge", "/"]) {
     await page.goto(address);

@@ -4,6 +4,7 @@ import "./shop.mjs";
 import "./team.mjs";
 import "./copies.mjs";
 import "./video.mjs";
+import "./signers.mjs";
 import "./move.mjs";
 import "./checklist.mjs";
 import "./urgent.mjs";
