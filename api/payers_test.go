@@ -41,7 +41,11 @@ var protectedRoutes = map[string][]string{
 	},
 	"it lists what can be revoked": {
 		"GET /issuers/:issuerId/api-keys", "GET /issuers/:issuerId/signing-keys", "GET /webhooks",
+		"GET /issuers/:issuerId", "GET /issuers/:issuerId/events/key",
+		"GET /links/status", "GET /partners/link/status", "GET /partners/links",
 	},
+	"a key is needed to revoke it":     {"POST /issuers/:issuerId/events/key/export"},
+	"it shows that a deletion is done": {"GET /erasures/:erasureId"},
 }
 
 // neverAccepted are the routes other than reads for which this test has no request that succeeds.
@@ -338,6 +342,10 @@ func TestWhatStillWorksAtTheReserve(t *testing.T) {
 			})
 			if left.rows != 3 {
 				t.Errorf("a stranger's three protected requests left %d rows, want 3", left.rows)
+			}
+			// The commands that revoke a key or end a link read these first.
+			for _, target := range []string{"/issuers/" + shop.id, "/links/status?userExternalId=4711", "/partners/links"} {
+				expect(t, shop.send(t, "GET", target, ""), 200, "")
 			}
 			expect(t, h.post(t, "/declarations/key-compromise", string(compromise.Raw())), 201, "")
 			expect(t, h.post(t, "/peers/links", ending), 200, `"ok"`)

@@ -8,6 +8,9 @@ type StorageBudgets struct {
 	DomainLimit    int64 `json:"domainLimitBytes"`
 	StrangersLimit int64 `json:"strangersLimitBytes"`
 	StrangersBytes int64 `json:"strangersBytes"`
+	// SignedUpBytes is what accounts, and issuers that are not exempt, have stored. It is counted apart from
+	// StrangersBytes.
+	SignedUpBytes int64 `json:"signedUpBytes,omitzero"`
 	// Largest lists the domains that have stored the most, beginning with the largest.
 	Largest []StorageUser `json:"largest,omitempty"`
 	// Refused counts how often this process has refused or postponed a record since it started.
@@ -37,4 +40,8 @@ type StorageUser struct {
 	// NoDomain is set for a sender without a verified domain. Domain then has the ID of its issuer or
 	// account, or "sign-ups" for all new accounts.
 	NoDomain bool `json:"noDomain,omitzero"`
+	// Share is set for the mirrored records that a verified domain's share at its home pays for.
+	Share bool `json:"share,omitzero"`
+	// Limit is the daily budget that applies, in bytes. It is 0 if there is none, or the node is older than 0.7.
+	Limit int64 `json:"limitBytes,omitzero"`
 }

@@ -41,10 +41,10 @@ type proxyError struct{ message string }
 func (e *proxyError) Error() string { return e.message }
 
 // errInsideResolver replaces the answer of a resolver that knows only the names of its own network.
-var errInsideResolver = &proxyError{"this machine's resolver knows no public names, so " + needsResolver}
+var errInsideResolver = &proxyError{"this machine's resolver knows no public names, and " + needsResolver}
 
-const needsResolver = "the proxy (HTTPS_PROXY) is not used, because it is only asked for addresses that were " +
-	"checked here. Name a resolver that knows public names, with --resolver or MIR_RESOLVERS"
+const needsResolver = "the proxy (HTTPS_PROXY) is not used, because mir must check each address before it " +
+	"connects. Name a resolver that knows public names, with --resolver or MIR_RESOLVERS"
 
 // doubtResolver returns the error for a host that could not be resolved behind a proxy. "No such name" only
 // remains if the resolver knows the host's top-level domain, or com.

@@ -30,7 +30,7 @@ func (a *API) Routes() []wire.Route {
 			Follower: wire.Public},
 		{Pattern: "GET /events", Pays: budget.RowOnly, Handle: a.findEvents, Budget: read, Compress: wire.Always},
 		{Pattern: "GET /events/:claimId", Pays: budget.RowOnly, Handle: a.showEvent, Budget: read},
-		{Pattern: "GET /issuers/:issuerId/events/key", Pays: budget.RowOnly, Budget: read, Deadline: work.Deadline,
+		{Pattern: "GET /issuers/:issuerId/events/key", Pays: budget.Protected, Budget: read, Deadline: work.Deadline,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, a.Auth.ShowWrite, a.showEventKeys)},
 	}, wire.Group(wire.Route{
 		Budget: submit, Deadline: work.BatchDeadline + work.BodyTime, Body: maxEventsBytes,
@@ -44,7 +44,7 @@ func (a *API) Routes() []wire.Route {
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.beginEvents)},
 		{Pattern: "POST /issuers/:issuerId/events/key/rotate", Pays: budget.BySender,
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.rotateEventKey)},
-		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.RowOnly,
+		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportEventKeys)},
 		{Pattern: "DELETE /issuers/:issuerId/events/key", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionRevokeKey, revoke, a.withdrawEventKeys)},

@@ -30,7 +30,7 @@ type API struct {
 // Routes returns the routes for erasure requests. An issuer of any status may erase its claims.
 func (a *API) Routes() []wire.Route {
 	return []wire.Route{
-		{Pattern: "GET /erasures/:erasureId", Pays: budget.RowOnly, Handle: a.show, Budget: a.Limit.Read,
+		{Pattern: "GET /erasures/:erasureId", Pays: budget.Protected, Handle: a.show, Budget: a.Limit.Read,
 			Deadline: a.Limit.Work.Deadline},
 		{Pattern: "POST /issuers/:issuerId/events/erase", Pays: budget.Protected, Budget: a.Limit.Submit,
 			Deadline: a.Limit.Work.Deadline, Body: wire.MaxClaimBody, Category: audit.Configuration,

@@ -35,10 +35,10 @@ func (a *API) Routes() []wire.Route {
 			Deadline: deadline, NoHead: true},
 		{Pattern: "GET /links/:linkId/events/:claimId", Pays: budget.RowOnly, Handle: person(a.showLinkedEvent),
 			Budget: logIn, Deadline: deadline, NoHead: true},
-		{Pattern: "GET /links/status", Pays: budget.RowOnly, Handle: with(a.showLinkStatus), Budget: read},
-		{Pattern: "GET /partners/links", Pays: budget.RowOnly, Handle: with(a.listPartnerLinks), Budget: read,
+		{Pattern: "GET /links/status", Pays: budget.Protected, Handle: with(a.showLinkStatus), Budget: read},
+		{Pattern: "GET /partners/links", Pays: budget.Protected, Handle: with(a.listPartnerLinks), Budget: read,
 			Deadline: deadline},
-		{Pattern: "GET /partners/link/status", Pays: budget.RowOnly, Handle: with(a.showLinkStatus), Budget: read},
+		{Pattern: "GET /partners/link/status", Pays: budget.Protected, Handle: with(a.showLinkStatus), Budget: read},
 	}, wire.Group(wire.Route{
 		Budget: a.Limit.Submit, Deadline: deadline, Body: wire.MaxIssuerBody, Category: audit.Configuration,
 	}, []wire.Route{

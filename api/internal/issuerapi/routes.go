@@ -14,7 +14,7 @@ import (
 func (a *API) Routes() []wire.Route {
 	own, show, write, revoke := a.Auth.Own, a.Auth.ShowWrite, a.Auth.ChargeWrite, a.Auth.ChargeRevocation
 	return slices.Concat(wire.Group(wire.Route{Budget: a.Limit.Read}, []wire.Route{
-		{Pattern: "GET /issuers/:issuerId", Pays: budget.RowOnly, Handle: a.Wire.PageOr(a.Page, a.getIssuer),
+		{Pattern: "GET /issuers/:issuerId", Pays: budget.Protected, Handle: a.Wire.PageOr(a.Page, a.getIssuer),
 			Compress: wire.Always, Follower: wire.Public, Cache: wire.Briefly},
 		{Pattern: "GET /issuers/:issuerId/api-keys", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, show, a.listAPIKeys)},

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -283,6 +284,17 @@ func (c *Client) Explain(err error) error {
 	return c.Unreachable(err)
 }
 
+// atLeast rounds a wait up to the unit in which people would say it.
+func atLeast(wait time.Duration) string {
+	switch {
+	case wait >= time.Hour:
+		return Plural(int(math.Ceil(wait.Hours())), "hour")
+	case wait >= time.Minute:
+		return Plural(int(math.Ceil(wait.Minutes())), "minute")
+	}
+	return wait.String()
+}
+
 // refused returns the error that ends a command when a node refuses a request (exit code 1, or 2
 // for a wrong parameter of what is read) or cannot carry it out now (exit code 3).
 func refused(e *client.Error, read bool) error {
@@ -292,7 +304,7 @@ func refused(e *client.Error, read bool) error {
 	case e.Temporary():
 		code = ExitUnreachable
 		if e.RetryAfter > 0 {
-			hint = strings.TrimSpace(fmt.Sprintf("%s (try again in %v)", hint, e.RetryAfter))
+			hint = strings.TrimSpace(fmt.Sprintf("%s (try again in %s)", hint, atLeast(e.RetryAfter)))
 		}
 	case e.Status == http.StatusBadRequest && e.Code == "" && read:
 		code = ExitMisuse

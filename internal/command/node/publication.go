@@ -15,7 +15,7 @@ import (
 const (
 	addPeerAdvice     = "Agree with another operator that each of you runs: mir admin peer add DOMAIN"
 	unpublishedAdvice = "Peers fetch records from this node. At least one of them must be running, must have added " +
-		"this node, and must be able to connect to it."
+		"this node, must be able to connect to it, and must accept its records, which needs the same network."
 
 	// publicationPatience is longer than a node takes to ask its peers.
 	publicationPatience = 8 * time.Second

@@ -28,23 +28,11 @@ func (s *screen) budgets() {
 		s.Add("data", describeFiles(b.Files))
 	}
 	s.Addf("today", "strangers have stored %s", usedOf(b.StrangersBytes, b.StrangersLimit))
+	if b.SignedUpBytes > 0 {
+		s.Addf("today", "accounts and their issuers have stored another %s", usedOf(b.SignedUpBytes, 0))
+	}
 	for _, user := range b.Largest[:min(len(b.Largest), maxUserLines)] {
-		switch {
-		case user.Exempt:
-			s.Addf("stored by", "%s: %s (exempt)", user.Domain, usedOf(user.Bytes, 0))
-		case s.isBlocked(user.Domain):
-			s.Addf("stored by", "%s: %s (blocked)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
-		case user.NoDomain:
-			s.Addf("stored by", "%s: %s (no domain)", user.Domain, usedOf(user.Bytes, b.DomainLimit))
-		case user.Refused > 0:
-			s.Addf("stored by", "%s: %s, and refused %s", user.Domain, usedOf(user.Bytes, b.DomainLimit),
-				cli.Plural(int(user.Refused), "time"))
-			s.needs(user.Domain+" has sent more than the storage budgets allow today",
-				"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
-				cli.ShellQuote(user.Domain))
-		default:
-			s.Addf("stored by", "%s: %s", user.Domain, usedOf(user.Bytes, b.DomainLimit))
-		}
+		s.storedBy(user, cmp.Or(user.Limit, b.DomainLimit))
 	}
 	if b.Postponed > 0 {
 		s.Addf("postponed", "%s of other nodes, which this node will fetch when its budgets allow",
@@ -59,6 +47,27 @@ func (s *screen) budgets() {
 			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
 			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/reference/budgets")
 	}
+}
+
+// storedBy shows what one payer has stored today. limit is its budget in bytes.
+func (s *screen) storedBy(user client.StorageUser, limit int64) {
+	var note string
+	switch {
+	case user.Exempt:
+		note, limit = " (exempt)", 0
+	case s.isBlocked(user.Domain):
+		note = " (blocked)"
+	case user.Share:
+		note = " (its share at another node)"
+	case user.NoDomain:
+		note = " (no domain)"
+	case user.Refused > 0:
+		note = ", and was refused " + cli.Plural(int(user.Refused), "time")
+		s.needs(user.Domain+" has sent more than the storage budgets allow today",
+			"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
+			cli.ShellQuote(user.Domain))
+	}
+	s.Addf("stored by", "%s: %s%s", user.Domain, usedOf(user.Bytes, limit), note)
 }
 
 // describeFiles adds up the data folder, and names its largest parts.

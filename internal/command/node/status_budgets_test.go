@@ -20,6 +20,23 @@ func TestStatusDoesNotAdviseBlockingTwice(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheBudgetThatApplies(t *testing.T) {
+	var out strings.Builder
+	s := &screen{Page: cli.NewPage(&out), Status: &client.Status{}}
+	s.Machine.Budgets = &client.StorageBudgets{DomainLimit: 1e6, SignedUpBytes: 3e6, Largest: []client.StorageUser{
+		{Domain: "shop.test", Bytes: 3e6, Limit: 4e6},
+	}}
+	s.budgets()
+	if err := s.Print(); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"shop.test: 3.0 MB of 4.0 MB", "have stored another 3.0 MB"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the status is %q, want it to say %q", out.String(), want)
+		}
+	}
+}
+
 func TestStatusDoesNotBlamePeersForAFullDisk(t *testing.T) {
 	s := &screen{Page: cli.NewPage(io.Discard), Status: &client.Status{}}
 	s.Checks = []client.Check{{Name: "coverage", OK: true, Detail: "answers may be incomplete"}}

@@ -324,7 +324,7 @@ func (l *Ledger) check(who payer, c Charge) error {
 const (
 	askOperator  = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
 	verifyDomain = "try again after midnight UTC; an issuer with a verified domain has a larger budget"
-	withoutKey   = "send public look-ups without an API key, or try again after midnight UTC"
+	withoutKey   = "try again after midnight UTC; public look-ups still work without an API key"
 )
 
 // overDomain explains why a record does not fit into its payer's budget, or returns "".

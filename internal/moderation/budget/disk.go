@@ -23,16 +23,16 @@ const (
 func diskFull(c Charge) error {
 	refused := &refusal.Error{
 		Kind: refusal.Unavailable, RetryAfter: time.Hour,
-		Message: "this node is running out of disk space, and stores new data only for its partners",
+		Message: "this node is running out of disk space, and stores new data only for its exempt domains",
 		Hint:    "try again later, or tell the node's operator; revocations and deletions still work",
 	}
 	switch {
 	case c.isClaim:
-		refused.Message = "this node is running out of disk space, and accepts new claims only from its partners"
+		refused.Message = "this node is running out of disk space, and accepts new claims only from its exempt domains"
 		refused.Hint = "send the claim to another node, or try again later"
 	case c.class == rows:
 		refused.Message = "this node is running out of disk space, so it cannot add your request to its access log"
-		refused.Hint = "send public look-ups without an API key, or try again later"
+		refused.Hint = "try again later, or tell the node's operator; public look-ups still work without an API key"
 	}
 	return refused
 }
@@ -128,7 +128,7 @@ func (l *Ledger) summary() *client.StorageBudgets {
 		GrowthBytes: l.growth(l.turnDay()), DomainLimit: l.options.Domain, StrangersLimit: l.options.Strangers,
 		ReserveBytes: l.reserve(), Full: l.isFull(), Refused: l.refused,
 	}
-	s.StrangersBytes = l.strangers
+	s.StrangersBytes, s.SignedUpBytes = l.strangers, l.signedUp+l.noDomain
 	if l.disk.Capacity == 0 {
 		return s
 	}
@@ -153,9 +153,17 @@ func (l *Ledger) Status() *client.StorageBudgets {
 	s := l.summary()
 	for _, who := range l.largest(listed) {
 		a := l.accounts[who]
-		s.Largest = append(s.Largest, client.StorageUser{
+		user := client.StorageUser{
 			Domain: who.Domain, Exempt: who.Exempt, NoDomain: who.NoDomain, Bytes: a.total(), Refused: a.refused,
-		})
+			Share: who.Home != 0,
+		}
+		switch {
+		case user.Share:
+			user.Limit = l.options.Domain / verifiedShare
+		case !user.Exempt:
+			user.Limit, _, _ = l.limitsOf(who)
+		}
+		s.Largest = append(s.Largest, user)
 	}
 	return s
 }

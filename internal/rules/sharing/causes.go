@@ -3,6 +3,7 @@ package sharing
 import (
 	"errors"
 	"net/http"
+	"time"
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
@@ -39,7 +40,7 @@ var sentences = map[Cause]string{
 	CauseKeys:       "a key that is needed to check its answer cannot be looked up",
 	CauseLapsed:     "the platform's signature of the link has expired, or its key is no longer valid",
 	CauseUnknown:    "it no longer has the link, so the person needs a new invitation",
-	CauseBlocked:    "it has blocked the platform, or a log that may have the platform's events",
+	CauseBlocked:    "its operator has blocked one of the platforms, or a node that may hold their events",
 	CauseNoDomain:   "the platform has given up its domain, or the domain could not be confirmed",
 	CauseNewDomain:  "the platform has changed its domain, and its events there need a new invitation",
 	CauseMoved:      "the platform has moved to another home, which does not have the link yet",
@@ -73,6 +74,10 @@ func causeOf(err error) Cause {
 			return CauseVersion
 		case http.StatusForbidden, http.StatusTooManyRequests:
 			return CauseRefused
+		case http.StatusServiceUnavailable:
+			if status.RetryAfter > time.Minute { // it is not merely starting or busy
+				return CauseRefused
+			}
 		}
 	}
 	if errors.Is(err, client.ErrAnswer) {
