@@ -117,9 +117,11 @@ func (c *comparison) judge(check, shift int) {
 	if !isLoud(c.signed[check]) && level < addedLevel {
 		return
 	}
+	// The last check may span the end of the signed recording, where a longer one has sound instead.
+	spansEnd := check == len(c.signed)-1 && t+step < len(c.own.checks)
 	if agreement := c.own.agreement(c.signed[check], t); agreement >= leastAgreement && level > mutedLevel {
 		c.agreements = append(c.agreements, agreement)
-	} else {
+	} else if !spansEnd {
 		c.addDifference(t-step/2, t+step/2)
 	}
 }

@@ -216,3 +216,14 @@ func FuzzCompare(f *testing.F) {
 		}
 	})
 }
+
+func TestARecordingNeverDiffersFromItsSignedBeginning(t *testing.T) {
+	whole := voice.Speak(1, 8)
+	heard := listen(t, whole)
+	for end := 5.0; end < 6.5; end += 0.05 {
+		code := parse(t, listen(t, whole.Between(0, end)).Encode()...)
+		if got := heard.CompareAlone(code); got.Outcome == client.ComparedDifferent {
+			t.Errorf("against its first %.2f seconds, the recording gets %+v, want no difference", end, got)
+		}
+	}
+}

@@ -69,8 +69,10 @@ class Comparison {
     const level = this.own.levels[t];
     if (!isLoud(this.signed[check]) && level < ADDED_LEVEL) return;
     const agreement = agreementOf(this.own, this.signed[check], t);
+    // The last check may span the end of the signed recording, where a longer one has sound instead.
+    const spansEnd = check === this.signed.length - 1 && t + STEP < this.own.checks.length;
     if (agreement >= LEAST_AGREEMENT && level > MUTED_LEVEL) this.agreements.push(agreement);
-    else this.addDifference(t - STEP / 2, t + STEP / 2);
+    else if (!spansEnd) this.addDifference(t - STEP / 2, t + STEP / 2);
   }
 
   /** Returns the time of a frame as a player shows it, in tenths of a second. @param {number} frame */
