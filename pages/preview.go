@@ -61,11 +61,12 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	}
 	headline.gap = headline.size / 3
 	p.write(s.Headline, headline)
-	for _, sentence := range sentences[1:] {
-		p.write(sentence, textStyle{size: headline.size, gap: headline.gap})
-	}
-	for _, caution := range s.allCautions() {
-		p.write(caution, textStyle{size: 28, gap: 12, caution: true})
+	for _, r := range s.remarks() {
+		style := textStyle{size: headline.size, gap: headline.gap}
+		if r.isCaution {
+			style = textStyle{size: 28, gap: 12, caution: true}
+		}
+		p.write(r.Sentence, style)
 	}
 	notes := []words.Sentence{{{Text: strings.TrimSpace(s.Method + " " + s.Caveat)}}}
 	if s.Others != "" {

@@ -70,15 +70,16 @@ func (s Share) Empty() bool { return s.ID == fmt.Sprintf("%x", sha256.Sum256(nil
 // previewed is about how many characters of a preview's description the apps show.
 const previewed = 160
 
-// Notes returns what a preview must say with the headline: the further sentences, all cautions, and the
-// words of an issuer that speaks alone and whose identity is not in doubt. Apps cut a preview short, so
-// the sentences come first, and words that would be cut are left out.
+// Notes returns what a preview must say with the headline: its remarks, and the words of an issuer that
+// speaks alone and whose identity is not in doubt. Words that an app would cut are left out.
 func (s Share) Notes() (notes []words.Sentence) {
 	s.Reading = cmp.Or(s.Preview(), s.Reading)
-	for _, added := range s.Additions {
-		notes = append(notes, append(slices.Clone(added.Says), words.Part{Text: "."}))
+	for _, r := range s.remarks() {
+		if !r.isCaution {
+			r.Sentence = append(slices.Clone(r.Sentence), words.Part{Text: "."})
+		}
+		notes = append(notes, r.Sentence)
 	}
-	notes = append(notes, s.allCautions()...)
 	if len(s.Quotes) > 0 && s.Quotes[0].Text != "" && !s.Doubtful && len(s.Additions) == 0 {
 		quoted := append(slices.Clone(notes), words.In(s.shownIn()).Quoted(s.Quotes[0].Text))
 		if utf8.RuneCountInString(slices.Concat(quoted...).String()) <= previewed {
@@ -88,13 +89,30 @@ func (s Share) Notes() (notes []words.Sentence) {
 	return notes
 }
 
-// allCautions returns the cautions of the headline, and then those of the other sentences.
-func (s Share) allCautions() []words.Sentence {
-	cautions := slices.Clone(s.Cautions)
-	for _, added := range s.Additions {
-		cautions = append(cautions, added.Cautions...)
+// remark is a further sentence of a preview, or a caution.
+type remark struct {
+	words.Sentence
+	isCaution bool
+}
+
+// remarks returns what follows the headline of a preview. A caution follows its own sentence, so that it
+// is never read as being about somebody else. Apps cut a preview short, so the cautions of a headline whose
+// signer is not in doubt come last.
+func (s Share) remarks() []remark {
+	cautions := func(sentences []words.Sentence) (list []remark) {
+		for _, caution := range sentences {
+			list = append(list, remark{caution, true})
+		}
+		return list
 	}
-	return cautions
+	var added []remark
+	for _, a := range s.Additions {
+		added = slices.Concat(added, []remark{{Sentence: a.Says}}, cautions(a.Cautions))
+	}
+	if s.Doubtful {
+		return append(cautions(s.Cautions), added...)
+	}
+	return append(added, cautions(s.Cautions)...)
 }
 
 // MoreLabel returns the text of the link to further statements.
