@@ -35,6 +35,11 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, "mir assert silent.wav --type NOT_ISSUED_BY --detail-code", "too quiet")
 	n.run(0, "mir assert silent.wav --type ROLE_SCOPE --scope editor --detail-code", "gets no sound code")
 
+	n.write("quiet/pause.wav", string(voice.Silence(4).WAV()))
+	for _, flag := range []string{"--dry-run", "--yes"} {
+		n.run(0, "mir assert quiet --type NOT_ISSUED_BY --detail-code --recordings "+flag, "too quiet")
+	}
+
 	n.run(1, "mir lookup excerpt.wav", "Search by sound to check this recording", "--search-sound")
 	n.run(1, ffmpeg+"-i note.wav -compression_level 0 copy.webm; "+search+"copy.webm",
 		"This sounds like a recording that", "says is not theirs")
@@ -52,6 +57,8 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(0, ffmpeg+"-f lavfi -i mandelbrot=s=160x120:r=5:end_pts=40 -t 8 pictures.mp4; "+
 		"for s in note other edited; do "+ffmpeg+"-i pictures.mp4 -i $s.wav -t 8 -c:v copy $s.mp4; done")
 	n.run(1, search+"note.mp4", "has sound in common with a recording")
+	n.run(1, ffmpeg+"-f lavfi -i color=black:s=160x90:r=5 -i note.wav -t 8 black.mp4; "+search+"black.mp4",
+		"has sound in common with a recording")
 	n.run(0, "mir assert note.mp4 --type ISSUED_BY --detail-code", "Its sound codes are published")
 	n.run(1, "mir lookup other.mp4", "The sound differs throughout.")
 	n.run(1, "mir lookup edited.mp4", "The sound differs at 0:04–0:05.")

@@ -166,7 +166,7 @@ func makeSound(ctx context.Context, file *scan.File) (Made, error) {
 		return made, scan.ErrPlainSound
 	case made.Records != nil && heard.Tracks > 1:
 		made.Caution = fmt.Sprintf("has %d sound tracks. Its sound codes describe track %d, which most players play. "+
-			"Readers who have another of them are told that the sound differs", heard.Tracks, heard.Track)
+			"Readers who have another track are told that the sound differs", heard.Tracks, heard.Track)
 	}
 	return made, nil
 }

@@ -45,6 +45,14 @@ async function ofOgg(file) {
   return { video: tracks.length - sound, sound };
 }
 
+/** The header names the kind of each track with a GUID, of which these are the first bytes. @param {Blob} file */
+async function ofASF(file) {
+  const header = await textAt(file, 0, 32_768);
+  /** @param {string} guid */
+  const count = (guid) => header.split(guid).length - 1;
+  return { video: count("\xc0\xef\x19\xbcM["), sound: count("@\x9ei\xf8M[") };
+}
+
 /** @type {[RegExp, string, typeof ofMP4?][]} the first bytes of each format, its type, and how to count its tracks */
 const FORMATS = [
   [/^.{4}ftyp3g/s, "audio/3gpp", ofMP4],
@@ -52,6 +60,7 @@ const FORMATS = [
   [/^.E\xdf\xa3.*webm/s, "audio/webm", ofMatroska],
   [/^.E\xdf\xa3/s, "audio/x-matroska", ofMatroska],
   [/^OggS/, "audio/ogg", ofOgg],
+  [/^0&\xb2u\x8ef/, "audio/x-ms-wma", ofASF],
   [/^(?:ID3.\0|\xff[\xe2\xe3\xf2\xf3\xfa\xfb])/s, "audio/mpeg"],
   [/^\xff[\xf0\xf1\xf8\xf9]/, "audio/aac"],
   [/^RIFF.{4}WAVE/s, "audio/wav"],

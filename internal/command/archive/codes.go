@@ -62,6 +62,7 @@ func (r *run) code(ctx context.Context, f *file) error {
 		facts.Made = signing.Codes{}
 	}
 	failures := []error{f.uncoded, likeness.ErrBlank} // the first is reported later, and an archive has many blank files
+	hasWarned := false
 	for _, family := range needed {
 		err := facts.Made.Make(ctx, scanned, family)
 		if ctx.Err() != nil {
@@ -70,9 +71,13 @@ func (r *run) code(ctx context.Context, f *file) error {
 		if err != nil && !IsRepeated(err, failures) {
 			failures = append(failures, err)
 			r.report.note("%s", Unmade(f.name, family, err))
+			hasWarned = true
 		}
 	}
 	f.dirty = f.dirty || f.uncoded == nil
+	if hasWarned && r.DryRun {
+		f.dirty = false // so that the real run gives the same warning
+	}
 	return f.checkUnchanged()
 }
 

@@ -336,7 +336,7 @@ func (r *report) printText(j *journal, complete bool) error {
 	}
 	if r.uncoded != "" {
 		text += "Readers will find only exact copies of files that are not pictures, videos or PDFs, such as " +
-			cli.Printable(r.uncoded) + ".\n"
+			cli.Printable(r.uncoded) + ". For public sound files, add --detail-code --recordings.\n"
 	}
 	if r.undated > 0 {
 		text += "To add the date of publication to " + cli.Plural(r.undated, "earlier statement") + ", use --add-dates.\n"

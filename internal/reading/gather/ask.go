@@ -49,7 +49,7 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 	if err == nil {
 		found.Warnings = slices.Clone(f.warnings)
 		found.SoundUnsearched = f.sound.unsearched()
-		found.extent = f.extent
+		found.unsearched, found.extent = f.unsearched, f.extent
 		err = f.compare(hash, &found)
 	}
 	if err == nil {

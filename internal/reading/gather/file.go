@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/media/convert"
 	"mirnode/internal/media/extent"
 	"mirnode/internal/media/keypoint"
+	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc"
@@ -56,7 +57,11 @@ func Of(ctx context.Context, scanned *scan.File) *File {
 		return &File{unsearched: position.SearchUnsupported}
 	}
 	if err := f.makeCodes(ctx, scanned); err != nil {
-		return &File{Unreadable: err, unsearched: position.SearchFailed}
+		failed := &File{Unreadable: err, unsearched: position.SearchFailed}
+		if errors.Is(err, likeness.ErrBlank) { // a voice message is often posted as a black video
+			failed.path, failed.sound = f.path, f.sound
+		}
+		return failed
 	}
 	return f
 }

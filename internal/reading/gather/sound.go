@@ -1,6 +1,7 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,7 +49,7 @@ func (f *File) SearchSound(ctx context.Context) {
 	switch err := f.makeMarks(ctx); {
 	case err == nil:
 	case !f.hasPictures():
-		f.Unreadable = err
+		f.Unreadable = cmp.Or(f.Unreadable, err)
 		if !errors.Is(err, scan.ErrPlainSound) { // nothing has failed if there is nothing to search for
 			f.unsearched = position.SearchFailed
 		}

@@ -164,7 +164,16 @@ test("Node.js searches by sound if it is asked to, and has the samples", async (
 test("tracks are counted, and no damage to a container makes that fail", async () => {
   ffmpeg("-i talk.webm -map 0 -map 0:v -t 0.2 -c:v mpeg4 -movflags faststart two.mp4");
   ffmpeg("-i talk.wav -t 0.2 sound.mp4");
-  const counts = { "two.mp4": [2, 1], "sound.mp4": [0, 1], "talk.webm": [1, 1], "note.opus": [0, 1] };
+  ffmpeg("-i talk.wav -t 0.2 sound.wma");
+  ffmpeg("-i talk.webm -t 0.2 talk.wmv");
+  const counts = {
+    "two.mp4": [2, 1],
+    "sound.mp4": [0, 1],
+    "talk.webm": [1, 1],
+    "note.opus": [0, 1],
+    "sound.wma": [0, 1],
+    "talk.wmv": [1, 1],
+  };
   for (const [name, want] of Object.entries(counts)) {
     const { video, sound } = await tracksOf(new Blob([bytesOf(name)]));
     assert.deepEqual([video, sound], want, name);
