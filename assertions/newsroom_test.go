@@ -39,6 +39,11 @@ func TestNobodyChangesANewsroomsSentence(t *testing.T) {
 
 const herald = "herald.test"
 
+// isHeralds reports whether a sentence has the newsroom as its speaker.
+func isHeralds(sentence string) bool {
+	return strings.HasPrefix(strings.TrimPrefix(sentence, "Not compared in detail: "), herald)
+}
+
 // The files of a play: the newsroom's picture, a copy of it, and a picture that has nothing to do with it.
 var picture, copied, unrelated = artifact(1), artifact(2), artifact(3)
 
@@ -153,7 +158,7 @@ func (p *play) checkPages() {
 		}
 	}
 	_, got := p.live.sentences(unrelated, unrelated)
-	if slices.ContainsFunc(got, func(s string) bool { return strings.HasPrefix(s, herald) }) {
+	if slices.ContainsFunc(got, isHeralds) {
 		p.fail("the page of an unrelated picture says %q", got)
 	}
 
@@ -233,7 +238,7 @@ func newPlay(t *testing.T, random *rand.Rand) *play {
 	p.stated, p.wanted = p.records[0], map[[32]byte]string{}
 	for _, file := range [][32]byte{picture, copied} {
 		_, all := p.live.sentences(file, picture)
-		if p.wanted[file] = all[0]; !strings.HasPrefix(all[0], herald) {
+		if p.wanted[file] = all[0]; !isHeralds(all[0]) {
 			t.Fatalf("the newsroom's statement reads %q", all[0])
 		}
 	}

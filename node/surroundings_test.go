@@ -31,7 +31,7 @@ func (s *shell) expect(code int, text string, args ...string) {
 // gateways returns the URLs of servers that refuse every request in place of a node.
 func gateways(t *testing.T) (urls []string) {
 	for status, body := range map[int]string{
-		401: `{"error":"Unauthorized"}`, 403: "<title>One moment</title>", 404: `{"message":"no route"}`, 410: "",
+		401: `{"error":"no token"}`, 403: "<title>One moment</title>", 404: `{"message":"no route"}`, 410: "",
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, body, status)

@@ -101,6 +101,9 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 		"GET /assertions":         h.lookup,
 		"POST /assertions/lookup": h.batch,
 		"PATCH /assertions/{id}":  h.edit,
+		"POST /assertions/check": func(*http.Request, []byte) (int, string) { // as a home without batches answers
+			return 405, `{"error":"this route does not accept POST","hint":"use GET"}`
+		},
 		"POST /issuers/{id}/keys/challenge": func(*http.Request, []byte) (int, string) {
 			return 200, fmt.Sprintf(`{"challenge":%q,"text":"sign this instead","expiresAt":%q}`, h.challenge, fakeTime)
 		},
