@@ -104,7 +104,8 @@ func TestGuideForUploads(t *testing.T) {
 		t.Fatalf("following the guide: %v", err)
 	}
 	const denial = "demo/fake.jpg demo.test says this file is not theirs\n"
-	wanted := answers + answers + "2-forwarded-fake.jpg facts.test\n== the cursor has survived\n" +
+	wanted := answers + answers + "2-forwarded-fake.jpg Not compared in detail: facts.test\n" +
+		"== the cursor has survived\n" +
 		"after a refused cursor: 3 uploads\nlisted: demo.test,facts.test.\nlisted: demo.test.\n" +
 		"after the block: demo/examples/2-forwarded-fake.jpg.\n== one node is dead\n" +
 		answers + denial + answers + denial + "== by domain\n" + answers +

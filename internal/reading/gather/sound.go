@@ -130,6 +130,9 @@ func (f *File) compareSound(ctx context.Context, hash string, found *Found) erro
 			wholeVideo := m.Tracks.Frames.Outcome == client.ComparedNoDifference && !m.Tracks.Frames.Extended
 			m.Tracks.Sound = heard.CompareParts(parts, wholeVideo)
 		}
+		if share := m.Tracks.Sound.Share; f.Unreadable != nil && share > 0 { // sound alone never makes a video a copy
+			m.Tracks.Sound = client.Track{Outcome: client.ComparedSharedPart, Share: share}
+		}
 		if err := ctx.Err(); err != nil {
 			return err
 		}
