@@ -100,7 +100,7 @@ func testChainOfFive(t *testing.T) {
 	d.write("later.txt", "a later fake")
 	d.says(first, true, `assertion_`, "assert", "later.txt", "--type", "NOT_ISSUED_BY")
 	d.awaitCoverage(last, client.CoverageStale, chainLength)
-	d.says(last, false, "2 of 5 nodes are silent", "lookup", "later.txt")
+	d.says(last, false, "2 of 5 servers are silent", "lookup", "later.txt")
 
 	// A node that is cut off says so in every answer, also after a restart.
 	d.Must(d.Partition([][]int{{0, 1}, {2, 3}, {last}}, cluster.Reset))
