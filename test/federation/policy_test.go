@@ -79,6 +79,15 @@ func testPoliciesComeToRest(t *testing.T) {
 			return err
 		})
 	}
+	// No peer has those claims. Once the first node has said so, they no longer hold up its later records.
+	w.Await("node1 names a claim that is not published", func(ctx context.Context) error {
+		p, err := w.Client(0).Publication(ctx)
+		if err == nil && !strings.Contains(strings.Join(p.Reasons, " "), "has not accepted entry") {
+			err = fmt.Errorf("got %+v", p)
+		}
+		return err
+	})
+	w.submit(0, w.claims(1)...)
 	for i := range mirrors {
 		w.awaitPublication(i, client.PublicationDone) // until then, a node has questions for its peers
 	}
