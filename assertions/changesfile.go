@@ -75,6 +75,7 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 	inForce := position.InForce(answer)
 	for i, said := range answer.Listed { // in the order of the page's pieces
 		if said.Domain == "" {
+			s.hurry(said.Assertion)
 			continue
 		}
 		at := &p.pieces[p.entry().first+i]
@@ -95,6 +96,14 @@ func (s *Service) readListedFile(ctx context.Context, artifact [32]byte) (file l
 	}
 	slices.SortFunc(file.Statements, func(a, b listedStatement) int { return cmp.Compare(a.seq, b.seq) })
 	return file, nil
+}
+
+// hurry has the domain of a warning's issuer checked first, if the warning is waiting for that check.
+func (s *Service) hurry(a *client.Assertion) {
+	directory, checks := s.issuers.(interface{ CheckFirst(id string) })
+	if checks && a.Issuer.DomainUnchecked && slices.Contains(warningTypes, a.Type) {
+		directory.CheckFirst(a.Issuer.ID)
+	}
 }
 
 // isListed reports whether the list shows a domain's statement.

@@ -85,6 +85,11 @@ type Machine struct {
 	UncheckedDomains int    `json:"uncheckedDomains,omitzero"`
 	UncheckedExample string `json:"uncheckedExample,omitzero"`
 
+	// WaitingDomains is the number of issuers' domains that await their first check. WaitingSeconds is about
+	// how long the limits on checks make the last of them wait.
+	WaitingDomains int   `json:"waitingDomains,omitzero"`
+	WaitingSeconds int64 `json:"waitingSeconds,omitzero"`
+
 	// Scrub is nil until the node has read all of its data since it started.
 	Scrub *Scrub `json:"scrub,omitzero"`
 	// ReclaimableBytes is the unused space in files that are mostly empty, and should be compacted.

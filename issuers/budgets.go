@@ -1,28 +1,39 @@
 package issuers
 
 import (
-	"fmt"
-	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 )
 
+// pace is the size of a token bucket.
+type pace struct {
+	perSecond rate.Limit
+	burst     int
+}
+
 // Budgets of domain checks. If a thousand nodes read hostile logs that name one target, its servers
 // get about 17 queries a second in total.
-const (
-	allPerSecond, allBurst = 10, 50
-	// Checks that one home's issuers may cause.
-	homePerSecond, homeBurst = 1, 30
-	// Checks of unconfirmed domains at one target for one home's issuers.
-	pairPerMinute, pairBurst = 0.1, 5
+var (
+	// The homes that the operator has named share namedPace with this node. All others share
+	// strangersPace, and each of them also has strangerPace.
+	namedPace     = pace{50, 100}
+	strangersPace = pace{10, 50}
+	strangerPace  = pace{1, 30}
 
-	// maxRunning bounds the checks that run at a time, and maxRunningPerHome those of one home.
-	// Each may last until checkTimeout, so one home, or a few, must not be able to use all slots.
-	maxRunning, maxRunningPerHome = 64, 2
-	// busyRetry is the wait for a home that has no free slot.
-	busyRetry = time.Second
+	// targetPaces bound the checks at one target for the issuers of all homes, named or not. The first
+	// two are what a flood can cause there together. Owners of confirmed domains published a token, so
+	// what others log must not delay their checks.
+	targetPaces = [...]pace{classSubdomain: {0.5 / 60, 12}, classDomain: {0.5 / 60, 8}, classConfirmed: {1.0 / 60, 20}}
+	// pairPace bounds the checks of unconfirmed domains at one target for one home's issuers.
+	pairPace = pace{0.1 / 60, 5}
+)
+
+const (
+	// maxRunning bounds the checks that run at a time, and the others those of one home. Each may last
+	// until checkTimeout, so one home, or a few strangers, must not be able to use all slots.
+	maxRunning, maxRunningPerNamed, maxRunningPerStranger = 64, 24, 2
 	// minWait is the shortest wait for a budget, so that rounding causes no busy loop.
 	minWait = 10 * time.Millisecond
 
@@ -31,109 +42,107 @@ const (
 	maxLimiters = 10_000
 )
 
-// budgets has the token buckets. Directory.mu guards them; mu guards running.
-type budgets struct {
-	total                 *rate.Limiter
-	homes, targets, pairs *lru.Cache[string, *rate.Limiter]
-
-	mu      sync.Mutex
-	running map[string]int // running checks by home; at most maxRunning
+// bucket names one budget.
+type bucket struct {
+	pace
+	home, target string // "" if the budget is for all
 }
 
-func newBudgets() (*budgets, error) {
-	b := &budgets{total: rate.NewLimiter(allPerSecond, allBurst), running: make(map[string]int)}
-	for _, cache := range []**lru.Cache[string, *rate.Limiter]{&b.homes, &b.targets, &b.pairs} {
+// kind returns the index of the cache that has the bucket. Each kind has its own, so that a flood
+// of targets cannot evict the bucket of a home.
+func (b bucket) kind() (index int) {
+	if b.home != "" {
+		index |= 1
+	}
+	if b.target != "" {
+		index |= 2
+	}
+	return index
+}
+
+// budgets has the token buckets. Directory.mu guards them.
+type budgets struct {
+	isNamed  func(home string) bool
+	limiters [4]*lru.Cache[bucket, *rate.Limiter] // by kind; a bucket without one is full
+	running  map[string]int                       // running checks by home; at most maxRunning
+}
+
+func newBudgets(isNamed func(home string) bool) (*budgets, error) {
+	b := &budgets{isNamed: isNamed, running: make(map[string]int)}
+	for kind := range b.limiters {
 		var err error
-		if *cache, err = lru.New[string, *rate.Limiter](maxLimiters); err != nil {
+		if b.limiters[kind], err = lru.New[bucket, *rate.Limiter](maxLimiters); err != nil {
 			return nil, err
 		}
 	}
 	return b, nil
 }
 
-// allWait, homeWait, targetWait and pairWait return how long a budget has no token, or 0 where it
-// has one.
-func (b *budgets) allWait(now time.Time) time.Duration { return waitFor(b.total, now) }
+// ofHome returns the budgets that all of a home's checks use.
+func (b *budgets) ofHome(home string) []bucket {
+	if b.isNamed(home) {
+		return []bucket{{pace: namedPace}}
+	}
+	return []bucket{{pace: strangersPace}, {pace: strangerPace, home: home}}
+}
 
+// bucket returns the budget of the target for all homes.
+func (k targetKey) bucket() bucket { return bucket{pace: targetPaces[k.class], target: k.target} }
+
+// ofPair returns the budget of one home at a target. Confirmed domains need none.
+func (k targetKey) ofPair(home string) []bucket {
+	if k.class == classConfirmed {
+		return nil
+	}
+	return []bucket{{pace: pairPace, home: home, target: k.target}}
+}
+
+// buckets returns both budgets that a home's check uses at the target.
+func (k targetKey) buckets(home string) []bucket { return append(k.ofPair(home), k.bucket()) }
+
+// homeWait returns how long a home can start no check, or 0 if it can. The wait of a home without a
+// free slot ends early, when one of its checks does.
 func (b *budgets) homeWait(home string, now time.Time) time.Duration {
-	b.mu.Lock()
-	busy := b.running[home] >= maxRunningPerHome
-	b.mu.Unlock()
-	if busy {
-		return busyRetry
+	slots := maxRunningPerStranger
+	if b.isNamed(home) {
+		slots = maxRunningPerNamed
 	}
-	return waitFor(b.homeLimiter(home), now)
-}
-
-func (b *budgets) targetWait(l *targetQueue, now time.Time) time.Duration {
-	return waitFor(b.targetLimiter(l), now)
-}
-
-func (b *budgets) pairWait(l *homeQueue, now time.Time) time.Duration {
-	if l.target.class == classConfirmed {
-		return 0
+	if b.running[home] >= slots {
+		return checkTimeout
 	}
-	return waitFor(b.pairLimiter(l), now)
+	return b.wait(1, now, b.ofHome(home)...)
 }
 
-func (b *budgets) homeLimiter(home string) *rate.Limiter {
-	return limiterOf(b.homes, home, homePerSecond, homeBurst)
-}
-
-// targetBudgets bound the checks at one target for the issuers of all homes. The first two are what
-// a flood can cause there together. Owners of confirmed domains published a token, so what others
-// log must not delay their checks.
-var targetBudgets = [...]struct {
-	perMinute rate.Limit
-	burst     int
-}{classSubdomain: {0.5, 12}, classDomain: {0.5, 8}, classConfirmed: {1, 20}}
-
-func (b *budgets) targetLimiter(l *targetQueue) *rate.Limiter {
-	budget := targetBudgets[l.class]
-	return limiterOf(b.targets, fmt.Sprint(l.class, l.target), budget.perMinute/60, budget.burst)
-}
-
-func (b *budgets) pairLimiter(l *homeQueue) *rate.Limiter {
-	return limiterOf(b.pairs, l.home.name+"\n"+l.target.target, pairPerMinute/60.0, pairBurst)
-}
-
-// take takes one token from each budget of a queue; the caller has seen that there is one. The
-// returned function must be called when the check ends, from any goroutine.
-func (b *budgets) take(l *homeQueue, now time.Time) (done func()) {
-	b.total.AllowN(now, 1)
-	b.homeLimiter(l.home.name).AllowN(now, 1)
-	b.targetLimiter(l.target).AllowN(now, 1)
-	if l.target.class != classConfirmed {
-		b.pairLimiter(l).AllowN(now, 1)
-	}
-	home := l.home.name
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.running[home]++
-	return func() {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if b.running[home]--; b.running[home] == 0 {
-			delete(b.running, home)
+// wait returns how long it takes until each bucket has given so many tokens, or 0 if they have them.
+func (b *budgets) wait(tokens int, now time.Time, buckets ...bucket) (longest time.Duration) {
+	for _, one := range buckets {
+		lacking := float64(tokens - one.burst)
+		if limiter, used := b.limiters[one.kind()].Get(one); used {
+			lacking = float64(tokens) - limiter.TokensAt(now)
+		}
+		if lacking > 0 {
+			longest = max(longest, minWait, time.Duration(lacking/float64(one.perSecond)*float64(time.Second)))
 		}
 	}
+	return longest
 }
 
-// waitFor returns how long the limiter has no token.
-func waitFor(limiter *rate.Limiter, now time.Time) time.Duration {
-	tokens := limiter.TokensAt(now)
-	if tokens >= 1 {
-		return 0
+// take takes a slot, and one token from each budget of a queue. The caller has seen that they are there.
+func (b *budgets) take(queue *homeQueue, now time.Time) {
+	for _, one := range append(b.ofHome(queue.home.name), queue.target.buckets(queue.home.name)...) {
+		limiter, used := b.limiters[one.kind()].Get(one)
+		if !used {
+			limiter = rate.NewLimiter(one.perSecond, one.burst)
+			b.limiters[one.kind()].Add(one, limiter)
+		}
+		limiter.AllowN(now, 1)
 	}
-	return max(minWait, time.Duration((1-tokens)/float64(limiter.Limit())*float64(time.Second)))
+	b.running[queue.home.name]++
 }
 
-// limiterOf returns the limiter of a key. A new one is full.
-func limiterOf(cache *lru.Cache[string, *rate.Limiter], key string, perSecond rate.Limit, burst int) *rate.Limiter {
-	limiter, ok := cache.Get(key)
-	if !ok {
-		limiter = rate.NewLimiter(perSecond, burst)
-		cache.Add(key, limiter)
+// release frees the slot of a home's check.
+func (b *budgets) release(home string) {
+	if b.running[home]--; b.running[home] == 0 {
+		delete(b.running, home)
 	}
-	return limiter
 }

@@ -3,7 +3,6 @@ package issuers
 import (
 	"cmp"
 	"container/heap"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -17,11 +16,11 @@ const (
 	// MaxConfirmed bounds the issuers whose token was found. It is below the number of keys that
 	// one space of the store's state holds.
 	MaxConfirmed = 50_000
-	// MaxConfirmedPerHome is the part of one other home.
+	// MaxConfirmedPerHome is the part of a home that the operator has not named.
 	MaxConfirmedPerHome = 10_000
 	// MaxUnconfirmed bounds the issuers whose token was not found, or not looked for yet.
 	MaxUnconfirmed = 10_000
-	// MaxUnconfirmedPerHome is the part of one other home.
+	// MaxUnconfirmedPerHome is the part of a home that the operator has not named.
 	MaxUnconfirmedPerHome = 1_000
 )
 
@@ -65,6 +64,7 @@ type domainCheck struct {
 	attempted           bool      // attemptSpace has the check, or is about to
 
 	due       time.Time  // when the next check is due
+	urgent    bool       // see Directory.CheckFirst
 	number    uint64     // orders checks that are due at the same time
 	homeQueue *homeQueue // where it waits for budget, or nil
 	index     int        // in homeQueue, or else in scheduled; -1 while it is running or dropped
@@ -81,6 +81,14 @@ func (c *domainCheck) key() string {
 }
 
 func (c *domainCheck) isConfirmed() bool { return !c.firstSeen.IsZero() }
+
+// rank is 0 for an urgent check, and 1 for any other.
+func (c *domainCheck) rank() int {
+	if c.urgent {
+		return 0
+	}
+	return 1
+}
 
 // tokenFound records that the token is there.
 func (c *domainCheck) tokenFound(at time.Time) {
@@ -128,9 +136,9 @@ const (
 )
 
 // evictFrom returns the home that has to lose a check before one more of the given home fits, or ""
-// if it fits.
-func (g *group) evictFrom(home, own string) string {
-	if home != own && len(g.homes[home]) >= g.homeLimit {
+// if it fits. Only the total bounds a home that is named.
+func (g *group) evictFrom(home string, named bool) string {
+	if !named && len(g.homes[home]) >= g.homeLimit {
 		return home
 	}
 	if g.total < g.limit {
@@ -150,12 +158,13 @@ func (g *group) evictFrom(home, own string) string {
 
 // evictee returns one of the home's checks that matters little: in a sample, one of the zone with
 // most confirmed domains, since subdomains are free, and then the one that failed most often or was
-// confirmed longest ago.
+// confirmed longest ago. An urgent check goes last.
 func (d *domainChecks) evictee(g *group, home string) *domainCheck {
 	var worst *domainCheck
 	looked := 0
 	for c := range g.homes[home] {
 		if worst == nil || cmp.Or(
+			cmp.Compare(c.rank(), worst.rank()),
 			cmp.Compare(len(d.byZone[c.zone]), len(d.byZone[worst.zone])),
 			cmp.Compare(c.failures, worst.failures),
 			worst.lastSeen.Compare(c.lastSeen),
@@ -171,7 +180,8 @@ func (d *domainChecks) evictee(g *group, home string) *domainCheck {
 
 // domainChecks has all checks, and the order in which they run.
 type domainChecks struct {
-	own        string // this node's domain
+	own        string                 // this node's domain
+	named      func(home string) bool // see Options.Named
 	byIssuer   map[string]*domainCheck
 	scheduled  checkHeap // not due yet, or not moved to the scheduler yet
 	lastNumber uint64
@@ -191,14 +201,19 @@ type domainChecks struct {
 	unsavedAttempts *view.Pending[string]
 }
 
-func newDomainChecks(own string) domainChecks {
+func newDomainChecks(own string, named func(home string) bool) domainChecks {
 	return domainChecks{
-		own: own, byIssuer: make(map[string]*domainCheck),
+		own: own, named: named, byIssuer: make(map[string]*domainCheck),
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
 		scheduler:   newScheduler(),
 		byZone:      make(map[string]map[string][]*domainCheck),
 	}
+}
+
+// isNamed reports whether a home is this node, or one that its operator has named.
+func (d *domainChecks) isNamed(home string) bool {
+	return home == d.own || (d.named != nil && d.named(home))
 }
 
 // add adds a check, which replaces an earlier one of the same issuer.
@@ -221,7 +236,7 @@ func (d *domainChecks) regroup(c *domainCheck) {
 		return
 	}
 	d.ungroup(c)
-	if home := in.evictFrom(c.home, d.own); home != "" {
+	if home := in.evictFrom(c.home, d.isNamed(c.home)); home != "" {
 		d.drop(d.evictee(in, home))
 	}
 	in.add(c)
@@ -282,13 +297,17 @@ func (d *domainChecks) reorder(c *domainCheck) {
 	}
 }
 
-// checkHeap is a heap ordered by due time, and then by number.
+// checkHeap is a heap ordered by due time, and then by number. In a homeQueue, where all are due,
+// the urgent checks come first.
 type checkHeap []*domainCheck
 
 func (q checkHeap) Len() int { return len(q) }
 
 // Less implements heap.Interface.
 func (q checkHeap) Less(i, j int) bool {
+	if q[i].homeQueue != nil && q[i].urgent != q[j].urgent {
+		return q[i].urgent
+	}
 	return q[i].due.Before(q[j].due) || q[i].due.Equal(q[j].due) && q[i].number < q[j].number
 }
 func (q checkHeap) Swap(i, j int) {
@@ -311,18 +330,4 @@ func (q *checkHeap) Pop() any {
 	*q = old[:len(old)-1]
 	c.index = -1
 	return c
-}
-
-// Unchecked returns the sorted domains that this node has not confirmed for an issuer, because its
-// last look-up got no answer. It reads memory only.
-func (d *Directory) Unchecked() (domains []string) {
-	d.mu.Lock()
-	for _, check := range d.byIssuer {
-		if check.unreachable && check.isAttempt() {
-			domains = append(domains, check.domain)
-		}
-	}
-	d.mu.Unlock()
-	slices.Sort(domains)
-	return slices.Compact(domains)
 }

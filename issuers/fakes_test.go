@@ -157,7 +157,12 @@ func (f *fakes) kept() int {
 // bubble.
 func (f *fakes) directory(t *testing.T) *issuers.Directory {
 	t.Helper()
-	d, err := issuers.New(issuers.Options{Store: f, DNS: f, Keys: f, Home: ownDomain})
+	return runDirectory(t, issuers.Options{Store: f, DNS: f, Keys: f, Home: ownDomain})
+}
+
+func runDirectory(t *testing.T, options issuers.Options) *issuers.Directory {
+	t.Helper()
+	d, err := issuers.New(options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,8 @@
 // target (the registrable domain whose servers answer), and for each pair of home and target. Homes
 // are served in turn, and domains that were confirmed once have budgets of their own. What is
 // queued or remembered is bounded for each home and in total. Where a bound is reached, a home's
-// issuers displace issuers of that home, or of the home that has most.
+// issuers displace issuers of that home, or of the home that has most. The homes that the operator
+// has named share a larger budget, but have the same limits at each target (budgets.go).
 //
 // # API
 //
@@ -43,7 +44,6 @@ import (
 	"log/slog"
 	"math"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -95,6 +95,9 @@ type Options struct {
 	// Home is this node's domain. Its issuers have no limit per home, since this node makes them.
 	Home string
 
+	// Named reports whether the operator has named a home. Its issuers then have the same limits as
+	// this node's own. It must neither wait nor call the store, and may be nil.
+	Named func(home string) bool
 	// Anchors is told which keys the domains publish. Default: a registry that is kept in memory only.
 	Anchors *anchors.Registry
 	// RecheckEvery is the time between checks of a confirmed domain. It varies by a tenth, so that
@@ -144,7 +147,6 @@ type Directory struct {
 
 	unattested *view.Pending[string] // issuers with sightings that the log may lack
 	wakeAttest view.Signal           // of unattested
-	checking   atomic.Int32          // the checks that are running
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
@@ -177,7 +179,7 @@ func New(o Options) (*Directory, error) {
 			return nil, err
 		}
 	}
-	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home), past: newPastSightings()}
+	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home, o.Named), past: newPastSightings()}
 	d.unattested = view.NewPending[string](&d.wakeAttest)
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
@@ -185,7 +187,7 @@ func New(o Options) (*Directory, error) {
 	if d.parties, err = lru.New[string, *party](cachedParties); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
 	}
-	if d.budgets, err = newBudgets(); err != nil {
+	if d.budgets, err = newBudgets(d.isNamed); err != nil {
 		return nil, fmt.Errorf("issuers: making the budgets: %w", err)
 	}
 	if d.follows() { // the leader keeps the bounds, and chooses what to evict

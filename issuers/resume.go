@@ -10,7 +10,7 @@ func (d *Directory) Progress() (checked uint64, idle bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	due := len(d.scheduled) > 0 && !d.scheduled[0].due.After(d.options.Now())
-	return d.keyChecks, !due && len(d.homes) == 0 && d.checking.Load() == 0
+	return d.keyChecks, !due && len(d.homes) == 0 && len(d.budgets.running) == 0
 }
 
 // RepeatAfter has the checks repeated that came after a number from [Directory.Progress], which may be

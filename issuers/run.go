@@ -56,15 +56,14 @@ func (d *Directory) startDue(ctx context.Context, running *sync.WaitGroup, slots
 		case <-ctx.Done():
 			return 0
 		}
-		check, done, wait := d.next()
+		check, wait := d.next()
 		if check == nil {
 			<-slots
 			return wait
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
-			defer d.checking.Add(-1)
-			defer done()
+			defer d.release(check)
 			d.checkDomain(ctx, check)
 		})
 	}
@@ -75,7 +74,7 @@ const maxEnqueued = 1_000
 
 // next takes a due check out of the scheduler, if there is budget for it. Otherwise it returns how
 // long nothing can be done.
-func (d *Directory) next() (check *domainCheck, done func(), wait time.Duration) {
+func (d *Directory) next() (check *domainCheck, wait time.Duration) {
 	now := d.options.Now()
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -87,10 +86,9 @@ func (d *Directory) next() (check *domainCheck, done func(), wait time.Duration)
 		d.unschedule(due)
 		d.enqueue(due)
 	}
-	check, done, opens := d.serve(d.budgets, now)
+	check, opens := d.serve(d.budgets, now)
 	if check != nil {
-		d.checking.Add(1)
-		return check, done, 0
+		return check, 0
 	}
 	wait = idle
 	if !opens.IsZero() {
@@ -99,7 +97,15 @@ func (d *Directory) next() (check *domainCheck, done func(), wait time.Duration)
 	if len(d.scheduled) > 0 {
 		wait = min(wait, d.scheduled[0].due.Sub(now))
 	}
-	return nil, nil, max(wait, 0)
+	return nil, max(wait, 0)
+}
+
+// release lets another check take the place of one that has ended.
+func (d *Directory) release(check *domainCheck) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.served(d.budgets, check)
+	d.wake.Send()
 }
 
 // checkDomain looks up the issuer's token and keys at its domain.

@@ -63,8 +63,8 @@ type waitingHome struct {
 	until  time.Time // nothing to do before; zero if unknown
 }
 
-// first returns the queue that has waited longest among those that may have budget. If there is
-// none, opens is when there may be one.
+// first returns the queue that has waited longest among those that may have budget, and prefers those
+// with an urgent check. If there is none, opens is when there may be one.
 func (h *waitingHome) first(now time.Time) (first *homeQueue, opens time.Time) {
 	for queue := range h.queues {
 		switch at := queue.budgetAt(); {
@@ -72,7 +72,13 @@ func (h *waitingHome) first(now time.Time) (first *homeQueue, opens time.Time) {
 			if opens.IsZero() || at.Before(opens) {
 				opens = at
 			}
-		case first == nil || queue.before(first):
+		case first == nil:
+			first = queue
+		case queue.checks[0].urgent != first.checks[0].urgent:
+			if queue.checks[0].urgent {
+				first = queue
+			}
+		case queue.before(first):
 			first = queue
 		}
 	}
@@ -97,15 +103,21 @@ func newScheduler() scheduler {
 	return scheduler{homes: make(map[string]*waitingHome), targets: make(map[targetKey]*targetQueue)}
 }
 
-// enqueue adds a check that is due, and in no queue, to the queue of its home and target.
-func (s *scheduler) enqueue(check *domainCheck) {
-	key := targetKey{target: lookalike.Zone(check.domain), class: classSubdomain}
+// targetKey returns the target whose budget the check uses.
+func (c *domainCheck) targetKey() targetKey {
+	key := targetKey{target: lookalike.Zone(c.domain), class: classSubdomain}
 	switch {
-	case check.everSeen:
+	case c.everSeen:
 		key.class = classConfirmed
-	case key.target == check.domain:
+	case key.target == c.domain:
 		key.class = classDomain
 	}
+	return key
+}
+
+// enqueue adds a check that is due, and in no queue, to the queue of its home and target.
+func (s *scheduler) enqueue(check *domainCheck) {
+	key := check.targetKey()
 	target := s.targets[key]
 	if target == nil {
 		target = &targetQueue{targetKey: key, queues: make(map[string]*homeQueue)}
@@ -160,17 +172,11 @@ func (s *scheduler) nextDue(now time.Time) (first *waitingHome, opens time.Time)
 
 // serve takes out the next check that has budget. If there is none, opens is when there may be one,
 // or zero where nothing waits.
-func (s *scheduler) serve(b *budgets, now time.Time) (check *domainCheck, done func(), opens time.Time) {
-	if len(s.homes) == 0 {
-		return nil, nil, time.Time{}
-	}
-	if wait := b.allWait(now); wait > 0 {
-		return nil, nil, now.Add(wait)
-	}
+func (s *scheduler) serve(b *budgets, now time.Time) (check *domainCheck, opens time.Time) {
 	for {
 		home, opens := s.nextDue(now)
 		if home == nil {
-			return nil, nil, opens
+			return nil, opens
 		}
 		if wait := b.homeWait(home.name, now); wait > 0 {
 			home.until = now.Add(wait)
@@ -181,7 +187,7 @@ func (s *scheduler) serve(b *budgets, now time.Time) (check *domainCheck, done f
 			home.until = opens
 			continue
 		}
-		if wait := b.targetWait(queue.target, now); wait > 0 {
+		if wait := b.wait(1, now, queue.target.bucket()); wait > 0 {
 			queue.target.until = now.Add(wait)
 			continue
 		}
@@ -191,7 +197,17 @@ func (s *scheduler) serve(b *budgets, now time.Time) (check *domainCheck, done f
 		check = queue.checks[0]
 		queue.since, queue.home.since = now, now
 		s.dequeue(check)
-		return check, b.take(queue, now), time.Time{}
+		check.urgent = false
+		b.take(queue, now)
+		return check, time.Time{}
+	}
+}
+
+// served frees the slot of a check that has ended.
+func (s *scheduler) served(b *budgets, check *domainCheck) {
+	b.release(check.home)
+	if home := s.homes[check.home]; home != nil {
+		home.until = time.Time{}
 	}
 }
 
@@ -202,7 +218,7 @@ func (queue *targetQueue) nextDue(b *budgets, now time.Time) (first *homeQueue) 
 		if c.until.After(now) || first != nil && !c.before(first) {
 			continue
 		}
-		if wait := b.pairWait(c, now); wait > 0 {
+		if wait := b.wait(1, now, queue.ofPair(c.home.name)...); wait > 0 {
 			c.until = now.Add(wait)
 			continue
 		}

@@ -93,7 +93,7 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 	c, texts := p.config, txtResolver{p}
 	p.issuing.directory, err = issuers.New(issuers.Options{
-		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Now: p.now,
+		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Named: p.isNamed, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
 		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
@@ -185,6 +185,25 @@ func (p *parts) namedPeers() []string {
 	return named
 }
 
+// isNamed reports whether the operator has named a peer. Unlike namedPeers, it does not call the store.
+func (p *parts) isNamed(domain string) bool {
+	if p.federation == nil { // a follower checks no domains
+		return false
+	}
+	peer, admitted := p.federation.Registry().Peer(domain)
+	return (admitted && peer.Configured) || slices.Contains(p.config.Peers.Domains, domain)
+}
+
+// domainsWaiting is a detail of /readyz. The node is ready meanwhile, and its answers mark those issuers.
+func (p *parts) domainsWaiting() string {
+	domains, about := p.issuing.directory.Waiting()
+	if domains == 0 {
+		return ""
+	}
+	return fmt.Sprintf("issuers' domains that await their first check: %d, for about %v",
+		domains, max(about.Round(time.Second), time.Second))
+}
+
 // tellOfNamesake alerts an issuer. After an error, the next daily check of the namesake tries again.
 func (p *parts) tellOfNamesake(id string, later client.Namesake) {
 	if err := p.feed.Namesake(id, later); err != nil {
@@ -206,6 +225,8 @@ func (p *parts) addIssuing(o *api.Options) {
 	o.Policy = p.config.Policy()
 	if p.issuing.directory != nil { // a nil pointer in an interface would not be nil
 		o.Issuers = p.issuing.directory
+		o.Checks = append(o.Checks,
+			api.Check{Name: "issuers", Ready: func(context.Context) error { return nil }, Doubt: p.domainsWaiting})
 	}
 	if p.issuing.hosted != nil {
 		o.Hosted = p.issuing.hosted

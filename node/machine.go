@@ -1,6 +1,7 @@
 package node
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 
@@ -40,6 +41,8 @@ func (p *parts) machine() client.Machine {
 		if unchecked := p.issuing.directory.Unchecked(); len(unchecked) > 0 {
 			m.UncheckedDomains, m.UncheckedExample = len(unchecked), unchecked[0]
 		}
+		waiting, about := p.issuing.directory.Waiting()
+		m.WaitingDomains, m.WaitingSeconds = waiting, int64(math.Ceil(about.Seconds()))
 	}
 	p.describeRevocations(&m)
 	return m

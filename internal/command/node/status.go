@@ -122,9 +122,13 @@ func (s *screen) checks() {
 			s.Addf("resolver", "%s %s", cmp.Or(strings.Join(s.Machine.Resolvers, ", "), "the system's"),
 				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
 		}
-		if check.Detail != "" {
+		if check.Detail != "" && check.Name != "issuers" { // waiting domains need no attention
 			s.needs(check.Detail, "%s", s.mend(check.Name, check.Detail))
 		}
+	}
+	if count := s.Machine.WaitingDomains; count > 0 {
+		s.Addf("issuers", "the first check of %s will take about %v", cli.Plural(count, "domain"),
+			time.Duration(max(s.Machine.WaitingSeconds, 1))*time.Second)
 	}
 	// Any issuer can have a broken domain, so this does not need the operator's attention.
 	if count := s.Machine.UncheckedDomains; count > 0 {
