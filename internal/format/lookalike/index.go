@@ -2,7 +2,9 @@ package lookalike
 
 import (
 	"cmp"
+	"hash/maphash"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -34,8 +36,10 @@ type Match struct {
 // Index has holders by their names and domains. The zero value is empty and ready to use. It is not
 // safe for concurrent use.
 type Index struct {
-	byID   map[string]*entry
-	groups map[key][]*group
+	byID map[string]*entry
+	// byKey has the entries by the hashes of their keys. Each list is sorted by registrable domain, and then
+	// has the earliest first. A holder has dozens of keys, so their texts would take most of the memory.
+	byKey map[uint64][]*entry
 }
 
 // entry is a holder with the forms in which it is compared.
@@ -51,15 +55,17 @@ type entry struct {
 	firstWord            string // the skeleton of a phrase's first word after its article
 }
 
-// group has the entries of one registrable domain under one key, earliest first.
-type group struct{ entries []*entry }
-
 // key is a skeleton, or one end of a label's skeleton of a certain length.
 type key struct {
 	kind   keyKind
 	length int
 	text   string
 }
+
+// seed is secret, so nobody can choose a name whose hash is that of another.
+var seed = maphash.MakeSeed()
+
+func (k key) hash() uint64 { return maphash.Comparable(seed, k) }
 
 type keyKind uint8
 
@@ -152,7 +158,12 @@ func compareHolders(a, b *Holder) int {
 	return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.ID, b.ID))
 }
 
-func compareEntries(a, b *entry) int { return compareHolders(&a.Holder, &b.Holder) }
+func compareEntries(a, b *entry) int {
+	if a.registrable != b.registrable {
+		return cmp.Compare(a.registrable, b.registrable)
+	}
+	return compareHolders(&a.Holder, &b.Holder)
+}
 
 // Put adds a holder, or replaces the one with its ID. It reports whether the index has changed.
 func (x *Index) Put(h Holder) bool {
@@ -161,18 +172,14 @@ func (x *Index) Put(h Holder) bool {
 	}
 	x.Delete(h.ID)
 	if x.byID == nil {
-		x.byID, x.groups = make(map[string]*entry), make(map[key][]*group)
+		x.byID, x.byKey = make(map[string]*entry), make(map[uint64][]*entry)
 	}
 	e := newEntry(h)
 	x.byID[h.ID] = e
 	for _, k := range e.keys() {
-		i, found := x.groupOf(k, e)
-		if !found {
-			x.groups[k] = slices.Insert(x.groups[k], i, new(group))
-		}
-		g := x.groups[k][i]
-		at, _ := slices.BinarySearchFunc(g.entries, e, compareEntries)
-		g.entries = slices.Insert(g.entries, at, e)
+		hash := k.hash()
+		at, _ := slices.BinarySearchFunc(x.byKey[hash], e, compareEntries)
+		x.byKey[hash] = slices.Insert(x.byKey[hash], at, e)
 	}
 	return true
 }
@@ -185,24 +192,22 @@ func (x *Index) Delete(id string) bool {
 	}
 	delete(x.byID, id)
 	for _, k := range e.keys() {
-		i, _ := x.groupOf(k, e)
-		g := x.groups[k][i]
-		at, _ := slices.BinarySearchFunc(g.entries, e, compareEntries)
-		if g.entries = slices.Delete(g.entries, at, at+1); len(g.entries) > 0 {
-			continue
-		}
-		if x.groups[k] = slices.Delete(x.groups[k], i, i+1); len(x.groups[k]) == 0 {
-			delete(x.groups, k)
+		hash := k.hash()
+		at, _ := slices.BinarySearchFunc(x.byKey[hash], e, compareEntries)
+		if x.byKey[hash] = slices.Delete(x.byKey[hash], at, at+1); len(x.byKey[hash]) == 0 {
+			delete(x.byKey, hash)
 		}
 	}
 	return true
 }
 
-// groupOf returns the position of the entry's group among those of a key, which are sorted.
-func (x *Index) groupOf(k key, e *entry) (i int, found bool) {
-	return slices.BinarySearchFunc(x.groups[k], e.registrable, func(g *group, registrable string) int {
-		return cmp.Compare(g.entries[0].registrable, registrable)
-	})
+// firstGroup returns the entries at the start of a list that have the same registrable domain.
+func firstGroup(list []*entry) []*entry {
+	differs := func(i int) bool { return list[i].registrable != list[0].registrable }
+	if len(list) == 1 || differs(1) {
+		return list[:1]
+	}
+	return list[:sort.Search(len(list), differs)]
 }
 
 // Find returns the holders of other registrable domains that have the same name or a similar
@@ -212,13 +217,15 @@ func (x *Index) Find(name, domain string) []Match {
 	sought := newEntry(Holder{Name: name, Domain: domain})
 	var matches []Match
 	for _, k := range sought.soughtKeys() {
-		for _, g := range x.groups[k] {
-			first := g.entries[0]
+		for rest := x.byKey[k.hash()]; len(rest) > 0; {
+			group := firstGroup(rest)
+			rest = rest[len(group):]
+			first := group[0]
 			// Most labels that share only one end are unrelated, so their groups are passed over at once.
 			if first.registrable == sought.registrable || k.kind >= byHead && !sought.resembles(first) {
 				continue
 			}
-			for _, e := range g.entries[:min(len(g.entries), maxOfDomain)] {
+			for _, e := range group[:min(len(group), maxOfDomain)] {
 				part := e.name != sought.name && (e.containsName(sought) || sought.containsName(e))
 				matches = append(matches, Match{
 					Holder: e.Holder, Zone: e.zone, SameName: part || e.name == sought.name, PartOfName: part,

@@ -20,7 +20,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/mtibben/confusables"
 	"golang.org/x/net/idna"
@@ -50,6 +52,28 @@ func Skeleton(text string) string { return ligatures.Replace(plainLetters(text))
 
 // plainLetters is Skeleton without the joining of ligatures.
 func plainLetters(text string) string {
+	plain := make([]byte, 0, len(text))
+	for _, r := range text {
+		if r >= utf8.RuneSelf {
+			return plainUnicode(text)
+		}
+		plain = append(plain, plainASCII()[r]...)
+	}
+	return string(plain)
+}
+
+// plainASCII has the plain letters of each ASCII character. They do not depend on its neighbours, and
+// reading them here is many times as fast as normalising a text.
+var plainASCII = sync.OnceValue(func() *[utf8.RuneSelf]string {
+	var table [utf8.RuneSelf]string
+	for r := range rune(utf8.RuneSelf) {
+		table[r] = plainUnicode(string(r))
+	}
+	return &table
+})
+
+// plainUnicode is plainLetters for any text.
+func plainUnicode(text string) string {
 	// The table comes first, because NFKC goes by meaning: it turns the sigma that looks like C into Σ.
 	text = confusables.Skeleton(norm.NFKC.String(confusables.Skeleton(text)))
 	// Capitals have look-alikes of their own, so the table is applied in both cases.

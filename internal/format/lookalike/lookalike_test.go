@@ -175,3 +175,15 @@ func TestSubdomainsDoNotFloodASearch(t *testing.T) {
 		t.Errorf("after deleting and renaming the others, got %v", found)
 	}
 }
+
+// An invisible character takes a text off the short path for ASCII.
+func TestSkeletonOfASCII(t *testing.T) {
+	for first := range rune(128) {
+		for second := range rune(128) {
+			text := string([]rune{first, second})
+			if got, want := lookalike.Skeleton(text), lookalike.Skeleton(text+"\u200b"); got != want {
+				t.Errorf("Skeleton(%q) = %q, want %q", text, got, want)
+			}
+		}
+	}
+}
