@@ -140,17 +140,19 @@ func (s *Service) codesFor(
 // countingAttached returns the sequences of an assertion's detail codes and attachments whose keys count.
 func (s *Service) countingAttached(ctx context.Context, at *piece, key string) (seqs []uint64, _ error) {
 	for _, kind := range []protocol.Kind{protocol.KindDetailCode, protocol.KindAttachment} {
-		held, err := s.attachedTo(ctx, kind, at.id)
+		query := store.DeclarationQuery{Kind: kind, Term: protocol.AssertionID(at.id), Limit: mostAttached[kind]}
+		held, err := s.store.AttachedSigners(ctx, query)
 		if err != nil {
 			return nil, err
 		}
-		for i := range held {
-			counts, err := s.attachedCounts(ctx, &held[i], at, key)
+		for _, signer := range slices.Backward(held) {
+			a := attached{issuerID: signer.Issuer, key: signer.KeyFingerprint, positions: signer.Positions}
+			counts, err := s.attachedCounts(ctx, &a, at, key)
 			if err != nil {
 				return nil, err
 			}
 			if counts {
-				seqs = append(seqs, held[i].seq)
+				seqs = append(seqs, signer.Seq)
 			}
 		}
 	}

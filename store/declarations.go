@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -98,16 +99,62 @@ func (s *Store) DeclarationsOf(ctx context.Context, queries []DeclarationQuery) 
 func (s *Store) declarationsIn(
 	tx kv.Tx, records *logdb.Cursor, q DeclarationQuery, after uint64,
 ) (found []LoggedDeclaration, _ error) {
-	prefix := logdb.TermPrefix(q.Kind, q.Term)
-	cursor := tx.Bucket(logdb.DeclarationsBucket).Cursor()
-	k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
-	for ; len(found) < q.Limit && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
-		d, err := s.declarationAt(tx, records, beUint64(k[len(prefix):]))
+	for seq := range withTerm(tx, q, after) {
+		if len(found) >= q.Limit {
+			break
+		}
+		d, err := s.declarationAt(tx, records, seq)
 		// Records of which nothing was left may have changed places when they were mended.
 		if d != nil && d.Kind() == q.Kind && (q.Term == "" || slices.Contains(d.Terms(), q.Term)) {
 			found = append(found, *d)
 		} else if err != nil && s.db.PassOver(err) != nil {
 			return found, err
+		}
+	}
+	return found, nil
+}
+
+// withTerm yields the sequences after a Seq that are filed under a query's kind and term.
+func withTerm(tx kv.Tx, q DeclarationQuery, after uint64) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		prefix := logdb.TermPrefix(q.Kind, q.Term)
+		cursor := tx.Bucket(logdb.DeclarationsBucket).Cursor()
+		k, _ := cursor.Seek(append(prefix, dbfile.Number(after+1)...))
+		for len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix) && yield(beUint64(k[len(prefix):])) {
+			k, _ = cursor.Next()
+		}
+	}
+}
+
+// AttachedSigner says who signed a detail code or an attachment, and where it is logged.
+type AttachedSigner struct {
+	Seq                    uint64 // see Record
+	Issuer, KeyFingerprint string
+	Positions              []LogPosition
+}
+
+// AttachedSigners is [Store.Declarations] for the detail codes or attachments of an assertion, whose ID is
+// the query's term. It parses none of them, and is for callers that do not need their data.
+func (s *Store) AttachedSigners(ctx context.Context, q DeclarationQuery) (found []AttachedSigner, err error) {
+	r, err := s.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.end(&err)
+	for seq := range withTerm(r.db, q, 0) {
+		if len(found) >= q.Limit {
+			break
+		}
+		var held envelope.Decoded
+		if err = r.records.Read(&held, seq, false); err == nil {
+			err = s.complete(&held, r.db)
+		}
+		if err != nil && s.db.PassOver(err) != nil {
+			return nil, err
+		}
+		assertion, issuer, key := envelope.AttachedSigner(&held.Record)
+		if err == nil && held.Kind == q.Kind && string(assertion) == q.Term {
+			found = append(found, AttachedSigner{seq, string(issuer), string(key), held.Positions})
 		}
 	}
 	return found, nil

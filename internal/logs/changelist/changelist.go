@@ -14,6 +14,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/internal/view"
@@ -61,6 +62,8 @@ type List struct {
 	loaded   bool
 	followed uint64 // the last record that has been considered; it may be ahead of the saved one
 	reviewed [2]int // the next slot to review among the listed files, and among the others
+
+	eager atomic.Int64 // for how many more updates the review is faster
 
 	mu     sync.RWMutex // a leader writes the next fields only during its turn
 	head   head

@@ -2,6 +2,7 @@ package changelist
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"mirnode/store"
@@ -15,8 +16,10 @@ const (
 	unsavedRecords = 100_000
 
 	// After each update, the background job rests for a multiple of the time that the update took.
-	restWhenBehind = 3
-	restWhenLevel  = 19
+	// One cause often changes many answers, so the review is faster for a round after it has found a change.
+	restWhenBehind   = 3
+	restWhenChanging = 19
+	restWhenQuiet    = 249
 	// longestRest is also the shortest time for a review of all files.
 	longestRest = 2 * time.Second
 )
@@ -31,8 +34,12 @@ func (l *List) step(ctx context.Context) (time.Duration, error) {
 	}
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	updatesInRound := time.Duration(1 + l.head.Files/reviewedAtOnce)
-	return min(max(restWhenLevel*took, longestRest/updatesInRound), longestRest), err
+	updatesInRound := time.Duration(l.head.updatesInRound())
+	rest := restWhenQuiet * took
+	if l.eager.Load() > 0 {
+		rest = restWhenChanging * took
+	}
+	return min(max(rest, longestRest/updatesInRound), longestRest), err
 }
 
 // Update looks at the files of the next records, and at the next few files of the review. It reports
@@ -71,10 +78,19 @@ func (l *List) Update(ctx context.Context) (behind bool, _ error) {
 			return false, err
 		}
 	}
+	foundByReview := func(e Entry) bool { return slices.Contains(due, Touch{File: e.File}) }
+	if slices.ContainsFunc(changed, foundByReview) {
+		l.eager.Store(l.head.updatesInRound())
+	} else if l.eager.Load() > 0 {
+		l.eager.Add(-1)
+	}
 	l.followed = followed
 	l.reviewed = reviewed
 	return followed < newest, nil
 }
+
+// updatesInRound returns how many updates a review of all files takes at most.
+func (h head) updatesInRound() int64 { return int64(1 + h.Files/reviewedAtOnce) }
 
 // nextToReview returns the next files that are listed, or that are not, and moves the slot past them.
 func (l *List) nextToReview(slot *int, listed bool) (due []Touch) {

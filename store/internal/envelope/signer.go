@@ -67,3 +67,23 @@ func onlyText(claim []byte, name string) []byte {
 	value, _, _ := bytes.Cut(rest, []byte(`"`))
 	return value
 }
+
+// AttachedSigner returns the ID of the assertion that a detail code or an attachment belongs to, and the
+// issuer and the key that signed it. They are parts of Raw. Such a record has only one encoding, and no
+// text in it can contain a quotation mark, so it need not be parsed. All are nil for another record.
+func AttachedSigner(r *Record) (assertion, issuer, fingerprint []byte) {
+	if r.Kind != protocol.KindDetailCode && r.Kind != protocol.KindAttachment {
+		return nil, nil, nil
+	}
+	fingerprint, rest := between(r.Raw, `"keyFingerprint":"`, `"`)
+	assertion, rest = between(rest, `\"assertionId\":\"`, `\"`)
+	issuer, _ = between(rest, `\"issuerId\":\"`, `\"`)
+	return assertion, issuer, fingerprint
+}
+
+// between returns the first text that lies between two marks, and what follows it.
+func between(document []byte, start, end string) (text, rest []byte) {
+	_, rest, _ = bytes.Cut(document, []byte(start))
+	text, rest, _ = bytes.Cut(rest, []byte(end))
+	return text, rest
+}
