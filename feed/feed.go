@@ -54,6 +54,8 @@ type Options struct {
 	Store   *store.Store
 	Node    string             // this node's domain
 	Issuers []*protocol.Issuer // the newest records of this node's issuers; later ones come from Store
+	// IssuerIDs names further issuers of this node. Open reads only the records that it needs from Store.
+	IssuerIDs []string
 
 	// Keys returns what a domain publishes now.
 	Keys func(ctx context.Context, domain string) ([]protocol.DomainKey, error)
@@ -147,6 +149,7 @@ func Open(o Options) (*Feed, error) {
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	if err = f.load(); err == nil {
 		f.history = f.read
+		f.o.Issuers, f.o.IssuerIDs = nil, nil // only load needs them
 		_, err = f.ReapplyRevocations()
 	}
 	if err == nil {

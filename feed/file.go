@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strconv"
 	"time"
 
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
+	"mirnode/store"
 	"mirnode/store/kv"
 )
 
@@ -116,18 +118,29 @@ func (f *Feed) load() error {
 		for _, issuer := range f.o.Issuers {
 			c.issuer(issuer)
 		}
-		return nil
+		return c.watchIssuers(f.o.IssuerIDs)
 	})
 }
 
-// watchAgain restores the watches that a salvaged file has lost. It leaves out issuers whose latest record
-// the feed has yet to follow.
+// watchAgain restores the watches that a salvaged file has lost.
 func (c *change) watchAgain() error {
+	ids := slices.Clone(c.f.o.IssuerIDs)
 	for _, issuer := range c.f.o.Issuers {
-		if c.f.watches[issuer.ID] != nil {
-			continue
-		}
-		if _, record, err := c.f.o.Store.Issuer(c.f.ctx, issuer.ID); err == nil && record.Seq <= c.read {
+		ids = append(ids, issuer.ID)
+	}
+	return c.watchIssuers(slices.DeleteFunc(ids, func(id string) bool { return c.f.watches[id] != nil }))
+}
+
+// watchIssuers takes the latest records of issuers, except those that the feed has yet to follow. It
+// passes over damaged ones, because the node has to start before a peer can return them.
+func (c *change) watchIssuers(ids []string) error {
+	for _, id := range ids {
+		issuer, record, err := c.f.o.Store.Issuer(c.f.ctx, id)
+		switch {
+		case store.RecordDamaged(err), errors.Is(err, store.ErrNotFound):
+		case err != nil:
+			return err
+		case record.Seq <= c.read:
 			c.issuer(issuer)
 		}
 	}

@@ -76,9 +76,9 @@ func newHostedIssuer(id string, d *document) *hostedIssuer {
 }
 
 func (issuer *hostedIssuer) setSummary(r *protocol.Issuer) {
-	issuer.summary.Store(&summary{
-		sequence: r.Sequence, name: r.Name,
-		status: r.Status, verifiedBy: r.VerifiedBy, verifiedAt: r.VerifiedAt, domain: strings.ToLower(r.Domain),
+	issuer.summary.Store(&summary{ // the record's own texts would keep its whole document in memory
+		sequence: r.Sequence, name: strings.Clone(r.Name), status: protocol.IssuerStatus(strings.Clone(string(r.Status))),
+		verifiedBy: strings.Clone(r.VerifiedBy), verifiedAt: r.VerifiedAt, domain: strings.Clone(strings.ToLower(r.Domain)),
 	})
 }
 
@@ -100,8 +100,8 @@ func (h *Issuers) load(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for id, value := range all {
-		d, err := parseDocument(value)
+	for _, id := range slices.Sorted(maps.Keys(all)) { // so that insert only appends
+		d, err := parseDocument(all[id])
 		if err != nil {
 			return fmt.Errorf("issuer %s: %w", id, err)
 		}

@@ -144,13 +144,18 @@ func (h *Issuers) List(ctx context.Context, after string, limit int) ([]Issuer, 
 	return page, nil
 }
 
+// IDs returns the IDs of all issuers, sorted.
+func (h *Issuers) IDs() []string {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return slices.Clone(h.order)
+}
+
 // Records returns the latest stored record of every issuer, except for damaged ones. Unlike
 // [Issuers.List], it does not have the directory work out each issuer's history and namesakes, which
 // is too slow for a node's start. The errors are those of the store.
 func (h *Issuers) Records(ctx context.Context) ([]*protocol.Issuer, error) {
-	h.mu.RLock()
-	ids := slices.Clone(h.order)
-	h.mu.RUnlock()
+	ids := h.IDs()
 	records := make([]*protocol.Issuer, 0, len(ids))
 	for _, id := range ids {
 		record, _, err := h.options.Store.Issuer(ctx, id)

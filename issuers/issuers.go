@@ -43,6 +43,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"strings"
 	"sync"
 	"time"
 
@@ -103,7 +104,7 @@ type Options struct {
 	// RecheckEvery is the time between checks of a confirmed domain. It varies by a tenth, so that
 	// nodes do not all ask at once.
 	RecheckEvery time.Duration
-	// Cache bounds the issuer states that are kept in memory, about 2 KiB each.
+	// Cache bounds the issuer states that are kept in memory, about 5 KiB each.
 	Cache int
 
 	// Lost is called when a domain no longer confirms one of this node's own issuers. It must not
@@ -365,7 +366,9 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		return
 	case check == nil:
 		check = &domainCheck{
-			id: record.ID, home: record.Home, domain: record.Domain, nonce: record.DomainNonce,
+			// The record's own texts would keep its whole document in memory.
+			id: strings.Clone(record.ID), home: strings.Clone(record.Home), domain: strings.Clone(record.Domain),
+			nonce:    strings.Clone(record.DomainNonce),
 			everSeen: everSeen, due: now,
 		}
 		d.add(check)

@@ -42,7 +42,9 @@ func (c *domainCheck) takeName(record *protocol.Issuer, now time.Time) {
 	if previous != "" && record.Name == record.ID {
 		return // the home withholds the name, which must not cost the issuer its precedence
 	}
-	c.name = record.Name
+	if previous != record.Name {
+		c.name = strings.Clone(record.Name)
+	}
 	if previous == "" || previous == record.ID || lookalike.SameName(previous, record.Name) {
 		return
 	}

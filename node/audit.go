@@ -46,7 +46,7 @@ func (p *parts) openMonitor(context.Context) (_ view.Part, err error) {
 }
 
 // openFeed opens the feed of the hosted issuers.
-func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
+func (p *parts) openFeed(context.Context) (view.Part, error) {
 	c := p.config
 	lookups, err := c.DiscoveryConfig(p.logger)
 	if err != nil {
@@ -58,15 +58,14 @@ func (p *parts) openFeed(ctx context.Context) (view.Part, error) {
 		Mail: p.mailManagers, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now, Clock: p.clockInDoubt,
 		Logger: p.logger.With("package", "feed"), Revocations: p.revoking.journal,
-		Describe: p.issuing.directory.Describe,
+		Describe: p.issuing.directory.Describe, IssuerIDs: p.issuing.hosted.IDs(),
 	}
 	if c.Accounts.URL != "" {
 		options.PortalURL = c.Accounts.URL + "/portal"
 	}
-	var faults [3]error
+	var faults [2]error
 	options.HTTP, faults[0] = discovery.NewPeerClient(lookups, discovery.PeerOptions{HeaderTimeout: 15 * time.Second})
 	options.KeyFile, faults[1] = c.MasterKeyFile()
-	options.Issuers, faults[2] = p.issuing.hosted.Records(ctx)
 	if err = errors.Join(faults[:]...); err == nil {
 		err = p.openSalvaging(backup.FeedFile, func() (err error) {
 			p.feed, err = feed.Open(options)

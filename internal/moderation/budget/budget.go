@@ -114,6 +114,7 @@ type Ledger struct {
 	shortages uint64
 
 	syncing       sync.Mutex // held by Sync, and guards the rest
+	lastPartners  [][]string // the two lists from Options.Partners, once they are known to be saved
 	partnersSaved string     // see snapshot.Partners
 	diskWarned    time.Time
 	wasFull       bool

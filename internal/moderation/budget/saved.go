@@ -173,6 +173,10 @@ func (l *Ledger) savePartners(ctx context.Context) error {
 		return nil
 	}
 	created, signedUp := l.options.Partners()
+	if last := l.lastPartners; last != nil && slices.Equal(created, last[0]) && slices.Equal(signedUp, last[1]) {
+		return nil // the rest takes long with thousands of partners
+	}
+	l.lastPartners = nil
 	partners, hash := make(map[string][]byte), ""
 	for _, domain := range signedUp {
 		partners[domain] = savedSignedUp
@@ -184,6 +188,7 @@ func (l *Ledger) savePartners(ctx context.Context) error {
 		hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, partners))) // fmt sorts the keys
 	}
 	if hash == l.partnersSaved {
+		l.lastPartners = [][]string{slices.Clone(created), slices.Clone(signedUp)}
 		return nil
 	}
 	saved, err := l.options.Store.State(partnerSpace)

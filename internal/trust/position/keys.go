@@ -70,19 +70,22 @@ var unreached = reach{
 // Keyring has the keys of one issuer that one domain vouches for. It never changes. A nil Keyring
 // has none.
 type Keyring struct {
-	declared     map[string]Key
+	// A node has a keyring for each issuer, and even the smallest map has room for eight values.
+	declared     map[string]Key // only the keys that have ended in some way
 	endorsements []Endorsement
-	reach        map[string]reach
+	reach        map[string]*reach
 }
 
 // NewKeyring follows the endorsements from the keys that a domain has published.
 func NewKeyring(keys []Key, endorsements []Endorsement) *Keyring {
-	k := &Keyring{declared: map[string]Key{}, endorsements: endorsements, reach: map[string]reach{}}
+	k := &Keyring{declared: map[string]Key{}, endorsements: endorsements, reach: map[string]*reach{}}
 	for _, key := range keys {
-		k.declared[key.Fingerprint] = key
+		if key != (Key{Fingerprint: key.Fingerprint}) {
+			k.declared[key.Fingerprint] = key
+		}
 		if !key.Unseen {
 			until := end(keyend.Ends{Withdrawn: key.Removed, Revoked: key.Revoked}.First())
-			k.reach[key.Fingerprint] = reach{
+			k.reach[key.Fingerprint] = &reach{
 				published: until, vouched: until, anchored: until, unrevoked: end(key.Revoked), unstolen: end(key.Stolen),
 				inherited: never,
 			}
@@ -99,10 +102,11 @@ func NewKeyring(keys []Key, endorsements []Endorsement) *Keyring {
 
 // follow passes an endorser's reach on to the endorsed key, and reports whether that key's has grown.
 func (k *Keyring) follow(e Endorsement) (grown bool) {
-	from, reached := k.reach[e.By]
-	if !reached || !e.Logged.IsZero() && e.Logged.UnixMilli() >= from.vouched {
+	endorser := k.reach[e.By]
+	if endorser == nil || (!e.Logged.IsZero() && e.Logged.UnixMilli() >= endorser.vouched) {
 		return false
 	}
+	from := *endorser
 	own := k.declared[e.Key]
 	beforeTheft := from.unstolen == forever || end(e.Logged) < from.unstolen
 	if !e.Past.IsZero() {
@@ -114,9 +118,9 @@ func (k *Keyring) follow(e Endorsement) (grown bool) {
 		from.anchored = min(from.anchored, from.vouched)
 		from.inherited = from.vouched
 	}
-	to, known := k.reach[e.Key]
-	if !known {
-		to = unreached
+	to := unreached
+	if known := k.reach[e.Key]; known != nil {
+		to = *known
 	}
 	before := to
 	to.inherited = max(to.inherited, from.inherited)
@@ -128,7 +132,7 @@ func (k *Keyring) follow(e Endorsement) (grown bool) {
 	if until := min(from.anchored, end(e.Until), end(own.Revoked)); until > to.anchored {
 		to.anchored, to.endorser = until, e.By
 	}
-	k.reach[e.Key] = to
+	k.reach[e.Key] = &to
 	return to != before
 }
 
@@ -137,7 +141,7 @@ func (k *Keyring) reachOf(fingerprint string) reach {
 	var own Key
 	if k != nil {
 		if r, reached := k.reach[fingerprint]; reached {
-			return r
+			return *r
 		}
 		own = k.declared[fingerprint]
 	}
