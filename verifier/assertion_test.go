@@ -218,3 +218,28 @@ func TestChangedPayload(t *testing.T) {
 		t.Errorf("metadata are not signed: %v", err)
 	}
 }
+
+// A key that is used often gets a table, which must change no result.
+func TestBusyIssuerKey(t *testing.T) {
+	s := edSigner(t, 41)
+	s.key.Created = clock().Add(-time.Hour)
+	issuer := issuerOf(t, nonce, s.key)
+	for n := range 150 {
+		payload := protocol.AssertionPayload{
+			Artifact: [32]byte{byte(n)}, Type: protocol.IssuedBy, IssuerID: issuer.ID,
+			Timestamp: clock().UTC().Format(time.RFC3339),
+		}
+		signed, forged := payload.Encode(), n%3 == 0
+		sig := s.sign(signed)
+		if forged {
+			sig = s.sign([]byte("another text"))
+		}
+		a, err := protocol.NewAssertion(signed, s.key.Fingerprint, sig, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if fault := verifier.Assertion(a, issuer, clock()); (fault != nil) != forged {
+			t.Errorf("Assertion(number %d) = %v, want a refusal: %t", n, fault, forged)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package verifier
 import (
 	"crypto/ed25519"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -27,8 +28,9 @@ type publicKey = [ed25519.PublicKeySize]byte
 // values depend only on the key, so they never become stale. Whether a domain still publishes a key
 // is decided by the source for every claim.
 type preparedKeys struct {
-	hot  *lru.Cache[publicKey, *hotKey]
-	seen *lru.Cache[publicKey, *seenKey]
+	promoteAfter uint32
+	hot          *lru.Cache[publicKey, *hotKey]
+	seen         *lru.Cache[publicKey, *seenKey]
 }
 
 // seenKey is a checked public key.
@@ -46,7 +48,7 @@ type hotKey struct {
 
 func (k *hotKey) verify(message, sig []byte) bool { return k.table.Verify(message, sig) }
 
-func newPreparedKeys(size int) *preparedKeys {
+func newPreparedKeys(size int, promoteAfter uint32) *preparedKeys {
 	hot, err := lru.New[publicKey, *hotKey](size)
 	if err != nil {
 		panic(err) // only for a size below 1, which New prevents
@@ -55,7 +57,22 @@ func newPreparedKeys(size int) *preparedKeys {
 	if err != nil {
 		panic(err)
 	}
-	return &preparedKeys{hot: hot, seen: seen}
+	return &preparedKeys{promoteAfter: promoteAfter, hot: hot, seen: seen}
+}
+
+// issuerKeys has the tables of issuers' keys, for the whole process. A node that catches up with archives
+// spends most of its time on their signatures. The tables take up to 11 MB, and a key gets one so late
+// that making them costs little even if more keys than that take turns.
+var issuerKeys = sync.OnceValue(func() *preparedKeys { return newPreparedKeys(128, 100) })
+
+// validByTable reports whether an issuer's key has a table, and the signature is valid by it.
+func validByTable(key *protocol.IssuerKey, message, sig []byte) bool {
+	if key.Algorithm != protocol.Ed25519 {
+		return false
+	}
+	prepared, _ := issuerKeys().get(key.Public, key.Fingerprint) // a key that it refuses has no table
+	hot, hasTable := prepared.(*hotKey)
+	return hasTable && hot.verify(message, sig)
 }
 
 // get returns the key for verification. It rejects, with KEY_NOT_FOUND, a key that is invalid or
@@ -82,7 +99,7 @@ func (p *preparedKeys) get(public ed25519.PublicKey, fingerprint string) (signat
 	case seen.fingerprint != fingerprint:
 		return nil, noKey("its fingerprint is %s", seen.fingerprint)
 	}
-	if seen.uses.Add(1) == promoteAfter {
+	if seen.uses.Add(1) == p.promoteAfter {
 		if table, err := hotkey.New(public); err == nil {
 			hot := &hotKey{table: table, fingerprint: seen.fingerprint}
 			p.hot.Add(id, hot)

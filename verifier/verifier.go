@@ -98,7 +98,7 @@ func New(source KeySource, opts Options) *Verifier {
 		opts.Clock = func() error { return nil }
 	}
 	return &Verifier{
-		source: source, keys: newPreparedKeys(opts.ExpandedKeys), parallel: opts.Parallel,
+		source: source, keys: newPreparedKeys(opts.ExpandedKeys, promoteAfter), parallel: opts.Parallel,
 		accepted: opts.Accepted, now: opts.Now, clock: opts.Clock, revoked: opts.Revoked,
 	}
 }
