@@ -1,6 +1,7 @@
 package assertions_test
 
 import (
+	"slices"
 	"testing"
 
 	"mirnode/protocol"
@@ -37,4 +38,24 @@ func TestChangesFollowAttachedRecords(t *testing.T) {
 	attach(news.id)
 	h.expectChanges(&cursor, "after an attachment", denial)
 	h.expectChanges(&cursor, "when nothing has changed")
+}
+
+func TestChangesFollowACodeBeforeTheReview(t *testing.T) {
+	h := newTestHome(t)
+	news := h.issuerWithDomain("news.test")
+	var denials []string
+	for n := range 200 {
+		denials = append(denials, news.says(protocol.NotIssuedBy, artifact(n), ""))
+	}
+	h.flush()
+	var cursor string
+	h.changesFrom(&cursor)
+	for _, n := range []int{10, 190} { // one request cannot review both
+		news.codes(artifact(n), looksOf(artifact(n)))
+	}
+	h.flush()
+	got, _ := h.changesFrom(&cursor)
+	if len(got) != 2 || !slices.Contains(got, denials[10]) || !slices.Contains(got, denials[190]) {
+		t.Errorf("after two codes, the list has %q, want %q and %q", got, denials[10], denials[190])
+	}
 }

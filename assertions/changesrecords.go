@@ -1,7 +1,9 @@
 package assertions
 
 import (
+	"bytes"
 	"context"
+	"encoding/hex"
 	"slices"
 
 	"mirnode/internal/logs/changelist"
@@ -50,6 +52,9 @@ func (s listSource) Touched(ctx context.Context, after uint64) (files []changeli
 
 // touchOf returns the file that a record is about, or the zero value if its assertion is not held.
 func (s listSource) touchOf(ctx context.Context, r *store.Record) (touch changelist.Touch, _ error) {
+	if file, found := fileOfCodes(r); found {
+		return changelist.Touch{File: file}, nil
+	}
 	record, err := protocol.ParseRecord(r.Kind, r.Raw)
 	if err != nil {
 		return touch, err
@@ -69,6 +74,17 @@ func (s listSource) touchOf(ctx context.Context, r *store.Record) (touch changel
 		}
 	}
 	return touch, err
+}
+
+// fileOfCodes returns the file of a content code or of further codes, if their payload has the usual layout.
+// They are most of an archive's records, and slow to parse.
+func fileOfCodes(r *store.Record) (file [32]byte, found bool) {
+	if r.Kind != protocol.KindContentCode && r.Kind != protocol.KindFurtherCodes {
+		return file, false
+	}
+	_, rest, _ := bytes.Cut(r.Raw, []byte(`\"artifactHash\":\"`))
+	decoded, _ := hex.Decode(file[:], rest[:min(len(rest), 2*len(file))]) // an error leaves it short
+	return file, decoded == len(file)
 }
 
 // mayHaveDomain reports whether an issuer's assertion speaks for a domain, or may turn out to do so when
