@@ -38,7 +38,8 @@ type Options struct {
 	// Nodes are the sizes of the federations that they are followed in, and whose idle traffic is
 	// measured.
 	Nodes []int
-	// Missed is how many claims arrive while a node is down.
+	// Missed is how many claims arrive while a node is down, and how many pictures a new node
+	// catches up with.
 	Missed int
 	// Partial is how many claims the peer of an assertions-only node holds.
 	Partial int
@@ -62,7 +63,7 @@ type Options struct {
 	// Peers are measured beside the node. Nil leaves their benchmarks out.
 	Peers *Peers
 	// Against is the path of another build of the program, which is measured beside Program. "" leaves
-	// that benchmark out.
+	// out the benchmark builds.
 	Against string
 	// Profiles is a folder for CPU profiles of verification, submissions, ingestion and look-ups, without
 	// the building of their data; "": none.
@@ -127,6 +128,9 @@ var benchmarks = []struct {
 	{"sharing", benchSharing},
 	{"catchup", benchCatchUp},
 	{"mirror", benchMirror},
+	{"join-domains", benchJoinDomains},
+	{"join-denials", benchJoinDenials},
+	{"join-pictures", benchJoinPictures},
 	{"partial", benchPartial},
 	{"idle-year", benchIdleYear},
 	{"postgres", benchPostgres},

@@ -57,6 +57,26 @@ func (w *suite) builds() [2]build {
 	return [2]build{{"this build", "this-build", w.Program}, {filepath.Base(w.Against), "other-build", w.Against}}
 }
 
+// givenBuilds returns this build, and the other one if there is one.
+func (w *suite) givenBuilds() []build {
+	builds := w.builds()
+	if w.Against == "" {
+		return builds[:1]
+	}
+	return builds[:]
+}
+
+// beside returns this build's measurements, each with the other build's figure if there is one. The
+// sides are in the order of givenBuilds, and have the same rows.
+func (w *suite) beside(sides [][]Measurement) []Measurement {
+	own := sides[0]
+	for i := 0; len(sides) > 1 && i < len(own); i++ {
+		own[i].Limit, own[i].Bound = w.builds()[1].name, sides[1][i].Value
+		own[i].Ratio = own[i].Value / own[i].Bound
+	}
+	return own
+}
+
 // compareRequests has a lone node of each build take the claims, and then answer every kind of look-up.
 func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.Claim) (_ []Measurement, err error) {
 	var sides [2]*contender

@@ -74,6 +74,21 @@ type mirroring struct {
 	received int64 // bytes of answers, without HTTP headers and TLS
 	written  int64 // bytes, or 0 if that is unknown
 	store    client.StoreStatus
+
+	// These are 0 if they are unknown.
+	used   time.Duration // of the processor
+	memory int64         // the most that the node has had, in bytes
+}
+
+// costs returns the time and the memory.
+func (m *mirroring) costs(name string) []Measurement {
+	all := []Measurement{{Name: name + "time to catch up", Value: m.took.Seconds(), Unit: "s", Met: true}}
+	if m.used == 0 {
+		return all
+	}
+	return append(all,
+		Measurement{Name: name + "processor time for that", Value: m.used.Seconds(), Unit: "s", Met: true},
+		memoryUse(name+"peak memory", m.memory, 200))
 }
 
 // writing compares what the node has written with the size of its store.
@@ -84,6 +99,15 @@ func (m *mirroring) writing(name string) Measurement {
 
 // mirrorOnce starts a node, waits until it has all the records of another one, and stops it again.
 func mirrorOnce(ctx context.Context, c *cluster.Cluster, from, to int) (*mirroring, error) {
+	m, err := catchUpWith(ctx, c, from, to)
+	if err != nil {
+		return nil, err
+	}
+	return m, c.Stop(to)
+}
+
+// catchUpWith starts a node, and waits until it has all the records of another one.
+func catchUpWith(ctx context.Context, c *cluster.Cluster, from, to int) (*mirroring, error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
 	defer cancel()
 	source, err := statusOfNode(ctx, c, from)
@@ -96,7 +120,9 @@ func mirrorOnce(ctx context.Context, c *cluster.Cluster, from, to int) (*mirrori
 		return nil, err
 	}
 	var m mirroring
+	pid := c.State().Nodes[to].PID
 	for {
+		m.memory = max(m.memory, ownMemory(pid))
 		// The list of peers is up to a second old, so it has the final bytes only after the log is complete.
 		status, err := statusOfNode(ctx, c, to)
 		if err != nil {
@@ -106,15 +132,16 @@ func mirrorOnce(ctx context.Context, c *cluster.Cluster, from, to int) (*mirrori
 			return l.Origin == log.Origin && l.Processed >= log.Size && l.Quarantined+l.Missing+l.Refused == 0
 		})
 		if complete && m.took == 0 {
-			m = mirroring{took: time.Since(began), written: bytesWritten(c.State().Nodes[to].PID), store: status.Store}
+			m.took, m.used = time.Since(began), processorTime(pid)
+			m.written, m.store = bytesWritten(pid), status.Store
 		}
 		for _, p := range status.Peers {
 			if complete && p.Origin == log.Origin && p.ProcessedSize >= log.Size {
 				m.received = p.BytesIn
-				return &m, c.Stop(to)
+				return &m, nil
 			}
 		}
-		if !wait.For(ctx, time.Second/2) {
+		if !wait.For(ctx, time.Second/4) {
 			return nil, fmt.Errorf("the node has not caught up: %+v: %w", status.Logs, ctx.Err())
 		}
 	}

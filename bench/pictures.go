@@ -41,7 +41,7 @@ func benchPictures(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		return nil, err
 	}
 	// The first start catches up with the log, which a node that had received the pictures need not do.
-	if _, err := timeStart(ctx, c, nodes); err != nil {
+	if _, _, err := timeStart(ctx, c, nodes); err != nil {
 		return nil, err
 	}
 	if err := c.Stop(0); err != nil {
@@ -76,10 +76,7 @@ func benchPictures(ctx context.Context, w *suite) (_ []Measurement, err error) {
 	})
 	used, err := w.memoryInUse(ctx, c.State().Nodes[0].PID, nodes[0])
 	if used > 0 {
-		all = append(all, Measurement{
-			Name: name + "peak memory, without mapped files", Value: float64(used) / 1e6, Unit: "MB",
-			Target: "< 400 MB", Met: used < 400e6,
-		})
+		all = append(all, memoryUse(name+"peak memory", used, 400))
 	}
 	return all, err
 }

@@ -23,7 +23,7 @@ import (
 
 const (
 	restartRounds = 5
-	// restartTarget is how many times as long as the other build this one may take to start.
+	// restartTarget is how many times as much time and memory as the other build this one may take.
 	restartTarget = 1.2
 	// Before the starts that are measured, a node runs until it has written nothing for quietFor times
 	// Options.Interval, and then for runIn times that interval.
@@ -34,36 +34,43 @@ const (
 	keptFor = 20 * time.Hour
 )
 
-// benchRestart compares how long two builds take to start, each as a whole node that holds
-// Options.Held claims and is the home of ten times Options.Issuers issuers with verified domains.
-func benchRestart(ctx context.Context, w *suite) (all []Measurement, err error) {
-	if w.Against == "" {
-		w.print("  left out: it needs --against")
-		return nil, nil
-	}
-	issuers, builds := scaleFactor*w.Issuers, w.builds()
-	var sides [2]*cluster.Cluster
+// benchRestart measures the start of a whole node that holds Options.Held claims and is the home of ten
+// times Options.Issuers issuers with verified domains. Another build takes turns with this one.
+func benchRestart(ctx context.Context, w *suite) (_ []Measurement, err error) {
+	issuers, builds := scaleFactor*w.Issuers, w.givenBuilds()
+	nodes := make([]*cluster.Cluster, len(builds))
 	for i, b := range builds {
-		if sides[i], err = w.establishedNode(ctx, b, issuers); err != nil {
+		if nodes[i], err = w.establishedNode(ctx, b, issuers); err != nil {
 			return nil, fmt.Errorf("preparing %s: %w", b.name, err)
 		}
-		defer func() { err = errors.Join(err, sides[i].Close()) }()
+		defer func() { err = errors.Join(err, nodes[i].Close()) }()
 	}
-	seconds := [2]map[string][]float64{{}, {}} // by side, and by the name of the measurement
+	sides := make([][]Measurement, len(builds))
+	values := [2]map[string][]float64{{}, {}} // by side, and by the name of the measurement
 	for round := range restartRounds {
 		for _, side := range turnsOf(round) {
-			if all, err = startAndStop(ctx, sides[side]); err != nil {
+			if side >= len(builds) {
+				continue
+			}
+			if sides[side], err = startAndStop(ctx, nodes[side]); err != nil {
 				return nil, fmt.Errorf("starting %s: %w", builds[side].name, err)
 			}
-			for _, m := range all {
-				seconds[side][m.Name] = append(seconds[side][m.Name], m.Value)
+			for _, m := range sides[side] {
+				values[side][m.Name] = append(values[side][m.Name], m.Value)
 			}
 		}
 	}
+	for side, measured := range sides {
+		for i, m := range measured {
+			name := fmt.Sprintf("%d claims and %d issuers: %s", w.size, issuers, m.Name)
+			measured[i] = Measurement{Name: name, Value: median(values[side][m.Name]), Unit: m.Unit, Met: true}
+		}
+	}
+	all := w.beside(sides)
 	for i, m := range all {
-		name := fmt.Sprintf("%d claims and %d issuers: %s", w.size, issuers, m.Name)
-		own := Measurement{Name: name, Value: median(seconds[0][m.Name]), Unit: m.Unit}
-		all[i] = atMost(own, builds[1].name, median(seconds[1][m.Name]), restartTarget)
+		if m.Limit != "" {
+			all[i] = atMost(m, m.Limit, m.Bound, restartTarget)
+		}
 	}
 	return all, nil
 }
@@ -135,13 +142,15 @@ func startAndStop(ctx context.Context, c *cluster.Cluster) ([]Measurement, error
 		return nil, err
 	}
 	defer closeIdle()
-	measured, err := timeStart(ctx, c, nodes)
+	measured, untilReady, err := timeStart(ctx, c, nodes)
 	if err != nil {
 		return nil, err
 	}
-	used := processorTime(c.State().Nodes[0].PID)
-	if used > 0 {
-		measured = append(measured, Measurement{Name: "processor time until idle", Value: used.Seconds(), Unit: "s"})
+	if pid := c.State().Nodes[0].PID; untilReady > 0 {
+		measured = append(measured,
+			Measurement{Name: "processor time until ready", Value: untilReady.Seconds(), Unit: "s"},
+			Measurement{Name: "processor time until idle", Value: processorTime(pid).Seconds(), Unit: "s"},
+			memoryUse("memory when idle", ownMemory(pid), 0))
 	}
 	address := strings.TrimPrefix(c.State().Nodes[0].URL, "http://")
 	page, err := exchange(ctx, address, get("/domains/"+establishedDomain(0), "Accept: text/html"))
@@ -168,7 +177,7 @@ func (w *suite) fillEstablished(ctx context.Context, node cluster.Node, issuers 
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	if err := addVerifiedIssuers(ctx, s, node, issuers); err != nil {
+	if _, err := addVerifiedIssuers(ctx, s, node, issuers); err != nil {
 		return err
 	}
 	if _, err := (filler{corpus: w.corpus, subject: fiveEach}).fill(ctx, s, 0, w.size); err != nil {
@@ -179,22 +188,22 @@ func (w *suite) fillEstablished(ctx context.Context, node cluster.Node, issuers 
 }
 
 // addVerifiedIssuers also writes their private documents and the results of the node's checks of their
-// domains, in the stored form. The node itself would take hours, because it checks one domain a second.
-func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, count int) error {
+// domains, in the stored form. Earlier releases would take hours, because they check one domain a second.
+func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, count int) ([]corpusIssuer, error) {
 	key, err := pemfile.ReadPrivateKey(node.KeyFile)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	corpus, err := newAssertionCorpus(1, count)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	now := time.Now().UTC().Truncate(time.Second)
 	document, err := json.Marshal(map[string]any{
 		"version": 1, "created": now, "domain": map[string]any{"checked": now, "asked": now},
 	})
 	if err != nil {
-		return err
+		return nil, err
 	}
 	documents := make([]store.StateValue, count)
 	checks := make([]store.StateValue, count)
@@ -209,6 +218,7 @@ func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, 
 		if err != nil {
 			return nil, err
 		}
+		corpus.issuers[i].record = issuer
 		keys := []string{issuer.Keys[0].Fingerprint}
 		check, err := json.Marshal(map[string]any{
 			"home": issuer.Home, "name": issuer.Name, "domain": issuer.Domain, "nonce": issuer.DomainNonce,
@@ -224,5 +234,5 @@ func addVerifiedIssuers(ctx context.Context, s *store.Store, node cluster.Node, 
 			err = s.PutStates(ctx, part)
 		}
 	}
-	return err
+	return corpus.issuers, err
 }

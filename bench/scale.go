@@ -96,13 +96,13 @@ func (w *suite) atSize(
 	defer closeIdle()
 	// Parts of the node that follow the log catch up with the filler during the first start. A node
 	// that had received these claims itself would not need to.
-	if _, err := timeStart(ctx, c, nodes); err != nil {
+	if _, _, err := timeStart(ctx, c, nodes); err != nil {
 		return nil, err
 	}
 	if err := c.Stop(0); err != nil {
 		return nil, err
 	}
-	all, err := timeStart(ctx, c, nodes)
+	all, _, err := timeStart(ctx, c, nodes)
 	if err != nil {
 		return nil, err
 	}
@@ -131,27 +131,28 @@ func (w *suite) atSize(
 		all = append(all, m)
 	}
 	if used := ownMemory(c.State().Nodes[0].PID); used > 0 {
-		all = append(all, Measurement{Name: "memory, without mapped files", Value: float64(used) / 1e6, Unit: "MB"})
+		all = append(all, memoryUse("memory", used, 0))
 	}
 	return all, nil
 }
 
 // timeStart starts the node, and measures how long it takes until the node is ready and until it has
-// finished its work in the background, such as building the verifiable index.
-func timeStart(ctx context.Context, c *cluster.Cluster, nodes []*client.Client) ([]Measurement, error) {
+// finished its work in the background, such as building the verifiable index. It also returns the
+// node's processor time until it is ready.
+func timeStart(ctx context.Context, c *cluster.Cluster, nodes []*client.Client) ([]Measurement, time.Duration, error) {
 	began := time.Now()
 	if err := c.Start(ctx, 0); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	if err := ready(ctx, nodes); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	untilReady := time.Since(began)
+	untilReady, used := time.Since(began), processorTime(c.State().Nodes[0].PID)
 	idle, err := awaitIdle(ctx, c.State().Nodes[0].PID)
 	return []Measurement{
 		{Name: "from the start until ready", Value: untilReady.Seconds(), Unit: "s"},
 		{Name: "from the start until idle", Value: idle.Sub(began).Seconds(), Unit: "s"},
-	}, err
+	}, used, err
 }
 
 // awaitIdle waits until a process does next to nothing, and returns since when that is so.
@@ -233,6 +234,15 @@ func (w *suite) grow(ctx context.Context, node cluster.Node, g *growth, size int
 		}
 	}
 	return nil
+}
+
+// memoryUse describes so many bytes of a process's own memory. The target is in MB, or 0 for none.
+func memoryUse(name string, used int64, target float64) Measurement {
+	m := Measurement{Name: name + ", without mapped files", Value: float64(used) / 1e6, Unit: "MB", Met: true}
+	if target > 0 {
+		m.Target, m.Met = fmt.Sprintf("≤ %v MB", target), m.Value <= target
+	}
+	return m
 }
 
 // ownMemory returns the bytes of memory that a process uses besides mapped files, whose pages the

@@ -52,7 +52,7 @@ func benchUploads(ctx context.Context, w *suite) (_ []Measurement, err error) {
 		return nil, err
 	}
 	defer closeIdle()
-	if _, err := timeStart(ctx, c, clients); err != nil {
+	if _, _, err := timeStart(ctx, c, clients); err != nil {
 		return nil, err
 	}
 	if err := findSimilar(ctx, clients[0], w.Assertions-1); err != nil { // it waits for the index

@@ -55,14 +55,16 @@ func NewCommand() *cobra.Command {
 		"claims for measuring the time from one node to all others")
 	cmd.Flags().IntSliceVar(&options.Nodes, "nodes", options.Nodes,
 		"sizes of the federations of the benchmarks spread and traffic-scale")
-	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed, "claims that arrive while a node is down")
+	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed,
+		"claims that arrive while a node is down, and pictures of join-pictures")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
 		"assertions for the look-ups, and pictures at the node of the benchmarks pictures and uploads")
 	cmd.Flags().IntVar(&options.Photographs, "photographs", options.Photographs,
 		"files that archive signs and uploads checks; archive-scale signs as many, and then ten times as many")
 	cmd.Flags().IntVar(&options.Issuers, "issuers", options.Issuers,
-		"issuers of these assertions, and domains of a simulated idle federation; restart has ten times as many")
+		"issuers of these assertions, and domains of a simulated idle federation or of join-domains; "+
+			"restart has ten times as many, and the other join benchmarks a tenth")
 	cmd.Flags().IntVar(&options.Subscribers, "subscribers", options.Subscribers, "connections that read one feed")
 	cmd.Flags().StringVar(&options.Dir, "dir", "", "where the data is built (default: the system's temporary folder)")
 	cmd.Flags().StringVar(&options.Keep, "keep", "", "a folder in which restart keeps its data for further runs")
@@ -71,7 +73,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "",
-		"another build of mir, for the benchmarks builds, restart and traffic-scale")
+		"another build of mir, for the benchmarks builds, join-…, restart and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }
