@@ -17,7 +17,7 @@ import (
 const (
 	catchUpLook = 100 * time.Millisecond // how often a node is asked how many claims it has
 	// catchUpPatience is when a node that has not caught up counts as stuck.
-	catchUpPatience = 5 * time.Minute
+	catchUpPatience = 15 * time.Minute
 	// statusAge is longer than a node keeps its answer about its peers.
 	statusAge = 3 * time.Second
 	// catchUpFloor is the least number of claims a second with which a node must catch up.
