@@ -6876,7 +6876,7 @@ components:
       properties:
         subject: {$ref: '#/components/schemas/AnyCaseHash'}
         userExternalId: {type: [string, integer], description: 'Your own ID for the user, which you can send instead of `subject` if the node signs your events.'}
-        returnUrl: {type: string, description: 'For an invitation, where the person goes after accepting or declining. It must be an HTTPS address of at most 2,000 bytes, at your verified domain or a subdomain.'}
+        returnUrl: {type: string, description: 'For an invitation, where the person goes after accepting or declining. It must be an HTTPS address of at most 2,000 bytes, at your verified domain or a subdomain. A development node also accepts localhost.'}
         link: {type: string, description: 'A link that your domain signed. For an invitation, you can send it instead of `subject` or `userExternalId`.'}
     History:
       type: object

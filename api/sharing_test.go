@@ -191,6 +191,7 @@ func TestAPersonReturnsOnlyToTheShopsDomain(t *testing.T) {
 	for address, want := range map[string]int{
 		"https://boots.example/checkout?order=1#top":         201,
 		"https://WWW.Boots.example:8443/":                    201,
+		"http://localhost:3000/checkout":                     201, // this is a development node
 		"http://boots.example/":                              400,
 		"https://myboots.example/":                           400,
 		"https://boots.example.other.example/":               400,

@@ -23,7 +23,8 @@ type Person struct {
 	User    string `json:"userExternalId,omitempty"` // for a partner whose events the node signs
 	Link    string `json:"link,omitempty"`           // for Invite alone: a protocol.Link that the domain signed
 	// ReturnURL is only for Invite. The person goes there after accepting or declining. It must be an
-	// HTTPS address at the partner's verified domain, or at a subdomain.
+	// HTTPS address at the partner's verified domain, or at a subdomain. A development node also
+	// accepts localhost.
 	ReturnURL string `json:"returnUrl,omitempty"`
 }
 

@@ -37,7 +37,7 @@ func (l *Links) Invite(
 	if err != nil {
 		return client.LinkStatus{}, err
 	}
-	if err := sharing.CheckReturnURL(p.ReturnURL, link.Domain); err != nil {
+	if err := sharing.CheckReturnURL(p.ReturnURL, link.Domain, l.Network); err != nil {
 		return client.LinkStatus{}, err
 	}
 	if err := l.Queries.CheckLink(ctx, link, l.Node); err != nil {

@@ -31,14 +31,20 @@ func Reference(id string) string {
 }
 
 // CheckReturnURL returns a refusal unless an address is empty, or an HTTPS address at a domain or
-// one of its subdomains.
-func CheckReturnURL(address, domain string) error {
+// one of its subdomains. The development network also allows localhost, where a shop under
+// construction runs.
+func CheckReturnURL(address, domain string, network protocol.Network) error {
 	if address == "" {
 		return nil
 	}
 	u, err := url.Parse(address)
-	if err == nil && u.Scheme == "https" && u.User == nil && len(address) <= maxReturnURL {
-		if host, err := protocol.ParseDomain(u.Hostname()); err == nil && strings.HasSuffix("."+host, "."+domain) {
+	if err == nil && u.User == nil && len(address) <= maxReturnURL {
+		host, err := protocol.ParseDomain(u.Hostname())
+		if err == nil && u.Scheme == "https" && strings.HasSuffix("."+host, "."+domain) {
+			return nil
+		}
+		isLocal := isLocalhost(u.Hostname()) || u.Hostname() == "127.0.0.1" || u.Hostname() == "::1"
+		if network == protocol.Development && isLocal && (u.Scheme == "http" || u.Scheme == "https") {
 			return nil
 		}
 	}
@@ -151,7 +157,7 @@ func blocked(node, shop string) error {
 // checkOffer makes sure that the domain which the person is going to read has made the offer.
 func (e *Exchange) checkOffer(ctx context.Context, home string, a *answer) (*accounts.Subject, error) {
 	link, err := protocol.ParseLink([]byte(a.Link))
-	if err != nil || !linkID.MatchString(a.ID) || CheckReturnURL(a.URL, link.Domain) != nil {
+	if err != nil || !linkID.MatchString(a.ID) || CheckReturnURL(a.URL, link.Domain, e.Queries.Network) != nil {
 		return nil, unavailable(home, client.ErrAnswer)
 	}
 	if e.Blocks.Blocked(a.Issuer, link.Domain) != "" {
