@@ -10,7 +10,7 @@ import (
 // example is a picture or a video that the front page offers for a look-up.
 type example struct{ Name, Path, Caption string }
 
-// IsVideo reports whether the example is a video, which gets no thumbnail.
+// IsVideo reports whether the example is a video, whose thumbnail the page's script loads.
 func (e example) IsVideo() bool { return strings.EqualFold(path.Ext(e.Name), ".mp4") }
 
 // exampleOf describes the example with a file name. "1-original-photo.jpg" gets the caption
