@@ -72,3 +72,6 @@ func listenerInSettings(cmd *cobra.Command) (string, error) {
 	}
 	return orNoOperator("", file)
 }
+
+// EnvClusterDir names the folder of the cluster on which the commands of `mir cluster` work.
+const EnvClusterDir = "MIR_CLUSTER_DIR"

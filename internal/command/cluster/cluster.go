@@ -1,5 +1,5 @@
 // Package cluster has `mir cluster`: it runs a federation on one machine, with a demo of a claim
-// and an assertion.
+// and an assertion. Package clusterpage serves the page at which the demo ends.
 package cluster
 
 import (
@@ -17,6 +17,8 @@ import (
 
 	"mirnode/cluster"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/command/clusterpage"
+	"mirnode/node"
 )
 
 // demoDomain is the domain that signs the demo's claim. The top-level domain .test is reserved (RFC
@@ -31,9 +33,10 @@ func NewCommand() *cobra.Command {
 		Short: "Run a federation on this machine, and show it at work",
 		Long: "Runs several nodes, each as a process with its own domain and data. A DNS server, an HTTPS server\n" +
 			"and links between the nodes stand in for the internet. Everything listens on free loopback ports. A\n" +
-			"demo follows one claim through the cluster and explains each step. The cluster then runs until\n" +
-			"interrupted. The file cluster.json in its folder tells other programs where everything is. The\n" +
-			"commands below cause faults.\n\n" +
+			"demo follows one claim through the cluster, and ends with the address of a page that shows the\n" +
+			"cluster live. The cluster then runs until interrupted, and prints log-in links as they arrive. The\n" +
+			"file cluster.json in its folder tells other programs where everything is. The commands below cause\n" +
+			"faults.\n\n" +
 			"Exit code 0: it ran, and was stopped. 1: a step of the demo failed, a node exited unexpectedly, or\n" +
 			"another cluster uses the folder. 2: the folder cannot be used for a cluster.",
 		Args: cobra.NoArgs,
@@ -49,7 +52,9 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&run.dir, "dir", "",
 		"keep everything in this folder, which may be from an earlier cluster (default: a temporary folder that is "+
 			"removed at the end)")
-	cmd.Flags().BoolVar(&run.once, "once", false, "exit after the demo, with exit code 1 if a step failed")
+	cmd.Flags().BoolVar(&run.once, "once", false,
+		"show the demo in detail and exit, with exit code 1 if a step failed")
+	cmd.Flags().BoolVar(&run.verbose, "verbose", false, "show the requests and answers of each step of the demo")
 	cmd.AddCommand(newPublishCommand(), newUnpublishCommand(), newEnvCommand(), newStatusCommand(), newNamesCommand(),
 		newMailCommand())
 	cmd.AddCommand(newControlCommands()...)
@@ -62,6 +67,21 @@ type clusterOptions struct {
 	temporary  bool   // the folder is removed with the cluster
 	nodes      int
 	once, json bool
+	verbose    bool
+}
+
+// detailed reports whether the demo prints more than the name of each step.
+func (o clusterOptions) detailed() bool { return o.verbose || o.once }
+
+// staleAfter returns the nodes' peers.stale_after. Nobody waits two minutes on the page for a node to
+// notice that it is cut off, so a temporary cluster notices sooner, as far as its size allows. A cluster
+// with a folder of its own keeps the default, on which scripts rely.
+func (o clusterOptions) staleAfter() time.Duration {
+	usual := node.Default().Peers.StaleAfter
+	if !o.temporary {
+		return usual
+	}
+	return min(usual, max(time.Minute, time.Duration(o.nodes)*12*time.Second))
 }
 
 // runCluster starts a cluster, runs the demo, waits for the end, and stops the cluster. An
@@ -82,7 +102,9 @@ func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
 	}
 	c, err := cluster.Start(ctx, cluster.Options{
 		Dir: run.dir, Nodes: run.nodes, Demo: demoDomain, Accounts: true,
-		Flags:  func(int) []string { return []string{"--examples-dir", examples} },
+		Flags: func(int) []string {
+			return []string{"--examples-dir", examples, "--peers-stale-after", run.staleAfter().String()}
+		},
 		Logger: cli.NewLogger(cmd.ErrOrStderr(), slog.LevelWarn),
 	})
 	if err != nil {
@@ -99,7 +121,7 @@ func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
 		return cli.Rejected(err)
 	}
 	defer func() { err = cli.JoinCleanup(err, w.Close()) }()
-	if err := errors.Join(c.SetDemoRunning(true), c.Announce()); err != nil {
+	if err := errors.Join(clusterpage.Forget(run.dir), c.SetDemoRunning(true), c.Announce()); err != nil {
 		return cli.Rejected(err)
 	}
 	if err := w.runDemo(ctx); err != nil {
@@ -108,16 +130,40 @@ func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
 	if run.once {
 		return nil
 	}
+	return stayUp(ctx, c, w)
+}
+
+// mailPoll is how often a running cluster looks for log-in links.
+const mailPoll = 250 * time.Millisecond
+
+// stayUp serves the cluster's page and prints log-in links, until the context or the cluster ends.
+func stayUp(ctx context.Context, c *cluster.Cluster, d *demo) (err error) {
+	page, err := clusterpage.Start(c, clusterpage.Options{
+		Program: ownName(), Customer: d.customer,
+		WarnsAfter: d.run.staleAfter() / 5, // docs/spec/federation.md derives the limit of silence
+		Newsroom:   clusterpage.Newsroom{Name: demoIssuer, Editor: "editor@" + demoDomain, APIKey: d.apiKey},
+	})
+	if err != nil {
+		return cli.Rejected(err)
+	}
+	defer func() { err = cli.JoinCleanup(err, page.Close()) }()
 	if err := c.SetDemoRunning(false); err != nil {
 		return cli.Rejected(err)
 	}
-	w.stayUp()
-	select {
-	case <-ctx.Done():
-		w.print("\nStopped.")
-		return nil
-	case <-c.Done():
-		return cli.Rejected(c.Err())
+	d.invite(page.URL())
+	tick := time.NewTicker(mailPoll)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			mails, _ := page.Mails() // the page and `mir cluster mail` report an unreadable email
+			d.printLinks(mails)
+		case <-ctx.Done():
+			d.print("\nStopped.")
+			return nil
+		case <-c.Done():
+			return cli.Rejected(c.Err())
+		}
 	}
 }
 
@@ -141,14 +187,15 @@ func newEnvCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			environment := append(state.Environment(), [2]string{cli.EnvClusterDir, state.Dir})
 			if cli.WantsJSON(cmd) {
 				variables := map[string]string{}
-				for _, v := range state.Environment() {
+				for _, v := range environment {
 					variables[v[0]] = v[1]
 				}
 				return cli.PrintJSON(cmd, variables)
 			}
-			for _, v := range state.Environment() {
+			for _, v := range environment {
 				// for a shell, which needs each byte of a path
 				if _, err := fmt.Fprintf(cmd.OutOrStdout(), "export %s=%s\n", v[0], cli.ShellQuote(v[1])); err != nil {
 					return err
@@ -161,9 +208,18 @@ func newEnvCommand() *cobra.Command {
 	return cmd
 }
 
+// addClusterDirFlag adds --dir to a command that works on an existing cluster.
 func addClusterDirFlag(cmd *cobra.Command, dir *string) {
-	cmd.Flags().StringVar(dir, "dir", "", "the cluster's folder (required)")
-	cli.RequireFlags(cmd, "dir")
+	cmd.Flags().StringVar(dir, "dir", "", "the cluster's folder (env "+cli.EnvClusterDir+")")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		if cmd.Flags().Changed("dir") {
+			return nil
+		}
+		if *dir = cli.Getenv(cmd, cli.EnvClusterDir); *dir == "" {
+			return cli.WithHint("give --dir", `or name the folder once, with: eval "$(mir cluster env --dir DIR)"`)
+		}
+		return nil
+	}
 }
 
 // clusterAddress names a cluster that runs, or will soon.

@@ -16,7 +16,7 @@ import (
 func newControlCommands() []*cobra.Command {
 	ofNodes := func(do, short string) *cobra.Command {
 		return orderCommand(&cobra.Command{
-			Use:   do + " NODE… --dir DIR",
+			Use:   do + " NODE…",
 			Short: short,
 			Args:  cobra.MinimumNArgs(1),
 		}, func(_ *cobra.Command, args []string) (cluster.Command, error) {
@@ -85,7 +85,7 @@ const resetHelp = "reset the connections over the links that are cut; by default
 func newPartitionCommand() *cobra.Command {
 	var reset bool
 	cmd := orderCommand(&cobra.Command{
-		Use:   "partition GROUP/GROUP… --dir DIR",
+		Use:   "partition GROUP/GROUP…",
 		Short: "Cut a cluster's nodes into groups that cannot reach each other",
 		Long: "Cuts all links between nodes of different groups, and restores those within a group. Write the\n" +
 			"groups like node1,node2/node3. The nodes that you do not name form one more group, so node3 alone\n" +
@@ -106,7 +106,7 @@ func newPartitionCommand() *cobra.Command {
 func newCutCommand() *cobra.Command {
 	var reset bool
 	cmd := orderCommand(&cobra.Command{
-		Use:   "cut NODE NODE --dir DIR",
+		Use:   "cut NODE NODE",
 		Short: "Cut one link between two nodes of a cluster",
 		Args:  cobra.ExactArgs(2),
 	}, func(_ *cobra.Command, args []string) (cluster.Command, error) {
@@ -118,7 +118,7 @@ func newCutCommand() *cobra.Command {
 
 func newDelayCommand() *cobra.Command {
 	return orderCommand(&cobra.Command{
-		Use:   "delay DURATION [NODE NODE] --dir DIR",
+		Use:   "delay DURATION [NODE NODE]",
 		Short: "Set the delay of one link or all links of a cluster, or remove it with 0",
 		Long:  "Delays each direction of the link: 50ms makes a round trip 100 ms longer. The maximum is ten seconds.",
 		Args:  oneOrThree,
@@ -140,7 +140,7 @@ func oneOrThree(_ *cobra.Command, args []string) error {
 
 func newHealCommand() *cobra.Command {
 	return orderCommand(&cobra.Command{
-		Use:   "heal [NODE NODE] --dir DIR",
+		Use:   "heal [NODE NODE]",
 		Short: "Restore the link between two nodes of a cluster, or all links, and end delays",
 		Args: func(cmd *cobra.Command, args []string) error {
 			return oneOrThree(cmd, append([]string{""}, args...))

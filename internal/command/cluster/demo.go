@@ -58,6 +58,10 @@ type demo struct {
 	clip   clipCodes     // of the video that it has published
 	result demoResult
 
+	apiKey   string // of the issuer
+	customer string // the email address of the customer who shares a history
+	lastMail int    // the number of the last email whose link was printed
+
 	// What an earlier cluster left in the folder.
 	hadKey    bool
 	published bool // the key is in at least one channel
@@ -130,7 +134,7 @@ func (d *demo) runDemo(ctx context.Context) error {
 		second = "The public key is published already, where anyone can find it"
 	}
 	for i, step := range d.steps(first, second) {
-		d.print("\n" + d.paint.Bold(fmt.Sprintf("%d. %s", i+1, step.name)))
+		d.heading(i+1, step.name)
 		err := step.do(ctx)
 		done := stepResult{Step: step.name, OK: err == nil}
 		if err != nil {

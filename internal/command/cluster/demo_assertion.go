@@ -41,6 +41,7 @@ func (d *demo) signPictures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	d.apiKey = issuer.APIKey
 	if err := d.proveDomain(ctx, issuer); err != nil {
 		return err
 	}

@@ -27,7 +27,8 @@ func (d *demo) shareHistory(ctx context.Context) error {
 		return err
 	}
 	user := "customer-" + strings.ToLower(rand.Text()[:8])
-	customer, err := market.SignUp(ctx, d.state.Dir, d.node, user+"@"+demoDomain)
+	d.customer = user + "@" + demoDomain
+	customer, err := market.SignUp(ctx, d.state.Dir, d.node, d.customer)
 	if err != nil {
 		return err
 	}

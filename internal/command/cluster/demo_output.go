@@ -7,13 +7,27 @@ import (
 	"time"
 
 	"mirnode/internal/command/cli"
+	"mirnode/internal/command/clusterpage"
 	"mirnode/internal/format/sharelink"
 )
 
 func (d *demo) print(text string) { fmt.Fprintln(d.out, text) }
 
-// line prints a labelled fact.
-func (d *demo) line(name, fact string) { d.print(fmt.Sprintf("   %-15s %s", name, fact)) }
+// heading prints the name of a step.
+func (d *demo) heading(number int, name string) {
+	if d.run.detailed() {
+		d.print("\n" + d.paint.Bold(fmt.Sprintf("%d. %s", number, name)))
+		return
+	}
+	d.print(fmt.Sprintf("%3d. %s", number, name))
+}
+
+// line prints a labelled fact, if the user wants the details.
+func (d *demo) line(name, fact string) {
+	if d.run.detailed() {
+		d.print(fmt.Sprintf("   %-15s %s", name, fact))
+	}
+}
 
 // try prints a command that repeats the last step by hand.
 func (d *demo) try(format string, args ...any) {
@@ -30,34 +44,46 @@ func (d *demo) introduce() {
 	}
 }
 
-// stayUp prints what to try next.
-func (d *demo) stayUp() {
+// invite prints what to try next, and ends with the address of the cluster's page.
+func (d *demo) invite(page string) {
 	mir := ownName()
-	if d.run.json {
-		return
+	if d.run.detailed() {
+		d.listAddresses()
+	} else {
+		d.print(d.paint.Dim("To see the requests and answers of each step, run `" + mir + " cluster --verbose`."))
 	}
-	dir := cli.ShellQuote(d.state.Dir)
-	d.print("\n" + d.paint.Bold("In a browser:"))
-	d.line("look up", d.node.URL+"/")
-	if d.result.Passed {
-		d.line("the denial", sharelink.To(d.node.URL, fmt.Sprintf("%x", d.fake.hash), ""))
-		d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.fake.hash))
-		d.line("the claim", sharelink.To(d.node.URL, d.claim.ID(), ""))
-	}
-	d.line("status", d.node.URL+"/status")
-	d.line("the API", d.node.URL+"/docs")
-	d.line("sign", d.node.AccountsURL+"/portal")
-	d.line("log in", fmt.Sprintf("%s/login; `%s cluster mail --dir %s` prints the emails", d.node.AccountsURL, mir, dir))
-
-	d.print("\nEverything keeps running until you press Ctrl-C.")
+	d.print("\nEverything keeps running until you press Ctrl-C. Log-in links appear here instead of being emailed.")
 	if d.run.temporary {
 		d.print(d.paint.Dim("The folder is removed at the end. To keep it, run `" + mir + " cluster --dir DIR`."))
 	}
-	d.print("\n" + d.paint.Bold("Open this address, and click one of the pictures or the faked video:"))
-	d.print("   " + d.readerNode().URL + "/")
-	d.print("\n" + d.paint.Bold("Or try these two commands in another terminal:"))
-	d.print(fmt.Sprintf(`   eval "$(%s cluster env --dir %s)"`, mir, dir))
-	d.print(fmt.Sprintf("   %s lookup %s --node %s", mir, cli.ShellQuote(d.picturePath(forwardedFile)), d.readerNode().URL))
+	d.print("\nTo look up a forwarded fake in another terminal:")
+	d.print(fmt.Sprintf(`   eval "$(%s cluster env --dir %s)"`, mir, cli.ShellQuote(d.state.Dir)))
+	forwarded := cli.ShellQuote(d.picturePath(forwardedFile))
+	d.print(fmt.Sprintf("   %s lookup %s --node %s", mir, forwarded, d.readerNode().URL))
+	d.print("\n" + d.paint.Bold("Open this address to see the federation, and to break it:"))
+	d.print("   " + page)
+}
+
+func (d *demo) listAddresses() {
+	d.print("\n" + d.paint.Bold("In a browser:"))
+	d.line("look up", d.readerNode().URL+"/")
+	d.line("the denial", sharelink.To(d.node.URL, fmt.Sprintf("%x", d.fake.hash), ""))
+	d.line("its badge", fmt.Sprintf("%s/badge?hash=%x", d.node.URL, d.fake.hash))
+	d.line("the claim", sharelink.To(d.node.URL, d.claim.ID(), ""))
+	d.line("status", d.node.URL+"/status")
+	d.line("the API", d.node.URL+"/docs")
+	d.line("sign", d.node.AccountsURL+"/portal")
+	d.line("log in", d.node.AccountsURL+"/login")
+}
+
+// printLinks prints the log-in links that it has not printed yet.
+func (d *demo) printLinks(mails []clusterpage.Mail) {
+	for _, mail := range mails {
+		if mail.Number > d.lastMail && mail.Link != "" {
+			d.lastMail = mail.Number
+			d.print(fmt.Sprintf("\nA log-in link for %q:\n   %s", mail.To, mail.Link))
+		}
+	}
 }
 
 // reportJSON prints the one document of --json: the cluster's state and the demo's result.

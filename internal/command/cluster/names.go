@@ -52,7 +52,8 @@ func newNamesCommand() *cobra.Command {
 			return nil
 		},
 	}
-	addClusterDirFlag(cmd, &f.dir)
+	cmd.Flags().StringVar(&f.dir, "dir", "", "the cluster's folder (required)")
+	cli.RequireFlags(cmd, "dir")
 	cmd.Flags().StringVar(&f.address, "address", "127.0.0.1",
 		"address of both servers, and of every domain that has no other")
 	cmd.Flags().Uint16Var(&f.dns, "dns-port", 0, "the DNS port, for UDP and TCP; 0 picks a free port")

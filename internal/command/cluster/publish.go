@@ -32,7 +32,7 @@ type clusterPublishFlags struct {
 func newPublishCommand() *cobra.Command {
 	var f clusterPublishFlags
 	cmd := &cobra.Command{
-		Use:   "publish DOMAIN --dir DIR {--key KEY | --txt NAME=VALUE}",
+		Use:   "publish DOMAIN {--key KEY | --txt NAME=VALUE}",
 		Short: "Publish a domain key in a cluster's DNS and well-known document, or a TXT record",
 		Long: "Publishes a domain key in a cluster's DNS and well-known document, and creates the domain if it is\n" +
 			"new. The change takes effect before the command returns. With --channel the key is only in that\n" +
@@ -81,7 +81,7 @@ func newPublishCommand() *cobra.Command {
 func newUnpublishCommand() *cobra.Command {
 	var f clusterPublishFlags
 	cmd := &cobra.Command{
-		Use:   "unpublish DOMAIN --dir DIR",
+		Use:   "unpublish DOMAIN",
 		Short: "Remove a key or a TXT record from a cluster's DNS and well-known document, or a whole domain",
 		Long: "Removes one key (--key), all keys of one channel (--channel), TXT records (--txt), or, without any\n" +
 			"of these, the domain itself, which then no longer exists.",

@@ -18,6 +18,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/command/clusterpage"
 )
 
 // statusTimeout bounds the wait for a node in `mir cluster status`. A paused one never answers.
@@ -40,7 +41,9 @@ func newStatusCommand() *cobra.Command {
 			}
 			known := askPeers(cmd.Context(), state.Nodes)
 			if cli.WantsJSON(cmd) {
-				return cli.PrintJSON(cmd, map[string]any{"cluster": state, "published": published, "peers": known})
+				return cli.PrintJSON(cmd, map[string]any{
+					"cluster": state, "published": published, "peers": known, "page": clusterpage.Address(state.Dir),
+				})
 			}
 			return cli.PrintTable(cmd, "", statusRows(state, known, published))
 		},
@@ -172,6 +175,9 @@ func statusRows(state *cluster.State, known map[string]knownPeers, published *cl
 		{"cluster", fmt.Sprintf("process %d, in %s, %s", state.PID, state.Dir, up)},
 		{"DNS", state.DNS},
 		{"HTTPS", state.WellKnownAddress + ", certificates signed by " + state.CAFile},
+	}
+	if page := clusterpage.Address(state.Dir); page != "" {
+		rows = append(rows, []string{"page", page})
 	}
 	for _, n := range state.Nodes {
 		if n.Status == cluster.External {

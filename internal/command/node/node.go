@@ -20,7 +20,9 @@ import (
 )
 
 // otherVariables are MIR_* variables that are not settings of a node.
-var otherVariables = []string{cli.EnvConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, "MIR_VECTORS"}
+var otherVariables = []string{
+	cli.EnvConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, cli.EnvClusterDir, "MIR_VECTORS",
+}
 
 // NewCommand returns `mir node`.
 func NewCommand() *cobra.Command {

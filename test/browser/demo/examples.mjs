@@ -1,4 +1,4 @@
-// A newcomer opens the address that the demo prints, and clicks each picture.
+// A newcomer opens a node of the demo, and clicks each example.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { look, newBrowser, press, see } from "../harness.mjs";
@@ -17,6 +17,10 @@ test("each example gets its answer, at another node than the signer's", async (t
   assert.match(await page.title(), /node3\.test/);
   const widths = await page.locator(".samples img").evaluateAll((all) => all.map((image) => image.naturalWidth));
   assert.deepEqual(widths, [960, 720, 720]);
+  await page.waitForFunction(() => {
+    const { currentTime, readyState, HAVE_CURRENT_DATA } = document.querySelector(".samples video");
+    return currentTime > 0 && readyState >= HAVE_CURRENT_DATA; // it shows its thumbnail
+  });
   await look(page, "demo");
   for (const [example, headline] of Object.entries(headlines)) {
     await press(page, example);
