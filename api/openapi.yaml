@@ -7708,14 +7708,15 @@ components:
           additionalProperties: false
           properties:
             nodes: {type: integer, minimum: 1, description: How many nodes are silent}
-            of: {type: integer, minimum: 1, description: 'How many nodes there are, including this one'}
+            of: {type: integer, minimum: 1, description: 'How many nodes there are, including this one unless it is a mirror'}
             since: {type: string, format: date-time, description: When the longest silence began}
             domains: {type: array, maxItems: 8, items: {type: string}, description: The first silent nodes in alphabetical order}
         cutOff: {type: boolean, description: 'More than half of the other nodes are silent, so another node may have a better answer'}
+        mirrorOf: {type: string, description: 'Only a mirror sends it, which has no domain and takes no writes. It is the URL of a public node, for links that people share'}
     CoverageReason:
       type: string
-      enum: [behind, damaged, fork, held-back, missing-log, unanswered]
-      description: 'Why a log counts as missing: the node has fewer entries than the log has signed for, the log has an unresolved fork, a record of an issuer is held back, or the node has never held all of the log. `damaged` belongs to no log, and means that a record on the disk of the node cannot be read. `unanswered` means that a shared history lacks the counts of another node.'
+      enum: [behind, catching-up, damaged, fork, held-back, missing-log, unanswered]
+      description: 'Why a log counts as missing: the node has fewer entries than the log has signed for, the log has an unresolved fork, a record of an issuer is held back, or the node has never held all of the log. `catching-up` belongs to no log, and means that a mirror is not ready yet. `damaged` means that a record on the disk of the node cannot be read. `unanswered` means that a shared history lacks the counts of another node.'
     CoverageDetails:
       type: object
       required: [time, staleAfterSeconds, coverage, logs]

@@ -24,8 +24,12 @@ const (
 // damaged on the node's disk. No log counts as missing for this reason.
 const ReasonDamaged = "damaged"
 
+// ReasonCatchingUp means that an answer is [CoveragePartial] because it comes from a mirror that has not
+// finished its first catch-up, which includes checking the issuers' domains.
+const ReasonCatchingUp = "catching-up"
+
 // Coverage says which part of the federation an answer draws on. It is the node's own unsigned
-// statement. Older nodes send none, and a node without a domain sends it only for [ReasonDamaged].
+// statement. Older nodes send none, and a node without a domain or peers sends it only for [ReasonDamaged].
 //
 // A log counts if it is the node's own, or if a chain of operators who name each other as peers
 // leads to it. The logs of other nodes are searched too, but their silence does not change State.
@@ -51,13 +55,16 @@ type Coverage struct {
 	Silent *Silence `json:"silent,omitempty"`
 	// CutOff means that more than half of the other nodes are silent, so the fault is probably here.
 	CutOff bool `json:"cutOff,omitzero"`
+	// MirrorOf is set by a mirror, which has no domain and only reads other nodes' logs. It is the URL of a
+	// public node, to which links that people share should lead.
+	MirrorOf string `json:"mirrorOf,omitzero"`
 }
 
 // Silence describes the nodes whose logs have gone unconfirmed, by default for two minutes. It covers
 // the nodes to which a chain of named peers leads.
 type Silence struct {
 	Nodes   int       `json:"nodes"`   // how many nodes are silent
-	Of      int       `json:"of"`      // how many nodes there are, including the one that answers
+	Of      int       `json:"of"`      // how many nodes there are, including the one that answers unless it is a mirror
 	Since   time.Time `json:"since"`   // when the longest silence began
 	Domains []string  `json:"domains"` // of the first eight silent nodes, in alphabetical order
 }

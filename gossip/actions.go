@@ -114,6 +114,9 @@ func (f *Federation) sendHint(ctx context.Context, a planner.SendHint) func(*dri
 }
 
 func (f *Federation) post(ctx context.Context, a planner.SendHint) error {
+	if f.o.OnlyReads != nil {
+		return nil // no peer could fetch anything from this node
+	}
 	p, ok := f.registry.Peer(string(a.Peer))
 	if !ok {
 		return peers.ErrUnknown

@@ -164,11 +164,26 @@ func (f *Federation) judge(ctx context.Context) {
 			l.RelayDown = !inContact[relayed.Via]
 		})
 	}
-	follow(f.o.Origin.String(), client.SourceOwn, "")
+	if f.o.OnlyReads != nil {
+		facts.Mirror = f.o.OnlyReads()
+		for _, p := range f.registry.Admitted() {
+			if facts.Mirror.CatchingUp && !f.knowsLogsOf(p) {
+				change(p.Origin.String(), func(l *coverage.Log) { l.Lacking = true })
+			}
+		}
+	} else {
+		follow(f.o.Origin.String(), client.SourceOwn, "")
+	}
 	if f.o.MayLackRecords != nil && f.o.MayLackRecords(ctx) {
 		change(f.o.Origin.String(), func(l *coverage.Log) { l.Unheld = true })
 	}
 	f.coverage.Judge(facts)
+}
+
+// knowsLogsOf reports whether the node has tried to find out which other logs a named peer holds.
+func (f *Federation) knowsLogsOf(p peers.Peer) bool {
+	_, reported := f.reported.Load(p.Domain)
+	return !p.Configured || reported && (f.past == nil || f.past.HasSurveyed())
 }
 
 // failureOf returns why this node has no contact with a peer, or "".
@@ -257,6 +272,7 @@ func (f *Federation) keepReports(ctx context.Context) {
 			continue
 		}
 		err := f.readReport(ctx, p)
+		f.reported.Store(p.Domain, true)
 		if status, ok := errors.AsType[*peers.StatusError](err); ok && status.Code == http.StatusNotFound {
 			due[p.Domain] = time.Now().Add(olderPeerPause)
 		} else if err != nil {

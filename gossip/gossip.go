@@ -149,6 +149,11 @@ type Options struct {
 	// returned. Coverage is partial while it does. It is called about once a second, and may be nil.
 	MayLackRecords func(context.Context) bool
 
+	// OnlyReads is set for a node without a domain, and says what its answers add to their coverage. Such a
+	// node has no Key, URL or Hints, and its Origin only names the network. It sends peers nothing but requests
+	// to read.
+	OnlyReads func() coverage.Mirror
+
 	// Clocks compares this node's clock with those of its peers. May be nil.
 	Clocks *peers.Clocks
 
@@ -176,12 +181,13 @@ type Federation struct {
 	log      *slog.Logger
 	registry *peers.Registry
 	client   *peers.Client
-	self     *peers.Self
+	self     *peers.Self // nil with Options.OnlyReads
 	mirror   Mirror
 	inbox    *inbox
 	past     *past.Keeper // nil without Options.Past
 	coverage *coverage.Tracker
 	shown    shownSizes
+	reported sync.Map // the domains of the named peers that have been asked for their coverage
 	started  time.Time
 
 	hintsAt netip.AddrPort // where memberlist listens
@@ -244,6 +250,9 @@ func New(o Options) (*Federation, error) {
 	if err := f.openCoverage(); err != nil {
 		return nil, err
 	}
+	if o.OnlyReads != nil {
+		return f, nil
+	}
 	if err := f.open(); err != nil {
 		return nil, err
 	}
@@ -272,7 +281,7 @@ func (o Options) withDefaults() (Options, error) {
 	switch {
 	case o.Store == nil || o.Outside == nil || o.Verifier == nil || o.Mirror == nil:
 		return o, errors.New("gossip: a federation needs Store, Outside, Verifier and Mirror")
-	case len(o.Key) != ed25519.PrivateKeySize:
+	case len(o.Key) != ed25519.PrivateKeySize && o.OnlyReads == nil:
 		return o, errors.New("gossip: a federation needs the node's key")
 	}
 	if o.Hints.Advertise != "" {
@@ -388,11 +397,19 @@ func (f *Federation) Observed(domain, fingerprint string) {
 	}
 }
 
-// Descriptor returns this node's descriptor.
-func (f *Federation) Descriptor() *protocol.Descriptor { return f.self.Descriptor() }
+// Descriptor returns this node's descriptor, or nil if the node only reads.
+func (f *Federation) Descriptor() *protocol.Descriptor {
+	if f.self == nil {
+		return nil
+	}
+	return f.self.Descriptor()
+}
 
 // Descriptors returns the signed descriptors of this node and its peers.
 func (f *Federation) Descriptors() [][]byte {
+	if f.self == nil {
+		return f.registry.Descriptors()
+	}
 	return append([][]byte{f.self.Descriptor().Raw()}, f.registry.Descriptors()...)
 }
 

@@ -21,6 +21,7 @@ const (
 	forksEvery      = time.Minute     // fork proofs that peers hold
 	cosignEvery     = 6 * time.Second // slightly more than the mirror's own minimum
 	joinMax         = 5 * time.Minute // maximum pause between two attempts to join a peer
+	dueEvery        = 15 * time.Second
 	flushEvery      = 30 * time.Second
 	retryMin        = time.Second // between two looks at quarantined and missing records
 	retryMax        = time.Minute
@@ -44,11 +45,15 @@ func (f *Federation) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	d := f.newDriver()
 	running.Go(func() { d.run(ctx) })
-	for _, loop := range []func(context.Context){
-		f.keepSelf, f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepObserved, f.keepForks,
-		f.keepCosignatures, f.keepFlushing, f.keepConfirming, f.keepChannel, f.keepJoining, f.watchClock, f.keepEarlier,
+	loops := []func(context.Context){
+		f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepForks, f.keepFlushing, f.watchClock,
 		f.keepPast, f.keepJudging, f.keepReports, f.keepMerging,
-	} {
+	}
+	if f.o.OnlyReads == nil {
+		loops = append(loops,
+			f.keepSelf, f.keepObserved, f.keepCosignatures, f.keepConfirming, f.keepChannel, f.keepJoining, f.keepEarlier)
+	}
+	for _, loop := range loops {
 		running.Go(func() { loop(ctx) })
 	}
 	<-ctx.Done()
@@ -109,11 +114,12 @@ func (f *Federation) keepSelf(ctx context.Context) {
 	}
 }
 
-// keepRegistry reads peers' descriptors when they are due.
+// keepRegistry reads peers' descriptors when they are due. Timers stand still while a machine sleeps,
+// so it also looks at the clock regularly.
 func (f *Federation) keepRegistry(ctx context.Context) {
 	for {
 		next := f.registry.Refresh(ctx)
-		if !sleep(ctx, next.Sub(f.o.Now()), f.registry.Woken()) {
+		if !sleep(ctx, min(next.Sub(f.o.Now()), dueEvery), f.registry.Woken()) {
 			return
 		}
 	}
@@ -305,6 +311,7 @@ func (f *Federation) watchClock(ctx context.Context) {
 		}
 		err, doubt := f.o.Clocks.Ready(), f.o.Clocks.Doubt()
 		switch {
+		case f.o.OnlyReads != nil: // it has no log to stop, and tells its user itself
 		case err != nil && !stopped:
 			f.log.Error("the local log is not accepting entries", "why", err)
 		case doubt != "" && !doubted:

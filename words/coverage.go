@@ -28,6 +28,8 @@ func reasonKey(c *client.Coverage) string {
 	switch {
 	case slices.Contains(c.Reasons, client.ReasonDamaged):
 		return "coverage.damaged"
+	case slices.Contains(c.Reasons, client.ReasonCatchingUp):
+		return "coverage.catching-up"
 	case slices.Contains(c.Reasons, client.ReasonFork):
 		return "coverage.fork"
 	case slices.Contains(c.Reasons, client.ReasonBehind):

@@ -65,7 +65,7 @@ func (m *Mirror) checkStored(name string, signed []byte) error {
 
 // cosignerKey is peerKey, but also knows this node's key.
 func (m *Mirror) cosignerKey(name string) ed25519.PublicKey {
-	if name == m.own.Origin.String() {
+	if name == m.own.Origin.String() && m.own.Key != nil {
 		return m.own.Key.Public().(ed25519.PublicKey)
 	}
 	return m.peerKey(name)

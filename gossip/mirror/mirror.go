@@ -57,6 +57,7 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/internal/format/vindex"
+	"mirnode/internal/logs/owner"
 	"mirnode/internal/moderation/budget"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -106,7 +107,20 @@ type NodeFinder interface {
 // Own is this node, as far as mirroring needs it.
 type Own struct {
 	Origin protocol.Origin    // of the local log
-	Key    ed25519.PrivateKey // the node key, which signs cosignatures
+	Key    ed25519.PrivateKey // the node key, which signs cosignatures; nil for a node without a domain
+}
+
+// keys returns what signs the node's cosignatures and what checks its checkpoints, or nils without a key.
+func (o Own) keys(now func() time.Time) (*translog.Cosigner, note.Verifier, error) {
+	if o.Key == nil {
+		return nil, nil, nil
+	}
+	cosigner, err := translog.NewCosigner(o.Origin.String(), o.Key, now)
+	if err != nil {
+		return nil, nil, err
+	}
+	verifier, err := translog.NewVerifier(o.Origin.String(), o.Key.Public().(ed25519.PublicKey))
+	return cosigner, verifier, err
 }
 
 // Options configure a Mirror. Store, Verifier, Client, Registry and Own are required; other zero
@@ -218,7 +232,7 @@ func New(o Options) (*Mirror, error) {
 	switch {
 	case o.Store == nil || o.Verifier == nil || o.Client == nil || o.Registry == nil:
 		return nil, errors.New("a mirror needs a store, a verifier, a client and a peer registry")
-	case len(o.Own.Key) != ed25519.PrivateKeySize:
+	case len(o.Own.Key) != ed25519.PrivateKeySize && o.Own.Origin.Domain != owner.Nobody:
 		return nil, errors.New("a mirror needs the node's key")
 	case o.Quorum != 0 && o.Quorum < 2:
 		return nil, errors.New("a quorum must be at least 2 observers, so that one lying observer is not enough")
@@ -232,12 +246,7 @@ func New(o Options) (*Mirror, error) {
 	if o.Quorum == 0 {
 		o.Quorum = DefaultQuorum
 	}
-	name := o.Own.Origin.String()
-	cosigner, err := translog.NewCosigner(name, o.Own.Key, o.Now)
-	if err != nil {
-		return nil, err
-	}
-	ownKey, err := translog.NewVerifier(name, o.Own.Key.Public().(ed25519.PublicKey))
+	cosigner, ownKey, err := o.Own.keys(o.Now)
 	if err != nil {
 		return nil, err
 	}
@@ -273,7 +282,7 @@ func New(o Options) (*Mirror, error) {
 // key returns the verifier of an origin's checkpoints, the local log's included.
 func (m *Mirror) key(origin string) (note.Verifier, bool) {
 	if origin == m.own.Origin.String() {
-		return m.ownKey, true
+		return m.ownKey, m.ownKey != nil
 	}
 	return m.registry.OriginKey(origin)
 }

@@ -162,8 +162,8 @@ func (m *Mirror) appendMirror(
 	ctx context.Context, origin string, start uint64, entries []protocol.Entry, root translog.Hash,
 	c *translog.Checkpoint,
 ) error {
-	if c == nil {
-		return m.store.AppendEntries(ctx, origin, start, entries, root, nil)
+	if c == nil || m.cosigner == nil {
+		return m.store.AppendEntries(ctx, origin, start, entries, root, c)
 	}
 	release, err := m.witness.logLocks.lock(ctx, origin)
 	if err != nil {

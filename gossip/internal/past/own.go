@@ -37,7 +37,7 @@ type verifiedLog struct {
 	note []byte
 }
 
-// List returns this node's signed log list. The caller must not change it.
+// List returns this node's signed log list, or nil without a key. The caller must not change it.
 func (k *Keeper) List(ctx context.Context) ([]byte, error) {
 	_, signed, err := k.held(ctx)
 	return signed, err
@@ -82,7 +82,11 @@ func (k *Keeper) held(ctx context.Context) ([]loglist.Log, []byte, error) {
 		l.Closed = !admitted && l.Origin.Domain != k.o.Origin.Domain && !k.relaying(l.Origin.Domain)
 		logs = append(logs, l)
 	}
-	signed, err := loglist.Sign(k.o.Origin, k.o.Key, logs)
+	var signed []byte
+	var err error
+	if k.o.Key != nil {
+		signed, err = loglist.Sign(k.o.Origin, k.o.Key, logs)
+	}
 	if err == nil && ctx.Err() == nil {
 		own.made, own.logs, own.signed = time.Now(), logs, signed
 	}
@@ -112,8 +116,9 @@ func (k *Keeper) describe(ctx context.Context, status store.LogStatus) (loglist.
 		return loglist.Log{}, false
 	}
 	retired, _ := k.o.Registry.Retired(status.Origin)
-	known := []ed25519.PublicKey{
-		earlier.log.Key, retired.Key, k.relayedKey(origin.Domain), k.o.Key.Public().(ed25519.PublicKey),
+	known := []ed25519.PublicKey{earlier.log.Key, retired.Key, k.relayedKey(origin.Domain)}
+	if k.o.Key != nil {
+		known = append(known, k.o.Key.Public().(ed25519.PublicKey))
 	}
 	if l, ok := signedBy(append(known, k.o.Registry.LogKeys(origin.Domain)...)...); ok {
 		return l, true

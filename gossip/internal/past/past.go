@@ -65,7 +65,7 @@ type Puller interface {
 type Options struct {
 	Evidence
 	Origin   protocol.Origin    // of the local log
-	Key      ed25519.PrivateKey // the node key
+	Key      ed25519.PrivateKey // the node key; nil for a node without a domain
 	Registry *peers.Registry
 	Client   *peers.Client
 	Mirror   Puller
@@ -99,6 +99,8 @@ type Keeper struct {
 	missing []MissingLog        // owned by mu; replaced, never changed
 	follows map[string][]string // owned by mu; the logs that Follows has noted, by the peer's domain
 	news    atomic.Bool         // those logs have changed since the last survey
+
+	hasSurveyed atomic.Bool
 }
 
 // New returns a Keeper. It sends nothing.
@@ -129,10 +131,14 @@ func (k *Keeper) Run(ctx context.Context) {
 		if k.survey(ctx) {
 			pause = surveySoon
 		}
+		k.hasSurveyed.Store(len(current) > 0)
 		longest := max(surveyEvery, surveyPerPeer*time.Duration(len(k.o.Registry.Named())))
 		due, pause = time.Now().Add(pause), min(2*pause, longest)
 	}
 }
+
+// HasSurveyed reports whether the last survey had a peer to ask, so that Missing means something.
+func (k *Keeper) HasSurveyed() bool { return k.hasSurveyed.Load() }
 
 // Missing returns the logs that the last survey found missing, and that have not arrived since.
 func (k *Keeper) Missing() (list []MissingLog) {

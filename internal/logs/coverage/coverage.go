@@ -117,6 +117,14 @@ func (j *Judgement) OutOfDate() bool {
 	return j != nil && j.details.Coverage.OutOfDate()
 }
 
+// MirrorOf returns the URL of a public node if this node is a mirror without a domain, and otherwise "".
+func (j *Judgement) MirrorOf() string {
+	if j == nil {
+		return ""
+	}
+	return j.summary.MirrorOf
+}
+
 // Summary returns the coverage of an answer with these assertions, or nil.
 func (j *Judgement) Summary(assertions ...client.Assertion) *client.Coverage {
 	if j = j.shown(); j == nil {

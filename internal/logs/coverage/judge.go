@@ -38,6 +38,13 @@ type Facts struct {
 	Logs    map[protocol.Origin]Log
 	Unfound map[string]string        // the named peers whose log is not known, with the last error
 	Blocked func(domain string) bool // whose logs the operator does not want
+	Mirror  Mirror                   // zero for a node with a domain
+}
+
+// Mirror is what a node without a domain adds to its coverage.
+type Mirror struct {
+	Of         string // the URL of a public node, for links and for writes
+	CatchingUp bool   // it has never been ready, so its answers are partial whatever its logs say
 }
 
 // Judge decides how current each log is and whether it counts, and publishes the result.
@@ -58,6 +65,12 @@ func (t *Tracker) Judge(f Facts) {
 		if log.Held || log.Source != "" {
 			summary.Logs++
 		}
+	}
+	summary.MirrorOf = f.Mirror.Of
+	if f.Mirror.CatchingUp {
+		summary.State = client.CoveragePartial
+		summary.Reasons = append(summary.Reasons, client.ReasonCatchingUp)
+		slices.Sort(summary.Reasons)
 	}
 	t.publish(client.CoverageDetails{
 		Time: millis(f.Now), StaleAfterSeconds: t.staleAfter.Seconds(), Coverage: summary, Logs: lines,

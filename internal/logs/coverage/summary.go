@@ -44,7 +44,13 @@ func (t *Tracker) summarise(lines []client.CoveredLog, now time.Time) (c client.
 		c.State = client.CoverageCurrent
 	}
 	c.Silent = t.silence(lines, now, staleHomes)
-	c.CutOff = c.CutOff || c.Silent != nil && 2*c.Silent.Nodes > c.Silent.Of-1
+	if c.Silent != nil {
+		others := c.Silent.Of
+		if slices.ContainsFunc(lines, func(line client.CoveredLog) bool { return line.Source == client.SourceOwn }) {
+			others--
+		}
+		c.CutOff = c.CutOff || 2*c.Silent.Nodes > others
+	}
 	if c.CutOff && c.Silent != nil && c.State == client.CoverageCurrent {
 		c.CurrentAsOf = c.Silent.Since // the silent logs may no longer count
 	}

@@ -200,7 +200,7 @@ func (s *Service) adopt(ctx context.Context, l *log, o *offer, status *store.Log
 		}
 		if o.trusted {
 			checks = o.checks
-		} else if !l.borrowed && len(checks) == 0 {
+		} else if !l.borrowed && len(checks) == 0 && s.o.Signer != nil {
 			var own string
 			if own, failed = head.SignCheck(s.o.Signer); failed == nil {
 				checks = []string{own}

@@ -54,11 +54,11 @@ const (
 	mirrorWorkers      = 8
 )
 
-// Options configure a Service. Store, Origin and Signer are required.
+// Options configure a Service. Store and Origin are required.
 type Options struct {
 	Store  *store.Store
 	Origin protocol.Origin // of the local log
-	Signer note.Signer     // the key of the local log
+	Signer note.Signer     // the key of the local log; nil at a mirror, which signs nothing
 
 	// Registry and Client are nil for a node that mirrors nothing.
 	Registry Registry

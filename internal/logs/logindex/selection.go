@@ -135,7 +135,7 @@ func (s *Service) askSelection(ctx context.Context, q question) *vindex.Selectio
 	if l.own {
 		artifact, _ := hex.DecodeString(q.artifact) // Query.Artifact is a hash
 		answer.Selection, _ = s.Selection(ctx, q.origin, [32]byte(artifact), q.issuer)
-	} else if s.o.Registry != nil {
+	} else if s.o.Registry != nil && s.o.Signer != nil { // a mirror must not reveal the file
 		query := url.Values{"log": {q.origin}, "hash": {q.artifact}, "issuer": {q.issuer}}
 		for _, p := range s.o.Registry.Admitted() {
 			if p.Domain == l.origin.Domain {

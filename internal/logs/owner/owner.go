@@ -16,6 +16,10 @@ import (
 	"mirnode/translog"
 )
 
+// Nobody stands in for the domain of a mirror, wherever a part needs a name for its own node. It has no
+// log and no key. The name is reserved (RFC 6761), so no record can be signed for it.
+const Nobody = "mirror.invalid"
+
 // Node is whoever opens the data.
 type Node struct {
 	Domain  string            // "" for a node without a log
