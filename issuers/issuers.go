@@ -132,6 +132,9 @@ type Options struct {
 	// AskLeader is set in a process that follows: see [Directory.Follow]. It is called with an issuer
 	// that the leader should look up, because the leader may have to check a domain. It must not wait.
 	AskLeader func(id string)
+	// Unprompted is set at a mirror. Only new records and the schedule then cause checks, so that no domain
+	// learns which issuer somebody reads about.
+	Unprompted bool
 
 	Logger *slog.Logger     // nil: silent
 	Now    func() time.Time // nil: time.Now
@@ -243,7 +246,9 @@ func (d *Directory) alone(ctx context.Context, id string) (*State, error) {
 	if s, ok := d.cache.Peek(id); ok && s.Record.Sequence > record.Sequence {
 		return s, nil // arrived while the store was read
 	}
-	d.updateCheck(record, now)
+	if !d.options.Unprompted {
+		d.updateCheck(record, now)
+	}
 	d.adoptAttestation(id, periods)
 	if !fresh {
 		d.askLeader(record, periods)

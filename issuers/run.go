@@ -133,6 +133,7 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		d.forget(check)
 	default:
 		d.Learned(record) // a check that was loaded at the start may not have seen it
+		d.lookBackUnprompted(ctx, record.ID)
 		d.noteClaim(ctx, check, record)
 		if d.checkToken(ctx, check) {
 			d.checkKeys(ctx, check, record)

@@ -7,7 +7,6 @@ import (
 
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/view"
-	"mirnode/protocol"
 )
 
 // Bounds of the sightings that have ended. Where one is reached, the node keeps the sightings that
@@ -181,22 +180,6 @@ func (d *Directory) sightings(id, domain string) (found []Sighting) {
 		found = append(found, c.sighting())
 	}
 	return found
-}
-
-// lookBack schedules one look for the token at a domain that an issuer has replaced and that this
-// node never confirmed. A node that joins late can thus confirm the issuer's past, as long as the
-// old domain keeps the token. The caller holds mu.
-func (d *Directory) lookBack(record *protocol.Issuer, p period, now time.Time) {
-	check := &domainCheck{
-		id: record.ID, home: record.Home, domain: p.domain, nonce: p.nonce, verifiedAt: p.verifiedAt,
-		former: true, due: now,
-	}
-	if d.follows() || record.Home == d.own || p.domain == record.Domain || d.byIssuer[check.key()] != nil ||
-		len(d.sightings(record.ID, p.domain)) > 0 {
-		return
-	}
-	d.add(check)
-	d.wake.Send()
 }
 
 // Holders returns the IDs of the issuers that this node has seen hold exactly this domain, now or

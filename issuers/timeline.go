@@ -152,7 +152,9 @@ func (w *window) covers(l Logged) bool {
 // tenures combines an issuer's periods with what this node has seen. The caller holds mu.
 func (d *Directory) tenures(record *protocol.Issuer, periods []period, now time.Time) []tenure {
 	list := make([]tenure, len(periods))
-	lookBacks := 0
+	if !d.options.Unprompted {
+		d.lookBackAll(record, periods, now)
+	}
 	for i, p := range slices.Backward(periods) {
 		list[i].period = p
 		if p.domain == "" {
@@ -160,10 +162,7 @@ func (d *Directory) tenures(record *protocol.Issuer, periods []period, now time.
 		}
 		var next *period
 		if i+1 < len(periods) {
-			if next = &periods[i+1]; next.domain != "" && lookBacks < maxLookBacks {
-				d.lookBack(record, p, now)
-				lookBacks++
-			}
+			next = &periods[i+1]
 		}
 		d.weigh(&list[i], record, next)
 	}

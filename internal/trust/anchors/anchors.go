@@ -64,8 +64,12 @@ type Options struct {
 	// AskLeader is called at a follower, which asks no domains, with the ID of each assertion or issuer
 	// whose look-up would make the leader ask one. It must not wait.
 	AskLeader func(id string)
-	Logger    *slog.Logger     // nil: silent
-	Now       func() time.Time // nil: time.Now
+	// Unprompted is set at a mirror. Former domains are then asked when an issuer's record arrives, and never
+	// because somebody reads a statement.
+	Unprompted bool
+
+	Logger *slog.Logger     // nil: silent
+	Now    func() time.Time // nil: time.Now
 }
 
 // Registry has the anchors of all issuers. It is safe for concurrent use. Only its [Registry.Part]
@@ -191,10 +195,10 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 
 // read brings an issuer's facts up to date with the records that the store holds.
 func (r *Registry) read(ctx context.Context, issuer string) error {
-	if err := r.readRevocations(ctx, issuer); err != nil {
+	if err := r.askFormerDomains(ctx, issuer); err != nil || r.Of(issuer) == nil {
 		return err
 	}
-	if err := r.askFormerDomains(ctx, issuer); err != nil {
+	if err := r.readRevocations(ctx, issuer); err != nil {
 		return err
 	}
 	return r.readEndorsements(ctx, issuer)

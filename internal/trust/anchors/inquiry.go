@@ -41,7 +41,8 @@ type inquiry struct {
 // MayEnd is [Set.MayEnd] in the form that the store calls while it reads. It does not wait.
 func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
 	name := inquiryName{issuer: string(a.Issuer), signer: string(a.KeyFingerprint), ender: string(e.KeyFingerprint)}
-	if name.signer != name.ender && a.IDHash != [32]byte{} { // a content code has no ID
+	isAssertion := a.IDHash != [32]byte{} // a content code has no ID
+	if name.signer != name.ender && isAssertion && !r.o.Unprompted {
 		r.queue(name, inquiry{issuer: name.issuer, assertion: a.IDHash})
 	}
 	return r.Of(name.issuer).MayEnd(

@@ -17,6 +17,11 @@ const maxRecordsRead = 256
 // Revocations takes note of the revoked keys in an issuer's record, from now on. The registry then
 // reads when they were logged. A revocation is never undone.
 func (r *Registry) Revocations(record *protocol.Issuer) {
+	if r.o.Unprompted && record.Sequence > 1 { // the issuer may have left a domain
+		r.mu.Lock()
+		r.unread.Add(record.ID)
+		r.mu.Unlock()
+	}
 	for i := range record.Keys {
 		key := &record.Keys[i]
 		if !key.RevokedAt.IsZero() && r.revoked(record.ID, key, r.o.Now()) {

@@ -1,0 +1,50 @@
+package issuers
+
+import (
+	"context"
+	"time"
+
+	"mirnode/protocol"
+)
+
+// lookBack schedules one look for the token at a domain that an issuer has replaced and that this
+// node never confirmed. A node that joins late can thus confirm the issuer's past, as long as the
+// old domain keeps the token. The caller holds mu.
+func (d *Directory) lookBack(record *protocol.Issuer, p period, now time.Time) {
+	check := &domainCheck{
+		id: record.ID, home: record.Home, domain: p.domain, nonce: p.nonce, verifiedAt: p.verifiedAt,
+		former: true, due: now,
+	}
+	if d.follows() || record.Home == d.own || p.domain == record.Domain || d.byIssuer[check.key()] != nil ||
+		len(d.sightings(record.ID, p.domain)) > 0 {
+		return
+	}
+	d.add(check)
+	d.wake.Send()
+}
+
+// lookBackAll calls lookBack for the latest domains that an issuer has replaced. The caller holds mu.
+func (d *Directory) lookBackAll(record *protocol.Issuer, periods []period, now time.Time) {
+	left := maxLookBacks
+	for i := len(periods) - 2; i >= 0 && left > 0; i-- {
+		if periods[i].domain != "" && periods[i+1].domain != "" {
+			d.lookBack(record, periods[i], now)
+			left--
+		}
+	}
+}
+
+// lookBackUnprompted does at a mirror's regular check what a look-up causes at any other node.
+func (d *Directory) lookBackUnprompted(ctx context.Context, id string) {
+	if !d.options.Unprompted {
+		return
+	}
+	record, periods, err := d.read(ctx, id, nil)
+	if err != nil {
+		d.options.Logger.Debug("cannot read an issuer's earlier domains", "issuer", id, "error", err)
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.lookBackAll(record, d.closeGaps(id, periods), d.options.Now())
+}
