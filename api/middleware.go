@@ -67,7 +67,7 @@ func (a *API) middleware(c *gin.Context) {
 			a.recovered(c, id, fault)
 		}
 	}()
-	if err := cmp.Or(refused, a.auth.AdmitKey(c)); err != nil {
+	if err := cmp.Or(refused, a.admitAtMirror(c), a.auth.AdmitKey(c)); err != nil {
 		a.wire.Fail(c, err)
 	}
 	c.Next()
@@ -77,8 +77,10 @@ func (a *API) middleware(c *gin.Context) {
 func (a *API) setBrowserHeaders(h http.Header, r *http.Request) {
 	h["Content-Security-Policy"] = wire.StrictCSP
 	h["Referrer-Policy"] = noReferrer
-	h["Access-Control-Allow-Origin"] = anyOrigin
-	h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
+	if !a.OnlyThisMachine {
+		h["Access-Control-Allow-Origin"] = anyOrigin
+		h["Access-Control-Expose-Headers"] = exposed // also without an Origin, so that caches need no Vary
+	}
 	if a.pinsHTTPS(r) {
 		h["Strict-Transport-Security"] = httpsForAYear
 	}

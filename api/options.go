@@ -150,6 +150,9 @@ type Options struct {
 	Published       map[string]func() (protocol.KeyDocument, error)
 	PublishedMaxAge time.Duration
 
+	// OnlyThisMachine refuses requests for other host names than localhost's, and those of other websites.
+	OnlyThisMachine bool
+
 	Limits         Limits
 	Work           Work
 	TrustedProxies []netip.Prefix // whose X-Forwarded-For counts

@@ -167,5 +167,6 @@ func (a *API) buildFoundations() {
 		Limit: a.limit, Logger: o.Logger, Now: o.Now, TrustedProxies: o.TrustedProxies, LogClients: o.LogClients,
 		Domain: o.Domain, Network: o.Network, LookupURL: o.LookupURL, Contact: o.Contact, TipLine: o.TipLine,
 		HasAccounts: o.Accounts != nil || o.AccountsAtLeader, FetchesClaims: o.Partial != nil,
+		Coverage: o.Coverage,
 	})
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -71,6 +70,9 @@ func (p *parts) newAPI() (*api.API, error) {
 			return nil, err
 		}
 	}
+	if c.IsMirror() {
+		p.addMirror(&options)
+	}
 	p.addIssuing(&options)
 	if p.sharing.follows() {
 		options.AccountsAtLeader = c.Accounts.URL != ""
@@ -85,13 +87,9 @@ func (p *parts) newAPI() (*api.API, error) {
 	return api.New(options)
 }
 
-// probeDomain is looked up if the node has no domain. RFC 6761 requires every resolver to answer
-// that it does not exist.
-const probeDomain = "mir-node.invalid"
-
 // resolverAnswers is a check of /readyz. It asks past discovery's cache.
 func (p *parts) resolverAnswers(ctx context.Context) error {
-	domain := cmp.Or(p.config.Domain, probeDomain)
+	domain := p.probeDomain()
 	if _, err := p.discoverer.TXT(ctx, domain); err != nil {
 		return fmt.Errorf("the DNS resolver does not answer for %s", domain)
 	}

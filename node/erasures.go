@@ -33,7 +33,7 @@ func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 // erasureReporter returns what tells clients about erasure requests.
 func (p *parts) erasureReporter() *erasure.Reporter {
 	reporter := &erasure.Reporter{Requests: p.erasures, Node: p.config.Domain}
-	if p.federation != nil {
+	if p.federation != nil && !p.config.IsMirror() {
 		reporter.Peers = struct {
 			*peers.Registry
 			*peers.Client

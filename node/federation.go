@@ -73,8 +73,8 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 		return view.Part{}, err
 	}
 	logger := p.logger.With("package", "gossip")
-	p.federation, err = gossip.New(gossip.Options{
-		Origin: c.LogOrigin(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
+	options := gossip.Options{
+		Origin: c.Self(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone, MayLackRecords: p.restoreEndedLog,
 		Past: &gossip.Evidence{
 			Store: p.store, Keys: p.discoverer, Revoked: p.keyFacts.Status.Revoked, Quorum: c.Peers.Quorum,
@@ -87,10 +87,11 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,
 		Mirror: func(registry *peers.Registry, client *peers.Client) (gossip.Mirror, error) {
 			p.peerClient = client
+			p.mirroring.registry = registry
 			m, err := mirror.New(mirror.Options{
 				Store: p.store, Client: client, Registry: registry, Nodes: outside,
 				Verifier:     p.verifier.IgnoringRevocations(), // a log may have records from before a revocation
-				Own:          mirror.Own{Origin: c.LogOrigin(), Key: p.key},
+				Own:          mirror.Own{Origin: c.Self(), Key: p.key},
 				Declarations: p.declarations,
 				Ledger:       p.budgets,
 				Blocks:       p.blocks,
@@ -104,23 +105,34 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 			p.observers.mirror = m
 			return m, err
 		},
-	})
-	if err != nil {
+	}
+	if c.IsMirror() {
+		options.OnlyReads = p.describeMirror
+		options.MayLackRecords = nil
+	}
+	if p.federation, err = gossip.New(options); err != nil {
 		return view.Part{}, err
 	}
-	p.fetchFromPeers(outside)
-	return view.Part{
-		Jobs: []view.Job{
-			{Failure: "the federation has stopped", Step: view.Once(p.federation.Run)},
-			{Step: view.Every(observersEvery, view.Infallible(p.observers.copyMirror)), Delay: observersEvery},
-			{Failure: "the node's key was not found at its domain", Level: slog.LevelDebug, Step: p.watchOwnKey()},
-			{
-				Failure: "cannot append the records of an earlier log yet", Level: slog.LevelDebug,
-				Step: view.Once(p.reenter), After: p.federation.Confirmed(), Retry: reenterPause,
-			},
+	jobs := []view.Job{
+		{Failure: "the federation has stopped", Step: view.Once(p.federation.Run)},
+		{Step: view.Every(observersEvery, view.Infallible(p.observers.copyMirror)), Delay: observersEvery},
+	}
+	if !c.IsMirror() {
+		p.fetchFromPeers(outside)
+		jobs = append(jobs, p.ownLogJobs()...)
+	}
+	return view.Part{Jobs: jobs, Close: p.federation.Close}, nil
+}
+
+// ownLogJobs look after the node's own key and log.
+func (p *parts) ownLogJobs() []view.Job {
+	return []view.Job{
+		{Failure: "the node's key was not found at its domain", Level: slog.LevelDebug, Step: p.watchOwnKey()},
+		{
+			Failure: "cannot append the records of an earlier log yet", Level: slog.LevelDebug,
+			Step: view.Once(p.reenter), After: p.federation.Confirmed(), Retry: reenterPause,
 		},
-		Close: p.federation.Close,
-	}, nil
+	}
 }
 
 // openObserver logs the keys that the node sees.
@@ -147,6 +159,9 @@ func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
 // before the first look-up.
 func (p *parts) keysSeen(report *discovery.Report) {
 	p.keyFacts.History.LookedUp(report)
+	if p.mirroring.keys != nil {
+		p.mirroring.keys.LookedUp(report)
+	}
 	if p.observer != nil {
 		p.observer.Observe(report)
 	}

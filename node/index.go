@@ -9,17 +9,17 @@ import (
 )
 
 // openIndex makes the verifiable index.
-func (p *parts) openIndex(context.Context) (view.Part, error) {
-	origin := p.config.LogOrigin()
-	signer, err := translog.NewSigner(origin.String(), p.key)
-	if err != nil {
-		return view.Part{}, err
-	}
+func (p *parts) openIndex(context.Context) (_ view.Part, err error) {
 	options := logindex.Options{
-		Store: p.store, Origin: origin, Signer: signer, RootEvery: p.config.Store.IndexRootEvery,
+		Store: p.store, Origin: p.config.Self(), RootEvery: p.config.Store.IndexRootEvery,
 		Withheld: p.issuing.withheld.Record, Holders: p.issuing.directory.Holders, Blocks: p.blocks.OfIssuer,
 		Shared: p.sharing.onDatabase(), Follower: p.sharing.follows(),
 		Now: p.now, Logger: p.logger.With("package", "logindex"),
+	}
+	if p.key != nil {
+		if options.Signer, err = translog.NewSigner(options.Origin.String(), p.key); err != nil {
+			return view.Part{}, err
+		}
 	}
 	if p.federation != nil {
 		options.Registry, options.Client = p.federation.Registry(), p.peerClient

@@ -24,13 +24,13 @@ import (
 	"mirnode/store"
 )
 
-// issuing has what a node knows about issuers. A node without a domain has no issuers.
+// issuing has what a node knows about issuers. A node with neither a domain nor peers knows none.
 type issuing struct {
-	directory  *issuers.Directory // nil without a domain
+	directory  *issuers.Directory // nil with neither a domain nor peers
 	hosted     *hosted.Issuers    // nil without a domain, and at a follower
 	anchors    *anchors.Registry
 	assertions *assertions.Service
-	withheld   *withholding.List // nil without a domain
+	withheld   *withholding.List // nil like directory
 }
 
 // mayEnd is the store's hook that decides whether a revocation counts. A node without a domain
@@ -73,9 +73,9 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 
 func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
-		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
+		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
 		AskLeader: p.sharing.askLeader, Now: p.now, Logger: p.logger.With("package", "anchors"),
-		Notices: p.keyFacts.Status.Notices,
+		Notices: p.keyFacts.Status.Notices, Unprompted: p.config.IsMirror(),
 		Declared: func(domain, fingerprint string) (revoked, stolen time.Time) {
 			status := p.keyFacts.Status.Status(domain, fingerprint)
 			return status.RevokedAt, status.CompromisedSince
@@ -93,16 +93,12 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 	c, texts := p.config, txtResolver{p}
 	p.issuing.directory, err = issuers.New(issuers.Options{
-		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Domain, Named: p.isNamed, Now: p.now,
+		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Self().Domain, Named: p.isNamed, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
-		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader,
+		Shared: p.sharing.onDatabase(), AskLeader: p.sharing.askLeader, Unprompted: c.IsMirror(),
 		Lost:     func(id string) { p.issuing.hosted.RecheckSoon(id) },
 		Namesake: p.tellOfNamesake, Unanchored: p.tellOfUnanchored, LoggedAt: p.issuerLoggedAt,
-		Attestations: &issuers.Attestations{
-			Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: c.Peers.Quorum,
-			Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
-			KeyEnded: p.keyFacts.History.Ended,
-		},
+		Attestations: p.attestations(),
 	})
 	if err != nil {
 		return view.Part{}, err
@@ -116,12 +112,27 @@ func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
 	}, nil
 }
 
+// attestations returns how the node shares its sightings of domains. A mirror only reads those of others.
+func (p *parts) attestations() *issuers.Attestations {
+	a := &issuers.Attestations{
+		Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: p.config.Peers.Quorum,
+		Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
+		KeyEnded: p.keyFacts.History.Ended,
+	}
+	if p.config.IsMirror() {
+		a.Log = func(context.Context, protocol.DomainSightingDraft) error { return nil }
+		a.Defer = nil
+	}
+	return a
+}
+
 func (p *parts) openMoves(ctx context.Context) (view.Part, error) {
 	c := p.config
 	service, err := moves.Open(ctx, moves.Options{
 		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
-		Keys: p.discoverer, Home: c.Domain, Quorum: p.observers.mirror.IsQuorum, LoggedAt: p.keyFacts.Times.LoggedAt,
-		Withheld: p.issuing.withheld, Now: p.now, Logger: p.logger.With("package", "moves"),
+		Keys: p.discoverer, Home: c.Self().Domain, Quorum: p.observers.mirror.IsQuorum,
+		LoggedAt: p.keyFacts.Times.LoggedAt, Withheld: p.issuing.withheld,
+		Now: p.now, Logger: p.logger.With("package", "moves"),
 	})
 	if err != nil {
 		return view.Part{}, err

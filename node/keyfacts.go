@@ -43,9 +43,13 @@ func (p *parts) makeKeyFacts() {
 		}
 	}
 	p.observers.current = quorum.NewCurrent(quorum.New(c.Peers.Quorum, quorum.ByRegistrableDomain, configured...))
+	lookUp := p.discoverer.Keys // reading a claim calls it
+	if c.IsMirror() {
+		lookUp = p.mirroring.keys.Keys
+	}
 	p.keyFacts = keyfacts.New(keyfacts.Options{
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
-		Keys: p.discoverer, LookUp: p.discoverer.Keys, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
+		Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
 }
 

@@ -65,6 +65,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := c.CheckRestored(); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
+	if err := c.SettleNetwork(ctx); err != nil {
+		return err
+	}
 	if c.Store.URL != "" {
 		return n.openOnDatabase(ctx)
 	}

@@ -22,7 +22,7 @@ func (p *parts) openSelection(ctx context.Context) (_ view.Part, err error) {
 		Selection: p.config.Selection(), Store: p.store, Domain: p.config.LogOrigin().Domain,
 		Follower: p.sharing.follows(), Clock: p.clockWrong, Now: p.now, Logger: p.logger.With("package", "partial"),
 	})
-	p.connectSelection(partial.Peers{}) // a node with a federation replaces them
+	p.connectSelection(partial.Peers{}) // a node with a domain replaces them
 	return view.Part{}, err
 }
 

@@ -62,7 +62,8 @@ type parts struct {
 	erasures     *erasure.Requests
 	selecting    selecting
 
-	issuing issuing
+	issuing   issuing
+	mirroring mirroring
 
 	board *bulletin.Board // only at a follower
 
@@ -74,7 +75,7 @@ type parts struct {
 	// accountsKey is the master key of the open accounts. It is nil without scheduled backups.
 	accountsKey *masterkey.Key
 
-	// A node without a domain also lacks these, since it has no log and no peers.
+	// A node without a domain also lacks these, although a mirror has a federation and an index.
 	key         ed25519.PrivateKey
 	fingerprint string // the fingerprint of key, which every write checks for a revocation
 	federation  *gossip.Federation
@@ -96,12 +97,16 @@ type parts struct {
 
 // rows lists the parts in the order in which they are opened. They close in the reverse order.
 func (p *parts) rows() []view.Row {
-	noDomain := p.config.Domain == "" // such a node has no log, no peers and no issuers
+	noDomain := p.config.Domain == "" // such a node has no log, and hosts no issuers
+	isMirror := p.config.IsMirror()
+	alone := noDomain && !isMirror // it has no peers either, and so knows no issuers
 	return []view.Row{
 		{Name: "discovery", Open: p.openDiscovery},
 		{Name: "verifier", Open: p.openVerifier},
 		{Name: "store", Open: p.openStore},
 		{Name: "bulletin", Open: p.openBoard, Role: view.Follower},
+		{Name: "keymemory", Open: p.openKeyMemory, Skip: !isMirror},
+		{Name: "catchup", Open: p.openCatchUp, Skip: !isMirror},
 		{Name: "budget", Open: p.openBudgets},
 		{Name: "keyfacts", Open: p.openKeyFacts},
 		{Name: "erasure", Open: p.openErasures},
@@ -109,20 +114,20 @@ func (p *parts) rows() []view.Row {
 		{Name: "restore", Open: p.openRevocations},
 		{Name: "decision", Open: p.openDecisions},
 		{Name: "block", Open: p.openBlocks},
-		{Name: "withholding", Open: p.openWithholding, Skip: noDomain},
-		{Name: "gossip", Open: p.openFederation, Role: view.Leader, Skip: noDomain},
+		{Name: "withholding", Open: p.openWithholding, Skip: alone},
+		{Name: "gossip", Open: p.openFederation, Role: view.Leader, Skip: alone},
 		{Name: "publication", Open: p.openPublication, Role: view.Leader, Skip: noDomain},
 		{Name: "observer", Open: p.openObserver, Role: view.Leader, Skip: noDomain},
-		{Name: "partial", Open: p.openRefilling, Role: view.Leader, Skip: noDomain},
+		{Name: "partial", Open: p.openRefilling, Role: view.Leader, Skip: alone},
 		{Name: "witnessing", Open: p.openWitnesses, Role: view.Leader},
-		{Name: "anchors", Open: p.openAnchors, Skip: noDomain},
-		{Name: "issuers", Open: p.openIssuers, Skip: noDomain},
+		{Name: "anchors", Open: p.openAnchors, Skip: alone},
+		{Name: "issuers", Open: p.openIssuers, Skip: alone},
 		{Name: "hosted", Open: p.openHosted, Role: view.Leader, Skip: noDomain},
-		{Name: "moves", Open: p.openMoves, Skip: noDomain},
-		{Name: "resume", Open: p.openResuming, Role: view.Leader, Skip: noDomain},
+		{Name: "moves", Open: p.openMoves, Skip: alone},
+		{Name: "resume", Open: p.openResuming, Role: view.Leader, Skip: alone},
 		{Name: "assertions", Open: p.openAssertions},
 		{Name: "lost", Open: p.openLost, Skip: noDomain},
-		{Name: "logindex", Open: p.openIndex, Skip: noDomain},
+		{Name: "logindex", Open: p.openIndex, Skip: alone},
 		{Name: "accounts", Open: p.openAccounts, Role: view.Leader, Skip: p.config.Accounts.URL == ""},
 		{Name: "events", Open: p.openEvents, Role: view.Leader, Skip: noDomain},
 		{Name: "audit", Open: p.openAudit, Role: view.Leader},

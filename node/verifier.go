@@ -7,6 +7,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keymemory"
 	"mirnode/internal/view"
 	"mirnode/node/internal/settings"
 	"mirnode/protocol"
@@ -17,6 +18,9 @@ func (p *parts) openDiscovery(context.Context) (_ view.Part, err error) {
 	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn}
 	if p.discoverer, err = p.config.NewDiscoverer(p.logger, hooks); err != nil {
 		return view.Part{}, err
+	}
+	if p.config.IsMirror() {
+		p.mirroring.keys = keymemory.New(p.discoverer, p.now)
 	}
 	return view.Part{Close: p.discoverer.Close}, nil
 }
@@ -34,7 +38,7 @@ func (p *parts) keySeenIn(ctx context.Context, domain, fingerprint string) []pro
 // its clock. Later parts register the rules of their kinds of declarations.
 func (p *parts) openVerifier(context.Context) (_ view.Part, err error) {
 	c := p.config
-	p.clocks = peers.NewClocks(c.Domain, mirror.DefaultAhead, p.now, nil)
+	p.clocks = peers.NewClocks(c.Domain, mirror.DefaultAhead, p.now, p.elapsed())
 	if c.Domain != "" {
 		if p.key, err = c.OpenNodeKey(p.logger); err != nil {
 			return view.Part{}, err

@@ -13,7 +13,7 @@ var firstSteps = []struct {
 	task     string
 	commands []string
 }{
-	{"Verify something", []string{"lookup", "assertion verify", "claim verify"}},
+	{"Verify something", []string{"lookup", "mirror", "assertion verify", "claim verify"}},
 	{"Sign or deny files", []string{"issuer new", "issuer verify-domain", "assert"}},
 	{"Send a shop's events", []string{"issuer events start", "events send", "history"}},
 	{"Run a node", []string{"setup", "node", "status", "backup"}},

@@ -15,7 +15,7 @@ import (
 func addServerCommands(root, admin *cobra.Command) {
 	root.AddCommand(
 		node.NewCommand(), node.NewSetupCommand(), node.NewStatusCommand(), node.NewHealthCommand(),
-		node.NewBackupCommand(), node.NewRestoreCommand(), node.NewStoreCommand(),
+		node.NewBackupCommand(), node.NewRestoreCommand(), node.NewStoreCommand(), node.NewMirrorCommand(),
 		cluster.NewCommand(), conformance.NewCommand(), bench.NewCommand(),
 	)
 	admin.AddCommand(node.NewAdminCommands()...)

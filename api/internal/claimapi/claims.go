@@ -98,7 +98,7 @@ func (a *API) getClaim(c *gin.Context) error {
 	}
 	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
 		b = appendStored(b, &record, &facts, fresh, fetched)
-		if qualified {
+		if qualified || covered.MirrorOf() != "" {
 			b = covered.Add(b) // only then, because caches keep the usual answer
 		}
 		return b, nil

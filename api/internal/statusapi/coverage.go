@@ -29,7 +29,11 @@ func (a *API) showCoverage(c *gin.Context) error {
 
 // coverageCheck warns that answers may be incomplete. It never fails, because a load balancer would
 // otherwise take every node out of service when one of their peers is down.
+// The exception is a mirror that has never been ready.
 func coverageCheck(c *client.Coverage) client.Check {
+	if slices.Contains(c.Reasons, client.ReasonCatchingUp) {
+		return client.Check{Name: "coverage", Detail: "the mirror is still catching up"}
+	}
 	detail := fmt.Sprintf("answers may be incomplete, because the node lacks all or part of %d of its logs (%s)",
 		c.Missing, strings.Join(c.Reasons, ", "))
 	if c.Missing == 0 && slices.Contains(c.Reasons, client.ReasonDamaged) {

@@ -73,8 +73,11 @@ func (a *API) Describe() client.Node {
 	return answer
 }
 
-// describeSubmission begins with the value of the setting: open or partners.
+// describeSubmission begins with the value of the setting, open or partners, or with "none" at a mirror.
 func (a *API) describeSubmission() string {
+	if public := a.Coverage.Now().MirrorOf(); public != "" {
+		return "none: this node is a mirror, so send claims to " + public
+	}
 	if a.PartnersOnly {
 		return "partners: claims of domains that an issuer of this node has verified, with its API key"
 	}

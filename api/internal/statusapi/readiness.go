@@ -24,6 +24,9 @@ func (a *API) readyz(c *gin.Context) error {
 	c.Writer.Header()["Retry-After"] = []string{"10"}
 	answer.Error, answer.Hint = "the node cannot accept claims right now",
 		"reads may still work; try submissions again later"
+	if a.Coverage.Now().MirrorOf() != "" {
+		answer.Error, answer.Hint = "the mirror is not ready", "it already answers, but its answers may be incomplete"
+	}
 	return wire.WriteValue(c, http.StatusServiceUnavailable, answer)
 }
 

@@ -40,8 +40,8 @@ func (srv *Server) ForPeople(h Handler) Handler {
 	}
 }
 
-// Site describes the node. Without a LookupURL, links lead to where the request went; no such
-// answer is cached.
+// Site describes the node. A mirror's links lead to a public node. Otherwise, without a LookupURL, they
+// lead to where the request went; no such answer is cached.
 func (srv *Server) Site(c *gin.Context) pages.Site {
 	if h := c.Writer.Header(); (srv.LookupURL == "" || srv.Domain == "") && mayCache(h) {
 		h["Cache-Control"] = NoStore
@@ -50,7 +50,8 @@ func (srv *Server) Site(c *gin.Context) pages.Site {
 	if c.Request.TLS != nil {
 		here = "https://" + c.Request.Host
 	}
-	return pages.Site{Name: cmp.Or(srv.Domain, c.Request.Host), URL: cmp.Or(srv.LookupURL, here),
+	shared := cmp.Or(srv.Coverage.Now().MirrorOf(), srv.LookupURL, here)
+	return pages.Site{Name: cmp.Or(srv.Domain, c.Request.Host), URL: shared,
 		Network: cmp.Or(srv.Network, "production"), Contact: srv.Contact, TipLine: srv.TipLine,
 		Accounts: srv.HasAccounts}
 }

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/api/internal/limit"
+	"mirnode/internal/logs/coverage"
 )
 
 // Options are what a [Server] is made from. The fields that api.Options has too mean the same.
@@ -36,6 +37,8 @@ type Options struct {
 	HasAccounts                                  bool
 
 	FetchesClaims bool // the node is partial, and asks its peers for other claims
+
+	Coverage *coverage.View // names the public node of a mirror; may be nil
 }
 
 // Server reads requests and writes answers for one node. After [Server.Mount] it is safe for

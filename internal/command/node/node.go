@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -97,9 +98,15 @@ func runNode(ctx context.Context, cmd *cobra.Command, config node.Config) (err e
 			n.Reload()
 		}
 	}()
-	fmt.Fprintln(cmd.OutOrStdout(), announcement(config, n))
 	running, stop := context.WithCancel(ctx)
 	defer stop()
+	var telling sync.WaitGroup
+	defer telling.Wait()
+	if _, isMirror := n.MirrorStatus(); isMirror {
+		telling.Go(func() { tellOfMirror(running, cmd.OutOrStdout(), n, config) })
+	} else {
+		fmt.Fprintln(cmd.OutOrStdout(), announcement(config, n))
+	}
 	announced := make(chan error, 1)
 	go func() { announced <- announceReady(running, n, stop) }()
 	failed := n.Run(running)

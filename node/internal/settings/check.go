@@ -86,7 +86,7 @@ func (c *Config) Warnings() []string {
 		warnings = append(warnings,
 			"store.url: the node only connects to the database, and compares the processes' keys, when it starts")
 	}
-	if c.Network == Development {
+	if c.Network == Development || c.effective().IsMirror() { // neither has a key or a secret worth stealing
 		return warnings
 	}
 	if !c.servesHTTPS() && (!onLoopback(c.Listen) || c.Metrics.Listen != "" && !onLoopback(c.Metrics.Listen)) {

@@ -18,7 +18,14 @@ type Effective struct{ *Config }
 func (c *Config) effective() Effective { return Effective{c} }
 
 // Now returns the node's time, which is the machine's time shifted by clock_offset.
-func (c Effective) Now() time.Time { return time.Now().Add(c.ClockOffset) }
+func (c Effective) Now() time.Time {
+	now := time.Now().Add(c.ClockOffset)
+	if c.Domain == "" {
+		// The monotonic clock stands still while a laptop sleeps, so a mirror would think itself current.
+		return now.Round(0)
+	}
+	return now
+}
 
 // Proxies returns the address ranges of trusted_proxies.
 func (c Effective) Proxies() ([]netip.Prefix, error) {

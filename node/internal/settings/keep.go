@@ -56,8 +56,8 @@ func (c *Config) checkKeep() error {
 		return fmt.Errorf("keep.domains: name at most %d domains", maxKeepDomains)
 	case k.CacheMB > maxKeepCacheMB:
 		return fmt.Errorf("keep.cache_mb: write a number from 1 to %d", maxKeepCacheMB)
-	case c.Domain == "" && (k.Kinds == keepAssertions || len(k.Domains) > 0 || k.Days != 0):
-		return errors.New("keep: a node without a domain has no peers and keeps all claims, so set domain or remove keep")
+	case c.Domain == "" && !c.effective().IsMirror() && (k.Kinds == keepAssertions || len(k.Domains) > 0 || k.Days != 0):
+		return errors.New("keep: a node without a domain or peers keeps all claims, so set domain or remove keep")
 	}
 	return nil
 }

@@ -26,12 +26,18 @@ type Sources struct {
 	Environ []string            // as returned by os.Environ
 	Foreign []string            // MIR_* variables that belong to other commands
 	Flags   map[string][]string // by Setting.Key
+	// Mirror, unless it is nil, chooses the defaults of `mir mirror`, and has further nodes to mirror, each as
+	// a domain or an https:// address.
+	Mirror []string
 }
 
 // Load reads and checks the settings. The error for an unknown setting suggests a similar one.
 // Paths are relative to the working directory.
 func Load(s Sources) (Config, error) {
 	c := Default()
+	if s.Mirror != nil {
+		c.mirrorDefaults(s.Environ)
+	}
 	if s.File != "" {
 		file, err := expandHome(s.File)
 		if err != nil {
@@ -58,6 +64,11 @@ func Load(s Sources) (Config, error) {
 		}
 		if err := setting.set(values); err != nil {
 			return c, fmt.Errorf("--%s: %w", setting.Flag(), err)
+		}
+	}
+	if s.Mirror != nil {
+		if err := c.addMirrored(s.Mirror); err != nil {
+			return c, err
 		}
 	}
 	return c, c.Validate()

@@ -136,8 +136,8 @@ func (c *Config) checkFederation() error {
 				"machine's, as in 192.0.2.7", p.OutgoingAddress))
 		}
 	}
-	if c.Domain == "" && (len(p.Domains)+len(p.Addresses) > 0 || p.Admission == AdmitOpen) {
-		faults = append(faults, errors.New("peers: a node without a domain cannot have peers: set domain"))
+	if c.Domain == "" && p.Admission == AdmitOpen && !c.effective().IsMirror() {
+		faults = append(faults, errors.New("peers: no peer can find a node without a domain: set domain, or name a peer"))
 	}
 	return errors.Join(append(faults, c.checkSignedFile(), c.checkGossip())...)
 }

@@ -60,7 +60,8 @@ func (c *Config) Settings() []Setting {
 // ownSettings returns the settings of the node itself.
 func (c *Config) ownSettings() []Setting {
 	return []Setting{
-		text("domain", "NAME", "the DNS domain that the node belongs to", &c.Domain),
+		text("domain", "NAME", "the DNS domain that the node belongs to; a node with peers and no domain is a mirror",
+			&c.Domain),
 		text("network", "production|staging|development", "the network that the node is part of: production, "+
 			"staging or development", &c.Network),
 		c.dataDir(),

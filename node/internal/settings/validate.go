@@ -28,7 +28,7 @@ const (
 // that is wrong, and what to write instead.
 func (c *Config) Validate() error {
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
-		c.checkKeep(), c.checkACME(),
+		c.checkKeep(), c.checkACME(), c.checkMirror(),
 		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkDatabase(), c.checkNumbers())
 }
 
@@ -41,9 +41,12 @@ func (c *Config) checkIdentity() error {
 			c.Domain = domain
 		}
 	}
-	if err := oneOf("network", c.Network, Production, Staging, Development); err != nil {
+	mirror := c.effective().IsMirror()
+	switch err := oneOf("network", c.Network, Production, Staging, Development); {
+	case mirror && c.Network == "": // see SettleNetwork
+	case err != nil:
 		faults = append(faults, err)
-	} else if c.Domain == "" && c.Network != Development {
+	case c.Domain == "" && c.Network != Development && !mirror:
 		faults = append(faults, fmt.Errorf(
 			"domain: a %s node needs a domain: set one, or set network: development. On a new server, run `mir setup`",
 			c.Network))

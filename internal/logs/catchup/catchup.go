@@ -1,0 +1,121 @@
+// Package catchup decides when a mirror has finished its first catch-up, and tells its user how it is doing.
+//
+// A mirror is ready once it holds a named node's log, no log that counts is missing, and no domain awaits
+// its first check. Some logs never arrive, and a flood of names under one domain is checked very slowly,
+// so it stops waiting after half a minute without progress. Its answers then still mention those logs and
+// domains. A mirror that has been ready once stays so, even after a restart without a network.
+package catchup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/view"
+)
+
+const (
+	// space and readyKey name the time at which the mirror was first ready, in the store's state.
+	space, readyKey = "mirror", "ready"
+
+	stepEvery = 250 * time.Millisecond
+	// patience is how long the mirror waits while nothing arrives and no domain answers.
+	patience = 30 * time.Second
+)
+
+// Facts are what the node knows at one moment.
+type Facts struct {
+	Coverage *client.CoverageDetails
+	// Domains await their first check, which takes about DomainsTake more. Checking is set while any check is due.
+	Domains     int
+	DomainsTake time.Duration
+	Checking    bool
+
+	Budgets *client.StorageBudgets // nil if there are none
+	// Voices is how many independent nodes are named, and Quorum how many it takes to vouch for the past.
+	Voices, Quorum int
+	Clock          error // why the machine's clock seems wrong, or nil
+}
+
+// Store keeps the mark that the mirror has been ready. A *store.Store is one.
+type Store interface {
+	State(space string) (map[string][]byte, error)
+	PutState(ctx context.Context, space, key string, value []byte) error
+}
+
+// Watcher follows a mirror's first catch-up. It is safe for concurrent use.
+type Watcher struct {
+	store Store
+	facts func() Facts
+	ready atomic.Bool
+
+	// Only the job uses these.
+	entries    uint64
+	domains    int
+	progressAt time.Time
+	wasDone    bool
+}
+
+// Open reads whether the mirror has been ready before. The error is the store's.
+func Open(s Store, facts func() Facts) (*Watcher, error) {
+	saved, err := s.State(space)
+	if err != nil {
+		return nil, fmt.Errorf("reading whether the mirror has caught up: %w", err)
+	}
+	w := &Watcher{store: s, facts: facts, progressAt: time.Now()}
+	w.ready.Store(saved[readyKey] != nil)
+	return w, nil
+}
+
+// CatchingUp reports whether the mirror has never been ready.
+func (w *Watcher) CatchingUp() bool { return !w.ready.Load() }
+
+// Job watches until the mirror is ready.
+func (w *Watcher) Job() view.Job {
+	return view.Job{Failure: "cannot save that the mirror has caught up", Step: w.step}
+}
+
+func (w *Watcher) step(ctx context.Context) (time.Duration, error) {
+	if !w.CatchingUp() {
+		return time.Hour, nil
+	}
+	f := w.facts()
+	entries, _ := entriesOf(f.Coverage)
+	if isFetching(f.Coverage, entries != w.entries) || f.Domains < w.domains {
+		w.progressAt = time.Now()
+	}
+	w.entries, w.domains = entries, f.Domains
+	logs := f.Coverage.Logs
+	hasNamed := slices.ContainsFunc(logs, func(l client.CoveredLog) bool {
+		return l.Source == client.SourceNamed && l.Size > 0
+	})
+	isStuck := time.Since(w.progressAt) >= patience
+	// The checks of domains follow the records by a moment, so one look is not enough.
+	wasDone := w.wasDone
+	w.wasDone = hasNamed && (isStuck || (f.Coverage.Coverage.Missing == 0 && f.Domains == 0 && !f.Checking))
+	if !wasDone || !w.wasDone {
+		return stepEvery, nil
+	}
+	w.ready.Store(true)
+	return stepEvery, w.store.PutState(ctx, space, readyKey, f.Coverage.Time.AppendFormat(nil, time.RFC3339))
+}
+
+// isFetching reports whether entries have arrived while some log is still on its way. A log that is complete
+// may grow for ever, which is no reason to wait for one that never arrives.
+func isFetching(details *client.CoverageDetails, grew bool) bool {
+	return grew && slices.ContainsFunc(details.Logs, func(l client.CoveredLog) bool {
+		return l.Health == client.HealthCatchingUp
+	})
+}
+
+// entriesOf returns how many log entries the mirror has processed, and how many it knows of.
+func entriesOf(details *client.CoverageDetails) (processed, known uint64) {
+	for _, l := range details.Logs {
+		processed += l.Size
+		known += max(l.Size, l.KnownSize)
+	}
+	return processed, known
+}

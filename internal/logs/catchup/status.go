@@ -1,0 +1,109 @@
+package catchup
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/text/language"
+	"golang.org/x/text/message"
+
+	"mirnode/client"
+)
+
+// Status is what a mirror tells its user. All texts are sentences in English.
+type Status struct {
+	Ready    bool   // its answers no longer say that it is catching up
+	Progress string // how much it has, and what it waits for
+	// Notes are the conditions that the user should know of. Each keeps its text for as long as it lasts.
+	Notes     []string
+	OutOfDate bool // it is cut off, or lacks records
+}
+
+// Status describes the mirror now.
+func (w *Watcher) Status() Status {
+	f := w.facts()
+	c := &f.Coverage.Coverage
+	s := Status{
+		Ready: !slices.Contains(c.Reasons, client.ReasonCatchingUp), Progress: progress(f), OutOfDate: c.OutOfDate(),
+	}
+	if f.Clock != nil {
+		s.Notes = append(s.Notes, "This machine's clock differs from those of the nodes. Correct it, because the "+
+			"mirror cannot verify new records with a wrong time.")
+	}
+	if c.CutOff {
+		s.Notes = append(s.Notes, fmt.Sprintf("The mirror has had no news since %s. It still answers, and its "+
+			"answers say how old they are.", c.CurrentAsOf.UTC().Format(time.DateTime+" UTC")))
+	}
+	for _, l := range f.Coverage.Logs {
+		if note := noteOn(l, s.Ready); note != "" {
+			s.Notes = append(s.Notes, note)
+		}
+	}
+	if setting := exhausted(f.Budgets); setting != "" {
+		s.Notes = append(s.Notes, "A storage budget holds some records back, so answers may be incomplete. "+
+			setting+" in the file of --config, and start the mirror again.")
+	}
+	if s.Ready && f.Voices < f.Quorum {
+		s.Notes = append(s.Notes, tooFewNodes(f))
+	}
+	return s
+}
+
+func progress(f Facts) string {
+	printer := message.NewPrinter(language.English)
+	processed, known := entriesOf(f.Coverage)
+	text := printer.Sprintf("It has checked %d", processed)
+	if known > processed {
+		text += printer.Sprintf(" of %d", known)
+	}
+	text += " log entries"
+	switch f.Domains {
+	case 0:
+		return text + "."
+	case 1:
+		return text + ", and one domain awaits its first check."
+	}
+	return text + printer.Sprintf(", and %d domains await their first check, for about %v.",
+		f.Domains, max(f.DomainsTake.Round(time.Second), time.Second))
+}
+
+// noteOn says what is wrong with a log, or returns "". A log that is merely missing is normal until the
+// mirror is ready.
+func noteOn(l client.CoveredLog, ready bool) string {
+	switch {
+	case l.Reason == client.ReasonFork:
+		return fmt.Sprintf("%s has signed two different histories of its log, so it has shown different records to "+
+			"different nodes. The mirror keeps the proof, and serves it at /log/forks.", l.Domain)
+	case l.Origin == "" && l.Error != "" && ready:
+		return fmt.Sprintf("The node %s cannot be mirrored: %s.", l.Domain, l.Error)
+	case l.Reason == client.ReasonMissingLog && l.Counts && l.Health != client.HealthCatchingUp && ready:
+		return fmt.Sprintf("The mirror lacks records of %s, so its answers say that they are incomplete.", l.Domain)
+	}
+	return ""
+}
+
+// exhausted begins a sentence with the change of a setting that would let postponed records in, or returns "".
+func exhausted(b *client.StorageBudgets) string {
+	wasRefused := func(u client.StorageUser) bool { return u.Refused > 0 }
+	switch {
+	case b == nil || b.Postponed == 0:
+		return ""
+	case b.Full:
+		return "Free some disk space, or lower limits.disk_reserve_mb"
+	case b.StrangersLimit > 0 && b.StrangersBytes >= b.StrangersLimit*3/4: // its end is kept for small senders
+		return "Raise limits.strangers_mb_per_day"
+	case slices.ContainsFunc(b.Largest, wasRefused):
+		return "Raise limits.domain_mb_per_day"
+	}
+	return "Raise limits.domain_mb_per_day and limits.strangers_mb_per_day"
+}
+
+func tooFewNodes(f Facts) string {
+	const unknown = "so the mirror cannot know how long domains have been verified, or confirm keys and nodes " +
+		"that are gone."
+	if f.Quorum == 2 {
+		return "One node's word is not enough for the past, " + unknown + " Name a second, independent node too."
+	}
+	return fmt.Sprintf("Fewer than %d independent nodes are named (peers.quorum), %s", f.Quorum, unknown)
+}
