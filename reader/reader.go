@@ -9,7 +9,8 @@
 //
 // The file stays on this machine. Its hash and its content codes go to one of the named nodes at a
 // time, and no credentials are sent. The statements in an answer are verified here, for which their
-// domains are asked for their keys. docs/guides/check-uploads.md has a whole example.
+// domains are asked for their keys. With a mirror at a loopback address (`mir mirror`), the keys come from
+// that mirror, and nothing leaves the machine. docs/guides/check-uploads.md has a whole example.
 //
 // This package contains picture decoders. A program that only calls the API needs just package client.
 package reader
@@ -150,7 +151,7 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, q check.Question
 	if err := check.Exact(exact, q.Hash); err != nil {
 		return none, fmt.Errorf("%w: %w", client.ErrAnswer, err)
 	}
-	checked, err := check.At(ctx, node.Client, q, exact)
+	checked, err := check.At(ctx, node.Client, node.URL, q, exact)
 	if err = cmp.Or(checked.SearchErr, err); err != nil {
 		return none, err
 	}

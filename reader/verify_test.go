@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirnode/client"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
@@ -66,6 +67,7 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			n.testAlterations(t, ask, alterations(t))
 			n.testRequests(t, ask)
+			n.testSelfStyledMirror(t, ask)
 			n.testNextNode(t, ask, spoil("mirAssertion"))
 			n.testNextNode(t, ask, refuse("/assertions/assertion_"))
 			n.testNextNode(t, ask, inLookUp(`news\.test`, "other.test"))
@@ -178,6 +180,26 @@ func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
 	ask(t, question{Nodes: mock.url, File: "plain-copy.jpg"})
 	if got := ask(t, question{Nodes: mock.url, File: "unknown.jpg"}); got.String() != "alike match" {
 		t.Errorf("with the genuine records of an unrelated picture, the result is %q, want no verified match", got)
+	}
+}
+
+// testSelfStyledMirror has a node call itself a mirror, and give one domain's statement and keys to another.
+// Readers take its keys only if its address shows that it is on their own machine.
+func (n *newsroom) testSelfStyledMirror(t *testing.T, ask lookUp) {
+	keys, err := n.Client(0).Do(t.Context(), client.Request{Path: "/domains/news.test/keys"})
+	n.In(t).Must(err)
+	mock := startMock(t, n.Node(0).URL, func(path, body string) string {
+		if path == "/domains/other.test/keys" {
+			return string(keys.Body)
+		}
+		body = inLookUp(`"coverage":\{`, `"coverage":{"mirrorOf":"https://node.test",`)(path, body)
+		return inLookUp(`news\.test`, "other.test")(path, body)
+	})
+	distant := strings.Replace(mock.url, "127.0.0.1", "0.0.0.0", 1) // it reaches the mock, but is not a loopback address
+	for node, want := range map[string]string{mock.url: "exact verified", distant: "exact key contradicted"} {
+		if got := ask(t, question{Nodes: node, File: "denied.txt"}); got.String() != want {
+			t.Errorf("at a mirror with the address %s, the result is %q, want %q", node, got, want)
+		}
 	}
 }
 

@@ -2845,6 +2845,9 @@ async function verifySavedClaim({ record, receipt, key, loggedAt: loggedAt2 }, t
   return { ...claim, logged, ...keyEnded && { keyEnded } };
 }
 
+// js/mir/loopback.js
+var isLoopback = (url) => /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
+
 // js/mir/client.js
 var NodeError = class extends Error {
   /** @param {Response} response @param {{error?: string, hint?: string, code?: string, withheld?: object}} answer */
@@ -2874,9 +2877,9 @@ var Client = class {
    * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
    */
   constructor(url, { apiKey, timeout = 3e4 } = {}) {
-    const { protocol, hostname, origin } = new URL(url);
+    const { protocol, origin } = new URL(url);
     if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
-    const local = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
+    const local = isLoopback(origin);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
     this.#url = origin;

@@ -717,6 +717,27 @@ function compareState({ state, shown: [lead] = [] }) {
   demand(!contradicts && !(lead && state === "none"), "the answer's state does not follow from it");
 }
 
+// js/mir/loopback.js
+var isLoopback = (url) => /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
+
+// js/mir/node.js
+function keysAt(node) {
+  const found = /* @__PURE__ */ new Map();
+  async function ask(domain) {
+    const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
+    const { keys, keyFacts = [], agreement, error = "the domain does not answer" } = await answer.json();
+    if (!answer.ok || agreement === "unknown" && keys.length === 0) throw new Error(`the keys of ${domain}: ${error}`);
+    const published = new Set(keys.map((key) => key.fingerprint));
+    const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
+      fingerprint,
+      revokedAt,
+      compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
+    }));
+    return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
+  }
+  return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
+}
+
 // js/verify/domains.js
 var MAX_CACHED = 1e3;
 var KEEP_ANSWER = 3e5;
@@ -736,7 +757,7 @@ async function keysInDNS(domain) {
     return raw && isKey(raw) ? [{ fingerprint: hex(sha256(raw)), ends: {} }] : [];
   });
 }
-var Domains = class {
+var Domains = class _Domains {
   #keys;
   /** @type {Map<string, {until: number, keys: Promise<PublishedKey[] | undefined>}>} oldest first */
   #cache = /* @__PURE__ */ new Map();
@@ -750,6 +771,15 @@ var Domains = class {
     if (!this.#keys) return keysInDNS(domain);
     const document = await this.#keys(domain);
     return document ? [...readKeys(document).values()] : void 0;
+  }
+  /**
+   * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
+   * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
+   * @param {string} node its URL @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   */
+  at(node, coverage) {
+    const isOwnMirror = coverage?.mirrorOf && isLoopback(node);
+    return isOwnMirror && !this.#keys ? new _Domains(keysAt(node)) : this;
   }
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
   published(domain) {

@@ -142,7 +142,7 @@ export class Nodes {
   /**
    * Returns the first complete reply, or else the best incomplete one. If there is none, it throws the
    * most useful refusal, or an AggregateError if there is no useful one.
-   * @template T @param {(client: Client) => Promise<Reply<T>>} question
+   * @template T @param {(client: Client, url: string) => Promise<Reply<T>>} question
    * @returns {Promise<Reply<T> & {node: string}>}
    */
   async ask(question) {
@@ -157,7 +157,7 @@ export class Nodes {
       tried.add(entrant);
       try {
         const node = await this.#locate(entrant.name);
-        const reply = { ...(await question(new Client(node, { timeout: this.#timeout }))), node };
+        const reply = { ...(await question(new Client(node, { timeout: this.#timeout }), node)), node };
         entrant.down = false;
         entrant.outOfDate = !isCurrent(reply);
         if (isCurrent(reply) && !reply.lacks) return reply;

@@ -89,9 +89,9 @@ function matchedFiles(answer) {
 /**
  * Gets one node's answer, and verifies its statements.
  * @param {import("./mir.js").Client} node @param {string} hash @param {import("./evidence.js").Copy} copy
- * @param {Domains} domains @param {string} [language]
+ * @param {(coverage?: Coverage) => Domains} domainsFor @param {string} [language]
  */
-async function checkAt(node, hash, copy, domains, language) {
+async function checkAt(node, hash, copy, domainsFor, language) {
   /** @type {import("./verify.js").Seen["comparisons"]} */
   const comparisons = [];
   /** @type {typeof copy.compare} */
@@ -106,7 +106,7 @@ async function checkAt(node, hash, copy, domains, language) {
   });
   if (gathered.uncompared) throw gathered.uncompared;
   const { answer, codeRecords = {} } = gathered.answer;
-  await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domains);
+  await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domainsFor(answer.coverage));
   return answer;
 }
 
@@ -148,8 +148,8 @@ export class Reader {
     const blob = file instanceof Blob ? file : new Blob([/** @type {BlobPart} */ (file)]);
     const hash = await hashFile(blob);
     const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
-    const { value, node } = await this.#nodes.ask(async (client) => {
-      const answer = await checkAt(client, hash, copy, this.#domains, language);
+    const { value, node } = await this.#nodes.ask(async (client, url) => {
+      const answer = await checkAt(client, hash, copy, (coverage) => this.#domains.at(url, coverage), language);
       // A node must not avoid an error by holding a record back.
       const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
       const contradicted = mentioned(answer).some((said) => said.contradicted);

@@ -60,7 +60,7 @@ func askBest(cmd *cobra.Command, node *cli.Client, q *artifact, question check.Q
 		}
 		l.site, l.host = strings.TrimSuffix(one.Base.String(), "/"), one.Base.Host
 		sortForDisplay(l.Assertions, l.Conflicts) // the answer will point into this list
-		checked, err := check.At(cmd.Context(), one, question, &l.Lookup)
+		checked, err := check.At(cmd.Context(), one, l.site, question, &l.Lookup)
 		l.copies, l.verified = checked.Found, checked.Answer
 		for _, warning := range l.copies.Warnings {
 			cli.Note(cmd, "warning: %s", warning)

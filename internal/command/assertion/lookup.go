@@ -44,7 +44,8 @@ func NewLookupCommand() *cobra.Command {
 			"busy or not current. With --json, the member \"answer\" has the sentences and names the node.\n\n" +
 			"Each statement that gets a sentence is verified on this machine: its signatures, and that its domain\n" +
 			"vouches for the keys. The domain can see that request for its keys. The answer says if a statement\n" +
-			"is only the node's word. `mir assertion verify ASSERTION-ID` also checks when it was logged.\n\n" +
+			"is only the node's word. `mir assertion verify ASSERTION-ID` also checks when it was logged.\n" +
+			"If the node is your own mirror (`mir mirror`), nothing leaves this machine.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
 			"evidence of anything; similar files do not count. 3: no node answers, the search for copies\n" +
 			"has failed there, or a statement differs from what was signed.",

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -17,10 +16,12 @@ import (
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/base/address"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/reading/nearby"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/protocol"
 )
 
@@ -65,6 +66,10 @@ func wantsProof(cmd *cobra.Command) (bool, error) {
 
 // lookUpProved looks up each file with a proof, and prints the answer with the verdict on it.
 func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
+	if isOwnMirror(node) {
+		return cli.Misuse(cli.WithHint("--"+flagProve+" asks DNS about the domains in the answer, so it is not private",
+			"Leave it out, because your mirror has verified every log itself. Or ask a public node for a proof."))
+	}
 	live, err := cli.NewDiscoverer(cmd)
 	if err != nil {
 		return err
@@ -98,6 +103,15 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 		return cli.Rejected(nil)
 	}
 	return nil
+}
+
+// isOwnMirror reports whether the only node is a mirror on this machine.
+func isOwnMirror(node *cli.Client) bool {
+	if node.Several() || !address.NamesLoopback(node.Base.Host) {
+		return false
+	}
+	details, _, err := cli.Get[client.CoverageDetails](node, "/coverage")
+	return err == nil && ownmirror.Is(node.Base.String(), &details.Coverage)
 }
 
 // lookupOptions reads the flags, and asks the domain of the filter for its issuers' tokens.
@@ -188,8 +202,7 @@ func provedNetwork(cmd *cobra.Command, node *cli.Client) (protocol.Network, erro
 		}
 		return network, nil
 	}
-	host := node.Base.Hostname()
-	if address, _ := netip.ParseAddr(host); !address.IsLoopback() && host != "localhost" {
+	if !address.NamesLoopback(node.Base.Host) {
 		return protocol.Production, nil
 	}
 	about, _, err := cli.Get[client.Node](node, "/node")

@@ -9,6 +9,7 @@ import (
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
@@ -42,7 +43,7 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 	l.describeVerification(page)
 	if l.site != "" {
-		page.Add("share", sharelink.To(l.site, q.hash, reading.Query()))
+		page.Add("share", sharelink.To(ownmirror.Site(l.site, l.Coverage), q.hash, reading.Query()))
 	}
 
 	page.Text("\n" + page.Bold(words.Text("share.how")))

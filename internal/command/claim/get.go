@@ -10,6 +10,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
@@ -71,7 +72,7 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 		noteStored(cmd, node.Base.Host, stored)
 	}
 	if verify {
-		if err := verifyHere(cmd, claim, stored); err != nil {
+		if err := verifyHere(cmd, node, claim, stored); err != nil {
 			return err
 		}
 	}
@@ -100,12 +101,15 @@ func noteStored(cmd *cobra.Command, node string, stored *client.StoredClaim) {
 }
 
 // verifyHere verifies a claim that a node returned, and prints the result on the error stream.
-func verifyHere(cmd *cobra.Command, claim *protocol.Claim, stored *client.StoredClaim) error {
+func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, stored *client.StoredClaim) error {
 	keys, err := keysource.ForClaims(cmd)
 	if err != nil {
 		return err
 	}
 	defer keys.Close() //nolint:errcheck // nothing was written
+	if cli.Flag(cmd, "keys") == "" && ownmirror.Is(node.Base.String(), stored.Coverage) {
+		keys.KeySource = ownmirror.Keys{Mirror: node}
+	}
 	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})
 	note, late := keyend.Judge(stored.Key, stored.LoggedAt)
 	if err == nil && verdict.Accepted() && late != nil {

@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
 	"mirnode/internal/trust/position"
@@ -42,9 +43,12 @@ func Exact(answer *client.Lookup, hash string) error {
 	return gather.CheckIDs(answer.Assertions...)
 }
 
-// At answers a question, given the same node's answer about the hash, which has passed [Exact]. The result points
-// into that answer. The errors are those of [verify.Answer].
-func At(ctx context.Context, node gather.Node, q Question, exact *client.Lookup) (*Result, error) {
+// At answers a question at the node with a URL, given its answer about the hash, which has passed [Exact]. The
+// result points into that answer. The errors are those of [verify.Answer].
+func At(ctx context.Context, node gather.Node, nodeURL string, q Question, exact *client.Lookup) (*Result, error) {
+	if ownmirror.Is(nodeURL, exact.Coverage) {
+		q.Domains = verify.AtMirror(node)
+	}
 	r := new(Result)
 	r.Found, r.SearchErr = q.File.Ask(ctx, node, q.Hash, q.Filter)
 	r.Answer = r.Found.Weigh(exact, q.Filter)

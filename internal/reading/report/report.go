@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/format/language"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/position"
 	"mirnode/words"
 )
@@ -30,7 +31,7 @@ type Report struct {
 	// Coverage says which logs the answer draws on. It is nil if the node does not say.
 	Coverage *client.Coverage `json:"coverage,omitempty"`
 	Node     string           `json:"node"` // the URL of the node that answered
-	Link     string           `json:"link"` // the page at that node that shows this answer
+	Link     string           `json:"link"` // the page that shows this answer, at a public node
 }
 
 // Sentence is one sentence of an answer, with everything that belongs under it. All of it is plain text.
@@ -61,7 +62,7 @@ func translated(l *language.Language, a *position.Answer, nodeURL, nodeName stri
 	r := Report{
 		Answer: *a, Headline: reading.Headline.String(), Coverage: CoverageOf(a),
 		Caveat: strings.TrimSpace(reading.Method + " " + reading.Caveat + " " + reading.Others),
-		Node:   nodeURL, Link: sharelink.To(nodeURL, a.Hash, reading.Query()),
+		Node:   nodeURL, Link: sharelink.To(ownmirror.Site(nodeURL, CoverageOf(a)), a.Hash, reading.Query()),
 	}
 	if !l.IsEnglish() {
 		r.Language = l.Tag

@@ -2,24 +2,50 @@ package verify
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/position"
+	"mirnode/protocol"
 )
 
-// Domains looks up the keys that domains publish, and caches them as a node does. It is safe for
-// concurrent use.
+// Domains finds the keys that domains publish. It is safe for concurrent use, unless it comes from [AtMirror].
 type Domains struct {
-	discoverer func() (*discovery.Discoverer, error)
+	// keys returns an error unless the domain has answered.
+	keys  func(ctx context.Context, domain string) ([]protocol.DomainKey, error)
+	local bool // keys is quick, and uses the connection to the node
 }
 
-// NewDomains sends nothing. If the settings give no resolver, every domain counts as unreachable.
+var errNoAnswer = errors.New("the domain has not answered")
+
+// NewDomains returns a source that asks domains, and caches their answers as a node does. It sends nothing
+// yet. If the settings give no resolver, every domain counts as unreachable.
 func NewDomains(settings discovery.Config) *Domains {
-	return &Domains{sync.OnceValues(func() (*discovery.Discoverer, error) { return discovery.New(settings) })}
+	discoverer := sync.OnceValues(func() (*discovery.Discoverer, error) { return discovery.New(settings) })
+	return &Domains{keys: func(ctx context.Context, domain string) ([]protocol.DomainKey, error) {
+		live, err := discoverer()
+		if err != nil {
+			return nil, err
+		}
+		report, err := live.Keys(ctx, domain)
+		if err != nil {
+			return nil, err
+		}
+		if len(report.Keys) == 0 && report.Agreement == discovery.Uncertain {
+			return nil, errNoAnswer
+		}
+		return report.Keys, nil
+	}}
+}
+
+// AtMirror returns a source that asks only the reader's own mirror.
+func AtMirror(mirror Node) *Domains {
+	return &Domains{keys: ownmirror.Keys{Mirror: mirror}.Of, local: true}
 }
 
 // publishedKeys is a domain's answer.
@@ -31,6 +57,9 @@ type publishedKeys struct {
 
 // start begins a look-up, so that slow domains do not add up. Its result waits for the answer.
 func (d *Domains) start(ctx context.Context, domain string) func() publishedKeys {
+	if d != nil && d.local {
+		return sync.OnceValue(func() publishedKeys { return d.keysOf(ctx, domain) })
+	}
 	var published publishedKeys
 	done := make(chan struct{})
 	go func() {
@@ -47,17 +76,13 @@ func (d *Domains) keysOf(ctx context.Context, domain string) (published publishe
 	if d == nil {
 		return published
 	}
-	live, err := d.discoverer()
+	keys, err := d.keys(ctx, domain)
 	if err != nil {
 		return published
 	}
-	report, err := live.Keys(ctx, domain)
-	if err != nil {
-		return published
-	}
-	published.answered = len(report.Keys) > 0 || report.Agreement != discovery.Uncertain
+	published.answered = true
 	published.ended = map[string]keyend.Ends{}
-	for _, key := range report.Keys {
+	for _, key := range keys {
 		if ends := keyend.Published(key); ends.At(time.Now()) == "" {
 			published.fingerprints = append(published.fingerprints, key.Fingerprint)
 		} else {

@@ -1,4 +1,5 @@
 // A client of a node's HTTP API. A node's /docs describes every member of the answers.
+import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
 
 /** @typedef {import("./sign.js").Signed} Signed */
@@ -39,6 +40,7 @@ import { keysAt } from "./node.js";
  * @property {string[]} [staleHomes]
  * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
  * @property {boolean} [cutOff] more than half of the other nodes are silent
+ * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
  */
 /**
  * @typedef {object} Position what one domain says about a file
@@ -107,9 +109,9 @@ export class Client {
    * @param {{apiKey?: string, timeout?: number}} [options] the timeout is in milliseconds, and 30 seconds by default
    */
   constructor(url, { apiKey, timeout = 30_000 } = {}) {
-    const { protocol, hostname, origin } = new URL(url);
+    const { protocol, origin } = new URL(url);
     if (protocol !== "https:" && protocol !== "http:") throw new TypeError("the node's URL must begin with https://");
-    const local = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(hostname);
+    const local = isLoopback(origin);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     // fetch would quote a malformed key in its error.
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");

@@ -2,6 +2,8 @@
 // kept from reaching the reader's private network.
 import { base64url, hex } from "../mir/bytes.js";
 import { isKey, readKeys } from "../mir/keys.js";
+import { isLoopback } from "../mir/loopback.js";
+import { keysAt } from "../mir/node.js";
 import { sha256 } from "../mir/sha256.js";
 
 const MAX_CACHED = 1_000;
@@ -46,6 +48,16 @@ export class Domains {
     if (!this.#keys) return keysInDNS(domain);
     const document = await this.#keys(domain);
     return document ? [...readKeys(document).values()] : undefined;
+  }
+
+  /**
+   * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
+   * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
+   * @param {string} node its URL @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   */
+  at(node, coverage) {
+    const isOwnMirror = coverage?.mirrorOf && isLoopback(node);
+    return isOwnMirror && !this.#keys ? new Domains(keysAt(node)) : this;
   }
 
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
