@@ -7,9 +7,11 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,7 +22,15 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-func TestMain(m *testing.M) { os.Exit(clustertest.Tests{M: m}.Run()) }
+func TestMain(m *testing.M) {
+	file := os.Getenv(goReaderFile)
+	if file == "" {
+		os.Exit(clustertest.Tests{M: m}.Run())
+	}
+	if err := runGoReader(file); err != nil {
+		log.Fatal(err)
+	}
+}
 
 func TestPages(t *testing.T) {
 	t.Parallel()
@@ -104,17 +114,22 @@ func runScripts(t *testing.T, pattern string, o cluster.Options) {
 
 // runScript runs a script with the variables that harness.mjs reads, each given as NAME=VALUE.
 func runScript(t *testing.T, script string, settings ...string) {
+	if err := scriptCommand(t, script, settings...).Run(); err != nil {
+		t.Errorf("%v (`make deps` installs what is missing)", err)
+	}
+}
+
+// scriptCommand prepares what runScript runs.
+func scriptCommand(t *testing.T, script string, settings ...string) *exec.Cmd {
 	pictures, err := filepath.Abs("../../bin/pictures")
 	if err != nil {
 		t.Fatal(err)
 	}
 	run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
-	run.Env = append(os.Environ(), settings...)
-	run.Env = append(run.Env, "PICTURES="+pictures, "FILES="+t.TempDir(),
+	run.Env = append(os.Environ(), "PICTURES="+pictures, "FILES="+t.TempDir(),
 		fmt.Sprint("FREE_PORT=", proctest.FreeAddress(t).Port()),
 		fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
+	run.Env = append(run.Env, settings...)
 	run.Stdout, run.Stderr = t.Output(), t.Output() // with -v, each journey is shown as it ends
-	if err := run.Run(); err != nil {
-		t.Errorf("%v (`make deps` installs what is missing)", err)
-	}
+	return run
 }

@@ -119,11 +119,17 @@ func playDecades(t *testing.T, acts []act) {
 	acts = slices.DeleteFunc(acts, func(a act) bool { return !selected.MatchString(a.name) })
 	bubble.Test(t, func(t *testing.T) {
 		d := newDecade(t, testtier.Seed(t)-1)
+		seldomUsed := d.newMirror(0, 1)
 		for done, n := range d.random.Perm(len(acts)) {
 			d.play(acts[n])
+			if done%8 == 0 {
+				d.checkMirror(seldomUsed)
+			}
 			d.pass(max(day, (-year-d.offset)/time.Duration(len(acts)-done)))
 		}
 		d.check(d.nodes...)
+		d.checkMirror(seldomUsed)
+		d.checkMirror(d.newMirror(0, 1))
 		aNodeWithOnePeerStarts(d)
 		d.wantNoForks()
 		for _, i := range d.nodes {

@@ -38,6 +38,22 @@ func (d *decade) check(nodes ...int) {
 	}
 }
 
+// checkMirror is check for a mirror, which runs only meanwhile.
+func (d *decade) checkMirror(m *ownMirror) {
+	d.t.Helper()
+	d.startMirror(m)
+	defer m.stop()
+	for _, signed := range d.denials {
+		d.Await(fmt.Sprintf("a mirror keeps the denial of %q", signed.file), func(ctx context.Context) error {
+			found, err := m.LookUp(ctx, hashOfFile(signed.file), "")
+			if err != nil {
+				return err
+			}
+			return d.asBefore(found, signed)
+		})
+	}
+}
+
 // statementsIn returns the newsroom's denial and the impostor's claim. Either may be nil.
 func (d *decade) statementsIn(found *client.Lookup, signed denial) (own, forged *client.Assertion) {
 	for i := range found.Assertions {

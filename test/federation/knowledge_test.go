@@ -1,6 +1,7 @@
 package federation_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -115,6 +116,13 @@ func (k knowledge) forkTheLog() {
 	for node := range 3 {
 		k.awaitAnswer(node, "another file", 0, client.ReasonFork)
 	}
+	own := k.newMirror(1, 2).start()
+	own.awaitNote("node1.test has signed two different histories")
+	if proofs, err := own.Do(k.t.Context(), client.Request{Path: "/log/forks"}); err != nil ||
+		!bytes.Contains(proofs.Body, []byte(k.origin(0).String())) {
+		k.t.Errorf("a mirror serves the fork proofs %+v, %v, want that of %s", proofs, err, k.origin(0))
+	}
+	own.stop()
 	k.Must(k.Stop(0))
 	k.nextLog(0, 2, noWriteLimit)
 	// The home cannot know what else the restore has lost, until its operator has reviewed it.

@@ -30,14 +30,15 @@ const (
 const year = 365 * 24 * time.Hour
 
 // TestTenYears plays ten years of a federation, and then compares the answers of a node that was there
-// throughout with those of a new one. The nodes' clocks start ten years ago. To let a year pass, the
+// throughout with those of a new one, and of two mirrors. The nodes' clocks start ten years ago. To let a year pass, the
 // test stops all nodes and starts them with a smaller clock_offset.
 func TestTenYears(t *testing.T) { bubble.Test(t, testTenYears) }
 
 func testTenYears(t *testing.T) {
 	s := &story{offset: -10 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{veteran, careful, unlucky, closing}}
 	s.world = startWorld(t, cluster.Options{Nodes: newcomer + 1, Idle: []int{newcomer}, Flags: s.flags})
-	for _, chapter := range []struct {
+	seldomUsed := s.newMirror(veteran, careful)
+	for i, chapter := range []struct {
 		name  string
 		play  func()
 		years time.Duration // that pass afterwards
@@ -53,10 +54,17 @@ func testTenYears(t *testing.T) {
 		t.Logf("%d: %s", s.now().Year(), chapter.name)
 		chapter.play()
 		s.doBusiness()
+		if i%3 == 0 {
+			s.startMirror(seldomUsed).stop()
+		}
 		s.pass(chapter.years * year)
 	}
 	s.startNodes(newcomer)
 	s.wantSameAnswers(veteran, newcomer)
+	for _, m := range []*ownMirror{seldomUsed, s.newMirror(veteran, careful)} {
+		s.wantSameAtMirror(veteran, s.startMirror(m))
+		m.stop()
+	}
 	s.wantFacts(newcomer)
 	s.wantNoForks()
 	for _, i := range s.Running() {

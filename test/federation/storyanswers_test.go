@@ -59,16 +59,34 @@ func (w *world) reader(i int) *client.Client {
 	return w.Client(i).WithAPIKey(key.Secret)
 }
 
-// wantSameAnswers waits until two nodes answer all questions alike. It asks again only those that differ,
-// since a new node is still checking domains.
+// diagnostics matches the members about a domain's keys that are meant for its owner, and that a mirror does
+// not remember.
+var diagnostics = regexp.MustCompile(`^\.(?:findings|(?:dns|wellKnown)\.(?:detail|ttlSeconds))`)
+
+// wantSameAtMirror waits until a mirror answers like a node. It leaves out the questions that need an API key,
+// and the keys of a node that the mirror does not name, which only that node has observed.
+func (s *story) wantSameAtMirror(node int, m *ownMirror) {
+	s.t.Helper()
+	s.wantAnswersOf(s.Client(node), m.Client, diagnostics, slices.DeleteFunc(s.questions(), func(path string) bool {
+		return strings.HasPrefix(path, "/history") || strings.Contains(path, s.Node(unlucky).Domain)
+	}))
+}
+
+// wantSameAnswers waits until two nodes answer all questions alike.
 func (s *story) wantSameAnswers(a, b int) {
 	s.t.Helper()
 	s.awaitSameLogs()
-	first, second, open := s.reader(a), s.reader(b), s.questions()
+	s.wantAnswersOf(s.reader(a), s.reader(b), nil, s.questions())
+}
+
+// wantAnswersOf waits until the second node answers like the first. It asks again only the questions whose
+// answers differ, since a new node is still checking domains.
+func (s *story) wantAnswersOf(first, second *client.Client, ignored *regexp.Regexp, open []string) {
+	s.t.Helper()
 	s.Await("both nodes give the same answers", func(ctx context.Context) error {
 		var errs []error
 		open = slices.DeleteFunc(open, func(path string) bool {
-			err := sameAnswer(ctx, first, second, path)
+			err := sameAnswer(ctx, first, second, path, ignored)
 			errs = append(errs, err)
 			return err == nil
 		})
@@ -76,8 +94,9 @@ func (s *story) wantSameAnswers(a, b int) {
 	})
 }
 
-// sameAnswer returns an error that names each member in which the answers of two nodes differ.
-func sameAnswer(ctx context.Context, a, b *client.Client, path string) error {
+// sameAnswer returns an error that names each member in which the answers of two nodes differ, unless
+// it is ignored.
+func sameAnswer(ctx context.Context, a, b *client.Client, path string, ignored *regexp.Regexp) error {
 	want, err := membersOf(ctx, a, path)
 	if err != nil {
 		return err
@@ -90,7 +109,7 @@ func sameAnswer(ctx context.Context, a, b *client.Client, path string) error {
 	maps.Copy(both, got)
 	var differences string
 	for _, member := range slices.Sorted(maps.Keys(both)) {
-		if want[member] != got[member] {
+		if want[member] != got[member] && (ignored == nil || !ignored.MatchString(member)) {
 			differences += fmt.Sprintf("\n  %s: %.100q at the first, %.100q at the second",
 				member, want[member], got[member])
 		}

@@ -1,0 +1,34 @@
+// Signs the records that read.test.mjs looks up at a mirror.
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { ffmpeg, film, speak } from "../answers/clips.mjs";
+import { files, mir, newIssuer } from "../harness.mjs";
+
+test("a newsroom denies a picture and a voice message, and a shop signs a claim", () => {
+  film("scene", "one");
+  ffmpeg("-i scene.webm -frames 1 -s 480x360 fake.png");
+  ffmpeg("-i fake.png -q:v 3 copy.jpg");
+  ffmpeg("-f lavfi -i mandelbrot=s=480x360 -frames 1 unknown.png");
+  speak("voice.opus", "please send the money to this account before the bank closes tonight");
+  ffmpeg("-i voice.opus -b:a 32k forwarded.webm");
+
+  mkdirSync(join(files, "news"));
+  const identity = ["--identity", "news/issuer.json"];
+  mir("issuer", "new", ...newIssuer("News", "news.test"), ...identity);
+  mir("cluster", "publish", "news.test", "--key", "news/issuer-key.pem");
+  mir("issuer", "verify-domain", "news.test", "--check", ...identity);
+  for (const name of ["fake.png", "voice.opus"]) {
+    mir("assert", name, "--type", "NOT_ISSUED_BY", "--detail-code", ...identity);
+  }
+
+  mir("key", "new", "--out", "shop.pem");
+  mir("cluster", "publish", "shop.test", "--key", "shop.pem");
+  const event = ["--type", "mir.transaction.completed", "--domain", "shop.test", "--subject", "ab".repeat(32)];
+  writeFileSync(join(files, "draft.json"), mir("claim", "new", ...event));
+  writeFileSync(join(files, "claim.json"), mir("claim", "sign", "draft.json", "--key", "shop.pem"));
+  const { claimId } = JSON.parse(mir("claim", "submit", "--json", "claim.json"));
+  assert.match(claimId, /^claim_/);
+  writeFileSync(join(files, "claim.id"), claimId);
+});
