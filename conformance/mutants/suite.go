@@ -22,8 +22,8 @@ type Suite struct {
 }
 
 // Run runs the selected cases (none: all) against a mutant ("": the program without a fault): as a
-// cluster of so many nodes, or as a verifier if nodes is 0. It returns the status of each case. An
-// error means that the run did not finish.
+// cluster of so many nodes, or as a verifier if nodes is 0. It returns the status of each case,
+// which is "fail" only if its own rule has failed. An error means that the run did not finish.
 //
 // If a case of the peer profile is selected by its ID, only the first node is the mutant, as in a test
 // of another implementation.

@@ -35,6 +35,8 @@ type misbehaviour struct {
 	members map[string]any
 	// gzipped compresses every answer except the descriptor.
 	gzipped bool
+	// countedLate is a path whose requests count for [Peer.Callers] only once their answer has ended.
+	countedLate string
 	// serve answers a request instead of the peer, or returns false; nil: never.
 	serve func(w http.ResponseWriter, r *http.Request) bool
 }
@@ -64,7 +66,7 @@ var misbehaviours = map[string]func(p *Peer) (*misbehaviour, error){ // never ch
 	"endless":          serving("", endlessly("x\n")),
 	"endless-line":     serving(entriesPath, endlessly("{")),
 	"endless-entries":  endlessEntries,
-	"endless-records":  serving(fetchPath, endlessly("{")),
+	"endless-records":  endlessRecords,
 	"compressed":       compressed,
 	"redirect":         redirected,
 	"garbage":          serving("", garbage),
@@ -280,6 +282,12 @@ func at(path string, answer http.HandlerFunc) func(http.ResponseWriter, *http.Re
 		}
 		return lied
 	}
+}
+
+// endlessRecords answers requests for records without end. A node needs a while to read up to its
+// limit, and a case must not check on the node before then.
+func endlessRecords(*Peer) (*misbehaviour, error) {
+	return &misbehaviour{serve: at(fetchPath, endlessly("{")), countedLate: fetchPath}, nil
 }
 
 // endlessly repeats the text until the client leaves or endlessBytes is reached.

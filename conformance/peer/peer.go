@@ -139,6 +139,10 @@ type Peer struct {
 	indexFault   []byte         // the head that it reports as wrong; nil: none; guarded by mu
 	requests     map[string]int // requests by path; guarded by mu
 	callers      map[call]bool  // who has asked for what since the last Change; guarded by mu
+	// revealed is the log whose checkpoint the addresses in hiddenFrom get; nil: log. Both are guarded
+	// by mu.
+	revealed   *log
+	hiddenFrom []string
 }
 
 func newPeer(n Names, plan Plan, o Options) (*Peer, error) {
@@ -333,6 +337,10 @@ func (p *Peer) Hint(ctx context.Context, client logread.Doer, node string, shown
 		size = shownSize
 	}
 	p.mu.Unlock()
+	return p.sendHint(ctx, client, node, size, root)
+}
+
+func (p *Peer) sendHint(ctx context.Context, client logread.Doer, node string, size int64, root logread.Hash) error {
 	body := fmt.Sprintf(`{"from":%q,"hints":[{"origin":"%x","size":%d,"root":"%x"}]}`, p.domain, p.origin.Hash(),
 		size, root[:4])
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, node+"/hint", bytes.NewReader([]byte(body)))

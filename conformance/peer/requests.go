@@ -3,6 +3,7 @@ package peer
 import (
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,7 @@ func (p *Peer) Change(change func() error) error {
 	defer p.changing.Unlock()
 	p.mu.Lock()
 	clear(p.callers)
+	p.revealed = nil
 	p.mu.Unlock()
 	return change()
 }
@@ -48,6 +50,13 @@ func showsCheckpoint(path string) bool {
 	return path == "/log/checkpoint" || path == headsPath || path == "/log/tail"
 }
 
+// addCaller counts a request for [Peer.Callers]. The caller holds mu.
+func (p *Peer) addCaller(r *http.Request) {
+	if address, _, _ := net.SplitHostPort(r.RemoteAddr); len(p.callers) < maxCounted {
+		p.callers[call{address, r.URL.Path}] = true
+	}
+}
+
 // viewOf returns what a client gets, and counts the request.
 func (p *Peer) viewOf(r *http.Request) (shown *log, told *misbehaviour, descriptor []byte) {
 	caller, _, _ := net.SplitHostPort(r.RemoteAddr)
@@ -58,10 +67,13 @@ func (p *Peer) viewOf(r *http.Request) (shown *log, told *misbehaviour, descript
 	if _, known := p.requests[r.URL.Path]; known || len(p.requests) < maxCounted {
 		p.requests[r.URL.Path]++
 	}
-	if len(p.callers) < maxCounted {
-		p.callers[call{caller, r.URL.Path}] = true
+	if p.misbehaviour == nil || p.misbehaviour.countedLate != r.URL.Path {
+		p.addCaller(r)
 	}
 	shown = p.log
+	if p.revealed != nil && showsCheckpoint(r.URL.Path) && slices.Contains(p.hiddenFrom, caller) {
+		shown = p.revealed
+	}
 	if p.other != nil {
 		if p.first == "" && strings.HasPrefix(r.URL.Path, "/log/") {
 			p.first = caller

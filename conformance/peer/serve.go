@@ -34,6 +34,11 @@ func (p *Peer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r, _ = belowLog(r, p.origin)
 	shown, told, descriptor := p.viewOf(r)
 	if told != nil && told.serve != nil && told.serve(w, r) {
+		if told.countedLate == r.URL.Path {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.addCaller(r)
+		}
 		return
 	}
 	if told != nil && told.gzipped && r.URL.Path != wellKnown {
