@@ -145,7 +145,7 @@ func (c *Cluster) serveCommands() (*commandServer, error) {
 	c.state.Control = path
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.running.Go(s.accept)
-	return s, nil
+	return s, s.serveGuests()
 }
 
 func (s *commandServer) accept() {

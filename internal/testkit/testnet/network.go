@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/netip"
 	"strings"
@@ -50,6 +51,7 @@ type published struct {
 	domain Domain
 	zone   zone
 	counts Counts
+	guest  net.Conn // of the Guest that published it; nil: the owner did
 }
 
 // Start listens, and answers until Close.
@@ -134,16 +136,21 @@ func (n *Network) Publish(name string, d Domain) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.put(p)
+	return nil
+}
+
+// put puts a domain in force, with the counts of the one that it replaces. Its caller holds mu.
+func (n *Network) put(p *published) {
 	if before := n.domains[p.name]; before != nil {
 		p.counts = before.counts
 	}
 	n.domains[p.name] = p
 	n.serial++
-	return nil
 }
 
-// Replace puts domains in force in place of all that was published, in one step. Serial becomes
-// that of the SOA records. An error changes nothing.
+// Replace puts domains in force in place of all that was published, in one step, but keeps the other
+// domains of guests. Serial becomes that of the SOA records. An error changes nothing.
 func (n *Network) Replace(serial uint32, domains map[string]Domain) error {
 	next := make(map[string]*published, len(domains))
 	for name, d := range domains {
@@ -155,6 +162,11 @@ func (n *Network) Replace(serial uint32, domains map[string]Domain) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	for name, p := range n.domains {
+		if p.guest != nil && next[name] == nil {
+			next[name] = p
+		}
+	}
 	n.domains, n.serial = next, serial
 	return nil
 }

@@ -59,7 +59,7 @@ type Key struct {
 	Algorithm   string   // "": Ed25519
 	Channels    []string // nil: both
 	// Created and Expires are the members' JSON values in the document; nil leaves them out.
-	Created, Expires json.RawMessage
+	Created, Expires json.RawMessage `json:",omitzero"`
 }
 
 // Document is an HTTP answer.
