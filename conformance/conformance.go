@@ -11,7 +11,9 @@
 //     that the list stays short;
 //   - a MAY is a choice, and the report says which the target made;
 //   - a case that needs something that the target does not offer is skipped, and the report names
-//     the need.
+//     the need;
+//   - a case whose preparation fails could not be tested. It counts as skipped, even if it is an
+//     expected failure, and the run then cannot end in the verdict that the target conforms.
 package conformance
 
 import (
@@ -70,7 +72,7 @@ type Status string
 const (
 	Pass            Status = "pass"
 	Fail            Status = "fail"
-	Skip            Status = "skip"             // see Finding.Skipped
+	Skip            Status = "skip"             // see Finding.Skipped and Finding.Untested
 	ExpectedFailure Status = "expected-failure" // see Outcome.Reason
 	UnexpectedPass  Status = "unexpected-pass"  // listed as an expected failure, and passed
 	Choice          Status = "choice"           // of a MAY: see Finding.Choice

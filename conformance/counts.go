@@ -47,6 +47,17 @@ func (r *Result) Counts() Counts {
 	return r.count(func(*cases.Case) bool { return true })
 }
 
+// Untested counts the skipped cases that could not be tested because their preparation failed.
+func (r *Result) Untested() int {
+	untested := 0
+	for i := range r.Outcomes {
+		if r.Outcomes[i].Finding.Untested {
+			untested++
+		}
+	}
+	return untested
+}
+
 // LevelCounts are the counts of one level.
 type LevelCounts struct {
 	Level cases.Level
@@ -88,7 +99,7 @@ func (r *Result) count(which func(*cases.Case) bool) Counts {
 const (
 	CodeConforms   = 0 // no MUST and no SHOULD failed
 	CodeMustFailed = 1 // a MUST failed, an expected failure passed, or the target broke down
-	CodeUnfinished = 3 // the run ended early, or nothing was tested
+	CodeUnfinished = 3 // the run ended early, a case could not be tested, or nothing was tested
 	CodeShouldOnly = 4 // only SHOULDs failed
 )
 
@@ -109,6 +120,9 @@ func (r *Result) Code() int {
 		case o.Status == Fail && o.Case.Requirement.Level == cases.Should:
 			code = CodeShouldOnly
 		}
+	}
+	if r.Untested() > 0 {
+		return CodeUnfinished
 	}
 	return code
 }

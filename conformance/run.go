@@ -180,7 +180,7 @@ func (r *run) notify(e Event) {
 // when there are too many. Failures of the suite itself, without a request to the target, are
 // ignored.
 func (r *run) countSilence(f *cases.Finding) {
-	if f.Skipped != "" {
+	if f.Skipped != "" && !f.Untested {
 		return
 	}
 	unanswered := 0
@@ -272,7 +272,9 @@ func (r *run) evaluate(ctx context.Context, c *cases.Case) cases.Finding {
 	}
 	switch {
 	case ctx.Err() != nil && !finding.Passed && finding.Skipped == "":
-		finding.Skipped = whyStopped(ctx)
+		finding.Skipped, finding.Untested = whyStopped(ctx), false
+	case finding.Untested:
+		finding.Skipped = "could not be tested, because " + finding.Cause
 	case within.Err() != nil && !finding.Passed && finding.Skipped == "" && finding.Message == "":
 		finding.Message = fmt.Sprintf("the case did not end within %v", r.CaseTimeout)
 	}

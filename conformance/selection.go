@@ -42,8 +42,10 @@ func (r *Result) Tally(level cases.Level) Tally {
 }
 
 // Conforms reports whether the target passed every MUST and SHOULD that was tested, at least one
-// was, and the run finished. Expected failures count here, unlike in the exit code ([Result.Code]).
+// was, the run finished, and no case was left untested by its preparation. Expected failures count
+// here, unlike in the exit code ([Result.Code]).
 func (r *Result) Conforms() bool {
 	must, should := r.Tally(cases.Must), r.Tally(cases.Should)
-	return r.Broke == "" && !r.Interrupted && must.Failed+should.Failed == 0 && must.Ran+should.Ran > 0
+	finished := r.Broke == "" && !r.Interrupted && r.Untested() == 0
+	return finished && must.Failed+should.Failed == 0 && must.Ran+should.Ran > 0
 }

@@ -188,6 +188,9 @@ const (
 	NeedAddresses Need = "addresses" // requests from several client addresses
 	NeedAccounts  Need = "accounts"  // nodes at which people log in, and whose mails the suite reads
 	NeedPartners  Need = "partners"  // nodes with organisations, events and audit, and the plan "conformance"
+	// NeedDefaults is that nodes limit their clients, cache keys and avoid loopback addresses, as they do
+	// by default. The nodes of a cluster for development do not.
+	NeedDefaults Need = "defaults"
 	// NeedPrivateAddresses is the user's consent to lead nodes to private and link-local addresses.
 	// A node that fails such a case connects to whichever machine has that address in its network.
 	NeedPrivateAddresses Need = "private-addresses"
@@ -197,7 +200,7 @@ const (
 func Needs() []Need {
 	return []Need{
 		NeedNames, NeedNodes2, NeedNodes3, NeedOperator, NeedIssuer, NeedPeer, NeedFaults, NeedAddresses, NeedAccounts,
-		NeedPartners, NeedPrivateAddresses,
+		NeedPartners, NeedDefaults, NeedPrivateAddresses,
 	}
 }
 
@@ -209,6 +212,12 @@ type Finding struct {
 	Choice    string     // of a [May]: what the target does
 	Exchanges []Exchange // in order of time
 	Duration  time.Duration
+	// Untested means that a step failed which only prepares the case, so that nothing is known about
+	// its rule. Message says which step that was.
+	Untested bool
+	// Cause says what a failed step did not get, in the same words for all cases that share it. It may
+	// be empty unless Untested is set.
+	Cause string
 }
 
 // Exchange is one request and its answer, or one run of a program.

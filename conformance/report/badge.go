@@ -63,6 +63,8 @@ func badge(r *conformance.Result) (value, colour string) {
 		return "broke down", red
 	case must.Failed > 0:
 		return fmt.Sprintf("MUST %d failed", must.Failed), red
+	case r.Untested() > 0:
+		return fmt.Sprintf("%d could not be tested", r.Untested()), grey
 	case should.Failed > 0:
 		return fmt.Sprintf("SHOULD %d failed", should.Failed), amber
 	case r.Interrupted:

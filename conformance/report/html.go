@@ -34,8 +34,9 @@ type page struct {
 	Target, Verdict, Class string // Class: "good", "some", "bad" or "none", for the colour
 	Facts                  []string
 	Levels                 []level
-	Rules                  []rule // that failed
-	Failed                 []card // and unexpected passes
+	Causes                 []pageCause // of cases that could not be tested
+	Rules                  []rule      // that failed
+	Failed                 []card      // and unexpected passes
 	Expected, Choices      []card
 	Skips, NotRun          []skipped
 	Sections               []pageSection
@@ -47,6 +48,13 @@ type page struct {
 type rule struct {
 	Level, Words, Source string
 	Cards                []card
+}
+
+// pageCause is a cause with the cases that it has kept from being tested, and the failures that it may
+// explain.
+type pageCause struct {
+	Text             string
+	Untested, Failed []card
 }
 
 type level struct {
@@ -110,6 +118,9 @@ func newPage(r *conformance.Result) *page {
 		p.cards(withStatus(r, conformance.UnexpectedPass))...)
 	for i := range view.Failed[:min(len(view.Failed), openFailures)] {
 		view.Failed[i].Open = true
+	}
+	for _, c := range causes(r) {
+		view.Causes = append(view.Causes, pageCause{visibleLine(c.Text), p.cards(c.Untested), p.cards(c.Failed)})
 	}
 	view.Expected = p.cards(withStatus(r, conformance.ExpectedFailure))
 	view.Choices = p.cards(withStatus(r, conformance.Choice))
@@ -179,7 +190,7 @@ func (p *pager) cards(outcomes []*conformance.Outcome) []card {
 		c := newCard(o)
 		if c.Shown = p.shown[o]; !c.Shown {
 			c.Exchanges, c.Before = p.exchanges(o)
-			if isDetailed(o.Status) {
+			if isDetailed(o.Status) || o.Finding.Untested {
 				c.Keys, c.Repeat = shown(keys(o.Case), messageBytes, 1), repeat(p.result, o.Case)
 			}
 			p.shown[o] = true
@@ -201,6 +212,9 @@ var statusWords = map[conformance.Status][2]string{
 
 func newCard(o *conformance.Outcome) card {
 	c, f, word := o.Case, &o.Finding, statusWords[o.Status]
+	if f.Untested {
+		word = [2]string{"not tested", "some"}
+	}
 	short := func(text string) string { return shown(text, messageBytes, messageBytes) }
 	return card{
 		ID: visibleLine(c.ID), Anchor: anchor(c.ID), Title: short(c.Title), Level: string(c.Requirement.Level),

@@ -25,6 +25,10 @@ import (
 // "unexpected-pass", "choice"), section, case (the content of its file), message, skipped, choice,
 // reason (of an expected failure), tookMs, and exchanges. An exchange is what, atMs, unanswered,
 // and sent and received as text, or sentBase64 and receivedBase64 if they are not UTF-8.
+//
+// A case that could not be tested has the status "skip" and untested: true. If there are such cases,
+// causes groups them, with the most frequent cause first: {cause, untested (IDs), failed (the IDs of
+// failures that it may explain)}.
 const Shape = "mir-conformance-report/1"
 
 type jsonReport struct {
@@ -42,7 +46,14 @@ type jsonReport struct {
 	Selection   jsonSelection `json:"selection"`
 	Verdict     jsonVerdict   `json:"verdict"`
 	Counts      jsonAllCounts `json:"counts"`
+	Causes      []jsonCause   `json:"causes,omitempty"`
 	Outcomes    []jsonOutcome `json:"outcomes"`
+}
+
+type jsonCause struct {
+	Cause    string   `json:"cause"`
+	Untested []string `json:"untested"`
+	Failed   []string `json:"failed,omitempty"`
 }
 
 type jsonSelection struct {
@@ -80,6 +91,7 @@ type jsonOutcome struct {
 	Case      *cases.Case        `json:"case"`
 	Message   string             `json:"message,omitempty"`
 	Skipped   string             `json:"skipped,omitempty"`
+	Untested  bool               `json:"untested,omitempty"`
 	Choice    string             `json:"choice,omitempty"`
 	Reason    string             `json:"reason,omitempty"`
 	TookMs    float64            `json:"tookMs"`
@@ -110,6 +122,9 @@ func writeJSON(w io.Writer, r *conformance.Result) error {
 	}
 	for _, l := range r.CountsByLevel() {
 		report.Counts.ByLevel[l.Level] = inJSON(l.Counts)
+	}
+	for _, c := range causes(r) {
+		report.Causes = append(report.Causes, jsonCause{c.Text, idsOf(c.Untested), idsOf(c.Failed)})
 	}
 	for _, s := range sections(r) {
 		report.Counts.BySection[s.Name] = inJSON(s.Counts)
@@ -144,7 +159,7 @@ func outcomeJSON(o *conformance.Outcome) jsonOutcome {
 	f := &o.Finding
 	out := jsonOutcome{
 		Status: o.Status, Section: o.Case.Section(), Case: o.Case, Message: f.Message, Skipped: f.Skipped,
-		Choice: f.Choice, Reason: o.Reason, TookMs: milliseconds(f.Duration),
+		Untested: f.Untested, Choice: f.Choice, Reason: o.Reason, TookMs: milliseconds(f.Duration),
 	}
 	for i := range f.Exchanges {
 		e := &f.Exchanges[i]

@@ -130,6 +130,8 @@ func unfinished(r *conformance.Result) string {
 		return "the target broke down: " + r.Broke
 	case r.Interrupted:
 		return "not finished, " + cmp.Or(r.Stopped, "the run was interrupted")
+	case r.Untested() > 0:
+		return untested(r)
 	case r.Counts().Ran() == 0:
 		return "nothing was tested"
 	}
@@ -143,6 +145,9 @@ func junitOf(r *conformance.Result, o *conformance.Outcome) junitCase {
 	switch o.Status {
 	case conformance.Skip:
 		c.Skipped = &junitSkipped{visibleLine(f.Skipped)}
+		if f.Untested {
+			c.SystemOut = details(r, o)
+		}
 	case conformance.ExpectedFailure:
 		c.Skipped = &junitSkipped{"failed, and listed as known: " + visibleLine(o.Reason)}
 		c.SystemOut = details(r, o)

@@ -23,12 +23,13 @@ const (
 // textWidth is where text is wrapped.
 const textWidth = 100
 
-// writeText writes the report for a terminal: failures first, and the verdict last, where it stays
-// visible.
+// writeText writes the report for a terminal: the causes of untested cases first, then the failures,
+// and the verdict last, where it stays visible.
 func writeText(w io.Writer, r *conformance.Result) error {
 	t := &textReport{w: bufio.NewWriter(w), r: r}
 	t.line("MIR conformance: %s", visibleLine(r.Target))
 	t.line("%s", strings.Join(facts(r), " · "))
+	t.causes()
 	t.failures("Failed", conformance.Fail)
 	t.brief("Passed, though listed as expected failures", conformance.UnexpectedPass,
 		func(o *conformance.Outcome) string { return "listed: " + o.Reason })
@@ -152,13 +153,36 @@ func (t *textReport) skipped(title string, list []skipped) {
 	t.line("\n%s (%d)", title, all)
 	for _, s := range list {
 		t.line("\n  %s: %s", count(len(s.IDs), "case"), visibleLine(s.Reason))
-		ids := s.IDs
-		more := ""
-		if len(ids) > textIDs {
-			more = fmt.Sprintf(" and %d more", len(ids)-textIDs)
-			ids = ids[:textIDs]
+		t.labelled("", someIDs(s.IDs))
+	}
+}
+
+// someIDs lists the first IDs, and counts the others.
+func someIDs(ids []string) string {
+	if len(ids) <= textIDs {
+		return strings.Join(ids, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(ids[:textIDs], ", "), len(ids)-textIDs)
+}
+
+// causes writes each cause of untested cases once, with one of these cases as an example.
+func (t *textReport) causes() {
+	all := causes(t.r)
+	if len(all) == 0 {
+		return
+	}
+	t.line("\nCould not be tested (%d)", t.r.Untested())
+	for _, c := range all {
+		t.line("\n  %s, because %s", count(len(c.Untested), "case"), visibleLine(c.Text))
+		t.labelled("", someIDs(idsOf(c.Untested)))
+		if len(c.Failed) > 0 {
+			t.labelled("", "The same cause may explain why these failed: "+someIDs(idsOf(c.Failed)))
 		}
-		t.labelled("", strings.Join(ids, ", ")+more)
+		example := c.Untested[0]
+		t.labelled("found: ", example.Case.ID+", "+shown(example.Finding.Message, textBytes, textLines))
+		if again := repeat(t.r, example.Case); again != "" {
+			t.line("        repeat: %s", again)
+		}
 	}
 }
 

@@ -29,6 +29,8 @@ func verdictOf(r *conformance.Result) string {
 	case r.Interrupted:
 		return fmt.Sprintf("not finished, %s; so far, %s", cmp.Or(r.Stopped, "the run was interrupted"),
 			soFar(r, fails)) + notes(r)
+	case r.Untested() > 0 && must.Failed == 0:
+		return "no verdict: " + soFar(r, fails) + notes(r)
 	case must.Ran+should.Ran == 0:
 		return "no MUST or SHOULD requirement was tested" + notes(r)
 	case must.Failed > 0:
@@ -92,6 +94,9 @@ func countFailed(t conformance.Tally, level, verb string) string {
 // notes are what a verdict must mention: cases that did not run, and unexpected passes.
 func notes(r *conformance.Result) string {
 	var got strings.Builder
+	if why := untested(r); why != "" {
+		got.WriteString("; " + why)
+	}
 	unreached := 0
 	for i := range r.Outcomes {
 		if r.NotReached(&r.Outcomes[i]) {
@@ -102,7 +107,7 @@ func notes(r *conformance.Result) string {
 	for _, more := range []struct {
 		n    int
 		what string
-	}{{unreached, "not run"}, {counts.Skip - unreached, "skipped"}, {counts.UnexpectedPass,
+	}{{unreached, "not run"}, {counts.Skip - unreached - r.Untested(), "skipped"}, {counts.UnexpectedPass,
 		"passed though listed: take " + pick(counts.UnexpectedPass, "it", "them") +
 			" off the list of expected failures"}} {
 		if more.n > 0 {
@@ -190,11 +195,11 @@ type skipped struct {
 }
 
 // skips groups the skipped cases by reason, the most frequent first; if reached is false, the cases
-// that the run did not reach instead.
+// that the run did not reach instead. Cases that could not be tested are left to causes.
 func skips(r *conformance.Result, reached bool) []skipped {
 	var list []skipped
 	for _, o := range withStatus(r, conformance.Skip) {
-		if r.NotReached(o) == reached {
+		if r.NotReached(o) == reached || o.Finding.Untested {
 			continue
 		}
 		i := slices.IndexFunc(list, func(s skipped) bool { return s.Reason == o.Finding.Skipped })

@@ -37,7 +37,11 @@ func (e *expectation) check(a *answer) error {
 	if len(wrong) == 0 {
 		return nil
 	}
-	return errors.New(strings.Join(wrong, "; ") + a.lastOutput())
+	err := errors.New(strings.Join(wrong, "; ") + a.lastOutput())
+	if forbids := (expectation{Lacks: e.Lacks, Absent: e.Absent}); len(forbids.faults(a)) > 0 {
+		return forbiddenError{err}
+	}
+	return err
 }
 
 // lastOutput quotes the beginning of an answer for an error.

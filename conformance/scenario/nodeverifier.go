@@ -46,7 +46,10 @@ func (v nodeVerifier) Verify(ctx context.Context, c *cases.Case) (found cases.Fi
 		w.secrets.clean(&found)
 	}()
 	if err := p.publishVerdict(c.Verdict); err != nil {
-		return cases.Finding{Message: "publish the domain's keys: " + err.Error()}
+		return cases.Finding{
+			Message: "publish the domain's keys: " + err.Error(), Untested: true,
+			Cause: "the suite cannot publish a domain's keys",
+		}
 	}
 	node := w.Nodes[nodeOf(c.ID, len(w.Nodes))]
 	got, a, err := p.verdict(ctx, node, c.Verdict)

@@ -115,11 +115,12 @@ func TestNodeVerifier(t *testing.T) {
 func TestNodeVerifierPublishes(t *testing.T) {
 	node := registry{result: cases.Accept, kept: map[string]string{}}
 	w := testWorld(t, 1, node.ServeHTTP)
-	var err error
-	if w.Names, err = testnet.Start(testnet.Options{Suffix: w.Suffix}); err != nil {
+	network, err := testnet.Start(testnet.Options{Suffix: w.Suffix})
+	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = w.Names.Close() })
+	t.Cleanup(func() { _ = network.Close() })
+	w.Names = network
 	c := &cases.Case{ID: "time/options", Kind: cases.KindVerdict, Verdict: &cases.VerdictInput{Domain: "shop.suite.test", Claim: `{}`, Keys: json.RawMessage(`{"keys":[]}`),
 		Options: &cases.VerdictOptions{MaxAge: "24h", ExpectDomain: "shop.suite.test", NoExpiredKeys: true}, Expect: cases.Verdict{Result: cases.Accept}}}
 	if found := w.NodeVerifier().Verify(t.Context(), c); !found.Passed {

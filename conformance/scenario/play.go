@@ -35,15 +35,18 @@ type play struct {
 	each      int                          // the node of "each"; 0: none
 	choice    string
 	exchanges exchanges
-	broken    []broken  // faults that are not ended yet
-	cleanups  []func()  // run when the case has ended, in reverse order
-	revokeBy  time.Time // the deadline for revoking its API keys; zero before
+	broken    []broken                      // faults that are not ended yet
+	cleanups  []func()                      // run when the case has ended, in reverse order
+	sources   map[int]bool                  // where the case has put records: see noteSource
+	hidden    []func(context.Context) error // each reveals entries to the reference nodes
+	revokeBy  time.Time                     // the deadline for revoking its API keys; zero before
 }
 
 func newPlay(w *World, c *cases.Case) *play {
 	return &play{
 		world: w, c: c, unique: w.uniqueOf(c), vars: map[string]any{}, domainKey: map[string]string{},
 		browsers:  map[string]map[string]string{},
+		sources:   map[int]bool{},
 		exchanges: exchanges{started: w.Now(), now: w.Now},
 	}
 }
@@ -55,18 +58,32 @@ func (p *play) end() {
 	}
 }
 
-// step runs one step with its repetitions.
+// step runs one step with its repetitions. After an error, p.each is the node at which it failed.
 func (p *play) step(ctx context.Context, s step) error {
 	if s.common.Each == "" {
-		return p.within(ctx, s)
+		return p.atNode(ctx, s)
 	}
-	defer func() { p.each = 0 }()
 	for n := range p.world.Nodes {
 		p.each = n + 1
-		if err := p.within(ctx, s); err != nil {
+		if err := p.atNode(ctx, s); err != nil {
 			return fmt.Errorf("node %d: %w", n+1, err)
 		}
 	}
+	p.each = 0
+	return nil
+}
+
+// atNode runs a step for one node.
+func (p *play) atNode(ctx context.Context, s step) error {
+	if len(p.hidden) > 0 && p.needsReferenceNodes(&s) {
+		if err := p.endHeadStart(ctx); err != nil {
+			return err
+		}
+	}
+	if err := p.within(ctx, s); err != nil {
+		return err
+	}
+	p.noteSource(&s)
 	return nil
 }
 

@@ -188,11 +188,12 @@ func TestNeeds(t *testing.T) {
 
 func TestClaims(t *testing.T) {
 	w := testWorld(t, 1, mirror)
-	var err error
-	if w.Names, err = testnet.Start(testnet.Options{Suffix: w.Suffix}); err != nil {
+	network, err := testnet.Start(testnet.Options{Suffix: w.Suffix})
+	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = w.Names.Close() })
+	t.Cleanup(func() { _ = network.Close() })
+	w.Names = network
 	found := passes(t, w,
 		`{"publish":{"domain":"d1","keys":[{"key":"beta","created":"${now-1h}"}]}}`,
 		`{"claim":{"as":"c1","domain":"d1","set":{"type":"mir.account.created"}}}`, `{"request":{"body":"${c1}"},"save":{"sent":"body"}}`,

@@ -174,8 +174,9 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 		}
 	}
 	_, known := p.vars[args.As]
-	if err := played.Change(func() error { return p.changePeer(played, args, known) }); err != nil {
-		return fmt.Errorf("%w: the peer %s: %w", errSteps, played.Domain(), err)
+	seeing, err := p.changeWithHeadStart(ctx, played, args, func() error { return p.changePeer(played, args, known) })
+	if err != nil {
+		return err
 	}
 	hash := hashOf(played.Origin())
 	parts := map[string]string{
@@ -199,8 +200,8 @@ func playPeer(ctx context.Context, p *play, args *peerArgs) error {
 	if args.Quiet {
 		return nil
 	}
-	for _, node := range p.world.Nodes {
-		if err := played.Hint(ctx, recorder{p}, node.URL, args.Hinted); err != nil {
+	for _, node := range seeing {
+		if err := played.Hint(ctx, recorder{p}, node, args.Hinted); err != nil {
 			return fmt.Errorf("a hint: %w", err)
 		}
 	}

@@ -15,7 +15,19 @@
 //	"limited": true        The step tests a 429, so the suite must not wait and try again.
 //	"orSkip": "reason"     With "within": skip the case for this reason if the time runs out.
 //	                       Use it to wait for something that a node need not do.
+//	"prepares": false      Say whether the step only prepares the case, where the rule below
+//	                       would decide wrongly.
 //	"note": "text"         Explain the step to people who read the case.
+//
+// If a step fails that only prepares the case, the result is "could not be tested". These steps prepare:
+//
+//   - those that check nothing, such as "publish", "issuer" and "peer";
+//   - "request", "asked", "looked" and "mails" with "within";
+//   - those four verbs without "within", if they write or save something, expect only a status, and
+//     come before any step that tests the rule.
+//
+// A step that expects a refusal always tests the rule, and so does the last step that checks anything.
+// An answer that violates "lacks" or "absent" fails the case in any step.
 //
 // Any string in a step may contain templates, which are replaced when the step runs:
 //
@@ -79,6 +91,9 @@ type NodeAddress struct {
 	URL      string // of its public listener, without a final slash
 	Operator string // URL of its operator's listener; "" if that cannot be reached
 	Domain   string // "" if it has none, or it is not known
+	// ReferenceAddress is set for a node that is not under test, but keeps the others company. It is
+	// the IP address from which that node connects to its peers.
+	ReferenceAddress string
 }
 
 // Identity is an issuer that the suite was given, for nodes where it cannot make its own.
@@ -91,7 +106,7 @@ type Identity struct {
 // changed later. Safe for concurrent use.
 type World struct {
 	Nodes  []NodeAddress      // numbered from 1 in steps
-	Names  *testnet.Network   // the network that the nodes use; nil: they use another
+	Names  testnet.Names      // the network that the nodes use; nil: they use another
 	Suffix string             // the domain above those of cases
 	Seed   string             // of the suite's keys
 	Issuer *Identity          // nil: issuers are made through the operator's listener
@@ -104,6 +119,8 @@ type World struct {
 	// Partners says that the nodes have organisations and events, and that the plan "conformance" allows
 	// two look-ups a day.
 	Partners bool
+	// Defaults says that the nodes limit clients, cache keys and avoid loopback, as they do by default.
+	Defaults bool
 	// PrivateAddresses allows the cases that lead nodes to private and link-local addresses.
 	PrivateAddresses bool
 	// Addresses is a prefix of this machine's addresses for requests. Each case has its own, so
@@ -157,6 +174,7 @@ func (w *World) unmet(need cases.Need) string {
 		cases.NeedAccounts: {w.Mails != nil,
 			"the nodes have no accounts for people whose emails the suite could read"},
 		cases.NeedPartners: {w.Partners, "the nodes have no organisations, events and plans that the suite knows"},
+		cases.NeedDefaults: {w.Defaults, "the nodes have the lenient settings of a cluster for development"},
 
 		cases.NeedPrivateAddresses: {w.PrivateAddresses, "the suite may not lead nodes to private addresses"},
 	}
@@ -187,17 +205,24 @@ func (w *World) Play(ctx context.Context, c *cases.Case) (found cases.Finding) {
 		found.Exchanges, found.Choice, found.Duration = p.exchanges.list(), p.choice, w.Now().Sub(started)
 		w.secrets.clean(&found)
 	}()
+	steps := make([]step, len(c.Steps))
 	for i, raw := range c.Steps {
-		s, err := parseStep(raw)
-		if err != nil {
+		var err error
+		if steps[i], err = parseStep(raw); err != nil {
 			return cases.Finding{Message: fmt.Sprintf("step %d: %v", i+1, err)}
 		}
+	}
+	markPreparation(steps)
+	for i, s := range steps {
 		p.exchanges.setRoute("")
 		if err := p.step(ctx, s); err != nil {
 			if why, skip := errors.AsType[skipError](err); skip {
 				return cases.Finding{Skipped: string(why)}
 			}
-			return cases.Finding{Message: fmt.Sprintf("step %d (%s): %v", i+1, s.verb, p.exchanges.withRoute(err))}
+			return cases.Finding{
+				Message:  fmt.Sprintf("step %d (%s): %v", i+1, s.verb, p.exchanges.withRoute(err)),
+				Untested: s.onlyPrepared(err), Cause: p.causeOf(&s, err),
+			}
 		}
 	}
 	return cases.Finding{Passed: true}

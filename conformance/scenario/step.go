@@ -33,23 +33,26 @@ type step struct {
 	verb   string
 	args   json.RawMessage
 	common common
+	// prepares means that the step does not test the rule of its case: see markPreparation.
+	prepares bool
 }
 
 // common are the members of every step.
 type common struct {
-	Within  string            `json:"within,omitzero"`
-	Each    string            `json:"each,omitzero"`
-	Times   int               `json:"times,omitzero"`
-	Save    map[string]string `json:"save,omitzero"`
-	Expect  *expectation      `json:"expect,omitzero"`
-	Limited bool              `json:"limited,omitzero"`
-	OrSkip  string            `json:"orSkip,omitzero"`
-	Note    string            `json:"note,omitzero"` // unless note is the verb
+	Within   string            `json:"within,omitzero"`
+	Each     string            `json:"each,omitzero"`
+	Times    int               `json:"times,omitzero"`
+	Save     map[string]string `json:"save,omitzero"`
+	Expect   *expectation      `json:"expect,omitzero"`
+	Limited  bool              `json:"limited,omitzero"`
+	OrSkip   string            `json:"orSkip,omitzero"`
+	Prepares *bool             `json:"prepares,omitzero"`
+	Note     string            `json:"note,omitzero"` // unless note is the verb
 }
 
 // commonMembers are their names.
 func commonMembers() []string {
-	return []string{"within", "each", "times", "save", "expect", "limited", "orSkip", "note"}
+	return []string{"within", "each", "times", "save", "expect", "limited", "orSkip", "prepares", "note"}
 }
 
 // parseStep reads a step, and finds its verb. In a step with a note alone, "note" is the verb.

@@ -132,6 +132,7 @@ func runSuite(t *testing.T, args ...string) run {
 	var report struct {
 		Outcomes []struct {
 			Status, Message string
+			Untested        bool
 			Case            struct{ ID string }
 		}
 	}
@@ -140,7 +141,7 @@ func runSuite(t *testing.T, args ...string) run {
 	}
 	for _, o := range report.Outcomes {
 		got.statuses[o.Case.ID] = o.Status
-		if o.Status == "fail" {
+		if o.Status == "fail" || o.Untested {
 			got.failures = append(got.failures, o.Case.ID+": "+o.Message)
 		}
 	}

@@ -68,7 +68,7 @@ func (t *clusterTarget) kinds() []cases.Kind {
 }
 
 func (t *clusterTarget) offers() []cases.Need {
-	offers := []cases.Need{cases.NeedNames, cases.NeedOperator, cases.NeedIssuer}
+	offers := []cases.Need{cases.NeedNames, cases.NeedOperator, cases.NeedIssuer, cases.NeedDefaults}
 	if t.run.cluster >= 2 {
 		offers = append(offers, cases.NeedNodes2, cases.NeedPeer)
 	}
@@ -302,9 +302,14 @@ func (up *testCluster) world() *scenario.World {
 	w := &scenario.World{
 		Names: up.names, Suffix: up.run.suffix, Seed: up.run.seed, Addresses: clientAddresses(),
 		KeysKept: clusterKeysKept, Partners: up.partners, PrivateAddresses: up.run.privateAddresses,
+		Defaults: true,
 	}
-	for _, n := range up.cluster.State().Nodes {
-		w.Nodes = append(w.Nodes, scenario.NodeAddress{URL: n.URL, Operator: n.Operator, Domain: n.Domain})
+	for i, n := range up.cluster.State().Nodes {
+		address := scenario.NodeAddress{URL: n.URL, Operator: n.Operator, Domain: n.Domain}
+		if up.run.programNodes > 0 && i >= up.run.programNodes {
+			address.ReferenceAddress = n.Source
+		}
+		w.Nodes = append(w.Nodes, address)
 	}
 	if up.accounts {
 		w.Mails = up.mails

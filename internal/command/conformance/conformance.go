@@ -41,6 +41,7 @@ type conformanceRun struct {
 	chosen                      string // the target's flag
 	flags                       string // that a run of a single case needs too: see repeatedFlags
 	cluster                     int
+	attach                      string // the folder of a running cluster
 	program                     string
 	programNodes                int    // 0: all
 	nodeFlags                   string // of that program: see nodeFlagsOf
@@ -72,6 +73,7 @@ func NewCommand() *cobra.Command {
 		Long: "Runs the cases of the conformance suite against a target and reports which of the protocol's\n" +
 			"requirements it meets. The target is a black box:\n\n" +
 			"  --cluster N      nodes that the suite starts on this machine (the default, with 3)\n" +
+			"  --attach DIR     the running mir cluster that has this folder\n" +
 			"  --node URL       running nodes; with --dns-listen and --https-listen the suite serves the domains " +
 			"that they look up\n" +
 			"  --verifier CMD   a program that verifies the claim on its standard input; {keys} in CMD becomes the " +
@@ -82,7 +84,8 @@ func NewCommand() *cobra.Command {
 			"Progress goes to standard error, the report to standard output or to --out.\n\n" +
 			"Exit code 0: no MUST and no SHOULD failed. 1: a MUST failed, or a case passed that is expected to\n" +
 			"fail. 4: only SHOULDs failed. 2: misuse. 3: the target was not reached or stopped answering, the run\n" +
-			"was interrupted or timed out, or nothing was tested; the report of what ran is still written.",
+			"was interrupted or timed out, a case could not be tested, or nothing was tested; the report of what ran\n" +
+			"is still written.",
 		Example: "  mir conformance\n" +
 			"  mir conformance --node https://node.example --only registry\n" +
 			"  mir conformance --verifier \"node verify.js {keys}\" --format html --out report.html",
@@ -112,6 +115,8 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.BoolVar(&r.split, "split", false,
 		"split the cases among several small clusters, which start one after the other with new data "+
 			"(default: true, but false with --program)")
+	f.StringVar(&r.attach, "attach", "",
+		"test the running mir cluster that has this folder, without changing its settings")
 	f.StringSliceVar(&r.nodes, "node", nil, "test the node at this URL; may be repeated for nodes of one federation")
 	f.StringVar(&r.verifier, "verifier", "", "test this verifier: a command line, run once for each case")
 	f.StringVar(&r.signer, "signer", "", "test this signer: a command line, run once for each case")
@@ -155,7 +160,7 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	r.cmd = cmd
 	var targets []string
-	for _, name := range []string{"cluster", "node", "verifier", "signer", "canonical"} {
+	for _, name := range []string{"cluster", "attach", "node", "verifier", "signer", "canonical"} {
 		if cmd.Flags().Changed(name) {
 			targets = append(targets, "--"+name)
 		}
@@ -255,6 +260,8 @@ func (r *conformanceRun) target() (conformanceTarget, error) {
 	switch r.chosen {
 	case "--node":
 		return newNodesTarget(r)
+	case "--attach":
+		return newAttachedTarget(r)
 	case "--cluster":
 		return newClusterTarget(r)
 	}
@@ -334,7 +341,7 @@ func runVerdict(ctx context.Context, result *conformance.Result) error {
 	case result.Interrupted:
 		return cli.Unreachable(cli.WithHint("the run did not finish: "+result.Stopped,
 			"The report has the cases that ran."))
-	case result.Counts().Ran() == 0:
+	case result.Counts().Ran() == 0 && result.Untested() == 0:
 		return cli.Unreachable(cli.WithHint("nothing was tested: all cases were skipped",
 			"The report says what each case needs."))
 	}

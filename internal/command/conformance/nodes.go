@@ -100,12 +100,20 @@ func (t *nodesTarget) kinds() []cases.Kind {
 }
 
 func (t *nodesTarget) offers() []cases.Need {
+	offers := append(t.nodeOffers(), cases.NeedDefaults)
+	if t.run.dnsListen != "" {
+		offers = append(offers, cases.NeedNames)
+	}
+	return offers
+}
+
+// nodeOffers returns the needs that follow from the nodes' addresses and the user's consent.
+func (t *nodesTarget) nodeOffers() []cases.Need {
 	var offers []cases.Need
 	for _, offer := range []struct {
 		need cases.Need
 		is   bool
 	}{
-		{cases.NeedNames, t.run.dnsListen != ""},
 		{cases.NeedNodes2, len(t.nodes) >= 2},
 		{cases.NeedNodes3, len(t.nodes) >= 3},
 		{cases.NeedOperator, t.nodes[0].Operator != ""},
@@ -124,10 +132,8 @@ func (t *nodesTarget) open(
 	ctx context.Context, _ []cases.Case, o *conformance.Options, _ func(error),
 ) (func() error, error) {
 	closeNames := func() error { return nil }
-	world := &scenario.World{
-		Nodes: t.nodes, Suffix: t.run.suffix, Seed: t.run.seed, Issuer: t.issuer, Addresses: t.addresses,
-		PrivateAddresses: t.run.privateAddresses,
-	}
+	world := t.world()
+	world.Defaults = true
 	if t.run.dnsListen != "" {
 		served, err := t.serveNames()
 		if err != nil {
@@ -135,13 +141,29 @@ func (t *nodesTarget) open(
 		}
 		world.Names, closeNames = served, served.Close
 	}
+	if err := t.use(ctx, world, o); err != nil {
+		return nil, errors.Join(err, closeNames())
+	}
+	return func() error { world.Close(); return closeNames() }, nil
+}
+
+// world describes the nodes to scenarios.
+func (t *nodesTarget) world() *scenario.World {
+	return &scenario.World{
+		Nodes: t.nodes, Suffix: t.run.suffix, Seed: t.run.seed, Issuer: t.issuer, Addresses: t.addresses,
+		PrivateAddresses: t.run.privateAddresses,
+	}
+}
+
+// use waits for the nodes, and makes them the target of a run.
+func (t *nodesTarget) use(ctx context.Context, world *scenario.World, o *conformance.Options) error {
 	for _, n := range t.nodes {
 		if err := awaitNode(ctx, n.URL, t.run.wait); err != nil {
-			return nil, errors.Join(err, closeNames())
+			return err
 		}
 	}
 	o.Player, o.Verifier = world, world.NodeVerifier()
-	return func() error { world.Close(); return closeNames() }, nil
+	return nil
 }
 
 // serveNames serves the cases' domains for the nodes, and prints the settings that the nodes need.

@@ -134,7 +134,7 @@ func readRegular(path string, max int64) ([]byte, error) {
 // offer says how a target meets the requirements of cases.
 var offerHints = map[cases.Need]string{
 	cases.NeedNames: "let the suite serve the domains for the node: --dns-listen and --https-listen, or --static; " +
-		"--cluster does it by itself",
+		"--cluster and --attach do it by themselves",
 	cases.NeedNodes2:    "name two nodes of one federation, or --cluster 2",
 	cases.NeedNodes3:    "name three nodes of one federation, or --cluster 3",
 	cases.NeedOperator:  "give the operator's URL with --operator",
@@ -145,6 +145,7 @@ var offerHints = map[cases.Need]string{
 	cases.NeedAccounts:  "only with --cluster, and nodes that have the accounts.* settings: accounts are optional",
 	cases.NeedPartners: "only with --cluster, and nodes that have the issuers.tiers setting: organisations and " +
 		"events are optional",
+	cases.NeedDefaults:         "not with --attach: a cluster lifts the limits, barely caches keys, and allows loopback",
 	cases.NeedPrivateAddresses: "add --" + privateAddressesFlag + ". " + privateAddressesRisk,
 }
 

@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -19,7 +20,8 @@ const (
 )
 
 // caseProgress shows the progress of a run on the error stream: one updated line on a terminal, an
-// occasional line elsewhere. Failures are shown at once, with verbose everything is.
+// occasional line elsewhere. Failures and new causes of untested cases are shown at once, and with
+// verbose everything is.
 type caseProgress struct {
 	out               io.Writer
 	paint             cli.Paint
@@ -27,6 +29,7 @@ type caseProgress struct {
 	began, shown      time.Time
 
 	running         []string // IDs, in the order of their start
+	causes          []string // for which a case could not be tested
 	done, total     int
 	failed, skipped int
 	untold          bool // the note that further failures are not shown was printed
@@ -68,6 +71,9 @@ func (p *caseProgress) caseDone(o *conformance.Outcome) {
 	case conformance.Skip:
 		p.skipped++
 		bom = p.paint.Dim("skip")
+		if o.Finding.Untested {
+			bom = p.paint.Yellow("skip")
+		}
 	case conformance.ExpectedFailure:
 		bom = p.paint.Dim("fail, expected")
 	case conformance.Choice:
@@ -75,7 +81,11 @@ func (p *caseProgress) caseDone(o *conformance.Outcome) {
 	default:
 		bom = p.paint.Green("pass")
 	}
-	if !p.verbose && o.Status != conformance.Fail && o.Status != conformance.UnexpectedPass {
+	firstOfItsCause := o.Finding.Untested && !slices.Contains(p.causes, o.Finding.Cause)
+	if firstOfItsCause {
+		p.causes = append(p.causes, o.Finding.Cause)
+	}
+	if !p.verbose && !firstOfItsCause && o.Status != conformance.Fail && o.Status != conformance.UnexpectedPass {
 		return
 	}
 	if p.failed > maxFailuresShown && !p.verbose {
@@ -91,7 +101,7 @@ func (p *caseProgress) caseDone(o *conformance.Outcome) {
 	if p.verbose && o.Status != conformance.Skip {
 		fmt.Fprintf(p.out, " %s", p.paint.Dim(o.Finding.Duration.Round(time.Millisecond).String()))
 	}
-	if why := o.Finding.Skipped + o.Finding.Message + o.Finding.Choice; why != "" {
+	if why := cmp.Or(o.Finding.Skipped, o.Finding.Message+o.Finding.Choice); why != "" {
 		fmt.Fprintf(p.out, ": %s", cli.Printable(caseText(why)))
 	}
 	fmt.Fprintln(p.out)
