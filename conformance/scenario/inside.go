@@ -29,8 +29,7 @@ type insideArgs struct {
 // everything that the case publishes. The result is that address, and its part outside is the
 // address of the suite's other server, which nodes may connect to.
 func inside(_ context.Context, p *play, args *insideArgs) error {
-	network, own := p.world.Names.(*testnet.Network)
-	if !own || !p.world.Addresses.IsValid() {
+	if p.world.Names == nil || !p.world.Addresses.IsValid() {
 		return errors.New(`there is nowhere to listen: the case lacks "names", "defaults" or "addresses" under needs`)
 	}
 	var failed error
@@ -38,7 +37,7 @@ func inside(_ context.Context, p *play, args *insideArgs) error {
 		sum := sha256.Sum256(fmt.Appendf(nil, "inside %s %s %d", p.unique, args.As, i))
 		b := insidePrefix.Addr().As4()
 		b[2], b[3] = sum[0], min(max(sum[1], 1), 254)
-		listener, err := network.ListenForbidden(netip.AddrFrom4(b))
+		listener, err := p.world.Names.ListenForbidden(netip.AddrFrom4(b))
 		if err == nil {
 			p.cleanups = append(p.cleanups, func() { _ = listener.Close() }) // the case is over
 			outside := p.world.Names.HTTPS().Addr().String()

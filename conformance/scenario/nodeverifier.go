@@ -87,7 +87,7 @@ func nodeOf(id string, n int) int {
 // publishVerdict publishes the key document of the case's domain unchanged, and its valid keys in
 // DNS too.
 func (p *play) publishVerdict(v *cases.VerdictInput) error {
-	if p.world.Names == nil || v.Domain == "" {
+	if p.world.names() == nil || v.Domain == "" {
 		return nil
 	}
 	d := testnet.Domain{TTL: 3600}
@@ -102,7 +102,7 @@ func (p *play) publishVerdict(v *cases.VerdictInput) error {
 			}
 		}
 	}
-	return p.world.Names.Publish(v.Domain, d)
+	return p.world.names().Publish(v.Domain, d)
 }
 
 // verdict is a node's verdict on a claim.

@@ -22,8 +22,8 @@ func (p *play) documentParts(played *peer.Peer) map[string]string {
 		"rootHex":  hex.EncodeToString(root[:]),
 		"leafHex":  hex.EncodeToString(leaf[:]),
 	}
-	if p.world.Names != nil {
-		parts["url"] = fmt.Sprintf("https://%s:%d", played.Domain(), p.world.Names.HTTPS().Port())
+	if p.world.names() != nil {
+		parts["url"] = fmt.Sprintf("https://%s:%d", played.Domain(), p.world.names().HTTPS().Port())
 	}
 	return parts
 }

@@ -94,7 +94,7 @@ type publishDoc struct {
 
 // publish publishes a domain's keys and records, replacing whatever the domain published before.
 func publish(_ context.Context, p *play, args *publishArgs) error {
-	if p.world.Names == nil {
+	if p.world.names() == nil {
 		return errors.New("the nodes do not see the suite's names: the case lacks \"names\" under needs")
 	}
 	name := p.fullName(args.Domain)
@@ -130,7 +130,7 @@ func publish(_ context.Context, p *play, args *publishArgs) error {
 		}
 		d.Documents[path] = *made
 	}
-	if err := p.world.Names.Publish(name, d); err != nil {
+	if err := p.world.names().Publish(name, d); err != nil {
 		return fmt.Errorf("%w: %w", errSteps, err)
 	}
 	return nil
@@ -205,10 +205,10 @@ type withdrawArgs struct {
 
 // withdraw removes a domain, so that it no longer exists.
 func withdraw(_ context.Context, p *play, args *withdrawArgs) error {
-	if p.world.Names == nil {
+	if p.world.names() == nil {
 		return errors.New("the nodes do not see the suite's names")
 	}
-	p.world.Names.Remove(p.fullName(args.Domain))
+	p.world.names().Remove(p.fullName(args.Domain))
 	return nil
 }
 
@@ -230,10 +230,10 @@ type namesArgs struct {
 
 // expectNames checks how many queries and requests the nodes have made about a domain.
 func expectNames(_ context.Context, p *play, args *namesArgs) error {
-	if p.world.Names == nil {
+	if p.world.names() == nil {
 		return errors.New("the nodes do not see the suite's names")
 	}
-	counts := p.world.Names.Queries(p.fullName(args.Domain))
+	counts := p.world.names().Queries(p.fullName(args.Domain))
 	now := counts
 	if args.Since != "" {
 		before, ok := p.vars[args.Since].(testnet.Counts)

@@ -106,7 +106,8 @@ type Identity struct {
 // changed later. Safe for concurrent use.
 type World struct {
 	Nodes  []NodeAddress      // numbered from 1 in steps
-	Names  testnet.Names      // the network that the nodes use; nil: they use another
+	Guest  *testnet.Guest     // instead of Names, if another process runs that network
+	Names  *testnet.Network   // the network that the nodes use; nil: they use another
 	Suffix string             // the domain above those of cases
 	Seed   string             // of the suite's keys
 	Issuer *Identity          // nil: issuers are made through the operator's listener
@@ -153,6 +154,17 @@ func (w *World) prepare() {
 	})
 }
 
+// names returns where the cases publish their domains, or nil if the nodes would not see them.
+func (w *World) names() testnet.Names {
+	switch {
+	case w.Names != nil:
+		return w.Names
+	case w.Guest != nil:
+		return w.Guest
+	}
+	return nil
+}
+
 // Close closes idle connections.
 func (w *World) Close() { w.clients.close() }
 
@@ -163,7 +175,7 @@ func (w *World) unmet(need cases.Need) string {
 		met bool
 		why string // it is not
 	}{
-		cases.NeedNames:     {w.Names != nil, "the nodes do not see the suite's names"},
+		cases.NeedNames:     {w.names() != nil, "the nodes do not see the suite's names"},
 		cases.NeedNodes2:    {len(w.Nodes) >= 2, "needs two nodes"},
 		cases.NeedNodes3:    {len(w.Nodes) >= 3, "needs three nodes"},
 		cases.NeedOperator:  {operator, "the operator's listener cannot be reached"},

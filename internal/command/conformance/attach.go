@@ -61,7 +61,7 @@ func (t *attachedTarget) open(
 			"If an earlier release has started the cluster, restart it with this one."))
 	}
 	world := t.world()
-	world.Names, world.KeysKept = guest, clusterKeysKept
+	world.Guest, world.KeysKept = guest, clusterKeysKept
 	if err := t.use(ctx, world, o); err != nil {
 		return nil, errors.Join(err, guest.Close())
 	}
