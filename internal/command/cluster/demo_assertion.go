@@ -50,14 +50,14 @@ func (d *demo) signPictures(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := d.drawPictures(); err != nil {
-		return err
-	}
-	if d.fake, err = d.signPicture(ctx, issuer, fakeFile, protocol.NotIssuedBy, "Impersonates our CFO"); err != nil {
-		return err
-	}
-	d.photo, err = d.signPicture(ctx, issuer, originalFile, protocol.IssuedBy, "The harbour reopens on Saturday")
+	fake, photo, err := d.drawExamples(ctx)
 	if err != nil {
+		return err
+	}
+	if d.fake, err = d.signPicture(ctx, issuer, fake, "Impersonates our CFO"); err != nil {
+		return err
+	}
+	if d.photo, err = d.signPicture(ctx, issuer, photo, "The harbour reopens on Saturday"); err != nil {
 		return err
 	}
 	return d.signClip(ctx, issuer)

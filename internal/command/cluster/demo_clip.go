@@ -29,19 +29,21 @@ type clipCodes struct {
 	attached  [][]byte
 }
 
-// signClip writes a video and a fake of it, and claims the genuine one.
-func (d *demo) signClip(ctx context.Context, issuer demoPublisher) error {
+// drawClip writes a video and a fake of it, and returns the codes of the genuine one.
+func (d *demo) drawClip() (clipCodes, error) {
 	genuine, fake := demopictures.Speech()
 	for name, clip := range map[string]demopictures.Clip{speechFile: genuine, fakedSpeechFile: fake} {
 		if err := renameio.WriteFile(d.picturePath(name), clip.MP4(), 0o600); err != nil {
-			return err
+			return clipCodes{}, err
 		}
 	}
+	return codesOf(genuine)
+}
+
+// signClip claims the genuine video, and publishes its codes.
+func (d *demo) signClip(ctx context.Context, issuer demoPublisher) error {
 	signed, err := d.assert(ctx, issuer, speechFile, "video/mp4", protocol.IssuedBy, "Our CFO warns of fraud")
 	if err != nil {
-		return err
-	}
-	if d.clip, err = codesOf(genuine); err != nil {
 		return err
 	}
 	plan := signing.Plan{MediaType: "video/mp4", Type: signed.kind, Consent: demoConsent}

@@ -5,10 +5,12 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/renameio/v2"
@@ -44,31 +46,67 @@ type signedPicture struct {
 
 func (d *demo) picturePath(name string) string { return filepath.Join(d.state.Dir, name) }
 
-// drawPictures writes the pictures into the cluster's folder.
-func (d *demo) drawPictures() error {
+// drawnPicture is a picture that the demo's issuer is going to sign.
+type drawnPicture struct {
+	name  string // its path in the cluster's folder
+	plan  signing.Plan
+	codes signing.Codes // by which copies of it are found and compared
+	whole iscc.Code     // of the whole picture
+}
+
+// drawExamples writes the pictures and videos into the cluster's folder, and makes their codes. That
+// is half of the demo's work, so the three subjects are drawn side by side.
+func (d *demo) drawExamples(ctx context.Context) (fake, photo drawnPicture, _ error) {
 	if err := os.MkdirAll(d.picturePath(examplesFolder), 0o700); err != nil {
-		return err
+		return fake, photo, err
 	}
-	files := map[string][]byte{}
-	files[originalFile], files[recaptionedFile] = demopictures.Photo()
-	files[fakeFile], files[forwardedFile] = demopictures.Fake()
-	for name, content := range files {
-		if err := renameio.WriteFile(d.picturePath(name), content, 0o600); err != nil {
-			return err
+	var failed [3]error
+	var all sync.WaitGroup
+	all.Go(func() {
+		fake, failed[0] = d.drawPicture(ctx, demopictures.Fake, fakeFile, forwardedFile, protocol.NotIssuedBy)
+	})
+	all.Go(func() {
+		photo, failed[1] = d.drawPicture(ctx, demopictures.Photo, originalFile, recaptionedFile, protocol.IssuedBy)
+	})
+	all.Go(func() { d.clip, failed[2] = d.drawClip() })
+	all.Wait()
+	return fake, photo, errors.Join(failed[:]...)
+}
+
+// drawPicture writes a picture and a copy of it, and makes the codes for a statement about the first.
+func (d *demo) drawPicture(
+	ctx context.Context, draw func() (original, copied []byte), name, copyName string, kind protocol.AssertionType,
+) (picture drawnPicture, err error) {
+	original, copied := draw()
+	for path, content := range map[string][]byte{name: original, copyName: copied} {
+		if err := renameio.WriteFile(d.picturePath(path), content, 0o600); err != nil {
+			return picture, err
 		}
 	}
-	return nil
+	picture = drawnPicture{
+		name: name, plan: signing.Plan{MediaType: pictureType, Type: kind, Consent: demoConsent},
+		codes: signing.Codes{},
+	}
+	file := scan.NewFile(d.picturePath(name), pictureType)
+	for _, family := range picture.plan.Wanted() {
+		if err := picture.codes.Make(ctx, file, family); err != nil {
+			return picture, err
+		}
+	}
+	picture.whole, err = file.Code(ctx)
+	return picture, err
 }
 
 // signPicture makes an assertion about a picture, and publishes the picture's codes.
 func (d *demo) signPicture(
-	ctx context.Context, issuer demoPublisher, name string, kind protocol.AssertionType, text string,
+	ctx context.Context, issuer demoPublisher, drawn drawnPicture, text string,
 ) (signedPicture, error) {
-	picture, err := d.assert(ctx, issuer, name, pictureType, kind, text)
-	if err == nil {
-		picture.code, err = d.publishCodes(ctx, issuer, d.picturePath(name), picture)
+	picture, err := d.assert(ctx, issuer, drawn.name, pictureType, drawn.plan.Type, text)
+	if err != nil {
+		return picture, err
 	}
-	return picture, err
+	picture.code = drawn.whole
+	return picture, d.addCodes(ctx, issuer, picture, drawn.plan, drawn.codes)
 }
 
 // assert makes an assertion about a file, unless an earlier run has made it. The result has no code.
@@ -106,24 +144,6 @@ func (d *demo) assert(
 	return picture, nil
 }
 
-// publishCodes publishes the codes by which copies of a picture are found and compared, and returns
-// the code of the whole picture.
-func (d *demo) publishCodes(
-	ctx context.Context, issuer demoPublisher, path string, picture signedPicture,
-) (iscc.Code, error) {
-	file, codes := scan.NewFile(path, pictureType), signing.Codes{}
-	plan := signing.Plan{MediaType: pictureType, Type: picture.kind, Consent: demoConsent}
-	for _, family := range plan.Wanted() {
-		if err := codes.Make(ctx, file, family); err != nil {
-			return iscc.Code{}, err
-		}
-	}
-	if err := d.addCodes(ctx, issuer, picture, plan, codes); err != nil {
-		return iscc.Code{}, err
-	}
-	return file.Code(ctx)
-}
-
 // demoConsent publishes everything, because the demo's files are public.
 var demoConsent = signing.Consent{Copies: true, Detail: true, Recordings: true}
 
@@ -131,7 +151,9 @@ var demoConsent = signing.Consent{Copies: true, Detail: true, Recordings: true}
 func (d *demo) addCodes(
 	ctx context.Context, issuer demoPublisher, file signedPicture, plan signing.Plan, codes signing.Codes,
 ) error {
-	statement := signing.Statement{ID: file.assertion, Issuer: issuer.ID, Hash: hex.EncodeToString(file.hash[:]), Type: file.kind}
+	statement := signing.Statement{
+		ID: file.assertion, Issuer: issuer.ID, Hash: hex.EncodeToString(file.hash[:]), Type: file.kind,
+	}
 	for _, family := range plan.Wanted() {
 		for _, record := range plan.Missing(codes, family) {
 			payload, _, err := record.Payload(statement, time.Now(), nil)
