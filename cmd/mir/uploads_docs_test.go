@@ -26,14 +26,16 @@ export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0="url.file://$PWD/host/.insteadOf" GIT
 export GOPROXY=file://$GOMODCACHE/cache/download GOSUMDB=off GOMODCACHE=$PWD/modules CGO_ENABLED=0
 export GOFLAGS="${GOFLAGS:-} -modcacherw -trimpath"
 export npm_config_offline=true npm_config_audit=false npm_config_update_notifier=false npm_config_ignore_scripts=true
-trap 'kill %1; wait %1' EXIT
+trap 'kill $(jobs -p); wait' EXIT
 `
 
-// afterTheGuide restarts the platform's node, and has it block a domain. It then names the nodes by their
-// domains, and finally kills one of them and cuts another off.
+// afterTheGuide restarts the platform's mirror, and has a public node block a domain. It then kills one of the
+// public nodes and cuts the others off, and finally names them by their domains.
 const afterTheGuide = `
-mir cluster kill node3 --dir demo
-mir cluster start node3 --dir demo
+kill -9 %2
+wait %2 || true
+mir mirror node1.test node2.test --data-dir mirror --keep-kinds assertions --listen ${OWN_NODE#*//} &
+until mir health $OWN_NODE/readyz > /dev/null 2>&1; do sleep 0.1; done
 node changed.mjs > /dev/null
 echo "== the cursor has survived"
 echo "after a refused cursor: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u | grep -c .) uploads"
@@ -45,6 +47,7 @@ mir admin block facts.test --reason Spam --purge
 listed
 echo "after the block: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u)."
 
+NODES=$(mir cluster status --dir demo | sed -n 's/^node. *\(http[^ ,]*\).*/\1/p' | paste -sd, -)
 mir cluster kill node1 --dir demo
 mir cluster cut node2 node3 --dir demo
 echo "== one node is dead, and two are cut off"
@@ -85,7 +88,7 @@ func TestGuideForUploads(t *testing.T) {
 			answers = text
 		}
 	}
-	script = strings.NewReplacer("git.example.com", "127.0.0.1",
+	script = strings.NewReplacer("git.example.com", "127.0.0.1", "127.0.0.1:8080", proctest.FreeAddress(t).String(),
 		"install sharp", `install "$SOURCE/test/browser/node_modules/sharp"`).Replace(script)
 
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(3*time.Minute))

@@ -23,11 +23,11 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	file := os.Getenv(goReaderFile)
-	if file == "" {
+	question := os.Getenv(goQuestion)
+	if question == "" {
 		os.Exit(clustertest.Tests{M: m}.Run())
 	}
-	if err := runGoReader(file); err != nil {
+	if err := runGoReader(question); err != nil {
 		log.Fatal(err)
 	}
 }

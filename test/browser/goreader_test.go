@@ -6,21 +6,30 @@ import (
 	"os"
 	"strings"
 
+	"mirnode/client"
 	"mirnode/reader"
 )
 
-// goReaderFile makes the test binary a program that looks a file up with the Go library, for the scripts.
-const goReaderFile = "GO_READER_FILE"
+// goQuestion makes the test binary a program that looks up a file or a claim with the Go library, for the scripts.
+const goQuestion = "GO_QUESTION"
 
 // runGoReader prints the answer of the node in SITE as JSON.
-func runGoReader(file string) error {
+func runGoReader(question string) error {
 	options := reader.Options{SearchSound: true}
 	options.Discovery.Resolvers = strings.Fields(os.Getenv("MIR_RESOLVERS"))
 	nodes, err := reader.New(os.Getenv("SITE"), options)
 	if err != nil {
 		return err
 	}
-	result, err := nodes.Check(context.Background(), file)
+	var result any
+	if ctx := context.Background(); strings.HasPrefix(question, "claim_") {
+		result, _, err = reader.Ask(ctx, nodes, func(node *client.Client) (any, *client.Coverage, error) {
+			claim, err := node.Claim(ctx, question)
+			return claim, nil, err
+		})
+	} else {
+		result, err = nodes.Check(ctx, question)
+	}
 	if err != nil {
 		return err
 	}

@@ -14,11 +14,12 @@ dns.setServers([new URL(MIR_RESOLVERS).host]);
 const attempt = (...args) => spawnSync(PROGRAM, [...args, "--node", site], { cwd: files, encoding: "utf8" });
 const decode = (name, format) =>
   execFileSync("ffmpeg", ["-v", "error", "-i", name, ...format.split(" "), "-"], { cwd: files });
+const inGo = (question) => JSON.parse(execFileSync(GO_READER, { env: { ...process.env, GO_QUESTION: question } }));
 const isSound = (name) => name.endsWith(".webm");
 
 const readers = {
   "the command": (name) => JSON.parse(attempt("lookup", name, "--json", "--search-sound").stdout).answer,
-  Go: (name) => JSON.parse(execFileSync(GO_READER, { env: { ...process.env, GO_READER_FILE: join(files, name) } })),
+  Go: (name) => inGo(join(files, name)),
   JavaScript(name) {
     const options = isSound(name)
       ? { searchSound: true, samples: new Float32Array(new Uint8Array(decode(name, "-ar 8000 -f f32le")).buffer) }
@@ -55,7 +56,8 @@ test("a claim is read and verified", async () => {
   const { status, stderr } = attempt("claim", "get", claimId, "--verify");
   assert.equal(status, 0, stderr);
   const reader = new Reader(site);
-  assert.equal((await reader.ask((node) => node.claim(claimId))).answer.claimId, claimId);
+  assert.equal((await reader.ask((node) => node.request("GET", `/claims/${claimId}`))).answer.claimId, claimId);
+  assert.equal(inGo(claimId).claimId, claimId);
   const fresh = await (await fetch(`${site}/claims?domain=shop.test&fresh=true`)).json();
   assert.deepEqual([fresh.claims.length, fresh.fresh.reached], [1, false]);
 });
