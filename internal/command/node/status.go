@@ -280,6 +280,9 @@ func (s *screen) files() {
 }
 
 func (s *screen) backups() {
+	if s.Coverage != nil && s.Coverage.Coverage.MirrorOf != "" {
+		return // a mirror can fetch everything again
+	}
 	m := s.Machine
 	every, age := time.Duration(m.BackupEverySeconds)*time.Second, s.Node.Time.Sub(m.LastBackup)
 	if m.LastBackup.IsZero() {

@@ -31,6 +31,9 @@ func (c Effective) SignedFile() (string, error) {
 		return c.Origin.SignedFile, nil
 	}
 	dir, err := filepath.Abs(c.DataDir)
+	if c.IsMirror() { // it signs nothing, and deleting its folder must leave nothing behind
+		return filepath.Join(dir, "mirror"), err
+	}
 	return dir + ".signed", err
 }
 
