@@ -122,7 +122,7 @@ func TestRefusedSettings(t *testing.T) {
 		{"neither true nor false", "operator_allow_remote: maybe", "", "neither true nor false"},
 		{"no range", "discovery: {allow_ranges: [inside]}", "", "is not an address range"},
 		{"no port for others", "discovery: {well_known_port: 70000}", "", "from 1 to 65535"},
-		{"peers without a domain", "peers: {domains: [node.example]}", "", "cannot have peers"},
+		{"open admission without a domain", "peers: {admission: open}", "", "no peer can find"},
 		{"a peer that is no domain", "domain: a.example\npeers: {domains: [192.0.2.1]}", "",
 			"write it like node.example"},
 		{"a peer in clear text", "domain: a.example\npeers: {addresses: ['http://node.example']}", "",
