@@ -1,9 +1,11 @@
 package issuers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
+	"slices"
 	"time"
 
 	"mirnode/internal/trust/anchors"
@@ -88,22 +90,45 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 func (d *Directory) loadTables() error {
 	d.tables = view.NewTables(d.options.Store)
 	d.past.unsaved = d.tables.Add(view.Table{Space: pastSpace, Load: d.takePast, Encode: d.encodePast})
+	var confirmed []*domainCheck
 	d.unsaved = d.tables.Add(view.Table{
-		Space: stateSpace, Load: d.loadCheck, Encode: d.encoder((*domainCheck).isConfirmed),
+		Space: stateSpace, Encode: d.encoder((*domainCheck).isConfirmed),
+		Load: func(id string, value []byte) {
+			if c := d.readCheck(id, value); c != nil {
+				confirmed = append(confirmed, c)
+			}
+		},
 	})
+	attempts := make(map[string][]byte)
 	d.unsavedAttempts = d.tables.Add(view.Table{
-		Space: attemptSpace, Load: d.loadAttempt, Encode: d.encoder((*domainCheck).isAttempt),
+		Space: attemptSpace, Encode: d.encoder((*domainCheck).isAttempt),
+		Load: func(id string, value []byte) { attempts[id] = value },
 	})
-	return d.tables.Load()
+	if err := d.tables.Load(); err != nil {
+		return err
+	}
+	// The index of names has long lists in this order, and appending to them is cheap.
+	slices.SortFunc(confirmed, func(a, b *domainCheck) int { return cmp.Compare(a.domain, b.domain) })
+	for _, c := range confirmed {
+		d.add(c)
+		if d.options.Anchors.Of(c.id) == nil { // an earlier version kept anchors only here
+			d.options.Anchors.Answered(c.id, c.home, c.domain, anchors.Answer{Published: c.anchors})
+		}
+	}
+	for id, value := range attempts {
+		d.loadAttempt(id, value)
+	}
+	confirmed, attempts = nil, nil // the tables keep both functions
+	return nil
 }
 
-// loadCheck takes a confirmed check. One that cannot be read is left out, so its domain is asked again.
-func (d *Directory) loadCheck(id string, value []byte) {
+// readCheck returns a confirmed check. One that cannot be read is nil, so its domain is asked again.
+func (d *Directory) readCheck(id string, value []byte) *domainCheck {
 	var saved savedCheck
 	if err := json.Unmarshal(value, &saved); err != nil || saved.Since.IsZero() || len(saved.Anchors) > maxAnchors {
 		d.options.Logger.Warn("cannot read a saved domain check", "issuer", id, "error", err)
 		d.unsaved.Add(id)
-		return
+		return nil
 	}
 	c, now := saved.check(id), d.options.Now()
 	if c.name == "" {
@@ -120,10 +145,7 @@ func (d *Directory) loadCheck(id string, value []byte) {
 	if !saved.Due.IsZero() { // the check was under way, or is waiting for a key
 		c.due = earlier(c.due, saved.Due)
 	}
-	d.add(c)
-	if d.options.Anchors.Of(id) == nil { // an earlier version kept anchors only here
-		d.options.Anchors.Answered(id, saved.Home, saved.Domain, anchors.Answer{Published: saved.Anchors})
-	}
+	return c
 }
 
 // isAttempt reports whether the issuer's present domain has been asked, and is not confirmed.
