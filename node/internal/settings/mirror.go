@@ -55,6 +55,7 @@ func (c *Config) mirrorDefaults(environ []string) {
 	c.DataDir = mirrorFolder(environ)
 	c.Peers.Admission = AdmitTransitive
 	c.Log.Level = "warn"
+	c.Store.MergeClaims = 50_000 // more flushes cost little, and a laptop has less memory to spare
 }
 
 // mirrorFolder returns where this user's programs keep their data, or "" if the user has no home folder.
