@@ -71,8 +71,9 @@ func (w *suite) givenBuilds() []build {
 func (w *suite) beside(sides [][]Measurement) []Measurement {
 	own := sides[0]
 	for i := 0; len(sides) > 1 && i < len(own); i++ {
-		own[i].Limit, own[i].Bound = w.builds()[1].name, sides[1][i].Value
-		own[i].Ratio = own[i].Value / own[i].Bound
+		if other := sides[1][i].Value; other > 0 {
+			own[i].Limit, own[i].Bound, own[i].Ratio = w.builds()[1].name, other, own[i].Value/other
+		}
 	}
 	return own
 }

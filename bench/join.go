@@ -38,6 +38,7 @@ type homeData struct {
 // joining is a cluster whose home is running, and whose newcomer has never run.
 type joining struct {
 	*cluster.Cluster
+	build
 	issuers []corpusIssuer
 }
 
@@ -90,17 +91,26 @@ func benchJoinDenials(ctx context.Context, w *suite) ([]Measurement, error) {
 	})
 }
 
-// benchJoinPictures measures a new node that catches up with Options.Missed signed pictures, of a tenth
-// of Options.Issuers issuers.
+// benchJoinPictures measures a new node and a mirror that catch up with Options.Missed signed pictures, of
+// a tenth of Options.Issuers issuers. Both are compared with the other build's node.
 func benchJoinPictures(ctx context.Context, w *suite) ([]Measurement, error) {
 	data := homeData{issuers: max(w.Issuers/scaleFactor, 1), files: w.Missed, sign: signedPicture}
-	name := fmt.Sprintf("a new node and %d pictures: ", data.files)
+	name := fmt.Sprintf(" and %d pictures: ", data.files)
 	return w.join(ctx, "join-pictures", data, func(j joining) ([]Measurement, error) {
-		m, err := catchUpWith(ctx, j.Cluster, joinedHome, newcomer)
+		node, err := catchUpWith(ctx, j.Cluster, joinedHome, newcomer)
 		if err != nil {
 			return nil, err
 		}
-		return m.costs(name), nil
+		mirror := node
+		if j.build == w.builds()[0] {
+			if err := j.Stop(newcomer); err != nil {
+				return nil, err
+			}
+			if mirror, err = j.mirrorHome(ctx); err != nil {
+				return nil, err
+			}
+		}
+		return append(node.costs("a new node"+name), mirror.costs("a mirror"+name)...), nil
 	})
 }
 
@@ -110,7 +120,7 @@ func (w *suite) join(
 ) ([]Measurement, error) {
 	var sides [][]Measurement
 	for _, b := range w.givenBuilds() {
-		j, err := w.startHome(ctx, filepath.Join(w.dir, folder+"-"+b.folder), b.program, data)
+		j, err := w.startHome(ctx, filepath.Join(w.dir, folder+"-"+b.folder), b, data)
 		if err != nil {
 			return nil, fmt.Errorf("preparing %s: %w", b.name, err)
 		}
@@ -125,10 +135,14 @@ func (w *suite) join(
 }
 
 // startHome returns once the home has derived all that it needs from its filled store.
-func (w *suite) startHome(ctx context.Context, dir, program string, data homeData) (j joining, err error) {
+func (w *suite) startHome(ctx context.Context, dir string, b build, data homeData) (j joining, err error) {
+	j.build = b
 	j.Cluster, err = cluster.Start(ctx, cluster.Options{
-		Dir: dir, Nodes: 2, Idle: []int{joinedHome, newcomer}, Program: program,
-		Flags: func(int) []string { return append(keysForAnHour(), "--limits-domain-mb-per-day=0") },
+		Dir: dir, Nodes: 2, Idle: []int{joinedHome, newcomer}, Program: b.program,
+		Flags: func(int) []string { // as by default, the nodes poll every ten seconds and do not gossip
+			return append(keysForAnHour(), "--limits-domain-mb-per-day=0", "--peers-poll-every=10s",
+				"--gossip-listen=", "--gossip-advertise=", "--gossip-keys=")
+		},
 	})
 	if err != nil {
 		return j, err

@@ -110,21 +110,35 @@ func mirrorOnce(ctx context.Context, c *cluster.Cluster, from, to int) (*mirrori
 func catchUpWith(ctx context.Context, c *cluster.Cluster, from, to int) (*mirroring, error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
 	defer cancel()
-	source, err := statusOfNode(ctx, c, from)
+	log, err := ownLog(ctx, c, from)
 	if err != nil {
 		return nil, err
 	}
-	log := source.Logs[slices.IndexFunc(source.Logs, func(l client.HeldLog) bool { return l.Own })]
 	began := time.Now()
 	if err := c.Start(ctx, to); err != nil {
 		return nil, err
 	}
+	return watchCatchUp(ctx, log, began, c.State().Nodes[to].PID, c.State().Nodes[to].Operator)
+}
+
+// ownLog returns the local log of a node.
+func ownLog(ctx context.Context, c *cluster.Cluster, node int) (client.HeldLog, error) {
+	status, err := statusAt(ctx, c.State().Nodes[node].Operator)
+	if err != nil {
+		return client.HeldLog{}, err
+	}
+	return status.Logs[slices.IndexFunc(status.Logs, func(l client.HeldLog) bool { return l.Own })], nil
+}
+
+// watchCatchUp waits until a process has all the records of a log. operator is the URL of its listener.
+func watchCatchUp(
+	ctx context.Context, log client.HeldLog, began time.Time, pid int, operator string,
+) (*mirroring, error) {
 	var m mirroring
-	pid := c.State().Nodes[to].PID
 	for {
 		m.memory = max(m.memory, ownMemory(pid))
 		// The list of peers is up to a second old, so it has the final bytes only after the log is complete.
-		status, err := statusOfNode(ctx, c, to)
+		status, err := statusAt(ctx, operator)
 		if err != nil {
 			return nil, err
 		}
@@ -147,8 +161,8 @@ func catchUpWith(ctx context.Context, c *cluster.Cluster, from, to int) (*mirror
 	}
 }
 
-func statusOfNode(ctx context.Context, c *cluster.Cluster, node int) (*client.Status, error) {
-	operator, err := client.NewOperator(c.State().Nodes[node].Operator, client.Options{})
+func statusAt(ctx context.Context, url string) (*client.Status, error) {
+	operator, err := client.NewOperator(url, client.Options{})
 	if err != nil {
 		return nil, err
 	}
