@@ -43,7 +43,7 @@ func (m *ownMirror) open(settings ...string) (*node.Node, error) {
 		flags[key] = []string{value}
 	}
 	config, err := node.Load(node.Sources{
-		Environ: variablesOf(m.w.State()), Foreign: []string{"MIR_NODE", "MIR_OPERATOR", "MIR_CLUSTER"},
+		Environ: variablesOf(m.w.State()), Foreign: []string{"MIR_NODE", "MIR_OPERATOR"},
 		Flags: flags, Mirror: m.named,
 	})
 	if err != nil {

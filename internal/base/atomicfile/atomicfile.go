@@ -15,8 +15,23 @@ import (
 // Unfinished begins the name of a file while it is written.
 const Unfinished = ".mir-unfinished-"
 
+var errNotFile = errors.New("it is a device, a pipe or a socket, so name an ordinary file instead")
+
+// CheckReplaceable returns an error if a new file must not take the place of what is at a path. Otherwise root
+// could destroy /dev/null, or the link /dev/stdout, by naming it as the output.
+func CheckReplaceable(path string) error {
+	const special = fs.ModeDevice | fs.ModeNamedPipe | fs.ModeSocket
+	if old, missing := os.Stat(path); missing == nil && (old.Mode()&special != 0 || filepath.Dir(path) == "/dev") {
+		return &fs.PathError{Op: "write", Path: path, Err: errNotFile}
+	}
+	return nil
+}
+
 // Write replaces a file by what write writes, unless that fails. An existing file keeps its mode.
 func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	if err := CheckReplaceable(path); err != nil {
+		return err
+	}
 	unfinished := filepath.Join(filepath.Dir(path), Unfinished+rand.Text())
 	file, err := os.OpenFile(unfinished, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/report"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 )
 
@@ -79,8 +80,11 @@ func (o *conformanceOutput) open(stdout io.Writer) (*conformanceFiles, error) {
 		if file.path == "" {
 			continue
 		}
-		var err error
-		if *file.pending, err = renameio.NewPendingFile(file.path, renameio.WithPermissions(0o644)); err != nil {
+		err := atomicfile.CheckReplaceable(file.path)
+		if err == nil {
+			*file.pending, err = renameio.NewPendingFile(file.path, renameio.WithPermissions(0o644))
+		}
+		if err != nil {
 			if failed, ok := errors.AsType[*fs.PathError](err); ok { // it names a temporary file
 				err = fmt.Errorf("%s: %w", file.path, failed.Err)
 			}
