@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"log/slog"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -70,10 +71,19 @@ func TestReadersAreAnsweredAfterAPromotion(t *testing.T) {
 	kept := claim(t, "shop.test", 1)
 	submit(t, both[0], kept)
 	s.pg.PromoteRunning()
-	for _, p := range both {
-		s.awaitText(p.url+"/readyz", "standby does not confirm")
-		s.awaitText(p.url+"/claims/"+kept.ID(), kept.Subject)
-		s.awaitText(p.url+"/assertions?hash="+strings.Repeat("ab", 32), `"assertions":[]`)
+	leader, follower := both[0], both[1]
+	for _, question := range [][2]string{
+		{"/readyz", "standby does not confirm"},
+		{"/claims/" + kept.ID(), kept.Subject},
+		{"/assertions?hash=" + strings.Repeat("ab", 32), `"assertions":[]`},
+	} {
+		path, want := question[0], question[1]
+		s.awaitText(follower.url+path, want)
+		// A leader whose commit was under way answers only until it steps down, as the guide says.
+		s.await("the leader answers "+path+", or has stepped down", func() bool {
+			_, body := get(t, http.DefaultClient, leader.url+path)
+			return strings.Contains(body, want) || strings.Contains(body, "cannot open the node's data")
+		})
 	}
 	s.pg.AddStandby()
 	s.await("a claim is taken", func() bool {
