@@ -25,6 +25,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/hosted"
@@ -109,6 +110,7 @@ type Service struct {
 	withheldAuthors sync.Map // ID → issuer's ID, of the same assertions
 
 	changes *changelist.List
+	news    atomic.Uint64 // see countNews
 
 	locks *locks
 	pages sync.Pool // of *page

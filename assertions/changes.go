@@ -16,7 +16,11 @@ import (
 
 // ChangesPart declares the background work that keeps the list of changes current, in a process with
 // the given role. Call it before the first request. Without it, only requests advance the list.
-func (s *Service) ChangesPart(role view.Role) view.Part { return s.changes.Part(role) }
+func (s *Service) ChangesPart(role view.Role) view.Part {
+	part := s.changes.Part(role)
+	part.Learned = s.countNews
+	return part
+}
 
 // AppendChanges appends a page of the list that client.Changes describes. The page ends with the file
 // that brings it to limit statements or files (1 to MaxListed). An invalid limit or cursor is a *Refusal.

@@ -29,6 +29,25 @@ var kindsAboutFiles = []protocol.Kind{
 // listSource is a service as its list of changes sees it.
 type listSource struct{ *Service }
 
+// Causes implements [changelist.Answers]. It adds up the news about issuers' domains and keys.
+func (s listSource) Causes() uint64 {
+	causes := s.news.Load()
+	if directory, counts := s.issuers.(interface{ Changes() uint64 }); counts {
+		causes += directory.Changes()
+	}
+	return causes
+}
+
+// countNews counts a record that may change answers without naming their files. Nodes confirm what they see
+// every day, which is no news.
+func (s *Service) countNews(record protocol.Record) {
+	seen, isObservation := record.(*protocol.Observation)
+	routine := record.Kind() == protocol.KindConfirmation || (isObservation && !seen.Gone)
+	if !routine && !slices.Contains(kindsAboutFiles, record.Kind()) {
+		s.news.Add(1)
+	}
+}
+
 // Touched implements [changelist.Answers].
 func (s listSource) Touched(ctx context.Context, after uint64) (files []changelist.Touch, _ uint64, _ error) {
 	wanted := func(kind protocol.Kind, _ []byte) bool { return slices.Contains(kindsAboutFiles, kind) }

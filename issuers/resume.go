@@ -13,6 +13,9 @@ func (d *Directory) Progress() (checked uint64, idle bool) {
 	return d.keyChecks, !due && len(d.homes) == 0 && len(d.budgets.running) == 0
 }
 
+// Changes returns a number that grows when a check has confirmed or lost a domain, or a key's anchor.
+func (d *Directory) Changes() uint64 { return d.generation.Load() + d.options.Anchors.Changes() }
+
 // RepeatAfter has the checks repeated that came after a number from [Directory.Progress], which may be
 // from before a restart. They run in the background, as the budgets allow.
 func (d *Directory) RepeatAfter(checked uint64) {

@@ -28,6 +28,9 @@ type Answers interface {
 	Touched(ctx context.Context, after uint64) (files []Touch, last uint64, err error)
 	// Summarise describes the present answer about a file.
 	Summarise(ctx context.Context, file [32]byte) (Summary, error)
+	// Causes returns a number that changes whenever something happens that may change answers, apart from
+	// the records that Touched returns. It only makes the review faster, so it may miss or invent a cause.
+	Causes() uint64
 }
 
 // Touch says that a record about a file has arrived.
@@ -61,6 +64,7 @@ type List struct {
 	turn     chan struct{} // has a token while somebody updates the list, which guards the next fields
 	loaded   bool
 	followed uint64 // the last record that has been considered; it may be ahead of the saved one
+	causes   uint64 // as of the last update
 	reviewed [2]int // the next slot to review among the listed files, and among the others
 
 	eager atomic.Int64 // for how many more updates the review is faster

@@ -16,7 +16,7 @@ const (
 	unsavedRecords = 100_000
 
 	// After each update, the background job rests for a multiple of the time that the update took.
-	// One cause often changes many answers, so the review is faster for a round after it has found a change.
+	// The review is faster for a round after a possible cause of changes, and after it has found one.
 	restWhenBehind   = 3
 	restWhenChanging = 19
 	restWhenQuiet    = 249
@@ -79,7 +79,8 @@ func (l *List) Update(ctx context.Context) (behind bool, _ error) {
 		}
 	}
 	foundByReview := func(e Entry) bool { return slices.Contains(due, Touch{File: e.File}) }
-	if slices.ContainsFunc(changed, foundByReview) {
+	if causes := l.answers.Causes(); causes != l.causes || slices.ContainsFunc(changed, foundByReview) {
+		l.causes = causes
 		l.eager.Store(l.head.updatesInRound())
 	} else if l.eager.Load() > 0 {
 		l.eager.Add(-1)

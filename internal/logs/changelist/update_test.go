@@ -16,7 +16,10 @@ import (
 type slowAnswers struct {
 	untold []changelist.Touch
 	digest uint64
+	causes uint64
 }
+
+func (a *slowAnswers) Causes() uint64 { return a.causes }
 
 func (a *slowAnswers) Touched(_ context.Context, after uint64) ([]changelist.Touch, uint64, error) {
 	files := a.untold
@@ -64,6 +67,10 @@ func TestReviewRestsUnlessItFindsChanges(t *testing.T) {
 		}
 		if got := busy(updatesInRound); got > 0.005 {
 			t.Errorf("a round after the changes, the review works for %.4f of the time, want at most 0.005", got)
+		}
+		answers.causes++
+		if got := busy(updatesInRound); got < 0.04 {
+			t.Errorf("for a round after a possible cause, the review works for %.4f of the time, want at least 0.04", got)
 		}
 	})
 }

@@ -22,6 +22,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
@@ -81,6 +82,7 @@ type Registry struct {
 	unsaved   *view.Pending[string]
 	unread    *view.Pending[string] // issuers that may have endorsements which their Set lacks; added under mu
 	wake      view.Signal           // of unread
+	changes   atomic.Uint64
 
 	mu       sync.RWMutex
 	sets     map[string]*Set
@@ -191,7 +193,11 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 	}
 	r.sets[issuer] = r.newSet(after)
 	r.unsaved.Add(issuer)
+	r.changes.Add(1)
 }
+
+// Changes returns how often any issuer's facts have changed since the start.
+func (r *Registry) Changes() uint64 { return r.changes.Load() }
 
 // read brings an issuer's facts up to date with the records that the store holds.
 func (r *Registry) read(ctx context.Context, issuer string) error {
