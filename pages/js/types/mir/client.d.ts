@@ -64,6 +64,10 @@ export type Coverage = {
      * more than half of the other nodes are silent
      */
     cutOff?: boolean;
+    /**
+     * the URL of a public node, if the one that answers is a mirror without a domain
+     */
+    mirrorOf?: string;
 };
 export type Position = {
     domain?: string;
@@ -133,6 +137,7 @@ export type Change = {
  * @property {string[]} [staleHomes]
  * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
  * @property {boolean} [cutOff] more than half of the other nodes are silent
+ * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
  */
 /**
  * @typedef {object} Position what one domain says about a file
