@@ -18,7 +18,7 @@
 //
 // Once 8,192 rows are complete, they are indexed (file.go) and compressed (pack.go).
 //
-// A [Log] is safe for concurrent use. docs/spec/storage.md has the format of its file.
+// A [Log] is safe for concurrent use. file.go and pack.go have the format of its file.
 package audit
 
 import (

@@ -96,7 +96,7 @@ func TestPackedRowsKeepTheirProofsAndCanBeDeleted(t *testing.T) {
 	})
 }
 
-// The file is rewritten as docs/spec/storage.md describes version 1: loose rows, each with its own keys.
+// The file is rewritten as version 1 wrote it: loose rows, each with its own keys.
 func TestAFileOfVersion1(t *testing.T) {
 	inWorld(t, func(_ *testing.T, w *world) {
 		w.mixedRows(segment + 100)

@@ -7,5 +7,5 @@ import "embed"
 // moved.txt lists the earlier addresses of pages, and flags.txt, which TestCommandsPage generates, has
 // the flags of every command.
 //
-//go:embed */*.md guides/*.png moved.txt flags.txt
+//go:embed */*.md */*.png moved.txt flags.txt
 var Pages embed.FS

@@ -8,7 +8,7 @@
 //
 // [GradeOf] then says whether a match is strong enough for a headline.
 //
-// docs/reference/copies.md explains the method and has the measurements behind the constants here. The
+// docs/reference/copies.md explains the method, and accuracy.md beside it has the measurements. The
 // browser takes the same steps in pages/js/likeness.js, so change both together.
 //
 // Nothing here does I/O: package scan reads files. All functions are safe for concurrent use.

@@ -77,7 +77,7 @@ type Header struct {
 // LogKey returns the key in buckets of the log with this number.
 func LogKey(number uint32) []byte { return binary.BigEndian.AppendUint32(nil, number) }
 
-// format is the history of log.db: docs/spec/storage.md names the commit of each version.
+// format is the history of log.db: docs/spec/storage.md says which release wrote each version.
 var format = dbfile.Format{First: 3, Steps: []dbfile.Step{
 	createBuckets, addCodes, addDeclarations, addFurtherCodes, allowPackedClaims, addChecksums, sealOlder,
 }}
