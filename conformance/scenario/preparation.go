@@ -163,7 +163,8 @@ func (p *play) causeOf(s *step, err error) string {
 		return fmt.Sprintf("the step %q does not succeed", s.verb)
 	}
 	fromElsewhere := len(p.sources) > 1 || (len(p.sources) == 1 && !p.sources[target.Node])
-	if s.common.Within != "" && !target.writes() && fromElsewhere {
+	waits := s.common.Within != "" && (!target.writes() || target.Path == "/verify")
+	if waits && fromElsewhere {
 		return fmt.Sprintf("records from other nodes do not arrive at node %d", target.Node)
 	}
 	path, _, _ := strings.Cut(target.Path, "?")

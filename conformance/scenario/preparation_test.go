@@ -26,6 +26,12 @@ func TestAFailedPreparationLeavesTheRuleUntested(t *testing.T) {
 		"a record does not arrive": {
 			[]string{submit, wait + `"expect":{"status":200}}`, check}, late,
 		},
+		"a verdict waits for a record": {
+			[]string{
+				submit, `{"request":{"node":2,"path":"/verify","body":"{}"},"within":"1ms","expect":{"status":201}}`, check,
+			},
+			late,
+		},
 		"nothing forbidden is seen": {
 			[]string{submit, wait + `"expect":{"status":200,"lacks":"password"}}`, check}, late,
 		},

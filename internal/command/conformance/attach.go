@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"mirnode/cluster"
 	"mirnode/conformance"
@@ -51,6 +52,10 @@ func (t *attachedTarget) open(
 			return nil, cli.Unreachable(cli.WithHint(fmt.Sprintf("%s is %s", n.Name, n.Status),
 				"The suite needs all nodes of the cluster. Start or resume that node first."))
 		}
+	}
+	if slices.ContainsFunc(t.state.Links, func(l cluster.Link) bool { return l.Cut }) {
+		return nil, cli.Unreachable(cli.WithHint("links between the nodes are cut",
+			"The suite needs nodes that reach each other. Run mir cluster heal first."))
 	}
 	guest, err := testnet.Join(ctx, testnet.GuestSocket(t.state.Control), func(error) {
 		abort(stopped("the cluster has stopped answering"))
