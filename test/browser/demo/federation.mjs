@@ -139,6 +139,8 @@ test("one link is cut, and a node is stopped", async () => {
   await use("#break", "Cut one link");
   assert.deepEqual(readCluster().links[0].between, ["node1", "node3"]);
   await shows("#overview", "3 nodes are running, and 1 link is cut.");
+  await use("#break", "Cut one link");
+  await shows("#break", "is already cut");
   await use("#break", "Restore everything");
 
   await use("#break", "Stop it");
@@ -146,6 +148,8 @@ test("one link is cut, and a node is stopped", async () => {
   await use("#break", "Sign another claim");
   await shows("#break", "You stopped node3.test", "node3.test does not answer");
   await shows("#overview", "2 of 3 nodes are running");
+  await use("#break", "Stop it");
+  await shows("#break", "node3.test is already stopped");
   await use("#break", "Restore everything");
   await showsDelay("#break", node3, await newestClaim(node1), "has caught up");
 });
@@ -169,6 +173,7 @@ test("without its key, the shop's new claims are refused and its earlier ones st
   await use("#key", "Sign a new claim");
   const [{ index }] = (await newestClaim(node1)).places;
   await shows("#key", "node1.test accepted a new claim", `entry ${index} of`);
+  await shows("#key", "node1.test has it, and marks its key as withdrawn"); // the story is not rewritten
 });
 
 test("the last step leads to the examples, the portal, the customer's page and the mailbox", async () => {
@@ -200,7 +205,7 @@ test("the last step leads to the examples, the portal, the customer's page and t
 });
 
 test("the commands of each step do the same", async () => {
-  assert.match(await runCommands("#sign"), /^claim_[0-9a-f]{64}$[^$]*"agreement":"agree"/m);
+  assert.match(await runCommands("#sign"), /^claim_[0-9a-f]{64}$[^$]*bookshop\.test[^$]*pass/im);
   assert.match(await runCommands("#forge"), /INVALID_SIGNATURE/);
   assert.match(await runCommands("#break"), /node2–node3 cut[^$]*claim_[^$]*all whole/);
   assert.match(await runCommands("#key"), /withdrawn[^$]*KEY_NOT_FOUND[^$]*claim_[^$]*: published/);

@@ -14,7 +14,7 @@ const MAX_LISTED = 6;
 /** What the codes of a refusal mean here. @type {Record<string, string | undefined>} */
 const meanings = {
   INVALID_SIGNATURE: "The signature does not match these words, and only the shop can make a new one.",
-  KEY_NOT_FOUND: `The signature may be right, but ${setup.shop} does not publish its key.`,
+  KEY_NOT_FOUND: `${setup.shop} does not publish this key, so the signature cannot be checked.`,
 };
 
 /**
@@ -32,7 +32,7 @@ export function verdict({ node, submitted }, what = "the claim") {
   const { status, body } = submitted;
   if (status === 0) return event("bad", `${node.domain} does not answer.`, "Step 3 can restore it.");
   if (!body.claimId) return event("bad", `${node.domain} refused ${what}.`, meanings[body.code], refusal(submitted));
-  const receipt = folded("Show the receipt", data(body.claimId, body.receipt));
+  const receipt = folded("Show the receipt, which proves that the log has it", data(body.claimId, body.receipt));
   if (body.duplicate) {
     return event("good", `${node.domain} already has this claim.`, `It is entry ${body.index} of its log.`, receipt);
   }

@@ -53,22 +53,31 @@ async function cause(node, order, told) {
 
 function isolate() {
   const node = chosen();
-  const told = event("plain", `You cut all links of ${node.domain}.`, "Its readers can still reach it.");
+  const explanation = node.status === "running" ? "Its readers can still reach it." : "";
+  const told = event("plain", `You cut all links of ${node.domain}.`, explanation);
   return cause(node, { do: "partition", groups: [[node.name]] }, told);
 }
 
-function cut() {
+async function cut() {
   const node = chosen();
   const other = neighbourOf(node);
+  if (state.links?.some((link) => link.cut && [node, other].every(({ name }) => link.between.includes(name)))) {
+    step.tell(event("plain", `The link between ${other.domain} and ${node.domain} is already cut.`));
+    return;
+  }
   const explanation = state.nodes.length > 2 ? "Records take a detour as long as another path is left." : "";
   const told = event("plain", `You cut the link between ${other.domain} and ${node.domain}.`, explanation);
-  return cause(node, { do: "cut", nodes: [other.name, node.name] }, told);
+  await cause(node, { do: "cut", nodes: [other.name, node.name] }, told);
 }
 
-function stop() {
+async function stop() {
   const node = chosen();
+  if (node.status === "stopped") {
+    step.tell(event("plain", `${node.domain} is already stopped.`));
+    return;
+  }
   const told = event("plain", `You stopped ${node.domain}.`, "Its data stays on the disk.");
-  return cause(node, { do: "stop", nodes: [node.name] }, told);
+  await cause(node, { do: "stop", nodes: [node.name] }, told);
 }
 
 async function signAgain() {

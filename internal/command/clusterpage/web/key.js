@@ -53,6 +53,7 @@ async function removeKey() {
 }
 
 async function publishKey() {
+  earlier = undefined; // its event goes on telling what the nodes said without the key
   await setKey(true);
   step.tell(event("plain", `You published the key of ${setup.shop} again.`));
 }

@@ -35,7 +35,7 @@ function lookedUp({ node, keys: { body: report } }) {
   return event(
     report.keys.length > 0 ? "good" : "bad",
     `${node.domain} looked up the shop's public key.`,
-    "Only the domain's owner can publish a key in these two places.",
+    "Only the domain's owner can publish a key in its DNS, or in the file mir.json on its web server.",
     data(`DNS: TXT ${report.dns.where}`, records || report.dns.detail),
     data(`HTTPS: ${report.wellKnown.where}`, entries ? `{"keys":[${entries}]}` : report.wellKnown.detail),
   );
@@ -60,7 +60,7 @@ export function setUpSigning() {
   });
   watch(() => {
     others?.update();
-    step.showCommands(signCommand, submitCommand(chosen()), `curl ${chosen().url}/domains/${setup.shop}/keys`);
+    step.showCommands(signCommand, submitCommand(chosen()), `${setup.program} domain check ${setup.shop}`);
   });
 }
 
