@@ -37,6 +37,7 @@ type Site struct {
 	Contact  string // a mailto: or https: address; "" for none
 	TipLine  string // like Contact, for readers who have found nothing
 	Accounts bool
+	IsMirror bool            // the node has no domain, and URL is that of a public node
 	Lang     language.Choice // the zero value means English, without a switch
 }
 

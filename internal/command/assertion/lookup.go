@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/media/labels"
 	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/position"
 )
 
@@ -144,6 +145,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 	}
 	nothing, first, several := false, "", len(questions) > 1
 	var batch []lookup
+	var coverage *client.Coverage
 	for i, q := range questions {
 		if len(batch) == 0 {
 			if batch, err = askBatch(node, questions[i:], filter); err != nil {
@@ -159,6 +161,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		if failed != nil && (answer == nil || len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
 			return failed
 		}
+		coverage = answer.Coverage
 		if len(answer.Assertions) == 0 {
 			nothing, answer.labels = true, q.labels(cmd)
 		} else if first == "" && answer.Assertions[0].Withheld == nil {
@@ -173,17 +176,28 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 			return err
 		}
 	}
-	if first != "" && !cli.WantsJSON(cmd) {
-		if several {
-			first = "ID, for each ID above"
-		}
-		cli.Note(cmd, "To check its log entry too: mir assertion verify%s %s", sameNodeFlags(cmd, node), first)
+	if first != "" && several {
+		first = "ID, for each ID above"
 	}
-	issuer.NoteNode(cmd, node)
+	noteSource(cmd, node, coverage, first)
 	if nothing {
 		return cli.Rejected(nil)
 	}
 	return nil
+}
+
+// noteSource says who has answered, and how to check the log entry of the statement id, unless that is "". That
+// check asks DNS, so it is not suggested to somebody who uses their own mirror.
+func noteSource(cmd *cobra.Command, node *cli.Client, coverage *client.Coverage, id string) {
+	if !node.Several() && ownmirror.Is(node.Base.String(), coverage) {
+		cli.Note(cmd, "Answered by your own mirror at %s, so nothing has left this machine.", node.Base)
+		cli.Note(cmd, "Opening a link to share tells %s the file.", cli.Printable(coverage.MirrorOf))
+		return
+	}
+	if id != "" && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "To check its log entry too: mir assertion verify%s %s", sameNodeFlags(cmd, node), id)
+	}
+	issuer.NoteNode(cmd, node)
 }
 
 // askBatch asks about the hashes of the next files in one request. It returns no answers if there is only one

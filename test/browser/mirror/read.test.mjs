@@ -62,6 +62,11 @@ test("a claim is read and verified", async () => {
   assert.deepEqual([fresh.claims.length, fresh.fresh.reached], [1, false]);
 });
 
+test("the command says that the look-up was private, and suggests nothing that is not", () => {
+  const { stderr } = attempt("lookup", "fake.png");
+  assert.match(stderr, /^Answered by your own mirror at .*\nOpening a link to share tells https:\S* the file\.\n$/);
+});
+
 test("the command refuses a proof, which it would check against DNS", () => {
   const { status, stderr } = attempt("lookup", "fake.png", "--prove");
   assert.equal(status, 2);
@@ -81,6 +86,7 @@ test("the page answers, and asks only the mirror", async () => {
       .filter({ hasText: new RegExp(headline.source.replace(/[$^]/g, "")) })
       .waitFor();
   }
+  await see(page, "This server is a mirror");
   await page.goto(`/a/${claimId}`);
   await see(page, "shop.test");
   assert.deepEqual(elsewhere, []);
