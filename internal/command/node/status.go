@@ -74,11 +74,7 @@ func (s *screen) needs(problem, format string, args ...any) {
 
 func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Block) error {
 	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status, blocks: blocks}
-	state := s.Green("accepts claims")
-	if !s.Ready {
-		state = s.Red("does not accept claims")
-	}
-	s.Text(s.Bold(*cmp.Or(s.Node.Domain, new("A node without a domain"))) + " " + state)
+	s.headline()
 	s.Addf("version", "%s, running for %s", s.Node.Software.Version,
 		roughly(time.Duration(s.UptimeSeconds)*time.Second))
 	s.Add("network", s.Node.Network)
@@ -100,6 +96,19 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 		s.Text("\n" + s.Bold("Needs attention:") + "\n" + strings.Join(s.todo, "\n"))
 	}
 	return s.Print()
+}
+
+func (s *screen) headline() {
+	name := *cmp.Or(s.Node.Domain, new("A node without a domain"))
+	ready, unready := "accepts claims", "does not accept claims"
+	if s.Coverage != nil && s.Coverage.Coverage.MirrorOf != "" {
+		name, ready, unready = "The mirror", "is ready", "is not ready"
+	}
+	state := s.Green(ready)
+	if !s.Ready {
+		state = s.Red(unready)
+	}
+	s.Text(s.Bold(name) + " " + state)
 }
 
 // mends has the command for a check that fails.

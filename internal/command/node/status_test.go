@@ -21,3 +21,16 @@ func TestStatusShowsWaitingDomainsWithoutAlarm(t *testing.T) {
 		t.Errorf("the status is %q with the advice %q, want %q and no advice", out.String(), s.todo, want)
 	}
 }
+
+func TestStatusDoesNotSayThatAMirrorAcceptsClaims(t *testing.T) {
+	var out strings.Builder
+	coverage := &client.CoverageDetails{Coverage: client.Coverage{MirrorOf: "https://node.example"}}
+	s := &screen{Page: cli.NewPage(&out), Status: &client.Status{Ready: true, Coverage: coverage}}
+	s.headline()
+	if err := s.Print(); err != nil {
+		t.Fatal(err)
+	}
+	if want := "The mirror is ready\n"; out.String() != want {
+		t.Errorf("the status begins with %q, want %q", out.String(), want)
+	}
+}
