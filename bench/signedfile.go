@@ -137,7 +137,7 @@ func (f *signedFile) detail() []byte {
 func (f *signedFile) random(count, limit int) []byte {
 	data := make([]byte, count)
 	for i := range data {
-		data[i] = byte(f.dice.IntN(limit)) //nolint:gosec // the limit is at most 256
+		data[i] = byte(f.dice.IntN(limit))
 	}
 	return data
 }

@@ -49,8 +49,9 @@ func TestAMirrorSendsNothing(t *testing.T) {
 
 	// Keys expire at once, so that any reader who could make the mirror look one up would do so.
 	mirror := proctest.Command(t.Context(), t, program, "mirror", "node1.test", "node2.test")
-	mirror.Env = append(variables, "HOME="+files, "MIR_DISCOVERY_MIN_TTL=1ms", "MIR_DISCOVERY_DEFAULT_TTL=1ms",
-		"MIR_DISCOVERY_MAX_TTL=1ms")
+	mirror.Env = slices.Concat(variables, []string{
+		"HOME=" + files, "MIR_DISCOVERY_MIN_TTL=1ms", "MIR_DISCOVERY_DEFAULT_TTL=1ms", "MIR_DISCOVERY_MAX_TTL=1ms",
+	})
 	awaitLine(t, machine, mirror, "The mirror is ready.")
 	caughtUp := machine.take()
 	if !slices.Contains(caughtUp, "DNS _mir-key.news.test.") {

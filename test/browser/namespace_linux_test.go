@@ -106,7 +106,7 @@ func (n *namespace) relayDNS(address string) {
 		return err
 	}))
 	n.ports = append(n.ports, netip.MustParseAddrPort(address).Port())
-	go server.ActivateAndServe() //nolint:errcheck // it ends with an error when its socket closes
+	go server.ActivateAndServe() // it ends with an error when its socket closes
 	n.t.Cleanup(func() { _ = server.PacketConn.Close() })
 }
 
@@ -137,7 +137,7 @@ func (n *namespace) relayHTTPS(port string) {
 		return err
 	}))
 	n.ports = append(n.ports, netip.MustParseAddrPort(listener.Addr().String()).Port())
-	go server.ServeTLS(listener, "", "") //nolint:errcheck // it ends with an error when it is closed
+	go server.ServeTLS(listener, "", "") // it ends with an error when it is closed
 	n.t.Cleanup(func() { _ = server.Close() })
 }
 

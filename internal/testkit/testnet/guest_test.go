@@ -55,7 +55,7 @@ func TestAGuestPublishesUntilItIsDisconnected(t *testing.T) {
 	}
 	wantAddresses("after the owner's change", "shop.a.test", 1)
 	wantAddresses("without addresses", "bare.a.test", 0)
-	response, err := browser(t, n).Get("https://shop.a.test/.well-known/mir.json") //nolint:noctx // loopback
+	response, err := browser(t, n).Get("https://shop.a.test/.well-known/mir.json")
 	if err != nil {
 		t.Fatal(err)
 	}
