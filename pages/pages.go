@@ -37,7 +37,6 @@ type Site struct {
 	Contact  string // a mailto: or https: address; "" for none
 	TipLine  string // like Contact, for readers who have found nothing
 	Accounts bool
-	IsMirror bool            // the node has no domain, and URL is that of a public node
 	Lang     language.Choice // the zero value means English, without a switch
 }
 
@@ -54,6 +53,7 @@ type Lookup struct {
 	// Examples has the file names of the pictures that the page offers, each at /static/example-NAME.
 	// It is nil for none, and a pointer so that a Lookup stays comparable.
 	Examples *[]string
+	IsMirror bool // the node has no domain, so URL is that of a public node
 }
 
 // Refusal says why there is no page.

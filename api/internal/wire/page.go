@@ -50,11 +50,10 @@ func (srv *Server) Site(c *gin.Context) pages.Site {
 	if c.Request.TLS != nil {
 		here = "https://" + c.Request.Host
 	}
-	mirrorOf := srv.Coverage.Now().MirrorOf()
-	shared := cmp.Or(mirrorOf, srv.LookupURL, here)
+	shared := cmp.Or(srv.Coverage.Now().MirrorOf(), srv.LookupURL, here)
 	return pages.Site{Name: cmp.Or(srv.Domain, c.Request.Host), URL: shared,
 		Network: cmp.Or(srv.Network, "production"), Contact: srv.Contact, TipLine: srv.TipLine,
-		Accounts: srv.HasAccounts, IsMirror: mirrorOf != ""}
+		Accounts: srv.HasAccounts}
 }
 
 // SiteIn is [Server.Site] for a page that is translated.
