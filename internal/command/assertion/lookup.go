@@ -190,7 +190,7 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 // check asks DNS, so it is not suggested to somebody who uses their own mirror.
 func noteSource(cmd *cobra.Command, node *cli.Client, coverage *client.Coverage, id string) {
 	if !node.Several() && ownmirror.Is(node.Base.String(), coverage) {
-		cli.Note(cmd, "Answered by your own mirror at %s, so nothing has left this machine.", node.Base)
+		cli.Note(cmd, "Answered by your own mirror at %s, and nobody else was asked.", node.Base)
 		cli.Note(cmd, "Opening a link to share tells %s the file.", cli.Printable(coverage.MirrorOf))
 		return
 	}
