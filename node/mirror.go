@@ -99,7 +99,7 @@ func (p *parts) addMirror(o *api.Options) {
 	o.OnlyThisMachine = p.config.OnlyThisMachine()
 }
 
-// unasked is a federation that readers cannot make ask a domain's node.
+// unasked is a mirror's federation. It ignores fresh=true, so that a reader's request causes no traffic.
 type unasked struct{ *gossip.Federation }
 
 // Fresh only says that nothing was fetched.

@@ -215,7 +215,7 @@ func (n *Network) removeAllOf(guest net.Conn) {
 	}
 }
 
-// plainDocument is a Document without its methods.
+// plainDocument is a Document without its methods, so that encoding/json uses its default encoding.
 type plainDocument Document
 
 // sentDocument is a Document as a guest sends it. Its body is in base64, since it need not be UTF-8.
