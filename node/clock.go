@@ -7,7 +7,9 @@ import (
 )
 
 // clockInDoubt returns why the node must neither log nor delete anything on its own initiative now. Its
-// peers disagree with its clock, or have not been heard since the start.
+// peers disagree with its clock, or have not been heard since the start. Meanwhile the node
+// postpones its observations of keys, its roots and delayed erasures, and keeps old backups, feed
+// events and rows of the access log.
 func (p *parts) clockInDoubt() error {
 	if p.federation == nil || len(p.config.Peers.Domains) == 0 {
 		return p.clocks.Disputed()

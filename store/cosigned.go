@@ -44,7 +44,8 @@ func (s *Store) SetCosignatures(ctx context.Context, origin string, size uint64,
 	})
 }
 
-// witnessedSpace is the state that has each log's witnessed checkpoint, by the log's name.
+// witnessedSpace is the state that has each log's witnessed checkpoint, by the log's name. A value
+// is the size (8 bytes), the root (32) and the signed note.
 const witnessedSpace = "witnessed"
 
 // SetWitnessed keeps a checkpoint that independent witnesses have cosigned. From then on, the

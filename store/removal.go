@@ -33,9 +33,12 @@ const (
 
 // The first record that needs one of these buckets creates it.
 var (
-	// omissionsBucket has the keys mark, purged (0 or 1), cause. They have no values.
+	// omissionsBucket has the keys mark, purged (0 or 1), cause. They have no values. The mark is
+	// an HMAC of a subject, a file, an ID or a record hash, and the cause is the blocked domain or
+	// issuer.
 	omissionsBucket = []byte("omissions")
-	// blockedBucket has the keys cause, 0, log, index: the entries that a mirror skipped.
+	// blockedBucket has the keys cause, 0, log, index: the entries that a mirror skipped. They are
+	// fetched when the block is lifted.
 	blockedBucket = []byte("blocked entries")
 )
 

@@ -346,7 +346,7 @@ type Options struct {
 	// keeps them out. It may call the store. Nil: nothing is called.
 	Relearning func(ctx context.Context) error
 	// FlushClaims is how many claims gather in memory before their index keys are written to disk.
-	// At worst four times as many are there, of about 230 bytes each (docs/spec/storage.md).
+	// At worst four times as many are there, of about 230 bytes each.
 	// Default 200,000; at least 16.
 	FlushClaims int
 	// QueueRequests bounds the append calls that wait. Default 1,024.

@@ -13,7 +13,8 @@ import (
 // This file finds out whose statement an assertion is if its issuer has had several domains. The
 // statement stays with the domain under which it was logged, for as long as that domain confirms it.
 // After that, a proof can name only the domain that has adopted the statement, because anybody with a
-// home of their own could claim to have held any domain in the past.
+// home of their own could claim to have held any domain in the past. A plain look-up at a node that
+// saw the former domain still leads with that domain, so the two headlines can differ.
 
 // under returns the dossier with what one of the issuer's domains publishes. The result has no domain
 // if that one does not confirm the issuer.

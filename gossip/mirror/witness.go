@@ -44,6 +44,8 @@ type signedSize struct {
 // is the size that this node cosigned last, of content type text/x.tlog.size. Otherwise the body
 // is empty, and err is an explanation for the sender.
 //
+// A node is a witness only for the logs that it mirrors, and answers 404 for any other log.
+//
 // This node cosigns a checkpoint only when its mirror durably holds all entries under it, with the
 // same root. A mirror that is behind is pulled first, for up to two seconds; then the answer is
 // 503.

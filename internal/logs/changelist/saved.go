@@ -10,7 +10,8 @@ import (
 )
 
 // Each file keeps the slot that it got when it was first seen. The store's state has the slots in
-// numbered chunks, and a head that is written in the same transaction.
+// numbered chunks, and a head that is written in the same transaction. A chunk has up to 256
+// entries: the file's hash (32 bytes), a digest of its answer (8) and its revision (8).
 const (
 	space      = "changes"
 	headKey    = "head"

@@ -30,7 +30,8 @@ const (
 	unsignedBytes = 320
 )
 
-// The layout of the store, as far as it decides what a record costs. See docs/spec/storage.md.
+// The layout of the store, as far as it decides what a record costs. The packages under
+// store/internal specify it.
 const (
 	pageBytes, pageHeader = 4096, 16
 	envelopeBytes         = 176 // the record's header, its key and its slot in the page

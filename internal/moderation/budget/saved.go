@@ -13,7 +13,8 @@ import (
 	"mirnode/store"
 )
 
-// The ledger is kept in two spaces of the store's state. See docs/spec/storage.md.
+// The ledger is kept in two spaces of the store's state. One has today's snapshot, and the other
+// has a marker under each verified partner's domain, which followers read.
 const (
 	ledgerSpace, ledgerKey = "budgets", "today"
 	partnerSpace           = "budget-partners"

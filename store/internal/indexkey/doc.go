@@ -19,6 +19,10 @@
 //	subject   32 bits of the domain's hash, 31 of the type's, a zero bit
 //	artifact  32 bits of the hash of the home's domain, 24 of the issuer's, 7 for the type, a zero bit
 //
+// The time is the timestamp for a claim or a code, the last sight of the key for an observation,
+// and the time in the home's log for an assertion or a revocation. Issuers' records and edits have
+// their sequence number in its place: see [BySequence].
+//
 // Among the entries of an artifact the active assertions come first, newest first, and then the
 // inactive ones. So however many are revoked or superseded, they come after all that are in force,
 // and one index key finds both. The transaction with the revocation of an assertion moves its
