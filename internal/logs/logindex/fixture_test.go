@@ -56,6 +56,7 @@ type node struct {
 
 	withholds atomic.Bool                      // it hands out no bodies
 	hides     atomic.Bool                      // it answers, but never has a head
+	hangs     atomic.Bool                      // it never answers a GET
 	lies      atomic.Bool                      // it gives wrong keys
 	head      atomic.Pointer[client.IndexHead] // it serves this in place of its heads
 	asked     atomic.Int64                     // for heads
@@ -157,6 +158,10 @@ func (n *network) Get(ctx context.Context, p peers.Peer, path string, _ int64) (
 	to, err := n.find(p)
 	if err != nil {
 		return nil, err
+	}
+	if to.hangs.Load() {
+		<-ctx.Done()
+		return nil, ctx.Err()
 	}
 	path, text, _ := strings.Cut(path, "?")
 	query, _ := url.ParseQuery(text)

@@ -122,12 +122,6 @@ func (s *Service) logRoot(ctx context.Context, l *log) error {
 // follow brings the index of a mirrored log up to the latest head that the store has the entries for.
 // It does not scan a log without a head, so the logs of older nodes cost nothing.
 func (s *Service) follow(ctx context.Context, l *log) error {
-	l.mu.RLock()
-	ask := s.mustAsk(l)
-	l.mu.RUnlock()
-	if ask {
-		s.ask(ctx, l)
-	}
 	status, _ := s.o.Store.LogStatus(l.name)
 	l.mu.RLock()
 	offers := slices.Clone(l.offers)

@@ -51,7 +51,9 @@ const (
 	// saveHeartbeatEvery is for a head that differs from the saved one only in its time.
 	saveHeartbeatEvery = time.Hour
 	maxPause           = 5 * time.Minute // after repeated failures
-	mirrorWorkers      = 8
+	// mirrorWorkers bounds the mirrored logs that are indexed at a time, and separately the requests
+	// for heads. Under one bound, requests about closed nodes would delay the indexes of all others.
+	mirrorWorkers = 8
 )
 
 // Options configure a Service. Store and Origin are required.
@@ -100,6 +102,7 @@ type log struct {
 	own    bool // it is this node's, under the current key or an earlier one
 	// succeeded is the epoch of the latest log of the same node that the store holds.
 	succeeded atomic.Int64
+	queued    atomic.Bool // a request for its head is waiting or under way
 
 	// turn has a token while somebody works on the log, and guards the fields up to mu.
 	turn       chan struct{}
@@ -229,12 +232,16 @@ func (s *Service) Run(ctx context.Context) {
 	var working sync.WaitGroup
 	working.Go(func() { s.exchange(ctx) })
 	slots := make(chan struct{}, mirrorWorkers)
+	requests := make(chan struct{}, mirrorWorkers)
 	for running := true; running; running = wait.For(ctx, tick) {
 		for _, l := range s.all() {
 			select {
 			case l.turn <- struct{}{}:
 			default:
 				continue
+			}
+			if s.mustAsk(l) && l.queued.CompareAndSwap(false, true) {
+				working.Go(func() { s.askInTurn(ctx, l, requests) })
 			}
 			if !l.failing.due() || !s.hasWork(l) {
 				<-l.turn
@@ -266,7 +273,7 @@ func (s *Service) hasWork(l *log) bool {
 	status, _ := s.o.Store.LogStatus(l.name)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	return l.own || !l.loaded || len(l.offers) > 0 || l.accused != nil || s.mustAsk(l) || l.mustSave() ||
+	return l.own || !l.loaded || len(l.offers) > 0 || l.accused != nil || l.mustSave() ||
 		l.head != nil && l.scanned < status.Processed || s.mustAnnounce(l)
 }
 

@@ -147,8 +147,13 @@ func (s *Service) askEvery() time.Duration {
 
 // mustAsk reports whether it is time to ask for a mirrored log's head. That is soon if the index has
 // changed, or lacks a head by its node's latest key, which is the one that readers can get. Otherwise
-// it is only when the partners are late with the next heartbeat. The caller holds mu and the turn.
+// it is only when the partners are late with the next heartbeat. The caller has the turn.
 func (s *Service) mustAsk(l *log) bool {
+	if l.own || !l.loaded || !l.failing.due() {
+		return false
+	}
+	l.mu.RLock()
+	defer l.mu.RUnlock()
 	if l.needsHead() {
 		return l.asking.due()
 	}
@@ -160,6 +165,19 @@ func (s *Service) mustAsk(l *log) bool {
 // and the turn.
 func (l *log) needsHead() bool {
 	return len(l.offers) == 0 && (l.head == nil || len(l.pending) > 0 || int64(l.signer) < l.succeeded.Load())
+}
+
+// askInTurn asks for a log's head once one of the slots is free. The log's turn stays free until then,
+// so that a head which a partner delivers meanwhile is checked at once.
+func (s *Service) askInTurn(ctx context.Context, l *log, slots chan struct{}) {
+	defer l.queued.Store(false)
+	slots <- struct{}{}
+	defer func() { <-slots }()
+	l.turn <- struct{}{}
+	defer func() { <-l.turn }()
+	if s.mustAsk(l) {
+		s.ask(ctx, l)
+	}
 }
 
 // ask fetches a log's head from its own node, or from other peers if that node does not answer.

@@ -113,6 +113,29 @@ func TestASilentLogCostsFewRequests(t *testing.T) {
 	})
 }
 
+func TestRequestsForMissingHeadsDelayNoOtherLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &network{t: t}
+		home := n.add("home.test").run()
+		n.add("slow.test").run().hangs.Store(true)
+		mirror := n.add("mirror.test", "home.test", "slow.test").open()
+		for i := range 200 {
+			closed := home.origin
+			closed.Domain = fmt.Sprintf("closed%d.test", i)
+			n.must(mirror.store.OpenMirror(t.Context(), closed))
+		}
+		mirror.run()
+		for round := range 5 {
+			home.deny(fmt.Sprint("fake ", round))
+			mirror.mirror(home, store.Held)
+			time.Sleep(logindex.DefaultHeartbeat) // on synctest's clock
+			if got, _ := mirror.read(home.origin, fmt.Sprint("fake ", round)); got.items != 1 {
+				t.Fatalf("a heartbeat after denial %d, the mirror proves %+v, want one item", round, got)
+			}
+		}
+	})
+}
+
 func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		home := (&network{t: t}).add("home.test").run()
