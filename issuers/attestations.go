@@ -48,7 +48,7 @@ type attestation struct {
 }
 
 // withAttestations returns a copy of the periods with what observers say about those whose start
-// this node has not seen itself.
+// or end this node has not seen itself.
 func (d *Directory) withAttestations(ctx context.Context, id string, periods []period) ([]period, error) {
 	if d.options.Attestations == nil || !d.missedAny(id, periods) {
 		return periods, nil
@@ -65,13 +65,14 @@ func (d *Directory) withAttestations(ctx context.Context, id string, periods []p
 	return periods, nil
 }
 
-// missedAny reports whether a period has a domain that this node did not confirm in good time.
+// missedAny reports whether a period has a domain that this node did not confirm, or see end, in
+// good time.
 func (d *Directory) missedAny(id string, periods []period) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.ContainsFunc(periods, func(p period) bool {
 		return p.domain != "" && !slices.ContainsFunc(d.sightings(id, p.domain), func(s Sighting) bool {
-			return s.FirstSeen.Sub(p.verifiedAt) <= sinceTolerance
+			return s.FirstSeen.Sub(p.verifiedAt) <= sinceTolerance && !s.missedEnd()
 		})
 	})
 }

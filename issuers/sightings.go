@@ -62,6 +62,11 @@ func (s *Sighting) known() time.Time {
 // watched reports whether the sighting has ended, and was more than one look back.
 func (s *Sighting) watched() bool { return s.End.After(s.FirstSeen) }
 
+// missedEnd reports whether the sighting has ended after this node had missed a daily check, for
+// example because it was down. End then says little about when the token went, and the node may not
+// have caught up with the home's log by that time.
+func (s *Sighting) missedEnd() bool { return s.End.Sub(s.LastSeen) > 2*sinceTolerance }
+
 // isPartOf reports whether another sighting began with the same look, and has lasted at least as long.
 func (s *Sighting) isPartOf(other Sighting) bool {
 	return s.Domain == other.Domain && s.Nonce == other.Nonce && s.FirstSeen.Equal(other.FirstSeen) &&

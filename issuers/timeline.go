@@ -195,9 +195,11 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 	if a := t.attested; a != nil {
 		// This node gets the home's log about as soon as the observers', unless it saw the end itself.
 		w := window{Holding: held, start: a.since.Add(-sinceTolerance), end: a.until}
-		if w.seenBy = a.received.Add(sinceTolerance); last.watched() {
+		w.seenBy = a.received.Add(sinceTolerance)
+		if last.watched() && !last.missedEnd() {
 			w.seenBy = last.End
-		} else if next == nil {
+		}
+		if !last.watched() && next == nil {
 			last = Sighting{LastSeen: a.until, End: a.until}
 		}
 		w.Since = (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: a.since}).since()

@@ -321,6 +321,46 @@ func TestALateNodeBelievesAQuorumOfNamedPeers(t *testing.T) {
 	})
 }
 
+// A node that returns can find the token gone before it has caught up with the home's log.
+func TestObserversSayWhenADomainEndedOnlyToANodeThatWasAway(t *testing.T) {
+	for name, test := range map[string]struct {
+		away bool
+		want string
+	}{
+		"the node was away":    {true, "herald.test lapsed"},
+		"the node was running": {false, "herald.test lapsed unconfirmed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newChronicle(t)
+				r := c.verify(draft("home.test", 1, "herald.test"))
+				seen := protocol.DomainSightingDraft{IssuerID: r.ID, Domain: r.Domain, Since: r.VerifiedAt}
+				if test.away {
+					c.stop()
+				}
+				time.Sleep(10 * aDay)
+				c.removeTokens(r.Domain)
+				seen.Until = time.Now()
+				time.Sleep(2 * aDay)
+				c.restart()
+				time.Sleep(time.Hour)
+
+				genuine, tooLate := c.assertion(seen.Until.Add(-aDay)), c.assertion(seen.Until.Add(aDay))
+				r = c.log(withDomain(r, ""))
+				for _, observer := range []string{"a.test", "b.test"} {
+					if err := c.attest(observer, seen); err != nil {
+						t.Fatal(err)
+					}
+				}
+				c.want(r, genuine, test.want)
+				c.want(r, tooLate, "herald.test lapsed unconfirmed")
+				time.Sleep(2 * aDay)
+				c.want(r, c.assertion(genuine.At), "herald.test lapsed unconfirmed")
+			})
+		})
+	}
+}
+
 func TestObserversAtOneCompanyShareAVoteOnSightings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChronicle(t)
