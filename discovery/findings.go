@@ -136,7 +136,8 @@ func problemFindings(r *Report) []Finding {
 	return list
 }
 
-// agreementFindings returns a finding for each key that only one of the channels has.
+// agreementFindings returns a finding for each key that only one of the channels has. An expired
+// key belongs only in the document, because a TXT record cannot say that it has expired.
 func agreementFindings(r *Report) []Finding {
 	switch r.Agreement {
 	case Agree:
@@ -155,7 +156,7 @@ func agreementFindings(r *Report) []Finding {
 				Channel: protocol.WellKnown, Level: Warn, Message: disagreement(k),
 				Fix: DocumentFix(r.Domain, r.Keys, r.FetchedAt),
 			})
-		default:
+		case k.Expires.IsZero() || k.Expires.After(r.FetchedAt):
 			list = append(list, Finding{
 				Channel: protocol.DNS, Level: Warn, Message: disagreement(k), Fix: recordFix(r.Domain, only),
 			})

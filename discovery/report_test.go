@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"mirnode/discovery"
 	"mirnode/protocol"
@@ -62,6 +63,32 @@ func TestChannels(t *testing.T) {
 	}
 	if _, err := d.FindKey(t.Context(), "not a domain", "x"); outcome(err) != "INVALID_SCHEMA" {
 		t.Errorf("malformed domain: %v", err)
+	}
+}
+
+// A TXT record cannot carry an expiry time, so a domain removes that of a key which it retires.
+func TestARetiredKeyNeedsNoTXTRecord(t *testing.T) {
+	w := newFixture(t)
+	present, other := newKey(t), newKey(t)
+	for domain, test := range map[string]struct {
+		year  int
+		warns bool
+	}{"retired.example": {2001, false}, "later.example": {2999, true}} {
+		keys := []protocol.DomainKey{
+			{Public: present, Fingerprint: protocol.Fingerprint(present)},
+			{Public: other, Fingerprint: protocol.Fingerprint(other)},
+		}
+		keys[1].Expires = time.Date(test.year, time.March, 1, 0, 0, 0, 0, time.UTC)
+		w.publishDNS(domain, present)
+		w.Set(domain, "300 IN A 127.0.0.1")
+		w.web.handle(domain, serveJSON(string(protocol.KeyDocument{Keys: keys}.JSON())))
+		report, err := w.discoverer(t, nil).Keys(t.Context(), domain)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := reported(report, discovery.Warn, "but not in DNS"); got != test.warns {
+			t.Errorf("%s: the warning is there: %v, want %v, in %+v", domain, got, test.warns, report.Findings)
+		}
 	}
 }
 
