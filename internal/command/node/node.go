@@ -17,12 +17,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirnode/internal/command/cli"
+	"mirnode/internal/command/keyfile"
 	"mirnode/node"
 )
 
 // otherVariables are MIR_* variables that are not settings of a node.
 var otherVariables = []string{
 	cli.EnvConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, cli.EnvClusterDir, "MIR_VECTORS",
+	keyfile.EnvSignCommand, keyfile.EnvSignLimit,
 }
 
 // NewCommand returns `mir node`.
