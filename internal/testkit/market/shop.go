@@ -113,7 +113,7 @@ func (s *Shop) AwaitHistory(ctx context.Context, user string) (h *client.History
 	err := await(ctx, func() (err error) {
 		h, err = s.Home.History(ctx, client.Person{User: user})
 		if err == nil && len(h.Unanswered) > 0 {
-			return fmt.Errorf("the history is partial: %v", h.Unanswered)
+			return fmt.Errorf("the history lacks the part of %s: %s", h.Unanswered[0].Node, h.Unanswered[0].Why)
 		}
 		return err
 	})
