@@ -122,6 +122,30 @@ func TestNewKeyIsLookedFor(t *testing.T) {
 	})
 }
 
+// No look-up prompts a mirror, so it would not look for the key until the next day.
+func TestAKeyThatArrivesDuringACheckIsLookedFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFakes()
+		key := newKey(t, 1)
+		f.keys["news.example"] = map[string]protocol.DomainKey{key.Fingerprint: {}}
+		f.hanging = make(chan struct{})
+		d := runDirectory(t, issuers.Options{Store: f, DNS: f, Keys: f, Home: ownDomain, Unprompted: true})
+		r := f.add(t, draft("home.test", 1, "news.example"))
+		f.publish(r)
+		d.Learned(r)
+		synctest.Wait()
+
+		next := r.Draft()
+		next.Sequence, next.Keys = 2, []protocol.IssuerKey{key}
+		d.Learned(f.add(t, next))
+		close(f.hanging)
+		time.Sleep(time.Minute)
+		if got := stateOf(t, d, r.ID).KeyAnchor(key.Fingerprint); !got.Anchored() {
+			t.Errorf("the new key has the anchor %+v, want its domain", got)
+		}
+	})
+}
+
 func TestCheckKeysNoticesAReplacedRecordAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakes()

@@ -52,6 +52,7 @@ type domainCheck struct {
 	sequence            uint64    // of the record whose keys were last checked
 	keyCheck            uint64    // the number of that check; see Directory.Progress
 	doubted             bool      // the token may have gone since it was last found
+	overtaken           bool      // a record has arrived since the latest check began
 	staleKeys           bool      // the cache may have a key that an observer has seen go
 	keyExpiry           time.Time // of the first of the anchors to expire, or zero
 	missingSince        time.Time // the first answer without the token while the domain is not confirmed

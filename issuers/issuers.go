@@ -390,6 +390,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		check.failures = 0
 		d.reorder(check)
 	}
+	check.overtaken = check.overtaken || record.Sequence > check.latest
 	check.latest, check.verifiedAt = record.Sequence, record.VerifiedAt
 	check.keys = fingerprintsOf(record)
 	check.takeName(record, now)

@@ -116,6 +116,9 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 		d.checkFormer(ctx, check)
 		return
 	}
+	d.mu.Lock()
+	check.overtaken = false
+	d.mu.Unlock()
 	record, _, err := d.options.Store.Issuer(ctx, check.id)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -289,6 +292,9 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 			d.attestSoon(check.id)
 		}
 		if check.doubted { // since the token was found
+			check.due = now
+		}
+		if check.overtaken && check.latest > record.Sequence { // the later record may have other keys
 			check.due = now
 		}
 		d.unsaved.Add(check.id)
