@@ -37,7 +37,8 @@ func TestTenYears(t *testing.T) { bubble.Test(t, testTenYears) }
 func testTenYears(t *testing.T) {
 	s := &story{offset: -10 * year, epochs: []int{1, 1, 1, 1, 1}, nodes: []int{veteran, careful, unlucky, closing}}
 	s.world = startWorld(t, cluster.Options{Nodes: newcomer + 1, Idle: []int{newcomer}, Flags: s.flags})
-	seldomUsed := s.newMirror(veteran, careful)
+	// When a key was first seen depends on the observers, so the mirrors have the same ones as the veteran.
+	seldomUsed := s.newMirror(veteran, careful, unlucky)
 	for i, chapter := range []struct {
 		name  string
 		play  func()
@@ -61,7 +62,7 @@ func testTenYears(t *testing.T) {
 	}
 	s.startNodes(newcomer)
 	s.wantSameAnswers(veteran, newcomer)
-	for _, m := range []*ownMirror{seldomUsed, s.newMirror(veteran, careful)} {
+	for _, m := range []*ownMirror{seldomUsed, s.newMirror(veteran, careful, unlucky)} {
 		s.wantSameAtMirror(veteran, s.startMirror(m))
 		m.stop()
 	}

@@ -63,12 +63,11 @@ func (w *world) reader(i int) *client.Client {
 // not remember.
 var diagnostics = regexp.MustCompile(`^\.(?:findings|(?:dns|wellKnown)\.(?:detail|ttlSeconds))`)
 
-// wantSameAtMirror waits until a mirror answers like a node. It leaves out the questions that need an API key,
-// and the keys of a node that the mirror does not name, which only that node has observed.
+// wantSameAtMirror waits until a mirror answers like a node. It leaves out the questions that need an API key.
 func (s *story) wantSameAtMirror(node int, m *ownMirror) {
 	s.t.Helper()
 	s.wantAnswersOf(s.Client(node), m.Client, diagnostics, slices.DeleteFunc(s.questions(), func(path string) bool {
-		return strings.HasPrefix(path, "/history") || strings.Contains(path, s.Node(unlucky).Domain)
+		return strings.HasPrefix(path, "/history")
 	}))
 }
 
