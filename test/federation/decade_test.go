@@ -166,6 +166,8 @@ type decade struct {
 	keptDomains []string
 	// The node with one peer saw the impostor's domain before the newsroom had its present one.
 	impostorSeenFirst bool
+	// That node saw the impostor's domain before the newsroom moved to another home.
+	impostorSeenBeforeMove bool
 }
 
 // denial is a statement that must keep its sentence and its place.

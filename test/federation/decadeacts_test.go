@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/protocol"
@@ -126,6 +127,7 @@ func (d *decade) moveHome() {
 	d.Must(err)
 	d.herald = d.moveUpTo(d.herald, log, head.Size, next, d.now)
 	d.home = next
+	d.impostorSeenBeforeMove = d.Node(loneNode).Status != cluster.Idle
 }
 
 func theHomesResolverIsDown(d *decade) {

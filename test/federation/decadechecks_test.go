@@ -108,10 +108,12 @@ func (d *decade) admitsItsLimits(found *client.Lookup, signed denial) error {
 	for _, a := range []*client.Assertion{own, forged} {
 		got := cautionsAbout(a)
 		cannotTell := strings.Contains(got, "cannot tell which") || a.DomainWhenLogged != nil && a.DomainWhenLogged.Unconfirmed
-		// Without a quorum for the former domain, that node rightly knows of no namesake that may be older.
-		needsNone := a == forged && d.impostorSeenFirst
+		// Without a quorum for the former domain or the move, that node knows of no namesake that may be older.
+		seemsNew := d.impostorSeenBeforeMove && own.Issuer.MovedFrom == nil && d.formerTokensRemoved()
+		needsNone := a == forged && (d.impostorSeenFirst || seemsNew)
 		if (!cannotTell && !needsNone) || strings.Contains(got, "30 days") || strings.Contains(got, "verified earlier") {
-			return fmt.Errorf("the cautions are %s, want neither an age nor an order; the statement is %s", got, asJSON(a))
+			return fmt.Errorf("the cautions about the %s are %s, want neither an age nor an order; the statements are %s",
+				a.Type, got, asJSON(found.Assertions))
 		}
 	}
 	return nil
