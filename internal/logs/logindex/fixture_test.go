@@ -45,6 +45,7 @@ type node struct {
 	*network
 	origin  protocol.Origin
 	peers   []string
+	located []string // nodes whose address it knows, although they are not its peers
 	dir     string
 	shared  *store.SharedOptions
 	options logindex.Options
@@ -127,7 +128,7 @@ func (n *node) restart(between func()) {
 }
 
 func (n *node) KnownNodeOf(domain string) (peers.Peer, bool) {
-	return peers.Peer{Domain: domain, Configured: true}, slices.Contains(n.peers, domain)
+	return peers.Peer{Domain: domain, Configured: true}, slices.Contains(slices.Concat(n.peers, n.located), domain)
 }
 
 func (n *node) Admitted() (list []peers.Peer) {

@@ -209,6 +209,7 @@ func (s *Service) adopt(ctx context.Context, l *log, o *offer, status *store.Log
 		return s.wrongHead(ctx, l, head, right)
 	}
 	l.asking.pause = askPause
+	l.lostAt = time.Time{}
 	if !o.trusted {
 		s.addChecks(l, head, o.checks)
 	}

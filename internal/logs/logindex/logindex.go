@@ -51,8 +51,9 @@ const (
 	// saveHeartbeatEvery is for a head that differs from the saved one only in its time.
 	saveHeartbeatEvery = time.Hour
 	maxPause           = 5 * time.Minute // after repeated failures
-	// mirrorWorkers bounds the mirrored logs that are indexed at a time, and separately the requests
-	// for heads. Under one bound, requests about closed nodes would delay the indexes of all others.
+	// mirrorWorkers bounds three things separately: the mirrored logs that are indexed at a time, the
+	// requests for heads, and the searches for heads that nobody had the last time. Under one bound,
+	// the searches for the heads of closed nodes would delay the indexes of all others.
 	mirrorWorkers = 8
 )
 
@@ -121,6 +122,7 @@ type log struct {
 	failing    backoff
 	source     int       // counts through the peers that are asked besides the origin
 	searchedAt time.Time // when those peers last had no newer head
+	lostAt     time.Time // when the first of those searches in a row ended; zero while the head can be had
 	accusedAt  time.Time // when a fault that a peer reported was last examined
 
 	// mu guards the rest. Only the holder of the turn changes the tree, the head and the rows.
@@ -233,6 +235,7 @@ func (s *Service) Run(ctx context.Context) {
 	working.Go(func() { s.exchange(ctx) })
 	slots := make(chan struct{}, mirrorWorkers)
 	requests := make(chan struct{}, mirrorWorkers)
+	searches := make(chan struct{}, mirrorWorkers)
 	for running := true; running; running = wait.For(ctx, tick) {
 		for _, l := range s.all() {
 			select {
@@ -241,7 +244,11 @@ func (s *Service) Run(ctx context.Context) {
 				continue
 			}
 			if s.mustAsk(l) && l.queued.CompareAndSwap(false, true) {
-				working.Go(func() { s.askInTurn(ctx, l, requests) })
+				queue := requests
+				if !l.lostAt.IsZero() {
+					queue = searches
+				}
+				working.Go(func() { s.askInTurn(ctx, l, queue) })
 			}
 			if !l.failing.due() || !s.hasWork(l) {
 				<-l.turn

@@ -2,6 +2,7 @@ package logindex
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -197,11 +198,13 @@ func (s *Service) ask(ctx context.Context, l *log) {
 		fresh, _, err := s.fetchHeads(ctx, p, "?logs="+url.QueryEscape(l.name))
 		status, refused := errors.AsType[*peers.StatusError](err)
 		if slices.Contains(fresh, l) || home && (err == nil || refused && status.Code == http.StatusNotFound) {
+			l.lostAt = time.Time{}
 			return
 		}
 	}
 	l.source += otherSources
 	l.searchedAt = time.Now()
+	l.lostAt = cmp.Or(l.lostAt, l.searchedAt)
 }
 
 // isResting reports whether other peers have recently been asked in vain for a silent log's head. The
@@ -210,10 +213,13 @@ func (s *Service) ask(ctx context.Context, l *log) {
 func (s *Service) isResting(l *log) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	if l.head == nil || l.needsHead() {
-		return false
+	var silence time.Duration
+	switch {
+	case l.head != nil && !l.needsHead():
+		silence = s.o.Now().Sub(l.head.Time)
+	case !l.lostAt.IsZero():
+		silence = time.Since(l.lostAt)
 	}
-	silence := s.o.Now().Sub(l.head.Time)
 	return time.Since(l.searchedAt) < min(silence*3/4, maxPause)
 }
 

@@ -113,25 +113,65 @@ func TestASilentLogCostsFewRequests(t *testing.T) {
 	})
 }
 
+// holdClosedLogs gives a node the logs of nodes that have closed without ever sending a head.
+func (n *node) holdClosedLogs(count int) {
+	for i := range count {
+		closed := n.origin
+		closed.Domain = fmt.Sprintf("closed%d.test", i)
+		n.must(n.store.OpenMirror(n.t.Context(), closed))
+	}
+}
+
 func TestRequestsForMissingHeadsDelayNoOtherLog(t *testing.T) {
+	for name, c := range map[string]struct {
+		peers, located []string
+		settle         time.Duration
+	}{
+		"a partner delivers the head": {peers: []string{"home.test", "slow.test"}},
+		// Only the first request about a closed log can be in the way, and those take two minutes.
+		"the mirror has to ask for the head": {
+			peers: []string{"slow.test"}, located: []string{"home.test"}, settle: 3 * time.Minute,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := &network{t: t}
+				home := n.add("home.test").run()
+				n.add("slow.test").run().hangs.Store(true)
+				mirror := n.add("mirror.test", c.peers...).open()
+				mirror.located = c.located
+				mirror.holdClosedLogs(200)
+				mirror.run()
+				time.Sleep(c.settle) // on synctest's clock
+				for round := range 5 {
+					home.deny(fmt.Sprint("fake ", round))
+					mirror.mirror(home, store.Held)
+					time.Sleep(logindex.DefaultHeartbeat)
+					if got, _ := mirror.read(home.origin, fmt.Sprint("fake ", round)); got.items != 1 {
+						t.Fatalf("a heartbeat after denial %d, the mirror proves %+v, want one item", round, got)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestALogWithoutAHeadCostsFewRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
+		const closed = 20
 		n := &network{t: t}
-		home := n.add("home.test").run()
-		n.add("slow.test").run().hangs.Store(true)
-		mirror := n.add("mirror.test", "home.test", "slow.test").open()
-		for i := range 200 {
-			closed := home.origin
-			closed.Domain = fmt.Sprintf("closed%d.test", i)
-			n.must(mirror.store.OpenMirror(t.Context(), closed))
+		peer := n.add("peer.test").run()
+		mirror := n.add("mirror.test", "peer.test").open().run()
+		requests := func() int64 {
+			time.Sleep(8 * time.Minute) // on synctest's clock
+			peer.asked.Store(0)
+			time.Sleep(5 * time.Minute)
+			return peer.asked.Load()
 		}
-		mirror.run()
-		for round := range 5 {
-			home.deny(fmt.Sprint("fake ", round))
-			mirror.mirror(home, store.Held)
-			time.Sleep(logindex.DefaultHeartbeat) // on synctest's clock
-			if got, _ := mirror.read(home.origin, fmt.Sprint("fake ", round)); got.items != 1 {
-				t.Fatalf("a heartbeat after denial %d, the mirror proves %+v, want one item", round, got)
-			}
+		polls := requests()
+		mirror.holdClosedLogs(closed)
+		if got := requests() - polls; got < closed/2 || got > 2*closed {
+			t.Errorf("%d logs without a head cost %d requests in five minutes, want about one each", closed, got)
 		}
 	})
 }
