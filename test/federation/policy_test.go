@@ -199,7 +199,8 @@ func (w *world) wantRest() {
 			for i := range now {
 				polls, took := now[i].routes["/log/heads"]-before[i].routes["/log/heads"], now[i].at.Sub(before[i].at)
 				others := float64(len(now) - 1)
-				if most := others * (float64(took/pollShortest) + 1); strict && polls > most {
+				// A poll that finds news, as the first one may, also asks for the page after it.
+				if most := others * (float64(took/pollShortest) + 2); strict && polls > most {
 					w.t.Errorf("%s was polled %g times in %v by %g others", w.Node(i).Name, polls, took, others)
 				}
 				if polls < restPolls || took < restAfter {
