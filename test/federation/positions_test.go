@@ -328,6 +328,7 @@ func (i *crowdIssuer) declareTheft(domain string, since time.Time) {
 		})
 	}
 	declare(link)
+	nextMillisecond() // a statement of the revocation's own millisecond counts as logged after it
 	declare(revocation)
 	w.Must(cluster.UpdatePublished(w.State().Dir, func(p *cluster.Published) error {
 		p.Domain(domain).Keys = nil
