@@ -118,6 +118,7 @@ type log struct {
 	savedAt    time.Time    // when the rows and the head were last saved
 	savedHead  *vindex.Head // nil if there is none
 	announced  savedState   // as followers were last told
+	askedSize  uint64       // the size of the log when its head was last asked for
 	asking     backoff
 	failing    backoff
 	source     int       // counts through the peers that are asked besides the origin

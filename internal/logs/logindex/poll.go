@@ -156,7 +156,9 @@ func (s *Service) mustAsk(l *log) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	if l.needsHead() {
-		return l.asking.due()
+		// The pause grows while requests bring nothing, but new entries show that the node is alive.
+		status, _ := s.o.Store.LogStatus(l.name)
+		return l.asking.due() || status.Size > l.askedSize && time.Since(l.asking.last) >= s.o.Heartbeat/3
 	}
 	late := time.Since(l.deliveredAt) > s.o.Heartbeat*4/3
 	return late && time.Since(l.asking.last) >= s.askEvery()
@@ -183,12 +185,14 @@ func (s *Service) askInTurn(ctx context.Context, l *log, slots chan struct{}) {
 
 // ask fetches a log's head from its own node, or from other peers if that node does not answer.
 func (s *Service) ask(ctx context.Context, l *log) {
+	status, _ := s.o.Store.LogStatus(l.name)
+	l.askedSize = status.Size
 	sources := s.sources(l)
 	if len(sources) == 0 {
 		l.asking.last, l.asking.pause = time.Now(), time.Second
 		return
 	}
-	defer l.asking.note(s.o.Heartbeat)
+	defer l.asking.note(s.askEvery())
 	resting := s.isResting(l)
 	for _, p := range sources {
 		home := p.Domain == l.origin.Domain
@@ -196,8 +200,8 @@ func (s *Service) ask(ctx context.Context, l *log) {
 			return
 		}
 		fresh, _, err := s.fetchHeads(ctx, p, "?logs="+url.QueryEscape(l.name))
-		status, refused := errors.AsType[*peers.StatusError](err)
-		if slices.Contains(fresh, l) || home && (err == nil || refused && status.Code == http.StatusNotFound) {
+		refusal, refused := errors.AsType[*peers.StatusError](err)
+		if slices.Contains(fresh, l) || home && (err == nil || refused && refusal.Code == http.StatusNotFound) {
 			l.lostAt = time.Time{}
 			return
 		}

@@ -176,6 +176,39 @@ func TestALogWithoutAHeadCostsFewRequests(t *testing.T) {
 	})
 }
 
+func TestAFirstHeadIsFoundAfterManyRequestsInVain(t *testing.T) {
+	for name, c := range map[string]struct {
+		grows  bool
+		within time.Duration
+	}{
+		"the log has grown":   {grows: true, within: logindex.DefaultHeartbeat / 2},
+		"the log is the same": {within: logindex.DefaultHeartbeat * 9 / 10},
+	} {
+		for offset := time.Duration(0); offset < logindex.DefaultHeartbeat; offset += 3 * time.Second {
+			synctest.Test(t, func(t *testing.T) {
+				n := &network{t: t}
+				home := n.add("home.test").run()
+				home.hides.Store(true)
+				home.deny("fake")
+				mirror := n.add("mirror.test").open()
+				mirror.located = []string{"home.test"}
+				mirror.mirror(home, store.Held)
+				mirror.run()
+				time.Sleep(time.Minute + offset) // on synctest's clock
+				home.hides.Store(false)
+				if c.grows {
+					home.deny("another fake")
+					mirror.mirror(home, store.Held)
+				}
+				time.Sleep(c.within)
+				if got, _ := mirror.read(home.origin, "fake"); got.items != 1 {
+					t.Errorf("%s at %v: after %v the mirror proves %+v, want one item", name, offset, c.within, got)
+				}
+			})
+		}
+	}
+}
+
 func TestACursorGetsOnlyWhatHasChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		home := (&network{t: t}).add("home.test").run()
