@@ -3,6 +3,7 @@ package accounts
 import (
 	"bytes"
 	"encoding/hex"
+	"errors"
 	"net/url"
 	"slices"
 	"strings"
@@ -60,13 +61,16 @@ func (p *person) WebAuthnCredentials() (all []webauthn.Credential) {
 
 // followBackupFlag gives the passkey of an answer the answer's Backup Eligible flag, because the library
 // refuses a flag that has changed. Providers do change it when they begin to synchronise a passkey, and
-// no rule of this node depends on it. The change is stored only if the answer's signature is valid.
-func (p *person) followBackupFlag(answer *webauthnprotocol.ParsedCredentialAssertionData) {
+// no rule of this node depends on it. The change is stored only if the answer's signature is valid. It
+// returns errNoPasskey if the person has no such passkey.
+func (p *person) followBackupFlag(answer *webauthnprotocol.ParsedCredentialAssertionData) error {
 	for _, k := range p.passkeys {
 		if bytes.Equal(k.Credential.ID, answer.RawID) {
 			k.Credential.Flags.BackupEligible = answer.Response.AuthenticatorData.Flags.HasBackupEligible()
+			return nil
 		}
 	}
+	return errNoPasskey
 }
 
 func (a *Accounts) person(tx kv.Tx, id []byte) (*person, error) {
@@ -154,11 +158,14 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 			}
 			var err error
 			if who, err = a.person(tx, handle); err == nil {
-				who.followBackupFlag(parsed)
+				err = who.followBackupFlag(parsed)
 			}
 			return who, err
 		}
 		_, used, err := a.party.ValidatePasskeyLogin(find, *data, parsed)
+		if errors.Is(err, errNoPasskey) {
+			return errNoPasskey
+		}
 		if err != nil {
 			return refuse(Unauthenticated, errNoPasskey.Hint, "the passkey was not accepted: %v", err)
 		}

@@ -131,8 +131,9 @@ func TestPasskeys(t *testing.T) {
 	if err := n.RemovePasskey(s, added.ID); err != nil {
 		t.Error(err)
 	}
-	if _, err := d.uses(nil); !isRefused(err, accounts.Unauthenticated) {
-		t.Errorf("a removed one: %v", err)
+	const unknown = "this node does not know this passkey"
+	if _, err := d.uses(nil); !isRefused(err, accounts.Unauthenticated) || !strings.Contains(err.Error(), unknown) {
+		t.Errorf("a removed passkey is answered with %v, want %q", err, unknown)
 	}
 }
 
