@@ -23,7 +23,7 @@ function row(key, state, signs) {
   const buttons = make("div", "line", button("save-key", "do.key.save")), remove = button("forget-key", "do.key.forget");
   if (state === "unregistered") buttons.append(button("register-key", needsApproval ? "do.key.request" : "do.key.register"));
   if (state === "active" && !signs) buttons.append(button("choose-key", "do.key.choose"));
-  if (state === "active" && hasPasskeys && !key.passkey) buttons.append(button("seal-key", "do.key.seal"));
+  if (state === "active" && hasPasskeys) buttons.append(button("seal-key", key.passkey ? "do.key.reseal" : "do.key.seal"));
   remove.dataset.ask = text("do.key.forget.ask");
   buttons.append(remove);
   const mark = signs ? "do.key.signs" : state !== "active" && `do.key.${state}`;

@@ -141,6 +141,10 @@ for (const algorithm of ["Ed25519", "ES256"]) {
     await push(page, /^Protect with a passkey/);
     await unlock(page);
     await see(page, "Your passkey now unlocks the key");
+    const sealed = await page.evaluate(() => JSON.stringify(localStorage));
+    await push(page, /^Use another passkey/);
+    await unlock(page);
+    await page.waitForFunction((before) => JSON.stringify(localStorage) !== before, sealed);
     await page.clock.setSystemTime(Date.now() - 3_600_000);
     await page.reload();
     await sign(page, file(`${algorithm}-2.jpg`), () => push(page, "Use my passkey"));
