@@ -1,7 +1,7 @@
 # This file runs one node as two processes on PostgreSQL, on ports 8081 and 8082 of 127.0.0.1.
 # docs/guides/run-on-postgresql.md explains the settings. To start the node, run these commands in this folder:
 #
-#   mkdir keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
+#   mkdir -m 700 keys && mir key new --out keys/node.pem && openssl rand -hex 32 > keys/master && sudo chown -R 65532 keys
 #   DOMAIN=node.example docker compose -f postgres-compose.yml up --build --detach
 #
 # Add NETWORK=production to join the real network. Run the operator's commands in either container,

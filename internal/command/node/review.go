@@ -18,7 +18,7 @@ var notJournalled = []string{
 	"Plans that you ended or changed: mir admin issuer list",
 	"Peers that you blocked: mir admin peer block DOMAIN",
 	"Organisations whose owners all joined after the backup. The node's log names those with a new owner.",
-	"Accounts, API keys, event keys and webhooks that were created later are gone. Tell their owners.",
+	"Accounts, passkeys, API keys, event keys and webhooks that were created later are gone. Tell their owners.",
 	"Revocations of assertions and denials that no peer returns must be signed again. `mir status` names them.",
 }
 
