@@ -80,6 +80,10 @@ func (p *play) atNode(ctx context.Context, s step) error {
 			return err
 		}
 	}
+	if s.verb == "request" && s.target().writes() {
+		// A log counts whole milliseconds, and the cases rely on each record being later than the one before.
+		wait.For(ctx, time.Millisecond)
+	}
 	if err := p.within(ctx, s); err != nil {
 		return err
 	}
