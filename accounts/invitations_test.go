@@ -1,12 +1,7 @@
 package accounts_test
 
 import (
-	"compress/gzip"
-	"encoding/base64"
 	"errors"
-	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -64,23 +59,12 @@ func (n *node) invited(member *accounts.Session, id string) string {
 // contain control characters.
 func openReleased(t *testing.T) (n *node, pia *accounts.Session, id string) {
 	t.Helper()
-	n = open(t, accounts.SignupInvited)
-	n.succeeds(n.Close())
-	packed, err := os.ReadFile("testdata/d074ff23/accounts.db.gz.txt")
-	n.succeeds(err)
-	unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(string(packed))))
-	n.succeeds(err)
-	db, err := io.ReadAll(unpacked)
-	n.succeeds(err, os.WriteFile(filepath.Join(n.dir, "accounts.db"), db, 0o600),
-		os.WriteFile(filepath.Join(n.dir, "key"), []byte(releasedMasterKey), 0o600))
-	n.start(accounts.SignupInvited)
+	n = openFileOf(t, "d074ff23")
 	pia = n.person("pia@example.org")
 	in, _, err := n.Organisations(pia)
 	n.succeeds(err)
 	return n, pia, in[0].ID
 }
-
-var releasedMasterKey = strings.Repeat("ab", 32) + "\n"
 
 // TestInvitationsEndWithTheirSender: however an owner stops being one, her invitations are cancelled,
 // and those of the other owner stay.

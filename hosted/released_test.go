@@ -1,14 +1,11 @@
 package hosted_test
 
 import (
-	"compress/gzip"
-	"encoding/base64"
-	"io"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"mirnode/hosted"
+	"mirnode/internal/testkit/fixture"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -20,7 +17,7 @@ import (
 func TestIssuerOfTheFirstRelease(t *testing.T) {
 	const id, key = "issuer_b2324f35e7cdb78144aee6f302b4364e", "mir_dev_BIFTOGqnF5RX1TsYZNd3bblWOsOHHPSeWu0ouPXmMw1"
 	dir, dns := t.TempDir(), newFakes(t)
-	unpack(t, filepath.Join("testdata", "e69e753", "log.db.gz.txt"), filepath.Join(dir, "log.db"))
+	fixture.Unpack(t, filepath.Join("testdata", "e69e753"), dir)
 	origin := protocol.Origin{Domain: home, Network: protocol.Development, Epoch: 1}
 	signer, err := translog.NewSigner(origin.String(), nodeKey)
 	if err != nil {
@@ -55,26 +52,5 @@ func TestIssuerOfTheFirstRelease(t *testing.T) {
 	}
 	if keys, err := h.APIKeys(t.Context(), id); err != nil || len(keys) != 1 || keys[0].Label != "first" {
 		t.Errorf("%+v, %v", keys, err)
-	}
-}
-
-// unpack writes a file that is kept as base64 of its gzip.
-func unpack(t *testing.T, from, to string) {
-	t.Helper()
-	packed, err := os.Open(from)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer packed.Close()
-	unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, packed))
-	if err != nil {
-		t.Fatal(err)
-	}
-	data, err := io.ReadAll(unpacked)
-	if err == nil {
-		err = os.WriteFile(to, data, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 }

@@ -2,11 +2,8 @@ package store_test
 
 import (
 	"bytes"
-	"compress/gzip"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -16,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/testkit/fixture"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -30,8 +28,8 @@ import (
 // release opened the folder of the one before, appended its claims.txt, and erased the first of
 // them. 3bf0a541 flushed the index after its third claim, and also added private.txt and a key's
 // revocation. a419a0c0 flushed in the same way, and added a content code. 6b968885 did the same
-// with an attachment.
-var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885"}
+// with an attachment. 30da71a6 and 6731e794 flushed in the same way, and added nothing else.
+var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794"}
 
 // released unpacks the folder of the first release.
 func released(t *testing.T) (dir string) { return folderOf(t, releases[0]) }
@@ -40,20 +38,7 @@ func released(t *testing.T) (dir string) { return folderOf(t, releases[0]) }
 func folderOf(t *testing.T, release string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	for _, name := range []string{"log.db", "index.db"} {
-		text := readFile(t, filepath.Join("testdata", release, name+".gz.txt"))
-		unpacked, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(text)))
-		if err != nil {
-			t.Fatal(err)
-		}
-		data, err := io.ReadAll(unpacked)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(dir, name), data, 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	fixture.Unpack(t, filepath.Join("testdata", release), dir)
 	return dir
 }
 
@@ -77,7 +62,7 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		t.Fatal(err)
 	}
 	age := slices.Index(releases, release)
-	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52}[age] {
+	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52, 57, 62}[age] {
 		t.Errorf("the local log has %d entries", local.Size)
 	}
 	checkFirstRelease(t, s)
