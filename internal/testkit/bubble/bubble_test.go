@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"sync"
@@ -86,6 +87,33 @@ func TestAConnectionDeliversItsDataBeforeItsEnd(t *testing.T) {
 		}
 		if got, err := io.Copy(io.Discard, conn); got != size || err != nil {
 			t.Errorf("read %d bytes and got %v, want %d and the end", got, err, size)
+		}
+	})
+}
+
+func TestACutLinkCarriesNothingUntilItIsMended(t *testing.T) {
+	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, n *bubble.Network) {
+		near, far := netip.MustParseAddr("127.0.0.1"), netip.MustParseAddrPort("127.0.0.2:80")
+		if _, err := seam.Listen(t.Context(), far.String()); err != nil {
+			t.Fatal(err)
+		}
+		conn, err := seam.DialContext(t.Context(), "tcp", far.String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		n.Cut(far.Addr(), near)
+		if _, err := conn.Write([]byte("lost")); err == nil {
+			t.Error("writing over a cut link succeeded, want an error")
+		}
+		if _, err := seam.DialContext(t.Context(), "tcp", far.String()); !errors.Is(err, syscall.ECONNREFUSED) {
+			t.Errorf("dialling over a cut link ended with %v, want %v", err, syscall.ECONNREFUSED)
+		}
+		n.Mend(near, far.Addr())
+		if conn, err = seam.DialContext(t.Context(), "tcp", far.String()); err != nil {
+			t.Fatalf("dialling over a mended link ended with %v, want a connection", err)
+		}
+		if _, err := conn.Write([]byte("hello")); err != nil || n.Sent() != 5 {
+			t.Errorf("the network has carried %d bytes with the error %v, want 5 and no error", n.Sent(), err)
 		}
 	})
 }
