@@ -1,0 +1,87 @@
+package walk_test
+
+import (
+	"bytes"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"mirnode/client"
+	"mirnode/protocol"
+)
+
+// These verbs check what must hold in the middle of a story. Its end needs none of them.
+var expectVerbs = []verb{
+	{usage: "expect-promises NODE", play: onNode((*member).wantPromises)},
+	{usage: "expect-served SHOP NODE USER", play: asShop(expectServed)},
+	{usage: "expect-alert ISSUER HOME TYPE", play: atHome(expectAlert)},
+	{usage: "expect-withdrawal-or-doubt ISSUER NODE FILE", play: asIssuer(expectWithdrawalOrDoubt)},
+	{usage: "expect-mention NODE FILE TEXT", play: asOperator(expectMention)},
+	{usage: "expect-quarantine ISSUER NODE", play: asIssuer(expectQuarantine)},
+}
+
+func expectServed(p *person, m *member, args []string) error {
+	c := p.claimOf(args[0])
+	if c == nil {
+		return errPointless
+	}
+	if _, err := m.public.Claim(p.t.Context(), c.id); err != nil {
+		return fmt.Errorf("got %w, want the claim", err)
+	}
+	return nil
+}
+
+func expectAlert(p *person, _ *member, args []string) error {
+	request := client.Request{Path: "/feed/events", Query: url.Values{"cursor": {"0"}}}
+	answer, err := p.homeClient().Do(p.t.Context(), request)
+	if err == nil && !bytes.Contains(answer.Body, []byte(args[0])) {
+		return fmt.Errorf("want %s in the feed, got %s", args[0], answer.Body)
+	}
+	return err
+}
+
+// expectWithdrawalOrDoubt requires that a node does not pass over a withdrawal in silence.
+func expectWithdrawalOrDoubt(p *person, m *member, args []string) error {
+	found, err := m.public.LookUp(p.t.Context(), hashOf(args[0]), "")
+	if err != nil {
+		return err
+	}
+	shown := slices.ContainsFunc(found.Assertions, func(a client.Assertion) bool {
+		return a.Revoked || a.ReportedRevocation != nil
+	})
+	if !shown && found.Coverage.State == client.CoverageCurrent {
+		return fmt.Errorf("got %q as a complete answer, want the withdrawal or a doubt", headline(found))
+	}
+	return nil
+}
+
+// expectMention requires a text, such as the name of a log, in the answer about a file.
+func expectMention(m *member, args []string) error {
+	if _, body := m.get("/assertions?hash=" + hashOf(args[0])); !bytes.Contains(body, []byte(args[1])) {
+		return fmt.Errorf("want %s in the answer, got %s", args[1], body)
+	}
+	return nil
+}
+
+// expectQuarantine requires that the named forger's withdrawal waits, and is not served.
+func expectQuarantine(p *person, m *member, _ []string) error {
+	s := p.lastActive()
+	if s == nil {
+		return errPointless
+	}
+	served, err := m.public.Declarations(p.t.Context(), protocol.KindDirectRevocation, s.id, "")
+	if err != nil {
+		return err
+	}
+	if len(served.Declarations) > 0 {
+		return fmt.Errorf("the node serves %d withdrawals of %s, want none", len(served.Declarations), s.label)
+	}
+	status, err := m.public.Peers(p.t.Context())
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(status.Peers, func(p client.Peer) bool { return p.Domain == namedForger && p.Quarantined > 0 }) {
+		return fmt.Errorf("no record of %s is in quarantine, want the withdrawal there", namedForger)
+	}
+	return nil
+}

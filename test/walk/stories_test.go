@@ -1,0 +1,113 @@
+package walk_test
+
+type namedStory struct{ name, story string }
+
+// stories are the ones that CI plays. Each takes a few processor seconds, so keep them to 25, and
+// extend a story before you add one. A story stays on one line, so that -story can take a copy.
+var stories = []namedStory{
+	// Thefts.
+	{
+		"AThiefsWithdrawalAtAnotherNodeIsVoid",
+		"assert herald a f1; lose-device herald b",
+	},
+	{
+		"ATheftAfterAMoveVoidsTheWithdrawalButNotTheMove",
+		"assert herald a f1; steal herald; move herald b; lose-device herald b",
+	},
+	{
+		"ANewNodeCallsAStolenKeyStolen",
+		"assert herald a f1; lose-device herald a",
+	},
+	{
+		"AHomesWordVoidsNoWithdrawalAtAnotherNode",
+		"assert herald a f1; steal herald; revoke-at herald b; home-reports-theft herald a",
+	},
+
+	// Records that arrive after their key has ended.
+	{
+		"AWithdrawalAtACutOffNodeOutlastsItsKey",
+		"assert herald a f1; isolate b; revoke-at herald b; replace-key herald a",
+	},
+	{
+		"AMoveThatPeersMissedOutlastsItsKey",
+		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b",
+	},
+	{
+		"ACutOffNodeAcceptsAnOldWithdrawal",
+		"assert herald a f1; join mirror; wait 20s; isolate c; isolate mirror; revoke herald a; replace-key herald a; night 25h; night 25h",
+	},
+	{
+		"ALiftedBlockAcceptsAnOldWithdrawal",
+		"assert herald a f1; night 25h; block c herald; revoke herald a; replace-key herald a; night 25h; night 25h",
+	},
+	{
+		"AStoppedMirrorAcceptsWithdrawalsByKeysThatEndedLater",
+		"assert wire a stolen; assert post a revoked; join mirror; night 25h; stop mirror; stop c; revoke wire a; lose-device wire a; revoke post a; revoke-key post a; night 54h",
+	},
+	{
+		"AStoppedMirrorDoesNotBelieveARemovedKey",
+		"assert herald a f1; join mirror; night 25h; stop mirror; stop c; remove-key herald a; night 25h; old-key-assert herald a f2; refused old-key-revoke herald a; night 29h",
+	},
+	{
+		"ANodeThatCannotDecideSaysSo",
+		"assert herald a f1; wait 20s; resolver-down c; unendorsed-key herald a; wait 70s; stop a; revoke-at herald b; wait 40s; expect-withdrawal-or-doubt herald c f1",
+	},
+	{
+		"ASubmissionNeedsAKeyThatIsGoodNow",
+		"assert herald a f1; claim shop a u1; night 25h; remove-key herald a; rotate-revoke shop a; refused old-key-claim shop b; refused old-key-revoke herald b; old-key-ends-itself herald b",
+	},
+
+	// Erasures.
+	{
+		"AnErasureBeforeATheftAppliesEverywhere",
+		"claim shop a u1; isolate c; erase shop a u1; theft shop c c",
+	},
+	{
+		"ALateErasureWaitsForItsDelayAndARecentOneIsCancelled",
+		"delay-erasures 1h; assert shop c f1; claim shop a u1; claim shop a u2; stop c; erase shop a u1; night 2h; erase shop a u2; theft shop b b; start c; join late; wait 70s; expect-served shop c u1; expect-alert shop c erasure.requested; night 2h",
+	},
+	{
+		"ARevokedKeysOtherErasuresMustBeRepeated",
+		"claim shop a u1; claim bakery a u2; isolate c; erase shop a u1; rotate-revoke shop c; steal bakery; erase bakery a u2; theft bakery c c; rejoin c; wait 70s; expect-served shop c u1; expect-served bakery c u2; erase shop c u1; erase bakery c u2",
+	},
+
+	// Dishonest logs.
+	{
+		"AnUnnamedLogGainsNothingByBackdating",
+		"forgers; assert herald a f1; silence-forgers; claim shop a u1; wait 20s; theft shop a a; replace-key herald a; backdate-erasure shop unnamed u1; backdate-withdrawal herald unnamed",
+	},
+	{
+		"ANamedLogCannotBackdatePastAnAnsweredPoll",
+		"forgers; assert herald a f1; join mirror; wait 20s; replace-key herald a; wait 70s; backdate-withdrawal herald named",
+	},
+	{
+		"ANamedLogDatesAWithdrawalWithinItsOutage",
+		"forgers; assert herald a f1; silence-forgers; wait 20s; replace-key herald a; backdate-withdrawal herald named; heal; wait 70s; expect-mention c f1 named.test",
+	},
+	{
+		"OnePeerCanNeitherRemoveAKeyNorWithdraw",
+		"forgers; assert herald a f1; night 25h; dns-down herald; forge-removal herald named; wait 20s; assert herald a f2; forge-withdrawal herald named; wait 20s; expect-promises c; dns-up herald; wait 70s; expect-quarantine herald c",
+	},
+	{
+		"ASoldDomainKeepsSellerAndBuyerApart",
+		"forgers; assert herald a f1; assert herald a f2; night 25h; stop c; revoke herald a; silence-forgers; sell herald b; assert buyer b f3; refused buyer-revoke herald b; night 25h; old-key-assert herald a f4; backdate-move herald unnamed; night 25h",
+	},
+
+	// Lagging homes, skipped logs, clocks and resolvers.
+	{
+		"AMoveToALaggingHomeLosesNothing",
+		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b",
+	},
+	{
+		"ASkippedLogSpoilsNoProof",
+		"resolver-down c; next-log c; next-log c",
+	},
+	{
+		"ASlowClockCostsNoStatementItsDomain",
+		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
+	},
+	{
+		"ARepairedResolverEndsTheQuarantine",
+		"assert herald a f1; resolver-down c; wait 70s; assert post a f2; night 25h; night 80h",
+	},
+}
