@@ -38,6 +38,8 @@ SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS
 export TEST_SEED := $(or $(SEED),1)
 # `make test-system TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
+# How many random stories `make soak-walk` plays, from SEED on.
+WALKS         ?= 200
 # For `make repeat` and `make times`, which take their packages from PKG.
 ROUNDS        ?= 10
 MINUTES       ?= 30
@@ -57,14 +59,14 @@ CONCURRENT    := ./node ./store ./gossip/mirror ./accounts ./api/internal/limit 
 	./internal/logs/logindex ./internal/rules/intake ./internal/trust/anchors ./internal/view
 RACED          = $(if $(RACE),$(filter $(CONCURRENT),$(PACKAGES)))
 # These packages run only in virtual time, so they can take whatever processor time the others leave.
-VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart
+VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/walk
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
 
 .PHONY: help demo check test test-system test-program test-outside test-apart repeat times
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
 .PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-links soak-mutants soak-race soak-restarts soak-sockets
-.PHONY: soak-windows
+.PHONY: soak-walk soak-windows
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -169,7 +171,7 @@ soak: deps test-program ## run the long versions of the tests, and inject a thou
 
 soak-others:
 	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file deps --old-file test-program \
-		soak-links soak-sockets soak-mutants soak-programs soak-race soak-storage soak-restarts soak-windows
+		soak-links soak-sockets soak-mutants soak-programs soak-race soak-storage soak-restarts soak-walk soak-windows
 
 soak-faults: deps test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak.json"
@@ -188,6 +190,10 @@ soak-storage: deps test-program
 # The test decides which writes reach the stores, so a real disk would add nothing but time.
 soak-restarts: deps test-program
 	$(IN_MEMORY) $(SOAK_TEST) ./test/restart -every-point
+
+soak-walk:
+	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m
+	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EveryKeyEnd|RandomStories' ./test/walk -table -seeds $(WALKS)
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program

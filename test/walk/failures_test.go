@@ -8,41 +8,42 @@ import (
 	"time"
 )
 
-// A failure is one kind of broken promise. One bug usually shows in many answers, so only the first
-// example is kept.
-type failure struct {
-	stages, nodes []string
-	example       string
+// A failure is a broken promise. Its node is "" if it concerns the whole federation.
+type failure struct{ kind, stage, node, detail string }
+
+func (w *world) fail(kind, node, detail string) {
+	w.logf("FAILURE %s: %s", kind, detail)
+	w.failures = append(w.failures, failure{kind, w.stage, node, strings.Join(strings.Fields(detail), " ")})
 }
 
 func (w *world) failf(kind, format string, args ...any) {
-	example := fmt.Sprintf(format, args...)
-	w.logf("FAILURE %s: %s", kind, example)
-	if w.failures[kind] == nil {
-		w.failures[kind] = &failure{example: strings.Join(strings.Fields(example), " ")}
-	}
-	if f := w.failures[kind]; !slices.Contains(f.stages, w.stage) {
-		f.stages = append(f.stages, w.stage)
-	}
+	w.fail(kind, "", fmt.Sprintf(format, args...))
 }
 
 // wrongf reports a failure of one node.
 func (m *member) wrongf(kind, format string, args ...any) {
-	m.failf(kind, "%s: %s", m.name, fmt.Sprintf(format, args...))
-	if f := m.failures[kind]; !slices.Contains(f.nodes, m.name) {
-		f.nodes = append(f.nodes, m.name)
-	}
+	m.fail(kind, m.name, m.name+": "+fmt.Sprintf(format, args...))
 }
 
+// summary has a line with one example for each kind of failure, because a bug shows in many answers.
 func (w *world) summary() string {
+	byKind := map[string][]failure{}
+	for _, f := range w.failures {
+		byKind[f.kind] = append(byKind[f.kind], f)
+	}
 	var text strings.Builder
-	for _, kind := range sorted(w.failures) {
-		f := w.failures[kind]
-		where := strings.Join(f.stages, " and ")
-		if len(f.nodes) > 0 {
-			where += ", at " + strings.Join(f.nodes, ", ")
+	for _, kind := range sorted(byKind) {
+		var stages []string
+		nodes := map[string]bool{}
+		for _, f := range byKind[kind] {
+			stages = append(stages, f.stage)
+			nodes[f.node] = true
 		}
-		fmt.Fprintf(&text, "- %s (%s): %.500s\n", kind, where, f.example)
+		where := strings.Join(slices.Compact(stages), " and ")
+		if !nodes[""] {
+			where += ", at " + strings.Join(sorted(nodes), ", ")
+		}
+		fmt.Fprintf(&text, "- %s (%s): %.500s\n", kind, where, byKind[kind][0].detail)
 	}
 	return text.String()
 }

@@ -92,6 +92,24 @@ func silenceForgers(w *world, _ []string) error {
 	return nil
 }
 
+// wantForgeriesSeen keeps a story from passing only because a node never got the forged entries.
+func (m *member) wantForgeriesSeen() {
+	if m.forgers == nil {
+		return
+	}
+	coverage, err := m.public.Coverage(m.t.Context())
+	m.must(err)
+	held := map[string]int64{}
+	for _, log := range coverage.Logs {
+		held[log.Domain] = int64(log.Size)
+	}
+	for _, domain := range []string{namedForger, unnamedForger} {
+		if want := m.forgers.peers.Get(domain).Size(); held[domain] != want {
+			m.wrongf("a dishonest log is not mirrored", "got %d entries of %s, want %d", held[domain], domain, want)
+		}
+	}
+}
+
 // asForger makes an action whose first arguments are the victim and a dishonest log.
 func asForger(play func(victim *person, log *peer.Peer, args []string) error) action {
 	return func(w *world, args []string) error {

@@ -12,8 +12,10 @@ import (
 )
 
 const (
-	// resting is how long the healed federation has to come to rest.
-	resting = 2 * time.Minute
+	// A federation gets this long to give the right answers after newcomers have joined, and after
+	// a restart. Every idle second costs processor time, so the test goes on as soon as it does.
+	afterJoining = 3 * time.Minute
+	afterRestart = time.Minute
 	// healingRounds bounds how often people return to their unfinished commands.
 	healingRounds = 6
 
@@ -31,25 +33,43 @@ var (
 // judge heals the federation, and questions it after a rest and after a restart.
 func (w *world) judge() {
 	w.heal()
-	time.Sleep(resting)
 	w.stage = "after the rest"
-	w.wantQuiet()
+	time.Sleep(*rest)
+	w.within(2*time.Minute, w.wantQuiet) // it also lets all DNS caches expire
 	w.member("late").start()
 	w.member("fresh").start()
-	time.Sleep(30 * time.Second)
-	before := w.question()
-	w.wantProofs()
+	var before map[*member]answers
+	w.prompt()
+	w.within(afterJoining, func() { before = w.question() })
+	w.within(time.Minute, w.wantProofs)
 
 	w.stage = "after a restart"
 	for _, m := range w.nodes() {
 		m.restart()
-		time.Sleep(3 * time.Second)
+		time.Sleep(time.Second)
 	}
-	after := w.question()
-	for _, m := range w.nodes() {
-		m.compare("a restart changes", after[m], before[m], "before")
-	}
+	w.prompt()
+	w.within(afterRestart, func() {
+		after := w.question()
+		for _, m := range w.nodes() {
+			m.compare("a restart changes", after[m], before[m], "before")
+		}
+	})
 	w.wantNoAccusation()
+}
+
+// within waits until a check passes. It keeps only the failures that remain when the time is up.
+func (w *world) within(limit time.Duration, check func()) {
+	deadline := time.Now().Add(limit)
+	earlier := len(w.failures)
+	for pause := onePoll; ; pause *= 2 {
+		check()
+		if len(w.failures) == earlier || !time.Now().Before(deadline) {
+			return
+		}
+		w.failures = w.failures[:earlier]
+		time.Sleep(min(pause, time.Until(deadline)))
+	}
 }
 
 // heal ends all faults, and has everybody finish what they have begun.
@@ -74,7 +94,7 @@ func (w *world) heal() {
 	}
 	var err error
 	for round := range healingRounds {
-		time.Sleep(time.Duration(15+30*round) * time.Second)
+		time.Sleep(time.Duration(5+30*round) * time.Second)
 		if err = w.finishChores(); err == nil {
 			return
 		}
@@ -101,21 +121,26 @@ func (w *world) finishChores() error {
 	return errors.Join(errs...)
 }
 
-// question checks and compares all nodes' answers. It asks twice, because a first question makes a
-// node look at DNS in the background.
+// prompt asks all questions once, because a first question makes a node look at DNS in the background.
+func (w *world) prompt() {
+	time.Sleep(5 * time.Second)
+	for _, m := range w.nodes() {
+		m.answers()
+	}
+	time.Sleep(onePoll + *rest)
+}
+
+// question checks and compares all nodes' answers.
 func (w *world) question() map[*member]answers {
 	w.logf("QUESTIONS %s", w.stage)
 	nodes := w.nodes()
-	for _, m := range nodes {
-		m.answers()
-	}
-	time.Sleep(ttl + 5*time.Second)
 	all := map[*member]answers{}
 	for _, m := range nodes {
 		all[m] = m.answers()
 		m.compare("nodes differ in", all[m], all[nodes[0]], "at "+nodes[0].name)
 		m.wantPromises()
 		m.wantHealth()
+		m.wantForgeriesSeen()
 	}
 	return all
 }

@@ -38,7 +38,7 @@ var stories = []namedStory{
 	},
 	{
 		"ALiftedBlockAcceptsAnOldWithdrawal",
-		"assert herald a f1; night 25h; block c herald; revoke herald a; replace-key herald a; night 25h; night 25h",
+		"block c herald; assert herald a f1; wait 20s; revoke herald a; replace-key herald a; night 25h; night 25h",
 	},
 	{
 		"AStoppedMirrorAcceptsWithdrawalsByKeysThatEndedLater",
@@ -108,6 +108,6 @@ var stories = []namedStory{
 	},
 	{
 		"ARepairedResolverEndsTheQuarantine",
-		"assert herald a f1; resolver-down c; wait 70s; assert post a f2; night 25h; night 80h",
+		"resolver-down c; wait 70s; assert herald a f1; wait 4m; night 25h; night 25h; night 54h",
 	},
 }
