@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirnode/internal/format/lookalike"
+	"mirnode/protocol"
 )
 
 // This file applies the changes of domain that an issuer has signed, which package anchors has
@@ -79,7 +80,8 @@ func (d *Directory) lendAges(states ...*State) {
 			}
 			next := s.ageOf(t)
 			of := verified{t.domain, next.since.UnixMilli()}
-			if before != nil && s.anchors.Changed(before.domain, t.domain, before.from) {
+			// The home's clock dates the tenure, but another node's may have dated the change.
+			if before != nil && s.anchors.Changed(before.domain, t.domain, before.from.Add(-protocol.ClockSkew)) {
 				// A first sight of the old domain says nothing unless it came before the change.
 				offered := own.joined(before.lent)
 				if offered.since.Before(next.claimed) && !d.imitates(s, before.domain, offered, t.domain, next) {

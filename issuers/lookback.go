@@ -2,8 +2,10 @@ package issuers
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 )
 
@@ -32,6 +34,22 @@ func (d *Directory) lookBackAll(record *protocol.Issuer, periods []period, now t
 			left--
 		}
 	}
+}
+
+// askFormerKeys asks a former domain for the issuer's keys, without which a signed change does not count.
+// Package anchors asks too, as soon as it knows the issuer, but after a failure only on the next day.
+func (d *Directory) askFormerKeys(ctx context.Context, check *domainCheck) {
+	known := d.options.Anchors.Of(check.id)
+	if known == nil || slices.Contains(known.Domains(), check.domain) {
+		return
+	}
+	record, _, err := d.options.Store.Issuer(ctx, check.id)
+	if err != nil {
+		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
+		return
+	}
+	answer := anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
+	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
 }
 
 // lookBackUnprompted does at a mirror's regular check what a look-up causes at any other node.

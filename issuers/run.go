@@ -151,6 +151,9 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 // stays in place but is never due again, so that the domain is asked only once.
 func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
 	values, err := d.askForToken(ctx, check)
+	if err == nil && Published(values, check.token()) {
+		d.askFormerKeys(ctx, check)
+	}
 	d.finishCheck(check, func(now time.Time) {
 		check.due = now.Add(never)
 		switch {

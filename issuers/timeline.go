@@ -134,6 +134,8 @@ type tenure struct {
 	lent      age    // by an earlier domain; see lendAges
 	change    string // what has happened since, if the issuer no longer holds the domain
 	changedAt time.Time
+	// replacedBy is the Seq of the record that replaced the domain with another, or 0.
+	replacedBy uint64
 }
 
 // window is the time for which a sighting confirms a holding. A zero time is no bound.
@@ -145,8 +147,12 @@ type window struct {
 
 // covers compares the start with the home's time, which a home could move back into an earlier
 // owner's years, and the end also with this node's own, which no home can move.
-func (w *window) covers(l Logged) bool {
-	return !l.At.Before(w.start) && (w.end.IsZero() || !l.At.After(w.end) && !l.SeenAt.After(w.seenBy))
+// The end is extended by skew.
+func (w *window) covers(l Logged, skew time.Duration) bool {
+	if l.At.Before(w.start) {
+		return false
+	}
+	return w.end.IsZero() || (l.At.Sub(w.end) <= skew && l.SeenAt.Sub(w.seenBy) <= skew)
 }
 
 // tenures combines an issuer's periods with what this node has seen. The caller holds mu.
@@ -205,6 +211,9 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 		w.Since = (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: a.since}).since()
 		t.windows = slices.Insert(t.windows, 0, w)
 	}
+	if next != nil && next.domain != "" {
+		t.replacedBy = next.seq
+	}
 	if next != nil && record.Home == d.own {
 		// This node signed the period's records itself, after it had found the token.
 		held.Since = asAnswered(t.verifiedAt)
@@ -257,9 +266,17 @@ func (s *State) tenureAt(l Logged) *tenure {
 	return s.adoptingTenure(i, l)
 }
 
+// holding returns the tenure's domain, and whether it is confirmed for a record. A change of domain ends the
+// windows by this node's clock, which can be behind the times of the records just before the change. The
+// order of the log therefore decides, but only as far as clocks may differ: the token may have gone long
+// before the home logged the change.
 func (t *tenure) holding(l Logged) Holding {
+	var skew time.Duration
+	if l.Seq < t.replacedBy {
+		skew = protocol.ClockSkew
+	}
 	for i := range t.windows {
-		if t.windows[i].covers(l) {
+		if t.windows[i].covers(l, skew) {
 			return t.windows[i].Holding
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/trust/anchors"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -23,6 +24,7 @@ type chronicle struct {
 	*fakes
 	t         *testing.T
 	d         *issuers.Directory
+	anchors   *anchors.Registry
 	stop      func()
 	arrivals  []*protocol.Issuer // by Seq; nil stands for an assertion
 	lost      []string
@@ -41,8 +43,12 @@ func newChronicle(t *testing.T) *chronicle {
 func (c *chronicle) restart() {
 	synctest.Wait()
 	c.stop()
+	var err error
+	if c.anchors, err = anchors.New(anchors.Options{Home: ownDomain, Now: time.Now}); err != nil {
+		c.t.Fatal(err)
+	}
 	d, err := issuers.New(issuers.Options{
-		Store: c, DNS: c, Keys: c, Home: ownDomain,
+		Store: c, DNS: c, Keys: c, Home: ownDomain, Anchors: c.anchors,
 		Attestations: &issuers.Attestations{
 			Log: c.logSighting, Read: c.declarations, Defer: c.deferSighting,
 			Observers: func() []string {
