@@ -97,6 +97,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 				Blocks:       p.blocks,
 				Times:        p.keyFacts.Times, KeyEnds: p.keyFacts.History,
 				Selection:       p.mirrorSelection(),
+				CheckResolver:   p.resolverAnswers,
 				Continues:       p.sharing.continues,
 				Restored:        p.restored(),
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,

@@ -133,6 +133,9 @@ type Options struct {
 	Own      Own
 	// Nodes finds a domain's nodes by SRV for Fresh. nil: only a peer of the very domain counts.
 	Nodes NodeFinder
+	// CheckResolver returns an error while this node's own DNS resolver does not answer. Quarantined
+	// records then wait at most a minute. If it is nil, the resolver is assumed to work.
+	CheckResolver func(ctx context.Context) error
 	// Declarations checks the declarations in mirrored logs. nil: they stay in quarantine.
 	Declarations DeclarationChecker
 	// Blocks has the domains and issuers whose records are skipped. nil: there are none.
@@ -212,6 +215,7 @@ type Mirror struct {
 	slow      pauses // the peers that are not asked for missing bodies
 	repairs   repairState
 	clock     latestTime
+	resolver  resolverHealth
 	ahead     aheadCheckpoints
 	future    sync.Map // a futureEntry for each origin: see EndsInFuture
 	signed    signedSizes
@@ -257,6 +261,7 @@ func New(o Options) (*Mirror, error) {
 		trusted: make(map[string]bool), continues: o.Continues, blocks: o.Blocks,
 		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
 		selection: o.Selection,
+		resolver:  resolverHealth{check: o.CheckResolver},
 		quorum:    o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,
 		extra: make(chan struct{}, extraBatches), verifying: make(chan struct{}, maxVerifying),
 	}

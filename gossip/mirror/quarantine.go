@@ -45,6 +45,9 @@ func (m *Mirror) Retry(ctx context.Context) (done int, next time.Time, err error
 	if err != nil {
 		return 0, now.Add(retryEvery), storeFailure("reading the quarantine", err)
 	}
+	if slices.ContainsFunc(waiting, m.mayWaitLong) {
+		m.resolver.refresh(ctx, now)
+	}
 	logs := make(map[string][]store.QuarantinedRecord)
 	for _, one := range waiting {
 		logs[one.Origin] = append(logs[one.Origin], one)
@@ -269,7 +272,7 @@ func (m *Mirror) processOne(
 ) (err error) {
 	switch o.State {
 	case store.Quarantined:
-		err = m.store.Postpone(ctx, hash, m.now().Add(m.quarantineWait(attempts+1, o.Unanswered)), o.Wants)
+		err = m.store.Postpone(ctx, hash, m.nextAttempt(attempts+1, o.Unanswered), o.Wants)
 	case store.Held:
 		err = m.store.Release(ctx, hash, home, o.Provenance, o.Replaces...)
 	case store.Skipped:

@@ -1,6 +1,8 @@
 package mirror_test
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,6 +86,54 @@ func testOneSlowLookUpDelaysARecordLittle(t *testing.T) {
 	w.domains.hangs = ""
 	two.retriesFor(3 * time.Second)
 	two.holds(claim(t, 0))
+}
+
+func TestOnlyADomainsOwnOutageMakesItsRecordsWaitLong(t *testing.T) {
+	errDown := errors.New("the resolver does not answer")
+	for name, test := range map[string]struct {
+		resolver error
+		cached   time.Duration // how long look-ups still fail after the repair
+		restart  bool
+	}{
+		"the domain was down":                 {},
+		"the resolver was down":               {resolver: errDown},
+		"a cache repeats the failure":         {resolver: errDown, cached: 2 * time.Minute},
+		"a restart has replaced the resolver": {resolver: errDown, restart: true},
+	} {
+		runInBubble(t, name, func(t *testing.T) {
+			w := newWorld(t)
+			var options mirror.Options
+			resolver := test.resolver
+			one := w.node("node1.test")
+			two := w.node("node2.test", func(o *mirror.Options) {
+				o.CheckResolver = func(context.Context) error { return resolver }
+				options = *o
+			})
+			one.takes(claim(t, 0))
+			w.domains.silent = map[string]bool{"shop.test": true}
+			two.pull(one, one.origin)
+			for range 16 {
+				w.clock.move(6 * time.Hour)
+				two.retry()
+			}
+
+			resolver = nil
+			two.retriesFor(test.cached)
+			clear(w.domains.silent)
+			if test.restart {
+				var err error
+				if two.mirror, err = mirror.New(options); err != nil {
+					t.Fatal(err)
+				}
+			}
+			two.retriesFor(time.Minute)
+			if test.resolver == nil {
+				two.lacks(claim(t, 0))
+			} else {
+				two.holds(claim(t, 0))
+			}
+		})
+	}
 }
 
 // TestRetriesSurviveAClockThatWasAhead: the time of the next try is stored. One that a wrong clock

@@ -40,6 +40,21 @@ func (m *Mirror) correctWaits(ctx context.Context) error {
 	return nil
 }
 
+// nextAttempt returns when a quarantined record is due again after so many attempts.
+func (m *Mirror) nextAttempt(attempts int, unanswered bool) time.Time {
+	now := m.now()
+	wait := m.quarantineWait(attempts, unanswered)
+	if m.resolver.isDown(now) {
+		wait = min(wait, outageWait)
+	}
+	return now.Add(wait)
+}
+
+// mayWaitLong reports whether another failure could postpone a record by more than outageWait.
+func (m *Mirror) mayWaitLong(q store.QuarantinedRecord) bool {
+	return m.quarantineWait(q.Attempts+1, false) > outageWait
+}
+
 // quarantineWait returns how long a quarantined record waits after so many attempts.
 func (m *Mirror) quarantineWait(attempts int, unanswered bool) time.Duration {
 	first := m.limits.QuarantineBackoff
