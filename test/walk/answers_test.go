@@ -30,24 +30,44 @@ func hashOf(file string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(
 
 func headline(found *client.Lookup) string { return words.Read(found, "").Headline.String() }
 
+func (c *claim) question() string     { return "claim " + c.label }
+func (c *claim) listQuestion() string { return "list " + c.domain }
+func (s *statement) question() string { return "statement " + s.label }
+
+func (p *person) questionAboutID(i int) string { return fmt.Sprintf("issuer %s#%d", p.name, i+1) }
+
+// questions returns all the questions whose answers describe the issuer.
+func (p *person) questions() []string {
+	var all []string
+	for i := range p.ids {
+		all = append(all, p.questionAboutID(i))
+	}
+	for _, s := range p.statements {
+		if s.by == p {
+			all = append(all, s.question())
+		}
+	}
+	return all
+}
+
 func (m *member) answers() answers {
 	all := answers{}
 	for _, c := range m.claims {
-		all["claim "+c.label] = m.askAboutClaim(c)
-		if question := "list " + c.domain; all[question] == nil {
+		all[c.question()] = m.askAboutClaim(c)
+		if question := c.listQuestion(); all[question] == nil {
 			_, body := m.get("/claims?limit=100&domain=" + c.domain)
 			all[question] = answer{"length": fmt.Sprint(bytes.Count(body, []byte(`"claimId"`)))}
 		}
 	}
 	for _, s := range m.statements {
-		all["statement "+s.label] = m.ask("/assertions/" + s.id)
+		all[s.question()] = m.ask("/assertions/" + s.id)
 		if found, err := m.public.LookUp(m.t.Context(), hashOf(s.file), ""); err == nil {
 			all["file "+s.file] = answer{"headline": headline(found)}
 		}
 	}
 	for _, name := range sorted(m.people) {
 		for i, id := range m.people[name].ids {
-			all[fmt.Sprintf("issuer %s#%d", name, i+1)] = m.ask("/issuers/" + id)
+			all[m.people[name].questionAboutID(i)] = m.ask("/issuers/" + id)
 		}
 	}
 	return all
@@ -96,7 +116,9 @@ func (a answer) add(path string, value any) {
 // compare reports each answer that differs. source says where the wanted answers come from.
 func (m *member) compare(kind string, got, want answers, source string) {
 	for _, question := range sorted(want) {
-		paths := slices.DeleteFunc(differences(got[question], want[question]), m.mayDiffer)
+		paths := slices.DeleteFunc(differences(got[question], want[question]), func(path string) bool {
+			return m.mayDiffer(question, path)
+		})
 		if len(paths) == 0 {
 			continue
 		}

@@ -80,7 +80,8 @@ func expectQuarantine(p *person, m *member, _ []string) error {
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(status.Peers, func(p client.Peer) bool { return p.Domain == namedForger && p.Quarantined > 0 }) {
+	waits := func(peer client.Peer) bool { return peer.Domain == namedForger && peer.Quarantined > 0 }
+	if !slices.ContainsFunc(status.Peers, waits) {
 		return fmt.Errorf("no record of %s is in quarantine, want the withdrawal there", namedForger)
 	}
 	return nil

@@ -77,7 +77,10 @@ func (p *person) enrol(m *member) error {
 		p.ids = []string{p.id}
 		return p.command("issuer new --issuer %s --api-key-file %s --key %s --node %s", p.id, p.apiKey, p.key.file, m.url)()
 	}
-	return p.follow(signUp, register, p.acquire(p.domain), p.verify(p.domain))
+	return p.follow(signUp, register, p.acquire(p.domain), p.verify(p.domain), do(func() {
+		p.firstKey = p.key
+		p.enrolled = time.Now()
+	}))
 }
 
 func (p *person) signUp(m *member) (id, apiKey string, err error) {

@@ -38,8 +38,9 @@ func (w *world) judge() {
 	w.within(2*time.Minute, w.wantQuiet) // it also lets all DNS caches expire
 	w.member("late").start()
 	w.member("fresh").start()
-	var before map[*member]answers
 	w.prompt()
+	w.findLimits()
+	var before map[*member]answers
 	w.within(afterJoining, func() { before = w.question() })
 	w.within(time.Minute, w.wantProofs)
 

@@ -3,8 +3,11 @@ package walk_test
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"mirnode/client"
+	"mirnode/internal/testkit/testnet"
+	"mirnode/protocol"
 )
 
 // This file has the ways in which answers may differ. A bug never belongs here.
@@ -38,8 +41,84 @@ func comparableText(name, value string) string {
 	return anyTime.ReplaceAllString(value, "TIME")
 }
 
-// mayDiffer reports whether this story allows nodes to differ in a member.
-func (w *world) mayDiffer(path string) bool {
+// A limit allows nodes to differ in one member of one answer.
+type limit struct {
+	question, suffix string // the suffix is that of the member's path, and "" fits all
+	onlyNewcomers    bool
+}
+
+// mayDiffer reports whether this story allows the node its own value of a member.
+func (m *member) mayDiffer(question, path string) bool {
 	// A slow clock looks like backdating, but only to the nodes that were polling its log.
-	return w.skewed && path == ".loggedAt"
+	if m.skewed && path == ".loggedAt" {
+		return true
+	}
+	newcomer := !slices.Contains(founders, m.name)
+	return slices.ContainsFunc(m.limits, func(l limit) bool {
+		return l.question == question && strings.HasSuffix(path, l.suffix) && (newcomer || !l.onlyNewcomers)
+	})
+}
+
+// findLimits notes the facts for which the story has left no quorum. "Nodes that join later" in
+// docs/reference/federation.md says what nodes answer then.
+func (w *world) findLimits() {
+	for _, c := range w.claims {
+		if c.key != nil {
+			w.findClaimLimits(c)
+		}
+	}
+	for _, p := range w.people {
+		if p.firstKey != nil {
+			p.findIssuerLimits()
+		}
+	}
+	w.logf("LIMITS %v", w.limits)
+}
+
+func (w *world) findClaimLimits(c *claim) {
+	published := slices.ContainsFunc(w.domains[c.domain].Keys, func(k testnet.Key) bool { return k.Public == c.key.public })
+	switch {
+	case w.quorumSaw(c.domain, c.key, c.made.Add(protocol.ClockSkew)):
+	case published || w.quorumSaw(c.domain, c.key, time.Now()):
+		w.limits = append(w.limits, limit{question: c.question(), suffix: ".predatesKey"})
+	default: // the claim stays in quarantine wherever its key was not seen
+		c.unsure = true
+		w.limits = append(w.limits, limit{question: c.question()}, limit{question: c.listQuestion()})
+	}
+}
+
+func (p *person) findIssuerLimits() {
+	secondDay := p.enrolled.Add(24 * time.Hour)
+	var limits []limit
+	if !p.quorumSaw(p.owned[0], p.firstKey, secondDay) {
+		limits = append(limits, limit{suffix: ".firstSight"})
+	}
+	if len(p.owned) > 1 && time.Now().Before(secondDay) { // nodes log a sighting only after its first day
+		limits = append(limits,
+			limit{suffix: ".inheritedSince", onlyNewcomers: true},
+			limit{suffix: ".domainWhenLogged.movedTo", onlyNewcomers: true})
+	}
+	for _, question := range p.questions() {
+		for _, l := range limits {
+			l.question = question
+			p.limits = append(p.limits, l)
+		}
+	}
+}
+
+// quorumSaw reports whether two named nodes have logged that they saw a key by a certain time.
+func (w *world) quorumSaw(domain string, k *key, by time.Time) bool {
+	report, err := w.member("b").public.DomainKeys(w.t.Context(), domain, "")
+	if err != nil || report.HistoryNext != "" {
+		return true // nothing is excused without the whole history
+	}
+	observers := map[string]bool{}
+	for _, seen := range report.History {
+		name := strings.TrimSuffix(seen.Observer, ".test")
+		named := slices.Contains(founders, name) && !w.member(name).closed
+		if named && seen.Fingerprint == k.fingerprint && !seen.FirstSeen.After(by) {
+			observers[name] = true
+		}
+	}
+	return len(observers) >= 2
 }

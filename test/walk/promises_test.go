@@ -16,11 +16,12 @@ import (
 type claim struct {
 	id, label, domain, user string
 	raw                     []byte
+	key                     *key // nil if a home has signed it
 	made, erasureDue        time.Time
 
 	erased bool
 	forged bool // its key was stolen or had ended
-	unsure bool // a request to erase it has failed, and may still have been logged
+	unsure bool // a failed request to erase it may have been logged, or no quorum saw its key
 }
 
 // A statement is one that a home has acknowledged.

@@ -54,7 +54,8 @@ func (p *person) claim(m *member, user string, k *key, dated time.Time) (*claim,
 		return nil, err
 	}
 	c := &claim{
-		id: signed.ID(), label: p.unique(user + "#%d"), domain: p.domain, user: user, raw: signed.Raw(), made: time.Now(),
+		id: signed.ID(), label: p.unique(user + "#%d"), domain: p.domain, user: user,
+		key: k, raw: signed.Raw(), made: time.Now(),
 	}
 	p.logf("  %s is %s", c.label, c.id)
 	p.claims = append(p.claims, c)
