@@ -53,13 +53,8 @@ func (e Ends) At(logged time.Time) Cause {
 }
 
 // First returns the first moment at which the key could not sign, or the zero time.
-func (e Ends) First() (first time.Time) {
-	for _, end := range [...]time.Time{e.Stolen, e.Revoked, e.Withdrawn, e.Expired} {
-		if first.IsZero() || (!end.IsZero() && end.Before(first)) {
-			first = end
-		}
-	}
-	return first
+func (e Ends) First() time.Time {
+	return Earliest(Earliest(e.Stolen, e.Revoked), Earliest(e.Withdrawn, e.Expired))
 }
 
 // Disowned reports whether the key is revoked or stolen, so that its domain must not publish it again.
@@ -72,4 +67,12 @@ func JustAfter(logged time.Time) time.Time {
 		return logged
 	}
 	return logged.Add(time.Nanosecond)
+}
+
+// Earliest returns the earlier of two times, where the zero time means "never".
+func Earliest(a, b time.Time) time.Time {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
+		return b
+	}
+	return a
 }

@@ -1,0 +1,133 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/quorum"
+)
+
+// sameSight is how far apart observers may first have seen a key and still confirm each other.
+const sameSight = time.Hour
+
+// Sighting is what one observer found when it looked for a key.
+type Sighting struct {
+	Observer    string
+	First, Last time.Time // when it saw the key; zero if the sighting does not say
+	Gone        time.Time // when it found the key gone, or zero
+	Expires     time.Time // as it was published at Last; zero for none
+
+	// Unlogged marks a look-up of this node that no log has. The next fields are only for those.
+	Unlogged bool
+	// ExpiryUnknown means that the channel which could have an expiry did not answer.
+	ExpiryUnknown bool
+	CachedUntil   time.Time // when the node will look again
+}
+
+// sightings are those of one observer, oldest first.
+type sightings []Sighting
+
+// byObserver sorts the sightings that count.
+func (e *Evidence) byObserver() map[string]sightings {
+	seen := make(map[string]sightings)
+	for _, s := range e.Sightings {
+		if s.Observer == e.Node || e.Observers.Has(s.Observer) {
+			seen[s.Observer] = append(seen[s.Observer], s)
+		}
+	}
+	for _, own := range seen {
+		slices.SortFunc(own, func(a, b Sighting) int {
+			return cmp.Or(a.Last.Compare(b.Last), a.expiry().Compare(b.expiry()))
+		})
+	}
+	return seen
+}
+
+// earliestEstablished returns the earliest time that this node's vote, or a quorum of votes, supports.
+func (e *Evidence) earliestEstablished(votes map[string]time.Time) time.Time {
+	return keyend.Earliest(votes[e.Node], e.Observers.Earliest(votes))
+}
+
+// latestEstablished returns the latest time that this node's vote, or a quorum of votes, supports.
+func (e *Evidence) latestEstablished(votes map[string]time.Time) time.Time {
+	return latest(votes[e.Node], e.Observers.Latest(votes))
+}
+
+// firstSeen returns the earliest time at which an observer saw the key. If a quorum has seen the key,
+// one other observer cannot make it look much older than they say.
+func (e *Evidence) firstSeen(seen map[string]sightings) time.Time {
+	first := make(map[string]time.Time)
+	for observer, own := range seen {
+		for _, s := range own {
+			if !s.First.IsZero() {
+				first[observer] = keyend.Earliest(first[observer], s.First)
+			}
+		}
+	}
+	confirmed := e.earliestEstablished(first)
+	for _, at := range quorum.Ranked(e.Observers, first, time.Time.Compare) {
+		if confirmed.IsZero() || confirmed.Sub(at) <= sameSight {
+			return at
+		}
+	}
+	return confirmed
+}
+
+func (e *Evidence) lastSeen(seen map[string]sightings) time.Time {
+	last := make(map[string]time.Time)
+	for observer, own := range seen {
+		last[observer] = own[len(own)-1].Last
+	}
+	return e.latestEstablished(last)
+}
+
+// removal returns when this node or a quorum found the key gone, and when any observer did. Another
+// node's report is void if it precedes lastSeen, whereas this node believes its own eyes.
+func (e *Evidence) removal(seen map[string]sightings, lastSeen time.Time) (established, reported time.Time) {
+	votes := make(map[string]time.Time)
+	for observer, own := range seen {
+		gone := own.loggedGone()
+		if !gone.IsZero() && (observer == e.Node || !gone.Before(lastSeen)) {
+			votes[observer] = gone
+			reported = keyend.Earliest(reported, gone)
+		}
+	}
+	// A logged time is the same at every node, so an unlogged one only stands in for it.
+	var unlogged time.Time
+	for _, s := range seen[e.Node] {
+		if s.Unlogged && s.Gone.After(lastSeen) {
+			unlogged = keyend.Earliest(unlogged, s.Gone)
+		}
+	}
+	return cmp.Or(e.earliestEstablished(votes), unlogged), cmp.Or(reported, unlogged)
+}
+
+// loggedGone returns when the observer logged that the key is gone, unless it has seen the key since.
+func (own sightings) loggedGone() (gone time.Time) {
+	for _, s := range own {
+		if !s.Unlogged && !s.Gone.IsZero() && !slices.ContainsFunc(own, s.contradictedBy) {
+			gone = keyend.Earliest(gone, s.Gone)
+		}
+	}
+	return gone
+}
+
+// contradictedBy reports whether another sighting by the same observer has found a missed key again.
+func (s Sighting) contradictedBy(other Sighting) bool {
+	if other.Unlogged {
+		return !other.Last.Before(s.Gone)
+	}
+	return other.Last.After(s.Last)
+}
+
+// cachedUntil returns until when the observer relies on a look-up that has found the key, or zero.
+func (own sightings) cachedUntil() (until time.Time) {
+	if own.loggedGone().IsZero() {
+		for _, s := range own {
+			until = latest(until, s.CachedUntil)
+		}
+	}
+	return until
+}
