@@ -17,6 +17,15 @@
 // The node logs each finding as a [protocol.LateEntries]. Its own findings count at once. Those of
 // other nodes count when a quorum of observers agrees, which is how a node that joins later learns
 // of them. Honest logs cause no findings, so there is usually nothing to keep or to look up.
+//
+// A node also keeps findings that it cannot log (private.go). They rest on a poll before its last start,
+// on its peers' news of a relayed log, or on the polls of a mirror, which has no log.
+//
+// # Which time applies
+//
+//	Times.FirstLogged   claims, and declarations about a domain's keys: any log, and the logged findings
+//	Times.AtHome        what only an issuer's home can log: that log, and all findings
+//	Times.Dates         withdrawals, moves and erasure requests at any node: trusted logs, and all findings
 package logtime
 
 import (
@@ -27,6 +36,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/internal/trust/quorum"
@@ -49,6 +59,9 @@ type Options struct {
 	Key  ed25519.PrivateKey // this node's key, which signs its findings
 	// Observers has the nodes whose findings count once a quorum of them agrees.
 	Observers *quorum.Current
+	// Named has the domains of the peers in the node's settings. Their logs date records even after they
+	// have closed, and so are no observers any more.
+	Named []string
 	// Clock, if set, returns an error while this node's clock is known to be wrong.
 	Clock  func() error
 	Now    func() time.Time
@@ -70,20 +83,36 @@ type Times struct {
 	floors map[string]map[string][]floor // owned by mu; by log and observer, sorted by index
 	logs   map[string]int                // owned by mu; by observer, the logs that it has findings about
 
-	polls polls
+	learned atomic.Uint64 // counts the changes of floors
+
+	polls   polls
+	private private
 }
+
+// Version changes whenever the result of [Times.LoggedAt] may have changed. It is comparable.
+type Version struct {
+	learned   uint64
+	observers *quorum.Electorate
+}
+
+// Version returns the present version of the evidence.
+func (t *Times) Version() Version { return Version{t.learned.Load(), t.options.Observers.Get()} }
 
 // New returns Times without any evidence. Call [Times.Load] before the first poll.
 func New(o Options) *Times {
 	return &Times{
 		options: o, floors: make(map[string]map[string][]floor), logs: make(map[string]int),
-		polls: polls{nodes: make(map[string]*followed)},
+		polls:   polls{nodes: make(map[string]*followed)},
+		private: private{polls: polls{nodes: make(map[string]*followed)}, floors: make(map[string][]floor)},
 	}
 }
 
 // Load reads the findings that a store holds. This node's new findings go to that store's log.
 func (t *Times) Load(ctx context.Context, s *store.Store) error {
 	t.store = s
+	if err := t.loadPrivate(); err != nil {
+		return err
+	}
 	err := s.EachDeclaration(ctx, protocol.KindLateEntries, func(d store.LoggedDeclaration) error {
 		t.Learned(d.Declaration)
 		return nil
@@ -97,7 +126,10 @@ func (t *Times) Load(ctx context.Context, s *store.Store) error {
 // LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a
 // later one if the log is known to have backdated it. The result can move later when evidence
 // arrives.
-func (t *Times) LoggedAt(p store.LogPosition) time.Time {
+func (t *Times) LoggedAt(p store.LogPosition) time.Time { return t.loggedAt(p, 0) }
+
+// loggedAt applies those of the logged findings to an entry that start at the index first or later.
+func (t *Times) loggedAt(p store.LogPosition, first uint64) time.Time {
 	t.mu.RLock()
 	suspect := t.floors[p.Origin] != nil
 	t.mu.RUnlock()
@@ -108,7 +140,7 @@ func (t *Times) LoggedAt(p store.LogPosition) time.Time {
 	defer t.mu.RUnlock()
 	votes := make(map[string]time.Time)
 	for observer, floors := range t.floors[p.Origin] {
-		votes[observer] = notBefore(floors, p.Index)
+		votes[observer] = notBefore(floors, first, p.Index)
 	}
 	believed := later(votes[t.options.Node], t.options.Observers.Get().Latest(votes))
 	return later(p.IngestedAt, believed)
@@ -148,6 +180,7 @@ func (t *Times) Learned(r protocol.Record) {
 		t.floors[log] = make(map[string][]floor)
 	}
 	t.floors[log][late.Observer] = raise(t.floors[log][late.Observer], floor{late.From, late.NotBefore})
+	t.learned.Add(1)
 }
 
 // raise adds a floor. If there is no room, the nearest one before it gets its time, so that a log
@@ -164,10 +197,10 @@ func raise(floors []floor, f floor) []floor {
 	return floors
 }
 
-// notBefore returns the latest of the floors that apply to an index, or zero.
-func notBefore(floors []floor, index uint64) (at time.Time) {
+// notBefore returns the latest of the floors that start between two indexes, or zero.
+func notBefore(floors []floor, first, index uint64) (at time.Time) {
 	for _, f := range floors {
-		if f.from <= index {
+		if first <= f.from && f.from <= index {
 			at = later(at, f.notBefore)
 		}
 	}

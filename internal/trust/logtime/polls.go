@@ -24,7 +24,7 @@ const (
 	maxUnlogged = 256
 )
 
-// polls is what peers have shown of their own logs since this process started.
+// polls is what peers have shown of their own logs.
 type polls struct {
 	mu       sync.Mutex
 	since    time.Time               // owned by mu; of the first poll
@@ -54,6 +54,7 @@ func (t *Times) Polled(ctx context.Context, log protocol.Origin, size uint64, li
 		return
 	}
 	t.polls.note(log, size, listed, held, at)
+	t.private.polls.note(log, size, listed, held, at)
 	t.logFindings(ctx)
 }
 
@@ -102,7 +103,11 @@ func (n *followed) add(s sight) {
 // has shown before. The entries must be proven to belong to the log, and their records must not
 // have been judged yet. named reports whether the operator named the log's node.
 func (t *Times) Arrived(ctx context.Context, log protocol.Origin, named bool, start uint64, entries []protocol.Entry) {
-	if len(entries) == 0 || t.options.Key == nil {
+	if len(entries) == 0 {
+		return
+	}
+	defer t.findPrivately(ctx, log, start, entries) // for what the logged findings leave over
+	if t.options.Key == nil {
 		return
 	}
 	for _, f := range t.polls.reached(log, named, start, start+uint64(len(entries)), t.options.Now()) {
@@ -138,7 +143,8 @@ func (p *polls) reached(log protocol.Origin, named bool, start, end uint64, now 
 func (t *Times) tolerance(log protocol.Origin) time.Duration {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	return min(firstTolerance<<len(t.floors[log.String()][t.options.Node]), protocol.ClockSkew)
+	findings := len(t.floors[log.String()][t.options.Node]) + len(t.private.floors[log.String()])
+	return min(firstTolerance<<min(findings, maxFloors), protocol.ClockSkew)
 }
 
 // found makes a finding of this node, which counts even before it is in the local log.

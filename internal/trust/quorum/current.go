@@ -16,5 +16,12 @@ func NewCurrent(e *Electorate) *Current {
 // Get returns the electorate. Use one result for the whole of a count.
 func (c *Current) Get() *Electorate { return c.electorate.Load() }
 
-// Set replaces the electorate, which must not be nil.
-func (c *Current) Set(e *Electorate) { c.electorate.Store(e) }
+// Set replaces the electorate, which must not be nil, and reports whether it has changed. If not, Get
+// goes on returning the same pointer. Calls must not overlap.
+func (c *Current) Set(e *Electorate) (changed bool) {
+	if before := c.Get(); before != nil && before.Equal(e) {
+		return false
+	}
+	c.electorate.Store(e)
+	return true
+}

@@ -1,0 +1,80 @@
+package logtime
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file dates the records of issuers, and those that take something back.
+
+// AtHome returns when an issuer's home logged an assertion, a revocation or a successor.
+//
+// No other log has such a record, so a wrong finding could never be outweighed. Two kinds are therefore
+// left out: one that differing clocks can explain, and a logged one about a whole log, which may only
+// mean that the observer came across that log late.
+func (t *Times) AtHome(p store.LogPosition) time.Time {
+	believed := later(t.loggedAt(p, 1), t.privateFloor(p))
+	if believed.Sub(p.IngestedAt) <= protocol.ClockSkew {
+		return p.IngestedAt
+	}
+	return believed
+}
+
+// Dates says when a record that any node may log is believed to have existed.
+type Dates struct {
+	// Believed is the earliest time in a trusted log, or else when the record reached this node.
+	Believed time.Time
+	// By is the domain of the other node whose log gives Believed. It is "" if this node had the record first.
+	By string
+	// Otherwise is what Believed would be without the logs of By.
+	Otherwise time.Time
+	// Claimed is the earliest time in any log that no evidence contradicts.
+	Claimed time.Time
+}
+
+// Dates dates a record from its positions, and from when it reached this node. A thief can run a log of
+// their own, so the trusted logs are those of this node, of its named peers, and of the issuer's home.
+// atHome reports whether a position is in the last of these, and may be nil.
+func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome func(store.LogPosition) bool) Dates {
+	type date struct {
+		node string
+		at   time.Time
+	}
+	trusted := []date{{"", arrived}}
+	claimed := arrived
+	for _, p := range positions {
+		at := later(t.LoggedAt(p), t.privateFloor(p))
+		switch node := NodeOf(p); {
+		case node == t.options.Node:
+			trusted = append(trusted, date{"", at})
+		case t.Named(node):
+			trusted = append(trusted, date{node, at})
+		case atHome != nil && atHome(p):
+			at = t.AtHome(p)
+			trusted = append(trusted, date{node, at})
+		}
+		if at.Before(claimed) {
+			claimed = at
+		}
+	}
+	slices.SortFunc(trusted, func(a, b date) int { return cmp.Or(a.at.Compare(b.at), strings.Compare(a.node, b.node)) })
+	first := trusted[0]
+	next := slices.IndexFunc(trusted, func(d date) bool { return d.node == "" || d.node != first.node })
+	return Dates{Believed: first.at, By: first.node, Otherwise: trusted[next].at, Claimed: claimed}
+}
+
+// Named reports whether a node is this one, or a peer that its operator has named.
+func (t *Times) Named(node string) bool {
+	return t.options.Observers.Get().Has(node) || slices.Contains(t.options.Named, node)
+}
+
+// NodeOf returns the domain of the node whose log has a position.
+func NodeOf(p store.LogPosition) string {
+	origin, _ := protocol.ParseOrigin(p.Origin) // the store holds only logs with valid names
+	return origin.Domain
+}
