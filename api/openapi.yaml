@@ -8258,6 +8258,7 @@ components:
         issuerId: {$ref: '#/components/schemas/IssuerId'}
         home: {type: string}
         at: {type: string, format: date-time, description: When the issuer signed the move}
+        datedBy: {type: string, description: 'The domain of another node, if only its log shows that the move preceded the end of its key'}
     IssuerStanding:
       type: object
       description: Who an issuer is, as this node sees it.
@@ -8371,11 +8372,11 @@ components:
         revocationAnchor: {$ref: '#/components/schemas/Anchor'}
         reportedRevocation:
           type: object
-          description: A revocation that the home has logged, but that no anchored key signed. The assertion is still active.
+          description: A logged revocation that does not count, because its key was not anchored or had been stolen. The assertion is still active.
           required: [at, revocation, keyFingerprint]
           additionalProperties: false
           properties:
-            at: {type: string, format: date-time, description: When the home node logged the revocation}
+            at: {type: string, format: date-time, description: 'When the home node logged the revocation, or when a direct revocation was signed'}
             revocation: {type: string, enum: [REVOKED, SUPERSEDED]}
             reason: {type: string, maxLength: 500}
             keyFingerprint: {$ref: '#/components/schemas/Hash'}
@@ -8384,6 +8385,8 @@ components:
         keyCompromisedAt: {type: string, format: date-time, description: 'The time from which others may have had the key, according to the issuer. Anything signed since then may not be from the issuer'}
         keyStolen: {type: boolean, const: true, description: 'The assertion was logged after its domain had revoked the key, or after the time from which the domain says that the key was stolen'}
         revocationKeyStolen: {type: boolean, const: true, description: 'The revocation, or else the reported revocation, was logged while its key was revoked or reported as stolen'}
+        revocationDatedBy: {type: string, description: 'The domain of another node, if only its log shows that the revocation preceded the end of its key'}
+        revocationUndecided: {type: boolean, const: true, description: 'Another node has logged a revocation of this active assertion, and this node cannot tell whether its key spoke for the domain then'}
         nameWhenLogged: {type: string, description: The name that the issuer had when the assertion was logged. Absent if that is its current name}
         domainWhenLogged:
           type: object

@@ -50,6 +50,12 @@ type Assertion struct {
 	// RevocationKeyStolen means that the revocation, or else the reported one, was logged during a theft
 	// that the domain or the issuer's record declares.
 	RevocationKeyStolen bool `json:"revocationKeyStolen,omitzero"`
+	// RevocationDatedBy is the domain of another node, if only its log shows that the revocation preceded
+	// the end of its key.
+	RevocationDatedBy string `json:"revocationDatedBy,omitzero"`
+	// RevocationUndecided means that another node has logged a revocation of this active assertion, and that
+	// the answering node cannot tell whether its key spoke for the domain then.
+	RevocationUndecided bool `json:"revocationUndecided,omitzero"`
 
 	// Withheld is set if the node withholds the texts. If it withholds the whole assertion, Type is
 	// [TypeWithheld] and Issuer has only the ID.

@@ -63,10 +63,10 @@ type LoggedDomain struct {
 	MovedTo string `json:"movedTo,omitzero"`
 }
 
-// ReportedRevocation is a revocation that an issuer's home has logged, but that none of the issuer's
-// anchored keys signed. It does not end an assertion that an anchored key signed.
+// ReportedRevocation is a logged revocation that does not end its assertion, because its key was not
+// anchored or had been stolen.
 type ReportedRevocation struct {
-	At             time.Time `json:"at"`         // when the home logged it
+	At             time.Time `json:"at"`         // when the home logged it, or when a direct one was signed
 	Revocation     string    `json:"revocation"` // REVOKED or SUPERSEDED
 	Reason         string    `json:"reason,omitzero"`
 	KeyFingerprint string    `json:"keyFingerprint"`

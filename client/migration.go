@@ -7,6 +7,8 @@ type Move struct {
 	IssuerID string    `json:"issuerId"`
 	Home     string    `json:"home"` // the domain of that ID's home node
 	At       time.Time `json:"at"`   // when the issuer signed the move
+	// DatedBy is the domain of another node, if only its log shows that the move preceded the end of its key.
+	DatedBy string `json:"datedBy,omitzero"`
 }
 
 // Party returns the ID under which the issuer acts now. Two issuer objects stand for the same party if

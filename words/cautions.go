@@ -67,6 +67,8 @@ func (v voice) wordCaution(a *client.Assertion, code position.Caution) []Sentenc
 		return v.withheldNotices(a)
 	case position.CautionDomainChanged:
 		return []Sentence{v.domainChange(a)}
+	case position.CautionWithdrawalUndecided:
+		return []Sentence{v.say("caution.undecided")}
 	case position.CautionWithdrawalIgnored:
 		return []Sentence{v.ignoredWithdrawal(a)}
 	default:

@@ -127,8 +127,8 @@ func (v voice) statement(a *client.Assertion, node string) Statement {
 }
 
 // IssuerFacts returns what else a node knows about who made an assertion: the whole of a domain that
-// sentences shorten, whether it is in punycode, moves between homes, and the namesakes that Cautions
-// leaves out.
+// sentences shorten, whether it is in punycode, moves between homes, any log that alone dates a move or
+// the withdrawal, and the namesakes that Cautions leaves out.
 func IssuerFacts(a *client.Assertion) (facts []Fact) { return english.issuerFacts(a) }
 
 func (v voice) issuerFacts(a *client.Assertion) (facts []Fact) {
@@ -145,7 +145,20 @@ func (v voice) issuerFacts(a *client.Assertion) (facts []Fact) {
 	if from := a.Issuer.MovedFrom; from != nil {
 		facts = append(facts, Fact{v.text("fact.moved"), v.text("moved", from.Home, a.Issuer.Home, v.Date(from.At))})
 	}
-	return slices.Concat(v.renameFacts(a), facts, v.namesakeFacts(a))
+	return slices.Concat(v.renameFacts(a), facts, v.timingFacts(a), v.namesakeFacts(a))
+}
+
+// timingFacts names the nodes on whose word alone a move or a withdrawal preceded the end of its key.
+func (v voice) timingFacts(a *client.Assertion) (facts []Fact) {
+	for _, move := range []*client.Move{a.Issuer.MovedTo, a.Issuer.MovedFrom} {
+		if move != nil && move.DatedBy != "" {
+			facts = append(facts, Fact{v.text("fact.timing"), v.text("timing.move", move.DatedBy)})
+		}
+	}
+	if node := a.RevocationDatedBy; node != "" {
+		facts = append(facts, Fact{v.text("fact.timing"), v.text("timing.withdrawal", node)})
+	}
+	return slices.Compact(facts)
 }
 
 func (v voice) evidence(a *client.Assertion) string {

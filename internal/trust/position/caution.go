@@ -31,9 +31,10 @@ const (
 	CautionRestricted    Caution = "restricted"     // by the issuer's home
 	CautionSuspended     Caution = "suspended"      // by the issuer's home
 
-	CautionWithdrawalIgnored Caution = "withdrawal-ignored" // a withdrawal was signed with a key that does not count
-	CautionWithdrawalStolen  Caution = "withdrawal-stolen"  // the withdrawal's key is reported as stolen
-	CautionCodeStolen        Caution = "code-stolen"        // the matching code's key is reported as stolen
+	CautionWithdrawalIgnored   Caution = "withdrawal-ignored"   // a withdrawal was signed with a key that does not count
+	CautionWithdrawalStolen    Caution = "withdrawal-stolen"    // the withdrawal's key is reported as stolen
+	CautionWithdrawalUndecided Caution = "withdrawal-undecided" // the node cannot tell whether a withdrawal counts
+	CautionCodeStolen          Caution = "code-stolen"          // the matching code's key is reported as stolen
 )
 
 // CautionsOf returns the cautions about an assertion, in reading order. The match is the one that has
@@ -54,6 +55,7 @@ func CautionsOf(a *client.Assertion, m *client.Match) []Caution {
 	note(CautionSuspended, a.Issuer.Status == protocol.IssuerSuspended)
 	note(CautionWithdrawalIgnored, a.ReportedRevocation != nil)
 	note(CautionWithdrawalStolen, a.ReportedRevocation == nil && a.RevocationKeyStolen)
+	note(CautionWithdrawalUndecided, a.RevocationUndecided)
 	note(CautionCodeStolen, m != nil && m.KeyStolen)
 	return cautions
 }
