@@ -1,6 +1,7 @@
 package proof
 
 import (
+	"cmp"
 	"slices"
 
 	"mirnode/assertions/proof/internal/evidence"
@@ -22,7 +23,14 @@ func (c *check) reported() (err error) {
 	case f == nil || v.Revocation != nil:
 		return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
 	}
-	if v.Reported, v.ReportedAt, err = c.loggedRevocation(f); err != nil {
+	direct, notDirect := protocol.ParseDirectRevocation([]byte(f.record))
+	if notDirect == nil {
+		v.Reported, v.ReportedAt = &direct.Revocation, Logged{At: direct.Time}
+		err = c.signedDirectly(direct)
+	} else {
+		v.Reported, v.ReportedAt, err = c.loggedRevocation(f)
+	}
+	if err != nil {
 		return err
 	}
 	for name, want := range map[string]string{
@@ -32,6 +40,10 @@ func (c *check) reported() (err error) {
 		if !isShown || !hasMember(shown, name, want, false) {
 			return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
 		}
+	}
+	if notDirect == nil {
+		c.prove("The key %s has signed a revocation (%s).", direct.KeyFingerprint, direct.Action)
+		return nil
 	}
 	c.prove("Its home logged a revocation (%s) as entry %d, which is signed with the key %s.",
 		v.Reported.Action, v.ReportedAt.Index, v.Reported.KeyFingerprint)
@@ -183,7 +195,9 @@ func (c *check) statementBy(d *dossier) *statement {
 	r := revocation{v.Reported, v.ReportedAt.At}
 	if v.Revocation != nil {
 		r = revocation{v.Revocation, v.Revoked.At}
-		if direct, err := protocol.ParseDirectRevocation([]byte(c.bundle.revocation.record)); err == nil {
+	}
+	if ending := cmp.Or(c.bundle.revocation, c.bundle.reported); ending != nil {
+		if direct, err := protocol.ParseDirectRevocation([]byte(ending.record)); err == nil {
 			r.logged = d.loggedAt(direct)
 		}
 	}

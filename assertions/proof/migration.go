@@ -160,10 +160,7 @@ func (c *check) revokeKey(at, compromisedAt time.Time) {
 // directRevocation checks a revocation of the assertion that any node may have logged.
 func (c *check) directRevocation(r *protocol.DirectRevocation) error {
 	v := &c.verified
-	if r.AssertionID != v.Assertion.ID() {
-		return fault(protocol.InvalidSchema, "the revocation is for %s", r.AssertionID)
-	}
-	if err := c.signedByParty("the revocation", r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature()); err != nil {
+	if err := c.signedDirectly(r); err != nil {
 		return err
 	}
 	v.Revocation, v.Revoked = &r.Revocation, Logged{At: r.Time}
@@ -171,6 +168,14 @@ func (c *check) directRevocation(r *protocol.DirectRevocation) error {
 	c.open("that the issuer's domain vouched for the key that signed the revocation: nodes check that before " +
 		"they accept one")
 	return nil
+}
+
+// signedDirectly checks that a direct revocation is for the assertion, and that the issuer has signed it.
+func (c *check) signedDirectly(r *protocol.DirectRevocation) error {
+	if r.AssertionID != c.verified.Assertion.ID() {
+		return fault(protocol.InvalidSchema, "the revocation is for %s", r.AssertionID)
+	}
+	return c.signedByParty("the revocation", r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature())
 }
 
 // signedByParty checks a signature in the name of one of the issuer's IDs. The key must be in a record
