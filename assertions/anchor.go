@@ -62,10 +62,10 @@ func appendKeyFacts(b []byte, v *client.Assertion) []byte {
 // setKeyFacts sets the members of an assertion that say who vouches for its keys, and what has become
 // of them.
 func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerprint []byte) {
-	signed := position.Signature{Key: string(fingerprint), Logged: at.ingestedAt}
+	signed := position.Signature{Key: string(fingerprint), Logged: cmp.Or(at.believedAt, at.ingestedAt)}
 	keys := keyringOf(issuer, at, signed.Key)
 	v.Anchor, v.EndorsedBy = keys.Anchor(signed)
-	v.KeyStolen = keys.Stolen(position.Signature{Key: signed.Key, Logged: at.believed()})
+	v.KeyStolen = keys.Stolen(signed) || keys.Stolen(position.Signature{Key: signed.Key, Logged: at.believed()})
 	if ending := at.ending; ending != nil {
 		keys = keyringOf(issuer, at, ending.Key)
 		v.RevocationKeyStolen = keys.Barred(*ending) || reportedStolen(issuer, *ending)
@@ -94,15 +94,15 @@ func endingSignature(a *store.AssertionState) *position.Signature {
 	if r == nil {
 		return nil
 	}
-	return &position.Signature{Key: string(r.KeyFingerprint), Logged: r.At}
+	return &position.Signature{Key: string(r.KeyFingerprint), Logged: r.BelievedAt}
 }
 
-// reportedOf returns the revocation that the home reports of an active assertion, or nil.
+// reportedOf returns the revocation of an active assertion that does not count, or nil.
 func reportedOf(a *store.AssertionState, withoutReason bool) (*client.ReportedRevocation, error) {
 	if a.Reported == nil {
 		return nil, nil
 	}
-	r, err := protocol.ParseRevocation(a.Reported.Raw)
+	r, err := protocol.ParseAnyRevocation(a.Reported.Raw)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func reportedOf(a *store.AssertionState, withoutReason bool) (*client.ReportedRe
 	}, nil
 }
 
-// appendReported writes the revocation that the home reports of an active assertion, if there is one.
+// appendReported writes the revocation of an active assertion that does not count, if there is one.
 func appendReported(b []byte, a *store.AssertionState, withoutReason bool) ([]byte, error) {
 	r, err := reportedOf(a, withoutReason)
 	if r == nil {

@@ -80,10 +80,16 @@ func appendTextOrNull(b []byte, text string) []byte {
 	return strictjson.AppendString(b, text)
 }
 
-// appendRevocation writes how an assertion ended, and nothing while it is active.
+// appendRevocation writes how an assertion ended, or that it may have.
 func appendRevocation(b []byte, a *store.AssertionState) []byte {
+	if a.Undecided {
+		return append(b, `,"revocationUndecided":true`...)
+	}
 	if a.Revocation == nil {
 		return b
+	}
+	if node := a.Revocation.DatedBy; node != "" {
+		b = strictjson.AppendString(append(b, `,"revocationDatedBy":`...), node)
 	}
 	b = strictjson.AppendTime(append(b, `,"revokedAt":`...), a.Revocation.At)
 	b = append(b, `,"revocation":"`...)

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/trust/anchors"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -171,7 +172,7 @@ func (s *Service) endingOf(
 		return nil, err
 	}
 	signer := string(state.KeyFingerprint)
-	if former == nil || !former.MayRevoke(signer, state.HomeIngestedAt, r.KeyFingerprint, s.now()) {
+	if former == nil || !former.MayRevoke(signer, state.HomeIngestedAt, r.KeyFingerprint, anchors.FromNowOn) {
 		return nil, forbidden("sign with a key that your domain publishes, or have such a key endorse this one",
 			"only an anchored key can end an assertion that the issuer made at an earlier home")
 	}

@@ -50,7 +50,7 @@ type piece struct {
 	active                                     bool
 	ingestedAt                                 time.Time           // by the home
 	seenAt                                     time.Time           // by this node
-	loggedAt                                   time.Time           // see store.AssertionState
+	loggedAt, believedAt                       time.Time           // see store.AssertionState
 	ending                                     *position.Signature // see endingSignature
 	disowned                                   bool                // see store.AssertionState
 	whollyWithheld                             bool
@@ -128,7 +128,7 @@ func (p *page) add(a *store.AssertionState) {
 	}
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
-		ending: endingSignature(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(),
+		ending: endingSignature(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(), believedAt: a.BelievedAt,
 	}
 	written.seenAt, written.loggedAt, written.disputes = a.IngestedAt, a.LoggedAt, disputedBy(a)
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)

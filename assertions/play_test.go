@@ -11,6 +11,7 @@ import (
 	"mirnode/assertions"
 	"mirnode/internal/trust/anchors"
 	"mirnode/internal/trust/position"
+	"mirnode/internal/trust/timeline"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -86,12 +87,12 @@ func newMirror(p *play) *mirror {
 	must(n.t, err)
 	n.anchors, err = anchors.New(anchors.Options{
 		Home: home, Now: n.clock.Now,
-		Declared: func(domain, key string) (revoked, stolen time.Time) {
+		Declared: func(domain, key string) timeline.Key {
 			declared := !p.revoked.IsZero() && !n.clock.Now().Before(p.revoked)
 			if declared && domain == herald && key == p.newsroom.fingerprint() {
-				return p.revoked, p.stolen
+				return timeline.Key{Revoked: p.revoked, Stolen: p.stolen}
 			}
-			return time.Time{}, time.Time{}
+			return timeline.Key{}
 		},
 	})
 	must(n.t, err)

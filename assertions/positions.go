@@ -187,5 +187,8 @@ func markPositions(all []*candidate) {
 
 // piece returns what a page would note about a candidate.
 func (c *candidate) piece() *piece {
-	return &piece{seq: c.Seq, active: !c.Revoked, ingestedAt: c.LoggedAt, seenAt: c.SeenAt, loggedAt: c.NotBefore}
+	return &piece{
+		seq: c.Seq, active: !c.Revoked, ingestedAt: c.LoggedAt, seenAt: c.SeenAt, loggedAt: c.NotBefore,
+		believedAt: c.BelievedAt,
+	}
 }

@@ -236,7 +236,9 @@ func (p *page) addValue(a *store.AssertionState, withheld *client.Withheld) erro
 	if v.ReportedRevocation, err = reportedOf(a, silent); err != nil {
 		return err
 	}
+	v.RevocationUndecided = a.Undecided
 	if a.Revocation != nil {
+		v.RevocationDatedBy = a.Revocation.DatedBy
 		v.Revoked, v.RevokedAt, v.Revocation = true, asAnswered(a.Revocation.At), revocationKind(a)
 		if a.SupersededBy != nil {
 			v.SupersededBy = protocol.AssertionID(*a.SupersededBy)

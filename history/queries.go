@@ -85,7 +85,7 @@ func (q *Queries) VerifyLink(ctx context.Context, link *protocol.Link, node stri
 		return Refusal("the link is not valid: " + verdict.Reason)
 	}
 	// No log dates a link, so its key must be able to sign now.
-	ends := keyend.Ends{Stolen: q.KeyStatus.Status(link.Signer()).CompromisedSince}
+	ends := keyend.Ends{Stolen: q.KeyStatus.Status(link.Signer()).Stolen}
 	if verdict.Key != nil {
 		ends.Expired = verdict.Key.Key.Expires
 	}

@@ -49,8 +49,8 @@ func (d *Directory) CheckKeys(ctx context.Context, id string) error {
 }
 
 // keyObserved has a domain checked at once if an observation contradicts the last check: the issuer's
-// home has seen a new key of the issuer, or the home or this node has seen one go or get an
-// expiry. The observation is only a hint, and the node's own check decides.
+// home has seen a new key of the issuer, or the home, a named peer or this node has seen one go or get
+// an expiry. The observation is only a hint, and the node's own check decides.
 func (d *Directory) keyObserved(o *protocol.Observation) {
 	own := o.Observer == d.own
 	ending := o.Gone || !o.Key.Expires.IsZero()
@@ -59,13 +59,15 @@ func (d *Directory) keyObserved(o *protocol.Observation) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	observer := own || d.isNamed(o.Observer)
 	key := o.Key.Fingerprint
 	for _, check := range d.byZone[lookalike.Zone(o.Domain)][o.Domain] {
 		anchored := slices.Contains(check.anchors, key)
 		isNew := !anchored && !own && !o.Gone && keyend.Published(o.Key).At(d.options.Now()) == ""
-		contradicts := (own || check.home == o.Observer) && (isNew || (anchored && ending))
-		missed := o.Gone && d.options.Anchors.Of(check.id) == nil // see adoptEndedKeys
-		if !slices.Contains(check.keys, key) || !contradicts && !missed {
+		contradicts := check.home == o.Observer && (isNew || (anchored && ending))
+		// Any observation of an ended key may complete a quorum; see adoptEndedKeys.
+		mayHaveEnded := observer && (ending || !anchored)
+		if !slices.Contains(check.keys, key) || (!contradicts && !mayHaveEnded) {
 			continue
 		}
 		if ending {
@@ -123,7 +125,7 @@ func (d *Directory) recordKeys(
 	if d.byIssuer[check.key()] != check {
 		return nil, nil // it was replaced in the meantime
 	}
-	before := d.options.Anchors.Of(check.id)
+	before := check.anchors
 	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
 	check.anchors = stillPublished(answer, check.anchors)
 	check.keyExpiry = answer.NextExpiry
@@ -134,10 +136,15 @@ func (d *Directory) recordKeys(
 	d.cache.Remove(check.id)
 
 	after := d.options.Anchors.Of(check.id)
+	keyring := d.options.Anchors.Keyring(after, check.domain)
+	removed := slices.DeleteFunc(slices.Clone(before), func(key string) bool {
+		return slices.Contains(check.anchors, key) || !keyring.RevokedAt(key).IsZero()
+	})
 	for i := range record.Keys {
 		key := &record.Keys[i]
 		next := anchors.Signature{Key: key.Fingerprint, Logged: anchors.FromNowOn}
-		wasAnchored := before.Anchor(check.domain, next).Anchored()
+		// The anchors may have taken the removal from the logs already, so they do not show what has changed.
+		wasAnchored := after.Descends([]string{key.Fingerprint}, removed)
 		if key.RevokedAt.IsZero() && wasAnchored && !after.Anchor(check.domain, next).Anchored() {
 			lost = append(lost, key.Fingerprint)
 		}

@@ -1,13 +1,16 @@
 package issuers
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
+	"mirnode/internal/trust/anchors"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -23,6 +26,7 @@ type party struct {
 	joined      []*State
 	afterMove   []*State         // see State.AfterMove
 	moves       []*protocol.Move // moves[i] leads from the ID i to the next
+	datedBy     []string         // for each of the moves; see client.Move
 	revocations []*protocol.IssuerKeyRevocation
 }
 
@@ -54,6 +58,13 @@ func (d *Directory) joined(ctx context.Context, id string) (*State, error) {
 		return known.joined[at], nil
 	}
 	p.moves, p.revocations = moves, d.ledger.revocations(ids)
+	for _, m := range moves {
+		node, err := d.options.Anchors.MoveDatedBy(ctx, m)
+		if err != nil {
+			return nil, err
+		}
+		p.datedBy = append(p.datedBy, node)
+	}
 	if err := d.join(ctx, p); err != nil {
 		return nil, err
 	}
@@ -314,6 +325,7 @@ func (s *State) describeMoves(issuer *client.Issuer) {
 	if s.Left() != nil {
 		present := states[len(moves)].Record
 		issuer.MovedTo = &client.Move{IssuerID: present.ID, Home: present.Home, At: moves[len(moves)-1].Time}
+		issuer.MovedTo.DatedBy = cmp.Or(s.party.datedBy[s.index:]...)
 		if issuer.AfterMove = s.afterMove; s.afterMove {
 			return
 		}
@@ -325,25 +337,42 @@ func (s *State) describeMoves(issuer *client.Issuer) {
 	if s.index > 0 {
 		former := states[s.index-1].Record
 		issuer.MovedFrom = &client.Move{IssuerID: former.ID, Home: former.Home, At: moves[s.index-1].Time}
+		issuer.MovedFrom.DatedBy = s.party.datedBy[s.index-1]
 	}
 }
 
-// MayRevoke reports whether a key may end what another key of the issuer signed at a time, without the
-// home's help. The issuer's present domain must vouch for it now, and so must the domain that vouched
-// for the signature: otherwise a home could have a domain of its own vouch for a key of its own.
-func (s *State) MayRevoke(signer string, signedAt time.Time, revoker string, now time.Time) bool {
-	present := s.Present()
-	if !present.Anchored(revoker) {
-		return false
-	}
-	// Each move carries the authority of its domain on to the next ID.
+// MayRevoke reports whether a key may end what another key of the issuer has signed, without the home's
+// help. The times are those of the logging of both records. The issuer's domain must have vouched for the
+// key then, and so must the domain that vouched for the signature: otherwise a home could have a domain of
+// its own vouch for a key of its own. A theft that was declared later plays no part here.
+func (s *State) MayRevoke(signer string, signedAt time.Time, revoker string, revokedAt time.Time) bool {
+	signed := anchors.Signature{Key: signer, Logged: signedAt}
+	// Each move carries the authority of its domain on to the next ID, even if its key was stolen.
 	for _, m := range s.Moves()[s.index:] {
-		if !s.MayEnd(signer, signedAt, m.KeyFingerprint, m.Time) {
+		if revokedAt.Before(m.Time) {
+			break
+		}
+		move := anchors.Signature{Key: m.KeyFingerprint, Logged: m.Time}
+		if !s.anchors.AsOf(time.Time{}).MayEnd(signed, move) {
 			return false
 		}
-		s, signer, signedAt = s.party.joined[s.index+1], m.KeyFingerprint, m.Time
+		s, signed = s.party.joined[s.index+1], move
 	}
-	return present.MayEnd(signer, signedAt, revoker, now)
+	revocation := anchors.Signature{Key: revoker, Logged: revokedAt}
+	return s.anchoredAt(revocation) && s.anchors.AsOf(revokedAt).MayEnd(signed, revocation)
+}
+
+// anchoredAt reports whether a signature was logged while its key was not revoked, and the issuer's domain
+// vouched for it. That is the present domain, or the one that the issuer held then.
+func (s *State) anchoredAt(signature anchors.Signature) bool {
+	key, listed := s.Record.Key(signature.Key)
+	if !listed || s.anchors.RevokedBefore(key, signature.Logged) {
+		return false
+	}
+	known := s.anchors.AsOf(signature.Logged)
+	held := s.HeldAt(Logged{Seq: math.MaxUint64, At: signature.Logged})
+	return known.Anchor(s.Domain, signature).Anchored() ||
+		(held.Confirmed && known.Anchor(held.Domain, signature).Anchored())
 }
 
 // DomainsBefore returns the domains that an ID held before it first held the given one, according to
@@ -373,7 +402,7 @@ func (s *State) DomainsBefore(domain string) (before []string) {
 }
 
 // HeldWith reports whether this node has seen a domain vouch for a key while it also published the
-// ID's token, and still sees it vouch for the key. What the home has done to the record does not matter.
+// ID's token, and that it still vouched for the key at a time. What the home has done to the record does not matter.
 // A key that turned up only after the token had gone may be that of the domain's next owner.
 func (s *State) HeldWith(domain, fingerprint string, now time.Time) bool {
 	if !s.VouchedFor(fingerprint, domain, now) {

@@ -2,6 +2,7 @@ package issuers
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -43,21 +44,19 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 	return nil
 }
 
-// adoptEndedKeys takes from observers the keys that a confirmed domain withdrew in the day before this
-// node first saw it. Observers log no sighting on a domain's first day, so adoptAnchors would miss those
-// keys. The issuer would then seem never to have had an anchor, and all its keys would count.
+// adoptEndedKeys takes from observers the keys that a confirmed domain has published and ended unseen by
+// this node: while the node was away, or in the day before it first saw the domain. Observers log no sighting
+// on a domain's first day, so adoptAnchors would miss those keys.
 func (d *Directory) adoptEndedKeys(ctx context.Context, check *domainCheck, record *protocol.Issuer) error {
 	observers := d.options.Attestations
 	if observers == nil || observers.Published == nil || observers.KeyEnded == nil {
 		return nil
 	}
-	if d.options.Anchors.Of(record.ID) != nil {
-		return nil
-	}
 	d.mu.Lock()
 	notBefore := later(check.verifiedAt, check.firstSeen.Add(-sinceTolerance))
+	absent := slices.DeleteFunc(fingerprintsOf(record), func(key string) bool { return slices.Contains(check.anchors, key) })
 	d.mu.Unlock()
-	for _, key := range fingerprintsOf(record) {
+	for _, key := range absent {
 		_, until, err := observers.Published(ctx, check.domain, key)
 		if err != nil {
 			return err

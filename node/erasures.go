@@ -14,7 +14,7 @@ import (
 // openErasures reads the erasure requests. A follower needs them too, in order to refuse claims.
 func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 	p.erasures, err = erasure.Open(ctx, erasure.Options{
-		Store: p.store, Declarations: p.declarations, Keys: p.keyFacts.Status, Delay: p.config.Erasure.Delay,
+		Store: p.store, Declarations: p.declarations, Keys: p.keyFacts, Delay: p.config.Erasure.Delay,
 		Owner: peers.RegistrableDomain, Logger: p.logger.With("package", "erasure"), Now: p.now,
 	})
 	if err != nil {

@@ -116,7 +116,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 	}
 	jobs := []view.Job{
 		{Failure: "the federation has stopped", Step: view.Once(p.federation.Run)},
-		{Step: view.Every(observersEvery, view.Infallible(p.observers.copyMirror)), Delay: observersEvery},
+		{Step: view.Every(observersEvery, view.Infallible(p.copyObservers)), Delay: observersEvery},
 	}
 	if !c.IsMirror() {
 		p.fetchFromPeers(outside)

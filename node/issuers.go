@@ -29,6 +29,7 @@ type issuing struct {
 	directory  *issuers.Directory // nil with neither a domain nor peers
 	hosted     *hosted.Issuers    // nil without a domain, and at a follower
 	anchors    *anchors.Registry
+	moves      *moves.Service // nil like directory
 	assertions *assertions.Service
 	withheld   *withholding.List // nil like directory
 }
@@ -37,6 +38,21 @@ type issuing struct {
 // checks no issuer's domain, so it knows no anchors.
 func (i *issuing) mayEnd(a *store.AssertionState, e store.Ending) bool {
 	return i.anchors == nil || i.anchors.MayEnd(a, e)
+}
+
+// Judge implements [store.DirectJudge].
+func (i *issuing) Judge(
+	a *store.AssertionState, r *protocol.DirectRevocation, positions []store.LogPosition, arrived time.Time,
+) store.DirectVerdict {
+	if i.moves == nil {
+		return store.DirectVerdict{Counts: true, BelievedAt: r.Time}
+	}
+	return i.moves.Judge(a, r, positions, arrived)
+}
+
+// Undecided implements [store.DirectJudge].
+func (i *issuing) Undecided(a *store.AssertionState) bool {
+	return i.moves != nil && i.moves.Undecided(a)
 }
 
 // left is the store's hook for the moves of issuers.
@@ -73,13 +89,10 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 
 func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
-		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, LoggedAt: p.keyFacts.Times.LoggedAt,
-		AskLeader: p.sharing.askLeader, Now: p.now, Logger: p.logger.With("package", "anchors"),
-		Notices: p.keyFacts.Status.Notices, Unprompted: p.config.IsMirror(),
-		Declared: func(domain, fingerprint string) (revoked, stolen time.Time) {
-			status := p.keyFacts.Status.Status(domain, fingerprint)
-			return status.RevokedAt, status.CompromisedSince
-		},
+		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, Left: p.issuing.left,
+		Times: p.keyFacts.Times, Declared: p.keyFacts.Status.Status, Timeline: p.keyFacts.History.Timeline,
+		AskLeader: p.sharing.askLeader, Unprompted: p.config.IsMirror(),
+		Now: p.now, Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {
 		return view.Part{}, err
@@ -131,12 +144,13 @@ func (p *parts) openMoves(ctx context.Context) (view.Part, error) {
 	service, err := moves.Open(ctx, moves.Options{
 		Store: p.store, Declarations: p.declarations, Issuers: p.issuing.directory, Hosted: p.issuing.hosted,
 		Keys: p.discoverer, Home: c.Self().Domain, Quorum: p.observers.mirror.IsQuorum,
-		LoggedAt: p.keyFacts.Times.LoggedAt, Withheld: p.issuing.withheld,
+		Anchors: p.issuing.anchors, KeyFacts: p.keyFacts, Withheld: p.issuing.withheld,
 		Now: p.now, Logger: p.logger.With("package", "moves"),
 	})
 	if err != nil {
 		return view.Part{}, err
 	}
+	p.issuing.moves = service
 	return service.Part(), nil
 }
 

@@ -24,13 +24,17 @@ type observerList struct {
 // get returns the observers, each with its registrable domain.
 func (l *observerList) get() map[string]string { return l.current.Get().Owners() }
 
-// set replaces the observers.
-func (l *observerList) set(owners map[string]string) {
-	l.current.Set(quorum.FromOwners(l.current.Get().Size(), owners))
+// set replaces the observers, and reports whether they have changed.
+func (l *observerList) set(owners map[string]string) (changed bool) {
+	return l.current.Set(quorum.FromOwners(l.current.Get().Size(), owners))
 }
 
-// copyMirror makes the list equal to that of the mirror's quorum.
-func (l *observerList) copyMirror(context.Context) { l.set(l.mirror.Observers()) }
+// copyObservers makes the list of observers equal to that of the mirror's quorum.
+func (p *parts) copyObservers(context.Context) {
+	if p.observers.set(p.observers.mirror.Observers()) {
+		p.issuing.anchors.Reconsider()
+	}
+}
 
 // makeKeyFacts makes the parts that know about keys. The observers are at first this node and the
 // peers in its settings.
@@ -49,10 +53,39 @@ func (p *parts) makeKeyFacts() {
 	}
 	p.keyFacts = keyfacts.New(keyfacts.Options{
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
-		Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
+		Named: configured, Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
 }
 
 func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
 	return p.keyFacts.Part(p.store), nil
+}
+
+// logTimesEvery is how often the node notes how current its copies of the other logs are.
+const logTimesEvery = 10 * time.Minute
+
+// lastPollsPatience is how long a store that accepts no writes can delay a stop.
+const lastPollsPatience = time.Second
+
+// openLogTimes keeps the evidence that later entries of other logs are compared with.
+func (p *parts) openLogTimes(context.Context) (view.Part, error) {
+	times := p.keyFacts.Times
+	note := func(ctx context.Context) error {
+		if details := p.federation.Coverage().Now().Details(p.now()); details != nil {
+			times.Current(details.Logs)
+		}
+		return times.SavePolls(ctx, false)
+	}
+	const failure = "cannot save when the peers last answered"
+	return view.Part{
+		Jobs: []view.Job{{Failure: failure, Step: view.Every(logTimesEvery, note), Delay: logTimesEvery}},
+		Close: func() error {
+			ctx, cancel := context.WithTimeout(context.Background(), lastPollsPatience)
+			defer cancel()
+			if err := times.SavePolls(ctx, true); err != nil {
+				p.logger.Debug(failure, "error", err) // as when a leader has lost its lease
+			}
+			return nil
+		},
+	}, nil
 }

@@ -116,6 +116,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "block", Open: p.openBlocks},
 		{Name: "withholding", Open: p.openWithholding, Skip: alone},
 		{Name: "gossip", Open: p.openFederation, Role: view.Leader, Skip: alone},
+		{Name: "logtime", Open: p.openLogTimes, Role: view.Leader, Skip: alone},
 		{Name: "publication", Open: p.openPublication, Role: view.Leader, Skip: noDomain},
 		{Name: "observer", Open: p.openObserver, Role: view.Leader, Skip: noDomain},
 		{Name: "partial", Open: p.openRefilling, Role: view.Leader, Skip: alone},

@@ -23,7 +23,9 @@ type AssertionState struct {
 	HomeIngestedAt time.Time
 	// LoggedAt is HomeIngestedAt, or a later time if the home is known to have backdated the entry.
 	LoggedAt time.Time
-	Artifact [32]byte
+	// BelievedAt is the time of logging that decides whether its key had ended; see Options.BelievedAt.
+	BelievedAt time.Time
+	Artifact   [32]byte
 	// KeyFingerprint (64 lower-case hex digits), Issuer (its ID), Type and Timestamp (as the
 	// payload has it) are usually parts of Raw. They must not be changed.
 	KeyFingerprint, Issuer, Type, Timestamp []byte
@@ -38,12 +40,14 @@ type AssertionState struct {
 	// supersedes, media type or size.
 	HasTexts bool
 	// Revocation is nil while the assertion is active. Of several that Options.MayEnd accepts, the
-	// first in the home's log counts. A direct revocation always counts, and comes before them all.
+	// first in the home's log counts. A direct revocation that counts comes before them all.
 	Revocation *RevocationState
-	// Reported is the first revocation of an assertion that is still active, because Options.MayEnd
-	// accepts none. The index lists such an assertion among the inactive ones.
+	// Reported is the first revocation of an assertion that is still active, because none counts.
+	// The index lists such an assertion among the inactive ones.
 	Reported *RevocationState
-	// Revocations are all that are held, in the order of the home's log.
+	// Undecided means that the assertion is active, but has a direct revocation that may be valid.
+	Undecided bool
+	// Revocations are all but the direct ones, in the order of the home's log.
 	Revocations []RevocationState
 	// SupersededBy is the hash in the ID of the assertion that supersedes this one. It has the same
 	// artifact, and the same issuer unless that has moved. Nil: there is none.
@@ -51,7 +55,7 @@ type AssertionState struct {
 	// Disowned means that the home logged the assertion after its issuer had moved away.
 	Disowned bool
 
-	direct *RevocationState // the direct revocation that counts; it is not among Revocations
+	direct, reportedDirect *RevocationState // see directs
 }
 
 // RevocationState is the revocation of an assertion.
@@ -64,6 +68,9 @@ type RevocationState struct {
 	KeyFingerprint []byte
 	// Direct means that it is a protocol.DirectRevocation. At is then the time that was signed.
 	Direct bool
+	// BelievedAt is the time of logging that decides whether its key had ended.
+	BelievedAt time.Time
+	DatedBy    string // see DirectVerdict
 
 	order    envelope.Order
 	counts   bool // Options.MayEnd accepts it
@@ -73,7 +80,7 @@ type RevocationState struct {
 // Ending is a revocation of an assertion, or a successor.
 type Ending struct {
 	KeyFingerprint []byte    // of the key that signed it
-	At             time.Time // when the home logged it
+	At             time.Time // when the home logged it, according to Options.BelievedAt
 	Seen           time.Time // when this node received it
 }
 
@@ -88,6 +95,7 @@ func (a *AssertionState) chooseRevocation() {
 			return
 		}
 	}
+	a.Reported = a.reportedDirect
 	if len(a.Revocations) > 0 && !a.Revocations[0].disowned {
 		a.Reported = &a.Revocations[0]
 	}
@@ -167,15 +175,17 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 		KeyFingerprint: fingerprintIn(record.Raw),
 		Issuer:         r.facts.Issuer, Type: r.facts.Type, Timestamp: r.facts.Timestamp, Metadata: r.facts.Metadata,
 		HasTexts: record.HasTexts, Disowned: r.disowned(record),
-		LoggedAt: r.store.loggedAt(homePosition(&record.Record)),
+		LoggedAt:   r.store.loggedAt(homePosition(&record.Record)),
+		BelievedAt: r.store.believedAt(homePosition(&record.Record)),
 	}
-	if !record.Amended {
-		return true, nil
+	if record.Amended {
+		if err := r.amendments(); err != nil {
+			return false, err
+		}
+		err = r.edits()
 	}
-	if err := r.amendments(); err != nil {
-		return false, err
-	}
-	return true, r.edits()
+	r.noteUndecided()
+	return true, err
 }
 
 // homePosition returns the position of an issuer's record in its home's log. In a store without logs, it
@@ -194,6 +204,21 @@ func (s *Store) loggedAt(p LogPosition) time.Time {
 	return s.options.LoggedAt(p)
 }
 
+func (s *Store) believedAt(p LogPosition) time.Time {
+	if s.options.BelievedAt == nil {
+		return p.IngestedAt
+	}
+	return s.options.BelievedAt(p)
+}
+
+// endedAt returns when the home is believed to have logged a revocation or a successor.
+func (r *reader) endedAt(other *envelope.Decoded) time.Time {
+	if other.First.Log == 0 {
+		return other.IngestedAt
+	}
+	return r.store.believedAt(r.store.logs.exportedPosition(other.First))
+}
+
 // fingerprintIn returns the key fingerprint of an assertion or a revocation, which is its first member.
 func fingerprintIn(raw []byte) []byte {
 	const prefix, digits = `{"keyFingerprint":"`, 64
@@ -210,7 +235,7 @@ const maxEndings = MaxOfHome + 4*protocol.MaxIssuerKeys
 // mayEnd reports whether a revocation or a successor ends the assertion that is loaded.
 func (r *reader) mayEnd(other *envelope.Decoded) bool {
 	judge := r.store.options.MayEnd
-	ending := Ending{KeyFingerprint: fingerprintIn(other.Raw), At: other.HomeIngestedAt(), Seen: other.IngestedAt}
+	ending := Ending{KeyFingerprint: fingerprintIn(other.Raw), At: r.endedAt(other), Seen: other.IngestedAt}
 	return !r.disowned(other) && (judge == nil || judge(&r.state, ending))
 }
 
@@ -228,63 +253,10 @@ func (r *reader) disowned(record *envelope.Decoded) bool {
 	return log == nil || !move.Covers(log.origin.String(), record.First.Index)
 }
 
-// chooseDirect returns the one of two direct revocations that counts. Several logs have each, so the
-// one that was signed first counts, which is the same at every node. best may be nil.
-func (r *reader) chooseDirect(
-	best *protocol.DirectRevocation, other *envelope.Decoded,
-) (*protocol.DirectRevocation, error) {
-	direct, err := protocol.ParseDirectRevocation(bytes.Clone(other.Raw))
-	switch {
-	case err != nil:
-		return nil, r.store.db.Corrupt(other.Seq, err)
-	case direct.AssertionHash() != r.record.IDHash || direct.AssertedBy != string(r.facts.Issuer),
-		best != nil && cmp.Or(best.Time.Compare(direct.Time), bytes.Compare(best.Raw(), direct.Raw())) < 0:
-		return best, nil
-	}
-	return direct, nil
-}
-
-// applyDirect ends the assertion that is loaded with a direct revocation. If the issuer has moved, the
-// successor has the issuer's new ID.
-func (r *reader) applyDirect(direct *protocol.DirectRevocation) error {
-	r.state.direct = &RevocationState{
-		Raw: direct.Raw(), At: direct.Time.Truncate(time.Millisecond), Action: direct.Action,
-		RecordHash: direct.RecordHash(), KeyFingerprint: []byte(direct.KeyFingerprint), Direct: true,
-	}
-	if direct.Action != protocol.ActionSupersede || direct.IssuerID == direct.AssertedBy {
-		return nil
-	}
-	r.state.SupersededBy = nil
-	var succeeded envelope.Order
-	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, []byte(direct.IssuerID))}, false)
-	for range maxEndings {
-		e, found := r.indexKeys.Next()
-		if !found {
-			break
-		}
-		if err := r.at(e.At.Seq(), &r.other); err != nil {
-			return err
-		}
-		other := &r.other
-		if other.Erased || other.Kind != protocol.KindAssertion {
-			continue
-		}
-		var f envelope.AssertionFacts
-		if err := f.Read(other); err != nil {
-			return r.store.db.Corrupt(other.Seq, err)
-		}
-		if f.Supersedes == r.record.IDHash && string(f.Issuer) == direct.IssuerID && f.Artifact == r.facts.Artifact &&
-			(r.state.SupersededBy == nil || other.Order().Before(succeeded)) {
-			succeeded, r.successor, r.state.SupersededBy = other.Order(), other.IDHash, &r.successor
-		}
-	}
-	return nil
-}
-
 // amendments finds the revocations and the successor of the assertion that is loaded.
 func (r *reader) amendments() error {
 	var succeeded envelope.Order
-	var direct *protocol.DirectRevocation
+	var direct directs
 	r.revocations = r.revocations[:0]
 	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.AmendedBy(&r.record.IDHash, r.facts.Issuer)}, false)
 	for range maxEndings {
@@ -311,11 +283,10 @@ func (r *reader) amendments() error {
 			r.addRevocation(RevocationState{
 				Raw: other.Raw, At: other.HomeIngestedAt(), Action: f.Action(), RecordHash: other.RecordHash,
 				KeyFingerprint: fingerprintIn(other.Raw), order: other.Order(), counts: r.mayEnd(other),
-				disowned: r.disowned(other),
+				disowned: r.disowned(other), BelievedAt: r.endedAt(other),
 			})
 		case protocol.KindDirectRevocation:
-			var err error
-			if direct, err = r.chooseDirect(direct, other); err != nil {
+			if err := r.addDirect(&direct, other); err != nil {
 				return err
 			}
 		case protocol.KindAssertion:
@@ -333,10 +304,8 @@ func (r *reader) amendments() error {
 			r.state.SupersededBy = &r.successor
 		}
 	}
-	if direct != nil {
-		if err := r.applyDirect(direct); err != nil {
-			return err
-		}
+	if err := r.applyDirects(direct); err != nil {
+		return err
 	}
 	r.state.Revocations = r.revocations
 	if r.state.chooseRevocation(); r.state.Reported != nil {

@@ -27,6 +27,8 @@ type Heading struct {
 	Damaged  bool      // the record cannot be read
 	// NotBefore is AssertionState.LoggedAt, or zero if the record is damaged.
 	NotBefore time.Time
+	// BelievedAt is AssertionState.BelievedAt, or zero if the record is damaged.
+	BelievedAt time.Time
 
 	position LogPosition // in the home's log
 }
@@ -66,6 +68,7 @@ func (s *Store) OutlineArtifact(ctx context.Context, artifact [32]byte) (outline
 	}
 	for i := range outline {
 		outline[i].NotBefore = s.loggedAt(outline[i].position)
+		outline[i].BelievedAt = s.believedAt(outline[i].position)
 	}
 	r.nameDamaged(outline)
 	return slices.DeleteFunc(outline, func(h Heading) bool { return h.Issuer == "" }), nil

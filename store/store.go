@@ -336,6 +336,11 @@ type Options struct {
 	// LoggedAt returns when an entry was logged, which is later than its log says if the log is known to
 	// have backdated it. It is called as MayEnd is. Nil: all logs are believed.
 	LoggedAt func(LogPosition) time.Time
+	// BelievedAt returns when an issuer's home logged an entry, as far as that decides whether a key had
+	// ended. It is called as MayEnd is. Nil: all logs are believed.
+	BelievedAt func(LogPosition) time.Time
+	// Direct decides which direct revocations count. Nil: all of them do.
+	Direct DirectJudge
 	// Left returns the move by which an issuer has left an ID, or nil. What the ID's home has logged
 	// since then amends nothing. It is called as MayEnd is. Nil: no issuer has moved.
 	Left func(issuer []byte) *protocol.Move

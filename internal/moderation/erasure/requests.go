@@ -12,8 +12,7 @@ import (
 	"time"
 
 	"mirnode/internal/trust/declaration"
-	"mirnode/internal/trust/keyend"
-	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -36,7 +35,7 @@ const stateSpace = "erasure-requests"
 type Options struct {
 	Store        *store.Store
 	Declarations *declaration.Service
-	Keys         *keystatus.Index
+	Keys         keyfacts.Parts
 	// Delay is how long a request waits, from its arrival at this node. A log could backdate any
 	// other time.
 	Delay time.Duration
@@ -51,6 +50,9 @@ type Options struct {
 type Requests struct {
 	o    Options
 	wake view.Signal // tells the Worker that there is a new request
+
+	undated    *view.Pending[*request] // the requests that a further log has named
+	wakeDating view.Signal             // of undated
 
 	mu      sync.RWMutex
 	byHash  map[[32]byte]*request
@@ -70,8 +72,10 @@ type request struct {
 	applied chan struct{} // closed once it has been applied
 
 	// These are guarded by the lock of the Requests.
-	progress progress
-	subject  string // known only in memory, and only until the request is settled
+	progress  progress
+	positions []store.LogPosition // the entries that name it, once they have been read
+	late      bool                // it was logged after its key had been removed or had expired
+	subject   string              // known only in memory, and only until the request is settled
 }
 
 // progress is what the node has done about a request. Its JSON is a stored format.
@@ -93,17 +97,20 @@ func Open(ctx context.Context, o Options) (*Requests, error) {
 		o: o, byHash: make(map[[32]byte]*request), domains: make(map[string]names),
 		idle: make(map[string]int),
 	}
+	q.undated = view.NewPending[*request](&q.wakeDating)
 	saved, err := o.Store.State(stateSpace)
 	if err != nil {
 		return nil, err
 	}
 	o.Declarations.Register(protocol.KindErasureRequest, declaration.Rule{
-		Public: true, Check: q.check, Learned: func(d protocol.Declaration) { q.add(d, o.Now()) },
+		Public: true, Check: q.check, Learned: func(d protocol.Declaration) { q.undated.Add(q.add(d, o.Now())) },
 	})
 	err = o.Store.EachDeclaration(ctx, protocol.KindErasureRequest, func(d store.LoggedDeclaration) error {
+		r := q.add(d.Declaration, d.IngestedAt)
+		q.place(r, d.Positions)
 		var p progress
 		// Without its progress a request is applied again, which does no harm.
-		if r := q.add(d.Declaration, d.IngestedAt); json.Unmarshal(saved[r.id], &p) == nil {
+		if json.Unmarshal(saved[r.id], &p) == nil {
 			q.advance(r, p)
 		}
 		return nil
@@ -167,13 +174,6 @@ func (q *Requests) progressOf(r *request) progress {
 	return r.progress
 }
 
-// cancelled reports whether the request's key is revoked, or counts as stolen. The time does not
-// matter: the owner usually learns of a theft from the thief's request.
-func (q *Requests) cancelled(r *request) bool {
-	status := q.o.Keys.Status(r.Domain, r.key)
-	return status.Revoked || keyend.Ends{Stolen: status.CompromisedSince}.At(r.arrived) != ""
-}
-
 func (q *Requests) dueAt(r *request) time.Time { return r.arrived.Add(q.o.Delay) }
 
 func (q *Requests) inForce(r *request) bool {
@@ -182,7 +182,7 @@ func (q *Requests) inForce(r *request) bool {
 
 // mayErase reports whether the request's key is the claim's own, or continues it.
 func (q *Requests) mayErase(r *request, claim *protocol.Claim) bool {
-	return claim.KeyFingerprint == r.key || slices.Contains(q.o.Keys.Lineage(r.Domain, r.key), claim.KeyFingerprint)
+	return claim.KeyFingerprint == r.key || slices.Contains(q.o.Keys.Status.Lineage(r.Domain, r.key), claim.KeyFingerprint)
 }
 
 // naming returns the requests that name a claim.

@@ -47,7 +47,7 @@ type node struct {
 	elapsed  atomic.Int64
 	store    *store.Store
 	service  *declaration.Service
-	keys     *keystatus.Index
+	keys     keyfacts.Parts
 	requests *erasure.Requests
 	made     int
 
@@ -60,11 +60,11 @@ type node struct {
 func newNode(t *testing.T, delay time.Duration) *node {
 	n := &node{t: t, delay: delay, rows: []string{anna, ben}, links: []string{anna, ben}}
 	n.keys = keyfacts.New(keyfacts.Options{
-		Keys: n, Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, home)), Now: n.now,
+		Node: home, Network: network, Keys: n, Observers: quorum.NewCurrent(quorum.New(2, quorum.ByRegistrableDomain, home)), Now: n.now,
 		Logger: slog.New(slog.DiscardHandler),
-	}).Status
+	})
 	n.service = &declaration.Service{
-		Verifier: verifier.New(n, verifier.Options{Now: n.now, Revoked: n.keys.Revoked}), Node: home, Network: network, Now: n.now,
+		Verifier: verifier.New(n, verifier.Options{Now: n.now, Revoked: n.keys.Status.Revoked}), Node: home, Network: network, Now: n.now,
 	}
 	origin := protocol.Origin{Domain: home, Network: network, Epoch: 1}
 	signer, err := translog.NewSigner(origin.String(), key("node"))
@@ -76,7 +76,7 @@ func newNode(t *testing.T, delay time.Duration) *node {
 	t.Cleanup(func() { n.must(n.store.Close()) })
 	n.service.Store = n.store
 	for _, kind := range keystatus.Kinds() {
-		n.service.Register(kind, n.keys.Rule())
+		n.service.Register(kind, n.keys.Status.Rule())
 	}
 	n.must(n.keys.Load(t.Context(), n.store))
 	n.restart()

@@ -52,10 +52,17 @@ type Worker struct {
 
 // Part applies requests as they become due.
 func (w *Worker) Part() view.Part {
-	return view.Part{Jobs: []view.Job{{
-		Failure: "an erasure request has not been applied yet", Role: view.Leader,
-		Step: w.Round, Wake: &w.Requests.wake, Retry: retryEvery,
-	}}}
+	q := w.Requests
+	return view.Part{Learned: q.noticeArrived, Jobs: []view.Job{
+		{
+			Failure: "an erasure request has not been applied yet", Role: view.Leader,
+			Step: w.Round, Wake: &q.wake, Retry: retryEvery,
+		},
+		{
+			Failure: "cannot read when an erasure request was logged",
+			Step:    view.Once(q.dateNew), Wake: &q.wakeDating, Retry: retryEvery,
+		},
+	}}
 }
 
 // Round raises the alerts about new requests, and applies the requests that are due. It returns how
@@ -72,7 +79,7 @@ func (w *Worker) Round(ctx context.Context) (pause time.Duration, err error) {
 		if left := q.dueAt(r).Sub(q.o.Now()); left > 0 {
 			pause = min(pause, left)
 		}
-		if err := w.alert(ctx, r); err != nil {
+		if err := errors.Join(w.alert(ctx, r), q.review(ctx, r)); err != nil {
 			failures = append(failures, err) // nothing is erased unnoticed
 		} else if w.isDue(r) {
 			due[r.Domain] = append(due[r.Domain], r)
@@ -112,7 +119,7 @@ func (w *Worker) isDue(r *request) bool {
 	p := q.progressOf(r)
 	unfinished := p.AppliedAt.IsZero() || len(p.Erasing) > 0
 	return q.inForce(r) && (unfinished || !p.Settled && q.o.Now().Sub(p.AppliedAt) >= settleAfter ||
-		p.Keys != len(q.o.Keys.Lineage(r.Domain, r.key)))
+		p.Keys != len(q.o.Keys.Status.Lineage(r.Domain, r.key)))
 }
 
 // save stores the progress of a request. If there is no room for it, the request is applied again
@@ -231,7 +238,7 @@ func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	}
 	p := r.progress
 	q.mu.Unlock()
-	keys := len(q.o.Keys.Lineage(r.Domain, r.key))
+	keys := len(q.o.Keys.Status.Lineage(r.Domain, r.key))
 	s := &pass{Worker: w, request: r, before: p, own: record.Own, kept: make(map[[32]byte]bool)}
 	if err := s.countInterrupted(ctx); err != nil {
 		return err

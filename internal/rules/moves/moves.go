@@ -1,15 +1,17 @@
 // Package moves decides about the records with which an issuer acts without its home: the direct
 // revocation of an assertion, the revocation of a signing key, and the move to another issuer ID.
 //
-// Each must be signed by an anchored key. Anchors change over the years, but these records must stay
-// in force, so a node decides once, before it stores one. It accepts the record on one of two grounds:
+// Each must be signed by a key that was anchored when the record was logged. A node accepts a record on
+// one of two grounds, and otherwise leaves it in quarantine, where it is checked again from time to time:
 //
-//   - It finds the key anchored now (rules.go).
-//   - A quorum of its named peers has logged the record. That is how a node that joins after the key
-//     has gone reaches the same answers as the others.
+//   - It finds the key anchored now, or at the time that it believes the record to have been logged
+//     (rules.go, with revocations.go and move.go for the kinds). A submission is logged now.
+//   - A quorum of its named peers has logged the record. That is how a node without evidence about the
+//     key reaches the same answers as the others.
 //
 // Every node appends the records that it has accepted to its own log, so that the second ground comes
-// about. docs/design has the reasons. Packages issuers and store apply the accepted records.
+// about. An accepted move or revocation of a key is final, and package issuers applies it. The revocation
+// of an assertion is judged again whenever the store reads it (verdict.go, undecided.go).
 package moves
 
 import (
@@ -22,7 +24,10 @@ import (
 
 	"mirnode/hosted"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/trust/anchors"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyfacts"
+	"mirnode/internal/trust/logtime"
 	"mirnode/internal/view"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -42,9 +47,10 @@ type Options struct {
 	Keys         issuers.Keys
 	Home         string // this node's domain
 	// Quorum reports whether the nodes with these domains are a quorum of this node's named peers.
-	Quorum func(nodes []string) bool
-	// LoggedAt returns when an entry was logged, as far as this node believes its log.
-	LoggedAt func(store.LogPosition) time.Time
+	Quorum  func(nodes []string) bool
+	Anchors *anchors.Registry
+	// KeyFacts dates entries, and has the timelines of the domains' keys.
+	KeyFacts keyfacts.Parts
 	Logger   *slog.Logger
 	Now      func() time.Time
 	// Withheld has what the operator withholds, and may be nil.
@@ -54,13 +60,14 @@ type Options struct {
 // Service checks the three kinds of records, and follows up on those that the node holds. It is safe
 // for concurrent use.
 type Service struct {
-	o    Options
-	wake view.Signal
+	o         Options
+	wake      view.Signal
+	undecided *undecided
 }
 
 // Open registers the rules of the three kinds, and passes the records that are held to o.Issuers.
 func Open(ctx context.Context, o Options) (*Service, error) {
-	s := &Service{o: o}
+	s := &Service{o: o, undecided: newUndecided(o.Store)}
 	for _, kind := range []protocol.Kind{protocol.KindMove, protocol.KindIssuerKeyRevocation} {
 		err := o.Store.EachDeclaration(ctx, kind, func(held store.LoggedDeclaration) error {
 			o.Issuers.Declared(held.Declaration)
@@ -78,6 +85,9 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 
 func (s *Service) learned(d protocol.Declaration) {
 	s.o.Issuers.Declared(d)
+	if r, ok := d.(*protocol.DirectRevocation); ok {
+		s.undecided.remove(r.AssertionHash(), r.RecordHash())
+	}
 	s.wake.Send()
 }
 
@@ -97,10 +107,12 @@ func (s *Service) Part() view.Part {
 		}
 		return err
 	}
-	return view.Part{Jobs: []view.Job{{
+	part := s.undecided.part()
+	part.Jobs = []view.Job{{
 		Failure: "cannot follow up on a revocation or a move yet", Level: slog.LevelDebug, Role: view.Leader,
 		Step: view.Once(followUp), Wake: &s.wake, Retry: retryPause,
-	}}}
+	}}
+	return part
 }
 
 func (s *Service) catchUp(ctx context.Context, kind protocol.Kind, done map[protocol.Kind]uint64) error {
@@ -118,10 +130,13 @@ func (s *Service) catchUp(ctx context.Context, kind protocol.Kind, done map[prot
 	}
 }
 
-// followUp vouches for a record in the local log. The issuer's home also repeats a revocation in the
-// form that nodes of older versions understand.
+// followUp vouches for a record in the local log, unless it is void. The issuer's home also repeats a
+// revocation in the form that nodes of older versions understand.
 func (s *Service) followUp(ctx context.Context, held store.LoggedDeclaration) error {
 	if !slices.Contains(loggersOf(held.Positions), s.o.Home) {
+		if void, err := s.isVoid(ctx, held); void || err != nil {
+			return err
+		}
 		if _, err := s.o.Declarations.Submit(ctx, held.Declaration); err != nil {
 			return err
 		}
@@ -187,9 +202,7 @@ func ignoreNotFound(err error) error {
 // loggersOf returns the domains of the nodes in whose logs the positions are.
 func loggersOf(positions []store.LogPosition) (nodes []string) {
 	for _, p := range positions {
-		if origin, err := protocol.ParseOrigin(p.Origin); err == nil {
-			nodes = append(nodes, origin.Domain)
-		}
+		nodes = append(nodes, logtime.NodeOf(p))
 	}
 	return nodes
 }

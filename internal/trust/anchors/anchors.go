@@ -12,12 +12,15 @@
 // Package position has the rules, and set.go applies them. This file keeps the facts,
 // endorsements.go accepts what an issuer's keys declare, with predecessors.go for replaced keys and
 // changes.go for replaced domains, and inquiry.go asks the domains that an issuer's record no longer
-// names. witnessed.go adds what other nodes saw before this one joined, and part.go saves the facts
+// names. witnessed.go adds the keys that only other nodes have seen, ends.go takes the end of each key
+// from its timeline, and direct.go dates what an issuer signs without its home. part.go saves the facts
 // and passes them to followers.
 package anchors
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -27,7 +30,8 @@ import (
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
-	"mirnode/client"
+	"mirnode/internal/trust/logtime"
+	"mirnode/internal/trust/timeline"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -57,11 +61,13 @@ type Options struct {
 	Home  string // this node's domain
 	// Declared has the domains' revocations and compromise notices. Nil: there are none.
 	Declared Declared
-	// Notices returns each signer's latest compromise notice about a domain's key, whether or not
-	// Declared counts it. It must not wait, needs Declared, and may be nil.
-	Notices func(domain, fingerprint string) []client.CompromiseNotice
-	// LoggedAt returns when an entry was logged. Nil: when its log says so.
-	LoggedAt func(store.LogPosition) time.Time
+	// Timeline returns the past of a domain's key, given when this node last found it, which may be zero.
+	// Nil: only this node's own checks end a key.
+	Timeline func(ctx context.Context, domain, fingerprint string, seenHere time.Time) (timeline.Key, error)
+	// Times says when entries were logged. It is required with a Store.
+	Times *logtime.Times
+	// Left returns the move by which an issuer has left an ID, or nil. It must not wait, and may be nil.
+	Left func(issuer []byte) *protocol.Move
 	// AskLeader is called at a follower, which asks no domains, with the ID of each assertion or issuer
 	// whose look-up would make the leader ask one. It must not wait.
 	AskLeader func(id string)
@@ -81,12 +87,14 @@ type Registry struct {
 	tables    *view.Tables
 	unsaved   *view.Pending[string]
 	unread    *view.Pending[string] // issuers that may have endorsements which their Set lacks; added under mu
-	wake      view.Signal           // of unread
+	untimed   *view.Pending[string] // issuers whose keys may have other timelines by now; added under mu
+	wake      view.Signal           // of unread and untimed
 	changes   atomic.Uint64
 
 	mu       sync.RWMutex
 	sets     map[string]*Set
 	ofHome   map[string]int
+	ofDomain map[string][]string        // the issuers whose keys each domain has published
 	checked  map[issuerDomain]time.Time // when each remembered domain last answered
 	inquired *simplelru.LRU[inquiryName, time.Time]
 }
@@ -101,8 +109,8 @@ func New(o Options) (*Registry, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	if o.LoggedAt == nil {
-		o.LoggedAt = func(p store.LogPosition) time.Time { return p.IngestedAt }
+	if o.Left == nil {
+		o.Left = func([]byte) *protocol.Move { return nil }
 	}
 	inquired, err := simplelru.NewLRU[inquiryName, time.Time](maxInquired, nil)
 	if err != nil {
@@ -111,9 +119,11 @@ func New(o Options) (*Registry, error) {
 	r := &Registry{
 		o: o, inquiries: make(chan inquiry, maxInquiries), inquired: inquired, tables: view.NewTables(o.Store),
 		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
+		ofDomain: map[string][]string{},
 	}
 	r.unsaved = r.tables.Add(view.Table{Space: stateSpace, Load: r.load, Encode: r.encode})
 	r.unread = view.NewPending[string](&r.wake)
+	r.untimed = view.NewPending[string](&r.wake)
 	return r, nil
 }
 
@@ -150,9 +160,10 @@ func (r *Registry) Answered(issuer, home, domain string, answer Answer) {
 			}
 		}
 		for _, key := range answer.Published {
-			f.Domains[i].Keys[key] = 0
+			f.Domains[i].found(key, cmp.Or(answer.FetchedAt[key], now))
 		}
 	})
+	r.retime(issuer)
 }
 
 // makeRoom gives an issuer a Set if it has none, and reports whether it has one now. The caller holds mu.
@@ -164,23 +175,22 @@ func (r *Registry) makeRoom(issuer, home string) bool {
 		r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
 		return false
 	}
-	r.sets[issuer] = r.newSet(facts{Home: home})
-	r.ofHome[home]++
+	r.put(issuer, facts{Home: home})
 	return true
 }
 
-// withdrawn records that a domain's key has been revoked, so that it anchors nothing new from now
-// on, and not only from the next check of the domain.
-func (r *Registry) withdrawn(domain, key string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for issuer, set := range r.sets {
-		for i, p := range set.facts.Domains {
-			if gone, published := p.Keys[key]; p.Domain == domain && published && gone == 0 {
-				r.change(issuer, func(f *facts) { f.Domains[i].Keys[key] = r.o.Now().UnixMilli() })
-			}
+// put gives an issuer a new Set. The caller holds mu.
+func (r *Registry) put(issuer string, f facts) {
+	before := r.sets[issuer]
+	if before == nil {
+		r.ofHome[f.Home]++
+	}
+	for _, p := range f.Domains {
+		if before == nil || before.indexOf(p.Domain) < 0 {
+			r.ofDomain[p.Domain] = append(r.ofDomain[p.Domain], issuer)
 		}
 	}
+	r.sets[issuer] = r.newSet(issuer, f)
 }
 
 // change replaces an issuer's Set if edit changes its facts. The caller holds mu.
@@ -191,7 +201,7 @@ func (r *Registry) change(issuer string, edit func(*facts)) {
 	if reflect.DeepEqual(before.facts, after) {
 		return
 	}
-	r.sets[issuer] = r.newSet(after)
+	r.put(issuer, after)
 	r.unsaved.Add(issuer)
 	r.changes.Add(1)
 }
@@ -204,7 +214,7 @@ func (r *Registry) read(ctx context.Context, issuer string) error {
 	if err := r.askFormerDomains(ctx, issuer); err != nil || r.Of(issuer) == nil {
 		return err
 	}
-	if err := r.readRevocations(ctx, issuer); err != nil {
+	if err := errors.Join(r.ReadRevocations(ctx, issuer), r.readNamings(ctx, issuer)); err != nil {
 		return err
 	}
 	return r.readEndorsements(ctx, issuer)

@@ -16,6 +16,8 @@ type Answer struct {
 	Published []string
 	Gone      []string // not published, expired or revoked
 	Undecided []string // a channel that may have them did not answer
+	// FetchedAt has the time at which the domain gave each published key, which a cache may have kept.
+	FetchedAt map[string]time.Time
 	// NextExpiry is when the first of the published keys expires. It is zero if none does.
 	NextExpiry time.Time
 }
@@ -40,7 +42,7 @@ func Ask(ctx context.Context, source verifier.KeySource, domain string, record *
 	}
 	asking.Wait()
 
-	var answer Answer
+	answer := Answer{FetchedAt: map[string]time.Time{}}
 	for _, r := range results {
 		_, rejected := errors.AsType[*protocol.Error](r.err)
 		switch {
@@ -50,6 +52,7 @@ func Ask(ctx context.Context, source verifier.KeySource, domain string, record *
 			answer.Undecided = append(answer.Undecided, r.fingerprint)
 		default:
 			answer.Published = append(answer.Published, r.fingerprint)
+			answer.FetchedAt[r.fingerprint] = r.found.FetchedAt
 			expires := r.found.Key.Expires
 			if answer.NextExpiry.IsZero() || (!expires.IsZero() && expires.Before(answer.NextExpiry)) {
 				answer.NextExpiry = expires

@@ -84,7 +84,7 @@ func (s *Set) sharedKeyring(former, present string, signers []string) *position.
 	domains := []string{former, present}
 	for _, domain := range domains {
 		if i := s.indexOf(domain); i >= 0 {
-			maps.Copy(shared.Keys, s.facts.Domains[i].Keys)
+			maps.Copy(shared.Keys, s.facts.Domains[i].ends())
 		}
 	}
 	return s.facts.keyring(shared, s.declarations(shared, signers, domains...))

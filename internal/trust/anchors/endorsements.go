@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -133,27 +134,27 @@ func (s *Set) anchorsNow(key string) bool {
 // anchored. A job then corrects its time to that of its logging.
 func (r *Registry) learned(record protocol.Declaration) {
 	d := delegationOf(record)
+	anchored := r.Of(d.issuer).anchorsNow(d.signer)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.sets[d.issuer] == nil {
 		return // it is read when a domain publishes one of the issuer's keys
 	}
-	if r.sets[d.issuer].anchorsNow(d.signer) {
-		now := r.o.Now().UnixMilli()
-		r.change(d.issuer, func(f *facts) { f.add(record, now, now) })
+	if anchored {
+		r.change(d.issuer, func(f *facts) { f.add(record, r.o.Now().UnixMilli()) })
 	}
 	r.unread.Add(d.issuer)
 }
 
 // add adds a verified declaration, if there is room for it.
-func (f *facts) add(record protocol.Declaration, logged, received int64) {
+func (f *facts) add(record protocol.Declaration, logged int64) {
 	switch d := record.(type) {
 	case *protocol.Endorsement:
 		f.endorse(d, logged)
 	case *protocol.Predecessor:
 		if len(f.Predecessors) < maxPredecessors {
 			keys := endorsement{By: d.KeyFingerprint, Key: d.Previous, Logged: logged}
-			f.Predecessors = append(f.Predecessors, predecessor{keys, d.Until.UnixMilli(), received})
+			f.Predecessors = append(f.Predecessors, predecessor{keys, d.Until.UnixMilli()})
 		}
 	case *protocol.DomainChange:
 		if len(f.Changes) < maxChanges {
@@ -197,7 +198,7 @@ func (r *Registry) readEndorsements(ctx context.Context, issuer string) error {
 					return err
 				}
 				for _, d := range held {
-					found.add(d.Declaration, r.firstLogged(&d), d.IngestedAt.UnixMilli())
+					found.add(d.Declaration, r.firstLogged(&d))
 					keys = append(keys, delegationOf(d.Declaration).about)
 				}
 			}
@@ -217,9 +218,6 @@ func (r *Registry) readEndorsements(ctx context.Context, issuer string) error {
 
 // firstLogged returns when a declaration was first logged anywhere, in Unix milliseconds.
 func (r *Registry) firstLogged(d *store.LoggedDeclaration) int64 {
-	first := d.IngestedAt.UnixMilli()
-	for _, position := range d.Positions {
-		first = min(first, r.o.LoggedAt(position).UnixMilli())
-	}
-	return first
+	latest := d.IngestedAt.Add(protocol.ClockSkew) // a slow clock must not make this node differ from the others
+	return keyend.Earliest(latest, r.o.Times.FirstLogged(d.Positions)).UnixMilli()
 }

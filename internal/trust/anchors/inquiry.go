@@ -46,7 +46,7 @@ func (r *Registry) MayEnd(a *store.AssertionState, e store.Ending) bool {
 		r.queue(name, inquiry{issuer: name.issuer, assertion: a.IDHash})
 	}
 	return r.Of(name.issuer).MayEnd(
-		Signature{Key: name.signer, Logged: a.HomeIngestedAt}, Signature{Key: name.ender, Logged: e.At, Seen: e.Seen})
+		Signature{Key: name.signer, Logged: a.HomeIngestedAt}, Signature{Key: name.ender, Logged: e.At})
 }
 
 func (r *Registry) queue(name inquiryName, i inquiry) {
@@ -59,6 +59,14 @@ func (r *Registry) queue(name inquiryName, i inquiry) {
 	select {
 	case r.inquiries <- i:
 		r.inquired.Add(name, now)
+	default:
+	}
+}
+
+// askSoon has a domain asked about an issuer's keys. If too many wait, that happens once it is stale.
+func (r *Registry) askSoon(issuer, domain string) {
+	select {
+	case r.inquiries <- inquiry{issuer: issuer, domain: domain}:
 	default:
 	}
 }

@@ -3,6 +3,7 @@ package anchors
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"mirnode/internal/view"
@@ -17,14 +18,11 @@ const readRetry = 30 * time.Second
 
 // Part saves what is learned, and has the leader ask the domains that nobody else asks.
 func (r *Registry) Part() view.Part {
-	readAll := func(ctx context.Context) error { return r.unread.Drain(ctx, r.read) }
+	readAll := func(ctx context.Context) error {
+		return errors.Join(r.untimed.Drain(ctx, r.readEnds), r.unread.Drain(ctx, r.read))
+	}
 	return view.Part{
-		Tables: r.tables,
-		Learned: func(record protocol.Record) {
-			if revoked, ok := record.(*protocol.KeyRevocation); ok {
-				r.withdrawn(revoked.Domain, revoked.Fingerprint)
-			}
-		},
+		Tables: r.tables, Learned: r.evidenceArrived,
 		Follows: view.InSpace(stateSpace), Follow: view.EachValue(r.follow),
 		Jobs: []view.Job{
 			{
@@ -45,8 +43,8 @@ func (r *Registry) load(issuer string, value []byte) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.sets[issuer] = r.newSet(saved)
-	r.ofHome[saved.Home]++
+	r.put(issuer, saved)
+	r.retime(issuer)
 	r.unread.Add(issuer) // a crash may have come between an endorsement and the saving of its effect
 }
 
@@ -60,9 +58,7 @@ func (r *Registry) follow(_, issuer string, value []byte) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if known := r.sets[issuer]; known == nil {
-		r.ofHome[saved.Home]++
-	} else {
+	if known := r.sets[issuer]; known != nil {
 		// The leader may have encoded these facts just before it learned of a revocation.
 		for key, revoked := range known.facts.Revoked {
 			if _, listed := saved.Revoked[key]; !listed {
@@ -73,7 +69,7 @@ func (r *Registry) follow(_, issuer string, value []byte) {
 			}
 		}
 	}
-	r.sets[issuer] = r.newSet(saved)
+	r.put(issuer, saved)
 }
 
 // passInquiries passes a follower's inquiries to the leader, until the context ends.

@@ -14,8 +14,7 @@ import (
 // predecessor is a verified statement of one key that another spoke for the issuer until a time.
 type predecessor struct {
 	endorsement
-	Until    int64 `json:"until"`
-	Received int64 `json:"received"` // by this node
+	Until int64 `json:"until"`
 }
 
 // checkPredecessor checks a submitted statement about a predecessor. The signing key need not be
@@ -33,15 +32,6 @@ func (r *Registry) checkPredecessor(p *protocol.Predecessor, record *protocol.Is
 	return nil
 }
 
-// inherited reports whether a signature falls into the past of a key that this node never saw a
-// domain publish, and had reached the node by the time that a successor vouched for that key.
-func (f *facts) inherited(p publisher, logged, seen int64) bool {
-	return slices.ContainsFunc(f.Predecessors, func(earlier predecessor) bool {
-		_, watched := p.Keys[earlier.Key]
-		return !watched && logged < earlier.Until && seen <= earlier.Received
-	})
-}
-
 // Stranded reports whether a domain has published a key, but a reader could not confirm what that key
 // signed until a time if the domain published only the keys that are not revoked.
 func (s *Set) Stranded(domain, key string, until time.Time) bool {
@@ -55,7 +45,7 @@ func (s *Set) Stranded(domain, key string, until time.Time) bool {
 	}
 	lasting := publisher{Keys: map[string]int64{}}
 	if i := s.indexOf(domain); i >= 0 {
-		for fingerprint, gone := range s.facts.Domains[i].Keys {
+		for fingerprint, gone := range s.facts.Domains[i].ends() {
 			if _, revoked := s.facts.Revoked[fingerprint]; gone == 0 && !revoked {
 				lasting.Keys[fingerprint] = 0
 			}

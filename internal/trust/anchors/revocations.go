@@ -1,9 +1,11 @@
 package anchors
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -54,6 +56,7 @@ func (r *Registry) revoked(issuer string, key *protocol.IssuerKey, notBefore tim
 		known, ok := f.Revoked[key.Fingerprint]
 		if isNew = !ok; ok {
 			revoked.At = min(revoked.At, known.At)
+			revoked.Signed = known.Signed
 		}
 		if known.Compromised != 0 && (revoked.Compromised == 0 || known.Compromised < revoked.Compromised) {
 			revoked.Compromised = known.Compromised
@@ -66,8 +69,34 @@ func (r *Registry) revoked(issuer string, key *protocol.IssuerKey, notBefore tim
 	return isNew
 }
 
-// readRevocations notes each revoked key with the time at which the first record that says so was logged.
-func (r *Registry) readRevocations(ctx context.Context, issuer string) error {
+// RevokedBefore reports whether the issuer or its home had revoked a key of its record when a signature
+// was logged. The same millisecond counts as earlier, because a log may have accepted the signature first.
+func (s *Set) RevokedBefore(key *protocol.IssuerKey, logged time.Time) bool {
+	if key.RevokedAt.IsZero() {
+		return false
+	}
+	at := key.RevokedAt.UnixMilli()
+	if s != nil {
+		at = cmp.Or(s.facts.Revoked[key.Fingerprint].At, at)
+	}
+	return logged.UnixMilli() > at || s.Renounced(Signature{Key: key.Fingerprint, Logged: logged})
+}
+
+// Renounced reports whether the issuer itself had signed the revocation of a key before a signature was logged.
+func (s *Set) Renounced(signature Signature) bool {
+	if s == nil {
+		return false
+	}
+	signed := s.facts.Revoked[signature.Key].Signed
+	return signed != 0 && signature.Logged.UnixMilli() > signed
+}
+
+// ReadRevocations notes each revoked key of an issuer with the time at which the first record that says so
+// was logged. A job does that shortly after each revocation. The error is the store's.
+func (r *Registry) ReadRevocations(ctx context.Context, issuer string) error {
+	if r.Of(issuer) == nil {
+		return nil
+	}
 	first := map[string]*protocol.Issuer{}
 	_, err := r.o.Store.VisitIssuerRecords(ctx, issuer, maxRecordsRead, func(record *protocol.Issuer, _ uint64) {
 		for i := range record.Keys { // the latest record comes first
@@ -86,10 +115,36 @@ func (r *Registry) readRevocations(ctx context.Context, issuer string) error {
 		}
 		logged := kept.IngestedAt
 		if len(kept.Positions) > 0 {
-			logged = r.o.LoggedAt(kept.Positions[0])
+			logged = r.o.Times.LoggedAt(kept.Positions[0])
 		}
 		key, _ := record.Key(fingerprint)
 		r.revoked(issuer, key, logged)
 	}
+	return r.readSignedRevocations(ctx, issuer)
+}
+
+// readSignedRevocations notes when the revocations were logged that an issuer has signed itself.
+func (r *Registry) readSignedRevocations(ctx context.Context, issuer string) error {
+	held, err := r.o.Store.Declarations(ctx, protocol.KindIssuerKeyRevocation, issuer, 0, maxRecordsRead)
+	if err != nil || len(held) == 0 {
+		return err
+	}
+	first := map[string]time.Time{}
+	for _, d := range held {
+		if signed, ok := d.Declaration.(*protocol.IssuerKeyRevocation); ok {
+			r.Revoked(issuer, signed)
+			logged := r.Dates(issuer, d.Positions, d.IngestedAt).Believed
+			first[signed.Fingerprint] = keyend.Earliest(first[signed.Fingerprint], logged)
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.change(issuer, func(f *facts) {
+		for key, logged := range first {
+			revoked := f.Revoked[key]
+			revoked.Signed = logged.UnixMilli()
+			f.Revoked[key] = revoked
+		}
+	})
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
+	"mirnode/internal/trust/timeline"
 )
 
 // Anchor says who vouches for a signing key.
@@ -20,16 +21,8 @@ type Anchor struct {
 // Anchored reports whether a domain vouches for the key, so that the home's word is not needed.
 func (a Anchor) Anchored() bool { return a.Domain != "" }
 
-// Signature is a key's signature on a record, as far as it matters for anchors.
-type Signature struct {
-	Key    string    // the key's fingerprint
-	Logged time.Time // when the record was logged, according to that log
-	Seen   time.Time // when this node received the record; zero if that is not known
-}
-
-// seenLate is how long a record may take to reach this node before its log's time is no longer
-// believed. Without it, a home could date a signature back to before its key left the domain.
-const seenLate = 24 * time.Hour
+// Signature is a key's signature on a record, with the time of logging that this node believes.
+type Signature = position.Signature
 
 // FromNowOn is the time to ask about for a signature that is yet to be made. No anchor ends in the
 // future, so any future time gives the present answer.
@@ -51,14 +44,24 @@ type publisher struct {
 	Domain string `json:"domain"`
 	// Keys has the time at which each key was found to be gone, or 0 while it is published.
 	Keys map[string]int64 `json:"keys"`
-	// Witnessed is when this node first took one of these keys from other nodes' observations, or 0.
-	Witnessed int64 `json:"witnessed,omitzero"`
+	// Heard has those of the keys that only other nodes have seen. Keys has the end of their evidence.
+	Heard []string `json:"heard,omitzero"`
+	// Ended has the time at which a key was removed or expired according to its timeline. It is earlier than
+	// that in Keys if this node was away.
+	Ended map[string]int64 `json:"ended,omitzero"`
+	// Returned has the time at which this node found a key although its timeline had ended.
+	Returned map[string]int64 `json:"returned,omitzero"`
+	// Named is when the issuer's home first logged a record with this domain. It is 0 until that was read,
+	// which happens only if there are several domains.
+	Named int64 `json:"named,omitzero"`
 }
 
 // revocation is the revocation of a key.
 type revocation struct {
 	At          int64 `json:"at"`
 	Compromised int64 `json:"compromised,omitzero"`
+	// Signed is when a revocation was logged that the issuer has signed itself, or 0.
+	Signed int64 `json:"signed,omitzero"`
 }
 
 // endorsement is a verified endorsement of one key by another.
@@ -75,7 +78,11 @@ func (f *facts) clone() facts {
 		Changes: slices.Clone(f.Changes),
 	}
 	for i := range c.Domains {
-		c.Domains[i].Keys = maps.Clone(c.Domains[i].Keys)
+		p := &c.Domains[i]
+		p.Keys = maps.Clone(p.Keys)
+		p.Heard = slices.Clone(p.Heard)
+		p.Ended = maps.Clone(p.Ended)
+		p.Returned = maps.Clone(p.Returned)
 	}
 	return c
 }
@@ -98,7 +105,7 @@ func (f *facts) countsUntil(e endorsement) time.Time {
 // declarations about keys.
 func (f *facts) keyring(p publisher, declared map[string]position.Key) *position.Keyring {
 	var keys []position.Key
-	for fingerprint, gone := range p.Keys {
+	for fingerprint, gone := range p.ends() {
 		key := declared[fingerprint]
 		key.Fingerprint, key.Unseen = fingerprint, false
 		if gone != 0 {
@@ -125,9 +132,8 @@ func (f *facts) keyring(p publisher, declared map[string]position.Key) *position
 	return position.NewKeyring(keys, endorsements)
 }
 
-// Declared returns when a domain's revocation of a key was logged, and since when the domain says that
-// the key was stolen. Either time may be zero. It must not wait.
-type Declared func(domain, fingerprint string) (revoked, stolen time.Time)
+// Declared returns the part of a key's timeline that its domain has declared. It must not wait.
+type Declared func(domain, fingerprint string) timeline.Key
 
 // Set has the anchors of one issuer. Its facts never change, but it always uses the domains' latest
 // declarations. A nil Set is that of an issuer for which no domain has ever published a key.
@@ -184,9 +190,9 @@ func (s *Set) declarations(p publisher, signers []string, domains ...string) (de
 	note := func(fingerprint string) {
 		key := position.Key{Fingerprint: fingerprint, Unseen: true}
 		for _, domain := range domains {
-			revoked, stolen := s.declared(domain, fingerprint)
-			key.Revoked = cmp.Or(key.Revoked, revoked)
-			key.Stolen = cmp.Or(key.Stolen, stolen)
+			past := s.declared(domain, fingerprint)
+			key.Revoked = cmp.Or(key.Revoked, past.Revoked)
+			key.Stolen = cmp.Or(key.Stolen, past.Stolen)
 		}
 		if key.Revoked.IsZero() && key.Stolen.IsZero() {
 			return
@@ -233,7 +239,7 @@ func (s *Set) Domains() (domains []string) {
 // Anchor returns how a domain vouches for a signature. It does not ask whether the issuer's record has
 // revoked the signing key, which the verification of the signature does.
 func (s *Set) Anchor(domain string, signature Signature) Anchor {
-	by, endorser := s.keyring(domain).Anchor(s.believed(domain, signature))
+	by, endorser := s.keyring(domain).Anchor(signature)
 	if by == client.AnchorHome {
 		return Anchor{By: by}
 	}
@@ -245,11 +251,6 @@ func (s *Set) Vouched(domain, key string, at time.Time) bool {
 	return s.keyring(domain).Vouched(position.Signature{Key: key, Logged: at})
 }
 
-// believed returns a signature with the time of logging that this node believes.
-func (s *Set) believed(domain string, signature Signature) position.Signature {
-	return position.Signature{Key: signature.Key, Logged: time.UnixMilli(s.latest(domain, signature))}
-}
-
 // MayEnd reports whether a revocation, or a successor, may end an assertion. That is so if no domain
 // vouched for the assertion, or if [position.Keyring.MayEnd] holds for the domains that did.
 //
@@ -257,15 +258,13 @@ func (s *Set) believed(domain string, signature Signature) position.Signature {
 // unless the ending comes from the assertion's own key or from a key which that key has endorsed, and
 // no domain has disowned it.
 func (s *Set) MayEnd(assertion, ending Signature) bool {
-	signed := position.Signature{Key: assertion.Key, Logged: assertion.Logged}
 	refused, delegated := false, false
 	for _, domain := range s.Domains() {
-		keys, ended := s.keyring(domain, ending.Key), s.believed(domain, ending)
-		switch {
-		case !keys.Vouched(signed):
-		case keys.MayEnd(signed, ended):
-			delegated = delegated || keys.Delegates(signed.Key, ended)
-		case keys.Barred(ended):
+		switch keys := s.keyring(domain, ending.Key); {
+		case !keys.Vouched(assertion):
+		case keys.MayEnd(assertion, ending):
+			delegated = delegated || keys.Delegates(assertion.Key, ending)
+		case keys.Barred(ending):
 			return false
 		default:
 			refused = true

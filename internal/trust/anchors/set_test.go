@@ -7,6 +7,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
+	"mirnode/internal/trust/timeline"
 )
 
 // day returns a day of January in the form that facts have.
@@ -25,7 +26,6 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 		name    string
 		facts   facts
 		revoker string
-		seen    int // the day on which this node received the revocation, if it was late
 		want    bool
 	}{
 		{name: "the same key", facts: facts{Domains: published}, revoker: "signer", want: true},
@@ -42,8 +42,8 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 			revoker: "signer", want: true},
 		{name: "a key that was removed later", facts: facts{Domains: news(map[string]int64{"signer": 0, "other": day(21)})},
 			revoker: "other", want: true},
-		{name: "backdated to before its removal", facts: facts{Domains: news(map[string]int64{"signer": 0, "other": day(21)})},
-			revoker: "other", seen: 25},
+		{name: "a key that was removed while this node was away", revoker: "other", facts: facts{Domains: []publisher{{
+			Domain: "news.test", Keys: map[string]int64{"signer": 0, "other": day(25)}, Ended: map[string]int64{"other": day(15)}}}}},
 		{name: "an endorsed key", facts: facts{Domains: published, Endorsements: endorsed}, revoker: "other", want: true},
 		{name: "a chain with a cycle", revoker: "third", want: true, facts: facts{Domains: published, Endorsements: []endorsement{
 			{By: "other", Key: "third"}, {By: "third", Key: "other"}, {By: "signer", Key: "other"}}}},
@@ -60,9 +60,7 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 		{name: "the home calls the signer's endorser compromised", revoker: "other", facts: facts{
 			Domains: news(map[string]int64{"root": 0}), Endorsements: []endorsement{{By: "root", Key: "signer", Logged: day(5)}},
 			Revoked: map[string]revocation{"root": {At: day(6), Compromised: day(1)}}}},
-		{name: "a replaced key, at a node that came late", revoker: "signer", seen: 28, want: true, facts: facts{
-			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 21)}}},
-		{name: "a replaced key, backdated", revoker: "signer", seen: 31, facts: facts{
+		{name: "a replaced key, at a node that came late", revoker: "signer", want: true, facts: facts{
 			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 21)}}},
 		{name: "a key after its replacement", revoker: "signer", facts: facts{
 			Domains: news(map[string]int64{"next": 0}), Predecessors: []predecessor{vouching("next", "signer", 15)}}},
@@ -74,7 +72,7 @@ func TestWhoMayEndAnAssertion(t *testing.T) {
 		{name: "the home's own domain blocks nothing", facts: facts{Domains: []publisher{evil, published[0]}},
 			revoker: "signer", want: true},
 	} {
-		ending := Signature{Key: c.revoker, Logged: at(20), Seen: at(max(20, c.seen))}
+		ending := Signature{Key: c.revoker, Logged: at(20)}
 		if got := newSet(c.facts, nil).MayEnd(Signature{Key: "signer", Logged: at(10)}, ending); got != c.want {
 			t.Errorf("%s: the revocation counts: %v, want %v", c.name, got, c.want)
 		}
@@ -108,7 +106,8 @@ func TestFloodDisplacesNoAnchor(t *testing.T) {
 
 // TestRevokedDomainKeyAnchorsNothingNew revokes a key that the domain still publishes.
 func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
-	r, err := New(Options{Now: func() time.Time { return at(15) }})
+	revoked := map[string]time.Time{}
+	r, err := New(Options{Declared: func(domain, _ string) timeline.Key { return timeline.Key{Revoked: revoked[domain]} }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,17 +115,19 @@ func TestRevokedDomainKeyAnchorsNothingNew(t *testing.T) {
 	anchored := func(day int) bool {
 		return r.Of("issuer").Anchor("news.test", Signature{Key: "stolen", Logged: at(day)}).Anchored()
 	}
-	if r.withdrawn("other.test", "stolen"); !anchored(20) {
+	revoked["other.test"] = at(15)
+	if !anchored(20) {
 		t.Error("a revocation for another domain has ended the anchor")
 	}
-	if r.withdrawn("news.test", "stolen"); !anchored(10) || anchored(20) {
+	revoked["news.test"] = at(15)
+	if !anchored(10) || anchored(20) {
 		t.Errorf("anchored before the revocation: %v, and after it: %v", anchored(10), anchored(20))
 	}
 }
 
-// vouching has a key vouch for another on a day. The record reaches the node on day 28.
+// vouching has a key vouch for another on a day.
 func vouching(by, key string, on int) predecessor {
-	return predecessor{endorsement{By: by, Key: key, Logged: day(on)}, day(on), day(28)}
+	return predecessor{endorsement{By: by, Key: key, Logged: day(on)}, day(on)}
 }
 
 // TestATheftNeedsASuccessor has a thief of the key "lost" report the key "old" as stolen.
@@ -137,19 +138,54 @@ func TestATheftNeedsASuccessor(t *testing.T) {
 		"new":  {{SignedBy: "the domain's buyer", Since: at(1), LoggedAt: at(25)}},
 	}
 	r, err := New(Options{
-		Declared: func(_, _ string) (_, _ time.Time) { return time.Time{}, time.Time{} },
-		Notices:  func(_, key string) []client.CompromiseNotice { return notices[key] },
+		Declared: func(_, key string) timeline.Key { return timeline.Key{Notices: notices[key]} },
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := r.Keyring(r.newSet(facts{
+	keys := r.Keyring(r.newSet("issuer", facts{
 		Domains:      news(map[string]int64{"old": 0, "lost": 0, "new": 0}),
 		Predecessors: []predecessor{vouching("lost", "old", 11), vouching("new", "lost", 12)},
 	}), "news.test")
 	for key, want := range map[string]bool{"old": false, "lost": true, "new": false} {
 		if got := keys.Stolen(position.Signature{Key: key, Logged: at(20)}); got != want {
 			t.Errorf("Stolen(%s) = %v, want %v", key, got, want)
+		}
+	}
+}
+
+// TestWhatVoidsAWithdrawalAtAnotherNode has one key sign an assertion on day 10, and withdraw it on day 20.
+func TestWhatVoidsAWithdrawalAtAnotherNode(t *testing.T) {
+	domain := func(name string, named int, gone int64) publisher {
+		return publisher{Domain: name, Named: day(named), Keys: map[string]int64{"signer": gone}}
+	}
+	published := []publisher{domain("news.test", 1, 0)}
+	withLater := []publisher{domain("later.test", 12, 0), published[0]}
+	for _, c := range []struct {
+		name   string
+		facts  facts
+		stolen map[string]time.Time // by domain
+		want   bool
+	}{
+		{name: "nothing", facts: facts{Domains: published}},
+		{name: "no evidence about the key", facts: facts{Domains: news(map[string]int64{"other": 0})}},
+		{name: "an earlier theft", facts: facts{Domains: published}, stolen: map[string]time.Time{"news.test": at(15)}, want: true},
+		{name: "a later theft", facts: facts{Domains: published}, stolen: map[string]time.Time{"news.test": at(21)}},
+		{name: "the thief's own assertion", facts: facts{Domains: published}, stolen: map[string]time.Time{"news.test": at(5)}},
+		{name: "an earlier removal", facts: facts{Domains: news(map[string]int64{"signer": day(15)})}, want: true},
+		{name: "a later removal", facts: facts{Domains: news(map[string]int64{"signer": day(21)})}},
+		{name: "the home's report", facts: facts{
+			Domains: published, Revoked: map[string]revocation{"signer": {At: day(15), Compromised: day(15)}}}},
+		{name: "the issuer's signed revocation", want: true, facts: facts{
+			Domains: published, Revoked: map[string]revocation{"signer": {At: day(15), Signed: day(15)}}}},
+		{name: "the report of a later domain", facts: facts{Domains: withLater}, stolen: map[string]time.Time{"later.test": at(15)}},
+		{name: "a theft that a later domain ignores", facts: facts{Domains: withLater},
+			stolen: map[string]time.Time{"news.test": at(15)}, want: true},
+		{name: "the key has moved to a later domain", facts: facts{Domains: []publisher{withLater[0], domain("news.test", 1, day(15))}}},
+	} {
+		set := newSet(c.facts, func(domain, _ string) timeline.Key { return timeline.Key{Stolen: c.stolen[domain]} })
+		if got := set.Voids(Signature{Key: "signer", Logged: at(10)}, Signature{Key: "signer", Logged: at(20)}); got != c.want {
+			t.Errorf("%s: Voids() = %v, want %v", c.name, got, c.want)
 		}
 	}
 }

@@ -10,9 +10,9 @@
 // Ask where the fact comes from.
 //
 //   - If a domain or one of its keys signs it, it is a declaration and belongs in keystatus. Add its
-//     kind to [keystatus.Kinds], and the result to [keystatus.Status].
-//   - If nodes see it when they look a domain up, it belongs in keyhistory. So does any conclusion
-//     that combines what was seen with what was declared, such as when a key ended.
+//     kind to [keystatus.Kinds].
+//   - If nodes see it when they look a domain up, it belongs in keyhistory.
+//   - If it is a conclusion from these, such as when a key ended, it belongs in package timeline.
 //   - If it is about a log's honesty in dating entries, it belongs in logtime.
 //   - If it is about an issuer's key and not a domain's, it belongs in package anchors.
 //
@@ -39,12 +39,13 @@ import (
 )
 
 // Options are what the three parts need. A node without a log of its own leaves out Node and Key.
-// Clock may be nil, and all other fields are required.
+// Clock and Named may be nil, and all other fields are required.
 type Options struct {
 	Node      string             // this node's domain
 	Key       ed25519.PrivateKey // this node's key, which signs its findings about late entries
 	Network   protocol.Network
 	Observers *quorum.Current    // the nodes whose word counts
+	Named     []string           // the domains of the peers in the settings
 	Keys      verifier.KeySource // finds a key that a domain publishes now
 	// LookUp returns all that a domain publishes, from a cache while that is fresh.
 	LookUp func(ctx context.Context, domain string) (*discovery.Report, error)
@@ -65,7 +66,7 @@ type Parts struct {
 // need the parts for their hooks. Open [Parts.Part] before any other use.
 func New(o Options) Parts {
 	times := logtime.New(logtime.Options{
-		Node: o.Node, Key: o.Key, Observers: o.Observers, Clock: o.Clock, Now: o.Now,
+		Node: o.Node, Key: o.Key, Observers: o.Observers, Named: o.Named, Clock: o.Clock, Now: o.Now,
 		Logger: o.Logger.With("package", "logtime"),
 	})
 	status := keystatus.New(keystatus.Options{Keys: o.Keys, Observers: o.Observers, Times: times, Now: o.Now})
@@ -91,8 +92,14 @@ func (p Parts) Part(s *store.Store) view.Part {
 	return view.Part{
 		Load:    func(ctx context.Context) error { return p.Load(ctx, s) },
 		Learned: p.History.Learned,
-		Follow:  func(ctx context.Context, _ []store.StateValue) error { return p.Status.Settle(ctx) },
-		Jobs:    []view.Job{p.Status.Job(), {Step: view.Once(view.Infallible(p.History.Run))}},
+		Follows: view.InSpace(logtime.Space),
+		Follow: func(ctx context.Context, changed []store.StateValue) error {
+			for _, v := range changed {
+				p.Times.Follow(v.Key, v.Value)
+			}
+			return p.Status.Settle(ctx)
+		},
+		Jobs: []view.Job{p.Status.Job(), {Step: view.Once(view.Infallible(p.History.Run))}},
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"mirnode/internal/trust/keyend"
 	"mirnode/store"
 )
 
@@ -62,7 +63,7 @@ func (h *History) judge(
 			if c.Key.LoggedAfterEnd {
 				s.Excluded++
 			} else {
-				s.First.IngestedAt = earliest(s.First.IngestedAt, c.LoggedAt)
+				s.First.IngestedAt = keyend.Earliest(s.First.IngestedAt, c.LoggedAt)
 				s.Last.IngestedAt = latest(s.Last.IngestedAt, c.LoggedAt)
 			}
 			domains[s.Domain] = s

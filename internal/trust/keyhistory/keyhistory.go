@@ -3,9 +3,8 @@
 //
 // # When a key ends
 //
-// This package finds four times for package keyend: when the key's expiry took effect, when it was found
-// to be withdrawn, when its revocation was logged, and since when its domain has declared it compromised.
-// A claim that was first logged after any of them is flagged, and no history counts it. The claim's own
+// This package collects what nodes have seen of a key, and package timeline says when the key ended.
+// A claim that was first logged after that is flagged, and no history counts it. The claim's own
 // timestamp plays no part, since a thief writes that too.
 //
 // Claims are judged when they are read, not when they arrive. The answer therefore does not depend
@@ -13,13 +12,12 @@
 //
 // # Memory
 //
-// The facts about a key are read from the logged observations once, and kept until another
-// observation of the key arrives. Reading a claim never waits for DNS. It only has the key's domain
-// looked up in the background, through discovery's cache, so that a withdrawal is noticed even if
-// no new claim arrives.
+// A key's timeline is kept until its evidence changes. Reading a claim never waits for DNS. It only has
+// the key's domain looked up in the background, through discovery's cache, so that a withdrawal is
+// noticed even if no new claim arrives.
 //
-// observed.go has the rules for withdrawals, expiry.go those for expiries, reader.go the facts about a
-// claim, and counts.go those about a subject.
+// observed.go and look.go collect the evidence, reader.go has the facts about a claim, and counts.go
+// those about a subject.
 package keyhistory
 
 import (
@@ -33,12 +31,13 @@ import (
 	"mirnode/internal/trust/keystatus"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
 const (
-	// maxKeys bounds the keys in memory, at about 400 bytes each.
+	// maxKeys bounds the keys in memory, at about 500 bytes each.
 	maxKeys = 50_000
 	// recheckEvery is how often a domain whose claims are being read is looked up in discovery's
 	// cache.
@@ -86,10 +85,12 @@ type domainKeys struct {
 
 // knownKey is what is known about one key.
 type knownKey struct {
-	observed observed
-	loaded   bool      // observed is up to date
-	changes  int       // counts the reasons to read it again
-	missedAt time.Time // since when this node's look-ups have lacked the key
+	past     timeline.Key
+	channels []protocol.Channel // in which the key was last seen
+	declared *keystatus.Dated   // the declarations from which past was derived
+	loaded   bool               // past has all sightings
+	changes  int                // counts the reasons to read it again
+	missedAt time.Time          // since when this node's look-ups have lacked the key
 }
 
 // New returns a History. Without [History.Run] it learns of withdrawals only from its hooks.
@@ -135,7 +136,7 @@ func (h *History) outdateKey(domain, fingerprint string) {
 }
 
 // confirmed has the keys read again whose facts a confirmation can change: those that it lists, and
-// those that somebody has missed, since a later sight makes that void. The caller holds mu.
+// those with an end that a later sight can make void. The caller holds mu.
 func (h *History) confirmed(c *protocol.Confirmation) {
 	for i := range c.Keys {
 		h.outdateKey(c.Keys[i].Domain, c.Keys[i].Key.Fingerprint)
@@ -145,8 +146,7 @@ func (h *History) confirmed(c *protocol.Confirmation) {
 	}
 	for _, d := range h.domains {
 		for _, k := range d.keys {
-			missed := len(k.observed.goneElsewhere) > 0 || !k.observed.goneHere.IsZero() || !k.missedAt.IsZero()
-			if missed || !k.loaded {
+			if k.hasEnd() || !k.loaded {
 				k.outdate()
 			}
 		}
@@ -172,7 +172,9 @@ func (h *History) LookedUp(r *discovery.Report) {
 	}
 	d.look = lookOf(r)
 	for fingerprint, k := range d.keys {
-		k.compare(d.look, fingerprint)
+		if k.compare(d.look, fingerprint) {
+			k.outdate()
+		}
 	}
 }
 
@@ -209,21 +211,21 @@ func (h *History) currentObservers() *quorum.Electorate {
 	return observers
 }
 
-// cached returns the publication of a key if it is in memory.
-func (h *History) cached(domain, fingerprint string) (p publication, ok bool) {
-	now := h.options.Now()
+// cached returns the timeline of a key if it is in memory.
+func (h *History) cached(domain, fingerprint string, now time.Time) (_ timeline.Key, ok bool) {
+	declared := h.options.Status.Declared(domain)
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	d := h.domains[domain]
 	if d == nil {
-		return p, false
+		return timeline.Key{}, false
 	}
 	k := d.keys[fingerprint]
-	if k == nil || !k.loaded {
-		return p, false
+	if k == nil || !k.loaded || k.declared != declared {
+		return timeline.Key{}, false
 	}
 	h.recheck(d, now)
-	return k.publication(d.look, fingerprint, now), true
+	return k.past, true
 }
 
 // recheck has a domain looked up soon, unless that was asked for a moment ago or the queue is full.
@@ -238,24 +240,32 @@ func (h *History) recheck(d *domainKeys, now time.Time) {
 	}
 }
 
-// load returns the publication of a key, from memory or from the store.
-func (h *History) load(ctx context.Context, domain, fingerprint string) (publication, error) {
-	if p, ok := h.cached(domain, fingerprint); ok {
-		return p, nil
+// load returns the timeline of a key, from memory or from the store.
+func (h *History) load(ctx context.Context, domain, fingerprint string, now time.Time) (timeline.Key, error) {
+	if past, ok := h.cached(domain, fingerprint, now); ok {
+		return past, nil
 	}
-	observers := h.currentObservers()
+	h.currentObservers()
 	d, k, changes := h.reserve(domain, fingerprint)
-	read, err := h.readObserved(ctx, domain, fingerprint, observers)
+	evidence, channels, err := h.readObserved(ctx, domain, fingerprint)
 	if err != nil {
-		return publication{}, err
+		return timeline.Key{}, err
 	}
-	now := h.options.Now()
+	logged := timeline.Of(evidence)
+	declared := h.options.Status.Declared(domain)
+	evidence.Declared = declared.Declarations
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	k.observed, k.loaded = read, k.changes == changes
-	k.compare(d.look, fingerprint)
+	k.past = logged
+	k.channels = channels
+	k.declared = declared
+	k.loaded = k.changes == changes
+	k.compare(d.look, fingerprint) // what the latest look-up means depends on what the logs have
+	evidence.Sightings = append(evidence.Sightings, k.sighting(evidence.Node, d.look, fingerprint))
+	k.past = timeline.Of(evidence)
 	h.recheck(d, now)
-	return k.publication(d.look, fingerprint, now), nil
+	return k.past, nil
 }
 
 // reserve makes room for a key before it is read, so that no observation is missed meanwhile.
@@ -283,11 +293,12 @@ func (h *History) reserve(domain, fingerprint string) (d *domainKeys, k *knownKe
 
 // WithdrawnAt returns when a key was first found to be gone, or zero. The error is the store's.
 func (h *History) WithdrawnAt(ctx context.Context, domain, fingerprint string) (time.Time, error) {
-	p, err := h.load(ctx, domain, fingerprint)
-	return p.withdrawnAt, err
+	now := h.options.Now()
+	past, err := h.load(ctx, domain, fingerprint, now)
+	return past.Reported(now).Withdrawn, err
 }
 
 // RevokedAt returns when a key's revocation was first logged, or zero.
 func (h *History) RevokedAt(domain, fingerprint string) time.Time {
-	return h.options.Status.Status(domain, fingerprint).RevokedAt
+	return h.options.Status.Status(domain, fingerprint).Revoked
 }

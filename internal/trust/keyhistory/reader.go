@@ -3,24 +3,20 @@ package keyhistory
 import (
 	"bytes"
 	"context"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"mirnode/client"
 	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
 	"mirnode/store"
 )
 
-const (
-	// maxLineage bounds the earlier keys that are followed from one key.
-	maxLineage = 128
-	// maxPasses bounds how often Read calls its function. More than two passes are needed only if
-	// claims under further keys arrive meanwhile.
-	maxPasses = 4
-)
+// maxPasses bounds how often Read calls its function. More than two passes are needed only if
+// claims under further keys arrive meanwhile.
+const maxPasses = 4
 
 // Claim has the facts about one claim. The zero value means that the node knows none.
 type Claim struct {
@@ -38,50 +34,48 @@ type key struct {
 // keyName is a domain in lower case, and a fingerprint.
 type keyName struct{ domain, fingerprint string }
 
-// source returns the publication of one of a domain's keys, or false if it is not at hand.
-type source func(domain, fingerprint string) (publication, bool)
+// source returns the timeline of one of a domain's keys, or false if it is not at hand.
+type source func(domain, fingerprint string, now time.Time) (timeline.Key, bool)
 
-// key combines what was observed and what was declared. It reports whether the source had
-// everything.
+// key states a key's timeline as the facts of an answer. It reports whether the source had everything.
 func (h *History) key(name keyName, from source) (k key, complete bool) {
-	p, complete := from(name.domain, name.fingerprint)
-	declared := h.options.Status.Status(name.domain, name.fingerprint)
-	k.facts = client.ClaimKey{
-		Status: client.KeyPublished, CompromisedSince: declared.CompromisedSince, ExpiredAt: p.expiredAt,
-		FirstSeenAt: p.firstSeen,
+	now := h.options.Now()
+	past, complete := from(name.domain, name.fingerprint, now)
+	if !complete { // the last pass of Read must still know of a revocation
+		past = h.options.Status.Status(name.domain, name.fingerprint)
 	}
-	if !declared.RevokedAt.IsZero() {
-		k.facts.Status, k.facts.Since = client.KeyRevoked, declared.RevokedAt
-	} else if !p.withdrawnAt.IsZero() {
-		k.facts.Status, k.facts.Since = client.KeyWithdrawn, p.withdrawnAt
+	ends := past.Reported(now)
+	k.facts = client.ClaimKey{
+		Status: client.KeyPublished, CompromisedSince: ends.Stolen, ExpiredAt: ends.Expired, FirstSeenAt: past.FirstSeen,
+	}
+	if !ends.Revoked.IsZero() {
+		k.facts.Status, k.facts.Since = client.KeyRevoked, ends.Revoked
+	} else if !ends.Withdrawn.IsZero() {
+		k.facts.Status, k.facts.Since = client.KeyWithdrawn, ends.Withdrawn
 	}
 	k.ends = keyend.OfClaim(&k.facts)
-	k.ends.Withdrawn = keyend.JustAfter(p.withdrawnAt) // the facts do not mention it after a revocation
+	k.ends.Withdrawn = keyend.JustAfter(ends.Withdrawn) // the facts do not mention it after a revocation
 
 	// Anybody can make up an earlier key, so only those count that an observer saw the domain
 	// publish.
-	earlier := slices.Clone(declared.Continues)
-	for i := 0; i < min(len(earlier), maxLineage); i++ {
-		previous, found := from(name.domain, earlier[i])
-		complete = complete && found
-		k.facts.ContinuesSince = earliest(k.facts.ContinuesSince, previous.firstSeen)
-		for _, fingerprint := range h.options.Status.Status(name.domain, earlier[i]).Continues {
-			if fingerprint != name.fingerprint && !slices.Contains(earlier, fingerprint) {
-				earlier = append(earlier, fingerprint)
-			}
+	if len(past.Continues) > 0 {
+		for _, earlier := range h.options.Status.Lineage(name.domain, name.fingerprint) {
+			previous, found := from(name.domain, earlier, now)
+			complete = complete && found
+			k.facts.ContinuesSince = keyend.Earliest(k.facts.ContinuesSince, previous.FirstSeen)
 		}
 	}
-	k.began = earliest(p.firstSeen, k.facts.ContinuesSince)
+	k.began = keyend.Earliest(past.FirstSeen, k.facts.ContinuesSince)
 	return k, complete
 }
 
 // loadKey is key, with whatever it needs from the store.
 func (h *History) loadKey(ctx context.Context, name keyName) (k key, err error) {
-	k, _ = h.key(name, func(domain, fingerprint string) (p publication, ok bool) {
+	k, _ = h.key(name, func(domain, fingerprint string, now time.Time) (past timeline.Key, ok bool) {
 		if err == nil {
-			p, err = h.load(ctx, domain, fingerprint)
+			past, err = h.load(ctx, domain, fingerprint, now)
 		}
-		return p, err == nil
+		return past, err == nil
 	})
 	return k, err
 }

@@ -3,17 +3,9 @@
 // Three declarations concern a key. Its revocation ends it permanently. A succession links it to
 // the key before it. A compromise notice says since when somebody else may have had it.
 //
-// A thief can sign whatever the stolen key can, and a later owner of the domain can sign with any
-// key that it publishes. Therefore:
-//
-//   - A revocation takes effect when it was first logged, and never earlier.
-//   - A link counts only if it was logged before the earlier key was revoked.
-//   - A notice sets [Status.CompromisedSince] only if its signer continues the compromised key and
-//     is not revoked. That takes both the old key and the domain. Other notices are only listed.
-//
-// An [Index] keeps all of these declarations in memory and applies the rules when it is asked, so
-// that its answers do not depend on the order in which records arrived. rules.go decides which
-// declarations the node keeps, and facts.go describes a domain's keys to clients.
+// An [Index] keeps all of these declarations in memory, and package timeline says which of them count.
+// rules.go decides which declarations the node keeps, dated.go hands them to the timeline, and facts.go
+// describes a domain's keys to clients.
 package keystatus
 
 import (
@@ -25,7 +17,6 @@ import (
 	"time"
 
 	"mirnode/internal/format/lookalike"
-	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
 	"mirnode/internal/view"
@@ -50,21 +41,10 @@ type Options struct {
 	Now       func() time.Time
 }
 
-// Status is what has been declared about one key. It is the zero value for most keys.
-type Status struct {
-	Revoked   bool
-	RevokedAt time.Time // when the revocation was first logged
-	// CompromisedSince is from the latest notice that counts (see the package comment), which was
-	// logged at CompromiseLoggedAt.
-	CompromisedSince, CompromiseLoggedAt time.Time
-	// Continues has the fingerprints of the keys that signed a link to this one, sorted. Anybody can
-	// make up an earlier key, so a link means something only if the domain published that key.
-	Continues []string
-}
-
 // declared is one declaration. Only its positions change, under the lock of the Index.
 type declared struct {
 	kind      protocol.Kind
+	domain    string
 	other     string    // the fingerprint of a notice's signer, or of a link's earlier key
 	since     time.Time // of a notice
 	arrived   time.Time // stands in for the time of logging while there are no positions
@@ -87,6 +67,7 @@ type Index struct {
 
 	mu      sync.RWMutex
 	domains map[string]keys
+	dated   map[string]*Dated // by domain; see Index.Declared
 	byHash  map[[32]byte]*declared
 	brought map[string]int // how many declarations the logs of each owner brought first
 	today   dailyCounts
@@ -95,7 +76,7 @@ type Index struct {
 // New returns an empty Index. Call [Index.Load] before anything else that needs the store.
 func New(o Options) *Index {
 	x := &Index{
-		options: o, domains: make(map[string]keys),
+		options: o, domains: make(map[string]keys), dated: make(map[string]*Dated),
 		byHash: make(map[[32]byte]*declared), brought: make(map[string]int),
 	}
 	x.stale = view.NewPending[[32]byte](&x.wake)
@@ -141,7 +122,10 @@ func (x *Index) add(record protocol.Declaration, arrived time.Time) *declared {
 		return d
 	}
 	domain, fingerprint, d := describe(record)
-	d.arrived, x.byHash[hash] = arrived, d
+	d.domain = domain
+	d.arrived = arrived
+	x.byHash[hash] = d
+	delete(x.dated, domain)
 	if x.domains[domain] == nil {
 		x.domains[domain] = make(keys, 1)
 	}
@@ -152,15 +136,10 @@ func (x *Index) add(record protocol.Declaration, arrived time.Time) *declared {
 // place sets the positions of a declaration. The caller holds mu.
 func (x *Index) place(d *declared, positions []store.LogPosition) {
 	if len(d.positions) == 0 && len(positions) > 0 {
-		x.brought[lookalike.Registrable(nodeOf(positions[0]))]++
+		x.brought[lookalike.Registrable(logtime.NodeOf(positions[0]))]++
 	}
 	d.positions = positions
-}
-
-// nodeOf returns the domain of the node whose log has a position.
-func nodeOf(p store.LogPosition) string {
-	origin, _ := protocol.ParseOrigin(p.Origin) // the store holds only logs with valid names
-	return origin.Domain
+	delete(x.dated, d.domain)
 }
 
 // learned takes a declaration that the store newly holds, or that a further log names. It takes
@@ -223,66 +202,4 @@ func (x *Index) FindKey(ctx context.Context, domain, fingerprint string) (protoc
 		return protocol.FoundKey{}, verifier.RevokedKey(domain)
 	}
 	return x.options.Keys.FindKey(ctx, domain, fingerprint)
-}
-
-// Status returns what has been declared about a key of a domain (in lower case).
-func (x *Index) Status(domain, fingerprint string) Status {
-	if x == nil {
-		return Status{}
-	}
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	k := x.domains[domain]
-	if len(k[fingerprint]) == 0 {
-		return Status{}
-	}
-	s := Status{RevokedAt: x.revokedAt(k, fingerprint), Continues: x.continues(k, fingerprint)}
-	s.Revoked = k.revoked(fingerprint)
-	for _, n := range x.notices(k, fingerprint) {
-		if n.Linked && !n.SignerRevoked {
-			s.CompromisedSince, s.CompromiseLoggedAt = n.Since, n.LoggedAt
-		}
-	}
-	return s
-}
-
-// loggedAt returns when a declaration was first logged. The caller holds mu, as in the next two.
-func (x *Index) loggedAt(d *declared) time.Time {
-	if len(d.positions) == 0 {
-		return d.arrived
-	}
-	return x.options.Times.FirstLogged(d.positions)
-}
-
-// revokedAt returns when the first revocation of a key was logged, or the zero time.
-func (x *Index) revokedAt(k keys, fingerprint string) (first time.Time) {
-	for _, d := range k[fingerprint] {
-		if d.kind == protocol.KindKeyRevocation {
-			first = earliest(first, x.loggedAt(d))
-		}
-	}
-	return first
-}
-
-// continues returns the keys whose links to a key count.
-func (x *Index) continues(k keys, fingerprint string) (earlier []string) {
-	for _, d := range k[fingerprint] {
-		if d.kind != protocol.KindKeySuccession {
-			continue
-		}
-		ends := keyend.Ends{Revoked: keyend.JustAfter(x.revokedAt(k, d.other))}
-		if ends.At(x.loggedAt(d)) == "" {
-			earlier = append(earlier, d.other)
-		}
-	}
-	slices.Sort(earlier)
-	return slices.Compact(earlier)
-}
-
-// earliest returns the earlier of two times, of which a zero one is unknown.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
 }

@@ -138,7 +138,7 @@ func TestNeitherAThiefNorALaterOwnerVoidsHistory(t *testing.T) {
 	longAgo, theft := n.now.AddDate(-5, 0, 0), n.now.Add(-time.Hour)
 	since := func(want time.Time) {
 		t.Helper()
-		if got := n.Status(shop, fingerprint("old")).CompromisedSince; !got.Equal(want) {
+		if got := n.Status(shop, fingerprint("old")).Stolen; !got.Equal(want) {
 			t.Errorf("compromised since %v, want %v", got, want)
 		}
 	}

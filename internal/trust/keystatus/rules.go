@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/declaration"
+	"mirnode/internal/trust/logtime"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -82,7 +83,7 @@ func (x *Index) checkSigned(domain, signer string, kind protocol.Kind, node stri
 	count := 0
 	for fingerprint, list := range x.domains[domain] {
 		for _, d := range list {
-			inLog := slices.ContainsFunc(d.positions, func(p store.LogPosition) bool { return nodeOf(p) == node })
+			inLog := slices.ContainsFunc(d.positions, func(p store.LogPosition) bool { return logtime.NodeOf(p) == node })
 			if d.kind == kind && cmp.Or(d.other, fingerprint) == signer && (inLog || node == "") {
 				count++
 			}
