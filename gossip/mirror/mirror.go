@@ -216,6 +216,7 @@ type Mirror struct {
 	repairs   repairState
 	clock     latestTime
 	resolver  resolverHealth
+	lastCheck reconsidered
 	ahead     aheadCheckpoints
 	future    sync.Map // a futureEntry for each origin: see EndsInFuture
 	signed    signedSizes

@@ -38,7 +38,7 @@ func (m *Mirror) Retry(ctx context.Context) (done int, next time.Time, err error
 	if err := m.sweep(ctx); err != nil {
 		return 0, now.Add(retryEvery), storeFailure("carrying out erasure notices", err)
 	}
-	if err := m.correctWaits(ctx); err != nil {
+	if err := errors.Join(m.correctWaits(ctx), m.reconsider(ctx)); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
 	waiting, err := m.store.QuarantineDue(ctx, now, retryBatch, retryShare)
