@@ -69,7 +69,7 @@ func (c *change) follow() (more bool, err error) {
 		for range f.watching(strings.ToLower(string(domain))) {
 			return true
 		}
-		return kind == protocol.KindAssertion || kind == protocol.KindObservation
+		return kind == protocol.KindAssertion || kind == protocol.KindObservation || kind == protocol.KindKeyCompromise
 	})
 	for i := 0; err == nil && i < len(records) && records[i].Seq <= last; i++ {
 		r := &records[i]
@@ -94,7 +94,11 @@ func (c *change) follow() (more bool, err error) {
 		case *protocol.DomainChange:
 			c.signedChange(of)
 		case *protocol.Revocation:
-			err = c.revocation(of)
+			err = c.revocation(of, r.Seq)
+		case *protocol.DirectRevocation:
+			err = c.revocation(&of.Revocation, r.Seq)
+		case *protocol.KeyCompromise:
+			err = c.theft(of)
 		}
 	}
 	if err != nil {

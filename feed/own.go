@@ -2,7 +2,6 @@ package feed
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"strings"
@@ -19,7 +18,7 @@ import (
 // ownKinds are the kinds of records that cause these events.
 var ownKinds = []protocol.Kind{
 	protocol.KindIssuer, protocol.KindRevocation, protocol.KindEndorsement, protocol.KindPredecessor,
-	protocol.KindDomainChange,
+	protocol.KindDomainChange, protocol.KindDirectRevocation,
 }
 
 // publicFeed returns the name under which an issuer's public events are kept. It has the length of
@@ -158,22 +157,4 @@ func (c *change) signedChange(d *protocol.DomainChange) {
 			"the new domain's keys can withdraw your\nearlier statements.", d.KeyFingerprint, d.From, d.To),
 		Advice: keyAdvice + c.f.whereKeysAre(d.IssuerID),
 	})
-}
-
-// revocation reports a revocation, whether or not it ends the assertion.
-func (c *change) revocation(r *protocol.Revocation) error {
-	data := client.FeedData{AssertionID: r.AssertionID, Fingerprint: r.KeyFingerprint}
-	switch a, err := c.f.o.Store.Assertion(c.f.ctx, r.AssertionHash()); {
-	case err == nil:
-		data.Type, data.Artifact = string(a.Type), hex.EncodeToString(a.Artifact[:])
-		c.touched[a.Artifact] = true
-	case !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err):
-		return err
-	}
-	c.announce(r.IssuerID, Alert{
-		Type: client.FeedAssertionRevoked, Data: data,
-		Subject: "A revocation was signed for one of your assertions", Advice: revocationAdvice,
-		Text: fmt.Sprintf("The key\n%s\nhas signed a revocation of\n%s", r.KeyFingerprint, r.AssertionID),
-	})
-	return nil
 }

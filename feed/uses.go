@@ -24,6 +24,8 @@ func (c *change) noteSignature(parsed protocol.Record, held *store.Record) {
 		}
 	case *protocol.Revocation:
 		issuer, fingerprint = of.IssuerID, of.KeyFingerprint
+	case *protocol.DirectRevocation:
+		issuer, fingerprint = of.IssuerID, of.KeyFingerprint
 	}
 	// Whole minutes keep a busy key from causing a write for each of its signatures.
 	at, w := held.IngestedAt.UTC().Truncate(time.Minute), c.watch(issuer)

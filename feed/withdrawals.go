@@ -1,0 +1,96 @@
+package feed
+
+import (
+	"bytes"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"time"
+
+	"mirnode/client"
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+// This file follows the revocations of assertions, wherever they were logged.
+
+// revocation reports a revocation, whether or not it ends the assertion. seq is its place in the store.
+func (c *change) revocation(r *protocol.Revocation, seq uint64) error {
+	data := client.FeedData{AssertionID: r.AssertionID, Fingerprint: r.KeyFingerprint}
+	a, err := c.touch(r.AssertionHash())
+	if err != nil {
+		return err
+	}
+	if a != nil {
+		data.Type, data.Artifact = string(a.Type), hex.EncodeToString(a.Artifact[:])
+		if repeated, err := c.repeats(r, a, seq); repeated || err != nil {
+			return err
+		}
+	}
+	c.announce(r.IssuerID, Alert{
+		Type: client.FeedAssertionRevoked, Data: data,
+		Subject: "A revocation was signed for one of your assertions", Advice: revocationAdvice,
+		Text: fmt.Sprintf("The key\n%s\nhas signed a revocation of\n%s", r.KeyFingerprint, r.AssertionID),
+	})
+	return nil
+}
+
+// touch has an assertion's file assessed again. It returns the assertion, or nil if it is gone or damaged.
+func (c *change) touch(id [32]byte) (*store.AssertionState, error) {
+	a, err := c.f.o.Store.Assertion(c.f.ctx, id)
+	if err != nil {
+		return nil, unlessLost(err)
+	}
+	c.touched[a.Artifact] = true
+	return &a, nil
+}
+
+// repeats reports whether the store had a revocation in its other form first. A home repeats a direct
+// revocation in the usual form, and one signature must cause one alert.
+func (c *change) repeats(r *protocol.Revocation, a *store.AssertionState, seq uint64) (bool, error) {
+	direct, err := protocol.NewDirectRevocation(r, string(a.Issuer))
+	if err != nil {
+		return false, nil //nolint:nilerr // such a revocation has no direct form
+	}
+	forms := [][32]byte{direct.RecordHash()}
+	if usual := a.RevocationBy(r.KeyFingerprint); usual != nil {
+		if same, err := protocol.ParseRevocation(usual.Raw); err == nil && bytes.Equal(same.Signed, r.Signed) {
+			forms = append(forms, usual.RecordHash)
+		}
+	}
+	for _, hash := range forms {
+		held, err := c.f.o.Store.Record(c.f.ctx, hash)
+		if err == nil && held.Seq < seq {
+			return true, nil
+		}
+		if unlessLost(err) != nil {
+			return false, err
+		}
+	}
+	return false, nil
+}
+
+// theft assesses the files again whose assertions a stolen key has revoked, because those may stand again.
+func (c *change) theft(notice *protocol.KeyCompromise) error {
+	for _, issuer := range c.f.domains[notice.Domain] {
+		revoked, _, err := c.f.RevokedBy(c.f.ctx, issuer, map[string]time.Time{notice.Compromised: notice.Since})
+		if err != nil {
+			return err
+		}
+		for _, id := range revoked {
+			hash, _ := protocol.ParseAssertionID(id) // it is from a parsed record
+			if _, err := c.touch(hash); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// unlessLost returns an error of the store, unless it only says that one record is gone or damaged.
+func unlessLost(err error) error {
+	if errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) {
+		return nil
+	}
+	return err
+}
