@@ -35,7 +35,11 @@ func (s *Store) openLocalLog() error {
 	if !known && s.options.follower() {
 		return dbfile.ErrNoLeader
 	}
+	s.signed = signedfile.Open(s.options.Log.SignedFile, name)
 	if !known {
+		if err := s.refuseSkip(); err != nil {
+			return err
+		}
 		err := s.db.Write(func(tx kv.Tx) (err error) {
 			local, err = s.createLog(tx, s.options.Log.Origin, 0)
 			return err
@@ -46,7 +50,6 @@ func (s *Store) openLocalLog() error {
 		s.logs.add(local)
 	}
 	s.logs.local.Store(local)
-	s.signed = signedfile.Open(s.options.Log.SignedFile, name)
 	s.logs.writing.Store(!s.options.Log.Confirm)
 	if err := s.keepTime(); err != nil {
 		return err
@@ -190,28 +193,3 @@ func (s *Store) ClockWrong() error {
 
 // sameNode reports whether two logs are those of one node, of any epochs.
 func sameNode(a, b protocol.Origin) bool { return a.Domain == b.Domain && a.Network == b.Network }
-
-// latestEpoch returns the epoch of the newest log that is known of this node.
-func (s *Store) latestEpoch(local *originLog) int {
-	epoch := local.origin.Epoch
-	s.logs.RLock()
-	for _, log := range s.logs.all {
-		if sameNode(log.origin, local.origin) {
-			epoch = max(epoch, log.origin.Epoch)
-		}
-	}
-	s.logs.RUnlock()
-	for name := range s.signed.Known {
-		if o, err := protocol.ParseOrigin(name); err == nil && sameNode(o, local.origin) {
-			epoch = max(epoch, o.Epoch)
-		}
-	}
-	return epoch
-}
-
-// nextCommand returns the command that begins the next log, after all that are known of this node.
-func (s *Store) nextCommand(local *originLog) string {
-	epoch := s.latestEpoch(local)
-	return fmt.Sprintf("begin the node's next log: start it with --origin-epoch %d (origin.epoch: %d in its file)",
-		epoch+1, epoch+1)
-}

@@ -264,7 +264,7 @@ func (s *Store) load(file *index.File) (caughtUp uint64, err error) {
 		return 0, err
 	}
 	if local := s.logs.local.Load(); local != nil {
-		s.logs.latest = s.latestEpoch(local)
+		s.logs.latest = s.latestKnown(local.origin)
 	}
 	return s.catchUp(file)
 }

@@ -220,8 +220,8 @@ func runRestore(cmd *cobra.Command, args []string) error {
 			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
 		}
 	}
-	cli.Note(cmd, "If the node has no peers, set origin.epoch to a higher number than it has ever used. Then start "+
-		"the node. Any peers will return the records that came after the backup.")
+	cli.Note(cmd, "If the node has no peers, set origin.epoch to one more than the highest number that it has "+
+		"used. Then start the node. Any peers will return the records that came after the backup.")
 	return noteReview(cmd, folder)
 }
 
