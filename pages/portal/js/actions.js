@@ -122,8 +122,8 @@ export async function confirming(work) {
 export const wording = (asked, kind) =>
   asked.querySelector(`:checked[data-${kind}]`)?.getAttribute(`data-${kind}`) ?? asked.dataset[kind];
 
-/** @param {HTMLElement} button @param {string} consequence */
-async function sure(button, consequence) {
+/** Asks whether to go on with a button's action. @param {HTMLElement} button @param {string} consequence */
+export async function sure(button, consequence) {
   element("#sure h2").textContent = `${button.ariaLabel ?? button.textContent}?`;
   element("#sure p").textContent = consequence;
   return await choice("#sure") === "yes";

@@ -1,6 +1,6 @@
 // Moves an issuer from another home to this one, with a key that both have.
-import { define } from "./actions.js";
-import { ask, issuer, nodeTime, Refusal, request, text } from "./common.js";
+import { define, sure } from "./actions.js";
+import { ask, element, issuer, nodeTime, Refusal, request, text } from "./common.js";
 import { fromHex, toBase64, toHex } from "./keyfile.js";
 import { heldKeys, unlock } from "./keyring.js";
 
@@ -48,8 +48,36 @@ async function newestLog(home) {
   return log;
 }
 
+/** The node gets so many pauses to confirm its copy, which is three of its usual polls. */
+const CATCH_UP_TRIES = 30;
+
+/** @typedef {{domain: string, source: string, health?: string, currentAsOf?: string}} CoveredLog */
+
+/**
+ * Waits until this node has everything that a home has logged so far, because a move disowns the rest. It
+ * returns a warning if the node cannot confirm that, and otherwise "".
+ * @param {string} home
+ */
+async function awaitCopy(home) {
+  let began;
+  for (let tries = 1; ; tries++) {
+    /** @type {{time: string, logs: CoveredLog[]}} */
+    const { time, logs } = await ask("GET", "/coverage");
+    began ??= Date.parse(time);
+    const copies = logs.filter(({ domain }) => domain === home);
+    const currentAt = Math.max(0, ...copies.map(({ currentAsOf }) => (currentAsOf ? Date.parse(currentAsOf) : 0)));
+    if (currentAt > began || copies.some(({ source }) => source === "own")) return "";
+    const silent = copies.every(({ health }) => health === "no-contact" || health === "ended");
+    if (silent || tries === CATCH_UP_TRIES) {
+      if (!currentAt) return text("do.move.unconfirmed", home);
+      return text("do.move.behind", home, new Date(currentAt).toLocaleString(document.documentElement.lang));
+    }
+    await new Promise((resolve) => setTimeout(resolve, PAUSE));
+  }
+}
+
 define({
-  async move(domain, data) {
+  async move(domain, data, form) {
     const from = String(data.get("from")).trim();
     /** @type {{issuer: {home: string}, keys: {fingerprint: string, anchor: string}[]}} */
     const old = await ask("GET", `/issuers/${encodeURIComponent(from)}`);
@@ -59,8 +87,12 @@ define({
       .map(({ key }) => key);
     const key = shared.find(({ fingerprint }) => listed(fingerprint)?.anchor !== "home") ?? shared[0];
     if (!key) throw new Error(text("do.move.key"));
-    const sign = await unlock(key),
-      log = await newestLog(old.issuer.home);
+    const sign = await unlock(key);
+    const message = element(".message", undefined, form.closest("section") ?? document);
+    message.textContent = text("do.move.waiting", old.issuer.home);
+    const warning = await awaitCopy(old.issuer.home);
+    if (warning && !(await sure(element("button", HTMLButtonElement, form), warning))) return text("do.nothing");
+    const log = await newestLog(old.issuer.home);
     // Both objects must be in canonical form, so their members are sorted.
     const payload = JSON.stringify({
       action: "MOVE",

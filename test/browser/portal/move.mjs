@@ -49,10 +49,29 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await unfold(page, "Move an issuer here");
   await type(page, "ID of the old issuer", old);
   await look(page, "portal-move");
+
+  // The node reports first that it has lost contact with the old home, and later that it is catching up.
+  const reports = [{ health: "no-contact", currentAsOf: "2020-06-01T12:00:00Z" }];
+  let askedNode = false;
+  await page.route("**/coverage", (route) => {
+    askedNode = reports.length === 0;
+    if (askedNode) return route.continue();
+    const logs = [{ domain: "node1.test", source: "named", ...reports.shift() }];
+    return route.fulfill({ json: { time: "2020-06-01T13:00:00Z", logs } });
+  });
   await push(page, "Sign the move");
   await page.locator("#sure [value=yes]").click();
   await unlock(page);
+  await see(page, "This node may lack what you did at node1.test after");
+  await page.locator('#sure [value=""]').click();
+  await see(page, "Nothing was changed.");
+  assert.equal(lookUp(story)[0].issuer.movedTo, undefined);
+
+  reports.push({ health: "catching-up", currentAsOf: "2020-06-01T12:00:00Z" });
+  await push(page, "Sign the move");
+  await page.locator("#sure [value=yes]").click();
   await see(page, "The issuer has moved here.");
+  assert.ok(askedNode, "the move did not wait for the node to catch up");
   assert.equal(lookUp(story)[0].issuer.movedTo.issuerId, issuer);
   await page.goto(`/portal/assertions?issuer=${issuer}`);
   await see(page, "story.txt");
