@@ -31,7 +31,7 @@ const (
 	firstKey = ".mir/issuer-key.pem"
 )
 
-// startEditor has the newsroom verify its domain, anchor its key and deny the file "fake".
+// startEditor starts the first two nodes, and sets the newsroom up.
 func startEditor(t *testing.T) *editor {
 	w := startWorld(t, cluster.Options{Nodes: 3, Idle: []int{lateNode}, Flags: func(i int) []string {
 		return []string{
@@ -40,13 +40,18 @@ func startEditor(t *testing.T) *editor {
 		}
 	}})
 	e := &editor{desk: desk{w, t.TempDir()}}
+	e.setUp()
+	return e
+}
+
+// setUp has the newsroom verify its domain, anchor its key and deny the file "fake".
+func (e *editor) setUp() {
 	e.issuer = e.do(`issuer_\w+`, "admin", "issuer", "new", "The Herald", "--api-key-file", "api.key")
 	e.key = e.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", "api.key")
 	e.verifyDomain("herald.test")
 	e.sign("NOT_ISSUED_BY", "fake")
 	e.reads(1, true, denies+`.*own domain.*`+isProved, "fake", "--prove")
 	e.reads(1, true, denies+`.*own domain`, "fake")
-	return e
 }
 
 // do runs a command once at the home, and returns the match of a pattern in its output.
@@ -215,10 +220,16 @@ func testStatementsOutlastTheirFormerDomain(t *testing.T) {
 // moveToSecondNode follows the guide to moving an issuer. Later commands must name that node.
 func (e *editor) moveToSecondNode() {
 	e.t.Helper()
+	e.says(1, true, ".", e.prepareMove()...)
+}
+
+// prepareMove publishes the TXT record for the second node, and returns the command that completes the move.
+func (e *editor) prepareMove() []string {
+	e.t.Helper()
 	to := e.says(1, true, `issuer_\w+`, "admin", "issuer", "new", "The Herald", "--api-key-file", "new.key")
 	migrate := []string{"issuer", "migrate", "--to", to, "--node", e.Node(1).URL, "--api-key-file", "new.key"}
 	e.dns("publish", "herald.test", "--record", e.says(1, false, `(?m)^_mir-verify.*`, migrate...))
-	e.says(1, true, ".", migrate...)
+	return migrate
 }
 
 func TestALateNodeAcceptsAMoveByAReplacedKey(t *testing.T) {

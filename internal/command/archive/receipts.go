@@ -91,29 +91,41 @@ func (j *journal) complete(fetch func(id string) (json.RawMessage, error)) (fetc
 // copyReceipts copies the whole receipts in a run's file, and returns the IDs of their assertions.
 func copyReceipts(to io.Writer, path string) (map[string]bool, error) {
 	saved := map[string]bool{}
+	err := EachReceipt(path, func(line []byte) (err error) {
+		var receipt struct{ Assertion struct{ ID string } }
+		if json.Unmarshal(line, &receipt) == nil {
+			saved[receipt.Assertion.ID] = true
+			_, err = to.Write(line)
+		}
+		return err
+	})
+	return saved, err
+}
+
+// EachReceipt calls visit with each whole line of a run's file of receipts. A file that is missing or
+// cut off is no error. The errors are those of the disk and of visit.
+func EachReceipt(path string, visit func(line []byte) error) error {
 	file, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return saved, nil
+		return nil
 	} else if err != nil {
-		return nil, err
+		return err
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	unpacked, err := gzip.NewReader(file)
 	for lines := bufio.NewReader(unpacked); err == nil; {
 		var line []byte
-		var receipt struct{ Assertion struct{ ID string } }
-		if line, err = lines.ReadBytes('\n'); err != nil || json.Unmarshal(line, &receipt) != nil {
-			continue
+		if line, err = lines.ReadBytes('\n'); err != nil {
+			break
 		}
-		if _, err := to.Write(line); err != nil {
-			return nil, err
+		if err := visit(line); err != nil {
+			return err
 		}
-		saved[receipt.Assertion.ID] = true
 	}
 	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
-		return nil, err
+		return err
 	}
-	return saved, nil // any other error is the end of the file, or the place where it was cut off
+	return nil // any other error is the end of the file, or the place where it was cut off
 }
 
 // receipt returns the proof of an assertion, or nil if the node does not have or does not serve it. It asks

@@ -32,8 +32,10 @@ func newMigrateCommand() *cobra.Command {
 			"The first run prints a TXT record. Add it to your DNS, keep the old record, and run the command again.\n" +
 			"Afterwards readers see one issuer with one history, and nothing that the old home logs speaks for you.\n" +
 			"A move cannot be undone, but you can move again.\n\n" +
-			"Exit code 0: the issuer has moved. 1: the record is not in DNS yet, or the node refuses the move.\n" +
-			"3: the node does not answer.",
+			"The move keeps only what the new home has copied from the old one. If the old home or your receipts\n" +
+			"show more, the command waits for a minute, and then refuses to move. --log-size skips this check.\n\n" +
+			"Exit code 0: the issuer has moved. 1: the record is not in DNS yet, the new home is behind, or it\n" +
+			"refuses the move. 3: the node does not answer.",
 		Example: "  mir issuer migrate --to issuer_7a1e… --node https://mir.example.org --api-key-file new.key",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -50,7 +52,8 @@ func newMigrateCommand() *cobra.Command {
 	cmd.Flags().StringVar(&m.move.Domain, "domain", "", "your domain (default: the one in the issuer's record)")
 	cmd.Flags().Uint64Var(&m.move.LogSize, "log-size", 0,
 		"recognise only this many entries of the old home's log (default: all that the new home has)")
-	cmd.Flags().DurationVar(&m.wait, "wait", 0, "wait for up to this long for the TXT record")
+	cmd.Flags().DurationVar(&m.wait, "wait", 0,
+		"wait for up to this long for the TXT record, and again for the new home to catch up")
 	cli.RequireFlags(cmd, "to", cli.FlagNode, cli.FlagAPIKeyFile)
 	return cmd
 }
@@ -241,29 +244,6 @@ func (m *migration) verifyDomain(path string) error {
 func notMovedYet() error {
 	return cli.Rejected(cli.WithHint("the issuer has not moved yet, because the new home has not found its TXT record",
 		"Add the record, and run the same command again."))
-}
-
-// chooseLog finds the newest log of the old home, and how much of it the new home has.
-func (m *migration) chooseLog(oldHome string) error {
-	held, _, err := cli.Get[client.LogStatuses](m.home, "/log/heads")
-	if err != nil {
-		return err
-	}
-	var size uint64
-	for _, log := range held.Logs {
-		origin, err := protocol.ParseOrigin(log.Origin)
-		if err == nil && origin.Domain == oldHome && origin.Epoch > m.move.Log.Epoch && log.Size > 0 {
-			m.move.Log, size = origin, log.Size
-		}
-	}
-	if size == 0 {
-		return cli.Rejected(cli.WithHint("the new home has no copy of the log of "+oldHome,
-			"Choose a home that mirrors that log, or ask its operator to fetch the log from a peer."))
-	}
-	if m.move.LogSize == 0 {
-		m.move.LogSize = m.provableSize(size)
-	}
-	return nil
 }
 
 // saveIdentity makes the identity name the new issuer, its home and its API key.

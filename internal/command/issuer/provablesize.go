@@ -36,22 +36,32 @@ func (m *migration) provableSize(size uint64) uint64 {
 	if err != nil || head.Size >= size {
 		return size
 	}
-	tail, err := m.home.Do(m.cmd.Context(), client.Request{
-		Path:  fmt.Sprintf("/mirror/%x/entries", sha256.Sum256([]byte(origin))),
-		Query: url.Values{"start": {strconv.FormatUint(head.Size, 10)}, "end": {strconv.FormatUint(size, 10)}},
-	})
-	if err != nil {
-		return size
-	}
-	var routine uint64
-	for line := range bytes.Lines(tail.Body) {
-		entry, err := protocol.ParseEntry(bytes.TrimSpace(line))
-		if err == nil && slices.Contains(routineKinds, entry.Kind) {
-			routine++
-		}
-	}
-	if head.Size+routine != size {
+	tail := m.entryKinds(m.home, logEnd{m.move.Log, size}, head.Size)
+	if tail == nil || slices.ContainsFunc(tail, affectedByMove) {
 		return size
 	}
 	return head.Size
+}
+
+func affectedByMove(kind protocol.Kind) bool { return !slices.Contains(routineKinds, kind) }
+
+// entryKinds returns the kinds of a log's entries from start to end, or nil unless the node sends them
+// all in one answer.
+func (m *migration) entryKinds(node *cli.Client, end logEnd, start uint64) (kinds []protocol.Kind) {
+	tail, err := node.Do(m.cmd.Context(), client.Request{
+		Path:  fmt.Sprintf("/mirror/%x/entries", sha256.Sum256([]byte(end.log.String()))),
+		Query: url.Values{"start": {strconv.FormatUint(start, 10)}, "end": {strconv.FormatUint(end.size, 10)}},
+	})
+	if err != nil {
+		return nil
+	}
+	for line := range bytes.Lines(tail.Body) {
+		if entry, err := protocol.ParseEntry(bytes.TrimSpace(line)); err == nil {
+			kinds = append(kinds, entry.Kind)
+		}
+	}
+	if start+uint64(len(kinds)) != end.size {
+		return nil
+	}
+	return kinds
 }

@@ -1,0 +1,89 @@
+package issuer
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"mirnode/internal/base/textfile"
+	"mirnode/internal/command/archive"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+	"mirnode/translog"
+)
+
+// maxReceiptFileBytes bounds the saved answer about one assertion.
+const maxReceiptFileBytes = 8 << 20
+
+// savedReceipt is what a move needs of a file in .mir/receipts. It is the issuer's own file and can
+// only delay a move, so its signatures are not checked.
+type savedReceipt struct {
+	Assertion struct {
+		ID     string
+		Issuer struct{ ID string }
+	}
+	Proof   struct{ Receipt string }
+	Receipt string // if only the answer to the submission could be saved
+}
+
+// end returns the shortest part of the home's logs that has the assertion.
+func (r *savedReceipt) end() (logEnd, error) {
+	receipt, err := translog.ParseReceipt([]byte(cmp.Or(r.Proof.Receipt, r.Receipt)))
+	if err != nil {
+		return logEnd{}, err
+	}
+	name, err := translog.NoteOrigin(receipt.Checkpoint)
+	if err != nil {
+		return logEnd{}, err
+	}
+	origin, err := protocol.ParseOrigin(name)
+	return logEnd{origin, receipt.Index + 1}, err
+}
+
+// receiptsAfter returns the positions of the issuer's saved assertions that lie beyond an end, by their
+// IDs. It warns about files that it cannot read.
+func (m *migration) receiptsAfter(held logEnd) map[string]logEnd {
+	later := map[string]logEnd{}
+	add := func(data []byte) error {
+		var saved savedReceipt
+		if err := json.Unmarshal(data, &saved); err != nil || saved.Assertion.Issuer.ID != m.move.IssuerID {
+			return err
+		}
+		end, err := saved.end()
+		if err == nil && end.log.Domain == held.log.Domain && held.before(end) {
+			later[saved.Assertion.ID] = end
+		}
+		return err
+	}
+	folder := filepath.Join(m.id.Folder(), "receipts")
+	files, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		cli.Note(m.cmd, "warning: your receipts cannot be compared with the new home: %v", err)
+	}
+	for _, file := range files {
+		path := filepath.Join(folder, file.Name())
+		if err := readReceipts(path, add); err != nil {
+			cli.Note(m.cmd, "warning: %s cannot be compared with the new home: %v", cli.Printable(path), err)
+		}
+	}
+	return later
+}
+
+// readReceipts visits the receipts in the file of an assertion or of a run, and ignores other files.
+func readReceipts(path string, visit func([]byte) error) error {
+	if strings.HasSuffix(path, ".jsonl.gz") {
+		return archive.EachReceipt(path, visit)
+	}
+	if filepath.Ext(path) != ".json" {
+		return nil
+	}
+	data, err := textfile.Read(path, maxReceiptFileBytes)
+	if err != nil {
+		return err
+	}
+	return visit(data)
+}
