@@ -47,7 +47,7 @@ func expectWithdrawalOrDoubt(p *person, m *member, args []string) error {
 		return err
 	}
 	shown := slices.ContainsFunc(found.Assertions, func(a client.Assertion) bool {
-		return a.Revoked || a.ReportedRevocation != nil
+		return a.Revoked || a.RevocationUndecided || a.ReportedRevocation != nil
 	})
 	if !shown && found.Coverage.State == client.CoverageCurrent {
 		return fmt.Errorf("got %q as a complete answer, want the withdrawal or a doubt", headline(found))

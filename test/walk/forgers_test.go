@@ -97,12 +97,8 @@ func (m *member) wantForgeriesSeen() {
 	if m.forgers == nil {
 		return
 	}
-	coverage, err := m.public.Coverage(m.t.Context())
+	held, err := m.logSizes()
 	m.must(err)
-	held := map[string]int64{}
-	for _, log := range coverage.Logs {
-		held[log.Domain] = int64(log.Size)
-	}
 	for _, domain := range []string{namedForger, unnamedForger} {
 		if want := m.forgers.peers.Get(domain).Size(); held[domain] != want {
 			m.wrongf("a dishonest log is not mirrored", "got %d entries of %s, want %d", held[domain], domain, want)

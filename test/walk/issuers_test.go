@@ -24,6 +24,7 @@ var issuerVerbs = []verb{
 	{usage: "edit ISSUER HOME", play: atHome(editTitle), weight: 1},
 	{usage: "rename ISSUER HOME", play: atHome(rename), weight: 1},
 	{usage: "move ISSUER NODE", play: asIssuer(move), weight: 2, then: "drop-old-record"},
+	{usage: "force-move ISSUER NODE", play: asIssuer(forceMove)},
 	{usage: "drop-old-record ISSUER HOME", play: atHome(dropOldRecord)},
 	{usage: "change-domain ISSUER HOME", play: atHome(changeDomain), weight: 1},
 	{usage: "record-gap ISSUER HOME FILE", play: atHome(dropRecordBriefly), weight: 1},
@@ -123,8 +124,19 @@ func rename(p *person, _ *member, _ []string) error {
 	return p.command("issuer rename %s", p.unique(p.name+"%d"))()
 }
 
-// move runs `mir issuer migrate`. The issuer repeats a refused move until it succeeds.
-func move(p *person, m *member, _ []string) error {
+func move(p *person, m *member, _ []string) error { return p.migrate(m, "") }
+
+// forceMove accepts the new home's copy of the old log, as an issuer must if nobody can confirm it.
+func forceMove(p *person, m *member, _ []string) error {
+	held, err := m.logSizes()
+	if err != nil {
+		return err
+	}
+	return p.migrate(m, fmt.Sprint("--log-size ", held[p.home.domain]))
+}
+
+// migrate runs `mir issuer migrate`. The issuer repeats a refused move until it succeeds.
+func (p *person) migrate(m *member, flags string) error {
 	if m == p.home {
 		return errPointless
 	}
@@ -133,7 +145,7 @@ func move(p *person, m *member, _ []string) error {
 		return err
 	}
 	migrate := func() error {
-		line := fmt.Sprintf("issuer migrate --to %s --node %s --api-key-file %s", id, m.url, apiKey)
+		line := fmt.Sprintf("issuer migrate --to %s --node %s --api-key-file %s %s", id, m.url, apiKey, flags)
 		output, err := p.run("%s", line)
 		if p.addRecords(p.domain, protocol.VerifyLabel, output) {
 			time.Sleep(10 * time.Second)

@@ -16,6 +16,7 @@ var (
 	// ownMembers are those of "Members that differ between nodes" in docs/spec/federation.md.
 	ownMembers = []string{
 		"ingestedAt", "ageAtIngestSeconds", "seenAt", "domainSeenAt", "coverage", "origin", "index", "receipt", "proof",
+		"revocationDatedBy", "datedBy",
 	}
 	// remarks say how or when a node has learned something.
 	remarks = []string{"places", "fetched", "detail", "lookup", "endorsedBy", "expiredAt", "changedAt"}

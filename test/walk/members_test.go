@@ -229,6 +229,19 @@ func (m *member) admin(format string, args ...any) (string, error) {
 	return m.mir(m.dir, "admin "+format+" --operator http://"+m.address.String()+":81", args...)
 }
 
+// logSizes returns how many entries the node has of each domain's log, if that domain has only one.
+func (m *member) logSizes() (map[string]int64, error) {
+	coverage, err := m.public.Coverage(m.t.Context())
+	if err != nil {
+		return nil, err
+	}
+	held := map[string]int64{}
+	for _, log := range coverage.Logs {
+		held[log.Domain] = int64(log.Size)
+	}
+	return held, nil
+}
+
 // get asks the node as a reader would. Without an answer, it returns 0 and the error's text.
 func (m *member) get(path string) (status int, body []byte) {
 	answer, err := m.browser.Get(m.url + path)

@@ -30,7 +30,7 @@ var stories = []namedStory{
 	},
 	{
 		"AMoveThatPeersMissedOutlastsItsKey",
-		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b",
+		"assert herald a f1; stop a; stop c; force-move herald b; drop-old-record herald b; replace-key herald b",
 	},
 	{
 		"ACutOffNodeAcceptsAnOldWithdrawal",

@@ -10,7 +10,7 @@ var tableActs = []struct{ name, step, node string }{
 	{"withdraw", "revoke herald a", "a"},
 	{"withdraw-elsewhere", "revoke-at herald b", "b"},
 	{"supersede", "supersede herald a", "a"},
-	{"move", "move herald b", "b"},
+	{"move", "force-move herald b", "b"},
 	{"erase", "erase shop b u1", "b"},
 }
 
