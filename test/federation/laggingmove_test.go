@@ -137,8 +137,11 @@ func TestAMoveWaitsForAHomeThatIsCutOff(t *testing.T) {
 		m.do("", "assertion", "revoke", m.mistake)
 		m.reads(2, true, `herald.test withdrew`, "mistake")
 		m.Must(m.Stop(0))
-		m.tries(false, `has not moved.*other peers`)
-		m.movesOnceHealed()
+		healed := make(chan error, 1)
+		time.AfterFunc(20*time.Second, func() { healed <- m.Heal() })
+		m.tries(true, "Waiting.*moved ", "--wait", "10m")
+		m.Must(<-healed)
+		m.reads(1, true, `herald.test withdrew`, "mistake")
 	})
 }
 

@@ -30,7 +30,7 @@ var stories = []namedStory{
 	},
 	{
 		"AMoveThatPeersMissedOutlastsItsKey",
-		"assert herald a f1; stop a; stop c; force-move herald b; drop-old-record herald b; replace-key herald b",
+		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b",
 	},
 	{
 		"ACutOffNodeAcceptsAnOldWithdrawal",
@@ -105,6 +105,10 @@ var stories = []namedStory{
 	{
 		"ASlowClockCostsNoStatementItsDomain",
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
+	},
+	{
+		"AnInheritedAgeSurvivesAnOutageAndClocks",
+		"kill b; assert post c f1; change-domain post c; dns-down post; start b; wait 20s; dns-up post; skew c 5s; skew b -90s; assert herald c f2; change-domain herald c",
 	},
 	{
 		"ARepairedResolverEndsTheQuarantine",

@@ -125,18 +125,15 @@ func (n *peerNews) noteOldHome(log *client.CoveredLog) {
 func (n *peerNews) confirmed() bool { return n.currentAt.After(n.began) }
 
 // settled reports whether further waiting is unlikely to bring more entries.
-func (n *peerNews) settled() bool { return n.now.IsZero() || n.now.Sub(n.heardAt) >= settleTime }
+func (n *peerNews) settled() bool {
+	return n.now.IsZero() || (!n.heardAt.IsZero() && n.now.Sub(n.heardAt) >= settleTime)
+}
 
 func (n *peerNews) missing(held logEnd) string {
-	switch {
-	case n.now.IsZero() || n.confirmed():
+	if n.confirmed() || !held.before(n.known) {
 		return ""
-	case held.before(n.known):
-		return fmt.Sprintf("It knows that %s has at least %d entries. ", n.known.log, n.known.size)
-	case n.heardAt.IsZero():
-		return "It has no news from the old home or from its other peers, which may have more. "
 	}
-	return ""
+	return fmt.Sprintf("It knows that %s has at least %d entries. ", n.known.log, n.known.size)
 }
 
 // caveat says what the issuer should check after a move whose end nobody has confirmed.
