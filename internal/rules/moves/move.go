@@ -54,7 +54,7 @@ func (s *Service) mayMove(ctx context.Context, a *act, m *protocol.Move, logged 
 		return doubtf("ask the new home for another issuer", "%s has taken part in another move", m.To)
 	case len(from.Moves()) >= issuers.MaxMoves:
 		return doubtf("", "the issuer has moved %d times, which is the maximum", issuers.MaxMoves)
-	case slices.ContainsFunc(from.KeyRevocations(m.KeyFingerprint), revokedEarlier):
+	case slices.ContainsFunc(from.KeyRevocations(m.KeyFingerprint), revokedEarlier), from.Anchors().Renounced(signed):
 		return doubtf(anchorHint, "the issuer has revoked the key %s", m.KeyFingerprint)
 	}
 	if err := s.checkLogSize(ctx, m, a.submitted); err != nil {

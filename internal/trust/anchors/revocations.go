@@ -70,7 +70,7 @@ func (r *Registry) revoked(issuer string, key *protocol.IssuerKey, notBefore tim
 }
 
 // RevokedBefore reports whether the issuer or its home had revoked a key of its record when a signature
-// was logged. The same millisecond counts as earlier, because a log may have accepted the signature first.
+// was logged. That includes the same millisecond, which a log could give to any later entry.
 func (s *Set) RevokedBefore(key *protocol.IssuerKey, logged time.Time) bool {
 	if key.RevokedAt.IsZero() {
 		return false
@@ -79,16 +79,16 @@ func (s *Set) RevokedBefore(key *protocol.IssuerKey, logged time.Time) bool {
 	if s != nil {
 		at = cmp.Or(s.facts.Revoked[key.Fingerprint].At, at)
 	}
-	return logged.UnixMilli() > at || s.Renounced(Signature{Key: key.Fingerprint, Logged: logged})
+	return logged.UnixMilli() >= at || s.Renounced(Signature{Key: key.Fingerprint, Logged: logged})
 }
 
-// Renounced reports whether the issuer itself had signed the revocation of a key before a signature was logged.
+// Renounced reports whether the issuer itself had signed the revocation of a key when a signature was logged.
 func (s *Set) Renounced(signature Signature) bool {
 	if s == nil {
 		return false
 	}
 	signed := s.facts.Revoked[signature.Key].Signed
-	return signed != 0 && signature.Logged.UnixMilli() > signed
+	return signed != 0 && signature.Logged.UnixMilli() >= signed
 }
 
 // ReadRevocations notes each revoked key of an issuer with the time at which the first record that says so
