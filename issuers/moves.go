@@ -99,6 +99,9 @@ func (l *ledger) revocations(ids []string) []*protocol.IssuerKeyRevocation {
 // Declared takes a move or a revocation of an issuer's key that the store holds, and ignores other
 // records. It must get them in the order of the store, and may get one more than once. It does no I/O.
 func (d *Directory) Declared(record protocol.Record) {
+	if signed, ok := record.(*protocol.IssuerKeyRevocation); ok {
+		d.options.Anchors.DateRevocation(signed)
+	}
 	switch record.(type) {
 	case *protocol.Move, *protocol.IssuerKeyRevocation:
 		if d.ledger.add(record) {

@@ -91,12 +91,13 @@ type Registry struct {
 	wake      view.Signal           // of unread and untimed
 	changes   atomic.Uint64
 
-	mu       sync.RWMutex
-	sets     map[string]*Set
-	ofHome   map[string]int
-	ofDomain map[string][]string        // the issuers whose keys each domain has published
-	checked  map[issuerDomain]time.Time // when each remembered domain last answered
-	inquired *simplelru.LRU[inquiryName, time.Time]
+	mu         sync.RWMutex
+	sets       map[string]*Set
+	ofHome     map[string]int
+	ofDomain   map[string][]string        // the issuers whose keys each domain has published
+	renouncing map[string]bool            // the issuers that have signed the revocation of a key
+	checked    map[issuerDomain]time.Time // when each remembered domain last answered
+	inquired   *simplelru.LRU[inquiryName, time.Time]
 }
 
 type issuerDomain struct{ issuer, domain string }
@@ -119,7 +120,7 @@ func New(o Options) (*Registry, error) {
 	r := &Registry{
 		o: o, inquiries: make(chan inquiry, maxInquiries), inquired: inquired, tables: view.NewTables(o.Store),
 		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
-		ofDomain: map[string][]string{},
+		ofDomain: map[string][]string{}, renouncing: map[string]bool{},
 	}
 	r.unsaved = r.tables.Add(view.Table{Space: stateSpace, Load: r.load, Encode: r.encode})
 	r.unread = view.NewPending[string](&r.wake)

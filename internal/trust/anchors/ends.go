@@ -78,10 +78,6 @@ func (r *Registry) evidenceArrived(record protocol.Record) {
 		if r.o.Times.Named(evidence.Observer) && r.o.Times.Named(evidence.Log.Domain) {
 			r.Reconsider()
 		}
-	case *protocol.IssuerKeyRevocation:
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.unread.Add(evidence.IssuerID)
 	}
 }
 

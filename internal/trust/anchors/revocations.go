@@ -123,10 +123,25 @@ func (r *Registry) ReadRevocations(ctx context.Context, issuer string) error {
 	return r.readSignedRevocations(ctx, issuer)
 }
 
+// DateRevocation has the registry read when a signed revocation of a key was logged. Call it for each one that
+// the store holds, and again when a further log names it. It does not wait.
+func (r *Registry) DateRevocation(signed *protocol.IssuerKeyRevocation) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.renouncing[signed.IssuerID] = true
+	r.unread.Add(signed.IssuerID)
+}
+
 // readSignedRevocations notes when the revocations were logged that an issuer has signed itself.
 func (r *Registry) readSignedRevocations(ctx context.Context, issuer string) error {
+	r.mu.RLock()
+	hasAny := r.renouncing[issuer]
+	r.mu.RUnlock()
+	if !hasAny {
+		return nil
+	}
 	held, err := r.o.Store.Declarations(ctx, protocol.KindIssuerKeyRevocation, issuer, 0, maxRecordsRead)
-	if err != nil || len(held) == 0 {
+	if err != nil {
 		return err
 	}
 	first := map[string]time.Time{}
