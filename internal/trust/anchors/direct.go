@@ -80,9 +80,25 @@ func (r *Registry) MoveDatedBy(ctx context.Context, m *protocol.Move) (string, e
 // logged. It is for a withdrawal that was accepted without the home, so neither the home's word nor a lack
 // of evidence voids it.
 func (s *Set) Voids(assertion, withdrawal Signature) bool {
-	if s.Renounced(withdrawal) {
-		return true
+	return s != nil && (s.Renounced(withdrawal) || s.established().ended(assertion, withdrawal))
+}
+
+// established returns the anchors in which a key does not end merely because the sightings of others do.
+func (s *Set) established() *Set {
+	if !slices.ContainsFunc(s.facts.Domains, func(p publisher) bool { return len(p.Heard) > 0 }) {
+		return s
 	}
+	f := s.facts.clone()
+	for _, p := range f.Domains {
+		for _, key := range p.Heard {
+			p.Keys[key] = 0 // Ended still applies
+		}
+	}
+	return newSet(f, s.declared)
+}
+
+// ended reports whether the domains that decide about an assertion had ended the key of its withdrawal.
+func (s *Set) ended(assertion, withdrawal Signature) bool {
 	vouches := func(domain string) bool {
 		keys := s.keyring(domain)
 		return keys.Vouched(withdrawal) && !keys.Barred(withdrawal)

@@ -174,6 +174,8 @@ func TestWhatVoidsAWithdrawalAtAnotherNode(t *testing.T) {
 		{name: "the thief's own assertion", facts: facts{Domains: published}, stolen: map[string]time.Time{"news.test": at(5)}},
 		{name: "an earlier removal", facts: facts{Domains: news(map[string]int64{"signer": day(15)})}, want: true},
 		{name: "a later removal", facts: facts{Domains: news(map[string]int64{"signer": day(21)})}},
+		{name: "the sightings of others stop", facts: facts{Domains: []publisher{{
+			Domain: "news.test", Keys: map[string]int64{"signer": day(15)}, Heard: []string{"signer"}}}}},
 		{name: "the home's report", facts: facts{
 			Domains: published, Revoked: map[string]revocation{"signer": {At: day(15), Compromised: day(15)}}}},
 		{name: "the issuer's signed revocation", want: true, facts: facts{
