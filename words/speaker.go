@@ -84,7 +84,7 @@ func speakerKey(a *client.Assertion) string {
 		return "speaker.unchecked"
 	case domainOf(a) == "":
 		return "speaker.none"
-	case position.Unanchored(a):
+	case position.Unanchored(a) && !a.KeyStolen: // a node may know of the theft without ever having seen the key
 		return "speaker.unanchored"
 	case position.Disowned(a):
 		return "speaker.disowned"
@@ -101,7 +101,8 @@ func (v voice) speaker(a *client.Assertion, form string) Sentence {
 // withdrawer returns who ended an assertion. That is the domain itself if it has withdrawn what a thief
 // signed. form is as for speaker.
 func (v voice) withdrawer(a *client.Assertion, form string) Sentence {
-	if speakerKey(a) == "speaker.disowned" && !a.RevocationKeyStolen {
+	unconfirmed := position.Unanchored(a) && a.RevocationAnchor == client.AnchorHome
+	if speakerKey(a) == "speaker.disowned" && !a.RevocationKeyStolen && !unconfirmed {
 		return Host(domainOf(a))
 	}
 	return v.speaker(a, form)
