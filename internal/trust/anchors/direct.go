@@ -80,7 +80,9 @@ func (r *Registry) MoveDatedBy(ctx context.Context, m *protocol.Move) (string, e
 // logged. It is for a withdrawal that was accepted without the home, so neither the home's word nor a lack
 // of evidence voids it.
 func (s *Set) Voids(assertion, withdrawal Signature) bool {
-	return s != nil && (s.Renounced(withdrawal) || s.established().ended(assertion, withdrawal))
+	// If it ties with the revocation of its key, the withdrawal came first, or it would not have been accepted.
+	justBefore := Signature{Key: withdrawal.Key, Logged: withdrawal.Logged.Add(-time.Millisecond)}
+	return s != nil && (s.Renounced(justBefore) || s.established().ended(assertion, withdrawal))
 }
 
 // established returns the anchors in which a key does not end merely because the sightings of others do.

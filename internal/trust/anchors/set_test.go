@@ -180,6 +180,8 @@ func TestWhatVoidsAWithdrawalAtAnotherNode(t *testing.T) {
 			Domains: published, Revoked: map[string]revocation{"signer": {At: day(15), Compromised: day(15)}}}},
 		{name: "the issuer's signed revocation", want: true, facts: facts{
 			Domains: published, Revoked: map[string]revocation{"signer": {At: day(15), Signed: day(15)}}}},
+		{name: "a signed revocation of the same time", facts: facts{
+			Domains: published, Revoked: map[string]revocation{"signer": {At: day(20), Signed: day(20)}}}},
 		{name: "the report of a later domain", facts: facts{Domains: withLater}, stolen: map[string]time.Time{"later.test": at(15)}},
 		{name: "a theft that a later domain ignores", facts: facts{Domains: withLater},
 			stolen: map[string]time.Time{"news.test": at(15)}, want: true},
