@@ -2,6 +2,7 @@ package assertions
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -27,6 +28,19 @@ func keyringOf(issuer *issuers.State, at *piece, signers ...string) *position.Ke
 		return nil
 	}
 	return issuer.Keyring(domain, signers...)
+}
+
+// endingKeyring returns the keys that count for an assertion's revocation. If the issuer had moved by then,
+// they are those of its later ID.
+func endingKeyring(issuer *issuers.State, at *piece) *position.Keyring {
+	if issuer != nil && issuer.Left() != nil && !at.disowned && at.ending.Logged.After(issuer.Left().Time) {
+		for i, move := range slices.Backward(issuer.Moves()) {
+			if at.ending.Logged.After(move.Time) {
+				return issuer.Lineage()[i+1].Keyring(move.Domain, at.ending.Key)
+			}
+		}
+	}
+	return keyringOf(issuer, at, at.ending.Key)
 }
 
 // reportedStolen reports whether an issuer's record says that others had a key when it signed.
@@ -67,7 +81,7 @@ func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerpr
 	v.Anchor, v.EndorsedBy = keys.Anchor(signed)
 	v.KeyStolen = keys.Stolen(signed) || keys.Stolen(position.Signature{Key: signed.Key, Logged: at.believed()})
 	if ending := at.ending; ending != nil {
-		keys = keyringOf(issuer, at, ending.Key)
+		keys = endingKeyring(issuer, at)
 		v.RevocationKeyStolen = keys.Barred(*ending) || reportedStolen(issuer, *ending)
 		if !at.active {
 			v.RevocationAnchor, _ = keys.Anchor(*ending)

@@ -30,7 +30,7 @@ var stories = []namedStory{
 	},
 	{
 		"AMoveThatPeersMissedOutlastsItsKey",
-		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b",
+		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b; heal; wait 70s; revoke herald b",
 	},
 	{
 		"ACutOffNodeAcceptsAnOldWithdrawal",
