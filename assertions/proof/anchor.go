@@ -55,8 +55,8 @@ func (c *check) leaveAnchorsOpen() {
 	switch v := &c.verified; {
 	case v.Decided != nil:
 	case v.Reported != nil:
-		c.open("that the revocation does not count: the node found that the issuer's domain vouches for the " +
-			"assertion's key, and not for the revocation's")
+		c.open("that the revocation does not count: the node found that the issuer's domain did not vouch for its " +
+			"key when it was logged")
 	case v.Revocation != nil && v.Revocation.KeyFingerprint != v.Assertion.KeyFingerprint:
 		c.open("that the issuer itself revoked it: a home can list any key, so ask a node other than %s whether "+
 			"the issuer's domain vouches for the revocation's key", v.Issuer.Home)
@@ -192,13 +192,14 @@ func (c *check) statementBy(d *dossier) *statement {
 		s.held.domain = v.Issuer.Domain
 		s.held.certain = v.Issuer.Domain == "" || !v.Issuer.VerifiedAt.After(v.Logged.At)
 	}
-	r := revocation{v.Reported, v.ReportedAt.At}
+	r := revocation{Revocation: v.Reported, logged: v.ReportedAt.At}
 	if v.Revocation != nil {
-		r = revocation{v.Revocation, v.Revoked.At}
+		r = revocation{Revocation: v.Revocation, logged: v.Revoked.At}
 	}
 	if ending := cmp.Or(c.bundle.revocation, c.bundle.reported); ending != nil {
 		if direct, err := protocol.ParseDirectRevocation([]byte(ending.record)); err == nil {
 			r.logged = d.loggedAt(direct)
+			r.direct = true
 		}
 	}
 	if r.Revocation != nil && d.signed(r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature()) {

@@ -258,7 +258,7 @@ func (q *inquiry) revocationsOf(a *protocol.Assertion, d *dossier) (found []revo
 			r = &direct.Revocation
 		}
 		if r != nil && r.AssertionID == id && d.signed(r.IssuerID, r.KeyFingerprint, r.Signed, r.Signature()) {
-			found = append(found, revocation{r, d.loggedAt(record)})
+			found = append(found, revocation{r, d.loggedAt(record), record.Kind() == protocol.KindDirectRevocation})
 		}
 	}
 	return found

@@ -43,7 +43,9 @@ func (c *check) standing() error {
 	s := &statement{Assertion: v.Assertion, by: q.relyOn(v.Issuer.ID, ""), afterMove: v.AfterMove}
 	if s.by.signed(v.Issuer.ID, s.KeyFingerprint, s.Signed, s.Signature()) {
 		s.revocations = q.revocationsOf(v.Assertion, s.by)
-		s.finding.Withdrawn = len(s.timelyRevocations()) > 0
+		s.finding.Withdrawn = slices.ContainsFunc(s.timelyRevocations(), func(r revocation) bool {
+			return !r.direct || !s.by.keyring.Barred(r.signature()) // a node need not show a thief's direct revocation
+		})
 		if hidden := s.hiddenBy(shown); hidden != "" {
 			return fault(protocol.InvalidSchema, contradiction, hidden)
 		}

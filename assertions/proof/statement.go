@@ -32,6 +32,7 @@ type statement struct {
 type revocation struct {
 	*protocol.Revocation
 	logged time.Time
+	direct bool // another node may have logged it earlier
 }
 
 // signature returns the assertion's signature. A home logs nothing that is dated more than a few minutes
@@ -81,6 +82,12 @@ func (s *statement) timelyRevocations() []revocation {
 		foreign := r.KeyFingerprint != s.KeyFingerprint && !s.by.keyring.Vouched(r.signature())
 		return !r.timely(s.by) || foreign && s.by.disowned(s.KeyFingerprint)
 	})
+}
+
+// mayHaveEnded reports whether a direct revocation would count if another node logged it when it was signed.
+func (s *statement) mayHaveEnded(r revocation) bool {
+	r.logged = r.Time
+	return r.direct && r.timely(s.by) && s.by.keyring.MayEnd(s.signature(), r.signature())
 }
 
 // withdrawal returns the revocation that ends a statement whose finding says that it is withdrawn.
@@ -196,6 +203,8 @@ func (s *statement) answer() client.Assertion {
 		a.Revocation, a.RevocationReason = ending(r.Revocation), r.Reason
 		a.RevocationAnchor, _ = s.by.keyring.Anchor(signature)
 		a.RevocationKeyStolen = s.by.keyring.Stolen(signature) || position.Compromised(since, signature.Logged)
+	case slices.ContainsFunc(s.revocations, s.mayHaveEnded):
+		a.RevocationUndecided = true
 	case len(s.revocations) > 0:
 		r := s.revocations[0]
 		a.ReportedRevocation = &client.ReportedRevocation{
