@@ -13,7 +13,7 @@ import (
 // the first revocation is the answer, and no second one is written. If a successor is active, the
 // revocation is refused, since the issuer would believe that nothing is active any more. A revocation
 // by an unanchored key is logged, but leaves an anchored assertion active; each key can sign one.
-// Errors are those of Create.
+// A present key can also repeat a direct revocation whose key has ended. Errors are those of Create.
 func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte, in Signed) (*Written, error) {
 	payload, err := readRevocation(id, in, protocol.ActionRevoke)
 	if err != nil {
@@ -35,7 +35,11 @@ func (s *Service) Revoke(ctx context.Context, caller hosted.Caller, id [32]byte,
 	if state, err = s.held(ctx, id); err != nil {
 		return nil, err
 	}
-	if state.Revocation != nil {
+	confirms, err := s.confirms(ctx, state, revocation)
+	if err != nil {
+		return nil, err
+	}
+	if state.Revocation != nil && !confirms {
 		return s.revokedBefore(ctx, state, revocation)
 	}
 	if earlier := state.RevocationBy(revocation.KeyFingerprint); earlier != nil && string(state.Issuer) == issuer.ID {

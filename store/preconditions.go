@@ -14,8 +14,9 @@ type Rule uint8
 
 // CheckPreconditions lets a home append a record only if no other record came before it: an
 // assertion only if its issuer has no other active one of the type about the artifact, and no other
-// successor of what it supersedes; a revocation only of an active assertion; an edit only with the
-// next sequence number. An assertion that the same call revokes is not active any more. A record
+// successor of what it supersedes; a revocation only of an active assertion, unless another key
+// repeats a direct one; an edit only with the next
+// sequence number. An assertion that the same call revokes is not active any more. A record
 // that is held already is a duplicate, and conflicts with nothing. Revocations and edits need an
 // assertion that is held: else ErrNotFound.
 const CheckPreconditions Rule = 1
@@ -118,7 +119,7 @@ func (c *checkedRecords) check(ctx context.Context, i *item) error {
 		c.edited[target] = true
 		return nil
 	}
-	if held.Revocation != nil && held.Revocation.RecordHash != i.record.RecordHash || c.revoked[target] {
+	if first := held.Revocation; c.revoked[target] || (first != nil && !first.allows(i)) {
 		return fmt.Errorf("%w: %s is already revoked", ErrConflict, protocol.AssertionID(target))
 	}
 	if r, ok := i.parsed.(*protocol.Revocation); ok {
@@ -128,6 +129,22 @@ func (c *checkedRecords) check(ctx context.Context, i *item) error {
 	}
 	c.revoked[target] = true
 	return nil
+}
+
+// allows reports whether a further revocation may be appended after the one that counts: the same record, or
+// another key's repetition of a direct revocation, which some nodes may be unable to date.
+func (r *RevocationState) allows(further *item) bool {
+	var again *protocol.Revocation
+	switch of := further.parsed.(type) {
+	case *protocol.Revocation:
+		again = of
+	case *protocol.DirectRevocation:
+		again = &of.Revocation
+	default:
+		return false
+	}
+	repeats := r.Direct && again.Action == protocol.ActionRevoke && again.KeyFingerprint != string(r.KeyFingerprint)
+	return repeats || r.RecordHash == further.record.RecordHash
 }
 
 func (c *checkedRecords) assertion(ctx context.Context, i *item, p *protocol.AssertionPayload) error {
