@@ -107,7 +107,7 @@ func (v voice) statement(a *client.Assertion, node string) Statement {
 	if anchor := a.RevocationAnchor; anchor != "" {
 		s.Facts = append(s.Facts, Fact{v.text("fact.ending"), v.text("signed."+anchorKey(anchor), a.Issuer.Home)})
 	}
-	if reported := a.ReportedRevocation; reported != nil {
+	if reported := a.ReportedRevocation; reported != nil && !a.RevocationKeyStolen { // a thief gets no say
 		s.Facts = append(s.Facts, Fact{v.text("fact.reported"), reported.Reason})
 	}
 	if a.Type == protocol.TransformedBy {

@@ -57,11 +57,19 @@ func voidAWithdrawal(t *testing.T, homeIsAway bool) {
 	}.Sign(m.key.PrivateKey)
 	w.declare(oldHome, notice, err)
 	cursor = m.awaitDenial(denial, true, cursor)
-	if v := m.proved(denial); v.Revocation != nil || v.Reported == nil {
-		t.Errorf("the proof has the revocation %v and reports %v, want only a reported one", v.Revocation, v.Reported)
+	// Released verifiers accept only the home's form of a reported revocation.
+	if v := m.proved(denial); v.Revocation != nil || (v.Reported == nil) != homeIsAway {
+		t.Errorf("the proof has the revocation %v and reports %v, want only one that the home has repeated", v.Revocation, v.Reported)
 	}
-	if _, err := m.verifyOffline(denial, strings.NewReplacer("a slip", "a fake").Replace); err == nil {
-		t.Error("a changed reported revocation verifies, want a rejection")
+	reader := desk{w, t.TempDir()}
+	if out, err := reader.run(bystander, "proof", denial, "--out", "proof.html"); err != nil {
+		t.Fatalf("mir proof = %v, want a saved proof:\n%s", err, out)
+	}
+	if out, err := reader.run(bystander, "assertion", "verify", "proof.html"); err != nil || !strings.Contains(out, "still stands") {
+		t.Errorf("mir assertion verify = %v, want it to say that the statement still stands:\n%s", err, out)
+	}
+	if page := m.page("/a/" + denial); strings.Contains(page, "a slip") || !strings.Contains(page, "still stands") {
+		t.Errorf("want the void withdrawal on the page, without the thief's reason:\n%s", page)
 	}
 	alerts, err := m.Client(oldHome).IssuerAlerts(t.Context(), m.old.id, "")
 	m.Must(err)
