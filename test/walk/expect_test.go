@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -17,6 +18,7 @@ var expectVerbs = []verb{
 	{usage: "expect-alert ISSUER HOME TYPE", play: atHome(expectAlert)},
 	{usage: "expect-withdrawal-or-doubt ISSUER NODE FILE", play: asIssuer(expectWithdrawalOrDoubt)},
 	{usage: "expect-mention NODE FILE TEXT", play: asOperator(expectMention)},
+	{usage: "expect-proof NODE FILE RESULT", play: asOperator(expectProof)},
 	{usage: "expect-quarantine ISSUER NODE", play: asIssuer(expectQuarantine)},
 }
 
@@ -83,6 +85,19 @@ func expectQuarantine(p *person, m *member, _ []string) error {
 	waits := func(peer client.Peer) bool { return peer.Domain == namedForger && peer.Quarantined > 0 }
 	if !slices.ContainsFunc(status.Peers, waits) {
 		return fmt.Errorf("no record of %s is in quarantine, want the withdrawal there", namedForger)
+	}
+	return nil
+}
+
+// expectProof requires that a proved look-up finds a statement "withdrawn", or leaves that "undecided".
+func expectProof(m *member, args []string) error {
+	want, proved := "may have been withdrawn", args[1] == "withdrawn"
+	if proved {
+		want = "withdrew its statement"
+	}
+	output, err := m.mir(m.world.dir, "lookup %s --prove --network development --node %s", hashOf(args[0]), m.url)
+	if got := fmt.Sprint(output, err); !strings.Contains(got, want) || (err == nil) != proved {
+		return fmt.Errorf("want %q and a proof: %v, got %s", want, proved, got)
 	}
 	return nil
 }

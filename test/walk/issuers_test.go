@@ -24,6 +24,7 @@ var issuerVerbs = []verb{
 	{usage: "edit ISSUER HOME", play: atHome(editTitle), weight: 1},
 	{usage: "rename ISSUER HOME", play: atHome(rename), weight: 1},
 	{usage: "move ISSUER NODE", play: asIssuer(move), weight: 2, then: "drop-old-record"},
+	{usage: "revoke-again ISSUER HOME", play: atHome(revokeAgain)},
 	{usage: "force-move ISSUER NODE", play: asIssuer(forceMove)},
 	{usage: "drop-old-record ISSUER HOME", play: atHome(dropOldRecord)},
 	{usage: "change-domain ISSUER HOME", play: atHome(changeDomain), weight: 1},

@@ -68,7 +68,15 @@ func (w *world) findLimits() {
 			w.findClaimLimits(c)
 		}
 	}
+	for _, s := range w.statements {
+		if s.forged && !w.quorumSaw(s.domain, s.key, time.Now()) { // no successor vouches for a thief's statement
+			w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
+		}
+	}
 	for _, p := range w.people {
+		if p.noticeKey != nil {
+			p.findNoticeLimits()
+		}
 		if p.firstKey != nil {
 			p.findIssuerLimits()
 		}
@@ -77,14 +85,33 @@ func (w *world) findLimits() {
 }
 
 func (w *world) findClaimLimits(c *claim) {
-	published := slices.ContainsFunc(w.domains[c.domain].Keys, func(k testnet.Key) bool { return k.Public == c.key.public })
 	switch {
 	case w.quorumSaw(c.domain, c.key, c.made.Add(protocol.ClockSkew)):
-	case published || w.quorumSaw(c.domain, c.key, time.Now()):
+	case w.canBeFound(c.domain, c.key):
 		w.limits = append(w.limits, limit{question: c.question(), suffix: ".predatesKey"})
 	default: // the claim stays in quarantine wherever its key was not seen
 		c.unsure = true
 		w.limits = append(w.limits, limit{question: c.question()}, limit{question: c.listQuestion()})
+	}
+}
+
+// canBeFound reports whether a domain publishes a key, or a quorum has seen it do so.
+func (w *world) canBeFound(domain string, k *key) bool {
+	published := slices.ContainsFunc(w.domains[domain].Keys, func(listed testnet.Key) bool { return listed.Public == k.public })
+	return published || w.quorumSaw(domain, k, time.Now())
+}
+
+// findNoticeLimits allows for a shop's notice of theft that stays in quarantine wherever its key was not seen.
+func (p *person) findNoticeLimits() {
+	if p.canBeFound(p.domain, p.noticeKey) {
+		return
+	}
+	for _, c := range p.claims {
+		if c.domain == p.domain {
+			c.unsure = c.unsure || c.forged
+			p.limits = append(p.limits,
+				limit{question: c.question(), suffix: ".compromisedSince"}, limit{question: c.question(), suffix: ".loggedAfterEnd"})
+		}
 	}
 }
 
@@ -122,4 +149,14 @@ func (w *world) quorumSaw(domain string, k *key, by time.Time) bool {
 		}
 	}
 	return len(observers) >= 2
+}
+
+// quorumHasLog reports whether both other founders have all of a node's log. Otherwise its last entries are
+// lost if it closes, as "When a node is gone" in docs/reference/federation.md says.
+func (m *member) quorumHasLog() bool {
+	own, err := m.logSizes()
+	return err == nil && !slices.ContainsFunc(founders, func(name string) bool {
+		held, err := m.member(name).logSizes()
+		return err != nil || held[m.domain] < own[m.domain]
+	})
 }

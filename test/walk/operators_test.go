@@ -192,6 +192,9 @@ func closeNode(m *member, _ []string) error {
 		return err
 	}
 	time.Sleep(30 * time.Second)
+	if !m.quorumHasLog() {
+		return errNotCopied
+	}
 	m.stop()
 	m.closed = true
 	m.change(m.domain, func(d *testnet.Domain) { d.Keys = nil })

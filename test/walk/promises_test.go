@@ -28,6 +28,8 @@ type claim struct {
 type statement struct {
 	id, label, file, issuer string
 	by                      *person
+	domain                  string
+	key                     *key // only its fingerprint
 
 	withdrawn bool // or superseded
 	forged    bool // its key was stolen or had ended

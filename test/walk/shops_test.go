@@ -171,6 +171,7 @@ func sufferTheft(p *person, m *member, args []string) error {
 		p.link(m, old, next), p.revokeDomainKey(m, old), p.everywhere(p.publish, next), p.everywhere(p.remove, old),
 	}
 	p.thefts = append(p.thefts, fmt.Sprintf("--stolen %s --since %s", old.file, timestamp(since)))
+	p.noticeKey = next
 	for _, theft := range p.thefts { // the runbook says to repeat earlier notices
 		runbook = append(runbook, p.command("key compromised %s %s --key %s --node %s", p.domain, theft, next.file, m.url))
 	}

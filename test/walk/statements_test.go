@@ -29,13 +29,17 @@ func (p *person) sign(file, format string, args ...any) (*statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	var written struct{ Assertion struct{ ID string } }
+	var written struct {
+		Assertion struct{ ID, KeyFingerprint string }
+	}
 	p.must(json.Unmarshal([]byte(output), &written))
 	id := cmp.Or(written.Assertion.ID, assertionID.FindString(output))
 	if slices.ContainsFunc(p.statements, func(s *statement) bool { return s.id == id }) {
 		return nil, errPointless
 	}
 	s := &statement{id: id, file: file, by: p, issuer: p.id, label: p.unique(file + "#%d")}
+	s.domain = p.domain
+	s.key = &key{fingerprint: written.Assertion.KeyFingerprint}
 	p.logf("  %s is %s", s.label, s.id)
 	p.statements = append(p.statements, s)
 	return s, nil
@@ -97,4 +101,14 @@ func editTitle(p *person, _ *member, _ []string) error {
 		return errPointless
 	}
 	return p.command("assertion edit %s --display-name %s", s.id, p.unique("title%d"))()
+}
+
+// revokeAgain repeats the issuer's latest withdrawal at its home, with its present key.
+func revokeAgain(p *person, _ *member, _ []string) error {
+	for _, s := range slices.Backward(p.statements) {
+		if s.by == p && s.withdrawn {
+			return p.command("assertion revoke %s --key %s", s.id, p.key.file)()
+		}
+	}
+	return errPointless
 }

@@ -26,7 +26,7 @@ var stories = []namedStory{
 	// Records that arrive after their key has ended.
 	{
 		"AWithdrawalAtACutOffNodeOutlastsItsKey",
-		"assert herald a f1; isolate b; revoke-at herald b; replace-key herald a",
+		"assert herald a f1; isolate b; revoke-at herald b; replace-key herald a; heal; wait 70s; expect-proof c f1 undecided; assert herald a f2; isolate b; revoke-at herald b; replace-key herald a; heal; wait 70s; revoke-again herald a; wait 70s; expect-proof c f2 withdrawn",
 	},
 	{
 		"AMoveThatPeersMissedOutlastsItsKey",
