@@ -85,8 +85,7 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 				return err
 			}
 			s.continueAs(present)
-			// The key that signed the move may have left DNS, and is the start of the old ID's chain of keys.
-			if m := p.moves[i]; alone.anchors == nil && p.alone[i+1].Keyring(m.Domain).Replaced(m.KeyFingerprint) {
+			if m := p.moves[i]; alone.anchors == nil && p.needsOwnAnchors(i) {
 				until := m.Time.Add(protocol.AssertionSkew)
 				d.options.Anchors.Witnessed(m.IssuerID, s.Record.Home, m.Domain, m.KeyFingerprint, until)
 			}
@@ -125,6 +124,15 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 		s.encode()
 	}
 	return nil
+}
+
+// needsOwnAnchors reports whether the present ID's anchors cannot stand in for those of the ID i, because the
+// key or the domain of its move has been replaced. That key is then the start of the old ID's chain of keys.
+func (p *party) needsOwnAnchors(i int) bool {
+	m, present := p.moves[i], p.alone[len(p.alone)-1]
+	otherDomain := present.Domain != "" && present.Domain != m.Domain
+	return p.alone[i+1].Keyring(m.Domain).Replaced(m.KeyFingerprint) ||
+		(otherDomain && !present.VouchedFor(m.KeyFingerprint, m.Domain, m.Time))
 }
 
 // recordAt returns the record that an ID had when the issuer left it.

@@ -124,6 +124,7 @@ func (p *person) findIssuerLimits() {
 	if len(p.owned) > 1 && time.Now().Before(secondDay) { // nodes log a sighting only after its first day
 		limits = append(limits,
 			limit{suffix: ".inheritedSince", onlyNewcomers: true},
+			limit{suffix: ".domainWhenLogged.change", onlyNewcomers: true},
 			limit{suffix: ".domainWhenLogged.movedTo", onlyNewcomers: true})
 	}
 	for _, question := range p.questions() {

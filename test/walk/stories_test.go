@@ -96,7 +96,7 @@ var stories = []namedStory{
 	// Lagging homes, skipped logs, clocks and resolvers.
 	{
 		"AMoveToALaggingHomeLosesNothing",
-		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b",
+		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b; heal; drop-old-record herald b; change-domain herald b; move herald c",
 	},
 	{
 		"ASkippedLogSpoilsNoProof",
