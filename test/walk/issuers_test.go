@@ -148,7 +148,7 @@ func (p *person) migrate(m *member, flags string) error {
 	migrate := func() error {
 		line := fmt.Sprintf("issuer migrate --to %s --node %s --api-key-file %s %s", id, m.url, apiKey, flags)
 		output, err := p.run("%s", line)
-		if p.addRecords(p.domain, protocol.VerifyLabel, output) {
+		if p.replaceLostKey(err, m, id, apiKey) || p.addRecords(p.domain, protocol.VerifyLabel, output) {
 			time.Sleep(10 * time.Second)
 			_, err = p.run("%s", line)
 		}
