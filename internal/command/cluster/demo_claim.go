@@ -69,6 +69,9 @@ func (d *demo) publishKey(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if err := d.dropEarlierLookUp(ctx); err != nil {
+			return err
+		}
 	}
 	report, err := d.discoverer.Refresh(ctx, demoDomain)
 	if err != nil {
@@ -94,6 +97,26 @@ func (d *demo) publishKey(ctx context.Context) error {
 			report.WellKnown.Where)
 	}
 	return nil
+}
+
+// dropEarlierLookUp has the node forget a look-up that began before the key was published. A node with data from
+// an earlier run asks the domain as it starts, and may then find the key in only one channel.
+func (d *demo) dropEarlierLookUp(ctx context.Context) error {
+	known, err := d.at(d.node).DomainKeys(ctx, demoDomain, "") // this waits for a look-up that is under way
+	if err != nil || known.Agreement == string(discovery.Agree) {
+		return err
+	}
+	operator, err := client.New(d.node.Operator, client.Options{HTTP: d.api})
+	if err != nil {
+		return err
+	}
+	answer, err := operator.Do(ctx, client.Request{
+		Method: http.MethodPost, Path: "/admin/domains/" + demoDomain + "/forget", Body: []byte("{}"),
+	})
+	if err != nil {
+		return err
+	}
+	return answer.Err()
 }
 
 func (d *demo) signClaim(context.Context) error {
