@@ -158,6 +158,8 @@ func (f *Federation) judge(ctx context.Context) {
 			follow(s.Origin, client.SourceOpen, failure)
 		}
 	}
+	answers := func(s peers.Status) bool { return failureOf(&s) == "" }
+	f.isolated.Store(len(statusOfPeers) > 0 && !slices.ContainsFunc(statusOfPeers, answers))
 	for _, relayed := range f.registry.Relayed() {
 		change(relayed.Origin.String(), func(l *coverage.Log) {
 			l.Source = client.SourceRelayed

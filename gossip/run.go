@@ -139,7 +139,16 @@ func (f *Federation) keepExchange(ctx context.Context) {
 // keepRetrying verifies quarantined records again, and keepMissing looks for missing bodies. They
 // are separate, since one waits for the records' domains and the other for peers.
 func (f *Federation) keepRetrying(ctx context.Context) { f.keepLooking(ctx, f.mirror.Retry) }
-func (f *Federation) keepMissing(ctx context.Context)  { f.keepLooking(ctx, f.mirror.RetryMissing) }
+func (f *Federation) keepMissing(ctx context.Context)  { f.keepLooking(ctx, f.retryMissing) }
+
+// retryMissing asks for missing bodies, unless no peer answers. The node's own outage would otherwise use up
+// their attempts, and make it wait for up to a day after the repair.
+func (f *Federation) retryMissing(ctx context.Context) (done int, next time.Time, _ error) {
+	if f.isolated.Load() {
+		return 0, f.o.Now().Add(judgeEvery), nil
+	}
+	return f.mirror.RetryMissing(ctx)
+}
 
 func (f *Federation) keepLooking(ctx context.Context, look func(context.Context) (int, time.Time, error)) {
 	wait := retryMin

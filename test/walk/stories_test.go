@@ -38,7 +38,7 @@ var stories = []namedStory{
 	},
 	{
 		"ALiftedBlockAcceptsAnOldWithdrawal",
-		"block c herald; assert herald a f1; wait 20s; revoke herald a; replace-key herald a; night 25h; night 25h",
+		"block c herald; assert herald a f1; wait 20s; revoke herald a; replace-key herald a; night 25h; isolate c; wait 20s; unblock c herald; wait 4m; night 25h; night 25h",
 	},
 	{
 		"AStoppedMirrorAcceptsWithdrawalsByKeysThatEndedLater",
