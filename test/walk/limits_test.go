@@ -69,7 +69,8 @@ func (w *world) findLimits() {
 		}
 	}
 	for _, s := range w.statements {
-		if s.forged && !w.quorumSaw(s.domain, s.key, time.Now()) { // no successor vouches for a thief's statement
+		// No successor vouches for a thief's statement, and a slow clock dates the key's removal before it.
+		if s.forged && (w.skewed || !w.quorumSaw(s.domain, s.key, time.Now())) {
 			w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 		}
 	}
