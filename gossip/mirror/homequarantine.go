@@ -132,6 +132,9 @@ func (m *Mirror) retryBlocked(ctx context.Context, want string) error {
 				waiting = append(waiting, q)
 			}
 		}
+		if want == "" { // no record has arrived, so these may well fail again
+			m.checkResolverFor(ctx, declared)
+		}
 		for _, list := range [][]store.QuarantinedRecord{waiting, declared} {
 			if len(list) == 0 {
 				continue

@@ -45,9 +45,7 @@ func (m *Mirror) Retry(ctx context.Context) (done int, next time.Time, err error
 	if err != nil {
 		return 0, now.Add(retryEvery), storeFailure("reading the quarantine", err)
 	}
-	if slices.ContainsFunc(waiting, m.mayWaitLong) {
-		m.resolver.refresh(ctx, now)
-	}
+	m.checkResolverFor(ctx, waiting)
 	logs := make(map[string][]store.QuarantinedRecord)
 	for _, one := range waiting {
 		logs[one.Origin] = append(logs[one.Origin], one)

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -50,9 +51,12 @@ func (m *Mirror) nextAttempt(attempts int, unanswered bool) time.Time {
 	return now.Add(wait)
 }
 
-// mayWaitLong reports whether another failure could postpone a record by more than outageWait.
-func (m *Mirror) mayWaitLong(q store.QuarantinedRecord) bool {
-	return m.quarantineWait(q.Attempts+1, false) > outageWait
+// checkResolverFor checks the resolver if another failure could postpone one of some records by more than outageWait.
+func (m *Mirror) checkResolverFor(ctx context.Context, waiting []store.QuarantinedRecord) {
+	mayWaitLong := func(q store.QuarantinedRecord) bool { return m.quarantineWait(q.Attempts+1, false) > outageWait }
+	if slices.ContainsFunc(waiting, mayWaitLong) {
+		m.resolver.refresh(ctx, m.now())
+	}
 }
 
 // quarantineWait returns how long a quarantined record waits after so many attempts.
