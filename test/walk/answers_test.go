@@ -30,9 +30,10 @@ func hashOf(file string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(
 
 func headline(found *client.Lookup) string { return words.Read(found, "").Headline.String() }
 
-func (c *claim) question() string     { return "claim " + c.label }
-func (c *claim) listQuestion() string { return "list " + c.domain }
-func (s *statement) question() string { return "statement " + s.label }
+func (c *claim) question() string         { return "claim " + c.label }
+func (c *claim) listQuestion() string     { return "list " + c.domain }
+func (s *statement) question() string     { return "statement " + s.label }
+func (s *statement) fileQuestion() string { return "file " + s.file }
 
 func (p *person) questionAboutID(i int) string { return fmt.Sprintf("issuer %s#%d", p.name, i+1) }
 
@@ -62,7 +63,7 @@ func (m *member) answers() answers {
 	for _, s := range m.statements {
 		all[s.question()] = m.ask("/assertions/" + s.id)
 		if found, err := m.public.LookUp(m.t.Context(), hashOf(s.file), ""); err == nil {
-			all["file "+s.file] = answer{"headline": headline(found)}
+			all[s.fileQuestion()] = answer{"headline": headline(found)}
 		}
 	}
 	for _, name := range sorted(m.people) {

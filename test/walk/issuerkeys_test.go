@@ -89,12 +89,19 @@ func stealKey(w *world, args []string) error {
 // then follows "If a key is stolen" in docs/guides/anchor-a-key.md, so neither may count in the end.
 func loseDevice(p *person, m *member, _ []string) error {
 	p.steal()
-	if s, err := p.assert(p.unique("forged%d"), p.key); err == nil {
-		s.forged = true
+	forged, err := p.assert(p.unique("forged%d"), p.key)
+	if err == nil {
+		forged.forged = true
 	}
-	p.withdraw(p.lastActive(), m, p.key) // the thief may fail
+	victim := p.lastActive()
+	p.withdraw(victim, m, p.key) // the thief may fail
 	since := timestamp(p.noticeTheft())
 	old, next := p.changeKey()
+	for _, s := range []*statement{forged, victim} {
+		if s != nil {
+			s.noticeKeys = append(s.noticeKeys, next)
+		}
+	}
 	runbook := []chore{
 		p.command("issuer key new --key %s", next.file),
 		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire,

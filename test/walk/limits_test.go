@@ -64,15 +64,17 @@ func (m *member) mayDiffer(question, path string) bool {
 // docs/reference/federation.md says what nodes answer then.
 func (w *world) findLimits() {
 	for _, c := range w.claims {
+		if c.key == nil { // a home has signed it
+			if fingerprint := w.member("b").askAboutClaim(c)[".claim.keyFingerprint"]; fingerprint != "" {
+				c.key = &key{fingerprint: fingerprint}
+			}
+		}
 		if c.key != nil {
 			w.findClaimLimits(c)
 		}
 	}
 	for _, s := range w.statements {
-		// No successor vouches for a thief's statement, and a slow clock dates the key's removal before it.
-		if s.forged && (w.skewed || !w.quorumSaw(s.domain, s.key, time.Now())) {
-			w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
-		}
+		w.findStatementLimits(s)
 	}
 	for _, p := range w.people {
 		if p.noticeKey != nil {
@@ -93,6 +95,18 @@ func (w *world) findClaimLimits(c *claim) {
 	default: // the claim stays in quarantine wherever its key was not seen
 		c.unsure = true
 		w.limits = append(w.limits, limit{question: c.question()}, limit{question: c.listQuestion()})
+	}
+}
+
+func (w *world) findStatementLimits(s *statement) {
+	// No successor vouches for a thief's statement, and a slow clock dates the key's removal before it.
+	if s.forged && (w.skewed || !w.quorumSaw(s.domain, s.key, time.Now())) {
+		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
+	}
+	// A notice stays in quarantine wherever its key was not seen.
+	if slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) }) {
+		s.unsure = true
+		w.limits = append(w.limits, limit{question: s.question()}, limit{question: s.fileQuestion()})
 	}
 }
 

@@ -29,7 +29,8 @@ type statement struct {
 	id, label, file, issuer string
 	by                      *person
 	domain                  string
-	key                     *key // only its fingerprint
+	key                     *key   // only its fingerprint
+	noticeKeys              []*key // those that have declared the thefts in which it was signed or withdrawn
 
 	withdrawn bool // or superseded
 	forged    bool // its key was stolen or had ended

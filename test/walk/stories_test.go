@@ -112,6 +112,6 @@ var stories = []namedStory{
 	},
 	{
 		"ARepairedResolverEndsTheQuarantine",
-		"resolver-down c; wait 70s; assert herald a f1; wait 4m; night 25h; night 25h; night 54h",
+		"assert post a f2; night 25h; resolver-down b; wait 4m; wait 70s; replace-key post a; assert herald a f1; wait 4m; night 25h; night 25h; night 54h",
 	},
 }
