@@ -102,6 +102,9 @@ func (d *demo) publishKey(ctx context.Context) error {
 // dropEarlierLookUp has the node forget a look-up that began before the key was published. A node with data from
 // an earlier run asks the domain as it starts, and may then find the key in only one channel.
 func (d *demo) dropEarlierLookUp(ctx context.Context) error {
+	if !d.hadKey {
+		return nil
+	}
 	known, err := d.at(d.node).DomainKeys(ctx, demoDomain, "") // this waits for a look-up that is under way
 	if err != nil || known.Agreement == string(discovery.Agree) {
 		return err
