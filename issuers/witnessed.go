@@ -24,6 +24,10 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 		}
 		left--
 		lasts := i == len(periods)-1 && d.isConfirmed(record.ID)
+		held := p.attested.until
+		if move := d.Left([]byte(record.ID)); move != nil && move.Domain == p.domain {
+			held = later(held, move.Time) // observers log nothing between a sighting's first day and its end
+		}
 		for k := range record.Keys {
 			fingerprint := record.Keys[k].Fingerprint
 			since, until, err := d.options.Attestations.Published(ctx, p.domain, fingerprint)
@@ -31,7 +35,7 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 				return err
 			}
 			// A key that the domain published only under another owner says nothing about this issuer.
-			if until.After(p.attested.since.Add(-sinceTolerance)) && (lasts || since.Before(p.attested.until)) {
+			if until.After(p.attested.since.Add(-sinceTolerance)) && (lasts || since.Before(held)) {
 				if p.domain != record.Domain {
 					if until, err = d.formerKeyEnd(ctx, p, fingerprint, until); err != nil {
 						return err
