@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/internal/testkit/testnet"
@@ -113,7 +112,7 @@ func (p *person) addRecords(domain, label, output string) (added bool) {
 	for _, match := range textRecord.FindAllStringSubmatch(output, -1) {
 		name := match[textRecord.SubexpIndex("name")]
 		value := match[textRecord.SubexpIndex("value")]
-		if strings.HasPrefix(name, label) && !slices.Contains(p.domains[domain].Texts[name], value) {
+		if name == label+domain && !slices.Contains(p.domains[domain].Texts[name], value) {
 			added = true
 			p.change(domain, func(d *testnet.Domain) { d.Texts[name] = append(slices.Clip(d.Texts[name]), value) })
 		}
@@ -232,7 +231,7 @@ func (p *person) startEvents() error {
 	if err != nil {
 		return err
 	}
-	p.addRecords(p.domain, "_mir-key", output)
+	p.addRecords(p.domain, "_mir-key.", output)
 	p.must(os.RemoveAll(p.dir + "/server.key"))
 	_, err = p.run("issuer api-key new --label server --scope events --out server.key")
 	p.hasEvents = err == nil
