@@ -15,8 +15,8 @@ var stories = []namedStory{
 		"assert herald a f1; steal herald; move herald b; lose-device herald b",
 	},
 	{
-		"ANewNodeCallsAStolenKeyStolen",
-		"assert herald a f1; lose-device herald a",
+		"ANewNodeCallsOnlyAStolenKeyStolen",
+		"assert herald a f1; night 25h; event herald a u1; wait 70s; lose-device herald a; assert herald a f2; replace-key herald a; move herald c; night 80h; drop-old-record herald c; wait 70s; assert post a f3; lose-device post a",
 	},
 	{
 		"AHomesWordVoidsNoWithdrawalAtAnotherNode",
