@@ -11,7 +11,7 @@ type Dated struct {
 	times logtime.Version
 }
 
-// nothingDeclared is the result for most domains.
+// nothingDeclared is shared by all domains without declarations, so that its pointer never changes.
 var nothingDeclared = new(Dated)
 
 // Declared returns the declarations about the keys of a domain (in lower case). The result is never nil,
