@@ -8011,7 +8011,7 @@ components:
           type: array
           description: >-
             Notices that somebody else may have had the key. They do not remove any claims. A notice
-            is only a label unless it is linked and its signer has not been revoked.
+            is only a label unless it has `disowns`, or is linked and its signer has not been revoked.
           items:
             type: object
             required: [since, loggedAt, signedBy, linked]
@@ -8022,6 +8022,11 @@ components:
               signedBy: {$ref: '#/components/schemas/Hash'}
               linked: {type: boolean, description: 'The signing key continues this key. Otherwise the notice may come from the thief, or from a later owner of the domain'}
               signerRevoked: {type: boolean, description: 'The signing key is revoked, so the notice may come from a thief'}
+              disowns: {type: boolean, description: 'The notice counts without a link, because an older key has signed it'}
+              unmet:
+                type: string
+                enum: [not-older, signer-ended, signer-gone, signer-absent, still-published, successor-published]
+                description: The first condition that keeps a notice without a link from counting
     Declaration:
       type: object
       required: [kind, recordHash, body, logs]

@@ -59,7 +59,7 @@ type KeyFacts struct {
 }
 
 // CompromiseNotice is a domain's statement that somebody else may have had one of its keys. It
-// removes no claim. Unless it is Linked and its signer is not revoked, it is only a label.
+// removes no claim. Unless it [CompromiseNotice.Counts], it is only a label.
 type CompromiseNotice struct {
 	Since    time.Time `json:"since"`
 	LoggedAt time.Time `json:"loggedAt"`
@@ -69,4 +69,13 @@ type CompromiseNotice struct {
 	Linked bool `json:"linked"`
 	// SignerRevoked reports that the signing key is revoked, so the notice may come from a thief.
 	SignerRevoked bool `json:"signerRevoked,omitempty"`
+	// Disowns reports that the notice counts without a link, because an older key has signed it.
+	Disowns bool `json:"disowns,omitempty"`
+	// Unmet says why a notice without a link does not count, such as [UnmetNotOlder]. It is "" if the
+	// notice is linked or disowns the key, and at nodes before version 0.8.
+	Unmet string `json:"unmet,omitempty"`
 }
+
+// Counts reports whether the node flags what the key has signed since the notice's date. If several
+// notices about a key count, the one that was logged last gives the date.
+func (n CompromiseNotice) Counts() bool { return n.Disowns || (n.Linked && !n.SignerRevoked) }

@@ -9,6 +9,24 @@ const (
 	KeyRevoked   = "revoked"   // the key has signed its own revocation, which is final
 )
 
+// The values of [CompromiseNotice.Unmet]. A node gives the first one that applies.
+const (
+	// UnmetNotOlder means that the node has no evidence that the signing key was published first.
+	UnmetNotOlder = "not-older"
+	// UnmetSignerEnded means that the signing key was unpublished, expired, revoked or stolen when the
+	// notice was logged.
+	UnmetSignerEnded = "signer-ended"
+	// UnmetSignerGone means that the domain publishes neither the signing key nor a successor.
+	UnmetSignerGone = "signer-gone"
+	// UnmetSignerAbsent means that the signing key and its predecessors and successors were once all
+	// absent for more than seven days.
+	UnmetSignerAbsent = "signer-absent"
+	// UnmetStillPublished means that the node has not found the reported key gone yet.
+	UnmetStillPublished = "still-published"
+	// UnmetSuccessorPublished means that the domain publishes a successor of the reported key.
+	UnmetSuccessorPublished = "successor-published"
+)
+
 // FlagLoggedAfterKeyEnded is among the flags of a stored claim whose [ClaimKey.LoggedAfterEnd] is
 // set.
 const FlagLoggedAfterKeyEnded = "logged-after-key-ended"
