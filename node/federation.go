@@ -160,6 +160,7 @@ func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
 // before the first look-up.
 func (p *parts) keysSeen(report *discovery.Report) {
 	p.keyFacts.History.LookedUp(report)
+	p.seniority.LookedUp(report)
 	if p.mirroring.keys != nil {
 		p.mirroring.keys.LookedUp(report)
 	}

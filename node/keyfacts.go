@@ -7,6 +7,8 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/trust/seniority"
+	"mirnode/internal/trust/timeline"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 )
@@ -33,6 +35,7 @@ func (l *observerList) set(owners map[string]string) (changed bool) {
 func (p *parts) copyObservers(context.Context) {
 	if p.observers.set(p.observers.mirror.Observers()) {
 		p.issuing.anchors.Reconsider()
+		p.seniority.ReconsiderAll()
 	}
 }
 
@@ -55,7 +58,16 @@ func (p *parts) makeKeyFacts() {
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
 		Named: configured, Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
+	p.seniority = seniority.New(seniority.Options{
+		Node: c.LogOrigin().Domain, Observers: p.observers.current, Status: p.keyFacts.Status,
+		History: p.keyFacts.History, LookUp: lookUp, Refresh: p.discoverer.Refresh, Now: p.now,
+		Issued: func(ctx context.Context, domain string) (timeline.Issued, error) {
+			return p.issuing.anchors.Issued(ctx, domain) // that part opens later
+		},
+	})
 }
+
+func (p *parts) openSeniority(context.Context) (view.Part, error) { return p.seniority.Part(), nil }
 
 func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
 	return p.keyFacts.Part(p.store), nil

@@ -27,6 +27,7 @@ import (
 	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keyfacts"
+	"mirnode/internal/trust/seniority"
 	"mirnode/internal/view"
 	"mirnode/node/internal/bulletin"
 	"mirnode/observer"
@@ -59,6 +60,7 @@ type parts struct {
 	blocks       *block.List
 	observers    observerList
 	keyFacts     keyfacts.Parts
+	seniority    *seniority.Judge
 	erasures     *erasure.Requests
 	selecting    selecting
 
@@ -125,6 +127,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "issuers", Open: p.openIssuers, Skip: alone},
 		{Name: "hosted", Open: p.openHosted, Role: view.Leader, Skip: noDomain},
 		{Name: "moves", Open: p.openMoves, Skip: alone},
+		{Name: "seniority", Open: p.openSeniority},
 		{Name: "resume", Open: p.openResuming, Role: view.Leader, Skip: alone},
 		{Name: "assertions", Open: p.openAssertions},
 		{Name: "lost", Open: p.openLost, Skip: noDomain},

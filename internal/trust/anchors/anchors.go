@@ -13,8 +13,8 @@
 // endorsements.go accepts what an issuer's keys declare, with predecessors.go for replaced keys and
 // changes.go for replaced domains, and inquiry.go asks the domains that an issuer's record no longer
 // names. witnessed.go adds the keys that only other nodes have seen, ends.go takes the end of each key
-// from its timeline, and direct.go dates what an issuer signs without its home. part.go saves the facts
-// and passes them to followers.
+// from its timeline, and direct.go dates what an issuer signs without its home. issued.go says which
+// keys inherit an age. part.go saves the facts and passes them to followers.
 package anchors
 
 import (
@@ -28,6 +28,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
 	"mirnode/internal/trust/logtime"
@@ -64,6 +65,8 @@ type Options struct {
 	// Timeline returns the past of a domain's key, given when this node last found it, which may be zero.
 	// Nil: only this node's own checks end a key.
 	Timeline func(ctx context.Context, domain, fingerprint string, seenHere time.Time) (timeline.Key, error)
+	// Changed is called with each domain of an issuer whose facts have changed. It must not wait, and may be nil.
+	Changed func(domain string)
 	// Times says when entries were logged. It is required with a Store.
 	Times *logtime.Times
 	// Left returns the move by which an issuer has left an ID, or nil. It must not wait, and may be nil.
@@ -90,6 +93,7 @@ type Registry struct {
 	untimed   *view.Pending[string] // issuers whose keys may have other timelines by now; added under mu
 	wake      view.Signal           // of unread and untimed
 	changes   atomic.Uint64
+	searched  *lru.Cache[search, searchResult]
 
 	mu         sync.RWMutex
 	sets       map[string]*Set
@@ -117,10 +121,14 @@ func New(o Options) (*Registry, error) {
 	if err != nil {
 		return nil, err
 	}
+	searched, err := lru.New[search, searchResult](maxSearches)
+	if err != nil {
+		return nil, err
+	}
 	r := &Registry{
 		o: o, inquiries: make(chan inquiry, maxInquiries), inquired: inquired, tables: view.NewTables(o.Store),
 		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
-		ofDomain: map[string][]string{}, renouncing: map[string]bool{},
+		ofDomain: map[string][]string{}, renouncing: map[string]bool{}, searched: searched,
 	}
 	r.unsaved = r.tables.Add(view.Table{Space: stateSpace, Load: r.load, Encode: r.encode})
 	r.unread = view.NewPending[string](&r.wake)
@@ -189,6 +197,9 @@ func (r *Registry) put(issuer string, f facts) {
 	for _, p := range f.Domains {
 		if before == nil || before.indexOf(p.Domain) < 0 {
 			r.ofDomain[p.Domain] = append(r.ofDomain[p.Domain], issuer)
+		}
+		if r.o.Changed != nil {
+			r.o.Changed(p.Domain)
 		}
 	}
 	r.sets[issuer] = r.newSet(issuer, f)

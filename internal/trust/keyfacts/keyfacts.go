@@ -12,7 +12,8 @@
 //   - If a domain or one of its keys signs it, it is a declaration and belongs in keystatus. Add its
 //     kind to [keystatus.Kinds].
 //   - If nodes see it when they look a domain up, it belongs in keyhistory.
-//   - If it is a conclusion from these, such as when a key ended, it belongs in package timeline.
+//   - If it is a conclusion from these, such as when a key ended, it belongs in package timeline. Package
+//     seniority gathers the evidence for conclusions about several keys.
 //   - If it is about a log's honesty in dating entries, it belongs in logtime.
 //   - If it is about an issuer's key and not a domain's, it belongs in package anchors.
 //

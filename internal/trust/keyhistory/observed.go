@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/discovery"
 	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
 )
@@ -26,6 +27,21 @@ func (h *History) Timeline(ctx context.Context, domain, fingerprint string, seen
 	}
 	evidence.Declared = h.options.Status.Declared(domain).Declarations
 	return timeline.Of(evidence), nil
+}
+
+// Sightings returns the observers' logged sightings of a domain's key, and what one of this node's look-ups
+// says about it. The look-up may be nil. The error is the store's.
+func (h *History) Sightings(
+	ctx context.Context, domain, fingerprint string, report *discovery.Report,
+) ([]timeline.Sighting, error) {
+	evidence, channels, err := h.readObserved(ctx, domain, fingerprint)
+	if err != nil || report == nil {
+		return evidence.Sightings, err
+	}
+	own := lookOf(report)
+	k := knownKey{channels: channels, loaded: true}
+	k.compare(own, fingerprint)
+	return append(evidence.Sightings, k.sighting(evidence.Node, own, fingerprint)), nil
 }
 
 // readObserved returns the observers' sightings of a key, and the channels in which it was last seen.

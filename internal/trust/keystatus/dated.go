@@ -1,6 +1,8 @@
 package keystatus
 
 import (
+	"maps"
+
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/timeline"
 )
@@ -40,6 +42,7 @@ func (x *Index) date(domain string) *Dated {
 	for fingerprint, list := range x.domains[domain] {
 		for _, d := range list {
 			one := timeline.Declaration{Kind: d.kind, Other: d.other, Since: d.since, Logged: d.arrived}
+			one.Standing = x.standings[domain][timeline.Report{Key: fingerprint, Signer: d.other}]
 			if len(d.positions) > 0 {
 				one.Logged = x.options.Times.FirstLogged(d.positions)
 			}
@@ -50,7 +53,17 @@ func (x *Index) date(domain string) *Dated {
 	return dated
 }
 
-// Status returns the part of a key's timeline that needs no sightings. The domain is in lower case.
+// SetStandings replaces the standings of a domain's reports. The caller must not change them afterwards.
+func (x *Index) SetStandings(domain string, standings map[timeline.Report]timeline.Standing) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if !maps.Equal(x.standings[domain], standings) {
+		x.standings[domain] = standings
+		delete(x.dated, domain)
+	}
+}
+
+// Status returns what has been declared about a key, without its sightings. The domain is in lower case.
 func (x *Index) Status(domain, fingerprint string) timeline.Key {
 	declared := x.Declared(domain).Declarations
 	if len(declared[fingerprint]) == 0 { // every look-up of a file asks

@@ -24,6 +24,11 @@ func (x *Index) Facts(ctx context.Context, domain string, published []protocol.D
 	if err := x.Settle(ctx); err != nil {
 		return nil, err
 	}
+	if x.Reports != nil {
+		if err := x.Reports.Settle(ctx, domain); err != nil {
+			return nil, err
+		}
+	}
 	facts, lineages := x.declaredFacts(domain, published)
 	seen := make(map[string]time.Time)
 	for i := range facts {

@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/format/lookalike"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/trust/timeline"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -41,6 +42,14 @@ type Options struct {
 	Now       func() time.Time
 }
 
+// Reports decides about the notices that have no link, and passes its results to [Index.SetStandings].
+type Reports interface {
+	// Declared is called for each declaration that the Index gains or dates. It must not block.
+	Declared(domain string, kind protocol.Kind)
+	// Settle returns once a domain's standings are up to date. The error is the store's.
+	Settle(ctx context.Context, domain string) error
+}
+
 // declared is one declaration. Only its positions change, under the lock of the Index.
 type declared struct {
 	kind      protocol.Kind
@@ -58,6 +67,9 @@ type keys map[string][]*declared
 // Index answers from memory what is known about a key. It is safe for concurrent use. A nil Index
 // knows nothing.
 type Index struct {
+	// Reports may be set before Load. Without it, only linked notices count.
+	Reports Reports
+
 	options Options
 	store   Store
 	wake    view.Signal             // of stale
@@ -71,6 +83,8 @@ type Index struct {
 	byHash  map[[32]byte]*declared
 	brought map[string]int // how many declarations the logs of each owner brought first
 	today   dailyCounts
+
+	standings map[string]map[timeline.Report]timeline.Standing // by domain
 }
 
 // New returns an empty Index. Call [Index.Load] before anything else that needs the store.
@@ -78,6 +92,7 @@ func New(o Options) *Index {
 	x := &Index{
 		options: o, domains: make(map[string]keys), dated: make(map[string]*Dated),
 		byHash: make(map[[32]byte]*declared), brought: make(map[string]int),
+		standings: make(map[string]map[timeline.Report]timeline.Standing),
 	}
 	x.stale = view.NewPending[[32]byte](&x.wake)
 	return x
@@ -125,7 +140,7 @@ func (x *Index) add(record protocol.Declaration, arrived time.Time) *declared {
 	d.domain = domain
 	d.arrived = arrived
 	x.byHash[hash] = d
-	delete(x.dated, domain)
+	x.changed(d)
 	if x.domains[domain] == nil {
 		x.domains[domain] = make(keys, 1)
 	}
@@ -139,7 +154,15 @@ func (x *Index) place(d *declared, positions []store.LogPosition) {
 		x.brought[lookalike.Registrable(logtime.NodeOf(positions[0]))]++
 	}
 	d.positions = positions
+	x.changed(d)
+}
+
+// changed has everything derived again that depends on a declaration. The caller holds mu.
+func (x *Index) changed(d *declared) {
 	delete(x.dated, d.domain)
+	if x.Reports != nil {
+		x.Reports.Declared(d.domain, d.kind)
+	}
 }
 
 // learned takes a declaration that the store newly holds, or that a further log names. It takes

@@ -16,8 +16,8 @@ import (
 //
 //   - A revocation takes effect when it was first logged, and never earlier.
 //   - A link counts only if it was logged before the earlier key was revoked.
-//   - A notice counts only if its signer continues the compromised key and is not revoked. That
-//     takes both the old key and the domain. Other notices are only listed.
+//   - A notice counts if its signer continues the compromised key and is not revoked. That takes
+//     both the old key and the domain. Any other notice needs the standing of an older key.
 
 // MaxLineage bounds the earlier keys that are followed from one key.
 const MaxLineage = 128
@@ -28,6 +28,8 @@ type Declaration struct {
 	Other  string    // the fingerprint of a notice's signer, or of a link's earlier key
 	Since  time.Time // the start of the theft, in a notice
 	Logged time.Time // when it was first logged
+
+	Standing Standing // of a notice, from [Domain.Standings]
 }
 
 // Declarations are those of one domain, by the fingerprint of the key that is revoked, compromised or
@@ -76,24 +78,45 @@ func (all Declarations) continues(fingerprint string) (earlier []string) {
 }
 
 // notices returns the latest notice of each signer about a key, in the order in which they were
-// logged. A signer can thus correct its date.
+// logged. A signer can thus correct its date, but its thief cannot replace a notice that counts.
 func (all Declarations) notices(fingerprint string) (last []client.CompromiseNotice) {
 	var notices []client.CompromiseNotice
 	for _, d := range all[fingerprint] {
 		if d.Kind == protocol.KindKeyCompromise {
-			notices = append(notices, client.CompromiseNotice{Since: d.Since, LoggedAt: d.Logged, SignedBy: d.Other})
+			notices = append(notices, all.notice(fingerprint, &d))
 		}
 	}
 	slices.SortFunc(notices, func(a, b client.CompromiseNotice) int {
 		return cmp.Or(a.LoggedAt.Compare(b.LoggedAt), a.Since.Compare(b.Since), strings.Compare(a.SignedBy, b.SignedBy))
 	})
-	for i, n := range notices {
+	for _, n := range notices {
 		sameSigner := func(o client.CompromiseNotice) bool { return o.SignedBy == n.SignedBy }
-		if !slices.ContainsFunc(notices[i+1:], sameSigner) {
-			n.Linked = slices.Contains(all.Lineage(n.SignedBy), fingerprint)
-			n.SignerRevoked = !all.revoked(n.SignedBy).IsZero()
-			last = append(last, n)
+		if at := slices.IndexFunc(last, sameSigner); at < 0 || n.Counts() || !last[at].Counts() {
+			last = append(slices.DeleteFunc(last, sameSigner), n)
 		}
 	}
 	return last
+}
+
+// notice says whether a notice about a key counts.
+func (all Declarations) notice(fingerprint string, d *Declaration) client.CompromiseNotice {
+	n := client.CompromiseNotice{
+		Since: d.Since, LoggedAt: d.Logged, SignedBy: d.Other,
+		Linked: slices.Contains(all.Lineage(d.Other), fingerprint), SignerRevoked: !all.revoked(d.Other).IsZero(),
+	}
+	if !n.Linked {
+		n.Unmet = d.Standing.unmet(d.Logged)
+		n.Disowns = n.Unmet == ""
+	}
+	return n
+}
+
+// theft returns the time from which a notice that counts ends a key.
+func (all Declarations) theft(fingerprint string, n *client.CompromiseNotice) time.Time {
+	for _, d := range all[fingerprint] {
+		if n.Disowns && d.Kind == protocol.KindKeyCompromise && d.Other == n.SignedBy {
+			return latest(n.Since, d.Standing.Began)
+		}
+	}
+	return n.Since
 }

@@ -59,13 +59,7 @@ func (e *Evidence) latestEstablished(votes map[string]time.Time) time.Time {
 // one other observer cannot make it look much older than they say.
 func (e *Evidence) firstSeen(seen map[string]sightings) time.Time {
 	first := make(map[string]time.Time)
-	for observer, own := range seen {
-		for _, s := range own {
-			if !s.First.IsZero() {
-				first[observer] = keyend.Earliest(first[observer], s.First)
-			}
-		}
-	}
+	addFirstSights(first, seen)
 	confirmed := e.earliestEstablished(first)
 	for _, at := range quorum.Ranked(e.Observers, first, time.Time.Compare) {
 		if confirmed.IsZero() || confirmed.Sub(at) <= sameSight {
@@ -73,6 +67,17 @@ func (e *Evidence) firstSeen(seen map[string]sightings) time.Time {
 		}
 	}
 	return confirmed
+}
+
+// addFirstSights moves each observer's time back to its first sight of a key.
+func addFirstSights(first map[string]time.Time, seen map[string]sightings) {
+	for observer, own := range seen {
+		for _, s := range own {
+			if !s.First.IsZero() {
+				first[observer] = keyend.Earliest(first[observer], s.First)
+			}
+		}
+	}
 }
 
 func (e *Evidence) lastSeen(seen map[string]sightings) time.Time {

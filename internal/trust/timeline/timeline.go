@@ -8,7 +8,8 @@
 // The package knows only the keys of domains. Package anchors adds an issuer's endorsements.
 //
 // sightings.go has the rules for removals, expiries.go those for expiries, and declarations.go those
-// for revocations, links and compromise notices.
+// for revocations, links and compromise notices. ages.go says which of two keys is older, and reports.go
+// when the older one can disown the other.
 package timeline
 
 import (
@@ -69,8 +70,8 @@ func Of(e Evidence) (k Key) {
 	k.Continues = e.Declared.continues(e.Key)
 	k.Notices = e.Declared.notices(e.Key)
 	for _, n := range k.Notices {
-		if n.Linked && !n.SignerRevoked {
-			k.Stolen, k.TheftDeclared = n.Since, n.LoggedAt
+		if n.Counts() {
+			k.Stolen, k.TheftDeclared = e.Declared.theft(e.Key, &n), n.LoggedAt
 		}
 	}
 	return k

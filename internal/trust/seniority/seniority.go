@@ -1,0 +1,93 @@
+// Package seniority applies the rules that depend on which of a domain's keys came first: an older key can
+// disown a younger one, and a node's erasure notice reaches no further back than its key.
+//
+// Package timeline has the rules. This package gathers their evidence from keystatus, keyhistory and
+// anchors, and gives the standing of each report back to keystatus. Whatever asks there whether a key was
+// stolen then also learns of disowned keys. Nothing is stored, so every start derives the standings again.
+//
+// watch.go keeps the standings up to date.
+package seniority
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"mirnode/client"
+	"mirnode/discovery"
+	"mirnode/internal/trust/keyhistory"
+	"mirnode/internal/trust/keystatus"
+	"mirnode/internal/trust/quorum"
+	"mirnode/internal/trust/timeline"
+	"mirnode/internal/view"
+)
+
+// Options are what a [Judge] needs. All fields are required, but a node without a log has no Node.
+type Options struct {
+	Node      string // this node's domain
+	Observers *quorum.Current
+	Status    *keystatus.Index
+	History   *keyhistory.History
+	// Issued returns what the issuers of a domain have signed about its keys. The error is the store's.
+	Issued func(ctx context.Context, domain string) (timeline.Issued, error)
+	// LookUp returns what a domain publishes, from a cache while that is fresh. Refresh asks the domain.
+	LookUp, Refresh func(ctx context.Context, domain string) (*discovery.Report, error)
+	Now             func() time.Time
+}
+
+// Judge compares the ages of keys. It is safe for concurrent use. All domains are in lower case.
+type Judge struct {
+	o                      Options
+	outdated, doubted      *view.Pending[string] // the domains to settle, and those to ask again
+	wakeSettler, wakeAsker view.Signal
+
+	mu      sync.RWMutex
+	domains map[string]*reported // those with a compromise notice
+}
+
+// New returns a Judge, which keystatus then informs of each declaration. Open [Judge.Part] before reading keys.
+func New(o Options) *Judge {
+	j := &Judge{o: o, domains: map[string]*reported{}}
+	j.outdated = view.NewPending[string](&j.wakeSettler)
+	j.doubted = view.NewPending[string](&j.wakeAsker)
+	o.Status.Reports = j
+	return j
+}
+
+// examine lets a function question the evidence about a domain, which includes a look-up unless that is nil.
+// After an error, which is the store's, the function's answers are void.
+func (j *Judge) examine(ctx context.Context, domain string, look *discovery.Report, ask func(*timeline.Domain)) error {
+	if err := j.o.Status.Settle(ctx); err != nil {
+		return fmt.Errorf("dating the declarations about keys: %w", err)
+	}
+	issued, err := j.o.Issued(ctx, domain)
+	if err != nil {
+		return fmt.Errorf("reading what the issuers of %s have signed: %w", domain, err)
+	}
+	ask(timeline.OfDomain(timeline.DomainEvidence{
+		Node: j.o.Node, Observers: j.o.Observers.Get(), Declared: j.o.Status.Declared(domain).Declarations,
+		Issued: issued, Now: j.o.Now(),
+		Sightings: func(fingerprint string) (seen []timeline.Sighting) {
+			if err == nil {
+				seen, err = j.o.History.Sightings(ctx, domain, fingerprint, look)
+			}
+			return seen
+		},
+	}))
+	return err
+}
+
+// Reaches reports whether a domain's key is old enough to act on a record that another of its keys has
+// signed, and that was logged at a time. The error is the store's.
+func (j *Judge) Reaches(ctx context.Context, domain, key, signer string, logged time.Time) (reaches bool, err error) {
+	err = j.examine(ctx, domain, nil, func(d *timeline.Domain) { reaches = d.Reaches(key, signer, logged) })
+	return reaches && err == nil, err
+}
+
+// Disowned reports whether an older key of a domain has disowned a key. It answers from memory.
+func (j *Judge) Disowned(domain, key string) bool {
+	disowns := func(n client.CompromiseNotice) bool { return n.Disowns }
+	return slices.ContainsFunc(j.o.Status.Status(domain, key).Notices, disowns)
+}

@@ -1,0 +1,141 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/quorum"
+)
+
+// This file compares the keys of one domain. An intruder can publish any key, but cannot make observers
+// have seen it last year. A key's age is therefore what an owner has and an intruder lacks.
+
+// oneLook is how far apart one look-up may date two keys, because it dates each channel separately.
+const oneLook = 250 * time.Millisecond
+
+// Handover says that one key has passed its authority on to another. Both are fingerprints.
+type Handover struct{ From, To string }
+
+// Issued is what the issuers of a domain have signed about its keys. Anybody can list somebody else's key
+// in an issuer, so Vouched and Renounced concern only keys that have themselves signed for that issuer.
+type Issued struct {
+	Vouched   []Handover           // To was anchored, and has vouched for the past of From
+	Endorsed  []Handover           // From has endorsed To, which does not inherit its age
+	Renounced map[string]time.Time // when the issuer's signed revocation of a key was logged
+}
+
+// DomainEvidence is what a node knows about all the keys of a domain. Node, Observers and Declared are as
+// in [Evidence].
+type DomainEvidence struct {
+	Node      string
+	Observers *quorum.Electorate
+	// Sightings returns the sightings of a key. It is called at most once for each key.
+	Sightings func(fingerprint string) []Sighting
+	Declared  Declarations
+	Issued    Issued
+	Now       time.Time
+}
+
+// Domain answers questions that involve several keys of a domain. It is for one goroutine.
+type Domain struct {
+	e                                   DomainEvidence
+	predecessors, successors, endorsers relation
+	keys                                map[string]*seenKey
+}
+
+// seenKey is a key's timeline together with each observer's sightings.
+type seenKey struct {
+	Key
+	seen map[string]sightings
+}
+
+// relation has the keys to which each key leads directly.
+type relation map[string][]string
+
+// from returns some keys, followed by up to [MaxLineage] keys to which they lead, the nearest first.
+func (r relation) from(keys ...string) []string {
+	found := slices.Clone(keys)
+	for i := 0; i < len(found); i++ {
+		for _, next := range slices.Sorted(slices.Values(r[found[i]])) {
+			if len(found) < len(keys)+MaxLineage && !slices.Contains(found, next) {
+				found = append(found, next)
+			}
+		}
+	}
+	return found
+}
+
+// OfDomain relates a domain's keys to each other. As with [Of], the order of the evidence does not matter.
+func OfDomain(e DomainEvidence) *Domain {
+	d := &Domain{
+		e: e, predecessors: relation{}, successors: relation{}, endorsers: relation{}, keys: map[string]*seenKey{},
+	}
+	handovers := slices.Clone(e.Issued.Vouched)
+	for key := range e.Declared {
+		for _, earlier := range e.Declared.continues(key) {
+			handovers = append(handovers, Handover{From: earlier, To: key})
+		}
+	}
+	for _, h := range handovers {
+		d.predecessors[h.To] = append(d.predecessors[h.To], h.From)
+		d.successors[h.From] = append(d.successors[h.From], h.To)
+	}
+	for _, h := range e.Issued.Endorsed {
+		d.endorsers[h.To] = append(d.endorsers[h.To], h.From)
+	}
+	return d
+}
+
+func (d *Domain) key(fingerprint string) *seenKey {
+	if d.keys[fingerprint] == nil {
+		e := Evidence{
+			Key: fingerprint, Node: d.e.Node, Observers: d.e.Observers, Sightings: d.e.Sightings(fingerprint),
+			Declared: d.e.Declared,
+		}
+		d.keys[fingerprint] = &seenKey{Key: Of(e), seen: e.byObserver()}
+	}
+	return d.keys[fingerprint]
+}
+
+// firstSights returns when each observer first saw any of some keys.
+func (d *Domain) firstSights(keys ...string) map[string]time.Time {
+	first := map[string]time.Time{}
+	for _, key := range keys {
+		addFirstSights(first, d.key(key).seen)
+	}
+	return first
+}
+
+// firstSight returns when any observer first saw any of some keys, or the zero time.
+func (d *Domain) firstSight(keys ...string) (first time.Time) {
+	for _, at := range d.firstSights(keys...) {
+		first = keyend.Earliest(first, at)
+	}
+	return first
+}
+
+// age returns when this node or a quorum first saw a key or one of its predecessors, or the zero time.
+func (d *Domain) age(key string) time.Time {
+	voters := Evidence{Node: d.e.Node, Observers: d.e.Observers}
+	return voters.earliestEstablished(d.firstSights(d.predecessors.from(key)...))
+}
+
+// Reaches reports whether a key is old enough to act on a record that another key has signed, and that was
+// logged at a time. Observers first look at a domain after its first record, so a key also reaches that
+// far back unless an observer saw the record's key before it.
+func (d *Domain) Reaches(key, signer string, logged time.Time) bool {
+	if age := d.age(key); !age.IsZero() && !logged.Before(age) {
+		return true
+	}
+	own := d.firstSights(d.predecessors.from(key)...)
+	for observer, first := range d.firstSights(signer) {
+		if precedes(first, own[observer]) {
+			return false
+		}
+	}
+	return true
+}
+
+// precedes reports whether one sight came in an earlier look-up than another. The zero time means never.
+func precedes(a, b time.Time) bool { return !a.IsZero() && (b.IsZero() || b.Sub(a) > oneLook) }
