@@ -225,6 +225,7 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 	if next != nil && (last.End.IsZero() || next.from.Sub(last.End) <= sinceTolerance) {
 		t.changedAt = next.from
 	}
+	outlasts := func(other Sighting) bool { return other.End.IsZero() || other.LastSeen.After(t.changedAt) }
 	succeeds := func(other Sighting) bool {
 		later := other.VerifiedAt.After(t.verifiedAt) || !last.End.IsZero() && other.FirstSeen.After(last.LastSeen)
 		return later && (other.End.IsZero() || other.End.After(t.changedAt))
@@ -234,6 +235,8 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 		t.change = client.DomainSucceeded
 	case record.Domain != "" && record.Domain != t.domain:
 		t.change = client.DomainReplaced
+	case slices.ContainsFunc(others, outlasts): // as when an owner returns, which not every node notices
+		t.change = client.DomainSucceeded
 	default:
 		t.change = client.DomainLapsed
 	}

@@ -86,12 +86,13 @@ func gather(findings []Finding, asked string) (speakers []speaker) {
 	return speakers
 }
 
-// byAuthority orders the statements of one speaker. Neither a thief nor a home can outdo what the
-// domain has signed, and the domain's newer word replaces its older one.
+// byAuthority orders the statements of one speaker. Neither a thief, a former holder nor a home can
+// outdo what the domain has signed, and the domain's newer word replaces its older one.
 func byAuthority(a, b *Finding) int {
 	return cmp.Or(
 		falseFirst(a.Stolen, b.Stolen),
 		falseFirst(a.Withdrawn, b.Withdrawn),
+		falseFirst(a.lost, b.lost),
 		falseFirst(a.Anchor == client.AnchorHome, b.Anchor == client.AnchorHome),
 		falseFirst(a.Similar != "", b.Similar != ""),
 		cmp.Compare(weight(a), weight(b)),
@@ -191,7 +192,11 @@ func audible(sorted []speaker) (heard []speaker) {
 		if !f.Unconfirmed {
 			holder.holderUntil = f.holderUntil
 		}
-		counts := f.Domain != "" && !speaking[holder] || f.Domain == "" && class(f) == class(sorted[0][0])
+		counts := class(f) == class(sorted[0][0])
+		if f.Domain != "" {
+			isHolder := !f.Unconfirmed && f.MovedTo == "" // an issuer that has moved away cannot silence it
+			counts = isHolder || !speaking[holder]
+		}
 		if counts && !f.isHearsay() {
 			heard = append(heard, s)
 		}

@@ -24,6 +24,7 @@ func FindingOf(a *client.Assertion, m *client.Match) Finding {
 	default:
 		f.MovedTo = then.MovedTo
 		f.tenure.from = then.Since
+		f.lost = then.Change != client.DomainDropped && !holds(&a.Issuer, cmp.Or(then.MovedTo, then.Domain))
 		if then.Change == client.DomainSucceeded {
 			f.tenure.until = then.ChangedAt
 		}
@@ -52,4 +53,9 @@ func held(a *client.Assertion) (domain string, since time.Time, firstSight bool)
 		return now.Domain, cmp.Or(now.InheritedSince, now.Since), now.FirstSight
 	}
 	return "", time.Time{}, false
+}
+
+// holds reports whether an issuer is verified with a domain today.
+func holds(issuer *client.Issuer, domain string) bool {
+	return issuer.Verification != nil && issuer.Verification.Domain == domain
 }

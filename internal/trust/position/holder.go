@@ -35,7 +35,7 @@ func noteHolders(findings []Finding) {
 		if tenures == nil {
 			tenures = tenuresOf(findings)
 		}
-		if until := lastShared(end(f.tenure.until), tenures[f.Domain]); until != forever {
+		if until := lastShared(f.tenure, tenures[f.Domain]); until != forever {
 			f.holderUntil = until
 		}
 	}
@@ -54,12 +54,15 @@ func tenuresOf(findings []Finding) map[string]map[tenure]bool {
 }
 
 // lastShared follows a tenure's end to that of its holder's last issuer. Two issuers belong to one holder
-// if the domain kept both their records for longer than a handover takes, or dropped them together.
-func lastShared(until int64, tenures map[tenure]bool) int64 {
+// if the domain dropped their records together, or kept the earlier one beside the later one for longer
+// than a handover takes. An issuer that came and went within another's tenure may be an intruder.
+func lastShared(own tenure, tenures map[tenure]bool) int64 {
+	until := end(own.until)
 	for {
 		latest := until
 		for other := range tenures {
-			if end(other.from) < until-handover || end(other.until)-handover <= until {
+			tookOver := !other.from.Before(own.from) && end(other.from) < until-handover
+			if tookOver || end(other.until)-handover <= until {
 				latest = max(latest, end(other.until))
 			}
 		}

@@ -119,6 +119,7 @@ type Finding struct {
 	Ignored int `json:"ignored,omitzero"`
 
 	tenure tenure
+	lost   bool // the issuer no longer holds the domain for which the statement speaks
 	// holderUntil is when the statement's holder lost the domain, in Unix milliseconds, or 0. noteHolders sets it.
 	holderUntil int64
 
