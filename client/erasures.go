@@ -6,7 +6,7 @@ import (
 )
 
 // FeedErasure is the type of the alert that a key of the issuer's domain has signed an erasure
-// request.
+// request, or an erasure notice as the key of its node. The alert about a notice has no ErasureID.
 const FeedErasure = "erasure.requested"
 
 // The states of an erasure request at a node.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/moderation/erasure"
 	"mirnode/protocol"
 )
 
@@ -40,4 +41,33 @@ func (f *Feed) ErasureRequested(r *protocol.ErasureRequest, due time.Time) error
 		}
 		return nil
 	})
+}
+
+// noticeAdvice ends each mail about the erasure notices of a domain's node.
+const noticeAdvice = `
+If the operator of your node did this, you do not need to do anything.
+
+If you do not know this key, somebody else has controlled your DNS or website.
+Remove the key, and report it with "mir key compromised". That cancels its
+erasures at every node that has not applied them yet. The manual has the
+steps, under "Somebody else controlled our DNS or website".
+`
+
+// erasureNotice alerts a domain's issuers when a node in its name erases its claims. A node signs a notice
+// for each claim, so one key causes at most one alert a day.
+func (c *change) erasureNotice(notice *protocol.Erasure, arrived time.Time) {
+	if notice.Node != notice.ClaimDomain || erasure.RepeatsRequest(notice) {
+		return
+	}
+	domain, key := notice.Signer()
+	alert := Alert{
+		Type: client.FeedErasure, Data: client.FeedData{Domain: domain, Fingerprint: key},
+		Subject: "A node of " + domain + " is erasing its claims", Advice: noticeAdvice,
+		Text: fmt.Sprintf("A node of %s has asked all nodes to erase one or more of its claims.\nKey: %s\n", domain, key),
+	}
+	for issuer := range c.f.watching(domain) {
+		if c.isNews(issuer, "erasures "+key+" "+arrived.UTC().Format(time.DateOnly)) {
+			c.alert(issuer, alert)
+		}
+	}
 }

@@ -59,6 +59,11 @@ func (f *Feed) follow() {
 	}
 }
 
+// watchedKinds are the kinds of records that may concern a watched domain, although the store does not say so.
+var watchedKinds = []protocol.Kind{
+	protocol.KindAssertion, protocol.KindObservation, protocol.KindKeyCompromise, protocol.KindErasure,
+}
+
 // follow takes the next records, and reports whether more wait.
 func (c *change) follow() (more bool, err error) {
 	f := c.f
@@ -69,7 +74,7 @@ func (c *change) follow() (more bool, err error) {
 		for range f.watching(strings.ToLower(string(domain))) {
 			return true
 		}
-		return kind == protocol.KindAssertion || kind == protocol.KindObservation || kind == protocol.KindKeyCompromise
+		return slices.Contains(watchedKinds, kind)
 	})
 	for i := 0; err == nil && i < len(records) && records[i].Seq <= last; i++ {
 		r := &records[i]
@@ -97,6 +102,8 @@ func (c *change) follow() (more bool, err error) {
 			err = c.revocation(of, r.Seq)
 		case *protocol.DirectRevocation:
 			err = c.revocation(&of.Revocation, r.Seq)
+		case *protocol.Erasure:
+			c.erasureNotice(of, r.IngestedAt)
 		case *protocol.KeyCompromise:
 			err = c.theft(of)
 		}

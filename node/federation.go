@@ -100,7 +100,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 				CheckResolver:   p.resolverAnswers,
 				Continues:       p.sharing.continues,
 				Restored:        p.restored(),
-				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay,
+				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay, KeyAges: p.seniority,
 				TrustErasures: c.Peers.TrustErasures, Quorum: c.Peers.Quorum, Now: p.now, Logger: logger,
 			})
 			p.observers.mirror = m

@@ -12,8 +12,9 @@ import (
 type effects struct {
 	keys      map[[3]string]bool // observer, domain and fingerprint of observed keys
 	erasures  []*protocol.Erasure
-	erased    []store.Outcome // claims that arrived after their erasure notice
-	unblocked map[string]bool // what quarantined records wait for, and need not any more
+	erased    []store.Outcome   // claims that arrived after their erasure notice
+	noticed   []*protocol.Claim // held claims for which a notice was waiting
+	unblocked map[string]bool   // what quarantined records wait for, and need not any more
 }
 
 // unblock adds what quarantined records may wait for.
@@ -35,7 +36,7 @@ func (e *effects) observed(observer, domain, fingerprint string) {
 }
 
 // note adds the effects of outcomes.
-func (e *effects) note(outcomes []store.Outcome) {
+func (e *effects) note(outcomes []store.Outcome, waiting *notices) {
 	for i := range outcomes {
 		o := &outcomes[i]
 		if _, isClaim := o.Record.(*protocol.Claim); isClaim && o.State == store.Erased {
@@ -48,6 +49,10 @@ func (e *effects) note(outcomes []store.Outcome) {
 			e.unblock(names)
 		}
 		switch r := o.Record.(type) {
+		case *protocol.Claim:
+			if _, waits := waiting.of(r); waits {
+				e.noticed = append(e.noticed, r)
+			}
 		case *protocol.Observation:
 			e.observed(r.Observer, r.Domain, r.Key.Fingerprint)
 		case *protocol.Confirmation: // records under the keys that it only numbers are left to Retry
@@ -67,6 +72,7 @@ func (m *Mirror) carryOut(ctx context.Context, e effects) {
 	for _, notice := range e.erasures {
 		m.warn("an erasure notice could not be applied", notice.Node, m.honour(ctx, notice))
 	}
+	m.applyWaiting(ctx, e.noticed)
 	for _, o := range e.erased {
 		hash := o.Record.RecordHash()
 		m.warn("an erasure could not be stored", "", m.erase(ctx, hash, o.Reason))

@@ -3,15 +3,12 @@ package mirror
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"maps"
-	"sync"
+	"fmt"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/base/initiative"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -26,136 +23,13 @@ type ErasureRequests interface {
 	Repeats(notice *protocol.Erasure) bool
 }
 
-// notices are erasure notices that wait: for the operator's delay, or for a record that is not held.
-// Only the claim itself shows whether its domain gave the notice. The zero value is empty.
-type notices struct {
-	mu     sync.Mutex
-	known  map[noticeID]notice // owned by mu; at most maxNotices
-	shares map[string]int      // owned by mu; number of known notices, by registrable domain of their node
-	full   map[string]bool     // owned by mu; registrable domains with a notice dropped since the last sweep
-	swept  time.Time           // owned by mu: when they were last compared with the store
-}
-
-// noticeID is the record that a notice is about and the domain that gave it. Notices of different
-// domains about one record do not affect each other.
-type noticeID struct {
-	record [32]byte
-	domain string // the claim's, as the notice states it, and the node's
-}
-
-// key is the notice's key in the store's state.
-func (id noticeID) key() string {
-	sum := sha256.Sum256(append(id.record[:], id.domain...))
-	return hex.EncodeToString(sum[:])
-}
-
-// notice is a notice as the store keeps it.
-type notice struct {
-	Record string `json:"record"` // hex
-	Domain string `json:"domain"`
-	Reason string `json:"reason"`
-	Kept   int64  `json:"kept"`          // when it arrived, Unix seconds
-	Key    string `json:"key,omitempty"` // the fingerprint of the key that signed it
-	// Since is the time before which a claim is out of the notice's reach, in Unix seconds. Notices
-	// that earlier versions stored have none.
-	Since int64 `json:"since,omitempty"`
-}
-
-// reaches reports whether the notice can erase a claim from this time.
-func (n notice) reaches(at time.Time) bool { return n.Since == 0 || at.Unix() >= n.Since }
-
-const (
-	noticeSpace = "mirror-notices"
-	maxNotices  = 10_000
-	// noticeShare bounds the notices from names below one registrable domain.
-	noticeShare = 500
-	// noticeAge is how long a notice waits for its record.
-	noticeAge = 90 * 24 * time.Hour
-	// sweepEvery is how often notices are compared with the store: a claim may arrive at the same
-	// time as its notice.
-	sweepEvery = 10 * time.Minute
-	// firstEntryWithin is how long a new node may run before its log gets its first entry.
-	firstEntryWithin = 24 * time.Hour
-)
-
-// load reads the stored notices.
-func (n *notices) load(s *store.Store) error {
-	kept, err := s.State(noticeSpace)
-	if err != nil {
-		return err
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.known, n.shares, n.full = make(map[noticeID]notice, len(kept)), make(map[string]int), make(map[string]bool)
-	for _, value := range kept {
-		var one notice
-		if json.Unmarshal(value, &one) != nil {
-			continue
-		}
-		if record, err := hex.DecodeString(one.Record); err == nil && len(record) == 32 {
-			n.known[noticeID{[32]byte(record), one.Domain}] = one
-			n.shares[peers.RegistrableDomain(one.Domain)]++
-		}
-	}
-	return nil
-}
-
-// of returns the notice for an arriving claim, if there is one.
-func (n *notices) of(claim *protocol.Claim) (notice, bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if len(n.known) == 0 {
-		return notice{}, false
-	}
-	one, ok := n.known[noticeID{claim.RecordHash(), claim.Host()}]
-	return one, ok
-}
-
-// add adds a notice. added is false if it is known or there is no room. full reports, once until
-// the next sweep, that there is no room for the domain.
-func (n *notices) add(id noticeID, one notice) (added, full bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if _, ok := n.known[id]; ok {
-		return false, false
-	}
-	domain := peers.RegistrableDomain(id.domain)
-	if n.shares[domain] >= noticeShare || len(n.known) >= maxNotices {
-		full = !n.full[domain]
-		n.full[domain] = true
-		return false, full
-	}
-	n.known[id] = one
-	n.shares[domain]++
-	return true, false
-}
-
-// remove removes a notice, and reports whether it was there.
-func (n *notices) remove(id noticeID) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	_, ok := n.known[id]
-	if !ok {
-		return false
-	}
-	delete(n.known, id)
-	domain := peers.RegistrableDomain(id.domain)
-	if n.shares[domain]--; n.shares[domain] == 0 {
-		delete(n.shares, domain)
-	}
-	return true
-}
-
-// due returns all notices when it is time for a sweep.
-func (n *notices) due(now time.Time) map[noticeID]notice {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if len(n.known) == 0 || now.Sub(n.swept) < sweepEvery {
-		return nil
-	}
-	n.swept = now
-	clear(n.full)
-	return maps.Clone(n.known)
+// KeyAges compares the keys of a domain. It is safe for concurrent use.
+type KeyAges interface {
+	// Reaches reports whether a key is old enough to erase a claim, given the claim's key and when it
+	// was logged. The error is the store's.
+	Reaches(ctx context.Context, domain, key, claimKey string, logged time.Time) (bool, error)
+	// Disowned reports whether an older key has disowned a key. It answers from memory.
+	Disowned(domain, key string) bool
 }
 
 // honour applies a notice if its node is that of the claim's own domain, or one that the operator
@@ -164,7 +38,10 @@ func (n *notices) due(now time.Time) map[noticeID]notice {
 //
 // A notice that repeats a request has no effect, or it would get round the request's rules.
 func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
+	_, key := e.Signer()
 	switch {
+	case m.isDisowned(e.Node, key): // an intruder has run a node in that name
+		return nil
 	case m.requests != nil && m.requests.Repeats(e) && e.Node != m.own.Origin.Domain:
 		return nil
 	case m.trusted[e.Node], e.Node == m.own.Origin.Domain:
@@ -174,7 +51,6 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 		if err != nil {
 			return err
 		}
-		_, key := e.Signer()
 		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, notice{
 			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: m.now().Unix(),
 			Key: key, Since: began.Add(-firstEntryWithin).Unix(),
@@ -209,9 +85,42 @@ func (m *Mirror) erasedBefore(claim *protocol.Claim) (reason string, erased bool
 			return erasure.Reason, true
 		}
 	}
-	// If the claim is dated too early for the notice, the next sweep decides by when it was logged.
+	// If it matters when the claim was logged, applyWaiting decides once the claim is stored.
 	one, ok := m.notices.of(claim)
-	return one.Reason, ok && one.reaches(claim.Time()) && !m.isDelayed(one) && !m.isCancelled(one)
+	inReach := ok && one.reaches(claim.Time()) && !m.needsAge(one, claim)
+	return one.Reason, inReach && !m.isDelayed(one) && !m.isCancelled(one)
+}
+
+// applyWaiting applies the notices that have waited for claims which were just stored.
+func (m *Mirror) applyWaiting(ctx context.Context, claims []*protocol.Claim) {
+	for _, claim := range claims {
+		if one, waits := m.notices.of(claim); waits {
+			err := m.apply(ctx, noticeID{claim.RecordHash(), one.Domain}, one)
+			m.warn("an erasure notice could not be applied", one.Domain, err)
+		}
+	}
+}
+
+// needsAge reports whether a notice can erase a claim only if its key is old enough.
+func (m *Mirror) needsAge(one notice, claim *protocol.Claim) bool {
+	return m.keyAges != nil && one.Key != "" && one.Key != claim.KeyFingerprint
+}
+
+// inReach reports whether neither the notice's log nor its key is too young for a claim that is held.
+func (m *Mirror) inReach(ctx context.Context, id noticeID, one notice) (bool, error) {
+	record, err := m.store.Record(ctx, id.record)
+	if err != nil {
+		return false, err
+	}
+	claim, err := protocol.ParseClaim(record.Raw)
+	if err != nil {
+		return false, fmt.Errorf("reading the claim of an erasure notice: %w", err)
+	}
+	logged := m.loggedAt(record.Positions...)
+	if !one.reaches(logged) || !m.needsAge(one, claim) {
+		return one.reaches(logged), nil
+	}
+	return m.keyAges.Reaches(ctx, one.Domain, one.Key, claim.KeyFingerprint, logged)
 }
 
 // isDelayed reports whether the operator's delay for a notice is still running.
@@ -219,9 +128,14 @@ func (m *Mirror) isDelayed(one notice) bool {
 	return m.erasureDelay > 0 && m.now().Sub(time.Unix(one.Kept, 0)) < m.erasureDelay
 }
 
-// isCancelled reports whether the key that signed a notice is revoked.
+// isCancelled reports whether the key that signed a notice is revoked or disowned.
 func (m *Mirror) isCancelled(one notice) bool {
-	return m.keyEnds != nil && !m.keyEnds.RevokedAt(one.Domain, one.Key).IsZero()
+	revoked := m.keyEnds != nil && !m.keyEnds.RevokedAt(one.Domain, one.Key).IsZero()
+	return revoked || m.isDisowned(one.Domain, one.Key)
+}
+
+func (m *Mirror) isDisowned(domain, key string) bool {
+	return m.keyAges != nil && m.keyAges.Disowned(domain, key)
 }
 
 // apply erases the claim of a notice if it is held and the delay is over, and keeps the notice if
@@ -240,13 +154,14 @@ func (m *Mirror) apply(ctx context.Context, id noticeID, one notice) error {
 	case m.isDelayed(one):
 		return m.remember(ctx, id, one)
 	}
-	claim, err := m.store.Record(ctx, id.record)
-	if err != nil {
+	switch inReach, err := m.inReach(ctx, id, one); {
+	case err != nil:
 		return err
-	}
-	if !one.reaches(m.loggedAt(claim.Positions...)) {
-		m.log.Warn("a domain's node asked for the erasure of a claim that is older than its log, so the claim is kept",
-			"domain", id.domain, "record", hex.EncodeToString(id.record[:]))
+	case !inReach && m.now().Sub(time.Unix(one.Kept, 0)) < m.erasureDelay+evidenceWithin:
+		return m.remember(ctx, id, one)
+	case !inReach:
+		m.log.Warn("a domain's node asked for the erasure of a claim that is older than its log or its key, so the "+
+			"claim is kept", "domain", id.domain, "record", hex.EncodeToString(id.record[:]))
 		return m.forget(ctx, id)
 	}
 	m.log.Info("a claim was erased because of its domain's notice", "domain", id.domain, "record",

@@ -150,6 +150,8 @@ type Options struct {
 	TrustErasures []string
 	// ErasureRequests keeps out the claims that their domains have erased. It may be nil.
 	ErasureRequests ErasureRequests
+	// KeyAges limits the erasure notices of young keys. If it is nil, only the age of their log does.
+	KeyAges KeyAges
 	// ErasureDelay is how long the notice of a claim's own domain waits before it is applied.
 	ErasureDelay time.Duration
 	// Selection says which claims of other nodes' logs are kept. nil: all.
@@ -192,6 +194,7 @@ type Mirror struct {
 	blocks       Blocks
 	times        LogTimes
 	keyEnds      KeyEnds
+	keyAges      KeyAges
 	requests     ErasureRequests
 	erasureDelay time.Duration
 
@@ -260,7 +263,7 @@ func New(o Options) (*Mirror, error) {
 		ownKey: ownKey, cosigner: cosigner, declarations: o.Declarations, times: o.Times, keyEnds: o.KeyEnds,
 		ledger:  o.Ledger,
 		trusted: make(map[string]bool), continues: o.Continues, blocks: o.Blocks,
-		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay,
+		requests: o.ErasureRequests, erasureDelay: o.ErasureDelay, keyAges: o.KeyAges,
 		selection: o.Selection,
 		resolver:  resolverHealth{check: o.CheckResolver},
 		quorum:    o.Quorum, limits: o.Limits.withDefaults(), now: o.Now, log: o.Logger,

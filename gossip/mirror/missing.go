@@ -93,7 +93,7 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 			resolved++
 		}
 	}
-	effects.note(outcomes)
+	effects.note(outcomes, &m.notices)
 	m.carryOut(ctx, effects)
 	return resolved, storeFailure("processing missing records", err)
 }

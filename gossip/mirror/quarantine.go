@@ -258,7 +258,7 @@ func (m *Mirror) processQuarantined(
 		}
 	}
 	paid.settle(err)
-	effects.note(outcomes)
+	effects.note(outcomes, &m.notices)
 	m.carryOut(ctx, effects)
 	return storeFailure("processing quarantined records", err)
 }

@@ -218,7 +218,12 @@ func (r *request) reason() string { return reasonPrefix + r.id }
 
 // Repeats reports whether a notice only repeats a request for the sake of older nodes.
 func (q *Requests) Repeats(notice *protocol.Erasure) bool {
-	return q != nil && strings.HasPrefix(notice.Reason, reasonPrefix)
+	return q != nil && RepeatsRequest(notice)
+}
+
+// RepeatsRequest reports whether a notice gives a domain's request as its reason.
+func RepeatsRequest(notice *protocol.Erasure) bool {
+	return strings.HasPrefix(notice.Reason, reasonPrefix)
 }
 
 // check is the rule for new requests. Package declaration or the mirror has verified the signature.
