@@ -8388,6 +8388,12 @@ components:
         revokedAt: {type: string, format: date-time}
         keyRevokedAt: {type: string, format: date-time, description: When the key was revoked; absent for a valid key}
         keyCompromisedAt: {type: string, format: date-time, description: 'The time from which others may have had the key, according to the issuer. Anything signed since then may not be from the issuer'}
+        keyStolenSince:
+          type: string
+          format: date-time
+          description: >-
+            The date in the domain's latest compromise notice about the key that counts. It replaces
+            `keyCompromisedAt` for all that was logged before `keyRevokedAt`
         keyStolen: {type: boolean, const: true, description: 'The assertion was logged after its domain had revoked the key, or after the time from which the domain says that the key was stolen'}
         revocationKeyStolen: {type: boolean, const: true, description: 'The revocation, or else the reported revocation, was logged while its key was revoked or reported as stolen'}
         revocationDatedBy: {type: string, description: 'The domain of another node, if only its log shows that the revocation preceded the end of its key'}

@@ -43,10 +43,15 @@ func endingKeyring(issuer *issuers.State, at *piece) *position.Keyring {
 	return keyringOf(issuer, at, at.ending.Key)
 }
 
-// reportedStolen reports whether an issuer's record says that others had a key when it signed.
-func reportedStolen(issuer *issuers.State, s position.Signature) bool {
+// reportedStolen reports whether an issuer's record says that others had a key when it signed, unless the
+// domain of a keyring has given that theft a later date.
+func reportedStolen(issuer *issuers.State, keys *position.Keyring, s position.Signature) bool {
 	key := revokedKey(issuer, []byte(s.Key))
-	return key != nil && position.Compromised(keyAsOf(issuer, key, s.Logged).CompromisedAt, s.Logged)
+	if key == nil {
+		return false
+	}
+	since := position.Redate(keyAsOf(issuer, key, s.Logged).CompromisedAt, keys.StolenSince(s.Key), key.RevokedAt)
+	return position.Compromised(since, s.Logged)
 }
 
 // appendKeyFacts writes the members that setKeyFacts has set.
@@ -64,6 +69,9 @@ func appendKeyFacts(b []byte, v *client.Assertion) []byte {
 	if !v.KeyCompromisedAt.IsZero() {
 		b = strictjson.AppendTime(append(b, `,"keyCompromisedAt":`...), v.KeyCompromisedAt)
 	}
+	if !v.KeyStolenSince.IsZero() {
+		b = strictjson.AppendTime(append(b, `,"keyStolenSince":`...), v.KeyStolenSince)
+	}
 	if v.KeyStolen {
 		b = append(b, `,"keyStolen":true`...)
 	}
@@ -80,9 +88,10 @@ func setKeyFacts(v *client.Assertion, issuer *issuers.State, at *piece, fingerpr
 	keys := keyringOf(issuer, at, signed.Key)
 	v.Anchor, v.EndorsedBy = keys.Anchor(signed)
 	v.KeyStolen = keys.Stolen(signed) || keys.Stolen(position.Signature{Key: signed.Key, Logged: at.believed()})
+	v.KeyStolenSince = asAnswered(keys.StolenSince(signed.Key))
 	if ending := at.ending; ending != nil {
 		keys = endingKeyring(issuer, at)
-		v.RevocationKeyStolen = keys.Barred(*ending) || reportedStolen(issuer, *ending)
+		v.RevocationKeyStolen = keys.Barred(*ending) || reportedStolen(issuer, keys, *ending)
 		if !at.active {
 			v.RevocationAnchor, _ = keys.Anchor(*ending)
 		}

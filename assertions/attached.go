@@ -225,6 +225,6 @@ func (s *Service) attachedCounts(ctx context.Context, a *attached, at *piece, ke
 		return false, nil
 	}
 	keys := keyringOf(issuer, at, key, signed.Key)
-	stolen := keys.Stolen(signed) || !keys.Vouched(signed) && reportedStolen(issuer, signed)
+	stolen := keys.Stolen(signed) || !keys.Vouched(signed) && reportedStolen(issuer, keys, signed)
 	return !stolen && keys.MayExtend(position.Signature{Key: key, Logged: at.ingestedAt}, signed), nil
 }

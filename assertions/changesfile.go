@@ -125,7 +125,8 @@ func (s *Service) codesFor(
 		add := func(code *store.SignedCode, record *protocol.ContentCode) {
 			signed := position.Signature{Key: code.KeyFingerprint, Logged: code.LoggedAt}
 			keys := keyringOf(issuer, at, asserted.Key, signed.Key)
-			doubted := addedAfterMove(signer, signed.Key) || !keys.Vouched(signed) && reportedStolen(signer, signed)
+			reported := !keys.Vouched(signed) && reportedStolen(signer, keys, signed)
+			doubted := reported || addedAfterMove(signer, signed.Key)
 			if keys.MayExtend(asserted, signed) && !doubted {
 				codes = append(codes, iscc.Strings(record.Codes())...)
 			}

@@ -41,7 +41,7 @@ func (r *ranking) usableCodes(ctx context.Context, q *iscc.Query) ([]*candidate,
 		c := newCandidate(store.Heading{Seq: n.Seq, Issuer: n.Issuer, Key: n.KeyFingerprint, LoggedAt: n.LoggedAt}, issuer)
 		keys, signed := keyringOf(issuer, c.piece(), c.Key), codeSignature(n)
 		// The home's report of a theft cannot take away a code for which the domain vouches.
-		if !keys.Vouched(signed) && reportedStolen(issuer, signed) {
+		if !keys.Vouched(signed) && reportedStolen(issuer, keys, signed) {
 			continue
 		}
 		c.unconfirmed = keys.HasPublished() && !keys.Vouched(signed) || keys.Barred(signed)
@@ -212,7 +212,8 @@ func (r *ranking) matchOf(
 		return nil, err
 	}
 	signed := codeSignature(c.code)
-	found.KeyStolen = reportedStolen(c.issuer, signed) || keyringOf(c.issuer, own[0].piece(), signed.Key).Stolen(signed)
+	keys := keyringOf(c.issuer, own[0].piece(), signed.Key)
+	found.KeyStolen = reportedStolen(c.issuer, keys, signed) || keys.Stolen(signed)
 	size := len(p.text) - before + len(found.Record) + len(found.Receipt) + len(found.Detail) + len(found.Keypoints)
 	for _, record := range found.Attachments {
 		size += len(record)

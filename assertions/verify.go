@@ -7,6 +7,7 @@ import (
 
 	"mirnode/internal/base/untrusted"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -67,6 +68,8 @@ func (s *Service) Verify(ctx context.Context, in Signed) (v Verified, err error)
 		return v, err
 	}
 	v.Key = *proven.key
+	declared := state.Keyring(state.Domain, v.Key.Fingerprint).StolenSince(v.Key.Fingerprint)
+	v.Key.CompromisedAt = position.Redate(v.Key.CompromisedAt, declared, v.Key.RevokedAt)
 	if payload.at.Sub(v.VerifiedAt).Abs() > protocol.AssertionSkew+protocol.AssertionSlack {
 		return v, &Refusal{Kind: Invalid, Code: protocol.ClaimExpired,
 			Message: "the signature is valid, but the timestamp is too far from the time of " +

@@ -47,6 +47,9 @@ type Assertion struct {
 	// KeyStolen means that the assertion was logged after its domain had revoked the key, or after the
 	// time from which the domain says that the key was stolen. KeyCompromisedAt is the issuer's record's word.
 	KeyStolen bool `json:"keyStolen,omitzero"`
+	// KeyStolenSince is the date in the domain's latest compromise notice about the key that counts, or zero.
+	// It replaces KeyCompromisedAt for all that was logged before KeyRevokedAt.
+	KeyStolenSince time.Time `json:"keyStolenSince,omitzero"`
 	// RevocationKeyStolen means that the revocation, or else the reported one, was logged during a theft
 	// that the domain or the issuer's record declares.
 	RevocationKeyStolen bool `json:"revocationKeyStolen,omitzero"`

@@ -50,6 +50,15 @@ func (c *check) reported() (err error) {
 	return nil
 }
 
+// leaveTheftOpen says so if only the node reports that the domain has disowned the signing key.
+func (c *check) leaveTheftOpen() {
+	shown, err := c.bundle.assertion()
+	decided := c.verified.Decided
+	if err == nil && shown.KeyStolen && !shown.KeyStolenSince.IsZero() && (decided == nil || !decided.KeyStolen) {
+		c.open("whose word this is. The node says that the domain has reported the key as stolen. %s", unprovableAge)
+	}
+}
+
 // leaveAnchorsOpen says what the end of the assertion, or its survival, rests on.
 func (c *check) leaveAnchorsOpen() {
 	switch v := &c.verified; {
@@ -91,6 +100,7 @@ func (c *check) decide() {
 	}
 	decided := s.answer()
 	v.Decided = &decided
+	v.Compromised = c.compromised(v.Key)
 	for _, doubt := range s.doubts() {
 		c.open("whose word this is. %s", doubt)
 	}
@@ -111,6 +121,15 @@ func (c *check) decide() {
 		c.open("that the key is the issuer's: %s publishes none of the issuer's keys, so that is its home's word",
 			domain)
 	}
+}
+
+// compromised reports whether the assertion was logged during the theft that a record reports of its key.
+func (c *check) compromised(key *protocol.IssuerKey) bool {
+	since := key.CompromisedAt
+	if decided := c.verified.Decided; decided != nil {
+		since = position.Redate(since, decided.KeyStolenSince, key.RevokedAt)
+	}
+	return position.Compromised(since, c.verified.Logged.At)
 }
 
 // domainDropped reports whether the answer gives the assertion a domain that the issuer's record no longer

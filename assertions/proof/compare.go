@@ -56,7 +56,7 @@ func (q *inquiry) compareShown(shown *client.Assertion, s *statement) {
 		q.gaps.Add(unproved, "The node says that the revocation of %s does not count, but the proof does not show why.", id)
 	case shown.KeyStolen && !s.finding.Stolen:
 		q.gaps.Add(unproved, "The node says that the key which signed %s was stolen or revoked by then, but the proof "+
-			"does not show that.", id)
+			"does not show that. %s", id, unprovableAge)
 	case !shown.KeyStolen && s.finding.Stolen:
 		q.gaps.Add(unproved, "The node does not count the report that the key which signed %s was stolen, but the proof "+
 			"does not show why.", id)

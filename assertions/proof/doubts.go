@@ -99,7 +99,7 @@ func (s *statement) doubtAboutNotices() string {
 		return ""
 	}
 	return fmt.Sprintf("A report of a stolen key may concern %s, but the proof does not show which report counts, "+
-		"if any.", s.ID())
+		"if any. %s", s.ID(), unprovableAge)
 }
 
 // doubtAboutDomain returns why the statement may be another domain's than it seems, or "".

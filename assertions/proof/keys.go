@@ -37,7 +37,7 @@ func (d *dossier) useKeysOf(domain publication, warnings ...position.Key) {
 		if t := d.theftOf(domain, key.Fingerprint); !t.earliest.Equal(t.latest) {
 			d.openThefts[key.Fingerprint] = t
 		}
-		if revoked, compromised := d.ended(key.Fingerprint); !revoked.IsZero() {
+		if revoked, compromised := d.redated(key.Fingerprint); !revoked.IsZero() {
 			d.issuer.Reported[key.Fingerprint] = earliest(revoked, compromised)
 		}
 		d.issuer.Endorsements = append(d.issuer.Endorsements, d.endorsementsBy(key)...)
@@ -76,7 +76,7 @@ func (d *dossier) domainKeys(domain publication) (keys []position.Key) {
 
 // endorsementsBy returns what a key has endorsed while it was safe, including the past of its predecessors.
 func (d *dossier) endorsementsBy(key *protocol.IssuerKey) (valid []position.Endorsement) {
-	revoked, compromised := d.ended(key.Fingerprint)
+	revoked, compromised := d.redated(key.Fingerprint)
 	add := func(id string, record protocol.Record, e position.Endorsement) {
 		e.By = key.Fingerprint
 		e.Logged = d.loggedAt(record)

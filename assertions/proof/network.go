@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -145,7 +144,7 @@ func (c *check) compareLatest() (open string) {
 		if !key.CompromisedAt.IsZero() {
 			c.changed("the issuer or its home reports that others may have had that key since %s",
 				key.CompromisedAt.Format(time.RFC3339))
-			v.Compromised = v.Compromised || position.Compromised(key.CompromisedAt, v.Logged.At)
+			v.Compromised = v.Compromised || c.compromised(key)
 		}
 	}
 	if latest.Status != v.Issuer.Status || latest.VerifiedBy != v.Issuer.VerifiedBy ||

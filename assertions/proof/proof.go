@@ -131,6 +131,7 @@ func VerifyProof(bundle []byte, o Options) (*Verified, error) {
 	}
 	c.decide()
 	c.leaveAnchorsOpen()
+	c.leaveTheftOpen()
 	c.leaveOpen(c.compareLatest())
 	return &c.verified, nil
 }

@@ -181,6 +181,7 @@ func (s *statement) answer() client.Assertion {
 		a.ContextSigned = new(true)
 	}
 	a.KeyRevokedAt, a.KeyCompromisedAt = s.by.ended(s.KeyFingerprint)
+	a.KeyStolenSince = s.by.declaredTheft(s.KeyFingerprint)
 	if a.KeyCompromisedAt.IsZero() && !a.KeyRevokedAt.IsZero() && a.CreatedAt.After(a.KeyRevokedAt) {
 		a.KeyCompromisedAt = a.KeyRevokedAt // whoever signed afterwards was not the issuer
 	}

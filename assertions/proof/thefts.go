@@ -13,6 +13,9 @@ import (
 // signer must continue the stolen key, or else vouch for it, and the last one in the logs decides. A proof
 // may lack the link or the order, and a signature is then in doubt if the choice matters to it.
 
+// unprovableAge ends each doubt that may come from an older key's report about a younger one.
+const unprovableAge = "A report by an unrelated key counts only if that key is older, which a reader cannot verify."
+
 // standing says how far the proof shows that the signer of a notice was entitled to report the theft.
 type standing int
 
@@ -65,6 +68,21 @@ func (d *dossier) theftOf(domain publication, fingerprint string) (t theft) {
 		}
 	}
 	return t
+}
+
+// declaredTheft returns the earliest date that the domain can have given to the theft of a key. It is zero
+// unless the proof shows that a notice counts.
+func (d *dossier) declaredTheft(fingerprint string) time.Time {
+	if t := d.theftOf(d.domain, fingerprint); !t.latest.IsZero() {
+		return t.earliest
+	}
+	return time.Time{}
+}
+
+// redated returns when the issuer or its home revoked a key, and the date that counts for a theft that they report.
+func (d *dossier) redated(fingerprint string) (revoked, compromised time.Time) {
+	revoked, compromised = d.ended(fingerprint)
+	return revoked, position.Redate(compromised, d.declaredTheft(fingerprint), revoked)
 }
 
 // noticesAbout returns the notices about a key by those keys of a domain that can sign now.

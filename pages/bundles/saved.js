@@ -974,6 +974,7 @@ var Residence = class {
 var UNRELATED = 0;
 var VOUCHING = 1;
 var CONTINUING = 2;
+var UNPROVABLE_AGE = "A report by an unrelated key counts only if that key is older, which a reader cannot verify.";
 var corrects = (n, other) => (n.logged ?? -Infinity) > (other.logged ?? Infinity) && n.issued >= other.issued;
 function noticesAbout(d, domain, fingerprint) {
   return domain.keys.flatMap(({ current, declared, lineage }) => {
@@ -1003,6 +1004,12 @@ function theftOf(d, domain, fingerprint) {
     reported: Math.min(...all.map(({ issued }) => issued))
   };
 }
+function redated(d, fingerprint) {
+  const { revoked, compromised: compromised2 } = d.ended(fingerprint);
+  const theft = theftOf(d, d.domain, fingerprint);
+  const replaced = compromised2 < Infinity && theft && theft.latest < Infinity;
+  return { revoked, compromised: replaced ? Math.min(theft.earliest, revoked) : compromised2 };
+}
 function dependsOnNotice({ openThefts, issuer }, signature) {
   if (openThefts.size === 0) return false;
   function keyringIf(start) {
@@ -1030,7 +1037,7 @@ async function useKeysOf(d, domain, warnings = []) {
   for (const [fingerprint, key] of d.keys()) {
     const theft = theftOf(d, domain, fingerprint);
     if (theft && theft.earliest !== theft.latest) d.openThefts.set(fingerprint, theft);
-    const ended = d.ended(fingerprint);
+    const ended = redated(d, fingerprint);
     if (ended.revoked < Infinity) reported[fingerprint] = Math.min(ended.revoked, ended.compromised);
     d.declared.push(...await d.dns.store.declaredBy(fingerprint, () => publicKeyOf(key)));
   }
@@ -1063,7 +1070,7 @@ function domainKeys(d, domain) {
 }
 function endorsementIn(d, record) {
   const { kind, value, keyFingerprint: by } = record;
-  const ended = d.ended(by);
+  const ended = redated(d, by);
   const dated = loggedAt(d.homes, record);
   const logged = dated ?? d.dns.now;
   const inUse = !endAt({ revoked: justAfter(ended.revoked) }, dated);
@@ -1400,7 +1407,7 @@ function unvouched(d, key, record) {
 function doubtAboutNotices(s) {
   const signatures = [signatureOf(s), ...s.revocations.map(signatureOf), ...changesOf(s.by)];
   if (!signatures.some((signature) => dependsOnNotice(s.by, signature))) return "";
-  return `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, if any.`;
+  return `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, if any. ${UNPROVABLE_AGE}`;
 }
 function doubtAboutDomain(s) {
   const { domain, movedTo } = s.by.issuer;
@@ -2533,6 +2540,7 @@ async function verifySaved(page, trust) {
     const parts = { answer, verified, trust, index: saved.indexes?.[verified.id], evidence: [saved.evidence ?? []].flat() };
     const standing2 = await notRevokedAt(parts);
     const finding = await decided(parts);
+    if (finding && !finding.caution) verified.compromised = false;
     assertions.push({ ...verified, notRevokedAt: standing2, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;

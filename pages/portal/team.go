@@ -98,7 +98,7 @@ func (v *View) OtherLosses() (issuers []string) {
 
 // signedAfterLoss reports whether an active assertion was logged after its key had been lost.
 func signedAfterLoss(a *client.Assertion) bool {
-	return !a.Revoked && position.Compromised(a.KeyCompromisedAt, a.CreatedAt)
+	return !a.Revoked && position.Compromised(position.ReportedSince(a), a.CreatedAt)
 }
 
 // signedContext is an assertion's context, as the signer's form shows it.

@@ -101,8 +101,8 @@ func keyLine(a *client.Assertion) string {
 	if !a.KeyRevokedAt.IsZero() {
 		text += "; revoked " + shortTime(a.KeyRevokedAt)
 	}
-	if !a.KeyCompromisedAt.IsZero() {
-		text += "; NOT TRUSTED since " + shortTime(a.KeyCompromisedAt)
+	if since := cmp.Or(position.ReportedSince(a), a.KeyStolenSince); !since.IsZero() {
+		text += "; NOT TRUSTED since " + shortTime(since)
 	}
 	return text
 }
@@ -128,7 +128,7 @@ func endLine(a *client.Assertion) []cli.Span {
 // warnLine warns of an active assertion that was signed after its key was compromised, according to
 // the issuer or its home.
 func warnLine(a *client.Assertion) string {
-	if a.Revoked || !position.Compromised(a.KeyCompromisedAt, a.CreatedAt) {
+	if a.Revoked || !position.Compromised(position.ReportedSince(a), a.CreatedAt) {
 		return ""
 	}
 	return "signed after its key was compromised, according to the issuer or its home: somebody else may have " +

@@ -194,6 +194,7 @@ func (r *assertionReport) introduce(v *proof.Verified, answer []byte) {
 	}
 	if v.Compromised {
 		a.CreatedAt, a.KeyCompromisedAt = v.Logged.At, v.Logged.At
+		a.KeyStolenSince = time.Time{} // the proof has not confirmed a later date
 	}
 	if v.Decided != nil {
 		r.says, r.cautions = words.Says(a), words.Cautions(a)

@@ -3,6 +3,7 @@
 package feed
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -138,7 +139,7 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 	case client.FeedAssertionRevoked:
 		text = d.AssertionID + ", by the key " + d.Fingerprint
 	case client.FeedErasure:
-		text = fmt.Sprintf("%s %s, by the key %s", d.Domain, d.ErasureID, d.Fingerprint)
+		text = fmt.Sprintf("%s %s, by the key %s", d.Domain, cmp.Or(d.ErasureID, "through its node"), d.Fingerprint)
 	case client.FeedLinkAccepted, client.FeedLinkEnded:
 		text = d.Domain + " " + d.Reference
 	case client.FeedNamesake:

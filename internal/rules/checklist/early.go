@@ -10,6 +10,6 @@ import (
 // signed, and what the node withholds, because nobody should repeat those unread.
 func SignedBeforeDomain(a *client.Assertion) bool {
 	lacksDomain := a.DomainWhenLogged != nil && a.DomainWhenLogged.Change == client.DomainAdded
-	suspect := a.KeyStolen || position.Compromised(a.KeyCompromisedAt, a.CreatedAt) || a.Issuer.AfterMove
+	suspect := position.DuringTheft(a) || a.Issuer.AfterMove
 	return lacksDomain && !a.Revoked && !suspect && a.Withheld == nil
 }

@@ -1,6 +1,9 @@
 package anchors
 
-import "slices"
+import (
+"slices"
+"time"
+)
 
 // Descends reports whether any of the keys is one of the ancestors, or was endorsed by one of them,
 // directly or through other keys. All keys are given by their fingerprints.
@@ -8,7 +11,7 @@ func (s *Set) Descends(keys, ancestors []string) bool {
 	chain := slices.Clone(ancestors)
 	for i := 0; s != nil && i < len(chain); i++ {
 		for _, e := range s.facts.Endorsements {
-			if e.By == chain[i] && s.facts.countsUntil(e).IsZero() && !slices.Contains(chain, e.Key) {
+			if e.By == chain[i] && s.facts.countsUntil(e, time.Time{}).IsZero() && !slices.Contains(chain, e.Key) {
 				chain = append(chain, e.Key)
 			}
 		}

@@ -89,13 +89,14 @@ func (f *facts) clone() facts {
 
 // countsUntil returns until when an endorsement anchors new signatures, as far as the revocation of
 // the endorsing key decides that, or the zero time. A report of a compromise works from the time of the
-// report and not from the time that it names, because a home can invent one.
-func (f *facts) countsUntil(e endorsement) time.Time {
+// report and not from the time that it names, because a home can invent one. declared is the date that the
+// domain has given to that compromise, or zero.
+func (f *facts) countsUntil(e endorsement, declared time.Time) time.Time {
 	switch r, revoked := f.Revoked[e.By]; {
 	case !revoked:
 	case e.Logged > r.At:
 		return time.UnixMilli(0)
-	case r.Compromised != 0 && e.Logged >= r.Compromised:
+	case r.Compromised != 0 && e.Logged >= cmp.Or(declared, time.UnixMilli(r.Compromised)).UnixMilli():
 		return time.UnixMilli(r.At)
 	}
 	return time.Time{}
@@ -120,13 +121,14 @@ func (f *facts) keyring(p publisher, declared map[string]position.Key) *position
 	}
 	var endorsements []position.Endorsement
 	for _, e := range f.Endorsements {
-		endorsements = append(endorsements,
-			position.Endorsement{By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e)})
+		endorsements = append(endorsements, position.Endorsement{
+			By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e, declared[e.By].Stolen),
+		})
 	}
 	for _, e := range f.Predecessors {
 		endorsements = append(endorsements, position.Endorsement{
-			By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Until: f.countsUntil(e.endorsement),
-			Past: time.UnixMilli(e.Until),
+			By: e.By, Key: e.Key, Logged: time.UnixMilli(e.Logged), Past: time.UnixMilli(e.Until),
+			Until: f.countsUntil(e.endorsement, declared[e.By].Stolen),
 		})
 	}
 	return position.NewKeyring(keys, endorsements)

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -202,6 +203,14 @@ func (k *Keyring) RevokedAt(fingerprint string) time.Time {
 	return k.declared[fingerprint].Revoked
 }
 
+// StolenSince returns the date in the domain's compromise notice about a key, or the zero time.
+func (k *Keyring) StolenSince(fingerprint string) time.Time {
+	if k == nil {
+		return time.Time{}
+	}
+	return k.declared[fingerprint].Stolen
+}
+
 // Describe adds the domain's revocation of a key, and its report of a theft, to what the issuer's record
 // says about that key.
 func (k *Keyring) Describe(key *client.IssuerKey) {
@@ -212,9 +221,7 @@ func (k *Keyring) Describe(key *client.IssuerKey) {
 	if end(declared.Revoked) < end(key.RevokedAt) {
 		key.RevokedAt = declared.Revoked
 	}
-	if end(declared.Stolen) < end(key.CompromisedAt) {
-		key.CompromisedAt = declared.Stolen
-	}
+	key.CompromisedAt = cmp.Or(Redate(key.CompromisedAt, declared.Stolen, key.RevokedAt), declared.Stolen)
 }
 
 // Barred reports whether the domain has disowned a signature, by a revocation or a compromise notice.

@@ -14,9 +14,24 @@ func Compromised(since, logged time.Time) bool {
 	return keyend.Ends{Stolen: since}.At(logged) != ""
 }
 
+// Redate returns the one date of a theft that an issuer's record reports, or zero if it reports none. Any
+// colleague can put a date into the record, so the domain's notice replaces it, unless declared is zero. No
+// notice clears what was logged after the key's revocation.
+func Redate(reported, declared, revoked time.Time) time.Time {
+	if reported.IsZero() || declared.IsZero() {
+		return reported
+	}
+	return keyend.Earliest(declared, revoked)
+}
+
+// ReportedSince applies [Redate] to the key that signed an assertion.
+func ReportedSince(a *client.Assertion) time.Time {
+	return Redate(a.KeyCompromisedAt, a.KeyStolenSince, a.KeyRevokedAt)
+}
+
 // DuringTheft reports whether the domain or the issuer's record says that others had an assertion's key.
 func DuringTheft(a *client.Assertion) bool {
-	return a.KeyStolen || Compromised(a.KeyCompromisedAt, a.CreatedAt)
+	return a.KeyStolen || Compromised(ReportedSince(a), a.CreatedAt)
 }
 
 // Disowned reports whether a theft was declared by those who vouch for an assertion's key. A home can

@@ -67,6 +67,7 @@ export async function verifySaved(page, trust) {
     const parts = { answer, verified, trust, index: saved.indexes?.[verified.id], evidence: [saved.evidence ?? []].flat() };
     const standing = await notRevokedAt(parts);
     const finding = await decided(parts);
+    if (finding && !finding.caution) verified.compromised = false; // the domain has given the theft a later date
     assertions.push({ ...verified, notRevokedAt: standing, decided: finding, shown: answer.assertion });
   }
   const claim = saved.claim ? await verifySavedClaim(saved.claim, trust) : null;

@@ -4,6 +4,7 @@ import { elsewhere } from "./doubts.js";
 import { isElsewhere } from "./formerdomain.js";
 import { listOf } from "./records.js";
 import { predatesDomain } from "./statement.js";
+import { UNPROVABLE_AGE } from "./thefts.js";
 
 /** @typedef {import("./gather.js").Inquiry} Inquiry */
 /** @typedef {import("./statement.js").Statement} Statement */
@@ -55,7 +56,9 @@ function difference(shown, s) {
   } else if (!shown.revoked && finding.withdrawn) {
     text = `The node says that the revocation of ${id} does not count, but the proof does not show why.`;
   } else if (shown.keyStolen && !finding.stolen) {
-    text = `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not show that.`;
+    text =
+      `The node says that the key which signed ${id} was stolen or revoked by then, but the proof does not ` +
+      `show that. ${UNPROVABLE_AGE}`;
   } else if (!shown.keyStolen && finding.stolen) {
     text = `The node does not count the report that the key which signed ${id} was stolen, but the proof does not show why.`;
   } else if (s.keysRemoved) {

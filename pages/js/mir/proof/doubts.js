@@ -5,7 +5,7 @@ import { changesOf, isElsewhere } from "./formerdomain.js";
 import { disowned, retired } from "./keys.js";
 import { loggedBetween } from "./residence.js";
 import { endsInTime, signatureOf, timelyRevocations } from "./statement.js";
-import { dependsOnNotice } from "./thefts.js";
+import { dependsOnNotice, UNPROVABLE_AGE } from "./thefts.js";
 
 /** @typedef {import("./dossier.js").Dossier} Dossier */
 /** @typedef {import("./statement.js").Statement} Statement */
@@ -77,7 +77,10 @@ function unvouched(d, key, record) {
 function doubtAboutNotices(s) {
   const signatures = [signatureOf(s), ...s.revocations.map(signatureOf), ...changesOf(s.by)];
   if (!signatures.some((signature) => dependsOnNotice(s.by, signature))) return "";
-  return `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, if any.`;
+  return (
+    `A report of a stolen key may concern ${s.id}, but the proof does not show which report counts, ` +
+    `if any. ${UNPROVABLE_AGE}`
+  );
 }
 
 /** doubtAboutDomain returns why a statement may be another domain's than it seems, or "". @param {Statement} s */

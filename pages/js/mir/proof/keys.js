@@ -4,7 +4,7 @@ import { endAt, justAfter } from "../keyend.js";
 import { compromised, Keyring } from "../keyring.js";
 import { publicKeyOf } from "../migration.js";
 import { loggedAt } from "./residence.js";
-import { theftOf } from "./thefts.js";
+import { redated, theftOf } from "./thefts.js";
 
 /** @typedef {import("../keyring.js").DomainKey} DomainKey */
 /** @typedef {import("./dns.js").Publication} Publication */
@@ -29,7 +29,7 @@ export async function useKeysOf(d, domain, warnings = []) {
   for (const [fingerprint, key] of d.keys()) {
     const theft = theftOf(d, domain, fingerprint);
     if (theft && theft.earliest !== theft.latest) d.openThefts.set(fingerprint, theft);
-    const ended = d.ended(fingerprint);
+    const ended = redated(d, fingerprint);
     if (ended.revoked < Infinity) reported[fingerprint] = Math.min(ended.revoked, ended.compromised);
     d.declared.push(...(await d.dns.store.declaredBy(fingerprint, () => publicKeyOf(key))));
   }
@@ -74,7 +74,7 @@ export function domainKeys(d, domain) {
  */
 function endorsementIn(d, record) {
   const { kind, value, keyFingerprint: by } = record;
-  const ended = d.ended(by);
+  const ended = redated(d, by);
   const dated = loggedAt(d.homes, record);
   const logged = dated ?? d.dns.now;
   const inUse = !endAt({ revoked: justAfter(ended.revoked) }, dated);

@@ -18,6 +18,10 @@ const UNRELATED = 0;
 const VOUCHING = 1;
 const CONTINUING = 2;
 
+/** UNPROVABLE_AGE ends each doubt that may come from an older key's report about a younger one. */
+export const UNPROVABLE_AGE =
+  "A report by an unrelated key counts only if that key is older, which a reader cannot verify.";
+
 /** corrects reports whether a notice is proved to follow another. @param {Notice} n @param {Notice} other */
 const corrects = (n, other) => (n.logged ?? -Infinity) > (other.logged ?? Infinity) && n.issued >= other.issued;
 
@@ -63,6 +67,17 @@ export function theftOf(d, domain, fingerprint) {
     latest: best === UNRELATED ? Infinity : Math.max(...starts),
     reported: Math.min(...all.map(({ issued }) => issued)),
   };
+}
+
+/**
+ * redated returns when the issuer or its home revoked a key, and the date that counts for a theft that they report.
+ * @param {Dossier} d @param {string} fingerprint
+ */
+export function redated(d, fingerprint) {
+  const { revoked, compromised } = d.ended(fingerprint);
+  const theft = theftOf(d, d.domain, fingerprint);
+  const replaced = compromised < Infinity && theft && theft.latest < Infinity;
+  return { revoked, compromised: replaced ? Math.min(theft.earliest, revoked) : compromised };
 }
 
 /**
