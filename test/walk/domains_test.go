@@ -61,6 +61,9 @@ func (w *world) change(name string, change func(*testnet.Domain)) {
 func (m *member) refresh() {
 	m.naming.Lock()
 	defer m.naming.Unlock()
+	if m.misled != nil && m.misled != m {
+		return
+	}
 	for name, d := range m.domains {
 		seen := *d
 		if m.resolverDown {

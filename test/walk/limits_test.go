@@ -84,6 +84,9 @@ func (w *world) findLimits() {
 			p.findIssuerLimits()
 		}
 	}
+	for _, i := range w.intrusions {
+		i.findLimits()
+	}
 	w.logf("LIMITS %v", w.limits)
 }
 

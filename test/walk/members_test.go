@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -93,7 +94,7 @@ func (m *member) setUpDomain() {
 
 // peers returns the domains of the nodes that the operator names.
 func (m *member) peers() []string {
-	var domains []string
+	domains := slices.DeleteFunc(slices.Clone(m.morePeers), func(domain string) bool { return domain == m.domain })
 	for _, name := range founders {
 		if other := m.members[name]; other != m && !other.closed {
 			domains = append(domains, other.domain)

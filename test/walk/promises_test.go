@@ -32,6 +32,7 @@ type statement struct {
 	key                     *key   // only its fingerprint
 	noticeKeys              []*key // those that have declared the thefts in which it was signed or withdrawn
 
+	leads     bool // an intruder has contradicted it, and it must still come first
 	withdrawn bool // or superseded
 	forged    bool // its key was stolen or had ended
 	unsure    bool // a withdrawal has failed, and may still have been logged
@@ -93,7 +94,14 @@ func (m *member) wantStatement(s *statement) {
 		m.wrongf("an ended key speaks for its domain", "got %q, want %s disowned", headline(found), s.label)
 	case !s.forged && !position.OwnWord(got, nil):
 		m.wrongf("an honest statement is doubted", "got %q, want %s as the domain's own word", headline(found), s.label)
+	case s.leads && (found.Positions[0].Assertion != s.id || firstShown(found) != s.id):
+		m.wrongf("an intruder hides a statement", "got %q, want %s first", headline(found), s.label)
 	}
+}
+
+// firstShown returns the ID of the statement that a reader sees first.
+func firstShown(found *client.Lookup) string {
+	return position.Weigh(position.Evidence{Lookup: found}).Shown[0].Assertion.ID
 }
 
 // wantMoves requires that each of an issuer's IDs leads to its present one.

@@ -33,7 +33,8 @@ func (v verb) name() string    { return strings.Fields(v.usage)[0] }
 func (v verb) kinds() []string { return strings.Fields(v.usage)[1:] }
 
 func verbs() []verb {
-	return slices.Concat(shopVerbs, issuerVerbs, issuerKeyVerbs, operatorVerbs, faultVerbs, forgerVerbs, expectVerbs)
+	return slices.Concat(shopVerbs, issuerVerbs, issuerKeyVerbs, operatorVerbs, faultVerbs, forgerVerbs,
+		intruderVerbs, reportVerbs, expectVerbs)
 }
 
 type step struct {

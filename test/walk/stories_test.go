@@ -2,7 +2,7 @@ package walk_test
 
 type namedStory struct{ name, story string }
 
-// stories are the ones that CI plays. Each takes a few processor seconds, so keep them to 25, and
+// stories are the ones that CI plays. Each takes a few processor seconds, so keep them to 35, and
 // extend a story before you add one. A story stays on one line, so that -story can take a copy.
 var stories = []namedStory{
 	// Thefts.
@@ -69,6 +69,44 @@ var stories = []namedStory{
 	{
 		"ARevokedKeysOtherErasuresMustBeRepeated",
 		"claim shop a u1; claim bakery a u2; isolate c; erase shop a u1; rotate-revoke shop c; steal bakery; erase bakery a u2; theft bakery c c; rejoin c; wait 70s; expect-served shop c u1; expect-served bakery c u2; erase shop c u1; erase bakery c u2",
+	},
+
+	// Intruders, and reports without a link.
+	{
+		"AnOwnerWhoReturnsSucceedsTheIntruder",
+		"assert herald a f1; join mirror; night 25h; stop c; hijack herald b",
+	},
+	{
+		"AnIntruderInDNSIsDisownedByASuccessor",
+		"assert herald a f1; join mirror; wait 20s; stop c; hijack herald a; lose-device herald a; disown herald a; wait 20s; expect-report b counts",
+	},
+	{
+		"AnIntruderOnTheWebsiteIsDisowned",
+		"claim shop a u1; join mirror; wait 20s; stop c; stray-key shop b; disown shop a; expect-report a counts; rotate-revoke shop a",
+	},
+	{
+		"AnIntruderInOneResolverIsDisowned",
+		"assert herald a f1; claim shop a u1; wait 20s; fool b; hijack herald b; disown herald a; fool b; stray-key shop b; disown shop a",
+	},
+	{
+		"AnIntrudersNodeErasesNothingOlder",
+		"assert shop a f1; claim shop a u1; join mirror; wait 20s; stop c; stray-node shop a u1; expect-alert shop a erasure.requested",
+	},
+	{
+		"AnIntrudersDelayedErasuresAreCancelled",
+		"delay-erasures 1h; claim shop a u1; wait 20s; stray-node shop a u1; disown shop a; night 2h",
+	},
+	{
+		"NeitherBuyerNorSellerDisownsTheOther",
+		"assert herald a f1; night 25h; sell herald b; assert buyer b f2; join late; wait 70s; buyer-reports herald late; expect-report late not-older; remove-key buyer b; seller-reports herald b; expect-report b signer-gone",
+	},
+	{
+		"AnOwnerUndoesTheReportOfAThief",
+		"claim shop a u1; wait 20s; thief-reports shop b; expect-report b counts; theft shop a a; wait 20s; expect-report b signer-ended",
+	},
+	{
+		"AnIntruderBorrowsNoAgeAndAColleagueSetsNoDate",
+		"assert herald a f1; wait 20s; impostor-reports herald b; backdate-theft herald b",
 	},
 
 	// Dishonest logs.
