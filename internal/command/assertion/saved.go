@@ -114,6 +114,9 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	var reports []*assertionReport
 	for _, answer := range saved.Assertions {
 		r, end := verifyAssertion(answer, o, hash)
+		if end == nil && r.outdated {
+			r = withLaterRecords(cmd, r, answer, o)
+		}
 		if reports = append(reports, r); end != nil {
 			return show(r, end)
 		}

@@ -35,7 +35,8 @@ func newVerifyCommand() *cobra.Command {
 			"The log must belong to the expected network. That is the network of a verifier key, of --network, or\n" +
 			"of the node that is asked (through --node or MIR_NODE, or to fetch an ID). The default is\n" +
 			"production. Unless --key is given, that node is also asked for the issuer's newest record: the key\n" +
-			"may have been revoked since, or the badge may have changed.\n\n" +
+			"may have been revoked since, or the badge may have changed. For a saved proof, the node also\n" +
+			"supplies the records by which later keys vouch for the one that signed.\n\n" +
 			"The output says what was proved and what was not: no answer can prove that there is no later\n" +
 			"revocation. Exit code 0: the answer is valid (even if the assertion is revoked, which is reported).\n" +
 			"1: it is not. 3: the home's key or the node cannot be reached now.",
@@ -140,6 +141,7 @@ type assertionReport struct {
 	Changed     []string      `json:"changedSince,omitzero"`
 
 	keyEnded bool // the rejection is for that, so other keys would not help
+	outdated bool // a node was asked, and may have later records about the issuer's keys
 	payload  *protocol.AssertionPayload
 	says     words.Sentence
 	cautions []words.Sentence
@@ -165,6 +167,7 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 			Origin: v.Logged.Origin, Index: &v.Logged.Index, LoggedAt: v.Logged.At, Revoked: &revoked,
 			Proved: v.Proved, Open: v.Open, Changed: v.Changed, NotRevoked: v.NotRevokedAt, payload: payload,
 		}
+		r.outdated = v.Latest != nil && (v.Latest.Sequence > v.Issuer.Sequence || len(v.Latest.Keys) > 1)
 		r.introduce(v, answer)
 		if revoked {
 			r.RevokedAt, r.Reason = revokedAt, revocation.Reason
