@@ -193,6 +193,7 @@ func revokeKeyDirectly(
 		}
 		NoteLogged(cmd, node)
 		vouchForRevoked(cmd, id, node, fingerprint, compromisedAt)
+		declareTheft(cmd, id, node, fingerprint, compromisedAt)
 		if cli.WantsJSON(cmd) {
 			return cli.PrintJSON(cmd, client.KeyAnswer{Key: key})
 		}

@@ -118,7 +118,8 @@ func newKeyRevokeCommand() *cobra.Command {
 			"say since when, so that readers can see which assertions are older than that. The first eight\n" +
 			"digits of the fingerprint are enough.\n\n" +
 			"If this machine has had the key, the key that signs here vouches for its past, so that you can remove\n" +
-			"it from DNS (see `mir issuer key vouch`).\n\n" +
+			"it from DNS (see `mir issuer key vouch`). With --compromised-at, it also declares the theft for your\n" +
+			"domain, if your domain publishes it. Otherwise the command prints the steps that remain.\n\n" +
 			"If your home node is gone or refuses you, name any other node with --node. It needs no API key,\n" +
 			"as long as your domain vouches for the key that signs the revocation.",
 		Args: cobra.ExactArgs(1),
@@ -165,6 +166,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	}
 	confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt)
 	vouchForRevoked(cmd, id, home, fingerprint, compromisedAt)
+	declareTheft(cmd, id, home, fingerprint, compromisedAt)
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}

@@ -23,6 +23,8 @@ import (
 
 const flagVouch = "vouch"
 
+var errNotKnownAsOwn = errors.New("this command cannot tell that the key was yours")
+
 func newKeyVouchCommand() *cobra.Command {
 	var until string
 	cmd := &cobra.Command{
@@ -159,7 +161,7 @@ func vouchForRevoked(cmd *cobra.Command, id *Identity, node *cli.Client, revoked
 
 // offer vouches for a key if it is known to be the issuer's own, and otherwise says how to do so.
 func (v *voucher) offer(key client.IssuerKey, until time.Time) {
-	err := errors.New("this command cannot tell that the key was yours")
+	err := errNotKnownAsOwn
 	switch {
 	case v.isOwn(key.Fingerprint):
 		_, err = v.vouch(key.Fingerprint, until)

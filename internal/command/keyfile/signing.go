@@ -23,6 +23,9 @@ import (
 // an *externalKey for one that is kept elsewhere.
 type SigningKey struct{ private crypto.Signer }
 
+// Signer returns the key in the form that the drafts of package protocol sign with.
+func (k SigningKey) Signer() crypto.Signer { return k.private }
+
 // AlgorithmFlag parses the name of an algorithm, in upper or lower case.
 func AlgorithmFlag(name string) (protocol.Algorithm, error) {
 	for _, known := range []protocol.Algorithm{protocol.Ed25519, protocol.ES256} {

@@ -1,0 +1,79 @@
+package issuer
+
+import (
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/protocol"
+)
+
+// declareTheft sends the domain's notice about a key that was just revoked as stolen. It does nothing
+// if since is zero. The revocation holds anyway, so after a failure it only says what remains to do.
+func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen string, since time.Time) {
+	if since.IsZero() {
+		return
+	}
+	domain := "DOMAIN"
+	v, err := newVoucher(cmd, id, node)
+	if err == nil {
+		if !v.record.Issuer.HasAnchoredKey {
+			return // no domain has ever vouched for the key
+		}
+		if verified := v.record.Issuer.Verification; verified != nil && verified.Domain != "" {
+			domain = verified.Domain
+			err = v.sendNotice(domain, stolen, since)
+		} else {
+			err = errors.New("the issuer has no verified domain")
+		}
+	}
+	if err == nil {
+		cli.Note(cmd, "Your current key has declared the theft in the name of %s.", domain)
+		return
+	}
+	date := since.UTC().Format(time.RFC3339)
+	cli.Note(cmd, "Your domain has not declared the theft yet, because %s.", firstLine(err))
+	cli.Note(cmd, "If the key was yours, finish with another key that your domain publishes:")
+	cli.Note(cmd, "  mir issuer key vouch %s --until %s%s", stolen, date,
+		cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagCAFile))
+	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s%s", cli.ShellQuote(domain),
+		stolen, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
+}
+
+// sendNotice signs a compromise notice with the identity's key. The node refuses the notice unless the
+// domain publishes that key.
+func (v *voucher) sendNotice(domain, stolen string, since time.Time) error {
+	// In a proof, a notice also says that the key was the domain's until the theft. That must not be
+	// said of a key that the home may have added.
+	if !v.isOwn(stolen) {
+		return errNotKnownAsOwn
+	}
+	key, err := v.id.Key(v.cmd)
+	if err != nil {
+		return err
+	}
+	signer, err := key.Fingerprint()
+	switch {
+	case err != nil:
+		return err
+	case signer == stolen:
+		return errors.New("the key that signs here is the stolen one")
+	case key.Algorithm() != protocol.Ed25519:
+		return errors.New("the key that signs here is not an Ed25519 key, so no domain can publish it")
+	}
+	about, _, err := cli.Get[client.Node](v.node, "/node")
+	if err != nil {
+		return err
+	}
+	notice, err := protocol.KeyCompromiseDraft{
+		Domain: domain, Network: protocol.Network(about.Network), Compromised: stolen, Since: since, Issued: time.Now(),
+	}.SignWith(key.Signer())
+	if err != nil {
+		return cli.WithoutCode(err)
+	}
+	_, err = Declare(v.node, notice)
+	return err
+}
