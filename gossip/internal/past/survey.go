@@ -112,6 +112,8 @@ func (r *round) considerNode(ctx context.Context, domain string, logs map[protoc
 		copies := logs[origin]
 		_, retired := r.o.Registry.Retired(origin.String())
 		switch {
+		case own && origin.Epoch > p.Origin.Epoch && !retired:
+			r.considerLater(p, origin, copies)
 		case (own || admitted) && origin.Epoch >= p.Origin.Epoch && !retired:
 			r.considerCurrent(p, origin, copies)
 		case wanted || retired:
@@ -134,6 +136,15 @@ func (r *round) considerCurrent(p peers.Peer, origin protocol.Origin, copies []c
 	m.Wanted, m.Peers = true, []string{p.Domain}
 	m.Reason = otherKey
 	r.missing[m.Origin] = m
+}
+
+// considerLater reports a log that another key has begun in this node's name.
+func (r *round) considerLater(self peers.Peer, origin protocol.Origin, copies []copyOf) {
+	others := slices.DeleteFunc(slices.Clone(copies), func(c copyOf) bool { return c.Key.Equal(self.LogKey) })
+	if len(others) > 0 {
+		r.report(origin, others, true, fmt.Sprintf("According to %s, it is signed with the key %s.",
+			others[0].holder.Domain, protocol.Fingerprint(others[0].Key)))
+	}
 }
 
 // considerEnded retires a log that its node no longer writes, if there is enough evidence. p is the

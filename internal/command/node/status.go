@@ -80,6 +80,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.Add("network", s.Node.Network)
 	s.surroundings()
 	s.revocations()
+	s.laterLog()
 	s.checks()
 	s.federation()
 	s.witnesses()
@@ -150,6 +151,9 @@ func (s *screen) checks() {
 func (s *screen) mend(check, detail string) string {
 	if (check == "store" || check == "coverage") && strings.Contains(detail, "damage") {
 		return damageHint(s.recordsStep())
+	}
+	if check == "coverage" && s.latestEpoch() > 0 {
+		return "First deal with the later log in this node's name, as described above."
 	}
 	if check == "coverage" && s.restoreLostRecords() {
 		return "The restore may have lost records. Ask your issuers to sign again what they signed after the backup. " +
@@ -233,6 +237,8 @@ func (s *screen) witnesses() {
 func (s *screen) missing() {
 	for _, log := range s.MissingLogs {
 		switch {
+		case s.laterEpoch(log.Origin) > 0:
+			continue // laterLog has reported it
 		case !log.Wanted:
 			s.Addf("left out", "the log %s, whose node is not a peer", log.Origin)
 			continue
