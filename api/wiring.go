@@ -99,6 +99,7 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Limit: a.limit, Now: o.Now,
 		Parser: rules.verifier, Judge: rules.judge, Keys: rules.keys, KeyStatus: o.KeyStatus, Store: o.Store,
 		Published: o.Published, PublishedMaxAge: o.PublishedMaxAge,
+		Directory: rules.directory, Searches: rules.keys.Budget,
 	}
 	declarations := &declarationapi.API{
 		Wire: a.wire, Limit: a.limit, Declarations: o.Declarations, Intake: rules.intake, Withheld: o.Withheld,
@@ -135,6 +136,7 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Now: o.Now,
 		People: people, Hosted: o.Hosted, Issuers: issuers, Assertions: has.typed, Lists: has.portalLists, Claims: o.Store,
 		Organisations: rules.organisations, Accounts: o.Accounts, Audit: o.Audit, Feed: o.Feed, Keys: rules.keys,
+		KeyStatus: o.KeyStatus, Directory: rules.directory,
 	}
 	if o.Events != nil {
 		portal.Events = rules.events

@@ -163,6 +163,8 @@ type WatchedKey struct {
 	Seen        time.Time `json:"seenAt,omitzero"`
 	Known       bool      `json:"known"`
 	Signed      bool      `json:"signed"` // it signed a claim
+	// Reported means that the key is not known, and that the domain's report about it counts.
+	Reported bool `json:"reported,omitzero"`
 }
 
 // WatchedKeys returns the keys of the issuer's domain.

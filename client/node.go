@@ -230,6 +230,8 @@ type KeyReport struct {
 	HistoryNext string           `json:"historyNext"` // the cursor of the next page; "" for none
 	// KeyFacts has the keys that the domain publishes, and then those that declarations name.
 	KeyFacts []KeyFacts `json:"keyFacts,omitempty"`
+	// Use is what the key that the parameter "key" names has signed. It is nil without that parameter.
+	Use *KeyUse `json:"use,omitempty"`
 }
 
 // DomainKey is a key that a domain publishes.

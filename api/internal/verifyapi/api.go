@@ -12,6 +12,8 @@ import (
 	"mirnode/api/internal/limit"
 	"mirnode/api/internal/wire"
 	"mirnode/discovery"
+	"mirnode/internal/rules/directory"
+	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/verdict"
 	"mirnode/internal/trust/keystatus"
 	"mirnode/protocol"
@@ -46,6 +48,8 @@ type API struct {
 	Store  Store
 
 	KeyStatus *keystatus.Index // may be nil
+	Directory *directory.Directory
+	Searches  metered.Budget // pays for searching what a key has signed
 
 	Published       map[string]func() (protocol.KeyDocument, error) // by domain
 	PublishedMaxAge time.Duration

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -20,7 +21,7 @@ import (
 // domainKeys is GET /domains/{domain}/keys. It counts as a look-up unless the report is in the
 // cache.
 func (a *API) domainKeys(c *gin.Context) error {
-	values, err := wire.Parameters(c, "history")
+	values, err := wire.Parameters(c, "history", "key")
 	if err != nil {
 		return err
 	}
@@ -44,6 +45,10 @@ func (a *API) domainKeys(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
+	use, err := a.keyUse(c, domain, values.Get("key"))
+	if err != nil {
+		return err
+	}
 	body, err := json.Marshal(report) // as `mir domain check --json` prints it
 	if err != nil {
 		return err
@@ -57,8 +62,32 @@ func (a *API) domainKeys(c *gin.Context) error {
 		}
 		body = append(append(body, `,"keyFacts":`...), list...)
 	}
+	if use != nil {
+		body = append(append(body, `,"use":`...), use...)
+	}
 	wire.WriteJSON(c, http.StatusOK, append(body, '}'))
 	return nil
+}
+
+var isFingerprint = regexp.MustCompile(`^[0-9a-f]{64}$`)
+
+// keyUse returns what a key has signed as JSON, or nil if the fingerprint is "".
+func (a *API) keyUse(c *gin.Context, domain, fingerprint string) ([]byte, error) {
+	if fingerprint == "" {
+		return nil, nil
+	}
+	if !isFingerprint.MatchString(fingerprint) {
+		return nil, wire.BadRequest("send 64 hex digits in lower case", "key is not a fingerprint")
+	}
+	// The search reads many records, so it costs the client as much as a look-up of a domain.
+	if err := a.Searches.Spend(a.Wire.ClientKey(c), 1); err != nil {
+		return nil, err
+	}
+	use, err := a.Directory.KeyUse(c.Request.Context(), domain, fingerprint)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(use)
 }
 
 // publishedKeys is GET /.well-known/mir.json. The Host header says which domain's key document is

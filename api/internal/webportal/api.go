@@ -18,9 +18,11 @@ import (
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/rules/directory"
 	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/partner"
+	"mirnode/internal/trust/keystatus"
 	"mirnode/issuers"
 	"mirnode/pages/portal"
 	"mirnode/store"
@@ -71,6 +73,8 @@ type API struct {
 	Lists      Lists      // nil if Assertions has no such lists
 	Claims     Claims
 	Keys       *metered.Keys
+	KeyStatus  *keystatus.Index // may be nil
+	Directory  *directory.Directory
 
 	Organisations *organisation.Rules
 	Events        *partner.Events // nil for a node that signs no events

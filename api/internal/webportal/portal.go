@@ -18,7 +18,7 @@ import (
 // portalPage is GET /portal, GET /portal/{tab} and GET /sign.
 func (a *API) portalPage(c *gin.Context, tab string) error {
 	parts, known := portalTabs[tab]
-	if !known {
+	if !known && tab != notOursTab {
 		return wire.Refuse(http.StatusNotFound, "see /portal", "the portal has no such page")
 	}
 	if a.Hosted == nil || a.Assertions == nil {
@@ -48,6 +48,9 @@ func (a *API) portalPage(c *gin.Context, tab string) error {
 	}
 	if err := a.chooseIssuer(c, v); err != nil {
 		return err
+	}
+	if tab == notOursTab {
+		return a.notOursPage(c, v)
 	}
 	for _, read := range parts {
 		if err := read(a, c, v); err != nil {
