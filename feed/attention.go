@@ -80,7 +80,7 @@ func (f *Feed) Attention(issuer string) (client.Attention, error) {
 		return answer, err
 	}
 	for _, key := range f.Keys(issuer).Keys {
-		if !key.Known {
+		if !key.Known && !key.Reported {
 			items = append(items, client.AttentionItem{
 				Kind: client.AttentionUnknownKey, Since: key.Seen, Domain: key.Domain, Fingerprint: key.Fingerprint,
 			})

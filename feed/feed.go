@@ -61,6 +61,8 @@ type Options struct {
 	Keys func(ctx context.Context, domain string) ([]protocol.DomainKey, error)
 	// Holds reports whether this node itself signs with a key, for the issuer or as a node.
 	Holds func(issuer, domain, fingerprint string) bool
+	// Reported says whether an older key of a domain has disowned a key. It may be nil.
+	Reported func(ctx context.Context, domain, fingerprint string) bool
 	// Mail sends a mail to those who manage an issuer, if there are any. It does not wait for the delivery.
 	Mail func(issuer, subject, text string) error
 	// Describe returns any issuer as this node sees it, or store.ErrNotFound. By default no issuer is

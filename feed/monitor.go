@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -33,6 +34,7 @@ type watch struct {
 	Since    time.Time           `json:"since"`
 	Looked   bool                `json:"looked"` // the domain was looked up
 	Keys     []client.WatchedKey `json:"keys"`
+	Lapsed   *lapse              `json:"lapsed,omitzero"` // never changed, only replaced
 
 	Namesakes namesakes `json:"namesakes,omitzero"`
 
@@ -82,10 +84,12 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 	}
 	w := c.edit(record.ID)
 	if before := w.Domain; before != record.Domain {
+		previous := *w
 		*w = watch{
 			Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used,
 			EventsLost: w.EventsLost,
 		}
+		w.carryOver(&previous)
 		c.domainChanged(record.ID, before, record.Domain)
 	}
 	w.Sequence, w.Own = record.Sequence, nil
@@ -115,11 +119,12 @@ func (c *change) published(issuer, domain, fingerprint, seenBy string) {
 		key = c.editKey(issuer, fingerprint)
 		key.Also = append(slices.Clip(key.Also), domain)
 	}
-	key.Known = key.Known || !w.Looked && seenBy == c.f.o.Node || slices.Contains(w.Own, fingerprint) ||
+	atFirstLook := !w.Looked && w.Lapsed == nil && seenBy == c.f.o.Node
+	key.Known = key.Known || atFirstLook || slices.Contains(w.Own, fingerprint) ||
 		c.f.o.Holds(issuer, domain, fingerprint)
 	c.add(issuer, client.FeedKey, !key.Known, client.FeedData{Domain: domain, Fingerprint: fingerprint, SeenBy: seenBy})
 	if !key.Known {
-		c.mailStrangeKey(issuer,
+		c.mailStrangeKey(issuer, domain, fingerprint,
 			fmt.Sprintf("The node %s saw that %s publishes a new key:\n%s\n", seenBy, domain, fingerprint))
 	}
 }
@@ -141,7 +146,7 @@ func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
 	}
 	if !key.Signed {
 		if c.editKey(issuer, key.Fingerprint).Signed = true; !key.Known {
-			c.mailStrangeKey(issuer,
+			c.mailStrangeKey(issuer, claim.Host(), key.Fingerprint,
 				fmt.Sprintf("The key\n%s\nhas signed a claim in the name of %s:\n%s\n",
 					key.Fingerprint, claim.Host(), claim.ID()))
 		}
@@ -149,7 +154,15 @@ func (c *change) signedBy(issuer string, claim *protocol.Claim) (known bool) {
 	return key.Known
 }
 
-func (c *change) mailStrangeKey(issuer, text string) {
+func (c *change) mailStrangeKey(issuer, domain, fingerprint, text string) {
+	command := "mir key compromised " + domain + " --stolen " + fingerprint
+	if portal := c.f.o.PortalURL; portal != "" {
+		text += fmt.Sprintf("\nIf you do not recognise it, open \"This key is not ours\":\n"+
+			"%s/not-ours?issuer=%s&domain=%s&key=%s\nor run:\n%s --node %s\n",
+			portal, issuer, domain, fingerprint, command, strings.TrimSuffix(portal, "/portal"))
+	} else {
+		text += "\nIf you do not recognise it, run:\n" + command + "\n"
+	}
 	c.mail(issuer, "A key that you have not acknowledged can sign for "+c.watch(issuer).Domain, text, advice)
 }
 
@@ -160,7 +173,8 @@ If the key is yours, confirm it under "Domain and name" in the portal, or with
 
 If not, somebody else can change your DNS or your web server. Remove the key
 from the TXT records at _mir-key and from /.well-known/mir.json, and change
-the passwords there. "mir watch --alerts --cursor 0" lists what it signed.
+the passwords there. Then report the key as shown above, even if it is already
+gone. Until you do, whatever it signed counts as your word.
 `
 
 // observation takes what any node logged: an attacker may show a key to some nodes alone.
@@ -218,6 +232,9 @@ func (f *Feed) lookUp(domain string) error {
 	keys, _ := f.o.Keys(f.ctx, domain)
 	return f.change(func(c *change) error {
 		for _, issuer := range f.domains[domain] {
+			if err := c.reportMissed(issuer); err != nil {
+				return err
+			}
 			for _, key := range keys {
 				c.published(issuer, domain, key.Fingerprint, f.o.Node)
 			}
@@ -232,11 +249,22 @@ func (f *Feed) lookUp(domain string) error {
 // Keys returns what was seen under an issuer's domain, oldest first.
 func (f *Feed) Keys(issuer string) client.WatchedKeys {
 	f.showing.RLock()
-	defer f.showing.RUnlock()
-	if w := f.watches[issuer]; w != nil {
-		return client.WatchedKeys{Domain: w.Domain, Keys: slices.Clone(w.Keys)}
+	w := f.watches[issuer]
+	f.showing.RUnlock()
+	if w == nil {
+		return client.WatchedKeys{}
 	}
-	return client.WatchedKeys{}
+	keys := slices.Clone(w.Keys)
+	for i := range keys {
+		keys[i].Reported = !keys[i].Known && f.isReported(&keys[i])
+	}
+	return client.WatchedKeys{Domain: w.Domain, Keys: keys}
+}
+
+// isReported reports whether each domain that published a key has a report about it that counts.
+func (f *Feed) isReported(key *client.WatchedKey) bool {
+	unreported := func(domain string) bool { return !f.o.Reported(f.ctx, domain, key.Fingerprint) }
+	return f.o.Reported != nil && !unreported(key.Domain) && !slices.ContainsFunc(key.Also, unreported)
 }
 
 // Acknowledge makes a key known, also before it is published. The fingerprint is in lower case. Errors

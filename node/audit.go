@@ -10,6 +10,7 @@ import (
 	"mirnode/api"
 	"mirnode/audit"
 	"mirnode/backup"
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -54,7 +55,7 @@ func (p *parts) openFeed(context.Context) (view.Part, error) {
 	}
 	options := feed.Options{
 		Path: filepath.Join(c.DataDir, "feed.db"), Store: p.store, Node: c.Domain, Keys: p.publishedKeys,
-		Holds: p.holds, DB: p.sharing.open("feed"),
+		Holds: p.holds, Reported: p.isReported, DB: p.sharing.open("feed"),
 		Mail: p.mailManagers, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now, Clock: p.clockInDoubt,
 		Logger: p.logger.With("package", "feed"), Revocations: p.revoking.journal,
@@ -89,6 +90,13 @@ func (p *parts) publishedKeys(ctx context.Context, domain string) ([]protocol.Do
 func (p *parts) holds(issuer, domain, fingerprint string) bool {
 	return domain == p.config.Domain && fingerprint == p.fingerprint ||
 		slices.ContainsFunc(p.events.Keys(issuer, domain), func(k events.Key) bool { return k.Fingerprint == fingerprint })
+}
+
+// isReported says whether an older key has disowned a key. A linked notice is not enough, because the
+// intruder could sign one. If the store fails, the alert stays.
+func (p *parts) isReported(ctx context.Context, domain, fingerprint string) bool {
+	key, err := p.keyFacts.History.Timeline(ctx, domain, fingerprint, time.Time{})
+	return err == nil && slices.ContainsFunc(key.Notices, func(n client.CompromiseNotice) bool { return n.Disowns })
 }
 
 func (p *parts) mailManagers(issuer, subject, text string) error {

@@ -79,6 +79,8 @@ func describeItem(item *client.AttentionItem) string {
 			count = "more than " + count
 		}
 		return fmt.Sprintf("readers do not see %s on %s: run `mir assertion sign-again`", item.Domain, count)
+	case client.AttentionUnknownKey:
+		return ifNotOurs(item.Domain, item.Fingerprint)
 	case client.AttentionLostEvents:
 		return "the node was restored: send your private events again, then run `mir watch dismiss lost-events`"
 	case client.AttentionWebhook:

@@ -130,6 +130,9 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		}
 	case client.FeedKey:
 		text = fmt.Sprintf("%s %s, seen by %s", d.Domain, d.Fingerprint, d.SeenBy)
+		if e.Alert {
+			text += ". " + ifNotOurs(d.Domain, d.Fingerprint)
+		}
 	case client.FeedAssertion, client.FeedDispute:
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
 	case client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyUnanchored:
@@ -171,8 +174,11 @@ func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
 		var rows [][]string
 		for _, k := range watched.Keys {
 			state := "known"
-			if !k.Known {
+			if k.Reported {
+				state = "reported"
+			} else if !k.Known {
 				state = "UNKNOWN"
+				cli.Note(cmd, "The key %.8s is unknown. %s", k.Fingerprint, ifNotOurs(k.Domain, k.Fingerprint))
 			}
 			if k.Signed {
 				state += ", has signed"
@@ -182,4 +188,10 @@ func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
 		}
 		return cli.PrintTable(cmd, "KEY\tDOMAIN\tFIRST SEEN\tSTATE", rows)
 	}
+}
+
+// ifNotOurs names the command that shows what a key has signed, and leads to its report.
+func ifNotOurs(domain, fingerprint string) string {
+	return "If this key is not yours, run: mir key compromised " + cli.ShellQuote(domain) + " --stolen " +
+		cli.ShellQuote(fingerprint)
 }
