@@ -59,6 +59,11 @@ func TestPortal(t *testing.T) {
 	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
 }
 
+func TestIntrusion(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "intrusion/*.test.mjs", cluster.Options{Nodes: 1, Accounts: true})
+}
+
 // TestOtherEngines has the journeys in Firefox and WebKit, which draw pictures in their own ways.
 func TestOtherEngines(t *testing.T) {
 	t.Parallel()

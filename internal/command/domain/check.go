@@ -78,6 +78,7 @@ type domainCheck struct {
 	private  ed25519.PrivateKey // its private key, if that was given
 	now      func() time.Time
 	node     *client.Client // knows revocations and links; nil: none is named
+	sameNode string         // the flags that send a suggested command to that node
 }
 
 func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) {
@@ -85,7 +86,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 	if err != nil {
 		return nil, err
 	}
-	c := &domainCheck{domain: domain, now: time.Now}
+	c := &domainCheck{domain: domain, now: time.Now, sameNode: cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile)}
 	if c.settings, err = cli.DiscoveryConfig(cmd); err != nil {
 		return nil, err
 	}
@@ -153,6 +154,7 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	findings = append(findings, c.closedNetwork(report)...)
 	facts, silent := c.askNode(ctx)
 	result := c.result(report, append(findings, c.keyFacts(report, facts)...))
+	c.offerReports(result, report.Keys)
 	result.KeyFacts, result.nodeSilent = facts, silent
 	return result, nil
 }

@@ -9,6 +9,7 @@ import (
 	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/signing/disown"
 	"mirnode/protocol"
 )
 
@@ -68,7 +69,9 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 		}
 		for _, n := range f.Compromises {
 			level, fix := discovery.Pass, ""
-			if published && f.RevokedAt.IsZero() {
+			if n.Unmet == client.UnmetStillPublished || n.Unmet == client.UnmetSuccessorPublished {
+				level = discovery.Warn
+			} else if published && f.RevokedAt.IsZero() {
 				level, fix = discovery.Warn, "if the report is right: mir key revoke "+c.domain+" --key FILE"
 			}
 			add(level, fix, "%s is reported as compromised since %s by the key %s, which %s", name,
@@ -81,10 +84,14 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 // standingOf describes the key that signed a notice, and says so if the notice has no effect.
 func standingOf(n client.CompromiseNotice) string {
 	switch {
+	case n.Disowns:
+		return "is older. " + disown.Explain(n)
 	case n.SignerRevoked:
 		return "has been revoked, so the report flags no claims"
 	case n.Linked:
 		return "continues it"
+	case n.Unmet != "":
+		return "does not continue it. " + disown.Explain(n)
 	}
 	return "does not continue it, so the report flags no claims"
 }

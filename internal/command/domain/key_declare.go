@@ -113,7 +113,7 @@ func submitDeclaration(cmd *cobra.Command, d protocol.Declaration) error {
 	if err := cli.Print(cmd, "%s\n", effectOf(d)); err != nil {
 		return err
 	}
-	noteIdleNotices(cmd, d)
+	noteEffect(cmd, d)
 	return nil
 }
 
@@ -195,18 +195,23 @@ func newKeyRevokeCommand() *cobra.Command {
 func newKeyCompromisedCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compromised DOMAIN --stolen KEY --since TIME [--key FILE]",
-		Short: "Report the time from which somebody else may have had a key",
-		Long: "Signs a notice with a key that the domain publishes, and submits it to a node. The notice removes no\n" +
-			"claim and does not revoke the key. If the signing key continues the stolen one (see `mir key rotate`),\n" +
-			"claims that were logged after the time are flagged. To correct the time, run the command again.",
-		Example: "  mir key compromised shop.example.com --stolen stolen.pem --since 2026-11-20 --key new.pem",
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return runKeyCompromised(cmd, args[0]) },
+		Short: "Report a key that was stolen, or that is not yours",
+		Long: "Signs a notice with a key that the domain publishes, and submits it to a node. If the notice counts,\n" +
+			"whatever the reported key has signed since the time is flagged. No record is removed, and the key is\n" +
+			"not revoked. To correct the time, run the command again.\n\n" +
+			"For a stolen key, sign with a key that continues it (see `mir key rotate`). For a key that was never\n" +
+			"yours, sign with an older key, and remove the reported one from your DNS and website.\n\n" +
+			"The command says where the key is still published, what it has signed, and whether the notice counts.\n" +
+			"Without --since it sends nothing, suggests a time, and exits with code 2.",
+		Example: "  mir key compromised shop.example.com --stolen stolen.pem --since 2026-11-20 --key new.pem\n" +
+			"  mir key compromised shop.example.com --stolen FINGERPRINT",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return runKeyCompromised(cmd, args[0]) },
 	}
 	cmd.Flags().String("stolen", "", "the compromised key: its fingerprint, its 43 characters, or a PEM file")
 	cmd.Flags().String("since", "", "the earliest time or date at which somebody else may have had it")
 	cmd.Flags().String("key", keyfile.DefaultFile, "PEM file of the published key that signs the notice")
-	cli.RequireFlags(cmd, "stolen", "since")
+	cli.RequireFlags(cmd, "stolen")
 	addDeclarationFlags(cmd, "notice")
 	return cmd
 }
@@ -228,6 +233,9 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 			return fmt.Errorf("--stolen: %w", err)
 		}
 		draft.Compromised = protocol.Fingerprint(stolen)
+	}
+	if cli.Flag(cmd, "since") == "" {
+		return askForDate(cmd, draft.Domain, draft.Compromised)
 	}
 	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {

@@ -11,28 +11,17 @@ import (
 	"mirnode/protocol"
 )
 
-// flagsClaims reports whether a compromise notice has an effect on claims, or is only listed.
-func flagsClaims(n client.CompromiseNotice) bool { return n.Linked && !n.SignerRevoked }
-
-// noteIdleNotices warns if a declaration that was just logged leaves a stolen key's claims unflagged.
-// That happens when a notice's signer does not continue the key, and when the signer is revoked.
-func noteIdleNotices(cmd *cobra.Command, d protocol.Declaration) {
+// noteEffect says whether a notice that was just logged counts, and warns if a revocation has ended the
+// effect of its key's notices.
+func noteEffect(cmd *cobra.Command, d protocol.Declaration) {
 	switch r := d.(type) {
 	case *protocol.KeyCompromise:
-		_, signer := r.Signer()
-		unlinked := func(n client.CompromiseNotice) bool { return n.SignedBy == signer && !n.Linked }
-		for _, f := range factsIfKnown(cmd, r.Domain) {
-			if f.Fingerprint == r.Compromised && slices.ContainsFunc(f.Compromises, unlinked) {
-				cli.Note(cmd, "This notice flags no claims, because the key that signed it does not continue the "+
-					"stolen key. To flag claims, sign with a key that continues the stolen one.")
-				cli.Note(cmd, "For an issuer's assertions, the notice counts if its key has vouched for the stolen one, "+
-					"which `mir issuer key list` shows.")
-			}
-		}
+		noteReport(cmd, r)
 	case *protocol.KeyRevocation:
 		for _, f := range factsIfKnown(cmd, r.Domain) {
+			flagged := slices.ContainsFunc(f.Compromises, client.CompromiseNotice.Counts)
 			for _, n := range f.Compromises {
-				if n.SignedBy != r.Fingerprint || !n.Linked || slices.ContainsFunc(f.Compromises, flagsClaims) {
+				if n.SignedBy != r.Fingerprint || !n.Linked || flagged {
 					continue
 				}
 				cli.Note(cmd, "This key had reported the key %s as compromised, and that notice no longer flags any "+

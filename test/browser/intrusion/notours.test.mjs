@@ -1,0 +1,64 @@
+// An intruder signs in a newsroom's name, and the alert leads the editor to a corrected answer.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { test } from "node:test";
+import { files, look, mir, newIssuer, see } from "../harness.mjs";
+import * as steps from "../portal/steps.mjs";
+
+const { follow, push } = steps;
+
+test("a newsroom reports a key that is not its own", async (t) => {
+  const domain = "harbour-times.test";
+  const email = "desk@harbour-times.example";
+  const page = await steps.arrive(t, "/portal", email);
+  await steps.makeIssuer(page, "Harbour Times");
+  await steps.makeKey(page, "Ed");
+  await steps.connectDomain(page, domain);
+  await steps.choose(page, "Choose files", steps.file("The harbour.jpg"));
+  await steps.signAs(page, "ISSUED_BY");
+  await see(page, "Published: 1 of 1.");
+
+  mir("issuer", "new", ...newIssuer("Intruder", domain));
+  const strayKey = ".mir/issuer-key.pem";
+  mir("cluster", "publish", domain, "--key", strayKey, "--channel", "dns");
+  mir("issuer", "verify-domain", domain, "--check");
+  const forged = steps.file("A forged harbour.jpg");
+  mir("assert", "--hash", forged.hash, "--type", "ISSUED_BY");
+  const reader = await page.context().newPage();
+  await reader.goto(`/a/${forged.hash}`);
+  await steps.reloadUntil(reader, "Signed with a key that their own domain publishes");
+  await reader.getByRole("heading", { name: `${domain} says this file is theirs`, exact: true }).waitFor();
+
+  const [link] = (await steps.mailWith(email, "This key is not ours")).match(/http\S+not-ours\S+/);
+  await page.bringToFront();
+  await page.goto(link);
+  await see(page, "The key is still published in DNS.");
+  await see(page, "Claims: 0. Statements about files: 1.");
+  await push(page, "Sign the report");
+  await push(page, "Yes, continue");
+  await steps.unlock(page);
+  await see(page, "The report does not count yet");
+  await look(page, "portal-not-ours");
+
+  await steps.unfold(page, "Sign with a key file");
+  await steps.choose(page, /^Key file/, { path: join(files, strayKey) });
+  await push(page, "Sign the report");
+  await push(page, "Yes, continue");
+  await see(page, "The key in this file is not one of those listed above.");
+
+  mir("cluster", "unpublish", domain, "--key", strayKey);
+  await steps.comeBack(page);
+  await see(page, "The report counts.");
+  await reader.reload();
+  await see(reader, "Do not rely on this as the domain's own statement.");
+
+  await follow(page, "Domain and name");
+  await follow(page, "Reported");
+  await see(page, "This node does not find the key");
+
+  const [own] = await page.locator("[data-signer]").evaluateAll((keys) => keys.map((key) => key.dataset.signer));
+  for (const key of [own, "0".repeat(64)]) {
+    const answer = await page.goto(link.replace(/key=\w+/, `key=${key}`));
+    assert.equal(answer.status(), 404, `the page offers to report the key ${key}`);
+  }
+});

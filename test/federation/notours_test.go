@@ -1,0 +1,202 @@
+package federation_test
+
+import (
+	"crypto/ed25519"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/client"
+	"mirnode/cluster"
+	"mirnode/internal/base/pemfile"
+	"mirnode/internal/testkit/bubble"
+	"mirnode/protocol"
+)
+
+// These tests do what the owner of a domain does after an intrusion or a theft, with commands alone.
+
+// followAlert runs the command in the alert about an unknown key, which must print a match of the
+// pattern. It returns the arguments of the command that this suggests in turn.
+func (e *editor) followAlert(pattern string) []string {
+	e.t.Helper()
+	first := e.says(0, true, `key compromised herald.test --stolen \w+`, "watch", "attention")
+	e.do(first, "watch", "--alerts", "--cursor", "0", "--type", client.FeedKey, "--count", "1")
+	e.says(0, false, pattern, strings.Fields(first)...)
+	return strings.Fields(e.says(0, false, `key compromised .* --since .*`, strings.Fields(first)...))
+}
+
+func TestTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
+	bubble.Test(t, testTheAlertLeadsToDisowningAKeyOnTheWebsite)
+}
+
+func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
+	e := startEditor(t)
+	stray := e.do(`[0-9a-f]{64}`, "key", "new", "--out", "stray.pem")
+	e.dns("publish", "herald.test", "--key", "stray.pem", "--channel", "well-known")
+	e.write("disputes.csv",
+		"type,subject,timestamp\nmir.transaction.disputed,"+hashOfText("ann")+",2026-12-11T10:00:00Z\n")
+	e.write("claim.json", e.do(`\{.*\}`, "claim", "sign", "disputes.csv",
+		"--key", "stray.pem", "--domain", "herald.test"))
+	e.says(1, true, ".", "claim", "submit", "claim.json")
+	e.do(`not yours, remove it.*\s+mir key compromised herald.test --stolen `+stray, "domain", "check", "herald.test")
+
+	report := e.followAlert(`(?s)still published on your website.*1 claim and 0 assertions.*transaction.disputed`)
+	e.do("does not count yet", report...)
+	e.dns("unpublish", "herald.test", "--key", "stray.pem")
+	for node := range 2 {
+		e.says(node, true, "The report counts", "domain", "check", "herald.test")
+		e.says(node, true, client.FlagLoggedAfterKeyEnded, "claim", "list", "--domain", "herald.test", "--json")
+	}
+	e.says(0, true, "Nothing needs your attention", "watch", "attention")
+}
+
+func TestTheAlertLeadsToDisowningAKeyInDNS(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) { takeBackDNS(t, false) })
+}
+
+func TestTheAlertOutlastsALostVerification(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) { takeBackDNS(t, true) })
+}
+
+// takeBackDNS has an intruder replace the domain's records for a while. If lapses is set, the home ends
+// the owner's verification before the intruder's key appears.
+func takeBackDNS(t *testing.T, lapses bool) {
+	e := startEditor(t)
+	token := e.do(`(?m)^_mir-verify.*`, "issuer", "verify-domain", "herald.test")
+	e.expire("herald.test")
+	e.dns("publish", "herald.test", "--txt", "herald.test=taken")
+	if lapses {
+		e.says(0, false, "is not verified", "admin", "issuer", "recheck", e.issuer)
+		e.says(0, true, client.AttentionDomainLost, "watch", "attention")
+	}
+
+	intruder := &editor{desk: desk{e.world, t.TempDir()}}
+	id := intruder.do(`issuer_\w+`, "admin", "issuer", "new", "Intruder", "--api-key-file", "api.key")
+	intruder.do("", "issuer", "new", "--issuer", id, "--api-key-file", "api.key")
+	intruder.verifyDomain("herald.test")
+	intruder.sign("ISSUED_BY", "forged")
+	e.reads(1, true, `herald.test says this file is theirs.*own domain`, "forged")
+
+	e.expire("herald.test")
+	e.dns("publish", "herald.test", "--record", token, "--key", firstKey)
+	e.says(0, true, "verified", "issuer", "verify-domain", "herald.test", "--check")
+	e.do("is reported", e.followAlert(`(?s)does not find the key.*0 claims and 1 assertion.*ISSUED_BY`)...)
+	for node := range 2 {
+		e.says(node, true, "The report counts", "domain", "check", "herald.test")
+		e.reads(node, true, `"keyStolen": ?true`, "forged", "--json")
+	}
+}
+
+// replaceKey publishes a new key in place of the present one, which it revokes with some flags. It
+// returns what the revocation has printed.
+func (e *editor) replaceKey(oldFile, newFile string, flags ...string) string {
+	e.t.Helper()
+	old := e.key
+	e.key = strings.Fields(e.do(`fingerprint  \w+`, "issuer", "key", "new", "--out", newFile))[1]
+	e.dns("publish", "herald.test", "--key", newFile)
+	e.do("verified", "issuer", "verify-domain", "herald.test", "--check")
+	e.says(0, true, e.key+`.*own domain`, "issuer", "key", "list")
+	output := e.do(`(?s).+`, append([]string{"issuer", "key", "revoke", old}, flags...)...)
+	e.dns("unpublish", "herald.test", "--key", oldFile)
+	return output
+}
+
+func TestASavedProofOutlastsItsKey(t *testing.T) { bubble.Test(t, testASavedProofOutlastsItsKey) }
+
+func testASavedProofOutlastsItsKey(t *testing.T) {
+	e := startEditor(t)
+	id := e.sign("ISSUED_BY", "photo")
+	e.says(1, true, ".", "proof", id, "--out", "proof.html")
+	const vouches = "The domain herald.test vouches for the key"
+	e.replaceKey(firstKey, "second.pem")
+	e.says(1, true, vouches, "assertion", "verify", "proof.html")
+	e.replaceKey("second.pem", "third.pem")
+	e.says(1, true, vouches, "assertion", "verify", "proof.html")
+	e.do("", "assertion", "revoke", id)
+	e.says(1, true, `(?s)REVOKED.*`+vouches, "assertion", "verify", "proof.html")
+}
+
+func TestOneCommandDeclaresATheft(t *testing.T) { bubble.Test(t, testOneCommandDeclaresATheft) }
+
+func testOneCommandDeclaresATheft(t *testing.T) {
+	e := startEditor(t)
+	stolen := e.key
+	since := time.Now().UTC().Format(time.RFC3339)
+	e.sign("ISSUED_BY", "forged")
+	const declared = "has declared the theft in the name of herald.test"
+	if got := e.replaceKey(firstKey, "second.pem", "--compromised-at", since); !strings.Contains(got, declared) {
+		t.Fatalf("the revocation printed %q, want %q", got, declared)
+	}
+	e.reads(1, true, `"keyStolen": ?true`, "forged", "--json")
+	e.do("vouched for", "issuer", "key", "vouch", stolen, "--until", since)
+	e.do("is reported", "key", "compromised", "herald.test", "--stolen", stolen, "--since", since,
+		"--key", "second.pem")
+
+	e.do("", "issuer", "key", "new", "--out", "unpublished.pem")
+	e.do(`(?s)not declared the theft yet.*mir key compromised herald.test --stolen `+e.key,
+		"issuer", "key", "revoke", e.key, "--compromised-at", since)
+}
+
+func TestStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
+	bubble.Test(t, testStatusNamesALogThatAnotherKeyBegan)
+}
+
+func testStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
+	quick := []string{"--discovery-max-ttl=1s", "--discovery-default-ttl=1s", "--discovery-min-ttl=1s"}
+	d := desk{startWorld(t, cluster.Options{Nodes: 3, Flags: func(int) []string { return quick }}), t.TempDir()}
+	node, claims := d.Node(0), d.claims(4)
+	own, err := pemfile.ReadPrivateKey(node.KeyFile)
+	d.Must(err)
+	shop := signer{domain: node.Domain, key: own}
+	claims[0] = d.claimOf(shop) // peers observe only the keys of domains that have signed something
+	d.submit(0, claims[0])
+	d.awaitClaims([]int{1, 2}, claims[0])
+	d.awaitObserved(shop, false, time.Now)
+
+	keyFile, err := os.ReadFile(node.KeyFile)
+	d.loseKey(0)
+	d.Must(err, os.Rename(node.DataDir, node.DataDir+".real"))
+	d.nextLog(0, 2, "--origin-signed-file="+t.TempDir()+"/signed")
+	d.submit(0, claims[1])
+	d.awaitClaims([]int{1, 2}, claims[1])
+
+	strayKey := d.loseKey(0)
+	d.Must(os.RemoveAll(node.DataDir), os.Rename(node.DataDir+".real", node.DataDir))
+	d.Must(os.WriteFile(node.KeyFile, keyFile, 0o600))
+	d.Publish(node.Domain, own.Public().(ed25519.PublicKey))
+	d.nextLog(0, 1)
+	stray := protocol.Fingerprint(strayKey.Public().(ed25519.PublicKey))
+	d.says(0, true, `another key has begun the log .* in this node's name\s.*`+stray+`.*next free epoch is 3`, "status")
+	for i := range 2 {
+		// The output may quote peers, which expect this node's cosignatures under the later log's name.
+		out, err := d.run(i, "key", "compromised", node.Domain, "--stolen", stray, "--since", "2020-01-01",
+			"--key", node.KeyFile)
+		if err != nil {
+			t.Fatalf("the report at node %d = %v, want success:\n%s", i, err, out)
+		}
+		d.says(i, true, "The report counts", "domain", "check", node.Domain)
+	}
+	d.submit(0, claims[2])
+
+	d.Must(d.Stop(0), os.Rename(node.DataDir+".signed", node.DataDir+".renamed"))
+	d.nextLog(0, 3)
+	d.submit(0, claims[3])
+	d.awaitClaims([]int{0, 1, 2}, claims...)
+	for i := range 3 {
+		d.says(i, true, `coverage +current`, "status")
+		d.says(i, true, "The report counts", "domain", "check", node.Domain)
+	}
+}
+
+func TestRevokingAStrangeKeyDeclaresNoTheft(t *testing.T) {
+	bubble.Test(t, testRevokingAStrangeKeyDeclaresNoTheft)
+}
+
+func testRevokingAStrangeKeyDeclaresNoTheft(t *testing.T) {
+	e := startEditor(t)
+	operator := &editor{desk: desk{e.world, t.TempDir()}}
+	added := operator.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", e.dir+"/api.key")
+	e.do("not declared the theft yet, because this command cannot tell that the key was yours",
+		"issuer", "key", "revoke", added, "--compromised-at", time.Now().UTC().Format(time.RFC3339))
+}
