@@ -100,6 +100,45 @@ var keyStories = map[string]func(s *keyStory){
 		s.sign()
 		s.reportTheft(time.Now().Add(-time.Hour))
 	},
+	"The domain corrected the issuer's date of a theft": func(s *keyStory) {
+		s.sign()
+		s.linkKeys()
+		since := nextMillisecond()
+		_, err := s.Client(0).WithAPIKey(s.desk.apiKey).RevokeKey(
+			s.t.Context(), s.desk.id, s.first.fingerprint(), time.Now().Add(-year))
+		s.Must(err)
+		s.reportTheft(since)
+	},
+	disownedRow: func(s *keyStory) {
+		s.sign()
+		s.withdraw(s.signer(s.first))
+		s.awaitNoticed()
+		s.reportTheft(time.Now().Add(-time.Hour))
+		_, err := s.Client(0).DomainKeys(s.t.Context(), s.domain, "") // the node decides before it answers
+		s.Must(err)
+	},
+}
+
+// disownedRow is the one whose second key is older than its first.
+const disownedRow = "An older key disowned the key"
+
+// publishKeys publishes both keys at once, or waits until the node has seen only the second one.
+func (s *keyStory) publishKeys(secondIsOlder bool) {
+	s.Publish(s.domain, s.next.public())
+	if secondIsOlder {
+		s.claimWith(s.next)
+	}
+	s.Publish(s.domain, s.first.public())
+	if !secondIsOlder {
+		return
+	}
+	s.Await("the node sees both keys of "+s.domain, func(ctx context.Context) error {
+		report, err := s.Client(0).DomainKeys(ctx, s.domain, "")
+		if err == nil && len(report.KeyFacts) != 2 {
+			return fmt.Errorf("its keys are %s, want two", asJSON(report.KeyFacts))
+		}
+		return err
+	})
 }
 
 func (s *keyStory) signer(key issuerKey) signer { return signer{s.domain, key.PrivateKey} }
@@ -214,8 +253,7 @@ func (w *keyWorld) storiesOf(page, heading string) map[string]*keyStory {
 		s := &keyStory{
 			keyWorld: w, domain: domain, first: newIssuerKey(domain), next: newIssuerKey("next " + domain), want: cells[1:],
 		}
-		w.Publish(domain, s.first.public())
-		w.Publish(domain, s.next.public())
+		s.publishKeys(cells[0] == disownedRow)
 		stories[cells[0]] = s
 	}
 	if len(stories) == 0 {
@@ -224,16 +262,19 @@ func (w *keyWorld) storiesOf(page, heading string) map[string]*keyStory {
 	return stories
 }
 
-func (s *keyStory) signClaim() {
+func (s *keyStory) signClaim() { s.claim = s.claimWith(s.first) }
+
+// claimWith submits a claim, and waits until the node has observed its key.
+func (s *keyStory) claimWith(key issuerKey) *protocol.Claim {
 	draft := protocol.Draft{
 		Type: "mir.transaction.completed", Domain: s.domain, Subject: protocol.Subject(s.domain, "customer"),
 		Timestamp: time.Now().UTC().Add(-time.Hour).Format(time.RFC3339),
 	}
-	claim, err := draft.Sign(s.first.PrivateKey)
+	claim, err := draft.Sign(key.PrivateKey)
 	s.Must(err)
-	s.claim = claim
-	s.submit(0, s.claim)
-	s.awaitObserved(s.signer(s.first), false, time.Now)
+	s.submit(0, claim)
+	s.awaitObserved(s.signer(key), false, time.Now)
+	return claim
 }
 
 func TestEveryVerifierKnowsWhenAKeyEnds(t *testing.T) {

@@ -1,8 +1,8 @@
 package anchors
 
 import (
-"slices"
-"time"
+	"slices"
+	"time"
 )
 
 // Descends reports whether any of the keys is one of the ancestors, or was endorsed by one of them,

@@ -184,3 +184,30 @@ func TestTheOrderOfTheEvidenceDoesNotMatter(t *testing.T) {
 		}
 	})
 }
+
+// An intruder signs anything in the name of the oldest domain, for a minute or for a month.
+func TestAFormerHolderNeverHidesThePresentOne(t *testing.T) {
+	forEachRecord(func(r *record) {
+		r.statements = slices.DeleteFunc(r.statements, func(s statement) bool { return s.domain != 0 })
+		before := r.weigh()
+		began := epoch.AddDate(2, 0, 0)
+		held := client.LoggedDomain{
+			Domain: "d0.test", Since: began, Change: client.DomainSucceeded,
+			ChangedAt: began.Add(oneOf(r, time.Minute, 30*24*time.Hour)),
+		}
+		for range 3 {
+			r.addAnything(0)
+			s := &r.statements[len(r.statements)-1]
+			s.ID += ":intruder"
+			s.CreatedAt = began
+			s.Issuer = client.Issuer{ID: "intruder"}
+			s.DomainWhenLogged = &held
+		}
+		after := r.weigh()
+		for _, s := range before.Shown {
+			if !has(after.Shown, s) {
+				t.Fatalf("after an intrusion, the sentences are %v, want all of %v", names(after.Shown), names(before.Shown))
+			}
+		}
+	})
+}
