@@ -17,8 +17,12 @@ const (
 	// key was last seen, that Observations returns: as many as an observer logs that keeps to the
 	// rules. The newest of the day count.
 	MaxObservedDay = 24
-	// MaxObservations bounds the observations of one key by one observer that Observed passes.
+	// MaxObservations bounds the observations of one key by one observer that Observed passes. The last
+	// of them is the oldest, so that an intruder cannot bury a key's age under changes to its record.
 	MaxObservations = 64
+	// maxSkipped bounds the observations that are skipped on the way to the oldest. An honest observer
+	// needs over a year to log that many.
+	maxSkipped = 10_000
 	// MaxObservedKeys bounds those of all keys of a domain.
 	MaxObservedKeys = 1_024
 
@@ -101,10 +105,13 @@ func (r *reader) observedBy(observer, domain, fingerprint string, visit func(*pr
 		return more
 	}
 	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.ObservedBy(observer, domain, one...)}, false)
-	for range most {
+	for i := range most {
 		e, found := r.indexKeys.Next()
 		if !found {
 			break
+		}
+		if fingerprint != "" && i == most-1 {
+			e = r.skipToOldest(e)
 		}
 		o, err := r.observation(e.At.Seq())
 		if err != nil {
@@ -120,6 +127,18 @@ func (r *reader) observedBy(observer, domain, fingerprint string, visit func(*pr
 	}
 	passConfirmed(time.Time{})
 	return nil
+}
+
+// skipToOldest returns the last entry of the index key that is being read, given the present entry.
+func (r *reader) skipToOldest(oldest indexkey.Entry) indexkey.Entry {
+	for range maxSkipped {
+		e, found := r.indexKeys.Next()
+		if !found {
+			break
+		}
+		oldest = e
+	}
+	return oldest
 }
 
 // observers returns the domains whose logs are held. A node logs only its own observations.

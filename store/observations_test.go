@@ -95,6 +95,15 @@ func TestOneObserverDoesNotCrowdOutOthers(t *testing.T) {
 		if err != nil || len(shown) != 1 || shown["flood.example"] != store.MaxObservations {
 			t.Errorf("of the other key is shown %v (%v)", shown, err)
 		}
+		var oldest time.Time
+		key := protocol.Fingerprint(nodeKey("many").Public().(ed25519.PublicKey))
+		err = s.Observed(t.Context(), "shop.example", key, []string{"flood.example"}, func(o *protocol.Observation) bool {
+			oldest = o.FirstSeen
+			return true
+		})
+		if err != nil || !oldest.Equal(noon) {
+			t.Errorf("Observed ends with a sight at %v (%v), want the key's first, at %v", oldest, err, noon)
+		}
 	}
 	check(s)
 	if err := s.Close(); err != nil {
