@@ -3785,6 +3785,10 @@ paths:
           required: true
           schema: {type: string, minLength: 4, maxLength: 253}
           example: shop.example
+        - name: key
+          in: query
+          description: To learn what a key has signed, send its fingerprint. This counts as one look-up of a domain.
+          schema: {$ref: '#/components/schemas/Hash'}
         - name: history
           in: query
           description: To get older observations, send the `historyNext` of an earlier answer.
@@ -7111,7 +7115,7 @@ components:
       additionalProperties: false
       properties:
         domain: {type: string}
-        keys: {type: array, items: {type: object, required: [fingerprint, known, signed], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/Hash'}, domain: {type: string}, alsoAt: {type: array, items: {type: string}}, seenAt: {type: string, format: date-time}, known: {type: boolean}, signed: {type: boolean}}}}
+        keys: {type: array, items: {type: object, required: [fingerprint, known, signed], additionalProperties: false, properties: {fingerprint: {$ref: '#/components/schemas/Hash'}, domain: {type: string}, alsoAt: {type: array, items: {type: string}}, seenAt: {type: string, format: date-time}, known: {type: boolean}, signed: {type: boolean}, reported: {type: boolean, description: An older key of the domain has disowned this unknown key}}}}
     Webhook:
       type: object
       required: [id, url, alerts, createdAt, cursor, failures]
@@ -7996,6 +8000,31 @@ components:
         history: {type: array, maxItems: 100, items: {$ref: '#/components/schemas/KeyObservation'}, description: 'What nodes have logged about keys of this domain, newest first. Daily confirmations of unchanged keys are left out'}
         historyNext: {type: string, description: 'Present if there is more history. To get it, send the request again with `history` set to this value'}
         keyFacts: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/KeyFacts'}, description: 'The keys that the domain publishes, followed by the keys that declarations name'}
+        use: {$ref: '#/components/schemas/KeyUse'}
+    KeyUse:
+      type: object
+      description: >-
+        What the key in the parameter `key` has signed, among the domain's latest 1,000 claims, and the
+        latest 200 denials and 200 other assertions of its present and former issuers that have the key.
+      required: [claims, assertions]
+      additionalProperties: false
+      properties:
+        since: {type: string, format: date-time, description: 'The earliest time at which an observer saw the key, or one of the counted records was logged'}
+        claims: {type: integer}
+        assertions: {type: integer}
+        incomplete: {type: boolean, description: 'The node has not searched all records, so the key may have signed more'}
+        records:
+          type: array
+          maxItems: 20
+          description: The earliest of the counted records.
+          items:
+            type: object
+            required: [id, type, loggedAt]
+            additionalProperties: false
+            properties:
+              id: {type: string}
+              type: {type: string}
+              loggedAt: {type: string, format: date-time}
     KeyFacts:
       type: object
       description: What this node knows about the life of one key of a domain.
