@@ -68,7 +68,7 @@ func (j *Judge) examine(ctx context.Context, domain string, look *discovery.Repo
 	}
 	ask(timeline.OfDomain(timeline.DomainEvidence{
 		Node: j.o.Node, Observers: j.o.Observers.Get(), Declared: j.o.Status.Declared(domain).Declarations,
-		Issued: issued, Now: j.o.Now(),
+		Domain: domain, Issued: issued, Now: j.o.Now(),
 		Sightings: func(fingerprint string) (seen []timeline.Sighting) {
 			if err == nil {
 				seen, err = j.o.History.Sightings(ctx, domain, fingerprint, look)

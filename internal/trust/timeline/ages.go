@@ -28,6 +28,7 @@ type Issued struct {
 // DomainEvidence is what a node knows about all the keys of a domain. Node, Observers and Declared are as
 // in [Evidence].
 type DomainEvidence struct {
+	Domain    string
 	Node      string
 	Observers *quorum.Electorate
 	// Sightings returns the sightings of a key. It is called at most once for each key.
@@ -108,27 +109,29 @@ func (d *Domain) firstSights(keys ...string) map[string]time.Time {
 }
 
 // firstSight returns when any observer first saw any of some keys, or the zero time.
-func (d *Domain) firstSight(keys ...string) (first time.Time) {
-	for _, at := range d.firstSights(keys...) {
+func (d *Domain) firstSight(keys ...string) time.Time { return earliestOf(d.firstSights(keys...)) }
+
+func earliestOf(sights map[string]time.Time) (first time.Time) {
+	for _, at := range sights {
 		first = keyend.Earliest(first, at)
 	}
 	return first
 }
 
-// age returns when this node or a quorum first saw a key or one of its predecessors, or the zero time.
-func (d *Domain) age(key string) time.Time {
+// age returns the earliest of some first sights that this node or a quorum supports, or the zero time.
+func (d *Domain) age(sights map[string]time.Time) time.Time {
 	voters := Evidence{Node: d.e.Node, Observers: d.e.Observers}
-	return voters.earliestEstablished(d.firstSights(d.predecessors.from(key)...))
+	return voters.earliestEstablished(sights)
 }
 
 // Reaches reports whether a key is old enough to act on a record that another key has signed, and that was
 // logged at a time. Observers first look at a domain after its first record, so a key also reaches that
 // far back unless an observer saw the record's key before it.
 func (d *Domain) Reaches(key, signer string, logged time.Time) bool {
-	if age := d.age(key); !age.IsZero() && !logged.Before(age) {
+	own := d.firstSights(d.predecessors.from(key)...)
+	if age := d.age(own); !age.IsZero() && !logged.Before(age) {
 		return true
 	}
-	own := d.firstSights(d.predecessors.from(key)...)
 	for observer, first := range d.firstSights(signer) {
 		if precedes(first, own[observer]) {
 			return false

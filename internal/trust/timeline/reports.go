@@ -78,8 +78,15 @@ func (d *Domain) isOlder(signer string, reported []string) bool {
 	if slices.ContainsFunc(reported, isOwn) {
 		return false
 	}
-	rivals := slices.DeleteFunc(d.predecessors.from(reported...), isOwn)
-	return precedes(d.age(signer), d.firstSight(rivals...))
+	ours := d.firstSights(own...)
+	theirs := d.firstSights(slices.DeleteFunc(d.predecessors.from(reported...), isOwn)...)
+	if precedes(d.age(ours), earliestOf(theirs)) {
+		return true
+	}
+	// An intruder can log any sighting as the domain's own node, so that node cannot overrule the others.
+	delete(ours, d.e.Domain)
+	delete(theirs, d.e.Domain)
+	return len(theirs) > 0 && precedes(d.age(ours), earliestOf(theirs))
 }
 
 // end returns when a signer ended in any way, or the zero time. A signer that is itself disowned needs no

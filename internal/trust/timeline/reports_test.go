@@ -80,7 +80,7 @@ func (p *past) renounce(key string, on int) *past {
 func (p *past) domain() *timeline.Domain {
 	return timeline.OfDomain(timeline.DomainEvidence{
 		Node: self, Observers: evidence().Observers, Declared: p.declared, Issued: p.issued, Now: day(31),
-		Sightings: func(key string) []timeline.Sighting { return p.seen[key] },
+		Domain: "c.test", Sightings: func(key string) []timeline.Sighting { return p.seen[key] },
 	})
 }
 
@@ -114,6 +114,7 @@ func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
 			"one resolver was wrong":          intrusion().only("stray", 10, 11, a),
 			"nobody logged the stray key":     intrusion().only("stray", 0, 0),
 			"a stranger saw it earlier":       intrusion().saw("stray", 1, 0, "x.test"),
+			"the domain's node backdates it":  intrusion().saw("stray", 1, 0, "c.test"),
 			"it has a made-up predecessor":    intrusion().link("fake", "stray"),
 			"it has endorsed the owner":       intrusion().endorse("stray", "owner"),
 			"the signer is linked to its age": young().link("old", "owner"),
@@ -133,6 +134,7 @@ func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
 			"both appeared together":         intrusion().only("stray", 2, 11, self),
 			"one peer calls the signer old":  young().saw("owner", 2, 0, a, "twin.a.test"),
 			"one peer saw the other earlier": intrusion().saw("stray", 1, 11, a),
+			"only the domain's node saw it":  intrusion().only("stray", 1, 11, "c.test"),
 			"its predecessor is older":       intrusion().saw("old", 1, 5, self).link("old", "stray"),
 			"it is a colleague's":            intrusion().only("stray", 0, 0).saw("old", 1, 0, self).endorse("old", "stray"),
 		},
