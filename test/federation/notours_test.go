@@ -1,7 +1,9 @@
 package federation_test
 
 import (
+	"context"
 	"crypto/ed25519"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -15,6 +17,19 @@ import (
 )
 
 // These tests do what the owner of a domain does after an intrusion or a theft, with commands alone.
+
+// letKeysAge waits until the keys that nodes have seen are older than any that follows. Sightings that
+// are only a moment apart count as one look-up.
+func (w *world) letKeysAge() {
+	w.t.Helper()
+	aged := time.Now().Add(2 * time.Second)
+	w.Await("the keys have aged", func(context.Context) error {
+		if time.Now().Before(aged) {
+			return errors.New("they were seen a moment ago")
+		}
+		return nil
+	})
+}
 
 // followAlert runs the command in the alert about an unknown key, which must print a match of the
 // pattern. It returns the arguments of the command that this suggests in turn.
@@ -32,6 +47,7 @@ func TestTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 
 func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 	e := startEditor(t)
+	e.letKeysAge()
 	stray := e.do(`[0-9a-f]{64}`, "key", "new", "--out", "stray.pem")
 	e.dns("publish", "herald.test", "--key", "stray.pem", "--channel", "well-known")
 	e.write("disputes.csv",
@@ -63,6 +79,7 @@ func TestTheAlertOutlastsALostVerification(t *testing.T) {
 // the owner's verification before the intruder's key appears.
 func takeBackDNS(t *testing.T, lapses bool) {
 	e := startEditor(t)
+	e.letKeysAge()
 	token := e.do(`(?m)^_mir-verify.*`, "issuer", "verify-domain", "herald.test")
 	e.expire("herald.test")
 	e.dns("publish", "herald.test", "--txt", "herald.test=taken")
@@ -153,6 +170,7 @@ func testStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
 	d.submit(0, claims[0])
 	d.awaitClaims([]int{1, 2}, claims[0])
 	d.awaitObserved(shop, false, time.Now)
+	d.letKeysAge()
 
 	keyFile, err := os.ReadFile(node.KeyFile)
 	d.loseKey(0)
