@@ -162,6 +162,9 @@ func (v voice) timingFacts(a *client.Assertion) (facts []Fact) {
 }
 
 func (v voice) evidence(a *client.Assertion) string {
+	if a.KeyStolen { // the domain no longer vouches for the key
+		return v.text("evidence.home", a.Issuer.Home)
+	}
 	return v.text("evidence."+anchorKey(a.Anchor), a.Issuer.Home)
 }
 
