@@ -50,6 +50,7 @@ func (d *dossier) useKeysOf(domain publication, warnings ...position.Key) {
 //
 // DNS does not show the past, but a domain that reports the theft of a key says that the key was its own
 // until then. That counts only if a token names the issuer, because a thief can give the key to any other.
+// A report by an unrelated key says no such thing, since it may be about a key that the domain never had.
 func (d *dossier) domainKeys(domain publication) (keys []position.Key) {
 	for _, listed := range d.keys() {
 		stolen := d.theftOf(domain, listed.Fingerprint)
@@ -64,7 +65,7 @@ func (d *dossier) domainKeys(domain publication) (keys []position.Key) {
 			}
 		}
 		gone := key.Unseen || key.Removed.Equal(longAgo)
-		if gone && domain.hasTokens && !stolen.reported.IsZero() {
+		if gone && domain.hasTokens && !stolen.latest.IsZero() {
 			key.Unseen, key.Removed = false, stolen.reported
 		}
 		if !key.Unseen || !key.Stolen.IsZero() {

@@ -59,15 +59,20 @@ func savedAfterMove(t *testing.T) (saved proof.Saved, genuine *protocol.Issuer, 
 
 func TestAMoveInASavedProofNeedsItsLogOrAPublishedKey(t *testing.T) {
 	for _, c := range []struct {
-		name, published string
-		logged          bool
-		want            string
+		name, published  string
+		logged, unlinked bool
+		want             string
 	}{
 		{name: "a thief has backdated it", published: "new"},
 		{name: "the new home has logged it", published: "new", logged: true, want: "news.example"},
+		{name: "only an unrelated key has reported its key", published: "new", logged: true, unlinked: true},
 		{name: "its key is published", published: "issuer", want: "news.example"},
 	} {
 		saved, genuine, move := savedAfterMove(t)
+		if !c.unlinked {
+			link := signer{key: "new", at: noon}.link(genuine.Domain, "issuer")
+			saved.Evidence = append(saved.Evidence, string(link.Raw()))
+		}
 		if c.logged {
 			var shown client.ProvenAssertion
 			must(0, json.Unmarshal(saved.Assertions[0], &shown))

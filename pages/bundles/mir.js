@@ -1209,7 +1209,8 @@ function domainKeys(d, domain) {
     const theft = theftOf(d, domain, fingerprint);
     const stolen = theft?.since ?? own?.ends.stolen;
     const revoked = revokedIn(declared, fingerprint, [domain.name]) || endAt({ revoked: own?.ends.revoked });
-    if ((!own || revoked) && theft && domain.hasTokens) {
+    const wasOwn = theft && theft.latest < Infinity && domain.hasTokens;
+    if ((!own || revoked) && wasOwn) {
       keys.push({ fingerprint, stolen, removed: theft.reported });
     } else if (own || stolen) {
       keys.push({ fingerprint, stolen, unseen: !own, removed: revoked ? LONG_AGO : own?.ends.expired });

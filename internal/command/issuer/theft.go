@@ -17,6 +17,7 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen str
 	if since.IsZero() {
 		return
 	}
+	date := since.UTC().Format(time.RFC3339)
 	domain := "DOMAIN"
 	v, err := newVoucher(cmd, id, node)
 	if err == nil {
@@ -32,25 +33,27 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen str
 	}
 	if err == nil {
 		cli.Note(cmd, "Your current key has declared the theft in the name of %s.", domain)
+		if !v.isOwn(stolen) {
+			cli.Note(cmd, "If the stolen key was yours, also run this command, so that the notice counts:")
+			noteVouchCommand(cmd, stolen, date)
+		}
 		return
 	}
-	date := since.UTC().Format(time.RFC3339)
 	cli.Note(cmd, "Your domain has not declared the theft yet, because %s.", firstLine(err))
 	cli.Note(cmd, "If the key was yours, finish with another key that your domain publishes:")
-	cli.Note(cmd, "  mir issuer key vouch %s --until %s%s", stolen, date,
-		cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagCAFile))
+	noteVouchCommand(cmd, stolen, date)
 	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s%s", cli.ShellQuote(domain),
 		stolen, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
+}
+
+func noteVouchCommand(cmd *cobra.Command, key, until string) {
+	cli.Note(cmd, "  mir issuer key vouch %s --until %s%s", key, until,
+		cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagCAFile))
 }
 
 // sendNotice signs a compromise notice with the identity's key. The node refuses the notice unless the
 // domain publishes that key.
 func (v *voucher) sendNotice(domain, stolen string, since time.Time) error {
-	// In a proof, a notice also says that the key was the domain's until the theft. That must not be
-	// said of a key that the home may have added.
-	if !v.isOwn(stolen) {
-		return errNotKnownAsOwn
-	}
 	key, err := v.id.Key(v.cmd)
 	if err != nil {
 		return err

@@ -23,8 +23,6 @@ import (
 
 const flagVouch = "vouch"
 
-var errNotKnownAsOwn = errors.New("this command cannot tell that the key was yours")
-
 func newKeyVouchCommand() *cobra.Command {
 	var until string
 	cmd := &cobra.Command{
@@ -161,7 +159,7 @@ func vouchForRevoked(cmd *cobra.Command, id *Identity, node *cli.Client, revoked
 
 // offer vouches for a key if it is known to be the issuer's own, and otherwise says how to do so.
 func (v *voucher) offer(key client.IssuerKey, until time.Time) {
-	err := errNotKnownAsOwn
+	err := errors.New("this command cannot tell that the key was yours")
 	switch {
 	case v.isOwn(key.Fingerprint):
 		_, err = v.vouch(key.Fingerprint, until)

@@ -46,7 +46,7 @@ export async function useKeysOf(d, domain, warnings = []) {
 
 /**
  * domainKeys returns those of the issuer's keys that a domain publishes, or has declared stolen. One that it has
- * revoked vouches for nothing by being published, and one whose theft it reports was its own until then.
+ * revoked vouches for nothing by being published, and one whose theft a successor reports was its own until then.
  * @param {Dossier} d @param {Publication} domain
  */
 export function domainKeys(d, domain) {
@@ -59,7 +59,8 @@ export function domainKeys(d, domain) {
     // The node that supplies the keys may know what the proof leaves out.
     const stolen = theft?.since ?? own?.ends.stolen;
     const revoked = revokedIn(declared, fingerprint, [domain.name]) || endAt({ revoked: own?.ends.revoked });
-    if ((!own || revoked) && theft && domain.hasTokens) {
+    const wasOwn = theft && theft.latest < Infinity && domain.hasTokens;
+    if ((!own || revoked) && wasOwn) {
       keys.push({ fingerprint, stolen, removed: theft.reported });
     } else if (own || stolen) {
       keys.push({ fingerprint, stolen, unseen: !own, removed: revoked ? LONG_AGO : own?.ends.expired });
