@@ -58,12 +58,16 @@ func (r *Registry) retime(issuer string) {
 	}
 }
 
-// Reconsider derives the ends of all keys again. Call it when the observers have changed. It does not wait.
+// Reconsider derives the ends of all keys, and the dates of what they have declared, again. Call it when the
+// observers have changed. It does not wait.
 func (r *Registry) Reconsider() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for issuer := range r.sets {
+	for issuer, set := range r.sets {
 		r.retime(issuer)
+		if f := &set.facts; len(f.Endorsements)+len(f.Predecessors)+len(f.Changes) > 0 {
+			r.unread.Add(issuer)
+		}
 	}
 }
 
@@ -74,7 +78,7 @@ func (r *Registry) evidenceArrived(record protocol.Record) {
 		if r.o.Times.Named(evidence.Observer) {
 			r.observed(evidence)
 		}
-	case *protocol.LateEntries: // an observer may have backdated a removal
+	case *protocol.LateEntries: // an observer may have backdated a removal or a declaration
 		if r.o.Times.Named(evidence.Observer) && r.o.Times.Named(evidence.Log.Domain) {
 			r.Reconsider()
 		}
