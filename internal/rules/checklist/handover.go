@@ -19,6 +19,8 @@ type Handover struct {
 	// Thefts are the lost keys whose theft the domain has not declared, and Predecessors are the revoked
 	// keys for whose past no working key vouches.
 	Thefts, Predecessors []Ended
+	// Declared are the lost keys whose theft the domain has declared. A later notice corrects the time.
+	Declared []Ended
 	// From is the domain that the issuer has left without signing the change, or "".
 	From string
 }
@@ -27,6 +29,19 @@ type Handover struct {
 type Ended struct {
 	client.TeamKey
 	At time.Time // when it was stolen, or else revoked
+}
+
+// AwaitsNotice reports whether a key is among Thefts. Its time is then only the word of whoever
+// revoked it, and the signer has to choose the domain's own.
+func (h Handover) AwaitsNotice(fingerprint string) bool {
+	return slices.ContainsFunc(h.Thefts, func(e Ended) bool { return e.Fingerprint == fingerprint })
+}
+
+// DeclaredTheft returns the time in the domain's latest notice about a key, or the zero time.
+func DeclaredTheft(keyring *position.Keyring, fingerprint string) time.Time {
+	key := client.IssuerKey{Fingerprint: fingerprint}
+	keyring.Describe(&key)
+	return key.CompromisedAt
 }
 
 // State says whether anything is left to sign, and whether there is a key that can sign it.
@@ -51,6 +66,9 @@ func HandoverOf(issuer *issuers.State, keys []client.TeamKey) Handover {
 		undeclared := wasAnchored && !key.CompromisedAt.IsZero() && !declared
 		if undeclared {
 			h.Thefts = append(h.Thefts, ended)
+		}
+		if since := DeclaredTheft(keyring, key.Fingerprint); !since.IsZero() {
+			h.Declared = append(h.Declared, Ended{key, since})
 		}
 		// Nodes count the notice of a theft only from a key that vouches for the stolen one.
 		if undeclared || set.Stranded(h.Domain, key.Fingerprint, ended.At) {

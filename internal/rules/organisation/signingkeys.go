@@ -1,6 +1,7 @@
 package organisation
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
 )
 
@@ -64,12 +66,16 @@ func (r *Rules) SigningKeys(ctx context.Context, a *Actor) ([]client.TeamKey, er
 	if r.Feed != nil {
 		uses = r.Feed.LastUses(a.Issuer)
 	}
+	keyring := state.Keyring(state.Domain)
 	keys := make([]client.TeamKey, len(state.Record.Keys))
 	for i, k := range state.Record.Keys {
 		keys[i] = client.TeamKey{
 			Issuer: a.Issuer, Fingerprint: k.Fingerprint, Algorithm: k.Algorithm, State: client.TeamKeyActive,
 			Public: base64.RawURLEncoding.EncodeToString(k.Public), Created: k.Created, LastUsed: uses[k.Fingerprint],
 			RevokedAt: k.RevokedAt, CompromisedAt: k.CompromisedAt, Anchor: state.KeyAnchor(k.Fingerprint).By,
+		}
+		if !k.CompromisedAt.IsZero() { // the domain's notice overrules whoever revoked the key
+			keys[i].CompromisedAt = cmp.Or(checklist.DeclaredTheft(keyring, k.Fingerprint), k.CompromisedAt)
 		}
 		if !k.RevokedAt.IsZero() {
 			keys[i].State = client.TeamKeyRevoked

@@ -35,7 +35,7 @@ async function vouch({ keyFingerprint, sign }, previousKey, until) {
 
 /** @param {Signer} signer @param {string} compromised @param {string} since */
 async function declareTheft({ keyFingerprint, sign }, compromised, since) {
-  const { domain, network } = element("#handover ul").dataset;
+  const { domain, network } = element("#handover [data-domain]").dataset;
   // The browser knows the node's time only to the second, and a notice must not precede the theft.
   const issuedAt = new Date(Math.max(nodeTime().getTime(), Date.parse(since))).toISOString();
   const members = { compromised, domain, issuedAt, keyFingerprint, mirKeyCompromise: 1, network };
@@ -45,20 +45,49 @@ async function declareTheft({ keyFingerprint, sign }, compromised, since) {
 
 /** @param {Signer} signer @param {string} from */
 async function signChange({ keyFingerprint, sign }, from) {
-  const to = element("#handover ul").dataset.domain;
+  const to = element("#handover [data-domain]").dataset.domain;
   const issuedAt = nodeTime().toISOString();
   const sig = await sign(`mir-domain-change:1:${issuer}:${from}:${to}:${issuedAt}`);
   const record = { from, issuedAt, issuerId: issuer, keyFingerprint, mirDomainChange: 1, sig, to };
   await ask("POST", "/declarations/domain-change", record);
 }
 
+/** Returns the time of each theft as the person has chosen it, by fingerprint. @param {HTMLFormElement} form */
+function chosenThefts(form) {
+  /** @type {Map<string, string>} */
+  const thefts = new Map();
+  for (const question of form.querySelectorAll("fieldset")) {
+    const offered = element(":checked", HTMLInputElement, question).value;
+    const typed = element("[type=datetime-local]", HTMLInputElement, question).value;
+    const since = offered ? Number(offered) : Date.parse(typed);
+    if (Number.isNaN(since) || since > Number(question.dataset.revoked)) throw new Error(text("do.handover.time"));
+    thefts.set(String(question.dataset.theft), new Date(since).toISOString());
+  }
+  return thefts;
+}
+
+// Typing a time selects it, so that another one is not signed by mistake.
+document.addEventListener("input", ({ target }) => {
+  if (!(target instanceof HTMLInputElement && target.type === "datetime-local")) return;
+  const question = target.closest("[data-theft]");
+  if (question) element('[type=radio][value=""]', HTMLInputElement, question).checked = true;
+});
+
 define({
-  async "hand-over"() {
-    // The page may change while the key is being unlocked, and only what the person saw is to be signed.
-    const [thefts, predecessors, domains] = ["theft", "predecessor", "from"].map(listed);
+  async "correct-theft"(fingerprint, _, form) {
+    const since = String(chosenThefts(form).get(fingerprint));
     const signer = await publishedSigner();
-    for (const { value, time } of thefts) await declareTheft(signer, value, time);
-    for (const { value, time } of predecessors) await vouch(signer, value, time);
+    await declareTheft(signer, fingerprint, since);
+    await vouch(signer, fingerprint, since);
+    return text("do.handover.done");
+  },
+  async "hand-over"(_, _data, form) {
+    // The page may change while the key is being unlocked, and only what the person saw is to be signed.
+    const thefts = chosenThefts(form);
+    const [predecessors, domains] = ["predecessor", "from"].map(listed);
+    const signer = await publishedSigner();
+    for (const [fingerprint, since] of thefts) await declareTheft(signer, fingerprint, since);
+    for (const { value, time } of predecessors) await vouch(signer, value, thefts.get(value) ?? time);
     for (const { value } of domains) await signChange(signer, value);
     return text("do.handover.done");
   },

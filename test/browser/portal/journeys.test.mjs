@@ -13,5 +13,6 @@ import "./detail.mjs";
 import "./forwarded.mjs";
 import "./attention.mjs";
 import "./handover.mjs";
+import "./theftdate.mjs";
 import "./wrongcodes.mjs";
 import "./unpublished.mjs";

@@ -191,6 +191,15 @@ export async function showsAsText(page) {
 /** Returns the title of the first step that a checklist asks for. */
 export const currentStep = (page) => page.locator("h2:has(.mark.now)").first().textContent();
 
+/** Fills in a time exactly. People give it to the minute, but a whole test may take less than one. */
+export function setTime(control, date) {
+  return control.evaluate((field, time) => {
+    field.step = "any";
+    field.valueAsNumber = time - new Date(time).getTimezoneOffset() * 60_000;
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }, date.getTime());
+}
+
 /** Logs in on a spare phone, reports the person's only other device as lost, and returns the phone's page. */
 export async function reportLoss(t, email, since, pictureName) {
   const page = await arrive(t, "/portal", email);
@@ -199,11 +208,7 @@ export async function reportLoss(t, email, since, pictureName) {
   await enter(page.locator("[name=sessions]"), "Space");
   assert(await page.locator("[name=keys]").isChecked(), "the device's key is not selected with it");
   if (pictureName) await look(page, pictureName);
-  // People give the time to the minute, but the whole test may take less than one.
-  await page.getByLabel("When did you last have it?").evaluate((field, time) => {
-    field.step = "any";
-    field.valueAsNumber = time - new Date(time).getTimezoneOffset() * 60_000;
-  }, since.getTime());
+  await setTime(page.getByLabel("When did you last have it?"), since);
   await push(page, "Log it out and revoke its keys");
   await push(page, "Yes, continue");
   await see(page, "Sessions ended: 1. Keys revoked: 1.");
@@ -237,6 +242,7 @@ export async function withdrawAll(page) {
 export async function declareTheft(page) {
   assert.equal(await currentStep(page), "Declare the theft");
   await look(page, "portal-lost-theft");
+  await page.getByLabel("Since the reported time").press("Space");
   await push(page, "Confirm and sign");
   await see(page, "What you signed before the loss stays yours.");
 }
