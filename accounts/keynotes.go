@@ -46,6 +46,8 @@ type KeyNote struct {
 
 	// OwnerEmail is the owner's address. It is looked up when the note is read.
 	OwnerEmail string `json:"-"`
+	// OwnerLeft reports that the owner is no longer a member. Only [Accounts.KeyNotes] sets it.
+	OwnerLeft bool `json:"-"`
 
 	key []byte
 }
@@ -146,7 +148,8 @@ func removeOwnedNotes(tx kv.Tx, account []byte) (err error) {
 // KeyNotes returns an organisation's notes on the keys of an issuer, without expired requests.
 func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
-		all, err := a.notesIn(tx, readOrganisationID(organisation))
+		id := readOrganisationID(organisation)
+		all, err := a.notesIn(tx, id)
 		if err != nil {
 			return err
 		}
@@ -160,6 +163,7 @@ func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ err
 					return err
 				}
 				n.OwnerEmail = owner.Email
+				n.OwnerLeft = !slices.ContainsFunc(owner.Organisations, func(o []byte) bool { return bytes.Equal(o, id) })
 			}
 			notes = append(notes, *n)
 		}
@@ -169,9 +173,17 @@ func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ err
 }
 
 // OwnKeyNotes returns the notes on the keys that a session's account owns, in any organisation.
-func (a *Accounts) OwnKeyNotes(s *Session) (notes []KeyNote, _ error) {
-	err := a.db.View(func(tx kv.Tx) error {
-		for _, key := range keysOf(tx.Bucket([]byte(ownedKeysTable)), s.account) {
+func (a *Accounts) OwnKeyNotes(s *Session) ([]KeyNote, error) { return a.KeyNotesOf(s.Account) }
+
+// KeyNotesOf returns the notes on the keys that the account with an ID owns, in any organisation. The
+// error is a [*Refusal] for a malformed ID.
+func (a *Accounts) KeyNotesOf(account string) (notes []KeyNote, _ error) {
+	id, err := readAccountID(account)
+	if err != nil {
+		return nil, err
+	}
+	err = a.db.View(func(tx kv.Tx) error {
+		for _, key := range keysOf(tx.Bucket([]byte(ownedKeysTable)), id) {
 			n, err := keyNotesTable.get(a.keys, tx, key[accountBytes:])
 			if err != nil {
 				return err

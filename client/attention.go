@@ -19,6 +19,9 @@ const FeedEventsLost = "events.lost"
 // The kinds of an [AttentionItem]. Later versions may add more.
 const (
 	AttentionLostKey       = "lost-key"       // a signing key was revoked as compromised
+	AttentionPublishedKey  = "published-key"  // the domain still publishes a key that was revoked
+	AttentionFormerKey     = "former-key"     // the key of a former member has not been revoked
+	AttentionKeyLimit      = "key-limit"      // the issuer has had 24 or more of its 32 keys
 	AttentionDomainLost    = "domain-lost"    // the issuer is no longer verified by its domain
 	AttentionDomainFailing = "domain-failing" // the domain's name servers do not answer
 	AttentionLostEvents    = "lost-events"    // a restore may have lost private events; send them again

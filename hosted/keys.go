@@ -127,8 +127,9 @@ func addKey(d *protocol.IssuerDraft, key *protocol.IssuerKey, now time.Time) err
 		return refuse(Invalid, "create a new key pair", "the key %s was revoked, and cannot be added again",
 			key.Fingerprint)
 	case len(d.Keys) >= protocol.MaxIssuerKeys:
-		return refuse(Invalid, "revoked keys count, since their signatures must stay verifiable; the operator can "+
-			"make another issuer", "the issuer has had %d keys, the maximum", len(d.Keys))
+		return refuse(Invalid, "revoked keys count, since their signatures must stay verifiable; create another "+
+			"issuer at this node, and take your statements along with `mir issuer migrate`",
+			"the issuer has had %d keys, the maximum", len(d.Keys))
 	}
 	key.Created = now
 	d.Keys = append(d.Keys, *key)

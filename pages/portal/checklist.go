@@ -3,12 +3,12 @@ package portal
 import (
 	"net/url"
 	"slices"
-	"time"
 
 	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
+	"mirnode/words"
 )
 
 // KeyRecord is the DNS record with which a domain anchors a signing key.
@@ -44,8 +44,8 @@ func (v *View) Next() Step {
 	switch {
 	case v.Issuer.Status == protocol.IssuerSuspended, v.Issuer.Status == protocol.IssuerRestricted:
 		return Step{string(v.Issuer.Status), "assertions"}
-	case v.Manages() && list.PublishesLostKey():
-		return Step{"replace", "lost"}
+	case v.Manages() && list.PublishesRevokedKey():
+		return Step{"replace", replacementTab(v)}
 	case v.Manages() && v.Pending() != nil && !hasKey:
 		return Step{"record", "domain"}
 	case v.Manages() && v.Pending() != nil:
@@ -68,45 +68,13 @@ func (v *View) Next() Step {
 	return Step{"sign", "sign"}
 }
 
-// recentLoss is for how long the page about a lost device shows the report as a finished step.
-const recentLoss = 24 * time.Hour
-
-// recovery has the state of each step after the loss of a device.
-type recovery struct{ Report, Key, DNS, Endorsement, Colleagues, Theft, Statements checklist.State }
-
-// recoveryOf puts the checklist between the report of a loss and the review of what the lost keys signed.
-func recoveryOf(v *View) recovery {
-	list := &v.Checklist
-	r := recovery{
-		checklist.Now, list.Key, list.DNS, list.Endorsement, list.Colleagues, list.Handover.State(), checklist.Now,
+// keyLimitWarning says how many of its keys the issuer has used, or returns "" while plenty are left.
+func keyLimitWarning(v *View) string {
+	had := len(v.Hosted.Record.Keys)
+	if had < checklist.ManyKeys {
+		return ""
 	}
-	if slices.ContainsFunc(v.Revocable, func(k client.TeamKey) bool {
-		return !k.CompromisedAt.IsZero() && v.Now.Sub(k.RevokedAt) < recentLoss
-	}) {
-		r.Report = checklist.Finished
-	}
-	anchors := v.Issuer.HasAnchoredKey && v.Caller.Domain != ""
-	switch {
-	case len(v.Assertions) == 0 && v.Cursor == "" && len(v.Revoked) == 0:
-		r.Statements = checklist.Finished
-	case list.Own == nil, anchors && list.Own.Anchor == client.AnchorHome:
-		r.Statements = checklist.Later // a withdrawal by this key would not count
-	}
-	if !v.HasLostKey() {
-		r = recovery{
-			Report: r.Report, Key: checklist.Later, DNS: checklist.Later, Endorsement: checklist.Unneeded,
-			Colleagues: r.Colleagues, Theft: checklist.Later, Statements: checklist.Later,
-		}
-		if r.Colleagues != checklist.Unneeded {
-			r.Colleagues = checklist.Later
-		}
-	} else if list.Own == nil && r.DNS == checklist.Now {
-		r.DNS = checklist.Later
-	}
-	if !anchors {
-		r.DNS, r.Colleagues, r.Theft = checklist.Unneeded, checklist.Unneeded, checklist.Unneeded
-	}
-	return r
+	return words.Text("keys.limit", had, protocol.MaxIssuerKeys)
 }
 
 // addedDuringLoss reports whether a thief may have added a key.

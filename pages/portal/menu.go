@@ -11,7 +11,7 @@ var (
 		"overview", "sign", "assertions", "match", "events", "customers", "keys", "team",
 		"domain", "api-keys", "webhooks", "usage", "audit", "lost",
 	}
-	adminsTabs = []string{"customers", "domain", "api-keys", "webhooks", "usage", "audit"}
+	adminsTabs = []string{"customers", "domain", "api-keys", "webhooks", "usage", "audit", "departure"}
 	filesTabs  = []string{"sign", "assertions", "match", "keys", "lost"}
 	eventsTabs = []string{"events", "customers"}
 )

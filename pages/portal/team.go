@@ -167,6 +167,12 @@ func (v *View) AttentionLink(item client.AttentionItem) string {
 		return pages.IssuerPath(item.Issuer)
 	case client.AttentionLostKey:
 		return v.Link("lost") + "#recovery"
+	case client.AttentionPublishedKey:
+		return v.Link(replacementTab(v)) + "#recovery"
+	case client.AttentionFormerKey:
+		return v.Link(departureTab)
+	case client.AttentionKeyLimit:
+		return "/manual/guides/work-as-a-team#if-you-run-out-of-keys"
 	case client.AttentionUnanchoredKey:
 		return v.Link("keys") + "#anchored"
 	case client.AttentionNewKey, client.AttentionKeyRequest:

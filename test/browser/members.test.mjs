@@ -40,7 +40,7 @@ test("an international address is shown in both forms", async () => {
   assert.match(listed, /bookseller@example\.org You/);
 });
 
-test("removing a member says whether their API keys and webhooks end", async () => {
+test("removing a member leaves the choice of API keys to the owner", async () => {
   const { owner, team, issuer } = await newTeam("publisher@example.org");
   const email = "printer@example.org";
   await post(owner, `/orgs/${team}/invitations`, { email, role: "admin" });
@@ -49,16 +49,18 @@ test("removing a member says whether their API keys and webhooks end", async () 
   await logIn(admin, email);
   await post(admin, `/orgs/${team}/invitations/answer`, { accept: true });
   await post(admin, `/issuers/${issuer}/api-keys`, { label: "press" });
+  await post(admin, `/issuers/${issuer}/api-keys`, { label: "laptop" });
   await owner.reload();
 
   await press(owner, `Remove ${email}`);
-  assert.doesNotMatch(await owner.getByRole("dialog").innerText(), /will be revoked/);
-  await press(owner, "Cancel");
-  await owner.locator("[aria-busy=true]").waitFor({ state: "detached" });
-  await owner.getByLabel("Also end their API keys and webhooks").check();
-  await press(owner, `Remove ${email}`);
-  assert.match(await owner.getByRole("dialog").innerText(), /API keys will be revoked.*webhooks will be removed/);
+  assert.match(await owner.getByRole("dialog").innerText(), /signing keys will be revoked.*API keys.*keep working/);
   await press(owner, "Yes, continue");
-  await see(owner, "They have been removed, along with their API keys and webhooks.");
+  await owner.waitForURL(/departure/);
+  await owner.getByRole("checkbox", { name: "laptop" }).check();
+  await press(owner, "End the selected items");
+  await press(owner, "Yes, continue");
+  await see(owner, "The selected items have been ended.");
+  assert.deepEqual(await owner.locator("#leftovers span > bdi").allTextContents(), ["press"]);
+  assert.equal(await owner.locator(".mark.now, .mark.later").count(), 0, "a shop is asked for a signing key");
   assert.match(await nextMail(email), /publisher@example\.org/);
 });

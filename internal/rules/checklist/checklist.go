@@ -1,11 +1,11 @@
 // Package checklist works out what a person still has to do before the issuer's domain vouches for
-// their signatures. Setting up and recovering from a lost device take the same steps:
+// their signatures. Setting up, a departure and the loss of a device take the same steps:
 //
 //  1. The person creates a key.
-//  2. The domain publishes its verification token and a key, and stops publishing lost keys.
+//  2. The domain publishes its verification token and a key, and stops publishing revoked keys.
 //  3. If the domain publishes a colleague's key instead, that key endorses the person's.
-//  4. The person's key endorses the keys that a lost key used to anchor.
-//  5. A published key declares the theft, and vouches for what the lost key signed before it.
+//  4. The person's key endorses the keys that a revoked key used to anchor.
+//  5. A published key declares any theft, and vouches for what the revoked key signed before it ended.
 //
 // Nothing is stored. Every step follows from the issuer's keys and from what the node has seen in DNS,
 // so the list is also right after a change that was made on the command line.
@@ -18,6 +18,9 @@ import (
 	"mirnode/client"
 	"mirnode/protocol"
 )
+
+// ManyKeys is the number of keys from which a team is warned of [protocol.MaxIssuerKeys].
+const ManyKeys = 24
 
 // State says how far a step is.
 type State string
@@ -40,7 +43,7 @@ const (
 const (
 	Missing = "missing" // the domain has to add it
 	Found   = "found"   // the domain has to keep it
-	Remove  = "remove"  // the domain has to remove it, because its key was lost
+	Remove  = "remove"  // the domain has to remove it, because its key was revoked
 )
 
 // Record is a TXT record that the domain has, or should have.
@@ -77,9 +80,14 @@ type List struct {
 	Records []Record
 	// LacksKey reports that the domain needs a key, but the issuer has none that DNS can publish.
 	LacksKey bool
-	// Anchored has the working keys whose anchors do not depend on a lost key. AtRisk has the other
+	// Anchored has the working keys whose anchors do not depend on a revoked key. AtRisk has the other
 	// working keys, except for Own.
 	Anchored, AtRisk []client.TeamKey
+	// Endorsers are those of Anchored that do not belong to the person, and whose holders they can ask.
+	Endorsers []client.TeamKey
+	// Inherited has the working keys that a revoked key has endorsed, and that neither the domain nor a
+	// published key has confirmed itself. The revoked key's holder may have them too.
+	Inherited []client.TeamKey
 
 	Handover Handover // [Of] leaves it empty; see [HandoverOf]
 }
@@ -98,13 +106,18 @@ func Of(in Input) List {
 			l.AtRisk = append(l.AtRisk, *key)
 		}
 	}
-	l.addRecords(&in)
+	l.Endorsers = slices.DeleteFunc(slices.Clone(l.Anchored), func(k client.TeamKey) bool {
+		return k.Owner != "" && k.Owner == in.Account
+	})
+	l.Inherited = in.inherited()
 
 	ownAnchored := l.Own != nil && lasting[l.Own.Fingerprint]
+	nobodyToAsk := l.Own != nil && !ownAnchored && len(l.Endorsers) == 0
+	l.addRecords(&in, lasting, nobodyToAsk)
 	l.Key = stateOf(true, l.Own != nil)
-	l.DNS = stateOf(l.Own != nil || len(l.AtRisk) > 0, len(l.Anchored) > 0 && l.Next() == nil)
+	l.DNS = stateOf(l.Own != nil || len(l.AtRisk) > 0, len(l.Anchored) > 0 && !nobodyToAsk && l.Next() == nil)
 	l.Endorsement, l.Colleagues = Unneeded, Unneeded
-	if l.Own != nil && !ownAnchored && len(l.Anchored) > 0 {
+	if l.Own != nil && !ownAnchored && !nobodyToAsk {
 		l.Endorsement = Now
 	}
 	hasColleagues := len(l.AtRisk) > 0 || len(l.Anchored) > 1
@@ -132,8 +145,13 @@ func (l *List) Next() *Record {
 	return nil
 }
 
-// PublishesLostKey reports whether the domain still publishes a key that was lost.
-func (l *List) PublishesLostKey() bool {
+// StillPublished reports whether a key is revoked, but can sign claims because the domain publishes it.
+func StillPublished(key *client.TeamKey) bool {
+	return key.State == client.TeamKeyRevoked && key.Anchor == client.AnchorDomain
+}
+
+// PublishesRevokedKey reports whether the domain has to remove the record of a key.
+func (l *List) PublishesRevokedKey() bool {
 	return slices.ContainsFunc(l.Records, func(r Record) bool { return r.Status == Remove })
 }
 
@@ -142,12 +160,12 @@ func (l *List) Ready() bool {
 	return l.Key == Finished && l.DNS == Finished && l.Endorsement != Now
 }
 
-// lastingAnchors returns the keys that stay anchored when the domain stops publishing its lost keys.
+// lastingAnchors returns the keys that stay anchored when the domain stops publishing its revoked keys.
 func (in *Input) lastingAnchors() map[string]bool {
 	lasting := map[string]bool{}
 	var endorsers []string
 	for i := range in.Keys {
-		if key := &in.Keys[i]; in.publishes(key) && key.CompromisedAt.IsZero() {
+		if key := &in.Keys[i]; in.publishes(key) && !StillPublished(key) {
 			lasting[key.Fingerprint] = true
 			endorsers = append(endorsers, key.Fingerprint)
 		}
@@ -165,25 +183,40 @@ func (in *Input) lastingAnchors() map[string]bool {
 	return lasting
 }
 
+// inherited returns [List.Inherited].
+func (in *Input) inherited() []client.TeamKey {
+	return slices.DeleteFunc(slices.Clone(in.Keys), func(key client.TeamKey) bool {
+		byRevoked := slices.ContainsFunc(in.Keys, func(by client.TeamKey) bool {
+			return by.State == client.TeamKeyRevoked && in.Endorsed(by.Fingerprint, key.Fingerprint)
+		})
+		confirmed := in.publishes(&key) || slices.ContainsFunc(in.Keys, func(by client.TeamKey) bool {
+			return in.publishes(&by) && !StillPublished(&by) && in.Endorsed(by.Fingerprint, key.Fingerprint)
+		})
+		return key.State != client.TeamKeyActive || !byRevoked || confirmed
+	})
+}
+
 // publishes is false for a domain that is still being verified, because anchors belong to the verified one.
 func (in *Input) publishes(key *client.TeamKey) bool {
 	return in.Verified && key.Anchor == client.AnchorDomain
 }
 
 // ownKey returns the working key that is most likely to be in the person's browser. An admin also
-// answers for the keys without an owner, which come from the command line.
+// answers for the keys without an owner, which come from the command line. Such a key is not taken for
+// theirs while a revoked key needs a successor in DNS, because whoever has left may have added it.
 func (in *Input) ownKey(lasting map[string]bool) *client.TeamKey {
 	if in.Account == "" {
 		return nil
 	}
 	owned := func(k *client.TeamKey) bool { return k.Owner == in.Account }
 	unowned := func(k *client.TeamKey) bool { return in.Manages && k.Owner == "" }
+	replacing := slices.ContainsFunc(in.Keys, func(k client.TeamKey) bool { return StillPublished(&k) })
 	return cmp.Or(
 		in.newest(func(k *client.TeamKey) bool { return owned(k) && k.Session == in.Session }),
 		in.newest(func(k *client.TeamKey) bool { return owned(k) && lasting[k.Fingerprint] }),
 		in.newest(owned),
 		in.newest(func(k *client.TeamKey) bool { return unowned(k) && lasting[k.Fingerprint] }),
-		in.newest(unowned))
+		in.newest(func(k *client.TeamKey) bool { return unowned(k) && !replacing }))
 }
 
 // newest returns the last working key that fits, or nil.
@@ -222,7 +255,8 @@ func AddedDuringLoss(keys []client.TeamKey, key *client.TeamKey) bool {
 	})
 }
 
-func (l *List) addRecords(in *Input) {
+// addRecords lists the domain's records. nobodyToAsk means that only DNS can anchor the person's key.
+func (l *List) addRecords(in *Input, lasting map[string]bool, nobodyToAsk bool) {
 	if in.Domain == "" {
 		return
 	}
@@ -236,16 +270,17 @@ func (l *List) addRecords(in *Input) {
 		record := client.TXTRecord{Name: "_mir-key." + in.Domain, Value: "mir-key=" + key.Public}
 		l.Records = append(l.Records, Record{TXTRecord: record, Purpose: Anchors, Status: status, Key: key})
 	}
-	if len(l.Anchored) == 0 {
+	if len(l.Anchored) == 0 || nobodyToAsk || in.Publish != "" {
 		key := in.toPublish(l.Own)
-		if l.LacksKey = key == nil; key != nil {
+		l.LacksKey = key == nil || lasting[key.Fingerprint]
+		if !l.LacksKey {
 			add(key, Missing)
 		}
 	}
 	for i := range in.Keys {
 		switch key := &in.Keys[i]; {
 		case !in.publishes(key):
-		case key.CompromisedAt.IsZero():
+		case !StillPublished(key):
 			add(key, Found)
 		default:
 			add(key, Remove)

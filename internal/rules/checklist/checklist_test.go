@@ -23,9 +23,15 @@ func TestOf(t *testing.T) {
 		k.State, k.CompromisedAt, k.RevokedAt = client.TeamKeyRevoked, hour(5), hour(7)
 		return k
 	}
+	left := func(k client.TeamKey) client.TeamKey {
+		k.State, k.RevokedAt = client.TeamKeyRevoked, hour(7)
+		return k
+	}
 	const home, domain, endorsed = client.AnchorHome, client.AnchorDomain, client.AnchorEndorsement
 	es256 := key("own", "anna", home, 1)
 	es256.Algorithm = protocol.ES256
+	addedHere := key("new", "anna", home, 2)
+	addedHere.Session = "phone"
 	type keys = []client.TeamKey
 
 	for _, c := range []struct {
@@ -47,6 +53,15 @@ func TestOf(t *testing.T) {
 			"finished now unneeded unneeded [missing token missing mir-key=own] []"},
 		{"a colleague's key is published", false, keys{key("ben", "ben", domain, 1), key("own", "anna", home, 2)}, nil,
 			"finished finished now unneeded [found token found mir-key=ben] []"},
+		{"only her own earlier key is published", false, keys{key("old", "anna", domain, 1), addedHere}, nil,
+			"finished now unneeded unneeded [found token missing mir-key=new found mir-key=old] []"},
+		{"the holder of the published key has left", false,
+			keys{left(key("old", "", domain, 1)), key("own", "anna", endorsed, 2), key("ben", "ben", endorsed, 3)},
+			[]string{"old own", "old ben"},
+			"finished now unneeded later [found token missing mir-key=own remove mir-key=old] [ben]"},
+		{"the holder of an endorsed key has left", false,
+			keys{key("own", "anna", domain, 1), left(key("ben", "ben", endorsed, 2)), key("cleo", "cleo", endorsed, 3)},
+			[]string{"own ben", "ben cleo"}, "finished finished unneeded finished [found token found mir-key=own] []"},
 		{"the published key is lost", false,
 			keys{lost(key("old", "anna", domain, 1)), key("ben", "ben", endorsed, 2), key("new", "anna", home, 8)},
 			[]string{"old ben"},

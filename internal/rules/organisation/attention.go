@@ -7,14 +7,17 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/checklist"
 )
 
 // attentionOrder lists the kinds of items. Those that mean that somebody else may be able to sign come
 // first, and those that strangers can cause come last.
 var attentionOrder = []string{
+	client.AttentionFormerKey, client.AttentionPublishedKey,
 	client.AttentionLostKey, client.AttentionUnknownKey, client.AttentionDomainLost, client.AttentionDomainFailing,
 	client.AttentionUnanchoredKey, client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionWebhook,
-	client.AttentionLostEvents, client.AttentionBeforeDomain, client.AttentionConflict, client.AttentionNamesake,
+	client.AttentionLostEvents, client.AttentionBeforeDomain, client.AttentionKeyLimit,
+	client.AttentionConflict, client.AttentionNamesake,
 }
 
 // forMembers are the kinds that members see too. The others are about what only admins can open.
@@ -49,6 +52,16 @@ func (r *Rules) Attention(ctx context.Context, a *Actor) (client.Attention, erro
 		return answer, err
 	}
 	answer.Items = append(answer.Items, keyItems(keys, state.HasAnchoredKey() && state.Domain != "")...)
+	unfinished, err := r.wayOutItems(a, keys, state.Domain)
+	if err != nil {
+		return answer, err
+	}
+	answer.Items = append(answer.Items, unfinished...)
+	if had := state.Record.Keys; len(had) >= checklist.ManyKeys && state.Left() == nil {
+		answer.Items = append(answer.Items, client.AttentionItem{
+			Kind: client.AttentionKeyLimit, Since: had[checklist.ManyKeys-1].Created,
+		})
+	}
 	early, err := r.earlyItems(ctx, state)
 	if err != nil {
 		return answer, err
@@ -83,6 +96,31 @@ func keyItems(keys []client.TeamKey, anchors bool) (items []client.AttentionItem
 		}
 	}
 	return items
+}
+
+// wayOutItems returns an item for each key that can still sign although it should have ended. Nobody
+// can dismiss these items.
+func (r *Rules) wayOutItems(a *Actor, keys []client.TeamKey, domain string) (items []client.AttentionItem, _ error) {
+	for i := range keys {
+		if key := &keys[i]; checklist.StillPublished(key) {
+			items = append(items, client.AttentionItem{
+				Kind: client.AttentionPublishedKey, Since: key.RevokedAt, Fingerprint: key.Fingerprint, Domain: domain,
+			})
+		}
+	}
+	if !r.seesNotes(a) {
+		return items, nil
+	}
+	notes, err := r.Accounts.KeyNotes(a.Organisation, a.Issuer)
+	for i := range notes {
+		key := findKey(keys, notes[i].Fingerprint)
+		if notes[i].OwnerLeft && key != nil && key.State == client.TeamKeyActive {
+			items = append(items, client.AttentionItem{
+				Kind: client.AttentionFormerKey, Since: key.Created, Fingerprint: key.Fingerprint,
+			})
+		}
+	}
+	return items, err
 }
 
 // Dismiss marks an item as seen for the whole team, and returns what is left. Members cannot do that.

@@ -21,19 +21,6 @@ var accountID = regexp.MustCompile(`^acc_[0-9a-f]{32}$`)
 var errNoAccountID = refusal.New(refusal.Invalid, "an account's ID is acc_ and 32 hex digits",
 	"this is not the ID of an account")
 
-// RemoveMember removes a member, or lets a person leave. An owner who removes somebody else learns
-// which credentials that member created, and can then end them.
-func (r *Rules) RemoveMember(
-	ctx context.Context, s *accounts.Session, organisation, account string,
-) (client.RemovedMember, error) {
-	removed := client.RemovedMember{Account: account}
-	err := r.Accounts.RemoveMember(s, organisation, account)
-	if err == nil && account != s.Account {
-		removed.Credentials, err = r.createdBy(ctx, organisation, account)
-	}
-	return removed, err
-}
-
 // CredentialsBy shows an admin or an owner the credentials that an account created.
 func (r *Rules) CredentialsBy(
 	ctx context.Context, s *accounts.Session, organisation, account string,

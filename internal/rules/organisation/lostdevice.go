@@ -2,6 +2,7 @@ package organisation
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -67,34 +68,31 @@ func (r *Rules) RevocableKeys(ctx context.Context, s *accounts.Session) (all []R
 
 // LoseDevice ends a lost device's sessions, revokes its keys as compromised, cancels its requests for
 // keys, and returns what the keys have signed since the loss. Nothing changes if the request is refused.
-//
-// Each step is in the journal of revocations before it takes effect, so a restore undoes none of them.
-// After a fault or a crash, the same call completes the rest.
 func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) (*client.LostDevice, error) {
-	if _, err := r.checkLoss(ctx, s, &loss); err != nil {
+	if err := r.checkLoss(ctx, s, &loss); err != nil {
 		return nil, err
 	}
-	ended, err := r.Accounts.EndLostSessions(s, loss.Sessions)
-	if err != nil {
-		return nil, err
-	}
-	// The keys are listed again now that the device can no longer add any.
 	ctx = context.WithoutCancel(ctx)
-	keys, err := r.checkLoss(ctx, s, &loss)
+	answer := new(client.LostDevice)
+	actors := map[string]*Actor{}
+	revoked, err := r.take(ctx, wayOut{
+		since:   loss.Since,
+		lockOut: func() error { return r.lockDeviceOut(ctx, s, &loss, answer) },
+		keys: func(ctx context.Context) (keys []client.TeamKey, _ error) {
+			lost, err := r.lostKeys(ctx, s, &loss)
+			for i := range lost {
+				if lost[i].State != client.TeamKeyWaiting {
+					keys = append(keys, lost[i].TeamKey)
+					actors[lost[i].Issuer] = lost[i].actor
+				}
+			}
+			return keys, err
+		},
+	})
 	if err != nil {
 		return nil, err
 	}
-	answer := &client.LostDevice{Sessions: ended}
-	actors := map[string]*Actor{}
-	for i := range keys {
-		key, err := r.revokeLost(ctx, &keys[i], loss.Since)
-		if err != nil {
-			return nil, err
-		}
-		if key != nil {
-			answer.Keys, actors[key.Issuer] = append(answer.Keys, *key), keys[i].actor
-		}
-	}
+	answer.Keys = revoked
 	for _, issuer := range slices.Sorted(maps.Keys(actors)) {
 		signed, err := r.SignedAfterLoss(ctx, actors[issuer], answer.Keys, "")
 		if err != nil {
@@ -113,59 +111,61 @@ func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) 
 	return answer, nil
 }
 
-// checkLoss returns the keys that a loss is about, or refuses it.
+// checkLoss refuses a loss that is invalid, or that the session may not report.
 //
 // A recent log-in is enough for a person's own keys, even by a link, because their passkey may have
 // been on the lost device. Other keys need the same confirmation as any revocation by an admin.
-func (r *Rules) checkLoss(ctx context.Context, s *accounts.Session, loss *Loss) ([]Revocable, error) {
+func (r *Rules) checkLoss(ctx context.Context, s *accounts.Session, loss *Loss) error {
 	switch {
 	case loss.Since.IsZero() || loss.Since.After(r.Now()):
-		return nil, refusal.New(refusal.Invalid, "give the last time at which you are sure that you had the device",
+		return refusal.New(refusal.Invalid, "give the last time at which you are sure that you had the device",
 			"the time of the loss must be in the past")
 	case len(loss.Sessions)+len(loss.Keys) == 0:
-		return nil, refusal.New(refusal.Invalid, "choose the lost device's sessions, its keys, or both",
+		return refusal.New(refusal.Invalid, "choose the lost device's sessions, its keys, or both",
 			"no session and no key was chosen")
 	case slices.Contains(loss.Sessions, s.ID):
-		return nil, refusal.New(refusal.Invalid, "report the loss from another device",
+		return refusal.New(refusal.Invalid, "report the loss from another device",
 			"one of the sessions is the one that you are using")
 	}
-	keys, err := r.RevocableKeys(ctx, s)
+	keys, err := r.lostKeys(ctx, s, loss)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, named := range loss.Keys {
 		if !slices.ContainsFunc(keys, func(k Revocable) bool { return k.Fingerprint == named }) {
-			return nil, refusal.New(refusal.Forbidden, "ask an admin to revoke it", "the key %.8q is not yours", named)
+			return refusal.New(refusal.Forbidden, "ask an admin to revoke it", "the key %.8q is not yours", named)
 		}
 	}
-	keys = slices.DeleteFunc(keys, func(k Revocable) bool {
+	if !r.Accounts.IsFresh(s) || slices.ContainsFunc(keys, func(k Revocable) bool { return k.Owner == "" }) {
+		return r.Accounts.Confirmed(s)
+	}
+	return nil
+}
+
+// lostKeys returns the keys that a loss is about, including those that are waiting for approval.
+func (r *Rules) lostKeys(ctx context.Context, s *accounts.Session, loss *Loss) ([]Revocable, error) {
+	keys, err := r.RevocableKeys(ctx, s)
+	return slices.DeleteFunc(keys, func(k Revocable) bool {
 		addedThere := k.Session != "" && slices.Contains(loss.Sessions, k.Session)
 		implied := addedThere && (loss.Keys == nil || k.State == client.TeamKeyWaiting)
 		return !implied && !slices.Contains(loss.Keys, k.Fingerprint)
-	})
-	if !r.Accounts.IsFresh(s) || slices.ContainsFunc(keys, func(k Revocable) bool { return k.Owner == "" }) {
-		return keys, r.Accounts.Confirmed(s)
-	}
-	return keys, nil
+	}), err
 }
 
-// revokeLost revokes a key, or cancels its request and returns nil.
-func (r *Rules) revokeLost(ctx context.Context, lost *Revocable, since time.Time) (*client.TeamKey, error) {
-	r.deciding.Lock()
-	defer r.deciding.Unlock()
-	a := lost.actor
-	keys, err := r.SigningKeys(ctx, a) // an admin may have approved it in the meantime
-	if err != nil {
-		return nil, err
+// lockDeviceOut ends what a lost device has in the person's account, and notes that in the answer.
+func (r *Rules) lockDeviceOut(ctx context.Context, s *accounts.Session, loss *Loss, answer *client.LostDevice) error {
+	var err error
+	if answer.Sessions, err = r.Accounts.EndLostSessions(s, loss.Sessions); err != nil {
+		return err
 	}
-	key := findKey(keys, lost.Fingerprint)
-	if key == nil || key.State == client.TeamKeyWaiting {
-		return nil, r.Accounts.CloseKeyRequest(a.Session, a.Organisation, a.Issuer, lost.Fingerprint, false)
+	keys, err := r.lostKeys(ctx, s, loss)
+	for i := range keys {
+		if key := &keys[i]; key.State == client.TeamKeyWaiting {
+			team := key.actor.Organisation
+			err = errors.Join(err, r.Accounts.CloseKeyRequest(s, team, key.Issuer, key.Fingerprint, false))
+		}
 	}
-	revoked, err := r.Keys.RevokeKey(ctx, a.Issuer, key.Fingerprint, since)
-	key.State, key.Record = client.TeamKeyRevoked, nil
-	key.RevokedAt, key.CompromisedAt = revoked.RevokedAt, revoked.CompromisedAt
-	return key, err
+	return err
 }
 
 // Suspects is what compromised keys have signed since they were compromised.

@@ -11,8 +11,8 @@
 // A change also needs a session that was confirmed lately (see [accounts.Accounts.Confirmed]).
 // Somebody outside an organisation is told that there is no such organisation.
 //
-// Members can also have signing keys of their own (signingkeys.go), and revoke them when they lose a
-// device (lostdevice.go). attention.go gathers what the team should look at.
+// Members can also have signing keys of their own (signingkeys.go), which end when they leave or lose
+// a device (wayout.go). attention.go gathers what the team should look at.
 package organisation
 
 import (
@@ -78,8 +78,8 @@ type Rules struct {
 	Lists      Lists // nil if Assertions has no such lists
 	Feed       *feed.Feed
 
-	// deciding is held while a request for a key is approved or cancelled, so that a key which was
-	// reported as lost cannot slip into the issuer's record.
+	// deciding is held while a request for a key is approved or cancelled, and during a way out, so
+	// that a key whose holder is being locked out cannot slip into the issuer's record.
 	deciding sync.Mutex
 }
 

@@ -20,8 +20,10 @@ import (
 // maxExported bounds the queries in an export, and its rows.
 const maxExported = 10_000
 
-// Organisations releases the issuers of an organisation that has ended.
+// Organisations revokes the signing keys of an account that ends, and releases the issuers of an
+// organisation that has ended.
 type Organisations interface {
+	EndAccount(ctx context.Context, account string, deleteAccount func() error) error
 	ReleaseAll(ctx context.Context, organisation string) error
 }
 
@@ -89,10 +91,13 @@ func (d *Data) allQueries(ctx context.Context, s *accounts.Session) (*client.Que
 	}
 }
 
-// Delete deletes the account of a session, and its rows in the access log. deleted reports that the
-// account is gone, even if its rows could not be deleted.
+// Delete revokes the signing keys of a session's account, and deletes the account and its rows in the
+// access log. deleted reports that the account is gone, even if its rows could not be deleted.
 func (d *Data) Delete(ctx context.Context, s *accounts.Session) (deleted bool, err error) {
-	if err := d.Accounts.Delete(s); err != nil {
+	if err := d.Accounts.MayDelete(s); err != nil {
+		return false, err
+	}
+	if err := d.Organisations.EndAccount(ctx, s.Account, func() error { return d.Accounts.Delete(s) }); err != nil {
 		return false, err
 	}
 	return true, d.forget(context.WithoutCancel(ctx), s.Account)
@@ -102,7 +107,15 @@ func (d *Data) Delete(ctx context.Context, s *accounts.Session) (deleted bool, e
 // Organisations that end with the account release their issuers. The ID is "" if nothing was
 // removed.
 func (d *Data) Remove(ctx context.Context, name string) (id string, err error) {
-	id, ended, err := d.Accounts.Remove(name)
+	account, err := d.Accounts.Find(name)
+	if err != nil {
+		return "", err
+	}
+	var ended []string
+	err = d.Organisations.EndAccount(ctx, account.ID, func() (err error) {
+		id, ended, err = d.Accounts.Remove(account.ID)
+		return err
+	})
 	if err != nil {
 		return "", err
 	}

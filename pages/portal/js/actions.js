@@ -114,14 +114,6 @@ export async function confirming(work) {
   }
 }
 
-/**
- * Returns what a button or form says before ("ask") or after ("done") its action. A ticked box in the form
- * that changes the action can have a text of its own, which takes precedence.
- * @param {HTMLElement} asked @param {"ask" | "done"} kind
- */
-export const wording = (asked, kind) =>
-  asked.querySelector(`:checked[data-${kind}]`)?.getAttribute(`data-${kind}`) ?? asked.dataset[kind];
-
 /** Asks whether to go on with a button's action. @param {HTMLElement} button @param {string} consequence */
 export async function sure(button, consequence) {
   element("#sure h2").textContent = `${button.ariaLabel ?? button.textContent}?`;
@@ -131,7 +123,7 @@ export async function sure(button, consequence) {
 
 /** @param {HTMLElement} asked @param {HTMLElement} button @param {HTMLFormElement} form */
 async function start(asked, button, form) {
-  const { do: name = "", id = "", dialog } = asked.dataset, consequence = wording(asked, "ask");
+  const { do: name = "", id = "", dialog, ask: consequence } = asked.dataset;
   const section = button.closest("section"), focused = asked.contains(document.activeElement);
   await run(button, async () => {
     if (consequence && !await sure(button, consequence) || dialog && await choice(dialog) !== "yes") return;

@@ -37,11 +37,42 @@ function row(key, state, signs) {
   return shown;
 }
 
+/**
+ * Offers the backups of the person's working keys before a new key, if this browser cannot sign.
+ * @param {boolean} lacksKey
+ */
+function offerKeys(lacksKey) {
+  const own = document.querySelectorAll(`#team-keys [data-state=active][data-account="${account}"]`);
+  const backups = [...own].map((note) => backupName(String(note.getAttribute("data-key"))));
+  const notice = element("#key-missing");
+  const importing = element("#import-key", HTMLDetailsElement);
+  const creating = element("#make-key", HTMLDetailsElement);
+  const missing = lacksKey && backups.length > 0;
+  if (missing === notice.hidden) { // moving a form takes its focus, so that only happens after a change
+    notice.after(missing ? importing : creating);
+    importing.open = missing;
+  }
+  notice.hidden = !missing;
+  notice.textContent = missing ? text("do.key.missing", backups.join(", ")) : "";
+  if (lacksKey && !missing) creating.open = true;
+}
+
+/** @param {string} fingerprint */
+const backupName = (fingerprint) => `mir-key-${fingerprint.slice(0, 8)}.pem`;
+
+/** @param {string} fingerprint */
+async function saveBackup(fingerprint) {
+  const key = held(fingerprint);
+  download(backupName(fingerprint), key.file);
+  keep({ ...key, saved: true });
+  return text("do.key.saved");
+}
+
 async function show() {
   const keys = await heldKeys(), signs = keys.find(({ state }) => state === "active")?.key;
   element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
   const waits = keys.some(({ key, state }) => state === "unregistered" && noteOn(key.fingerprint).state === "waiting");
-  if (!signs && !waits) element("#keyring details", HTMLDetailsElement).open = true;
+  offerKeys(!signs && !waits);
   if (!signs?.saved) element("#keyring").hidden = false;
   await showAnchors();
 }
@@ -84,12 +115,15 @@ async function add(pkcs8, passphrase, saved, form) {
 const actions = {
   async "make-key"(_, data, form) {
     const passphrase = String(data.get("passphrase"));
+    const replaces = !element("#key-missing").hidden;
     const pkcs8 = await newPrivateKey(algorithms[String(data.get("algorithm"))]).catch(() => {
       throw new Error(text("do.key.old"));
     });
     const { fingerprint, outcome } = await add(pkcs8, passphrase, false, form);
     const fault = data.has("passkey") ? await sealWithPasskey(fingerprint, pkcs8).catch(reason) : "";
-    return `${outcome} ${fault ?? ""}`;
+    const backup = replaces ? await saveBackup(fingerprint) : "";
+    document.querySelector("#anchoring")?.removeAttribute("hidden"); // the new key may need its DNS record
+    return [outcome, backup, fault].filter(Boolean).join(" ");
   },
   async "import-key"(_, data, form) {
     const file = await textOf(/** @type {File} */ (data.get("file")).slice(0, MAX_KEY_FILE)), passphrase = String(data.get("passphrase"));
@@ -98,12 +132,6 @@ const actions = {
       throw new Error(text("do.key.short"));
     }
     return (await add(pkcs8, passphrase, true, form)).outcome;
-  },
-  async "save-key"(fingerprint) {
-    const key = held(fingerprint);
-    download(`mir-key-${fingerprint.slice(0, 8)}.pem`, key.file);
-    keep({ ...key, saved: true });
-    return text("do.key.saved");
   },
   async "seal-key"(fingerprint) {
     if ((await ask("GET", "/auth/passkeys")).passkeys.length === 0) await addPasskey("");
@@ -122,6 +150,7 @@ const actions = {
     await changeNote(fingerprint, Object.fromEntries([...data].map(([name, value]) => [name, String(value)])));
     return text("do.saved");
   },
+  "save-key": saveBackup,
   "register-key": register,
   "endorse-key": endorse,
   "choose-key": async (fingerprint) => keep({ ...held(fingerprint), chosen: Date.now() }),

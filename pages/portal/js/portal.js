@@ -1,6 +1,6 @@
 // What all pages of the portal do: send their forms, make issuers, and look for DNS records.
 import "../../js/copy.js";
-import { choice, confirming, define, leave, refresh, wording } from "./actions.js";
+import { choice, define, leave, refresh } from "./actions.js";
 import { ask, element, issuer, sentence, text } from "./common.js";
 
 /** Returns a form as the members of a request, without the empty ones. @param {HTMLFormElement} form */
@@ -58,12 +58,9 @@ define({
     const { adopted } = await ask("POST", `/orgs/${team}/issuers`, undefined, { "X-Api-Key": String(data.get("key")).trim() });
     await leave(`/portal?issuer=${adopted}`);
   },
-  async "remove-member"(path, data, form) {
-    const done = wording(form, "done");
+  async "remove-member"(path) {
     await ask("DELETE", path);
-    // The member is gone, so a confirmation must repeat the second request alone.
-    if (data.has("revoke")) await confirming(() => ask("DELETE", `${path}/credentials`));
-    return done;
+    await leave(`/portal/departure?issuer=${issuer}`);
   },
   async join(id) {
     await ask("POST", `/orgs/${id}/invitations/answer`, { accept: true });

@@ -14,5 +14,7 @@ import "./forwarded.mjs";
 import "./attention.mjs";
 import "./handover.mjs";
 import "./theftdate.mjs";
+import "./departure.mjs";
+import "./lostkey.mjs";
 import "./wrongcodes.mjs";
 import "./unpublished.mjs";

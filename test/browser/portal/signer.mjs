@@ -118,7 +118,8 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await see(page, "This key is not anchored.");
   const signer = await page.context().newPage();
   await signer.goto("/sign");
-  assert.equal(await currentStep(signer), "Have your key endorsed");
+  assert.equal(await currentStep(signer), "Connect your domain");
+  await see(signer, "If one of your browsers still has your earlier key");
   await look(signer, "checklist-endorsement");
   await signer.close();
   await push(page, /^Endorse/);
@@ -157,7 +158,7 @@ for (const algorithm of ["Ed25519", "ES256"]) {
     for (const hidden of [...forms, passphrase, "stays here"]) assert(!seen.includes(hidden), hidden);
 
     const fresh = await arrive(t, `/sign?issuer=${issuer}`, email);
-    await unfold(fresh, "Import a key");
+    await see(fresh, `mir-key-${keyFingerprint.slice(0, 8)}.pem`);
     await importKey(fresh, backup, passphrase, "The key is ready.");
     await fresh.reload();
     assert.equal((await sign(fresh, file(`${algorithm}-3.jpg`), unlock)).keyFingerprint, keyFingerprint);

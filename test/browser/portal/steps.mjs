@@ -222,9 +222,14 @@ export async function replaceKey(page, domain, pictureName) {
   assert.equal(await currentStep(page), "Update your DNS records");
   assert(await page.locator("#suspects").isHidden(), "the page offers a withdrawal that would not count");
   await look(page, pictureName);
-  const [lost] = await recordsMarked(page, "Remove it");
+  await updateRecords(page, domain);
+}
+
+/** Makes the changes to DNS that a checklist asks for, and waits until the node has seen them. */
+export async function updateRecords(page, domain) {
+  const revoked = await recordsMarked(page, "Remove it");
   addRecords(domain, await recordsMarked(page, "Not found yet"));
-  mir("cluster", "unpublish", domain, "--txt", lost);
+  for (const record of revoked) mir("cluster", "unpublish", domain, "--txt", record);
   await comeBack(page);
   await see(page, `${domain} is verified, and publishes your team's key.`);
 }

@@ -75,14 +75,17 @@ test("a member is invited, promoted and removed, among hostile names", async (t)
 
   await changeRole("Admin");
   const secondWorks = await createKey("build server");
-  await owner.getByLabel("Also end their API keys and webhooks").check();
   await push(owner, `Remove ${email}`);
+  await loading(owner, () => push(owner, "Yes, continue"));
+  assert.equal(await secondWorks(), true);
+  await owner.getByLabel("build server").press("Space");
+  await push(owner, "End the selected items");
   await push(owner, "Yes, continue");
-  await see(owner, "They have been removed");
+  await see(owner, "The selected items have been ended.");
   assert.equal(await secondWorks(), false);
   await choose(editor, "Choose files", file("late.jpg"));
   await signAs(editor, "ISSUED_BY");
-  await see(editor, /Published: 0 of 1. Stopped.*none of your organisations/);
+  await see(editor, "This browser has no key that can sign.");
 
   await follow(owner, "Statements");
   await look(owner, "portal-assertions");
