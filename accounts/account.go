@@ -25,6 +25,8 @@ type account struct {
 	Organisations [][]byte `json:"organisations,omitempty"`
 	// Customer is set if only a shop's code has admitted the person.
 	Customer bool `json:"customer,omitzero"`
+	// Changed is the address as the journal of revocations has it, if a reset has changed it.
+	Changed string `json:"changed,omitempty"`
 }
 
 // invitation lets an address sign up.
@@ -102,7 +104,8 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 	return id, owner, invitationsTable.remove(tx, key)
 }
 
-var errHasAccount = refuse(Invalid, "its owner can log in", "this address already has an account")
+var errHasAccount = refuse(Invalid, "its owner can log in; if they cannot, run `mir admin account reset`",
+	"this address already has an account")
 
 // parseInvitee returns the address that the operator wants to invite, unless sign-up is closed.
 func (a *Accounts) parseInvitee(text string) (string, error) {

@@ -20,6 +20,9 @@
 // By invitation: [Accounts.InviteByLink] returns a link that the operator passes on. It works once in
 // any browser, and can only create an account, whose owner then adds a passkey.
 //
+// By reset: [Accounts.Reset] returns such a link for an account that exists, and ends all other access.
+// reports.go has the rules for lost passkeys, and solddomain.go those for a mailbox with a new owner.
+//
 // # Mail
 //
 // Links and invitations wait in memory, and are retried for about as long as a link is valid. Security
@@ -87,6 +90,9 @@ type Options struct {
 	// PayForAccount is called before an account is created, which its error prevents. It must not block;
 	// may be nil.
 	PayForAccount func() error
+	// SoldDomains returns the domains of an organisation's issuers that show a sign of a new owner, each
+	// with the time at which its record went missing. It must not block or use the accounts; may be nil.
+	SoldDomains func(organisation string) map[string]time.Time
 }
 
 // Accounts are the accounts of a node.

@@ -21,16 +21,23 @@ const (
 	phone      = "Mozilla/5.0 (iPhone; CPU iPhone OS 19_1 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/19.1 Mobile/15E148 Safari/604.1"
 )
 
-// mailbox is a Mailer that keeps the mails. It fails for those with the subject neverSent.
+// mailbox is a Mailer that keeps the mails. It fails for those with the subject neverSent, and a nil
+// mailbox fails for all.
 type mailbox chan *accounts.Mail
 
 const neverSent = "This mail is never sent"
 
+// sideEffects matches the alerts that the set-up of many tests causes, which a mailbox drops.
+// recovery_test.go checks them.
+var sideEffects = regexp.MustCompile(`^(A passkey was|Your team has a new owner|An account was deleted)`)
+
 func (b mailbox) Send(_ context.Context, m *accounts.Mail) error {
-	if m.Subject == neverSent {
+	if b == nil || m.Subject == neverSent {
 		return errors.New("the mail server is away")
 	}
-	b <- m
+	if !sideEffects.MatchString(m.Subject) {
+		b <- m
+	}
 	return nil
 }
 

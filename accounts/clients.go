@@ -161,7 +161,7 @@ func (a *Accounts) DecideClient(s *Session, code string, allow bool) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Confirmed(s); allow && err != nil {
+	if err := a.confirmedForAccount(s); allow && err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -175,7 +175,7 @@ func (a *Accounts) DecideClient(s *Session, code string, allow bool) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		now := a.o.Now().UTC()
 		key := slices.Concat(s.account, random(sessionBytes))
-		opened := &session{Created: now, Used: now, Device: c.name, Scopes: c.scopes}
+		opened := &session{Created: now, Used: now, Device: c.name, Scopes: c.scopes, Origin: s.origin}
 		c.token = clientPrefix + opened.rotate(key, now)
 		if err := sessionsTable.put(a.keys, tx, key, opened); err != nil {
 			return err

@@ -13,11 +13,23 @@ const (
 	byLink    = "link"
 	byCode    = "code"
 	byPasskey = "passkey"
+	byReset   = "reset" // the link of the operator's reset
 )
 
+// proof is what has opened or confirmed a session.
+type proof struct {
+	by      string
+	passkey string // its ID, for byPasskey
+	origin  origin
+}
+
+// byMail reports whether the session was last confirmed by nothing more than an email.
+func (s *Session) byMail() bool { return s.ConfirmedBy != byPasskey && s.ConfirmedBy != byReset }
+
 // IsFresh reports whether the owner of a session has logged in or confirmed within FreshLifetime.
-// That alone may not be enough for a sensitive action: see [Accounts.Confirmed].
-func (a *Accounts) IsFresh(s *Session) bool { return a.o.Now().Sub(s.Confirmed) < FreshLifetime }
+// An email does not count after [Accounts.Object]. A sensitive action may need more: see
+// [Accounts.Confirmed].
+func (a *Accounts) IsFresh(s *Session) bool { return a.fresh(s) == nil }
 
 // IsOld reports whether a session has lasted LostPasskeyWait, so that a link is enough to confirm it.
 // The time for which it was limited does not count.
@@ -27,14 +39,20 @@ func (a *Accounts) IsOld(s *Session) bool {
 
 // fresh refuses a session whose owner has not logged in or confirmed lately.
 func (a *Accounts) fresh(s *Session) error {
-	if !a.IsFresh(s) {
+	if s.byMail() {
+		if err := a.refuseObjected(s); err != nil {
+			return err
+		}
+	}
+	if a.o.Now().Sub(s.Confirmed) >= FreshLifetime {
 		return refuse(Unconfirmed, "confirm with a passkey, or with a link sent by email",
 			"you need to confirm your identity again to do this")
 	}
 	return nil
 }
 
-// LostPasskeyWait is how old a session must be to do without the account's passkeys.
+// LostPasskeyWait is how old a session must be to do without the account's passkeys, and how long
+// a reported passkey can object.
 const LostPasskeyWait = 7 * 24 * time.Hour
 
 // Confirmed refuses a sensitive action unless the session's owner logged in or confirmed within
@@ -53,16 +71,17 @@ func (a *Accounts) confirmedToShare(s *Session) error {
 	if err := a.fresh(s); err != nil {
 		return err
 	}
-	if s.ConfirmedBy == byPasskey || a.IsOld(s) {
+	if !s.byMail() || a.IsOld(s) {
 		return nil
 	}
-	passkeys, err := a.Passkeys(s)
+	who, err := a.personOf(s)
 	if err != nil {
 		return err
 	}
-	if len(passkeys) > 0 {
+	if who.hasPasskey(a.o.Now()) {
 		return refuse(Unconfirmed,
-			"confirm with a passkey; if you have lost it, stay logged in for a week, and then confirm with a link",
+			"confirm with a passkey; if you have lost it, "+askForReset+
+				", or stay logged in for a week and then confirm with a link",
 			"this account has a passkey, so a link is not enough for this")
 	}
 	intercepted, err := a.Interceptions(s)
@@ -88,7 +107,7 @@ func (a *Accounts) Interceptions(s *Session) (recent []Event, _ error) {
 
 // confirm notes that the owner of a session was there just now. The token is another one from now on:
 // who stole the old one does not gain the rights.
-func (a *Accounts) confirm(tx kv.Tx, key []byte, device, by string) (*Session, error) {
+func (a *Accounts) confirm(tx kv.Tx, key []byte, device string, p proof) (*Session, error) {
 	s, err := sessionsTable.get(a.keys, tx, key)
 	if err != nil {
 		return nil, err
@@ -105,7 +124,9 @@ func (a *Accounts) confirm(tx kv.Tx, key []byte, device, by string) (*Session, e
 	if s.By == byCode {
 		s.Upgraded = now
 	}
-	s.Fresh, s.By, s.Used = now, by, now
+	s.Fresh, s.By, s.Used = now, p.by, now
+	s.Passkey = cmp.Or(p.passkey, s.Passkey)
+	s.Origin = s.Origin.with(p.origin)
 	token := s.rotate(key, now)
 	s.Before = nil
 	if err := sessionsTable.put(a.keys, tx, key, s); err != nil {

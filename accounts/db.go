@@ -15,10 +15,10 @@ import (
 const (
 	lockTimeout = 5 * time.Second
 	// format is the version of accounts.db. Each version only adds buckets and members.
-	format = "3"
+	format = "4"
 )
 
-var readableFormats = []string{"1", "2", format}
+var readableFormats = []string{"1", "2", "3", format}
 
 // table is a bucket of sealed JSON documents.
 type table[T any] string
@@ -34,6 +34,7 @@ const (
 	sessionsTable      table[session]      = "sessions"      // account ID, session ID
 	organisationsTable table[organisation] = "organisations" // organisation ID
 	passkeysTable      table[passkey]      = "passkeys"      // account ID, passkey ID
+	reportsTable       table[reports]      = "reports"       // account ID
 	eventsTable        table[Event]        = "events"        // account ID, time
 	subjectsTable      table[Subject]      = "subjects"      // account ID, 8 random bytes
 	linkedTable        table[[]byte]       = "linked"        // keyed hash of issuer and subject or ID → key in subjects
@@ -51,7 +52,7 @@ const (
 // ofAccounts are the tables with what belongs to an account.
 var ofAccounts = []string{
 	string(accountsTable), string(sessionsTable), string(passkeysTable), string(eventsTable), string(subjectsTable),
-	string(outboxTable), string(ownedKeysTable), string(endedTable),
+	string(outboxTable), string(ownedKeysTable), string(endedTable), string(reportsTable),
 }
 
 // ofOrganisations are the tables with what belongs to an organisation.
@@ -202,4 +203,15 @@ func keysOf(b kv.Bucket, prefix []byte) (keys [][]byte) {
 		keys = append(keys, bytes.Clone(key))
 	}
 	return keys
+}
+
+// removeAll removes the documents of a table whose keys begin with a prefix.
+func removeAll(tx kv.Tx, table string, prefix []byte) error {
+	b := tx.Bucket([]byte(table))
+	for _, key := range keysOf(b, prefix) {
+		if err := b.Delete(key); err != nil {
+			return err
+		}
+	}
+	return nil
 }

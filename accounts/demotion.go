@@ -10,12 +10,16 @@ import (
 )
 
 // alertDemotion stores the alerts about a member who is losing their role, in the transaction that
-// makes the change. An empty role stands for removal, and a promotion raises no alert.
+// makes the change. An empty role stands for removal, and a promotion raises an alert only if it
+// creates an owner.
 //
 // The member is told unless they made the change themselves, and the loss of an owner is reported
 // to the remaining owners too. Otherwise one owner could demote another, do something of which only
 // owners are told, and promote them again.
 func (a *Accounts) alertDemotion(tx kv.Tx, s *Session, id string, o *organisation, m member, role Role) error {
+	if role == RoleOwner && m.Role != RoleOwner {
+		return a.alertNewOwner(tx, readOrganisationID(id), o, m.Account)
+	}
 	if role != "" && slices.Index(roles, role) <= slices.Index(roles, m.Role) {
 		return nil
 	}

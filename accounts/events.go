@@ -29,6 +29,10 @@ const (
 	EventLinked         EventKind = "subject-linked"
 	EventUnlinked       EventKind = "subject-unlinked"
 	EventDeviceLost     EventKind = "device-lost" // its owner reported a device as lost
+
+	eventPasskeyReported EventKind = "passkey-reported"
+	eventObjected        EventKind = "passkey-objected"
+	eventReset           EventKind = "reset"
 )
 
 const (

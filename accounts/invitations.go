@@ -175,10 +175,16 @@ func (a *Accounts) AnswerInvitation(s *Session, id string, accept bool) error {
 		if at < 0 {
 			return refuse(NotFound, "GET /orgs lists your invitations", "you have no invitation to this organisation")
 		}
+		if err := a.refuseSold(s, raw); err != nil {
+			return err
+		}
 		if accept && o.member(s.account) < 0 {
 			o.Members = append(o.Members, member{s.account, o.Invited[at].grants(), now})
 			err = errors.Join(a.enter(tx, s.account, raw),
 				a.record(tx, s.account, Event{Kind: EventJoined, Device: s.Device, Detail: o.Name}))
+			if o.role(s.account) == RoleOwner {
+				err = errors.Join(err, a.alertNewOwner(tx, raw, o, s.account))
+			}
 		}
 		return errors.Join(err, a.cancelInvitations(tx, raw, o, sentTo(s.Email)),
 			organisationsTable.put(a.keys, tx, raw, o))

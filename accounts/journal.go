@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -32,7 +33,8 @@ type accessReader func(k *keys, key, sealed []byte, now time.Time) (restore.Stat
 
 // accessReaders has the tables whose documents give access.
 var accessReaders = map[string]accessReader{
-	string(accountsTable): byExistence(restore.Account),
+	string(accountsTable): byContent(accountsTable, accountAccess),
+	string(reportsTable):  reportsAccess,
 	string(passkeysTable): byExistence(restore.Passkey),
 	string(sessionsTable): byContent(sessionsTable, func(key []byte, s *session, now time.Time) restore.States {
 		if !now.Before(s.expires()) {
@@ -67,6 +69,20 @@ func byContent[T any](t table[T], access func(key []byte, value *T, now time.Tim
 		}
 		return access(key, value, now), nil
 	}
+}
+
+func accountAccess(id []byte, owner *account, _ time.Time) restore.States {
+	access := restore.States{restore.Account.Key(string(id)): restore.Active}
+	if owner.Changed != "" {
+		access[restore.Address.Key(string(id))] = owner.Changed
+	}
+	return access
+}
+
+// reportsAccess uses the whole document as its state, which has only random IDs and times.
+func reportsAccess(k *keys, account, sealed []byte, _ time.Time) (restore.States, error) {
+	document, err := k.Open(sealed, reportsTable.bind(account))
+	return restore.States{restore.PasskeyReports.Key(string(account)): string(document)}, err
 }
 
 func organisationAccess(id []byte, o *organisation, now time.Time) restore.States {
@@ -118,6 +134,12 @@ func (db journalledDB) Update(write func(kv.Tx) error) error {
 			is := tx.Bucket([]byte(id.table)).Get([]byte(id.key))
 			if err := errors.Join(db.addAccess(before, id, was, now), db.addAccess(after, id, is, now)); err != nil {
 				return err
+			}
+		}
+		// The journal skips new things, but these two kinds take access away by appearing.
+		for key := range after {
+			if key.Kind == restore.PasskeyReports || key.Kind == restore.Address {
+				before[key] = cmp.Or(before[key], restore.Ended)
 			}
 		}
 		return db.a.o.Revocations.Change(context.Background(), before, after)

@@ -25,6 +25,8 @@ type link struct {
 	Offer []byte `json:"offer,omitempty"`
 	// Invitation marks a link of InviteByLink, which is bound to no browser and only creates an account.
 	Invitation bool `json:"invitation,omitzero"`
+	// Reset marks a link of Reset, which is bound to no browser either.
+	Reset bool `json:"reset,omitzero"`
 }
 
 // LinkRequest asks for a link.
@@ -102,6 +104,9 @@ func (a *Accounts) makeLink(email string, r LinkRequest) (*Mail, error) {
 func (a *Accounts) RequestConfirmation(s *Session, nonce string, d Device) error {
 	if !a.SendsMail() {
 		return errNoMail
+	}
+	if err := a.refuseObjected(s); err != nil {
+		return err
 	}
 	if err := a.spendMail(s.Email, confirmationPool, s.ID); err != nil {
 		return err
@@ -188,6 +193,10 @@ func (a *Accounts) UseLink(token, nonce string, d Device) (*Session, error) {
 			refused = errSpent
 			return nil
 		}
+		if l.Reset {
+			opened, err = a.useResetLink(tx, l, d)
+			return err
+		}
 		if why := a.elsewhere(l, nonce, d); why != "" {
 			refused = refuse(Forbidden, "the link no longer works, so ask for a new one here",
 				"this link belongs to %s",
@@ -221,7 +230,7 @@ func (a *Accounts) BelongsElsewhere(token, nonce string, d Device) (bool, error)
 	if l == nil || err != nil {
 		return false, err
 	}
-	return !l.Invitation && a.o.Now().Before(l.Expires) && a.elsewhere(l, nonce, d) != "", nil
+	return !l.Invitation && !l.Reset && a.o.Now().Before(l.Expires) && a.elsewhere(l, nonce, d) != "", nil
 }
 
 // pastedToken returns the token of a text that was copied from a mail: with the whole link around it,
@@ -250,7 +259,7 @@ func (a *Accounts) elsewhere(l *link, nonce string, d Device) string {
 
 func (a *Accounts) useLink(tx kv.Tx, l *link, d Device) (*Session, error) {
 	if l.Session != nil {
-		return a.confirm(tx, l.Session, d.String(), byLink)
+		return a.confirm(tx, l.Session, d.String(), proof{by: byLink})
 	}
 	return a.logIn(tx, l, d, byLink)
 }
@@ -268,7 +277,7 @@ func (a *Accounts) logIn(tx kv.Tx, l *link, d Device, by string) (*Session, erro
 	if err != nil {
 		return nil, err
 	}
-	return a.begin(tx, id, owner, d, by)
+	return a.begin(tx, id, owner, d, proof{by: by})
 }
 
 // intercepted remembers that a link was used elsewhere, and alerts its owner. A link to sign up has no

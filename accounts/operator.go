@@ -103,26 +103,33 @@ func (a *Accounts) Remove(name string) (removed string, ended []string, _ error)
 			case len(o.Members) == 1:
 				ended, err = append(ended, o.shown(raw, "").ID), a.endOrganisation(tx, raw, o)
 			default:
-				err = a.handOver(tx, raw, o)
+				heir := o.heir().Account
+				err = errors.Join(a.handOver(tx, raw, o), a.alertNewOwner(tx, raw, o, heir))
 			}
 			if err != nil {
 				return err
 			}
 		}
 		removed = accountID(id)
-		return a.remove(tx, id)
+		return a.removeAndAlert(tx, id)
 	})
 	return removed, ended, err
 }
 
-// handOver gives an organisation with one owner a second one.
-func (a *Accounts) handOver(tx kv.Tx, id []byte, o *organisation) error {
+// heir returns the first admin, or else the first member who is not an owner.
+func (o *organisation) heir() *member {
 	var heir *member
 	for i := range o.Members {
 		if m := &o.Members[i]; m.Role != RoleOwner && (heir == nil || m.Role == RoleAdmin && heir.Role != RoleAdmin) {
 			heir = m
 		}
 	}
+	return heir
+}
+
+// handOver gives an organisation with one owner a second one.
+func (a *Accounts) handOver(tx kv.Tx, id []byte, o *organisation) error {
+	heir := o.heir()
 	heir.Role = RoleOwner
 	return errors.Join(organisationsTable.put(a.keys, tx, id, o),
 		a.record(tx, heir.Account, Event{Kind: EventRole, Device: "the operator", Detail: "owner of " + o.Name}))

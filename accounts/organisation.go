@@ -79,7 +79,7 @@ type Invitation struct {
 
 func (o *organisation) shown(id []byte, role Role) *Organisation {
 	return &Organisation{
-		ID: organisationPrefix + hex.EncodeToString(id), Name: untrusted.Name(o.Name), Created: o.Created, Role: role,
+		ID: organisationID(id), Name: untrusted.Name(o.Name), Created: o.Created, Role: role,
 	}
 }
 
@@ -99,6 +99,8 @@ func (o *organisation) member(account []byte) int {
 func (o *organisation) hasOtherOwner(account []byte) bool {
 	return slices.ContainsFunc(o.Members, func(m member) bool { return m.Role == RoleOwner && !bytes.Equal(m.Account, account) })
 }
+
+func organisationID(id []byte) string { return organisationPrefix + hex.EncodeToString(id) }
 
 // readOrganisationID returns nil for what is no ID.
 func readOrganisationID(id string) []byte {
@@ -245,6 +247,9 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 	}
 	if o == nil || o.role(s.account) == "" {
 		return nil, nil, errNoOrganisation
+	}
+	if err := a.refuseSold(s, raw); err != nil {
+		return nil, nil, err
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {
 		return nil, nil, refuse(Forbidden, "ask an owner", "you are %s of %s, but this requires the role %s",

@@ -32,6 +32,8 @@ type storedAlert struct {
 	Subject string    `json:"subject"`
 	Text    string    `json:"text"`
 	Omitted int       `json:"omitted"` // alerts that were dropped to make room for this one
+	// Email is the recipient, if that must not depend on what becomes of the account.
+	Email string `json:"email,omitempty"`
 
 	key []byte
 }
@@ -40,13 +42,20 @@ type storedAlert struct {
 // transaction is committed. The alert survives restarts and outages of the mail server. Alerts that
 // follow each other closely are sent together as one digest.
 func (a *Accounts) alert(tx kv.Tx, account []byte, subject, text string) error {
+	return a.storeAlert(tx, account, Mail{Subject: subject, Text: text})
+}
+
+// storeAlert puts a mail into an account's outbox. Without a recipient, it goes to the address that the
+// account has when it is sent.
+func (a *Accounts) storeAlert(tx kv.Tx, account []byte, m Mail) error {
 	if !a.SendsMail() {
 		return nil
 	}
 	added := &storedAlert{
 		Time:    a.o.Now().UTC(),
-		Subject: untrusted.Printable(subject, maxAlertSubject),
-		Text:    strings.ToValidUTF8(untrusted.Cut(text, maxAlertText), "?"),
+		Subject: untrusted.Printable(m.Subject, maxAlertSubject),
+		Text:    strings.ToValidUTF8(untrusted.Cut(m.Text, maxAlertText), "?"),
+		Email:   m.To,
 	}
 	bucket := tx.Bucket([]byte(outboxTable))
 	if len(keysOf(bucket, account)) >= maxAlerts {
@@ -88,8 +97,8 @@ func (a *Accounts) alertsOf(tx kv.Tx, account []byte) (all []*storedAlert, _ err
 	return all, err
 }
 
-// mailAlerts sends everything that waits for an account in one mail. After an error the alerts are
-// still in the outbox.
+// mailAlerts sends everything that waits for an account in one mail for each address. After an
+// error the alerts are still in the outbox.
 func (a *Accounts) mailAlerts(ctx context.Context, id []byte) error {
 	var owner *account
 	var alerts []*storedAlert
@@ -103,8 +112,24 @@ func (a *Accounts) mailAlerts(ctx context.Context, id []byte) error {
 	if err != nil || len(alerts) == 0 {
 		return err
 	}
-	if owner != nil {
-		err = a.courier.send(ctx, a.alertMail(owner.Email, alerts))
+	byAddress := map[string][]*storedAlert{}
+	for _, alert := range alerts {
+		to := alert.Email
+		if to == "" && owner != nil {
+			to = owner.Email
+		}
+		byAddress[to] = append(byAddress[to], alert)
+	}
+	for to, waiting := range byAddress {
+		err = errors.Join(err, a.mailDigest(ctx, to, waiting))
+	}
+	return err
+}
+
+// mailDigest sends alerts in one mail, unless to is "", and removes those that need no further attempt.
+func (a *Accounts) mailDigest(ctx context.Context, to string, alerts []*storedAlert) (err error) {
+	if to != "" {
+		err = a.courier.send(ctx, a.alertMail(to, alerts))
 	}
 	if err != nil && !isUndeliverable(err) {
 		// Only expired alerts are given up, and only after an attempt: the node may have been off.

@@ -181,6 +181,10 @@ func TestWaitingAlertsEnd(t *testing.T) {
 		"with their account": func(o *office) {
 			_, _, err := o.Remove("anna@example.org")
 			o.must(err)
+			o.failWith(nil)
+			if mails := o.after(time.Hour); len(mails) != 0 {
+				o.t.Errorf("got %v, want no mail but that about the deletion", mails)
+			}
 		},
 	} {
 		inOffice(t, func(t *testing.T, o *office) {

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"net/url"
@@ -32,6 +33,7 @@ type passkey struct {
 	Created    time.Time           `json:"created"`
 	Used       time.Time           `json:"used,omitzero"`
 	Credential webauthn.Credential `json:"credential"`
+	Origin     origin              `json:"origin,omitzero"` // of the session that added it
 }
 
 // Passkey is a passkey as its owner sees it.
@@ -40,13 +42,18 @@ type Passkey struct {
 	Name    string
 	Created time.Time
 	Used    time.Time // zero: never
+	// Reported is when it was reported as lost, or zero. Removal is when that report removes it, and
+	// is zero after an objection.
+	Reported time.Time
+	Removal  time.Time
 }
 
 // person is an account as the WebAuthn library asks for it.
 type person struct {
 	id       []byte
 	owner    *account
-	passkeys map[string]*passkey // by their keys in the table
+	passkeys map[string]*passkey // by their IDs
+	reports  *reports
 }
 
 func (p *person) WebAuthnID() []byte          { return p.id }
@@ -81,11 +88,42 @@ func (a *Accounts) person(tx kv.Tx, id []byte) (*person, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &person{id: id, owner: owner, passkeys: map[string]*passkey{}}
+	open, err := a.reportsOf(tx, id)
+	if err != nil {
+		return nil, err
+	}
+	p := &person{id: id, owner: owner, passkeys: map[string]*passkey{}, reports: open}
 	return p, passkeysTable.each(a.keys, tx, id, func(key []byte, k *passkey) error {
-		p.passkeys[string(key)] = k
+		if id := hex.EncodeToString(key[accountBytes:]); !open.hasRemoved(id, a.o.Now()) {
+			p.passkeys[id] = k
+		}
 		return nil
 	})
+}
+
+// personOf reads a session's account with its passkeys.
+func (a *Accounts) personOf(s *Session) (who *person, _ error) {
+	err := a.db.View(func(tx kv.Tx) (err error) {
+		who, err = a.person(tx, s.account)
+		return err
+	})
+	if errors.Is(err, errNoPasskey) {
+		return nil, errNoSession
+	}
+	return who, err
+}
+
+// hasPasskey reports whether a passkey protects the account from its mailbox. A reported passkey still
+// does, even if a restore has lost everything but the report.
+func (p *person) hasPasskey(now time.Time) bool {
+	isOpen := func(r report) bool { return !p.reports.hasRemoved(r.Passkey, now) }
+	return len(p.passkeys) > 0 || slices.ContainsFunc(p.reports.Passkeys, isOpen)
+}
+
+// passkeyKey returns the key in passkeysTable for an ID that the node has made.
+func passkeyKey(account []byte, id string) []byte {
+	raw, _ := hex.DecodeString(id)
+	return slices.Concat(account, raw)
 }
 
 // newRelyingParty returns the relying party for an origin. Its ID is the exact host: a passkey for
@@ -115,9 +153,12 @@ type Ceremony struct {
 	Options any    // for navigator.credentials, as JSON
 }
 
-func (a *Accounts) begun(options any, data *webauthn.SessionData) *Ceremony {
+// ceremonyName binds a ceremony to the ID of the session that may finish it, or to none for "".
+func ceremonyName(session, id string) string { return session + "/" + id }
+
+func (a *Accounts) begun(session string, options any, data *webauthn.SessionData) *Ceremony {
 	id := encode(random(secretBytes))
-	a.ceremonies.put(id, data, a.o.Now().Add(ceremonyLifetime))
+	a.ceremonies.put(ceremonyName(session, id), data, a.o.Now().Add(ceremonyLifetime))
 	return &Ceremony{ID: id, Options: options}
 }
 
@@ -126,6 +167,8 @@ var (
 		"this request is more than five minutes old, or has already been answered")
 	errNoPasskey = refuse(Unauthenticated, "log in with an email link, and then add a passkey",
 		"this node does not know this passkey")
+	errNoSuchPasskey = refuse(NotFound, "it may already have been removed; check the list again",
+		"there is no such passkey")
 )
 
 // BeginPasskey asks the browser for any of its passkeys, to log in or to confirm a session.
@@ -135,22 +178,42 @@ func (a *Accounts) BeginPasskey() (*Ceremony, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.begun(options, data), nil
+	return a.begun("", options, data), nil
 }
 
 // UsePasskey logs in by a browser's answer. With a session it confirms that one instead, whose account
-// must be the passkey's.
+// must be the passkey's. A passkey that was reported as lost is refused.
 func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, d Device) (*Session, error) {
-	data, ok := a.ceremonies.take(ceremony, a.o.Now())
+	var opened *Session
+	err := a.withPasskey(ceremony, answer, func(tx kv.Tx, who *person, id string) (err error) {
+		shown := proof{by: byPasskey, passkey: id, origin: who.passkeys[id].origin()}
+		switch {
+		case !who.reports.reported(id).IsZero():
+			err = errReported
+		case current == nil:
+			opened, err = a.begin(tx, who.id, who.owner, d, shown)
+		case !bytes.Equal(who.id, current.account):
+			err = refuse(Forbidden, "use a passkey of this account", "this passkey belongs to another account")
+		default:
+			opened, err = a.confirm(tx, current.key, d.String(), shown)
+		}
+		return err
+	})
+	return opened, err
+}
+
+// withPasskey verifies a browser's answer, and passes the passkey's owner and ID to use, in one
+// transaction.
+func (a *Accounts) withPasskey(ceremony string, answer []byte, use func(kv.Tx, *person, string) error) error {
+	data, ok := a.ceremonies.take(ceremonyName("", ceremony), a.o.Now())
 	if !ok {
-		return nil, errLateCeremony
+		return errLateCeremony
 	}
 	parsed, err := webauthnprotocol.ParseCredentialRequestResponseBytes(answer)
 	if err != nil {
-		return nil, refuse(Invalid, "", "the browser's response is not valid: %v", err)
+		return refuse(Invalid, "", "the browser's response is not valid: %v", err)
 	}
-	var opened *Session
-	err = a.db.Update(func(tx kv.Tx) error {
+	return a.db.Update(func(tx kv.Tx) error {
 		var who *person
 		find := func(_, handle []byte) (webauthn.User, error) {
 			if len(handle) != accountBytes {
@@ -173,50 +236,39 @@ func (a *Accounts) UsePasskey(ceremony string, answer []byte, current *Session, 
 			return refuse(Unauthenticated, "log in with an email link, and remove this passkey",
 				"somebody has a copy of this passkey")
 		}
-		if err := a.notePasskey(tx, who, used); err != nil {
+		id, err := a.notePasskey(tx, who, used)
+		if err != nil {
 			return err
 		}
-		switch {
-		case current == nil:
-			opened, err = a.begin(tx, who.id, who.owner, d, byPasskey)
-		case !bytes.Equal(who.id, current.account):
-			err = refuse(Forbidden, "use a passkey of this account", "this passkey belongs to another account")
-		default:
-			opened, err = a.confirm(tx, current.key, d.String(), byPasskey)
-		}
-		return err
+		return use(tx, who, id)
 	})
-	return opened, err
 }
 
-func (a *Accounts) notePasskey(tx kv.Tx, who *person, used *webauthn.Credential) error {
-	for key, k := range who.passkeys {
+// notePasskey stores the use of a passkey, and returns its ID.
+func (a *Accounts) notePasskey(tx kv.Tx, who *person, used *webauthn.Credential) (string, error) {
+	for id, k := range who.passkeys {
 		if bytes.Equal(k.Credential.ID, used.ID) {
 			k.Credential, k.Used = *used, a.o.Now().UTC()
-			return passkeysTable.put(a.keys, tx, []byte(key), k)
+			return id, passkeysTable.put(a.keys, tx, passkeyKey(who.id, id), k)
 		}
 	}
-	return errNoPasskey
+	return "", errNoPasskey
 }
 
 // BeginNewPasskey asks the browser to make a passkey for a session's account.
 func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
-	if s.Limited() {
-		return nil, ErrLimited
+	if err := a.controlsAccount(s); err != nil {
+		return nil, err
 	}
 	// Without email, a person who has no passkey yet has no way to confirm the session.
 	if err := a.fresh(s); err != nil && a.SendsMail() {
 		return nil, err
 	}
-	var who *person
-	err := a.db.View(func(tx kv.Tx) (err error) {
-		who, err = a.person(tx, s.account)
-		return err
-	})
+	who, err := a.personOf(s)
 	if err != nil {
 		return nil, err
 	}
-	if len(who.passkeys) > 0 {
+	if who.hasPasskey(a.o.Now()) {
 		if err := a.Confirmed(s); err != nil {
 			return nil, err
 		}
@@ -229,7 +281,7 @@ func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
 	if err != nil {
 		return nil, err
 	}
-	return a.begun(options, data), nil
+	return a.begun(s.ID, options, data), nil
 }
 
 // CheckPasskeyName returns the [*Refusal] that [Accounts.AddPasskey] would return for a name, or nil.
@@ -245,7 +297,7 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 	if err := CheckPasskeyName(name); err != nil {
 		return nil, err
 	}
-	data, ok := a.ceremonies.take(ceremony, a.o.Now())
+	data, ok := a.ceremonies.take(ceremonyName(s.ID, ceremony), a.o.Now())
 	if !ok {
 		return nil, errLateCeremony
 	}
@@ -253,8 +305,8 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 	if err != nil {
 		return nil, refuse(Invalid, "", "the browser's response is not valid: %v", err)
 	}
-	key := slices.Concat(s.account, random(passkeyIDBytes))
-	k := &passkey{Name: name, Created: a.o.Now().UTC()}
+	id := hex.EncodeToString(random(passkeyIDBytes))
+	k := &passkey{Name: name, Created: a.o.Now().UTC(), Origin: s.origin}
 	err = a.db.Update(func(tx kv.Tx) error {
 		who, err := a.person(tx, s.account)
 		if err != nil {
@@ -265,61 +317,88 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 			return refuse(Invalid, "try again, or use another device", "the passkey was not accepted: %v", err)
 		}
 		k.Credential = *made
-		if err := passkeysTable.put(a.keys, tx, key, k); err != nil {
+		if err := passkeysTable.put(a.keys, tx, passkeyKey(s.account, id), k); err != nil {
 			return err
 		}
 		if err := a.record(tx, s.account, Event{Kind: EventPasskeyAdded, Device: s.Device, Detail: name}); err != nil {
 			return err
 		}
-		confirmed, err := a.confirm(tx, s.key, s.Device, byPasskey)
+		alert := passkeyAdded.about(passkeyDetails(id, k, s.Device)...)
+		if err := a.alertPerson(tx, who.id, who.owner, alert); err != nil {
+			return err
+		}
+		confirmed, err := a.confirm(tx, s.key, s.Device, proof{by: byPasskey, passkey: id, origin: k.origin()})
 		if err == nil {
 			*s = *confirmed
 		}
 		return err
 	})
-	return k.shown(key), err
+	return k.shown(id), err
 }
 
-func (k *passkey) shown(key []byte) *Passkey {
-	return &Passkey{
-		ID: hex.EncodeToString(key[accountBytes:]), Name: untrusted.Name(k.Name), Created: k.Created, Used: k.Used,
+func (k *passkey) shown(id string) *Passkey {
+	return &Passkey{ID: id, Name: untrusted.Name(k.Name), Created: k.Created, Used: k.Used}
+}
+
+// shownPasskeys returns the person's passkeys, the oldest first.
+func (p *person) shownPasskeys() (all []Passkey) {
+	for id, k := range p.passkeys {
+		shown := k.shown(id)
+		shown.Reported = p.reports.reported(id)
+		shown.Removal = p.reports.removal(id)
+		all = append(all, *shown)
 	}
+	slices.SortFunc(all, func(a, b Passkey) int { return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.ID, b.ID)) })
+	return all
 }
 
 // Passkeys returns the passkeys of a session's account, the oldest first.
-func (a *Accounts) Passkeys(s *Session) (all []Passkey, _ error) {
-	err := a.db.View(func(tx kv.Tx) error {
-		return passkeysTable.each(a.keys, tx, s.account, func(key []byte, k *passkey) error {
-			all = append(all, *k.shown(key))
-			return nil
-		})
-	})
-	slices.SortFunc(all, func(a, b Passkey) int { return a.Created.Compare(b.Created) })
-	return all, err
+func (a *Accounts) Passkeys(s *Session) ([]Passkey, error) {
+	who, err := a.personOf(s)
+	if errors.Is(err, errNoSession) {
+		return nil, nil // a deleted account has none
+	}
+	if err != nil {
+		return nil, err
+	}
+	return who.shownPasskeys(), nil
 }
 
 // RemovePasskey removes one. Links by mail stay as a way in.
 func (a *Accounts) RemovePasskey(s *Session, id string) error {
-	if err := a.Confirmed(s); err != nil {
+	if err := a.confirmedForAccount(s); err != nil {
 		return err
 	}
+	id = strings.ToLower(id)
 	return a.db.Update(func(tx kv.Tx) error {
-		raw, err := hex.DecodeString(id)
-		key := slices.Concat(s.account, raw)
-		if err != nil || len(raw) != passkeyIDBytes {
-			key = nil
-		}
-		k, err := passkeysTable.get(a.keys, tx, key)
+		who, err := a.person(tx, s.account)
 		if err != nil {
 			return err
 		}
-		if k == nil {
-			return refuse(NotFound, "it may already have been removed; check the list again",
-				"there is no such passkey")
+		if who.passkeys[id] == nil {
+			return errNoSuchPasskey
 		}
-		if err := passkeysTable.remove(tx, key); err != nil {
-			return err
-		}
-		return a.record(tx, s.account, Event{Kind: EventPasskeyRemoved, Device: s.Device, Detail: k.Name})
+		return a.removePasskey(tx, s.account, id, s.Device)
 	})
+}
+
+// removePasskey removes a passkey and its report, and tells its owner. The device is "" if the node
+// acts by itself.
+func (a *Accounts) removePasskey(tx kv.Tx, account []byte, id, device string) error {
+	if err := a.closeReport(tx, account, id); err != nil {
+		return err
+	}
+	key := passkeyKey(account, id)
+	k, err := passkeysTable.get(a.keys, tx, key)
+	if k == nil || err != nil {
+		return err
+	}
+	owner, err := accountsTable.get(a.keys, tx, account)
+	if owner == nil || err != nil {
+		return err
+	}
+	return errors.Join(
+		passkeysTable.remove(tx, key),
+		a.record(tx, account, Event{Kind: EventPasskeyRemoved, Device: device, Detail: k.Name}),
+		a.alertPerson(tx, account, owner, passkeyRemoved.about(passkeyDetails(id, k, device)...)))
 }

@@ -19,8 +19,10 @@ var errNothingToReapply = errors.New("the accounts agree with the journal")
 // deleted, and returns how many things it changed. Once after each restore it also ends all
 // sessions, log-in links and partners' codes. It sends no mail.
 //
-// It only takes access away, with one exception: an organisation that is left without an owner gets
-// one. release is called with the ID of each organisation that ends, before that is stored.
+// It only takes access away, with two exceptions: it repeats the operator's resets, and an
+// organisation that is left without an owner gets one.
+//
+// release is called with the ID of each organisation that ends, before that is stored.
 func (a *Accounts) ReapplyRevocations(release func(organisation string) error) (changed int, _ error) {
 	db, journalled := a.db.(journalledDB)
 	if !journalled {
@@ -29,7 +31,9 @@ func (a *Accounts) ReapplyRevocations(release func(organisation string) error) (
 	err := db.DB.Update(func(tx kv.Tx) error { // the journal has all of this already
 		r := &reapplication{Accounts: a, tx: tx, journal: a.o.Revocations, release: release}
 		// Organisations come before accounts, since the only owner of one cannot be removed.
-		steps := []func() error{r.endLogIns, r.organisations, r.invitations, r.subjects, r.keyRequests, r.documents}
+		steps := []func() error{
+			r.endLogIns, r.organisations, r.invitations, r.subjects, r.keyRequests, r.documents, r.reports, r.addresses,
+		}
 		for _, step := range steps {
 			if err := step(); err != nil {
 				return err
@@ -64,11 +68,8 @@ func (r *reapplication) endLogIns() error {
 		return nil
 	}
 	for _, name := range []string{string(sessionsTable), string(linksTable), string(offersTable), string(offeredTable)} {
-		b := r.tx.Bucket([]byte(name))
-		for _, key := range keysOf(b, nil) {
-			if err := b.Delete(key); err != nil {
-				return err
-			}
+		if err := removeAll(r.tx, name, nil); err != nil {
+			return err
 		}
 	}
 	return meta.Put(restoreKey, []byte(restore))
@@ -199,6 +200,40 @@ func (r *reapplication) subjects() error {
 		}
 		return subjectsTable.put(r.keys, r.tx, key, s)
 	})
+}
+
+// reports gives each account the reports of lost passkeys that the journal has for it.
+func (r *reapplication) reports() error {
+	if !r.journal.Has(restore.PasskeyReports) {
+		return nil
+	}
+	b := r.tx.Bucket([]byte(reportsTable))
+	for _, id := range keysOf(r.tx.Bucket([]byte(accountsTable)), nil) {
+		state := r.journal.State(restore.PasskeyReports.Key(string(id)))
+		if state == "" {
+			continue
+		}
+		var err error
+		stored := []byte(restore.Ended)
+		if sealed := b.Get(id); sealed != nil {
+			if stored, err = r.keys.Open(sealed, reportsTable.bind(id)); err != nil {
+				return err
+			}
+		}
+		switch state {
+		case string(stored):
+			continue
+		case restore.Ended:
+			err = b.Delete(id)
+		default:
+			err = b.Put(id, r.keys.Seal([]byte(state), reportsTable.bind(id)))
+		}
+		if err != nil {
+			return err
+		}
+		r.changed++
+	}
+	return nil
 }
 
 // documents removes the sessions, passkeys and accounts that have ended.

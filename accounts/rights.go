@@ -24,7 +24,7 @@ type Export struct {
 
 // Export returns all that is held on a session's account.
 func (a *Accounts) Export(s *Session) (*Export, error) {
-	if err := a.Confirmed(s); err != nil {
+	if err := a.confirmedForAccount(s); err != nil {
 		return nil, err
 	}
 	e := &Export{Account: s.Account, Email: s.Email}
@@ -48,10 +48,10 @@ func (a *Accounts) Export(s *Session) (*Export, error) {
 // Delete removes a session's account and all that is held on it. Whoever has the address may make a
 // new one, if the node lets them.
 func (a *Accounts) Delete(s *Session) error {
-	if err := a.Confirmed(s); err != nil {
+	if err := a.confirmedForAccount(s); err != nil {
 		return err
 	}
-	return a.updateLinks(func(tx kv.Tx) error { return a.remove(tx, s.account) })
+	return a.updateLinks(func(tx kv.Tx) error { return a.removeAndAlert(tx, s.account) })
 }
 
 func (a *Accounts) remove(tx kv.Tx, id []byte) error {
@@ -90,11 +90,8 @@ func (a *Accounts) remove(tx kv.Tx, id []byte) error {
 		return err
 	}
 	for _, name := range ofAccounts {
-		b := tx.Bucket([]byte(name))
-		for _, key := range keysOf(b, id) {
-			if err := b.Delete(key); err != nil {
-				return err
-			}
+		if err := removeAll(tx, name, id); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -27,11 +27,14 @@ type session struct {
 	Created time.Time `json:"created"`
 	Used    time.Time `json:"used"`
 	Fresh   time.Time `json:"fresh"` // when its owner last logged in or confirmed
-	By      string    `json:"by"`    // how: byLink, byCode or byPasskey
+	By      string    `json:"by"`    // how: byLink, byCode, byPasskey or byReset
 	Device  string    `json:"device"`
 	Scopes  []Scope   `json:"scopes,omitempty"` // of a program
 	// Upgraded is when a link or a passkey first confirmed a session that a code had opened.
 	Upgraded time.Time `json:"upgraded,omitzero"`
+	// Passkey is the ID of the passkey that last opened or confirmed the session.
+	Passkey string `json:"passkey,omitempty"`
+	Origin  origin `json:"origin,omitzero"`
 }
 
 // Session is a session as its owner sees it.
@@ -43,7 +46,7 @@ type Session struct {
 	Created   time.Time
 	Used      time.Time // to the hour
 	Confirmed time.Time // when its owner last logged in or confirmed with it
-	// ConfirmedBy is how: "link", "code" or "passkey".
+	// ConfirmedBy is how: "link", "code", "passkey" or "reset".
 	ConfirmedBy string
 	Expires     time.Time // unless it is used
 	Current     bool      // it is the one that asks
@@ -53,6 +56,7 @@ type Session struct {
 
 	account, key []byte
 	upgraded     time.Time
+	origin       origin
 }
 
 func (s *session) expires() time.Time {
@@ -63,7 +67,7 @@ func (s *session) shown(owner *account, account, key []byte) *Session {
 	return &Session{
 		ID: hex.EncodeToString(key[len(account):]), Account: accountID(account), Email: owner.Email, Device: s.Device,
 		Created: s.Created, Used: s.Used, Confirmed: s.Fresh, ConfirmedBy: s.By, Scopes: s.Scopes,
-		Expires: s.expires(), account: account, key: key, upgraded: s.Upgraded,
+		Expires: s.expires(), account: account, key: key, upgraded: s.Upgraded, origin: s.Origin,
 	}
 }
 
@@ -75,13 +79,13 @@ func (s *session) rotate(key []byte, now time.Time) string {
 }
 
 // begin opens a session for an account, and removes those that have ended.
-func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, by string) (*Session, error) {
+func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, p proof) (*Session, error) {
 	now := a.o.Now().UTC()
 	if err := a.makeRoomForSession(tx, id, now); err != nil {
 		return nil, err
 	}
 	key := slices.Concat(id, random(sessionBytes))
-	s := &session{Created: now, Used: now, Fresh: now, By: by, Device: d.String()}
+	s := &session{Created: now, Used: now, Fresh: now, By: p.by, Device: d.String(), Passkey: p.passkey, Origin: p.origin}
 	token := s.rotate(key, now)
 	if err := sessionsTable.put(a.keys, tx, key, s); err != nil {
 		return nil, err
@@ -229,7 +233,8 @@ func (a *Accounts) EndLostSessions(current *Session, ids []string) (ended []stri
 				keys, ended = append(keys, key), append(ended, id)
 			}
 		}
-		if err := a.removeLinks(tx, func(l *link) bool { return bytes.Equal(l.Account, current.account) }); err != nil {
+		mailed := func(l *link) bool { return !l.Reset && bytes.Equal(l.Account, current.account) }
+		if err := a.removeLinks(tx, mailed); err != nil {
 			return err
 		}
 		if err := a.end(tx, current, keys); err != nil {

@@ -44,6 +44,7 @@ func TestWhatIsStored(t *testing.T) {
 	useAll(n)
 	n.confirmsByLink(n.logsInByCode())
 	useSharing(n)
+	useRecovery(n)
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -87,10 +88,29 @@ func findPersonal(t *testing.T, name string, value any) {
 			findPersonal(t, name, element)
 		}
 	case string:
-		if strings.Contains(v, "example.org") != (name == "email") {
+		isAlert := name == "text" // which names the account that it is about
+		if !isAlert && strings.Contains(v, "example.org") != (name == "email") {
 			t.Errorf("%s is %q", name, v)
 		}
 	}
+}
+
+// useRecovery stores a changed address, the link of a reset, and a report with its objection.
+func useRecovery(n *node) {
+	n.succeeds(n.Close())
+	n.mail = nil // the alerts stay in the outbox
+	n.start(accounts.SignupOpen)
+	done, err := n.Reset("eve@example.org", "eva@example.org")
+	n.succeeds(err)
+	s, err := n.UseLink(done.URL, "", accounts.Device{})
+	n.succeeds(err)
+	d := newDevice(n)
+	added, err := d.adds(s, "")
+	n.succeeds(err)
+	n.succeeds(errorOf(n.ReportPasskeys(s, []string{added.ID})))
+	n.succeeds(d.objects())
+	n.succeeds(errorOf(n.UseLink(n.invitesByLink("fay@example.org"), "", accounts.Device{})))
+	n.succeeds(errorOf(n.Reset("fay@example.org", "")))
 }
 
 // useSharing stores a customer's account, and links whose other end is at another node.
@@ -161,6 +181,8 @@ func useAll(n *node) {
 	n.wait(25 * time.Hour)
 	_, err = n.Session(s.Token)
 	must(err)
+	must(n.Close()) // so that the next alert does not wait for a digest
+	n.start(accounts.SignupOpen)
 	must(n.RequestConfirmation(s, nonce, accounts.DeviceOf(firefox)))
 	<-n.mail
 	if _, err := n.UseLink(n.asks("anna@example.org", nonce, firefox), nonce, accounts.DeviceOf(phone)); !isRefused(err, accounts.Forbidden) {

@@ -2912,7 +2912,8 @@ paths:
         requested through `POST /auth/confirm`, it confirms that session instead.
 
         If the link is opened in a different browser or on a different device, it is refused and
-        stops working. The account records that as an event, and its owner gets an email.
+        stops working. The account records that as an event, and its owner gets an email. The links
+        of the operator's invitations and resets work in any browser.
 
         If the request comes from a form, the answer is a page, even for an error.
       requestBody:
@@ -3132,7 +3133,7 @@ paths:
                 late: {value: {error: 'this request is more than five minutes old, or has already been answered', hint: try again}}
         '401': {$ref: '#/components/responses/NoSession'}
         '403':
-          description: The passkey does not belong to the session's account.
+          description: The passkey has been reported as lost, or does not belong to the session's account.
           headers:
             RateLimit: {$ref: '#/components/headers/RateLimit'}
             RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
@@ -6210,6 +6211,40 @@ paths:
             application/json:
               schema: {type: object, required: [removed], additionalProperties: false, properties: {removed: {type: string}}}
               examples: {one: {value: {removed: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6}}}
+  /auth/passkey/object:
+    post:
+      operationId: objectToReport
+      tags: [accounts]
+      summary: Object to the report of a lost passkey
+      description: |
+        This is all that a reported passkey can do, and it has a week to do so. An objection ends all
+        sessions of the account, and no emailed link confirms anything until the operator has reset
+        the account. The passkey stays reported. Repeating an objection changes nothing.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ceremony, credential]
+              additionalProperties: false
+              properties:
+                ceremony: {type: string, description: The `ceremony` from `POST /auth/passkey/options`.}
+                credential: {type: object, description: 'The credential, as for `POST /auth/passkey`.'}
+            examples:
+              one: {value: {ceremony: KquF-BNUKBy60D8NGxrL1TXf5DjxxsfomymCMEEEKmo, credential: {id: AAECAwQFBgc}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The objection has been recorded.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Objection'}
+              examples: {one: {value: {account: acc_0123456789abcdef0123456789abcdef, time: '2026-11-22T10:00:00Z'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
   /auth/lost-device:
     post:
       operationId: loseDevice
@@ -6221,12 +6256,16 @@ paths:
         or confirmed within the last ten minutes. An emailed link is enough to confirm a report
         about their own keys, even if they have a passkey. Admins can also name keys that have no
         owner. The request is safe to repeat.
+
+        A passkey in `passkeys` can no longer log in or confirm, and the other sessions that it last
+        opened or confirmed end. It is removed after a week, unless it objects through
+        `POST /auth/passkey/object`. The report gives emailed links no further rights in that week.
       security: [{Session: []}]
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [since], additionalProperties: false, properties: {since: {type: string, format: date-time}, sessions: {type: array, maxItems: 100, items: {type: string}, description: Session IDs from `GET /auth/sessions`.}, keys: {type: array, maxItems: 100, items: {type: string}, description: 'The fingerprints of the keys. By default, the keys that these sessions added.'}}}
+            schema: {type: object, required: [since], additionalProperties: false, properties: {since: {type: string, format: date-time}, sessions: {type: array, maxItems: 100, items: {type: string}, description: Session IDs from `GET /auth/sessions`.}, passkeys: {type: array, maxItems: 100, items: {type: string}, description: Passkey IDs from `GET /auth/passkeys`.}, keys: {type: array, maxItems: 100, items: {type: string}, description: 'The fingerprints of the keys. By default, the keys that these sessions added.'}}}
             examples: {one: {value: {since: '2026-11-20T22:00:00Z', sessions: ['5d2c0f6a5c1f3e1b']}}}
       responses:
         <<: *refusals
@@ -6837,7 +6876,7 @@ components:
         used: {type: string, format: date-time, description: 'When the session was last used, accurate to an hour.'}
         expires: {type: string, format: date-time, description: When the session expires if it is not used.}
         confirmed: {type: string, format: date-time, description: When the person last logged in or confirmed this session. Absent for programs.}
-        confirmedBy: {type: string, enum: [link, code, passkey], description: How the person last logged in or confirmed. Absent for programs.}
+        confirmedBy: {type: string, enum: [link, code, passkey, reset], description: How the person last logged in or confirmed. Absent for programs.}
         scopes: {type: array, items: {type: string, enum: [account]}, description: 'What a program may do. Absent for browsers, which may do everything.'}
         current: {type: boolean, description: Whether this is the session that made the request.}
     Passkey:
@@ -6849,12 +6888,21 @@ components:
         name: {type: string, maxLength: 60}
         created: {type: string, format: date-time}
         used: {type: string, format: date-time, description: When the passkey was last used to log in. Absent if it has never been used.}
+        reported: {type: string, format: date-time, description: When the passkey was reported as lost.}
+        removal: {type: string, format: date-time, description: When the report removes it. Absent after an objection.}
+    Objection:
+      type: object
+      required: [account, time]
+      additionalProperties: false
+      properties:
+        account: {type: string, description: The ID of the passkey's account.}
+        time: {type: string, format: date-time, description: When the first objection was made.}
     AccountEvent:
       type: object
       required: [kind, time]
       additionalProperties: false
       properties:
-        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used somewhere other than where it was requested), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `client-allowed` (a program may act for the account) or `exported`. More kinds may be added.'}
+        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used somewhere other than where it was requested), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `passkey-reported`, `passkey-objected`, `reset` (by the operator), `client-allowed` (a program may act for the account) or `exported`. More kinds may be added.'}
         time: {type: string, format: date-time}
         device: {type: string, description: The device on which the event happened.}
         detail: {type: string, description: A human-readable description.}
@@ -7105,6 +7153,7 @@ components:
       additionalProperties: false
       properties:
         endedSessions: {type: array, items: {type: string}}
+        reportedPasskeys: {type: array, items: {$ref: '#/components/schemas/Passkey'}}
         revokedKeys: {type: array, items: {$ref: '#/components/schemas/TeamKey'}}
         assertions: {type: array, items: {$ref: '#/components/schemas/SuspectAssertion'}, description: The assertions that the keys have signed since the loss and that are still active.}
         revokedAssertions: {type: array, items: {$ref: '#/components/schemas/AssertionId'}, description: 'The assertions for which the keys have signed a revocation since the loss.'}

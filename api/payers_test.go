@@ -26,7 +26,7 @@ var protectedRoutes = map[string][]string{
 		"POST /assertions/:assertionId/revoke", "POST /assertions/batch", "POST /auth/lost-device",
 		"POST /issuers/:issuerId/keys/:fingerprint/revoke", "DELETE /issuers/:issuerId/api-keys/:keyId",
 		"DELETE /issuers/:issuerId/events/key", "DELETE /issuers/:issuerId/key-requests/:fingerprint",
-		"POST /auth/logout", "DELETE /auth/sessions", "DELETE /auth/sessions/:sessionId",
+		"POST /auth/logout", "DELETE /auth/sessions", "DELETE /auth/sessions/:sessionId", "POST /auth/passkey/object",
 		"DELETE /auth/passkeys/:passkeyId", "POST /orgs/:orgId/invitations/withdraw",
 		"PATCH /orgs/:orgId/members/:account", "DELETE /orgs/:orgId/members/:account",
 		"DELETE /orgs/:orgId/members/:account/credentials", "DELETE /orgs/:orgId/issuers/:issuerId",

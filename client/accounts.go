@@ -19,7 +19,7 @@ type Session struct {
 	Used        time.Time `json:"used"`                 // last, to the hour
 	Expires     time.Time `json:"expires"`              // unless it is used
 	Confirmed   time.Time `json:"confirmed,omitzero"`   // when its owner last showed to be there
-	ConfirmedBy string    `json:"confirmedBy,omitzero"` // "link", "code" or "passkey"
+	ConfirmedBy string    `json:"confirmedBy,omitzero"` // "link", "code", "passkey" or "reset"
 	Scopes      []string  `json:"scopes,omitzero"`      // of a program
 	Current     bool      `json:"current"`              // the one that asks
 }
@@ -38,6 +38,25 @@ type Passkey struct {
 	Name    string    `json:"name"`
 	Created time.Time `json:"created"`
 	Used    time.Time `json:"used,omitzero"`
+	// Reported is when it was reported as lost, or zero. Removal is when that report removes it, and
+	// is zero after an objection.
+	Reported time.Time `json:"reported,omitzero"`
+	Removal  time.Time `json:"removal,omitzero"`
+}
+
+// Objection says that a passkey has objected to being reported as lost. It lasts until the operator
+// resets the account.
+type Objection struct {
+	Account string    `json:"account"` // its ID
+	Time    time.Time `json:"time"`
+}
+
+// AccountReset is the answer of POST /admin/accounts/{account}/reset.
+type AccountReset struct {
+	Account string    `json:"reset"` // its ID
+	Email   string    `json:"email"` // its address from now on
+	URL     string    `json:"url"`   // a secret link that opens the account once
+	Expires time.Time `json:"expires"`
 }
 
 // AccountExport is all that a node holds on an account.

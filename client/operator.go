@@ -43,6 +43,8 @@ type Status struct {
 	Machine       Machine         `json:"machine"`
 	Mail          *MailStatus     `json:"mail"` // nil: the node has no accounts
 
+	Objections []Objection `json:"objections,omitempty"` // the oldest first
+
 	MissingLogs []MissingLog `json:"missingLogs,omitempty"`
 	Quarantined uint64       `json:"quarantined"` // records of all logs that cannot be verified yet
 

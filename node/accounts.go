@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"time"
 
 	"mirnode/accounts"
 	"mirnode/events"
@@ -32,7 +33,10 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 		p.accountsSealed = sealed
 		return view.Part{}, nil
 	}
-	return view.Part{Close: p.accounts.Close}, err
+	return view.Part{Close: p.accounts.Close, Jobs: []view.Job{{
+		Failure: "cannot remove the passkeys that were reported as lost",
+		Step:    view.Every(time.Hour, func(context.Context) error { return p.accounts.RemoveReportedPasskeys() }),
+	}}}, err
 }
 
 // openTeamMoves sends the mails about issuers that joined or left a team just as the node stopped. It

@@ -18,6 +18,8 @@ import (
 // requestLink is POST /auth/magic-link. The answer is the same whether the address has an account or
 // not.
 func (a *API) requestLink(c *gin.Context) error {
+	// This is read first, so that the fate of this email cannot reveal whether the address has an account.
+	mailFailing := a.mailIsFailing()
 	var code string
 	email, form, err := a.readField(c, "email", &code)
 	r := accounts.LinkRequest{Email: email, Device: auth.Device(c), Requester: a.Wire.ClientKey(c),
@@ -40,7 +42,7 @@ func (a *API) requestLink(c *gin.Context) error {
 	case form && err != nil:
 		return a.logInAgain(c, email, err)
 	case form:
-		view := sentView{Email: email, Wanted: auth.WantedPage(c), LinkOnly: r.LinkOnly}
+		view := sentView{Email: email, Wanted: auth.WantedPage(c), LinkOnly: r.LinkOnly, MailFailing: mailFailing}
 		return a.WritePage(c, http.StatusOK, pageSent, view)
 	case err != nil:
 		return err
@@ -100,6 +102,9 @@ func (a *API) finishLogIn(c *gin.Context, s *accounts.Session, form bool) error 
 		page := auth.ReturnPage(c)
 		if s.Confirmed.After(s.Created) {
 			page = "/account#confirmed" // the page where the person came from goes on
+		}
+		if s.ConfirmedBy == "reset" {
+			page = "/account#reset" // which asks for a new passkey
 		}
 		c.Redirect(http.StatusSeeOther, page)
 		return nil

@@ -22,6 +22,7 @@ const (
 	pageLink    = "link.html"
 	pageLinking = "linking.html"
 	pageJoin    = "join.html"
+	pageReset   = "reset.html"
 	pageAccount = "account.html"
 	pageQueries = "queries.html"
 	pageRefused = "refused.html"
@@ -66,6 +67,8 @@ type logInView struct {
 	Refused *refusedPage
 	NoMail  bool // the node sends no email
 	Limited bool // the person has logged in with a code, which is not enough for the wanted page
+
+	MailFailing bool
 }
 
 // sentView is what the page that waits for the email shows.
@@ -74,11 +77,18 @@ type sentView struct {
 	Wanted   string // the page that has sent the person to the log-in, if any
 	Refused  *refusedPage
 	LinkOnly bool // the email has no code
+
+	MailFailing bool
 }
 
 func (a *API) newLogInView(c *gin.Context) logInView {
-	return logInView{Signup: a.Accounts.Signup(), Wanted: auth.WantedPage(c), NoMail: !a.Accounts.SendsMail()}
+	return logInView{
+		Signup: a.Accounts.Signup(), Wanted: auth.WantedPage(c), NoMail: !a.Accounts.SendsMail(),
+		MailFailing: a.mailIsFailing(),
+	}
 }
+
+func (a *API) mailIsFailing() bool { return !a.Accounts.MailStatus().FailingSince.IsZero() }
 
 // logInPage is GET /login. Who is logged in goes on.
 func (a *API) logInPage(c *gin.Context) error {
@@ -187,6 +197,13 @@ func (a *API) linkPage(c *gin.Context) error {
 		return a.joinPage(c, token)
 	}
 	token := c.Query("token")
+	email, err := a.Accounts.ResetAddress(token)
+	if err != nil {
+		return a.failPage(c, err)
+	}
+	if email != "" { // the page shows the address, so that nobody is led into somebody else's account
+		return a.WritePage(c, http.StatusOK, pageReset, struct{ Token, Email string }{token, email})
+	}
 	elsewhere, err := a.Accounts.BelongsElsewhere(token, auth.ReadCookie(c, auth.BrowserCookie), auth.Device(c))
 	if err != nil {
 		return a.failPage(c, err)

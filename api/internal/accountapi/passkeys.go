@@ -31,14 +31,32 @@ func (a *API) beginPasskey(c *gin.Context) error {
 
 const passkeyHint = `{"ceremony":"…","credential":{…}}, with what navigator.credentials returned` //nolint:gosec // names of members
 
-// usePasskey is POST /auth/passkey. It logs in, or confirms the session of a person who is logged in.
-func (a *API) usePasskey(c *gin.Context) error {
-	var ceremony string
-	var credential json.RawMessage
-	err := a.Wire.ReadMembers(c, passkeyHint, wire.Shape{
+// readPasskeyAnswer reads a browser's answer to POST /auth/passkey/options.
+func (a *API) readPasskeyAnswer(c *gin.Context) (ceremony string, credential json.RawMessage, err error) {
+	err = a.Wire.ReadMembers(c, passkeyHint, wire.Shape{
 		{Name: "ceremony", Required: true, Take: wire.TakeText(&ceremony)},
 		{Name: "credential", Required: true, Take: wire.TakeObject(&credential)},
 	})
+	return ceremony, credential, err
+}
+
+// object is POST /auth/passkey/object.
+func (a *API) object(c *gin.Context) error {
+	ceremony, credential, err := a.readPasskeyAnswer(c)
+	if err != nil {
+		return err
+	}
+	account, at, err := a.Accounts.Object(ceremony, credential, auth.Device(c))
+	if err != nil {
+		return err
+	}
+	auth.RowOf(c).Account = account
+	return wire.WriteValue(c, http.StatusOK, client.Objection{Account: account, Time: at})
+}
+
+// usePasskey is POST /auth/passkey. It logs in, or confirms the session of a person who is logged in.
+func (a *API) usePasskey(c *gin.Context) error {
+	ceremony, credential, err := a.readPasskeyAnswer(c)
 	if err != nil {
 		return err
 	}

@@ -35,6 +35,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /auth/code", Pays: budget.Protected, Handle: anybody(a.useCode)},
 		{Pattern: "POST /auth/passkey/options", Pays: budget.Protected, Handle: anybody(a.beginPasskey)},
 		{Pattern: "POST /auth/passkey", Pays: budget.Protected, Handle: anybody(a.usePasskey)},
+		{Pattern: "POST /auth/passkey/object", Pays: budget.Protected, Handle: anybody(a.object)},
 		{Pattern: "POST /auth/device", Pays: budget.RowOnly, Handle: anybody(a.askAsClient)},
 		{Pattern: "POST /auth/token", Pays: budget.RowOnly, Handle: anybody(a.clientToken)},
 		{Pattern: "GET /auth/session", Pays: budget.RowOnly, Handle: orProgram(a.showSession)},

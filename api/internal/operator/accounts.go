@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"mirnode/accounts"
 	"mirnode/api/internal/wire"
@@ -117,6 +118,36 @@ func (a *API) adminRemoveAccount(r *http.Request) (any, error) {
 func (a *API) adminLogOut(r *http.Request) (any, error) {
 	name := r.PathValue("account")
 	return client.LoggedOut{Account: name}, a.Accounts.LogOut(name)
+}
+
+// adminReset is POST /admin/accounts/{account}/reset.
+func (a *API) adminReset(r *http.Request) (any, error) {
+	var email string
+	err := readOrder(r, `send {"email":"name@example.org"} to change the address, or {}`,
+		wire.Shape{{Name: "email", Take: wire.TakeText(&email)}})
+	if err != nil {
+		return nil, err
+	}
+	done, err := a.Accounts.Reset(r.PathValue("account"), email)
+	if err != nil {
+		return nil, err
+	}
+	r.SetPathValue("account", done.Account) // for the access log, which names no address
+	return client.AccountReset(*done), nil
+}
+
+// objections returns the objections that wait for a reset, the oldest first.
+func (a *API) objections() (list []client.Objection) {
+	if a.Accounts == nil {
+		return nil
+	}
+	// The rest of the status is still useful if the database is away, and the store reports that.
+	all, _ := a.Accounts.Objections()
+	for account, at := range all {
+		list = append(list, client.Objection{Account: account, Time: at})
+	}
+	slices.SortFunc(list, func(a, b client.Objection) int { return a.Time.Compare(b.Time) })
+	return list
 }
 
 // AccountSuspender suspends the issuers that an account has created, and returns their IDs.

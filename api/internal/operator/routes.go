@@ -52,6 +52,7 @@ func (a *API) table() []route {
 		{pattern: "GET /admin/accounts/{account}", handle: account(a.adminAccount)},
 		{pattern: "DELETE /admin/accounts/{account}", handle: account(a.adminRemoveAccount)},
 		{pattern: "POST /admin/accounts/{account}/logout", handle: account(a.adminLogOut)},
+		{pattern: "POST /admin/accounts/{account}/reset", handle: account(a.adminReset)},
 		{pattern: "POST /admin/accounts/{account}/suspend", handle: account(a.adminSuspend)},
 		{pattern: "POST /admin/mail/test", handle: account(a.adminTestMail)},
 
@@ -84,7 +85,7 @@ func noRoute(*http.Request) (any, error) {
 		"…/remove, …/block, …/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
 		"GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
-		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/suspend, DELETE "+
+		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/reset, …/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
 		"/admin/restore/acknowledge, /admin/certificate/retry; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
 		"there is no such operator route")

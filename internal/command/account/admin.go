@@ -16,13 +16,16 @@ import (
 
 const adminAccounts = "/admin/accounts"
 
+const sendPrivately = "Send them this link privately, because whoever uses it gets the account. " +
+	"It works once, until %s."
+
 // NewAdminCommand returns `mir admin account`.
 func NewAdminCommand() *cobra.Command {
 	return cli.Group("account", "Manage the accounts of people who log in at a node",
 		newListCommand(),
 		order("show ACCOUNT", "Show an account, by its ID or email address", http.MethodGet, "",
 			func(cmd *cobra.Command, a *client.Account) error { return printAccounts(cmd, []client.Account{*a}) }),
-		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(), newSuspendCommand(),
+		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(), newSuspendCommand(), newResetCommand(),
 		order("logout ACCOUNT", "End all sessions of an account", http.MethodPost, "/logout",
 			func(cmd *cobra.Command, done *struct{ LoggedOut string }) error {
 				return cli.Print(cmd, "logged out everywhere: %s\n", done.LoggedOut)
@@ -93,6 +96,27 @@ func newSuspendCommand() *cobra.Command {
 	return cmd
 }
 
+func newResetCommand() *cobra.Command {
+	var email string
+	cmd := operate("reset ACCOUNT", "End an account's sessions and passkeys, and print a link that opens it once",
+		cobra.ExactArgs(1), func(cmd *cobra.Command, operator *cli.Client, args []string) error {
+			if args[0] == "" {
+				return errNoAccount()
+			}
+			if email == "" && cmd.Flags().Changed("email") {
+				return cli.WithHint("--email is empty", "Give the new address, or leave the flag out to keep the old one.")
+			}
+			return cli.Show(operator, http.MethodPost, adminAccounts+"/"+url.PathEscape(args[0])+"/reset",
+				map[string]string{"email": email}, func(done *client.AccountReset) error {
+					cli.Note(cmd, sendPrivately, done.Expires.Local().Format("15:04 MST"))
+					return cli.Print(cmd, "reset: %s\n%s\n", done.Email, done.URL)
+				})
+		})
+	cmd.Flags().StringVar(&email, "email", "",
+		"a new address for the account, if the old mailbox is gone or somebody else can read it")
+	return cmd
+}
+
 func errNoAccount() error {
 	return cli.WithHint("ACCOUNT is empty", "Give its ID or email address: mir admin account list")
 }
@@ -118,8 +142,7 @@ func printInvitation(cmd *cobra.Command, done *client.Invited) error {
 		cli.Note(cmd, "Tell them to sign up at %s by %s.", done.URL, done.Expires.Local().Format(time.DateOnly))
 		return cli.Print(cmd, "invited: %s\n", done.Email)
 	}
-	cli.Note(cmd, "Send them this link privately, because whoever uses it gets the account. It works once, until %s.",
-		done.Expires.Local().Format("15:04 MST"))
+	cli.Note(cmd, sendPrivately, done.Expires.Local().Format("15:04 MST"))
 	return cli.Print(cmd, "invited: %s\n%s\n", done.Email, done.URL)
 }
 

@@ -70,6 +70,10 @@ const (
 	// Package lost describes their states.
 	AssertionEnd Kind = "assertion-end"
 	Denial       Kind = "denial"
+	// PasskeyReports has an account's reported passkeys and any objection, in JSON.
+	PasskeyReports Kind = "passkey-reports"
+	// Address is the email address that the operator has given an account, sealed under the master key.
+	Address Kind = "address"
 	// Decision is the operator's latest decision about something, in JSON. Package decision bounds
 	// their number, and the journal never forgets one.
 	Decision Kind = "decision"

@@ -48,7 +48,7 @@ export const sentence = (words) => words.replace(/^[a-z](?=[a-z']*([ :,]|$))/, (
  */
 export async function request(method, path, body, headers = {}) {
   if (body) headers["Content-Type"] = "application/json";
-  if (issuer) headers["X-Issuer"] = issuer;
+  if (issuer) headers["X-Issuer"] ??= issuer;
   const answer = await fetch(path, { method, headers, body: body && JSON.stringify(body) }).catch(() => { throw new Refusal(0, {}); });
   if (answer.status === 401 && issuer && !(await fetch("/auth/session")).ok) {
     throw new Refusal(401, { error: text("do.out") });
@@ -132,20 +132,27 @@ function credentialAsJSON({ id, rawId, type, response }) {
  * @param {string} path where its answer goes; path/options asks for it
  * @param {(publicKey: any) => Promise<Credential | null>} use
  * @param {object} [more] members for both requests, so that the node can refuse them before a passkey is made
+ * @param {string} [to] where the answer goes instead of path
  */
-async function ceremony(path, use, more) {
+async function ceremony(path, use, more, to = path) {
   const { ceremony, options } = await ask("POST", `${path}/options`, more);
   const credential = await use(options.publicKey).catch((error) => {
     throw new Error(passkeyErrors[error.name] ?? error.message);
   });
   if (!credential) throw new Error(passkeyErrors.NotAllowedError);
   const answer = credentialAsJSON(/** @type {PublicKeyCredential} */ (credential));
-  return ask("POST", path, { ceremony, credential: answer, ...more });
+  return ask("POST", to, { ceremony, credential: answer, ...more });
 }
 
+/** @param {PublicKeyCredentialRequestOptionsJSON} options */
+const getPasskey = (options) =>
+  navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) });
+
 /** Logs in, or confirms the session, with one of the person's passkeys. */
-export const usePasskey = () => ceremony("/auth/passkey", (options) =>
-  navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(options) }));
+export const usePasskey = () => ceremony("/auth/passkey", getPasskey);
+
+/** Has a passkey that was reported as lost object to that report. */
+export const objectWithPasskey = () => ceremony("/auth/passkey", getPasskey, undefined, "/auth/passkey/object");
 
 /** Makes a passkey for the account, which can protect signing keys if the device has a PRF. @param {string} name */
 export const addPasskey = (name) => ceremony("/auth/passkeys", (options) =>
