@@ -10,7 +10,7 @@ import (
 // MayDelete returns the [*Refusal] that [Accounts.Delete] would return now, or nil. It changes nothing.
 // Call it before any step of a deletion that cannot be undone.
 func (a *Accounts) MayDelete(s *Session) error {
-	if err := a.Confirmed(s); err != nil {
+	if err := a.confirmedForAccount(s); err != nil {
 		return err
 	}
 	return a.db.View(func(tx kv.Tx) error {

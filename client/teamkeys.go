@@ -67,6 +67,8 @@ type KeyNote struct {
 type LostDevice struct {
 	Sessions []string  `json:"endedSessions"` // their IDs
 	Keys     []TeamKey `json:"revokedKeys"`
+	// Passkeys are those that the request has reported. They can only object to the report.
+	Passkeys []Passkey `json:"reportedPasskeys,omitempty"`
 	// Assertions are those that the keys have signed since the loss and that are still active, and
 	// Revoked has the IDs of those for which the keys have signed a revocation since then.
 	Assertions []SuspectAssertion `json:"assertions"`

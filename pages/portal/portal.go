@@ -56,7 +56,8 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"labels": func() []position.Label { return position.Labels },
 		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
-		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf, "keyLimitWarning": keyLimitWarning,
+		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf,
+		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })

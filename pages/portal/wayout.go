@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/internal/rules/checklist"
 )
@@ -72,7 +73,8 @@ func (r *recovery) afterLoss(v *View, anchors bool) {
 	lostLately := func(k client.TeamKey) bool {
 		return !k.CompromisedAt.IsZero() && v.Now.Sub(k.RevokedAt) < recentLoss
 	}
-	if slices.ContainsFunc(v.Revocable, lostLately) {
+	reportedLately := func(k accounts.Passkey) bool { return v.Now.Sub(k.Reported) < recentLoss }
+	if slices.ContainsFunc(v.Revocable, lostLately) || slices.ContainsFunc(v.Passkeys, reportedLately) {
 		r.LockOut = checklist.Finished
 	}
 	switch own := v.Checklist.Own; {
@@ -93,6 +95,11 @@ func (r *recovery) afterLoss(v *View, anchors bool) {
 	if r.Colleagues != checklist.Unneeded {
 		r.Colleagues = rest
 	}
+}
+
+// workingPasskeys returns the person's passkeys that have not been reported as lost.
+func workingPasskeys(v *View) []accounts.Passkey {
+	return slices.DeleteFunc(slices.Clone(v.Passkeys), func(k accounts.Passkey) bool { return !k.Reported.IsZero() })
 }
 
 // formerKeys returns the working keys whose owners are no longer in the team.

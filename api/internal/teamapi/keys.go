@@ -13,7 +13,7 @@ import (
 	"mirnode/internal/rules/organisation"
 )
 
-// maxLost bounds the sessions, and the keys, of one lost device.
+// maxLost bounds each list in the report of a lost device.
 const maxLost = 100
 
 func fingerprintOf(c *gin.Context) string { return strings.ToLower(c.Param("fingerprint")) }
@@ -84,6 +84,7 @@ func (a *API) loseDevice(c *gin.Context, s *accounts.Session) (any, error) {
 	err := a.Wire.ReadMembers(c, `{"since":"2026-02-16T15:30:00Z","sessions":["…"]}`, wire.Shape{
 		{Name: "since", Required: true, Take: wire.TakeTime(&loss.Since)},
 		{Name: "sessions", Take: wire.TakeTexts(&loss.Sessions, maxLost)},
+		{Name: "passkeys", Take: wire.TakeTexts(&loss.Passkeys, maxLost)},
 		{Name: "keys", Take: func(v strictjson.Value, where string) error {
 			err := wire.TakeTexts(&loss.Keys, maxLost)(v, where)
 			loss.Keys = append([]string{}, loss.Keys...) // an empty list names no key, and is not the default

@@ -30,6 +30,7 @@ type Loss struct {
 	Since    time.Time // from when somebody else may have had it
 	Sessions []string  // the IDs of its sessions; those that have ended already are no error
 	Keys     []string  // the fingerprints of its keys; nil for those that these sessions added
+	Passkeys []string  // the IDs of its passkeys
 }
 
 // Revocable is a key that a person can report as lost.
@@ -66,8 +67,9 @@ func (r *Rules) RevocableKeys(ctx context.Context, s *accounts.Session) (all []R
 	return all, nil
 }
 
-// LoseDevice ends a lost device's sessions, revokes its keys as compromised, cancels its requests for
-// keys, and returns what the keys have signed since the loss. Nothing changes if the request is refused.
+// LoseDevice reports a lost device's passkeys, ends its sessions, revokes its keys as compromised, cancels
+// its requests for keys, and returns what the keys have signed since the loss. Nothing changes if the
+// request is refused.
 func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) (*client.LostDevice, error) {
 	if err := r.checkLoss(ctx, s, &loss); err != nil {
 		return nil, err
@@ -120,9 +122,9 @@ func (r *Rules) checkLoss(ctx context.Context, s *accounts.Session, loss *Loss) 
 	case loss.Since.IsZero() || loss.Since.After(r.Now()):
 		return refusal.New(refusal.Invalid, "give the last time at which you are sure that you had the device",
 			"the time of the loss must be in the past")
-	case len(loss.Sessions)+len(loss.Keys) == 0:
-		return refusal.New(refusal.Invalid, "choose the lost device's sessions, its keys, or both",
-			"no session and no key was chosen")
+	case len(loss.Sessions)+len(loss.Keys)+len(loss.Passkeys) == 0:
+		return refusal.New(refusal.Invalid, "choose the lost device's sessions, keys and passkeys",
+			"no session, key or passkey was chosen")
 	case slices.Contains(loss.Sessions, s.ID):
 		return refusal.New(refusal.Invalid, "report the loss from another device",
 			"one of the sessions is the one that you are using")
@@ -154,10 +156,34 @@ func (r *Rules) lostKeys(ctx context.Context, s *accounts.Session, loss *Loss) (
 
 // lockDeviceOut ends what a lost device has in the person's account, and notes that in the answer.
 func (r *Rules) lockDeviceOut(ctx context.Context, s *accounts.Session, loss *Loss, answer *client.LostDevice) error {
-	var err error
-	if answer.Sessions, err = r.Accounts.EndLostSessions(s, loss.Sessions); err != nil {
+	before, err := r.Accounts.Sessions(s)
+	if err != nil {
 		return err
 	}
+	// The passkeys go first, or the device could open a new session in between.
+	reported, err := r.Accounts.ReportPasskeys(s, loss.Passkeys)
+	if err != nil {
+		return err
+	}
+	for _, passkey := range reported {
+		answer.Passkeys = append(answer.Passkeys, client.Passkey(passkey))
+	}
+	if _, err := r.Accounts.EndLostSessions(s, loss.Sessions); err != nil {
+		return err
+	}
+	after, err := r.Accounts.Sessions(s) // both steps end sessions
+	if err != nil {
+		return err
+	}
+	for i := range before {
+		if !slices.ContainsFunc(after, func(left accounts.Session) bool { return left.ID == before[i].ID }) {
+			answer.Sessions = append(answer.Sessions, before[i].ID)
+		}
+	}
+	return r.cancelLostRequests(ctx, s, loss)
+}
+
+func (r *Rules) cancelLostRequests(ctx context.Context, s *accounts.Session, loss *Loss) error {
 	keys, err := r.lostKeys(ctx, s, loss)
 	for i := range keys {
 		if key := &keys[i]; key.State == client.TeamKeyWaiting {

@@ -29,12 +29,13 @@ document.addEventListener("click", ({ target }) => {
 
 define({
   async "lose-device"(_, data) {
-    const { endedSessions, revokedKeys } = await ask("POST", "/auth/lost-device", {
+    const { endedSessions, revokedKeys, reportedPasskeys } = await ask("POST", "/auth/lost-device", {
       since: new Date(String(data.get("since"))).toISOString(),
       sessions: data.getAll("sessions"),
       keys: data.getAll("keys"),
+      passkeys: data.getAll("passkeys"),
     });
-    return text("do.lost.done", endedSessions.length, revokedKeys.length);
+    return text("do.lost.done", endedSessions.length, revokedKeys.length, reportedPasskeys?.length ?? 0);
   },
   async "revoke-suspects"(_, data) {
     const ids = data.getAll("assertions").map(String);
