@@ -149,6 +149,7 @@ func removeOwnedNotes(tx kv.Tx, account []byte) (err error) {
 func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ error) {
 	err := a.db.View(func(tx kv.Tx) error {
 		id := readOrganisationID(organisation)
+		isThis := func(other []byte) bool { return bytes.Equal(other, id) }
 		all, err := a.notesIn(tx, id)
 		if err != nil {
 			return err
@@ -163,7 +164,7 @@ func (a *Accounts) KeyNotes(organisation, issuer string) (notes []KeyNote, _ err
 					return err
 				}
 				n.OwnerEmail = owner.Email
-				n.OwnerLeft = !slices.ContainsFunc(owner.Organisations, func(o []byte) bool { return bytes.Equal(o, id) })
+				n.OwnerLeft = !slices.ContainsFunc(owner.Organisations, isThis)
 			}
 			notes = append(notes, *n)
 		}
