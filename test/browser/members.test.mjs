@@ -1,17 +1,18 @@
 // What the Team page tells an owner about the people in it.
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { logIn, newBrowser, nextMail, press, see } from "./harness.mjs";
+import { files, logIn, mir, newBrowser, nextMail, press, see } from "./harness.mjs";
 
 /** @param {import("playwright-core").Page} page @param {string} path @param {object} body */
-async function post(page, path, body) {
+async function post(page, path, body, more = {}) {
   const { ok, answer } = await page.evaluate(
-    async ({ path, body }) => {
-      const headers = { "Content-Type": "application/json" };
+    async ({ path, body, more }) => {
+      const headers = { "Content-Type": "application/json", ...more };
       const response = await fetch(path, { method: "POST", headers, body: JSON.stringify(body) });
       return { ok: response.ok, answer: await response.json() };
     },
-    { path, body },
+    { path, body, more },
   );
   assert(ok, JSON.stringify(answer));
   return answer;
@@ -49,18 +50,25 @@ test("removing a member leaves the choice of API keys to the owner", async () =>
   await logIn(admin, email);
   await post(admin, `/orgs/${team}/invitations/answer`, { accept: true });
   await post(admin, `/issuers/${issuer}/api-keys`, { label: "press" });
-  await post(admin, `/issuers/${issuer}/api-keys`, { label: "laptop" });
+  const laptop = await post(admin, `/issuers/${issuer}/api-keys`, { label: "laptop" });
+  writeFileSync(`${files}/laptop.key`, laptop.apiKey, { mode: 0o600 });
+  mir("issuer", "new", "--issuer", issuer, "--api-key-file", "laptop.key"); // a signing key without an owner
+  const second = await post(owner, "/issuers", { name: "Maps", organisation: team });
+  mir("cluster", "publish", "boots.test", "--txt", "boots.test=receives webhooks");
+  await post(admin, "/webhooks", { url: process.env.RECEIVER }, { "X-Issuer": second.id });
   await owner.reload();
 
   await press(owner, `Remove ${email}`);
   assert.match(await owner.getByRole("dialog").innerText(), /signing keys will be revoked.*API keys.*keep working/);
   await press(owner, "Yes, continue");
   await owner.waitForURL(/departure/);
-  await owner.getByRole("checkbox", { name: "laptop" }).check();
+  for (const name of ["laptop", "boots.test", "Ed25519"]) await owner.getByRole("checkbox", { name }).check();
   await press(owner, "End the selected items");
   await press(owner, "Yes, continue");
   await see(owner, "The selected items have been ended.");
   assert.deepEqual(await owner.locator("#leftovers span > bdi").allTextContents(), ["press"]);
   assert.equal(await owner.locator(".mark.now, .mark.later").count(), 0, "a shop is asked for a signing key");
-  assert.match(await nextMail(email), /publisher@example\.org/);
+  let mail = "";
+  while (!mail.includes("You have been removed")) mail = await nextMail(email);
+  assert.match(mail, /publisher@example\.org/);
 });

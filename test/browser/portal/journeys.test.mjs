@@ -16,5 +16,6 @@ import "./handover.mjs";
 import "./theftdate.mjs";
 import "./departure.mjs";
 import "./lostkey.mjs";
+import "./lostpasskey.mjs";
 import "./wrongcodes.mjs";
 import "./unpublished.mjs";

@@ -220,7 +220,7 @@ export async function replaceKey(page, domain, pictureName) {
   assert.equal(await currentStep(page), "Get a working key");
   await makeKey(page, "Ed");
   assert.equal(await currentStep(page), "Update your DNS records");
-  assert(await page.locator("#suspects").isHidden(), "the page offers a withdrawal that would not count");
+  assert(await page.locator("#suspects form").isHidden(), "the page offers a withdrawal that would not count");
   await look(page, pictureName);
   await updateRecords(page, domain);
 }
