@@ -38,7 +38,7 @@ func TestLosingARoleRaisesAlerts(t *testing.T) {
 				if c.himself {
 					actor = ben
 				}
-				o.after(time.Hour) // the alerts about the new owners
+				o.after(time.Minute) // the alerts about the new owners
 				o.failWith(errOutage)
 				if c.to == removed {
 					o.must(o.RemoveMember(actor, o.shop, ben.Account))

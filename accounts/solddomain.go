@@ -44,7 +44,8 @@ func isAtDomain(email, domain string) bool {
 }
 
 // ErrSoldDomain is the [*Refusal] of a session that rests only on a mailbox at a team's sold domain.
-var ErrSoldDomain error = refuse(Unconfirmed, "confirm with a passkey that you added earlier, or "+askForReset,
+var ErrSoldDomain error = refuse(Forbidden,
+	"use a passkey that you added earlier at /account/domain, or "+askForReset,
 	"the domain of your email address may have a new owner, so a link is not enough for this")
 
 // refuseSold returns ErrSoldDomain if a session is barred from the organisation with an ID.

@@ -27,7 +27,15 @@ type people struct {
 	mail chan *accounts.Mail
 }
 
-func (p people) Send(_ context.Context, m *accounts.Mail) error { p.mail <- m; return nil }
+// sideEffects matches the alerts that the set-up of many tests causes. The browser tests check them.
+var sideEffects = regexp.MustCompile(`An API key was created|was exported|has a new owner|An account was deleted`)
+
+func (p people) Send(_ context.Context, m *accounts.Mail) error {
+	if !sideEffects.MatchString(m.Text) {
+		p.mail <- m
+	}
+	return nil
+}
 
 func newPeople(t *testing.T, change ...func(*setup)) people {
 	t.Helper()

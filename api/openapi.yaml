@@ -6245,6 +6245,46 @@ paths:
         '408': {$ref: '#/components/responses/SlowBody'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /auth/domain-back:
+    post:
+      operationId: confirmDomainBack
+      tags: [accounts]
+      summary: Confirm that a team's domain is back
+      description: |
+        After a sign that an issuer's domain has a new owner, links to addresses at that domain give
+        no access to the issuer's team. Once the issuer has verified the domain again, any member can
+        end that bar. The other sessions and the passkeys that were barred end with it.
+
+        The session must have been confirmed within ten minutes by a passkey that is not barred.
+        Alternatively, an unrevoked key that the issuer had before it lost the domain signs
+        `mir-domain-back:1:ISSUER-ID:DOMAIN:TIME`, where the time is in Unix seconds.
+      security: [{Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [issuerId]
+              additionalProperties: false
+              properties:
+                issuerId: {type: string}
+                keyFingerprint: {type: string}
+                time: {type: string, format: date-time, description: "The signed time, within ten minutes of the node's."}
+                signature: {type: string, description: The signature in base64.}
+            examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: Links to addresses at the domain count again.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DomainBack'}
+              examples: {one: {value: {domain: clinic.example}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
   /auth/lost-device:
     post:
       operationId: loseDevice
@@ -6890,6 +6930,12 @@ components:
         used: {type: string, format: date-time, description: When the passkey was last used to log in. Absent if it has never been used.}
         reported: {type: string, format: date-time, description: When the passkey was reported as lost.}
         removal: {type: string, format: date-time, description: When the report removes it. Absent after an objection.}
+    DomainBack:
+      type: object
+      required: [domain]
+      additionalProperties: false
+      properties:
+        domain: {type: string}
     Objection:
       type: object
       required: [account, time]

@@ -23,7 +23,7 @@ var needsTheLeader = map[string][]string{
 	"it belongs to logging in": {
 		"GET /login", "GET /link", "GET /auth/link", "GET /auth/ui/:file", "GET /account", "GET /account/queries",
 		"POST /auth/passkey", "POST /auth/passkey/options", "POST /auth/device", "POST /auth/token",
-		"POST /auth/passkey/object",
+		"POST /auth/passkey/object", "GET /account/domain",
 		"POST /auth/magic-link", "POST /auth/magic-link/consume", "POST /auth/code",
 	},
 }

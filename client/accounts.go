@@ -51,6 +51,11 @@ type Objection struct {
 	Time    time.Time `json:"time"`
 }
 
+// DomainBack is the answer of POST /auth/domain-back.
+type DomainBack struct {
+	Domain string `json:"domain"` // at which emailed links count again
+}
+
 // AccountReset is the answer of POST /admin/accounts/{account}/reset.
 type AccountReset struct {
 	Account string    `json:"reset"` // its ID

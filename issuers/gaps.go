@@ -47,6 +47,11 @@ type gap struct {
 
 	Endings   int       `json:"endings,omitempty"`  // how many ends this node has chosen to log
 	LoggedEnd time.Time `json:"loggedEnd,omitzero"` // the latest of them, which may still wait for the log
+
+	// Sold is when the first gap with a sign of a new owner began, and Regained when the issuer's team
+	// last confirmed that the domain is back. See newowner.go.
+	Sold     time.Time `json:"sold,omitzero"`
+	Regained time.Time `json:"regained,omitzero"`
 }
 
 // openGap records the gap after a check's sighting, which has just been added to the past, and
@@ -148,6 +153,9 @@ func (d *Directory) returned(check *domainCheck, at time.Time) {
 	// For this node's own issuers, package hosted does the looking, and the record has its verdict.
 	keptLooking := d.awaits(check) || check.home == d.own
 	inTime := at.Sub(before.End) <= MaxGap || keptLooking && check.verifiedAt.Before(before.End)
+	if !inTime || d.succeeded(check.id, before) {
+		d.noteNewOwner(check, before)
+	}
 	if !inTime {
 		check.beginAnew(at)
 		return
@@ -201,6 +209,7 @@ func (d *Directory) followKeys(check *domainCheck, now time.Time) {
 		check.returned = time.Time{}
 	case check.resumes(before):
 		check.beginAnew(check.returned)
+		d.noteNewOwner(check, before)
 	}
 	d.list(check)
 }

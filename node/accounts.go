@@ -27,6 +27,7 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 		Signup: accounts.Signup(c.Accounts.Signup), URL: c.Accounts.URL, Mailer: mailer,
 		Now: p.now, Logger: p.logger.With("package", "accounts"), Revocations: p.revoking.journal,
 		Node: c.Domain, LinksChanged: p.histories.linksChanged.Send, PayForAccount: p.budgets.SignUp,
+		SoldDomains: p.soldDomains,
 	})
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {
 		p.logger.Error("nobody can log in", "why", sealed)
@@ -37,6 +38,14 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 		Failure: "cannot remove the passkeys that were reported as lost",
 		Step:    view.Every(time.Hour, func(context.Context) error { return p.accounts.RemoveReportedPasskeys() }),
 	}}}, err
+}
+
+// soldDomains returns the domains of an organisation's issuers that show a sign of a new owner.
+func (p *parts) soldDomains(organisation string) map[string]time.Time {
+	if p.issuing.hosted == nil {
+		return nil
+	}
+	return p.issuing.directory.SoldDomains(p.issuing.hosted.OfOrganisation(organisation))
 }
 
 // openTeamMoves sends the mails about issuers that joined or left a team just as the node stopped. It

@@ -21,6 +21,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /login", Handle: a.Wire.ForPeople(anybody(a.logInPage))},
 		{Pattern: "GET /account", Handle: a.Wire.ForPeople(anybody(a.accountPage))},
 		{Pattern: "GET /account/queries", Handle: anybody(a.queriesPage)},
+		{Pattern: "GET " + soldDomainPath, Handle: anybody(a.soldDomainPage)},
 		{Pattern: "GET /link", Handle: a.Wire.ForPeople(anybody(a.linkingPage))},
 	})
 	account := wire.Group(wire.Route{
@@ -44,6 +45,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "DELETE /auth/sessions", Pays: budget.Protected, Handle: browser(a.endSessions)},
 		{Pattern: "DELETE /auth/sessions/:sessionId", Pays: budget.Protected, Handle: browser(a.endSession)},
 		{Pattern: "POST /auth/confirm", Pays: budget.Protected, Handle: browser(a.requestConfirmation)},
+		{Pattern: "POST /auth/domain-back", Pays: budget.Protected, Handle: browser(a.confirmDomain)},
 		{Pattern: "GET /auth/passkeys", Pays: budget.RowOnly, Handle: browser(a.listPasskeys)},
 		{Pattern: "POST /auth/passkeys/options", Pays: budget.RowOnly, Handle: browser(a.beginNewPasskey)},
 		{Pattern: "POST /auth/passkeys", Pays: budget.BySender, Handle: browser(a.addPasskey)},

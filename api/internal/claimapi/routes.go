@@ -45,13 +45,14 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /issuers/:issuerId/events/key/rotate", Pays: budget.BySender,
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.rotateEventKey)},
 		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.Protected,
-			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportEventKeys)},
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.Auth.HandsOut(auth.EventKey, a.exportEventKeys))},
 		{Pattern: "DELETE /issuers/:issuerId/events/key", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionRevokeKey, revoke, a.withdrawEventKeys)},
 		{Pattern: "POST /issuers/:issuerId/events/subject-secret/import", Pays: budget.BySender,
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.importSubjectSecret)},
 		{Pattern: "POST /issuers/:issuerId/events/subject-secret/export", Pays: budget.RowOnly,
-			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.exportSubjectSecret)},
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write,
+				a.Auth.HandsOut(auth.SubjectSecret, a.exportSubjectSecret))},
 	}))
 }
 

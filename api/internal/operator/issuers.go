@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/issuerapi"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
@@ -137,7 +138,11 @@ func (a *API) adminAPIKey(r *http.Request, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return issuerapi.FreshKeyAnswer(a.APIKeys.GiveAPIKey(r.Context(), id, k.Label, k.Scopes, k.Expires))
+	secret, key, err := a.APIKeys.GiveAPIKey(r.Context(), id, k.Label, k.Scopes, k.Expires)
+	if err == nil {
+		a.Auth.AlertOwners(auth.NewAPIKey, id, "the node's operator")
+	}
+	return issuerapi.FreshKeyAnswer(secret, key, err)
 }
 
 // adminRevokeAPIKey is DELETE /admin/issuers/{issuerId}/api-keys/{keyId}.

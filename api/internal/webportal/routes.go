@@ -5,6 +5,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/accountapi"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/moderation/budget"
 )
@@ -14,7 +15,7 @@ func (a *API) Routes() []wire.Route {
 	// page shows the tab that the path names, or else the usual one.
 	page := func(usual string) wire.Handler {
 		return a.Wire.ForPeople(a.Auth.WithAccounts(func(c *gin.Context) error {
-			return a.portalPage(c, cmp.Or(c.Param("tab"), usual))
+			return accountapi.ExplainBar(c, a.portalPage(c, cmp.Or(c.Param("tab"), usual)))
 		}))
 	}
 	return wire.Group(wire.Route{

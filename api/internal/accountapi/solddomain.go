@@ -1,0 +1,86 @@
+package accountapi
+
+import (
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/accounts"
+	"mirnode/api/internal/auth"
+	"mirnode/api/internal/wire"
+	"mirnode/client"
+	"mirnode/internal/rules/solddomain"
+	"mirnode/pages/portal"
+)
+
+const soldDomainPath = "/account/domain"
+
+func (a *API) soldDomains() *solddomain.Rules {
+	directory, _ := a.Auth.Issuers.(solddomain.Directory)
+	return &solddomain.Rules{
+		Accounts: a.Accounts, Directory: directory, IssuersOf: a.Organisations.IssuersOf, Now: a.Organisations.Now,
+	}
+}
+
+// ExplainBar answers a page's refusal of a barred session with the page that explains the bar. It
+// returns any other error unchanged.
+func ExplainBar(c *gin.Context, err error) error {
+	if !errors.Is(err, accounts.ErrSoldDomain) {
+		return err
+	}
+	c.Redirect(http.StatusSeeOther, soldDomainPath)
+	return nil
+}
+
+// soldDomainView is what the page about domains with a new owner shows.
+type soldDomainView struct {
+	portal.Person
+	Signs []solddomain.Sign
+	Back  *solddomain.Sign // the first that can be confirmed, or nil
+	Now   time.Time
+}
+
+// soldDomainPage is GET /account/domain.
+func (a *API) soldDomainPage(c *gin.Context) error {
+	s, err := a.Auth.Person(c, false)
+	if err != nil {
+		return a.LogInFirst(c, err)
+	}
+	rules := a.soldDomains()
+	view := soldDomainView{Now: rules.Now()}
+	if view.Person, err = a.DescribePerson(s); err != nil {
+		return a.failPage(c, err)
+	}
+	if view.Signs, err = rules.Signs(c.Request.Context(), s); err != nil {
+		return a.failPage(c, err)
+	}
+	for i := range view.Signs {
+		if view.Signs[i].Issuer != "" {
+			view.Back = &view.Signs[i]
+			break
+		}
+	}
+	return a.WritePage(c, http.StatusOK, "solddomain.html", view)
+}
+
+// confirmDomain is POST /auth/domain-back.
+func (a *API) confirmDomain(c *gin.Context, s *accounts.Session) (any, error) {
+	var confirmation solddomain.Confirmation
+	err := a.Wire.ReadMembers(c, `{"issuerId":"…"}, optionally with "keyFingerprint", "time" and "signature"`, wire.Shape{
+		{Name: "issuerId", Required: true, Take: wire.TakeText(&confirmation.Issuer)},
+		{Name: "keyFingerprint", Take: wire.TakeText(&confirmation.Fingerprint)},
+		{Name: "time", Take: wire.TakeTime(&confirmation.Time)},
+		{Name: "signature", Take: wire.TakeText(&confirmation.Signature)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	cleared, err := a.soldDomains().Confirm(c.Request.Context(), s, confirmation)
+	if err != nil {
+		return nil, err
+	}
+	auth.RowOf(c).Organisation = cleared.Team.ID
+	return client.DomainBack{Domain: cleared.Domain}, nil
+}

@@ -1,0 +1,69 @@
+package auth
+
+import (
+	"fmt"
+
+	"github.com/gin-gonic/gin"
+)
+
+// Secret names something that an issuer's owners are told about when the node hands it out. Its value
+// is the alert's headline.
+type Secret string
+
+// The secrets.
+const (
+	NewAPIKey     Secret = "An API key was created"          //nolint:gosec // a headline
+	SubjectSecret Secret = "The subject secret was exported" //nolint:gosec // a headline
+	EventKey      Secret = "The key for events was exported"
+)
+
+const secretAlert = `%s.
+
+Issuer: %s
+Requested by: %s
+
+If you did not expect this, review the issuer's audit log and API keys:
+
+%s/portal?issuer=%[2]s
+` //nolint:gosec // the text of an email
+
+// HandsOut wraps a handler for [Authenticator.Own] whose answer has a secret. The owners' alert is
+// stored before that answer is sent.
+func (a *Authenticator) HandsOut(
+	secret Secret, do func(c *gin.Context, id string) (any, error),
+) func(c *gin.Context, id string) (any, error) {
+	return func(c *gin.Context, id string) (any, error) {
+		answer, err := do(c, id)
+		if err == nil {
+			a.AlertOwners(secret, id, a.senderName(RowOf(c)))
+		}
+		return answer, err
+	}
+}
+
+func (a *Authenticator) senderName(row *Row) string {
+	if row.Account == "" {
+		return "the API key " + row.Key
+	}
+	if person, err := a.Accounts.Find(row.Account); err == nil {
+		return person.Email
+	}
+	return row.Account
+}
+
+// AlertOwners tells the owners of an issuer's team, if it has one, who has received a secret. A failure
+// is only logged, because a rotated key has already replaced the old one.
+func (a *Authenticator) AlertOwners(secret Secret, issuer, receiver string) {
+	if a.Accounts == nil {
+		return
+	}
+	team := a.Organisations.Hosted.OrganisationOf(issuer)
+	if team == "" {
+		return
+	}
+	subject := string(secret) + " at " + a.Domain
+	text := fmt.Sprintf(secretAlert, subject, issuer, receiver, a.Accounts.URL())
+	if err := a.Accounts.MailOwners(team, subject, text); err != nil {
+		a.Wire.Logger.Error("cannot store a security alert", "issuer", issuer, "error", err)
+	}
+}
