@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
 
@@ -123,8 +122,7 @@ func (a *Accounts) leaveAll(tx kv.Tx, id []byte, owner *account) error {
 			continue
 		}
 		if !o.hasOtherOwner(id) {
-			return refuse(Forbidden, errLastOwner.Hint, "the account is the only owner of the organisation %s",
-				untrusted.Name(o.Name))
+			return refuseOnlyOwner(o)
 		}
 		if err := a.dropMember(tx, raw, o, id); err != nil {
 			return err

@@ -2,12 +2,14 @@ package api_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,14 +27,30 @@ type people struct {
 	*fixture
 	t    *testing.T
 	mail chan *accounts.Mail
+	// routine gets the mails that have nothing but routine alerts.
+	routine chan *accounts.Mail
 }
 
-// sideEffects matches the alerts that the set-up of many tests causes. The browser tests check them.
-var sideEffects = regexp.MustCompile(`An API key was created|was exported|has a new owner|An account was deleted`)
+// routineAlert matches the subjects of the alerts that the set-up of many tests causes.
+var routineAlert = regexp.MustCompile(`An API key was created|was exported|has a new owner|An account was deleted`)
+
+var digestItem = regexp.MustCompile(`(?m)^\d+\. .*`)
+
+// unreachable is an address for which the mail server fails.
+const unreachable = "unreachable@example.org"
 
 func (p people) Send(_ context.Context, m *accounts.Mail) error {
-	if !sideEffects.MatchString(m.Text) {
+	subjects := digestItem.FindAllString(m.Text, -1)
+	if subjects == nil {
+		subjects = []string{m.Subject}
+	}
+	switch {
+	case m.To == unreachable:
+		return errors.New("the mail server is away")
+	case len(slices.DeleteFunc(subjects, routineAlert.MatchString)) > 0:
 		p.mail <- m
+	case len(p.routine) < cap(p.routine):
+		p.routine <- m
 	}
 	return nil
 }
@@ -44,7 +62,7 @@ func newPeople(t *testing.T, change ...func(*setup)) people {
 
 func newPeopleWithSignup(t *testing.T, signup accounts.Signup, change ...func(*setup)) people {
 	t.Helper()
-	p := people{t: t, mail: make(chan *accounts.Mail, 100)}
+	p := people{t: t, mail: make(chan *accounts.Mail, 100), routine: make(chan *accounts.Mail, 100)}
 	dir := t.TempDir()
 	p.fixture = newFixture(t, append(append([]func(*setup){unlimited}, change...), func(s *setup) {
 		var err error

@@ -2537,6 +2537,9 @@ paths:
         leave: make somebody else an owner first, or delete the organisation. Needs a confirmation
         within the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
 
+        This also revokes the signing keys that the person owns, from now on. After a 503, repeat the
+        request to finish it.
+
         The invitations that the member sent are cancelled, but the API keys and webhooks that the
         member created keep working. If you are an owner, the answer lists them in `credentials`. To
         revoke them, call `DELETE /orgs/{orgId}/members/{account}/credentials`.
@@ -3635,6 +3638,9 @@ paths:
         Deletes the account and everything that the node holds about it. This needs a log-in or a
         confirmation within the last ten minutes. Claims and assertions are public records, so they
         remain.
+
+        This also revokes the signing keys that the person owns, from now on. After a 503, repeat the
+        request to finish it.
       security: [{Session: []}]
       responses:
         '200':
@@ -5237,6 +5243,21 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Queries'}
               examples: {one: {value: {queries: [], nodes: [node.example, other.example], unanswered: [{node: other.example, why: it did not reply}], nextCursor: null, note: This lists look-ups with an API key.}}}
+  /account/domain:
+    get:
+      operationId: soldDomainPage
+      tags: [accounts]
+      summary: Show a page about your teams' domains that may have a new owner
+      responses:
+        <<: *refusals
+        '200':
+          description: The page.
+          headers: *requestId
+          content:
+            text/html: {schema: {type: string}}
+        '303':
+          description: The browser is not logged in, and is redirected to `/login`.
+          headers: *requestId
   /account/queries:
     get:
       operationId: queriesPage
@@ -7123,7 +7144,7 @@ components:
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `before-domain`, `conflict` or `namesake`. More kinds may be added.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `published-key` (the domain still publishes a revoked key), `former-key` (the key of a former member is not revoked), `key-limit` (24 or more of the 32 keys are used), `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `before-domain`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
@@ -7167,7 +7188,7 @@ components:
         sessionId: {type: string, description: 'The session that added the key. Shown only to its owner.'}
         lastUsed: {type: string, format: date-time, description: 'When the key last signed an assertion or a revocation, to the minute.'}
         revokedAt: {type: string, format: date-time}
-        compromisedAt: {type: string, format: date-time}
+        compromisedAt: {type: string, format: date-time, description: "The time in the domain's latest notice, or else in the key's revocation."}
         anchor: {type: string, enum: [domain, endorsement, home]}
         dnsRecord: {type: object, required: [name, value], additionalProperties: false, description: 'The TXT record that would anchor the key.', properties: {name: {type: string}, value: {type: string}}}
     KeyNote:

@@ -19,9 +19,11 @@ type interruption struct {
 	denial        issuers.Logged // signed after the home had dropped the verification
 }
 
-func interrupt(t *testing.T) *interruption {
+func interrupt(t *testing.T) *interruption { return interruptAt(t, "home.test") }
+
+func interruptAt(t *testing.T, home string) *interruption {
 	i := &interruption{chronicle: newChronicle(t)}
-	herald := draft("home.test", 1, "herald.test")
+	herald := draft(home, 1, "herald.test")
 	for seed := range byte(2) {
 		public := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize)).Public().(ed25519.PublicKey)
 		herald.Keys = append(herald.Keys,

@@ -23,8 +23,10 @@ test("an organisation and its second member", async () => {
   await press(editor, "Join Harbour <b>News</b>");
   await see(editor, "You are a member");
   await press(editor, "Leave Harbour <b>News</b>");
+  await press(editor, "Yes, continue");
   await see(editor, "You have left the team.");
 
   await press(owner, "Leave Harbour <b>News</b>");
+  await press(owner, "Yes, continue");
   await see(owner, "An organisation must have at least one owner.");
 });

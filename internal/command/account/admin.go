@@ -31,7 +31,7 @@ func NewAdminCommand() *cobra.Command {
 				return cli.Print(cmd, "logged out everywhere: %s\n", done.LoggedOut)
 			}),
 		order("delete ACCOUNT",
-			"Delete an account and all the data that the node holds about it", http.MethodDelete, "",
+			"Delete an account and all its data, and revoke its signing keys", http.MethodDelete, "",
 			func(cmd *cobra.Command, done *struct{ Deleted string }) error {
 				return cli.Print(cmd, "deleted: %s\n", done.Deleted)
 			}))

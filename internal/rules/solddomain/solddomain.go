@@ -17,6 +17,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/trust/position"
 	"mirnode/issuers"
 	"mirnode/protocol"
 )
@@ -140,7 +141,9 @@ func (r *Rules) checkSignature(ctx context.Context, c Confirmation, sign *Sign) 
 		return refusal.New(refusal.Forbidden, hint, "the issuer did not have this key before it lost the domain")
 	}
 	key := &state.Record.Keys[at]
-	if isRevoked(state, key) {
+	signed := position.Signature{Key: key.Fingerprint, Logged: r.Now()}
+	revokedElsewhere := state.Anchors().Renounced(signed) || state.Keyring(sign.Domain, signed.Key).Barred(signed)
+	if !key.RevokedAt.IsZero() || revokedElsewhere {
 		return refusal.New(refusal.Forbidden, hint, "this key has been revoked")
 	}
 	if r.Now().Sub(c.Time).Abs() > accounts.FreshLifetime || c.Time.Unix() < sign.Since.Unix() {
@@ -153,9 +156,4 @@ func (r *Rules) checkSignature(ctx context.Context, c Confirmation, sign *Sign) 
 			"the signature does not verify with this key")
 	}
 	return nil
-}
-
-// isRevoked reports whether a key was revoked at its home or at another node.
-func isRevoked(state *issuers.State, key *protocol.IssuerKey) bool {
-	return !key.RevokedAt.IsZero() || len(state.KeyRevocations(key.Fingerprint)) > 0
 }
