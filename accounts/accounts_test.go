@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -29,13 +30,19 @@ const neverSent = "This mail is never sent"
 
 // sideEffects matches the alerts that the set-up of many tests causes, which a mailbox drops.
 // recovery_test.go checks them.
-var sideEffects = regexp.MustCompile(`^(A passkey was|Your team has a new owner|An account was deleted)`)
+var sideEffects = regexp.MustCompile(`A passkey was|Your team has a new owner|An account was deleted`)
+
+var digestItem = regexp.MustCompile(`(?m)^\d+\. .*`)
 
 func (b mailbox) Send(_ context.Context, m *accounts.Mail) error {
 	if b == nil || m.Subject == neverSent {
 		return errors.New("the mail server is away")
 	}
-	if !sideEffects.MatchString(m.Subject) {
+	subjects := digestItem.FindAllString(m.Text, -1)
+	if subjects == nil {
+		subjects = []string{m.Subject}
+	}
+	if len(slices.DeleteFunc(subjects, sideEffects.MatchString)) > 0 {
 		b <- m
 	}
 	return nil

@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/rules/imports"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/savedproof"
+	"mirnode/internal/rules/solddomain"
 	"mirnode/internal/rules/verdict"
 	"mirnode/issuers"
 	"mirnode/protocol"
@@ -47,6 +48,7 @@ type optional struct {
 	// These come from Options.Issuers.
 	profiles directory.Issuers
 	anchors  issuerapi.Anchors
+	sales    solddomain.Directory
 
 	// These come from Options.Hosted.
 	names       issuerapi.Names
@@ -72,6 +74,7 @@ var _ = optional{
 	statements:  (*assertions.Service)(nil),
 	profiles:    (*issuers.Directory)(nil),
 	anchors:     (*issuers.Directory)(nil),
+	sales:       (*issuers.Directory)(nil),
 	names:       (*hosted.Issuers)(nil),
 	signingKeys: (*hosted.Issuers)(nil),
 	suspender:   (*hosted.Issuers)(nil),
@@ -99,6 +102,7 @@ func findOptional(o *Options) (found optional) {
 	found.portalLists, _ = o.Assertions.(webportal.Lists)
 	found.profiles, _ = o.Issuers.(directory.Issuers)
 	found.anchors, _ = o.Issuers.(issuerapi.Anchors)
+	found.sales, _ = o.Issuers.(solddomain.Directory)
 	found.names, _ = o.Hosted.(issuerapi.Names)
 	found.signingKeys, _ = o.Hosted.(organisation.SigningKeys)
 	found.suspender, _ = o.Hosted.(operator.AccountSuspender)

@@ -158,7 +158,10 @@ type watched struct {
 
 func (w watched) Update(write func(kv.Tx) error) error {
 	err := w.DB.Update(write)
-	if err == nil && bytes.Contains(debug.Stack(), []byte("ServeHTTP")) {
+	stack := debug.Stack()
+	// An account's outbox is bounded, and no budget or block may silence the alert about an export.
+	isAlert := bytes.Contains(stack, []byte("AlertOwners"))
+	if err == nil && bytes.Contains(stack, []byte("ServeHTTP")) && !isAlert {
 		w.updates.Add(1)
 	}
 	return err

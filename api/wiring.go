@@ -31,6 +31,7 @@ import (
 	"mirnode/internal/rules/imports"
 	"mirnode/internal/rules/metered"
 	"mirnode/internal/rules/partner"
+	"mirnode/internal/rules/solddomain"
 	"mirnode/protocol"
 )
 
@@ -116,6 +117,9 @@ func (a *API) build() []wire.Route {
 	people := &accountapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations, Sharing: rules.sharing,
+		SoldDomains: &solddomain.Rules{
+			Accounts: o.Accounts, Directory: has.sales, IssuersOf: rules.organisations.IssuersOf, Now: o.Now,
+		},
 	}
 	teams := &teamapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Organisations: rules.organisations}
 

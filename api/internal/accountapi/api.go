@@ -15,6 +15,7 @@ import (
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/personal"
 	"mirnode/internal/rules/sharing"
+	"mirnode/internal/rules/solddomain"
 )
 
 // API has the handlers for accounts and organisations. It is safe for concurrent use.
@@ -27,4 +28,5 @@ type API struct {
 	People        *personal.Data
 	Sharing       *sharing.Exchange
 	Organisations *organisation.Rules
+	SoldDomains   *solddomain.Rules
 }

@@ -21,7 +21,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /login", Handle: a.Wire.ForPeople(anybody(a.logInPage))},
 		{Pattern: "GET /account", Handle: a.Wire.ForPeople(anybody(a.accountPage))},
 		{Pattern: "GET /account/queries", Handle: anybody(a.queriesPage)},
-		{Pattern: "GET " + soldDomainPath, Handle: anybody(a.soldDomainPage)},
+		{Pattern: "GET /account/domain", Handle: anybody(a.soldDomainPage)},
 		{Pattern: "GET /link", Handle: a.Wire.ForPeople(anybody(a.linkingPage))},
 	})
 	account := wire.Group(wire.Route{

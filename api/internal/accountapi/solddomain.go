@@ -1,7 +1,6 @@
 package accountapi
 
 import (
-	"errors"
 	"net/http"
 	"time"
 
@@ -14,25 +13,6 @@ import (
 	"mirnode/internal/rules/solddomain"
 	"mirnode/pages/portal"
 )
-
-const soldDomainPath = "/account/domain"
-
-func (a *API) soldDomains() *solddomain.Rules {
-	directory, _ := a.Auth.Issuers.(solddomain.Directory)
-	return &solddomain.Rules{
-		Accounts: a.Accounts, Directory: directory, IssuersOf: a.Organisations.IssuersOf, Now: a.Organisations.Now,
-	}
-}
-
-// ExplainBar answers a page's refusal of a barred session with the page that explains the bar. It
-// returns any other error unchanged.
-func ExplainBar(c *gin.Context, err error) error {
-	if !errors.Is(err, accounts.ErrSoldDomain) {
-		return err
-	}
-	c.Redirect(http.StatusSeeOther, soldDomainPath)
-	return nil
-}
 
 // soldDomainView is what the page about domains with a new owner shows.
 type soldDomainView struct {
@@ -48,12 +28,11 @@ func (a *API) soldDomainPage(c *gin.Context) error {
 	if err != nil {
 		return a.LogInFirst(c, err)
 	}
-	rules := a.soldDomains()
-	view := soldDomainView{Now: rules.Now()}
+	view := soldDomainView{Now: a.SoldDomains.Now()}
 	if view.Person, err = a.DescribePerson(s); err != nil {
 		return a.failPage(c, err)
 	}
-	if view.Signs, err = rules.Signs(c.Request.Context(), s); err != nil {
+	if view.Signs, err = a.SoldDomains.Signs(c.Request.Context(), s); err != nil {
 		return a.failPage(c, err)
 	}
 	for i := range view.Signs {
@@ -77,7 +56,7 @@ func (a *API) confirmDomain(c *gin.Context, s *accounts.Session) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	cleared, err := a.soldDomains().Confirm(c.Request.Context(), s, confirmation)
+	cleared, err := a.SoldDomains.Confirm(c.Request.Context(), s, confirmation)
 	if err != nil {
 		return nil, err
 	}

@@ -2,10 +2,12 @@ package webportal
 
 import (
 	"cmp"
+	"errors"
+	"net/http"
 
 	"github.com/gin-gonic/gin"
 
-	"mirnode/api/internal/accountapi"
+	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/moderation/budget"
 )
@@ -15,7 +17,12 @@ func (a *API) Routes() []wire.Route {
 	// page shows the tab that the path names, or else the usual one.
 	page := func(usual string) wire.Handler {
 		return a.Wire.ForPeople(a.Auth.WithAccounts(func(c *gin.Context) error {
-			return accountapi.ExplainBar(c, a.portalPage(c, cmp.Or(c.Param("tab"), usual)))
+			err := a.portalPage(c, cmp.Or(c.Param("tab"), usual))
+			if errors.Is(err, accounts.ErrSoldDomain) {
+				c.Redirect(http.StatusSeeOther, "/account/domain")
+				return nil
+			}
+			return err
 		}))
 	}
 	return wire.Group(wire.Route{

@@ -6,10 +6,8 @@ import (
 	"mirnode/internal/command/cli"
 )
 
-// mail adds the state of mail to the status of a node that has accounts, and the accounts whose
-// emailed links have stopped counting.
+// mail adds the state of mail to the status of a node that has accounts.
 func (s *screen) mail() {
-	s.objections()
 	m := s.Mail
 	if m == nil {
 		return

@@ -90,6 +90,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.machine()
 	s.budgets()
 	s.mail()
+	s.objections()
 	s.outside(cmd)
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs attention.")

@@ -4,7 +4,16 @@ import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import {
-  addAuthenticator, logIn, look, mir, newBrowser, newIssuer, nextMail, patience, press, see,
+  addAuthenticator,
+  logIn,
+  look,
+  mir,
+  newBrowser,
+  newIssuer,
+  nextMail,
+  patience,
+  press,
+  see,
 } from "../harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
