@@ -160,7 +160,7 @@ func (h *Issuers) RevokeKey(
 				" lists them", "the issuer has no key %s", untrusted.Quote(fingerprint))
 		case !d.Keys[at].RevokedAt.IsZero():
 			return errUnchanged
-		case compromisedAt.After(now):
+		case compromisedAt.Truncate(time.Millisecond).After(now): // now has only whole milliseconds
 			return refuse(Invalid, "leave it out if nobody else had the key",
 				"compromisedAt %s is in the future", compromisedAt.UTC().Format(time.RFC3339))
 		}
