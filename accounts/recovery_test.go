@@ -154,9 +154,10 @@ func (c *clinic) wantAlert(text string, to ...string) {
 
 // backUp copies the accounts, and returns a function that restores that copy.
 func (c *clinic) backUp() func() {
+	const buckets = "meta accounts addresses links sessions passkeys reports organisations events"
 	read := func(tx kv.Tx) map[[2]string][]byte {
 		all := map[[2]string][]byte{}
-		for name := range strings.FieldsSeq("meta accounts addresses links sessions passkeys reports organisations events") {
+		for name := range strings.FieldsSeq(buckets) {
 			cursor := tx.Bucket([]byte(name)).Cursor()
 			for key, value := cursor.Seek(nil); key != nil; key, value = cursor.Next() {
 				all[[2]string{name, string(key)}] = bytes.Clone(value)

@@ -85,7 +85,9 @@ func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, p proof)
 		return nil, err
 	}
 	key := slices.Concat(id, random(sessionBytes))
-	s := &session{Created: now, Used: now, Fresh: now, By: p.by, Device: d.String(), Passkey: p.passkey, Origin: p.origin}
+	s := &session{
+		Created: now, Used: now, Fresh: now, By: p.by, Device: d.String(), Passkey: p.passkey, Origin: p.origin,
+	}
 	token := s.rotate(key, now)
 	if err := sessionsTable.put(a.keys, tx, key, s); err != nil {
 		return nil, err

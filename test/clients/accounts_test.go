@@ -174,7 +174,11 @@ var linkInMail = regexp.MustCompile(`/auth/link\?token=(\S+)`)
 func (p *person) logsIn(email string, server *mailServer) {
 	p.t.Helper()
 	p.must("POST", "/auth/magic-link", map[string]string{"email": email})
-	token := linkInMail.FindStringSubmatch(server.next(p.t))[1]
+	var link []string
+	for link == nil { // alerts may come first
+		link = linkInMail.FindStringSubmatch(server.next(p.t))
+	}
+	token := link[1]
 	*p.secrets = append(*p.secrets, token)
 	p.must("POST", "/auth/magic-link/consume", map[string]string{"token": token})
 }

@@ -46,8 +46,9 @@ func (a *API) soldDomainPage(c *gin.Context) error {
 
 // confirmDomain is POST /auth/domain-back.
 func (a *API) confirmDomain(c *gin.Context, s *accounts.Session) (any, error) {
+	const hint = `{"issuerId":"…"}, optionally with "keyFingerprint", "time" and "signature"`
 	var confirmation solddomain.Confirmation
-	err := a.Wire.ReadMembers(c, `{"issuerId":"…"}, optionally with "keyFingerprint", "time" and "signature"`, wire.Shape{
+	err := a.Wire.ReadMembers(c, hint, wire.Shape{
 		{Name: "issuerId", Required: true, Take: wire.TakeText(&confirmation.Issuer)},
 		{Name: "keyFingerprint", Take: wire.TakeText(&confirmation.Fingerprint)},
 		{Name: "time", Take: wire.TakeTime(&confirmation.Time)},

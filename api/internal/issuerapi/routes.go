@@ -39,9 +39,11 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /issuers/:issuerId/domain/check", Pays: budget.BySender, Routine: true,
 			Handle: own(http.StatusOK, hosted.ActionVerifyDomain, write, a.checkDomain)},
 		{Pattern: "POST /issuers/:issuerId/api-keys", Pays: budget.BySender,
-			Handle: own(http.StatusCreated, hosted.ActionNewAPIKey, write, a.Auth.HandsOut(auth.NewAPIKey, a.createAPIKey))},
+			Handle: own(http.StatusCreated, hosted.ActionNewAPIKey, write,
+				a.Auth.HandsOut(auth.NewAPIKey, a.createAPIKey))},
 		{Pattern: "POST /issuers/:issuerId/api-keys/:keyId/rotate", Pays: budget.BySender,
-			Handle: own(http.StatusCreated, hosted.ActionManageKeys, write, a.Auth.HandsOut(auth.NewAPIKey, a.rotateAPIKey))},
+			Handle: own(http.StatusCreated, hosted.ActionManageKeys, write,
+				a.Auth.HandsOut(auth.NewAPIKey, a.rotateAPIKey))},
 		{Pattern: "DELETE /issuers/:issuerId/api-keys/:keyId", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, revoke, a.revokeAPIKey)},
 	}))

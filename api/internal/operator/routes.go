@@ -85,7 +85,8 @@ func noRoute(*http.Request) (any, error) {
 		"…/remove, …/block, …/unblock; GET /admin/blocks, POST /admin/blocks/{target}, …/lift; "+
 		"GET and POST /admin/issuers, GET /admin/issuers/{id}, POST …/status, …/plan, …/api-keys, "+
 		"…/domain/recheck, DELETE …/api-keys/{keyId}; GET "+
-		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/reset, …/suspend, DELETE "+
+		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/reset, "+
+		"…/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
 		"/admin/restore/acknowledge, /admin/certificate/retry; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
 		"there is no such operator route")

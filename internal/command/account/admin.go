@@ -104,7 +104,8 @@ func newResetCommand() *cobra.Command {
 				return errNoAccount()
 			}
 			if email == "" && cmd.Flags().Changed("email") {
-				return cli.WithHint("--email is empty", "Give the new address, or leave the flag out to keep the old one.")
+				return cli.WithHint("--email is empty",
+					"Give the new address, or leave the flag out to keep the old one.")
 			}
 			return cli.Show(operator, http.MethodPost, adminAccounts+"/"+url.PathEscape(args[0])+"/reset",
 				map[string]string{"email": email}, func(done *client.AccountReset) error {
