@@ -90,11 +90,12 @@ type Log struct {
 
 	damageNotes rate.Sometimes // logs a damaged pack the first time that one is met
 
-	mu      sync.Mutex
-	waiting *group
-	omitted uint64        // rows that are neither written nor counted by one
-	grown   chan struct{} // see Grown
-	fault   error         // of the last write
+	mu        sync.Mutex
+	waiting   *group
+	omitted   uint64        // rows that are neither written nor counted by one
+	grown     chan struct{} // see Grown
+	fault     error         // of the last write
+	unwritten int           // the rows that the last failed write left waiting
 
 	// writing is held for each change of the tree or its roots, and guards the rest.
 	writing   sync.Mutex
@@ -218,6 +219,14 @@ func (l *Log) Fault() error {
 	return l.fault
 }
 
+// Backlogged reports whether so many rows are waiting for the disk that the rest of the queue should be
+// kept for requests that cannot be refused.
+func (l *Log) Backlogged() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.fault != nil && max(l.unwritten, len(l.waiting.rows)) >= maxWaiting/2
+}
+
 func (l *Log) run(ctx context.Context) {
 	defer close(l.stopped)
 	tick := time.NewTicker(syncEvery)
@@ -294,6 +303,7 @@ func (l *Log) flush(last bool) {
 		l.omitted += max(1, all[kept+i].omitted)
 	}
 	l.waiting.rows, l.fault = all[:kept], g.err
+	l.unwritten = kept
 }
 
 // append writes rows, the tiles of the tree, and the index and the packs of full segments, in one transaction.

@@ -270,6 +270,31 @@ func TestFullDisk(t *testing.T) {
 	})
 }
 
+func TestABacklogIsReportedBeforeRowsAreLost(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		synctest.Wait()
+		full := w.Disk()
+		full.Store(true)
+		for _, step := range []struct {
+			rows int
+			want bool
+		}{{1, false}, {50_000, true}} {
+			for range step.rows {
+				w.Add(audit.Row{Issuer: "a"})
+			}
+			if err := w.Sync(t.Context()); err == nil || w.Backlogged() != step.want {
+				t.Errorf("after %d rows, Sync = %v and Backlogged = %t, want an error and %t",
+					step.rows, err, w.Backlogged(), step.want)
+			}
+		}
+		full.Store(false)
+		w.must(w.Sync(t.Context()))
+		if w.Backlogged() {
+			t.Error("Backlogged = true after the rows were written, want false")
+		}
+	})
+}
+
 func TestNewerFormat(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.db")
 	db, err := kv.OpenFormat(nil, path, "3")

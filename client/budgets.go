@@ -42,6 +42,9 @@ type StorageUser struct {
 	NoDomain bool `json:"noDomain,omitzero"`
 	// Share is set for the mirrored records that a verified domain's share at its home pays for.
 	Share bool `json:"share,omitzero"`
+	// Reads is set for the budget for reads, which is separate from that for records. Domain then begins
+	// with "*." for a domain's subdomains.
+	Reads bool `json:"reads,omitzero"`
 	// Limit is the daily budget that applies, in bytes. It is 0 if there is none, or the node is older than 0.7.
 	Limit int64 `json:"limitBytes,omitzero"`
 }

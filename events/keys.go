@@ -254,3 +254,19 @@ func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret strin
 		return s.sealSecret(kept, at, secret)
 	})
 }
+
+// CanWithdraw reports whether [Service.Withdraw] would delete anything of an issuer, for any domain.
+func (s *Service) CanWithdraw(issuer string) bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	d := s.documents[issuer]
+	if d == nil {
+		return false
+	}
+	for _, kept := range d.Domains {
+		if len(kept.Keys)+len(kept.Retired) > 0 || (!kept.Used && kept.Secret != nil) {
+			return true
+		}
+	}
+	return false
+}

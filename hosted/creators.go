@@ -59,6 +59,18 @@ func (d *document) restoreCreator() {
 	}
 }
 
+// CreatorOf returns the ID of the account that created an issuer, or "" if the operator did. found is false
+// unless this node is the issuer's home. It reads memory only.
+func (h *Issuers) CreatorOf(id string) (account string, found bool) {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	issuer := h.byID[id]
+	if issuer == nil {
+		return "", false
+	}
+	return issuer.document.Load().CreatedBy, true
+}
+
 // createdBy returns the issuers that an account created, in the order of their IDs.
 func (h *Issuers) createdBy(account string) (created []*hostedIssuer) {
 	if account == "" {

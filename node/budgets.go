@@ -13,6 +13,7 @@ import (
 	"mirnode/backup"
 	"mirnode/client"
 	"mirnode/internal/moderation/budget"
+	"mirnode/internal/rules/payers"
 	"mirnode/internal/view"
 )
 
@@ -21,7 +22,7 @@ func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
 	p.budgets, err = budget.Open(budget.Options{
 		Limits: p.config.StorageLimits(), Own: p.config.Domain, Store: p.store, Disk: p.storeDisk,
 		Partners: p.partnerDomains, Verified: p.verifiedDomain, Follower: p.sharing.follows(),
-		Now: p.now, Logger: p.logger.With("package", "budget"),
+		Senders: &p.senders, Now: p.now, Logger: p.logger.With("package", "budget"),
 	})
 	if err != nil {
 		return view.Part{}, err
@@ -34,6 +35,14 @@ func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
 		return nil
 	}
 	return part, nil
+}
+
+// openPayers lets the ledger ask about the node's own issuers and people, now that their parts are open.
+func (p *parts) openPayers(context.Context) (view.Part, error) {
+	p.senders = payers.Senders{
+		Ledger: p.budgets, Hosted: p.issuing.hosted, Directory: p.issuing.directory, Accounts: p.accounts,
+	}
+	return view.Part{}, nil
 }
 
 func (p *parts) partnerDomains() (created, signedUp []string) {

@@ -24,6 +24,7 @@ import (
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/decision"
 	"mirnode/internal/moderation/erasure"
+	"mirnode/internal/rules/payers"
 	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keyfacts"
@@ -55,6 +56,7 @@ type parts struct {
 	api        *api.API
 
 	budgets      *budget.Ledger
+	senders      payers.Senders
 	declarations *declaration.Service
 	decisions    *decision.Book
 	blocks       *block.List
@@ -133,6 +135,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "lost", Open: p.openLost, Skip: noDomain},
 		{Name: "logindex", Open: p.openIndex, Skip: alone},
 		{Name: "accounts", Open: p.openAccounts, Role: view.Leader, Skip: p.config.Accounts.URL == ""},
+		{Name: "budget", Open: p.openPayers, Role: view.Leader},
 		{Name: "events", Open: p.openEvents, Role: view.Leader, Skip: noDomain},
 		{Name: "audit", Open: p.openAudit, Role: view.Leader},
 		{Name: "feed", Open: p.openMonitor, Role: view.Leader, Skip: noDomain},

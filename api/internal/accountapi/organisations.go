@@ -124,6 +124,13 @@ func (a *API) setRole(c *gin.Context, s *accounts.Session) (any, error) {
 		wire.Shape{{Name: "role", Required: true, Take: wire.TakeText(&role)}}); err != nil {
 		return nil, err
 	}
+	demotes, err := a.Organisations.Demotes(s, c.Param("orgId"), c.Param("account"), accounts.Role(role))
+	if err != nil {
+		return nil, err
+	}
+	if err := a.Auth.AdmitEnding(c, demotes); err != nil {
+		return nil, err
+	}
 	return client.ChangedRole{Role: role}, a.Accounts.SetRole(s, c.Param("orgId"), c.Param("account"),
 		accounts.Role(role))
 }
@@ -142,5 +149,8 @@ func (a *API) listCredentials(c *gin.Context, s *accounts.Session) (any, error) 
 // revokeCredentials is DELETE /orgs/{orgId}/members/{account}/credentials.
 func (a *API) revokeCredentials(c *gin.Context, s *accounts.Session) (any, error) {
 	ended, err := a.Organisations.RevokeCredentials(c.Request.Context(), s, c.Param("orgId"), c.Param("account"))
-	return client.Credentials{Credentials: ended}, err
+	if err != nil {
+		return nil, err
+	}
+	return client.Credentials{Credentials: ended}, a.Auth.AdmitEnding(c, len(ended) > 0)
 }

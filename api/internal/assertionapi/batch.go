@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/http"
+	"slices"
 
 	"github.com/gin-gonic/gin"
 	"golang.org/x/sync/errgroup"
@@ -74,6 +75,11 @@ func (a *API) writeBatch(c *gin.Context) error {
 		}
 	}
 	_ = writers.Wait() // each item has its own error
+	// A new write is a revocation or has been paid for, and either bounds the rows.
+	isNew := func(item *batchItem) bool { return item.result.Status == http.StatusCreated }
+	if err := a.Auth.AdmitEnding(c, slices.ContainsFunc(items, isNew)); err != nil {
+		return err
+	}
 	return wire.WriteValue(c, http.StatusOK, map[string]any{"results": a.resultsOf(c, items)})
 }
 

@@ -155,6 +155,11 @@ func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Call
 	if err != nil {
 		return err
 	}
+	if write.outcome == writeRevoked {
+		if err := a.Auth.AdmitEnding(c, !written.Duplicate); err != nil {
+			return err
+		}
+	}
 	if write.outcome == writeCreated { // the other writes name their assertion in the path
 		auth.RowOf(c).Target = protocol.AssertionID(written.State.IDHash)
 	}
@@ -170,6 +175,7 @@ func (a *API) carryOut(c *gin.Context, write *assertionWrite, caller hosted.Call
 	}
 	if written.Duplicate {
 		outcome = writeDuplicate
+		auth.AddsNoData(c)
 	}
 	a.Metrics.Written.WithLabelValues(outcome).Inc()
 	return wire.WriteBuilt(c, status, func(b []byte) ([]byte, error) { return a.Reader.AppendWritten(ctx, b, written) })

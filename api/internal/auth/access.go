@@ -9,6 +9,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/accounts"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/hosted"
@@ -24,9 +25,11 @@ type Row struct {
 	Keyed  bool // it has an API key or a program's token, right or wrong
 	logged bool
 
-	billing budget.Billing // if it differs from the route's
-	decided bool           // whether the sender is admitted
-	refused error          // why the sender is not admitted
+	billing    budget.Billing // if it differs from the route's
+	session    string         // the ID of the session, or of the program's token
+	addsNoData bool           // see [AddsNoData]
+	decided    bool           // whether the sender is admitted
+	refused    error          // why the sender is not admitted
 }
 
 type accessKey struct{}
@@ -50,6 +53,11 @@ func RowOf(c *gin.Context) *Row {
 
 func (r *Row) setCaller(caller *hosted.Caller) {
 	r.Organisation, r.Issuer, r.Name, r.Domain = caller.Organisation, caller.Issuer, caller.Name, caller.Domain
+}
+
+func (r *Row) setSession(s *accounts.Session) {
+	r.Account = s.Account
+	r.session = s.ID
 }
 
 // AdmitKey notes whose API key a request has, also on routes that need none, and returns the refusal if

@@ -92,7 +92,7 @@ func DropCookie(c *gin.Context, name string) { SetCookie(c, name, "", -time.Seco
 // KeepSession gives the browser the session's token and a fresh mark, if the token is new, and
 // notes whose request it is.
 func (a *Authenticator) KeepSession(c *gin.Context, s *accounts.Session) {
-	RowOf(c).Account = s.Account
+	RowOf(c).setSession(s)
 	if s.Token != "" {
 		SetCookie(c, SessionCookie, s.Token, accounts.SessionLifetime)
 		SetCookie(c, MarkCookie, a.Accounts.MarkBrowser(s), accounts.MarkLifetime)

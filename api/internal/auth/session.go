@@ -104,7 +104,7 @@ func (a *Authenticator) findSession(c *gin.Context) (*accounts.Session, error) {
 	if scheme, token, ok := strings.Cut(c.GetHeader("Authorization"), " "); ok && strings.EqualFold(scheme, "Bearer") {
 		s, err := a.Accounts.Session(token)
 		if RowOf(c).Keyed = true; err == nil {
-			RowOf(c).Account = s.Account
+			RowOf(c).setSession(s)
 		}
 		if err == nil && s.Scopes == nil {
 			return nil, wire.Refuse(http.StatusUnauthorized, "run `mir login` to get a token",

@@ -42,6 +42,9 @@ func (a *API) rotateEventKey(c *gin.Context, id string) (any, error) {
 
 // withdrawEventKeys is DELETE /issuers/{issuerId}/events/key.
 func (a *API) withdrawEventKeys(c *gin.Context, id string) (any, error) {
+	if err := a.Auth.AdmitEnding(c, a.Events.Service != nil && a.Events.Service.CanWithdraw(id)); err != nil {
+		return nil, err
+	}
 	return a.Events.WithdrawKeys(c.Request.Context(), id)
 }
 

@@ -2,6 +2,7 @@ package historyapi
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -127,6 +128,17 @@ func (a *API) shareLink(c *gin.Context, s *accounts.Session) (any, error) {
 		}},
 	}
 	if err := a.Wire.ReadMembers(c, `{"shared":true}`, members); err != nil {
+		return nil, err
+	}
+	links, err := a.Accounts.Subjects(s)
+	if err != nil {
+		return nil, err
+	}
+	sharesLess := func(link accounts.Subject) bool {
+		becomesSummary := summary != nil && *summary && !link.Summary
+		return link.ID == c.Param("linkId") && link.Shared && (!shared || becomesSummary)
+	}
+	if err := a.Auth.AdmitEnding(c, slices.ContainsFunc(links, sharesLess)); err != nil {
 		return nil, err
 	}
 	return describeLink(a.Accounts.ChangeConsent(s, c.Param("linkId"), shared, summary))

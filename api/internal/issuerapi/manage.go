@@ -1,6 +1,7 @@
 package issuerapi
 
 import (
+	"context"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -84,7 +85,20 @@ func (a *API) revokeKey(c *gin.Context, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := a.Auth.AdmitEnding(c, !a.isRevoked(c.Request.Context(), id, fingerprint)); err != nil {
+		return nil, err
+	}
 	return keyAnswer(a.SigningKeys.RevokeKey(c.Request.Context(), id, fingerprint, compromised))
+}
+
+// isRevoked reports whether the issuer's record is known to list a key as revoked.
+func (a *API) isRevoked(ctx context.Context, id, fingerprint string) bool {
+	state, err := a.IssuerState(ctx, id)
+	if err != nil {
+		return false
+	}
+	key, found := state.Record.Key(fingerprint)
+	return found && !key.RevokedAt.IsZero()
 }
 
 func decodeDomain(document []byte) (domain string, err error) {

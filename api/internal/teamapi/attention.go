@@ -3,6 +3,7 @@ package teamapi
 import (
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/rules/organisation"
@@ -23,6 +24,7 @@ func (a *API) dismiss(c *gin.Context, actor *organisation.Actor) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	auth.AddsNoData(c) // it only marks what is stored already
 	return a.Organisations.Dismiss(c.Request.Context(), actor, id, asOf)
 }
 

@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -42,6 +44,9 @@ func (srv *Server) ReadBody(c *gin.Context) ([]byte, error) {
 		n, err := body.Read(buffer[len(buffer):cap(buffer)])
 		buffer = buffer[:len(buffer)+n]
 		if err == io.EOF {
+			if srv.RouteOf(c).Pays.Changes() {
+				c.Set(contentBytesKey{}, compactSize(buffer))
+			}
 			return buffer, BodyFinished(c)
 		}
 		if err != nil {
@@ -51,6 +56,20 @@ func (srv *Server) ReadBody(c *gin.Context) ([]byte, error) {
 			buffer = append(buffer, 0)[:len(buffer)]
 		}
 	}
+}
+
+type contentBytesKey struct{}
+
+// ContentBytes returns the size of the body that [Server.ReadBody] has read for a change, without the white
+// space between JSON values. It is 0 until then. Unlike Content-Length, it also covers a body in chunks.
+func ContentBytes(c *gin.Context) int { return c.GetInt(contentBytesKey{}) }
+
+func compactSize(body []byte) int {
+	var compact bytes.Buffer
+	if json.Compact(&compact, body) != nil {
+		return len(body)
+	}
+	return compact.Len()
 }
 
 // openBody checks the headers before it reads a body, and bounds the body's size and the time that

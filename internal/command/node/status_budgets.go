@@ -51,6 +51,10 @@ func (s *screen) budgets() {
 
 // storedBy shows what one payer has stored today. limit is its budget in bytes.
 func (s *screen) storedBy(user client.StorageUser, limit int64) {
+	label, excess := "stored by", user.Domain+" has sent more than the storage budgets allow today"
+	if user.Reads {
+		label, excess = "reads by", user.Domain+" has read more than the storage budgets allow today"
+	}
 	var note string
 	switch {
 	case user.Exempt:
@@ -59,15 +63,30 @@ func (s *screen) storedBy(user client.StorageUser, limit int64) {
 		note = " (blocked)"
 	case user.Share:
 		note = " (its share at another node)"
+	case user.NoDomain && user.Refused > 0:
+		note = " (no domain), and was refused " + cli.Plural(int(user.Refused), "time")
+		s.needs(excess, "%s", adviceWithoutDomain(user.Domain))
 	case user.NoDomain:
 		note = " (no domain)"
+	case user.Reads && user.Refused > 0:
+		note = ", and was refused " + cli.Plural(int(user.Refused), "time")
+		s.needs(excess, "Its records are not affected. If you trust it, add it to limits.exempt_domains.")
 	case user.Refused > 0:
 		note = ", and was refused " + cli.Plural(int(user.Refused), "time")
-		s.needs(user.Domain+" has sent more than the storage budgets allow today",
+		s.needs(excess,
 			"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
 			cli.ShellQuote(user.Domain))
 	}
-	s.Addf("stored by", "%s: %s%s", user.Domain, usedOf(user.Bytes, limit), note)
+	s.Addf(label, "%s: %s%s", user.Domain, usedOf(user.Bytes, limit), note)
+}
+
+// adviceWithoutDomain says what to do about a sender without a domain that has used up a budget.
+func adviceWithoutDomain(id string) string {
+	const raise = "To allow more, raise limits.domain_mb_per_day and limits.strangers_mb_per_day."
+	if !strings.HasPrefix(id, "acc_") {
+		return raise
+	}
+	return raise + " If it sends spam, run: mir admin account suspend " + cli.ShellQuote(id) + " --reason spam"
 }
 
 // describeFiles adds up the data folder, and names its largest parts.

@@ -46,3 +46,14 @@ func TestStatusDoesNotBlamePeersForAFullDisk(t *testing.T) {
 		t.Errorf("the advice is %q, want it to be about the postponed records", s.todo)
 	}
 }
+
+func TestStatusNamesAnAccountThatHasUsedUpItsBudget(t *testing.T) {
+	s := &screen{Page: cli.NewPage(io.Discard), Status: &client.Status{}}
+	s.Machine.Budgets = &client.StorageBudgets{Largest: []client.StorageUser{
+		{Domain: "acc_1", NoDomain: true, Refused: 1}, {Domain: "acc_2", NoDomain: true},
+	}}
+	s.budgets()
+	if len(s.todo) != 1 || !strings.Contains(s.todo[0], "mir admin account suspend acc_1") {
+		t.Errorf("the advice is %q, want it only for the account that was refused", s.todo)
+	}
+}

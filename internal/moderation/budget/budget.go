@@ -24,7 +24,10 @@
 // Records are not all that reaches the disk. A request with an API key, a session or a peer's signature
 // leaves a row in the access log, and may store an invitation or a webhook. Its route has a [Billing],
 // which says what its sender pays for (request.go). Senders without a verified domain cost nothing, so
-// they are counted apart from all domains.
+// they are counted apart from all domains, and an account pays for all such issuers that it created.
+//
+// Reads have budgets of their own, for each payer and each group, so that they never displace records.
+// The people and issuers that the operator has invited may use a little of the reserve (senders.go).
 //
 // # Replays
 //
@@ -75,7 +78,7 @@ type Limits struct {
 	Exempt []string
 }
 
-// Options configure a Ledger. Only Partners and Verified may be nil.
+// Options configure a Ledger. Only Partners, Verified and Senders may be nil.
 type Options struct {
 	Limits
 	Own   string // the node's domain; "" if it has none
@@ -86,6 +89,7 @@ type Options struct {
 	Partners func() (created, signedUp []string)
 	// Verified returns the domain that this node has confirmed for an issuer, or "". It must not wait.
 	Verified func(issuer string) string
+	Senders  Senders
 	// Follower is set in a process that does not lead. It reads what the leader saves.
 	Follower bool
 	Now      func() time.Time
@@ -99,10 +103,8 @@ type Ledger struct {
 	mu        sync.Mutex
 	today     time.Time // the midnight at which the accounts began
 	accounts  map[payer]*account
-	strangers int64 // bytes of all strangers
-	signedUp  int64 // bytes of all partners that signed themselves up
-	noDomain  int64 // bytes of all senders without a verified domain
-	overdrawn int64 // bytes of all rows that were kept although they did not fit
+	stored    totals // of records and changes
+	read      totals // of the rows of reads
 	refused   uint64
 	warned    bool // the log has said that the budget of all strangers is used up today
 	charged   *simplelru.LRU[[32]byte, int64]
@@ -113,11 +115,23 @@ type Ledger struct {
 	short     bool     // a record was refused for lack of room, and Shortages has not counted that yet
 	shortages uint64
 
+	fromReserve int64                       // bytes of the reserve that invited senders have used today
+	allowances  *simplelru.LRU[string, int] // the rows that each credential has taken from its allowance today
+	noticed     map[[2]string]bool          // today's notices, by their senders and reasons
+	notices     []notice                    // those that have not been sent yet
+
 	syncing       sync.Mutex // held by Sync, and guards the rest
 	lastPartners  [][]string // the two lists from Options.Partners, once they are known to be saved
 	partnersSaved string     // see snapshot.Partners
 	diskWarned    time.Time
 	wasFull       bool
+}
+
+// totals are the bytes that each group of payers has used today.
+type totals struct {
+	Strangers int64 `json:"strangers"`
+	SignedUp  int64 `json:"signedUp,omitzero"` // the partners that signed themselves up
+	NoDomain  int64 `json:"noDomain,omitzero"` // the senders without a verified domain
 }
 
 // payer names an account: a stranger's registrable domain, an exempt domain, or a sender without one.
@@ -126,6 +140,7 @@ type payer struct {
 	Exempt   bool   `json:"exempt,omitzero"`
 	SignedUp bool   `json:"signedUp,omitzero"`
 	NoDomain bool   `json:"noDomain,omitzero"` // Domain has the ID of an issuer or an account instead
+	Reads    bool   `json:"reads,omitzero"`    // the account has the rows of reads and of failed requests
 	// Home is set for a verified domain's share, so that no home can use up the share at another. It is a
 	// hash of the home's domain, which keeps the saved accounts small.
 	Home uint64 `json:"home,omitzero"`
@@ -148,6 +163,8 @@ func (a *account) total() (bytes int64) {
 func Open(o Options) (*Ledger, error) {
 	l := &Ledger{options: o, accounts: make(map[payer]*account), disk: o.Disk()}
 	l.charged, _ = simplelru.NewLRU[[32]byte, int64](maxCharged, nil) // it fails only for a size below 1
+	l.allowances, _ = simplelru.NewLRU[string, int](maxAccounts, nil)
+	l.noticed = make(map[[2]string]bool)
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("reading the budgets: %w", err)
 	}
@@ -159,6 +176,7 @@ func (l *Ledger) Check(c Charge) error {
 	if l == nil {
 		return nil
 	}
+	c = l.identify(c)
 	share := l.shareOf(c)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -175,6 +193,7 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 	if l == nil {
 		return func() {}, nil
 	}
+	c = l.identify(c)
 	share := l.shareOf(c)
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -185,9 +204,7 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 	if err := l.check(who, c); err != nil {
 		return nil, err
 	}
-	if c.isChange && !l.fits(who, c) {
-		c.class = margin
-	}
+	c.class = l.classOf(who, c)
 	l.add(who, c.class, c.bytes)
 	l.charged.Add(c.record, c.bytes)
 	spent := l.today
@@ -246,8 +263,9 @@ func (l *Ledger) choosePayer(c Charge, share payer) payer {
 }
 
 func (l *Ledger) payerOf(c Charge) payer {
+	reads := c.class == rows
 	if c.domain == "" {
-		return payer{Domain: c.sender, NoDomain: true}
+		return payer{Domain: c.sender, NoDomain: true, Reads: reads}
 	}
 	exempt, partner := l.partners[c.domain]
 	if c.domain == l.options.Own || exempt {
@@ -258,18 +276,32 @@ func (l *Ledger) payerOf(c Charge) payer {
 			return payer{Domain: listed, Exempt: true}
 		}
 	}
-	return payer{Domain: c.registrable, SignedUp: partner}
+	who := payer{Domain: c.registrable, SignedUp: partner, Reads: reads}
+	if reads && c.domain != c.registrable {
+		// A subdomain may be somebody else's. Subdomains are free, so they share one budget.
+		who.Domain = "*." + c.registrable
+	}
+	return who
 }
 
 // limitsOf returns the limit of a payer that is not exempt, and the limit and the usage of its group.
 func (l *Ledger) limitsOf(who payer) (own, group int64, used *int64) {
+	own, group = l.options.Domain, l.options.Strangers
+	sums := &l.stored
+	if who.Reads {
+		own, group = own/readsShare, group/readsShare
+		sums = &l.read
+	}
 	switch {
 	case who.SignedUp:
-		return signedUpFactor * l.options.Domain, signedUpFactor * l.options.Strangers, &l.signedUp
+		return signedUpFactor * own, signedUpFactor * group, &sums.SignedUp
 	case who.NoDomain:
-		return l.options.Domain, l.options.Strangers, &l.noDomain
+		if group > 0 { // whatever the settings are, one account leaves room for the others
+			own = min(cmp.Or(own, group), group/2)
+		}
+		return own, group, &sums.NoDomain
 	}
-	return l.options.Domain, l.options.Strangers, &l.strangers
+	return own, group, &sums.Strangers
 }
 
 // turnDay empties the accounts if the date has changed, and returns the time.
@@ -277,7 +309,10 @@ func (l *Ledger) turnDay() time.Time {
 	now := l.options.Now()
 	if today := now.UTC().Truncate(day); !today.Equal(l.today) {
 		l.today, l.accounts, l.warned = today, make(map[payer]*account), false
-		l.strangers, l.signedUp, l.noDomain, l.overdrawn = 0, 0, 0, 0
+		l.stored, l.read = totals{}, totals{}
+		l.fromReserve = 0
+		l.allowances.Purge()
+		clear(l.noticed)
 	}
 	return now
 }
@@ -288,12 +323,12 @@ func (l *Ledger) check(who payer, c Charge) error {
 	if who.Exempt || c.essential {
 		return nil
 	}
-	if l.isFull() {
+	a := cmp.Or(l.accounts[who], &account{})
+	if !l.fitsDisk(a, c) {
 		l.refused++
 		l.short = true
 		return diskFull(c)
 	}
-	a := cmp.Or(l.accounts[who], &account{})
 	if c.isChange && l.fitsMargin(who, a, c) {
 		return nil
 	}
@@ -306,19 +341,26 @@ func (l *Ledger) check(who payer, c Charge) error {
 		}
 	case l.overTotal(who, a, c):
 		message, hint = "this node has stored as much as it accepts from other domains in one day", askOperator
-		if who.NoDomain {
+		switch {
+		case who.Reads:
+			message, hint = "this node has logged as many reads as its storage budgets allow in one day", withoutKey
+		case who.NoDomain:
 			message = "this node has stored as much as it accepts in one day from senders without a verified domain"
 			hint = verifyDomain
+		}
+		if !l.isSmall(who, a) {
+			a.refused++
 		}
 		if !l.warned {
 			l.warned = true
 			l.options.Logger.Warn("strangers have used up their daily storage budget; `mir status` shows who "+
-				"uses the most", "bytes", l.strangers)
+				"uses the most", "bytes", l.stored.Strangers)
 		}
 	default:
 		return nil
 	}
 	l.refused++
+	l.noteRefusal(who, c, message)
 	return &refusal.Error{Kind: refusal.TooMany, Message: message, Hint: hint, RetryAfter: l.today.Add(day).Sub(now)}
 }
 
@@ -335,8 +377,11 @@ func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint stri
 	switch {
 	case most == 0:
 		return "", ""
+	case a.total()+c.bytes > most && who.Reads:
+		return fmt.Sprintf("%s has used up today's storage budget for rows of the access log", domain), withoutKey
 	case a.total()+c.bytes > most && who.NoDomain:
-		return fmt.Sprintf("%s has used up its storage budget of %d MB for today", domain, most/1e6), verifyDomain
+		return fmt.Sprintf("%s has used up its storage budget of %g MB for today", domain, float64(most)/1e6),
+			verifyDomain
 	case a.total()+c.bytes > most:
 		return fmt.Sprintf("%s and its subdomains have used up their storage budget of %d MB for today",
 			domain, most/1e6), askOperator
@@ -346,26 +391,33 @@ func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint stri
 	case c.class == old && a.bytes[old]+c.bytes > most/oldShare:
 		return fmt.Sprintf("%s has used up today's storage budget of %d MB for claims that are more than two "+
 			"days old", domain, most/oldShare/1e6), askOperator
-	case c.class == rows && a.bytes[rows]+c.bytes > most/rowsShare:
-		return fmt.Sprintf("%s has used up today's storage budget for rows of the access log", domain), withoutKey
 	}
 	return "", ""
 }
 
 // overTotal reports whether a record does not fit into the budget of its payer's group.
 func (l *Ledger) overTotal(who payer, a *account, c Charge) bool {
-	own, most, used := l.limitsOf(who)
-	if a.total() > cmp.Or(own, most)/smallShare {
+	_, most, used := l.limitsOf(who)
+	if !l.isSmall(who, a) {
 		most -= most / 5
 	}
 	return most > 0 && *used+c.bytes > most
+}
+
+// isSmall reports whether a payer has stored so little that it may use the last fifth of its group's budget.
+func (l *Ledger) isSmall(who payer, a *account) bool {
+	own, group, _ := l.limitsOf(who)
+	return a.total() <= cmp.Or(own, group)/smallShare
 }
 
 // add counts bytes, or gives them back if they are negative.
 func (l *Ledger) add(who payer, class class, bytes int64) {
 	a := l.account(who)
 	a.bytes[class] = max(0, a.bytes[class]+bytes)
-	if !who.Exempt {
+	if class == reserveChange || class == reserveOther {
+		l.fromReserve += bytes
+	}
+	if !who.Exempt && class != overdraft { // no budget bounds an overdraft, so it must not displace others
 		_, _, used := l.limitsOf(who)
 		*used = max(0, *used+bytes)
 	}

@@ -13,12 +13,15 @@ import (
 type class int
 
 const (
-	ordinary  class = iota
-	old             // a claim that was sent more than oldAfter after its own time
-	padded          // a claim that is much longer than what its domain signed
-	rows            // a row of the access log, for a request that changes nothing else
-	margin          // a change that was accepted although the budget was used up
-	overdraft       // the row of a protected request, which was kept although it did not fit
+	ordinary       class = iota
+	old                  // a claim that was sent more than oldAfter after its own time
+	padded               // a claim that is much longer than what its domain signed
+	rows                 // a row of the access log, for a request that changes nothing else
+	margin               // a change that was accepted although the budget was used up
+	overdraft            // the row of a protected request, which was kept although it did not fit
+	personalMargin       // a person's own change that was accepted although the budget was used up
+	reserveChange        // an invited sender's single change, while the disk was at its reserve
+	reserveOther         // anything else of such a sender
 	classes
 )
 
@@ -61,6 +64,8 @@ type Charge struct {
 	bytes               int64
 	class               class
 	sender              string // who pays if there is no domain
+	from                Sender // the zero value for a claim or a mirrored record
+	invited             bool   // the disk is at its reserve, which the sender may use
 	essential           bool   // it is counted, but never refused
 	isChange            bool   // it is a single change, which may use the margin
 	isClaim             bool
@@ -129,7 +134,7 @@ func (l *Ledger) Declared(d protocol.Declaration) Charge {
 	var from Sender
 	switch about := d.Terms()[0]; {
 	case protocol.IsIssuerID(about) && l.options.Verified != nil:
-		from = Sender{Domain: l.options.Verified(about), ID: about}
+		from = Sender{Domain: l.options.Verified(about), Issuer: about}
 	case d.Kind() != protocol.KindDirectRevocation: // it names only an assertion
 		from.Domain = about
 	}

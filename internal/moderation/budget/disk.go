@@ -128,7 +128,8 @@ func (l *Ledger) summary() *client.StorageBudgets {
 		GrowthBytes: l.growth(l.turnDay()), DomainLimit: l.options.Domain, StrangersLimit: l.options.Strangers,
 		ReserveBytes: l.reserve(), Full: l.isFull(), Refused: l.refused,
 	}
-	s.StrangersBytes, s.SignedUpBytes = l.strangers, l.signedUp+l.noDomain
+	s.StrangersBytes = l.stored.Strangers
+	s.SignedUpBytes = l.stored.SignedUp + l.stored.NoDomain + l.read.SignedUp + l.read.NoDomain
 	if l.disk.Capacity == 0 {
 		return s
 	}
@@ -155,7 +156,7 @@ func (l *Ledger) Status() *client.StorageBudgets {
 		a := l.accounts[who]
 		user := client.StorageUser{
 			Domain: who.Domain, Exempt: who.Exempt, NoDomain: who.NoDomain, Bytes: a.total(), Refused: a.refused,
-			Share: who.Home != 0,
+			Share: who.Home != 0, Reads: who.Reads,
 		}
 		switch {
 		case user.Share:

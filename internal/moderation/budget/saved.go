@@ -37,12 +37,11 @@ type Store interface {
 
 // snapshot is the saved form of a ledger.
 type snapshot struct {
-	Day       time.Time      `json:"day"`
-	Strangers int64          `json:"strangers"`
-	SignedUp  int64          `json:"signedUp,omitzero"`
-	NoDomain  int64          `json:"noDomain,omitzero"`
-	Overdrawn int64          `json:"overdrawn,omitzero"`
-	Accounts  []savedAccount `json:"accounts"`
+	Day time.Time `json:"day"`
+	totals
+	Read        totals         `json:"read,omitzero"`
+	FromReserve int64          `json:"fromReserve,omitzero"`
+	Accounts    []savedAccount `json:"accounts"`
 	// Samples does not have the name "samples", under which versions up to 0.6 save the size of the store alone.
 	Samples []sample `json:"sizes"`
 	// Partners is a hash of the saved partners, so that followers read them only after a change.
@@ -54,13 +53,16 @@ type savedAccount struct {
 	Bytes [classes]int64 `json:"bytes"`
 }
 
-// Part calls Sync regularly, and counts the claims that the node's other processes accept.
+// Part calls Sync and SendNotices regularly, and counts the claims that other processes accept.
 func (l *Ledger) Part() view.Part {
 	return view.Part{
 		Appended: l.Count,
 		Jobs: []view.Job{{
 			Failure: "cannot save or read the storage budgets; they still apply",
 			Step:    view.Every(syncEvery, l.Sync), Delay: syncEvery,
+		}, {
+			Failure: "cannot tell a team that its storage budget is used up",
+			Step:    view.Every(syncEvery, func(context.Context) error { return l.SendNotices() }), Delay: syncEvery,
 		}},
 	}
 }
@@ -106,10 +108,9 @@ func (l *Ledger) load() error {
 	if l.turnDay(); !saved.Day.Equal(l.today) {
 		return nil
 	}
-	l.strangers = max(l.strangers, saved.Strangers)
-	l.signedUp = max(l.signedUp, saved.SignedUp)
-	l.noDomain = max(l.noDomain, saved.NoDomain)
-	l.overdrawn = max(l.overdrawn, saved.Overdrawn)
+	l.stored.raiseTo(saved.totals)
+	l.read.raiseTo(saved.Read)
+	l.fromReserve = max(l.fromReserve, saved.FromReserve)
 	for _, one := range saved.Accounts {
 		a := l.account(one.payer)
 		for class, stored := range one.Bytes {
@@ -117,6 +118,12 @@ func (l *Ledger) load() error {
 		}
 	}
 	return nil
+}
+
+func (t *totals) raiseTo(saved totals) {
+	t.Strangers = max(t.Strangers, saved.Strangers)
+	t.SignedUp = max(t.SignedUp, saved.SignedUp)
+	t.NoDomain = max(t.NoDomain, saved.NoDomain)
 }
 
 func (l *Ledger) save(ctx context.Context) error {
@@ -142,7 +149,7 @@ func (l *Ledger) takeSnapshot() (saved snapshot, changed bool) {
 	}
 	l.changed = false
 	saved = snapshot{
-		Day: l.today, Strangers: l.strangers, SignedUp: l.signedUp, NoDomain: l.noDomain, Overdrawn: l.overdrawn,
+		Day: l.today, totals: l.stored, Read: l.read, FromReserve: l.fromReserve,
 		Samples: slices.Clone(l.samples), Partners: l.partnersSaved,
 	}
 	for _, who := range l.largest(savedAccounts) {
