@@ -96,6 +96,7 @@ type Log struct {
 	grown     chan struct{} // see Grown
 	fault     error         // of the last write
 	unwritten int           // the rows that the last failed write left waiting
+	backlogAt int           // how many waiting rows are a backlog
 
 	// writing is held for each change of the tree or its roots, and guards the rest.
 	writing   sync.Mutex
@@ -130,7 +131,7 @@ func Open(o Options) (*Log, error) {
 	l := &Log{
 		o: o, db: db, strangers: rate.NewLimiter(strangersPerSecond, strangersBurst), wake: make(chan struct{}, 1),
 		stopped: make(chan struct{}), waiting: &group{done: make(chan struct{})}, grown: make(chan struct{}),
-		codec: newCodec(),
+		codec: newCodec(), backlogAt: maxWaiting / 2,
 	}
 	if err := l.load(); err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -224,7 +225,7 @@ func (l *Log) Fault() error {
 func (l *Log) Backlogged() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.fault != nil && max(l.unwritten, len(l.waiting.rows)) >= maxWaiting/2
+	return l.fault != nil && max(l.unwritten, len(l.waiting.rows)) >= l.backlogAt
 }
 
 func (l *Log) run(ctx context.Context) {

@@ -275,10 +275,11 @@ func TestABacklogIsReportedBeforeRowsAreLost(t *testing.T) {
 		synctest.Wait()
 		full := w.Disk()
 		full.Store(true)
+		w.SetBacklog(50)
 		for _, step := range []struct {
 			rows int
 			want bool
-		}{{1, false}, {50_000, true}} {
+		}{{1, false}, {49, true}} {
 			for range step.rows {
 				w.Add(audit.Row{Issuer: "a"})
 			}

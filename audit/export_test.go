@@ -27,3 +27,6 @@ func (l *Log) Disk() (full *atomic.Bool) {
 	l.db = fullDisk{l.db, full}
 	return full
 }
+
+// SetBacklog lowers the number of waiting rows that are a backlog.
+func (l *Log) SetBacklog(rows int) { l.backlogAt = rows }

@@ -59,8 +59,8 @@ func (d *document) restoreCreator() {
 	}
 }
 
-// CreatorOf returns the ID of the account that created an issuer, or "" if the operator did. found is false
-// unless this node is the issuer's home. It reads memory only.
+// CreatorOf returns the ID of the account that created an issuer, or "" if the operator did. found
+// is false unless this node is the issuer's home. It reads memory only.
 func (h *Issuers) CreatorOf(id string) (account string, found bool) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()

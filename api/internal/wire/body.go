@@ -60,8 +60,9 @@ func (srv *Server) ReadBody(c *gin.Context) ([]byte, error) {
 
 type contentBytesKey struct{}
 
-// ContentBytes returns the size of the body that [Server.ReadBody] has read for a change, without the white
-// space between JSON values. It is 0 until then. Unlike Content-Length, it also covers a body in chunks.
+// ContentBytes returns the size of the body that [Server.ReadBody] has read for a change, without
+// the white space between JSON values. It is 0 until then. Unlike Content-Length, it also covers a
+// body in chunks.
 func ContentBytes(c *gin.Context) int { return c.GetInt(contentBytesKey{}) }
 
 func compactSize(body []byte) int {

@@ -404,7 +404,8 @@ func (l *Ledger) overTotal(who payer, a *account, c Charge) bool {
 	return most > 0 && *used+c.bytes > most
 }
 
-// isSmall reports whether a payer has stored so little that it may use the last fifth of its group's budget.
+// isSmall reports whether a payer has stored so little that it may use the last fifth of its
+// group's budget.
 func (l *Ledger) isSmall(who payer, a *account) bool {
 	own, group, _ := l.limitsOf(who)
 	return a.total() <= cmp.Or(own, group)/smallShare
