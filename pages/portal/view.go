@@ -10,6 +10,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/hosted"
+	"mirnode/internal/moderation/budget"
 	"mirnode/internal/rules/checklist"
 	"mirnode/internal/rules/sharing"
 	"mirnode/protocol"
@@ -83,6 +84,7 @@ type View struct {
 	Webhooks    []client.Webhook
 	Credentials []client.Credential // of all issuers of the organisation
 	Usage       hosted.Usage
+	Budgets     []budget.Usage
 	Rows        []*client.AuditRow
 	Cursor      string // of the next page; "" for none
 }

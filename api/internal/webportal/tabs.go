@@ -9,6 +9,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/auditapi"
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
@@ -104,8 +105,9 @@ func portalWebhooks(a *API, _ *gin.Context, v *portal.View) (err error) {
 	return err
 }
 
-// portalUsage adds the node's own rates where the tier has none.
+// portalUsage adds the storage budgets, and the node's own rates where the tier has none.
 func portalUsage(a *API, c *gin.Context, v *portal.View) (err error) {
+	v.Budgets = a.Auth.Storage.UsageOf(auth.SenderOf(&v.Caller))
 	v.Usage, err = a.Hosted.Usage(c.Request.Context(), v.Issuer.ID)
 	for _, use := range []hosted.Use{hosted.UseLookups, hosted.UseWrites} {
 		b := a.Limit.BudgetFor(&v.Caller, use)
