@@ -25,6 +25,8 @@ type account struct {
 	Organisations [][]byte `json:"organisations,omitempty"`
 	// Customer is set if only a shop's code has admitted the person.
 	Customer bool `json:"customer,omitzero"`
+	// Invited is set if the person has signed up at the operator's invitation.
+	Invited bool `json:"invited,omitzero"`
 	// Changed is the address as the journal of revocations has it, if a reset has changed it.
 	Changed string `json:"changed,omitempty"`
 }
@@ -77,7 +79,11 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 		return nil, nil, cmp.Or[error](err, refuse(Forbidden, "ask the node's operator",
 			"this address is no longer allowed to sign up"))
 	}
-	if a.o.PayForAccount != nil {
+	asked, err := a.openInvitation(tx, l.Email)
+	if err != nil {
+		return nil, nil, err
+	}
+	if asked == nil && a.o.PayForAccount != nil { // whoever sent an invitation has paid already
 		if err := a.o.PayForAccount(); err != nil {
 			return nil, nil, err
 		}
@@ -90,6 +96,7 @@ func (a *Accounts) join(tx kv.Tx, l *link) (id []byte, _ *account, _ error) {
 	}
 	id = random(accountBytes)
 	owner := &account{Email: l.Email, Created: a.o.Now().UTC(), Customer: offer != nil}
+	owner.Invited = asked != nil && asked.Operator
 	key := a.keys.addressKey(l.Email)
 	if err := accountsTable.put(a.keys, tx, id, owner); err != nil {
 		return nil, nil, err
@@ -127,6 +134,7 @@ func (a *Accounts) Invite(email string) (until time.Time, _ error) {
 		id, owner, err := a.find(tx, email)
 		if err == nil && owner != nil && owner.Customer {
 			owner.Customer = false
+			owner.Invited = true
 			return accountsTable.put(a.keys, tx, id, owner)
 		}
 		if err != nil || id != nil {

@@ -87,7 +87,7 @@ type Options struct {
 	Node string
 	// LinksChanged is called when there may be new [Accounts.LinkNotices]. It must not block; may be nil.
 	LinksChanged func()
-	// PayForAccount is called before an account is created, which its error prevents. It must not block;
+	// PayForAccount is called before an uninvited sign-up, which its error prevents. It must not block;
 	// may be nil.
 	PayForAccount func() error
 	// SoldDomains returns the domains of an organisation's issuers that show a sign of a new owner, each

@@ -9,7 +9,7 @@ import (
 // isInvited reports whether an account is here at the operator's invitation. Unless sign-up is open,
 // that holds for everybody but a shop's customers.
 func (a *Accounts) isInvited(person *account) bool {
-	return person != nil && !person.Customer && a.o.Signup != SignupOpen
+	return person != nil && !person.Customer && (person.Invited || a.o.Signup != SignupOpen)
 }
 
 // Admission reports whether the operator has invited the account with an ID, and returns the IDs of the

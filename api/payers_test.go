@@ -19,8 +19,8 @@ import (
 	"mirnode/store/kv/postgres"
 )
 
-// protectedRoutes are never refused for lack of space or because of a block. Each has to store no more than
-// a bounded amount for something that was paid for earlier.
+// protectedRoutes still work without space and during a block, though reads only within an allowance. Each has
+// to store no more than a bounded amount for something that was paid for earlier.
 var protectedRoutes = map[string][]string{
 	"it revokes something": {
 		"POST /assertions/:assertionId/revoke", "POST /assertions/batch", "POST /auth/lost-device",
@@ -135,6 +135,9 @@ func (h *openHouse) describe(t *testing.T, r guardedRoute, hasSample bool) paidR
 	pattern := patternOf(r)
 	method, path, _ := strings.Cut(pattern, " ")
 	pays := h.api.Route(request(method, routeParameter.ReplaceAllString(path, "x"), "")).Pays
+	if pays == budget.ProtectedRead || pays == budget.LogIn {
+		pays = budget.Protected // this test stays within the allowances
+	}
 	switch {
 	case pays == budget.Undeclared:
 		t.Errorf("%s does not declare who pays for it: set Pays in its row", pattern)
@@ -172,7 +175,7 @@ func (h *openHouse) acceptedSenders(t *testing.T, r paidRoute) (accepted []asker
 		switch {
 		case isStored && r.pays == budget.RowOnly:
 			t.Errorf("%s as %s stores something, but its row declares RowOnly", r.route, a.name)
-		case isStored && left.charged < 500:
+		case isStored && left.charged < 500 && !strings.HasSuffix(r.route, "/dismiss"): // that adds no data
 			t.Errorf("%s as %s stores something, but only %d bytes were charged", r.route, a.name, left.charged)
 		case left.rows > 0 && left.charged == 0 && answer.Code < 400 && a.name == "an API key":
 			t.Errorf("%s as %s leaves a row that nobody has paid for", r.route, a.name)

@@ -44,7 +44,7 @@ func (a *API) Routes() []wire.Route {
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.beginEvents)},
 		{Pattern: "POST /issuers/:issuerId/events/key/rotate", Pays: budget.BySender,
 			Handle: own(http.StatusOK, hosted.ActionAddKey, write, a.rotateEventKey)},
-		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.Protected,
+		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.ProtectedRead,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write,
 				a.Auth.HandsOut(auth.EventKey, a.exportEventKeys))},
 		{Pattern: "DELETE /issuers/:issuerId/events/key", Pays: budget.Protected,
