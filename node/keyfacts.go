@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"mirnode/client"
 	"mirnode/gossip/mirror"
 	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/quorum"
@@ -58,16 +59,34 @@ func (p *parts) makeKeyFacts() {
 		Node: c.LogOrigin().Domain, Key: p.key, Network: protocol.Network(c.Network), Observers: p.observers.current,
 		Named: configured, Keys: p.discoverer, LookUp: lookUp, Clock: p.clocks.Disputed, Now: p.now, Logger: p.logger,
 	})
+	started := p.now()
 	p.seniority = seniority.New(seniority.Options{
 		Node: c.LogOrigin().Domain, Observers: p.observers.current, Status: p.keyFacts.Status,
 		History: p.keyFacts.History, LookUp: lookUp, Refresh: p.discoverer.Refresh, Now: p.now,
+		CaughtUp: func(ctx context.Context) bool { return p.isCurrent(ctx) || p.now().Sub(started) > catchUpWithin },
 		Issued: func(ctx context.Context, domain string) (timeline.Issued, error) {
 			return p.issuing.anchors.Issued(ctx, domain) // that part opens later
 		},
 	})
 }
 
-func (p *parts) openSeniority(context.Context) (view.Part, error) { return p.seniority.Part(), nil }
+// catchUpWithin is how long after a start a silent peer can hold up the comparison of two keys.
+const catchUpWithin = 10 * time.Minute
+
+// isCurrent reports whether a federating node has all the logs that count. It also brings the list of
+// observers up to date.
+func (p *parts) isCurrent(ctx context.Context) bool {
+	details := p.federation.Coverage().Now().Details(p.now())
+	p.copyObservers(ctx)
+	return details != nil && details.Coverage.State == client.CoverageCurrent
+}
+
+func (p *parts) openSeniority(ctx context.Context) (view.Part, error) {
+	if p.observers.mirror != nil && len(p.config.Peers.Addresses) > 0 {
+		p.copyObservers(ctx) // the settings do not have those peers' domains
+	}
+	return p.seniority.Part(), nil
+}
 
 func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
 	return p.keyFacts.Part(p.store), nil

@@ -26,8 +26,8 @@ type ErasureRequests interface {
 // KeyAges compares the keys of a domain. It is safe for concurrent use.
 type KeyAges interface {
 	// Reaches reports whether a key is old enough to erase a claim, given the claim's key and when it
-	// was logged. The error is the store's.
-	Reaches(ctx context.Context, domain, key, claimKey string, logged time.Time) (bool, error)
+	// was logged. known is false while the evidence is missing. The error is the store's.
+	Reaches(ctx context.Context, domain, key, claimKey string, logged time.Time) (reaches, known bool, err error)
 	// Disowned reports whether an older key has disowned a key. It answers from memory.
 	Disowned(domain, key string) bool
 }
@@ -106,19 +106,20 @@ func (m *Mirror) needsAge(one notice, claim *protocol.Claim) bool {
 	return m.keyAges != nil && one.Key != "" && one.Key != claim.KeyFingerprint
 }
 
-// inReach reports whether neither the notice's log nor its key is too young for a claim that is held.
-func (m *Mirror) inReach(ctx context.Context, id noticeID, one notice) (bool, error) {
+// inReach reports whether neither the notice's log nor its key is too young for a claim that is held, and
+// whether the node has the evidence to say so.
+func (m *Mirror) inReach(ctx context.Context, id noticeID, one notice) (inReach, known bool, _ error) {
 	record, err := m.store.Record(ctx, id.record)
 	if err != nil {
-		return false, err
+		return false, false, err
 	}
 	claim, err := protocol.ParseClaim(record.Raw)
 	if err != nil {
-		return false, fmt.Errorf("reading the claim of an erasure notice: %w", err)
+		return false, false, fmt.Errorf("reading the claim of an erasure notice: %w", err)
 	}
 	logged := m.loggedAt(record.Positions...)
 	if !one.reaches(logged) || !m.needsAge(one, claim) {
-		return one.reaches(logged), nil
+		return one.reaches(logged), true, nil
 	}
 	return m.keyAges.Reaches(ctx, one.Domain, one.Key, claim.KeyFingerprint, logged)
 }
@@ -154,10 +155,12 @@ func (m *Mirror) apply(ctx context.Context, id noticeID, one notice) error {
 	case m.isDelayed(one):
 		return m.remember(ctx, id, one)
 	}
-	switch inReach, err := m.inReach(ctx, id, one); {
+	overdue := m.now().Sub(time.Unix(one.Kept, 0)) - m.erasureDelay
+	switch inReach, known, err := m.inReach(ctx, id, one); {
 	case err != nil:
 		return err
-	case !inReach && m.now().Sub(time.Unix(one.Kept, 0)) < m.erasureDelay+evidenceWithin:
+	case !inReach && (!known || overdue < evidenceWithin):
+		m.notices.sweepBy(m.now().Add(overdue)) // the evidence is usually only moments away
 		return m.remember(ctx, id, one)
 	case !inReach:
 		m.log.Warn("a domain's node asked for the erasure of a claim that is older than its log or its key, so the "+

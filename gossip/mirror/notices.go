@@ -146,3 +146,12 @@ func (n *notices) due(now time.Time) map[noticeID]notice {
 	clear(n.full)
 	return maps.Clone(n.known)
 }
+
+// sweepBy makes the next sweep due no later than a time.
+func (n *notices) sweepBy(at time.Time) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if at.Before(n.swept.Add(sweepEvery)) {
+		n.swept = at.Add(-sweepEvery)
+	}
+}

@@ -113,6 +113,7 @@ func eraseWithStrayNode(p *person, m *member, args []string) error {
 		time.Sleep(onePoll)
 		_, first := stray.admin("erase %s --reason spite", earlier.id)
 		_, second := stray.admin("erase %s --reason spite", recent.id)
+		p.member("late").start() // it sees both keys at once
 		return errors.Join(first, second)
 	})
 	p.member(p.name).stop()

@@ -32,6 +32,8 @@ type Options struct {
 	History   *keyhistory.History
 	// Issued returns what the issuers of a domain have signed about its keys. The error is the store's.
 	Issued func(ctx context.Context, domain string) (timeline.Issued, error)
+	// CaughtUp reports whether the node has had the chance to read its observers' logs since it started.
+	CaughtUp func(ctx context.Context) bool
 	// LookUp returns what a domain publishes, from a cache while that is fresh. Refresh asks the domain.
 	LookUp, Refresh func(ctx context.Context, domain string) (*discovery.Report, error)
 	Now             func() time.Time
@@ -80,10 +82,16 @@ func (j *Judge) examine(ctx context.Context, domain string, look *discovery.Repo
 }
 
 // Reaches reports whether a domain's key is old enough to act on a record that another of its keys has
-// signed, and that was logged at a time. The error is the store's.
-func (j *Judge) Reaches(ctx context.Context, domain, key, signer string, logged time.Time) (reaches bool, err error) {
-	err = j.examine(ctx, domain, nil, func(d *timeline.Domain) { reaches = d.Reaches(key, signer, logged) })
-	return reaches && err == nil, err
+// signed, and that was logged at a time. known is false while the evidence is missing. The error is the store's.
+func (j *Judge) Reaches(
+	ctx context.Context, domain, key, signer string, logged time.Time,
+) (reaches, known bool, _ error) {
+	caughtUp := j.o.CaughtUp(ctx)
+	ask := func(d *timeline.Domain) { reaches, known = d.Reaches(key, signer, logged, caughtUp) }
+	if err := j.examine(ctx, domain, nil, ask); err != nil {
+		return false, false, err
+	}
+	return reaches, known, nil
 }
 
 // Disowned reports whether an older key of a domain has disowned a key. It answers from memory.

@@ -126,18 +126,23 @@ func (d *Domain) age(sights map[string]time.Time) time.Time {
 
 // Reaches reports whether a key is old enough to act on a record that another key has signed, and that was
 // logged at a time. Observers first look at a domain after its first record, so a key also reaches that
-// far back unless an observer saw the record's key before it.
-func (d *Domain) Reaches(key, signer string, logged time.Time) bool {
+// far back if they saw it no later than the record's key. Both results are false while nothing shows that
+// order, or while the node has not caught up with its observers' logs.
+func (d *Domain) Reaches(key, signer string, logged time.Time, caughtUp bool) (reaches, known bool) {
 	own := d.firstSights(d.predecessors.from(key)...)
 	if age := d.age(own); !age.IsZero() && !logged.Before(age) {
-		return true
+		return true, true
 	}
-	for observer, first := range d.firstSights(signer) {
+	other := d.firstSights(signer)
+	if !caughtUp || len(other) == 0 {
+		return false, false
+	}
+	for observer, first := range other {
 		if precedes(first, own[observer]) {
-			return false
+			return false, true
 		}
 	}
-	return true
+	return true, true
 }
 
 // precedes reports whether one sight came in an earlier look-up than another. The zero time means never.

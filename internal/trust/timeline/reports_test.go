@@ -17,6 +17,7 @@ type past struct {
 	seen     map[string][]timeline.Sighting
 	declared timeline.Declarations
 	issued   timeline.Issued
+	partial  bool
 }
 
 // intrusion has the key "owner" from day 2, and "stray" from day 10 to 11. On day 12, the first reports the second.
@@ -74,6 +75,11 @@ func (p *past) endorse(from, to string) *past {
 
 func (p *past) renounce(key string, on int) *past {
 	p.issued.Renounced = map[string]time.Time{key: day(on)}
+	return p
+}
+
+func (p *past) catchingUp() *past {
+	p.partial = true
 	return p
 }
 
@@ -196,10 +202,12 @@ func TestHowFarBackAKeyReaches(t *testing.T) {
 		{"the key's own node calls it old", intrusion().saw("stray", 1, 0, "a.test"), 9, false},
 		{"nobody has logged the key", intrusion().only("stray", 0, 0), 12, false},
 		{"only a peer knows the order", intrusion().only("owner", 10, 0, self).saw("owner", 2, 0, "a.test"), 9, false},
+		{"no observation has arrived", intrusion().only("stray", 0, 0).only("owner", 0, 0), 9, false},
+		{"a new node sees both, and lacks the logs", intrusion().only("owner", 10, 0, self).catchingUp(), 9, false},
 		{"both keys appeared together", intrusion().only("stray", 2, 0, self), 1, true},
 		{"the key continues an old one", intrusion().saw("old", 5, 10, self).link("old", "stray"), 6, true},
 	} {
-		if got := c.past.domain().Reaches("stray", "owner", day(c.logged)); got != c.want {
+		if got, _ := c.past.domain().Reaches("stray", "owner", day(c.logged), !c.past.partial); got != c.want {
 			t.Errorf("%s: Reaches(a record of day %d) = %v, want %v", c.name, c.logged, got, c.want)
 		}
 	}
