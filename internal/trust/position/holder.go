@@ -5,7 +5,8 @@ import "time"
 // A domain can change hands, and only the holder who made a statement can replace it. This file tells a
 // domain's holders apart. The member "positions" of the API does not, because it has one for each domain.
 
-// Holder says which holder of a domain made a statement. It is "" unless an answer has several.
+// Holder says which holder of a domain made a statement. It is "" unless an answer has several, and also
+// for an owner who held the domain both before and after the others.
 type Holder string
 
 // The values of [Holder].
@@ -81,7 +82,7 @@ func nameHolders(shown []*Finding) {
 			case other.Domain != f.Domain || other.holderUntil == f.holderUntil:
 			case end(f.tenure.until) < end(other.tenure.until):
 				f.said.Holder = HolderEarlier
-			case f.said.Holder == "":
+			case f.said.Holder == "" && !f.tenure.from.Before(other.tenure.from): // an owner who returns is not later
 				f.said.Holder = HolderLater
 			}
 		}

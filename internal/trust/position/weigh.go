@@ -164,7 +164,8 @@ func (a *Answer) noteRest(speakers []speaker, shown []*Finding) {
 }
 
 // noteConflicts notes how the speakers about the exact file bear on each other. It goes by speakers, so
-// a domain that corrects itself through a second issuer is in conflict with nobody.
+// a domain that corrects itself through a second issuer is in conflict with nobody. Nor is it in conflict
+// with an intruder whom it has disowned.
 func (a *Answer) noteConflicts(speakers []speaker, shown []*Finding) {
 	note := func(place *Place, one, other *Finding) {
 		speaks := func(f *Finding) bool { return f.identity() == other.identity() }
@@ -179,7 +180,8 @@ func (a *Answer) noteConflicts(speakers []speaker, shown []*Finding) {
 	exact := slices.DeleteFunc(slices.Clone(speakers), func(s speaker) bool { return s[0].Similar != "" })
 	for i, s := range exact {
 		for j, other := range exact {
-			if i == j {
+			disowned := s[0].Domain != "" && s[0].Domain == other[0].Domain && s[0].Stolen != other[0].Stolen
+			if i == j || (disowned && (s[0].lost || other[0].lost)) {
 				continue
 			}
 			if dispute := s.disputeOf(other); dispute != nil && dispute.Similar == "" {

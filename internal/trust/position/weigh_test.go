@@ -204,6 +204,9 @@ func TestAFormerHolderNeverHidesThePresentOne(t *testing.T) {
 			s.DomainWhenLogged = &held
 		}
 		after := r.weigh()
+		if slices.ContainsFunc(after.Shown, func(s *position.Said) bool { return s.Holder == position.HolderLater }) {
+			t.Fatalf("one of %v is from a later holder, want the owner under its plain name", names(after.Shown))
+		}
 		for _, s := range before.Shown {
 			if !has(after.Shown, s) {
 				t.Fatalf("after an intrusion, the sentences are %v, want all of %v", names(after.Shown), names(before.Shown))
