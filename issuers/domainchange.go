@@ -3,6 +3,7 @@ package issuers
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
@@ -55,7 +56,8 @@ func (s *State) adoptingTenure(i int, l Logged) *tenure {
 // successorOf returns the domain to which this ID has moved from a domain since a record was logged,
 // or else that domain itself.
 func (s *State) successorOf(domain string, l Logged) string {
-	if path := s.anchors.Successors(domain, l.At); len(path) > 0 {
+	// If the home's clock is slow, the record and the change can both count as logged at the same poll.
+	if path := s.anchors.Successors(domain, l.At.Add(-time.Millisecond)); len(path) > 0 {
 		return path[len(path)-1]
 	}
 	return domain
