@@ -17,7 +17,7 @@ const (
 	EventKey      Secret = "The key for events was exported"
 )
 
-const secretAlert = `%s.
+const alertText = `%s.
 
 Issuer: %s
 Requested by: %s
@@ -62,7 +62,7 @@ func (a *Authenticator) AlertOwners(secret Secret, issuer, receiver string) {
 		return
 	}
 	subject := string(secret) + " at " + a.Domain
-	text := fmt.Sprintf(secretAlert, subject, issuer, receiver, a.Accounts.URL())
+	text := fmt.Sprintf(alertText, subject, issuer, receiver, a.Accounts.URL())
 	if err := a.Accounts.MailOwners(team, subject, text); err != nil {
 		a.Wire.Logger.Error("cannot store a security alert", "issuer", issuer, "error", err)
 	}

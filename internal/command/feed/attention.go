@@ -81,6 +81,12 @@ func describeItem(item *client.AttentionItem) string {
 		return fmt.Sprintf("readers do not see %s on %s: run `mir assertion sign-again`", item.Domain, count)
 	case client.AttentionUnknownKey:
 		return ifNotOurs(item.Domain, item.Fingerprint)
+	case client.AttentionPublishedKey:
+		return item.Fingerprint + " is revoked, but can sign claims until " + item.Domain + " stops publishing it"
+	case client.AttentionFormerKey:
+		return item.Fingerprint + " belongs to a former member: run `mir issuer key revoke`"
+	case client.AttentionKeyLimit:
+		return "the issuer is running out of keys: move to a new issuer at this node with `mir issuer migrate`"
 	case client.AttentionLostEvents:
 		return "the node was restored: send your private events again, then run `mir watch dismiss lost-events`"
 	case client.AttentionWebhook:

@@ -37,13 +37,6 @@ func (h Handover) AwaitsNotice(fingerprint string) bool {
 	return slices.ContainsFunc(h.Thefts, func(e Ended) bool { return e.Fingerprint == fingerprint })
 }
 
-// DeclaredTheft returns the time in the domain's latest notice about a key, or the zero time.
-func DeclaredTheft(keyring *position.Keyring, fingerprint string) time.Time {
-	key := client.IssuerKey{Fingerprint: fingerprint}
-	keyring.Describe(&key)
-	return key.CompromisedAt
-}
-
 // State says whether anything is left to sign, and whether there is a key that can sign it.
 func (h Handover) State() State {
 	return stateOf(len(h.Signers) > 0, len(h.Thefts)+len(h.Predecessors) == 0 && h.From == "")
@@ -67,7 +60,7 @@ func HandoverOf(issuer *issuers.State, keys []client.TeamKey) Handover {
 		if undeclared {
 			h.Thefts = append(h.Thefts, ended)
 		}
-		if since := DeclaredTheft(keyring, key.Fingerprint); !since.IsZero() {
+		if since := keyring.StolenSince(key.Fingerprint); !since.IsZero() {
 			h.Declared = append(h.Declared, Ended{key, since})
 		}
 		// Nodes count the notice of a theft only from a key that vouches for the stolen one.

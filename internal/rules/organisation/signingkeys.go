@@ -11,7 +11,6 @@ import (
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
-	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
 )
 
@@ -75,7 +74,7 @@ func (r *Rules) SigningKeys(ctx context.Context, a *Actor) ([]client.TeamKey, er
 			RevokedAt: k.RevokedAt, CompromisedAt: k.CompromisedAt, Anchor: state.KeyAnchor(k.Fingerprint).By,
 		}
 		if !k.CompromisedAt.IsZero() { // the domain's notice overrules whoever revoked the key
-			keys[i].CompromisedAt = cmp.Or(checklist.DeclaredTheft(keyring, k.Fingerprint), k.CompromisedAt)
+			keys[i].CompromisedAt = cmp.Or(keyring.StolenSince(k.Fingerprint), k.CompromisedAt)
 		}
 		if !k.RevokedAt.IsZero() {
 			keys[i].State = client.TeamKeyRevoked

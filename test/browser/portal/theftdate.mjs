@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { see } from "../harness.mjs";
-import { deny, eventually, found, hire, withBackup } from "./newsroom.mjs";
+import { deny, eventually, found, hire, wantVerified, withBackup } from "./newsroom.mjs";
 import * as steps from "./steps.mjs";
 
 const { lookUp, push } = steps;
@@ -35,4 +35,5 @@ test("the owner chooses the date of a theft, and corrects it", async (t) => {
   await push(page, "Sign the correction");
   await see(page, "No active statement was signed with a lost key");
   assert.deepEqual(stolen(), [false, false]);
+  await wantVerified(fake, owner.domain);
 });
