@@ -116,6 +116,7 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 			return nil, nil, err
 		}
 	}
+	keepLocalhostLocal(transport)
 	c := &Client{cmd: cmd, HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout}}
 	if cmd.Flags().Changed(FlagCAFile) {
 		c.CAFile = Setting(cmd, FlagCAFile, envCAFile)

@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -52,6 +54,37 @@ func resolveBy(transport *http.Transport, resolvers []string) error {
 		return nil, err
 	}
 	return nil
+}
+
+// keepLocalhostLocal makes the transport connect to loopback for names under .localhost, as browsers
+// do (RFC 6761). It asks neither a resolver nor a proxy about them.
+func keepLocalhostLocal(transport *http.Transport) {
+	dial := transport.DialContext
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		host, port, err := net.SplitHostPort(address)
+		if err != nil || !isUnderLocalhost(host) {
+			return dial(ctx, network, address)
+		}
+		connection, err := dial(ctx, network, net.JoinHostPort("127.0.0.1", port))
+		if err != nil {
+			if connection, err := dial(ctx, network, net.JoinHostPort("::1", port)); err == nil {
+				return connection, nil
+			}
+		}
+		return connection, err
+	}
+	if proxy := transport.Proxy; proxy != nil {
+		transport.Proxy = func(request *http.Request) (via *url.URL, err error) {
+			if !isUnderLocalhost(request.URL.Hostname()) {
+				via, err = proxy(request)
+			}
+			return via, err
+		}
+	}
+}
+
+func isUnderLocalhost(host string) bool {
+	return strings.HasSuffix(strings.ToLower(strings.TrimSuffix(host, ".")), ".localhost")
 }
 
 // wsaConnectionRefused is the number that Windows has for ECONNREFUSED.

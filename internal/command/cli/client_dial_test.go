@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -76,5 +77,24 @@ func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	if err == nil || !strings.Contains(notes.String(), "refuses connections") ||
 		strings.Count(notes.String(), "\n") != 1 {
 		t.Errorf("the command ends with %v, and should have waited once:\n%s", err, notes)
+	}
+}
+
+func TestNamesUnderLocalhostNeedNoResolver(t *testing.T) {
+	for host, want := range map[string]string{
+		"node1.localhost":      "127.0.0.1:80 [::1]:80",
+		"Node1.LOCALHOST.":     "127.0.0.1:80 [::1]:80",
+		"node1.localhost.test": "node1.localhost.test:80",
+	} {
+		var dialled []string
+		transport := &http.Transport{DialContext: func(_ context.Context, _, address string) (net.Conn, error) {
+			dialled = append(dialled, address)
+			return nil, net.ErrClosed
+		}}
+		keepLocalhostLocal(transport)
+		_, _ = transport.DialContext(t.Context(), "tcp", host+":80")
+		if got := strings.Join(dialled, " "); got != want {
+			t.Errorf("connecting to %s dialled %q, want %q", host, got, want)
+		}
 	}
 }
