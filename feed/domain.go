@@ -25,6 +25,8 @@ record back. You can find it under "Domain and name" in the portal, or with
 
 If the record returns within 30 days, the verification resumes by itself. Your
 domain keeps its age, and whatever you sign in the meantime counts as its own.
+To resume it at once, choose "Check now" on that page, or add --check to that
+command. You then get alerts about any keys that appeared in the meantime.
 `
 
 // DomainSilent alerts an issuer that the name servers of its verified domain have stopped answering.

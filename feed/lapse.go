@@ -37,6 +37,15 @@ func (w *watch) carryOver(previous *watch) {
 	}
 }
 
+// shownAfterLapse is how long the keys of a lost domain stay on show. An issuer without a domain cannot
+// acknowledge them, so they must not ask for a seller's attention for ever.
+const shownAfterLapse = 30 * 24 * time.Hour
+
+// isPaused reports whether the issuer has recently lost its domain, and has not verified one since.
+func (w *watch) isPaused(now time.Time) bool {
+	return w.Domain == "" && w.Lapsed != nil && now.Sub(w.Since) < shownAfterLapse
+}
+
 // reportMissed reports the keys that nodes saw while an issuer that has returned was not verified.
 func (c *change) reportMissed(issuer string) error {
 	if c.watch(issuer).Lapsed == nil {

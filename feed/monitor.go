@@ -175,6 +175,10 @@ If not, somebody else can change your DNS or your web server. Remove the key
 from the TXT records at _mir-key and from /.well-known/mir.json, and change
 the passwords there. Then report the key as shown above, even if it is already
 gone. Until you do, whatever it signed counts as your word.
+
+If your verification has been paused, put your own records back. Then choose
+"Check now" under "Domain and name" in the portal, or run
+"mir issuer verify-domain DOMAIN --check".
 `
 
 // observation takes what any node logged: an attacker may show a key to some nodes alone.
@@ -246,7 +250,8 @@ func (f *Feed) lookUp(domain string) error {
 	})
 }
 
-// Keys returns what was seen under an issuer's domain, oldest first.
+// Keys returns what was seen under an issuer's domain, oldest first. If the issuer has just lost its
+// verification, these are the keys that were seen until then, so that it can still report them.
 func (f *Feed) Keys(issuer string) client.WatchedKeys {
 	f.showing.RLock()
 	w := f.watches[issuer]
@@ -255,6 +260,9 @@ func (f *Feed) Keys(issuer string) client.WatchedKeys {
 		return client.WatchedKeys{}
 	}
 	keys := slices.Clone(w.Keys)
+	if w.isPaused(f.o.Now()) {
+		keys = slices.Clone(w.Lapsed.Keys)
+	}
 	for i := range keys {
 		keys[i].Reported = !keys[i].Known && f.isReported(&keys[i])
 	}

@@ -100,7 +100,7 @@ func reportableKey(v *portal.View) (key client.WatchedKey, _ error) {
 		}
 	}
 	return key, wire.Refuse(http.StatusNotFound,
-		`if your verification has ended, put your records back under "Domain and name", and open this link again`,
+		`if your verification is paused, choose "Check now" under "Domain and name", and open this link again`,
 		"this key has not been seen under your verified domain")
 }
 

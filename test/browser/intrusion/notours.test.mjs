@@ -29,7 +29,10 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await steps.reloadUntil(reader, "Signed with a key that their own domain publishes");
   await reader.getByRole("heading", { name: `${domain} says this file is theirs`, exact: true }).waitFor();
 
-  const [link] = (await steps.mailWith(email, "This key is not ours")).match(/http\S+not-ours\S+/);
+  const mail = await steps.mailWith(email, "This key is not ours");
+  const [link] = mail.match(/http\S+not-ours\S+/);
+  const [command] = mail.match(/key compromised .*/);
+  assert.throws(() => mir(...command.split(" ")), /The key has signed 0 claims and 1 assertion/);
   await page.bringToFront();
   await page.goto(link);
   await see(page, "The key is still published in DNS.");
@@ -55,6 +58,20 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await follow(page, "Domain and name");
   await follow(page, "Reported");
   await see(page, "This node does not find the key");
+
+  // The link also works while the verification is paused, and resumes it.
+  await follow(page, "Domain and name");
+  const records = await steps.recordsMarked(page, "Found");
+  mir("cluster", "unpublish", domain);
+  mir("cluster", "publish", domain, "--txt", `${domain}=taken`);
+  assert.throws(() => mir("admin", "issuer", "recheck", String(link.match(/issuer_\w+/))));
+  await steps.mailWith(email, "Readers no longer see");
+  await page.goto(link);
+  await see(page, "Your verification is paused.");
+  steps.addRecords(domain, records);
+  await push(page, "Check now");
+  await page.locator(`#issuer [data-domain="${domain}"]`).waitFor();
+  await steps.reloadUntil(page, "It now publishes these keys");
 
   const [own] = await page.locator("[data-signer]").evaluateAll((keys) => keys.map((key) => key.dataset.signer));
   for (const key of [own, "0".repeat(64)]) {
