@@ -28,9 +28,12 @@ func Proved(shown *client.Assertion, record *protocol.Issuer, logged time.Time) 
 func unproved(a client.Assertion) (says Sentence, cautions []Sentence) {
 	a.Issuer.Verification, a.DomainWhenLogged = nil, nil
 	for _, code := range position.CautionsOf(&a, nil) {
-		if code == position.CautionUnverified {
+		switch code {
+		case position.CautionUnverified:
 			cautions = append(cautions, english.say("caution.unproved"))
-		} else {
+		case position.CautionKeyStolen: // the report is the domain's, and the signer may be the intruder
+			cautions = append(cautions, english.say("not-ours.unproved"))
+		default:
 			cautions = append(cautions, english.wordCaution(&a, code)...)
 		}
 	}

@@ -120,6 +120,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		if reports = append(reports, r); end != nil {
 			return show(r, end)
 		}
+		r.addLaterTheft(cmd, o)
 	}
 	if saved.Claim != nil {
 		if hash != "" || o.Cosigners != nil {

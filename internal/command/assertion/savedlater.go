@@ -41,6 +41,22 @@ func withLaterRecords(cmd *cobra.Command, earlier *assertionReport, answer []byt
 	return earlier
 }
 
+// addLaterTheft adds the node's word if it now says that the domain has disowned the signing key, which
+// records cannot always prove. It does nothing unless the options ask a node, and that node answers.
+func (r *assertionReport) addLaterTheft(cmd *cobra.Command, o proof.Options) {
+	if o.Latest == nil || r.stolen {
+		return
+	}
+	node, err := cli.NewReader(cmd)
+	if err != nil {
+		return
+	}
+	if current, _, err := askAssertion(node, r.AssertionID); err == nil && current.Assertion.KeyStolen {
+		r.Changed = append(r.Changed, "The node now says that the domain has reported the signing key as stolen, "+
+			"revoked or not its own. That is the node's word, and is not proved here.")
+	}
+}
+
 // currentProof returns the proof that the command's node would save for an assertion now.
 func currentProof(cmd *cobra.Command, id string) (*proof.Saved, error) {
 	node, err := cli.NewReader(cmd)

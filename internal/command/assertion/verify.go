@@ -70,6 +70,9 @@ func newVerifyCommand() *cobra.Command {
 				return verifySaved(cmd, args[0], page, options, domainKeys(cmd, keys), hash)
 			}
 			report, end := verifyAssertion(answer, options, hash)
+			if _, notID := assertionArgument(args[0]); end == nil && notID != nil {
+				report.addLaterTheft(cmd, options)
+			}
 			return cli.Finish(cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, args[0]) })
 		},
 	}
@@ -142,6 +145,7 @@ type assertionReport struct {
 
 	keyEnded bool // the rejection is for that, so other keys would not help
 	outdated bool // a node was asked, and may have later records about the issuer's keys
+	stolen   bool // the report already says that the domain has reported the key
 	payload  *protocol.AssertionPayload
 	says     words.Sentence
 	cautions []words.Sentence
@@ -192,6 +196,7 @@ func (r *assertionReport) introduce(v *proof.Verified, answer []byte) {
 		shown.Assertion = client.Assertion{Type: v.Assertion.Payload.Type} // it then has no verified domain
 	}
 	a := cmp.Or(v.Decided, &shown.Assertion)
+	r.stolen = a.KeyStolen
 	if v.Latest != nil && v.Latest.Sequence > v.Issuer.Sequence {
 		a.Issuer.Status = v.Latest.Status
 	}
