@@ -55,7 +55,8 @@ func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 	e.write("claim.json", e.do(`\{.*\}`, "claim", "sign", "disputes.csv",
 		"--key", "stray.pem", "--domain", "herald.test"))
 	e.says(1, true, ".", "claim", "submit", "claim.json")
-	e.do(`not yours, remove it.*\s+mir key compromised herald.test --stolen `+stray, "domain", "check", "herald.test")
+	e.do(`not yours, remove it.*\s+mir key compromised herald.test --stolen `+stray+`.*\s+if the key is yours`,
+		"domain", "check", "herald.test")
 
 	report := e.followAlert(`(?s)still published on your website.*1 claim and 0 assertions.*transaction.disputed`)
 	e.do("does not count yet", report...)
@@ -92,8 +93,9 @@ func takeBackDNS(t *testing.T, lapses bool) {
 	id := intruder.do(`issuer_\w+`, "admin", "issuer", "new", "Intruder", "--api-key-file", "api.key")
 	intruder.do("", "issuer", "new", "--issuer", id, "--api-key-file", "api.key")
 	intruder.verifyDomain("herald.test")
-	intruder.sign("ISSUED_BY", "forged")
+	forged := intruder.sign("ISSUED_BY", "forged")
 	e.reads(1, true, `herald.test says this file is theirs.*own domain`, "forged")
+	e.says(1, true, ".", "proof", forged, "--out", "before.html")
 
 	e.expire("herald.test")
 	e.dns("publish", "herald.test", "--record", token, "--key", firstKey)
@@ -102,6 +104,64 @@ func takeBackDNS(t *testing.T, lapses bool) {
 	for node := range 2 {
 		e.says(node, true, "The report counts", "domain", "check", "herald.test")
 		e.reads(node, true, `"keyStolen": ?true`, "forged", "--json")
+	}
+	e.says(1, true, "The node now says that the domain has reported", "assertion", "verify", "before.html")
+	e.says(0, false, "is not verified", "admin", "issuer", "recheck", id)
+	e.do("", "proof", forged, "--out", "after.html")
+	e.do("the signer's domain at the time has reported", "assertion", "verify", "after.html")
+}
+
+func TestAKeyCanBeReportedWhileTheVerificationIsPaused(t *testing.T) {
+	bubble.Test(t, testAKeyCanBeReportedWhileTheVerificationIsPaused)
+}
+
+func testAKeyCanBeReportedWhileTheVerificationIsPaused(t *testing.T) {
+	e := startEditor(t)
+	e.letKeysAge()
+	token := e.do(`(?m)^_mir-verify.*`, "issuer", "verify-domain", "herald.test")
+	e.write("sales.csv",
+		"type,subject,timestamp\nmir.transaction.completed,"+hashOfText("ann")+",2026-12-11T10:00:00Z\n")
+	stray := e.do(`[0-9a-f]{64}`, "key", "new", "--out", "stray.pem")
+	e.dns("publish", "herald.test", "--key", "stray.pem")
+	e.write("claim.json", e.do(`\{.*\}`, "claim", "sign", "sales.csv", "--key", "stray.pem", "--domain", "herald.test"))
+	e.says(0, true, ".", "claim", "submit", "claim.json")
+	e.says(0, true, stray, "watch", "attention")
+	e.expire("herald.test")
+	e.dns("publish", "herald.test", "--key", firstKey)
+	e.says(0, false, "is not verified", "admin", "issuer", "recheck", e.issuer)
+	e.says(0, true, client.AttentionDomainLost, "watch", "attention")
+	e.do(stray, "watch", "attention")
+
+	e.dns("publish", "herald.test", "--record", token)
+	e.says(0, false, "--key "+firstKey, "key", "compromised", "herald.test", "--stolen", stray, "--since", "2020-01-01")
+	resume := e.do(`issuer verify-domain .*`, e.followAlert("does not find the key")...)
+	e.says(0, true, "verified", strings.Fields(resume)...)
+	e.says(0, true, "Nothing needs your attention", "watch", "attention")
+
+	e.Must(e.Stop(1))
+	out, err := e.run(1, "key", "compromised", "herald.test", "--stolen", stray)
+	if err == nil || strings.Contains(out, "--since") {
+		t.Errorf("asking a stopped node = %v, want an error about the connection:\n%s", err, out)
+	}
+}
+
+func TestALaterDateOfATheftLeadsToVouching(t *testing.T) {
+	bubble.Test(t, testALaterDateOfATheftLeadsToVouching)
+}
+
+func testALaterDateOfATheftLeadsToVouching(t *testing.T) {
+	e := startEditor(t)
+	e.letKeysAge()
+	since := time.Now().UTC().Format(time.RFC3339)
+	report := []string{"key", "compromised", "herald.test", "--stolen", e.key, "--since", since, "--key", "second.pem"}
+	e.replaceKey(firstKey, "second.pem", "--compromised-at", "2020-01-01")
+	e.letKeysAge()
+	advice := e.do(`counts for the statements of `+e.issuer+`.*\s.*only until 2020.*`, report...)
+	_, vouch, _ := strings.Cut(advice, "run: mir ")
+	e.do("vouched for until", strings.Fields(vouch)...)
+	e.reads(1, true, denies+`.*`+isProved, "fake", "--prove")
+	if got := e.do(`(?s).+`, report...); strings.Contains(got, "mir issuer key vouch") {
+		t.Errorf("the repeated notice printed %q, want no advice to vouch again", got)
 	}
 }
 
@@ -151,7 +211,7 @@ func testOneCommandDeclaresATheft(t *testing.T) {
 		"--key", "second.pem")
 
 	e.do("", "issuer", "key", "new", "--out", "unpublished.pem")
-	e.do(`(?s)not declared the theft yet.*mir key compromised herald.test --stolen `+e.key,
+	e.do(`(?s)not declared the theft yet, because [^A-Z].*mir key compromised herald.test --stolen `+e.key,
 		"issuer", "key", "revoke", e.key, "--compromised-at", since)
 }
 
@@ -207,14 +267,14 @@ func testStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
 	}
 }
 
-func TestRevokingAStrangeKeyDeclaresNoTheft(t *testing.T) {
-	bubble.Test(t, testRevokingAStrangeKeyDeclaresNoTheft)
+func TestRevokingAStrangeKeyLeavesVouchingToTheOwner(t *testing.T) {
+	bubble.Test(t, testRevokingAStrangeKeyLeavesVouchingToTheOwner)
 }
 
-func testRevokingAStrangeKeyDeclaresNoTheft(t *testing.T) {
+func testRevokingAStrangeKeyLeavesVouchingToTheOwner(t *testing.T) {
 	e := startEditor(t)
 	operator := &editor{desk: desk{e.world, t.TempDir()}}
 	added := operator.do(`[0-9a-f]{64}`, "issuer", "new", "--issuer", e.issuer, "--api-key-file", e.dir+"/api.key")
-	e.do("not declared the theft yet, because this command cannot tell that the key was yours",
+	e.do(`(?s)cannot tell that the key was yours.*has declared the theft.*mir issuer key vouch `+added,
 		"issuer", "key", "revoke", added, "--compromised-at", time.Now().UTC().Format(time.RFC3339))
 }

@@ -10,7 +10,7 @@ import (
 // The check cannot know which keys are the owner's. So wherever it shows one that may be an intruder's,
 // it also says how to report it.
 
-// offerReports adds that advice to each warning that names a key, since its fix would spread the key
+// offerReports puts that advice first in each warning that names a key, whose fix would spread the key
 // further. It adds a finding for any other key, unless that is the user's or the domain's only one.
 func (c *domainCheck) offerReports(r *checkResult, keys []protocol.DomainKey) {
 	for _, key := range keys {
@@ -22,7 +22,7 @@ func (c *domainCheck) offerReports(r *checkResult, keys []protocol.DomainKey) {
 		offered := false
 		for i := range r.Findings {
 			if f := &r.Findings[i]; f.Level == discovery.Warn && strings.Contains(f.Message, key.Fingerprint) {
-				f.Fix = strings.TrimSpace(f.Fix) + "\n" + advice
+				f.Fix = adviseFirst(advice, f.Fix)
 				offered = true
 			}
 		}
@@ -32,4 +32,12 @@ func (c *domainCheck) offerReports(r *checkResult, keys []protocol.DomainKey) {
 			})
 		}
 	}
+}
+
+// adviseFirst puts the advice about a stranger's key before the fix for an own key, which may be empty.
+func adviseFirst(advice, fix string) string {
+	if fix == "" {
+		return advice
+	}
+	return advice + "\nif the key is yours:\n" + fix
 }

@@ -237,6 +237,9 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 	if cli.Flag(cmd, "since") == "" {
 		return askForDate(cmd, draft.Domain, draft.Compromised)
 	}
+	if !cmd.Flags().Changed("key") && !cli.Exists(keyfile.DefaultFile) {
+		return askForSigner(cmd, draft.Domain, draft.Compromised)
+	}
 	key, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ func askForDate(cmd *cobra.Command, domain, fingerprint string) error {
 	const missing = "nothing was sent, because a report needs --since"
 	k, err := askAboutKey(cmd, domain, fingerprint)
 	if err != nil {
-		return cli.WithHint(missing, "The node could not say what the key has signed: "+cli.FaultOf(err).Message)
+		return err
 	}
 	k.notePlaces()
 	k.noteUse()
@@ -61,6 +61,22 @@ func askForDate(cmd *cobra.Command, domain, fingerprint string) error {
 		cli.ShellQuote(k.signerFile()), sameTarget(cmd)))
 }
 
+// askForSigner returns the error for a report without --key in a folder that lacks the default key. It
+// does not advise a new key, which could not report an older one.
+func askForSigner(cmd *cobra.Command, domain, fingerprint string) error {
+	file := unknownSignerFile
+	if cli.Flag(cmd, flagSave) == "" { // with --save, no node is asked
+		if k, err := askAboutKey(cmd, domain, fingerprint); err == nil {
+			file = k.signerFile()
+		}
+	}
+	return cli.WithHint("there is no key at "+keyfile.DefaultFile,
+		"Name a key that your domain publishes, by adding: --key "+cli.ShellQuote(file))
+}
+
+// unknownSignerFile is the placeholder for the signing key in a suggested command.
+const unknownSignerFile = "YOUR-OLDEST-KEY-FILE"
+
 // signerFile returns the file that --key names, or else that of the oldest published key in the usual
 // folder, or else a placeholder.
 func (k *reportedKey) signerFile() string {
@@ -75,7 +91,7 @@ func (k *reportedKey) signerFile() string {
 			}
 		}
 	}
-	return "YOUR-OLDEST-KEY-FILE"
+	return unknownSignerFile
 }
 
 // notePlaces says where the key is still published.
@@ -132,16 +148,24 @@ func noteReport(cmd *cobra.Command, notice *protocol.KeyCompromise) {
 		if n.SignedBy != signer {
 			continue
 		}
+		lacksLink := !n.Counts() && (n.Unmet == "" || n.Unmet == client.UnmetNotOlder)
+		vouched := (n.Counts() || lacksLink) && !n.SignerRevoked && k.noteVouching(n)
+		if vouched && lacksLink && k.Use.Claims == 0 && !k.Use.Incomplete {
+			continue // there are no claims to flag
+		}
 		cli.Note(cmd, "%s", disown.Explain(n))
 		switch {
 		case disown.Misses(n, k.Use):
 			cli.Note(cmd, "%s", words.Text("not-ours.late"))
-		case n.Counts():
-		case n.Unmet == "" || n.Unmet == client.UnmetNotOlder:
+		case n.Counts(), vouched:
+		case lacksLink:
 			cli.Note(cmd, "For an issuer's assertions, the notice counts if its key has vouched for the stolen one, "+
-				"which `mir issuer key list` shows.")
+				"which `mir issuer key list` shows. If it has vouched only until an earlier date, run: %s",
+				k.vouchCommand(n.Since))
 		default:
 			cli.Note(cmd, "%s", checkLater)
 		}
 	}
+	cli.Note(cmd, "If your issuer's verification is paused, put your records back, and run: "+
+		"mir issuer verify-domain %s --check", notice.Domain)
 }

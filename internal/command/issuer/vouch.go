@@ -177,7 +177,8 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) {
 		return
 	}
 	cli.Note(v.cmd, "Your current key has vouched for what %.8s signed until %s. You can remove the earlier key from "+
-		"DNS once the current one is published there.", key.Fingerprint, cli.FormatTime(until))
+		"DNS once the current one is published there, unless the earlier key has also signed claims.",
+		key.Fingerprint, cli.FormatTime(until))
 }
 
 // repeatSince offers again what a stolen key has vouched for since the theft, which no longer counts.
@@ -247,8 +248,11 @@ func markOwnKey(cmd *cobra.Command, issuer string, key keyfile.SigningKey) {
 	}
 }
 
-// firstLine returns an error's message without its hint.
+// firstLine returns an error's message without its code and its hint.
 func firstLine(err error) string {
-	message, _, _ := strings.Cut(err.Error(), "\n")
+	if _, isFault := errors.AsType[*cli.Fault](err); !isFault {
+		err = cli.WithoutCode(err)
+	}
+	message, _, _ := strings.Cut(cli.FaultOf(err).Message, "\n")
 	return message
 }
