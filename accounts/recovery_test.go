@@ -431,6 +431,8 @@ func (c *clinic) wantBarred(s *accounts.Session) {
 		"removing a passkey":    c.RemovePasskey(s, c.passkey),
 		"exporting the account": errorOf(c.Export(s)),
 		"deleting the account":  c.Delete(s),
+		"ending a session":      c.EndSession(s, "0123456789abcdef"),
+		"ending all sessions":   c.EndAllSessions(s),
 	} {
 		if !errors.Is(err, accounts.ErrSoldDomain) {
 			c.t.Errorf("%s: got %v, want %v", action, err, accounts.ErrSoldDomain)

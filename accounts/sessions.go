@@ -213,6 +213,11 @@ func (a *Accounts) Sessions(current *Session) (all []Session, _ error) {
 
 // EndSession ends a session of the account that current belongs to, which may be current itself.
 func (a *Accounts) EndSession(current *Session, id string) error {
+	if id != current.ID {
+		if err := a.refuseBarred(current); err != nil {
+			return err
+		}
+	}
 	return a.db.Update(func(tx kv.Tx) error {
 		raw, err := hex.DecodeString(id)
 		key := slices.Concat(current.account, raw)
@@ -227,6 +232,9 @@ func (a *Accounts) EndSession(current *Session, id string) error {
 // ignores IDs of sessions that have ended already. It also records the loss among the account's events,
 // and ends any log-in links that are waiting, since the lost device may have asked for one.
 func (a *Accounts) EndLostSessions(current *Session, ids []string) (ended []string, _ error) {
+	if err := a.refuseBarred(current); err != nil {
+		return nil, err
+	}
 	err := a.db.Update(func(tx kv.Tx) error {
 		var keys [][]byte
 		ended = nil
@@ -259,6 +267,9 @@ func (a *Accounts) EndReplaced(token string, s *Session) error {
 
 // EndAllSessions logs the account out everywhere.
 func (a *Accounts) EndAllSessions(current *Session) error {
+	if err := a.refuseBarred(current); err != nil {
+		return err
+	}
 	return a.db.Update(func(tx kv.Tx) error {
 		return a.end(tx, current, keysOf(tx.Bucket([]byte(sessionsTable)), current.account))
 	})

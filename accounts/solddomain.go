@@ -66,6 +66,11 @@ func (a *Accounts) controlsAccount(s *Session) error {
 	if s.Limited() {
 		return ErrLimited
 	}
+	return a.refuseBarred(s)
+}
+
+// refuseBarred returns ErrSoldDomain if a session is barred from one of its account's teams.
+func (a *Accounts) refuseBarred(s *Session) error {
 	return a.db.View(func(tx kv.Tx) error {
 		owner, err := accountsTable.get(a.keys, tx, s.account)
 		if owner == nil || err != nil {
