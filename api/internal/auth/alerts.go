@@ -25,7 +25,7 @@ Requested by: %s
 If you did not expect this, review the issuer's audit log and API keys:
 
 %s/portal?issuer=%[2]s
-` //nolint:gosec // the text of an email
+`
 
 // HandsOut wraps a handler for [Authenticator.Own] whose answer has a secret. The owners' alert is
 // stored before that answer is sent.

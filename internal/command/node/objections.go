@@ -14,7 +14,7 @@ func (s *screen) objections() {
 		}
 		s.needs(fmt.Sprintf("a passkey of the account %s was reported as lost, and its holder objected %s ago",
 			objection.Account, roughly(s.Node.Time.Sub(objection.Time))),
-			"Find out who owns the account, without relying on its email, then run: mir admin account reset "+
-				objection.Account)
+			"Find out who owns the account, without relying on its email, then run: mir admin account reset %s",
+			objection.Account)
 	}
 }

@@ -115,7 +115,7 @@ async function add(pkcs8, passphrase, saved, form) {
 const actions = {
   async "make-key"(_, data, form) {
     const passphrase = String(data.get("passphrase"));
-    const replaces = !element("#key-missing").hidden;
+    const replaces = !element("#key-missing").hidden || location.pathname === "/portal/lost";
     const pkcs8 = await newPrivateKey(algorithms[String(data.get("algorithm"))]).catch(() => {
       throw new Error(text("do.key.old"));
     });
