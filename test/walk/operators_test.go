@@ -35,6 +35,7 @@ var operatorVerbs = []verb{
 	{usage: "next-log NODE", play: asOperator(beginNextLog), weight: 1},
 	{usage: "node-key NODE", play: asOperator(replaceNodeKey), weight: 1},
 	{usage: "close FIRST", play: asOperator(closeNode), weight: 1},
+	{usage: "erase-own NODE USER", play: asOperator(eraseOwnClaim)},
 	{usage: "delay-erasures HOURS", play: delayErasures},
 }
 
@@ -97,6 +98,19 @@ func withhold(m *member, args []string) error {
 		return errPointless
 	}
 	return m.decide("withhold "+args[0], "withhold "+s.id+" --record --reason order", "withheld lift "+s.id+" --reason over")
+}
+
+// eraseOwnClaim erases a claim of the node's own domain, which has a separate key for its claims.
+func eraseOwnClaim(m *member, args []string) error {
+	shop := m.person(m.name)
+	c := shop.claimOf(args[0])
+	if c == nil {
+		return errPointless
+	}
+	return shop.erase(args[0], func() error {
+		_, err := m.admin("erase %s --reason asked", c.id)
+		return err
+	})
 }
 
 // awaitCopies fails if losing a node's data could lose something that it has acknowledged.

@@ -90,7 +90,7 @@ var stories = []namedStory{
 	},
 	{
 		"AnIntrudersNodeErasesNothingOlder",
-		"assert shop a f1; claim shop a u1; join mirror; wait 20s; stop c; stray-node shop a u1; expect-alert shop a erasure.requested",
+		"assert shop a f1; claim shop a u1; claim b b u2; join mirror; wait 20s; stop c; erase-own b u2; stray-node shop a u1; expect-alert shop a erasure.requested",
 	},
 	{
 		"AnIntrudersDelayedErasuresAreCancelled",
