@@ -348,7 +348,9 @@ func (p *person) shownPasskeys() (all []Passkey) {
 		shown.Removal = p.reports.removal(id)
 		all = append(all, *shown)
 	}
-	slices.SortFunc(all, func(a, b Passkey) int { return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(all, func(a, b Passkey) int {
+		return cmp.Or(a.Created.Compare(b.Created), cmp.Compare(a.ID, b.ID))
+	})
 	return all
 }
 

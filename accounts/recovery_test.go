@@ -80,7 +80,9 @@ func onBothEngines(t *testing.T, stories map[string]func(*clinic)) {
 
 func newClinic(t *testing.T, db kv.DB) *clinic {
 	c := &clinic{db: db, inbox: map[string]string{}}
-	c.node = &node{t: t, dir: t.TempDir(), mail: make(mailbox, 100), now: time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)}
+	c.node = &node{
+		t: t, dir: t.TempDir(), mail: make(mailbox, 100), now: time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC),
+	}
 	c.journal = restoretest.Open(t, c.journalFile())
 	c.open()
 	t.Cleanup(func() {

@@ -75,7 +75,8 @@ func (a *Accounts) closeReport(tx kv.Tx, account []byte, id string) error {
 }
 
 var (
-	errReported = refuse(Forbidden, "if the report is wrong, you can object on the log-in page while you are logged out",
+	errReported = refuse(Forbidden,
+		"if the report is wrong, you can object on the log-in page while you are logged out",
 		"this passkey has been reported as lost")
 	errObjected = refuse(Unconfirmed, "confirm with a passkey that has not been reported, or "+askForReset,
 		"somebody has objected to the report of a lost passkey, so a link cannot confirm anything")

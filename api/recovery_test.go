@@ -44,7 +44,8 @@ func TestOwnersHearOfSecrets(t *testing.T) {
 		shop := &seller{w.newIssuer(accounts.RoleOwner, "Shop"), "boots.example"}
 		shop.verifies(t, shop.domain)
 		shop.eventKeys(t, "POST", "")
-		if answer := w.members[accounts.RoleAdmin].send("POST", "/issuers/"+shop.id+c.path, c.body); answer.Code >= 300 {
+		answer := w.members[accounts.RoleAdmin].send("POST", "/issuers/"+shop.id+c.path, c.body)
+		if answer.Code >= 300 {
 			t.Fatalf("POST %s = %d %s, want success", c.path, answer.Code, answer.Body)
 		}
 		m := <-w.routine

@@ -94,7 +94,8 @@ func (p *publisher) switchesTo(t *testing.T, key ed25519.PrivateKey) {
 func (h *openHouse) foundShop(t *testing.T) founded {
 	t.Helper()
 	shop := h.found(t, h.newCustomer(), strangerDomain)
-	made := shop.owner.send("POST", "/issuers/"+shop.id+"/api-keys", encoded(object{"label": "all", "scopes": hosted.Scopes()}))
+	made := shop.owner.send("POST", "/issuers/"+shop.id+"/api-keys",
+		encoded(object{"label": "all", "scopes": hosted.Scopes()}))
 	shop.apiKey = members(t, made)["apiKey"].(string)
 	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
 	return shop
@@ -129,7 +130,8 @@ func TestARequestCostsWhatItStores(t *testing.T) {
 			var status int
 			left := h.leftBy(func() { status = h.do(t, inChunks).Code })
 			if status >= 400 || left.charged < c.least || left.charged > c.most {
-				t.Errorf("POST %s got %d and cost %d bytes, want %d to %d", c.path, status, left.charged, c.least, c.most)
+				t.Errorf("POST %s got %d and cost %d bytes, want %d to %d",
+					c.path, status, left.charged, c.least, c.most)
 			}
 		}
 	})

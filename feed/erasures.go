@@ -63,7 +63,8 @@ func (c *change) erasureNotice(notice *protocol.Erasure, arrived time.Time) {
 	alert := Alert{
 		Type: client.FeedErasure, Data: client.FeedData{Domain: domain, Fingerprint: key},
 		Subject: "A node of " + domain + " is erasing its claims", Advice: noticeAdvice,
-		Text: fmt.Sprintf("A node of %s has asked all nodes to erase one or more of its claims.\nKey: %s\n", domain, key),
+		Text: fmt.Sprintf("A node of %s has asked all nodes to erase one or more of its claims.\nKey: %s\n",
+			domain, key),
 	}
 	for issuer := range c.f.watching(domain) {
 		if c.isNews(issuer, "erasures "+key+" "+arrived.UTC().Format(time.DateOnly)) {

@@ -97,7 +97,8 @@ func TestOneObserverDoesNotCrowdOutOthers(t *testing.T) {
 		}
 		var oldest time.Time
 		key := protocol.Fingerprint(nodeKey("many").Public().(ed25519.PublicKey))
-		err = s.Observed(t.Context(), "shop.example", key, []string{"flood.example"}, func(o *protocol.Observation) bool {
+		flooder := []string{"flood.example"}
+		err = s.Observed(t.Context(), "shop.example", key, flooder, func(o *protocol.Observation) bool {
 			oldest = o.FirstSeen
 			return true
 		})

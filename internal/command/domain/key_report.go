@@ -114,7 +114,8 @@ func (k *reportedKey) noteUse() {
 		return
 	}
 	if use.Since.IsZero() {
-		cli.Note(k.cmd, "warning: this node has no record that the domain ever published the key. Check the fingerprint.")
+		cli.Note(k.cmd,
+			"warning: this node has no record that the domain ever published the key. Check the fingerprint.")
 	}
 	cli.Note(k.cmd, "The key has signed %s and %s.", cli.Plural(use.Claims, "claim"),
 		cli.Plural(use.Assertions, "assertion"))

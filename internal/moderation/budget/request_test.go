@@ -60,7 +60,9 @@ func TestSendersWithoutADomainDisplaceNoDomain(t *testing.T) {
 }
 
 func TestOneAccountLeavesRoomWhateverTheSettings(t *testing.T) {
-	for _, limits := range []budget.Limits{{Strangers: 1e6}, {Domain: 500e6, Strangers: 1e6}, {Domain: 1e6, Strangers: 1e6}} {
+	for _, limits := range []budget.Limits{
+		{Strangers: 1e6}, {Domain: 500e6, Strangers: 1e6}, {Domain: 1e6, Strangers: 1e6},
+	} {
 		w := newWorld(t, limits)
 		w.send(budget.Sender{Account: "acc_greedy"}, budget.BySender)
 		if err := w.SignUp(); err != nil {

@@ -209,7 +209,8 @@ func TestAFormerHolderNeverHidesThePresentOne(t *testing.T) {
 		}
 		for _, s := range before.Shown {
 			if !has(after.Shown, s) {
-				t.Fatalf("after an intrusion, the sentences are %v, want all of %v", names(after.Shown), names(before.Shown))
+				t.Fatalf("after an intrusion, the sentences are %v, want all of %v",
+					names(after.Shown), names(before.Shown))
 			}
 		}
 	})

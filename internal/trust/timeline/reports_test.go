@@ -142,7 +142,8 @@ func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
 			"one peer saw the other earlier": intrusion().saw("stray", 1, 11, a),
 			"only the domain's node saw it":  intrusion().only("stray", 1, 11, "c.test"),
 			"its predecessor is older":       intrusion().saw("old", 1, 5, self).link("old", "stray"),
-			"it is a colleague's":            intrusion().only("stray", 0, 0).saw("old", 1, 0, self).endorse("old", "stray"),
+			"it is a colleague's": intrusion().only("stray", 0, 0).
+				saw("old", 1, 0, self).endorse("old", "stray"),
 		},
 		client.UnmetSignerEnded: {
 			"the signer was removed":    intrusion().only("owner", 2, 11, self),
