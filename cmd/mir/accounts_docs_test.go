@@ -46,11 +46,12 @@ func TestAccountsPage(t *testing.T) {
 	}
 	page, dir := string(data), t.TempDir()
 	blocks := regexp.MustCompile("(?s)```(?:sh|yaml)\n(.*?)```").FindAllStringSubmatch(page, -1)
-	if len(blocks) != 5 {
+	if len(blocks) != 6 {
 		t.Fatalf("the page has %d blocks of settings and commands: mend this test", len(blocks))
 	}
 	accounts, manage := blocks[0][1], blocks[1][1]
-	withMail, testMail := blocks[2][1], blocks[3][1]
+	reset := blocks[2][1] + "mir admin account list\n"
+	withMail, testMail := blocks[3][1], blocks[4][1]
 	here := strings.NewReplacer("/var/lib/mirnode-keys", dir, "/var/lib/mirnode", filepath.Join(dir, "data"))
 	settings := accounts + `  key_file: accounts
   mail_dir: mail
@@ -65,7 +66,7 @@ ready_file: ready.json
 			t.Fatal(err)
 		}
 	}
-	steps := here.Replace(blocks[4][1]) + `systemctl restart mirnode
+	steps := here.Replace(blocks[5][1]) + `systemctl restart mirnode
 test $(wc -l < accounts) = 1
 grep -c "sealed under the new master key" node.log
 mir admin account list
@@ -76,7 +77,8 @@ curl -sS "$SITE/login"
 mv lost accounts
 systemctl restart mirnode
 `
-	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", atHome+invited+testMail+manage+invited+steps+"signs_up anna@example.org\n")
+	script := atHome + invited + testMail + manage + invited + steps + "signs_up anna@example.org\n" + reset
+	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", script)
 	shell.Dir = dir
 	shell.Env = append(asUser(t, dir), "MIR_OPERATOR=unix:operator")
 	out, err := shell.CombinedOutput()
@@ -89,6 +91,7 @@ systemctl restart mirnode
 		"acc_", "invited: ben@example.org", "logged out everywhere: anna@example.org", "deleted: anna@example.org",
 		"anna@example.org", "1\n", "  anna@example.org  ", "https://node.example/auth/link?invitation=",
 		"nobody can log in at this node right now", `"email":"anna@example.org"`,
+		"https://node.example/auth/link?token=", "https://node.example/auth/link?token=", "  anna@example.net  ",
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {
