@@ -11,7 +11,7 @@ import (
 // askForReset ends the hints of the refusals that a reset overcomes.
 const askForReset = "ask the node's operator to run `mir admin account reset`"
 
-// Reset is the result of [Accounts.Reset].
+// Reset names an account that the operator has reset, and has the link that lets its owner back in.
 type Reset struct {
 	Account string // its ID
 	Email   string // its address from now on

@@ -91,7 +91,7 @@ func (j *Judge) ReconsiderAll() {
 	}
 }
 
-// learned is the store's hook for new records.
+// learned has the standings derived again when the store gains an observer's evidence. It does not block.
 func (j *Judge) learned(record protocol.Record) {
 	observers := j.o.Observers.Get()
 	switch r := record.(type) {
