@@ -54,7 +54,7 @@ func (f *Federation) openCoverage() error {
 // keepJudging judges the coverage, logs its changes, and asks about overdue logs. It saves the result
 // for the next run, and for followers of release d074ff23.
 func (f *Federation) keepJudging(ctx context.Context) {
-	var state string
+	var last client.Coverage // as it was saved
 	var saved time.Time
 	confirmed := f.confirmed
 	changes := coverage.ChangeLog{Logger: f.log, Settle: cmp.Or(f.o.Planner.PollEvery, reportEvery)}
@@ -66,9 +66,11 @@ func (f *Federation) keepJudging(ctx context.Context) {
 		changes.Note(ctx, f.coverage.Now().Details(f.o.Now()))
 		f.askOverdue(ctx)
 		summary := f.coverage.Now().Summary()
-		if summary.State != state || time.Since(saved) > f.coverage.StaleAfter()/savesPerLimit {
+		changed := summary.State != last.State || summary.Missing != last.Missing ||
+			!slices.Equal(summary.Reasons, last.Reasons)
+		if changed || time.Since(saved) > f.coverage.StaleAfter()/savesPerLimit {
 			f.saveCoverage(ctx)
-			state, saved = summary.State, time.Now()
+			last, saved = *summary, time.Now()
 		}
 		if pause = judgeEvery; summary.OutOfDate() {
 			pause = judgeSoon

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/backlog"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/kv"
@@ -108,4 +110,16 @@ func (s *Store) PausedLookUp(ctx context.Context, sigHash [32]byte, pause func()
 	defer r.end(&err)
 	pause()
 	return len(r.candidates(&index.Lookup{By: index.ByIDHash, Kind: protocol.KindClaim, Hash: sigHash})) > 0, nil
+}
+
+// PostponeUnsorted postpones a missing body as release 0.7 did.
+func (s *Store) PostponeUnsorted(ctx context.Context, origin string, index uint64, until time.Time) error {
+	log, _ := s.logs.find(origin)
+	return s.mirrorWork(ctx, 0, func(t *transaction) (refused, failed error) {
+		m, _ := t.backlog().Missing(log.number, index)
+		if err := t.removeMissing(t.change(log), m); err != nil {
+			return nil, err
+		}
+		return nil, t.postpone(t.change(log), index, backlog.Failed, until)
+	})
 }

@@ -42,14 +42,17 @@ func (t *transaction) miss(c *logChange, index uint64, next time.Time) error {
 	return t.backlog().AddMissing(backlog.Miss{Log: c.log.number, Index: index, Next: next.UnixMilli()})
 }
 
-// postpone records that the body of an entry is to be fetched again at a later time.
-func (t *transaction) postpone(c *logChange, index uint64, until time.Time) error {
-	c.state.Missing++
-	c.state.Postponed++
-	t.changed = true
-	return t.backlog().AddMissing(backlog.Miss{
-		Log: c.log.number, Index: index, Attempts: backlog.Postponed, Next: until.UnixMilli(),
-	})
+// removeMissing forgets a missing body.
+func (t *transaction) removeMissing(c *logChange, m backlog.Miss) error {
+	c.state.Missing--
+	// An older version may have dropped these counts.
+	if m.Attempts == backlog.Postponed {
+		c.state.Postponed -= min(1, c.state.Postponed)
+	}
+	if m.Queue == backlog.Claims {
+		c.state.PostponedClaims -= min(1, c.state.PostponedClaims)
+	}
+	return t.backlog().RemoveMissing(m)
 }
 
 // missedEntry reads the entry of a missing body.
@@ -62,10 +65,16 @@ func (s *Store) missedEntry(entries kv.Bucket, log *originLog, index uint64) (pr
 }
 
 // MissingDue returns up to limit missing bodies that are due to be asked for again, the longest due
-// first, and at most share of one log.
+// first, and at most share of one log. Postponed bodies come after all others.
 func (s *Store) MissingDue(ctx context.Context, now time.Time, limit, share int) (due []MissingRecord, err error) {
+	return s.dueIn(ctx, now, limit, share, backlog.Failed, backlog.Statements, backlog.Claims)
+}
+
+func (s *Store) dueIn(
+	ctx context.Context, now time.Time, limit, share int, queues ...backlog.Queue,
+) (due []MissingRecord, err error) {
 	err = s.view(ctx, func(tx kv.Tx) error {
-		misses, damaged := s.db.Backlog(tx).MissingDue(now, limit, share)
+		misses, damaged := s.db.Backlog(tx).MissingDue(now, limit, share, queues...)
 		for _, m := range misses {
 			log := s.logs.numbered(m.Log)
 			if log == nil {
@@ -133,13 +142,9 @@ func (t *transaction) resolve(log *originLog, st *processing, m backlog.Miss, ne
 	case stillMissing && (postponed || st.entry.Kind == protocol.KindRevocation && t.peek(log).Postponed > 0):
 		return t.backlog().Retry(m, m.Attempts, nextTry)
 	}
-	if err := t.backlog().RemoveMissing(m); err != nil {
-		return err
-	}
 	c := t.change(log)
-	c.state.Missing--
-	if postponed {
-		c.state.Postponed -= min(1, c.state.Postponed) // an older version may have dropped the count
+	if err := t.removeMissing(c, m); err != nil {
+		return err
 	}
 	if stillMissing {
 		c.state.GivenUp++
@@ -198,12 +203,10 @@ func (s *Store) CorrectWaits(
 	if err := s.correctWaits(ctx, now, backlog.QuarantineSchedule(quarantine)); err != nil {
 		return err
 	}
-	return s.correctWaits(ctx, now, backlog.MissingSchedule(func(attempts int) time.Duration {
-		if attempts == backlog.Postponed {
-			return 0
-		}
-		return missing(attempts)
-	}))
+	if err := s.requeuePostponed(ctx, now); err != nil {
+		return err
+	}
+	return s.correctWaits(ctx, now, backlog.MissingSchedule(missing))
 }
 
 func (s *Store) correctWaits(ctx context.Context, now time.Time, schedule backlog.Schedule) error {

@@ -236,7 +236,7 @@ func (t *transaction) process(c *logChange, st *processing) error {
 		return t.quarantine(c, st)
 	case Missing:
 		if !st.Until.IsZero() {
-			return t.postpone(c, st.Index, st.Until)
+			return t.postpone(c, st.Index, queueOf(st.entry.Kind), st.Until)
 		}
 		return t.miss(c, st.Index, t.store.options.Now().Add(QuickRetry))
 	case Refused:

@@ -126,15 +126,9 @@ func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPo
 	if wait := m.admit(paid, domainOf(at.Origin), o, at); wait > 0 {
 		wait += rand.N(min(wait, postponeSpread)) //nolint:gosec // it only spreads the work
 		until := m.now().Add(wait)
-		if store.HomeLogOnly(o.Record.Kind()) {
-			m.postponed.add(at.Origin, until.Add(retryWithin))
-		}
 		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: until}
 	}
 }
-
-// retryWithin is how long after its time a postponed record is expected to have been tried again.
-const retryWithin = 10 * time.Minute
 
 // admitQuarantined is admit for records that are about to leave the quarantine, where they cost their
 // payer nothing because anybody may have forged them. Those that do not fit stay there.

@@ -205,11 +205,10 @@ type Mirror struct {
 	// homeLocks are by domain. The holder verifies and processes the records of that home's logs
 	// that depend on earlier ones.
 	homeLocks originLocks
-	extra     chan struct{}  // tokens: batches beyond the first of a pull
-	verifying chan struct{}  // tokens: batches that are being verified
-	budgets   budgets        // for entries
-	ledger    *budget.Ledger // for bodies
-	postponed postponedLogs
+	extra     chan struct{}      // tokens: batches beyond the first of a pull
+	verifying chan struct{}      // tokens: batches that are being verified
+	budgets   budgets            // for entries
+	ledger    *budget.Ledger     // for bodies
 	observed  *verifier.Verifier // verifies with keys that a quorum observed
 	fresh     freshCalls
 	witness   witnessState

@@ -76,6 +76,17 @@ func (k knowledge) awaitAnswer(node int, file string, assertions int, reasons ..
 	})
 }
 
+// staysPartial restarts a node while it is cut off, and requires its first answer to give the reason.
+func (w *world) staysPartial(node int, reason string) {
+	w.t.Helper()
+	w.Must(w.Stop(node), w.Partition([][]int{{node}}, cluster.Reset), w.Start(w.t.Context(), node))
+	found, err := w.Client(node).LookUp(w.t.Context(), hashOfFile("any file"), "")
+	w.Must(err, w.Heal())
+	if !slices.Contains(found.Coverage.Reasons, reason) {
+		w.t.Errorf("after a restart, the coverage is %s, want the reason %s", asJSON(found.Coverage), reason)
+	}
+}
+
 func (k knowledge) withholdAName() {
 	ctx := k.t.Context()
 	k.Must(k.Partition([][]int{{0}}, cluster.Reset))
@@ -87,6 +98,7 @@ func (k knowledge) withholdAName() {
 	k.Must(k.Heal())
 	k.awaitAnswer(1, "after the name", 1, client.ReasonHeldBack)
 	k.awaitAnswer(1, "the stranger's file", 0, client.ReasonHeldBack)
+	k.staysPartial(1, client.ReasonHeldBack)
 
 	_, err = k.Operator(0).Do(ctx, client.Request{
 		Method: http.MethodPost, Path: "/admin/withheld/" + stranger.id + "/lift", Body: []byte(`{"reason":"A mistake"}`),
@@ -116,6 +128,7 @@ func (k knowledge) forkTheLog() {
 	for node := range 3 {
 		k.awaitAnswer(node, "another file", 0, client.ReasonFork)
 	}
+	k.staysPartial(2, client.ReasonFork)
 	own := k.newMirror(1, 2).start()
 	own.awaitNote("node1.test has signed two different histories")
 	if proofs, err := own.Do(k.t.Context(), client.Request{Path: "/log/forks"}); err != nil ||
@@ -182,6 +195,7 @@ func (k knowledge) floodTheHome() {
 	k.Must(err)
 	k.awaitAnswer(2, "after the flood", 1, client.ReasonHeldBack)
 	k.awaitAnswer(2, "junk 214", 0, client.ReasonHeldBack)
+	k.staysPartial(2, client.ReasonHeldBack)
 }
 
 func (k knowledge) revokeTheNodesKey() {

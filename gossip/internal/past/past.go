@@ -74,7 +74,8 @@ type Options struct {
 	Logger   *slog.Logger
 }
 
-// MissingLog is a log that this node knows of and does not hold, or holds only in part.
+// MissingLog is a log that this node knows of and does not hold, or holds only in part. The names
+// of its fields are stored.
 type MissingLog struct {
 	Origin string
 	Size   uint64 // the most entries that a peer lists; 0 if no peer lists the log
@@ -94,6 +95,8 @@ type Keeper struct {
 	observers *quorum.Electorate       // as of the current survey
 	lists     map[string][]loglist.Log // the newest list of each peer that has one, by domain
 	taken     map[string][]time.Time   // when logs of peers that are not named were retired, by domain
+	recalled  []MissingLog             // the findings of the last run that still stand
+	saved     []byte                   // the findings as the store has them
 
 	mu      sync.Mutex
 	missing []MissingLog        // owned by mu; replaced, never changed
@@ -105,10 +108,12 @@ type Keeper struct {
 
 // New returns a Keeper. It sends nothing.
 func New(o Options) *Keeper {
-	return &Keeper{
+	k := &Keeper{
 		o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time),
 		follows: make(map[string][]string),
 	}
+	k.recall()
+	return k
 }
 
 // Run surveys the peers' logs until ctx ends. It must be called once.

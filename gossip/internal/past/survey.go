@@ -63,10 +63,16 @@ func (k *Keeper) survey(ctx context.Context) (grown bool) {
 	for _, p := range admitted {
 		r.considerUnlisted(p)
 	}
-	r.publish()
+	k.dropRecalled()
+	for _, m := range k.recalled {
+		if _, found := r.missing[m.Origin]; !found {
+			r.missing[m.Origin] = m
+		}
+	}
+	r.publish(ctx)
 	for _, j := range r.jobs {
 		grown = r.fetch(ctx, j) || grown
-		r.publish()
+		r.publish(ctx)
 	}
 	return grown
 }
@@ -292,12 +298,13 @@ func describe(origin protocol.Origin, copies []copyOf) MissingLog {
 	return m
 }
 
-// publish makes the round's findings those that Missing returns.
-func (r *round) publish() {
+// publish makes the round's findings those that Missing returns, also after a restart.
+func (r *round) publish(ctx context.Context) {
 	list := slices.SortedFunc(maps.Values(r.missing), func(a, b MissingLog) int {
 		return cmp.Compare(a.Origin, b.Origin)
 	})
 	r.mu.Lock()
-	defer r.mu.Unlock()
 	r.Keeper.missing = list
+	r.mu.Unlock()
+	r.save(ctx)
 }

@@ -217,6 +217,9 @@ type savedLog struct {
 	CurrentAsOf time.Time `json:"currentAsOf"`
 	NamedAt     time.Time `json:"namedAt,omitzero"`
 	Owed        uint64    `json:"owed,omitzero"` // the signed size that the node is behind, if it is
+	// KnownSize and KnownAt are set instead of Owed if only a named peer says that the node is behind.
+	KnownSize uint64    `json:"knownSize,omitzero"`
+	KnownAt   time.Time `json:"knownAt,omitzero"`
 }
 
 // savedJudgement is the result of [Tracker.Save].
@@ -226,7 +229,7 @@ type savedJudgement struct {
 }
 
 // Save returns the last judgement for [Tracker.Restore] and [View.Follow], or nil if there is none.
-// It lists only the logs that have a time.
+// It lists only the logs that have a time, or that make answers partial.
 func (t *Tracker) Save() []byte {
 	j := t.Now()
 	if j == nil {
@@ -234,19 +237,42 @@ func (t *Tracker) Save() []byte {
 	}
 	saved := savedJudgement{CoverageDetails: j.details}
 	saved.Coverage.Silent = nil // its domains would need room, and nothing reads them
-	for _, counts := range []bool{true, false} {
-		for _, l := range j.details.Logs {
-			timed := !l.CurrentAsOf.IsZero() && l.Source != client.SourceNone
-			if timed && l.Counts == counts && len(saved.Logs) < maxSaved {
-				if l.Source != client.SourceRelayed || !t.isMember(l.NamedAt, j.details.Time) {
-					l.NamedAt = time.Time{} // the settings of the next run decide about peers
-				}
-				saved.Logs = append(saved.Logs, savedLog{l.Origin, l.CurrentAsOf, l.NamedAt, t.owedOf(&l)})
-			}
+	var gaps, counting, others []savedLog
+	for _, l := range j.details.Logs {
+		timed := !l.CurrentAsOf.IsZero() && l.Source != client.SourceNone
+		switch line := t.savedLine(&l, j.details.Time); {
+		case l.Counts && l.Reason != "" && (timed || !line.NamedAt.IsZero()):
+			gaps = append(gaps, line)
+		case timed && l.Counts:
+			counting = append(counting, line)
+		case timed:
+			others = append(others, line)
 		}
 	}
-	encoded, _ := json.Marshal(saved) // it has only strings, numbers and times of our own clock
-	return encoded
+	all := slices.Concat(gaps, counting, others)
+	for count := min(len(all), maxSaved); ; count /= 2 {
+		saved.Logs = all[:count]
+		encoded, _ := json.Marshal(saved) // it has only strings, numbers and times of our own clock
+		if len(encoded) <= maxSavedBytes || count == 0 {
+			return encoded
+		}
+	}
+}
+
+// savedLine returns what a restart keeps of a log.
+func (t *Tracker) savedLine(l *client.CoveredLog, now time.Time) savedLog {
+	line := savedLog{Origin: l.Origin, Owed: t.owedOf(l)}
+	if l.Source != client.SourceNone {
+		line.CurrentAsOf = l.CurrentAsOf
+	}
+	// The settings of the next run decide about peers.
+	if l.Source != client.SourceOwn && l.Source != client.SourceNamed && t.isMember(l.NamedAt, now) {
+		line.NamedAt = l.NamedAt
+	}
+	if l.Reason == client.ReasonBehind && line.Owed == 0 && l.Source != client.SourceOwn {
+		line.KnownSize, line.KnownAt = l.KnownSize, l.KnownAt
+	}
+	return line
 }
 
 // owedOf returns the signed size that a mirror is behind, or 0.
@@ -260,9 +286,9 @@ func (t *Tracker) owedOf(l *client.CoveredLog) uint64 {
 	return t.owed[origin].size
 }
 
-// maxSaved bounds the logs whose times are saved, so that the longest names fit into one value of the
-// store. Those that count come first. The others are missing after a restart, until the next contact.
-const maxSaved = 160
+// maxSaved and maxSavedBytes bound the saved logs, so that they fit into one value of the store. Those
+// that count come first. The others are missing after a restart, until the next contact.
+const maxSaved, maxSavedBytes = 160, 64 << 10
 
 // Restore takes over the times that Save has returned, except for those in the future. A log that was
 // behind still is, because its node may never show that checkpoint again.
@@ -277,6 +303,7 @@ func (t *Tracker) Restore(saved []byte, now time.Time) error {
 		if origin, err := protocol.ParseOrigin(line.Origin); err == nil && !line.CurrentAsOf.After(now) {
 			l := t.track(origin, now)
 			l.asOf, l.namedAt = line.CurrentAsOf, line.NamedAt
+			l.awaited = sight{line.KnownSize, line.KnownAt}
 			if line.Owed > 0 {
 				t.owed[origin] = sight{size: line.Owed}
 			}

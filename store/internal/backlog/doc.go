@@ -14,4 +14,7 @@
 //	quarantine places   record hash, number of a log (4) → its index and its time in that log
 //	missing             number of a log (4), index (8) → attempts (8), time of the next attempt
 //	missing due         time of the next attempt, number of a log (4), index (8) → nothing
+//
+// In the last two, the first byte of a time names its [Queue]. Release 0.7 takes that for a time in
+// the far future, which it corrects at its start.
 package backlog

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"iter"
+	"slices"
 	"time"
 
 	"mirnode/store/internal/dbfile"
@@ -20,13 +21,32 @@ const (
 // Postponed is the value of Miss.Attempts for a body that can be fetched, but has to wait for a budget.
 const Postponed = 1 << 16
 
+// Queue is a part of the schedule of missing bodies. Its values are stored.
+type Queue byte
+
+// The queues.
+const (
+	Failed     Queue = iota // bodies that could not be fetched, and those that release 0.7 postponed
+	Statements              // postponed assertions, with their codes and edits
+	Claims                  // postponed claims, and whatever else says nothing about a file
+)
+
+// timeBits are the bits of a stored time below the byte that names its queue.
+const timeBits = 56
+
 // Miss is an entry of a log whose body could not be fetched.
 type Miss struct {
 	Log      uint32 // by its number here
 	Index    uint64
 	Attempts uint64
 	Next     int64 // the time of the next attempt, Unix milliseconds
+	Queue    Queue
 }
+
+// turn returns the queue and the time of the next attempt as they are stored.
+func (m Miss) turn() int64 { return int64(m.Queue)<<timeBits | m.Next }
+
+func (m Miss) dueKey() []byte { return dueKey(m.turn(), missingKey(m.Log, m.Index)) }
 
 func missingKey(log uint32, index uint64) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(nil, log), index)
@@ -38,17 +58,18 @@ func decodeMiss(key, value []byte) (_ Miss, ok bool) {
 	}
 	return Miss{
 		Log: binary.BigEndian.Uint32(key), Index: binary.BigEndian.Uint64(key[4:]),
-		Attempts: binary.BigEndian.Uint64(value), Next: int64(binary.BigEndian.Uint64(value[8:])),
+		Attempts: binary.BigEndian.Uint64(value), Queue: Queue(value[8]),
+		Next: int64(binary.BigEndian.Uint64(value[8:]) % (1 << timeBits)),
 	}, true
 }
 
 // AddMissing notes a missing body that is not noted yet.
 func (b Backlog) AddMissing(m Miss) error {
-	key, value := missingKey(m.Log, m.Index), binary.BigEndian.AppendUint64(dbfile.Number(m.Attempts), uint64(m.Next))
-	if err := b.tx.Bucket(missingBucket).Put(key, value); err != nil {
+	value := binary.BigEndian.AppendUint64(dbfile.Number(m.Attempts), uint64(m.turn()))
+	if err := b.tx.Bucket(missingBucket).Put(missingKey(m.Log, m.Index), value); err != nil {
 		return err
 	}
-	return b.tx.Bucket(missingDueBucket).Put(dueKey(m.Next, key), nil)
+	return b.tx.Bucket(missingDueBucket).Put(m.dueKey(), nil)
 }
 
 // Misses reports whether anything is noted of an entry's body, even if that cannot be read.
@@ -64,7 +85,7 @@ func (b Backlog) Missing(log uint32, index uint64) (_ Miss, found bool) {
 
 // Retry sets the attempts of a body that Missing returned, and the time of the next.
 func (b Backlog) Retry(m Miss, attempts uint64, next time.Time) error {
-	if err := b.tx.Bucket(missingDueBucket).Delete(dueKey(m.Next, missingKey(m.Log, m.Index))); err != nil {
+	if err := b.tx.Bucket(missingDueBucket).Delete(m.dueKey()); err != nil {
 		return err
 	}
 	m.Attempts, m.Next = attempts, next.UnixMilli()
@@ -74,33 +95,55 @@ func (b Backlog) Retry(m Miss, attempts uint64, next time.Time) error {
 // RemoveMissing forgets a body that Missing returned.
 func (b Backlog) RemoveMissing(m Miss) error {
 	key := missingKey(m.Log, m.Index)
-	if err := b.tx.Bucket(missingDueBucket).Delete(dueKey(m.Next, key)); err != nil {
+	if err := b.tx.Bucket(missingDueBucket).Delete(m.dueKey()); err != nil {
 		return err
 	}
 	return b.tx.Bucket(missingBucket).Delete(key)
 }
 
-// MissingDue returns up to limit missing bodies that are due, the longest due first, and at most
-// share of one log. With an error it returns those that came before.
-func (b Backlog) MissingDue(now time.Time, limit, share int) (due []Miss, _ error) {
-	until, shares, looked := dueKey(now.UnixMilli()+1, nil), make(map[uint32]int), 0
+// MissingDue returns up to limit missing bodies that are due, queue by queue and the longest due
+// first, and at most share of one log. With an error it returns those that came before.
+func (b Backlog) MissingDue(now time.Time, limit, share int, queues ...Queue) (due []Miss, _ error) {
+	shares := make(map[uint32]int)
 	cursor, missing := b.tx.Bucket(missingDueBucket).Cursor(), b.tx.Bucket(missingBucket)
-	for k, _ := cursor.First(); len(k) == 8+missingKeyBytes && bytes.Compare(k, until) < 0 &&
-		len(due) < limit; k, _ = cursor.Next() {
-		if looked++; looked > maxDueScan {
-			break
+	for _, queue := range queues {
+		until := Miss{Queue: queue, Next: now.UnixMilli() + 1}.dueKey()
+		isDue := func(key []byte) bool { return len(key) == len(until) && bytes.Compare(key, until) < 0 }
+		key, _ := cursor.Seek(Miss{Queue: queue}.dueKey())
+		for looked := 0; isDue(key) && len(due) < limit && looked < maxDueScan; looked++ {
+			log := binary.BigEndian.Uint32(key[8:])
+			shares[log]++
+			switch {
+			case shares[log] <= share:
+				m, ok := decodeMiss(key[8:], missing.Get(key[8:]))
+				if !ok {
+					return due, b.corrupt("what it holds of a missing body is invalid")
+				}
+				due = append(due, m)
+			case queue != Failed: // millions of the log's bodies may be due at the same time
+				key, _ = cursor.Seek(slices.Concat(key[:8], missingKey(log+1, 0)))
+				continue
+			}
+			key, _ = cursor.Next()
 		}
-		log := binary.BigEndian.Uint32(k[8:])
-		if shares[log]++; shares[log] > share {
-			continue
-		}
-		m, ok := decodeMiss(k[8:], missing.Get(k[8:]))
-		if !ok {
-			return due, b.corrupt("what it holds of a missing body is invalid")
-		}
-		due = append(due, m)
 	}
 	return due, nil
+}
+
+// Queued returns up to limit bodies of one queue, due or not, beginning at the place that from would
+// have in it. It leaves out the damaged ones.
+func (b Backlog) Queued(from Miss, limit int) (list []Miss) {
+	first := from.dueKey()
+	inQueue := func(key []byte) bool {
+		return len(key) == len(first) && key[0] == first[0] && bytes.Compare(key, first) >= 0
+	}
+	cursor, missing := b.tx.Bucket(missingDueBucket).Cursor(), b.tx.Bucket(missingBucket)
+	for key, _ := cursor.Seek(first); inQueue(key) && len(list) < limit; key, _ = cursor.Next() {
+		if m, ok := decodeMiss(key[8:], missing.Get(key[8:])); ok && bytes.Equal(m.dueKey(), key) {
+			list = append(list, m)
+		}
+	}
+	return list
 }
 
 // MissingIn returns the indexes of a log's entries whose bodies are missing, in ascending order, with

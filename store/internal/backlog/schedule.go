@@ -41,7 +41,7 @@ func QuarantineSchedule(longest func(attempts int) time.Duration) Schedule {
 	}
 }
 
-// MissingSchedule is QuarantineSchedule for the missing bodies.
+// MissingSchedule is QuarantineSchedule for the missing bodies in the queue Failed.
 func MissingSchedule(longest func(attempts int) time.Duration) Schedule {
 	return Schedule{
 		bucket: missingBucket, dueBucket: missingDueBucket, longest: longest,
@@ -85,6 +85,10 @@ func (p *Page) Read(b Backlog) {
 	cursor := b.tx.Bucket(p.schedule.dueBucket).Cursor()
 	k, _ := cursor.Seek(p.from)
 	for n := 0; k != nil && n < pageKeys; n++ {
+		if Queue(k[0]) != Failed { // only postponed bodies follow
+			k = nil
+			break
+		}
 		if len(k) > 8 && p.isLate(b, k) {
 			p.late = append(p.late, bytes.Clone(k))
 		}

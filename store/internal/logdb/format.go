@@ -69,6 +69,8 @@ type Header struct {
 	Merged      bool   `json:"merged,omitempty"`     // see store.LogStatus
 	Unindexed   bool   `json:"unindexed,omitempty"`  // likewise
 	Checkpoint  []byte `json:"checkpoint,omitempty"` // the signed note
+	// PostponedClaims counts the postponed bodies in the queue backlog.Claims.
+	PostponedClaims uint64 `json:"postponedClaims,omitempty"`
 	// The checkpoint's size and root, which were read when it was verified.
 	CheckpointSize uint64 `json:"checkpointSize,omitempty"`
 	CheckpointRoot []byte `json:"checkpointRoot,omitempty"`
