@@ -36,6 +36,7 @@
 package accounts
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -78,9 +79,11 @@ type Options struct {
 	Signup  Signup // default SignupClosed
 	// URL is the origin at which people reach the pages, as in https://node.example. Links lead there.
 	URL    string
-	Mailer Mailer           // default: none, so people sign up with [Accounts.InviteByLink] and log in with passkeys
-	Logger *slog.Logger     // default: none
-	Now    func() time.Time // default time.Now
+	Mailer Mailer // default: none, so people sign up with [Accounts.InviteByLink] and log in with passkeys
+	// MaySend is asked before each mail, and an error postpones the mail. It may be nil.
+	MaySend func(context.Context) error
+	Logger  *slog.Logger     // default: none
+	Now     func() time.Time // default time.Now
 	// Revocations records what is revoked or deleted, so that a restore cannot undo it; may be nil.
 	Revocations *restore.Journal
 	// Node is this node's domain, which link codes name; may be empty.

@@ -94,11 +94,12 @@ func (a *Accounts) MailStatus() MailStatus {
 // courier hands mails to the Mailer for both the queue and the outbox, keeps the status, and owns
 // their goroutines. It is safe for concurrent use.
 type courier struct {
-	mailer Mailer
-	log    *slog.Logger
-	now    func() time.Time
-	db     kv.DB
-	keys   *keys
+	mailer  Mailer
+	maySend func(context.Context) error // may be nil
+	log     *slog.Logger
+	now     func() time.Time
+	db      kv.DB
+	keys    *keys
 
 	closing    context.Context // ends when close is called
 	sending    context.Context // ends closeDeadline later
@@ -115,7 +116,7 @@ type courier struct {
 }
 
 func openCourier(o *Options, db kv.DB, k *keys) (*courier, error) {
-	c := &courier{mailer: o.Mailer, log: o.Logger, now: o.Now, db: db, keys: k}
+	c := &courier{mailer: o.Mailer, maySend: o.MaySend, log: o.Logger, now: o.Now, db: db, keys: k}
 	if err := c.loadFailure(); err != nil {
 		return nil, err
 	}
@@ -144,6 +145,11 @@ func (c *courier) close() {
 
 // send makes one attempt to send a mail.
 func (c *courier) send(ctx context.Context, m *Mail) error {
+	if c.maySend != nil {
+		if err := c.maySend(ctx); err != nil {
+			return err
+		}
+	}
 	attempt, cancel := context.WithTimeout(ctx, mailDeadline)
 	defer cancel()
 	err := c.mailer.Send(attempt, m)

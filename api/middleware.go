@@ -67,7 +67,7 @@ func (a *API) middleware(c *gin.Context) {
 			a.recovered(c, id, fault)
 		}
 	}()
-	if err := cmp.Or(refused, a.admitAtMirror(c), a.auth.AdmitKey(c)); err != nil {
+	if err := cmp.Or(refused, a.admitAtMirror(c), a.admitAtCopy(c), a.auth.AdmitKey(c)); err != nil {
 		a.wire.Fail(c, err)
 	}
 	c.Next()

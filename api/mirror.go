@@ -23,13 +23,17 @@ func (a *API) admitAtMirror(c *gin.Context) error {
 	if public == "" {
 		return nil
 	}
-	// A route that any process may serve from its store is a read, even though it has a body.
-	route := a.wire.RouteOf(c)
-	if route.Handle == nil || (route.Follower != nil && route.Follower(withoutKey(r)) == wire.AfterRefresh) {
+	if readsWithBody(a.wire.RouteOf(c), r) {
 		return nil
 	}
 	return wire.Refuse(http.StatusMisdirectedRequest, "send it to a node with a domain, such as "+public,
 		"this node is a mirror, so it takes no writes and has no accounts")
+}
+
+// readsWithBody reports whether a request changes nothing whatever its method: it has no route, or one
+// that any process may serve from its store.
+func readsWithBody(route *wire.Route, r *http.Request) bool {
+	return route.Handle == nil || (route.Follower != nil && route.Follower(withoutKey(r)) == wire.AfterRefresh)
 }
 
 // withoutKey returns a request for the same URL that has no API key.

@@ -4309,6 +4309,7 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /log/index:
     get:
       operationId: indexHeads
@@ -4513,6 +4514,7 @@ paths:
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /peers:
     get:
       operationId: peers
@@ -4605,6 +4607,7 @@ paths:
                 one: {$ref: '#/components/examples/Descriptors'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /.well-known/mir-node.json:
     get:
       operationId: nodeDescriptor
@@ -4639,6 +4642,7 @@ paths:
         '404': {$ref: '#/components/responses/NotFound'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /witness/add-checkpoint:
     post:
       operationId: addCheckpoint
@@ -4720,6 +4724,46 @@ paths:
                 node: {$ref: '#/components/examples/Node'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
+  /node/challenge:
+    get:
+      operationId: challenge
+      tags: [node]
+      summary: Have the running process prove that it has the node's key
+      description: >-
+        A starting node sends this request to its own public address, to find out whether it is a copy
+        of a running node. The signature covers three lines, each ending with a line feed:
+        `mirnode process challenge v1`, the nonce, and `process`. On PostgreSQL, the leader answers for
+        all processes. A node without a domain answers 404, and a copy for inspection 503.
+      parameters:
+        - name: nonce
+          in: query
+          required: true
+          description: A random value that you have not used before.
+          schema: {type: string, pattern: '^[A-Za-z0-9_-]{16,64}$'}
+          example: N5XW4Y3FEBXW43DZEBXW4Y3FEE
+      responses:
+        '200':
+          description: The signed answer, which no cache may keep.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [process, signature]
+                additionalProperties: false
+                properties:
+                  process: {type: string, pattern: '^[A-Za-z0-9_-]{16,64}$', description: A random ID that changes with each start.}
+                  signature: {type: string, description: "The Ed25519 signature by the node's key, in base64 with padding."}
+              examples:
+                signed: {value: {"process": "OBZG6Y3FONZSA33OMUQG6ZRAMU", "signature": "5VZDAMNgrHKQhuLMgG6CioSHfx645dl02HPgZSJJAVVfuIIVkKM7rMYeOXAc+bRr0lv18FlbviRlUUFDjnoQCw=="}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /healthz:
     get:
       operationId: healthz

@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/logs/partial"
+	"mirnode/internal/logs/sole"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/erasure"
@@ -62,6 +63,8 @@ type Options struct {
 	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
 	// its route out.
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
+	// Guard knows whether the process is a copy of a running node; nil for a node without a key.
+	Guard *sole.Guard
 	// AddPeer makes a domain a peer of the running node, or says why it cannot be one; nil leaves its
 	// route out.
 	AddPeer func(domain string) error

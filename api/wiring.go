@@ -93,7 +93,7 @@ func (a *API) build() []wire.Route {
 		Started: started, Domain: o.Domain, Network: o.Network, LogOrigin: logOrigin, LogKey: o.LogKey,
 		Witness: o.Witness,
 		Policy:  o.Policy, Publishes: slices.Sorted(maps.Keys(o.Published)),
-		Selection: o.Partial.Describe, Publication: o.Publication,
+		Selection: o.Partial.Describe, Publication: o.Publication, Guard: o.Guard,
 		Federated: o.Federation != nil, PartnersOnly: o.PartnersOnly,
 	}
 	verify := &verifyapi.API{
@@ -152,8 +152,8 @@ func (a *API) build() []wire.Route {
 		Eraser: rules.eraser, People: rules.people, Organisations: rules.organisations,
 		Accounts: o.Accounts, AccountsSealed: o.AccountsSealed, Audit: o.Audit,
 		Machine: o.Machine, Backup: o.Backup, AcknowledgeRestore: o.AcknowledgeRestore, AddPeer: o.AddPeer,
-		RemovePeer: o.RemovePeer,
-		Withheld:   o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
+		RemovePeer: o.RemovePeer, Guard: o.Guard,
+		Withheld: o.Withheld, Policy: o.Policy, Started: started, Blocks: o.Blocks, Coverage: o.Coverage,
 		Suspender: has.suspender, Missing: has.missingLogs, RetryCertificate: o.RetryCertificate,
 	}
 

@@ -27,7 +27,7 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 		Signup: accounts.Signup(c.Accounts.Signup), URL: c.Accounts.URL, Mailer: mailer,
 		Now: p.now, Logger: p.logger.With("package", "accounts"), Revocations: p.revoking.journal,
 		Node: c.Domain, LinksChanged: p.histories.linksChanged.Send, PayForAccount: p.budgets.SignUp,
-		SoldDomains: p.soldDomains,
+		SoldDomains: p.soldDomains, MaySend: c.MayContact,
 	})
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {
 		p.logger.Error("nobody can log in", "why", sealed)

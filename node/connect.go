@@ -100,11 +100,15 @@ func unlockFolder(folder *os.File) {
 // abbreviated exactly as in release d074ff23, whose processes compare them too.
 func sharedSettings(c settings.Effective, nodeKey ed25519.PrivateKey) postgres.Shared {
 	master, _ := textfile.Read(c.Accounts.KeyFile, textfile.MaxSmall) // it was validated
+	submission := c.Submission
+	if c.Inspect { // as the leader of a live database, a copy for inspection would close the log for all
+		submission = "none (--inspect)"
+	}
 	return postgres.Shared{
 		Log:         c.LogOrigin().String(),
 		NodeKey:     fmt.Sprintf("%.16s", protocol.Fingerprint(nodeKey.Public().(ed25519.PublicKey))),
 		MasterKey:   fmt.Sprintf("%.4x", sha256.Sum256(bytes.Join(bytes.Fields(master), nil))),
-		Submission:  c.Submission,
+		Submission:  submission,
 		MergeClaims: strconv.Itoa(c.Store.MergeClaims),
 	}
 }

@@ -38,7 +38,7 @@ func (p *parts) logOptions() (*store.LogOptions, error) {
 	signed, err := p.config.SignedFile()
 	return &store.LogOptions{
 		Origin: origin, Signer: signer, Confirm: true, SignedFile: signed, MaxAhead: mirror.DefaultAhead,
-		Ready: p.mayWrite,
+		Held: p.guard.Held, Ready: p.mayWrite,
 	}, err
 }
 
@@ -179,6 +179,7 @@ func (p *parts) keyUsed(found *protocol.FoundKey) {
 // addFederation adds the node's log and its peers to the API's options.
 func (p *parts) addFederation(o *api.Options) error {
 	o.Origin = p.config.LogOrigin()
+	o.Guard = p.guard
 	name := o.Origin.String()
 	cosigner, err := translog.NewCosigner(name, p.key, p.now)
 	if err != nil {

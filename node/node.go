@@ -49,6 +49,9 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 
 func (n *Node) open(ctx context.Context) (err error) {
 	c := n.config
+	if err := c.SetApart(); err != nil {
+		return err
+	}
 	removeStaleReady(c.ReadyFile)
 	if warning := c.UnexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
@@ -133,7 +136,7 @@ func (n *Node) Run(ctx context.Context) error {
 	if n.certificates != nil {
 		watching, stop := context.WithCancel(ctx)
 		defer stop()
-		go n.certificates.Watch(watching)
+		go n.watchCertificates(watching)
 	}
 	stopWork := n.backend.work(ctx)
 	var fault error

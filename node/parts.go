@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/logs/publication"
+	"mirnode/internal/logs/sole"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/budget"
 	"mirnode/internal/moderation/decision"
@@ -45,6 +47,7 @@ type parts struct {
 	sharing sharing
 	leader  leaderNews // only a follower hears any
 	runtime *view.Runtime
+	guard   *sole.Guard
 
 	foreignLogs []string // those of another domain or network, in mixed data
 
@@ -108,6 +111,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "discovery", Open: p.openDiscovery},
 		{Name: "verifier", Open: p.openVerifier},
 		{Name: "store", Open: p.openStore},
+		{Name: "sole", Open: p.openGuard},
 		{Name: "bulletin", Open: p.openBoard, Role: view.Follower},
 		{Name: "keymemory", Open: p.openKeyMemory, Skip: !isMirror},
 		{Name: "catchup", Open: p.openCatchUp, Skip: !isMirror},
@@ -152,19 +156,32 @@ func (p *parts) rows() []view.Row {
 
 // openParts opens the parts without starting their work. After an error, nothing is left open.
 func openParts(ctx context.Context, e environment, s sharing) (*parts, error) {
-	p := &parts{environment: e, sharing: s, runtime: view.New(s.role(), e.logger)}
+	p := &parts{environment: e, sharing: s, runtime: view.New(s.role(), e.logger), guard: sole.New()}
+	p.config.MayContact = p.guard.MayContact
 	if err := p.runtime.Open(ctx, p.rows()); err != nil {
 		return nil, errors.Join(err, p.close())
 	}
 	return p, nil
 }
 
-// work starts what the node does by itself.
+// work starts what the node does by itself. All of it waits until the node is known not to be a copy.
 func (p *parts) work(ctx context.Context) (stop func()) {
-	return p.runtime.Start(initiative.Own(ctx, p.clockInDoubt))
+	ctx, cancel := context.WithCancel(ctx)
+	var asking sync.WaitGroup
+	asking.Go(func() { p.guard.Run(ctx) })
+	stopJobs := p.runtime.StartAfter(initiative.Own(ctx, p.clockInDoubt), p.guard.Active())
+	return func() {
+		cancel()
+		asking.Wait()
+		p.guard.Close()
+		stopJobs()
+	}
 }
 
-func (p *parts) close() error { return p.runtime.Close() }
+func (p *parts) close() error {
+	p.guard.Close()
+	return p.runtime.Close()
+}
 
 // now returns the node's time: the machine's, shifted by clock_offset.
 func (p *parts) now() time.Time { return p.config.Now() }

@@ -112,6 +112,11 @@ func (s *Store) localReady() error {
 	if local == nil {
 		return nil
 	}
+	if held := s.options.Log.Held; held != nil {
+		if err := held(); err != nil {
+			return err
+		}
+	}
 	if err := s.laterBegun(local); err != nil {
 		return err
 	}

@@ -390,6 +390,9 @@ type LogOptions struct {
 	// Ready returns why the log must take no entries now, beyond what the store knows. Nil: there
 	// is nothing else. It is called with each commit, and must not block.
 	Ready func() error
+	// Held returns why this process must not write the log at all, as a copy of a running node must not. Its
+	// error goes before every other reason. It may be nil, and must not block.
+	Held func() error
 }
 
 const (

@@ -77,7 +77,11 @@ func (p *Part) load(ctx context.Context) error {
 
 // Start starts the jobs of all parts. They end with ctx. The returned function also ends them, and
 // waits for them.
-func (r *Runtime) Start(ctx context.Context) (stop func()) {
+func (r *Runtime) Start(ctx context.Context) (stop func()) { return r.StartAfter(ctx, nil) }
+
+// StartAfter can be called instead of Start. It returns at once, but holds all jobs back until the
+// channel is closed. A nil channel holds nothing back.
+func (r *Runtime) StartAfter(ctx context.Context, allowed <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	for _, p := range r.all() {
 		jobs := p.Jobs
@@ -86,7 +90,11 @@ func (r *Runtime) Start(ctx context.Context) (stop func()) {
 		}
 		var own context.Context
 		own, p.cancel = context.WithCancel(ctx)
-		start(own, &p.running, r.logger.With("package", p.name), r.role, jobs)
+		p.running.Go(func() {
+			if allowed == nil || sleep(own, Idle, allowed) {
+				start(own, &p.running, r.logger.With("package", p.name), r.role, jobs)
+			}
+		})
 	}
 	return func() {
 		cancel()

@@ -29,6 +29,7 @@ var operatorVerbs = []verb{
 	{usage: "widen SPARE", play: onNode(func(m *member) { m.unset("keep.kinds") })},
 	{usage: "backup NODE", play: asOperator(backUp), weight: 2, then: "restore"},
 	{usage: "restore NODE", play: asOperator(restore)},
+	{usage: "rehearse NODE", play: asOperator(rehearse)},
 	{usage: "lose-disk NODE", play: asOperator(loseDisk), weight: 1},
 	{usage: "lose-index NODE", play: asOperator(loseIndex), weight: 1},
 	{usage: "compact NODE", play: asOperator(compact), weight: 1},

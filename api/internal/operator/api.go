@@ -24,6 +24,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
 	"mirnode/internal/logs/coverage"
+	"mirnode/internal/logs/sole"
 	"mirnode/internal/moderation/block"
 	"mirnode/internal/moderation/erasure"
 	"mirnode/internal/moderation/withholding"
@@ -138,6 +139,7 @@ type API struct {
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
 	AddPeer            func(domain string) error
 	RemovePeer         func(domain string) error
+	Guard              *sole.Guard
 	RetryCertificate   func(ctx context.Context) error
 
 	Policy  hosted.Policy

@@ -3,6 +3,7 @@ package operator
 import (
 	"net/http"
 
+	"mirnode/api/internal/wire"
 	"mirnode/client"
 )
 
@@ -10,4 +11,13 @@ import (
 func (a *API) acknowledgeRestore(r *http.Request) (any, error) {
 	open, err := a.AcknowledgeRestore(r.Context())
 	return client.Acknowledgement{Acknowledged: open}, err
+}
+
+// takeOver is POST /admin/restore/take-over.
+func (a *API) takeOver(r *http.Request) (any, error) {
+	waited, err := a.Guard.TakeOver(r.Context())
+	if err != nil && !a.Guard.Waiting() {
+		return nil, wire.Refuse(http.StatusConflict, "restore the backup again, and start it without --inspect", "%v", err)
+	}
+	return client.Acknowledgement{Acknowledged: waited}, err
 }

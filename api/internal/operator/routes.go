@@ -66,6 +66,9 @@ func (a *API) table() []route {
 	if a.AcknowledgeRestore != nil {
 		routes = append(routes, route{pattern: "POST /admin/restore/acknowledge", handle: order(a.acknowledgeRestore)})
 	}
+	if a.Guard != nil {
+		routes = append(routes, route{pattern: "POST /admin/restore/take-over", handle: order(a.takeOver)})
+	}
 	if a.AddPeer != nil {
 		routes = append(routes, route{pattern: "POST /admin/peers/{domain}/add", handle: order(peer("added", a.addPeer))})
 	}
@@ -88,7 +91,8 @@ func noRoute(*http.Request) (any, error) {
 		"/admin/accounts, /admin/accounts/{account}, POST /admin/accounts/invite, …/logout, …/reset, "+
 		"…/suspend, DELETE "+
 		"/admin/accounts/{account}; GET /admin/audit/events, POST /admin/audit/root, /admin/mail/test, "+
-		"/admin/restore/acknowledge, /admin/certificate/retry; GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
+		"/admin/restore/acknowledge, …/take-over, /admin/certificate/retry; "+
+		"GET /admin/withheld, POST /admin/withheld/{id}, …/lift",
 		"there is no such operator route")
 }
 

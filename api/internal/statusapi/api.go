@@ -13,6 +13,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
 	"mirnode/internal/logs/coverage"
+	"mirnode/internal/logs/sole"
 	"mirnode/store"
 )
 
@@ -50,6 +51,7 @@ type API struct {
 	Federated, PartnersOnly    bool
 
 	Publication func(context.Context) client.Publication // nil for a node without a log
+	Guard       *sole.Guard                              // likewise
 
 	checked checkResults
 

@@ -10,6 +10,8 @@ import (
 func (a *API) Routes() []wire.Route {
 	return wire.Group(wire.Route{Pays: budget.RowOnly}, []wire.Route{
 		{Pattern: "GET /node", Handle: a.describeNode, Budget: a.Limit.Read, Follower: wire.Public},
+		// Only the leader answers a challenge, so that the processes on one database count as one.
+		{Pattern: "GET /node/challenge", Handle: a.answerChallenge, Budget: a.Limit.Peer},
 		{Pattern: "GET /peers", Handle: a.listPeers, Budget: a.Limit.Read, Compress: wire.Always, Follower: wire.Public},
 		{Pattern: "GET /coverage", Handle: a.showCoverage, Budget: a.Limit.Read, Compress: wire.Always, Polled: true,
 			Follower: wire.Public},

@@ -51,6 +51,7 @@ type Route struct {
 
 	NoHead  bool // a route for GET answers HEAD too, unless this is set
 	Stream  bool // the answer stays open, and mostly waits
+	Signs   bool // a read whose answer the node signs, so that a copy of the node refuses it
 	Routine bool // a person may send this change to an issuer without having confirmed the session
 
 	method, path, name string // set by Mount

@@ -19,7 +19,7 @@ func NewAdminCommands() []*cobra.Command {
 	return []*cobra.Command{
 		erase,
 		newBlockCommand(), newUnblockCommand(), newBlocksCommand(),
-		newAcknowledgeCommand(),
+		newAcknowledgeCommand(), newTakeOverCommand(),
 		order("forget DOMAIN...", "Make the node look up a domain's keys again", "domains/%s/forget", "forgotten"),
 		cli.Group("peer", "Manage peers",
 			newPeerAddCommand(), newPeerRemoveCommand(),

@@ -8,10 +8,8 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/signal"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -30,7 +28,7 @@ var otherVariables = []string{
 // NewCommand returns `mir node`.
 func NewCommand() *cobra.Command {
 	var file string
-	var check, stopWithStdin bool
+	var check, inspect, stopWithStdin bool
 	given := make(map[string]*rawValue)
 	cmd := &cobra.Command{
 		Use:   "node",
@@ -63,6 +61,9 @@ func NewCommand() *cobra.Command {
 			if cmd.Flags().Changed("user") {
 				return errors.New("--user only applies to --check: start the node as that user instead")
 			}
+			if inspect {
+				forInspection(cmd, &config)
+			}
 			ctx := cmd.Context()
 			if stopWithStdin {
 				ctx = withInput(ctx, cmd.InOrStdin())
@@ -72,6 +73,8 @@ func NewCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&file, "config", "", "YAML file with settings (env "+cli.EnvConfig+")")
 	cmd.Flags().BoolVar(&check, "check", false, "check the configuration and exit")
+	cmd.Flags().BoolVar(&inspect, "inspect", false,
+		"serve a restored copy of the data on this machine only; the copy signs nothing and contacts nobody")
 	cmd.Flags().String("user", "",
 		"with --check, as root: the user whose permissions are checked (default: the owner of data_dir)")
 	cmd.Flags().BoolVar(&stopWithStdin, "stop-with-stdin", false, "stop when standard input ends, for programs "+
@@ -82,7 +85,8 @@ func NewCommand() *cobra.Command {
 
 // runNode serves until ctx ends.
 func runNode(ctx context.Context, cmd *cobra.Command, config node.Config) (err error) {
-	signal.Ignore(syscall.SIGXFSZ) // a file-size limit then causes a write error instead of ending the process
+	hangups, stopCatching := catchSignals()
+	defer stopCatching()
 	logger := node.NewLogger(cmd.ErrOrStderr(), config.Log)
 	go limitGarbage(ctx)
 	n, err := node.New(ctx, config, logger)
@@ -92,16 +96,9 @@ func runNode(ctx context.Context, cmd *cobra.Command, config node.Config) (err e
 	if err != nil {
 		return cli.Misuse(err)
 	}
-	reload := make(chan os.Signal, 1)
-	signal.Notify(reload, syscall.SIGHUP)
-	defer signal.Stop(reload)
-	go func() {
-		for range reload {
-			n.Reload()
-		}
-	}()
 	running, stop := context.WithCancel(ctx)
 	defer stop()
+	go reloadOn(running, hangups, n)
 	var telling sync.WaitGroup
 	defer telling.Wait()
 	if _, isMirror := n.MirrorStatus(); isMirror {
@@ -154,6 +151,9 @@ func announcement(c node.Config, n *node.Node) string {
 	who := "development node"
 	if c.Domain != "" {
 		who = fmt.Sprintf("%s node of %s", c.Network, c.Domain)
+	}
+	if c.Inspect {
+		who = "copy of " + c.Domain + " for inspection"
 	}
 	line := fmt.Sprintf("mir: %s on %s (documentation: %s/docs), data in %s", who, n.URL(), n.URL(), c.DataDir)
 	if operator := n.Operator(); operator != "" {

@@ -80,6 +80,9 @@ func (c *Certificates) Doubt() string {
 	return ""
 }
 
+// Requested reports whether a client has begun a handshake for the name that an authority is to certify.
+func (c *Certificates) Requested() bool { return c.ordering != nil && c.ordering.handshakes.Load() > 0 }
+
 // keepOrdering gets a certificate whenever one is due, until ctx ends.
 func (c *Certificates) keepOrdering(ctx context.Context) {
 	o := c.ordering

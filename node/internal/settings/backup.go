@@ -65,8 +65,8 @@ func (c Effective) CheckRestored() error {
 		return errors.New("a restore was interrupted: run `mir restore` again")
 	}
 	log, _ := os.ReadFile(filepath.Join(c.DataDir, backup.RestoredFile))
-	if c.Domain == "" || string(log) != c.LogOrigin().String() || c.HasSigned() || c.Origin.StartAlone ||
-		len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
+	continuesLog := c.Domain != "" && !c.Inspect && string(log) == c.LogOrigin().String()
+	if !continuesLog || c.HasSigned() || c.Origin.StartAlone || len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
 		return nil
 	}
 	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+

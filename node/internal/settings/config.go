@@ -60,6 +60,11 @@ type Config struct {
 	Storage             Storage
 	Store               Store
 
+	// Inspect starts a copy for inspection, which signs nothing and contacts nobody. It serves plain HTTP,
+	// and ignores the settings for gossip, metrics, backups, ready_file and origin.signed_file. No file or
+	// variable can set this field.
+	Inspect bool
+
 	unexpanded string   // data_dir as written, if its ~ or $ is the name of a folder that has a store
 	sources    *Sources // that Load has read; nil without a file
 	// proxyVariable is the variable that names a proxy in the environment that Load has read, or "".

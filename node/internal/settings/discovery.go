@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -26,7 +27,7 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 	if err != nil {
 		return discovery.Config{}, fmt.Errorf("discovery.extra_ca_file: %w", err)
 	}
-	return discovery.Config{
+	config := discovery.Config{
 		Resolvers: d.Resolvers, AllowRanges: ranges, ExtraCAs: authorities, WellKnownPort: d.WellKnownPort,
 		MinTTL: d.MinTTL, MaxTTL: d.MaxTTL, DefaultTTL: d.DefaultTTL, NegativeTTL: d.NegativeTTL,
 		FailureTTL: d.FailureTTL, Timeout: d.Timeout,
@@ -34,7 +35,12 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 		CacheDomains: d.CacheDomains, MaxLookups: d.MaxLookups, MaxWaiting: d.MaxWaiting,
 		OwnDomains: append(slices.Collect(maps.Keys(c.Publish)), c.Domain),
 		Now:        c.Now, Logger: logger.With("package", "discovery"),
-	}, nil
+	}
+	if c.MayContact != nil {
+		// A node never uses a proxy, but every client asks for one before it dials, and stops at an error.
+		config.Proxy = func(r *http.Request) (*url.URL, error) { return nil, c.MayContact(r.Context()) }
+	}
+	return config, nil
 }
 
 // DiscoveryHooks connect discovery to a node's history of keys, as in [discovery.Config]. Both may be nil.

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"time"
@@ -13,9 +14,14 @@ import (
 //
 // They are not methods of Config because package node exports that type, so every method of Config
 // is a promise to other programs.
-type Effective struct{ *Config }
+type Effective struct {
+	*Config
+	// MayContact is asked before each connection of a client that is made from [Effective.DiscoveryConfig],
+	// and an error prevents the connection. It may be nil.
+	MayContact func(context.Context) error
+}
 
-func (c *Config) effective() Effective { return Effective{c} }
+func (c *Config) effective() Effective { return Effective{Config: c} }
 
 // Now returns the node's time, which is the machine's time shifted by clock_offset.
 func (c Effective) Now() time.Time {

@@ -1,0 +1,50 @@
+package node
+
+import (
+	"net/http"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/node"
+)
+
+// forInspection makes the node a copy for inspection. Only flags can choose its listeners, because the
+// addresses in the settings are those of the original.
+func forInspection(cmd *cobra.Command, c *node.Config) {
+	c.Inspect = true
+	if !cmd.Flags().Changed("listen") {
+		c.Listen = "127.0.0.1:0"
+	}
+	if !cmd.Flags().Changed("operator-listen") {
+		c.OperatorListen = "unix:" + filepath.Join(c.DataDir, "operator.sock")
+	}
+}
+
+func newTakeOverCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "take-over",
+		Short: "Let a waiting copy replace its original, which you have stopped permanently",
+		Long: "A node that has met another process with its key waits until it answers at its public address\n" +
+			"itself. This command ends the wait of a node that cannot reach that address. If the original is\n" +
+			"still running, or ever starts again, the two can fork the node's log.",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			operator, err := cli.NewOperatorClient(cmd)
+			if err != nil {
+				return err
+			}
+			return cli.Show(operator, http.MethodPost, "/admin/restore/take-over", struct{}{},
+				func(answer *client.Acknowledgement) error {
+					if !answer.Acknowledged {
+						return cli.Print(cmd, "This node was not waiting for another process.\n")
+					}
+					return cli.Print(cmd, "This copy is now the node. Make sure that the original stays off.\n")
+				})
+		},
+	}
+	cli.AddOperatorFlag(cmd)
+	return cmd
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"mirnode/discovery"
+	"mirnode/internal/logs/sole"
+	"mirnode/internal/view"
+)
+
+// openGuard prepares the check that this process is not a copy of a running node. [parts.work] runs it.
+func (p *parts) openGuard(context.Context) (view.Part, error) {
+	c := p.config
+	c.MayContact = nil // the challenge is the only request that a waiting copy sends
+	lookups, err := c.DiscoveryConfig(p.logger)
+	if err != nil {
+		return view.Part{}, err
+	}
+	source, err := c.PeerSource()
+	if err != nil {
+		return view.Part{}, err
+	}
+	outside, err := discovery.NewPeerClient(lookups, discovery.PeerOptions{Source: source})
+	if err != nil {
+		return view.Part{}, err
+	}
+	options := sole.Options{
+		Key: p.key, Address: strings.TrimRight(c.OwnURL(), "/"),
+		Fetch: func(ctx context.Context, url string) ([]byte, error) {
+			defer outside.CloseIdleConnections() // an open one would still lead to the original after a move
+			body, _, err := outside.Document(ctx, url)
+			return body, err
+		},
+		Inspect: c.Inspect, Restored: p.restored(), Continues: p.sharing.continues,
+		Now: p.now, Logger: p.logger.With("package", "sole"),
+	}
+	if p.key != nil && !p.sharing.follows() {
+		options.State = p.store
+	}
+	return view.Part{}, p.guard.Open(options)
+}
+
+// watchCertificates keeps the certificate current until ctx ends.
+func (n *Node) watchCertificates(ctx context.Context) {
+	if p, onFiles := n.backend.(*parts); onFiles && n.config.TLS.ACME != "" && !p.awaitOrdering(ctx) {
+		return
+	}
+	n.certificates.Watch(ctx)
+}
+
+// awaitOrdering waits until the node may order a certificate, and returns false if ctx ends first. A
+// waiting copy needs a certificate in order to answer its own challenge, but its orders would fail and
+// use up the original's attempts until the public name leads here. The challenge's handshake shows that.
+func (p *parts) awaitOrdering(ctx context.Context) bool {
+	for !p.guard.Waiting() || !p.certificates.Requested() {
+		select {
+		case <-p.guard.Active():
+			return true
+		case <-ctx.Done():
+			return false
+		case <-time.After(time.Second):
+		}
+	}
+	return true
+}
