@@ -22,7 +22,7 @@ import (
 // otherVariables are MIR_* variables that are not settings of a node.
 var otherVariables = []string{
 	cli.EnvConfig, cli.EnvNode, cli.EnvOperator, cli.EnvIdentity, cli.EnvAPIKey, cli.EnvClusterDir, "MIR_VECTORS",
-	keyfile.EnvSignCommand, keyfile.EnvSignLimit,
+	keyfile.EnvSignCommand, keyfile.EnvSignLimit, "MIR_OWN_MIRROR",
 }
 
 // NewCommand returns `mir node`.
