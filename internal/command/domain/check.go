@@ -28,7 +28,8 @@ func newDomainCheckCommand() *cobra.Command {
 		Short: "Check what a domain publishes, and print the exact record or document that fixes a mistake",
 		Long: "Reads a domain's keys from DNS and from its well-known document as every verifier does, and checks\n" +
 			"names at which keys are often published by mistake. Each finding is a pass, a warning or a failure,\n" +
-			"with the record or document that fixes it.\n\n" +
+			"with the record or document that fixes it. The command also compares up to eight of the domain's\n" +
+			"addresses and eight of its name servers. On a node's server, it uses the node's resolvers by default.\n\n" +
 			"Exit code 0: pass, or warn: claims verify, though perhaps through only one channel. 1: something is\n" +
 			"wrong. 3: no answer, and so no result.",
 		Example: "  mir domain check shop.example.com\n  mir domain check shop.example.com --key .mir/key.pem " +
@@ -79,6 +80,8 @@ type domainCheck struct {
 	now      func() time.Time
 	node     *client.Client // knows revocations and links; nil: none is named
 	sameNode string         // the flags that send a suggested command to that node
+
+	servedHere []protocol.DomainKey // in the document that a node on this machine serves for the domain
 }
 
 func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) {
@@ -90,6 +93,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 	if c.settings, err = cli.DiscoveryConfig(cmd); err != nil {
 		return nil, err
 	}
+	c.useNodeSettings(cmd)
 	if cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != "" {
 		named, err := cli.NewReader(cmd)
 		if err != nil {
@@ -149,7 +153,15 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 		findings = append(findings, c.documentMistakes(ctx, report.WellKnown.Where)...)
 	}
 	findings = append(findings, c.keyTimes(report)...)
-	findings = append(findings, c.lifetimes(report)...)
+	var servers discovery.Comparison
+	if report.DNS.Status != discovery.StatusUnreachable { // otherwise their names would not resolve either
+		servers = discoverer.Compare(ctx, report)
+	}
+	for _, f := range servers.Findings {
+		findings = append(findings, finding{Finding: f})
+	}
+	findings = append(findings, c.lifetimes(report, servers.TTL)...)
+	findings = append(findings, c.keysOfThisServer(report)...)
 	findings = append(findings, c.ownKey(report)...)
 	findings = append(findings, c.closedNetwork(report)...)
 	facts, silent := c.askNode(ctx)

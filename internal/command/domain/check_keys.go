@@ -2,10 +2,12 @@ package domain
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"mirnode/discovery"
 	"mirnode/internal/command/cli"
@@ -57,8 +59,9 @@ func (c *domainCheck) keyTimes(report *discovery.Report) []finding {
 	return list
 }
 
-// lifetimes checks how long the answers may be cached.
-func (c *domainCheck) lifetimes(report *discovery.Report) []finding {
+// lifetimes checks how long the answers may be cached. zoneTTL is the TTL at the domain's own name
+// servers, or 0 if only the resolver's is known, which may be capped and counts down.
+func (c *domainCheck) lifetimes(report *discovery.Report, zoneTTL time.Duration) []finding {
 	var list []finding
 	record := "set it to 300, which is 5 minutes" // for an alias, whose records are in another domain
 	if len(report.DNS.Chain) == 0 {
@@ -78,11 +81,17 @@ func (c *domainCheck) lifetimes(report *discovery.Report) []finding {
 		{protocol.WellKnown, "max-age of the document", report.WellKnown, "Cache-Control: max-age=300"},
 	} {
 		ttl := one.report.TTL
+		if one.channel == protocol.DNS {
+			ttl = cmp.Or(zoneTTL, ttl)
+		}
 		if len(one.report.Keys) == 0 || ttl == 0 {
 			continue
 		}
 		f := discovery.Finding{Channel: one.channel, Level: discovery.Warn, Fix: one.fix}
 		switch {
+		case one.channel == protocol.DNS && zoneTTL == 0 && ttl <= longLife:
+			f = discovery.Finding{Channel: one.channel, Level: discovery.Pass,
+				Message: fmt.Sprintf("the resolver keeps the TXT records for %v; their own TTL may be longer", ttl)}
 		case ttl < shortLife:
 			f.Message = fmt.Sprintf("the %s is %v: caches expire at once, so verification depends on your servers "+
 				"being up", one.what, ttl)
@@ -100,6 +109,23 @@ func (c *domainCheck) lifetimes(report *discovery.Report) []finding {
 			Message: fmt.Sprintf(
 				"the TXT records are an alias (CNAME) of %s: the owner of that name decides which keys are yours",
 				displayValue(chain[len(chain)-1]))}})
+	}
+	return list
+}
+
+// keysOfThisServer replaces the warning about a key that is missing from DNS, if the operator has put
+// that key into this server's own document.
+func (c *domainCheck) keysOfThisServer(report *discovery.Report) (list []finding) {
+	for _, key := range report.Keys {
+		isOurs := slices.ContainsFunc(c.servedHere, func(k protocol.DomainKey) bool { return k.Public.Equal(key.Public) })
+		if !isOurs || slices.Contains(key.Channels, protocol.DNS) || report.Agreement != discovery.Disagree {
+			continue
+		}
+		list = append(list, finding{
+			Finding: discovery.Finding{Channel: protocol.WellKnown, Level: discovery.Pass,
+				Message: "the key " + short(key.Fingerprint) + " is only in this server's own mir.json, which is enough"},
+			replaces: "the key " + key.Fingerprint + " is in the well-known document",
+		})
 	}
 	return list
 }

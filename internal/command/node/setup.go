@@ -44,7 +44,7 @@ func NewSetupCommand() *cobra.Command {
 			"any value that you do not give as a flag. It then checks each step towards a live node. You can run\n" +
 			"it again at any time, because it only adds what is missing and updates the recovery file. Its exit\n" +
 			"code is then 1 as long as something is missing.",
-		Example: "  mir setup\n  mir setup --domain node.example --acme --resolver 127.0.0.1 --accounts",
+		Example: "  mir setup\n  mir setup --domain node.example --acme",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runSetup(cmd, &server) },
 	}
@@ -57,11 +57,11 @@ func NewSetupCommand() *cobra.Command {
 	f.StringVar(&server.Cert, "tls-cert", "", "file with the certificate chain, if you provide the certificate")
 	f.StringVar(&server.Key, "tls-key", "", "file with the private key for --tls-cert")
 	f.StringVar(&server.Resolver, "resolver", "", "a validating DNS resolver: an address, or tls://ADDR:853#NAME "+
-		"(default: the system's)")
+		"(default: one on this machine, or else the system's)")
 	f.StringVar(&server.Network, "network", node.Production, "production, staging or development")
 	f.StringVar(&server.Dir, "dir", "", "keep everything in this folder, instead of /etc and /var")
-	f.BoolVar(&server.accounts, "accounts", false, "let people whom you invite log in and sign files in a browser; "+
-		"this needs no mail server, and also works for an existing node")
+	f.BoolVar(&server.accounts, "accounts", true, "let people whom you invite log in and sign files in a browser; "+
+		"--accounts=false declines this for a new node, and an existing node changes only with --accounts")
 	f.Bool("recovery", false, "give an existing node a recovery file, and encrypt its backups for that file")
 	cmd.MarkFlagsMutuallyExclusive("proxy", "tls-cert", "acme")
 	cli.AddConfigFlag(cmd)
@@ -91,7 +91,8 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 		return err
 	}
 	config, err := loadConfig(cmd)
-	if err == nil && server.accounts && config.Accounts.URL == "" {
+	wantsAccounts := server.accounts && (fresh || cmd.Flags().Changed("accounts"))
+	if err == nil && wantsAccounts && config.Accounts.URL == "" {
 		err = enableAccounts(file, &config)
 		if err == nil && !fresh {
 			cli.Note(cmd, "Turned accounts on in %s. Restart the node, so that people can log in.", file)
@@ -182,11 +183,11 @@ func interview(cmd *cobra.Command, s *setupAnswers) {
 		ask(&s.Key, "The file with the certificate's key")
 	}
 	ask(&s.Resolver,
-		"The address of a validating resolver (127.0.0.1 for a local unbound; leave empty for the system's)")
-	if !s.accounts {
+		"The address of a validating resolver (leave empty for one on this machine, or else the system's)")
+	if !cmd.Flags().Changed("accounts") {
 		var answer string
-		ask(&answer, "Should people whom you invite be able to log in and sign files in a browser? (y/N)")
-		s.accounts = strings.HasPrefix(strings.ToLower(answer), "y")
+		ask(&answer, "Should people whom you invite be able to log in and sign files in a browser? (Y/n)")
+		s.accounts = !strings.HasPrefix(strings.ToLower(answer), "n")
 	}
 }
 
@@ -215,6 +216,9 @@ func writeSettings(cmd *cobra.Command, s *setupAnswers, file string) (err error)
 	trial.TLS.ACME = s.ACME
 	if err := trial.Validate(); err != nil {
 		return err
+	}
+	if s.Resolver == "" {
+		s.Resolver = findLocalResolver(cmd)
 	}
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil { //nolint:gosec // settings have no secrets
 		return err

@@ -82,6 +82,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.revocations()
 	s.laterLog()
 	s.checks()
+	s.validation(cmd)
 	s.federation()
 	s.witnesses()
 	s.coverage()

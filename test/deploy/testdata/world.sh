@@ -93,6 +93,9 @@ the_editor_signs_up() {
 }
 
 start_peer() {
+	mir domain check node.example | tee check.txt
+	test "$(grep '^  warn' check.txt)" = '  warn  the TXT records are not protected by DNSSEC'
+	says 'answers are not validated' mir status # this world has no signed root
 	cp /usr/bin/mir /opt/mir
 	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer
 	issue peer.example /opt/peer.crt /opt/peer.key
