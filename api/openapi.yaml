@@ -7943,11 +7943,11 @@ components:
         hints: {type: string, description: A human-readable report on the peer from the hint channel. It is for information only}
         mirroredSize: {type: integer, minimum: 0, description: The number of entries of the peer's log that this node holds}
         headSize: {type: integer, minimum: 0, description: The size of the newest known checkpoint}
-        lagEntries: {type: integer, minimum: 0}
+        lagEntries: {type: integer, minimum: 0, description: 'The number of log entries that this node has not copied yet, which is `headSize` minus `mirroredSize`. It does not count records, which arrive after their entries. The node still lacks the records of `headSize` - `settledSize` + `missing` + `quarantined` entries'}
         lagSeconds: {type: number, minimum: 0, description: The time since the mirror was last known to be complete}
-        settledSize: {type: integer, minimum: 0, description: 'The number of entries whose records the node has fetched and verified, or has given up on'}
+        settledSize: {type: integer, minimum: 0, description: 'The number of entries that the node has processed, including those whose records are missing, in quarantine or refused'}
         quarantined: {type: integer, minimum: 0, description: The number of records whose key cannot currently be found. They are not served}
-        missing: {type: integer, minimum: 0, description: The number of records that no node has sent yet}
+        missing: {type: integer, minimum: 0, description: 'The number of records that no node has sent yet, or that a storage budget has postponed'}
         refused: {type: integer, minimum: 1, description: The number of records that the node has refused or given up on}
         frozen: {type: string, description: Why the peer's log is frozen. Absent if it is not frozen}
         missingLogs: {type: integer, minimum: 1, description: 'The number of logs that this node wants but does not hold, among those that the peer lists or wrote'}

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/pem"
 	"fmt"
 	"log/slog"
@@ -18,6 +19,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/tlstest"
 	"mirnode/node"
 )
 
@@ -27,19 +29,22 @@ const waitsForOriginal = "another process with this node's key"
 func (network *testNetwork) addFront(t *testing.T) (leadTo func(backend string)) {
 	var target atomic.Pointer[url.URL]
 	target.Store(&url.URL{})
-	front := httptest.NewTLSServer(&httputil.ReverseProxy{
+	front := httptest.NewUnstartedServer(&httputil.ReverseProxy{
 		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(target.Load()) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	})
+	ca := tlstest.NewCA(t)
+	front.TLS = &tls.Config{Certificates: []tls.Certificate{ca.Issue(t, tlstest.Leaf{Names: []string{"node.test"}})}}
+	front.StartTLS()
 	t.Cleanup(front.Close)
 	c := &network.config
 	trusted, err := os.ReadFile(c.Discovery.ExtraCAFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	trusted = append(trusted, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: front.Certificate().Raw})...)
+	trusted = append(trusted, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Certificate.Raw})...)
 	c.Discovery.ExtraCAFile = writeFile(t, "ca.pem", string(trusted))
-	c.PublicURL = front.URL
+	c.PublicURL = strings.Replace(front.URL, "127.0.0.1", "node.test", 1)
 	return func(backend string) {
 		target.Store(&url.URL{Scheme: "http", Host: strings.TrimPrefix(backend, "http://")})
 	}
@@ -107,7 +112,7 @@ func TestACopySignsNothingAndContactsNobody(t *testing.T) {
 		port, connections := countConnections(t)
 		others := fmt.Sprint("127.0.0.1:", port)
 		c.Discovery.WellKnownPort = port
-		c.Peers.Addresses = []string{"https://" + others}
+		c.Peers.Addresses = []string{fmt.Sprint("https://shop.test:", port)}
 		c.Origin.StartAlone = true
 		c.Accounts.URL, c.Accounts.SMTP, c.Accounts.From = "https://node.test", "smtp://"+others, "node@node.test"
 		if c.Inspect = why != waitsForOriginal; c.Inspect {
