@@ -40,6 +40,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/transport"
 )
 
 const (
@@ -63,7 +65,8 @@ var ErrAnswer = errors.New("the node's answer is not valid")
 // Options are the settings of a client. The zero value is ready for use.
 type Options struct {
 	// HTTP sends the requests. Its transport decides on proxies, resolvers and trusted authorities.
-	// nil: a client with DefaultTimeout.
+	// nil: a client with DefaultTimeout. Without a transport, it uses a shared copy of
+	// http.DefaultTransport, which replaces a dead connection within half a minute.
 	HTTP *http.Client
 	// APIKey is an issuer's, for what an issuer does. Redirects of requests with a key are not
 	// followed, so that no other host gets it.
@@ -95,6 +98,9 @@ func New(node string, o Options) (*Client, error) {
 	sender := http.Client{Timeout: DefaultTimeout}
 	if o.HTTP != nil {
 		sender = *o.HTTP
+	}
+	if sender.Transport == nil {
+		sender.Transport = transport.Shared{}
 	}
 	sender.CheckRedirect = keepKey(sender.CheckRedirect)
 	o.UserAgent = cmp.Or(o.UserAgent, "mirnode-client")
