@@ -27,8 +27,7 @@ const (
 	DefaultPeerIdleTimeout   = 90 * time.Second
 	DefaultPeerConnections   = 8
 
-	peerIdleConnections = 512 // kept open, over all peers
-	peerDNSTimeout      = 5 * time.Second
+	peerDNSTimeout = 5 * time.Second
 )
 
 // PeerOptions are the settings of a PeerClient in addition to Config. Zero fields mean the
@@ -47,12 +46,12 @@ type PeerOptions struct {
 
 // PeerClient sends requests to other nodes. It has the same rules for addresses, resolvers and
 // authorities as [NewHTTPClient], but allows any port and larger bodies, and keeps connections
-// open. It is safe for concurrent use.
+// open until a request to their host fails. It is safe for concurrent use.
 type PeerClient struct {
 	resolve *dnsclient.Client
 	guard   guard.Guard
 	dialer  guardedDialer
-	base    *http.Transport
+	base    *peerTransport
 	direct  *http.Client // follows no redirect
 	follow  *http.Client // follows a few, for documents that a domain publishes
 	stall   time.Duration
@@ -98,21 +97,20 @@ func NewPeerClient(cfg Config, o PeerOptions) (*PeerClient, error) {
 			proxies: cfg.proxies(),
 		},
 	}
-	c.base = &http.Transport{
+	c.base = newPeerTransport(&http.Transport{
 		DialContext:            c.dialer.dial,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: cfg.roots()},
 		TLSHandshakeTimeout:    tlsTimeout,
 		ResponseHeaderTimeout:  o.HeaderTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		DisableCompression:     true, // a caller that asks for compression bounds what it unpacks
-		MaxIdleConns:           peerIdleConnections,
 		MaxIdleConnsPerHost:    o.Connections,
 		MaxConnsPerHost:        o.Connections,
 		IdleConnTimeout:        o.IdleTimeout,
-	}
+	})
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	c.direct = &http.Client{Transport: peerTransport{c.base}, CheckRedirect: stay}
-	c.follow = &http.Client{Transport: peerTransport{c.base}, CheckRedirect: checkPeerRedirect}
+	c.direct = &http.Client{Transport: c.base, CheckRedirect: stay}
+	c.follow = &http.Client{Transport: c.base, CheckRedirect: checkPeerRedirect}
 	return c, nil
 }
 
@@ -183,18 +181,7 @@ func (c *PeerClient) Resolve(ctx context.Context, host string) ([]netip.Addr, er
 func (c *PeerClient) Permit(ip netip.Addr) error { return c.guard.Check(ip) }
 
 // CloseIdleConnections closes unused connections.
-func (c *PeerClient) CloseIdleConnections() { c.base.CloseIdleConnections() }
-
-// peerTransport applies the rules for URLs to each request.
-type peerTransport struct{ base *http.Transport }
-
-// RoundTrip implements http.RoundTripper.
-func (t peerTransport) RoundTrip(request *http.Request) (*http.Response, error) {
-	if err := checkPeerURL(request.URL); err != nil {
-		return nil, err
-	}
-	return t.base.RoundTrip(request)
-}
+func (c *PeerClient) CloseIdleConnections() { c.base.pools.Purge() }
 
 func checkPeerURL(u *url.URL) error {
 	switch {

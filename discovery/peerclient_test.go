@@ -107,6 +107,30 @@ func TestPeerClient(t *testing.T) {
 	}
 }
 
+func TestPeerClientResolvesAgainAfterAFailure(t *testing.T) {
+	w := newFixture(t)
+	w.Set("steady.example", "60 IN A 127.0.0.1")
+	w.web.handle("steady.example", serveJSON("{}"))
+	w.Set("moved.example", "60 IN A 127.0.0.1")
+	w.web.handle("moved.example", func(rw http.ResponseWriter, _ *http.Request) {
+		http.Error(rw, "the old proxy", http.StatusBadGateway)
+	})
+	c := w.peerClient(t, nil, discovery.PeerOptions{})
+	for _, host := range []string{"steady.example", "moved.example", "steady.example"} {
+		if _, err := w.fetch(t, c, host, 100); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := w.web.connections.Load(); got != 2 {
+		t.Errorf("two hosts took %d connections, want 2, because one's failure does not concern the other", got)
+	}
+	w.Set("moved.example", "60 IN A 127.200.0.1")
+	body, err := w.fetch(t, c, "moved.example", 100)
+	if err == nil || !strings.Contains(discovery.Explain(err), "not public") {
+		t.Errorf("after a 502, the next request gives %q, %v, want the refusal of the new address", body, err)
+	}
+}
+
 // TestPeerClientSource checks the source address of connections.
 func TestPeerClientSource(t *testing.T) {
 	testtier.WholeLoopback(t)
