@@ -30,7 +30,8 @@ REPORT        := bin/test/runtests report
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|AFakeIsTold.*)$$
 # Fewer collections save a quarter of the time that compiling and linking take.
 QUICK_TOOLS   := -toolexec 'env GOGC=400'
-TEST_FLAGS    := $(QUICK_TOOLS) -vet=off -timeout 40m -skip '$(ONLY_IN_SOAK)'
+# The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
+TEST_FLAGS    := $(QUICK_TOOLS) -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
 # Unlike the other targets, `make soak` keeps its files on a real disk.
 SOAK_FLAGS    := -vet=off -count=1 -timeout 0
 SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)

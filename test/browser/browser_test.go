@@ -54,9 +54,21 @@ func TestLanguages(t *testing.T) {
 	runScripts(t, "languages/*.test.mjs", cluster.Options{Nodes: 1, Flags: flags})
 }
 
+// The portal's journeys take nearly half of this package's time. They are split into three tests, so
+// that the package does not end with one long test that happened to start last.
 func TestPortal(t *testing.T) {
 	t.Parallel()
-	runScripts(t, "portal/*.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
+	runScripts(t, "portal/journeys.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
+}
+
+func TestPortalCodes(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "portal/codes.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
+}
+
+func TestPortalInTrouble(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "portal/trouble.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
 }
 
 func TestIntrusion(t *testing.T) {

@@ -92,12 +92,12 @@ export async function newBrowser(options) {
 export const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
 
 /**
- * Returns the key that moves the focus towards an element, "" if it has the focus, or null if it has left the page.
+ * Returns the key that moves the focus towards an element, "" if it has the focus, or null if it cannot have the focus.
  * @param {Element} e
  */
 function keyTowards(e) {
-  if (!e.isConnected) return null;
   if (e.matches(":focus")) return "";
+  if (!e.checkVisibility() || e.matches(":disabled")) return null;
   const isPassed = e.compareDocumentPosition(document.activeElement ?? e) === Node.DOCUMENT_POSITION_FOLLOWING;
   return isPassed ? "Shift+Tab" : "Tab";
 }
@@ -111,7 +111,8 @@ function takeFocus(e) {
 
 /**
  * Reaches a control by the tab key. Only the soak walks there from wherever the focus is. The other runs start at the
- * control before it, which still shows that it is in the tab order.
+ * control before it, which still shows that it is in the tab order. Like a click, it waits until the page offers the
+ * control.
  * @param {import("playwright-core").Locator} control
  */
 export async function tabTo(control) {
@@ -127,6 +128,7 @@ export async function tabTo(control) {
     if (key) {
       await control.page().keyboard.press(key);
     } else {
+      await control.and(control.page().locator(":not(:disabled)")).waitFor();
       element = await control.elementHandle();
     }
   }
