@@ -27,6 +27,8 @@ func TestAFilteredReplyIsNoAnswer(t *testing.T) {
 			filter := dnstest.Serve(t, func(query *dns.Msg, _ string) []byte {
 				reply := new(dns.Msg).SetRcode(query, rcode).SetEdns0(dns.DefaultMsgSize, false)
 				reply.IsEdns0().Option = []dns.EDNS0{&dns.EDNS0_EDE{InfoCode: code}}
+				soa, _ := dns.NewRR("example. 60 IN SOA ns. hostmaster. 1 3600 600 86400 60")
+				reply.Ns = []dns.RR{soa}
 				return dnstest.Pack(reply)
 			})
 			w := newFixture(t)

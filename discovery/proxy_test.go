@@ -100,6 +100,7 @@ func TestAnOfficesResolverGivesNoVerdict(t *testing.T) {
 		})
 		wantNoVerdict(t, d, "shop.example", "HTTPS_PROXY")
 	}
+	wantNoVerdict(t, w.discoverer(t, useProxy), "shop.example", "HTTPS_PROXY") // it has a root zone of its own
 	w.Set("example", `300 IN TXT "this top-level domain exists"`)
 	wantNotFound(t, w.discoverer(t, useProxy), "nobody.example", "publish this key")
 	if len(asked) > 0 {

@@ -20,6 +20,8 @@ const (
 	maxNote  = 200
 )
 
+var errReferral = errors.New("it refers to other servers, so it is not a resolver")
+
 // decode unpacks a message and checks that it answers the query (RFC 5452 section 9.1). The error
 // is errMismatch if it answers another query. A truncated message may have fewer records than its
 // header says.
@@ -68,6 +70,8 @@ type resolution struct {
 	answer Answer
 	at     string // the current name of the chain, canonical
 	seen   map[string]bool
+	found  bool // the last reply had the records
+	denied bool // the last reply lacked them, and had their zone's SOA
 }
 
 func newResolution(name string) *resolution {
@@ -105,6 +109,7 @@ func (w *resolution) read(reply *dns.Msg, qtype uint16) (done bool, err error) {
 		w.at = target
 	}
 	found := w.collect(reply, qtype)
+	w.found, w.denied = found, !found && hasSOA(reply, w.at)
 	negative, ttl, referral := authority(reply)
 	switch {
 	case found && reply.Rcode == dns.RcodeNameError:
@@ -121,7 +126,7 @@ func (w *resolution) read(reply *dns.Msg, qtype uint16) (done bool, err error) {
 	case w.at != started:
 		return false, nil // the chain continues beyond this reply
 	case referral:
-		return false, errors.New("it refers to other servers, so it is not a resolver")
+		return false, errReferral
 	}
 	w.answer.HasTTL = false
 	return true, nil
@@ -190,6 +195,15 @@ func authority(reply *dns.Msg) (negative bool, ttl uint32, referral bool) {
 		}
 	}
 	return false, 0, referral
+}
+
+// hasSOA reports whether a reply has the SOA of a zone that contains the name. A server that answers
+// with authority for all names, as in a test network, may have one SOA for all of them.
+func hasSOA(reply *dns.Msg, name string) bool {
+	return slices.ContainsFunc(reply.Ns, func(rr dns.RR) bool {
+		h := rr.Header()
+		return h.Rrtype == dns.TypeSOA && (reply.Authoritative || dns.IsSubDomain(h.Name, name))
+	})
 }
 
 func owns(rr dns.RR, name string) bool {

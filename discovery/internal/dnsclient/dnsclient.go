@@ -18,7 +18,8 @@
 // A query over UDP without an answer is repeated until the resolver's time-out.
 //
 // Without configured resolvers the usable nameservers of resolv.conf are queried, or on Windows
-// those of the network adapters.
+// those of the network adapters. The client notices a change of those within five seconds. While there
+// are none, look-ups fail.
 //
 // # Answers
 //
@@ -28,6 +29,9 @@
 // resolv.conf, it must be on loopback and the file must have the option trust-ad. Docker's resolver
 // is never trusted.
 //
+// A referral is no answer. A negative answer without its zone's SOA, and an address that is not public,
+// count only from a resolver that passes a control, which control.go describes.
+//
 // [Client.TXT], [Client.Services] and [Client.Addresses] return an [Answer] if a resolver answered,
 // including a negative answer, and an [*Error] otherwise. A Client is safe for concurrent use.
 package dnsclient
@@ -36,12 +40,10 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/miekg/dns"
@@ -73,11 +75,17 @@ type Options struct {
 	TryTimeout time.Duration  // 0: DefaultTryTimeout
 	Timeout    time.Duration  // 0: DefaultTimeout
 	Logger     *slog.Logger   // for warnings about unusable nameservers; nil: no logging
+	// Usable reports whether an address is public, or expected in this network. nil accepts all.
+	Usable func(netip.Addr) bool
+	// KeyDomains probably have keys in DNS. The control asks for those of the first few.
+	KeyDomains []string
 }
 
 // Client queries resolvers. It keeps no connections between look-ups.
 type Client struct {
-	resolvers  []resolver
+	resolvers  func() ([]resolver, error) // at least one, or an error
+	usable     func(netip.Addr) bool
+	controls   controls
 	tryTimeout time.Duration
 	timeout    time.Duration
 }
@@ -100,6 +108,8 @@ type Answer struct {
 	Authoritative bool
 	Partial       bool     // one address family is missing, because it was slow
 	Notes         []string // extended DNS errors (RFC 8914)
+	// Unproven means that the answer counts only because its resolver has passed the control.
+	Unproven bool
 }
 
 // Service is an SRV record (RFC 2782).
@@ -115,14 +125,17 @@ type Error struct {
 	Reason   string   // the error of each resolver
 	Bogus    bool     // DNSSEC validation failed at a resolver
 	Blocked  bool     // a resolver's own policy has replaced the answer
+	Unsound  bool     // there is no resolver, or all have failed the control
 	Notes    []string // extended DNS errors (RFC 8914)
 	Err      error    // the last cause; may be nil
 }
 
 func (e *Error) Error() string { return "no answer for " + e.Question + ": " + e.Reason }
 
-// Is makes the error of a blocked name match [dnswait.ErrBlocked].
-func (e *Error) Is(target error) bool { return e.Blocked && target == dnswait.ErrBlocked }
+// Is matches [dnswait.ErrBlocked] for a blocked name, and [dnswait.ErrNoResolver] if no resolver is sound.
+func (e *Error) Is(target error) bool {
+	return (e.Blocked && target == dnswait.ErrBlocked) || (e.Unsound && target == dnswait.ErrNoResolver)
+}
 
 // Unwrap returns the last resolver's error.
 func (e *Error) Unwrap() error { return e.Err }
@@ -133,7 +146,11 @@ func New(o Options) (*Client, error) {
 		return nil, fmt.Errorf("%d resolvers are configured, but at most %d are allowed",
 			len(o.Resolvers), maxResolvers)
 	}
-	c := &Client{tryTimeout: o.TryTimeout, timeout: o.Timeout}
+	c := &Client{tryTimeout: o.TryTimeout, timeout: o.Timeout, usable: o.Usable}
+	c.controls.domains = o.KeyDomains[:min(len(o.KeyDomains), maxKnownKeys)]
+	if c.usable == nil {
+		c.usable = func(netip.Addr) bool { return true }
+	}
 	if c.tryTimeout <= 0 {
 		c.tryTimeout = DefaultTryTimeout
 	}
@@ -141,14 +158,10 @@ func New(o Options) (*Client, error) {
 		c.timeout = DefaultTimeout
 	}
 	if len(o.Resolvers) == 0 {
-		var err error
-		if o.ResolvConf == "" {
-			c.resolvers, err = systemResolvers(o.Logger)
-		} else {
-			c.resolvers, err = readResolvConf(o.ResolvConf, o.Logger)
-		}
-		return c, err
+		c.resolvers = followSystem(o.ResolvConf, o.Logger).current
+		return c, nil
 	}
+	var configured []resolver
 	sessions := tls.NewLRUClientSessionCache(maxResolvers)
 	for _, name := range o.Resolvers {
 		r, err := parseResolver(name)
@@ -159,19 +172,26 @@ func New(o Options) (*Client, error) {
 			r.tls.RootCAs = o.Roots
 			r.tls.ClientSessionCache = sessions
 		}
-		c.resolvers = append(c.resolvers, r)
+		configured = append(configured, r)
 	}
+	c.resolvers = func() ([]resolver, error) { return configured, nil }
 	return c, nil
 }
 
 // TXT queries a name's TXT records.
 func (c *Client) TXT(ctx context.Context, name string) (Answer, error) {
-	return c.lookup(ctx, name, dns.TypeTXT)
+	return c.records(ctx, name, dns.TypeTXT)
 }
 
 // Services queries a name's SRV records.
 func (c *Client) Services(ctx context.Context, name string) (Answer, error) {
-	return c.lookup(ctx, name, dns.TypeSRV)
+	return c.records(ctx, name, dns.TypeSRV)
+}
+
+func (c *Client) records(ctx context.Context, name string, qtype uint16) (Answer, error) {
+	return c.believe(ctx, func(ctx context.Context, controlled bool) (Answer, error) {
+		return c.lookup(ctx, request{name: name, qtype: qtype, controlled: controlled})
+	})
 }
 
 // half is the result of the query for one address family.
@@ -186,12 +206,20 @@ type half struct {
 // will accepts, it waits only ResolutionDelay for the other; the answer is then Partial. If will is
 // nil, it always waits for both.
 func (c *Client) Addresses(ctx context.Context, host string, will func([]netip.Addr) (do bool)) (Answer, error) {
+	return c.believe(ctx, func(ctx context.Context, controlled bool) (Answer, error) {
+		return c.bothFamilies(ctx, host, will, controlled)
+	})
+}
+
+func (c *Client) bothFamilies(
+	ctx context.Context, host string, will func([]netip.Addr) bool, controlled bool,
+) (Answer, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the query that is still running
 	halves := make(chan half, 2)
 	for _, qtype := range []uint16{dns.TypeA, dns.TypeAAAA} {
 		go func() {
-			answer, err := c.lookup(ctx, host, qtype)
+			answer, err := c.lookup(ctx, request{name: host, qtype: qtype, controlled: controlled})
 			halves <- half{qtype, answer, err}
 		}()
 	}
@@ -238,118 +266,11 @@ func merge(a, b Answer) Answer {
 	a.TrustsAD = a.TrustsAD && b.TrustsAD
 	a.Authoritative = a.Authoritative && b.Authoritative
 	a.Missing = a.Missing && b.Missing
+	a.Unproven = a.Unproven || b.Unproven
 	for _, note := range b.Notes {
 		if !slices.Contains(a.Notes, note) {
 			a.Notes = append(a.Notes, note)
 		}
 	}
 	return a
-}
-
-// lookup follows a name's CNAME chain to the records of the type.
-func (c *Client) lookup(ctx context.Context, name string, qtype uint16) (Answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
-	defer cancel()
-	question := dns.TypeToString[qtype] + " " + strings.TrimSuffix(name, ".")
-	w := newResolution(name)
-	for {
-		reply, from, err := c.query(ctx, w.at, qtype)
-		if err != nil {
-			var e *Error
-			if errors.As(err, &e) {
-				e.Question = question
-			}
-			return Answer{}, err
-		}
-		w.answer.TrustsAD = w.answer.TrustsAD && from.trustsAD
-		w.answer.Authenticated = w.answer.Authenticated && from.trustsAD && reply.AuthenticatedData
-		w.answer.Authoritative = w.answer.Authoritative && reply.Authoritative
-		done, err := w.read(reply, qtype)
-		if err != nil {
-			return Answer{}, &Error{
-				Question: question, Reason: from.name + ": " + err.Error(), Notes: w.answer.Notes, Err: err,
-			}
-		}
-		if done {
-			return w.answer, nil
-		}
-	}
-}
-
-// query queries the resolvers in order until one answers. The reply is NOERROR or NXDOMAIN and
-// matches the question.
-func (c *Client) query(ctx context.Context, name string, qtype uint16) (*dns.Msg, resolver, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel() // ends the queries that are still running
-	results := make(chan attempt, len(c.resolvers))
-	var started int
-	var slow <-chan time.Time
-	startNext := func() {
-		if started == len(c.resolvers) || started > 0 && ctx.Err() != nil {
-			return
-		}
-		r := c.resolvers[started]
-		started++
-		slow = time.After(c.tryTimeout)
-		go func() { results <- c.consult(ctx, r, name, qtype) }()
-	}
-	fault := &Error{}
-	var reasons []string
-	for len(reasons) < len(c.resolvers) && !fault.Bogus {
-		if len(reasons) == started {
-			startNext()
-		}
-		if len(reasons) == started {
-			break // the time is up
-		}
-		select {
-		case <-slow:
-			startNext()
-		case result := <-results:
-			if result.err == nil {
-				return result.reply, result.from, nil
-			}
-			fault.Err, fault.Bogus = result.err, result.bogus
-			fault.Blocked = fault.Blocked || result.blocked
-			fault.Notes = append(fault.Notes, result.notes...)
-			reasons = append(reasons, result.from.name+": "+describe(result.err))
-		}
-	}
-	fault.Reason = strings.Join(reasons, "; ")
-	return nil, resolver{}, fault
-}
-
-// attempt is the result of querying one resolver.
-type attempt struct {
-	from    resolver
-	reply   *dns.Msg // a positive or negative answer, unless err is set
-	err     error
-	bogus   bool     // DNSSEC validation failed
-	blocked bool     // by the resolver's own policy
-	notes   []string // extended DNS errors
-}
-
-// consult queries one resolver, and finds out whether a failure is one of DNSSEC validation.
-func (c *Client) consult(ctx context.Context, r resolver, name string, qtype uint16) attempt {
-	reply, err := c.try(ctx, r, question(name, qtype))
-	if err != nil || answered(reply) {
-		return attempt{from: r, reply: reply, err: err}
-	}
-	result := attempt{from: r, bogus: failedValidation(reply), blocked: filtered(reply), notes: extendedErrors(reply)}
-	words := append([]string{rcodeName(reply.Rcode)}, result.notes...)
-	if !result.bogus && reply.Rcode == dns.RcodeServerFailure {
-		unchecked, err := c.try(ctx, r, uncheckedQuestion(name, qtype))
-		if result.bogus = err == nil && answered(unchecked); result.bogus {
-			words = append(words, "but it has an answer: DNSSEC validation fails")
-		}
-	}
-	result.err = errors.New(strings.Join(words, ", "))
-	return result
-}
-
-// try queries one resolver within its time-out.
-func (c *Client) try(ctx context.Context, r resolver, query *dns.Msg) (*dns.Msg, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*c.tryTimeout)
-	defer cancel()
-	return r.ask(ctx, query)
 }

@@ -118,10 +118,10 @@ func TestOddServers(t *testing.T) {
 			m.Rcode = dns.RcodeNameError
 			return dnstest.Pack(m)
 		}},
-		"records of another name": {"absent", "", func(q *dns.Msg, _ string) []byte {
+		"records of another name": {"", "gives no SOA", func(q *dns.Msg, _ string) []byte {
 			return dnstest.Pack(reply(q, `y.example. 60 IN TXT "bad"`))
 		}},
-		"records of another class": {"absent", "", func(q *dns.Msg, _ string) []byte {
+		"records of another class": {"", "gives no SOA", func(q *dns.Msg, _ string) []byte {
 			return dnstest.Pack(reply(q, `x.example. 60 CH TXT "bad"`))
 		}},
 		"a referral": {"", "not a resolver", func(q *dns.Msg, _ string) []byte {

@@ -74,7 +74,7 @@ func (c *Client) hasOwnAlias(ctx context.Context, host, name string, reply *dns.
 func (c *Client) nameServers(ctx context.Context, name string) (hosts []string, _ error) {
 	for zone := name; len(hosts) == 0 && dns.CountLabel(zone) > 2; {
 		_, zone, _ = strings.Cut(zone, ".")
-		reply, _, err := c.query(ctx, zone, dns.TypeNS)
+		reply, _, err := c.query(ctx, request{name: zone, qtype: dns.TypeNS})
 		if err != nil || reply.Authoritative {
 			return nil, err
 		}

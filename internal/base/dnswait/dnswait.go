@@ -15,6 +15,10 @@ import (
 // Waiting does not help then.
 var ErrBlocked = errors.New("the resolver blocks the name")
 
+// ErrNoResolver matches the error of a look-up for which this machine has no sound resolver. It says
+// nothing about the name.
+var ErrNoResolver = errors.New("no DNS resolver works")
+
 // Advice returns a clause about an answer that lacked a record. ttl is the answer's remaining lifetime,
 // or zero if that is not known. For an empty answer, it comes from the zone's SOA record (RFC 2308).
 func Advice(ttl time.Duration) string {

@@ -60,9 +60,22 @@ func (b *Bind) AddTXT(t testing.TB, zone, name, value string) {
 	}
 	update := new(dns.Msg).SetUpdate(dns.Fqdn(zone))
 	update.Insert([]dns.RR{record})
+	b.apply(t, update)
+}
+
+// RemoveTXT removes all of a name's TXT records from a zone, by a dynamic update.
+func (b *Bind) RemoveTXT(t testing.TB, zone, name string) {
+	t.Helper()
+	update := new(dns.Msg).SetUpdate(dns.Fqdn(zone))
+	update.RemoveRRset([]dns.RR{&dns.TXT{Hdr: header(dns.Fqdn(name), dns.TypeTXT)}})
+	b.apply(t, update)
+}
+
+func (b *Bind) apply(t testing.TB, update *dns.Msg) {
+	t.Helper()
 	answer, _, err := new(dns.Client).ExchangeContext(t.Context(), update, b.Address())
 	if err != nil || answer.Rcode != dns.RcodeSuccess {
-		t.Fatalf("%s: %v %v", name, err, answer)
+		t.Fatalf("the update %v got %v, %v, want success", update.Ns, answer, err)
 	}
 }
 
