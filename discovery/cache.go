@@ -17,6 +17,8 @@ type entry struct {
 	// agesFrom is when the look-up began, or when it ended if a channel gave no answer. After a
 	// time-out, the entry would otherwise be too old at once, and each caller would wait again.
 	agesFrom time.Time
+	// inDocument has the keys that were read in the document earlier, and have not been removed from it.
+	inDocument []protocol.FoundKey
 }
 
 func newEntry(r *Report, finished time.Time) *entry {

@@ -52,7 +52,7 @@ const (
 // value is suitable for the public Internet. Zero fields mean the defaults.
 type Config struct {
 	// Resolvers are queried in order: "udp://127.0.0.1:53", "tcp://127.0.0.1:53",
-	// "tls://192.0.2.1:853#server.name". Empty: the nameservers of /etc/resolv.conf.
+	// "tls://192.0.2.1:853#server.name". Empty: the nameservers of /etc/resolv.conf, whose changes are followed.
 	Resolvers []string
 	// AllowRanges are address ranges to which connections are allowed although they are not public,
 	// for tests and closed networks. IPv4-mapped IPv6 addresses need a mapped prefix in addition to
@@ -104,6 +104,8 @@ type Config struct {
 	// FindKey asks it about a missing key while a channel gives no answer; see [Report.Gone]. It is
 	// called concurrently.
 	SeenIn func(ctx context.Context, domain, fingerprint string) []protocol.Channel
+	// Memory, if set, is asked about a domain whose document is unusable, or which the resolver may hide.
+	Memory Memory
 
 	Logger *slog.Logger     // nil: no logging
 	Now    func() time.Time // nil: time.Now

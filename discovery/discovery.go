@@ -178,10 +178,16 @@ func (e *WebServerError) Error() string { return e.Err.Error() }
 // Unwrap returns Err.
 func (e *WebServerError) Unwrap() error { return e.Err }
 
-// Silence returns why the report may be incomplete, or nil if both channels answered.
+// Silence returns why the report may be incomplete, or nil if both channels answered and no key is undecided.
 func (r *Report) Silence() error {
-	if !r.unreachable() {
+	switch {
+	case r.unreachable():
+	case len(r.Undecided) == 0:
 		return nil
+	case r.Hidden:
+		return errHidden
+	default:
+		return &WebServerError{Cause: r.WellKnown.cause, Err: errors.New(r.WellKnown.cause)}
 	}
 	err := silence(r)
 	if r.WellKnown.Status == StatusUnreachable && r.WellKnown.cause != "" {

@@ -32,12 +32,13 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 	if err != nil {
 		var fault *dnsclient.Error
 		if errors.As(err, &fault) {
-			c.Notes = fault.Notes
+			c.Notes, c.filtered = fault.Notes, fault.Blocked
 		}
 		return d.finish(c, StatusUnreachable, clip(err.Error()))
 	}
 	c.TTL, c.Notes, c.Chain = answer.TTL, answer.Notes, answer.Chain
 	c.DNSSEC, c.TrustsAD, c.authoritative = answer.Authenticated, answer.TrustsAD, answer.Authoritative
+	c.filtered = answer.Unproven
 	meant := 0
 	seen := make(map[string]bool)
 	for _, text := range answer.TXT {

@@ -8,12 +8,15 @@ import (
 
 // Gone reports whether the look-up shows that the domain does not publish a key: every channel in
 // which the key was last seen has answered without it, and no other channel shows it. If seenIn is
-// empty, the key could be anywhere, so both channels must have answered.
+// empty, the key could be anywhere, so both channels must have answered. An undecided key is not gone.
 //
 // Verdicts, observations, anchors and the status of keys all rest on this one rule
 // (docs/spec/protocol.md, When a key is gone).
 func (r *Report) Gone(fingerprint string, seenIn []protocol.Channel) bool {
 	if slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint }) {
+		return false
+	}
+	if slices.Contains(r.Undecided, fingerprint) {
 		return false
 	}
 	if len(seenIn) == 0 {

@@ -35,6 +35,8 @@ var (
 	errNoAddress = errors.New("the host has no address")
 	errFamily    = errors.New("the host has no address of the family (IPv4 or IPv6) of the configured source address")
 	errNoName    = fmt.Errorf("%w: its name does not exist in DNS", errNoAddress)
+	errRedirects = error(&ruleError{fmt.Sprintf("more than %d redirects", MaxRedirects)})
+	errSinkhole  = errors.New("filtering resolvers give such an address")
 )
 
 // ruleError is returned for a request that the client's rules forbid: its scheme, port, user info
@@ -70,9 +72,12 @@ func NewHTTPClient(cfg Config) (*http.Client, error) {
 }
 
 func newDNSClient(cfg Config) (*dnsclient.Client, error) {
+	allowed := guard.NewAnyPort(cfg.AllowRanges)
 	c, err := dnsclient.New(dnsclient.Options{
 		Resolvers: cfg.Resolvers, Roots: cfg.roots(), Logger: cfg.Logger,
 		TryTimeout: cfg.DNSTryTimeout, Timeout: cfg.DNSTimeout,
+		Usable:     func(ip netip.Addr) bool { return allowed.Check(ip) == nil },
+		KeyDomains: slices.DeleteFunc(slices.Clone(cfg.OwnDomains), func(domain string) bool { return domain == "" }),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("discovery: %w", err)
@@ -192,6 +197,9 @@ func (d guardedDialer) addresses(
 		return nil, false, errNoName
 	}
 	permitted, err = d.permitted(answer.Addresses)
+	if err != nil && slices.ContainsFunc(answer.Addresses, netip.Addr.IsUnspecified) {
+		err = fmt.Errorf("%w (%w)", err, errSinkhole)
+	}
 	return permitted, answer.Partial, err
 }
 
@@ -260,7 +268,7 @@ func (t *guardedTransport) check(u *url.URL) error {
 // checkRedirect is the client's CheckRedirect.
 func (t *guardedTransport) checkRedirect(request *http.Request, via []*http.Request) error {
 	if len(via) > MaxRedirects {
-		return &ruleError{fmt.Sprintf("more than %d redirects", MaxRedirects)}
+		return errRedirects
 	}
 	request.Header.Del("Referer")
 	if err := t.check(request.URL); err != nil {

@@ -123,7 +123,7 @@ func (d *Discoverer) joinCall(domain string, why purpose, seen *entry) (*call, e
 			d.calls.domains.leave(at)
 			d.stats.budgetRefusals.Add(1)
 			err := errBudget
-			if e := d.cache.get(domain); e != nil && e.report.unreachable() {
+			if e := d.cache.get(domain); e != nil && e.report.Silence() != nil {
 				err = fmt.Errorf("%w: %w", errBudget, e.report.Silence())
 			}
 			return nil, &protocol.UnreachableError{Domain: domain, RetryAfter: wait, Err: err}
@@ -187,14 +187,19 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	if wellKnown.insideResolver && dns.Status == StatusAbsent {
 		dns = d.finish(ChannelReport{Where: dns.Where, FetchedAt: at}, StatusUnreachable, "the resolver cannot tell")
 	}
-	if old := d.cache.get(domain); old != nil {
+	old := d.cache.get(domain)
+	if old != nil && !old.report.Hidden {
 		wellKnown = retained(wellKnown, old.report.WellKnown, at)
 		dns = retained(dns, old.report.DNS, at)
 	}
 	r := newReport(domain, wellKnown, dns, at, d.cfg)
+	inDocument := d.excuseSlip(ctx, r, old)
+	d.recallHidden(ctx, r)
 	d.cfg.Logger.Debug("looked up keys", "domain", domain, "keys", len(r.Keys),
 		"wellKnown", r.WellKnown.Status, "dns", r.DNS.Status, "agreement", r.Agreement)
-	return newEntry(r, d.cfg.Now())
+	e := newEntry(r, d.cfg.Now())
+	e.inDocument = inDocument
+	return e
 }
 
 // retained returns the new report of a channel. If the channel did not answer, it adds the keys of

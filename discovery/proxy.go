@@ -47,7 +47,8 @@ const needsResolver = "the proxy (HTTPS_PROXY) is not used, because mir must che
 	"connects. Name a resolver that knows public names, with --resolver or MIR_RESOLVERS"
 
 // doubtResolver returns the error for a host that could not be resolved behind a proxy. "No such name" only
-// remains if the resolver knows the host's top-level domain, or com.
+// remains if the resolver knows the host's top-level domain, or com. An office's resolver can have a root
+// zone of its own, whose SOA makes such an answer look sound to package dnsclient.
 func (d guardedDialer) doubtResolver(ctx context.Context, host string, err error) error {
 	if failed, ok := errors.AsType[*dnsclient.Error](err); ok && !failed.Bogus && !failed.Blocked {
 		return &proxyError{"the resolver gives no answer for this name, so " + needsResolver}

@@ -71,6 +71,8 @@ type ChannelReport struct {
 	noName         bool   // well-known document: the domain does not exist in DNS
 	insideResolver bool   // well-known document: the resolver knows no public names
 	authoritative  bool   // DNS: the answer came from the domain's name servers, not from a resolver
+	filtered       bool   // the resolver's reply looks like that of a filter
+	slip           *slip  // well-known document: what could not be used; nil in a finished report
 }
 
 // Report is what a domain publishes. It is shared: callers must not change it.
@@ -84,6 +86,13 @@ type Report struct {
 	Findings  []Finding
 	FetchedAt time.Time // when the domain was looked up
 	ExpiresAt time.Time // when the cache entry expires
+
+	// Hidden means that the whole domain is missing or blocked, which a filter can cause. Keys then has only
+	// those that other nodes see, according to [Config.Memory].
+	Hidden bool
+	// Undecided has the fingerprints of the known keys that were not found, but are not gone either. Unless
+	// the report is Hidden, they are in an unusable document or entry.
+	Undecided []string
 }
 
 // unreachable reports whether the domain may have keys that are not in the report.

@@ -56,6 +56,10 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 		c.Notes, c.cause = chain, serverFault(err)
 		c.noName = errors.Is(err, errNoName) && detail == noSuchDomain
 		c.insideResolver = errors.Is(err, errInsideResolver)
+		c.filtered = errors.Is(err, errSinkhole)
+		if errors.Is(err, errRedirects) {
+			c.slip = &slip{isLoop: true}
+		}
 		if slices.Contains(d.cfg.OwnDomains, domain) && mayBeOwnNetwork(err, status) {
 			status = StatusUnreachable
 			c.cause = ownNetworkFault(c.cause)
@@ -76,6 +80,12 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 			status, detail = StatusUnreachable, emptyDocument
 		case isPage(answer) && bytes.HasPrefix(start, []byte("<")):
 			c.page, status, detail = true, StatusAbsent, "the server shows a web page instead"
+		default:
+			rest, err := io.ReadAll(answer.Body)
+			if err != nil && !errors.Is(err, errTooLarge) {
+				status = StatusUnreachable // the key may be in the part that is missing
+			}
+			c.slip = slipIn(append(start, rest...))
 		}
 		c.cause = detail
 		return d.finish(c, status, detail)
@@ -95,9 +105,13 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 			c.cause = missing
 			return d.finish(c, StatusUnreachable, missing)
 		}
+		c.slip = slipIn(body)
 		return d.finish(c, StatusInvalid, message(err))
 	}
 	c.Keys, c.Problems = document.Keys, document.Problems
+	if len(c.Problems) > 0 {
+		c.slip = slipInEntries(body)
+	}
 	var given bool
 	c.TTL, given = cachecontrol.Lifetime(answer.Header, c.FetchedAt)
 	c.unlimited = !given
@@ -337,10 +351,18 @@ func certificateFault(err *tls.CertificateVerificationError) string {
 		return "the server's certificate has expired or is not yet valid"
 	case errors.As(err, &name):
 		return "the server's certificate is for another name"
+	case errors.As(err, &unknown) && lacksIntermediate(err.UnverifiedCertificates):
+		return "the server's certificate is signed by an unknown authority, or its chain is incomplete: the server " +
+			"sends no intermediate certificate (serve the full chain, such as fullchain.pem)"
 	case errors.As(err, &unknown):
 		return "the server's certificate is signed by an unknown authority"
 	}
 	return "the server's certificate is not valid: " + clip(err.Err.Error())
+}
+
+// lacksIntermediate reports whether a server has sent only its own certificate, which somebody else has signed.
+func lacksIntermediate(sent []*x509.Certificate) bool {
+	return len(sent) == 1 && !bytes.Equal(sent[0].RawIssuer, sent[0].RawSubject)
 }
 
 // message returns an error's text for a report, without the code of protocol errors.
