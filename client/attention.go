@@ -9,7 +9,7 @@ import (
 
 // The types of a feed's events about the issuer's verified domain. Both are alerts.
 const (
-	FeedDomainFailing = "domain.failing" // the domain's name servers did not answer the daily check
+	FeedDomainFailing = "domain.failing" // its name servers did not answer, or its mir.json has a mistake
 	FeedDomainLost    = "domain.lost"    // the issuer is no longer verified by the domain
 )
 

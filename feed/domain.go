@@ -2,6 +2,7 @@ package feed
 
 import (
 	"fmt"
+	"time"
 
 	"mirnode/client"
 )
@@ -34,6 +35,35 @@ func (f *Feed) DomainSilent(issuer, domain string) error {
 	return f.Alert(issuer, Alert{
 		Type: client.FeedDomainFailing, Data: client.FeedData{Domain: domain},
 		Subject: "The check of " + domain + " is failing", Text: fmt.Sprintf(failingDomainText, domain, f.o.Node),
+	})
+}
+
+const unusableDocumentText = `Nodes cannot read a key in https://%[1]s/.well-known/mir.json.
+They accept no new claims with that key until you correct the document. If you
+have not done so seven days after they last read the key, it counts as removed.
+
+This command shows the mistake:
+
+  mir domain check %[1]s
+
+If you meant to remove the key, delete its whole entry from the document.
+`
+
+// DocumentUnusable alerts issuers that a known key is in an unusable part of a domain's mir.json. It skips
+// those that are not verified by the domain at this node, and those that were told within the last day.
+func (f *Feed) DocumentUnusable(domain string, issuers []string) error {
+	return f.change(func(c *change) error {
+		for _, issuer := range issuers {
+			if w := c.watch(issuer); w.Domain != domain || c.now.Sub(w.SlipTold) < 24*time.Hour {
+				continue
+			}
+			c.edit(issuer).SlipTold = c.now
+			c.alert(issuer, Alert{
+				Type: client.FeedDomainFailing, Data: client.FeedData{Domain: domain},
+				Subject: "The mir.json of " + domain + " has a mistake", Text: fmt.Sprintf(unusableDocumentText, domain),
+			})
+		}
+		return nil
 	})
 }
 

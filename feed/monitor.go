@@ -37,6 +37,7 @@ type watch struct {
 	Lapsed   *lapse              `json:"lapsed,omitzero"` // never changed, only replaced
 
 	Namesakes namesakes `json:"namesakes,omitzero"`
+	SlipTold  time.Time `json:"slipTold,omitzero"` // see Feed.DocumentUnusable
 
 	// These outlast a change of the domain. Used is never changed, only replaced.
 	Conflicts [len(maxOfFile)]ration `json:"conflicts,omitzero"` // by the class of challengers

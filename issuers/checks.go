@@ -45,6 +45,7 @@ type domainCheck struct {
 	lastAsked           time.Time // when the domain was last asked for the token
 	unreachable         bool      // it did not answer then
 	resolverDown        bool      // the last failure was that of this node's own resolver
+	hidden              bool      // the resolver may have hidden the domain at the last check; see hidden.go
 	failures            int       // checks without the token, in a row
 	misses              int       // answers without the token since it was found; no answer does not count
 	everSeen            bool      // the token was found at some time

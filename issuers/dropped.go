@@ -2,7 +2,6 @@ package issuers
 
 import (
 	"slices"
-	"time"
 
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
@@ -35,11 +34,9 @@ func (d *Directory) checksDropped(check *domainCheck, record *protocol.Issuer) b
 
 // doubtDropped has a check look for its token at once, because an honest home drops a verification when
 // the token has gone. The caller holds mu.
-func (d *Directory) doubtDropped(check *domainCheck, record *protocol.Issuer, now time.Time) {
+func (d *Directory) doubtDropped(check *domainCheck, record *protocol.Issuer) {
 	if record.Sequence > check.latest && !check.dropped && !d.follows() {
-		check.doubted, check.due = true, now
-		d.reorder(check)
-		d.wake.Send()
+		d.recheck(check)
 	}
 	check.dropped, check.latest = true, record.Sequence
 }

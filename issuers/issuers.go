@@ -149,14 +149,17 @@ type Directory struct {
 	ledger  ledger
 	parties *lru.Cache[string, *party] // by the issuer's first ID
 
-	unattested *view.Pending[string] // issuers with sightings that the log may lack
-	wakeAttest view.Signal           // of unattested
+	unattested    *view.Pending[string] // issuers with sightings that the log may lack
+	wakeAttest    view.Signal           // of unattested
+	wakeWitnesses view.Signal           // of unwitnessed
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
 	cache *lru.Cache[string, *State]
 	past  pastSightings
 	domainChecks
 	keyChecks uint64 // see Progress
+	// unwitnessed has the checks of hidden domains, with the number of named nodes that could be heard.
+	unwitnessed map[*domainCheck]int
 }
 
 // New loads the results of earlier checks and returns a Directory. Domains are checked while Run
@@ -184,6 +187,7 @@ func New(o Options) (*Directory, error) {
 		}
 	}
 	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home, o.Named), past: newPastSightings()}
+	d.unwitnessed = make(map[*domainCheck]int)
 	d.unattested = view.NewPending[string](&d.wakeAttest)
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
@@ -283,9 +287,10 @@ func (d *Directory) read(ctx context.Context, id string, cached *State) (*protoc
 // issuer records, sightings, observations, predecessors and changes of domain. It is the store's hook,
 // so it does no I/O and does not wait.
 func (d *Directory) Learned(r protocol.Record) {
-	_, sightings := sightingsIn(r)
+	observer, sightings := sightingsIn(r)
 	for _, s := range sightings {
 		d.reread(s.IssuerID)
+		d.sightingLogged(observer, s)
 	}
 	switch declared := r.(type) {
 	case *protocol.DomainChange:
@@ -352,7 +357,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 		return
 	}
 	if d.outlives(check, record) {
-		d.doubtDropped(check, record, now)
+		d.doubtDropped(check, record)
 		return
 	}
 	everSeen := len(d.sightings(record.ID, record.Domain)) > 0 ||

@@ -58,6 +58,7 @@ type savedCheck struct {
 	Inherited   savedAge  `json:"inherited,omitzero"`
 
 	ResolverDown bool `json:"resolverDown,omitempty"`
+	Hidden       bool `json:"hidden,omitempty"`
 }
 
 // savedAge is the form of an age on disk.
@@ -81,7 +82,7 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
 	c.keyCheck = s.KeyCheck
 	c.claimLogged, c.returned = s.ClaimLogged, s.Returned
-	c.resolverDown = s.ResolverDown
+	c.resolverDown, c.hidden = s.ResolverDown, s.Hidden
 	c.inherited = age{since: s.Inherited.Since, claimed: s.Inherited.Claimed, notBefore: s.Inherited.NotBefore}
 }
 
@@ -206,7 +207,7 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
 			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
-			ClaimLogged: c.claimLogged, Returned: c.returned, ResolverDown: c.resolverDown,
+			ClaimLogged: c.claimLogged, Returned: c.returned, ResolverDown: c.resolverDown, Hidden: c.hidden,
 			Inherited: savedAge{Since: c.inherited.since, Claimed: c.inherited.claimed, NotBefore: c.inherited.notBefore},
 		})
 	}

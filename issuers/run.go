@@ -43,6 +43,7 @@ func (d *Directory) Run(ctx context.Context) error {
 	view.Run(ctx, d.options.Logger,
 		d.tables.Job(),
 		d.attestJob(),
+		view.Job{Step: d.awaitWitnesses, Wake: &d.wakeWitnesses},
 		view.Job{Step: startDue, Wake: &d.wake},
 	)
 	return nil
@@ -185,7 +186,7 @@ func (d *Directory) checkToken(ctx context.Context, check *domainCheck) bool {
 	if recent {
 		return true
 	}
-	values, err := d.askForToken(ctx, check)
+	values, isHearsay, err := d.askOrHear(ctx, check)
 	if ctx.Err() != nil && errors.Is(ctx.Err(), context.Canceled) {
 		d.finishCheck(check, func(now time.Time) { check.due = now })
 		return false
@@ -200,6 +201,7 @@ func (d *Directory) checkToken(ctx context.Context, check *domainCheck) bool {
 			d.options.Logger.Info("confirmed the issuer's domain", "issuer", check.id, "home", check.home,
 				"domain", check.domain)
 		}
+		check.hidden = isHearsay
 		d.tokenFound(check, d.options.Now())
 		return true
 	}
@@ -215,6 +217,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.due = now.Add(d.backoff(check.failures))
 		check.failures++
 		check.resolverDown = errors.Is(err, ErrResolverDown)
+		check.hidden = errors.Is(err, errHidden) || (check.hidden && check.resolverDown)
 		inGap := !check.isConfirmed() && d.awaits(check)
 		if check.resolverDown || inGap {
 			check.due = earlier(check.due, now.Add(lookInGapEvery))

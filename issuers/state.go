@@ -128,6 +128,9 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
 		s.setAge(sighting.age())
 		s.renamed = seen.renamed
+		if seen.hidden && !seen.unreachable {
+			s.Detail = fmt.Sprintf("this mirror's DNS resolver hides %s, so it relies on its named nodes", record.Domain)
+		}
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		s.unchecked = !seen.hasAsked(record) || seen.unreachable
@@ -212,6 +215,8 @@ func (c *domainCheck) unconfirmedDetail(record *protocol.Issuer) string {
 	case c.resolverDown:
 		return fmt.Sprintf("%s; this node could not check that, because its own DNS resolver did not answer at %s",
 			text, c.lastAsked.UTC().Format(timeFormat))
+	case c.hidden:
+		return text + "; this mirror's DNS resolver may be hiding the domain, and too few named nodes confirm it"
 	case c.unreachable:
 		return fmt.Sprintf("%s; this node could not ask %s: the domain did not answer at %s",
 			text, name, c.lastAsked.UTC().Format(timeFormat))

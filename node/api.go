@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 
 	"mirnode/api"
 	"mirnode/internal/view"
@@ -39,7 +38,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Logger:   p.logger.With("package", "api"),
 		Now:      p.now,
 		Checks: []api.Check{
-			{Name: "resolver", Ready: p.resolverAnswers},
+			{Name: "resolver", Ready: p.testResolver},
 			{Name: "signed_file", Ready: p.revoking.journal.Ready, Doubt: p.signedUnkept},
 			{Name: "clock", Ready: func(context.Context) error { return p.clocks.Ready() }, Doubt: p.clocks.Doubt},
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
@@ -85,15 +84,6 @@ func (p *parts) newAPI() (*api.API, error) {
 	options.Accounts, options.AccountsSealed, options.Events = p.accounts, p.accountsSealed != nil, p.events
 	options.Private = p.privateEvents()
 	return api.New(options)
-}
-
-// resolverAnswers is a check of /readyz. It asks past discovery's cache.
-func (p *parts) resolverAnswers(ctx context.Context) error {
-	domain := p.probeDomain()
-	if _, err := p.discoverer.TXT(ctx, domain); err != nil {
-		return fmt.Errorf("the DNS resolver does not answer for %s", domain)
-	}
-	return nil
 }
 
 // signedUnkept returns a warning if the node might not notice an older copy of its data, or "".

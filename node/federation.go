@@ -97,7 +97,7 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 				Blocks:       p.blocks,
 				Times:        p.keyFacts.Times, KeyEnds: p.keyFacts.History,
 				Selection:       p.mirrorSelection(),
-				CheckResolver:   p.resolverAnswers,
+				CheckResolver:   p.testResolver,
 				Continues:       p.sharing.continues,
 				Restored:        p.restored(),
 				ErasureRequests: p.erasures, ErasureDelay: c.Erasure.Delay, KeyAges: p.seniority,
@@ -161,6 +161,7 @@ func (p *parts) openObserver(context.Context) (_ view.Part, err error) {
 func (p *parts) keysSeen(report *discovery.Report) {
 	p.keyFacts.History.LookedUp(report)
 	p.seniority.LookedUp(report)
+	p.noteSlip(report)
 	if p.mirroring.keys != nil {
 		p.mirroring.keys.LookedUp(report)
 	}

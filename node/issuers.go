@@ -104,7 +104,7 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 }
 
 func (p *parts) openIssuers(context.Context) (_ view.Part, err error) {
-	c, texts := p.config, txtResolver{p}
+	c, texts := p.config, p.tokenResolver()
 	p.issuing.directory, err = issuers.New(issuers.Options{
 		Store: p.store, DNS: texts, Keys: anchorKeys{p}, Home: c.Self().Domain, Named: p.isNamed, Now: p.now,
 		Anchors: p.issuing.anchors, Withheld: p.issuing.withheld, Logger: p.logger.With("package", "issuers"),
@@ -293,25 +293,6 @@ func (k anchorKeys) FindKey(ctx context.Context, domain, fingerprint string) (pr
 // Refresh asks the domain again, within its rate limit.
 func (k anchorKeys) Refresh(ctx context.Context, domain string) {
 	_, _ = k.parts.discoverer.Refresh(ctx, domain) // FindKey reports a domain that does not answer
-}
-
-// txtResolver looks up TXT records past discovery's cache.
-type txtResolver struct{ parts *parts }
-
-// TXT returns the records at a name.
-func (t txtResolver) TXT(ctx context.Context, name string) ([]string, error) {
-	values, _, err := t.TXTWithTTL(ctx, name)
-	return values, err
-}
-
-// TXTWithTTL returns the records at a name, and how long the resolver keeps its answer. If there is no
-// answer, it asks for the node's own domain too, to tell whose fault that is.
-func (t txtResolver) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
-	answer, err := t.parts.discoverer.TXT(ctx, name)
-	if err != nil && ctx.Err() == nil && t.parts.resolverAnswers(ctx) != nil {
-		err = fmt.Errorf("%w: %w", issuers.ErrResolverDown, err)
-	}
-	return answer.Values, answer.TTL, err
 }
 
 // noIssuers stands in for the directory on a node without a domain.

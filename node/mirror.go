@@ -95,7 +95,7 @@ func (p *parts) addMirror(o *api.Options) {
 	o.Verifier = verifier.New(p.mirroring.keys, verifier.Options{Now: p.now, Revoked: p.keyFacts.Status.Revoked})
 	o.Federation = unasked{p.federation}
 	o.Index = p.index
-	o.Checks = nil // they are about taking claims, and one of them asks the resolver
+	o.Checks = []api.Check{p.resolver.check()} // the others are about taking claims
 	o.OnlyThisMachine = p.config.OnlyThisMachine()
 }
 

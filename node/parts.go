@@ -64,6 +64,8 @@ type parts struct {
 	decisions    *decision.Book
 	blocks       *block.List
 	observers    observerList
+	resolver     resolverState
+	slipped      atomic.Pointer[view.Pending[string]] // domains whose issuers are to be alerted
 	keyFacts     keyfacts.Parts
 	seniority    *seniority.Judge
 	erasures     *erasure.Requests
@@ -144,6 +146,8 @@ func (p *parts) rows() []view.Row {
 		{Name: "audit", Open: p.openAudit, Role: view.Leader},
 		{Name: "feed", Open: p.openMonitor, Role: view.Leader, Skip: noDomain},
 		{Name: "feed", Open: p.openFeed, Role: view.Leader, Skip: noDomain},
+		{Name: "feed", Open: p.openSlipAlerts, Role: view.Leader, Skip: noDomain},
+		{Name: "discovery", Open: p.openResolverWatch, Skip: !isMirror},
 		{Name: "sharing", Open: p.openHistories, Role: view.Leader, Skip: noDomain},
 		{Name: "bulletin", Open: p.openBulletin, Role: view.Leader, Skip: !p.sharing.onDatabase()},
 		{Name: "backup", Open: p.openBackups, Skip: p.config.Backup.Dir == ""},

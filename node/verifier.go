@@ -15,7 +15,7 @@ import (
 )
 
 func (p *parts) openDiscovery(context.Context) (_ view.Part, err error) {
-	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn}
+	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn, Memory: keyRecall{p}}
 	if p.discoverer, err = p.config.NewDiscoverer(p.logger, hooks); err != nil {
 		return view.Part{}, err
 	}

@@ -258,6 +258,9 @@ func (w wording) addGaps(r *Reading) {
 	if hidden := w.firstWithheld(); hidden != nil && r.State != Withheld {
 		r.Cautions = append(r.Cautions, w.say("withheld.others", hidden.Withheld.By))
 	}
+	if position.OmitsUnchecked(w.Answer) {
+		r.Cautions = append(r.Cautions, w.say("caution.unchecked.others"))
+	}
 	for i := range l.Blocked {
 		r.Cautions = append(r.Cautions, w.blockNotice(&l.Blocked[i], w.node))
 	}

@@ -18,7 +18,13 @@ type look struct {
 }
 
 func lookOf(r *discovery.Report) look {
-	brief := &discovery.Report{Keys: r.Keys}
+	brief := &discovery.Report{Keys: r.Keys, Undecided: r.Undecided}
+	if r.Hidden { // its keys are the observers' word, which the evidence has already
+		brief.Keys = nil
+		for _, k := range r.Keys {
+			brief.Undecided = append(slices.Clip(brief.Undecided), k.Fingerprint)
+		}
+	}
 	brief.DNS.Status, brief.WellKnown.Status = r.DNS.Status, r.WellKnown.Status
 	return look{at: r.FetchedAt, expires: r.ExpiresAt, report: brief}
 }

@@ -1,6 +1,7 @@
 package keymemory
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,7 +16,9 @@ type answer struct {
 	Agreement discovery.Agreement `json:"agreement"`
 	WellKnown channel             `json:"wellKnown"`
 	DNS       channel             `json:"dns"`
-	LostAt    time.Time           `json:"lostAt,omitzero"` // when a key was last found to be gone
+	// Hidden is set if the resolver may have hidden the domain. VisibleAt is then the last time that it did not.
+	Hidden    bool      `json:"hidden,omitzero"`
+	VisibleAt time.Time `json:"visibleAt,omitzero"`
 }
 
 type key struct {
@@ -23,6 +26,7 @@ type key struct {
 	Channels []protocol.Channel `json:"channels"`
 	Created  time.Time          `json:"created,omitzero"`
 	Expires  time.Time          `json:"expires,omitzero"`
+	LastSeen time.Time          `json:"lastSeen,omitzero"` // zero if that is the time of the answer
 }
 
 type channel struct {
@@ -54,7 +58,7 @@ func (a *answer) key(fingerprint string) (protocol.DomainKey, bool) {
 // look-up that shows nothing returns the same answer, which may be nil.
 func (a *answer) updated(r *discovery.Report) *answer {
 	next := &answer{
-		At: r.FetchedAt, Agreement: r.Agreement,
+		At: r.FetchedAt, Agreement: r.Agreement, Hidden: r.Hidden,
 		WellKnown: channel{Status: r.WellKnown.Status, Where: r.WellKnown.Where},
 		DNS:       channel{Status: r.DNS.Status, Where: r.DNS.Where, DNSSEC: r.DNS.DNSSEC},
 	}
@@ -64,29 +68,39 @@ func (a *answer) updated(r *discovery.Report) *answer {
 	if a == nil {
 		return next
 	}
-	next.LostAt = a.LostAt
+	if r.Hidden {
+		next.VisibleAt = a.visibleAt()
+	}
+	hasLost := false
 	for _, k := range a.Keys {
 		fingerprint := protocol.Fingerprint(k.Public)
 		switch _, found := next.key(fingerprint); {
 		case found:
 		case r.Gone(fingerprint, k.Channels):
-			next.LostAt = r.FetchedAt
+			hasLost = true
 		case len(next.Keys) < 2*discovery.MaxKeys:
+			k.LastSeen = cmp.Or(k.LastSeen, a.At)
 			next.Keys = append(next.Keys, k)
 		}
 	}
-	if r.Silence() != nil && len(r.Keys) == 0 && next.LostAt.Equal(a.LostAt) {
+	if r.Silence() != nil && len(r.Keys) == 0 && !hasLost {
 		return a
 	}
 	return next
 }
 
-// renewAt returns when to ask the domain again. That is sooner after a key has gone, because the answer
-// may have come from a hotel's or a filter's resolver.
-func (a *answer) renewAt() time.Time { return a.At.Add(min(askEvery, a.At.Sub(a.LostAt))) }
+// visibleAt returns when the mirror last saw the domain itself, or zero.
+func (a *answer) visibleAt() time.Time {
+	if a.Hidden {
+		return a.VisibleAt
+	}
+	return a.At
+}
 
 func (a *answer) report(domain string) *discovery.Report {
-	r := &discovery.Report{Domain: domain, Agreement: a.Agreement, FetchedAt: a.At, ExpiresAt: a.renewAt()}
+	r := &discovery.Report{
+		Domain: domain, Agreement: a.Agreement, Hidden: a.Hidden, FetchedAt: a.At, ExpiresAt: a.At.Add(askEvery),
+	}
 	for _, k := range a.Keys {
 		r.Keys = append(r.Keys, k.published())
 	}
@@ -99,6 +113,9 @@ func (c channel) report(name protocol.Channel, whole *discovery.Report) discover
 	r := discovery.ChannelReport{
 		Status: c.Status, Where: c.Where, DNSSEC: c.DNSSEC, Detail: "as this mirror last found it",
 		FetchedAt: whole.FetchedAt, ExpiresAt: whole.ExpiresAt,
+	}
+	if whole.Hidden && len(whole.Keys) > 0 {
+		r.Detail = "as this mirror's named nodes see it, because its resolver hides the domain"
 	}
 	for _, k := range whole.Keys {
 		if slices.Contains(k.Channels, name) {

@@ -10,6 +10,7 @@
 package keymemory
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -121,7 +122,7 @@ func (m *Memory) renew(ctx context.Context) error {
 	var due []string
 	m.mu.RLock()
 	for domain, a := range m.answers {
-		if m.now().After(a.renewAt()) {
+		if m.now().Sub(a.At) > askEvery {
 			due = append(due, domain)
 		}
 	}
@@ -173,6 +174,22 @@ func (m *Memory) FindKey(ctx context.Context, domain, fingerprint string) (proto
 	}
 	dnssec := r.DNS.DNSSEC && slices.Contains(key.Channels, protocol.DNS)
 	return protocol.FoundKey{Domain: r.Domain, Key: key, FetchedAt: r.FetchedAt, Cached: true, DNSSEC: dnssec}, nil
+}
+
+// Remembered returns a domain's keys with the times of their last sights, and when the mirror last saw the
+// domain itself. A nil Memory remembers nothing.
+func (m *Memory) Remembered(domain string) (keys []protocol.FoundKey, visibleAt time.Time) {
+	if m == nil {
+		return nil, time.Time{}
+	}
+	a := m.answerOf(domain)
+	if a == nil {
+		return nil, time.Time{}
+	}
+	for _, k := range a.Keys {
+		keys = append(keys, protocol.FoundKey{Domain: domain, Key: k.published(), FetchedAt: cmp.Or(k.LastSeen, a.At)})
+	}
+	return keys, a.visibleAt()
 }
 
 // Known is always true, because FindKey never needs a look-up.

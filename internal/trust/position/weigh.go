@@ -47,6 +47,7 @@ func Weigh(e Evidence) *Answer {
 		a.noteConflicts(speakers, shown)
 	}
 	a.Unseen = l.Conflicts && a.Dispute == "" && a.Opposite == "" && (l.Truncated || !explainsConflicts(l))
+	a.Incomplete = a.Incomplete || OmitsUnchecked(a)
 	a.State = a.state()
 	a.noteSilence()
 	return a
@@ -56,6 +57,19 @@ func Weigh(e Evidence) *Answer {
 // Answer.Only, because it could not check that domain.
 func DomainUnchecked(a *Answer) bool {
 	return a.Evidence.Lookup.DomainUnchecked || a.Evidence.Similar.DomainUnchecked
+}
+
+// OmitsUnchecked reports whether a mirror's answer gives no sentence to an issuer whose domain the mirror could
+// not check. A filter on the reader's network may be the only reason why that issuer does not lead.
+func OmitsUnchecked(a *Answer) bool {
+	if c := a.Evidence.Lookup.Coverage; c == nil || c.MirrorOf == "" {
+		return false
+	}
+	return slices.ContainsFunc(a.Listed, func(listed *Said) bool {
+		issuer := &listed.Assertion.Issuer
+		isHeard := slices.ContainsFunc(a.Shown, func(s *Said) bool { return s.Assertion.Issuer.ID == issuer.ID })
+		return issuer.DomainUnchecked && !isHeard
+	})
 }
 
 // AwaitsSound reports whether nothing was found about a recording whose sound has not been searched for.

@@ -43,10 +43,11 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 	return config, nil
 }
 
-// DiscoveryHooks connect discovery to a node's history of keys, as in [discovery.Config]. Both may be nil.
+// DiscoveryHooks connect discovery to a node's history of keys, as in [discovery.Config]. All may be nil.
 type DiscoveryHooks struct {
 	Observed func(*discovery.Report)
 	SeenIn   func(ctx context.Context, domain, fingerprint string) []protocol.Channel
+	Memory   discovery.Memory
 }
 
 // NewDiscoverer opens discovery. All settings but the resolvers are checked already.
@@ -56,6 +57,7 @@ func (c Effective) NewDiscoverer(logger *slog.Logger, hooks DiscoveryHooks) (*di
 		return nil, err
 	}
 	config.Observed, config.SeenIn = hooks.Observed, hooks.SeenIn
+	config.Memory = hooks.Memory
 	discoverer, err := discovery.New(config)
 	if err == nil {
 		return discoverer, nil

@@ -1,0 +1,59 @@
+package node
+
+import (
+	"context"
+
+	"mirnode/discovery"
+	"mirnode/internal/trust/recall"
+	"mirnode/internal/view"
+	"mirnode/protocol"
+)
+
+// This file gives discovery the node's memory of keys, and reports the slips that it finds with that.
+
+// keyRecall is discovery's memory. Its sources are opened after discovery, so it collects them late.
+type keyRecall struct{ parts *parts }
+
+func (k keyRecall) sources() recall.Sources {
+	p := k.parts
+	s := recall.Sources{
+		Node: p.config.LogOrigin().Domain, Network: protocol.Network(p.config.Network),
+		Logs: []recall.Observations{p.store}, Observers: p.observers.current.Get(), Now: p.now(),
+		Memory: p.mirroring.keys, InSync: p.namedInSync,
+	}
+	if p.confirmed != nil { // it also has the sights that are not logged yet
+		s.Logs = []recall.Observations{p.confirmed, p.store}
+	}
+	return s
+}
+
+// Seen implements [discovery.Memory].
+func (k keyRecall) Seen(ctx context.Context, domain string) ([]protocol.FoundKey, error) {
+	return k.sources().Seen(ctx, domain)
+}
+
+// SeenByOthers implements [discovery.Memory].
+func (k keyRecall) SeenByOthers(ctx context.Context, domain string) ([]protocol.FoundKey, []string, error) {
+	return k.sources().SeenByOthers(ctx, domain)
+}
+
+// openSlipAlerts tells this node's issuers of mistakes in their domains' documents.
+func (p *parts) openSlipAlerts(context.Context) (view.Part, error) {
+	wake := new(view.Signal)
+	slipped := view.NewPending[string](wake)
+	p.slipped.Store(slipped)
+	tell := func(_ context.Context, domain string) error {
+		return p.feed.DocumentUnusable(domain, p.issuing.directory.Holders(domain))
+	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "cannot tell an issuer about a mistake in its mir.json", Wake: wake,
+		Step: view.Once(func(ctx context.Context) error { return slipped.Drain(ctx, tell) }),
+	}}}, nil
+}
+
+// noteSlip queues an alert if a look-up has found a known key in an unusable document. It does not block.
+func (p *parts) noteSlip(report *discovery.Report) {
+	if slipped := p.slipped.Load(); slipped != nil && len(report.Undecided) > 0 {
+		slipped.Add(report.Domain)
+	}
+}

@@ -1,0 +1,118 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirnode/api"
+	"mirnode/client"
+	"mirnode/internal/base/dnswait"
+	"mirnode/internal/view"
+	"mirnode/issuers"
+)
+
+// This file connects the node's parts to its DNS resolver. Whether an answer can be believed is decided in
+// discovery. The node only finds out whether it is a domain or the resolver that gives none.
+
+// watchResolverEvery is how often a mirror that is in trouble tests its resolver.
+const watchResolverEvery = 20 * time.Second
+
+// resolverState has the fault that the last test of the resolver found, which is nil if it passed.
+type resolverState struct{ fault atomic.Pointer[string] }
+
+func (r *resolverState) doubt() string {
+	if fault := r.fault.Load(); fault != nil {
+		return *fault
+	}
+	return ""
+}
+
+// check reports the last test without repeating it, and leaves the node ready. It is for a mirror.
+func (r *resolverState) check() api.Check {
+	return api.Check{Name: "resolver", Ready: func(context.Context) error { return nil }, Doubt: r.doubt}
+}
+
+// testResolver asks for the node's own keys, past discovery's cache. The error names the resolvers.
+func (p *parts) testResolver(ctx context.Context) error {
+	_, err := p.discoverer.TXT(ctx, "_mir-key."+p.probeDomain())
+	if err == nil {
+		p.resolver.fault.Store(nil)
+		return nil
+	}
+	err = fmt.Errorf("the DNS resolver does not work: %w", errors.Unwrap(err))
+	if ctx.Err() == nil && p.resolver.fault.Swap(new(err.Error())) == nil {
+		p.logger.Warn("no domain can be checked until the DNS resolver works again", "error", errors.Unwrap(err))
+	}
+	return err
+}
+
+// openResolverWatch keeps a mirror's status true, since no request may make a mirror test its resolver.
+func (p *parts) openResolverWatch(context.Context) (view.Part, error) {
+	watch := func(ctx context.Context) {
+		if p.resolver.doubt() != "" || p.federation.Coverage().Now().Details(p.now()).Coverage.CutOff {
+			_ = p.testResolver(ctx) // it keeps its result
+		}
+	}
+	job := view.Job{Step: view.Every(watchResolverEvery, view.Infallible(watch)), Delay: watchResolverEvery}
+	return view.Part{Jobs: []view.Job{job}}, nil
+}
+
+// tokenResolver returns what package issuers looks for tokens with.
+func (p *parts) tokenResolver() issuers.DNS {
+	if p.config.IsMirror() {
+		return mirrorResolver{txtResolver{p}}
+	}
+	return txtResolver{p}
+}
+
+// txtResolver looks up TXT records past discovery's cache.
+type txtResolver struct{ parts *parts }
+
+// TXT returns the records at a name.
+func (t txtResolver) TXT(ctx context.Context, name string) ([]string, error) {
+	values, _, err := t.TXTWithTTL(ctx, name)
+	return values, err
+}
+
+// TXTWithTTL returns the records at a name, and how long the resolver keeps its answer. If there is no
+// answer, it tests the resolver, to tell whose fault that is.
+func (t txtResolver) TXTWithTTL(ctx context.Context, name string) ([]string, time.Duration, error) {
+	answer, err := t.parts.discoverer.TXT(ctx, name)
+	if err != nil && ctx.Err() == nil && (t.parts.testResolver(ctx) != nil || errors.Is(err, dnswait.ErrNoResolver)) {
+		err = fmt.Errorf("%w: %w", issuers.ErrResolverDown, err)
+	}
+	return answer.Values, answer.TTL, err
+}
+
+// mirrorResolver also tells package issuers about domains that a filter hides.
+type mirrorResolver struct{ txtResolver }
+
+// Hidden reports whether the resolver may hide a domain, and returns the keys that others see there.
+func (m mirrorResolver) Hidden(ctx context.Context, domain string) (isHidden bool, keys []string, _ error) {
+	report, err := m.parts.discoverer.Refresh(ctx, domain)
+	if err != nil {
+		return false, nil, err
+	}
+	for _, key := range report.Keys {
+		keys = append(keys, key.Fingerprint)
+	}
+	return report.Hidden, keys, nil
+}
+
+// InSync returns the named nodes whose latest entries the mirror has.
+func (m mirrorResolver) InSync() []string { return m.parts.namedInSync() }
+
+// namedInSync returns the named peers that are in contact, and none of whose logs is still being fetched.
+func (p *parts) namedInSync() []string {
+	named := p.namedPeers()
+	for _, log := range p.federation.Coverage().Now().Details(p.now()).Logs {
+		if log.Health == client.HealthNoContact || log.Health == client.HealthCatchingUp {
+			named = slices.DeleteFunc(named, func(domain string) bool { return domain == log.Domain })
+		}
+	}
+	return named
+}
