@@ -102,6 +102,7 @@ func (m *member) setResolverDown(down bool) {
 	m.naming.Lock()
 	m.resolverDown = down
 	m.naming.Unlock()
+	m.view.Distort(nil)
 	m.refresh()
 }
 

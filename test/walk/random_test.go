@@ -19,6 +19,7 @@ var choices = map[string][]string{
 	"SHOP":     {"shop", "shop", "shop", "bakery"},
 	"ISSUER":   {"herald", "herald", "herald", "herald", "post"},
 	"PERSON":   {"shop", "bakery", "herald", "post"},
+	"FAULT":    {"portal", "no-names", "no-txt"},
 	"USER":     {"u1", "u2", "u3"},
 	"FILE":     {"f1", "f2", "f3", "f4"},
 	"SECONDS":  {"3s", "20s", "70s"},
@@ -89,5 +90,6 @@ func chooseVerbs(random *rand.Rand) []verb {
 	add(theme, 2)
 	add(operatorVerbs, 1)
 	add(faultVerbs, 1)
+	add(surroundingVerbs, 1)
 	return bag
 }

@@ -34,7 +34,7 @@ func (v verb) kinds() []string { return strings.Fields(v.usage)[1:] }
 
 func verbs() []verb {
 	return slices.Concat(shopVerbs, issuerVerbs, issuerKeyVerbs, operatorVerbs, faultVerbs, forgerVerbs,
-		intruderVerbs, reportVerbs, expectVerbs)
+		intruderVerbs, surroundingVerbs, reportVerbs, expectVerbs)
 }
 
 type step struct {
