@@ -137,8 +137,8 @@ var stories = []namedStory{
 		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b; heal; drop-old-record herald b; change-domain herald b; move herald c",
 	},
 	{
-		"ASkippedLogSpoilsNoProof",
-		"resolver-down c; next-log c; next-log c",
+		"NeitherARehearsalNorASkippedLogSpoilsAProof",
+		"assert herald a f1; rehearse a; assert herald a f2; resolver-down c; next-log c; next-log c",
 	},
 	{
 		"ASlowClockCostsNoStatementItsDomain",

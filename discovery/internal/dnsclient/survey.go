@@ -46,7 +46,7 @@ func (c *Client) AskEachServer(ctx context.Context, name string, locate Locate) 
 func (c *Client) Validates(ctx context.Context) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	reply, from, err := c.query(ctx, ".", dns.TypeSOA)
+	reply, from, err := c.query(ctx, request{name: ".", qtype: dns.TypeSOA})
 	if err != nil {
 		return false, err
 	}
