@@ -42,9 +42,6 @@ type hosting struct {
 }
 
 func newHosting(t *testing.T) *hosting {
-	if !seam.InMemory() {
-		t.Skip("this test needs the ports 53 and 443, so it runs only on the network in memory")
-	}
 	h := &hosting{t: t, dir: t.TempDir(), ca: tlstest.NewCA(t)}
 	h.write("ca.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: h.ca.Certificate.Raw}))
 	h.environment = []string{"MIR_CA_FILE=" + h.dir + "/ca.pem", "MIR_ALLOW_RANGES=127.0.0.0/8"}
@@ -136,7 +133,7 @@ func (h *hosting) publish() {
 }
 
 func TestSetupFindsAValidatingResolver(t *testing.T) {
-	bubble.Test(t, func(t *testing.T, network *bubble.Network) {
+	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, network *bubble.Network) {
 		h := newHosting(t)
 		h.environment = append(h.environment, "MIR_OPERATOR_LISTEN=127.0.0.1:81")
 		const setup = "setup --domain shop.test --proxy --dir "
@@ -166,7 +163,7 @@ func TestSetupFindsAValidatingResolver(t *testing.T) {
 }
 
 func TestDomainCheckNamesTheServerThatDiffers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T, _ *bubble.Network) {
+	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
 		h := newHosting(t)
 		h.publish()
 		const check = "domain check shop.test --resolver udp://127.0.0.1:53"
