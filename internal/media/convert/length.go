@@ -17,8 +17,8 @@ var selfDescribed = []string{"mov", "matroska", "avi", "flv", "asf", "mxf"}
 
 // packets says how far the tracks of a file reach without being decoded, in seconds.
 type packets struct {
-	first, last map[int]float64 // when each track's first and last packets begin, by Track.Index
-	end         float64         // of the longest track
+	first, last map[Track]float64 // when each track's first and last packets begin
+	end         float64           // of the longest track
 }
 
 // readPackets goes through the file once, and returns the same result from then on. If it cannot read all
@@ -33,17 +33,17 @@ func (r *Recording) readPackets(ctx context.Context) *packets {
 		output = append(output, "-map", t.specifier())
 	}
 	output = append(output, "-map", "0:s?", "-c", "copy", "-copyinkf", "-f", "framecrc", "-")
-	p := &packets{first: map[int]float64{}, last: map[int]float64{}}
+	p := &packets{first: map[Track]float64{}, last: map[Track]float64{}}
 	_ = r.read(ctx, nil, output, packetLines(func(n int, start, length float64) {
 		p.end = max(p.end, start+length)
 		if n >= len(tracks) { // subtitles count only for the length of the file
 			return
 		}
-		index := tracks[n].Index
-		if _, seen := p.first[index]; !seen {
-			p.first[index] = start
+		track := tracks[n]
+		if _, seen := p.first[track]; !seen {
+			p.first[track] = start
 		}
-		p.last[index] = max(p.last[index], start)
+		p.last[track] = max(p.last[track], start)
 	}), "")
 	r.packets = p
 	return p
@@ -103,16 +103,16 @@ func (r *Recording) reachesStatedEnd(seconds float64) bool {
 }
 
 // hasAllPictures reports whether the pictures that were decoded up to a time are all that the file should
-// have. They may end before the file does, if its sound goes on.
+// have. They may end before the file does, if another track goes on.
 func (r *Recording) hasAllPictures(ctx context.Context, seconds float64) bool {
 	if r.reachesStatedEnd(seconds) {
 		return true
 	}
 	p := r.readPackets(ctx)
-	if slices.Contains(selfDescribed, r.format) && !reaches(p.end, r.stated) {
+	if slices.Contains(selfDescribed, r.format) && !r.outlasted && !reaches(p.end, r.stated) {
 		return false
 	}
-	return slices.ContainsFunc(r.Pictures, func(t Track) bool { return reaches(seconds, p.last[t.Index]) })
+	return slices.ContainsFunc(r.Pictures, func(t Track) bool { return t.isKnown && reaches(seconds, p.last[t]) })
 }
 
 // hasAllSound reports whether so many decoded seconds are all that the file has of a track. A sound file
@@ -122,5 +122,5 @@ func (r *Recording) hasAllSound(ctx context.Context, t Track, seconds float64) b
 		return true
 	}
 	p := r.readPackets(ctx)
-	return reaches(seconds, p.last[t.Index]-p.first[t.Index])
+	return reaches(seconds, p.last[t]-p.first[t])
 }

@@ -28,9 +28,14 @@ func made(t *testing.T, name, args string, change func([]byte) []byte) string {
 	if output, err := write.CombinedOutput(); err != nil {
 		t.Fatalf("ffmpeg %s: %v: %s", args, err, output)
 	}
-	if change == nil {
-		return path
+	if change != nil {
+		rewrite(t, path, change)
 	}
+	return path
+}
+
+func rewrite(t *testing.T, path string, change func([]byte) []byte) {
+	t.Helper()
 	content, err := os.ReadFile(path)
 	if err == nil {
 		err = os.WriteFile(path, change(content), 0o600)
@@ -38,7 +43,6 @@ func made(t *testing.T, name, args string, change func([]byte) []byte) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return path
 }
 
 func firstHalf(file []byte) []byte { return file[:len(file)*6/10] }
@@ -78,7 +82,6 @@ func TestAVideoIsCompleteIfItsPicturesReachItsEnd(t *testing.T) {
 
 func TestTheSoundIsWhatAPlayerWouldPlay(t *testing.T) {
 	t.Parallel()
-	const two = movingPictures + shortTone + tone + " -map 0 -map 1 -map 2"
 	spatial := func(file []byte) []byte { // the first sound track gets a codec that ffmpeg cannot decode
 		at := bytes.LastIndex(file, []byte("sowt"))
 		return append(append(bytes.Clone(file[:at]), "apac"...), file[at+4:]...)
@@ -89,9 +92,9 @@ func TestTheSoundIsWhatAPlayerWouldPlay(t *testing.T) {
 		track      int
 		complete   bool
 	}{
-		{"first.mp4", two, nil, 1, true},
-		{"default-second.mp4", two + " -disposition:a:0 0 -disposition:a:1 default", nil, 2, true},
-		{"spatial-first.mov", two + " -c:a:0 pcm_s16le", spatial, 2, true},
+		{"first.mp4", twoSounds, nil, 0, true},
+		{"default-second.mp4", twoSounds + " -disposition:a:0 0 -disposition:a:1 default", nil, 1, true},
+		{"spatial-first.mov", twoSounds + " -c:a:0 pcm_s16le", spatial, 1, true},
 		{"cover.mp3", tone + " -f lavfi -i color=s=16x16:d=0.04 -map 0 -map 1 -c:v mjpeg", nil, 0, true},
 		{"cut-off.m4a", tone + " -movflags faststart", firstHalf, 0, true},
 		{"unfinished-download.m4a", tone + " -movflags faststart", zeroed(60, 100), 0, false},

@@ -3,7 +3,6 @@ package scan
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 
 	"mirnode/client"
@@ -50,8 +49,8 @@ func (f *File) Sound(ctx context.Context) (*Sound, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Track = slices.Index(file.Sounds, heard.Track) + 1
-	s.partial = s.Tracks > 1 || !heard.Complete || (s.hasPictures && IsSound(f.mediaType))
+	s.Track = heard.Track.Index + 1
+	s.partial = s.Tracks > 1 || file.Unaccounted || !heard.Complete || (s.hasPictures && IsSound(f.mediaType))
 	if s.hasPictures {
 		s.Delay, err = file.SoundDelay(ctx, heard.Track)
 	}

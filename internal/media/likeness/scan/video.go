@@ -14,7 +14,10 @@ import (
 	"mirnode/iscc/media"
 )
 
-var errSeveralTracks = errors.New("it has several video tracks, of which only one was read")
+var (
+	errSeveralTracks = errors.New("it has several video tracks, of which only one was read")
+	errUnknownTrack  = errors.New("it has a track that could not be read, and that may hold pictures or sound")
+)
 
 // Video is what remains of a video after it was decoded once: up to 8 MB, and 30 MB for each of up to
 // two hours. It is safe for concurrent use.
@@ -96,6 +99,9 @@ func (v *Video) Compare(ctx context.Context, attached [][]byte) (footage.Result,
 	result, err := footage.Compare(footage.ParseAll(attached), &v.outline, v.source(ctx))
 	if result.Outcome == detail.NoDifference && len(v.file.Pictures) != 1 {
 		return footage.Result{Outcome: detail.Unknown}, errSeveralTracks
+	}
+	if result.Outcome == detail.NoDifference && v.file.Unaccounted {
+		return footage.Result{Outcome: detail.Unknown}, errUnknownTrack
 	}
 	return result, err
 }

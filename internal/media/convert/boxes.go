@@ -1,0 +1,81 @@
+package convert
+
+import (
+	"encoding/binary"
+	"io"
+	"os"
+)
+
+// mostBoxes bounds the boxes that are visited in one file.
+const mostBoxes = 1 << 18
+
+// movie is what the boxes of an MP4 or QuickTime file show, and ffmpeg does not. ffmpeg presents any
+// track that is named as a list of chapters as data or as a cover, whatever it holds.
+type movie struct {
+	pictures, sounds, others int  // how many tracks declare each kind
+	whole                    bool // the file has media data, and all the bytes that its boxes announce
+
+	file    io.ReaderAt
+	visited int
+}
+
+// readMovie reads only the headers of boxes. It returns the zero value if the file cannot be opened.
+func readMovie(path string) movie {
+	file, err := os.Open(path)
+	if err != nil {
+		return movie{}
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	size, err := file.Seek(0, io.SeekEnd)
+	if err != nil {
+		return movie{}
+	}
+	m := movie{file: file}
+	m.walk("", 0, size)
+	return m
+}
+
+// walk visits the boxes between two offsets. Their parent has a path such as "/moov/trak".
+func (m *movie) walk(parent string, at, end int64) {
+	for at+8 <= end {
+		m.visited++
+		var header [28]byte // long enough for a handler's kind
+		if n, _ := m.file.ReadAt(header[:], at); n < 8 || m.visited > mostBoxes {
+			m.whole = false
+			return
+		}
+		path := parent + "/" + string(header[4:8])
+		size := int64(binary.BigEndian.Uint32(header[:]))
+		body := int64(8)
+		if size == 1 {
+			size = int64(binary.BigEndian.Uint64(header[8:])) //nolint:gosec // a negative size is handled below
+			body = 16
+		}
+		fits := size >= body && size <= end-at
+		if !fits { // it is cut off, or runs to the end of the file, or is a camera's trailer
+			size = end - at
+		}
+		switch path {
+		case "/mdat":
+			m.whole = fits
+		case "/moof", "/\x00\x00\x00\x00": // more data must follow, or a download has yet to fill this part
+			m.whole = false
+		case "/moov", "/moov/trak", "/moov/trak/mdia":
+			m.walk(path, at+body, at+size)
+		case "/moov/trak/mdia/hdlr":
+			m.count(string(header[body+8 : body+12]))
+		}
+		at += size
+	}
+}
+
+func (m *movie) count(handler string) {
+	switch handler {
+	case "vide":
+		m.pictures++
+	case "soun":
+		m.sounds++
+	default:
+		m.others++
+	}
+}
