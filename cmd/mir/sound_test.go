@@ -61,6 +61,10 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 		"has sound in common with a recording")
 	n.run(0, "mir assert note.mp4 --type ISSUED_BY --detail-code", "Its sound codes are published")
 	n.run(1, "mir lookup other.mp4", "The sound differs throughout.")
+	n.run(1, ffmpeg+"-i other.mp4 -i note.mp4 -map 0 -map 1:a -c copy -metadata:s:a:0 'language=Swiss German' "+
+		"dub.mkv; mir lookup dub.mkv", "The sound differs throughout.")
+	n.run(1, ffmpeg+"-i note.mp4 -i other.wav -map 0 -map 1 -c copy hidden.ts; mir lookup hidden.ts",
+		"This may be a different video", "may hold pictures or sound")
 	n.run(1, "mir lookup edited.mp4", "The sound differs at 0:04–0:05.")
 	n.run(1, ffmpeg+"-i note.mp4 -c:v copy -af adelay=3000 late.mp4; mir lookup late.mp4",
 		"shifted against the pictures")
