@@ -21,21 +21,37 @@ function outcomeBox(outcome) {
   return box;
 }
 
-/** @param {File[]} files */
-function compare(files) {
-  const original = find("#results").dataset.hash;
+/**
+ * Says how a file relates to the page's file, which has another hash.
+ * @param {File} file @param {HTMLElement} own the answer about it
+ * @param {(domain: string) => Promise<HTMLElement>} askDomain returns what one domain says about it
+ * @returns {Promise<Outcome>}
+ */
+async function likenessOf(file, own, askDomain) {
   // Anybody can publish any code for this file, so only that of the issuer who leads the page counts.
   const leading = document.querySelector("main > .reading [data-id]")?.getAttribute("data-id");
+  const selector = `[data-alike="${leading}"]`;
+  let match = own.querySelector(selector);
+  const domain = new URLSearchParams(location.search).get("domain");
+  const mayBeCrowdedOut = !match && own.querySelector("[data-alike]");
+  if (domain && mayBeCrowdedOut) match = (await askDomain(domain).catch(() => own)).querySelector(selector);
+  if (match) return OUTCOMES[match.getAttribute("data-match") ?? ""] ?? "possibly";
+  if (sendsOnlyHash()) return "unsent";
+  return (await kindOf(file)).soundType ? "unheard" : "other";
+}
+
+/** Gives each file the whole look-up, which the author of the page's link cannot narrow. @param {File[]} files */
+function compare(files) {
+  const original = find("#results").dataset.hash;
   showResults(files, async (file, hash, status) => {
-    if (hash === original) return outcomeBox("same");
     const own = await aboutFile(file, hash, status);
     if (!original) return own; // the page is about somebody else's copy
-    const match = own.querySelector(`[data-alike="${leading}"]`);
-    const likeness = OUTCOMES[match?.getAttribute("data-match") ?? ""] ?? "possibly";
-    const unmatched = (await kindOf(file)).soundType ? "unheard" : "other";
-    const unlike = sendsOnlyHash() ? "unsent" : unmatched;
-    const outcome = match ? likeness : unlike;
-    return element("div", "", outcomeBox(outcome), element("p", "eyebrow", ...say("js.compare.own")), own);
+    const askDomain = (/** @type {string} */ domain) => aboutFile(file, hash, status, domain);
+    const outcome = hash === original ? "same" : await likenessOf(file, own, askDomain);
+    const answer = [element("p", "eyebrow", ...say("js.compare.own")), own];
+    // A match must not be read before the answer, which may be a denial that the page does not show.
+    if (outcome === "same" || outcome === "no-difference") return element("div", "", ...answer, outcomeBox(outcome));
+    return element("div", "", outcomeBox(outcome), ...answer);
   });
 }
 

@@ -12,15 +12,19 @@ export const failed = (error) => element("p", "caution", ...say("js.file.failed"
 /**
  * @param {string} id of a claim, or a file's hash
  * @param {import("./evidence.js").Question} [question] to find similar files too
+ * @param {string} [domain] the only one whose statements are wanted
  */
-export async function onRecord(id, question = {}) {
-  const query = queryOf(question, new URLSearchParams(location.search).get("domain"), document.body.dataset.lang);
+export async function onRecord(id, question = {}, domain = "") {
+  const query = queryOf(question, domain, document.body.dataset.lang);
   return find(".reading", parseHTML(await fetchText(`/a/${id}${query}`, undefined, question.body)));
 }
 
-/** Asks for the answer as a part of a page. @param {string} hash @param {import("./evidence.js").Question} question */
-async function ask(hash, question) {
-  const answer = await onRecord(hash, question);
+/**
+ * Asks for the answer as a part of a page.
+ * @param {string} hash @param {import("./evidence.js").Question} question @param {string} domain
+ */
+async function ask(hash, question, domain) {
+  const answer = await onRecord(hash, question, domain);
   const listed = /** @type {NodeListOf<HTMLElement>} */ (answer.querySelectorAll("[data-alike]"));
   const candidates = [...listed].map(({ dataset }) => ({ id: `${dataset.alike}`, weak: "weak" in dataset }));
   const offered = /** @type {NodeListOf<HTMLElement>} */ (answer.querySelectorAll("[data-comparable]"));
@@ -35,16 +39,17 @@ async function ask(hash, question) {
 /**
  * aboutFile asks by hash, and by appearance too if it can and may.
  * @param {File} file @param {string} hash @param {Status} [status]
+ * @param {string} [domain] the only one whose statements are wanted
  */
-export async function aboutFile(file, hash, status = () => {}) {
+export async function aboutFile(file, hash, status = () => {}, domain = "") {
   const exact = sendsOnlyHash();
   /** @type {import("./alike.js").Search} */
   const copy = exact ? { checked: [], cautions: [] } : await searchFor(file, status);
   let { checked, cautions } = copy;
-  const found = await gatherEvidence(copy, (question) => ask(hash, question)).catch((error) => {
+  const found = await gatherEvidence(copy, (question) => ask(hash, question, domain)).catch((error) => {
     if (!copy.body && !copy.sound) throw error;
     [checked, cautions] = [[], say("js.code.failed", reason(error))];
-    return gatherEvidence({ search: "failed" }, (question) => ask(hash, question));
+    return gatherEvidence({ search: "failed" }, (question) => ask(hash, question, domain));
   });
   const reading = found.answer;
   try {

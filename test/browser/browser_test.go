@@ -143,7 +143,7 @@ func scriptCommand(t *testing.T, script string, settings ...string) *exec.Cmd {
 		t.Fatal(err)
 	}
 	run := proctest.NodeJS(t.Context(), t, "--test", "--test-reporter=spec", script)
-	run.Env = append(os.Environ(), "PICTURES="+pictures, "FILES="+t.TempDir(),
+	run.Env = append(os.Environ(), "PICTURES="+pictures, "FILES="+t.TempDir(), "GO_READER="+os.Args[0],
 		fmt.Sprint("FREE_PORT=", proctest.FreeAddress(t).Port()),
 		fmt.Sprint("PATIENCE_MS=", clustertest.Patience.Milliseconds()))
 	run.Env = append(run.Env, settings...)

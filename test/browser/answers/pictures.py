@@ -51,6 +51,8 @@ for day, cases in ("monday", "9,870"), ("tuesday", "12"):
     save(day, pasted(photo(11), panel(f"New cases: {cases}", 640, 48), (0, 356)))
 save("portrait", photo(12, (420, 540)))
 save("quote", pasted(panel("\n\n\n  I never liked\n  this town.", 960, 540), photo(12, (420, 540)), (540, 0)))
+save("scam", photo(14))
+photo(14).save("scam-claimed.jpg", quality=80)
 save("uncropped", photo(13))
 save("square", photo(13).crop((100, 0, 526, 426)))
 save("meme", pasted(photo(13).crop((100, 0, 526, 426)), photo(22, (80, 80)), (40, 300)))

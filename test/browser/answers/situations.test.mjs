@@ -1,12 +1,14 @@
 // Situations in which a reader could lose the fact that they came for. Each is signed at one node, and read at
 // another: with the command, on a phone's first screen, and through the link that the reader shares.
+import "../../../reader/testdata/resolver.mjs";
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { files, look } from "../harness.mjs";
+import { files, look, see, site } from "../harness.mjs";
+import { programs } from "../programs.mjs";
 import { commandSays, desk, lookUp, oneLine, phone, says, screenSays } from "./readers.mjs";
 
 execFileSync("/usr/bin/python3", [fileURLToPath(new URL("pictures.py", import.meta.url))], { cwd: files });
@@ -107,6 +109,34 @@ test("a domain that corrects itself through a second issuer is in no conflict", 
   says(desk("Corrections", "herald.test"), "corrected", "NOT_ISSUED_BY");
   await readersSee("corrected.png", "herald.test says this file is not theirs");
   await commandSays(["corrected.png", "--prove"], ["herald.test says this file is not theirs"]);
+});
+
+test("the same statement leads in every program and on every page, even behind a scammer's link", async () => {
+  says(herald, "scam", "NOT_ISSUED_BY");
+  desk("Refunds", "refunds.test")("assert", "scam-claimed.jpg", "--type", "ISSUED_BY");
+  const link = `/a/${(await programs.Go("scam-claimed.jpg")).artifactHash}`;
+  const headlineAt = async (path, file) => {
+    await phone.goto(site + path);
+    await phone.locator("#files").setInputFiles(join(files, file));
+    return oneLine(await phone.locator(":is(#results, #found) .headline h2").innerText());
+  };
+  for (const file of ["scam-copy.jpg", "scam-claimed.jpg"]) {
+    const got = {};
+    for (const [program, check] of Object.entries(programs)) got[program] = (await check(file)).headline;
+    for (const path of ["/", "/badge", link, `${link}?domain=refunds.test`]) got[path] = await headlineAt(path, file);
+    for (const [reader, headline] of Object.entries(got)) {
+      assert.equal(headline, denied, `for ${file}, ${reader} says "${headline}", want "${denied}"`);
+    }
+  }
+  await see(phone, "Yes, your copy is exactly the file");
+  assert.equal(await phone.locator("#spoken").textContent(), `scam-claimed.jpg: ${denied}`);
+  await look(phone, "answer-scam");
+
+  await phone.locator("#exact").check();
+  const methods = new Set();
+  phone.on("request", (request) => methods.add(request.method()));
+  await headlineAt(link, "scam-claimed.jpg").finally(() => phone.locator("#exact").uncheck());
+  assert.deepEqual([...methods], ["GET"], "codes were sent, although the reader chose to send only the hash");
 });
 
 test("a reader with a PDF is asked for a screenshot, and is not told of a failure", async () => {
