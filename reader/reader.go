@@ -9,8 +9,8 @@
 //
 // The file stays on this machine. Its hash and its content codes go to one of the named nodes at a
 // time, and no credentials are sent. The statements in an answer are verified here, for which their
-// domains are asked for their keys. With a mirror at a loopback address (`mir mirror`), the keys come from
-// that mirror, and nothing leaves the machine. docs/guides/check-uploads.md has a whole example.
+// domains are asked for their keys. With [Options.OwnMirror], the keys come from that mirror, and
+// nothing else is contacted. docs/guides/check-uploads.md has a whole example.
 //
 // This package contains picture decoders. A program that only calls the API needs just package client.
 package reader
@@ -36,6 +36,7 @@ import (
 	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
+	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/reading/report"
 	"mirnode/internal/reading/verify"
 	"mirnode/internal/trust/position"
@@ -63,6 +64,11 @@ type Options struct {
 	// Language is that of the sentences, such as "es" or "pt-BR". They are in English if it is "", or has
 	// no translation.
 	Language string
+	// OwnMirror is the URL of a mirror that you run (`mir mirror`). It takes the place of the nodes, and is
+	// trusted for domains' keys, so nothing else is contacted. No proxy is used unless the transport of HTTP
+	// has one. A question fails if the address is not a mirror's. Plain HTTP beyond loopback adds a warning
+	// to each result.
+	OwnMirror string
 }
 
 // Reader asks the fastest of some nodes. It moves on when a node is down, busy, not current, or does
@@ -71,23 +77,31 @@ type Options struct {
 type Reader struct {
 	nodes       *nearby.Nodes
 	domains     *verify.Domains // nil if none may be asked
+	mirror      *declaredMirror // nil if there is none
 	onlyHash    bool
 	searchSound bool
 	language    *language.Language // nil for English
 }
 
 // New returns a reader of up to 16 nodes, whose addresses or domains are separated by commas. It sends
-// nothing.
+// nothing. With [Options.OwnMirror], the nodes are ignored, and may be "".
 func New(nodes string, o Options) (*Reader, error) {
 	if o.Discovery.Proxy == nil {
 		o.Discovery.Proxy = http.ProxyFromEnvironment
 	}
-	named, err := nearby.New(nodes, o.HTTP, o.Discovery)
+	r := &Reader{onlyHash: o.OnlyHash, searchSound: o.SearchSound, language: language.Match(o.Language)}
+	var err error
+	if o.OwnMirror != "" {
+		if r.mirror, err = declareMirror(&o); err != nil {
+			return nil, err
+		}
+		nodes = o.OwnMirror
+	}
+	r.nodes, err = nearby.New(nodes, o.HTTP, o.Discovery)
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{nodes: named, onlyHash: o.OnlyHash, searchSound: o.SearchSound, language: language.Match(o.Language)}
-	if !o.NoKeyLookup {
+	if !o.NoKeyLookup && r.mirror == nil {
 		r.domains = verify.NewDomains(o.Discovery)
 	}
 	return r, nil
@@ -104,7 +118,7 @@ type Result struct {
 	Codes []string `json:"codes"`
 	// Matched has the hashes of the other files that the answer is about. Keep them too.
 	Matched []string `json:"matched"`
-	// Warnings name the steps of the search that were left out.
+	// Warnings name the steps of the search that were left out, and an unprotected connection to a mirror.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -128,7 +142,7 @@ func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
 	if r.searchSound {
 		file.SearchSound(ctx)
 	}
-	question := check.Question{Hash: hash, File: file, Domains: r.domains}
+	question := check.Question{Hash: hash, File: file, Domains: r.domains, OwnMirror: r.mirror != nil}
 	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[*Result], error) {
 		return r.checkAt(ctx, node, question)
 	})
@@ -144,9 +158,16 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, q check.Question
 	if err != nil {
 		return none, err
 	}
+	if err := r.mirror.confirm(ctx, node); err != nil {
+		return none, err
+	}
 	exact, err := node.Client.LookUp(ctx, q.Hash, "")
 	if err != nil {
 		return none, err
+	}
+	if r.mirror != nil && (exact.Coverage == nil || exact.Coverage.MirrorOf == "") {
+		r.mirror.confirmed.Store(false) // another node has taken over the address
+		return none, ownmirror.ErrNoMirror
 	}
 	if err := check.Exact(exact, q.Hash); err != nil {
 		return none, fmt.Errorf("%w: %w", client.ErrAnswer, err)
@@ -160,6 +181,9 @@ func (r *Reader) checkAt(ctx context.Context, node nearby.Node, q check.Question
 	result := &Result{Report: worded, Codes: []string{}, Warnings: found.Warnings}
 	if found.SoundUnsearched && len(answer.Shown) == 0 {
 		result.Warnings = append(result.Warnings, words.Text("miss.sound", "Options.SearchSound"))
+	}
+	if r.mirror != nil && r.mirror.warning != "" {
+		result.Warnings = append(result.Warnings, r.mirror.warning)
 	}
 	codes := q.File.Codes()
 	if codes.Code != "" {
@@ -207,6 +231,9 @@ func Ask[T any](
 	ctx context.Context, r *Reader, question func(*client.Client) (T, *client.Coverage, error),
 ) (answer T, node string, err error) {
 	reply, err := nearby.Ask(ctx, r.nodes, func(node nearby.Node) (nearby.Reply[T], error) {
+		if err := r.mirror.confirm(ctx, node); err != nil {
+			return nearby.Reply[T]{}, err
+		}
 		value, coverage, err := question(node.Client)
 		return nearby.Reply[T]{Value: value, Coverage: coverage}, err
 	})

@@ -21,8 +21,8 @@ import (
 // question is one look-up, and outcome is what any kind of reader makes of it.
 type (
 	question struct {
-		Nodes, File string
-		NoKeyLookup bool
+		Nodes, File, OwnMirror string
+		NoKeyLookup            bool
 	}
 	outcome struct {
 		Error, Node string
@@ -63,11 +63,15 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 	n.Publish("other.test", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey))
 	inJavaScript := n.startJavaScript(t)
 	readers := map[string]lookUp{"Go": n.inGo, "JavaScript": inJavaScript, "command": n.inCommand}
+	// Node.js asks no website, so it cannot tell that a domain lacks a key.
+	const contradicted = "exact key contradicted"
+	unvouched := map[string]string{"Go": contradicted, "JavaScript": "exact no-dns", "command": contradicted}
 	for name, ask := range readers {
 		t.Run(name, func(t *testing.T) {
-			n.testAlterations(t, ask, alterations(t))
+			n.testAlterations(t, ask, alterations(t, unvouched[name]))
 			n.testRequests(t, ask)
-			n.testSelfStyledMirror(t, ask)
+			n.testSelfStyledMirror(t, ask, unvouched[name])
+			n.testFalseMirrors(t, ask)
 			n.testNextNode(t, ask, spoil("mirAssertion"))
 			n.testNextNode(t, ask, refuse("/assertions/assertion_"))
 			n.testNextNode(t, ask, inLookUp(`news\.test`, "other.test"))
@@ -99,6 +103,11 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 		}
 	}
 
+	n.mir(t, "cluster", "publish", "news.test", "--dir", n.State().Dir, "--key", ".mir/issuer-key.pem",
+		"--channel", "well-known")
+	n.testAlterations(t, n.inGo, []altered{{"a key only in mir.json", "denied.txt", nil, "exact verified"}})
+	n.testAlterations(t, inJavaScript, []altered{{"a key only in mir.json", "denied.txt", nil, "exact no-dns"}})
+
 	n.replaceKey(t)
 	for name, ask := range readers {
 		t.Run(name+" after the key was replaced", func(t *testing.T) {
@@ -106,8 +115,8 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 				{"an earlier denial", "denied.txt", nil, "exact verified"},
 				{"earlier codes", "plain-copy.jpg", nil, "alike verified"},
 				{"an earlier endorsement", "endorsed.txt", nil, "exact verified"},
-				{"a later date", "denied.txt", inLookUp(`"createdAt":"2`, `"createdAt":"3`), "exact key contradicted"},
-				{"no predecessor", "denied.txt", refuse("/declarations/predecessor"), "exact key contradicted"},
+				{"a later date", "denied.txt", inLookUp(`"createdAt":"2`, `"createdAt":"3`), unvouched[name]},
+				{"no predecessor", "denied.txt", refuse("/declarations/predecessor"), unvouched[name]},
 				{"a wrong predecessor", "denied.txt", spoil("mirPredecessor"), refuted},
 			})
 		})
@@ -120,7 +129,7 @@ type altered struct {
 	want       string
 }
 
-func alterations(t *testing.T) []altered {
+func alterations(t *testing.T, unvouched string) []altered {
 	const moved = `"domainWhenLogged":{"domain":"news.test","change":"replaced","movedTo":"other.test"},"anchor":`
 	return []altered{
 		{"a denial", "denied.txt", nil, "exact verified"},
@@ -143,10 +152,10 @@ func alterations(t *testing.T) []altered {
 		{"wrong keypoints", "detailed-copy.jpg", spoil("mirAttachment"), refuted},
 		{"an added attachment", "plain-copy.jpg", addAttachment(t), refuted},
 
-		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), "exact key contradicted"},
-		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), "exact key contradicted"},
+		{"another domain", "denied.txt", inLookUp(`news\.test`, "other.test"), unvouched},
+		{"an invented change of domain", "denied.txt", inLookUp(`"anchor":`, moved), unvouched},
 		{"no records", "denied.txt", refuse("/assertions/assertion_"), "exact no-record"},
-		{"no endorsement", "endorsed.txt", refuse("/declarations"), "exact key contradicted"},
+		{"no endorsement", "endorsed.txt", refuse("/declarations"), unvouched},
 		{"a dropped reason", "withdrawn.txt", inLookUp("Our mistake", ""), "exact no-record"},
 		{"an unsigned withdrawal", "withdrawn.txt", everywhere(`"revocation":\{`, `"unknown":{`), "exact changed"},
 	}
@@ -173,7 +182,7 @@ func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
 	if got := ask(t, question{Nodes: mock.url, File: "unknown.txt"}); got.String() != "nothing" || mock.requests.Load() != 1 {
 		t.Errorf("a miss gave %q after %d requests, want nothing after 1", got, mock.requests.Load())
 	}
-	if got := ask(t, question{mock.url, "denied.txt", true}); got.String() != "exact no-dns" {
+	if got := ask(t, question{Nodes: mock.url, File: "denied.txt", NoKeyLookup: true}); got.String() != "exact no-dns" {
 		t.Errorf("without asking the domain, the result is %q, want no-dns", got)
 	}
 	mock = startMock(t, n.Node(0).URL, replay())
@@ -185,7 +194,7 @@ func (n *newsroom) testRequests(t *testing.T, ask lookUp) {
 
 // testSelfStyledMirror has a node call itself a mirror, and give one domain's statement and keys to another.
 // Readers take its keys only if its address shows that it is on their own machine.
-func (n *newsroom) testSelfStyledMirror(t *testing.T, ask lookUp) {
+func (n *newsroom) testSelfStyledMirror(t *testing.T, ask lookUp, unvouched string) {
 	keys, err := n.Client(0).Do(t.Context(), client.Request{Path: "/domains/news.test/keys"})
 	n.In(t).Must(err)
 	mock := startMock(t, n.Node(0).URL, func(path, body string) string {
@@ -196,7 +205,7 @@ func (n *newsroom) testSelfStyledMirror(t *testing.T, ask lookUp) {
 		return inLookUp(`news\.test`, "other.test")(path, body)
 	})
 	distant := strings.Replace(mock.url, "127.0.0.1", "0.0.0.0", 1) // it reaches the mock, but is not a loopback address
-	for node, want := range map[string]string{mock.url: "exact verified", distant: "exact key contradicted"} {
+	for node, want := range map[string]string{mock.url: "exact verified", distant: unvouched} {
 		if got := ask(t, question{Nodes: node, File: "denied.txt"}); got.String() != want {
 			t.Errorf("at a mirror with the address %s, the result is %q, want %q", node, got, want)
 		}
@@ -228,7 +237,7 @@ func (n *newsroom) inGo(t *testing.T, q question) (o outcome) {
 	state := n.State()
 	settings, err := state.Discovery()
 	n.In(t).Must(err)
-	r := newReader(t, q.Nodes, reader.Options{Discovery: settings, NoKeyLookup: q.NoKeyLookup})
+	r := newReader(t, q.Nodes, reader.Options{Discovery: settings, NoKeyLookup: q.NoKeyLookup, OwnMirror: q.OwnMirror})
 	result, err := r.Check(t.Context(), filepath.Join(n.dir, q.File))
 	if err != nil {
 		return outcome{Error: err.Error()}
@@ -240,11 +249,13 @@ func (n *newsroom) inGo(t *testing.T, q question) (o outcome) {
 
 func (n *newsroom) inCommand(t *testing.T, q question) outcome {
 	var problems bytes.Buffer
-	command := n.command(t, "lookup", q.File, "--json", "--node", q.Nodes, fmt.Sprint("--no-key-lookup=", q.NoKeyLookup))
+	command := n.command(t, "lookup", q.File, "--json", fmt.Sprint("--no-key-lookup=", q.NoKeyLookup))
+	command.Env = append(command.Env, "MIR_NODE="+q.Nodes, "MIR_OWN_MIRROR="+q.OwnMirror)
 	command.Stderr = &problems
 	out, _ := command.Output()
 	code := command.ProcessState.ExitCode()
-	if code == 3 && len(out) == 0 {
+	isFailure := code == 3 || (code == 2 && q.OwnMirror != "")
+	if isFailure && len(out) == 0 {
 		return outcome{Error: problems.String()}
 	}
 	var printed struct{ Answer outcome }

@@ -47,7 +47,8 @@ mir admin block facts.test --reason Spam --purge
 listed
 echo "after the block: $(OWN_NODE=$MIR_NODE node changed.mjs | sort -u)."
 
-NODES=$(mir cluster status --dir demo | sed -n 's/^node. *\(http[^ ,]*\).*/\1/p' | paste -sd, -)
+unset MIR_OWN_MIRROR
+export NODES=$(mir cluster status --dir demo | sed -n 's/^node. *\(http[^ ,]*\).*/\1/p' | paste -sd, -)
 mir cluster kill node1 --dir demo
 mir cluster cut node2 node3 --dir demo
 echo "== one node is dead, and two are cut off"

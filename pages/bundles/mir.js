@@ -2665,20 +2665,28 @@ async function verifyLookup(answer, hash, options) {
   return { ...conclude(q), issuers, formerDomains, uncovered, unproved, unnamed, positions };
 }
 
+// js/mir/keyreport.js
+function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
+  if (agreement === "unknown" && keys.length === 0) {
+    throw new Error(`the keys of ${domain}: the domain does not answer`);
+  }
+  const published = new Set(keys.map((key) => key.fingerprint));
+  const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
+    fingerprint,
+    revokedAt,
+    compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
+  }));
+  return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
+}
+
 // js/mir/node.js
 function keysAt(node) {
   const found = /* @__PURE__ */ new Map();
   async function ask(domain) {
     const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
-    const { keys, keyFacts = [], agreement, error = "the domain does not answer" } = await answer.json();
-    if (!answer.ok || agreement === "unknown" && keys.length === 0) throw new Error(`the keys of ${domain}: ${error}`);
-    const published = new Set(keys.map((key) => key.fingerprint));
-    const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
-      fingerprint,
-      revokedAt,
-      compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
-    }));
-    return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
+    const report = await answer.json();
+    if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
+    return keyDocumentOf(domain, report);
   }
   return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
 }

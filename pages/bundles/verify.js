@@ -717,26 +717,22 @@ function compareState({ state, shown: [lead] = [] }) {
   demand(!contradicts && !(lead && state === "none"), "the answer's state does not follow from it");
 }
 
+// js/mir/keyreport.js
+function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
+  if (agreement === "unknown" && keys.length === 0) {
+    throw new Error(`the keys of ${domain}: the domain does not answer`);
+  }
+  const published = new Set(keys.map((key) => key.fingerprint));
+  const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
+    fingerprint,
+    revokedAt,
+    compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
+  }));
+  return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
+}
+
 // js/mir/loopback.js
 var isLoopback = (url) => /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(new URL(url).hostname);
-
-// js/mir/node.js
-function keysAt(node) {
-  const found = /* @__PURE__ */ new Map();
-  async function ask(domain) {
-    const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
-    const { keys, keyFacts = [], agreement, error = "the domain does not answer" } = await answer.json();
-    if (!answer.ok || agreement === "unknown" && keys.length === 0) throw new Error(`the keys of ${domain}: ${error}`);
-    const published = new Set(keys.map((key) => key.fingerprint));
-    const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
-      fingerprint,
-      revokedAt,
-      compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
-    }));
-    return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
-  }
-  return async (domain) => found.get(domain) ?? found.set(domain, await ask(domain)).get(domain);
-}
 
 // js/verify/domains.js
 var MAX_CACHED = 1e3;
@@ -765,6 +761,14 @@ var Domains = class _Domains {
   constructor(keys) {
     this.#keys = keys;
   }
+  /** Returns a source that asks only the reader's own mirror. @param {import("../mir/client.js").Client} mirror */
+  static atMirror(mirror) {
+    return new _Domains(async (domain) => keyDocumentOf(domain, await mirror.request("GET", `/domains/${domain}/keys`)));
+  }
+  /** It is true if websites are not asked, so that a domain may publish more keys than are found. */
+  get asksOnlyDNS() {
+    return !this.#keys;
+  }
   /** @param {string} domain */
   async #lookUp(domain) {
     if (!/^(?:[a-z0-9-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(domain)) return void 0;
@@ -775,11 +779,12 @@ var Domains = class _Domains {
   /**
    * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
    * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
-   * @param {string} node its URL @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   * @param {import("../mir/client.js").Client} node @param {string} url of that node
+   * @param {import("../mir/client.js").Coverage} [coverage] of its answer
    */
-  at(node, coverage) {
-    const isOwnMirror = coverage?.mirrorOf && isLoopback(node);
-    return isOwnMirror && !this.#keys ? new _Domains(keysAt(node)) : this;
+  at(node, url, coverage) {
+    const isOwnMirror = coverage?.mirrorOf && isLoopback(url);
+    return isOwnMirror && !this.#keys ? _Domains.atMirror(node) : this;
   }
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
   published(domain) {
@@ -802,6 +807,8 @@ var Domains = class _Domains {
 
 // js/verify.js
 var MAX_STATEMENTS = 32;
+var NOT_IN_DNS = "not-in-dns";
+var UNBACKED = ["no-record", "changed", "match", NOT_IN_DNS];
 var mentioned = ({ shown = [], related, counted = [] }) => [
   ...shown,
   ...related ? [related] : [],
@@ -844,6 +851,7 @@ async function gapOf(said, seen, records, domains) {
     const current = published.filter(({ ends }) => !endAt(ends, Date.now())).map((key) => key.fingerprint);
     for (const signature of findings.signatures) {
       if (await isVouchedFor(signature, current, findings.issuers, records)) continue;
+      if (domains.asksOnlyDNS) return NOT_IN_DNS;
       const listed = published.find((key) => key.fingerprint === signature.key);
       if (!listed || endAt(listed.ends, signature.made || void 0)) said.contradicted = true;
       return "key";
@@ -855,13 +863,17 @@ async function verifyAnswer(answer, seen, node, domains) {
   const statements = mentioned(answer);
   const records = new Records(node);
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
+  let lacks = false;
   for (const [i, said] of statements.entries()) {
     said.contradicted = void 0;
-    said.unverified = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
-    said.verified = !said.unverified;
+    const gap = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
+    said.unverified = gap === NOT_IN_DNS ? "no-dns" : gap;
+    said.verified = !gap;
+    if (said.contradicted || UNBACKED.includes(gap ?? "")) lacks = true;
   }
   compareState(answer);
   putDoubtsFirst(answer);
+  return lacks;
 }
 function putDoubtsFirst(answer) {
   const { shown = [], related, sentences = [] } = answer;

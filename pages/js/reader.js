@@ -3,6 +3,7 @@
 import { gatherEvidence, queryOf } from "./evidence.js";
 import { hashFile } from "./mir.js";
 import { Nodes } from "./nearby.js";
+import { OwnMirror } from "./ownmirror.js";
 import { prepare } from "./prepare.js";
 import { Domains, mentioned, verifyAnswer } from "./verify.js";
 
@@ -106,8 +107,9 @@ async function checkAt(node, hash, copy, domainsFor, language) {
   });
   if (gathered.uncompared) throw gathered.uncompared;
   const { answer, codeRecords = {} } = gathered.answer;
-  await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domainsFor(answer.coverage));
-  return answer;
+  const { coverage, incomplete, onlySilence } = answer;
+  const unbacked = await verifyAnswer(answer, { hash, copy, comparisons, codeRecords }, node, domainsFor(coverage));
+  return { value: answer, coverage, lacks: unbacked || (incomplete && !onlySilence) };
 }
 
 /**
@@ -117,16 +119,30 @@ async function checkAt(node, hash, copy, domainsFor, language) {
 export class Reader {
   #nodes;
   #domains;
+  #mirror;
 
   /**
    * @param {string} nodes up to 16 addresses, with commas between them; in Node.js, domains work too
    * @param {object} [options]
    * @param {number} [options.timeout] of each request, in milliseconds; 10 seconds by default
    * @param {import("./mir/keys.js").Keys} [options.keys] gives a domain's mir.json, or "", in place of asking DNS
+   * @param {string} [options.ownMirror] the URL of a mirror that you run; it takes the place of `nodes` and `keys`, so
+   *   nothing else is contacted
    */
-  constructor(nodes, { timeout = 10_000, keys } = {}) {
+  constructor(nodes, { timeout = 10_000, keys, ownMirror } = {}) {
     this.#domains = new Domains(keys);
-    this.#nodes = new Nodes(nodes, timeout);
+    this.#mirror = ownMirror ? new OwnMirror(ownMirror) : undefined;
+    this.#nodes = new Nodes(ownMirror || nodes, timeout);
+  }
+
+  /**
+   * Returns the source of keys for one node's answer.
+   * @param {import("./mir.js").Client} node @param {string} url @param {Coverage} [coverage]
+   */
+  #domainsAt(node, url, coverage) {
+    if (!this.#mirror) return this.#domains.at(node, url, coverage);
+    this.#mirror.demand(coverage);
+    return Domains.atMirror(node);
   }
 
   /**
@@ -149,12 +165,8 @@ export class Reader {
     const hash = await hashFile(blob);
     const copy = onlyHash ? { codes: [] } : await prepare(blob, { pixels, searchSound, samples });
     const { value, node } = await this.#nodes.ask(async (client, url) => {
-      const answer = await checkAt(client, hash, copy, (coverage) => this.#domains.at(url, coverage), language);
-      // A node must not avoid an error by holding a record back.
-      const unbacked = mentioned(answer).some((said) => /^(?:no-record|changed|match)$/.test(said.unverified ?? ""));
-      const contradicted = mentioned(answer).some((said) => said.contradicted);
-      const lacks = (answer.incomplete && !answer.onlySilence) || unbacked || contradicted;
-      return { value: answer, coverage: answer.coverage, lacks };
+      await this.#mirror?.confirm(client);
+      return checkAt(client, hash, copy, (coverage) => this.#domainsAt(client, url, coverage), language);
     });
     return { ...value, node, codes: copy.codes, matched: matchedFiles(value) };
   }
@@ -166,6 +178,7 @@ export class Reader {
    */
   async ask(question) {
     const { value, node } = await this.#nodes.ask(async (client) => {
+      await this.#mirror?.confirm(client);
       const value = await question(client);
       const { coverage, blocked } = Object(value);
       return { value, coverage, lacks: blocked?.length > 0 };

@@ -24,6 +24,10 @@ export { Domains } from "./verify/domains.js";
  */
 
 const MAX_STATEMENTS = 32;
+/** The gap of a key that is not in DNS, but may be on the website. Callers see it as "no-dns": nobody has asked. */
+const NOT_IN_DNS = "not-in-dns";
+/** Another node may close these gaps. A node must not avoid an error by holding a record back. */
+const UNBACKED = ["no-record", "changed", "match", NOT_IN_DNS];
 
 /** Returns the statements that get a sentence, and then the counted ones. @param {import("./reader.js").Result} answer */
 export const mentioned = ({ shown = [], related, counted = [] }) => [
@@ -84,6 +88,7 @@ async function gapOf(said, seen, records, domains) {
     const current = published.filter(({ ends }) => !endAt(ends, Date.now())).map((key) => key.fingerprint);
     for (const signature of findings.signatures) {
       if (await isVouchedFor(signature, current, findings.issuers, records)) continue;
+      if (domains.asksOnlyDNS) return NOT_IN_DNS;
       // An ended key's earlier signature rests on the node's word for its time, but agrees with the domain.
       const listed = published.find((key) => key.fingerprint === signature.key);
       if (!listed || endAt(listed.ends, signature.made || undefined)) said.contradicted = true;
@@ -95,7 +100,7 @@ async function gapOf(said, seen, records, domains) {
 
 /**
  * Sets `verified` or `unverified` in each statement, whatever the node has put there. It throws if the records
- * refute the answer, or if the node is down or busy.
+ * refute the answer, or if the node is down or busy. It returns whether another node should be asked.
  * @param {import("./reader.js").Result} answer @param {Seen} seen
  * @param {import("./mir/client.js").Client} node @param {KeySource} domains
  */
@@ -104,13 +109,17 @@ export async function verifyAnswer(answer, seen, node, domains) {
   const records = new Records(node);
   // The look-ups start together, so that slow domains do not add up.
   for (const domain of statements.slice(0, MAX_STATEMENTS).flatMap(vouchers)) void domains.published(domain);
+  let lacks = false;
   for (const [i, said] of statements.entries()) {
     said.contradicted = undefined;
-    said.unverified = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
-    said.verified = !said.unverified;
+    const gap = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
+    said.unverified = gap === NOT_IN_DNS ? "no-dns" : gap;
+    said.verified = !gap;
+    if (said.contradicted || UNBACKED.includes(gap ?? "")) lacks = true;
   }
   compareState(answer);
   putDoubtsFirst(answer);
+  return lacks;
 }
 
 /**

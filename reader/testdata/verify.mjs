@@ -4,10 +4,11 @@ import { createInterface } from "node:readline";
 import { Reader } from "../../pages/js/reader.js";
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const { Nodes, File, NoKeyLookup } = JSON.parse(line);
+  const { Nodes, File, NoKeyLookup, OwnMirror } = JSON.parse(line);
   const hasPixels = existsSync(`${File}.rgba`);
   const pixels = hasPixels ? { width: 480, height: 360, data: readFileSync(`${File}.rgba`) } : undefined;
-  const reader = new Reader(Nodes, { timeout: 600_000, keys: NoKeyLookup ? () => "" : undefined });
+  const keys = NoKeyLookup ? () => "" : undefined;
+  const reader = new Reader(Nodes, { timeout: 600_000, keys, ownMirror: OwnMirror });
   const result = await reader.check(readFileSync(File), { pixels }).catch((error) => ({ error: error.message }));
   console.log(JSON.stringify(result));
 }

@@ -3,6 +3,7 @@ package browser_test
 import (
 	"context"
 	"encoding/json"
+	"net"
 	"os"
 	"strings"
 
@@ -13,10 +14,14 @@ import (
 // goQuestion makes the test binary a program that looks up a file or a claim with the Go library, for the scripts.
 const goQuestion = "GO_QUESTION"
 
-// runGoReader prints the answer of the node in SITE as JSON.
+// runGoReader prints the answer of the node in SITE, or of the mirror in MIR_OWN_MIRROR, as JSON.
 func runGoReader(question string) error {
-	options := reader.Options{SearchSound: true}
+	options := reader.Options{SearchSound: true, OwnMirror: os.Getenv("MIR_OWN_MIRROR")}
 	options.Discovery.Resolvers = strings.Fields(os.Getenv("MIR_RESOLVERS"))
+	dialResolver := func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, strings.TrimPrefix(os.Getenv("MIR_RESOLVERS"), "udp://"))
+	}
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: dialResolver}
 	nodes, err := reader.New(os.Getenv("SITE"), options)
 	if err != nil {
 		return err

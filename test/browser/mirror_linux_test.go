@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -61,11 +60,12 @@ func TestAMirrorSendsNothing(t *testing.T) {
 		t.Errorf("the mirror has sent %s, want only reads", caughtUp[i])
 	}
 
-	script := scriptCommand(t, "mirror/read.test.mjs", append(settings, "GO_READER="+os.Args[0])...)
+	script := scriptCommand(t, "mirror/read.test.mjs", settings...)
 	c.Must(machine.inside(script.Start), script.Wait())
 	if added := slices.DeleteFunc(machine.take(), following.MatchString); len(added) > 0 {
 		t.Errorf("the look-ups have added the traffic %q, want none", added)
 	}
+	machine.checkDeclaredMirror(address, settings)
 
 	// The record would have shown a look-up at a public node, and a packet for any other address.
 	for _, args := range [][]string{{"--node", "node1.test"}, {"--node", "http://127.0.0.9:9"}} {

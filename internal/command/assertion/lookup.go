@@ -37,8 +37,8 @@ func NewLookupCommand() *cobra.Command {
 			"an API key of this node is set up here.\n\n" +
 			"Instead of a file, you can give its SHA-256: by itself, as sha256:…, or as a tool printed it\n" +
 			"(sha256sum, openssl, certutil, Get-FileHash, …), as an argument or on standard input. You can also\n" +
-			"give a look-up link. Its hash is looked up at the link's node, unless --node or MIR_NODE names a\n" +
-			"node.\n\n" +
+			"give a look-up link. Its hash is looked up at the link's node, unless you name a node or your\n" +
+			"own mirror.\n\n" +
 			"For a picture or a video, content codes are sent too. They find similar files, even if the copy is\n" +
 			"cropped, mirrored or an excerpt. Codes of its sound are sent only with --search-sound.\n\n" +
 			"If --node names several nodes, the fastest one is asked. Another one is asked if that node is down,\n" +
@@ -46,7 +46,7 @@ func NewLookupCommand() *cobra.Command {
 			"Each statement that gets a sentence is verified on this machine: its signatures, and that its domain\n" +
 			"vouches for the keys. The domain can see that request for its keys. The answer says if a statement\n" +
 			"is only the node's word. `mir assertion verify ASSERTION-ID` also checks when it was logged.\n" +
-			"If the node is your own mirror (`mir mirror`), nothing leaves this machine.\n\n" +
+			"With --own-mirror, only that mirror (`mir mirror`) is contacted, and it supplies the keys.\n\n" +
 			"Exit code 0: there are assertions about each file. 1: at least one file has none, which is not\n" +
 			"evidence of anything; similar files do not count. 3: no node answers, the search for copies\n" +
 			"has failed there, or a statement differs from what was signed.",
@@ -156,7 +156,9 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 		if len(batch) > 0 {
 			batched, batch = &batch[0], batch[1:]
 		}
-		question := check.Question{Hash: q.hash, File: q.searchable(cmd), Filter: filter, Domains: domains}
+		question := check.Question{
+			Hash: q.hash, File: q.searchable(cmd), Filter: filter, Domains: domains, OwnMirror: cli.HasOwnMirror(cmd),
+		}
 		answer, failed := askBest(cmd, node, q, question, batched)
 		if failed != nil && (answer == nil || len(answer.Assertions) == 0 || cli.WantsJSON(cmd)) {
 			return failed
@@ -189,9 +191,10 @@ func lookUp(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter 
 // noteSource says who has answered, and how to check the log entry of the statement id, unless that is "". That
 // check asks DNS, so it is not suggested to somebody who uses their own mirror.
 func noteSource(cmd *cobra.Command, node *cli.Client, coverage *client.Coverage, id string) {
-	if !node.Several() && ownmirror.Is(node.Base.String(), coverage) {
+	if cli.HasOwnMirror(cmd) || (!node.Several() && ownmirror.Is(node.Base.String(), coverage)) {
 		cli.Note(cmd, "Answered by your own mirror at %s, and nobody else was asked.", node.Base)
-		cli.Note(cmd, "Opening a link to share tells %s the file.", cli.Printable(coverage.MirrorOf))
+		site := ownmirror.Site(node.Base.String(), coverage)
+		cli.Note(cmd, "Opening a link to share tells %s the file.", cli.Printable(site))
 		return
 	}
 	if id != "" && !cli.WantsJSON(cmd) {

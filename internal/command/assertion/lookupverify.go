@@ -27,7 +27,7 @@ var unverifiedReasons = map[position.Unverified]string{
 
 // keyLookup returns the source of domains' keys, or nil if a flag says that no domain may be asked.
 func keyLookup(cmd *cobra.Command) (*verify.Domains, error) {
-	if cli.Flag(cmd, flagNoKeyLookup) == "true" {
+	if cli.Flag(cmd, flagNoKeyLookup) == "true" || cli.HasOwnMirror(cmd) {
 		return nil, nil
 	}
 	settings, err := cli.DiscoveryConfig(cmd)

@@ -66,7 +66,7 @@ func wantsProof(cmd *cobra.Command) (bool, error) {
 
 // lookUpProved looks up each file with a proof, and prints the answer with the verdict on it.
 func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, filter client.Filter) error {
-	if isOwnMirror(node) {
+	if cli.HasOwnMirror(cmd) || isOwnMirror(cmd.Context(), node) {
 		return cli.Misuse(cli.WithHint("--"+flagProve+" asks DNS about the domains in the answer, so it is not private",
 			"Leave it out, because your mirror has verified every log itself. Or ask a public node for a proof."))
 	}
@@ -106,12 +106,11 @@ func lookUpProved(cmd *cobra.Command, node *cli.Client, questions []*artifact, f
 }
 
 // isOwnMirror reports whether the only node is a mirror on this machine.
-func isOwnMirror(node *cli.Client) bool {
+func isOwnMirror(ctx context.Context, node *cli.Client) bool {
 	if node.Several() || !address.NamesLoopback(node.Base.Host) {
 		return false
 	}
-	details, _, err := cli.Get[client.CoverageDetails](node, "/coverage")
-	return err == nil && ownmirror.Is(node.Base.String(), &details.Coverage)
+	return ownmirror.Confirm(ctx, node) == nil
 }
 
 // lookupOptions reads the flags, and asks the domain of the filter for its issuers' tokens.

@@ -42,7 +42,7 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 
 // namesNode reports whether the user named the node.
 func namesNode(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != ""
+	return cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != "" || cli.HasOwnMirror(cmd)
 }
 
 // maybeAPIKey is issuer.WithAPIKey for public data: an API key that is set up but cannot be read is
@@ -60,6 +60,14 @@ func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
 	client.APIKey = ""
 	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
 	return nil
+}
+
+// sameMirrorFlag repeats --own-mirror if it was given, so that a suggested command is just as private.
+func sameMirrorFlag(cmd *cobra.Command) string {
+	if !cmd.Flags().Changed(cli.FlagOwnMirror) {
+		return ""
+	}
+	return fmt.Sprintf(" --%s %s", cli.FlagOwnMirror, cli.ShellQuote(cli.Flag(cmd, cli.FlagOwnMirror)))
 }
 
 // sameNodeFlags returns the flags that make another command use the same node in the same way: ""

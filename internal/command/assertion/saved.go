@@ -83,6 +83,7 @@ func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text)
 // verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
 func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
 	show := func(r *assertionReport, end *cli.Exit) error {
+		end = r.limitToMirror(cmd, end)
 		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless && !r.keyEnded &&
 			cli.Flag(cmd, flagSavedKeys) != "true" {
 			defer cli.Note(cmd, "If the domain no longer publishes the key, use --%s to trust the keys in the file.",
@@ -142,8 +143,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	}
 	if saved.Claim == nil && !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
-			"mir lookup %s",
-			reports[0].Artifact)
+			"mir lookup%s %s", sameMirrorFlag(cmd), reports[0].Artifact)
 	}
 	return err
 }

@@ -47,7 +47,8 @@ func verifySavedClaim(
 	} else if hasExpired(c, keys) {
 		r.Changed = append(r.Changed, "its key has expired, and whoever still has it can backdate a claim")
 	}
-	r.Open = append(r.Open, "that its key has not been revoked or stolen: to ask a node, run mir claim get "+c.ID()+" --verify")
+	r.Open = append(r.Open, "that its key has not been revoked or stolen: to ask a node, run mir claim get "+
+		c.ID()+" --verify"+sameMirrorFlag(cmd))
 	return r.conclude(nil)
 }
 

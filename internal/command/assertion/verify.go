@@ -39,7 +39,8 @@ func newVerifyCommand() *cobra.Command {
 			"supplies the records by which later keys vouch for the one that signed.\n\n" +
 			"The output says what was proved and what was not: no answer can prove that there is no later\n" +
 			"revocation. Exit code 0: the answer is valid (even if the assertion is revoked, which is reported).\n" +
-			"1: it is not. 3: the home's key or the node cannot be reached now.",
+			"1: it is not. 3: the home's key or the node cannot be reached now, or --own-mirror leaves a part\n" +
+			"unchecked.",
 		Example: "  mir assertion verify .mir/receipts/assertion_5d2c….json --key " +
 			"node1.example.com+a2c00981+Ae/t0PkF…\n" +
 			"  mir assertion verify assertion_5d2c… --file photo.jpg",
@@ -73,6 +74,7 @@ func newVerifyCommand() *cobra.Command {
 			if _, notID := assertionArgument(args[0]); end == nil && notID != nil {
 				report.addLaterTheft(cmd, options)
 			}
+			end = report.limitToMirror(cmd, end)
 			return cli.Finish(cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, args[0]) })
 		},
 	}
@@ -143,9 +145,11 @@ type assertionReport struct {
 	Open        []string      `json:"notProved,omitzero"`
 	Changed     []string      `json:"changedSince,omitzero"`
 
-	keyEnded bool // the rejection is for that, so other keys would not help
-	outdated bool // a node was asked, and may have later records about the issuer's keys
-	stolen   bool // the report already says that the domain has reported the key
+	keyEnded bool   // the rejection is for that, so other keys would not help
+	outdated bool   // a node was asked, and may have later records about the issuer's keys
+	stolen   bool   // the report already says that the domain has reported the key
+	domain   string // that a saved proof gives the issuer; "" for none
+	anchored bool   // that domain vouches for the signing key
 	payload  *protocol.AssertionPayload
 	says     words.Sentence
 	cautions []words.Sentence
@@ -173,6 +177,9 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 		}
 		r.outdated = v.Latest != nil && (v.Latest.Sequence > v.Issuer.Sequence || len(v.Latest.Keys) > 1)
 		r.introduce(v, answer)
+		if o.Evidence != nil {
+			r.noteDomain(v)
+		}
 		if revoked {
 			r.RevokedAt, r.Reason = revokedAt, revocation.Reason
 			r.Superseded = revocation.Action == protocol.ActionSupersede

@@ -30,6 +30,9 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		o.Cosigners = append(o.Cosigners, proof.Cosigner{Name: given.Verifiers[0].Name(), Find: find})
 	}
 	o.Keys, o.Policy = domainKeys(cmd, keys).Public, keys.Policy
+	if usesMirrorKeys(cmd) {
+		o.Keys = unexpired(domainKeys(cmd, keys)).Public
+	}
 	if keys.Live != nil && keys.Given == nil {
 		o.Domains = publishedBy(cmd.Context(), keys.Live)
 	}
@@ -44,7 +47,7 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 		}
 	}
 	_, notID := assertionArgument(name)
-	named := cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != cli.DefaultNode
+	named := cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != cli.DefaultNode || cli.HasOwnMirror(cmd)
 	if notID != nil && (!named || keys.Given != nil) {
 		return o, nil
 	}

@@ -107,7 +107,7 @@ func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, sto
 		return err
 	}
 	defer keys.Close() //nolint:errcheck // nothing was written
-	if cli.Flag(cmd, "keys") == "" && ownmirror.Is(node.Base.String(), stored.Coverage) {
+	if cli.Flag(cmd, "keys") == "" && !cli.HasOwnMirror(cmd) && ownmirror.Is(node.Base.String(), stored.Coverage) {
 		keys.KeySource = ownmirror.Keys{Mirror: node}
 	}
 	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})

@@ -70,6 +70,9 @@ func newVerifyReport(verdict verifier.Verdict, err error) *verifyReport {
 		}
 		r.Hint += "."
 	}
+	if _, unchecked := errors.AsType[*cli.UncheckedError](err); unchecked {
+		r.Hint = cli.HintLeaveMirror
+	}
 	return r
 }
 

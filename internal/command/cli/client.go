@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	pinging "mirnode/internal/base/transport"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/nearby"
 	"mirnode/protocol"
@@ -66,8 +67,9 @@ type Client struct {
 	// IdentityFolder is the folder of the issuer whose home the node is; "" for none.
 	IdentityFolder string
 
-	cmd   *cobra.Command
-	nodes *nearby.Nodes // nil unless a reader has named several
+	cmd         *cobra.Command
+	nodes       *nearby.Nodes // nil unless a reader has named several
+	isOwnMirror bool          // the user has declared Base to be their mirror
 	// How errors describe a node that does not answer; "" for the node at Base.
 	what, shown, hint string
 	From              string // the identity file that names Base; "" if something else does
@@ -100,7 +102,7 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := pinging.WithPings(http.DefaultTransport.(*http.Transport))
 	if len(authorities) > 0 {
 		pool, err := x509.SystemCertPool()
 		if err != nil {

@@ -18,14 +18,25 @@ import (
 
 // AddReaderFlags gives a command the flags that NewReader reads.
 func AddReaderFlags(cmd *cobra.Command) {
+	AddNodeListFlags(cmd)
+	AddOwnMirrorFlag(cmd)
+}
+
+// AddNodeListFlags gives a command the flags with which NewReader chooses among nodes, but not
+// --own-mirror. Use it for a question that a mirror cannot answer.
+func AddNodeListFlags(cmd *cobra.Command) {
 	AddNodeFlags(cmd)
 	cmd.Flags().Lookup(FlagNode).Usage = "URL or domain of the node, or several with commas between them (env " +
 		EnvNode + "; the flag takes precedence)"
 }
 
 // NewReader is NewClient for a command that only reads. If several nodes are named, each request goes to
-// the best one, without credentials, and Base is the node that answered last.
+// the best one, without credentials, and Base is the node that answered last. A declared mirror takes
+// the place of all nodes.
 func NewReader(cmd *cobra.Command) (*Client, error) {
+	if HasOwnMirror(cmd) {
+		return OwnMirror(cmd)
+	}
 	list := Setting(cmd, FlagNode, EnvNode)
 	if !strings.Contains(list, ",") {
 		return FindNode(cmd, list)

@@ -21,6 +21,9 @@ func (c *Client) Unreachable(err error) error {
 	if !wrongTLS {
 		problem, hint = "does not answer: "+err.Error(), "Is it running? `mir node` starts a node, and `mir cluster` "+
 			"starts a whole federation for testing. Use --node to name another node."
+		if c.isOwnMirror {
+			hint = "Is your mirror running? `mir mirror` starts it. Nobody else was asked."
+		}
 		if failed, ok := errors.AsType[*net.DNSError](err); ok {
 			hint = "The name " + failed.Name + " is not in the system's DNS. " + envResolvers +
 				" names other resolvers, as `mir cluster env` does."

@@ -54,8 +54,11 @@ func AddCAFlag(cmd *cobra.Command) {
 }
 
 // DiscoveryConfig builds a configuration from the flags and the environment. Invalid values are
-// misuse.
+// misuse. It fails if the user has declared their own mirror, so that no reader asks a domain by mistake.
 func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
+	if HasOwnMirror(cmd) {
+		return discovery.Config{}, NotPrivate("looking up a domain")
+	}
 	cfg := discovery.Config{Proxy: proxyOf(cmd)}
 	cfg.Resolvers = ListSetting(cmd, flagResolver, envResolvers)
 	for _, text := range ListSetting(cmd, FlagAllowRange, envAllowRanges) {

@@ -27,6 +27,14 @@ type Rejection struct {
 
 func (r *Rejection) Error() string { return r.Message }
 
+// UncheckedError is the error of a check that needs more than the user's own mirror knows.
+type UncheckedError struct {
+	What string // the part that is unchecked, such as "the signature"
+	Why  string
+}
+
+func (e *UncheckedError) Error() string { return e.What + " is unchecked: " + e.Why }
+
 // Verdict has the first members of the report on a check.
 type Verdict struct {
 	Result string `json:"result"` // ACCEPT, REJECT or UNREACHABLE; "" if nothing was checked
@@ -43,6 +51,9 @@ func VerdictOf(err error) (Verdict, *Exit) {
 	}
 	if r, ok := errors.AsType[*Rejection](err); ok {
 		return Verdict{resultRejected, r.Fault, r.Message, r.Hint}, Rejected(nil)
+	}
+	if _, ok := errors.AsType[*UncheckedError](err); ok {
+		return Verdict{Result: ResultUnreachable, Error: err.Error(), Hint: HintLeaveMirror}, Unreachable(nil)
 	}
 	if _, ok := errors.AsType[*protocol.UnreachableError](err); ok {
 		return Verdict{

@@ -43,7 +43,7 @@ func newStatusCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&patience, "wait", 0, waitUsage)
-	cli.AddReaderFlags(cmd)
+	cli.AddNodeListFlags(cmd)
 	return cmd
 }
 

@@ -39,7 +39,7 @@ func AddFlags(cmd *cobra.Command) {
 	cli.AddDiscoveryFlags(cmd)
 }
 
-// ForClaims returns the keys of --keys, or live discovery.
+// ForClaims returns the keys of --keys, or those of the user's own mirror, or live discovery.
 func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 	path, name := cli.Flag(cmd, "keys"), cli.Flag(cmd, "key-name")
 	if path != "" {
@@ -52,6 +52,10 @@ func ForClaims(cmd *cobra.Command) (closableKeys, error) {
 	}
 	if name != "" {
 		return closableKeys{}, errors.New("--key-name selects a key from a file: name the file with --keys")
+	}
+	if cli.HasOwnMirror(cmd) {
+		keys, err := newMirrorKeys(cmd)
+		return closableKeys{keys, nothingToClose{}, cli.LineWork{PerBlock: 64, Ahead: 8}}, err
 	}
 	live, err := cli.NewDiscoverer(cmd)
 	if err != nil {

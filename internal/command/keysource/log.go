@@ -115,6 +115,7 @@ type LogKeys struct {
 	find           bool                  // look up the keys of further cosigners
 	Live           *discovery.Discoverer // nil: no look-ups
 	Vouchers       *Vouchers             // nil: keys that are no longer published do not count
+	mirror         *mirrorKeys           // unless it is nil, it takes the place of Live
 }
 
 // NewLogKeys reads the flags. Invalid ones are misuse. Close the result after use.
@@ -131,6 +132,10 @@ func NewLogKeys(cmd *cobra.Command) (*LogKeys, error) {
 		if keys.Given, err = logKeyArgument(cmd, value); err != nil || !keys.find {
 			return keys, err
 		}
+	}
+	if cli.HasOwnMirror(cmd) {
+		keys.mirror, err = newMirrorKeys(cmd)
+		return keys, err
 	}
 	if keys.Live, err = cli.NewDiscoverer(cmd); err != nil || keys.Given != nil {
 		return keys, err
@@ -286,6 +291,9 @@ func (k *LogKeys) Verify(
 			return none(reason)
 		}
 	}
+	if k.mirror != nil && k.Given == nil {
+		return none(ErrNotAtMirror)
+	}
 	return k.verifyRetired(ctx, origin, signed, reason)
 }
 
@@ -308,16 +316,16 @@ func (k *LogKeys) published(ctx context.Context, origin string) ([]LogKey, error
 			"is no domain to ask for its key", origin),
 			Hint: "Give the key with --" + cli.FlagLogKey + "."}
 	}
+	if k.mirror != nil {
+		keys, err := k.mirror.of(ctx, parsed.Domain)
+		return logKeysOf(parsed.Domain, keys), err
+	}
 	report, err := k.Live.Keys(ctx, parsed.Domain)
 	if err != nil {
 		return nil, err
 	}
-	var keys []LogKey
-	for _, key := range report.Keys {
-		keys = append(keys, LogKey{Key: key, domain: parsed.Domain})
-	}
-	if len(keys) > 0 {
-		return keys, nil
+	if len(report.Keys) > 0 {
+		return logKeysOf(parsed.Domain, report.Keys), nil
 	}
 	for _, channel := range []discovery.ChannelReport{report.DNS, report.WellKnown} {
 		if channel.Status == discovery.StatusUnreachable {
@@ -327,6 +335,13 @@ func (k *LogKeys) published(ctx context.Context, origin string) ([]LogKey, error
 	return nil, &cli.Rejection{Fault: "key", Message: fmt.Sprintf("the domain %s publishes no key", parsed.Domain),
 		Hint: "The key is no longer published, or never was: see `mir domain check " + parsed.Domain + "`. " +
 			retiredHint}
+}
+
+func logKeysOf(domain string, published []protocol.DomainKey) (keys []LogKey) {
+	for _, key := range published {
+		keys = append(keys, LogKey{Key: key, domain: domain})
+	}
+	return keys
 }
 
 // ReportedCosigner is a cosignature in a report.

@@ -87,6 +87,7 @@ func newReceiptVerifyCommand() *cobra.Command {
 		"file of the claim that the receipt should be about, or of the list of claims")
 	keysource.AddLogKeyFlags(cmd)
 	keysource.AddPolicyFlag(cmd)
+	cli.AddOwnMirrorFlag(cmd)
 	return cmd
 }
 

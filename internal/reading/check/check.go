@@ -25,6 +25,8 @@ type Question struct {
 	File    *gather.File
 	Filter  client.Filter
 	Domains *verify.Domains // nil if no domain may be asked for its keys
+	// OwnMirror means that the reader has declared the node to be their mirror, which then replaces Domains.
+	OwnMirror bool
 }
 
 // Result is one node's answer to a question.
@@ -46,7 +48,7 @@ func Exact(answer *client.Lookup, hash string) error {
 // At answers a question at the node with a URL, given its answer about the hash, which has passed [Exact]. The
 // result points into that answer. The errors are those of [verify.Answer].
 func At(ctx context.Context, node gather.Node, nodeURL string, q Question, exact *client.Lookup) (*Result, error) {
-	if ownmirror.Is(nodeURL, exact.Coverage) {
+	if q.OwnMirror || ownmirror.Is(nodeURL, exact.Coverage) {
 		q.Domains = verify.AtMirror(node)
 	}
 	r := new(Result)

@@ -1,8 +1,9 @@
-// Package ownmirror lets a reader take domains' keys from their own mirror, so that a look-up sends nothing
-// off the machine. pages/js/verify/domains.js has the same rule.
+// Package ownmirror lets a reader take domains' keys from their own mirror, so that a look-up contacts
+// nobody else. pages/js/ownmirror.js and pages/js/verify/domains.js have the same rules.
 //
-// A mirror has asked the domains itself, ahead of time. If it runs on the reader's machine, its answers are as
-// good as the reader's own. Any node can call itself a mirror, so that only counts at a loopback address.
+// A mirror has asked the domains itself, ahead of time. If the reader runs it, its answers are as good as
+// the reader's own. Any node can call itself a mirror, so that only counts at an address that the reader
+// has declared, or at a loopback address.
 package ownmirror
 
 import (
@@ -10,6 +11,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"mirnode/client"
 	"mirnode/internal/base/address"
@@ -22,16 +24,28 @@ type Node interface {
 	Do(ctx context.Context, r client.Request) (*client.Answer, error)
 }
 
+// get decodes a node's answer into a value.
+func get(ctx context.Context, node Node, path string, value any) error {
+	answer, err := node.Do(ctx, client.Request{Method: http.MethodGet, Path: path})
+	if err != nil {
+		return err
+	}
+	if err := answer.Err(); err != nil {
+		return err
+	}
+	return client.Decode(answer.Body, value)
+}
+
 // Is reports whether the node at a URL, which has answered with this coverage, is a mirror on this machine.
 func Is(nodeURL string, c *client.Coverage) bool {
 	u, err := url.Parse(nodeURL)
 	return err == nil && c != nil && c.MirrorOf != "" && address.NamesLoopback(u.Host)
 }
 
-// Site returns the address for links that people share: that of the node, or for the reader's own mirror that
-// of a public node.
+// Site returns the address for links that people share: that of the node, or for a mirror that of a
+// public node, as on the mirror's own pages.
 func Site(nodeURL string, c *client.Coverage) string {
-	if Is(nodeURL, c) {
+	if c != nil && (strings.HasPrefix(c.MirrorOf, "https://") || strings.HasPrefix(c.MirrorOf, "http://")) {
 		return c.MirrorOf
 	}
 	return nodeURL
@@ -42,17 +56,8 @@ type Keys struct{ Mirror Node }
 
 // Of returns a domain's keys. The error means that the mirror does not know them.
 func (k Keys) Of(ctx context.Context, domain string) ([]protocol.DomainKey, error) {
-	answer, err := k.Mirror.Do(ctx, client.Request{
-		Method: http.MethodGet, Path: "/domains/" + url.PathEscape(domain) + "/keys",
-	})
-	if err == nil {
-		err = answer.Err()
-	}
 	var report client.KeyReport
-	if err == nil {
-		err = client.Decode(answer.Body, &report)
-	}
-	if err != nil {
+	if err := get(ctx, k.Mirror, "/domains/"+url.PathEscape(domain)+"/keys", &report); err != nil {
 		return nil, &protocol.UnreachableError{Domain: domain, Err: err}
 	}
 	keys := make([]protocol.DomainKey, len(report.Keys))

@@ -183,10 +183,13 @@ export declare class Reader {
      * @param {object} [options]
      * @param {number} [options.timeout] of each request, in milliseconds; 10 seconds by default
      * @param {import("./mir/keys.js").Keys} [options.keys] gives a domain's mir.json, or "", in place of asking DNS
+     * @param {string} [options.ownMirror] the URL of a mirror that you run; it takes the place of `nodes` and `keys`, so
+     *   nothing else is contacted
      */
-    constructor(nodes: string, { timeout, keys }?: {
+    constructor(nodes: string, { timeout, keys, ownMirror }?: {
         timeout?: number;
         keys?: import("./mir/keys.js").Keys;
+        ownMirror?: string;
     });
     /**
      * Hashes a file, searches for the files that it may be a copy of, compares it with them, and returns the answer.

@@ -1,9 +1,9 @@
 // Looks up the keys that domains publish. It asks only DNS: a node chooses these domains, and `fetch` cannot be
 // kept from reaching the reader's private network.
 import { base64url, hex } from "../mir/bytes.js";
+import { keyDocumentOf } from "../mir/keyreport.js";
 import { isKey, readKeys } from "../mir/keys.js";
 import { isLoopback } from "../mir/loopback.js";
-import { keysAt } from "../mir/node.js";
 import { sha256 } from "../mir/sha256.js";
 
 const MAX_CACHED = 1_000;
@@ -42,6 +42,16 @@ export class Domains {
     this.#keys = keys;
   }
 
+  /** Returns a source that asks only the reader's own mirror. @param {import("../mir/client.js").Client} mirror */
+  static atMirror(mirror) {
+    return new Domains(async (domain) => keyDocumentOf(domain, await mirror.request("GET", `/domains/${domain}/keys`)));
+  }
+
+  /** It is true if websites are not asked, so that a domain may publish more keys than are found. */
+  get asksOnlyDNS() {
+    return !this.#keys;
+  }
+
   /** @param {string} domain */
   async #lookUp(domain) {
     if (!/^(?:[a-z0-9-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(domain)) return undefined;
@@ -53,11 +63,12 @@ export class Domains {
   /**
    * Returns the source of keys for one answer. A mirror on this machine has asked the domains itself, so it takes the
    * place of DNS. Any node can call itself a mirror, so that only counts at a loopback address.
-   * @param {string} node its URL @param {import("../mir/client.js").Coverage} [coverage] of its answer
+   * @param {import("../mir/client.js").Client} node @param {string} url of that node
+   * @param {import("../mir/client.js").Coverage} [coverage] of its answer
    */
-  at(node, coverage) {
-    const isOwnMirror = coverage?.mirrorOf && isLoopback(node);
-    return isOwnMirror && !this.#keys ? new Domains(keysAt(node)) : this;
+  at(node, url, coverage) {
+    const isOwnMirror = coverage?.mirrorOf && isLoopback(url);
+    return isOwnMirror && !this.#keys ? Domains.atMirror(node) : this;
   }
 
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */

@@ -1,32 +1,15 @@
 // Looks records up at a mirror with every kind of reader. mirror_linux_test.go records the traffic meanwhile.
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
 import dns from "node:dns";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Reader } from "../../../pages/js/reader.js";
 import { files, newBrowser, press, see, site } from "../harness.mjs";
+import { attempt, inGo, isSound, programs } from "../programs.mjs";
 
-const { PROGRAM, GO_READER, PUBLIC_NODE, MIR_RESOLVERS } = process.env;
+const { PUBLIC_NODE, MIR_RESOLVERS } = process.env;
 dns.setServers([new URL(MIR_RESOLVERS).host]);
-
-const attempt = (...args) => spawnSync(PROGRAM, [...args, "--node", site], { cwd: files, encoding: "utf8" });
-const decode = (name, format) =>
-  execFileSync("ffmpeg", ["-v", "error", "-i", name, ...format.split(" "), "-"], { cwd: files });
-const inGo = (question) => JSON.parse(execFileSync(GO_READER, { env: { ...process.env, GO_QUESTION: question } }));
-const isSound = (name) => name.endsWith(".webm");
-
-const readers = {
-  "the command": (name) => JSON.parse(attempt("lookup", name, "--json", "--search-sound").stdout).answer,
-  Go: (name) => inGo(join(files, name)),
-  JavaScript(name) {
-    const options = isSound(name)
-      ? { searchSound: true, samples: new Float32Array(new Uint8Array(decode(name, "-ar 8000 -f f32le")).buffer) }
-      : { pixels: { data: decode(name, "-pix_fmt rgba -f rawvideo"), width: 480, height: 360 } };
-    return new Reader(site).check(readFileSync(join(files, name)), options);
-  },
-};
 
 const headlines = {
   "fake.png": /^news\.test says this file is not theirs$/,
@@ -35,7 +18,7 @@ const headlines = {
   "unknown.png": /^Nobody has said anything/,
 };
 
-for (const [reader, check] of Object.entries(readers)) {
+for (const [reader, check] of Object.entries(programs)) {
   test(`${reader} verifies the mirror's answers, and links to a public node`, async () => {
     for (const [name, headline] of Object.entries(headlines)) {
       const answer = await check(name);

@@ -23,12 +23,23 @@ test("a newsroom denies a picture and a voice message, and a shop signs a claim"
     mir("assert", name, "--type", "NOT_ISSUED_BY", "--detail-code", ...identity);
   }
 
+  // This domain has only its token in DNS. It cannot publish a P-256 key, so the mirror does not keep looking for one.
+  mkdirSync(join(files, "keyless"));
+  const keyless = ["--identity", "keyless/issuer.json"];
+  mir("issuer", "new", ...newIssuer("Keyless", "keyless.test", "keyless.key"), "--algorithm", "ES256", ...keyless);
+  writeFileSync(join(files, "letter.txt"), "A letter");
+  mir("assert", "letter.txt", "--type", "ISSUED_BY", ...keyless);
+  mir("proof", "letter.txt", "--out", "keyless.html");
+
   mir("key", "new", "--out", "shop.pem");
   mir("cluster", "publish", "shop.test", "--key", "shop.pem");
   const event = ["--type", "mir.transaction.completed", "--domain", "shop.test", "--subject", "ab".repeat(32)];
   writeFileSync(join(files, "draft.json"), mir("claim", "new", ...event));
   writeFileSync(join(files, "claim.json"), mir("claim", "sign", "draft.json", "--key", "shop.pem"));
-  const { claimId } = JSON.parse(mir("claim", "submit", "--json", "claim.json"));
+  writeFileSync(join(files, "unknown-key.json"), mir("claim", "sign", "draft.json", "--key", "news/issuer-key.pem"));
+  const receipt = mir("claim", "submit", "--json", "claim.json");
+  writeFileSync(join(files, "receipt.json"), receipt);
+  const { claimId } = JSON.parse(receipt);
   assert.match(claimId, /^claim_/);
   writeFileSync(join(files, "claim.id"), claimId);
 });
