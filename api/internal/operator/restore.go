@@ -17,7 +17,8 @@ func (a *API) acknowledgeRestore(r *http.Request) (any, error) {
 func (a *API) takeOver(r *http.Request) (any, error) {
 	waited, err := a.Guard.TakeOver(r.Context())
 	if err != nil && !a.Guard.Waiting() {
-		return nil, wire.Refuse(http.StatusConflict, "restore the backup again, and start it without --inspect", "%v", err)
+		return nil, wire.Refuse(http.StatusConflict, "restore the backup again, and start it without --inspect",
+			"%v", err)
 	}
 	return client.Acknowledgement{Acknowledged: waited}, err
 }

@@ -117,13 +117,15 @@ func (c *domainCheck) lifetimes(report *discovery.Report, zoneTTL time.Duration)
 // that key into this server's own document.
 func (c *domainCheck) keysOfThisServer(report *discovery.Report) (list []finding) {
 	for _, key := range report.Keys {
-		isOurs := slices.ContainsFunc(c.servedHere, func(k protocol.DomainKey) bool { return k.Public.Equal(key.Public) })
+		isOurs := slices.ContainsFunc(c.servedHere,
+			func(k protocol.DomainKey) bool { return k.Public.Equal(key.Public) })
 		if !isOurs || slices.Contains(key.Channels, protocol.DNS) || report.Agreement != discovery.Disagree {
 			continue
 		}
 		list = append(list, finding{
 			Finding: discovery.Finding{Channel: protocol.WellKnown, Level: discovery.Pass,
-				Message: "the key " + short(key.Fingerprint) + " is only in this server's own mir.json, which is enough"},
+				Message: "the key " + short(key.Fingerprint) +
+					" is only in this server's own mir.json, which is enough"},
 			replaces: "the key " + key.Fingerprint + " is in the well-known document",
 		})
 	}

@@ -79,7 +79,8 @@ func expect(t *testing.T, g *sole.Guard, when string, wantActive bool) {
 	synctest.Wait()
 	held, contact := g.Held(), g.MayContact(t.Context())
 	if active != wantActive || (held == nil) != wantActive || (contact == nil) != wantActive {
-		t.Errorf("%s: active = %t, Held = %v, MayContact = %v, want active = %t", when, active, held, contact, wantActive)
+		t.Errorf("%s: active = %t, Held = %v, MayContact = %v, want active = %t",
+			when, active, held, contact, wantActive)
 	}
 }
 
