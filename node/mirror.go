@@ -72,23 +72,6 @@ func (p *parts) describeMirror() coverage.Mirror {
 	return coverage.Mirror{Of: p.publicNode(), CatchingUp: p.mirroring.catchUp.CatchingUp()}
 }
 
-// publicNode returns the URL of the node to which a mirror sends people: lookup_url, or its first peer.
-func (p *parts) publicNode() string {
-	first := p.config.FirstPeer()
-	switch {
-	case p.config.LookupURL != "":
-		return p.config.LookupBase()
-	case strings.HasPrefix(first, "https://"):
-		return strings.TrimRight(first, "/")
-	}
-	for _, peer := range p.mirroring.registry.Status() {
-		if peer.Domain == first && peer.URL != "" {
-			return peer.URL
-		}
-	}
-	return "https://" + first
-}
-
 // addMirror gives the API of a mirror nothing that could send a request.
 func (p *parts) addMirror(o *api.Options) {
 	o.Keys = p.mirroring.keys

@@ -159,3 +159,15 @@ func (r *Registry) Named() (names []string) {
 	slices.Sort(names)
 	return names
 }
+
+// DomainAt returns the domain of the peer that the operator named by an address, or "" until it is known.
+func (r *Registry) DomainAt(address string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sources {
+		if s.url == address {
+			return s.domain
+		}
+	}
+	return ""
+}

@@ -188,7 +188,15 @@ func testHistorySurvivesAClosedNode(t *testing.T) {
 	if err := d.missingClaims(t.Context(), 3, claims[:1], "discovery"); err == nil {
 		t.Error("one peer's word was enough for a log")
 	}
-	d.Must(d.Stop(3), d.SetFlags(3, "--peers-domains=node2.test,node3.test"))
+	d.Must(d.Stop(3), d.Partition([][]int{{3}}, cluster.Reset), d.Start(t.Context(), 3))
+	d.Await("the node still knows of the log after a restart without its peer", func(ctx context.Context) error {
+		status, err := d.Operator(3).Status(ctx)
+		if err == nil && len(status.MissingLogs) == 0 {
+			err = errors.New("it lists no missing log")
+		}
+		return err
+	})
+	d.Must(d.Heal(), d.Stop(3), d.SetFlags(3, "--peers-domains=node2.test,node3.test"))
 	d.restart(3)
 	d.awaitClaims([]int{3}, claims...)
 	d.says(3, true, "Example News", "lookup", "story.txt")

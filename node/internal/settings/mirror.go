@@ -38,6 +38,16 @@ func (c Effective) FirstPeer() string {
 	return cmp.Or(c.firstPeer, named[0])
 }
 
+// NamedPeers returns the domains and the addresses of the named peers, beginning with FirstPeer.
+func (c Effective) NamedPeers() (named []string) {
+	for _, name := range slices.Concat([]string{c.firstPeer}, c.Peers.Domains, c.Peers.Addresses) {
+		if name != "" && !slices.Contains(named, name) {
+			named = append(named, name)
+		}
+	}
+	return named
+}
+
 // Self returns the name by which the parts of the node know their own node, even if it is a mirror.
 func (c Effective) Self() protocol.Origin {
 	if c.IsMirror() {
@@ -120,7 +130,7 @@ func (c *Config) checkMirror() error {
 }
 
 // SettleNetwork keeps a mirror's data apart from that of other nodes, and gives a mirror without a network
-// that of its data, or else that of its first peer. The data folder must exist.
+// that of its data, or else that of the first peer that answers. The data folder must exist.
 func (c Effective) SettleNetwork(ctx context.Context) error {
 	path := filepath.Join(c.DataDir, networkFile)
 	saved, err := os.ReadFile(path)
@@ -147,14 +157,27 @@ func (c Effective) beginMirror(ctx context.Context, path string) (err error) {
 		return fmt.Errorf("data_dir: %s has the data of a node that is not a mirror: name an empty folder", c.DataDir)
 	}
 	if c.Network == "" {
-		if c.Network, err = c.networkOf(ctx, c.FirstPeer()); err != nil {
-			return fmt.Errorf("cannot find the node %s, which a mirror needs for its first start: %w", c.FirstPeer(), err)
+		if c.Network, err = c.findNetwork(ctx); err != nil {
+			return err
 		}
 	}
 	if err := renameio.WriteFile(path, []byte(c.Network+"\n"), 0o600); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
 	return nil
+}
+
+// findNetwork returns the network of the first named node that answers.
+func (c Effective) findNetwork(ctx context.Context) (string, error) {
+	var failures []error
+	for _, peer := range c.NamedPeers() {
+		network, err := c.networkOf(ctx, peer)
+		if err == nil {
+			return network, nil
+		}
+		failures = append(failures, fmt.Errorf("cannot find the node %s: %w", peer, err))
+	}
+	return "", fmt.Errorf("a mirror needs one of its nodes for its first start: %w", errors.Join(failures...))
 }
 
 // networkOf reads a node's network from its descriptor. The registry of peers verifies that descriptor
