@@ -189,6 +189,7 @@ type Federation struct {
 	shown    shownSizes
 	reported sync.Map // the domains of the named peers that have been asked for their coverage
 	started  time.Time
+	running  atomic.Bool // Run has begun
 	isolated atomic.Bool // the node has peers, and its last request to each of them has failed
 
 	hintsAt netip.AddrPort // where memberlist listens

@@ -42,6 +42,7 @@ const (
 // Run connects the node with its peers until ctx ends. It then stops all that it started, and
 // returns. It must be called once. The error is that of closing memberlist.
 func (f *Federation) Run(ctx context.Context) error {
+	f.running.Store(true)
 	var running sync.WaitGroup
 	d := f.newDriver()
 	running.Go(func() { d.run(ctx) })

@@ -76,6 +76,9 @@ func (f *Federation) logStatus(s *peers.Status, v view, now time.Time) {
 
 // views asks the planner's goroutine. The result is empty if it does not answer in time.
 func (f *Federation) views(list []peers.Status) map[string]view {
+	if !f.running.Load() {
+		return nil
+	}
 	answer := make(chan map[string]view, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 	defer cancel()

@@ -22,7 +22,7 @@ func (p *parts) openBudgets(context.Context) (_ view.Part, err error) {
 	p.budgets, err = budget.Open(budget.Options{
 		Limits: p.config.StorageLimits(), Own: p.config.Domain, Store: p.store, Disk: p.storeDisk,
 		Partners: p.partnerDomains, Verified: p.verifiedDomain, Follower: p.sharing.follows(),
-		Senders: &p.senders, Now: p.now, Logger: p.logger.With("package", "budget"),
+		Senders: &p.senders, Mirror: p.config.IsMirror(), Now: p.now, Logger: p.logger.With("package", "budget"),
 	})
 	if err != nil {
 		return view.Part{}, err

@@ -95,64 +95,6 @@ func (s *Store) dueIn(
 	return due, err
 }
 
-// ResolveMissing records what became of a missing body: any outcome of Process. One that is still
-// Missing is tried again at nextTry, and given up after MissingAttempts. Errors: ErrNotFound if it
-// is not missing (any more), and those of Process.
-func (s *Store) ResolveMissing(
-	ctx context.Context, origin string, index uint64, outcome Outcome, nextTry time.Time,
-) error {
-	log, held := s.logs.find(origin)
-	if !held || index >= s.logs.snapshot(log).size {
-		return fmt.Errorf("%w: entry %d of the log %s", ErrNotFound, index, origin)
-	}
-	entries, err := s.entries(log, index, index+1)
-	if err != nil {
-		return err
-	}
-	r, st := &request{mirror: true}, new(processing)
-	outcome.Index = index
-	if err := s.prepareOutcome(st, outcome, log, entries[0], r); err != nil {
-		return err
-	}
-	r.work = func(t *transaction) (refused, failed error) {
-		m, missing := t.backlog().Missing(log.number, index)
-		switch {
-		case !missing:
-			return fmt.Errorf("%w: entry %d of %s is not missing", ErrNotFound, index, origin), nil
-		case st.State == Quarantined && t.quarantineFull(log):
-			st.State = Missing
-		case st.State == Held && st.item == nil:
-			if err := t.mustHold(&st.known); err != nil {
-				return fmt.Errorf("entry %d of %s: %w", index, origin, err), nil
-			}
-		}
-		return nil, t.resolve(log, st, m, nextTry)
-	}
-	return s.submit(ctx, r).err
-}
-
-// resolve removes a missing body, or postpones the next attempt.
-func (t *transaction) resolve(log *originLog, st *processing, m backlog.Miss, nextTry time.Time) error {
-	t.changed = true
-	postponed, stillMissing := m.Attempts == backlog.Postponed, st.State == Missing && st.Until.IsZero()
-	switch {
-	case stillMissing && m.Attempts+1 < MissingAttempts:
-		return t.backlog().Retry(m, m.Attempts+1, nextTry)
-	// A revocation may be waiting for a postponed assertion, which must not arrive without it.
-	case stillMissing && (postponed || st.entry.Kind == protocol.KindRevocation && t.peek(log).Postponed > 0):
-		return t.backlog().Retry(m, m.Attempts, nextTry)
-	}
-	c := t.change(log)
-	if err := t.removeMissing(c, m); err != nil {
-		return err
-	}
-	if stillMissing {
-		c.state.GivenUp++
-		return nil
-	}
-	return t.process(c, st)
-}
-
 // MissingOf returns the log positions of missing bodies of a kind in the logs of a node, by its
 // domain: of each log the first ones, up to limit.
 func (s *Store) MissingOf(

@@ -301,7 +301,7 @@ func (p *activePull) adoptRest(ctx context.Context, b *branch) error {
 // adoptBatch reads, proves, verifies and stores the batch of entries that begins at start.
 func (p *activePull) adoptBatch(ctx context.Context, b *branch, start uint64) error {
 	count := int(min(batchBodies, b.size-start))
-	if !p.unlimited && p.m.budgets.take(p.name, count, p.m.now()) < count {
+	if !p.unlimited && p.m.budgets.take(p.name, count, p.m.now(), withDaily) < count {
 		return ErrBudget
 	}
 	entries, err := p.provenEntries(ctx, start, count)

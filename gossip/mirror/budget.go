@@ -2,7 +2,7 @@ package mirror
 
 import (
 	"errors"
-	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -40,35 +40,49 @@ const (
 	refusedCost = 7
 )
 
+// dailyLimit says whether entries count towards the limit per day, besides that per second.
+type dailyLimit bool
+
+const withDaily, withoutDaily dailyLimit = true, false
+
 func (b *budgets) init(l *Limits) {
 	b.perSecond, b.perDay = float64(l.EntriesPerSecond), float64(l.EntriesPerDay)
 	b.domains = make(map[string]*tokens)
 }
 
 // take grants up to want entries of an origin. 0 means that its budget is used up.
-func (b *budgets) take(origin string, want int, now time.Time) int {
+func (b *budgets) take(origin string, want int, now time.Time, daily dailyLimit) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	one := b.refill(origin, now)
-	granted := min(want, int(one.short), int(one.long))
+	granted := min(want, int(one.short))
+	if daily {
+		granted = min(granted, int(one.long))
+	}
 	if granted <= 0 {
 		return 0
 	}
 	one.short -= float64(granted)
-	one.long -= float64(granted)
+	if daily {
+		one.long -= float64(granted)
+	}
 	return granted
 }
 
 // refund returns n tokens that were granted and not used.
-func (b *budgets) refund(origin string, n int, now time.Time) { b.charge(origin, -n, now) }
+func (b *budgets) refund(origin string, n int, now time.Time, daily dailyLimit) {
+	b.charge(origin, -n, now, daily)
+}
 
 // charge takes n more tokens. The debt is bounded by one full bucket each, so that it ends.
-func (b *budgets) charge(origin string, n int, now time.Time) {
+func (b *budgets) charge(origin string, n int, now time.Time, daily dailyLimit) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	one := b.refill(origin, now)
 	one.short = max(one.short-float64(n), -burstSeconds*b.perSecond)
-	one.long = max(one.long-float64(n), -b.perDay)
+	if daily {
+		one.long = max(one.long-float64(n), -b.perDay)
+	}
 }
 
 // refill returns the budget of an origin's domain, filled up to now. The caller holds mu.
@@ -90,10 +104,6 @@ func (b *budgets) refill(origin string, now time.Time) *tokens {
 	return one
 }
 
-// postponeSpread spreads the records that wait for the same midnight over some hours, so that they do
-// not delay the bodies that are really missing.
-const postponeSpread = 4 * time.Hour
-
 // charges are the records of a batch that were counted against the storage budgets.
 type charges []charged
 
@@ -112,6 +122,10 @@ func (m *Mirror) admit(paid *charges, home string, o *store.Outcome, at ...store
 	if !counts {
 		return 0
 	}
+	inHistory := func(p store.LogPosition) bool { return m.ledger.History().Has(p.Origin, p.Index, p.IngestedAt) }
+	if slices.ContainsFunc(at, inHistory) {
+		charge = m.ledger.OfHistory(charge)
+	}
 	refund, err := m.ledger.Spend(charge)
 	if refused, ok := errors.AsType[*refusal.Error](err); ok {
 		return refused.RetryAfter
@@ -124,8 +138,8 @@ func (m *Mirror) admit(paid *charges, home string, o *store.Outcome, at ...store
 // again later. Until then it counts as missing, so records that depend on it wait for it.
 func (m *Mirror) admitOrPostpone(paid *charges, o *store.Outcome, at store.LogPosition) {
 	if wait := m.admit(paid, domainOf(at.Origin), o, at); wait > 0 {
-		wait += rand.N(min(wait, postponeSpread)) //nolint:gosec // it only spreads the work
-		until := m.now().Add(wait)
+		// Bodies that are due at the same time are fetched in log order.
+		until := m.now().Add(wait).Truncate(time.Minute)
 		*o = store.Outcome{Index: o.Index, State: store.Missing, Until: until}
 	}
 }

@@ -74,12 +74,13 @@ func (p *activePull) entries(ctx context.Context, grown chan<- uint64) error {
 		return err
 	}
 	if !p.unlimited {
-		granted := m.budgets.take(p.name, int(end-next), m.now())
+		daily := m.dailyLimitAt(p.name, next, time.UnixMilli(previous))
+		granted := m.budgets.take(p.name, int(end-next), m.now(), daily)
 		if granted == 0 {
 			return ErrBudget
 		}
 		end = next + uint64(granted)
-		defer func() { m.budgets.refund(p.name, int(end-next), m.now()) }()
+		defer func() { m.budgets.refund(p.name, int(end-next), m.now(), daily) }()
 	}
 	for range maxRanges {
 		if next == end {

@@ -18,7 +18,7 @@
 //
 // A held record is served from then on. [Mirror.Retry] tries quarantined records again, and
 // [Mirror.RetryMissing] looks for missing bodies, and for those that were postponed because they
-// exceeded a storage budget (budget.go).
+// exceeded a storage budget (budget.go, postponed.go).
 //
 // Requests are sized to each peer's pace (portions.go), and an interrupted pull keeps what has
 // arrived (interrupted.go).
@@ -50,6 +50,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -229,6 +230,9 @@ type Mirror struct {
 	owners      *lru.Cache[positionName, vindex.Key]
 	unexplained pauses
 	noTail      *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
+
+	history        historyRequests
+	postponedShare atomic.Int64 // see retryPostponed
 
 	entryPortions, bodyPortions *portions
 	spare                       *lru.Cache[spareKey, protocol.Record] // see interrupted.go

@@ -15,12 +15,10 @@ import (
 
 const (
 	// sourcePatience is the part of Limits.CallTimeout in which one peer must return the missing
-	// bodies of one log: up to retryShare of them, of up to 16 KB.
+	// bodies of one log: one batch of them, of up to 16 KB each.
 	sourcePatience = 4
 	// slowFor is how long a peer that returns none in that time is not asked for missing bodies.
 	slowFor = 10 * time.Minute
-	// postponedRounds bounds the rounds of one RetryMissing, which goes on while postponed bodies fit.
-	postponedRounds = 32
 )
 
 // RetryMissing asks again for missing bodies that are due, and repairs damaged records. It does a
@@ -31,25 +29,35 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 	if err := m.repairDamaged(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
+	for _, p := range m.registry.Admitted() {
+		m.learnHistory(ctx, p)
+	}
 	if err := m.correctWaits(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
-	for round := 1; ; round++ {
-		missing, err := m.store.MissingDue(ctx, now, retryBatch, retryShare)
+	// The rounds go on while postponed bodies fit, and each begins with those that could not be fetched.
+	for began := time.Now(); ; {
+		missing, err := m.store.MissingDue(ctx, m.now(), retryBatch, retryShare)
 		if err != nil {
 			return done, now.Add(retryEvery), storeFailure("reading what is missing", err)
 		}
-		logs, postponed := make(map[string][]store.MissingRecord), false
-		for _, one := range missing {
-			logs[one.Origin] = append(logs[one.Origin], one)
-			postponed = postponed || one.Postponed
-		}
-		resolved, err := byLog(ctx, missingLogsAtOnce, logs, m.retryMissing)
-		done += resolved
-		if err != nil || !postponed || resolved < retryShare || round == postponedRounds {
-			return done, nextRetry(now, len(missing), err), err
+		missing = slices.DeleteFunc(missing, func(r store.MissingRecord) bool { return r.Postponed })
+		found, missingErr := byLog(ctx, missingLogsAtOnce, byOrigin(missing), m.retryMissing)
+		tried, admitted, err := m.retryPostponed(ctx)
+		done += found + admitted
+		err = cmp.Or(missingErr, err)
+		if err != nil || admitted == 0 || time.Since(began) > retryRound {
+			return done, nextRetry(now, len(missing)+tried, err), err
 		}
 	}
+}
+
+func byOrigin(missing []store.MissingRecord) map[string][]store.MissingRecord {
+	logs := make(map[string][]store.MissingRecord)
+	for _, one := range missing {
+		logs[one.Origin] = append(logs[one.Origin], one)
+	}
+	return logs
 }
 
 // retryMissing asks for the missing bodies of one log. Some may have arrived by another log
@@ -145,7 +153,12 @@ func (m *Mirror) askMissing(ctx context.Context, p peers.Peer, origin protocol.O
 	var err error
 	for start := 0; start < len(want) && err == nil; start += portion {
 		end := min(start+portion, len(want))
+		count := lacking(all[start:end])
+		began := time.Now()
 		err = m.fetch(bounded, p, origin, want[start:end], all[start:end])
+		if count == portion && lacking(all[start:end]) == 0 {
+			m.bodyPortions.measure(p.Domain, count, count/bodiesAhead, time.Since(began), err)
+		}
 	}
 	m.noteInvalid(err)
 	timedOut := err != nil && bounded.Err() != nil && ctx.Err() == nil
@@ -182,12 +195,10 @@ func (s *pauses) note(domain string, until time.Time) {
 	s.until[domain] = until
 }
 
-// processMissing stores the outcomes of one log's missing bodies. Of the kinds that depend on
-// earlier records, dependants are stored last.
+// processMissing stores the outcomes of one log's missing bodies, which are in log order.
 func (m *Mirror) processMissing(
 	ctx context.Context, home string, list []store.MissingRecord, outcomes []store.Outcome, effects *effects,
 ) error {
-	resolve := func(i int) error { return m.resolveMissing(ctx, &list[i], outcomes[i]) }
 	var plain []int
 	var pending []pendingRecord
 	var indexes []int // indexes in list of the pending records
@@ -208,7 +219,7 @@ func (m *Mirror) processMissing(
 			positions: []store.LogPosition{{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}},
 		})
 	}
-	if err := inParallel(len(plain), func(n int) error { return resolve(plain[n]) }); err != nil || len(pending) == 0 {
+	if err := m.resolveMissing(ctx, list, outcomes, plain); err != nil || len(pending) == 0 {
 		return err
 	}
 	release, err := m.homeLocks.lock(ctx, home)
@@ -220,7 +231,7 @@ func (m *Mirror) processMissing(
 	if err := records.decide(ctx, pending); err != nil {
 		return err
 	}
-	if err := inRanks(pending, func(n int) error { return resolve(indexes[n]) }); err != nil {
+	if err := m.resolveMissing(ctx, list, outcomes, indexes); err != nil {
 		return err
 	}
 	records.finish(pending, effects)
@@ -228,37 +239,68 @@ func (m *Mirror) processMissing(
 }
 
 // processMissingDeclarations checks and stores the declarations among one log's missing bodies, in
-// log order.
+// log order. As in a pull, detail codes and attachments share a commit, and any other has its own.
 func (m *Mirror) processMissingDeclarations(
 	ctx context.Context, list []store.MissingRecord, outcomes []store.Outcome,
 ) error {
-	for i := range list {
-		one := &list[i]
-		if !one.Kind.Declared() {
-			continue
+	for _, part := range declaredParts(list) {
+		accepted := make(map[string][]protocol.Record) // by the ID of an assertion
+		for _, i := range part {
+			one, outcome := &list[i], &outcomes[i]
+			id := assertionOf(outcome.Record)
+			position := store.LogPosition{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}
+			if _, err := m.checkDeclaration(ctx, outcome, accepted[id], position); err != nil {
+				return err
+			}
+			if id != "" && outcome.State == store.Held {
+				accepted[id] = append(accepted[id], outcome.Record)
+			}
 		}
-		position := store.LogPosition{Origin: one.Origin, Index: one.Index, IngestedAt: one.IngestedAt}
-		if _, err := m.checkDeclaration(ctx, &outcomes[i], nil, position); err != nil {
-			return err
-		}
-		if err := m.resolveMissing(ctx, one, outcomes[i]); err != nil {
+		if err := m.resolveMissing(ctx, list, outcomes, part); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// resolveMissing stores the outcome of one missing body, unless it was resolved meanwhile.
-func (m *Mirror) resolveMissing(ctx context.Context, one *store.MissingRecord, outcome store.Outcome) error {
-	next := m.now().Add(m.missingWait(one.Attempts + 1))
-	if one.Postponed { // its attempts are not counted, so its waits do not grow
-		next = m.now().Add(postponeSpread)
+// declaredParts returns the indexes of the declarations in a list, grouped by the commit that they share.
+func declaredParts(list []store.MissingRecord) (parts [][]int) {
+	lastShares := false
+	for i, one := range list {
+		if !one.Kind.Declared() {
+			continue
+		}
+		shares := one.Kind == protocol.KindDetailCode || one.Kind == protocol.KindAttachment
+		if !shares || !lastShares {
+			parts = append(parts, nil)
+		}
+		parts[len(parts)-1] = append(parts[len(parts)-1], i)
+		lastShares = shares
 	}
-	err := m.store.ResolveMissing(ctx, one.Origin, one.Index, outcome, next)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
+	return parts
+}
+
+// resolveMissing stores the outcomes with these indexes in list, unless they were resolved meanwhile.
+func (m *Mirror) resolveMissing(
+	ctx context.Context, list []store.MissingRecord, outcomes []store.Outcome, indexes []int,
+) error {
+	now := m.now()
+	for part := range slices.Chunk(indexes, batchBodies) {
+		chosen := make([]store.Outcome, len(part))
+		nextTries := make([]time.Time, len(part))
+		for n, i := range part {
+			chosen[n] = outcomes[i]
+			chosen[n].Index = list[i].Index
+			nextTries[n] = now.Add(m.missingWait(list[i].Attempts + 1))
+			if list[i].Postponed { // its attempts are not counted, so its waits do not grow
+				nextTries[n] = now.Add(postponedRetry)
+			}
+		}
+		if _, err := m.store.ResolveAll(ctx, list[0].Origin, chosen, nextTries); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // unblockAfterMissing unblocks the records that waited for the last missing issuer record of the

@@ -263,7 +263,8 @@ func (p *activePull) charge(b *batch) {
 		}
 	}
 	if !p.unlimited {
-		p.m.budgets.charge(p.name, refusedCost*refused, p.m.now())
+		daily := p.m.dailyLimitAt(p.name, b.start, b.entries[0].IngestedAt)
+		p.m.budgets.charge(p.name, refusedCost*refused, p.m.now(), daily)
 	}
 }
 

@@ -49,6 +49,7 @@ func upTo(c translog.Checkpoint) goal { return goal{size: c.Size, checkpoint: &c
 func (m *Mirror) pullTo(
 	ctx context.Context, from peers.Peer, origin protocol.Origin, to goal,
 ) (planner.PullResult, error) {
+	m.learnHistory(ctx, from)
 	name := origin.String()
 	release, err := m.origins.lock(ctx, name)
 	if err != nil {

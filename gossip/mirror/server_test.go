@@ -56,6 +56,9 @@ func (n *node) honest(w http.ResponseWriter, r *http.Request) {
 	case "/log/heads":
 		n.serveHeads(w, r)
 		return
+	case "/log/list":
+		n.serveList(w)
+		return
 	case "/log/forks":
 		n.serveForks(w, r)
 		return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/store"
@@ -19,16 +20,21 @@ type latestTime struct {
 	at time.Time // owned by mu
 	// shortages is the ledger's count at that check; owned by mu
 	shortages uint64
+	// outdated is set when the history has grown since that check.
+	outdated atomic.Bool
 }
 
 // correctWaits makes the quarantined and missing records due that were postponed while the clock
-// was ahead or the disk was full. It looks for them after a start, when the clock has gone back, and
-// when the disk has room again.
+// was ahead or the disk was full. It looks for them after a start, when the clock has gone back, when
+// the disk has room again, and when the history has grown.
 func (m *Mirror) correctWaits(ctx context.Context) error {
 	m.clock.mu.Lock()
 	defer m.clock.mu.Unlock()
 	now := m.now().Round(0) // without the monotonic reading, which hides that the clock was set
 	shortages := m.ledger.Shortages()
+	if m.clock.outdated.Swap(false) {
+		m.clock.at = time.Time{}
+	}
 	if m.clock.at.IsZero() || m.clock.at.Sub(now) > clockSetBack || shortages != m.clock.shortages {
 		longest := func(attempts int) time.Duration { return m.quarantineWait(attempts, false) }
 		if err := m.store.CorrectWaits(ctx, now, longest, m.missingWait); err != nil {

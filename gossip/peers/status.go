@@ -165,7 +165,7 @@ func (r *Registry) DomainAt(address string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.sources {
-		if s.url == address {
+		if strings.TrimRight(s.url, "/") == strings.TrimRight(address, "/") {
 			return s.domain
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"mirnode/protocol"
 	"mirnode/store"
@@ -36,9 +37,11 @@ func (k *Keeper) recall() {
 // dropRecalled keeps a finding of the last run only while one of its peers has not been heard again.
 func (k *Keeper) dropRecalled() {
 	named := k.o.Registry.Named()
+	// An address that has not answered yet may be that of any peer.
+	unidentified := slices.ContainsFunc(named, func(name string) bool { return strings.HasPrefix(name, "https://") })
 	unheard := func(peer string) bool {
 		_, read := k.lists[peer]
-		return !read && slices.Contains(named, peer)
+		return !read && (unidentified || slices.Contains(named, peer))
 	}
 	k.recalled = slices.DeleteFunc(k.recalled, func(m MissingLog) bool {
 		origin, err := protocol.ParseOrigin(m.Origin)

@@ -11,6 +11,8 @@
 //  3. The record fits into the budget of all strangers together. The last fifth of that budget is
 //     kept for payers that have stored little, so that a few floods cannot lock everybody out.
 //
+// A mirror leaves the default limits out for what its named nodes held at its first start (history.go).
+//
 // # Shares and sign-ups
 //
 // Issuers are free, so they must not use up what a verified domain needs at the same home. Each such
@@ -43,13 +45,11 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
-	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
@@ -76,6 +76,8 @@ type Limits struct {
 	Reserve int64
 	// Exempt are the domains that have no budget, together with their subdomains.
 	Exempt []string
+	// DomainIsDefault and StrangersIsDefault say that the user has not set that limit: see [History].
+	DomainIsDefault, StrangersIsDefault bool
 }
 
 // Options configure a Ledger. Only Partners, Verified and Senders may be nil.
@@ -92,6 +94,7 @@ type Options struct {
 	Senders  Senders
 	// Follower is set in a process that does not lead. It reads what the leader saves.
 	Follower bool
+	Mirror   bool // the node is a mirror, which has a History
 	Now      func() time.Time
 	Logger   *slog.Logger
 }
@@ -99,6 +102,7 @@ type Options struct {
 // Ledger counts the bytes of each payer. It is safe for concurrent use. A nil Ledger allows everything.
 type Ledger struct {
 	options Options
+	history *History // nil unless the node is a mirror
 
 	mu        sync.Mutex
 	today     time.Time // the midnight at which the accounts began
@@ -127,38 +131,6 @@ type Ledger struct {
 	wasFull       bool
 }
 
-// totals are the bytes that each group of payers has used today.
-type totals struct {
-	Strangers int64 `json:"strangers"`
-	SignedUp  int64 `json:"signedUp,omitzero"` // the partners that signed themselves up
-	NoDomain  int64 `json:"noDomain,omitzero"` // the senders without a verified domain
-}
-
-// payer names an account: a stranger's registrable domain, an exempt domain, or a sender without one.
-type payer struct {
-	Domain   string `json:"domain"`
-	Exempt   bool   `json:"exempt,omitzero"`
-	SignedUp bool   `json:"signedUp,omitzero"`
-	NoDomain bool   `json:"noDomain,omitzero"` // Domain has the ID of an issuer or an account instead
-	Reads    bool   `json:"reads,omitzero"`    // the account has the rows of reads and of failed requests
-	// Home is set for a verified domain's share, so that no home can use up the share at another. It is a
-	// hash of the home's domain, which keeps the saved accounts small.
-	Home uint64 `json:"home,omitzero"`
-}
-
-// account is what one payer has stored today.
-type account struct {
-	bytes   [classes]int64
-	refused uint64
-}
-
-func (a *account) total() (bytes int64) {
-	for _, ofClass := range a.bytes {
-		bytes += ofClass
-	}
-	return bytes
-}
-
 // Open returns a ledger with the accounts that were saved last.
 func Open(o Options) (*Ledger, error) {
 	l := &Ledger{options: o, accounts: make(map[payer]*account), disk: o.Disk()}
@@ -167,6 +139,12 @@ func Open(o Options) (*Ledger, error) {
 	l.noticed = make(map[[2]string]bool)
 	if err := l.load(); err != nil {
 		return nil, fmt.Errorf("reading the budgets: %w", err)
+	}
+	if o.Mirror {
+		var err error
+		if l.history, err = openHistory(o.Store, o.Now); err != nil {
+			return nil, fmt.Errorf("reading what the mirror's nodes held at its first start: %w", err)
+		}
 	}
 	return l, nil
 }
@@ -205,7 +183,7 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 		return nil, err
 	}
 	c.class = l.classOf(who, c)
-	l.add(who, c.class, c.bytes)
+	l.addCharge(who, c, c.bytes)
 	l.charged.Add(c.record, c.bytes)
 	spent := l.today
 	return func() {
@@ -213,7 +191,7 @@ func (l *Ledger) Spend(c Charge) (refund func(), err error) {
 		defer l.mu.Unlock()
 		l.charged.Remove(c.record)
 		if l.today.Equal(spent) {
-			l.add(who, c.class, -c.bytes)
+			l.addCharge(who, c, -c.bytes)
 		}
 	}, nil
 }
@@ -282,178 +260,4 @@ func (l *Ledger) payerOf(c Charge) payer {
 		who.Domain = "*." + c.registrable
 	}
 	return who
-}
-
-// limitsOf returns the limit of a payer that is not exempt, and the limit and the usage of its group.
-func (l *Ledger) limitsOf(who payer) (own, group int64, used *int64) {
-	own, group = l.options.Domain, l.options.Strangers
-	sums := &l.stored
-	if who.Reads {
-		own, group = own/readsShare, group/readsShare
-		sums = &l.read
-	}
-	switch {
-	case who.SignedUp:
-		return signedUpFactor * own, signedUpFactor * group, &sums.SignedUp
-	case who.NoDomain:
-		if group > 0 { // whatever the settings are, one account leaves room for the others
-			own = min(cmp.Or(own, group), group/2)
-		}
-		return own, group, &sums.NoDomain
-	}
-	return own, group, &sums.Strangers
-}
-
-// turnDay empties the accounts if the date has changed, and returns the time.
-func (l *Ledger) turnDay() time.Time {
-	now := l.options.Now()
-	if today := now.UTC().Truncate(day); !today.Equal(l.today) {
-		l.today, l.accounts, l.warned = today, make(map[payer]*account), false
-		l.stored, l.read = totals{}, totals{}
-		l.fromReserve = 0
-		l.allowances.Purge()
-		clear(l.noticed)
-	}
-	return now
-}
-
-// check makes the checks of the package comment.
-func (l *Ledger) check(who payer, c Charge) error {
-	now := l.turnDay()
-	if who.Exempt || c.essential {
-		return nil
-	}
-	a := cmp.Or(l.accounts[who], &account{})
-	if !l.fitsDisk(a, c) {
-		l.refused++
-		l.short = true
-		return diskFull(c)
-	}
-	if c.isChange && l.fitsMargin(who, a, c) {
-		return nil
-	}
-	message, hint := l.overDomain(who, a, c)
-	switch {
-	case message != "":
-		if a.refused++; a.refused == 1 {
-			l.options.Logger.Warn("a domain has used up its daily storage budget, so its new records have to wait",
-				"domain", who.Domain, "bytes", a.total(), "reason", message)
-		}
-	case l.overTotal(who, a, c):
-		message, hint = "this node has stored as much as it accepts from other domains in one day", askOperator
-		switch {
-		case who.Reads:
-			message, hint = "this node has logged as many reads as its storage budgets allow in one day", withoutKey
-		case who.NoDomain:
-			message = "this node has stored as much as it accepts in one day from senders without a verified domain"
-			hint = verifyDomain
-		}
-		if !l.isSmall(who, a) {
-			a.refused++
-		}
-		if !l.warned {
-			l.warned = true
-			l.options.Logger.Warn("strangers have used up their daily storage budget; `mir status` shows who "+
-				"uses the most", "bytes", l.stored.Strangers)
-		}
-	default:
-		return nil
-	}
-	l.refused++
-	l.noteRefusal(who, c, message)
-	return &refusal.Error{Kind: refusal.TooMany, Message: message, Hint: hint, RetryAfter: l.today.Add(day).Sub(now)}
-}
-
-const (
-	askOperator  = "send it again after midnight UTC, or ask the node's operator to exempt your domain"
-	verifyDomain = "try again after midnight UTC; an issuer with a verified domain has a larger budget"
-	withoutKey   = "try again after midnight UTC; public look-ups still work without an API key"
-)
-
-// overDomain explains why a record does not fit into its payer's budget, or returns "".
-func (l *Ledger) overDomain(who payer, a *account, c Charge) (message, hint string) {
-	domain := who.Domain
-	most, _, _ := l.limitsOf(who)
-	switch {
-	case most == 0:
-		return "", ""
-	case a.total()+c.bytes > most && who.Reads:
-		return fmt.Sprintf("%s has used up today's storage budget for rows of the access log", domain), withoutKey
-	case a.total()+c.bytes > most && who.NoDomain:
-		return fmt.Sprintf("%s has used up its storage budget of %g MB for today", domain, float64(most)/1e6),
-			verifyDomain
-	case a.total()+c.bytes > most:
-		return fmt.Sprintf("%s and its subdomains have used up their storage budget of %d MB for today",
-			domain, most/1e6), askOperator
-	case c.class == padded && a.bytes[padded]+c.bytes > most/paddedShare:
-		return fmt.Sprintf("%s has used up today's storage budget for claims that are padded with white space",
-			domain), "send the same claim as compact JSON; its signature stays valid"
-	case c.class == old && a.bytes[old]+c.bytes > most/oldShare:
-		return fmt.Sprintf("%s has used up today's storage budget of %d MB for claims that are more than two "+
-			"days old", domain, most/oldShare/1e6), askOperator
-	}
-	return "", ""
-}
-
-// overTotal reports whether a record does not fit into the budget of its payer's group.
-func (l *Ledger) overTotal(who payer, a *account, c Charge) bool {
-	_, most, used := l.limitsOf(who)
-	if !l.isSmall(who, a) {
-		most -= most / 5
-	}
-	return most > 0 && *used+c.bytes > most
-}
-
-// isSmall reports whether a payer has stored so little that it may use the last fifth of its
-// group's budget.
-func (l *Ledger) isSmall(who payer, a *account) bool {
-	own, group, _ := l.limitsOf(who)
-	return a.total() <= cmp.Or(own, group)/smallShare
-}
-
-// add counts bytes, or gives them back if they are negative.
-func (l *Ledger) add(who payer, class class, bytes int64) {
-	a := l.account(who)
-	a.bytes[class] = max(0, a.bytes[class]+bytes)
-	if class == reserveChange || class == reserveOther {
-		l.fromReserve += bytes
-	}
-	if !who.Exempt && class != overdraft { // no budget bounds an overdraft, so it must not displace others
-		_, _, used := l.limitsOf(who)
-		*used = max(0, *used+bytes)
-	}
-	l.disk.Free -= bytes // until the disk is measured again
-	l.changed = true
-}
-
-// account finds or opens a payer's account.
-func (l *Ledger) account(who payer) *account {
-	if a := l.accounts[who]; a != nil {
-		return a
-	}
-	if len(l.accounts) >= maxAccounts {
-		for _, small := range l.largest(maxAccounts)[maxAccounts/2:] {
-			delete(l.accounts, small)
-		}
-	}
-	l.accounts[who] = &account{}
-	return l.accounts[who]
-}
-
-// largest returns up to n payers, beginning with the one that has stored the most.
-func (l *Ledger) largest(n int) []payer {
-	type ranked struct {
-		payer
-		bytes int64
-	}
-	all := make([]ranked, 0, len(l.accounts))
-	for who, a := range l.accounts {
-		all = append(all, ranked{who, a.total()})
-	}
-	slices.SortFunc(all, func(a, b ranked) int { return cmp.Compare(b.bytes, a.bytes) })
-	payers := make([]payer, min(n, len(all)))
-	for i := range payers {
-		payers[i] = all[i].payer
-	}
-	return payers
 }

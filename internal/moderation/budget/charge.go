@@ -69,6 +69,8 @@ type Charge struct {
 	essential           bool   // it is counted, but never refused
 	isChange            bool   // it is a single change, which may use the margin
 	isClaim             bool
+	// outsideOwn and outsideGroup leave out the budget of the payer, and that of its group.
+	outsideOwn, outsideGroup bool
 }
 
 // Submitted returns the charge for a claim that is submitted now. The Ledger must not be nil.

@@ -56,6 +56,16 @@ func (l *Ledger) reserve() int64 { return min(l.options.Reserve, l.disk.Capacity
 
 func (l *Ledger) isFull() bool { return l.reserve() > 0 && l.disk.Free < l.reserve() }
 
+// DiskIsFull reports whether only the reserve is free. It is false for a nil Ledger.
+func (l *Ledger) DiskIsFull() bool {
+	if l == nil {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.isFull()
+}
+
 // Shortages returns how many times the disk has had room again after the ledger had refused a record
 // for lack of it. It is 0 for a nil Ledger.
 func (l *Ledger) Shortages() uint64 {

@@ -20,6 +20,9 @@ type Storage struct {
 	DomainMBPerDay, StrangersMBPerDay int
 	ReserveMB, StoreMB                int
 	ExemptDomains                     []string
+
+	// domainGiven and strangersGiven say that Load has read that limit, even if it equals the default.
+	domainGiven, strangersGiven bool
 }
 
 func defaultStorage() Storage {
@@ -30,9 +33,9 @@ func (c *Config) storageSettings() []Setting {
 	s := &c.Storage
 	return []Setting{
 		megabytes("limits.domain_mb_per_day", "the disk space that one registrable domain can use in a day, for "+
-			"submitted and mirrored records together; 0 for no limit", &s.DomainMBPerDay),
+			"submitted and mirrored records together; 0 for no limit", &s.DomainMBPerDay).noting(&s.domainGiven),
 		megabytes("limits.strangers_mb_per_day", "the disk space that all domains that are not exempt can use "+
-			"together in a day; 0 for no limit", &s.StrangersMBPerDay),
+			"together in a day; 0 for no limit", &s.StrangersMBPerDay).noting(&s.strangersGiven),
 		list("limits.exempt_domains", "DOMAIN,…", "domains that have no storage budget, with their subdomains; the "+
 			"node's own domain and its verified partners are always exempt", &s.ExemptDomains),
 		megabytes("limits.disk_reserve_mb", "the free space that only exempt domains can use, but at most a "+
@@ -46,6 +49,16 @@ func (c *Config) storageSettings() []Setting {
 func megabytes(key, help string, field *int) Setting {
 	s := number(key, help, field)
 	s.Unit = "MEGABYTES"
+	return s
+}
+
+// noting returns the setting, which also records that it was given.
+func (s Setting) noting(given *bool) Setting {
+	set := s.set
+	s.set = func(values []string) error {
+		*given = true
+		return set(values)
+	}
 	return s
 }
 
@@ -73,7 +86,9 @@ func (c Effective) StorageLimits() budget.Limits {
 	s := c.Storage
 	limits := budget.Limits{
 		Domain: int64(s.DomainMBPerDay) * megabyte, Strangers: int64(s.StrangersMBPerDay) * megabyte,
-		Reserve: int64(s.ReserveMB) * megabyte,
+		Reserve:            int64(s.ReserveMB) * megabyte,
+		DomainIsDefault:    !s.domainGiven && s.DomainMBPerDay == defaultStorage().DomainMBPerDay,
+		StrangersIsDefault: !s.strangersGiven && s.StrangersMBPerDay == defaultStorage().StrangersMBPerDay,
 	}
 	for _, domain := range s.ExemptDomains {
 		limits.Exempt = append(limits.Exempt, strings.ToLower(domain))
