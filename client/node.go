@@ -198,7 +198,7 @@ type Peer struct {
 
 	MirroredSize   uint64    `json:"mirroredSize"` // entries of its log that are held here
 	CheckpointSize uint64    `json:"headSize"`     // of the newest checkpoint that is known
-	LagEntries     uint64    `json:"lagEntries"`
+	LagEntries     uint64    `json:"lagEntries"`   // entries not copied yet; their records follow later
 	LagSeconds     float64   `json:"lagSeconds"`
 	ProcessedSize  uint64    `json:"settledSize"`
 	Quarantined    int       `json:"quarantined"`  // records whose key cannot be found now

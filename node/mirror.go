@@ -52,12 +52,18 @@ func (p *parts) catchUpFacts() catchup.Facts {
 	f := catchup.Facts{
 		Coverage: p.federation.Coverage().Now().Details(p.now()), Budgets: p.budgets.Status(),
 		Quorum: p.config.Peers.Quorum, Clock: p.clocks.Disputed(),
+		History: p.budgets.History().Size, AssertionsOnly: p.config.Selection().AssertionsOnly,
+	}
+	stats := p.store.Stats()
+	f.Stored = stats.LogBytes + stats.IndexBytes
+	for _, peer := range p.mirroring.registry.Status() {
+		f.Received += peer.BytesIn
 	}
 	f.Domains, f.DomainsTake = p.issuing.directory.Waiting()
 	_, idle := p.issuing.directory.Progress()
 	f.Checking = !idle
 	if f.Budgets != nil {
-		f.Budgets.Postponed = p.store.Stats().Postponed
+		f.Budgets.Postponed = stats.Postponed
 	}
 	voices := make(map[string]bool)
 	for _, domain := range p.mirroring.registry.Named() {

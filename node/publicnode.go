@@ -39,9 +39,8 @@ func (p *parts) namedNodes() (named []peers.Status) {
 	for _, name := range p.config.NamedPeers() {
 		status := byDomain[name]
 		if strings.HasPrefix(name, "https://") {
-			address := strings.TrimRight(name, "/")
-			status = byDomain[registry.DomainAt(address)]
-			status.URL = address
+			status = byDomain[registry.DomainAt(name)]
+			status.URL = strings.TrimRight(name, "/")
 		}
 		status.URL = cmp.Or(status.URL, "https://"+name)
 		named = append(named, status)

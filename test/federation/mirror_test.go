@@ -49,6 +49,7 @@ func testMirror(t *testing.T) {
 		{"it answers offline, a month later", f.goOffline},
 		{"it says what one node and a selection leave out", f.mirrorLess},
 		{"it names the budget that holds it back", f.exceedBudget},
+		{"it uses the first node that answers", f.loseFirstNode},
 	} {
 		playStep(t, step.name, func() { step.play(m) })
 	}
@@ -226,5 +227,36 @@ func (f mirrored) exceedBudget(*ownMirror) {
 		claims[i] = f.claimOf(f.signers[1])
 	}
 	f.submit(0, claims...)
-	f.newMirror(0, 1).start("limits.domain_mb_per_day=1").awaitNote("Raise limits.domain_mb_per_day in")
+	m := f.newMirror(0, 1).start("limits.domain_mb_per_day=1").awaitReady()
+	m.awaitNote("Raise limits.domain_mb_per_day in")
+	if state, err := m.Ready(f.t.Context()); err != nil || !state.Ready {
+		f.t.Errorf("with postponed claims, /readyz gives %s, %v, want a ready mirror", asJSON(state), err)
+	}
+	if status, _ := m.node.MirrorStatus(); !strings.Contains(status.Progress, "are still missing") {
+		f.t.Errorf("with postponed claims, the progress is %q, want it to name the missing records", status.Progress)
+	}
+	m.stop()
+
+	m.start()
+	defer m.stop()
+	f.Await("the postponed claims arrive without the budget", func(ctx context.Context) error {
+		_, err := m.Claim(ctx, claims[len(claims)-1].ID())
+		return err
+	})
+}
+
+func (f mirrored) loseFirstNode(filled *ownMirror) {
+	f.Must(f.Stop(0))
+	fresh := f.newMirror(0, 1)
+	fresh.named[1] = f.Node(1).PublicURL
+	for _, m := range []*ownMirror{filled, fresh} {
+		m.start("keep.kinds=assertions")
+		f.Await("the mirror links to its second node", func(context.Context) error {
+			if _, coverage := f.headline(m); coverage.MirrorOf != f.Node(1).PublicURL {
+				return fmt.Errorf("it links to %s", coverage.MirrorOf)
+			}
+			return nil
+		})
+		m.stop()
+	}
 }

@@ -157,6 +157,8 @@ func (k knownPeers) inWords(faults map[string]string) string {
 		case p.LagEntries > 0:
 			behind = append(behind, fmt.Sprintf("%s behind by %s, for %.1f s", p.Domain, cli.EntryCount(p.LagEntries),
 				p.LagSeconds))
+		case p.Missing > 0:
+			behind = append(behind, fmt.Sprintf("%s with %s missing", p.Domain, cli.Plural(p.Missing, "record")))
 		default:
 			inStep++
 		}

@@ -59,6 +59,8 @@ const (
 	// noteAfter is how long a condition must last before it is printed. After a start, a mirror is out of date
 	// for a moment.
 	noteAfter = 3 * time.Second
+	// notableRecords is how many lacking records must arrive before a ready mirror prints its progress.
+	notableRecords = 1_000
 )
 
 // tellOfMirror prints a mirror's address, its progress, and each condition that its user should know of, until
@@ -81,6 +83,7 @@ type mirrorTeller struct {
 	ready      bool
 	progress   string
 	progressAt time.Time
+	lacking    uint64 // the most records that it has lacked since it last printed its progress
 	// notes has the time at which each present note appeared, or zero once it is printed.
 	notes map[string]time.Time
 	// warned is set if a note was printed while the mirror was ready and out of date.
@@ -88,14 +91,22 @@ type mirrorTeller struct {
 }
 
 func (t *mirrorTeller) tell(s catchup.Status) {
+	t.lacking = max(t.lacking, s.Lacking)
+	catchingUp := !s.Ready || t.lacking-s.Lacking >= notableRecords
 	switch {
 	case s.Ready && !t.ready:
 		t.ready = true
+		t.lacking = s.Lacking
 		fmt.Fprintf(t.out, "The mirror is ready. %s\nOpen %s, or run: mir lookup FILE --node %[2]s\n", s.Progress, t.url)
-	case !s.Ready && s.Progress != t.progress && time.Since(t.progressAt) >= progressEvery:
+	case catchingUp && s.Progress != t.progress && time.Since(t.progressAt) >= progressEvery:
 		t.progress = s.Progress
 		t.progressAt = time.Now()
-		fmt.Fprintln(t.out, "The mirror is catching up. "+s.Progress)
+		t.lacking = s.Lacking
+		state := "The mirror is catching up."
+		if s.Ready && s.Lacking == 0 {
+			state = "The mirror has caught up."
+		}
+		fmt.Fprintln(t.out, state, s.Progress)
 	case t.warned && !s.OutOfDate:
 		t.warned = false
 		fmt.Fprintln(t.out, "The mirror is up to date again.")

@@ -38,7 +38,7 @@ func (s *screen) coverage() {
 	for _, log := range s.Coverage.Logs {
 		switch {
 		case isOfPeer(&log):
-		case log.Counts && (log.Cause != "" || log.State != client.CoverageCurrent):
+		case log.Counts && (log.Cause != "" || log.Waiting > 0 || log.State != client.CoverageCurrent):
 			counting = append(counting, log)
 		case log.Cause != "" && log.Source == client.SourceRelayed:
 			setAside = append(setAside, log)
@@ -95,6 +95,9 @@ func isOfPeer(log *client.CoveredLog) bool {
 
 func describeHealth(log *client.CoveredLog) string {
 	health, cause := words.LogHealth(log)
+	if log.Waiting > 0 {
+		health = cmp.Or(health, log.State) + ", with " + cli.Plural(int(log.Waiting), "record") + " still missing"
+	}
 	if cause == "" {
 		return cmp.Or(health, log.State)
 	}

@@ -34,6 +34,12 @@ type Facts struct {
 	DomainsTake time.Duration
 	Checking    bool
 
+	// History returns how many entries of a log the named nodes held when they first answered.
+	History func(origin string) uint64
+	// Received counts the bytes that peers have sent, and Stored those of the store.
+	Received, Stored int64
+	AssertionsOnly   bool // the mirror keeps no claims
+
 	Budgets *client.StorageBudgets // nil if there are none
 	// Voices is how many independent nodes are named, and Quorum how many it takes to vouch for the past.
 	Voices, Quorum int
@@ -51,9 +57,10 @@ type Watcher struct {
 	store Store
 	facts func() Facts
 	ready atomic.Bool
+	first atomic.Pointer[sample] // taken by Status when the mirror was last up to date, or had started
 
 	// Only the job uses these.
-	entries    uint64
+	count      tally
 	domains    int
 	progressAt time.Time
 	wasDone    bool
@@ -83,11 +90,12 @@ func (w *Watcher) step(ctx context.Context) (time.Duration, error) {
 		return time.Hour, nil
 	}
 	f := w.facts()
-	entries, _ := entriesOf(f.Coverage)
-	if isFetching(f.Coverage, entries != w.entries) || f.Domains < w.domains {
+	count := tallyOf(f)
+	fetching := isFetching(f.Coverage, count.processed != w.count.processed) || count.history < w.count.history
+	if fetching || f.Domains < w.domains {
 		w.progressAt = time.Now()
 	}
-	w.entries, w.domains = entries, f.Domains
+	w.count, w.domains = count, f.Domains
 	logs := f.Coverage.Logs
 	hasNamed := slices.ContainsFunc(logs, func(l client.CoveredLog) bool {
 		return l.Source == client.SourceNamed && l.Size > 0
@@ -111,11 +119,20 @@ func isFetching(details *client.CoverageDetails, grew bool) bool {
 	})
 }
 
-// entriesOf returns how many log entries the mirror has processed, and how many it knows of.
-func entriesOf(details *client.CoverageDetails) (processed, known uint64) {
-	for _, l := range details.Logs {
-		processed += l.Size
-		known += max(l.Size, l.KnownSize)
+// tally counts the entries of all logs.
+type tally struct {
+	processed, known uint64
+	waiting          uint64 // processed, but their records are missing, postponed or in quarantine
+	history          uint64 // not processed yet, although a named node held them when it first answered
+}
+
+func tallyOf(f Facts) (t tally) {
+	for _, l := range f.Coverage.Logs {
+		held := max(l.Size, f.History(l.Origin))
+		t.processed += l.Size
+		t.known += max(held, l.KnownSize)
+		t.waiting += l.Waiting
+		t.history += held - l.Size
 	}
-	return processed, known
+	return t
 }

@@ -15,17 +15,27 @@ import (
 type Status struct {
 	Ready    bool   // its answers no longer say that it is catching up
 	Progress string // how much it has, and what it waits for
+	Lacking  uint64 // the known entries whose records it does not have
 	// Notes are the conditions that the user should know of. Each keeps its text for as long as it lasts.
 	Notes     []string
 	OutOfDate bool // it is cut off, or lacks records
 }
 
-// Status describes the mirror now.
+// Status describes the mirror now. Its estimates rest on the progress since an earlier call.
 func (w *Watcher) Status() Status {
 	f := w.facts()
 	c := &f.Coverage.Coverage
+	count := tallyOf(f)
+	if w.first.Load() == nil || count.known == count.processed { // a pause says nothing about the pace
+		w.first.Store(sampleOf(f))
+	}
+	rest := estimateSince(w.first.Load(), f)
 	s := Status{
-		Ready: !slices.Contains(c.Reasons, client.ReasonCatchingUp), Progress: progress(f), OutOfDate: c.OutOfDate(),
+		Ready: !slices.Contains(c.Reasons, client.ReasonCatchingUp), OutOfDate: c.OutOfDate(),
+		Progress: progress(f) + waiting(f) + rest.sentence(), Lacking: count.known - count.processed + count.waiting,
+	}
+	if warning := rest.warning(f); warning != "" {
+		s.Notes = append(s.Notes, warning)
 	}
 	if f.Clock != nil {
 		s.Notes = append(s.Notes, "This machine's clock differs from those of the nodes. Correct it, because the "+
@@ -52,10 +62,10 @@ func (w *Watcher) Status() Status {
 
 func progress(f Facts) string {
 	printer := message.NewPrinter(language.English)
-	processed, known := entriesOf(f.Coverage)
-	text := printer.Sprintf("It has checked %d", processed)
-	if known > processed {
-		text += printer.Sprintf(" of %d", known)
+	count := tallyOf(f)
+	text := printer.Sprintf("It has checked %d", count.processed)
+	if count.known > count.processed {
+		text += printer.Sprintf(" of %d", count.known)
 	}
 	text += " log entries"
 	switch f.Domains {
@@ -66,6 +76,18 @@ func progress(f Facts) string {
 	}
 	return text + printer.Sprintf(", and %d domains await their first check, for about %v.",
 		f.Domains, max(f.DomainsTake.Round(time.Second), time.Second))
+}
+
+// waiting names the checked entries without a record, after a space. It returns "" if there are none.
+func waiting(f Facts) string {
+	count := tallyOf(f).waiting
+	switch count {
+	case 0:
+		return ""
+	case 1:
+		return " The record of one checked entry is still missing."
+	}
+	return message.NewPrinter(language.English).Sprintf(" The records of %d checked entries are still missing.", count)
 }
 
 // noteOn says what is wrong with a log, or returns "". A log that is merely missing is normal until the
@@ -90,7 +112,7 @@ func exhausted(b *client.StorageBudgets) string {
 	case b == nil || b.Postponed == 0:
 		return ""
 	case b.Full:
-		return "Free some disk space, or lower limits.disk_reserve_mb"
+		return "Free some disk space, add --keep-kinds assertions, or lower limits.disk_reserve_mb"
 	case b.StrangersLimit > 0 && b.StrangersBytes >= b.StrangersLimit*3/4: // its end is kept for small senders
 		return "Raise limits.strangers_mb_per_day"
 	case slices.ContainsFunc(b.Largest, wasRefused):
