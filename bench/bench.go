@@ -39,7 +39,7 @@ type Options struct {
 	// measured.
 	Nodes []int
 	// Missed is how many claims arrive while a node is down, and how many pictures a new node
-	// catches up with.
+	// catches up with. It also scales the benchmarks mirror-history and postponed.
 	Missed int
 	// Partial is how many claims the peer of an assertions-only node holds.
 	Partial int
@@ -128,6 +128,8 @@ var benchmarks = []struct {
 	{"sharing", benchSharing},
 	{"catchup", benchCatchUp},
 	{"mirror", benchMirror},
+	{"mirror-history", benchMirrorHistory},
+	{"postponed", benchPostponed},
 	{"join-domains", benchJoinDomains},
 	{"join-denials", benchJoinDenials},
 	{"join-pictures", benchJoinPictures},

@@ -106,7 +106,7 @@ func benchJoinPictures(ctx context.Context, w *suite) ([]Measurement, error) {
 			if err := j.Stop(newcomer); err != nil {
 				return nil, err
 			}
-			if mirror, err = j.mirrorHome(ctx); err != nil {
+			if mirror, err = j.runMirror(ctx, "mirror", "", watchCatchUp); err != nil {
 				return nil, err
 			}
 		}

@@ -11,13 +11,14 @@ import (
 	"syscall"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/base/wait"
 )
 
 // mirrorSettings lets a mirror find the names of a cluster, and keep their keys as long as the nodes do.
 const mirrorSettings = `ready_file: %q
 operator_listen: 127.0.0.1:0
-limits: {domain_mb_per_day: 0}
+limits: {%s}
 discovery:
   resolvers: ["udp://%s"]
   allow_ranges: ["127.0.0.0/8"]
@@ -26,8 +27,13 @@ discovery:
   min_ttl: 1h
 `
 
-// mirrorHome runs `mir mirror` until it has all the records of the home.
-func (j joining) mirrorHome(ctx context.Context) (_ *mirroring, err error) {
+// watcher waits until a process has got far enough with a log, as watchCatchUp does.
+type watcher func(
+	ctx context.Context, log client.HeldLog, began time.Time, pid int, operator string,
+) (*mirroring, error)
+
+// runMirror runs `mir mirror` in a folder until watch returns. limits has settings of that group, in YAML.
+func (j joining) runMirror(ctx context.Context, folder, limits string, watch watcher) (_ *mirroring, err error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpPatience)
 	defer cancel()
 	log, err := ownLog(ctx, j.Cluster, joinedHome)
@@ -35,8 +41,9 @@ func (j joining) mirrorHome(ctx context.Context) (_ *mirroring, err error) {
 		return nil, err
 	}
 	state := j.State()
-	in := func(name string) string { return filepath.Join(state.Dir, "mirror"+name) }
-	settings := fmt.Appendf(nil, mirrorSettings, in("-ready.json"), state.DNS, state.CAFile, state.WellKnownPort)
+	in := func(name string) string { return filepath.Join(state.Dir, folder+name) }
+	settings := fmt.Appendf(nil, mirrorSettings, in("-ready.json"), limits,
+		state.DNS, state.CAFile, state.WellKnownPort)
 	if err := os.WriteFile(in(".yaml"), settings, 0o600); err != nil {
 		return nil, err
 	}
@@ -78,7 +85,7 @@ func (j joining) mirrorHome(ctx context.Context) (_ *mirroring, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return watchCatchUp(ctx, log, began, mirror.Process.Pid, operator)
+	return watch(ctx, log, began, mirror.Process.Pid, operator)
 }
 
 // awaitOperator returns the URL of the operator's listener, once a node has written its ready file.

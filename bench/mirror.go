@@ -70,10 +70,11 @@ func benchMirror(ctx context.Context, w *suite) (_ []Measurement, err error) {
 
 // mirroring is what it has cost a node to catch up, from its start on.
 type mirroring struct {
-	took     time.Duration
-	received int64 // bytes of answers, without HTTP headers and TLS
-	written  int64 // bytes, or 0 if that is unknown
-	store    client.StoreStatus
+	took      time.Duration
+	received  int64 // bytes of answers, without HTTP headers and TLS
+	written   int64 // bytes, or 0 if that is unknown
+	store     client.StoreStatus
+	postponed uint64 // records; only watchPostponing sets it
 
 	// These are 0 if they are unknown.
 	used   time.Duration // of the processor

@@ -56,7 +56,8 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().IntSliceVar(&options.Nodes, "nodes", options.Nodes,
 		"sizes of the federations of the benchmarks spread and traffic-scale")
 	cmd.Flags().IntVar(&options.Missed, "missed", options.Missed,
-		"claims that arrive while a node is down, and pictures of join-pictures")
+		"claims that arrive while a node is down or are postponed, and pictures of join-pictures; "+
+			"mirror-history has three daily budgets for each 100,000")
 	cmd.Flags().IntVar(&options.Partial, "partial", options.Partial, "claims at the peer of an assertions-only node")
 	cmd.Flags().IntVar(&options.Assertions, "assertions", options.Assertions,
 		"assertions for the look-ups, and pictures at the node of the benchmarks pictures and uploads")
