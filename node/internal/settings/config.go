@@ -69,7 +69,7 @@ type Config struct {
 	sources    *Sources // that Load has read; nil without a file
 	// proxyVariable is the variable that names a proxy in the environment that Load has read, or "".
 	proxyVariable string
-	firstPeer     string // the first node that `mir mirror` names
+	mirrored      []string // the nodes that `mir mirror` names, in order
 }
 
 // TLS says where the certificate comes from.

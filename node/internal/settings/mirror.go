@@ -31,17 +31,18 @@ func (c Effective) IsMirror() bool { return c.Domain == "" && c.FirstPeer() != "
 
 // FirstPeer returns the domain or the address of the peer that was named first, or "".
 func (c Effective) FirstPeer() string {
-	named := slices.Concat(c.Peers.Domains, c.Peers.Addresses)
+	named := c.NamedPeers()
 	if len(named) == 0 {
 		return ""
 	}
-	return cmp.Or(c.firstPeer, named[0])
+	return named[0]
 }
 
-// NamedPeers returns the domains and the addresses of the named peers, beginning with FirstPeer.
+// NamedPeers returns the domains and the addresses of the named peers, in the user's order.
 func (c Effective) NamedPeers() (named []string) {
-	for _, name := range slices.Concat([]string{c.firstPeer}, c.Peers.Domains, c.Peers.Addresses) {
-		if name != "" && !slices.Contains(named, name) {
+	all := slices.Concat(c.Peers.Domains, c.Peers.Addresses)
+	for _, name := range slices.Concat(c.mirrored, all) {
+		if slices.Contains(all, name) && !slices.Contains(named, name) {
 			named = append(named, name)
 		}
 	}
@@ -103,7 +104,7 @@ func (c *Config) addMirrored(names []string) error {
 		} else {
 			return fmt.Errorf("%q is not a node: name it by its domain, as in node.example, or by its https:// address", name)
 		}
-		c.firstPeer = cmp.Or(c.firstPeer, name)
+		c.mirrored = append(c.mirrored, name)
 	}
 	if !c.effective().IsMirror() {
 		return errors.New("name the node to mirror, as in `mir mirror node.example`")
