@@ -23,7 +23,7 @@ var errHidden = errors.New("the resolver may be hiding the domain, whose keys we
 // looksHidden reports whether a report shows nothing of a domain, in the way of a filtering resolver.
 // A domain that has merely removed its keys still exists, and its zone's SOA says so.
 func (r *Report) looksHidden() bool {
-	if len(r.Keys) > 0 || len(r.Undecided) > 0 {
+	if len(r.Keys) > 0 || len(r.Undecided) > 0 || r.DNS.DNSSEC { // no filter can forge a validated answer
 		return false
 	}
 	hasNoWebsite := r.WellKnown.Status == StatusUnreachable || r.WellKnown.Status == StatusRefused
