@@ -13,7 +13,7 @@ export const attempt = (...args) =>
 
 /** @param {string} question a path, or a claim's ID */
 export const inGo = (question) =>
-  JSON.parse(execFileSync(GO_READER, { env: { ...process.env, GO_QUESTION: question } }));
+  JSON.parse(execFileSync(GO_READER, { encoding: "utf8", env: { ...process.env, GO_QUESTION: question } }));
 
 /** @param {string} name */
 export const isSound = (name) => name.endsWith(".webm");

@@ -48,7 +48,7 @@ func (m *movie) walk(parent string, at, end int64) {
 		size := int64(binary.BigEndian.Uint32(header[:]))
 		body := int64(8)
 		if size == 1 {
-			size = int64(binary.BigEndian.Uint64(header[8:])) //nolint:gosec // a negative size is handled below
+			size = int64(binary.BigEndian.Uint64(header[8:]))
 			body = 16
 		}
 		fits := size >= body && size <= end-at
