@@ -133,7 +133,8 @@ func (d *Discoverer) compareAddresses(ctx context.Context, domain string) (findi
 			continue
 		}
 		findings = append(findings, Finding{Channel: protocol.WellKnown, Level: Pass,
-			Message: fmt.Sprintf("the address %s was not tried, because this machine has no route to it", addresses[i])})
+			Message: fmt.Sprintf("the address %s was not tried, because this machine has no route to it",
+				addresses[i])})
 	}
 	return append(findings, differences(protocol.WellKnown, "address", all,
 		"give every address the same document and a valid certificate, or remove that A or AAAA record")...)

@@ -82,7 +82,8 @@ func (d *Discoverer) excuseSlip(ctx context.Context, r *Report, old *entry) (inD
 	for _, k := range seen {
 		fingerprint := k.Key.Fingerprint
 		wasThere := slices.Contains(k.Key.Channels, protocol.WellKnown) && r.FetchedAt.Sub(k.FetchedAt) < slipLasts
-		if wasThere && r.Gone(fingerprint, []protocol.Channel{protocol.WellKnown}) && mistake.keeps(k.Key, r.FetchedAt) {
+		isMissing := r.Gone(fingerprint, []protocol.Channel{protocol.WellKnown})
+		if wasThere && isMissing && mistake.keeps(k.Key, r.FetchedAt) {
 			r.Undecided = append(r.Undecided, fingerprint)
 			inDocument = append(inDocument, k)
 		}

@@ -24,6 +24,7 @@ func TestASlipInTheDocumentWithdrawsNothing(t *testing.T) {
 	good, public := document(key, other), protocol.EncodePublicKey(key)
 	edit := func(text, old, replacement string) string { return strings.Replace(text, old, replacement, 1) }
 	noComma := edit(good, ",", "")
+	wide := "\xff\xfe" + strings.Join(strings.Split(good, ""), "\x00")
 	loop := func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, r.URL.Path, http.StatusFound) }
 	for name, c := range map[string]struct {
 		serve http.HandlerFunc
@@ -32,7 +33,7 @@ func TestASlipInTheDocumentWithdrawsNothing(t *testing.T) {
 		"a missing comma":              {serveJSON(noComma), "cannot be read"},
 		"the same, with a late end":    {serveJSON(edit(noComma, "null", `"2040-01-01T00:00:00Z"`)), "cannot be read"},
 		"curly quotes":                 {serveJSON(strings.ReplaceAll(good, `"`, "”")), "cannot be read"},
-		"UTF-16":                       {serveJSON("\xff\xfe" + strings.Join(strings.Split(good, ""), "\x00")), "UTF-16"},
+		"UTF-16":                       {serveJSON(wide), "UTF-16"},
 		"a wrong content type":         {serveAs("text/html", strings.Repeat(" ", 480)+good), "Content-Type"},
 		"a misspelt algorithm":         {serveJSON(edit(good, "Ed25519", "ed25519")), "its alg"},
 		"a redirect loop":              {loop, "redirects"},
@@ -59,7 +60,8 @@ func TestASlipInTheDocumentWithdrawsNothing(t *testing.T) {
 					continue
 				}
 				_, err := d.FindKey(t.Context(), "shop.example", protocol.Fingerprint(key))
-				if fault, ok := errors.AsType[*discovery.WebServerError](err); !ok || !strings.Contains(fault.Cause, c.cause) {
+				fault, ok := errors.AsType[*discovery.WebServerError](err)
+				if !ok || !strings.Contains(fault.Cause, c.cause) {
 					t.Errorf("FindKey = %v, want no verdict because of %q", err, c.cause)
 				}
 			}

@@ -60,7 +60,8 @@ func (f *Feed) DocumentUnusable(domain string, issuers []string) error {
 			c.edit(issuer).SlipTold = c.now
 			c.alert(issuer, Alert{
 				Type: client.FeedDomainFailing, Data: client.FeedData{Domain: domain},
-				Subject: "The mir.json of " + domain + " has a mistake", Text: fmt.Sprintf(unusableDocumentText, domain),
+				Subject: "The mir.json of " + domain + " has a mistake",
+				Text:    fmt.Sprintf(unusableDocumentText, domain),
 			})
 		}
 		return nil

@@ -129,7 +129,8 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		s.setAge(sighting.age())
 		s.renamed = seen.renamed
 		if seen.hidden && !seen.unreachable {
-			s.Detail = fmt.Sprintf("this mirror's DNS resolver hides %s, so it relies on its named nodes", record.Domain)
+			s.Detail = fmt.Sprintf("this mirror's DNS resolver hides %s, so it relies on its named nodes",
+				record.Domain)
 		}
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)

@@ -150,7 +150,8 @@ func expectLead(m *member, args []string) error {
 		"unconfirmed": slices.Contains(lead.Cautions, position.CautionKeyUnconfirmed),
 	}
 	if lead.Domain != args[1]+".test" || !holds[args[2]] {
-		return fmt.Errorf("got %q with %v and %v, want %s to lead, %s", lead.Domain, holds, lead.Cautions, args[1], args[2])
+		return fmt.Errorf("got %q with %v and %v, want %s to lead, %s",
+			lead.Domain, holds, lead.Cautions, args[1], args[2])
 	}
 	return nil
 }

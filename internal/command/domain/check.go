@@ -29,7 +29,8 @@ func newDomainCheckCommand() *cobra.Command {
 		Long: "Reads a domain's keys from DNS and from its well-known document as every verifier does, and checks\n" +
 			"names at which keys are often published by mistake. Each finding is a pass, a warning or a failure,\n" +
 			"with the record or document that fixes it. The command also compares up to eight of the domain's\n" +
-			"addresses and eight of its name servers. On a node's server, it uses the node's resolvers by default.\n\n" +
+			"addresses and eight of its name servers. On a node's server, it uses the node's resolvers " +
+			"by default.\n\n" +
 			"Exit code 0: pass, or warn: claims verify, though perhaps through only one channel. 1: something is\n" +
 			"wrong. 3: no answer, and so no result.",
 		Example: "  mir domain check shop.example.com\n  mir domain check shop.example.com --key .mir/key.pem " +

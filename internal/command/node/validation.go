@@ -48,7 +48,8 @@ func (s *screen) validation(cmd *cobra.Command) {
 	validated, err := validates(cmd.Context(), discovery.Config{Resolvers: s.Machine.Resolvers, ExtraCAs: authorities})
 	switch {
 	case err != nil:
-		s.Add("dnssec", "it is not known whether answers are validated, because the resolver has none for the root zone")
+		s.Add("dnssec",
+			"it is not known whether answers are validated, because the resolver has none for the root zone")
 	case validated:
 		s.Add("dnssec", "answers are validated")
 	default:
