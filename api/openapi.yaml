@@ -8516,6 +8516,7 @@ components:
             firstSight: {type: boolean, const: true, description: '`since` is only when this node first saw the token, so the domain may have been verified earlier'}
             inheritedSince: {type: string, format: date-time, description: 'Since when an earlier domain had been verified, if the issuer has signed its change to this one. It then counts as the age'}
             recent: {type: boolean, const: true, description: This node knows that the domain has been verified for less than 30 days. A first sight alone does not show that}
+            byNamedNodes: {type: boolean, const: true, description: 'The resolver of this mirror hides the domain, so the mirror relies on its named nodes'}
         detail: {type: string, description: Human-readable details of the verification. Present only in the answer about one issuer}
     SignedMembers:
       type: object

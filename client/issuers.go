@@ -61,6 +61,8 @@ type Verification struct {
 	// Recent means that the node knows that Domain has been verified for less than 30 days. A first
 	// sight alone does not show that.
 	Recent bool `json:"recent,omitzero"`
+	// ByNamedNodes means that a mirror's resolver hides Domain, so the mirror relies on its named nodes.
+	ByNamedNodes bool `json:"byNamedNodes,omitzero"`
 }
 
 // IssuerRecord is an issuer with its keys and the record that its home signed.

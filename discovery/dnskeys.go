@@ -33,6 +33,7 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 		var fault *dnsclient.Error
 		if errors.As(err, &fault) {
 			c.Notes, c.filtered = fault.Notes, fault.Blocked
+			c.noResolver = fault.Unsound
 		}
 		return d.finish(c, StatusUnreachable, clip(err.Error()))
 	}

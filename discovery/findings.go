@@ -48,9 +48,11 @@ func findings(r *Report) []Finding {
 		if r.Missing {
 			text += ", since " + noSuchDomain
 		}
-		list = append(list, Finding{Level: Fail, Message: text + ": every claim of " + r.Domain +
-			" is rejected with " + string(protocol.KeyNotFound),
-			Fix: recordFix(r.Domain, nil)})
+		text += ": every claim of " + r.Domain + " is rejected with " + string(protocol.KeyNotFound)
+		if r.WellKnown.slip != nil {
+			text += ", but a node that knows a key in the faulty document gives no verdict for up to seven days"
+		}
+		list = append(list, Finding{Level: Fail, Message: text, Fix: recordFix(r.Domain, nil)})
 	}
 	return list
 }
@@ -111,6 +113,9 @@ func channelFinding(r *Report, c, other ChannelReport, fix func(string, []protoc
 		if len(c.Keys) > 0 {
 			text += fmt.Sprintf("; its keys from %s ago are used for another %s",
 				age(r.FetchedAt.Sub(c.FetchedAt)), age(c.ExpiresAt.Sub(r.FetchedAt)))
+		}
+		if r.DNS.noResolver {
+			return Finding{Level: Fail, Message: text, Fix: "the fault is not the domain's: name another --resolver"}
 		}
 		return Finding{Level: Fail, Message: text,
 			Fix: "repair the web server or name server named above, then check again: mir domain check " +
@@ -239,6 +244,9 @@ const splitDNS = "if only this network sees a private address (split DNS), allow
 func publicDetail(c *ChannelReport) string {
 	if c.Status == StatusUnreachable {
 		return "no answer, but the key was last seen only in the other channel"
+	}
+	if len(c.Problems) > 0 {
+		return c.Detail + " (" + c.Problems[0] + ")"
 	}
 	return c.Detail
 }

@@ -71,6 +71,7 @@ type ChannelReport struct {
 	noName         bool   // well-known document: the domain does not exist in DNS
 	insideResolver bool   // well-known document: the resolver knows no public names
 	authoritative  bool   // DNS: the answer came from the domain's name servers, not from a resolver
+	noResolver     bool   // DNS: this machine has no resolver that works
 	filtered       bool   // the resolver's reply looks like that of a filter
 	slip           *slip  // well-known document: what could not be used; nil in a finished report
 }

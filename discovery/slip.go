@@ -93,7 +93,8 @@ func (d *Discoverer) excuseSlip(ctx context.Context, r *Report, old *entry) (inD
 		if len(c.Problems) > 0 {
 			fault = c.Problems[0]
 		}
-		c.cause = "its mir.json has a mistake: " + fault
+		c.cause = "its mir.json has a mistake, which withdraws the key unless it is corrected within seven days: " +
+			fault
 	}
 	return inDocument
 }

@@ -152,7 +152,7 @@ func (d *Directory) recordAt(ctx context.Context, m *protocol.Move, latest *prot
 func (s *State) continueAs(present *State) {
 	s.Status, s.Verified, s.By, s.Detail = present.Status, present.Verified, present.By, present.Detail
 	s.Domain, s.Since, s.SeenAt, s.Namesakes = present.Domain, present.Since, present.SeenAt, present.Namesakes
-	s.unchecked = present.unchecked
+	s.unchecked, s.hidden = present.unchecked, present.hidden
 	if s.anchors == nil { // this node came too late to see the old ID's token
 		s.anchors = present.anchors
 	}

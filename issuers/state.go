@@ -43,6 +43,7 @@ type State struct {
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
 	unchecked  bool              // see client.Issuer.DomainUnchecked
+	hidden     bool              // see client.Verification.ByNamedNodes
 	age        age               // of Domain, or else of Dropped
 	lent       age               // by an earlier domain; see lendAges
 	anchors    *anchors.Set      // nil if no domain has published one of its keys
@@ -70,6 +71,7 @@ func (s *State) Describe() client.Issuer {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
 		issuer.Verification.FirstSight = s.age.joined(s.lent).firstSight()
+		issuer.Verification.ByNamedNodes = s.hidden
 		issuer.Verification.InheritedSince = s.lent.since
 	case protocol.ByActivity:
 		issuer.Verification = &client.Verification{By: s.By, VouchedBy: r.Home, Since: s.Since}
@@ -128,10 +130,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
 		s.setAge(sighting.age())
 		s.renamed = seen.renamed
-		if seen.hidden && !seen.unreachable {
-			s.Detail = fmt.Sprintf("this mirror's DNS resolver hides %s, so it relies on its named nodes",
-				record.Domain)
-		}
+		s.hidden = seen.hidden
 	case record.VerifiedBy == protocol.ByDomain:
 		s.Detail = seen.unconfirmedDetail(record)
 		s.unchecked = !seen.hasAsked(record) || seen.unreachable

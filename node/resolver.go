@@ -53,7 +53,8 @@ func (p *parts) testResolver(ctx context.Context) error {
 // openResolverWatch keeps a mirror's status true, since no request may make a mirror test its resolver.
 func (p *parts) openResolverWatch(context.Context) (view.Part, error) {
 	watch := func(ctx context.Context) {
-		if p.resolver.doubt() != "" || p.federation.Coverage().Now().Details(p.now()).Coverage.CutOff {
+		isCutOff := !p.mirroring.catchUp.CatchingUp() && len(p.namedInSync()) == 0
+		if isCutOff || p.resolver.doubt() != "" {
 			_ = p.testResolver(ctx) // it keeps its result
 		}
 	}

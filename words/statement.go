@@ -55,6 +55,8 @@ func Standing(i *client.Issuer, node string) string { return english.standing(i,
 func (v voice) standing(i *client.Issuer, node string) string {
 	text := v.text("standing.none")
 	switch verified := i.Verification; {
+	case verified != nil && verified.ByNamedNodes:
+		text = v.text("standing.hidden", domainPart(verified.Domain).Text, node)
 	case verified != nil && verified.By == protocol.ByDomain:
 		text = v.text("standing.domain", domainPart(verified.Domain).Text, node)
 	case verified != nil && verified.By == protocol.ByActivity:

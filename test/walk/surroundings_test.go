@@ -36,6 +36,7 @@ var surroundingVerbs = []verb{
 func TestBadResolvers(t *testing.T) {
 	testtier.Scenario(t)
 	story := "assert herald a f1; claim herald a u1; join mirror; wait 20s"
+	story += "; resolver-invents mirror portal; night 1h; expect-blame mirror" // no check is due yet
 	for _, fault := range sorted(dnstest.BadResolvers) {
 		story += strings.ReplaceAll("; resolver-invents a X; resolver-invents mirror X; night 28h", "X", fault)
 		story += "; expect-blame a; expect-blame mirror; expect-no-verdict a f1; expect-refusal a 503"
@@ -76,7 +77,7 @@ func expectBlame(m *member, _ []string) error {
 		return fmt.Errorf("/readyz = %d %s, want it to name the resolver, and to pass only at a mirror", status, body)
 	}
 	output, _ := m.mir(m.dir, "status --operator http://%s:81", m.address)
-	if !strings.Contains(output, "resolver does not work") {
+	if !strings.Contains(output, m.resolver()+" does not work") {
 		return fmt.Errorf("want the status to say that the resolver does not work, got %s", output)
 	}
 	return nil
@@ -146,6 +147,7 @@ func expectLead(m *member, args []string) error {
 	lead := a.Shown[0]
 	holds := map[string]bool{
 		"verified":    lead.Verified && lead.OwnWord && len(lead.Cautions) == 0,
+		"hearsay":     lead.Verified && lead.OwnWord && lead.Assertion.Issuer.Verification.ByNamedNodes,
 		"incomplete":  a.Incomplete && strings.Contains(fmt.Sprint(result.Sentences), "may be incomplete"),
 		"unconfirmed": slices.Contains(lead.Cautions, position.CautionKeyUnconfirmed),
 	}

@@ -30,8 +30,8 @@ const (
 	maxKnownKeys = 3
 )
 
-var errUnsound = errors.New("its answers cannot be relied on, because it gives no SOA for a missing name " +
-	"and finds no known key")
+var errUnsound = errors.New("this resolver seems to be broken or behind a log-in page " +
+	"(it gives no SOA for a missing name, and finds no known key)")
 
 // probe is a control question for one resolver.
 type probe struct {

@@ -18,7 +18,7 @@ const flagNoKeyLookup = "no-key-lookup"
 
 var unverifiedReasons = map[position.Unverified]string{
 	position.UnverifiedKey:      "it rests on a key that no domain currently vouches for",
-	position.UnverifiedNoDNS:    "its domain was not asked for its keys, or did not answer",
+	position.UnverifiedNoDNS:    "its domain was not asked for its keys, or gave no usable answer",
 	position.UnverifiedNoRecord: "the node did not supply all that was signed",
 	position.UnverifiedChanged:  "the node's answers differ on whether it is withdrawn",
 	position.UnverifiedMatch:    "its signed codes do not match your file as well as the node says",
@@ -77,6 +77,9 @@ func (l *lookup) describeVerification(page *cli.Page) {
 			speaker += " (its " + string(said.Holder) + " holder)"
 		}
 		text := "Verified on this machine: " + speaker + " vouches for the key that signed what it says here."
+		if v := said.Assertion.Issuer.Verification; v != nil && v.ByNamedNodes {
+			text += " The mirror cannot see that domain, and relies on its named nodes for the key."
+		}
 		if !said.Verified {
 			text = "Not verified on this machine: a statement in the name of " + speaker +
 				" is only the node's word, because " + unverifiedReasons[said.Unverified] + "."

@@ -104,7 +104,7 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 func (s *screen) headline() {
 	name := *cmp.Or(s.Node.Domain, new("A node without a domain"))
 	ready, unready := "accepts claims", "does not accept claims"
-	if s.Coverage != nil && s.Coverage.Coverage.MirrorOf != "" {
+	if s.isMirror() {
 		name, ready, unready = "The mirror", "is ready", "is not ready"
 	}
 	state := s.Green(ready)
@@ -116,7 +116,7 @@ func (s *screen) headline() {
 
 // mends has the command for a check that fails.
 var mends = map[string]string{
-	"resolver": "Start it (systemctl restart unbound), or correct discovery.resolvers.",
+	"resolver": "Restart it (systemctl restart unbound), or correct discovery.resolvers.",
 	"key":      "See what to publish: mir setup",
 	"certificate": "Point the domain's A and AAAA records at this server, and open port 443. The node keeps trying. " +
 		"To make it try now, run: mir setup",
@@ -131,8 +131,7 @@ var mends = map[string]string{
 func (s *screen) checks() {
 	for _, check := range s.Checks {
 		if check.Name == "resolver" {
-			s.Addf("resolver", "%s %s", cmp.Or(strings.Join(s.Machine.Resolvers, ", "), "the system's"),
-				map[bool]string{true: "answers", false: "does not answer"}[check.OK])
+			s.resolver(check)
 		}
 		if check.Detail != "" && check.Name != "issuers" { // waiting domains need no attention
 			s.needs(check.Detail, "%s", s.mend(check.Name, check.Detail))
@@ -149,8 +148,25 @@ func (s *screen) checks() {
 	}
 }
 
+// resolver shows the node's resolvers. A mirror tests them only when something else has failed.
+func (s *screen) resolver(check client.Check) {
+	state := "answers"
+	switch {
+	case !check.OK || check.Detail != "":
+		state = "does not work"
+	case s.isMirror():
+		state = "has no known fault"
+	}
+	s.Addf("resolver", "%s %s", cmp.Or(strings.Join(s.Machine.Resolvers, ", "), "the system's resolver"), state)
+}
+
+func (s *screen) isMirror() bool { return s.Coverage != nil && s.Coverage.Coverage.MirrorOf != "" }
+
 // mend says what to do about a check that fails.
 func (s *screen) mend(check, detail string) string {
+	if check == "resolver" && s.isMirror() {
+		return "Check that you are online and past any log-in page, or start the mirror with another --resolver."
+	}
 	if (check == "store" || check == "coverage") && strings.Contains(detail, "damage") {
 		return damageHint(s.recordsStep())
 	}
@@ -203,7 +219,7 @@ func (s *screen) federation() {
 		case state != inSync:
 		case p.MissingLogs > 0:
 			state += ", but this node lacks " + cli.Plural(p.MissingLogs, "log") + " that the peer knows of"
-		case p.CosignedUpTo == 0:
+		case p.CosignedUpTo == 0 && !s.isMirror():
 			state += ", and has not cosigned yet"
 		}
 		if i < maxPeerLines || state != inSync {

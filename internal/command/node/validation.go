@@ -40,7 +40,8 @@ func findLocalResolver(cmd *cobra.Command) string {
 // validation shows whether the node's resolver validates DNSSEC. The command asks the resolver itself,
 // so that monitors which poll the node's status cause no further questions.
 func (s *screen) validation(cmd *cobra.Command) {
-	if !slices.ContainsFunc(s.Checks, func(c client.Check) bool { return c.Name == "resolver" && c.OK }) {
+	works := func(c client.Check) bool { return c.Name == "resolver" && c.OK && c.Detail == "" }
+	if !slices.ContainsFunc(s.Checks, works) {
 		return
 	}
 	config, _ := cli.ReadConfig(cmd) // only a resolver with TLS may need the settings
