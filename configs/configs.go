@@ -40,7 +40,7 @@ func (s Server) Settings() string {
 		"# domain: node.example", "domain: " + s.Domain, "network: production", "network: " + s.Network,
 		"# publish: {node.example: /etc/mirnode/mir.json}", fmt.Sprintf("publish: {%s: %q}", s.Domain, s.Document),
 		"Set url, signup, smtp and from to let people log in and sign files in a browser.",
-		"`mir setup --accounts` lets people log in. To send them email, set smtp and from.",
+		"People can log in if url is set. To send them email, set smtp and from.",
 		"\ndiscovery:\n", "\ndiscovery:\n  max_ttl: 1h # the longest time for which the node caches a domain's keys\n",
 	}
 	const files = "# tls: {cert: /etc/mirnode/fullchain.pem, key: /etc/mirnode/privkey.pem}"

@@ -19,6 +19,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/command"
 	"mirnode/internal/command/cli"
@@ -104,8 +105,8 @@ func (h *hosting) serveWeb(address string, certificate func() *tls.Certificate) 
 	h.t.Cleanup(func() { _ = server.Close() })
 }
 
-// expect runs a command line, and checks that its output has each of the texts.
-func (h *hosting) expect(line string, texts ...string) {
+// expect runs a command line, and checks that its output has each of the texts. It returns the output.
+func (h *hosting) expect(line string, texts ...string) string {
 	h.t.Helper()
 	var output bytes.Buffer
 	command.Run(cli.WithEnvironment(h.t.Context(), h.environment), strings.Fields(line),
@@ -115,6 +116,7 @@ func (h *hosting) expect(line string, texts ...string) {
 			h.t.Errorf("mir %s prints:\n%s\nwant %q", line, &output, text)
 		}
 	}
+	return output.String()
 }
 
 // publish puts two keys into the document, and only the first into DNS, as the installation guide does.
@@ -142,6 +144,13 @@ func TestSetupFindsAValidatingResolver(t *testing.T) {
 		h.publish()
 		h.environment = append(h.environment, "MIR_CONFIG="+h.dir+"/node.yaml")
 		h.expect("domain check shop.test", "shop.test: pass", "the TTL of the TXT records is 5m0s", "(DNSSEC)")
+		h.must(os.Remove(h.dir + "/data/node-key.pem"))
+		h.must(pemfile.WriteKey(h.dir+"/data/node-key.pem", seededKey(0)))
+		h.must(pemfile.WriteKey(h.dir+"/key.pem", seededKey(1)))
+		output := h.expect("domain check shop.test --key "+h.dir+"/key.pem", "shop.test: pass")
+		if strings.Contains(output, "not yours") {
+			t.Errorf("the check prints:\n%s\nwant no doubt about the node's own key", output)
+		}
 
 		config, err := node.Load(node.Sources{
 			File: h.dir + "/node.yaml", Environ: h.environment, Foreign: []string{cli.EnvConfig},

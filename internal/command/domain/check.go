@@ -83,6 +83,7 @@ type domainCheck struct {
 	sameNode string         // the flags that send a suggested command to that node
 
 	servedHere []protocol.DomainKey // in the document that a node on this machine serves for the domain
+	nodeKey    ed25519.PublicKey    // the key of that node, if this user can read it
 }
 
 func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) {

@@ -117,8 +117,7 @@ func (c *domainCheck) lifetimes(report *discovery.Report, zoneTTL time.Duration)
 // that key into this server's own document.
 func (c *domainCheck) keysOfThisServer(report *discovery.Report) (list []finding) {
 	for _, key := range report.Keys {
-		isOurs := slices.ContainsFunc(c.servedHere,
-			func(k protocol.DomainKey) bool { return k.Public.Equal(key.Public) })
+		isOurs := c.isServedHere(key.Public)
 		if !isOurs || slices.Contains(key.Channels, protocol.DNS) || report.Agreement != discovery.Disagree {
 			continue
 		}
@@ -130,6 +129,10 @@ func (c *domainCheck) keysOfThisServer(report *discovery.Report) (list []finding
 		})
 	}
 	return list
+}
+
+func (c *domainCheck) isServedHere(public ed25519.PublicKey) bool {
+	return slices.ContainsFunc(c.servedHere, func(k protocol.DomainKey) bool { return k.Public.Equal(public) })
 }
 
 // ownKey checks that the user's key is published.
@@ -162,6 +165,8 @@ func (c *domainCheck) ownKey(report *discovery.Report) []finding {
 			f = discovery.Finding{Channel: one.channel, Level: discovery.Pass, Message: "your key is in " + one.where}
 		case one.status == discovery.StatusUnreachable:
 			continue // unknown, and already reported
+		case inDocument && c.isServedHere(c.public):
+			continue // this server's own document is enough
 		case one.there:
 			f.Level = discovery.Warn
 		}

@@ -3,6 +3,8 @@
 package domain
 
 import (
+	"crypto/ed25519"
+
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/pemfile"
@@ -12,8 +14,8 @@ import (
 )
 
 // useNodeSettings lets a check on a node's server use the node's resolvers, unless others were named,
-// and notes the keys that the node publishes for the domain. The check can do without either, so it
-// leaves mistakes in the settings to `mir status`.
+// and notes the node's key and those that it publishes for the domain. The check can do without them,
+// so it leaves mistakes in the settings to `mir status`.
 func (c *domainCheck) useNodeSettings(cmd *cobra.Command) {
 	if cli.ConfigFile(cmd) == "" {
 		return
@@ -26,6 +28,9 @@ func (c *domainCheck) useNodeSettings(cmd *cobra.Command) {
 		c.settings.Resolvers = config.Discovery.Resolvers
 		authorities, _ := pemfile.ReadCertificates(config.Discovery.ExtraCAFile) // for a resolver with TLS
 		c.settings.ExtraCAs = append(c.settings.ExtraCAs, authorities...)
+	}
+	if key, err := pemfile.ReadPrivateKey(config.Expect().KeyPath); err == nil {
+		c.nodeKey = key.Public().(ed25519.PublicKey)
 	}
 	for _, file := range config.Publish[c.domain] {
 		text, _ := textfile.Read(file, textfile.MaxSmall)

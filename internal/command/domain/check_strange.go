@@ -11,10 +11,11 @@ import (
 // it also says how to report it.
 
 // offerReports puts that advice first in each warning that names a key, whose fix would spread the key
-// further. It adds a finding for any other key, unless that is the user's or the domain's only one.
+// further. It adds a finding for any other key, unless that is the user's, that of this server's
+// node, or the domain's only one.
 func (c *domainCheck) offerReports(r *checkResult, keys []protocol.DomainKey) {
 	for _, key := range keys {
-		if key.Public.Equal(c.public) {
+		if key.Public.Equal(c.public) || key.Public.Equal(c.nodeKey) {
 			continue
 		}
 		advice := "if this key is not yours, remove it, and run this to see what it signed and to report it:\n" +
