@@ -11,9 +11,8 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"golang.org/x/sys/unix"
-
 	"mirnode/backup"
+	"mirnode/internal/base/filelock"
 	"mirnode/internal/base/textfile"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
@@ -83,17 +82,10 @@ func checkDatabase(db *postgres.Server, dataDir string) error {
 // lease, and the same file of signed checkpoints.
 func lockFolder(dir string) (*os.File, error) {
 	folder, err := os.Open(dir)
-	if err == nil && errors.Is(unix.Flock(int(folder.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
+	if err == nil && !filelock.Take(folder) {
 		return nil, errors.Join(errors.New("another process is using it: give each process its own"), folder.Close())
 	}
 	return folder, err
-}
-
-// unlockFolder undoes lockFolder. Closing the folder is not enough, because a child process has a
-// copy of it until it runs its program.
-func unlockFolder(folder *os.File) {
-	_ = unix.Flock(int(folder.Fd()), unix.LOCK_UN)
-	_ = folder.Close() // nothing was written
 }
 
 // sharedSettings returns the settings in which the processes must not differ. The keys are

@@ -2,13 +2,38 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/filelock"
 	"mirnode/internal/logs/sole"
 	"mirnode/internal/view"
 )
+
+// lockSignedFile keeps a second process with the same settings away from origin.signed_file and the
+// revocations beside it. The default file is named after the data folder, which has its own lock.
+func (n *Node) lockSignedFile() error {
+	path := n.config.Origin.SignedFile
+	if path == "" {
+		return nil
+	}
+	_ = os.MkdirAll(filepath.Dir(path), 0o700) // if this fails, so does the next step
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil //nolint:nilerr // the node runs without the file, and the store reports why
+	}
+	if !filelock.Take(file) {
+		filelock.Release(file)
+		return fmt.Errorf("origin.signed_file: %s is locked by another process: stop that node, or give each "+
+			"process its own file. To rehearse a restore, start the copy with --inspect", path)
+	}
+	n.signedLock = file
+	return nil
+}
 
 // openGuard prepares the check that this process is not a copy of a running node. [parts.work] runs it.
 func (p *parts) openGuard(context.Context) (view.Part, error) {

@@ -147,11 +147,46 @@ func TestACopySignsNothingAndContactsNobody(t *testing.T) {
 			continue
 		}
 		o.answers(400, "GET", "/node/challenge?nonce=short", "", "16 to 64")
+		operator.answers(409, "POST", "/admin/restore/take-over", "{}", "still answers")
+		leadTo("")
 		operator.answers(200, "POST", "/admin/restore/take-over", "{}", `"acknowledged":true`)
 		o.until("the copy opens its log and calls its peer", func() bool {
 			status, _, _ := o.send("GET", "/readyz", "")
 			return status == http.StatusOK && connections.Load() > 0
 		})
+	}
+}
+
+func TestAMistakenRehearsalWritesNothing(t *testing.T) {
+	t.Parallel()
+	network, o := newTestNetwork(t), &operated{t: t}
+	network.config.Origin.SignedFile = t.TempDir() + "/checkpoints"
+	o.must(network.run(t).stop())
+	c := network.copyData(t)
+	live := network.run(t)
+	refused := func(want string) {
+		t.Helper()
+		if _, err := node.New(t.Context(), c, slog.New(slog.DiscardHandler)); !strings.Contains(textOf(err), want) {
+			t.Fatalf("a start in %s fails with %v, want %q", c.DataDir, err, want)
+		}
+	}
+	refused("start the copy with --inspect")
+
+	c.Inspect = true
+	var output strings.Builder
+	inspected, err := node.New(t.Context(), c, slog.New(slog.NewTextHandler(&output, nil)))
+	o.must(err)
+	o.must(inspected.Close(), live.stop())
+	if strings.Contains(output.String(), "ERROR") {
+		t.Errorf("a copy for inspection logs %s, want no error", &output)
+	}
+
+	c.DataDir = network.config.DataDir
+	refused("no restored backup")
+	c.DataDir += "-mistyped"
+	refused("no restored backup")
+	if _, err := os.Stat(c.DataDir); err == nil {
+		t.Errorf("the refused start has created %s, want no folder", c.DataDir)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 
+	"mirnode/internal/base/filelock"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"
 )
@@ -15,9 +16,10 @@ import (
 // and closes it.
 type Node struct {
 	environment
-	listeners server.Listeners
-	backend   backend
-	readyLock *os.File // the ready file, once it is written
+	listeners  server.Listeners
+	backend    backend
+	readyLock  *os.File // the ready file, once it is written
+	signedLock *os.File // see lockSignedFile
 }
 
 // environment is what stays the same for as long as a node runs.
@@ -50,6 +52,9 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 func (n *Node) open(ctx context.Context) (err error) {
 	c := n.config
 	if err := c.SetApart(); err != nil {
+		return err
+	}
+	if err := n.lockSignedFile(); err != nil {
 		return err
 	}
 	removeStaleReady(c.ReadyFile)
@@ -166,6 +171,10 @@ func (n *Node) stop(ctx context.Context) error {
 
 // Close closes a node whose Run was not called. Run does it itself.
 func (n *Node) Close() error {
+	if n.signedLock != nil {
+		defer filelock.Release(n.signedLock)
+		n.signedLock = nil
+	}
 	n.listeners.Close()
 	if n.backend == nil { // New failed early
 		return nil

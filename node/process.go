@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirnode/api"
+	"mirnode/internal/base/filelock"
 	"mirnode/internal/base/wait"
 	"mirnode/node/internal/lease"
 	"mirnode/node/internal/server"
@@ -297,6 +298,6 @@ func (p *process) close() error {
 	p.replicationLoop.stop()
 	p.lease.Release()
 	p.db.Close()
-	unlockFolder(p.folder)
+	filelock.Release(p.folder)
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"maps"
 	"os"
 	"path/filepath"
@@ -50,13 +51,17 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 	}
 	marker := filepath.Join(p.config.DataDir, backup.UnseenFile)
 	_, missing := os.Stat(marker)
+	logger := p.logger.With("package", "restore")
+	if p.config.Inspect { // it is meant to be an older copy without the original's file
+		logger = slog.New(slog.DiscardHandler)
+	}
 	p.revoking.knewEnd = p.lacksEntries()
 	p.revoking.journal, err = restore.Open(ctx, restore.Options{
 		Store: p.store, Path: path, Follower: p.sharing.follows(),
 		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
 		Led:      p.leader.hasStarted,
 		Restored: missing == nil || p.revoking.knewEnd && !p.sharing.follows(),
-		Now:      p.now, Logger: p.logger.With("package", "restore"),
+		Now:      p.now, Logger: logger,
 	})
 	if err != nil {
 		return view.Part{}, err

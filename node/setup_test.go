@@ -155,6 +155,12 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 	submit(t, &child{url: n.URL()}, kept)
 	archive := strings.TrimSpace(s.run("backup", s.dir))
 	s.says(s.run("restore", archive, "--dry-run"), "the backup is good")
+	s.env = append(s.env, "MIR_DATA_DIR="+t.TempDir())
+	s.says(s.run("restore", archive), "mir node --inspect", "!missing, damaged", "!Then start")
+	s.env = s.env[:len(s.env)-1]
+	said, _ = s.try("node", "--inspect")
+	s.says(said, "--inspect needs --data-dir")
+	s.says(read(settings), "!mir setup --accounts")
 	key := read(masterKey)
 	s.must(n.stop(), os.RemoveAll(machine))
 	s.env = s.env[:len(s.env)-1]

@@ -1,10 +1,12 @@
 package operator
 
 import (
+	"errors"
 	"net/http"
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/logs/sole"
 )
 
 // acknowledgeRestore is POST /admin/restore/acknowledge.
@@ -16,6 +18,9 @@ func (a *API) acknowledgeRestore(r *http.Request) (any, error) {
 // takeOver is POST /admin/restore/take-over.
 func (a *API) takeOver(r *http.Request) (any, error) {
 	waited, err := a.Guard.TakeOver(r.Context())
+	if errors.Is(err, sole.ErrOriginalAnswers) {
+		return nil, wire.Refuse(http.StatusConflict, "stop that process permanently, and try again", "%v", err)
+	}
 	if err != nil && !a.Guard.Waiting() {
 		return nil, wire.Refuse(http.StatusConflict, "restore the backup again, and start it without --inspect",
 			"%v", err)

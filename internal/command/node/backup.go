@@ -220,9 +220,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 			cli.Note(cmd, "warning: the revocations in the replaced data could not be kept: %v", err)
 		}
 	}
-	cli.Note(cmd, "If the node has no peers, set origin.epoch to one more than the highest number that it has "+
-		"used. Then start the node. Any peers will return the records that came after the backup.")
-	return noteReview(cmd, folder)
+	return noteReview(cmd, folder, replaced == "")
 }
 
 // backupName matches the name of a backup, whose time sorts as text.

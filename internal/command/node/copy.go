@@ -11,9 +11,13 @@ import (
 	"mirnode/node"
 )
 
-// forInspection makes the node a copy for inspection. Only flags can choose its listeners, because the
-// addresses in the settings are those of the original.
-func forInspection(cmd *cobra.Command, c *node.Config) {
+// forInspection makes the node a copy for inspection. Only flags can choose its folder and its
+// listeners, because those in the settings belong to the original.
+func forInspection(cmd *cobra.Command, c *node.Config) error {
+	if !cmd.Flags().Changed("data-dir") {
+		return cli.WithHint("--inspect needs --data-dir, so that it does not open the node's own data",
+			"Restore a backup into another folder first: MIR_DATA_DIR=FOLDER mir restore BACKUP")
+	}
 	c.Inspect = true
 	if !cmd.Flags().Changed("listen") {
 		c.Listen = "127.0.0.1:0"
@@ -21,6 +25,7 @@ func forInspection(cmd *cobra.Command, c *node.Config) {
 	if !cmd.Flags().Changed("operator-listen") {
 		c.OperatorListen = "unix:" + filepath.Join(c.DataDir, "operator.sock")
 	}
+	return nil
 }
 
 func newTakeOverCommand() *cobra.Command {
@@ -28,8 +33,8 @@ func newTakeOverCommand() *cobra.Command {
 		Use:   "take-over",
 		Short: "Let a waiting copy replace its original, which you have stopped permanently",
 		Long: "A node that has met another process with its key waits until it answers at its public address\n" +
-			"itself. This command ends the wait of a node that cannot reach that address. If the original is\n" +
-			"still running, or ever starts again, the two can fork the node's log.",
+			"itself. This command ends the wait of a node that cannot reach that address. It refuses while the\n" +
+			"original answers there. If the original runs unseen, or starts again, the two can fork the log.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			operator, err := cli.NewOperatorClient(cmd)

@@ -62,7 +62,9 @@ func NewCommand() *cobra.Command {
 				return errors.New("--user only applies to --check: start the node as that user instead")
 			}
 			if inspect {
-				forInspection(cmd, &config)
+				if err := forInspection(cmd, &config); err != nil {
+					return cli.Misuse(err)
+				}
 			}
 			ctx := cmd.Context()
 			if stopWithStdin {

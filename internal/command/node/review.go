@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/filelock"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/moderation/restore"
 )
@@ -44,12 +45,27 @@ func reviewList(incomplete bool, indent string) string {
 
 const acknowledgeHint = "When you have finished, run: mir admin acknowledge-restore"
 
-// noteReview tells the operator after `mir restore` what the node will repeat, and what it will not.
-func noteReview(cmd *cobra.Command, folder restore.Folder) error {
+// noteReview tells the operator after `mir restore` how to start the node, what the node will repeat,
+// and what it will not. fresh is set if the restore has replaced no data.
+func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 	config, err := loadConfig(cmd)
 	if err != nil {
 		return err
 	}
+	inspect := "mir node --inspect --data-dir " + cli.ShellQuote(string(folder))
+	if settings := cli.ConfigFile(cmd); settings != "" {
+		inspect += " --config " + cli.ShellQuote(settings)
+	}
+	if filelock.Taken(config.Origin.SignedFile) {
+		cli.Note(cmd, "The node is still running on its own data. To look at this copy, run: %s", inspect)
+		cli.Note(cmd, "To replace the node's data instead, stop the node and restore the backup again.")
+		return nil
+	}
+	if config.Domain != "" && fresh {
+		cli.Note(cmd, "If this is only a rehearsal, skip the advice below and run: %s", inspect)
+	}
+	cli.Note(cmd, "If the node has no peers, set origin.epoch to one more than the highest number that it has "+
+		"used. Then start the node. Any peers will return the records that came after the backup.")
 	file, err := config.RevocationsFile()
 	if err != nil {
 		return err

@@ -12,7 +12,8 @@
 //
 //	asking      → active    Nobody has answered, or the process itself has.
 //	asking      → waiting   Another process has answered. The store remembers this state.
-//	waiting     → active    The process itself has answered, or the operator calls for a takeover.
+//	waiting     → active    The process itself has answered, or the operator calls for a takeover
+//	                        and no other process answers.
 //	inspecting              The operator has chosen this state, and it never ends.
 //
 // Until the guard is active, the node runs no jobs ([Guard.Active]), signs nothing ([Guard.Held]) and
@@ -46,6 +47,9 @@ const (
 	// The store's state has this value while the node waits: the time at which it met the original.
 	space, waitingKey = "copy", "waiting"
 )
+
+// ErrOriginalAnswers refuses a takeover that would fork the log.
+var ErrOriginalAnswers = errors.New("another process with this node's key still answers")
 
 var errClosed = errors.New("the node is stopping")
 
@@ -127,7 +131,7 @@ func (g *Guard) Run(ctx context.Context) {
 		if g.askThoroughly(ctx) != itself {
 			continue
 		}
-		if _, err := g.TakeOver(ctx); err != nil && ctx.Err() == nil {
+		if err := g.endWait(ctx); err != nil && ctx.Err() == nil {
 			g.o.Logger.Error("this copy answers at the public address, but cannot take over", "error", err)
 		}
 	}
@@ -173,20 +177,36 @@ func (g *Guard) activate() {
 	g.decide()
 }
 
-// TakeOver goes from waiting to active, and reports whether the guard was waiting. The error is that
-// of the store, or that of Held at a copy for inspection.
+// TakeOver goes from waiting to active, and reports whether the guard was waiting. It repeats the
+// challenge first, which takes up to five seconds. The error is ErrOriginalAnswers, that of ctx or
+// the store, or that of Held at a copy for inspection.
 func (g *Guard) TakeOver(ctx context.Context) (waited bool, _ error) {
-	g.changing.Lock()
-	defer g.changing.Unlock()
 	if !g.Waiting() {
 		return false, g.Held()
 	}
-	if err := g.o.State.PutState(ctx, space, waitingKey, nil); err != nil {
+	if g.askThoroughly(ctx) == another {
+		return false, fmt.Errorf("%w at %s", ErrOriginalAnswers, g.o.Address)
+	}
+	if err := ctx.Err(); err != nil {
 		return false, err
+	}
+	err := g.endWait(ctx)
+	return err == nil, err
+}
+
+// endWait makes a waiting guard active without asking.
+func (g *Guard) endWait(ctx context.Context) error {
+	g.changing.Lock()
+	defer g.changing.Unlock()
+	if !g.Waiting() {
+		return nil
+	}
+	if err := g.o.State.PutState(ctx, space, waitingKey, nil); err != nil {
+		return err
 	}
 	g.activate()
 	g.o.Logger.Info("this copy has taken over as the node", "address", g.o.Address)
-	return true, nil
+	return nil
 }
 
 // Waiting reports whether the process is a copy that may still replace its original.
