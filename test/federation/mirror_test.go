@@ -67,6 +67,11 @@ const denied = "herald.test says this file is not theirs"
 
 func (f mirrored) catchUp(m *ownMirror) {
 	m.start()
+	refused, err := m.Do(f.t.Context(), client.Request{Path: "/proof/" + hashOfFile("unknown")})
+	f.Must(err)
+	if want := "may have missed statements"; !strings.Contains(string(refused.Body), want) {
+		f.t.Errorf("a new mirror refuses a proof with %s, want %q", refused.Body, want)
+	}
 	if answer, err := m.Do(f.t.Context(), client.Request{Path: "/readyz"}); err != nil || answer.Status != 503 {
 		f.t.Errorf("/readyz of a new mirror gives %+v, %v, want status 503", answer, err)
 	}

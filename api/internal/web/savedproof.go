@@ -2,16 +2,23 @@ package web
 
 import (
 	"cmp"
+	"errors"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/base/refusal"
 	"mirnode/internal/format/language"
+	"mirnode/internal/rules/savedproof"
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/words"
 )
+
+// unnamedMirror stands for a mirror in a saved proof. People pass proofs on, and a mirror's host name is
+// private. Proofs are always in English.
+const unnamedMirror = "a private mirror"
 
 // savedProof is GET /proof/{id}. The file has a script, so it is a download, and never a page of
 // this origin.
@@ -35,18 +42,32 @@ func (a *API) savedProof(c *gin.Context) error {
 func (a *API) proofPage(c *gin.Context, s *shared) (page pages.Saved, err error) {
 	ctx, asker := c.Request.Context(), a.Wire.ClientKey(c)
 	page = pages.Saved{Share: s.Share, Time: a.Now()}
+	if a.Coverage.Now().MirrorOf() != "" {
+		page.Name = unnamedMirror
+	}
 	if s.claim != nil {
 		page.Data, err = a.Prover.ProveClaim(ctx, asker, s.claim, s.claimFacts)
 		return page, err
 	}
 	proved := client.Lookup{Conflicts: s.State == words.Disagree}
-	if page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs()); err != nil {
+	page.Data, proved.Assertions, err = a.Prover.ProveAssertions(ctx, asker, s.assertionIDs())
+	if errors.Is(err, savedproof.ErrNothingToProve) {
+		return page, s.nothingToProve()
+	}
+	if err != nil {
 		return page, err
 	}
 	answer := position.Weigh(position.Evidence{Lookup: &proved, Asked: s.asked, Issuer: s.issuer})
-	page.Reading, _ = words.ReadAnswer(answer, s.Name)
+	page.Reading, _ = words.ReadAnswer(answer, page.Name)
 	page.Partly = len(proved.Assertions) < len(s.Statements) || s.lookup.Truncated || s.Damaged
 	return page, nil
+}
+
+// nothingToProve refuses a proof in the look-up's own words, which say whether the node lacks records.
+func (s *shared) nothingToProve() error {
+	const hint = "that is not evidence of anything. A proof covers only the exact file, so if a look-up finds a " +
+		"similar one, save the proof of that file"
+	return refusal.New(refusal.NotFound, hint, "no proof can be saved. %s", s.Headline.String())
 }
 
 // assertionIDs returns the assertion that the link names, or else all that its page shows.

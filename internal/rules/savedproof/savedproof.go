@@ -117,10 +117,8 @@ func (g *gathering) hasRemovedKey(ctx context.Context, claim *protocol.Claim) bo
 	return err == nil && !published
 }
 
-var errNothingToProve = refusal.New(refusal.NotFound,
-	"that is not evidence of anything. A proof covers only the exact file, so if a look-up finds a similar one, "+
-		"save the proof of that file",
-	"nobody has said anything about this file, so there is nothing to prove")
+// ErrNothingToProve means that there is no assertion to put into a proof. Only the look-up knows why.
+var ErrNothingToProve = errors.New("there is no statement to prove")
 
 // ProveAssertions returns the proof of as many of the assertions as fit into one, and those
 // assertions. It leaves out what cannot be proved, so that one issuer cannot spoil the proof of all.
@@ -145,7 +143,7 @@ func (p *Prover) ProveAssertions(
 		g.saved.Assertions = append(g.saved.Assertions, answer)
 	}
 	if len(proved) == 0 {
-		return nil, nil, unprovable(cmp.Or(firstFault, errNothingToProve))
+		return nil, nil, unprovable(cmp.Or(firstFault, ErrNothingToProve))
 	}
 	return g.saved, proved, nil
 }
