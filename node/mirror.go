@@ -53,6 +53,7 @@ func (p *parts) catchUpFacts() catchup.Facts {
 		Coverage: p.federation.Coverage().Now().Details(p.now()), Budgets: p.budgets.Status(),
 		Quorum: p.config.Peers.Quorum, Clock: p.clocks.Disputed(),
 		History: p.budgets.History().Size, AssertionsOnly: p.config.Selection().AssertionsOnly,
+		StoreIsLimited: p.config.StoreCapacity() > 0,
 	}
 	stats := p.store.Stats()
 	f.Stored = stats.LogBytes + stats.IndexBytes

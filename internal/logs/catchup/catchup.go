@@ -39,6 +39,7 @@ type Facts struct {
 	// Received counts the bytes that peers have sent, and Stored those of the store.
 	Received, Stored int64
 	AssertionsOnly   bool // the mirror keeps no claims
+	StoreIsLimited   bool // limits.store_mb is set
 
 	Budgets *client.StorageBudgets // nil if there are none
 	// Voices is how many independent nodes are named, and Quorum how many it takes to vouch for the past.

@@ -55,14 +55,23 @@ func (e estimate) warning(f Facts) string {
 	const problem = "The remaining records will probably not fit on the disk. "
 	b := f.Budgets
 	diskIsKnown := b != nil && (b.FreeBytes > 0 || b.Full)
-	switch {
-	case !diskIsKnown || e.disk <= float64(max(b.FreeBytes-b.ReserveBytes, 0)):
+	if !diskIsKnown || e.disk <= float64(max(b.FreeBytes-b.ReserveBytes, 0)) {
 		return ""
-	case f.AssertionsOnly:
-		return problem + "Free some space, or move the mirror's folder to a larger disk."
 	}
-	return problem + "Free some space, or start the mirror with --keep-kinds assertions, which is enough for " +
-		"looking up files."
+	return problem + spaceAdvice(f)
+}
+
+// spaceAdvice says how to make room for more records.
+func spaceAdvice(f Facts) string {
+	advice := "Free some space, or move the mirror's folder to a larger disk."
+	if f.StoreIsLimited {
+		advice = "Check that the disk has room. " + raise("limits.store_mb")
+	}
+	if f.AssertionsOnly {
+		return advice + " If the mirror has kept claims before, stop it and delete its folder to get rid of them."
+	}
+	return advice + " You can also stop the mirror, delete its folder, and start it with --keep-kinds assertions, " +
+		"which is enough for looking up files."
 }
 
 func roughSize(bytes float64) string {

@@ -50,9 +50,8 @@ func (w *Watcher) Status() Status {
 			s.Notes = append(s.Notes, note)
 		}
 	}
-	if setting := exhausted(f.Budgets); setting != "" {
-		s.Notes = append(s.Notes, "A storage budget holds some records back, so answers may be incomplete. "+
-			setting+" in the file of --config, and start the mirror again.")
+	if advice := budgetAdvice(f); advice != "" {
+		s.Notes = append(s.Notes, "A storage budget holds some records back, so answers may be incomplete. "+advice)
 	}
 	if s.Ready && f.Voices < f.Quorum {
 		s.Notes = append(s.Notes, tooFewNodes(f))
@@ -105,20 +104,31 @@ func noteOn(l client.CoveredLog, ready bool) string {
 	return ""
 }
 
-// exhausted begins a sentence with the change of a setting that would let postponed records in, or returns "".
-func exhausted(b *client.StorageBudgets) string {
-	wasRefused := func(u client.StorageUser) bool { return u.Refused > 0 }
+// budgetAdvice says what would let postponed records in. It returns "" if nothing holds them back.
+func budgetAdvice(f Facts) string {
+	b := f.Budgets
 	switch {
 	case b == nil || b.Postponed == 0:
 		return ""
 	case b.Full:
-		return "Free some disk space, add --keep-kinds assertions, or lower limits.disk_reserve_mb"
-	case b.StrangersLimit > 0 && b.StrangersBytes >= b.StrangersLimit*3/4: // its end is kept for small senders
-		return "Raise limits.strangers_mb_per_day"
-	case slices.ContainsFunc(b.Largest, wasRefused):
-		return "Raise limits.domain_mb_per_day"
+		return spaceAdvice(f)
+	case b.Refused == 0: // an earlier run has postponed them, and this one is fetching them
+		return ""
 	}
-	return "Raise limits.domain_mb_per_day and limits.strangers_mb_per_day"
+	// The last quarter of the strangers' budget is kept for small senders.
+	strangersHaveRoom := b.StrangersLimit == 0 || b.StrangersBytes < b.StrangersLimit*3/4
+	wasRefused := func(u client.StorageUser) bool { return u.Refused > 0 }
+	switch {
+	case b.DomainLimit == 0:
+		return raise("limits.strangers_mb_per_day")
+	case strangersHaveRoom && slices.ContainsFunc(b.Largest, wasRefused):
+		return raise("limits.domain_mb_per_day")
+	}
+	return raise("limits.domain_mb_per_day and limits.strangers_mb_per_day")
+}
+
+func raise(settings string) string {
+	return "Raise " + settings + " in the file of --config, and start the mirror again."
 }
 
 func tooFewNodes(f Facts) string {

@@ -17,6 +17,34 @@ func (emptyStore) State(string) (map[string][]byte, error) { return map[string][
 
 func (emptyStore) PutState(context.Context, string, string, []byte) error { return nil }
 
+func TestAMirrorNamesWhatHoldsRecordsBack(t *testing.T) {
+	full := &client.StorageBudgets{Postponed: 1, Full: true}
+	restarted := &client.StorageBudgets{Postponed: 1, DomainLimit: 1e8, StrangersLimit: 1e9}
+	spent := &client.StorageBudgets{
+		Postponed: 1, Refused: 1, DomainLimit: 1e6, StrangersLimit: 4e6, StrangersBytes: 4e6,
+	}
+	for name, test := range map[string]struct {
+		facts          catchup.Facts
+		want, unwanted string
+	}{
+		"both budgets": {catchup.Facts{Budgets: spent}, "domain_mb_per_day and limits.strangers", "disk"},
+		"a restart":    {catchup.Facts{Budgets: restarted}, "", "budget"},
+		"a full disk":  {catchup.Facts{Budgets: full}, "delete its folder, and start it with --keep", "store_mb"},
+		"a full store": {catchup.Facts{Budgets: full, StoreIsLimited: true}, "limits.store_mb", "larger disk"},
+		"no claims":    {catchup.Facts{Budgets: full, AssertionsOnly: true}, "delete its folder", "--keep-kinds"},
+	} {
+		test.facts.Coverage = &client.CoverageDetails{}
+		watcher, err := catchup.Open(emptyStore{}, func() catchup.Facts { return test.facts })
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := strings.Join(watcher.Status().Notes, " ")
+		if !strings.Contains(got, test.want) || strings.Contains(got, test.unwanted) {
+			t.Errorf("%s: the notes are %q, want %q and not %q", name, got, test.want, test.unwanted)
+		}
+	}
+}
+
 func TestAMirrorEstimatesTheRest(t *testing.T) { synctest.Test(t, testAMirrorEstimatesTheRest) }
 
 func testAMirrorEstimatesTheRest(t *testing.T) {
