@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -61,6 +63,10 @@ func (j joining) runMirror(ctx context.Context, folder, limits string, watch wat
 	//nolint:gosec // the program is the one that is measured
 	mirror := exec.CommandContext(ctx, program, "mirror", state.Nodes[joinedHome].PublicURL,
 		"--data-dir", in(""), "--listen", "127.0.0.1:0", "--config", in(".yaml"))
+	// The user's MIR_* variables would override the mirror's settings.
+	mirror.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return strings.HasPrefix(variable, "MIR_")
+	})
 	mirror.Stdout, mirror.Stderr = output, output
 	mirror.Cancel = func() error { return mirror.Process.Signal(syscall.SIGTERM) }
 	mirror.WaitDelay = time.Minute
