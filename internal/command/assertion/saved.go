@@ -143,9 +143,19 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	}
 	if saved.Claim == nil && !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
-			"mir lookup%s %s", sameMirrorFlag(cmd), reports[0].Artifact)
+			"mir lookup%s %s", sameMirrorFlag(cmd), lookupArgument(cmd, reports[0].Artifact))
 	}
 	return err
+}
+
+// lookupArgument returns what the user should look up next. It prefers the file of --file to its hash,
+// because only the file finds statements about the original of a copy.
+func lookupArgument(cmd *cobra.Command, hash string) string {
+	file := cli.Flag(cmd, "file")
+	if file == "" || file == cli.StdinName {
+		return hash
+	}
+	return cli.Printable(cli.ShellQuote(file))
 }
 
 // addWitnesses adds the result of checking a claim's receipt against a policy.

@@ -107,7 +107,9 @@ func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, sto
 		return err
 	}
 	defer keys.Close() //nolint:errcheck // nothing was written
-	if cli.Flag(cmd, "keys") == "" && !cli.HasOwnMirror(cmd) && ownmirror.Is(node.Base.String(), stored.Coverage) {
+	isMirror := cli.HasOwnMirror(cmd) || ownmirror.Is(node.Base.String(), stored.Coverage)
+	fromMirror := isMirror && cli.Flag(cmd, "keys") == ""
+	if fromMirror && !cli.HasOwnMirror(cmd) {
 		keys.KeySource = ownmirror.Keys{Mirror: node}
 	}
 	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})
@@ -123,6 +125,7 @@ func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, sto
 	var tally outcomes
 	tally.add(verdict, err)
 	report := newVerifyReport(verdict, err)
+	report.fromMirror = fromMirror
 	if note != "" {
 		report.warnings = append(report.warnings, "the node says that "+note)
 	}

@@ -44,7 +44,8 @@ type verifyReport struct {
 	Domain string `json:"domain,omitzero"`
 	Type   string `json:"type,omitzero"`
 
-	warnings []string // about the key, for text output
+	warnings   []string // about the key, for text output
+	fromMirror bool     // the key comes from the user's own mirror
 }
 
 func newVerifyReport(verdict verifier.Verdict, err error) *verifyReport {
@@ -97,7 +98,11 @@ func (r *verifyReport) page(out io.Writer, name string) *cli.Page {
 	page.Add("domain", r.Domain)
 	if k := r.Key; k != nil {
 		page.Add("key", k.Fingerprint)
-		page.Add("found", keysource.Found(k.Channels, k.DNSSEC))
+		found := keysource.Found(k.Channels, k.DNSSEC)
+		if r.fromMirror {
+			found += " (when your mirror last asked)"
+		}
+		page.Add("found", found)
 	}
 	for _, flag := range r.Flags {
 		page.Add("note", flagTexts[flag])

@@ -102,6 +102,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		}
 		tally.add(verdict, err)
 		report := newVerifyReport(verdict, err)
+		report.fromMirror = cli.HasOwnMirror(cmd) && cli.Flag(cmd, "keys") == ""
 		if name == cli.StdinName && err == nil && !verdict.Accepted() &&
 			!bytes.Equal(textfile.Decode(document), document) {
 			report.Hint =

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,13 +51,14 @@ func OwnMirror(cmd *cobra.Command) (*Client, error) {
 	if confirmed, ok := cmd.Context().Value(ownMirrorKey{}).(Client); ok {
 		return &confirmed, nil
 	}
-	if cmd.Flags().Changed(FlagNode) {
-		return nil, NotPrivate("--" + FlagNode)
-	}
 	declared := Setting(cmd, FlagOwnMirror, EnvOwnMirror)
 	warning, err := ownmirror.CheckAddress(declared)
 	if err != nil {
 		return nil, fmt.Errorf("--%s or %s: %w", FlagOwnMirror, EnvOwnMirror, err)
+	}
+	if cmd.Flags().Changed(FlagNode) && !sameAddress(Flag(cmd, FlagNode), declared) {
+		return nil, Misuse(WithHint("--"+FlagNode+" names an address other than your own mirror's",
+			"Leave out --"+FlagNode+" to ask your mirror. "+HintLeaveMirror))
 	}
 	c, transport, err := newUnaddressed(cmd)
 	if err != nil {
@@ -81,6 +83,9 @@ func OwnMirror(cmd *cobra.Command) (*Client, error) {
 	cmd.SetContext(context.WithValue(cmd.Context(), ownMirrorKey{}, *c))
 	return c, nil
 }
+
+// sameAddress reports whether two URLs differ at most in a final slash.
+func sameAddress(a, b string) bool { return strings.TrimSuffix(a, "/") == strings.TrimSuffix(b, "/") }
 
 // unconfirmed explains an error of ownmirror.Confirm. Its exit code is never 1, which would be a verdict.
 func (c *Client) unconfirmed(err error) error {

@@ -26,7 +26,7 @@ func NewMirrorCommand() *cobra.Command {
 		Use:   "mirror NODE…",
 		Short: "Run your own mirror, so that look-ups never leave this machine",
 		Long: "Copies the logs that the named nodes hold, verifies every record, and answers look-ups on this\n" +
-			"machine. Open the address that it prints, or give it to `mir lookup --node`.\n\n" +
+			"machine. Open the address that it prints, or give it to `mir lookup --own-mirror`.\n\n" +
 			"Name each node by its domain or its https:// address. Name two independent ones, because the mirror\n" +
 			"trusts no single node about the past. It needs no domain and no key, takes no writes, and also\n" +
 			"answers while you are offline. Ctrl-C stops it, and the next start continues where it left off.\n\n" +
@@ -97,7 +97,8 @@ func (t *mirrorTeller) tell(s catchup.Status) {
 	case s.Ready && !t.ready:
 		t.ready = true
 		t.lacking = s.Lacking
-		fmt.Fprintf(t.out, "The mirror is ready. %s\nOpen %s, or run: mir lookup FILE --node %[2]s\n", s.Progress, t.url)
+		fmt.Fprintf(t.out, "The mirror is ready. %s\nOpen %s, or run: mir lookup FILE --own-mirror %[2]s\n",
+			s.Progress, t.url)
 	case catchingUp && s.Progress != t.progress && time.Since(t.progressAt) >= progressEvery:
 		t.progress = s.Progress
 		t.progressAt = time.Now()

@@ -19,6 +19,9 @@ var ErrNoMirror = errors.New("this node is not a mirror, so a look-up there woul
 // CheckAddress returns an error unless a declared address is one URL. The warning is "" unless others
 // on the network could read the connection.
 func CheckAddress(declared string) (warning string, _ error) {
+	if declared != "" && !strings.Contains(declared, "://") {
+		return "", errors.New("http:// or https:// is missing: give one URL, such as http://127.0.0.1:8080")
+	}
 	u, err := url.Parse(declared)
 	isWeb := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
 	if !isWeb || strings.ContainsAny(declared, ",?#@") {

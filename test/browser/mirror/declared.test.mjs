@@ -35,12 +35,16 @@ test("a pasted link and its proof are checked at the mirror", async () => {
   exits(0, "proof", link, "--out", "denial.html");
   const report = exits(0, "assertion", "verify", "denial.html", "--own-mirror", MIR_OWN_MIRROR);
   assert.match(report, /news\.test vouches for the key.*mir lookup --own-mirror/);
+  assert.match(exits(0, "assertion", "verify", "denial.html", "--file", "fake.png"), /run: mir lookup fake\.png/);
+  const saved = readFileSync(join(FILES, "denial.html"), "utf8");
+  assert.match(saved, /from a private mirror/);
+  assert(!saved.includes(new URL(MIR_OWN_MIRROR).hostname), "the proof names the mirror's host");
 });
 
 test("a claim, its receipt and its proof are checked at the mirror", () => {
   assert.equal(inGo(claimId).claimId, claimId);
   exits(0, "claim", "get", claimId, "--verify");
-  exits(0, "claim", "verify", "claim.json");
+  assert.match(exits(0, "claim", "verify", "claim.json"), /when your mirror last asked/);
   exits(0, "receipt", "verify", "receipt.json", "--find-cosigners");
   exits(0, "proof", claimId, "--out", "claim.html");
   exits(0, "assertion", "verify", "claim.html");
@@ -53,7 +57,9 @@ test("what the mirror cannot check gets no verdict", () => {
 
 test("the command refuses whatever would go beyond the mirror", () => {
   assert.match(exits(2, "lookup", "fake.png", "--prove"), /not private/);
-  assert.match(exits(2, "lookup", "fake.png", "--node", "node1.test"), /other than your own mirror/);
+  assert.match(exits(2, "lookup", "fake.png", "--node", "node1.test"), /other than your own mirror.*Leave out --node/);
+  exits(0, "claim", "get", claimId, "--node", `${MIR_OWN_MIRROR}/`);
+  assert.match(exits(2, "lookup", "fake.png", "--own-mirror", "127.0.0.1:8080"), /https:\/\/ is missing/);
   assert.match(exits(2, "lookup", "fake.png", "--own-mirror", ""), /give one URL/);
   assert.match(exits(2, "receipt", "verify", "receipt.json", "--vouched-by", "node2.test"), /other than your own/);
 });
