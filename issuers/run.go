@@ -217,7 +217,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.due = now.Add(d.backoff(check.failures))
 		check.failures++
 		check.resolverDown = errors.Is(err, ErrResolverDown)
-		check.hidden = errors.Is(err, errHidden) || (check.hidden && check.resolverDown)
+		check.hidden = errors.Is(err, errHidden) || (check.hidden && check.unreachable)
 		inGap := !check.isConfirmed() && d.awaits(check)
 		if check.resolverDown || inGap {
 			check.due = earlier(check.due, now.Add(lookInGapEvery))

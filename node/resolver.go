@@ -95,6 +95,10 @@ type mirrorResolver struct{ txtResolver }
 // Hidden reports whether the resolver may hide a domain, and returns the keys that others see there.
 func (m mirrorResolver) Hidden(ctx context.Context, domain string) (isHidden bool, keys []string, _ error) {
 	report, err := m.parts.discoverer.Refresh(ctx, domain)
+	if err != nil { // discovery's rate limit is meant for strangers, and package issuers has limits of its own
+		m.parts.discoverer.Forget(domain)
+		report, err = m.parts.discoverer.Keys(ctx, domain)
+	}
 	if err != nil {
 		return false, nil, err
 	}
