@@ -16,9 +16,10 @@ import (
 
 // lockSignedFile keeps a second process with the same settings away from origin.signed_file and the
 // revocations beside it. The default file is named after the data folder, which has its own lock.
+// Processes on PostgreSQL take no lock, because they may have the same settings.
 func (n *Node) lockSignedFile() error {
 	path := n.config.Origin.SignedFile
-	if path == "" {
+	if path == "" || n.config.Store.URL != "" {
 		return nil
 	}
 	_ = os.MkdirAll(filepath.Dir(path), 0o700) // if this fails, so does the next step
