@@ -207,7 +207,7 @@ func notAnchored(key string) error {
 func (s *Service) checkEarlierDomains(
 	ctx context.Context, issuer *issuers.State, domain, key string, logged time.Time,
 ) error {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	asking, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	before := issuer.DomainsBefore(domain)
 	for _, earlier := range before[:min(len(before), maxEarlierDomains)] {
@@ -215,7 +215,10 @@ func (s *Service) checkEarlierDomains(
 			if k.Algorithm != protocol.Ed25519 {
 				return false
 			}
-			found, err := s.o.Keys.FindKey(ctx, earlier, k.Fingerprint)
+			found, err := s.o.Keys.FindKey(asking, earlier, k.Fingerprint)
+			if _, isVerdict := errors.AsType[*protocol.Error](err); err != nil && !isVerdict {
+				return s.seenRecently(ctx, issuer, earlier, k.Fingerprint)
+			}
 			return err == nil && keyend.Published(found.Key).At(s.o.Now()) == ""
 		}
 		own, _ := issuer.Record.Key(key)
@@ -228,4 +231,17 @@ func (s *Service) checkEarlierDomains(
 		}
 	}
 	return nil
+}
+
+// seenRecently stands in for a domain that does not answer, so that an outage lets no record pass. It looks back only
+// two days, because a domain that has lapsed may never answer again.
+func (s *Service) seenRecently(ctx context.Context, issuer *issuers.State, domain, key string) bool {
+	past, err := s.o.KeyFacts.History.Timeline(ctx, domain, key, time.Time{})
+	lastSeen, ended := past.Witnessed(s.o.Now())
+	for _, seen := range issuer.Past { // no log may have these sights yet
+		if seen.Domain == domain && slices.Contains(seen.Anchors, key) && seen.LastSeen.After(lastSeen) {
+			lastSeen = seen.LastSeen
+		}
+	}
+	return err == nil && !ended && s.o.Now().Sub(lastSeen) < 2*protocol.ObservationRefresh
 }
