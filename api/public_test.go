@@ -20,6 +20,7 @@ var needsTheLeader = map[string][]string{
 	"only the leader's memory has the latest rows of the index": {"GET /log/index/keys"},
 	"it needs the access log or the feed":                       {"POST /peers/queries", "POST /peers/links", "GET /issuers/:issuerId/alerts"},
 	"it shows what only the leader knows of a hosted issuer":    {"GET /portal/dns"},
+	"the processes of one database must answer as one":          {"GET /node/challenge"},
 	"it belongs to logging in": {
 		"GET /login", "GET /link", "GET /auth/link", "GET /auth/ui/:file", "GET /account", "GET /account/queries",
 		"POST /auth/passkey", "POST /auth/passkey/options", "POST /auth/device", "POST /auth/token",
