@@ -76,7 +76,7 @@ func TestAnOfficesResolverRejectsNoClaim(t *testing.T) {
 	s := newShell(t, "HTTPS_PROXY="+gateways(t)[0], "MIR_RESOLVERS=udp://"+office)
 	s.expect(3, "HTTPS_PROXY", "claim", "verify", file)
 	s.env = append(s.env, "NO_PROXY=shop.test")
-	s.expect(1, "KEY_NOT_FOUND", "claim", "verify", file)
+	s.expect(3, "this resolver seems to be broken", "claim", "verify", file)
 }
 
 func TestSplitDNSIsNamed(t *testing.T) {
