@@ -805,6 +805,31 @@ var Domains = class _Domains {
   }
 };
 
+// js/verify/ownmirror.js
+var OwnMirror = class {
+  #confirmed = false;
+  /** Checks the address, and warns if others on the network could read the connection. @param {string} url */
+  constructor(url) {
+    if (typeof url !== "string" || !/^https?:\/\/[^,?#@]+$/i.test(url)) {
+      throw new TypeError("ownMirror must be one URL without a password or a query, such as http://127.0.0.1:8080");
+    }
+    const { protocol, host } = new URL(url);
+    if (protocol === "https:" || isLoopback(url)) return;
+    console.warn(
+      `Your mirror at ${host} is reached over plain HTTP, so anybody on that network can read your look-ups and forge the answers.`
+    );
+  }
+  /** Makes sure that the node is a mirror before it gets its first question. @param {import("../mir.js").Client} node */
+  async confirm(node) {
+    if (!this.#confirmed) this.demand((await node.request("GET", "/coverage"))?.coverage);
+  }
+  /** Throws unless an answer comes from a mirror. @param {import("../mir/client.js").Coverage} [coverage] */
+  demand(coverage) {
+    this.#confirmed = Boolean(coverage?.mirrorOf);
+    if (!this.#confirmed) throw new Error("this node is not a mirror, so a look-up there would not be private");
+  }
+};
+
 // js/verify.js
 var MAX_STATEMENTS = 32;
 var NOT_IN_DNS = "not-in-dns";
@@ -893,6 +918,7 @@ function putDoubtsFirst(answer) {
 }
 export {
   Domains,
+  OwnMirror,
   mentioned,
   verifyAnswer
 };

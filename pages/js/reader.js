@@ -3,9 +3,8 @@
 import { gatherEvidence, queryOf } from "./evidence.js";
 import { hashFile } from "./mir.js";
 import { Nodes } from "./nearby.js";
-import { OwnMirror } from "./ownmirror.js";
 import { prepare } from "./prepare.js";
-import { Domains, mentioned, verifyAnswer } from "./verify.js";
+import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
 
 /** @typedef {import("./mir/client.js").Coverage} Coverage */
 /** @typedef {{data: Uint8Array | Uint8ClampedArray, width: number, height: number}} Pixels upright, in RGBA */

@@ -6,6 +6,7 @@ import { demand, Records } from "./verify/records.js";
 import { compareState, compareStatement } from "./verify/statement.js";
 
 export { Domains } from "./verify/domains.js";
+export { OwnMirror } from "./verify/ownmirror.js";
 
 /** @typedef {import("./reader.js").Said} Said */
 /** @typedef {import("./verify/domains.js").Domains} KeySource */

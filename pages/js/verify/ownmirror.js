@@ -1,5 +1,5 @@
 // The mirror that a reader has declared to be their own. The Go package internal/reading/ownmirror has the same rules.
-import { isLoopback } from "./mir/loopback.js";
+import { isLoopback } from "../mir/loopback.js";
 
 export class OwnMirror {
   #confirmed = false;
@@ -17,12 +17,12 @@ export class OwnMirror {
     );
   }
 
-  /** Makes sure that the node is a mirror before it gets its first question. @param {import("./mir.js").Client} node */
+  /** Makes sure that the node is a mirror before it gets its first question. @param {import("../mir.js").Client} node */
   async confirm(node) {
     if (!this.#confirmed) this.demand((await node.request("GET", "/coverage"))?.coverage);
   }
 
-  /** Throws unless an answer comes from a mirror. @param {import("./mir/client.js").Coverage} [coverage] */
+  /** Throws unless an answer comes from a mirror. @param {import("../mir/client.js").Coverage} [coverage] */
   demand(coverage) {
     this.#confirmed = Boolean(coverage?.mirrorOf);
     if (!this.#confirmed) throw new Error("this node is not a mirror, so a look-up there would not be private");
