@@ -6,10 +6,10 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/store/kv"
 )
 
@@ -26,7 +26,7 @@ const (
 	codeValues    = 100_000_000
 )
 
-var codeForm = regexp.MustCompile(`^[0-9]{8}$`)
+var codeForm = lazyregexp.New(`^[0-9]{8}$`)
 
 // mailedCodes has the codes that were sent to one address. The budgets for email bound their number.
 type mailedCodes struct {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/untrusted"
 	"mirnode/store/kv"
 )
@@ -55,7 +55,7 @@ func pauseAfter(attempts int, longest time.Duration) time.Duration {
 }
 
 // anAddress matches an address that a mail server repeats in its answer.
-var anAddress = regexp.MustCompile(`[^\s<>"(),:;]+@[^\s<>"(),:;]+`)
+var anAddress = lazyregexp.New(`[^\s<>"(),:;]+@[^\s<>"(),:;]+`)
 
 func withoutAddresses(err error) string {
 	text, _, _ := strings.Cut(err.Error(), ", affected ") // the library lists recipients and IDs after that

@@ -1,11 +1,11 @@
 package accounts
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/untrusted"
 )
 
@@ -32,7 +32,7 @@ func checkOrganisationName(name string) (string, error) {
 
 // ordinaryName matches words and harmless punctuation. A full stop has to end a word, so that no
 // mail program can take the name for a domain.
-var ordinaryName = regexp.MustCompile(`^(?:[\p{L}\p{M}\p{Nd} &'’,()-]|\.(?: |$))+$`)
+var ordinaryName = lazyregexp.New(`^(?:[\p{L}\p{M}\p{Nd} &'’,()-]|\.(?: |$))+$`)
 
 // maxMailedDigits allows a year in a name, but no telephone number.
 const maxMailedDigits = 4

@@ -3,10 +3,11 @@ package accounts
 import (
 	"errors"
 	"net/textproto"
-	"regexp"
 	"strings"
 
 	"github.com/wneessen/go-mail"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // classify marks what the server's reply says about an error. Only a 5xx reply is permanent (RFC 5321
@@ -27,12 +28,12 @@ func classify(err error) error {
 var (
 	// enhancedStatus finds a status code of RFC 3463, but no part of an IP address. The library reports
 	// the code only if the server advertised ENHANCEDSTATUSCODES, and many send it without doing so.
-	enhancedStatus = regexp.MustCompile(`[\s"#][45]\.(?P<status>\d{1,3}\.\d{1,3})(?:[^.\d]|$)`)
+	enhancedStatus = lazyregexp.New(`[\s"#][45]\.(?P<status>\d{1,3}\.\d{1,3})(?:[^.\d]|$)`)
 	// aboutSender matches the wording of a refusal of the sender or of relaying. A "relay recipient
 	// table" is where Postfix looks for the recipient, so "relay" alone is not enough.
-	aboutSender = regexp.MustCompile(`(?i)\b(?:sender|relaying|to relay|relay (?:access|denied|not))\b`)
+	aboutSender = lazyregexp.New(`(?i)\b(?:sender|relaying|to relay|relay (?:access|denied|not))\b`)
 	// aboutRecipient matches the usual wordings for a bad address or a mailbox that takes no mail.
-	aboutRecipient = regexp.MustCompile(`(?i)\b(?:no such|unknown|invalid|bad|unroute?able) ` + recipientWords +
+	aboutRecipient = lazyregexp.New(`(?i)\b(?:no such|unknown|invalid|bad|unroute?able) ` + recipientWords +
 		`|\b` + recipientWords + ` (?:is |was )?(?:unknown|unavailable|not found|does not exist|disabled|full)`)
 )
 

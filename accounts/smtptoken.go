@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const (
@@ -22,7 +23,7 @@ const (
 )
 
 // bearerToken matches the form of an access token (RFC 6750, section 2.1).
-var bearerToken = regexp.MustCompile(`^[\w.~+/-]+=*$`)
+var bearerToken = lazyregexp.New(`^[\w.~+/-]+=*$`)
 
 // connectWithToken connects to the mail server and logs in with XOAUTH2. It gets the token anew for
 // every connection, because access tokens expire. No error contains the token.

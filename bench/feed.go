@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
 )
@@ -140,7 +140,7 @@ func (p *caller) readEvents(arrived []time.Time) error {
 	return nil
 }
 
-var resident = regexp.MustCompile(`(?m)^process_resident_memory_bytes (\S+)`)
+var resident = lazyregexp.New(`(?m)^process_resident_memory_bytes (\S+)`)
 
 func residentKB(ctx context.Context, operator *client.Operator) (float64, error) {
 	metrics, err := operator.Metrics(ctx)

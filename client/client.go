@@ -36,11 +36,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/transport"
 )
 
@@ -108,7 +108,7 @@ func New(node string, o Options) (*Client, error) {
 }
 
 // hostAndPort matches an address without the scheme of a URL.
-var hostAndPort = regexp.MustCompile(`^([A-Za-z0-9.-]+|\[[0-9a-fA-F:.]+\]):[0-9]+/?$`)
+var hostAndPort = lazyregexp.New(`^([A-Za-z0-9.-]+|\[[0-9a-fA-F:.]+\]):[0-9]+/?$`)
 
 // notNodeURL returns the error for what is not the URL of a node. It shows no password.
 func notNodeURL(text string) error {

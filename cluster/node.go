@@ -36,8 +36,7 @@ func (n Node) readyFile() string { return filepath.Join(filepath.Dir(n.ConfigFil
 // key is looked up at once, so that scripts see what they publish. Nothing is limited per client,
 // since all clients come from one machine. Links to look-ups lead to the node's own listener, which
 // a browser can reach.
-var configuration = template.Must(template.New("node.yaml").Funcs(template.FuncMap{"quote": quoted}).Parse(
-	`# Made by mir cluster, and written anew each time the node starts.
+const configuration = `# Made by mir cluster, and written anew each time the node starts.
 domain: {{.Node.Domain}}
 network: development
 data_dir: {{quote .Node.DataDir}}
@@ -89,7 +88,7 @@ limits:
   domain_per_second: 0
   peer_per_second: 0
   connections_per_client: 0
-`))
+`
 
 // pollEvery is how often a node of n polls each of its peers if no hints arrive. All nodes together
 // make about n polls a second.
@@ -111,7 +110,8 @@ func (m *member) settings(n Node, s State) ([]byte, error) {
 		"WellKnownPort": s.WellKnownPort, "KeyTTL": keyTTL,
 	}
 	var out bytes.Buffer
-	err := configuration.Execute(&out, values)
+	parsed := template.Must(template.New("node.yaml").Funcs(template.FuncMap{"quote": quoted}).Parse(configuration))
+	err := parsed.Execute(&out, values)
 	return out.Bytes(), err
 }
 

@@ -2,10 +2,11 @@ package cluster
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // maxTextBytes bounds one TXT value: about sixteen of its strings, more than any verification token
@@ -16,7 +17,7 @@ const maxTextBytes = 4 << 10
 const maxNameBytes = 253
 
 // textLabels are the labels before the domain in a TXT record's name.
-var textLabels = regexp.MustCompile(`^([a-z0-9_-]{1,63}\.)*$`)
+var textLabels = lazyregexp.New(`^([a-z0-9_-]{1,63}\.)*$`)
 
 // TextName returns the full name, in lower case and without a final dot, of a TXT record of the
 // domain, as Domain.Texts has it. A name that is not the domain or below it is taken as relative:
@@ -75,8 +76,8 @@ func (d *Domain) RemoveText(name, value string) error {
 
 var (
 	// textRecord matches a TXT record of a zone file: its name, and its strings up to a comment.
-	textRecord = regexp.MustCompile(`(?i)^(\S+)\s+(?:(?:[0-9]\w*|IN)\s+)*TXT\s+((?:"(?:[^"\\]|\\.)*"|[^";])*)`)
-	textString = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"|([^\s"()]+)`)
+	textRecord = lazyregexp.New(`(?i)^(\S+)\s+(?:(?:[0-9]\w*|IN)\s+)*TXT\s+((?:"(?:[^"\\]|\\.)*"|[^";])*)`)
+	textString = lazyregexp.New(`"((?:[^"\\]|\\.)*)"|([^\s"()]+)`)
 )
 
 // RemoveTextRecords withdraws those of Records that are TXT records at name, which is as TextName

@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -19,7 +19,7 @@ import (
 const slipLasts = 7 * 24 * time.Hour
 
 // expiresMember finds an expiry in a text that need not be JSON.
-var expiresMember = regexp.MustCompile(`expires[^:]*:\s*(?P<value>[^\s,]*)`)
+var expiresMember = lazyregexp.New(`expires[^:]*:\s*(?P<value>[^\s,]*)`)
 
 // slip is a document, or the entries of one, that could not be used.
 type slip struct {

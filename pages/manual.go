@@ -5,7 +5,6 @@ import (
 	"html/template"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/yuin/goldmark/text"
 
 	"mirnode/docs"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Manual is a page that shows one chapter of the manual.
@@ -93,10 +93,10 @@ func chapterName(file string) string {
 func chapterPath(name string) string { return path.Join("/manual", name) }
 
 var (
-	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+	notInAnchor = lazyregexp.New(`[^\pL\pN _-]`)
 	// tables scroll on a phone, also by keyboard; and an empty corner is no heading.
 	tables   = strings.NewReplacer("<table>", `<table tabindex="0">`, "<th></th>", "<td></td>")
-	unlinked = regexp.MustCompile(`(?s)<a href="">(.*?)</a>`)
+	unlinked = lazyregexp.New(`(?s)<a href="">(.*?)</a>`)
 )
 
 // commandsChapter is served with the flags of every command at its end.

@@ -2,10 +2,10 @@ package pages
 
 import (
 	"html"
-	"regexp"
 	"strings"
 	"sync"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/pages/internal/search"
 )
 
@@ -14,10 +14,10 @@ func (m Manual) Results() []search.Result { return manualIndex().Find(m.Query) }
 
 // These patterns read only the HTML that readChapter has rendered from the embedded manual.
 var (
-	renderedHeading = regexp.MustCompile(`(?s)^(?P<level>[1-6]) id="(?P<anchor>[^"]*)">(?P<text>.*?)</h[1-6]>`)
-	paragraphEnd    = regexp.MustCompile(`</(?:p|li|tr|pre)>`)
-	firstCell       = regexp.MustCompile(`<tr>\s*<td>.*?</td>`)
-	renderedTag     = regexp.MustCompile(`<[^>]*>`)
+	renderedHeading = lazyregexp.New(`(?s)^(?P<level>[1-6]) id="(?P<anchor>[^"]*)">(?P<text>.*?)</h[1-6]>`)
+	paragraphEnd    = lazyregexp.New(`</(?:p|li|tr|pre)>`)
+	firstCell       = lazyregexp.New(`<tr>\s*<td>.*?</td>`)
+	renderedTag     = lazyregexp.New(`<[^>]*>`)
 )
 
 // symptomsChapter has tables whose rows each begin with a symptom.

@@ -3,12 +3,12 @@ package pages
 import (
 	"cmp"
 	"net/url"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/net/idna"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/language"
 	"mirnode/protocol"
 )
@@ -50,16 +50,16 @@ const maxName = 200
 
 var (
 	// A file's own address often has 64 hex digits too, so only those in a MIR link count.
-	linkToFile = regexp.MustCompile(
+	linkToFile = lazyregexp.New(
 		`(?:/a/|/proof/|/(?:assertions|badge)\?(?:\S*&)?hash=)(?:sha256:)?([0-9a-f]{8,})(\.[a-z][a-z0-9]{1,3}\b|[g-z_-])?`)
-	linkToSubject   = regexp.MustCompile(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
-	linkToLog       = regexp.MustCompile(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
-	linkToDomain    = regexp.MustCompile(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
-	recordID        = regexp.MustCompile(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
-	webAddress      = regexp.MustCompile(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
-	fileName        = regexp.MustCompile(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
-	sharedParameter = regexp.MustCompile(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
-	hexDigits       = regexp.MustCompile(`\b[0-9a-f]{8,}\b`)
+	linkToSubject   = lazyregexp.New(`/claims\?(?:\S*&)?subject=([0-9a-f]{64})\b`)
+	linkToLog       = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
+	linkToDomain    = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
+	recordID        = lazyregexp.New(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
+	webAddress      = lazyregexp.New(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
+	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
+	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
+	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.

@@ -7,7 +7,6 @@ import (
 	"html"
 	"image/color"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/boombuler/barcode/qr"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/sharelink"
 	"mirnode/words"
 )
@@ -35,7 +35,7 @@ type Share struct {
 
 func (Share) template() string { return "share.html" }
 
-var pastedID = regexp.MustCompile(`(?:^|[^0-9a-z]|%3d|%2f)((?:claim_|assertion_)?[0-9a-f]{64})(?:$|[^0-9a-z])`)
+var pastedID = lazyregexp.New(`(?:^|[^0-9a-z]|%3d|%2f)((?:claim_|assertion_)?[0-9a-f]{64})(?:$|[^0-9a-z])`)
 
 // FindID returns the hash, or the ID of a claim or an assertion, in what somebody pasted; or "".
 func FindID(text string) string {

@@ -1,10 +1,11 @@
 package protocol
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // KindAttachment is the kind of an [Attachment].
@@ -17,7 +18,7 @@ const (
 	maxAttachmentBytes = 4 << 10
 )
 
-var attachmentName = regexp.MustCompile(`^[a-z][a-z0-9.-]{0,31}$`)
+var attachmentName = lazyregexp.New(`^[a-z][a-z0-9.-]{0,31}$`)
 
 // AttachmentPayload is named data that an issuer adds to one of its assertions, such as the keypoints of
 // a picture. A node keeps and ignores the names that it does not know, so a new name needs no upgrade.

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"encoding/base64"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/transparency-dev/formats/proof"
 	"golang.org/x/mod/sumdb/note"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -45,7 +45,7 @@ func (r Receipt) Marshal() []byte {
 	return append(append(b, '\n'), r.Checkpoint...)
 }
 
-var blanksAtLineEnd = regexp.MustCompile(`[ \t]+\n`)
+var blanksAtLineEnd = lazyregexp.New(`[ \t]+\n`)
 
 // ReceiptText restores a receipt's exact text from a file that an editor, terminal or mail program
 // has changed: other line ends, a byte order mark, blank lines around the text, spaces at the end

@@ -1,11 +1,11 @@
 package words
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -72,7 +72,7 @@ func (v voice) standing(i *client.Issuer, node string) string {
 	return text
 }
 
-var hashInText = regexp.MustCompile(`\b[0-9a-fA-F]{64}\b`)
+var hashInText = lazyregexp.New(`\b[0-9a-fA-F]{64}\b`)
 
 // StatementOf returns an assertion in words. node is the name of the node that shows it.
 func StatementOf(a *client.Assertion, node string) Statement { return english.statement(a, node) }

@@ -1,12 +1,12 @@
 package proof
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"mirnode/assertions/proof/internal/evidence"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
@@ -98,7 +98,7 @@ func withExpiries(keys Keys, domains Domains) DomainKeys {
 	}
 }
 
-var domainToken = regexp.MustCompile(`^` + protocol.VerifyPrefix + `[0-9a-f]{32}$`)
+var domainToken = lazyregexp.New(`^` + protocol.VerifyPrefix + `[0-9a-f]{32}$`)
 
 // tokensIn returns the tokens among TXT records.
 func tokensIn(records []string) (tokens []string) {

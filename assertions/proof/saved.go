@@ -6,11 +6,11 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -71,7 +71,7 @@ const (
 )
 
 var (
-	tag = regexp.MustCompile(`<[^<>]*>`)
+	tag = lazyregexp.New(`<[^<>]*>`)
 	// entities are those that html/template writes, and a browser that saves the page again.
 	entities = strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">", "&#34;", `"`, "&#39;", "'", "&#43;", "+",
 		"&nbsp;", "\u00a0")

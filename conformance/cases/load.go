@@ -8,11 +8,11 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/format/strictjson"
 )
@@ -24,7 +24,7 @@ var files embed.FS
 const MaxFile = 4 << 20
 
 // validID is the form of an ID: a section and a name.
-var validID = regexp.MustCompile(`^[a-z0-9-]+/[a-z0-9-]+$`)
+var validID = lazyregexp.New(`^[a-z0-9-]+/[a-z0-9-]+$`)
 
 // Embedded returns the program's own cases, sorted by ID. The caller owns them.
 func Embedded() ([]Case, error) { return Load(files) }

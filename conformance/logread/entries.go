@@ -6,10 +6,11 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
-	"regexp"
 	"time"
 
 	"golang.org/x/mod/sumdb/tlog"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // perAnswer is how many entries are requested at once: the most that a node returns.
@@ -23,7 +24,7 @@ type Entry struct {
 	Record     [32]byte // SHA-256 of the record's canonical bytes, signature included
 }
 
-var entryForm = regexp.MustCompile(`^\{` +
+var entryForm = lazyregexp.New(`^\{` +
 	`"ingestedAt":"([0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\.[0-9]{3}Z)",` +
 	`"kind":"([a-z][a-z-]{0,31})","record":"([0-9a-f]{64})"\}$`)
 

@@ -4,7 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"regexp"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Mail is a mail that a node wrote to a person.
@@ -16,7 +17,7 @@ type mailsArgs struct {
 	To string `json:"to"`
 }
 
-var mailedLink = regexp.MustCompile(`https?://\S+`)
+var mailedLink = lazyregexp.New(`https?://\S+`)
 
 // readMails reads the emails that the nodes have sent to an address. The answer has the list mails,
 // oldest first. Each email has subject and text. If it contains a link, it also has the link's path

@@ -6,9 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // role is what a verb is used for.
@@ -139,7 +140,7 @@ func (p *play) noteSource(s *step) {
 }
 
 // variablePart matches a segment of a path that has a template.
-var variablePart = regexp.MustCompile(`[^/]*\$\{[^/]*`)
+var variablePart = lazyregexp.New(`[^/]*\$\{[^/]*`)
 
 // causeOf says what a failed step did not get, in words that are the same for every case that fails
 // in this way. It is "" if the step got something forbidden instead.

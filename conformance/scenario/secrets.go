@@ -8,12 +8,12 @@ import (
 	"encoding/json"
 	"html"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Bounds of what is removed from reports.
@@ -37,7 +37,7 @@ type secrets struct {
 }
 
 // keyInAnswer finds API keys, and the tokens of programs, in JSON at any place.
-var keyInAnswer = regexp.MustCompile(`"(?:apiKey|access_token|device_code)"\s*:\s*("(?:[^"\\]|\\.)*")`)
+var keyInAnswer = lazyregexp.New(`"(?:apiKey|access_token|device_code)"\s*:\s*("(?:[^"\\]|\\.)*")`)
 
 // learn adds the API keys in an answer.
 func (s *secrets) learn(answer []byte) {

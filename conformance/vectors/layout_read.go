@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 	"mirnode/protocol"
 )
@@ -156,7 +156,7 @@ func layoutID(folder string) string {
 	return "signature/draft-" + slug(folder)
 }
 
-var notInID = regexp.MustCompile(`[^a-z0-9]+`)
+var notInID = lazyregexp.New(`[^a-z0-9]+`)
 
 func slug(s string) string {
 	return strings.Trim(notInID.ReplaceAllString(strings.ToLower(s), "-"), "-")

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -17,6 +16,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/strictjson"
 )
 
@@ -109,7 +109,7 @@ func IsNodeAgent(agent string) bool { return strings.HasPrefix(agent, agentPrefi
 // SoftwareHeader is where a node's answer may name its software. Proxies replace the header Server.
 const SoftwareHeader = "Mir-Software"
 
-var softwareForm = regexp.MustCompile(`^[ -~]{1,80}$`)
+var softwareForm = lazyregexp.New(`^[ -~]{1,80}$`)
 
 // Software returns what a peer last said that it runs, or "".
 func (c *Client) Software(domain string) string {

@@ -3,12 +3,12 @@ package auditapi
 import (
 	"cmp"
 	"encoding/json"
-	"regexp"
 	"strings"
 
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // rowFilters are the parameters that select rows by a field. A value that no row can have is refused:
@@ -16,20 +16,20 @@ import (
 var rowFilters = []struct {
 	name  string
 	field func(*client.AuditRow) string
-	form  *regexp.Regexp
+	form  *lazyregexp.Regexp
 	like  string
 }{
 	{"action", func(r *client.AuditRow) string { return r.Event.Action },
-		regexp.MustCompile(`^(\w+ \S+|omitted)$`), "a method and a route, like POST /resolve"},
+		lazyregexp.New(`^(\w+ \S+|omitted)$`), "a method and a route, like POST /resolve"},
 	{"outcome", func(r *client.AuditRow) string { return r.Event.Outcome },
-		regexp.MustCompile(`^(success|failure)$`), "success or failure"},
+		lazyregexp.New(`^(success|failure)$`), "success or failure"},
 	{"category", func(r *client.AuditRow) string { return strings.Join(r.Event.Category, " ") },
-		regexp.MustCompile(`^(api|authentication|configuration)$`), "api, authentication or configuration"},
-	{"issuer", func(r *client.AuditRow) string { return r.MIR.Issuer }, regexp.MustCompile(`^issuer_`), "an ID: issuer_…"},
-	{"key", func(r *client.AuditRow) string { return r.MIR.Key }, regexp.MustCompile(`^key_`), "an ID: key_…"},
-	{"account", func(r *client.AuditRow) string { return r.User.ID }, regexp.MustCompile(`^acc_`), "an ID: acc_…"},
+		lazyregexp.New(`^(api|authentication|configuration)$`), "api, authentication or configuration"},
+	{"issuer", func(r *client.AuditRow) string { return r.MIR.Issuer }, lazyregexp.New(`^issuer_`), "an ID: issuer_…"},
+	{"key", func(r *client.AuditRow) string { return r.MIR.Key }, lazyregexp.New(`^key_`), "an ID: key_…"},
+	{"account", func(r *client.AuditRow) string { return r.User.ID }, lazyregexp.New(`^acc_`), "an ID: acc_…"},
 	{"subject", func(r *client.AuditRow) string { return r.MIR.Subject },
-		regexp.MustCompile(`^[0-9a-fA-F]{64}$`), "64 hex digits, as `mir history` shows them"},
+		lazyregexp.New(`^[0-9a-fA-F]{64}$`), "64 hex digits, as `mir history` shows them"},
 }
 
 // RowFormats has the content type of each format.

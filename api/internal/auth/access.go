@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"regexp"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -13,6 +12,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/hosted"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/moderation/budget"
 )
 
@@ -90,7 +90,7 @@ func NoteSubject(c *gin.Context, subject, answer string) {
 }
 
 // LoggedID matches the IDs that a row may name. Those of links would join an account to a subject.
-var LoggedID = regexp.MustCompile(`^((issuer|key|org|acc|claim|assertion|hook)_[0-9A-Za-z]{1,64}|[0-9a-f]{64})$`)
+var LoggedID = lazyregexp.New(`^((issuer|key|org|acc|claim|assertion|hook)_[0-9A-Za-z]{1,64}|[0-9a-f]{64})$`)
 
 // FinishRow returns the row of a request that is answered with a status.
 func (a *Authenticator) FinishRow(c *gin.Context, status int) audit.Row {

@@ -2,13 +2,13 @@ package auth
 
 import (
 	"net/http"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
 
 	"mirnode/accounts"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // The cookies of people who log in. The prefix has browsers take them from this very host alone, over
@@ -53,7 +53,7 @@ func cookieName(c *gin.Context, name string) string {
 	return name
 }
 
-var portalAddress = regexp.MustCompile(`^/(sign|link|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
+var portalAddress = lazyregexp.New(`^/(sign|link|portal(/[a-z-]+)?)(\?[\w=&%+.-]*)?$`)
 
 // WantedPage returns the page that has sent a person to the log-in, or "".
 func WantedPage(c *gin.Context) string { return portalAddress.FindString(ReadCookie(c, ReturnCookie)) }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/events"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/eventlist"
 	"mirnode/internal/rules/partner"
 )
@@ -81,7 +81,7 @@ var inParameters = strings.NewReplacer(
 )
 
 // quotedParameter matches a parameter whose value is still quoted for a shell.
-var quotedParameter = regexp.MustCompile(`\?\w+='(?:[^']|'\\'')*'`)
+var quotedParameter = lazyregexp.New(`\?\w+='(?:[^']|'\\'')*'`)
 
 // asParameters is inParameters for messages, in which no value follows a flag.
 var asParameters = strings.NewReplacer(

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net"
 	"net/http"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"mirnode/api/internal/wire"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -69,7 +69,7 @@ func (a *API) domainKeys(c *gin.Context) error {
 	return nil
 }
 
-var isFingerprint = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var isFingerprint = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // keyUse returns what a key has signed as JSON, or nil if the fingerprint is "".
 func (a *API) keyUse(c *gin.Context, domain, fingerprint string) ([]byte, error) {

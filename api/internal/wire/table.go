@@ -3,10 +3,11 @@ package wire
 import (
 	"cmp"
 	"net/http"
-	"regexp"
 	"strings"
 
 	"github.com/gin-gonic/gin"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // table finds routes. Compression and forwarding are decided before gin sees a request, so the
@@ -22,7 +23,7 @@ type routeKey struct{ method, path string }
 // noRoute has the properties of a request that no route matches.
 var noRoute = &Route{}
 
-var ginParameter = regexp.MustCompile(`[:*](?P<name>\w+)`)
+var ginParameter = lazyregexp.New(`[:*](?P<name>\w+)`)
 
 func newTable(routes []Route) table {
 	t := table{byPath: map[routeKey]*Route{}, patterns: map[routeKey][]*Route{}}

@@ -15,10 +15,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"runtime"
 	"slices"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 )
 
@@ -128,8 +128,8 @@ func decode(data []byte) []*pem.Block {
 }
 
 var (
-	blockPattern     = regexp.MustCompile(`(?s)(-----BEGIN [A-Z0-9 ]+-----)(.*?)(-----END [A-Z0-9 ]+-----)`)
-	lineBreakPattern = regexp.MustCompile(`\s+|\\[nrt]`)
+	blockPattern     = lazyregexp.New(`(?s)(-----BEGIN [A-Z0-9 ]+-----)(.*?)(-----END [A-Z0-9 ]+-----)`)
+	lineBreakPattern = lazyregexp.New(`\s+|\\[nrt]`)
 )
 
 func decodeAll(data []byte) (blocks []*pem.Block) {

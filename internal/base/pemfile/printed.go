@@ -8,9 +8,10 @@ import (
 	"encoding/hex"
 	"encoding/pem"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // ed25519Prefix is what precedes the key in an Ed25519 SubjectPublicKeyInfo (RFC 8410), in base64. It
@@ -18,7 +19,7 @@ import (
 const ed25519Prefix = "MCowBQYDK2VwAyEA"
 
 // labelledKey matches a value that Vault or the AWS command calls a public key, in JSON, YAML or a table.
-var labelledKey = regexp.MustCompile(`(?:public_key|PublicKey)"?(?:\s*[:|]\s*|\s+)"?(?P<key>[A-Za-z0-9+/]{43,}=*)`)
+var labelledKey = lazyregexp.New(`(?:public_key|PublicKey)"?(?:\s*[:|]\s*|\s+)"?(?P<key>[A-Za-z0-9+/]{43,}=*)`)
 
 // printedBlocks converts public keys as key services print them: a SubjectPublicKeyInfo in DER or in base64,
 // or the service's whole answer. It accepts 32 bare bytes only if the answer calls them a public key.

@@ -4,17 +4,18 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
-	"regexp"
 	"strings"
 
 	"golang.org/x/crypto/ssh"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 var (
 	// ssh2Block matches a public key as PuTTYgen and `ssh-keygen -e` save it (RFC 4716).
-	ssh2Block = regexp.MustCompile(`(?s)---- BEGIN SSH2 PUBLIC KEY ----(.*?)---- END SSH2 PUBLIC KEY ----`)
+	ssh2Block = lazyregexp.New(`(?s)---- BEGIN SSH2 PUBLIC KEY ----(.*?)---- END SSH2 PUBLIC KEY ----`)
 	// ssh2Header matches one of its headers, which continues after a backslash at the end of a line.
-	ssh2Header = regexp.MustCompile(`(?m)^.*:(.*\\\n)*.*`)
+	ssh2Header = lazyregexp.New(`(?m)^.*:(.*\\\n)*.*`)
 )
 
 // puttyPrivateKey begins a file in PuTTY's own format for private keys (.ppk).

@@ -6,8 +6,9 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"regexp"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const (
@@ -22,14 +23,14 @@ const (
 
 // A truncated key is removed too, from 20 letters and digits on. Fewer may be another kind of name.
 var (
-	apiKey = regexp.MustCompile(`mir_(?:staging_|dev_)?[0-9A-Za-z]{20,}`)
+	apiKey = lazyregexp.New(`mir_(?:staging_|dev_)?[0-9A-Za-z]{20,}`)
 	// of a program that acts for an account
-	session    = regexp.MustCompile(`mir_session_[0-9A-Za-z_-]{20,}`)
-	privateKey = regexp.MustCompile(`(?s)-----BEGIN [0-9A-Z ]*PRIVATE KEY-----` +
+	session    = lazyregexp.New(`mir_session_[0-9A-Za-z_-]{20,}`)
+	privateKey = lazyregexp.New(`(?s)-----BEGIN [0-9A-Z ]*PRIVATE KEY-----` +
 		`(?:\s|\\[nr])*(?:Proc-Type|[0-9A-Za-z+/]{16}).*?(?:-----END [0-9A-Z ]*PRIVATE KEY-----|$)|` +
 		privateKeyStart + `[0-9A-Za-z+/=_-]*`)
 	// the URL of a database, if it has a password
-	databaseURL = regexp.MustCompile(`postgres(?:ql)?://(?:[^\s:/@]*:\S*@|\S*[?&]password=)[^\s"]*`)
+	databaseURL = lazyregexp.New(`postgres(?:ql)?://(?:[^\s:/@]*:\S*@|\S*[?&]password=)[^\s"]*`)
 )
 
 // Blank returns the text with each API key, private key and database's URL with a password replaced by a note.

@@ -3,27 +3,28 @@
 package userid
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 var (
-	null   = regexp.MustCompile(`^(NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined)$`)
-	failed = regexp.MustCompile(`^(#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}0-9/_]*[\s\x{a0}]?[!?]|#{3,}|Err:[0-9]{3}|` +
+	null   = lazyregexp.New(`^(NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined)$`)
+	failed = lazyregexp.New(`^(#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}0-9/_]*[\s\x{a0}]?[!?]|#{3,}|Err:[0-9]{3}|` +
 		`\[object Object\])$`)
-	guest = regexp.MustCompile(`(?i)^([-–—_.,;? 0]+|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|` +
+	guest = lazyregexp.New(`(?i)^([-–—_.,;? 0]+|(guest|gast)([ _-]?(user|customer|kunde|order|bestellung))?|` +
 		`invité|invitado|ospite|anonym(ous|e|o)?([ _-]?user)?|unknown|unbekannt)$`)
-	decimals  = regexp.MustCompile(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
-	shortened = regexp.MustCompile(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
+	decimals  = lazyregexp.New(`^[0-9]+([.,][0-9]{3})*[.,]0{1,2}$`)
+	shortened = lazyregexp.New(`^[0-9]([.,][0-9]+)?[Ee]\+[0-9]{2,3}$`)
 
-	deleted = regexp.MustCompile(
+	deleted = lazyregexp.New(
 		`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
 			`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
-	exponent   = regexp.MustCompile(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
-	quoted     = regexp.MustCompile(`^(["“”„«»].*["“”«»]|'.*')$`)
-	apostrophe = regexp.MustCompile(`^'\S*[0-9]\S*$`) // but not 't Hooft
-	invisible  = regexp.MustCompile(
+	exponent   = lazyregexp.New(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
+	quoted     = lazyregexp.New(`^(["“”„«»].*["“”«»]|'.*')$`)
+	apostrophe = lazyregexp.New(`^'\S*[0-9]\S*$`) // but not 't Hooft
+	invisible  = lazyregexp.New(
 		`[\x{ad}\x{200b}\x{200e}\x{200f}\x{202a}-\x{202e}\x{2060}-\x{2064}\x{2066}-\x{2069}\x{feff}]`)
 )
 

@@ -8,10 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 )
 
@@ -23,7 +23,7 @@ var systemNames = []string{
 
 // unpublished matches the names of the folders in which storage servers and photo programs keep
 // deleted files, old versions and previews.
-var unpublished = regexp.MustCompile(`(?i)^(` +
+var unpublished = lazyregexp.New(`(?i)^(` +
 	`[@#$~_](recycle|recycle[ ._]?bin|trash|(recently-)?snapshots?|sharesnap|transcode|tmp|__thumb|syno[^/]*)|` +
 	`recycle[rd]|recycle ?bin|trashbox|network trash folder|temporary items|@gmt-[^/]*|dfsrprivate|` +
 	`files_(trashbin|versions)|backups\.backupdb|captureone|(adobe )?(bridge|media) cache( files)?|` +

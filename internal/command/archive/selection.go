@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 )
 
@@ -90,7 +91,7 @@ var wildcards = strings.NewReplacer(`\*\*/`, `(?:.*/)?`, `\*\*`, `.*`, `\*`, `[^
 	`\[!`, `[^`, `\[`, `[`, `\]`, `]`)
 
 // alternatives matches {a,b} in an escaped pattern.
-var alternatives = regexp.MustCompile(`\\\{([^{}]*)\\\}`)
+var alternatives = lazyregexp.New(`\\\{([^{}]*)\\\}`)
 
 func compilePatterns(patterns []string) (compiled []pattern, _ error) {
 	for _, given := range patterns {

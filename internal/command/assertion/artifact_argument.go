@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 )
 
@@ -60,7 +60,7 @@ func remoteArtifact(hash string) *artifact {
 }
 
 // sharePath is that of a file's page or proof, also at the end of a sentence.
-var sharePath = regexp.MustCompile(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
+var sharePath = lazyregexp.New(`^(.*)/(?:a|proof)/([0-9a-fA-F]{64})\b`)
 
 // linkedArtifact parses a public look-up link, as `mir assert` prints it.
 func linkedArtifact(text string) (*artifact, error) {

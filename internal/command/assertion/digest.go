@@ -5,10 +5,10 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 )
@@ -30,27 +30,27 @@ const (
 var (
 	// digestWord matches a word with a digest in it: hex, possibly cut off, or W3C's Subresource
 	// Integrity in base64.
-	digestWord = regexp.MustCompile(`(?i)\bsha-?(?:256|384|512)[-=;]:?[0-9a-z+/_-]{43,}={0,2}` +
+	digestWord = lazyregexp.New(`(?i)\bsha-?(?:256|384|512)[-=;]:?[0-9a-z+/_-]{43,}={0,2}` +
 		`|\b\w*[0-9a-f]{32,}\w*(?:\.\.\.|…)?|\b[0-9a-f]{8,}(?:\.\.\.|…)`)
-	integrityPrefix = regexp.MustCompile(`(?i)^sha-?(\d+)[-=;]:?`)
+	integrityPrefix = lazyregexp.New(`(?i)^sha-?(\d+)[-=;]:?`)
 	// groupedDigest matches a digest as `certutil` of Windows 7 and `gpg --print-md` print it: in
 	// groups of two or eight digits, possibly over several lines. .NET's BitConverter puts dashes
 	// between the bytes.
-	groupedDigest = regexp.MustCompile(`(?i)\b[0-9a-f]{2}(?:[ :-][0-9a-f]{2}){15,63}\b` +
+	groupedDigest = lazyregexp.New(`(?i)\b[0-9a-f]{2}(?:[ :-][0-9a-f]{2}){15,63}\b` +
 		`|\b[0-9a-f]{8}(?:\s+[0-9a-f]{8}){6,15}\b`)
 	// otherAlgorithm matches the beginning of a line with a digest that may have a SHA-256's
 	// length, but is none.
-	otherAlgorithm = regexp.MustCompile(`(?i)^\W*((?:md5|sha-?[135]|sha2-512|blake|sm3|gost|streebog|keccak|shake)` +
+	otherAlgorithm = lazyregexp.New(`(?i)^\W*((?:md5|sha-?[135]|sha2-512|blake|sm3|gost|streebog|keccak|shake)` +
 		`[-/0-9a-z]{0,9})["']?[\s(:=,;|]`)
 	// wrappedDigest matches hex digits that may continue on the next line, as in e-mail.
-	wrappedDigest = regexp.MustCompile(`(?i)(sha-?256\W{1,4})?\b([0-9a-f]{8,60})\r?\n[> \t]*([0-9a-f]{4,56})(\s|$)`)
+	wrappedDigest = lazyregexp.New(`(?i)(sha-?256\W{1,4})?\b([0-9a-f]{8,60})\r?\n[> \t]*([0-9a-f]{4,56})(\s|$)`)
 	// escapedDigest matches a digest after an escaped equals sign, as in nested links and in the
 	// source of e-mail.
-	escapedDigest = regexp.MustCompile(`(?i)(?:%(?:25)?|=)3D([0-9a-f]{64})\b`)
+	escapedDigest = lazyregexp.New(`(?i)(?:%(?:25)?|=)3D([0-9a-f]{64})\b`)
 	// beforeName matches what comes before a file name: a parenthesis, a folder, or a digest as
 	// `sha256sum` prints it. nameAfter matches an extension.
-	beforeName = regexp.MustCompile(`(?i)\([^()]*$|\S.*[/\\]$|^\\?[0-9a-f]{32,} [ *].*$`)
-	nameAfter  = regexp.MustCompile(`^\.[0-9A-Za-z]`)
+	beforeName = lazyregexp.New(`(?i)\([^()]*$|\S.*[/\\]$|^\\?[0-9a-f]{32,} [ *].*$`)
+	nameAfter  = lazyregexp.New(`^\.[0-9A-Za-z]`)
 	// digestsByDigits names the common algorithms by the length of their digests.
 	digestsByDigits = map[int]string{32: "an MD5", 40: "a SHA-1", 56: "a SHA-224", 96: "a SHA-384", 128: "a SHA-512"}
 )
@@ -199,7 +199,7 @@ func isBareDigest(text string) bool {
 }
 
 // hashPattern matches a SHA-256 in hex.
-var hashPattern = regexp.MustCompile(`^[0-9a-fA-F]{64}$`)
+var hashPattern = lazyregexp.New(`^[0-9a-fA-F]{64}$`)
 
 // hashArgument parses a SHA-256 in upper or lower case, with or without the prefix sha256:
 func hashArgument(text string) (string, bool) {

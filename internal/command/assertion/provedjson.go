@@ -2,13 +2,13 @@ package assertion
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 )
 
@@ -24,7 +24,7 @@ type provedAnswer struct {
 
 // unsetMember matches an empty text or a zero time, for which a node sends null or nothing. It cannot match
 // inside a text, whose quotes are escaped.
-var unsetMember = regexp.MustCompile(`(?P<text>[{,]"\w+":)""|(?P<time>[{,]"(?:\w+At|since)":)"0001-01-01T00:00:00Z"`)
+var unsetMember = lazyregexp.New(`(?P<text>[{,]"\w+":)""|(?P<time>[{,]"(?:\w+At|since)":)"0001-01-01T00:00:00Z"`)
 
 func printProvedJSON(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness) error {
 	index, err := indexIn(answer.raw)

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/archive"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
@@ -194,7 +194,7 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 	return written, body, signer.keepReceipt(id, body), nil
 }
 
-var assertionIDPattern = regexp.MustCompile(`assertion_[0-9a-f]{64}`)
+var assertionIDPattern = lazyregexp.New(`assertion_[0-9a-f]{64}`)
 
 // withCommands replaces the hint of a refusal by the commands that help: those that end the
 // assertion which the refusal names, or give the issuer a valid key.

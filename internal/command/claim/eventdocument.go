@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/eventlist"
 	"mirnode/internal/format/strictjson"
@@ -183,7 +183,7 @@ func isClaim(object strictjson.Value) bool {
 }
 
 // wholeNumber matches the numbers that databases use as IDs and times.
-var wholeNumber = regexp.MustCompile(`^[0-9]+$`)
+var wholeNumber = lazyregexp.New(`^[0-9]+$`)
 
 // valueText returns the text of a value. IDs and Unix times may be whole numbers, and a member that is
 // not part of the event, such as a status, may be anything.

@@ -4,11 +4,11 @@ import (
 	"bufio"
 	"errors"
 	"math"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 )
 
@@ -102,8 +102,8 @@ func deriveSubject(cmd *cobra.Command, domain string) (string, error) {
 }
 
 var (
-	mailPattern  = regexp.MustCompile(`^[^@\s]+@[^@\s]+\.[^@\s.]+$`)
-	phonePattern = regexp.MustCompile(`^((\+|00|\()[0-9 ()./-]{6,24}|[0-9]{2,5}[ ()./-][0-9 ()./-]{4,20}|` +
+	mailPattern  = lazyregexp.New(`^[^@\s]+@[^@\s]+\.[^@\s.]+$`)
+	phonePattern = lazyregexp.New(`^((\+|00|\()[0-9 ()./-]{6,24}|[0-9]{2,5}[ ()./-][0-9 ()./-]{4,20}|` +
 		`[0-9]{10,15})$`)
 )
 

@@ -1,14 +1,13 @@
 package claim
 
 import (
-	"regexp"
-
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/eventlist"
 )
 
 // quotedText matches text that was copied with the quotation marks around it.
-var quotedText = regexp.MustCompile(`^(["“”„«»].*["“”«»]|'.*')$`)
+var quotedText = lazyregexp.New(`^(["“”„«»].*["“”«»]|'.*')$`)
 
 // CheckListedID refuses an ID of a list or a table that is probably not the domain's ID of the
 // user. The same ID alone is accepted with a warning.
@@ -23,11 +22,11 @@ func CheckListedID(text string) error {
 const aloneHint = "If the ID is right, `mir subject --user ID` accepts it."
 
 // numberedID matches a numbered ID, such as K-004711, or a generated one, such as a UUID.
-var numberedID = regexp.MustCompile(`^([A-Z]{0,4}[-_./ ]?[0-9][0-9 ./_-]*|[0-9A-Fa-f-]{16,})$`)
+var numberedID = lazyregexp.New(`^([A-Z]{0,4}[-_./ ]?[0-9][0-9 ./_-]*|[0-9A-Fa-f-]{16,})$`)
 
 var (
-	columnTitle = regexp.MustCompile(`^(?i:id|e-?mail|e-?mail[ _-]?address|user[ _-]?name)$`)
-	wordsAlone  = regexp.MustCompile(`^[\pL\pM .#°_/()-]+$`)
+	columnTitle = lazyregexp.New(`^(?i:id|e-?mail|e-?mail[ _-]?address|user[ _-]?name)$`)
+	wordsAlone  = lazyregexp.New(`^[\pL\pM .#°_/()-]+$`)
 )
 
 // isColumnTitle reports whether the first line of a list is a column name.

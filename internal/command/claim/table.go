@@ -3,12 +3,12 @@ package claim
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/userid"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/eventlist"
@@ -72,7 +72,7 @@ func (t *eventTable) read(e *listedEvent) (event eventlist.Event, metadata json.
 }
 
 // madeFraction matches how programs write a whole number in a column with gaps. Amounts have two decimals.
-var madeFraction = regexp.MustCompile(`^[0-9]+\.0$`)
+var madeFraction = lazyregexp.New(`^[0-9]+\.0$`)
 
 // checkMetadata refuses a cell of metadata that a program has damaged.
 func checkMetadata(role, text string) error {

@@ -12,13 +12,13 @@ import (
 	"math"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	pinging "mirnode/internal/base/transport"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/nearby"
@@ -350,7 +350,7 @@ func (c *Client) IsNode() string {
 }
 
 // routeAtEnd matches the path of a URL that ends with a route of a node.
-var routeAtEnd = regexp.MustCompile(`/(claims|assertions|issuers|log|node|peers|verify|domains|docs)(/batch)?/?$`)
+var routeAtEnd = lazyregexp.New(`/(claims|assertions|issuers|log|node|peers|verify|domains|docs)(/batch)?/?$`)
 
 // doubtNode sets the hint of a refusal that comes from a wrong URL of the node.
 func (c *Client) doubtNode(e *client.Error) {

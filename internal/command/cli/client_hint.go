@@ -1,13 +1,14 @@
 package cli
 
 import (
-	"regexp"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // A node's hints name routes of its API. Users of this program need the commands for them.
 var hintsInCommands = []struct {
-	route   *regexp.Regexp
+	route   *lazyregexp.Regexp
 	command string
 }{
 	{route(`POST /issuers/*/events/key/rotate\b`), "mir issuer events rotate"},
@@ -19,7 +20,7 @@ var hintsInCommands = []struct {
 	{route(`POST /issuers/*/api-keys/*/rotate\b`), "mir issuer api-key rotate KEY-ID"},
 	{route(`GET /issuers/*/usage\b`), "mir issuer usage"},
 	{route(`DELETE /issuers/*/api-keys/*`), "mir issuer api-key revoke KEY-ID"},
-	{regexp.MustCompile(`POST /issuers/\w+/api-keys with \{"label":"…","scopes":\["(\w+)"\]\}`),
+	{lazyregexp.New(`POST /issuers/\w+/api-keys with \{"label":"…","scopes":\["(\w+)"\]\}`),
 		"mir issuer api-key new --label TEXT --scope $1"},
 	{route(`POST /issuers/*/api-keys\b`), "mir issuer api-key new"},
 	{route(`GET /issuers/*/api-keys\b`), "mir issuer api-key list"},
@@ -36,23 +37,23 @@ var hintsInCommands = []struct {
 	{route(`POST /admin/issuers/*/status\b`), "mir admin issuer status ISSUER-ID STATUS"},
 	{route(`POST /admin/issuers/*/plan\b`), "mir admin issuer plan ISSUER-ID PLAN"},
 	{route(`POST /admin/issuers\b`), "mir admin issuer new"},
-	{regexp.MustCompile(`^"" as the plan's name\b`), "none as the plan's name"},
-	{regexp.MustCompile(`^use another key of the issuer, or have one made with this scope$`),
+	{lazyregexp.New(`^"" as the plan's name\b`), "none as the plan's name"},
+	{lazyregexp.New(`^use another key of the issuer, or have one made with this scope$`),
 		"use an API key that has the scope manage to create a key with this scope (mir issuer api-key new --scope " +
 			"…), or ask the node's operator for one; then install it with mir issuer api-key use FILE"},
-	{regexp.MustCompile(`^use a key of (issuer_\w+), or name your own issuer in the path: (issuer_\w+)$`),
+	{lazyregexp.New(`^use a key of (issuer_\w+), or name your own issuer in the path: (issuer_\w+)$`),
 		"name the file of an API key of $1 with --" + FlagAPIKeyFile + ", or the issuer of this one with --issuer $2"},
-	{regexp.MustCompile(`^use an API key of the issuer in issuerId, or write the issuer of your API key there$`),
+	{lazyregexp.New(`^use an API key of the issuer in issuerId, or write the issuer of your API key there$`),
 		"name the file of an API key of the issuer that signs with --" + FlagAPIKeyFile + ", or the identity of the " +
 			"other issuer with --identity"},
-	{regexp.MustCompile(`^send the issuer's API key in the header x-api-key.*$`),
+	{lazyregexp.New(`^send the issuer's API key in the header x-api-key.*$`),
 		"name the file of the issuer's API key with --" + FlagAPIKeyFile + ", or set " + EnvAPIKey},
 }
 
 // route returns the pattern of a route. A * stands for an ID, and ASSERTION for that of an
 // assertion, which the command repeats.
-func route(text string) *regexp.Regexp {
-	return regexp.MustCompile(
+func route(text string) *lazyregexp.Regexp {
+	return lazyregexp.New(
 		strings.NewReplacer("*", `[^/ ,;)]+`, "ASSERTION", `(assertion_[0-9a-f]{64})`).Replace(text))
 }
 

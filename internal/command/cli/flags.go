@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -83,7 +83,7 @@ func TimeFilter(flag, value string) (string, error) {
 }
 
 // SubjectPattern matches a subject, and any other SHA-256 in hex.
-var SubjectPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var SubjectPattern = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // Flag returns the value of a flag as text; "" if the command has no such flag.
 func Flag(cmd *cobra.Command, name string) string {

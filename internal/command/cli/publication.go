@@ -7,18 +7,18 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"sync/atomic"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // A command that has added records to a node's log ends with a warning if no other node has them. The
 // warning never changes the exit code, because the node has accepted the records.
 
 // loggingRoute matches the paths of the requests that log a signer's records.
-var loggingRoute = regexp.MustCompile(
+var loggingRoute = lazyregexp.New(
 	`^/((claims|assertions)(/batch)?|declarations/[^/]+|(assertions|issuers)/.+/(revoke|supersede|content-code))(\?|$)`)
 
 const (

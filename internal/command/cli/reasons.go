@@ -2,10 +2,11 @@ package cli
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const (
@@ -54,7 +55,7 @@ type reason struct {
 }
 
 // ownValue matches the words of a reason that are the row's own, such as its time.
-var ownValue = regexp.MustCompile(`\S*[0-9]\S*`)
+var ownValue = lazyregexp.New(`\S*[0-9]\S*`)
 
 // Add takes why a row was refused. The text is the same for rows with the same reason, but for words
 // with digits.

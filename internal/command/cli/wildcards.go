@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // severalFiles matches the usage line of a command that takes any number of files.
-var severalFiles = regexp.MustCompile(`FILE[^.]*\.\.\.`)
+var severalFiles = lazyregexp.New(`FILE[^.]*\.\.\.`)
 
 // ExpandWildcards makes every command under cmd that takes several files expand * and ? in its
 // arguments. Windows needs that, because its shells leave wildcards to the program. As usual there,

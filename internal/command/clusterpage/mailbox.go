@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"os"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/wait"
 )
 
@@ -18,7 +18,7 @@ const (
 	linkPoll = 20 * time.Millisecond
 )
 
-var logInLink = regexp.MustCompile(`http://\S+\.localhost:\d+/auth/link\?\S+`)
+var logInLink = lazyregexp.New(`http://\S+\.localhost:\d+/auth/link\?\S+`)
 
 // Mail is an email that a node has written since the page started.
 type Mail struct {

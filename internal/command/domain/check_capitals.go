@@ -1,15 +1,15 @@
 package domain
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
-var keyCharacters = regexp.MustCompile(`^[A-Za-z0-9_-]{43}$`)
+var keyCharacters = lazyregexp.New(`^[A-Za-z0-9_-]{43}$`)
 
 // changedCase says how a key's text has had its case changed, or returns "" if it has not. Only one
 // real key in a billion has letters of just one case.

@@ -3,12 +3,12 @@ package domain
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirnode/client"
 	"mirnode/discovery"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -92,7 +92,7 @@ func besideAlias(fix string, report *discovery.Report) string {
 }
 
 // silentResolver matches the message about a resolver that gives no answer, not even an error.
-var silentResolver = regexp.MustCompile(`(udp|tcp|tls)://\S+: (connection refused|no answer in time)`)
+var silentResolver = lazyregexp.New(`(udp|tcp|tls)://\S+: (connection refused|no answer in time)`)
 
 // forProgram rewrites a finding of the report for users of this program.
 func (c *domainCheck) forProgram(
@@ -223,4 +223,4 @@ func writeFinding(page *cli.Page, f discovery.Finding) {
 }
 
 // filteredReply matches the finding about a reply that a resolver's own policy has replaced (RFC 8914).
-var filteredReply = regexp.MustCompile(`: [A-Z]+, (?:Blocked|Censored|Filtered|Forged Answer)`)
+var filteredReply = lazyregexp.New(`: [A-Z]+, (?:Blocked|Censored|Filtered|Forged Answer)`)

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"regexp"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -254,7 +254,7 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 	})
 }
 
-var isFingerprint = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var isFingerprint = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 func newKeySubmitCommand() *cobra.Command {
 	cmd := &cobra.Command{

@@ -9,11 +9,11 @@ import (
 	"io/fs"
 	"net/http"
 	"path/filepath"
-	"regexp"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -229,7 +229,7 @@ func findActiveKey(home *cli.Client, issuer string, key keyfile.SigningKey) *cli
 	return nil
 }
 
-var challengePattern = regexp.MustCompile(`^[A-Za-z0-9_-]{16,128}$`)
+var challengePattern = lazyregexp.New(`^[A-Za-z0-9_-]{16,128}$`)
 
 // registerKey proves possession of the key and registers it. The signed text is built here: a node
 // must not choose what is signed.

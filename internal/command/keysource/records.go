@@ -3,10 +3,10 @@ package keysource
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -15,12 +15,12 @@ const keyLabel = "_mir-key."
 
 var (
 	// keyRecord finds the value of a key's TXT record in a line, unless it is in a comment.
-	keyRecord = regexp.MustCompile(`^(?:[^;#]*[\s"])?(?P<value>mir-key=[^\s"]*)`)
+	keyRecord = lazyregexp.New(`^(?:[^;#]*[\s"])?(?P<value>mir-key=[^\s"]*)`)
 	// ownerName finds the name with which a record begins. After white space, only a key's name counts,
 	// because a zone file leaves out a name that it has given before.
-	ownerName = regexp.MustCompile(`^(?:\s*"?(?P<key>(?i:_mir-key)(?:\.[\w.-]*)?)|(?P<other>[\w@*][\w.-]*))["\s,]`)
+	ownerName = lazyregexp.New(`^(?:\s*"?(?P<key>(?i:_mir-key)(?:\.[\w.-]*)?)|(?P<other>[\w@*][\w.-]*))["\s,]`)
 	// aliasTarget finds the target of a CNAME record, as dig, host and nslookup print it.
-	aliasTarget = regexp.MustCompile(`(?i)\s(?:CNAME|is an alias for|canonical name =)\s+(?P<name>[\w.-]+)`)
+	aliasTarget = lazyregexp.New(`(?i)\s(?:CNAME|is an alias for|canonical name =)\s+(?P<name>[\w.-]+)`)
 )
 
 // keyFile holds the public keys that a user has given in a file, as TXT records or as a mir.json.

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
@@ -224,10 +224,10 @@ func runRestore(cmd *cobra.Command, args []string) error {
 }
 
 // backupName matches the name of a backup, whose time sorts as text.
-var backupName = regexp.MustCompile(`^[^.].*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
+var backupName = lazyregexp.New(`^[^.].*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
 
 // incompleteName matches the name of a backup that lacks settings or secrets.
-var incompleteName = regexp.MustCompile(incompleteMark + `-\d{8}T`)
+var incompleteName = lazyregexp.New(incompleteMark + `-\d{8}T`)
 
 // chooseBackup returns the path of a file, or that of the newest backup in a folder. It skips backups
 // that a wrong clock has dated in the future.

@@ -3,15 +3,15 @@ package node
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/damage"
 )
 
 // lackingRecords matches the findings of a scrub that mean that the data lacks something. A running
 // node reports its findings only in words.
-var lackingRecords = regexp.MustCompile(`^(?:\d+ (?:record|private claim)s?|a part of \w+\.db) (?:is|are) damaged`)
+var lackingRecords = lazyregexp.New(`^(?:\d+ (?:record|private claim)s?|a part of \w+\.db) (?:is|are) damaged`)
 
 // damagedMark precedes the time in the name of a backup that lacks a record.
 const damagedMark = "-damaged"

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 )
 
@@ -149,7 +149,7 @@ func withValue(text []byte, group, name, value string) ([]byte, error) {
 }
 
 // yamlLine matches a line as the YAML parser counts them, with its end.
-var yamlLine = regexp.MustCompile(`[^\r\n\x{85}\x{2028}\x{2029}]*(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)
+var yamlLine = lazyregexp.New(`[^\r\n\x{85}\x{2028}\x{2029}]*(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)
 
 // yamlLines splits a text so that the line numbers of its YAML nodes refer to the result.
 func yamlLines(text []byte) []string { return yamlLine.FindAllString(string(text), -1) }

@@ -6,14 +6,15 @@
 package dateline
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const layout = "2 January 2006"
 
-var pattern = regexp.MustCompile(`Published on (?P<day>\d\d? \pL+ \d{4})(?: in “.*?”\.)?`)
+var pattern = lazyregexp.New(`Published on (?P<day>\d\d? \pL+ \d{4})(?: in “.*?”\.)?`)
 
 // Words returns the beginning of a dateline, without a headline or a full stop.
 func Words(day time.Time) string { return "Published on " + day.Format(layout) }

@@ -1,42 +1,43 @@
 package eventlist
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // These patterns match the result of words.
 var (
 	// mainAmountName matches the names of what a whole row is worth, and lesserAmountName those of
 	// amounts that count only if the row has no such value.
-	mainAmountName = regexp.MustCompile(`amount|gross|total|betrag|brutto|summe|umsatz|gesamt|montant|\bbrut|` +
+	mainAmountName = lazyregexp.New(`amount|gross|total|betrag|brutto|summe|umsatz|gesamt|montant|\bbrut|` +
 		`import[eo]\b|\bmonto|lordo|bedrag|totaal|\bvalor|kwota|bel[oø][bp]|summa\b|tutar|сумма|金額|金额|合計|금액`) //nolint:misspell // Portuguese
-	lesserAmountName = regexp.MustCompile(`\bnet(t?o)?\b|sub ?total|zwischensumme|price|sales|revenue|` +
+	lesserAmountName = lazyregexp.New(`\bnet(t?o)?\b|sub ?total|zwischensumme|price|sales|revenue|` +
 		`^(order )?value$|^paid$|preis|prix|precio|prezzo|prijs|preço`)
 	// otherNumberName matches the names of numbers that say nothing about a purchase by their sign.
-	otherNumberName = regexp.MustCompile(`\b(fees?|tax(es)?|vat|tva|iva|mwst|tips?|due|id|items|qty|count|lat|lng|lon)\b|` +
+	otherNumberName = lazyregexp.New(`\b(fees?|tax(es)?|vat|tva|iva|mwst|tips?|due|id|items|qty|count|lat|lng|lon)\b|` +
 		`discount|coupon|voucher|gift|shipping|balance|commissi|adjust|rounding|profit|margin|cost|line ?item|` +
 		`quantity|weight|points|latitude|longitude|offset|gebühr|rabatt|gutschein|steuer|versand|guthaben|saldo|` +
 		`frais|remise|solde|comisi|tarifa|descuento|desconto|sconto|korting`)
 	// besideFeeName matches the names of amounts that only mention a fee, such as "Avant
 	// commission".
-	besideFeeName = regexp.MustCompile(
+	besideFeeName = lazyregexp.New(
 		`^(avant|après|hors|vor|nach|antes de|después de|prima delle) (la |les )?(commissi|frais|gebühr|comisi)`)
 	// quantityName matches the names of how many items a row is about, unless otherCountName
 	// matches too.
-	quantityName = regexp.MustCompile(
+	quantityName = lazyregexp.New(
 		`quantit|\bqty\b|\bqté|^(units|items|pieces|pcs)( sold)?$|menge|anzahl|stück|cantidad|quantidade|aantal|` +
 			`\bantal|ilość|количество|数量|수량`)
-	otherCountName = regexp.MustCompile(
+	otherCountName = lazyregexp.New(
 		`stock|inventory|available|on hand|remaining|bestand|lager|voorraad|discount|rabatt`)
 )
 
 var (
-	camelCase = regexp.MustCompile(`(\p{Ll})(\p{Lu})`)
-	nonLetter = regexp.MustCompile(`\PL+`)
+	camelCase = lazyregexp.New(`(\p{Ll})(\p{Lu})`)
+	nonLetter = lazyregexp.New(`\PL+`)
 	// qualifier matches the end of names such as "Total incl. tax" and "Order Total (- Refund)".
-	qualifier = regexp.MustCompile(
+	qualifier = lazyregexp.New(
 		`(\(-|[ _(](in[ck]l|ex[ck]l|including|excluding|with|without|after|before|less|minus)([ _.]|\b)).*`)
 )
 
@@ -53,12 +54,12 @@ type amount struct {
 }
 
 var (
-	amountText = regexp.MustCompile(
+	amountText = lazyregexp.New(
 		`^(?P<before>\D{0,8})(?P<digits>\d(?:[\d.,'’ \x{a0}\x{202f}]*\d)?)(?:[Ee][+-]?\d{1,3})?(?P<after>\D{0,8})$`)
-	longWord = regexp.MustCompile(`\pL{4}`)
+	longWord = lazyregexp.New(`\pL{4}`)
 	// trailingMinus does not match the dash of a whole amount such as 35,-.
-	trailingMinus = regexp.MustCompile(`^[^.,]*[-−–]`)
-	moneyText     = regexp.MustCompile(`\p{Sc}|\d[.,]\d\d\D*$`)
+	trailingMinus = lazyregexp.New(`^[^.,]*[-−–]`)
+	moneyText     = lazyregexp.New(`\p{Sc}|\d[.,]\d\d\D*$`)
 )
 
 // readAmount reads a cell as an amount.

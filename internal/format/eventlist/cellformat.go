@@ -3,11 +3,12 @@ package eventlist
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // numberFormat is what a cell's format says about the meaning of its number.
@@ -31,11 +32,11 @@ func builtInFormat(id int) numberFormat {
 }
 
 // formatText matches the parts of a format's code that are literal text, colours or locales.
-var formatText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
+var formatText = lazyregexp.New(`"[^"]*"|\[[^\]]*\]|[\\_*].`)
 
 // moneyFormat matches the code of a format with two decimals or a currency symbol. A dollar sign after a
 // bracket only introduces a currency or a locale.
-var moneyFormat = regexp.MustCompile(`0\.00([^0#%Ee]|$)|(^|[^[])\p{Sc}|\[\$[^-]`)
+var moneyFormat = lazyregexp.New(`0\.00([^0#%Ee]|$)|(^|[^[])\p{Sc}|\[\$[^-]`)
 
 func parseFormat(code string) numberFormat {
 	if strings.Trim(code, "0") == "" {
@@ -107,7 +108,7 @@ func exactTime(text string) string {
 }
 
 // formatToken matches the next part of a format's code.
-var formatToken = regexp.MustCompile(`(?s)"[^"]*"|\[[^\]]*\]|[\\_*].|(?i:general)|.`)
+var formatToken = lazyregexp.New(`(?s)"[^"]*"|\[[^\]]*\]|[\\_*].|(?i:general)|.`)
 
 // mask is a section of a format that adds text or zeros to a value, such as "K-"00000.
 type mask struct {

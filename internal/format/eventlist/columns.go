@@ -3,11 +3,11 @@ package eventlist
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/nearest"
 )
 
@@ -49,10 +49,10 @@ var usualNames = map[string]string{
 
 // These patterns match plain names.
 var (
-	zoneName    = regexp.MustCompile(`^(timezone|tz|zeitzone|fuseauhoraire|zonahoraria|utcoffset)$`)
-	statusName  = regexp.MustCompile(`statu[st]|^(order|payment|transaction)state$`)
-	mainStatus  = regexp.MustCompile(`^(financial|payment|order|transaction|zahlungs|bestell)?(statu[st]|state)$`)
-	orderNumber = regexp.MustCompile(`^(order(id|number|no\.?|#)?|bestell(ung|nummer|nr\.?))$`)
+	zoneName    = lazyregexp.New(`^(timezone|tz|zeitzone|fuseauhoraire|zonahoraria|utcoffset)$`)
+	statusName  = lazyregexp.New(`statu[st]|^(order|payment|transaction)state$`)
+	mainStatus  = lazyregexp.New(`^(financial|payment|order|transaction|zahlungs|bestell)?(statu[st]|state)$`)
+	orderNumber = lazyregexp.New(`^(order(id|number|no\.?|#)?|bestell(ung|nummer|nr\.?))$`)
 )
 
 // RoleOf returns the role that a column has by its name alone, or "" if it has none.

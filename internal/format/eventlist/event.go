@@ -3,9 +3,10 @@ package eventlist
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Event is what a row says. Whoever signs it still checks its type, domain and subject.
@@ -19,7 +20,7 @@ type Event struct {
 
 // unfinished matches the folded statuses of orders that are certainly not completed purchases. It
 // also matches the kinds of rows that PayPal and Square call completed although nothing was bought.
-var unfinished = regexp.MustCompile(`fail|void|pending|cancel|declin|denied|^(wc-)?refunded|revers|unpaid|expired|` +
+var unfinished = lazyregexp.New(`fail|void|pending|cancel|declin|denied|^(wc-)?refunded|revers|unpaid|expired|` +
 	`hold|draft|fraud|authori[sz]ed|uncaptured|incomplete|storniert|fehlgeschlagen|ausstehend|` +
 	`^requires_|^blocked$|reject|awaiting.payment|(^|payment )refund$|chargeback|withdrawal|^d[eé]bit$|^memo$|` +
 	`abgelehnt|^rückzahlung|^erstattet|autorisierung|^soll$|refusé|^rembours|annul|en attente|échou|autorisation|` +

@@ -2,19 +2,19 @@ package eventlist
 
 import (
 	"hash/maphash"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/userid"
 )
 
 var (
 	// placeholder matches what usually stands for no customer, but could be somebody's user name.
-	placeholder = regexp.MustCompile(
+	placeholder = lazyregexp.New(
 		`^(NA|N\.A\.|n\.a\.|k\. ?A\.|nan|NaT|none|NONE|-1|(?i:true|false|falsch|faux|deleted))$`)
 	// groupedNumber matches a number with separators between its thousands, or its lakhs.
-	groupedNumber = regexp.MustCompile(`^[1-9][0-9]{0,2}(([,.'’ \x{a0}\x{202f}][0-9]{3})+|(,[0-9]{2})+,[0-9]{3})` +
+	groupedNumber = lazyregexp.New(`^[1-9][0-9]{0,2}(([,.'’ \x{a0}\x{202f}][0-9]{3})+|(,[0-9]{2})+,[0-9]{3})` +
 		`([.,][0-9]{2})?$`)
 )
 

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 )
 
@@ -100,12 +100,12 @@ func legible(text string) string {
 
 var (
 	// commentedJSON matches JSON below comments or a Markdown fence. Its group is the space before them.
-	commentedJSON = regexp.MustCompile(`^(\s*)(?:(?:#|//|/\*|--|~~~|\x60{3}).*\n\s*)+\[?\s*\{\s*"`)
+	commentedJSON = lazyregexp.New(`^(\s*)(?:(?:#|//|/\*|--|~~~|\x60{3}).*\n\s*)+\[?\s*\{\s*"`)
 	// markup matches the beginning of XML, of a web page, or of a web page that was saved as one file.
-	markup = regexp.MustCompile(
+	markup = lazyregexp.New(
 		`(?i)^\s*(<(\?xml|!doctype|!--|html|head|meta|body|style|div|table|(ss:)?workbook)|mime-version:)`)
 	// separatorLine matches the line with which a file tells Excel its separator.
-	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([[:punct:]\t])"?[,;\t]*\r*\n`)
+	separatorLine = lazyregexp.New(`^"?(?i:sep)=([[:punct:]\t])"?[,;\t]*\r*\n`)
 )
 
 // ErrNoTable and ErrEmpty are returned for an input that is not a table at all.

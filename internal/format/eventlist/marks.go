@@ -2,10 +2,10 @@ package eventlist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/userid"
 )
 
@@ -14,22 +14,22 @@ const everyValue = "*"
 
 var (
 	// undone matches the stems of the words for cancelling, refunding and disputing.
-	undone = regexp.MustCompile(`cancel|refund|disput|chargeback|voided|storn|erstatt|rückzahl|annul|\banul|rembours|` +
+	undone = lazyregexp.New(`cancel|refund|disput|chargeback|voided|storn|erstatt|rückzahl|annul|\banul|rembours|` +
 		`\breturned\b|^(is )?returns?$|retourn[ié]|` +
 		`litige|reembols|rimbors|terugbeta|zwrot|возврат|отмен|キャンセル|返金|取消|退款|취소|환불`)
 	// terms matches the names of columns that only say whether an order could be undone.
-	terms = regexp.MustCompile(`able\b|bar\b|policy|terms|deadline|until|period|window|eligib|allow|frist|\burl\b|` +
+	terms = lazyregexp.New(`able\b|bar\b|policy|terms|deadline|until|period|window|eligib|allow|frist|\burl\b|` +
 		`net of|^(can|may|no|not|non|free)\b`)
 	// unset matches the folded values with which a column marks nothing, apart from zero and null.
-	unset = regexp.MustCompile(`^([-–—]*|n|f|false|falsch|faux|fals[oa]|none|na|nan|nat|nein|nee|não|nie|nej|нет|` +
+	unset = lazyregexp.New(`^([-–—]*|n|f|false|falsch|faux|fals[oa]|none|na|nan|nat|nein|nee|não|nie|nej|нет|` +
 		`いいえ|なし|否|无|(not?|non|nicht|keine?|sin|sans|aucune?)([ _-].*|refund.*|cancel.*|disput.*)?|` +
 		`(000[01]-0[01]-0[01]|1970-01-01).*)$`)
 
 	// These patterns match plain names. A translated name for a status may also mean a province, so
 	// such a column only counts for the values that it is known to have for unfinished orders.
-	testName       = regexp.MustCompile(`^(is)?test(mode|order|payment)?\??$`)
-	modeName       = regexp.MustCompile(`^((payment)?mode|modus|environment)$`)
-	translatedName = regexp.MustCompile(`^([ée]tat|estado|stato|zustand|state)$`)
+	testName       = lazyregexp.New(`^(is)?test(mode|order|payment)?\??$`)
+	modeName       = lazyregexp.New(`^((payment)?mode|modus|environment)$`)
+	translatedName = lazyregexp.New(`^([ée]tat|estado|stato|zustand|state)$`)
 )
 
 // undoneWords are the folded values that mark a row in whatever column they are.
@@ -43,7 +43,7 @@ var undoneWords = wordSet(`refund, refunded, reversal, cancelled, canceled, canc
 
 // qualifiers matches the words around one of undoneWords that do not change what it says, as in
 // "partially_refunded" and "Refund issued".
-var qualifiers = regexp.MustCompile(
+var qualifiers = lazyregexp.New(
 	`^(partial(ly)?|full|fully|payment|order|sales?|customer|item)[ _-]|` +
 		`[ _-](issued|processed|completed|pending|requested)$`)
 

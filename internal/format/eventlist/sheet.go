@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // maxColumns is the number of columns that a sheet can have.
@@ -47,7 +48,7 @@ type richText struct {
 }
 
 // escapedCharacter matches how a workbook writes characters that XML cannot hold.
-var escapedCharacter = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+var escapedCharacter = lazyregexp.New(`_x[0-9A-Fa-f]{4}_`)
 
 func (r richText) String() string {
 	text := r.Text + strings.Join(r.Runs, "")

@@ -4,10 +4,11 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Row is a row of a table below the names of its columns.
@@ -259,7 +260,7 @@ func (t *Table) swallows(row *Row) bool {
 }
 
 // splitText matches two cells, joined by a comma, that look like the halves of an amount or a name.
-var splitText = regexp.MustCompile(
+var splitText = lazyregexp.New(
 	`^(\D{0,4}[0-9]{1,3},[0-9]{3}(\.[0-9]+)?|\D{0,4}[0-9.]+,[0-9]{2}\D{0,4}|\S.*, \S.*)$`)
 
 // isShifted reports whether a separator inside a value may have moved the cells after it. Empty
@@ -286,7 +287,7 @@ func (t *Table) isShifted(row *Row) bool {
 }
 
 // totalName matches what spreadsheets write before a total.
-var totalName = regexp.MustCompile(`(?i)^((grand |sub)?totals?|sum|(gesamt|end|zwischen)?summen?|` +
+var totalName = lazyregexp.New(`(?i)^((grand |sub)?totals?|sum|(gesamt|end|zwischen)?summen?|` +
 	`gesamt(betrag|ergebnis)?|insgesamt|ergebnis|(sous-)?total|somme|totale|suma|totaal)\s*:?$`)
 
 // isTotal reports whether a row begins with a word for a total and has no other value of an event.

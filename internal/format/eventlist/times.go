@@ -1,12 +1,12 @@
 package eventlist
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/userid"
 )
 
@@ -27,25 +27,25 @@ const (
 
 // The forms of a date. Each has three groups.
 var (
-	yearFirstDate = regexp.MustCompile(`^(?P<year>[0-9]{4})[-/.](?P<month>[0-9]{1,2})[-/.](?P<day>[0-9]{1,2})`)
+	yearFirstDate = lazyregexp.New(`^(?P<year>[0-9]{4})[-/.](?P<month>[0-9]{1,2})[-/.](?P<day>[0-9]{1,2})`)
 	// The day comes first wherever dots are used.
-	dottedDate    = regexp.MustCompile(`^(?P<day>[0-9]{1,2})\. ?(?P<month>[0-9]{1,2})\. ?(?P<year>[0-9]{4})`)
-	unorderedDate = regexp.MustCompile(`^(?P<first>[0-9]{1,2})[/-](?P<second>[0-9]{1,2})[/-](?P<year>[0-9]{4})`)
-	monthDayDate  = regexp.MustCompile(`^` + weekday +
+	dottedDate    = lazyregexp.New(`^(?P<day>[0-9]{1,2})\. ?(?P<month>[0-9]{1,2})\. ?(?P<year>[0-9]{4})`)
+	unorderedDate = lazyregexp.New(`^(?P<first>[0-9]{1,2})[/-](?P<second>[0-9]{1,2})[/-](?P<year>[0-9]{4})`)
+	monthDayDate  = lazyregexp.New(`^` + weekday +
 		`(?P<month>[A-Za-z]{3,9})\.? (?P<day>[0-9]{1,2}),? (?P<year>[0-9]{4})`)
-	dayMonthDate = regexp.MustCompile(`^` + weekday +
+	dayMonthDate = lazyregexp.New(`^` + weekday +
 		`(?P<day>[0-9]{1,2})\.?[ -](?P<month>[A-Za-z]{3,9})\.?,?[ -](?P<year>[0-9]{4})`)
 )
 
 const weekday = `(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? )?`
 
 var (
-	timeOfDay = regexp.MustCompile(`^(?:[Tt]|,? +(?:at )?)(?P<hour>[0-9]{1,2}):(?P<minute>[0-9]{2})` +
+	timeOfDay = lazyregexp.New(`^(?:[Tt]|,? +(?:at )?)(?P<hour>[0-9]{1,2}):(?P<minute>[0-9]{2})` +
 		`(?::(?P<second>[0-9]{2})(?:[.,](?P<fraction>[0-9]+))?)?(?:[\s\x{a0}\x{202f}]*(?P<half>[AaPp])\.?[Mm]\.?)?` +
 		`\s*(?:(?P<offset>[Zz]|UTC|GMT|(?:UTC|GMT)?[+-][0-9]{2}(?::?[0-9]{2})?)|(?P<letters>[A-Z]{3,5}))?$`)
-	unixTime  = regexp.MustCompile(`^[0-9]{10}([0-9]{3})?$`)
-	shortYear = regexp.MustCompile(`^[0-9]{1,2}[./-] ?[0-9]{1,2}[./-] ?[0-9]{2}\b`)
-	dayNumber = regexp.MustCompile(`^[0-9]{5}([.,][0-9]+)?$`)
+	unixTime  = lazyregexp.New(`^[0-9]{10}([0-9]{3})?$`)
+	shortYear = lazyregexp.New(`^[0-9]{1,2}[./-] ?[0-9]{1,2}[./-] ?[0-9]{2}\b`)
+	dayNumber = lazyregexp.New(`^[0-9]{5}([.,][0-9]+)?$`)
 )
 
 var months = []string{"january", "february", "march", "april", "may", "june", "july", "august", "september",
@@ -63,7 +63,7 @@ func cutDate(text string) (d date, found bool) {
 	if p := yearFirstDate.FindStringSubmatch(text); p != nil {
 		return date{year: number(p[1]), month: number(p[2]), day: number(p[3]), rest: text[len(p[0]):]}, true
 	}
-	for _, form := range []*regexp.Regexp{dottedDate, unorderedDate, monthDayDate, dayMonthDate} {
+	for _, form := range []*lazyregexp.Regexp{dottedDate, unorderedDate, monthDayDate, dayMonthDate} {
 		p := form.FindStringSubmatch(text)
 		if p == nil {
 			continue

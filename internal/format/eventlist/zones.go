@@ -2,11 +2,12 @@ package eventlist
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	_ "time/tzdata" // for machines without a database of time zones
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // abbreviation is one meaning of letters such as EST. Many have others, and people also write EST for
@@ -43,12 +44,12 @@ var zoneNames = map[string]string{
 }
 
 var (
-	offsetText = regexp.MustCompile(`^(?i:Z|UTC|GMT|(?:UTC|GMT)? ?(?P<sign>[+-])(?P<hours>[01]?[0-9]|2[0-3])` +
+	offsetText = lazyregexp.New(`^(?i:Z|UTC|GMT|(?:UTC|GMT)? ?(?P<sign>[+-])(?P<hours>[01]?[0-9]|2[0-3])` +
 		`(?::?(?P<minutes>[0-5][0-9]))?)$`)
 	// utcInName and zoneInName match the zone in a column's name: date_paid_gmt, "Paid (Europe/Berlin)".
-	utcInName = regexp.MustCompile(`(?:^|[^A-Za-z])((?i:UTC|GMT)(?: ?[+-][0-9:]+)?)(?:$|[^A-Za-z])|` +
+	utcInName = lazyregexp.New(`(?:^|[^A-Za-z])((?i:UTC|GMT)(?: ?[+-][0-9:]+)?)(?:$|[^A-Za-z])|` +
 		`[a-z](UTC|Utc|GMT|Gmt)$`)
-	zoneInName = regexp.MustCompile(`[(\[]([A-Z]{3,4}|[A-Z][a-z]+/[A-Z][A-Za-z_/-]+)[)\]]`)
+	zoneInName = lazyregexp.New(`[(\[]([A-Z]{3,4}|[A-Z][a-z]+/[A-Z][A-Za-z_/-]+)[)\]]`)
 )
 
 // fixedZone returns the zone of an offset such as +01:00 or UTC, or nil for any other text.

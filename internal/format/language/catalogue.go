@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	bcp47 "golang.org/x/text/language"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // These files of a language's folder have no texts.
@@ -160,7 +161,7 @@ func (l *Language) Gaps() (gaps []string) {
 }
 
 // placeholder matches a value's name in braces, and any brace that stands alone.
-var placeholder = regexp.MustCompile(`\{\w+\}|[{}]`)
+var placeholder = lazyregexp.New(`\{\w+\}|[{}]`)
 
 // mistakeIn says why a translation does not fit its English text, or returns "".
 func mistakeIn(t, source text) string {

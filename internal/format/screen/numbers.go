@@ -1,21 +1,22 @@
 package screen
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 var (
-	cardRun = regexp.MustCompile(`\d{4}[ -]\d{4}[ -]\d{4}[ -]\d{4}|\d{4}[ -]\d{6}[ -]\d{4,5}|\d{13,19}`)
-	ssnRun  = regexp.MustCompile(`\d{3}[- ]\d{2}[- ]\d{4}`)
-	ibanRun = regexp.MustCompile(`(?i)[A-Z]{2}\d{2}(?: ?[A-Z0-9]){11,30}`)
+	cardRun = lazyregexp.New(`\d{4}[ -]\d{4}[ -]\d{4}[ -]\d{4}|\d{4}[ -]\d{6}[ -]\d{4,5}|\d{13,19}`)
+	ssnRun  = lazyregexp.New(`\d{3}[- ]\d{2}[- ]\d{4}`)
+	ibanRun = lazyregexp.New(`(?i)[A-Z]{2}\d{2}(?: ?[A-Z0-9]){11,30}`)
 )
 
 // anyRun reports whether a match of the expression stands alone in the text and passes the test.
-func anyRun(re *regexp.Regexp, text string, test func(run string) bool) bool {
+func anyRun(re *lazyregexp.Regexp, text string, test func(run string) bool) bool {
 	for _, at := range re.FindAllStringIndex(text, -1) {
 		if startsAlone(text[:at[0]]) && endsAlone(text[at[1]:]) && test(text[at[0]:at[1]]) {
 			return true

@@ -1,8 +1,9 @@
 package screen
 
 import (
-	"regexp"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const (
@@ -11,22 +12,22 @@ const (
 )
 
 var (
-	phoneRuns = [...]*regexp.Regexp{
+	phoneRuns = [...]*lazyregexp.Regexp{
 		// International: +49 30 1234567, +1 (415) 555-2671, +14155552671. Without groups it needs
 		// nine digits, because +12345678 may be a difference.
-		regexp.MustCompile(`\+[1-9]\d{8,14}|\+[1-9]\d{0,2}(?:[ ./()-]{1,3}\d{1,8}){1,6}`),
+		lazyregexp.New(`\+[1-9]\d{8,14}|\+[1-9]\d{0,2}(?:[ ./()-]{1,3}\d{1,8}){1,6}`),
 		// International with 00: 0044 20 7946 0958, 0049/30/1234567.
-		regexp.MustCompile(`00[1-9]\d{0,2}[ /](?:[ ./()-]{0,3}\d){6,12}`),
+		lazyregexp.New(`00[1-9]\d{0,2}[ /](?:[ ./()-]{0,3}\d){6,12}`),
 		// North America: (415) 555-2671, 415-555-2671, 415.555.2671, 1-415-555-2671.
-		regexp.MustCompile(`(?:1[ .-])?(?:\([2-9]\d{2}\)[ .-]?|[2-9]\d{2}[ .-])[2-9]\d{2}[ .-]\d{4}`),
+		lazyregexp.New(`(?:1[ .-])?(?:\([2-9]\d{2}\)[ .-]?|[2-9]\d{2}[ .-])[2-9]\d{2}[ .-]\d{4}`),
 		// National with a trunk 0 and groups: 030 1234567, 0171/1234567, (030) 1234567, 020 7946
 		// 0958, 06.12.34.56.78.
-		regexp.MustCompile(`\(?0[1-9]\d{0,4}\)?[ ./-]{1,3}\d{2,8}(?:[ ./-]\d{2,8}){0,4}`),
+		lazyregexp.New(`\(?0[1-9]\d{0,4}\)?[ ./-]{1,3}\d{2,8}(?:[ ./-]\d{2,8}){0,4}`),
 	}
 	// amount is a signed decimal, such as +12345678.90.
-	amount = regexp.MustCompile(`^[+-]?\d+\.\d{1,8}$`)
+	amount = lazyregexp.New(`^[+-]?\d+\.\d{1,8}$`)
 	// dayFirst is a date, such as 01.02.2026.
-	dayFirst = regexp.MustCompile(`^\d{1,2}[ ./-]\d{1,2}[ ./-](?:19|20)\d{2}(?:\D|$)`)
+	dayFirst = lazyregexp.New(`^\d{1,2}[ ./-]\d{1,2}[ ./-](?:19|20)\d{2}(?:\D|$)`)
 )
 
 func hasPhoneNumber(text string) bool {

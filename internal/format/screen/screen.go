@@ -5,8 +5,9 @@ package screen
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Text returns the kind of personal data that a text holds, such as "an IBAN", or "". If the text
@@ -39,10 +40,10 @@ var patterns = [...]pattern{
 }
 
 var (
-	emailPattern = regexp.MustCompile(`(?i)[\pL\pN._%+'-]+(?:@|%40)(?:[\pL\pN](?:[\pL\pN-]*[\pL\pN])?\.)+` +
+	emailPattern = lazyregexp.New(`(?i)[\pL\pN._%+'-]+(?:@|%40)(?:[\pL\pN](?:[\pL\pN-]*[\pL\pN])?\.)+` +
 		`(?:xn--[a-z0-9-]+|\pL{2,})(?:[^\pL\pN]|$)`)
 	// opaque matches identifiers that may contain what looks like a number: UUIDs and hex hashes.
-	opaque = regexp.MustCompile(`(?i)\b(?:[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-` +
+	opaque = lazyregexp.New(`(?i)\b(?:[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-` +
 		`[0-9a-f]{12}|[0-9a-f]{32,})\b`)
 )
 

@@ -14,13 +14,13 @@ package sourcelink
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/net/idna"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/protocol"
 )
 
@@ -28,8 +28,8 @@ import (
 const endOfSentence = ".,;:!)"
 
 var (
-	signedLink = regexp.MustCompile(`^https://(?P<host>[a-z0-9-]+(?:\.[a-z0-9-]+)+)(?:[/?#][!-~]*)?$`)
-	typedLink  = regexp.MustCompile(`^(?i:https://)?(?P<host>[^/?#:@\\\s]+)(?P<rest>[/?#].*)?$`)
+	signedLink = lazyregexp.New(`^https://(?P<host>[a-z0-9-]+(?:\.[a-z0-9-]+)+)(?:[/?#][!-~]*)?$`)
+	typedLink  = lazyregexp.New(`^(?i:https://)?(?P<host>[^/?#:@\\\s]+)(?P<rest>[/?#].*)?$`)
 )
 
 var errNoAddress = errors.New("the link must be a web address that begins with https://, without a user name or a port")

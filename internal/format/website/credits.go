@@ -2,12 +2,13 @@ package website
 
 import (
 	"encoding/json"
-	"regexp"
 	"strings"
 	"unicode"
 
 	"golang.org/x/net/html"
 	"golang.org/x/text/width"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // This file reads what a page says beside a picture.
@@ -21,21 +22,21 @@ const (
 var (
 	creditWords  = set("credit credits copyright attribution photographer photocredit source")
 	captionWords = set("caption figcaption cutline legend legende bildunterschrift")
-	textName     = regexp.MustCompile(`^(alt|title|aria-label)$|caption|description`)
-	creditName   = regexp.MustCompile(`credit|copyright|attribution`)
+	textName     = lazyregexp.New(`^(alt|title|aria-label)$|caption|description`)
+	creditName   = lazyregexp.New(`credit|copyright|attribution`)
 
-	pictureWord = regexp.MustCompile(`(?i)\b((ph|f)oto|image|picture|illustration|bild)`)
+	pictureWord = lazyregexp.New(`(?i)\b((ph|f)oto|image|picture|illustration|bild)`)
 
 	// creditMark matches what introduces a credit in a caption.
-	creditMark = regexp.MustCompile(`(?i)(?:\b(?:(?:ph|f)oto(?:graph|grafía|grafie)?|image[nm]?|picture|illustration|` +
+	creditMark = lazyregexp.New(`(?i)(?:\b(?:(?:ph|f)oto(?:graph|grafía|grafie)?|image[nm]?|picture|illustration|` +
 		`graphic|video|bild|beeld|cr[eé]dito?|source|quelle)s?|фото|写真|撮影)(?: credits?)?\s*(?:[:：]|by\b)|` +
 		`©|\(c\)|\bcopyright\b|\bcourtesy(?: of)?\b`)
 	// endOfCaption matches the last words of a caption, if they are in brackets or are not a
 	// sentence.
-	endOfCaption = regexp.MustCompile(`[(\[（](?P<bracketed>[^()\[\]（）]+)[)\]）]\.?$|(?:^|[.!?|–—]["”]? )` +
+	endOfCaption = lazyregexp.New(`[(\[（](?P<bracketed>[^()\[\]（）]+)[)\]）]\.?$|(?:^|[.!?|–—]["”]? )` +
 		`(?P<bare>[^.!?|–—()\[\]]+)$`)
 	// laterSentences matches the sentences that follow a name, but not those after an initial.
-	laterSentences = regexp.MustCompile(`\pL\pL(?P<sentences>\. \p{Lu}.*[.!?])$`)
+	laterSentences = lazyregexp.New(`\pL\pL(?P<sentences>\. \p{Lu}.*[.!?])$`)
 )
 
 func hasCreditMark(text string) bool { return creditMark.MatchString(width.Fold.String(text)) }

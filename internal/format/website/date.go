@@ -2,13 +2,14 @@ package website
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"golang.org/x/net/html"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // This file finds the day on which an article was published. The day is signed for good, so any
@@ -32,23 +33,23 @@ var months = []map[string]bool{
 }
 
 var (
-	dateForms = []*regexp.Regexp{
-		regexp.MustCompile(`\b(?P<year>\d{4}) ?[-/.年년] ?(?P<month>\d\d?) ?[-/.月월] ?(?P<day>\d\d?)(?:\D|$)`),
-		regexp.MustCompile(`^(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)(?:$|T|\d{4,6}$)`),
-		regexp.MustCompile(`(?P<month>\pL{3,})\.? (?P<day>\d\d?)(?:st|nd|rd|th)?,? (?P<year>\d{4})\b`),
-		regexp.MustCompile(
+	dateForms = []*lazyregexp.Regexp{
+		lazyregexp.New(`\b(?P<year>\d{4}) ?[-/.年년] ?(?P<month>\d\d?) ?[-/.月월] ?(?P<day>\d\d?)(?:\D|$)`),
+		lazyregexp.New(`^(?P<year>\d{4})(?P<month>\d\d)(?P<day>\d\d)(?:$|T|\d{4,6}$)`),
+		lazyregexp.New(`(?P<month>\pL{3,})\.? (?P<day>\d\d?)(?:st|nd|rd|th)?,? (?P<year>\d{4})\b`),
+		lazyregexp.New(
 			`\b(?P<day>\d\d?)(?:st|nd|rd|th|er|\.)? (?:de )?(?P<month>\pL{3,})\.?,? (?:de )?(?P<year>\d{4})\b`),
-		regexp.MustCompile(`\b(?P<day>\d\d?)\.(?P<month>\d\d?)\.(?P<year>\d{4})\b`),
+		lazyregexp.New(`\b(?P<day>\d\d?)\.(?P<month>\d\d?)\.(?P<year>\d{4})\b`),
 		// With slashes, only a day after the 12th shows which number is the month.
-		regexp.MustCompile(`\b(?P<day>1[3-9]|[23]\d)/(?P<month>\d\d?)/(?P<year>\d{4})\b`),
-		regexp.MustCompile(`\b(?P<month>\d\d?)/(?P<day>1[3-9]|[23]\d)/(?P<year>\d{4})\b`),
+		lazyregexp.New(`\b(?P<day>1[3-9]|[23]\d)/(?P<month>\d\d?)/(?P<year>\d{4})\b`),
+		lazyregexp.New(`\b(?P<month>\d\d?)/(?P<day>1[3-9]|[23]\d)/(?P<year>\d{4})\b`),
 	}
 	// In an address, only whole folders say when an article was published.
-	dayInPath     = regexp.MustCompile(`/\d{4}[-/.]\d\d?[-/.]\d\d?(?:/|$)`)
-	monthInPath   = regexp.MustCompile(`/(?:19|20)\d\d/(?:0[1-9]|1[0-2])/`)
-	dayBeforeName = regexp.MustCompile(`/\d{4}-\d\d-\d\d\b`)
+	dayInPath     = lazyregexp.New(`/\d{4}[-/.]\d\d?[-/.]\d\d?(?:/|$)`)
+	monthInPath   = lazyregexp.New(`/(?:19|20)\d\d/(?:0[1-9]|1[0-2])/`)
+	dayBeforeName = lazyregexp.New(`/\d{4}-\d\d-\d\d\b`)
 
-	updateWords = regexp.MustCompile(`(?i)updat|modifi|edited|revised|aktualis|geändert|mis à jour|ac?tualiz|` +
+	updateWords = lazyregexp.New(`(?i)updat|modifi|edited|revised|aktualis|geändert|mis à jour|ac?tualiz|` +
 		`aggiorn|bijgewerkt|更新`)
 	dateWords     = set("date time timestamp dateline published pubdate posted byline meta datum")
 	otherDayWords = set("comment comments related tweet teaser recirc sidebar today current clock topbar masthead")

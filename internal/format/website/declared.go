@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // declared is what a page tells programs, in <meta> elements and in schema.org's JSON-LD.
@@ -23,13 +24,13 @@ type declared struct {
 }
 
 var (
-	publicationName = regexp.MustCompile(`(^|[:._-])(publi(sh|shed|cation)[_-]?(time|date|at)|published|pub[_-]?date|` +
+	publicationName = lazyregexp.New(`(^|[:._-])(publi(sh|shed|cation)[_-]?(time|date|at)|published|pub[_-]?date|` +
 		`date[._-]?published|issued|release_date)$|^((dc|dcterms)\.)?date$`)
-	cdataMark   = regexp.MustCompile(`^[/* ]*<!\[CDATA\[[/* ]*|[/* ]*\]\]>[/* ]*$`)
-	articleType = regexp.MustCompile(`Article|Posting|Report|Review|Recipe`)
+	cdataMark   = lazyregexp.New(`^[/* ]*<!\[CDATA\[[/* ]*|[/* ]*\]\]>[/* ]*$`)
+	articleType = lazyregexp.New(`Article|Posting|Report|Review|Recipe`)
 	// defaultPreview matches the names of the previews that a site gives to articles without a
 	// picture.
-	defaultPreview = regexp.MustCompile(`(?i)logo|default|fallback|placeholder|favicon|(^|[^a-z])icon([^a-z]|$)|` +
+	defaultPreview = lazyregexp.New(`(?i)logo|default|fallback|placeholder|favicon|(^|[^a-z])icon([^a-z]|$)|` +
 		`^(fb|facebook|twitter|social|share|media|image|card|[_-])+$`)
 )
 

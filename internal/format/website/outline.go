@@ -1,12 +1,13 @@
 package website
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"golang.org/x/net/html"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // This file finds the article on a page. Its body is the smallest element that holds most of the
@@ -48,8 +49,8 @@ var (
 	commentWords = set("comment comments commentlist replies disqus kommentare")
 	// stateName matches the class names that only say something about an element, such as
 	// "has-sidebar".
-	stateName = regexp.MustCompile(`^(has|with|no|is|tag|category)[-_]`)
-	nameWord  = regexp.MustCompile(`[A-Z]?[a-z0-9]+|[A-Z]+`)
+	stateName = lazyregexp.New(`^(has|with|no|is|tag|category)[-_]`)
+	nameWord  = lazyregexp.New(`[A-Z]?[a-z0-9]+|[A-Z]+`)
 )
 
 // nameWords returns the words in an element's class names and similar attributes, in lower case.

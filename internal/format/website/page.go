@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/charset"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Page is what a page says about its article.
@@ -40,7 +41,7 @@ const (
 // articleLetters is how much prose makes a page an article even if its markup does not say so.
 const articleLetters = 400
 
-var wallWords = regexp.MustCompile(`(?i)consent|cookie|captcha|paywall|\b(log|sign)[ -]?in\b|subscribe|` +
+var wallWords = lazyregexp.New(`(?i)consent|cookie|captcha|paywall|\b(log|sign)[ -]?in\b|subscribe|` +
 	`your (privacy|choices)|before you continue|just a moment|access denied|attention required|` +
 	`are you (a )?(human|robot)|` +
 	`(under|for) maintenance|^maintenance$|enable javascript|zustimm|einwillig|anmeld|connexion|toestemming|privacy-?gate`)
@@ -143,7 +144,7 @@ func set(list string) map[string]bool {
 var (
 	unreadElements = set("script style template svg head select textarea iframe noembed audio")
 	phraseElements = set("a b i u em strong sub sup abbr mark wbr")
-	markup         = regexp.MustCompile(`</?[a-zA-Z][^<>]*>`)
+	markup         = lazyregexp.New(`</?[a-zA-Z][^<>]*>`)
 )
 
 // textOf returns the text in a node on one line. The node may be nil.

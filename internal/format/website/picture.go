@@ -3,9 +3,10 @@ package website
 import (
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // These bound what is kept of one page or one entry of a list.
@@ -182,12 +183,12 @@ var (
 
 	// These match how WordPress, Ghost, Drupal and the usual image services ask for a size or a
 	// format.
-	sizeInName     = regexp.MustCompile(`(?i)(?:[-_]\d{2,4}x\d{2,4}|-scaled|@\dx|\.(?:jpe?g|png|gif|webp|avif|tiff?))+$`)
-	sizeInPath     = regexp.MustCompile(`/(?:size/w\d+(?:h\d+)?(?:/format/\w+)?|styles/[^/]+/public|cdn-cgi/image/[^/]+)/`)
+	sizeInName     = lazyregexp.New(`(?i)(?:[-_]\d{2,4}x\d{2,4}|-scaled|@\dx|\.(?:jpe?g|png|gif|webp|avif|tiff?))+$`)
+	sizeInPath     = lazyregexp.New(`/(?:size/w\d+(?:h\d+)?(?:/format/\w+)?|styles/[^/]+/public|cdn-cgi/image/[^/]+)/`)
 	sizeParameters = set("w h width height resize fit crop q quality format fm auto dpr ssl strip itok")
-	widthInName    = regexp.MustCompile(`[-_.](?:w?\d{3,4}w?|small|medium|large|thumb)$`)
+	widthInName    = lazyregexp.New(`[-_.](?:w?\d{3,4}w?|small|medium|large|thumb)$`)
 
-	innerAddress = regexp.MustCompile(`(?i)/(?P<scheme>https?):/{1,2}(?P<rest>[^/]+\.[^/]+/.+)`)
+	innerAddress = lazyregexp.New(`(?i)/(?P<scheme>https?):/{1,2}(?P<rest>[^/]+\.[^/]+/.+)`)
 )
 
 // IsMedia reports whether an address ends like that of a picture or a video.

@@ -3,22 +3,23 @@ package website
 import (
 	"bytes"
 	"mime"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/net/html/charset"
 	"golang.org/x/text/encoding/charmap"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 var (
-	declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*encoding=["'](?P<label>[\w-]+)`)
-	numberedSign     = regexp.MustCompile(`&#(?:x[0-9a-fA-F]+|\d+);`)
+	declaredEncoding = lazyregexp.New(`^\s*<\?xml[^>]*encoding=["'](?P<label>[\w-]+)`)
+	numberedSign     = lazyregexp.New(`&#(?:x[0-9a-fA-F]+|\d+);`)
 	// phpWarnings matches what a faulty plug-in prints before the XML declaration.
-	phpWarnings = regexp.MustCompile(`^(?:\s*<br />\s*<b>\w+</b>:.*<br />)+`)
+	phpWarnings = lazyregexp.New(`^(?:\s*<br />\s*<b>\w+</b>:.*<br />)+`)
 	// lessThan matches a "<" that begins no tag, or a whole CDATA section, in which that is allowed.
-	lessThan = regexp.MustCompile(`<(?:(?s:!\[CDATA\[.*?(?:\]\]>|$))|[\s\d=])`)
+	lessThan = lazyregexp.New(`<(?:(?s:!\[CDATA\[.*?(?:\]\]>|$))|[\s\d=])`)
 )
 
 // repaired returns XML in UTF-8 and without the characters that XML forbids, so that one byte which

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 )
 
@@ -98,8 +99,8 @@ func (r *Robots) Forbidding(u *url.URL) string {
 var literalSigns = strings.NewReplacer("*", "%2A", "$", "%24")
 
 var (
-	escapable  = regexp.MustCompile(`%[0-9A-Fa-f]{2}|[^!-~]`)
-	unreserved = regexp.MustCompile(`^[A-Za-z0-9._~-]$`)
+	escapable  = lazyregexp.New(`%[0-9A-Fa-f]{2}|[^!-~]`)
+	unreserved = lazyregexp.New(`^[A-Za-z0-9._~-]$`)
 )
 
 // normalised returns a path in the form in which RFC 9309 compares it: unreserved characters are

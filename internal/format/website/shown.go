@@ -2,12 +2,13 @@ package website
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // This file finds the pictures that an article shows.
@@ -19,18 +20,18 @@ var (
 	mediaElements = set("img amp-img amp-anim picture video amp-video")
 	// lazyAttribute matches the attributes from which scripts load a picture in place of its
 	// placeholder.
-	lazyAttribute   = regexp.MustCompile(`^data-(.*-)?(src|srcset|original|lazy|lazyload|echo)$`)
-	placeholderName = regexp.MustCompile(
+	lazyAttribute   = lazyregexp.New(`^data-(.*-)?(src|srcset|original|lazy|lazyload|echo)$`)
+	placeholderName = lazyregexp.New(
 		`(?i)^(blank|spacer?|spin|spinner|pixel|transparent|loading|loader|1x1|clear)$|placeholder`)
-	logoName    = regexp.MustCompile(`(?i)logo|(^|[^a-z])(icon|btn|button|banner|avatar)s?([^a-z]|$)`)
-	hiddenStyle = regexp.MustCompile(`display: ?none|(^|[; ])width: ?[01]px`)
-	themePath   = regexp.MustCompile(`/(themes?|plugins|skins?|icons?|emoji|avatars?|ads|banners?)/`)
-	galleryPath = regexp.MustCompile(
+	logoName    = lazyregexp.New(`(?i)logo|(^|[^a-z])(icon|btn|button|banner|avatar)s?([^a-z]|$)`)
+	hiddenStyle = lazyregexp.New(`display: ?none|(^|[; ])width: ?[01]px`)
+	themePath   = lazyregexp.New(`/(themes?|plugins|skins?|icons?|emoji|avatars?|ads|banners?)/`)
+	galleryPath = lazyregexp.New(
 		`(?i)/(galer|galler|slideshow|lightbox|zoom|attachment|(ph|f)otos?/|images?/|img[/.])`)
 	enlargingWords = set("lightbox fancybox colorbox zoom enlarge")
 	leadWords      = set(
 		"lead lede hero featured feature cover opener image img photo picture media thumbnail gallery slide")
-	advertLabel = regexp.MustCompile(`(?i)^\W*(ad|advert(isement|ising)?|sponsored( .*)?|` +
+	advertLabel = lazyregexp.New(`(?i)^\W*(ad|advert(isement|ising)?|sponsored( .*)?|` +
 		`paid (content|post)|anzeige|` +
 		`werbung|publicité|publicidade?|pubblicità|advertentie|reklama|pr)\W*$|^(広告|广告|Реклама)$`)
 )

@@ -6,7 +6,8 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"regexp"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // prefix begins the signed text. It is neither JSON nor the name of a log, so the signature cannot
@@ -14,7 +15,7 @@ import (
 const prefix = "mirnode process challenge v1\n"
 
 // token matches nonces and the IDs of processes.
-var token = regexp.MustCompile(`^[A-Za-z0-9_-]{16,64}$`)
+var token = lazyregexp.New(`^[A-Za-z0-9_-]{16,64}$`)
 
 // ErrNonce is returned for a malformed challenge.
 var ErrNonce = errors.New("the nonce must consist of 16 to 64 letters, digits, hyphens or underscores")

@@ -5,16 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"regexp"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // These are what pdftoppm prints when it leaves something out of a page, while it exits with 0.
 var (
-	missingText = regexp.MustCompile(`Missing language pack|No font in|Unknown font tag|` +
+	missingText = lazyregexp.New(`Missing language pack|No font in|Unknown font tag|` +
 		`Couldn't (?:find|create) a font|Couldn't find '.*' CMap`)
-	missingPicture = regexp.MustCompile(`XObject '.*' is unknown|Unknown filter|Bad image parameters|` +
+	missingPicture = lazyregexp.New(`XObject '.*' is unknown|Unknown filter|Bad image parameters|` +
 		`opening JPX Stream\.`)
 )
 

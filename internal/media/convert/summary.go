@@ -4,9 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // ffmpeg reports three facts only in its log: the container, its stated length, and which sound is the
@@ -20,14 +21,14 @@ const (
 )
 
 var (
-	inputLine    = regexp.MustCompile(`^Input #0, (?P<format>\w+)`)
-	durationLine = regexp.MustCompile(`^` + durationPrefix + `(?P<hours>\d+):(?P<minutes>\d+):(?P<seconds>[\d.]+)` +
+	inputLine    = lazyregexp.New(`^Input #0, (?P<format>\w+)`)
+	durationLine = lazyregexp.New(`^` + durationPrefix + `(?P<hours>\d+):(?P<minutes>\d+):(?P<seconds>[\d.]+)` +
 		`(?:, start: (?P<start>[\d.]+))?`)
-	defaultLine = regexp.MustCompile(`Stream #0:(?P<output>\d+)\((?P<language>\w+)\): .* \(default\)`)
+	defaultLine = lazyregexp.New(`Stream #0:(?P<output>\d+)\((?P<language>\w+)\): .* \(default\)`)
 
 	// These read the format ffmetadata, in which a backslash escapes the next character.
-	tagEntry = regexp.MustCompile(`(?s)(?P<name>(?:\\.|[^\\=\n])*)=(?:\\.|[^\\\n])*\n`)
-	escaped  = regexp.MustCompile(`(?s)\\(?P<character>.)`)
+	tagEntry = lazyregexp.New(`(?s)(?P<name>(?:\\.|[^\\=\n])*)=(?:\\.|[^\\\n])*\n`)
+	escaped  = lazyregexp.New(`(?s)\\(?P<character>.)`)
 )
 
 // summary is what one run of ffmpeg has logged about its input and its output.

@@ -12,8 +12,9 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"regexp"
 	"slices"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Labels are the unverified claims of a file. The zero value means that it makes none.
@@ -32,10 +33,10 @@ const window = 8 << 20
 const manifestStore = "jumdc2pa\x00\x11\x00\x10"
 
 var (
-	remoteManifest = regexp.MustCompile(`dcterms:provenance(?:\s*=\s*["']|>\s*)https?:`)
-	sourceType     = regexp.MustCompile(`:DigitalSourceType(?:(?:\s+rdf:resource)?\s*=\s*["']|>\s*)` +
+	remoteManifest = lazyregexp.New(`dcterms:provenance(?:\s*=\s*["']|>\s*)https?:`)
+	sourceType     = lazyregexp.New(`:DigitalSourceType(?:(?:\s+rdf:resource)?\s*=\s*["']|>\s*)` +
 		`(?:https?://cv\.iptc\.org/newscodes/digitalsourcetype/)?(?P<term>\w+)`)
-	mentionsAI = regexp.MustCompile(`/digitalsourcetype/(?:trained|compositeWithTrained)AlgorithmicMedia`)
+	mentionsAI = lazyregexp.New(`/digitalsourcetype/(?:trained|compositeWithTrained)AlgorithmicMedia`)
 )
 
 // sources has the terms of https://cv.iptc.org/newscodes/digitalsourcetype/ that tell a reader something.

@@ -7,17 +7,17 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/media/likeness"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/iscc"
 	"mirnode/protocol"
 )
 
-var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var hashPattern = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // searchAllFramings searches with each framing of a video until one has a strong match. Without a
 // strong match, the first answer with any match stands. A picture has only one framing.

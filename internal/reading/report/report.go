@@ -3,11 +3,11 @@
 package report
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/language"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
@@ -92,7 +92,7 @@ func sentenceOf(said words.Addition) Sentence {
 
 // zeroTime matches a member such as revokedAt if it has no value. Quotes in strings are escaped, so no
 // issuer's text can match.
-var zeroTime = regexp.MustCompile(`(?P<name>"\w*(?:At|[Ss]ince)":)"0001-01-01T00:00:00\.000Z"`)
+var zeroTime = lazyregexp.New(`(?P<name>"\w*(?:At|[Ss]ince)":)"0001-01-01T00:00:00\.000Z"`)
 
 // Marshal encodes a value that contains a report. As in the API's other answers, a time that is not set
 // is null, so that no program takes an active statement for one that was revoked in the year 1.

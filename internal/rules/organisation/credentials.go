@@ -3,20 +3,20 @@ package organisation
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 
 	"mirnode/accounts"
 	"mirnode/client"
 	"mirnode/feed"
 	"mirnode/hosted"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/refusal"
 )
 
 // This file lists and ends the API keys and webhooks that a person created for an organisation. The
 // person does not have to be a member any more, or even have an account.
 
-var accountID = regexp.MustCompile(`^acc_[0-9a-f]{32}$`)
+var accountID = lazyregexp.New(`^acc_[0-9a-f]{32}$`)
 
 var errNoAccountID = refusal.New(refusal.Invalid, "an account's ID is acc_ and 32 hex digits",
 	"this is not the ID of an account")

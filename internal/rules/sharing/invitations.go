@@ -7,13 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/refusal"
 	"mirnode/protocol"
 )
@@ -21,7 +21,7 @@ import (
 // maxReturnURL bounds a return address, in bytes.
 const maxReturnURL = 2000
 
-var linkID = regexp.MustCompile(`^link_[0-9a-f]{32}$`)
+var linkID = lazyregexp.New(`^link_[0-9a-f]{32}$`)
 
 // Reference returns the name of a link in feeds and access logs, which are not sealed. It reveals
 // neither the link's ID nor its subject.

@@ -3,12 +3,12 @@ package position
 import (
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/media/extent"
 )
 
@@ -106,7 +106,7 @@ func (s *Said) linkSuffix(besideCrop bool) string {
 	return "-" + string(s.Match)
 }
 
-var linkSuffix = regexp.MustCompile(`-(?P<match>copy|related|layout|part|crop|overlap|scene|still)(?P<percent>\d{0,2})`)
+var linkSuffix = lazyregexp.New(`-(?P<match>copy|related|layout|part|crop|overlap|scene|still)(?P<percent>\d{0,2})`)
 
 // NoteLinked gives a match the outcome that a link states. like is the value of that parameter, and
 // differs says whether the link also names the statement under differs.

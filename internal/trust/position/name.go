@@ -1,7 +1,6 @@
 package position
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -10,13 +9,14 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/untrusted"
 )
 
 var (
-	domainInName = regexp.MustCompile(`[\pL\pN-]+(?:\.[\pL\pN-]+)+`)
+	domainInName = lazyregexp.New(`[\pL\pN-]+(?:\.[\pL\pN-]+)+`)
 	// claimInName finds "verified" in English, French, German, Italian, Portuguese and Spanish.
-	claimInName = regexp.MustCompile(`\b(?:verified|verifiee?s?|verifiziert\w*|verifica[dt][oa]s?)\b`)
+	claimInName = lazyregexp.New(`\b(?:verified|verifiee?s?|verifiziert\w*|verifica[dt][oa]s?)\b`)
 	// dots are the characters that look like a full stop, and that NFKD leaves alone.
 	dots = strings.NewReplacer("\u3002", ".", "\u0701", ".", "\u0702", ".", "\ua4f8", ".", "\ua60e", ".")
 )

@@ -3,12 +3,12 @@ package position
 import (
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // A link, and a page that reports its comparisons, write each track after a tilde:
@@ -27,8 +27,8 @@ var (
 		client.ComparedNoDifference, client.ComparedCropped, client.ComparedDifferent, client.ComparedSharedPart,
 		client.ComparedUnrelated, client.ComparedUnknown,
 	}
-	trackText   = regexp.MustCompile(`~(?:frames|sound)(?:_[a-z0-9-]+){1,16}`)
-	trackNumber = regexp.MustCompile(`^(?P<name>count|share|changed|gap|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
+	trackText   = lazyregexp.New(`~(?:frames|sound)(?:_[a-z0-9-]+){1,16}`)
+	trackNumber = lazyregexp.New(`^(?P<name>count|share|changed|gap|(?P<from>\d{1,6})to)(?P<value>\d{1,6})$`)
 )
 
 func formatTracks(t client.Tracks) string {

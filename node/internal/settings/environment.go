@@ -1,14 +1,16 @@
 package settings
 
-import "regexp"
+import (
+	"mirnode/internal/base/lazyregexp"
+)
 
 // Kubernetes and Docker's links describe each neighbouring service in variables that begin with its name. Those
 // of a service such as mir-node begin with MIR_, although they are not settings.
 var (
 	// serviceVariable matches the names that only those platforms produce.
-	serviceVariable = regexp.MustCompile(`_SERVICE_(?:HOST|PORT|PORT_.+)$|_PORT_\d+_(?:TCP|UDP|SCTP)(?:_|$)|_ENV_.`)
+	serviceVariable = lazyregexp.New(`_SERVICE_(?:HOST|PORT|PORT_.+)$|_PORT_\d+_(?:TCP|UDP|SCTP)(?:_|$)|_ENV_.`)
 	// serviceAssignment matches the two variables whose names alone could be those of settings.
-	serviceAssignment = regexp.MustCompile(`^[^=]+_(?:PORT=(?:tcp|udp|sctp)://|NAME=/[^/]+/[^/]+$)`)
+	serviceAssignment = lazyregexp.New(`^[^=]+_(?:PORT=(?:tcp|udp|sctp)://|NAME=/[^/]+/[^/]+$)`)
 )
 
 // describesService reports whether Kubernetes or Docker has set a variable to describe a service.

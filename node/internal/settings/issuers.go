@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"mirnode/hosted"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // Issuers has the rules for issuers whose home is this node.
@@ -144,7 +144,7 @@ func (c Effective) LookupBase() string {
 	return strings.TrimRight(c.OwnURL(), "/")
 }
 
-var contactForm = regexp.MustCompile(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)
+var contactForm = lazyregexp.New(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)
 
 // ContactURL returns the contact as a link, or "".
 func (c Effective) ContactURL() string { return linkTo(c.Contact) }

@@ -4,10 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"strings"
-	"sync"
 
+	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 )
@@ -25,7 +24,7 @@ func (c *Config) metricsSettings() []Setting {
 }
 
 // tokenForm is compiled only when it is needed, because that takes longer than many a command.
-var tokenForm = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[!-~]{16,512}$`) })
+var tokenForm = lazyregexp.New(`^[!-~]{16,512}$`)
 
 // token returns "" without a listener.
 func (m Metrics) token() (string, error) {
@@ -39,7 +38,7 @@ func (m Metrics) token() (string, error) {
 	if err != nil && m.TokenFile != "" {
 		return "", fmt.Errorf("metrics.token_file: %w", secret.File(err))
 	}
-	if token := strings.TrimSpace(string(text)); tokenForm().MatchString(token) {
+	if token := strings.TrimSpace(string(text)); tokenForm.MatchString(token) {
 		return token, nil
 	}
 	return "", errors.New("metrics.token_file: name a file with one word of at least 16 characters: openssl rand -hex 32")

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -13,6 +12,7 @@ import (
 	goyaml "github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/parser"
 	"go.yaml.in/yaml/v3"
+	"mirnode/internal/base/lazyregexp"
 )
 
 // decodeText converts a file's text to UTF-8. Some editors add a byte order mark or save UTF-16.
@@ -35,11 +35,11 @@ const quoted = "[{*&!%@`|>"
 
 var (
 	// settingLine matches the line of a setting: its indentation, its name and its value.
-	settingLine = regexp.MustCompile(`^( *)([\w.-]+):(?: +(.*))?$`)
+	settingLine = lazyregexp.New(`^( *)([\w.-]+):(?: +(.*))?$`)
 	// gluedSetting matches a setting whose value follows the name without a space, or after "=".
-	gluedSetting = regexp.MustCompile(`^([\w.-]+)\s*([:=])\s*\S`)
+	gluedSetting = lazyregexp.New(`^([\w.-]+)\s*([:=])\s*\S`)
 	// textAfterQuote matches a value that goes on after its closing quote.
-	textAfterQuote = regexp.MustCompile(`^("[^"]*"|'[^']*')\s*[^\s#]`)
+	textAfterQuote = lazyregexp.New(`^("[^"]*"|'[^']*')\s*[^\s#]`)
 )
 
 // syntaxFault returns an error for invalid YAML with the line and a hint. A second parser finds the

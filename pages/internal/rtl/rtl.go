@@ -4,7 +4,6 @@
 package rtl
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,12 +11,14 @@ import (
 
 	"golang.org/x/text/unicode/bidi"
 	"golang.org/x/text/unicode/norm"
+
+	"mirnode/internal/base/lazyregexp"
 )
 
 const leftToRight = `[\p{Latin}\p{Greek}\p{Cyrillic}\p{Nd}]`
 
 // unit matches a run of left-to-right text, which ends at an isolate, or else a single character.
-var unit = regexp.MustCompile(`(?s)` + leftToRight + `(?:[^\p{Arabic}\p{Hebrew}\p{Cf}،()«»]*` + leftToRight + `)?|.`)
+var unit = lazyregexp.New(`(?s)` + leftToRight + `(?:[^\p{Arabic}\p{Hebrew}\p{Cf}،()«»]*` + leftToRight + `)?|.`)
 
 // Words splits a right-to-left text after its spaces, except within a run of left-to-right text. The
 // words are in reading order, so the first belongs on the right. Their characters are in drawing order.
