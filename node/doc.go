@@ -1,9 +1,24 @@
 // Package node assembles a node from its settings, its parts and its listeners.
 //
-// Settings come from defaults, a YAML file, MIR_* variables and flags, in this order;
-// [Config.Settings] describes all of them. [New] opens everything, and [Node.Run] serves until its
-// context ends. It then stops in order: it accepts no new connections, waits for running requests
-// until a deadline, and closes the store last.
+// # Running a node
+//
+// [Load] takes the settings from defaults, a YAML file, MIR_* variables and flags, in this order.
+// To set them in code instead, see [Config].
+//
+//	config, err := node.Load(node.Sources{File: "node.yaml", Environ: os.Environ()})
+//	if err != nil {
+//		return err
+//	}
+//	n, err := node.New(ctx, config, slog.Default())
+//	if err != nil {
+//		return err
+//	}
+//	return n.Run(ctx)
+//
+// [New] opens everything, and [Node.Run] serves until its context ends. It then stops in order: it
+// accepts no new connections, waits for running requests until a deadline, and closes the store last.
+//
+// # Inside a node
 //
 // A [Node] is a set of listeners in front of a backend. On files, the backend is one set of parts
 // that package view runs: the store, discovery, the verifier, the services above them, and the API.

@@ -2,15 +2,45 @@ package node
 
 import "mirnode/node/internal/settings"
 
-// Config has all settings of a node, and docs/reference/settings.md lists them. [Default] and [Load] return
-// one. Its method Settings describes each setting, Validate checks the values, and Check also reads
-// the files that they name.
+// Config has all settings of a node. Begin with [Default] or [Load], because the zero value is not
+// valid, and then change the fields that you need:
+//
+//	config := node.Default()
+//	config.Domain = "node.example"
+//	config.DataDir = "/var/lib/mirnode"
+//	config.Peers.Domains = []string{"peer.example"}
+//	err := config.Validate()
+//
+// These are the fields that most programs set:
+//
+//	Domain               string    the DNS domain that the node belongs to
+//	Network              string    Development (the default), Staging or Production
+//	DataDir              string    the folder for all data, which is created if necessary
+//	Listen               string    the address of the public API; port 0 picks a free port
+//	OperatorListen       string    the address for administration; off by default
+//	PublicURL            string    where other nodes reach this one; https://DOMAIN by default
+//	NodeKey              string    the file of the private key; by default it is created in DataDir
+//	TLS.Cert, TLS.Key    string    the files of the certificate and its key
+//	TrustedProxies       []string  the address ranges of reverse proxies
+//	Peers.Domains        []string  the nodes whose logs are mirrored
+//	Discovery.Resolvers  []string  such as "udp://127.0.0.1:53"; /etc/resolv.conf by default
+//	Store.URL            string    a PostgreSQL database to use instead of files
+//
+// docs/reference/settings.md explains every setting, and `go doc mirnode/node/internal/settings Config`
+// lists every field. The method Settings describes each setting, Validate checks the values, and
+// Check then reads the files that they name.
 type Config = settings.Config
 
 // Setting describes one setting, with its key in the file, its MIR_* variable and its flag.
 type Setting = settings.Setting
 
-// Sources names the file, the variables and the flags that [Load] reads.
+// Sources names the file, the variables and the flags that [Load] reads:
+//
+//	File     string               the path of a YAML file, or "" for none
+//	Environ  []string             the variables, as os.Environ returns them
+//	Foreign  []string             the names of MIR_* variables that are not meant for the node
+//	Flags    map[string][]string  values by their settings' keys, such as "log.level"
+//	Mirror   []string             nodes to mirror; unless nil, the defaults are those of `mir mirror`
 type Sources = settings.Sources
 
 // The groups of settings in a [Config].

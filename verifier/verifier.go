@@ -3,13 +3,14 @@
 // The order is the protocol's (section 1, "Verification"), and the first step that fails gives the
 // one code of the rejection:
 //
-//  1. parse, 2. required fields, 3. formats            INVALID_SCHEMA
-//  4. canonical form                                   CANONICALIZATION_ERROR
-//     the domain is the one that was expected          DOMAIN_MISMATCH        (policy)
-//  5. the domain publishes the key that is named       KEY_NOT_FOUND
-//  6. the key was valid at the claim's timestamp       KEY_EXPIRED
-//     the timestamp is not in the future, not too old  CLAIM_EXPIRED
-//  7. Ed25519 over the canonical form                  INVALID_SIGNATURE
+//	step    check                                            code
+//	1 to 3  the syntax, the required fields, their formats   INVALID_SCHEMA
+//	4       the claim has a canonical form                   CANONICALIZATION_ERROR
+//	policy  the domain is the one that was expected          DOMAIN_MISMATCH
+//	5       the domain publishes the key that is named       KEY_NOT_FOUND
+//	6       the key was valid at the claim's timestamp       KEY_EXPIRED
+//	6       the timestamp is not in the future, or too old   CLAIM_EXPIRED
+//	7       the Ed25519 signature of the canonical form      INVALID_SIGNATURE
 //
 // The expected domain is checked before the look-up, so that an unwanted claim costs no look-up.
 // The signature is over the specification's canonical form. If it does not verify and the reference
