@@ -5447,7 +5447,7 @@ paths:
                             topic: {type: string, enum: [whose, else]}
                             domain: {type: string}
                             ownWord: {type: boolean, description: The statement is the domain's own word}
-                            cautions: {type: array, items: {type: string}, description: 'Codes such as `key-stolen`'}
+                            cautions: {type: array, items: {$ref: '#/components/schemas/Caution'}}
                             holder: {type: string, enum: [earlier, later], description: Set if the answer has several holders of the domain}
                             unconfirmed: {type: boolean, description: 'The domain has not confirmed the signing key, or has disowned it'}
                             extent: {type: string, description: 'The part of your file on which the match rests, such as `first-page` or `scene`'}
@@ -7850,6 +7850,31 @@ components:
         publishedSize: {type: integer, minimum: 0, description: A record is published if its `index` is smaller than this.}
         since: {type: string, format: date-time, description: When the oldest unpublished record was logged.}
         reasons: {type: array, maxItems: 8, items: {type: string}, description: 'A sentence about each peer that was asked in vain, which may quote that peer.'}
+    Caution:
+      type: string
+      description: |
+        Something that a reader must know about a statement's issuer or keys. Expect new codes.
+
+        | Caution | Meaning |
+        |---|---|
+        | `key-unconfirmed` | The domain has confirmed other keys, but not the signing key. |
+        | `key-stolen` | The domain says that the key was stolen or revoked. |
+        | `key-reported` | The issuer's record says that the key was stolen. |
+        | `after-move` | A former home logged the statement after the issuer had left. |
+        | `only-activity` | The issuer is verified only by its activity. |
+        | `unverified` | The issuer has no verified domain. |
+        | `namesake` | Another domain may have had the name, or a similar domain, first. |
+        | `name-domain` | The issuer's name contains a domain that it has not verified. |
+        | `name-mark` | The issuer's name imitates a mark of verification. |
+        | `name-scripts` | The issuer's name mixes alphabets that look alike. |
+        | `withheld` | The node withholds all or part of the statement or its issuer. |
+        | `domain-changed` | The issuer's verification has changed since the statement. |
+        | `restricted` | The issuer's home has restricted the issuer. |
+        | `suspended` | The issuer's home has suspended the issuer. |
+        | `withdrawal-ignored` | A withdrawal was signed with a key that does not count. |
+        | `withdrawal-stolen` | The withdrawal's key is reported as stolen. |
+        | `withdrawal-undecided` | The node cannot tell whether a withdrawal counts. |
+        | `code-stolen` | The matching code's key is reported as stolen. |
     Coverage:
       type: object
       description: Which part of the federation the answer draws on. It is the node's own unsigned statement.

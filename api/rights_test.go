@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http/httptest"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/hosted"
+	"mirnode/internal/testkit/guidetest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -246,27 +246,11 @@ func (r *rights) add(route string, people, keys, badges []string) {
 
 func (r *rights) compare(t *testing.T) {
 	t.Helper()
-	var rows strings.Builder
+	var rows []string
 	for i, who := range r.who {
-		rows.WriteString(strings.ReplaceAll(who, "|  ", "| ") + r.requests[i] + " |\n")
+		rows = append(rows, strings.ReplaceAll(who, "|  ", "| ")+r.requests[i]+" |")
 	}
-	page, err := os.ReadFile(rightsPage)
-	must(t, err)
-	before, rest, found := strings.Cut(string(page), rightsHead)
-	end := 0
-	for line := range strings.Lines(rest) {
-		if !strings.HasPrefix(line, "|") {
-			break
-		}
-		end += len(line)
-	}
-	if found && rest[:end] == rows.String() {
-		return
-	}
-	t.Errorf("%s has other rights: see what changed, and if it is meant, run `go test ./api -run TestWhoMayDoWhat -update`\n%s", rightsPage, &rows)
-	if *update && found {
-		must(t, os.WriteFile(rightsPage, []byte(before+rightsHead+rows.String()+rest[end:]), 0o600))
-	}
+	guidetest.Table(t, rightsPage, rightsHead, rows, *update)
 }
 
 // TestNobodyIsRanked: who looks up a subject gets its claims, and nothing about the subject.

@@ -1,4 +1,5 @@
-// Package guidetest compares the output that a guide shows with what its commands have printed.
+// Package guidetest compares the output that a guide shows with what its commands have printed,
+// and the manual's generated tables with the code.
 package guidetest
 
 import (

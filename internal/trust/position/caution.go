@@ -8,33 +8,52 @@ import (
 )
 
 // Caution is the code of something that a reader must know about a statement's issuer or keys.
+// TestTableOfCautions copies the constants' comments into the manual and the OpenAPI document.
 type Caution string
 
 // The cautions about who is speaking.
 const (
-	CautionKeyUnconfirmed Caution = "key-unconfirmed" // the domain has confirmed other keys, but not this one
-	CautionKeyStolen      Caution = "key-stolen"      // the domain says that the key was stolen or revoked
-	CautionKeyReported    Caution = "key-reported"    // the issuer's record says that the key was stolen
-	CautionAfterMove      Caution = "after-move"      // a former home logged it after the issuer had left
-	CautionOnlyActivity   Caution = "only-activity"   // the issuer is verified only by its activity
-	CautionUnverified     Caution = "unverified"
-	CautionNamesake       Caution = "namesake"     // another domain may have had the name, or a similar domain, first
-	CautionNameDomain     Caution = "name-domain"  // the name contains a domain that the issuer has not verified
-	CautionNameMark       Caution = "name-mark"    // the name imitates a mark of verification
-	CautionNameScripts    Caution = "name-scripts" // the name mixes alphabets that look alike
+	// CautionKeyUnconfirmed means that the domain has confirmed other keys, but not the signing key.
+	CautionKeyUnconfirmed Caution = "key-unconfirmed"
+	// CautionKeyStolen means that the domain says that the key was stolen or revoked.
+	CautionKeyStolen Caution = "key-stolen"
+	// CautionKeyReported means that the issuer's record says that the key was stolen.
+	CautionKeyReported Caution = "key-reported"
+	// CautionAfterMove means that a former home logged the statement after the issuer had left.
+	CautionAfterMove Caution = "after-move"
+	// CautionOnlyActivity means that the issuer is verified only by its activity.
+	CautionOnlyActivity Caution = "only-activity"
+	// CautionUnverified means that the issuer has no verified domain.
+	CautionUnverified Caution = "unverified"
+	// CautionNamesake means that another domain may have had the name, or a similar domain, first.
+	CautionNamesake Caution = "namesake"
+	// CautionNameDomain means that the issuer's name contains a domain that it has not verified.
+	CautionNameDomain Caution = "name-domain"
+	// CautionNameMark means that the issuer's name imitates a mark of verification.
+	CautionNameMark Caution = "name-mark"
+	// CautionNameScripts means that the issuer's name mixes alphabets that look alike.
+	CautionNameScripts Caution = "name-scripts"
 )
 
 // The other cautions.
 const (
-	CautionWithheld      Caution = "withheld"       // the node withholds all or part of the statement or its issuer
-	CautionDomainChanged Caution = "domain-changed" // the issuer's verification is no longer what it was then
-	CautionRestricted    Caution = "restricted"     // by the issuer's home
-	CautionSuspended     Caution = "suspended"      // by the issuer's home
+	// CautionWithheld means that the node withholds all or part of the statement or its issuer.
+	CautionWithheld Caution = "withheld"
+	// CautionDomainChanged means that the issuer's verification has changed since the statement.
+	CautionDomainChanged Caution = "domain-changed"
+	// CautionRestricted means that the issuer's home has restricted the issuer.
+	CautionRestricted Caution = "restricted"
+	// CautionSuspended means that the issuer's home has suspended the issuer.
+	CautionSuspended Caution = "suspended"
 
-	CautionWithdrawalIgnored   Caution = "withdrawal-ignored"   // a withdrawal was signed with a key that does not count
-	CautionWithdrawalStolen    Caution = "withdrawal-stolen"    // the withdrawal's key is reported as stolen
-	CautionWithdrawalUndecided Caution = "withdrawal-undecided" // the node cannot tell whether a withdrawal counts
-	CautionCodeStolen          Caution = "code-stolen"          // the matching code's key is reported as stolen
+	// CautionWithdrawalIgnored means that a withdrawal was signed with a key that does not count.
+	CautionWithdrawalIgnored Caution = "withdrawal-ignored"
+	// CautionWithdrawalStolen means that the withdrawal's key is reported as stolen.
+	CautionWithdrawalStolen Caution = "withdrawal-stolen"
+	// CautionWithdrawalUndecided means that the node cannot tell whether a withdrawal counts.
+	CautionWithdrawalUndecided Caution = "withdrawal-undecided"
+	// CautionCodeStolen means that the matching code's key is reported as stolen.
+	CautionCodeStolen Caution = "code-stolen"
 )
 
 // CautionsOf returns the cautions about an assertion, in reading order. The match is the one that has

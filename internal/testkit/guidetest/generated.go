@@ -1,0 +1,54 @@
+package guidetest
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// Table checks that the Markdown table which begins with head has exactly the given rows, which have
+// no line ends. The head consists of the table's first two lines, with their line ends. If it is
+// indented, as in a YAML file, so are the rows. With update, Table writes the rows into the file.
+func Table(t testing.TB, file, head string, rows []string, update bool) {
+	t.Helper()
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, found := strings.Cut(string(page), head)
+	if !found || len(rows) == 0 {
+		t.Fatalf("%s has the table: %t, and the code has %d rows for it; want both\n%s", file, found, len(rows), head)
+	}
+	indent, _, _ := strings.Cut(head, "|")
+	end := 0
+	for line := range strings.Lines(rest) {
+		if !strings.HasPrefix(line, indent+"|") {
+			break
+		}
+		end += len(line)
+	}
+	want := indent + strings.Join(rows, "\n"+indent) + "\n"
+	if rest[:end] == want {
+		return
+	}
+	if !update {
+		t.Errorf("%s has the rows\n%swant\n%sIf you meant to change them, run %s with -update.",
+			file, rest[:end], want, t.Name())
+		return
+	}
+	if err := os.WriteFile(file, []byte(before+head+want+rest[end:]), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Row returns a row of a Markdown table.
+func Row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |" }
+
+// Code returns the names as Markdown code, with commas between them.
+func Code[Name ~string](names ...Name) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = "`" + string(name) + "`"
+	}
+	return strings.Join(quoted, ", ")
+}
