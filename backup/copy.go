@@ -206,9 +206,10 @@ func Copy(ctx context.Context, source, target string, o CopyOptions) ([]byte, er
 	if to.server != nil {
 		return sum, to.server.DB("copy", 0).Clear()
 	}
-	defer atomicfile.SyncDir(to.dir)
-	atomicfile.SyncDir(filepath.Join(to.dir, filepath.Dir(LogFile)))
-	return sum, os.Remove(filepath.Join(to.dir, copyFile))
+	if err := atomicfile.SyncDir(filepath.Join(to.dir, filepath.Dir(LogFile))); err != nil {
+		return nil, err
+	}
+	return sum, cmp.Or(os.Remove(filepath.Join(to.dir, copyFile)), atomicfile.SyncDir(to.dir))
 }
 
 func copyOne(ctx context.Context, from, to *place, name string) error {

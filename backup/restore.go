@@ -155,7 +155,9 @@ func swap(dir, staging, replaced string) error {
 				return err
 			}
 		}
-		atomicfile.SyncDir(move[1])
+		if err := atomicfile.SyncDir(move[1]); err != nil {
+			return err
+		}
 	}
 	return os.Remove(mark)
 }

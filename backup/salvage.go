@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -45,8 +46,7 @@ func Salvage(dir, name string) error {
 	if err == nil && copyErr == nil {
 		err = os.Rename(unfinished, path)
 	}
-	atomicfile.SyncDir(dir)
-	return err
+	return cmp.Or(err, atomicfile.SyncDir(dir))
 }
 
 func isDamage(err error) bool {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
+	"mirnode/internal/base/atomicfile"
 )
 
 // State is the content of cluster.json: how to reach every part of a running cluster. The file
@@ -119,7 +119,7 @@ func (s *State) write() error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(statePath(s.Dir), append(data, '\n'), 0o600)
+	return atomicfile.WriteFile(statePath(s.Dir), append(data, '\n'), 0o600)
 }
 
 func statePath(dir string) string { return filepath.Join(dir, "cluster.json") }

@@ -12,8 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
@@ -95,7 +94,7 @@ func OpenNames(o NamesOptions) (*Names, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate authority: %w", err)
 	}
-	if err := renameio.WriteFile(n.CAFile(), n.authority.PEM(), 0o600); err != nil {
+	if err := atomicfile.WriteFile(n.CAFile(), n.authority.PEM(), 0o600); err != nil {
 		return nil, err
 	}
 	if !n.shared {

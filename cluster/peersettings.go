@@ -6,8 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 )
 
@@ -46,7 +45,7 @@ func (m *member) writePeerSettings(n Node, s State, morePeers []string) (variabl
 		return "", err
 	}
 	path := filepath.Join(filepath.Dir(n.ConfigFile), "peer.json")
-	return settingsVariable + "=" + path, renameio.WriteFile(path, append(data, '\n'), 0o600)
+	return settingsVariable + "=" + path, atomicfile.WriteFile(path, append(data, '\n'), 0o600)
 }
 
 // programOf returns the program that the i-th node runs, counted from 0.

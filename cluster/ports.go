@@ -10,8 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/freeport"
 	"mirnode/internal/base/seam"
 )
@@ -82,7 +81,7 @@ func (p *ports) save(dir string) error {
 	if err != nil {
 		return err
 	}
-	return renameio.WriteFile(portsPath(dir), append(data, '\n'), 0o600)
+	return atomicfile.WriteFile(portsPath(dir), append(data, '\n'), 0o600)
 }
 
 // hasNodeAddresses reports whether this machine has the addresses by which proxies tell the nodes

@@ -12,8 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 )
 
@@ -117,7 +116,7 @@ func writePublished(dir string, p *Published) error {
 	if len(data) > maxPublishedSize {
 		return fmt.Errorf("published.json would be over %d bytes", maxPublishedSize)
 	}
-	return renameio.WriteFile(publishedPath(dir), append(data, '\n'), 0o600)
+	return atomicfile.WriteFile(publishedPath(dir), append(data, '\n'), 0o600)
 }
 
 func publishedPath(dir string) string { return filepath.Join(dir, "published.json") }

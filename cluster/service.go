@@ -14,8 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/wait"
 	"mirnode/protocol"
@@ -121,7 +120,7 @@ func (s *Service) prepareNode(node ExternalNode, n Node) error {
 		Fingerprint: protocol.Fingerprint(public)}}}.JSON()
 	for name, data := range map[string][]byte{"ca.pem": s.names.authority.PEM(), "gossip.key": gossipKey,
 		"mir.json": document} {
-		if err := renameio.WriteFile(filepath.Join(folder, name), data, 0o600); err != nil {
+		if err := atomicfile.WriteFile(filepath.Join(folder, name), data, 0o600); err != nil {
 			return err
 		}
 	}
@@ -147,8 +146,8 @@ func (s *Service) writeCertificate(node ExternalNode) error {
 	}
 	// A node that reads between the two writes finds a pair that does not match, keeps the one that
 	// it has, and reads again later.
-	return errors.Join(renameio.WriteFile(filepath.Join(s.folder(node), "tls-key.pem"), key, 0o600),
-		renameio.WriteFile(certificateFile, certificate, 0o600))
+	return errors.Join(atomicfile.WriteFile(filepath.Join(s.folder(node), "tls-key.pem"), key, 0o600),
+		atomicfile.WriteFile(certificateFile, certificate, 0o600))
 }
 
 // Names returns the servers.

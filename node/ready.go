@@ -9,8 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/renameio/v2"
-
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/wait"
 	"mirnode/store"
 )
@@ -67,19 +66,19 @@ func (n *Node) WriteReady() error {
 	if err != nil {
 		return err
 	}
-	pending, err := renameio.NewPendingFile(n.config.ReadyFile, renameio.WithPermissions(0o644))
+	pending, err := atomicfile.Begin(n.config.ReadyFile, 0o644)
 	if err != nil {
 		return err
 	}
-	defer pending.Cleanup() //nolint:errcheck // there is nothing left to remove after a success
+	defer pending.Discard()
 	if _, err := pending.Write(append(note, '\n')); err != nil {
 		return err
 	}
-	if n.readyLock, err = os.Open(pending.Name()); err != nil {
+	if n.readyLock, err = pending.Open(); err != nil {
 		return err
 	}
 	_ = syscall.Flock(int(n.readyLock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) // some file systems have no locks
-	return pending.CloseAtomicallyReplace()
+	return pending.Commit()
 }
 
 // RemoveReady removes the ready file.

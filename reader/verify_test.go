@@ -250,7 +250,10 @@ func (n *newsroom) inGo(t *testing.T, q question) (o outcome) {
 func (n *newsroom) inCommand(t *testing.T, q question) outcome {
 	var problems bytes.Buffer
 	command := n.command(t, "lookup", q.File, "--json", fmt.Sprint("--no-key-lookup=", q.NoKeyLookup))
-	command.Env = append(command.Env, "MIR_NODE="+q.Nodes, "MIR_OWN_MIRROR="+q.OwnMirror)
+	command.Env = append(command.Env, "MIR_NODE="+q.Nodes)
+	if q.OwnMirror != "" {
+		command.Env = append(command.Env, "MIR_OWN_MIRROR="+q.OwnMirror)
+	}
 	command.Stderr = &problems
 	out, _ := command.Output()
 	code := command.ProcessState.ExitCode()

@@ -5,16 +5,17 @@ import (
 	"crypto/ed25519"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/command"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/command/keyfile"
 )
 
 // TestPastedSecrets checks that a secret in place of a name gives a helpful error, and gets into no
@@ -34,10 +35,10 @@ func TestPastedSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	pem := strings.TrimSpace(string(data))
-	if err := keyfile.WriteSecret("api-key", []byte(apiKey)); err != nil {
+	if err := atomicfile.CreateSecret("api-key", []byte(apiKey)); err != nil {
 		t.Fatal(err)
 	}
-	if err := keyfile.WriteSecret("photo.jpg", []byte("a photo")); err != nil {
+	if err := atomicfile.CreateSecret("photo.jpg", []byte("a photo")); err != nil {
 		t.Fatal(err)
 	}
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

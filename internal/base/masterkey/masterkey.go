@@ -17,10 +17,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/textfile"
 )
 
@@ -78,23 +77,10 @@ var errNoKey = fmt.Errorf("the file does not contain a key of %d hex digits", 2*
 func makeKey(path string) (*Key, error) {
 	key := make([]byte, Size)
 	_, _ = rand.Read(key) // never fails: it crashes the program instead
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
+	if err := atomicfile.CreateSecret(path, fmt.Appendf(nil, "%x\n", key)); err != nil {
 		return nil, err
 	}
-	_, err = fmt.Fprintf(file, "%x\n", key)
-	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
-		return nil, errors.Join(err, os.Remove(path))
-	}
-	return &Key{secret: key}, syncFolder(filepath.Dir(path))
-}
-
-func syncFolder(path string) error {
-	folder, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close())
+	return &Key{secret: key}, nil
 }
 
 // Derive returns the key for a purpose. Purposes are stored formats: they never change.

@@ -12,12 +12,12 @@ import (
 	"crypto/ed25519"
 	"crypto/x509"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"os"
 	"runtime"
 	"slices"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/textfile"
 )
@@ -40,15 +40,7 @@ func WriteKey(path string, key ed25519.PrivateKey) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	err = pem.Encode(f, &pem.Block{Type: privateKeyType, Bytes: der})
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path)) // an incomplete file would block the next attempt
-	}
-	return nil
+	return atomicfile.CreateSecret(path, pem.EncodeToMemory(&pem.Block{Type: privateKeyType, Bytes: der}))
 }
 
 // ReadableByOthers reports whether users other than its owner can read the file, which a private

@@ -155,7 +155,7 @@ func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) err
 	if path == "" || path == cli.StdinName {
 		return write(cmd.OutOrStdout())
 	}
-	return atomicfile.Write(path, 0o600, write)
+	return atomicfile.Replace(path, 0o600, write)
 }
 
 func (r rows) newTailCommand() *cobra.Command {

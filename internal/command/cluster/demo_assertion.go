@@ -12,11 +12,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/assertions/proof"
 	"mirnode/client"
 	"mirnode/cluster"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/protocol"
 )
 
@@ -107,7 +106,7 @@ func (d *demo) makeIssuer(ctx context.Context) (issuer demoPublisher, err error)
 	if err != nil {
 		return issuer, err
 	}
-	return issuer, renameio.WriteFile(d.issuerPath(), append(data, '\n'), 0o600)
+	return issuer, atomicfile.WriteFile(d.issuerPath(), append(data, '\n'), 0o600)
 }
 
 // home returns a client of the issuer's home with its API key.

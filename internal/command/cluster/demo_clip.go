@@ -6,9 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/demopictures"
 	"mirnode/internal/media/footage"
 	"mirnode/internal/media/likeness"
@@ -33,7 +32,7 @@ type clipCodes struct {
 func (d *demo) drawClip() (clipCodes, error) {
 	genuine, fake := demopictures.Speech()
 	for name, clip := range map[string]demopictures.Clip{speechFile: genuine, fakedSpeechFile: fake} {
-		if err := renameio.WriteFile(d.picturePath(name), clip.MP4(), 0o600); err != nil {
+		if err := atomicfile.WriteFile(d.picturePath(name), clip.MP4(), 0o600); err != nil {
 			return clipCodes{}, err
 		}
 	}

@@ -12,9 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/testkit/market"
 )
 
@@ -77,5 +76,5 @@ func (d *demo) openShops(ctx context.Context) (*[2]market.Shop, error) {
 	if saved, err = json.MarshalIndent(shops, "", "  "); err != nil {
 		return nil, err
 	}
-	return shops, renameio.WriteFile(path, append(saved, '\n'), 0o600)
+	return shops, atomicfile.WriteFile(path, append(saved, '\n'), 0o600)
 }

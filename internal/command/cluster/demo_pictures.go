@@ -13,9 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/demopictures"
 	"mirnode/internal/media/likeness/scan"
@@ -79,7 +78,7 @@ func (d *demo) drawPicture(
 ) (picture drawnPicture, err error) {
 	original, copied := draw()
 	for path, content := range map[string][]byte{name: original, copyName: copied} {
-		if err := renameio.WriteFile(d.picturePath(path), content, 0o600); err != nil {
+		if err := atomicfile.WriteFile(d.picturePath(path), content, 0o600); err != nil {
 			return picture, err
 		}
 	}

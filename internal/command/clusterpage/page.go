@@ -29,9 +29,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/cluster"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/pages"
 )
 
@@ -112,7 +111,7 @@ func Start(c Cluster, o Options) (_ *Page, err error) {
 	}
 	p.host = listener.Addr().String()
 	p.accountsHost = accounts.Hostname() + strings.TrimPrefix(p.host, "127.0.0.1")
-	if err := renameio.WriteFile(addressFile(p.dir), []byte(p.URL()+"\n"), 0o600); err != nil {
+	if err := atomicfile.WriteFile(addressFile(p.dir), []byte(p.URL()+"\n"), 0o600); err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
 	p.routes = http.StripPrefix("/"+p.secret, p.newRoutes())

@@ -91,13 +91,15 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	r.nodeFlags = nodeFlagsOf(ctx, r.program)
 	up, err := startTestCluster(within, r, chaos.PeerPlans(r.suffix), false, false)
 	if err != nil {
-		return errors.Join(err, out.discard())
+		out.discard()
+		return err
 	}
 	defer func() { err = cli.JoinCleanup(err, up.Close()) }()
 	report, err := up.runPlan(within, plan)
 	ended, early := errors.AsType[*incompleteInput](err)
 	if err != nil && !early {
-		return errors.Join(err, out.discard())
+		out.discard()
+		return err
 	}
 	options := conformance.Options{
 		Cases: chosen, Player: ended, Offers: cases.Needs(), Expected: expected, Parallel: 1,
@@ -110,7 +112,8 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	}
 	result, err := conformance.Run(ctx, options)
 	if err != nil {
-		return errors.Join(err, out.discard())
+		out.discard()
+		return err
 	}
 	if early {
 		ended.result(result, report != nil)

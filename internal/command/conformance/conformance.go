@@ -292,7 +292,8 @@ func runConformance(r *conformanceRun) (err error) {
 	}
 	result, cleanup, err := r.runGroups(ctx, target, plan)
 	if err != nil {
-		return errors.Join(err, cleanup, out.discard())
+		out.discard()
+		return errors.Join(err, cleanup)
 	}
 	defer func() { err = cli.JoinCleanup(err, cleanup) }()
 	if program, ok := target.(*programTarget); ok && r.targetName != "" {

@@ -4,12 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 
-	"github.com/google/renameio/v2"
 	"github.com/spf13/cobra"
 
 	"mirnode/conformance"
@@ -68,35 +66,31 @@ func samePath(a, b string) bool {
 type conformanceFiles struct {
 	o          *conformanceOutput
 	stdout     io.Writer
-	out, badge *renameio.PendingFile // nil: not requested
+	out, badge *atomicfile.Pending // nil: not requested
 }
 
 func (o *conformanceOutput) open(stdout io.Writer) (*conformanceFiles, error) {
 	f := &conformanceFiles{o: o, stdout: stdout}
 	for _, file := range []struct {
 		flag, path string
-		pending    **renameio.PendingFile
+		pending    **atomicfile.Pending
 	}{{"--out", o.out, &f.out}, {"--badge", o.badge, &f.badge}} {
 		if file.path == "" {
 			continue
 		}
-		err := atomicfile.CheckReplaceable(file.path)
-		if err == nil {
-			*file.pending, err = renameio.NewPendingFile(file.path, renameio.WithPermissions(0o644))
-		}
+		pending, err := atomicfile.Begin(file.path, 0o644)
 		if err != nil {
-			if failed, ok := errors.AsType[*fs.PathError](err); ok { // it names a temporary file
-				err = fmt.Errorf("%s: %w", file.path, failed.Err)
-			}
-			return nil, errors.Join(cli.Misuse(cli.WithHint(file.flag+": "+cli.Printable(err.Error()), "")),
-				f.discard())
+			f.discard()
+			return nil, cli.Misuse(fmt.Errorf("%s: %s: %w", file.flag, file.path, errors.Unwrap(err)))
 		}
+		*file.pending = pending
 	}
 	return f, nil
 }
 
 // write writes the report and the badge.
 func (f *conformanceFiles) write(result *conformance.Result) error {
+	defer f.discard()
 	format, err := report.ParseFormat(f.o.format)
 	if err != nil {
 		return err
@@ -104,23 +98,21 @@ func (f *conformanceFiles) write(result *conformance.Result) error {
 	if f.out == nil {
 		err = report.Write(f.stdout, format, result)
 	} else if err = report.Write(f.out, format, result); err == nil {
-		err = f.out.CloseAtomicallyReplace()
+		err = f.out.Commit()
 	}
 	if f.badge != nil && err == nil {
 		if err = report.Badge(f.badge, result); err == nil {
-			err = f.badge.CloseAtomicallyReplace()
+			err = f.badge.Commit()
 		}
 	}
-	return errors.Join(err, f.discard())
+	return err
 }
 
 // discard removes unfinished files and keeps the old ones.
-func (f *conformanceFiles) discard() error {
-	var failed error
-	for _, pending := range []*renameio.PendingFile{f.out, f.badge} {
+func (f *conformanceFiles) discard() {
+	for _, pending := range []*atomicfile.Pending{f.out, f.badge} {
 		if pending != nil {
-			failed = errors.Join(failed, pending.Cleanup())
+			pending.Discard()
 		}
 	}
-	return failed
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -76,7 +77,7 @@ func networkOf(cmd *cobra.Command) (protocol.Network, error) {
 
 // saveDeclaration writes a file that only its owner can read, since anybody could submit it.
 func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, network protocol.Network) error {
-	err := keyfile.WriteSecret(path, fmt.Appendf(nil, "%s\n", d.Raw()))
+	err := atomicfile.CreateSecret(path, fmt.Appendf(nil, "%s\n", d.Raw()))
 	if errors.Is(err, fs.ErrExist) {
 		return cli.WithHint(path+" exists already", "Name another file with --"+flagSave+".")
 	} else if err != nil {

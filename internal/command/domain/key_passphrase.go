@@ -3,11 +3,11 @@ package domain
 import (
 	"encoding/pem"
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -54,11 +54,7 @@ func runKeyPassphrase(cmd *cobra.Command, path string, remove bool) error {
 	if err != nil {
 		return err
 	}
-	real, err := filepath.EvalSymlinks(path) // keep a link
-	if err != nil {
-		return err
-	}
-	if err := keyfile.ReplaceSecret(real, pem.EncodeToMemory(block)); err != nil {
+	if err := atomicfile.ReplaceSecret(path, pem.EncodeToMemory(block)); err != nil {
 		return err
 	}
 	if cli.WantsJSON(cmd) {

@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/command/keyfile"
 )
 
 func newAPIKeyUseCommand() *cobra.Command {
@@ -61,7 +61,7 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 	if same {
 		err = os.Chmod(file, 0o600)
 	} else if kept, err = keepReplaced(file, key); err == nil {
-		err = keyfile.ReplaceSecret(filepath.Clean(file), []byte(key+"\n"))
+		err = atomicfile.ReplaceSecret(filepath.Clean(file), []byte(key+"\n"))
 	}
 	if err == nil && fresh {
 		if id.APIKeyFile, err = id.relativePath(file); err == nil {
@@ -105,7 +105,7 @@ func keepReplaced(file, key string) (string, error) {
 	}
 	kept := file + ".old"
 	for n := 2; ; n++ {
-		if err := keyfile.WriteSecret(kept, old); !errors.Is(err, fs.ErrExist) {
+		if err := atomicfile.CreateSecret(kept, old); !errors.Is(err, fs.ErrExist) {
 			return kept, err
 		}
 		kept = fmt.Sprintf("%s.old-%d", file, n)

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 )
@@ -220,7 +221,7 @@ func newExportCommand(
 			if err != nil {
 				return err
 			}
-			if err := keyfile.WriteSecret(args[0], []byte(secret)); errors.Is(err, fs.ErrExist) {
+			if err := atomicfile.CreateSecret(args[0], []byte(secret)); errors.Is(err, fs.ErrExist) {
 				return checkFree(args[0])
 			} else if err != nil {
 				return err

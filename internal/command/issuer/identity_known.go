@@ -95,7 +95,7 @@ func (id *Identity) write(cmd *cobra.Command) error {
 		return err
 	}
 	data = append(data, '\n')
-	if err := atomicfile.WriteFile(id.path, data, 0o600); err != nil || !id.trusted {
+	if err := atomicfile.ReplaceFile(id.path, data, 0o600); err != nil || !id.trusted {
 		return err
 	}
 	if err := markTrusted(cmd, id.path, data); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -118,7 +119,7 @@ func runNew(cmd *cobra.Command, making *keyFlags) error {
 func (id *Identity) keepAPIKey(home *cli.Client) (err error) {
 	if home.APIKeyFile == "" || home.APIKeyFile == cli.StdinName {
 		path := filepath.Join(id.Folder(), filepath.Base(defaultAPIKey))
-		if err := keyfile.WriteSecret(path, []byte(home.APIKey+"\n")); errors.Is(err, fs.ErrExist) {
+		if err := atomicfile.CreateSecret(path, []byte(home.APIKey+"\n")); errors.Is(err, fs.ErrExist) {
 			return cli.WithHint(path+" exists, and a secret is never overwritten", "Name it with --"+cli.FlagAPIKeyFile+
 				" if it is this key; otherwise, move it away.")
 		} else if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -254,7 +255,7 @@ func (m *migration) saveIdentity() (err error) {
 	}
 	if m.home.APIKeyFile == cli.StdinName {
 		m.home.APIKeyFile = filepath.Join(id.Folder(), "api-key-"+m.move.To)
-		err := keyfile.WriteSecret(m.home.APIKeyFile, []byte(m.home.APIKey+"\n"))
+		err := atomicfile.CreateSecret(m.home.APIKeyFile, []byte(m.home.APIKey+"\n"))
 		if err != nil && !errors.Is(err, os.ErrExist) {
 			return err
 		}

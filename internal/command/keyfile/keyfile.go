@@ -101,15 +101,6 @@ func missingKey(path string, err error) error {
 	return err
 }
 
-// ReplaceSecret atomically replaces a file with a secret that only its owner can read, even if
-// others could read the old file.
-func ReplaceSecret(path string, data []byte) error {
-	if err := os.Chmod(path, 0o600); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return atomicfile.WriteFile(path, data, 0o600) // it keeps the mode of an existing file
-}
-
 // RefuseByteOrderMark refuses a secret's file that begins with a byte order mark. An editor added
 // it, and the same secret typed elsewhere would differ. The hint ends with a command that removes
 // the mark.
@@ -130,15 +121,7 @@ func RefuseByteOrderMark(flag, path string, secret []byte, hint string) error {
 // WriteSecret writes a new file that only its owner can read (0600), and syncs it. The error wraps
 // fs.ErrExist if the file exists.
 func WriteSecret(path string, data []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(path)) // a partial file would block the next try
-	}
-	return nil
+	return atomicfile.CreateSecret(path, data)
 }
 
 // FlagIssuerKey names the file of an issuer's private key.

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/youmark/pkcs8"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/command/cli"
 )
@@ -48,7 +49,7 @@ func WriteSigningKey(path string, key SigningKey, passphrase []byte) error {
 	if err != nil {
 		return err
 	}
-	err = WriteSecret(path, pem.EncodeToMemory(block))
+	err = atomicfile.CreateSecret(path, pem.EncodeToMemory(block))
 	if errors.Is(err, fs.ErrExist) {
 		return cli.WithHint(path+" exists, and a key is never overwritten",
 			"Name another file with --out, move this one away, or use it with --"+FlagIssuerKey+".")

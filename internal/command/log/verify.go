@@ -151,7 +151,7 @@ func (o logVerification) remember(checkpoint []byte) error {
 	if o.remembered == "" {
 		return nil
 	}
-	err := atomicfile.WriteFile(o.remembered, checkpoint, 0o644)
+	err := atomicfile.ReplaceFile(o.remembered, checkpoint, 0o644)
 	if folder := filepath.Dir(o.remembered); errors.Is(err, fs.ErrNotExist) {
 		return cli.WithHint(fmt.Sprintf("--checkpoint %s was not written: there is no folder %s", o.remembered, folder),
 			"Create the folder, and run the command again.")

@@ -72,7 +72,7 @@ func updateRecovery(settings string, c *node.Config, create bool) (written bool,
 	if err != nil || bytes.Equal(current.Encode(), old.Encode()) {
 		return written, err
 	}
-	return written || c.Store.URL != "", atomicfile.WriteFile(path, current.Encode(), 0o600)
+	return written || c.Store.URL != "", atomicfile.ReplaceFile(path, current.Encode(), 0o600)
 }
 
 // startRecovery writes a recovery file with a new key. No backup may be encrypted for that key earlier.
@@ -85,7 +85,7 @@ func startRecovery(settings string, c *node.Config) (*recovery.Recovery, error) 
 	if err != nil {
 		return nil, err
 	}
-	return r, atomicfile.WriteFile(recoveryPath(settings), r.Encode(), 0o600)
+	return r, atomicfile.ReplaceFile(recoveryPath(settings), r.Encode(), 0o600)
 }
 
 // installRecovery puts back the files of a recovery file and of a backup, which may have none. It makes

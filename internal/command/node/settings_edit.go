@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 
 	"go.yaml.in/yaml/v3"
 
@@ -33,14 +30,6 @@ func removeFromSetting(file, group, name, value string) error {
 
 // editSettings replaces the text of a file of settings, which keeps its owner and its permissions.
 func editSettings(file string, edit func(text []byte) ([]byte, error)) error {
-	file, err := filepath.EvalSymlinks(file)
-	if err != nil {
-		return err
-	}
-	info, err := os.Stat(file)
-	if err != nil {
-		return err
-	}
 	text, err := textfile.Read(file, textfile.MaxSmall)
 	if err != nil {
 		return err
@@ -48,11 +37,7 @@ func editSettings(file string, edit func(text []byte) ([]byte, error)) error {
 	if text, err = edit(text); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	if err := atomicfile.WriteFile(file, text, info.Mode().Perm()); err != nil {
-		return err
-	}
-	owner := info.Sys().(*syscall.Stat_t)
-	return errors.Join(os.Chmod(file, info.Mode().Perm()), os.Chown(file, int(owner.Uid), int(owner.Gid)))
+	return atomicfile.ReplaceFile(file, text, 0o600)
 }
 
 // withListItem changes only the line of a list that is written as [a, b]. In any other case the

@@ -223,7 +223,7 @@ func writeSettings(cmd *cobra.Command, s *setupAnswers, file string) (err error)
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil { //nolint:gosec // settings have no secrets
 		return err
 	}
-	return atomicfile.WriteFile(file, []byte(s.Settings()), 0o644)
+	return atomicfile.ReplaceFile(file, []byte(s.Settings()), 0o644)
 }
 
 // giveTo makes a file the user's, if one is named.
@@ -282,7 +282,7 @@ func makeFiles(owner string, c *node.Config) error {
 		return err
 	}
 	if files := c.Publish[c.Domain]; len(files) == 1 && strings.HasSuffix(files[0], ".json") && !cli.Exists(files[0]) {
-		if err := atomicfile.WriteFile(files[0], documentOf(public), 0o644); err != nil {
+		if err := atomicfile.ReplaceFile(files[0], documentOf(public), 0o644); err != nil {
 			return err
 		}
 		return os.Chmod(files[0], 0o644) //nolint:gosec // it is public

@@ -68,10 +68,7 @@ func (f File) PutBack() error {
 			return err
 		}
 	}
-	if err := atomicfile.WriteFile(f.Path, f.Data, f.Mode); err != nil {
-		return err
-	}
-	return errors.Join(os.Chmod(f.Path, f.Mode), os.Chown(f.Path, uid, gid))
+	return atomicfile.Restore(f.Path, f.Data, f.Mode, uid, gid)
 }
 
 func exists(path string) bool {

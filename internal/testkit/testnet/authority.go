@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/renameio/v2"
+	"mirnode/internal/base/atomicfile"
 )
 
 const (
@@ -85,7 +85,7 @@ func OpenAuthority(name, keyFile, certificateFile string, now func() time.Time) 
 	}
 	data, err := keyPEM(a.key)
 	if err == nil {
-		err = renameio.WriteFile(keyFile, data, 0o600)
+		err = atomicfile.WriteFile(keyFile, data, 0o600)
 	}
 	return a, err
 }

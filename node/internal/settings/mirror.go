@@ -14,9 +14,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/renameio/v2"
-
 	"mirnode/discovery"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/logs/owner"
 	"mirnode/protocol"
 )
@@ -162,7 +161,7 @@ func (c Effective) beginMirror(ctx context.Context, path string) (err error) {
 			return err
 		}
 	}
-	if err := renameio.WriteFile(path, []byte(c.Network+"\n"), 0o600); err != nil {
+	if err := atomicfile.WriteFile(path, []byte(c.Network+"\n"), 0o600); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"os"
 
 	"mirnode/store/kv"
 )
@@ -61,15 +60,6 @@ func (f *File) Glance(read func(kv.Tx) error) error {
 		return shared.Glance(read)
 	}
 	return f.View(read)
-}
-
-// SyncDir makes the creation, renaming or removal of a file in the folder durable.
-func SyncDir(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }
 
 // Number returns the 8 big-endian bytes of a number, which sort as the numbers do.

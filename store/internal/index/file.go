@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
@@ -219,7 +220,7 @@ func (x *File) discard() error {
 			return fmt.Errorf("removing a damaged index: %w", err)
 		}
 	}
-	return dbfile.SyncDir(x.options.Dir)
+	return atomicfile.SyncDir(x.options.Dir)
 }
 
 // Read reads the index. After damage the index stays suspect. Read also fails if somebody else finds

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/format/damage"
 	"mirnode/store/internal/backlog"
 	"mirnode/store/internal/dbfile"
@@ -196,7 +197,7 @@ func create(path string, options Options) error {
 	if err := os.Rename(unfinished, path); err != nil {
 		return fmt.Errorf("creating log.db: %w", err)
 	}
-	return dbfile.SyncDir(filepath.Dir(path))
+	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
 // Read reads the file in a transaction, and remembers damage.

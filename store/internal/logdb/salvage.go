@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/store/internal/boltfile"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
@@ -87,7 +88,7 @@ func (l *File) Salvage(torn bool, copyLogs func(kv.Tx, func(boltfile.Item) error
 	}
 	old := l.DB
 	l.DB = salvaged
-	return errors.Join(dbfile.SyncDir(filepath.Dir(l.Path)), old.Close())
+	return errors.Join(atomicfile.SyncDir(filepath.Dir(l.Path)), old.Close())
 }
 
 func (l *File) copyReadable(tx kv.Tx, c *salvage.Copier, faults []boltfile.Fault) error {
