@@ -36,6 +36,7 @@ func Table(t testing.TB, file, head string, rows []string, update bool) {
 			file, rest[:end], want, t.Name())
 		return
 	}
+	//nolint:gosec // the calling test names a file of the repository
 	if err := os.WriteFile(file, []byte(before+head+want+rest[end:]), 0o600); err != nil {
 		t.Fatal(err)
 	}
