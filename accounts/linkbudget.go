@@ -5,6 +5,8 @@ import (
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"mirnode/internal/base/recent"
 )
 
 // Mail to an address is counted in separate pools, so that nobody can use up another kind of mail than
@@ -30,7 +32,7 @@ var (
 // not, so a refusal reveals nothing about accounts. It is safe for concurrent use.
 type mailBudgets struct {
 	mu       sync.Mutex
-	counters *lru.LRU[counterKey, counter]
+	counters recent.Unlocked[counterKey, counter]
 }
 
 // counterKey names the counter of a requester's share, or of the whole pool.

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"mirnode/internal/base/recent"
 )
 
 const maxPending = 10_000 // of each kind: ceremonies of passkeys, and programs that wait for their owner
@@ -13,7 +15,7 @@ const maxPending = 10_000 // of each kind: ceremonies of passkeys, and programs 
 // a restart people begin anew. The oldest give way.
 type pending[T any] struct {
 	mu  sync.Mutex
-	all *lru.LRU[string, waiting[T]]
+	all recent.Unlocked[string, waiting[T]]
 }
 
 type waiting[T any] struct {

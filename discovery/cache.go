@@ -6,6 +6,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 )
 
@@ -57,7 +58,7 @@ func (e *entry) final(since, now time.Time, young time.Duration) bool {
 // domains do not evict real ones. It is safe for concurrent use, except that put and remove for one
 // domain must not overlap.
 type cache struct {
-	positive, negative *lru.Cache[string, *entry]
+	positive, negative recent.Cache[string, *entry]
 	keys               atomic.Int64 // in positive
 }
 

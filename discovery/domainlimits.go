@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 	"golang.org/x/net/publicsuffix"
 
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 )
 
@@ -56,7 +57,7 @@ type domainLimits struct {
 	each, calls int // limits of a domain's running look-ups, and of running and waiting ones
 	slowSlots   chan struct{}
 	byName      map[string]*registrableDomain
-	strikes     *simplelru.LRU[string, strikes]
+	strikes     recent.Unlocked[string, strikes]
 }
 
 func newDomainLimits(lookups, calls int) (domainLimits, error) {

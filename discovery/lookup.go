@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 )
 
@@ -43,7 +43,7 @@ type callGroup struct {
 type budgets struct {
 	every   time.Duration
 	burst   int
-	domains *lru.Cache[string, *rate.Limiter]
+	domains recent.Cache[string, *rate.Limiter]
 }
 
 func (b *budgets) of(domain string) *rate.Limiter {

@@ -6,6 +6,8 @@ import (
 	"net/http"
 
 	lru "github.com/hashicorp/golang-lru/v2"
+
+	"mirnode/internal/base/recent"
 )
 
 // maxPeerHosts bounds the hosts to which connections are kept open.
@@ -16,7 +18,7 @@ const maxPeerHosts = 512
 // A peer that has moved may have left a proxy behind, which would answer 502 on them for ever.
 type peerTransport struct {
 	template *http.Transport
-	pools    *lru.Cache[string, *http.Transport] // by host and port
+	pools    recent.Cache[string, *http.Transport] // by host and port
 }
 
 func newPeerTransport(template *http.Transport) *peerTransport {

@@ -5,6 +5,8 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
+
+	"mirnode/internal/base/recent"
 )
 
 // pace is the size of a token bucket.
@@ -63,8 +65,8 @@ func (b bucket) kind() (index int) {
 // budgets has the token buckets. Directory.mu guards them.
 type budgets struct {
 	isNamed  func(home string) bool
-	limiters [4]*lru.Cache[bucket, *rate.Limiter] // by kind; a bucket without one is full
-	running  map[string]int                       // running checks by home; at most maxRunning
+	limiters [4]recent.Cache[bucket, *rate.Limiter] // by kind; a bucket without one is full
+	running  map[string]int                         // running checks by home; at most maxRunning
 }
 
 func newBudgets(isNamed func(home string) bool) (*budgets, error) {

@@ -50,6 +50,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/client"
+	"mirnode/internal/base/recent"
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/trust/anchors"
 	"mirnode/internal/view"
@@ -147,14 +148,14 @@ type Directory struct {
 	wake    view.Signal // tells Run that a check may be due earlier
 	tables  *view.Tables
 	ledger  ledger
-	parties *lru.Cache[string, *party] // by the issuer's first ID
+	parties recent.Cache[string, *party] // by the issuer's first ID
 
 	unattested    *view.Pending[string] // issuers with sightings that the log may lack
 	wakeAttest    view.Signal           // of unattested
 	wakeWitnesses view.Signal           // of unwitnessed
 
 	mu    sync.Mutex // guards all below, except reads of the cache; never held during I/O
-	cache *lru.Cache[string, *State]
+	cache recent.Cache[string, *State]
 	past  pastSightings
 	domainChecks
 	keyChecks uint64 // see Progress

@@ -45,6 +45,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -134,7 +135,7 @@ type Options struct {
 type Observer struct {
 	options Options
 	listed  map[string]bool // immutable
-	used    *lru.Cache[string, struct{}]
+	used    recent.Cache[string, struct{}]
 	seed    maphash.Seed
 	shards  [shards]*shard
 	day     budget // of all domains

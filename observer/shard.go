@@ -10,6 +10,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/recent"
 	"mirnode/store"
 )
 
@@ -25,10 +26,10 @@ type task struct {
 type shard struct {
 	observer *Observer
 	tasks    chan task
-	domains  *lru.Cache[string, *domainKeys] // owned by run
-	retry    map[string]*discovery.Report    // owned by run; the latest reports that could not be logged
-	failing  bool                            // owned by run; the last append failed
-	remedy   string                          // owned by run; what that failure asked the operator to do
+	domains  recent.Cache[string, *domainKeys] // owned by run
+	retry    map[string]*discovery.Report      // owned by run; the latest reports that could not be logged
+	failing  bool                              // owned by run; the last append failed
+	remedy   string                            // owned by run; what that failure asked the operator to do
 }
 
 func newShard(o *Observer) (*shard, error) {

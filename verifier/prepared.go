@@ -8,6 +8,7 @@ import (
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 	"mirnode/verifier/internal/hotkey"
 )
@@ -29,8 +30,8 @@ type publicKey = [ed25519.PublicKeySize]byte
 // is decided by the source for every claim.
 type preparedKeys struct {
 	promoteAfter uint32
-	hot          *lru.Cache[publicKey, *hotKey]
-	seen         *lru.Cache[publicKey, *seenKey]
+	hot          recent.Cache[publicKey, *hotKey]
+	seen         recent.Cache[publicKey, *seenKey]
 }
 
 // seenKey is a checked public key.

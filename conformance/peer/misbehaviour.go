@@ -292,8 +292,8 @@ func endlessRecords(*Peer) (*misbehaviour, error) {
 
 // endlessly repeats the text until the client leaves or endlessBytes is reached.
 func endlessly(text string) http.HandlerFunc {
-	block := []byte(strings.Repeat(text, 1+(32<<10)/len(text)))
 	return func(w http.ResponseWriter, r *http.Request) {
+		block := []byte(strings.Repeat(text, 1+(32<<10)/len(text)))
 		for sent := 0; sent < endlessBytes && r.Context().Err() == nil; sent += len(block) {
 			if _, err := w.Write(block); err != nil {
 				return

@@ -57,6 +57,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/recent"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/logs/owner"
 	"mirnode/internal/moderation/budget"
@@ -227,15 +228,15 @@ type Mirror struct {
 	merges    merges
 	// owners has the issuer of each missing issuer record, and unexplained the logs whose peers could not
 	// name one. See homeowners.go.
-	owners      *lru.Cache[positionName, vindex.Key]
+	owners      recent.Cache[positionName, vindex.Key]
 	unexplained pauses
-	noTail      *lru.Cache[string, time.Time] // by domain: when the peer lacked that route
+	noTail      recent.Cache[string, time.Time] // by domain: when the peer lacked that route
 
 	history        historyRequests
 	postponedShare atomic.Int64 // see retryPostponed
 
 	entryPortions, bodyPortions *portions
-	spare                       *lru.Cache[spareKey, protocol.Record] // see interrupted.go
+	spare                       recent.Cache[spareKey, protocol.Record] // see interrupted.go
 }
 
 // New makes a Mirror. It returns an error for invalid options, or when the store cannot be read.

@@ -6,6 +6,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/recent"
 	"mirnode/store"
 )
 
@@ -18,7 +19,7 @@ type portions struct {
 	first int // for a peer that has not been measured
 	small int // only a time-out leads to less, because a long round trip is no reason to ask for less
 	most  int
-	sizes *lru.Cache[string, int] // by domain
+	sizes recent.Cache[string, int] // by domain
 }
 
 func newPortions(first, small, most int) *portions {

@@ -17,6 +17,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/recent"
 	"mirnode/internal/format/strictjson"
 )
 
@@ -89,8 +90,8 @@ type Client struct {
 	http     HTTP
 	report   Reporter
 	agent    string
-	software *lru.Cache[string, string]        // by domain
-	received *lru.Cache[string, *atomic.Int64] // by domain; see pace
+	software recent.Cache[string, string]        // by domain
+	received recent.Cache[string, *atomic.Int64] // by domain; see pace
 }
 
 // NewClient returns a Client. domain is this node's own, for User-Agent.

@@ -10,6 +10,8 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
+
+	"mirnode/internal/base/recent"
 )
 
 // Budget is a token bucket for each key. It is safe for concurrent use. nil allows everything.
@@ -18,7 +20,7 @@ type Budget[K comparable] struct {
 	rate       Rate
 	policy     []string // the value of the RateLimit-Policy header
 	listed     string   // where a client finds the limit
-	buckets    *lru.Cache[K, *rate.Limiter]
+	buckets    recent.Cache[K, *rate.Limiter]
 	refused    *prometheus.CounterVec
 	now        func() time.Time
 }

@@ -8,6 +8,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
+	"mirnode/internal/base/recent"
 	"mirnode/internal/base/wait"
 )
 
@@ -34,7 +35,7 @@ const (
 // then sends few, over however many connections. It is safe for concurrent use. nil has nobody wait.
 type Pacer struct {
 	rate    float64 // requests of one client that begin in a second
-	clients *lru.Cache[netip.Addr, *pacedClient]
+	clients recent.Cache[netip.Addr, *pacedClient]
 	paused  *Quota
 	crowd   crowd
 }

@@ -33,6 +33,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 
 	"mirnode/client"
+	"mirnode/internal/base/recent"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/view"
@@ -92,8 +93,8 @@ type Service struct {
 	saved  map[string]savedState  // as it was at the start
 
 	versions   versions
-	selections *lru.Cache[question, asked]
-	issuers    *lru.Cache[vindex.Hash, *protocol.Issuer] // parsed records, by their hashes
+	selections recent.Cache[question, asked]
+	issuers    recent.Cache[vindex.Hash, *protocol.Issuer] // parsed records, by their hashes
 }
 
 // log is the index of one log.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"mirnode/internal/base/recent"
 )
 
 // recordOverhead is about what an answer or a claim takes in memory besides its texts, in bytes.
@@ -17,8 +19,8 @@ type cache struct {
 	limit int
 
 	mu      sync.Mutex
-	answers *simplelru.LRU[string, cached] // owned by mu
-	bytes   int                            // owned by mu
+	answers recent.Unlocked[string, cached] // owned by mu
+	bytes   int                             // owned by mu
 }
 
 type cached struct {

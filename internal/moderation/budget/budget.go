@@ -50,6 +50,7 @@ import (
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
+	"mirnode/internal/base/recent"
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
 )
@@ -111,7 +112,7 @@ type Ledger struct {
 	read      totals // of the rows of reads
 	refused   uint64
 	warned    bool // the log has said that the budget of all strangers is used up today
-	charged   *simplelru.LRU[[32]byte, int64]
+	charged   recent.Unlocked[[32]byte, int64]
 	partners  map[string]bool // true for those that are exempt
 	disk      Disk
 	samples   []sample // oldest first
@@ -119,10 +120,10 @@ type Ledger struct {
 	short     bool     // a record was refused for lack of room, and Shortages has not counted that yet
 	shortages uint64
 
-	fromReserve int64                       // bytes of the reserve that invited senders have used today
-	allowances  *simplelru.LRU[string, int] // the rows that each credential has taken from its allowance today
-	noticed     map[[2]string]bool          // today's notices, by their senders and reasons
-	notices     []notice                    // those that have not been sent yet
+	fromReserve int64                        // bytes of the reserve that invited senders have used today
+	allowances  recent.Unlocked[string, int] // the rows that each credential has taken from its allowance today
+	noticed     map[[2]string]bool           // today's notices, by their senders and reasons
+	notices     []notice                     // those that have not been sent yet
 
 	syncing       sync.Mutex // held by Sync, and guards the rest
 	lastPartners  [][]string // the two lists from Options.Partners, once they are known to be saved

@@ -31,6 +31,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
+	"mirnode/internal/base/recent"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/timeline"
 	"mirnode/internal/view"
@@ -93,7 +94,7 @@ type Registry struct {
 	untimed   *view.Pending[string] // issuers whose keys may have other timelines by now; added under mu
 	wake      view.Signal           // of unread and untimed
 	changes   atomic.Uint64
-	searched  *lru.Cache[search, searchResult]
+	searched  recent.Cache[search, searchResult]
 
 	mu         sync.RWMutex
 	sets       map[string]*Set
@@ -101,7 +102,7 @@ type Registry struct {
 	ofDomain   map[string][]string        // the issuers whose keys each domain has published
 	renouncing map[string]bool            // the issuers that have signed the revocation of a key
 	checked    map[issuerDomain]time.Time // when each remembered domain last answered
-	inquired   *simplelru.LRU[inquiryName, time.Time]
+	inquired   recent.Unlocked[inquiryName, time.Time]
 }
 
 type issuerDomain struct{ issuer, domain string }

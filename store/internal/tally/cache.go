@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 
+	"mirnode/internal/base/recent"
 	"mirnode/protocol"
 	"mirnode/store/internal/envelope"
 )
@@ -24,7 +25,7 @@ type subjectCounts struct {
 // is safe for concurrent use.
 type Cache struct {
 	mu       sync.Mutex
-	subjects *simplelru.LRU[uint64, *subjectCounts]
+	subjects recent.Unlocked[uint64, *subjectCounts]
 	size     int // see maxKeptCounts
 }
 
