@@ -6,13 +6,18 @@ GOVULNCHECK   := golang.org/x/vuln/cmd/govulncheck@v1.11.0
 FUZZTIME      ?= 20s
 PREFIX        ?= /usr/local
 VERSION       ?= $(shell scripts/version)
-# gin's MessagePack, which no route uses, is a quarter of a first build. With -trimpath everywhere, the linter, the
-# tests and the program share their compiled packages.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack -trimpath
+# gin's MessagePack, which no route uses, is a quarter of a first build, and only a debugger needs DWARF. With the same
+# flags everywhere, the linter, the tests and the program share their compiled packages.
+COMPILE_FLAGS := -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack $(COMPILE_FLAGS)
 # scripts/test-deps puts Node.js here if the system's is too old.
 export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
 # -s leaves out the tables that only a debugger needs. Stack traces and profiles keep their names.
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/internal/base/version.release=$(VERSION)"
+# $(call compiling,PROGRAMS) goes before their `go build -v`, and $(call testing,PACKAGES) before their tests.
+compiling      = scripts/progress Compiling \
+	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
+testing        = scripts/progress Testing $(words $(1)) env
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=
@@ -23,15 +28,14 @@ PLAIN          = $(IN_MEMORY) CGO_ENABLED=0
 WITH_RACE      = $(IN_MEMORY) CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 # cmd/internal/runtests explains the logs, and how a stage runs what an earlier one has left.
 LOGS          := bin/test/logs
+TEST_PROGRAMS := ./cmd/mir ./cmd/internal/runtests
 RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
 # These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks, or
 # compare dozens of videos. Only `make soak` runs them.
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|AFakeIsTold.*)$$
-# Fewer collections save a quarter of the time that compiling and linking take.
-QUICK_TOOLS   := -toolexec 'env GOGC=400'
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
-TEST_FLAGS    := $(QUICK_TOOLS) -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
+TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
 # Unlike the other targets, `make soak` keeps its files on a real disk.
 SOAK_FLAGS    := -vet=off -count=1 -timeout 0
 SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
@@ -59,12 +63,13 @@ CONCURRENT    := ./node ./store ./gossip/mirror ./accounts ./api/internal/limit 
 	./gossip/peers ./hosted ./issuers ./node/internal/server ./observer ./verifier ./internal/base/coalesce \
 	./internal/logs/logindex ./internal/rules/intake ./internal/trust/anchors ./internal/view
 RACED          = $(if $(RACE),$(filter $(CONCURRENT),$(PACKAGES)))
+NOT_RACED      = $(filter-out $(RACED),$(PACKAGES))
 # These packages run only in virtual time, so they can take whatever processor time the others leave.
 VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/walk
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
 
-.PHONY: help demo check test test-system test-program test-outside test-apart repeat times
+.PHONY: help demo check test test-system test-program test-outside test-apart repeat times modules all-modules
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
 .PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-links soak-mutants soak-race soak-restarts soak-sockets
 .PHONY: soak-walk soak-windows
@@ -80,10 +85,13 @@ check: lint ## run the linters and the quick tests (under two minutes with a war
 
 test: test-program ## run the tests that need only Go (about five minutes); RACE=1 adds the race detector
 	@rm -rf $(LOGS)
-	@$(FIRST_TIER) $(PLAIN) $(ISOLATED) $(RUN_TESTS) $(LOGS)/first $(TEST_FLAGS) -p 3 $(filter-out $(RACED),$(PACKAGES))
+	@$(call testing,$(NOT_RACED)) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
+		$(RUN_TESTS) $(LOGS)/first $(TEST_FLAGS) -p 3 $(NOT_RACED)
 ifdef RACE
-	@$(FIRST_TIER) $(WITH_RACE) $(ISOLATED) $(RUN_TESTS) $(LOGS)/quick $(TEST_FLAGS) -p 3 -race -short $(RACED)
-	@$(FIRST_TIER) $(PLAIN) $(ISOLATED) $(RUN_TESTS) -left-by $(LOGS)/quick $(LOGS)/long $(TEST_FLAGS) -p 3 $(RACED)
+	@$(call testing,$(RACED)) $(FIRST_TIER) $(WITH_RACE) $(ISOLATED) \
+		$(RUN_TESTS) $(LOGS)/quick $(TEST_FLAGS) -p 3 -race -short $(RACED)
+	@$(call testing,) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
+		$(RUN_TESTS) -left-by $(LOGS)/quick $(LOGS)/long $(TEST_FLAGS) -p 3 $(RACED)
 endif
 	@$(REPORT) $(LOGS)/first $(if $(RACE),$(LOGS)/quick $(LOGS)/long)
 	@touch $(LOGS)/passed
@@ -96,8 +104,15 @@ test-system: deps test-program ## install other programs, and run the tests that
 	@$(MAKE) --no-print-directory --jobs 2 test-outside test-apart
 	@$(REPORT) $(LOGS)/outside $(LOGS)/deployment $(LOGS)/virtual
 
-test-program:
-	$(GO) mod download && CGO_ENABLED=0 $(GO) build $(QUICK_TOOLS) -o bin/test/ ./cmd/mir ./cmd/internal/runtests
+test-program: all-modules
+	@$(call compiling,$(TEST_PROGRAMS)) CGO_ENABLED=0 $(GO) build -v -ldflags=-s -o bin/test/ $(TEST_PROGRAMS)
+
+# Listing the program's packages downloads only the modules that it needs. The tests cannot download the others later.
+modules:
+	@scripts/progress 'Fetching the modules' 0 $(GO) list -deps ./cmd/mir
+
+all-modules:
+	@scripts/progress 'Fetching the modules' 0 $(GO) mod download
 
 # The tests that wait for real programs must not starve each other. So only two packages run at a time, and `go test`
 # runs as many tests of each as there are processors.
@@ -118,9 +133,8 @@ times: test-program ## print the processor time and the waiting time of each tes
 deps: ## install the programs that the system tests need: bind9, unbound, Chromium, a C compiler for the race detector
 	@scripts/test-deps
 
-build: ## build the program into bin/mir
-	@echo 'Building bin/mir. The first build takes a few minutes.'
-	@$(RELEASE) -o bin/mir ./cmd/mir
+build: modules ## build the program into bin/mir
+	@$(call compiling,./cmd/mir) $(RELEASE) -v -o bin/mir ./cmd/mir
 
 install: ## install the program into PREFIX/bin (/usr/local)
 	$(RELEASE) -v -o $(DESTDIR)$(PREFIX)/bin/mir ./cmd/mir
@@ -144,7 +158,8 @@ lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golan
 
 $(GOLANGCI_LINT):
 	@mkdir -p .tools
-	GOBIN="$(CURDIR)/.tools" CGO_ENABLED=0 GOFLAGS=-trimpath $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+	GOBIN="$(CURDIR)/.tools" CGO_ENABLED=0 GOFLAGS='$(COMPILE_FLAGS)' \
+		$(GO) install -ldflags=-s github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 	@mv .tools/golangci-lint $@
 
 vulncheck: ## look for known vulnerabilities in the code that the program calls; needs the internet

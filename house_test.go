@@ -3,6 +3,7 @@
 package mirnode_test
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"go/ast"
@@ -11,10 +12,13 @@ import (
 	"go/types"
 	"io"
 	"maps"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -115,6 +119,23 @@ func TestLibrariesStayInTheirPackages(t *testing.T) {
 				if strings.HasPrefix(imported+"/", library+"/") && !within(p.ImportPath, allowed...) {
 					t.Errorf("%s imports %s, which belongs to %q", p.ImportPath, imported, allowed)
 				}
+			}
+		}
+	}
+}
+
+// Package recent explains why such a field slows down the build.
+func TestCachesAreHeldByAnInterface(t *testing.T) {
+	concrete := regexp.MustCompile(`\*\w*lru\.\w+\[`)
+	for _, p := range listPackages(t) {
+		for _, name := range p.GoFiles {
+			name = filepath.Join(strings.TrimPrefix(p.ImportPath, "mirnode/"), name)
+			source, err := os.ReadFile(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if found := concrete.Find(source); found != nil {
+				t.Errorf("%s has the type %s…], want one of internal/base/recent", name, found)
 			}
 		}
 	}
@@ -242,9 +263,13 @@ func layerOf(importPath string) int {
 	return slices.IndexFunc(layers, func(folders []string) bool { return within(importPath, folders...) })
 }
 
+var goList = sync.OnceValues(func() ([]byte, error) {
+	return exec.CommandContext(context.Background(), "go", "list", "-json=ImportPath,Imports,GoFiles", "./...").Output()
+})
+
 func listPackages(t *testing.T) []listed {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-json=ImportPath,Imports,GoFiles", "./...").Output()
+	out, err := goList()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
