@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -111,5 +112,28 @@ func TestClaimPrograms(t *testing.T) {
 				t.Errorf("%s signs\n%s, want\n%s", file, got, want)
 			}
 		}
+	}
+}
+
+func TestClaimProgramsStopWithoutTheirSecretOrKey(t *testing.T) {
+	testtier.Program(t, "python3")
+	t.Parallel()
+	_, dir := claimsPage(t)
+	const script = `mir key new --out good.pem
+for accident in 'rm secret.txt' 'echo > secret.txt' 'rm shop.pem' 'openssl pkey -in good.pem -pubout > shop.pem'; do
+	cp good.pem shop.pem
+	echo 'correct horse battery staple' > secret.txt
+	eval "$accident"
+	for program in 'python3 sign.py' 'node sign.mjs' 'php sign.php'; do
+		if $program 4711 2026-02-16T15:30:00Z A-17 2> /dev/null; then
+			echo "$program succeeds after $accident, want a failure"
+			exit 1
+		fi
+	done
+done`
+	shell := proctest.Command(t.Context(), t, "bash", "-eu", "-c", script)
+	shell.Dir, shell.Env = dir, asUser(t, dir)
+	if out, err := shell.CombinedOutput(); err != nil {
+		t.Errorf("the script has ended with %v:\n%s", err, out)
 	}
 }
