@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -43,7 +44,7 @@ func newReceiptVerifyCommand() *cobra.Command {
 			"contains\n" +
 			"it. For a list of answers, as `mir claim submit` writes it, every receipt is verified. --claim " +
 			"then\n" +
-			"names the list of claims.\n\n" +
+			"names the list of claims, each of which must have a receipt.\n\n" +
 			"Exit code 0: the receipt is valid. 1: it is not. 3: the key cannot be looked up now.",
 		Example: `  mir receipt verify claim.tlog-proof --claim claim.json --key node1.example.com/mir+5f3c1a90+AQkN…
   mir claim submit --json claim.json > answer.json && mir receipt verify answer.json --claim claim.json`,
@@ -62,7 +63,7 @@ func newReceiptVerifyCommand() *cobra.Command {
 			defer in.Close() //nolint:errcheck // a file that was only read
 			text := bufio.NewReaderSize(textfile.NewReader(in), maxReceiptInput)
 			start, _ := text.Peek(maxReceiptInput) // reading it again reports what is wrong with it
-			if cli.IsList(start) {
+			if cli.IsList(start) || (mayBeAnswers(start) && holdsList(claim)) {
 				return verifyReceipts(cmd, keys, text, name, claim)
 			}
 			data, err := textfile.ReadBounded(text, maxReceiptInput)
@@ -89,6 +90,26 @@ func newReceiptVerifyCommand() *cobra.Command {
 	keysource.AddPolicyFlag(cmd)
 	cli.AddOwnMirrorFlag(cmd)
 	return cmd
+}
+
+// mayBeAnswers reports whether an input could be a list of answers that ends before its second one.
+func mayBeAnswers(start []byte) bool {
+	start = bytes.TrimSpace(start)
+	return len(start) == 0 || start[0] == '{'
+}
+
+// holdsList reports whether a regular file contains a list. It reads no pipe, since that works only once.
+func holdsList(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close() //nolint:errcheck // a file that was only read
+	start, err := io.ReadAll(io.LimitReader(textfile.NewReader(file), maxReceiptInput))
+	return err == nil && cli.IsList(start)
 }
 
 // verifyReceipts verifies the receipts of a list of answers. claims names the file of their claims, "" for

@@ -45,10 +45,36 @@ func (l *receiptList) run(name string) error {
 	if !cli.WantsJSON(l.cmd) {
 		err = errors.Join(err, cli.Print(l.cmd, "%s: %s\n", cli.InputName(name), l.summary(0)))
 	}
+	if err == nil {
+		err = l.checkNoClaimIsLeft()
+	}
 	if err == nil && l.wrong > 0 {
 		return cli.Rejected(nil)
 	}
 	return err
+}
+
+// checkNoClaimIsLeft returns an error if the list of claims goes on after the last answer.
+func (l *receiptList) checkNoClaimIsLeft() error {
+	if l.claims == nil {
+		return nil
+	}
+	left := len(l.waiting)
+	for {
+		claims, err := l.claims.Block(receiptsAtOnce)
+		left += len(claims)
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return err
+		}
+	}
+	if left == 0 {
+		return nil
+	}
+	return cli.Rejected(cli.WithHint(
+		"--claim: there is no receipt for "+cli.Plural(left, "claim")+" at the end of the list",
+		"Submit the list again. That is harmless, and returns every receipt."))
 }
 
 func (l *receiptList) summary(float64) string {
