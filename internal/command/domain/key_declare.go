@@ -270,6 +270,10 @@ func newKeySubmitCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			// An editor or a password manager may have indented the file. ParseDeclaration explains other faults.
+			if canonical, err := protocol.CanonicalPayload(data); err == nil {
+				data = canonical
+			}
 			for member, kind := range map[string]protocol.Kind{
 				`"mirKeyRevocation"`: protocol.KindKeyRevocation,
 				`"mirKeyCompromise"`: protocol.KindKeyCompromise,
