@@ -24,7 +24,8 @@ func TestCommandsPage(t *testing.T) {
 	var page strings.Builder
 	page.WriteString("# Commands\n\nThis page is generated from the program's help. `mir --help` shows where to " +
 		"start, and\n`mir help COMMAND` describes a command with its flags and examples. At a node, this page\n" +
-		"also lists the flags of every command.\n\n" +
+		"also lists the flags of every command. [Exit codes and scripts](scripts.md) has the rules that all\n" +
+		"commands share.\n\n" +
 		"```text\n" + root.Long + "\n```\n\n| Command | What it does | Subcommands |\n|---|---|---|\n")
 	listCommands(&page, root)
 	checkGenerated(t, "../../docs/reference/commands.md", page.String())

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -28,14 +30,27 @@ const (
 	noPeersFile = ".no-peers"
 )
 
-// writerKey finds, in a command's context, the client through which the command last logged a record.
-type writerKey struct{}
+// writes records what a command has changed at nodes.
+type writes struct {
+	accepted atomic.Bool            // whether a node has accepted any change
+	logger   atomic.Pointer[Client] // through which the command last logged a record
+}
+
+type writesKey struct{}
+
+// writesOf returns the record in a command's context. Outside Run, it returns one that nobody reads.
+func writesOf(ctx context.Context) *writes {
+	if w, ok := ctx.Value(writesKey{}).(*writes); ok {
+		return w
+	}
+	return new(writes)
+}
 
 // watchWrites returns the context for a command, and the function to call after the command.
 func watchWrites(ctx context.Context) (_ context.Context, report func()) {
-	writer := new(atomic.Pointer[Client])
-	return context.WithValue(ctx, writerKey{}, writer), func() {
-		if c := writer.Load(); c != nil {
+	w := new(writes)
+	return context.WithValue(ctx, writesKey{}, w), func() {
+		if c := w.logger.Load(); c != nil {
 			c.notePublication(ctx)
 		}
 	}
@@ -43,9 +58,29 @@ func watchWrites(ctx context.Context) (_ context.Context, report func()) {
 
 // Wrote notes that the command has logged a record at the client's node. Ask calls it by itself.
 func (c *Client) Wrote() {
-	if writer, ok := c.cmd.Context().Value(writerKey{}).(*atomic.Pointer[Client]); ok {
-		writer.Store(c)
+	w := writesOf(c.cmd.Context())
+	w.accepted.Store(true)
+	w.logger.Store(c)
+}
+
+// noteAnswer notes whether a request with that answer has changed anything at the client's node.
+func (c *Client) noteAnswer(method, path string, status int) {
+	if logsRecord(method, path, status) {
+		c.Wrote()
 	}
+	if status/100 == 2 && !onlyReads(method, path) {
+		writesOf(c.cmd.Context()).accepted.Store(true)
+	}
+}
+
+// onlyReads reports whether a request is a question, which some routes take by POST.
+func onlyReads(method, path string) bool {
+	route, _, _ := strings.Cut(path, "?")
+	questions := []string{
+		"/assertions/check", "/assertions/lookup", "/assertions/similar", "/assertions/states",
+		"/partners/link/status", "/records/fetch", "/resolve", "/verify",
+	}
+	return method == http.MethodGet || method == http.MethodHead || slices.Contains(questions, route)
 }
 
 // logsRecord reports whether a request with that answer has added a record to the node's log.

@@ -3,14 +3,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
-	"os"
-	"os/signal"
 	"runtime"
 	"slices"
-	"syscall"
 
 	"github.com/spf13/cobra"
 )
@@ -21,20 +19,17 @@ type Streams struct {
 	Out, Err io.Writer
 }
 
-// Run executes one command line and returns the program's exit code.
+// Run executes one command line and returns the program's exit code. It applies the rules of
+// docs/reference/scripts.md to every command: an empty value is misuse, a failed write to standard
+// output fails the command, and under [Main] an interrupted command dies of its signal.
 func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
 	if runtime.GOOS == "windows" {
 		ExpandWildcards(root)
 	}
-	var unknown error
-	refuseHelp(root, &unknown)
 	ctx, reportPublication := watchWrites(ctx)
 	defer reportPublication()
-	err := root.ExecuteContext(ctx)
-	if err == nil {
-		err = unknown
-	}
+	err := execute(ctx, root, args)
 	if err == nil {
 		return 0
 	}
@@ -53,18 +48,28 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	return e.Code
 }
 
-// EndOnHangup lets a command clean up in two more cases. A closed terminal cancels the context,
-// unless nohup ignores that. A closed output pipe becomes a write error instead of ending the
-// process.
-func EndOnHangup(ctx context.Context) (context.Context, func()) {
-	broken := make(chan os.Signal, 1)
-	signal.Notify(broken, syscall.SIGPIPE)
-	stop := func() {}
-	if !signal.Ignored(syscall.SIGHUP) {
-		ctx, stop = signal.NotifyContext(ctx, syscall.SIGHUP)
+// execute runs a command under the rules about empty values, failed writes and signals.
+func execute(ctx context.Context, root *cobra.Command, args []string) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	output := &checkedOutput{stream: root.OutOrStdout()}
+	root.SetOut(output)
+	var unknown error
+	refuseHelp(root, &unknown)
+	life := finishes
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		life = lifetimeOf(cmd)
+		if life == follows {
+			output.onFailure = stop
+		}
+		return cmp.Or(refuseEmpty(cmd, args), missingFlags(cmd), conflictingFlags(cmd), refuseSecrets(cmd))
 	}
-	return ctx, func() {
-		stop()
-		signal.Stop(broken)
+	err := root.ExecuteContext(ctx)
+	if p, ok := ctx.Value(processKey{}).(*process); ok {
+		p.expectsStop = life != finishes
 	}
+	if life == serves {
+		return err
+	}
+	return output.explain(cmp.Or(err, unknown), writesOf(ctx).accepted.Load())
 }

@@ -25,6 +25,9 @@ func NewPaint(out io.Writer) Paint {
 
 // Terminal reports whether a stream is a terminal, and returns its file descriptor.
 func Terminal(stream any) (descriptor int, on bool) {
+	if output, ok := stream.(*checkedOutput); ok {
+		stream = output.stream
+	}
 	file, ok := stream.(*os.File)
 	if !ok {
 		return 0, false

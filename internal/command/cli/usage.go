@@ -58,19 +58,9 @@ func Suggest(name string, known []string, hint string) string {
 	return hint
 }
 
-// ExplainMisuse gives the errors of flags and arguments a hint, and refuses secrets in public
-// texts, before any command runs.
+// ExplainMisuse gives the errors of flags and arguments a hint.
 func ExplainMisuse(root *cobra.Command) {
 	root.SetFlagErrorFunc(explainFlag)
-	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
-		if err := missingFlags(cmd); err != nil {
-			return err
-		}
-		if err := conflictingFlags(cmd); err != nil {
-			return err
-		}
-		return refuseSecrets(cmd)
-	}
 	// A group's usage shows only its commands.
 	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), "{{if .Runnable}}",
 		`{{if and .Runnable (not (index .Annotations "`+GroupAnnotation+`"))}}`, 1))

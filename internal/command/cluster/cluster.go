@@ -87,8 +87,8 @@ func (o clusterOptions) staleAfter() time.Duration {
 // runCluster starts a cluster, runs the demo, waits for the end, and stops the cluster. An
 // interrupt is a success, unless --once had a demo to finish.
 func runCluster(cmd *cobra.Command, run clusterOptions) (err error) {
-	ctx, stop := cli.EndOnHangup(cmd.Context())
-	defer stop()
+	cli.EndOnHangup(cmd)
+	ctx := cmd.Context()
 	if run.dir == "" {
 		if run.dir, err = os.MkdirTemp("", "mir-cluster-"); err != nil {
 			return cli.Misuse(err)

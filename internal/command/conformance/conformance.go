@@ -271,8 +271,8 @@ func (r *conformanceRun) target() (conformanceTarget, error) {
 // runConformance selects the cases, prints the plan, opens the target, runs and reports. If the
 // context ends, the run ends, and the report is still written.
 func runConformance(r *conformanceRun) (err error) {
-	ctx, stop := cli.EndOnHangup(r.cmd.Context())
-	defer stop()
+	cli.EndOnHangup(r.cmd)
+	ctx := r.cmd.Context()
 	if r.chaos.on {
 		return runChaos(ctx, r)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/url"
 	"os"
@@ -66,6 +67,14 @@ func isTrusted(cmd *cobra.Command, path string, content []byte) bool {
 	data, err := textfile.Read(file, maxTrustedBytes)
 	var noted trustedIdentity
 	return err == nil && strictjson.Unmarshal(data, &noted) == nil && noted == want
+}
+
+// whyUntrusted says why an identity that was only found does not count.
+func whyUntrusted(cmd *cobra.Command) string {
+	if _, err := cli.ConfigDir(cmd); err != nil {
+		return fmt.Sprintf("the list of your identities cannot be found, because %v", err)
+	}
+	return "it was not written on this machine by `mir issuer new`"
 }
 
 // markTrusted records that the identity was written here.

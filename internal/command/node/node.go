@@ -53,10 +53,7 @@ func NewCommand() *cobra.Command {
 				if err := checkAsOwner(cli.Flag(cmd, "user"), sources.File, &config); err != nil {
 					return cli.Misuse(err)
 				}
-				for _, warning := range config.Warnings() {
-					cli.Note(cmd, "warning: %s", warning)
-				}
-				return cli.Print(cmd, "the configuration is valid\n")
+				return printValid(cmd, config.Warnings())
 			}
 			if cmd.Flags().Changed("user") {
 				return errors.New("--user only applies to --check: start the node as that user instead")
@@ -83,6 +80,20 @@ func NewCommand() *cobra.Command {
 		"that start nodes")
 	addSettingFlags(cmd.Flags(), given)
 	return cmd
+}
+
+// printValid prints the result of --check for a valid configuration.
+func printValid(cmd *cobra.Command, warnings []string) error {
+	for _, warning := range warnings {
+		cli.Note(cmd, "warning: %s", warning)
+	}
+	if cli.WantsJSON(cmd) {
+		return cli.PrintJSON(cmd, struct {
+			Valid    bool     `json:"valid"`
+			Warnings []string `json:"warnings"`
+		}{true, append([]string{}, warnings...)})
+	}
+	return cli.Print(cmd, "the configuration is valid\n")
 }
 
 // runNode serves until ctx ends.
@@ -199,6 +210,7 @@ func addSettingFlags(flags *pflag.FlagSet, given map[string]*rawValue) {
 		value := &rawValue{setting: setting}
 		given[setting.Key] = value
 		flag := flags.VarPF(value, setting.Flag(), "", setting.Help+" (env "+setting.Env()+")")
+		flag.Annotations = map[string][]string{cli.SettingAnnotation: nil}
 		if setting.IsSwitch() {
 			flag.NoOptDefVal = "true"
 		}

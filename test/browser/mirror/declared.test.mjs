@@ -60,6 +60,6 @@ test("the command refuses whatever would go beyond the mirror", () => {
   assert.match(exits(2, "lookup", "fake.png", "--node", "node1.test"), /other than your own mirror.*Leave out --node/);
   exits(0, "claim", "get", claimId, "--node", `${MIR_OWN_MIRROR}/`);
   assert.match(exits(2, "lookup", "fake.png", "--own-mirror", "127.0.0.1:8080"), /https:\/\/ is missing/);
-  assert.match(exits(2, "lookup", "fake.png", "--own-mirror", ""), /give one URL/);
+  assert.match(exits(2, "lookup", "fake.png", "--own-mirror", ""), /--own-mirror is empty/);
   assert.match(exits(2, "receipt", "verify", "receipt.json", "--vouched-by", "node2.test"), /other than your own/);
 });
