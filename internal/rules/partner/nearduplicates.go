@@ -12,9 +12,9 @@ import (
 // A shop that sends an order live with milliseconds, and later from an export with whole seconds,
 // gets two claims. They could be two real orders, so the node keeps both, and only warns.
 
-const nearDuplicateWarning = "this user has another event of this type less than a second away, and only one of " +
-	"the two times has a fraction of a second; if they are the same event, it now counts twice, so send times " +
-	"with the same precision everywhere"
+const nearDuplicateWarning = "this user has another event of this type less than a second away, and the two times " +
+	"differ in their precision; if they are the same event, it now counts twice, so send times with the same " +
+	"precision everywhere"
 
 // maxCompared bounds the new events of one request that are compared with stored ones, because each
 // takes a look-up. The mistake affects a whole export, so a sample finds it.
@@ -44,7 +44,7 @@ func (s *Sender) hasNearDuplicate(ctx context.Context, claim *protocol.Claim) bo
 		After: claim.Time().Add(-time.Second), Before: claim.Time().Add(time.Second),
 	}
 	found := false
-	compare := func(r *store.Record) { found = found || isWholeSecond(r.ClaimedAt) != isWholeSecond(claim.Time()) }
+	compare := func(r *store.Record) { found = found || mayBeOneTime(r.ClaimedAt, claim.Time()) }
 	if !s.from.Private {
 		_, err := s.events.Claims.Visit(ctx, query, compare)
 		return found && err == nil
@@ -56,4 +56,26 @@ func (s *Sender) hasNearDuplicate(ctx context.Context, claim *protocol.Claim) bo
 	return found && err == nil
 }
 
-func isWholeSecond(t time.Time) bool { return t.Nanosecond() == 0 }
+// mayBeOneTime reports whether one of two different times is the other, cut or rounded to fewer digits.
+func mayBeOneTime(a, b time.Time) bool {
+	if precisionOf(a) < precisionOf(b) {
+		a, b = b, a
+	}
+	unit := precisionOf(a)
+	switch unit {
+	case precisionOf(b):
+		return false
+	case time.Second: // an export may also round up
+		return a.Sub(b).Abs() < unit
+	}
+	return b.Truncate(unit).Equal(a) || b.Round(unit).Equal(a)
+}
+
+// precisionOf returns the unit of a time's last digit that is not zero, and at most a second.
+func precisionOf(t time.Time) time.Duration {
+	unit := time.Second
+	for time.Duration(t.Nanosecond())%unit != 0 {
+		unit /= 10
+	}
+	return unit
+}
