@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"time"
 
+	"mirnode/internal/base/retry"
 	"mirnode/protocol"
 )
 
@@ -204,7 +205,7 @@ func (c *Client) sendBatch(
 	if o.NoReceipts {
 		r.Query = url.Values{"receipts": {"false"}}
 	}
-	for left := c.options.Patience; len(waiting) > 0; {
+	_, err := retry.Batch(ctx, c.policy, waiting, func(waiting []int) (later []int, why retry.Outcome, _ error) {
 		sent := make([][]byte, len(waiting))
 		for n, i := range waiting {
 			sent[n] = documents[i]
@@ -212,34 +213,26 @@ func (c *Client) sendBatch(
 		r.Body = append(append([]byte{'['}, bytes.Join(sent, []byte{','})...), ']')
 		answer, err := c.Do(ctx, r)
 		if err != nil {
-			return err
+			return nil, why, err
 		}
 		var page struct {
 			Results []BatchResult `json:"results"`
 		}
 		if err := answer.decode(&page); err != nil {
-			return err
+			return nil, why, err
 		}
 		if len(page.Results) != len(waiting) {
-			return fmt.Errorf("%w: %d results for %d documents", ErrAnswer, len(page.Results), len(waiting))
+			return nil, why, fmt.Errorf("%w: %d results for %d documents", ErrAnswer, len(page.Results), len(waiting))
 		}
-		var busyOnes []int
 		for n, i := range waiting {
 			if results[i] = page.Results[n]; Busy(results[i].Status) {
-				busyOnes = append(busyOnes, i)
+				later = append(later, i)
+				why = retry.Outcome{After: answer.RetryAfter(), Reason: results[i].Message}
 			}
 		}
-		if len(busyOnes) < len(waiting) { // a plan lets a part through at a time
-			left = c.options.Patience
-		}
-		if waiting = busyOnes; len(waiting) == 0 {
-			break
-		}
-		if again, err := pause(ctx, &left, answer.RetryAfter()); !again {
-			return err
-		}
-	}
-	return nil
+		return later, why, nil
+	})
+	return err
 }
 
 // Claim returns a claim by its ID ("claim_" and 64 hex digits).

@@ -22,8 +22,10 @@
 //
 // The examples show each of them.
 //
-// A request that failed without an answer, or with status 429 or 5xx, can be sent again as it is:
-// what the node has already is no error. [Options.Patience] does so.
+// [Options.Patience] sends a request again after status 429 or 503, and after nothing else. If a request
+// fails without an answer or with another 5xx, the node may have carried it out. You can send a signed
+// record or an event again as it is, because a record that the node already has is no error. Do not
+// blindly repeat a request that creates or rotates a secret, such as an API key.
 package client
 
 import (
@@ -41,6 +43,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/transport"
 )
 
@@ -51,7 +54,6 @@ const (
 	// MaxAnswerBytes bounds an answer where a Request sets no other limit.
 	MaxAnswerBytes = 16 << 20
 
-	maxPause     = time.Minute // the longest that a node can make a client wait before one more try
 	maxRedirects = 10
 
 	jsonType     = "application/json"
@@ -86,6 +88,7 @@ type Client struct {
 	base    string // without a slash at its end
 	http    *http.Client
 	options Options
+	policy  retry.Policy
 }
 
 // New returns a client of the node at this URL, which may have a path. It sends nothing.
@@ -104,7 +107,11 @@ func New(node string, o Options) (*Client, error) {
 	}
 	sender.CheckRedirect = keepKey(sender.CheckRedirect)
 	o.UserAgent = cmp.Or(o.UserAgent, "mirnode-client")
-	return &Client{base: strings.TrimSuffix(base.String(), "/"), http: &sender, options: o}, nil
+	policy := retry.Policy{Patience: o.Patience}
+	if carrier, ok := sender.Transport.(*retry.Transport); ok {
+		sender.Transport, policy = carrier.RoundTripper, carrier.Policy
+	}
+	return &Client{base: strings.TrimSuffix(base.String(), "/"), http: &sender, options: o, policy: policy}, nil
 }
 
 // hostAndPort matches an address without the scheme of a URL.
@@ -164,15 +171,28 @@ type Answer struct {
 // where the answer is wanted byte for byte. An error means that there is no answer, or wraps
 // ErrAnswer; what the node refuses is in [Answer.Err].
 func (c *Client) Do(ctx context.Context, r Request) (*Answer, error) {
-	for left := c.options.Patience; ; {
-		answer, err := c.once(ctx, &r)
-		if err != nil || !Busy(answer.Status) {
-			return answer, err
-		}
-		if again, err := pause(ctx, &left, answer.RetryAfter()); !again {
-			return answer, err
-		}
+	var (
+		answer *Answer
+		err    error
+	)
+	interrupted := c.policy.Request(ctx, func() retry.Outcome {
+		answer, err = c.once(ctx, &r)
+		return outcomeOf(&r, answer, err)
+	})
+	return answer, cmp.Or(interrupted, err)
+}
+
+// outcomeOf describes the answer to a request, or the error in its place.
+func outcomeOf(r *Request, answer *Answer, err error) retry.Outcome {
+	outcome := retry.Outcome{Method: r.Method, Path: r.Path, Err: err}
+	if err != nil {
+		return outcome
 	}
+	outcome.Status = answer.Status
+	if refusal, ok := errors.AsType[*Error](answer.Err()); ok {
+		outcome.After, outcome.Reason = refusal.RetryAfter, refusal.Message
+	}
+	return outcome
 }
 
 // open sends a request, and returns the answer with its body unread.
@@ -219,28 +239,7 @@ func (c *Client) once(ctx context.Context, r *Request) (*Answer, error) {
 }
 
 // Busy reports whether a status asks to send the same request again later.
-func Busy(status int) bool {
-	return status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable
-}
-
-// pause waits as long as a node asked for and takes that off what is left. again is false where
-// less is left, or with the context's error.
-func pause(ctx context.Context, left *time.Duration, asked time.Duration) (again bool, err error) {
-	asked = max(asked, time.Second)
-	if asked > *left {
-		return false, nil
-	}
-	asked = min(asked, maxPause)
-	*left -= asked
-	timer := time.NewTimer(asked)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true, nil
-	case <-ctx.Done():
-		return false, ctx.Err()
-	}
-}
+func Busy(status int) bool { return retry.Outcome{Status: status}.Busy() }
 
 // RetryAfter is how long the node asks to wait before the next try; 0 if it does not say.
 func (a *Answer) RetryAfter() time.Duration {

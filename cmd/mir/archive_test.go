@@ -284,7 +284,7 @@ func testCrashes(t *testing.T, n *newsroom) {
 	resumed.Stdout = output
 	messages, err := resumed.StderrPipe()
 	n.cluster.Must(err, resumed.Start())
-	if line, _ := bufio.NewReader(messages).ReadString('\n'); !strings.Contains(line, "the node refuses connections: trying again") {
+	if line, _ := bufio.NewReader(messages).ReadString('\n'); !strings.Contains(line, "connection refused: trying again") {
 		t.Errorf("the run says %q, want that it waits for the node", line)
 	}
 	n.run(3, "mir assert in --type ISSUED_BY", "another run is using")

@@ -164,8 +164,8 @@ func TestNodeTextsAreHarmless(t *testing.T) {
 				fmt.Fprint(w, answer)
 			}))
 			claim := filepath.Join("..", "..", "conformance", "vectors", "testdata", "layout", "01-valid-claim", "claim.json")
-			for _, args := range [][]string{{"claim", "get", noClaim}, {"claim", "list", "--domain", "a.test"}, {"claim", "submit", "--retry-for", "0s", claim}} {
-				_, out, errors := runHere(t, append(args, "--node", server.URL)...)
+			for _, args := range [][]string{{"claim", "get", noClaim}, {"claim", "list", "--domain", "a.test"}, {"claim", "submit", claim}} {
+				_, out, errors := runHere(t, append(args, "--node", server.URL, "--retry-for", "0")...)
 				for line := range strings.Lines(out + errors) {
 					if line = strings.TrimSuffix(line, "\n"); cli.Printable(line) != line || strings.HasPrefix(line, "ACCEPT") {
 						t.Errorf("%s, %d, %q: %q", name, status, args, line)

@@ -13,5 +13,5 @@ import (
 // Run executes one command line, given without the program's name, and returns the exit code. The
 // command reads the process's environment, unless ctx has one from [cli.WithEnvironment].
 func Run(ctx context.Context, args []string, s cli.Streams) int {
-	return cli.Run(ctx, newRootCommand(s), args)
+	return cli.Run(cli.WithContacts(ctx), newRootCommand(s), args)
 }

@@ -210,6 +210,7 @@ func NewWhoamiCommand() *cobra.Command {
 			})
 		},
 	}
+	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 	return cmd
 }
@@ -238,6 +239,7 @@ func NewLogoutCommand() *cobra.Command {
 			return cli.Print(cmd, "logged out\n")
 		},
 	}
+	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 	return cmd
 }

@@ -1,6 +1,8 @@
 package archive
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -33,7 +36,6 @@ type home struct {
 }
 
 func newHome(cmd *cobra.Command, node *cli.Client) *home {
-	node.WaitForRestart = true
 	return &home{cmd: cmd, node: node}
 }
 
@@ -122,24 +124,28 @@ type write struct {
 // send signs and sends writes. before gets the newly signed ones before they are sent, unless it is nil.
 // An error ends the run, and done may then not have been called for all writes.
 func (h *home) send(writes []*write, before func([]*write) error) error {
-	for pending := range slices.Chunk(writes, client.MaxHashes) {
-		for patience := h.node.Patience; len(pending) > 0; {
-			ready, err := signAll(pending, before)
-			if err != nil {
-				return err
-			}
-			later, busy, err := h.sendOnce(ready)
-			if err != nil {
-				return err
-			}
-			if len(later) < len(pending) {
-				patience = h.node.Patience
-			}
-			if pending = later; len(pending) > 0 {
-				if err := h.wait(busy, &patience); err != nil {
-					return err
-				}
-			}
+	policy := h.node.Policy()
+	policy.Waiting = h.noteSlowed
+	var busy *client.Error
+	attempt := func(pending []*write) (later []*write, why retry.Outcome, _ error) {
+		ready, err := signAll(pending, before)
+		if err != nil {
+			return nil, why, err
+		}
+		if later, busy, err = h.sendOnce(ready); busy != nil {
+			why = retry.Outcome{After: busy.RetryAfter, Reason: busy.Message}
+		}
+		return later, why, err
+	}
+	for batch := range slices.Chunk(writes, client.MaxHashes) {
+		left, err := retry.Batch(h.cmd.Context(), policy, batch, attempt)
+		switch {
+		case errors.Is(err, context.Canceled):
+			return cli.ErrInterrupted
+		case err != nil:
+			return err
+		case len(left) > 0:
+			return h.node.Explain(busy)
 		}
 	}
 	return nil
@@ -217,19 +223,11 @@ func (h *home) isHopeless(refusal *client.Error) bool {
 	return h.refusals >= hopeless || refusal.Status == http.StatusPaymentRequired || refusal.Status == http.StatusForbidden
 }
 
-// wait waits as long as a busy node asks, and takes that time off the patience that is left.
-func (h *home) wait(busy *client.Error, patience *time.Duration) error {
-	pause := max(busy.RetryAfter, time.Second)
-	if *patience -= pause; *patience < 0 {
-		return h.node.Explain(busy)
-	}
+// noteSlowed says why the run is waiting. It does so only once, because a large archive waits very often.
+func (h *home) noteSlowed(why retry.Outcome, _ time.Duration) {
 	if !h.slowed {
 		h.slowed = true
 		cli.Note(h.cmd, "The node is slowing this run down, because %s. An issuer with a verified domain has "+
-			"much higher limits than one without.", busy.Message)
+			"much higher limits than one without.", why.Reason)
 	}
-	if !cli.Sleep(h.cmd.Context(), pause) {
-		return cli.ErrInterrupted
-	}
-	return nil
 }

@@ -87,7 +87,6 @@ type assertFlags struct {
 	detail     bool
 	asIs       bool
 	dryRun     bool
-	retryFor   time.Duration
 }
 
 // assertionContent has the content of an assertion, except its type.
@@ -118,17 +117,15 @@ func (a *assertFlags) addFlags(cmd *cobra.Command) {
 func (a *assertFlags) addSendingFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.dryRun, "dry-run", false,
 		"send nothing: print what would be signed, and for named files the curl command that would send it")
-	cmd.Flags().DurationVar(&a.retryFor, "retry-for", time.Minute,
-		"how long to wait for a node that is busy or restarting, for each request")
 	issuer.AddIssuerFlags(cmd)
 	issuer.AddSigningFlags(cmd)
 }
 
 // check validates the flags before any file is read.
-func (a *assertFlags) check() error {
+func (a *assertFlags) check(cmd *cobra.Command) error {
 	cleanTexts(a.tags, &a.context, &a.scope, &a.displayName, &a.note, &a.mime, &a.link)
-	if a.retryFor < 0 || a.retryFor > maxRetryFor {
-		return fmt.Errorf("--retry-for %v: the maximum is %v, because the signed time must be recent", a.retryFor,
+	if retryFor := cli.RetryFor(cmd); retryFor < 0 || retryFor > maxRetryFor {
+		return fmt.Errorf("--retry-for %v: the maximum is %v, because the signed time must be recent", retryFor,
 			maxRetryFor)
 	}
 	if a.unsignedContext && a.context == "" {

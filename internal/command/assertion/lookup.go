@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -25,7 +24,6 @@ import (
 
 // NewLookupCommand returns `mir lookup`.
 func NewLookupCommand() *cobra.Command {
-	var retryFor time.Duration
 	var filter client.Filter
 	cmd := &cobra.Command{
 		Use:   "lookup (FILE | SHA-256 | LINK | -)...",
@@ -78,7 +76,6 @@ func NewLookupCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node.Patience = retryFor
 			if prove {
 				return refusalIsNoAnswer(lookUpProved(cmd, node, questions, filter))
 			}
@@ -86,7 +83,6 @@ func NewLookupCommand() *cobra.Command {
 		},
 	}
 	addReadFlags(cmd)
-	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute, "how long to wait for a busy node, for each request")
 	cmd.Flags().StringVar(&filter.Domain, "domain", "", "show only what this verified domain says")
 	cmd.Flags().StringVar(&filter.Issuer, "issuer", "", "show only what the issuer with this ID says")
 	cmd.Flags().Bool(flagNoCode, false, "do not look for similar pictures and videos, and send only hashes")

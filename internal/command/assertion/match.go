@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -38,7 +37,7 @@ func newMatchCommand() *cobra.Command {
 				if m.dryRun {
 					return nil, nil //nolint:nilnil // a dry run signs nothing, so it asks for no passphrase
 				}
-				return newAssertionSigner(cmd, &assertFlags{retryFor: time.Minute})
+				return newAssertionSigner(cmd, new(assertFlags))
 			})
 			return m.files(args)
 		},

@@ -14,13 +14,17 @@ import (
 
 // This file keeps the receipts of the assertions that were made.
 
+// receiptFile returns the file for the receipt of an assertion.
+func (signer *assertionSigner) receiptFile(id string) string {
+	return filepath.Join(signer.id.Folder(), "receipts", id+".json")
+}
+
 // keepReceipt writes the proof beside the identity: the document that verifies offline, or without
 // one the node's answer. The file may be passed on, so it is requested without the API key and
 // contains no private note. keepReceipt returns the file; "" if none was written, which does not
 // affect the assertion.
 func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
-	folder := filepath.Join(signer.id.Folder(), "receipts")
-	file := filepath.Join(folder, id+".json")
+	file := signer.receiptFile(id)
 	_, proven, err := cli.Get[struct{}](signer.anybody(), "/assertions/"+id)
 	if err == nil {
 		answer = proven
@@ -35,7 +39,7 @@ func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 	}
 	answer, err = withoutNote(answer)
 	if err == nil {
-		err = os.MkdirAll(folder, 0o700)
+		err = os.MkdirAll(filepath.Dir(file), 0o700)
 	}
 	if err == nil {
 		err = atomicfile.WriteFile(file, answer, 0o600)

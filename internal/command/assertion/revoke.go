@@ -86,10 +86,9 @@ func (r *revoking) atHome() (err error) {
 
 // directly sends the revocation as a record that any node accepts.
 func (r *revoking) directly(id *issuer.Identity, node *cli.Client) error {
-	if err := r.flags.check(); err != nil {
+	if err := r.flags.check(r.cmd); err != nil {
 		return err
 	}
-	node.Patience = r.flags.retryFor
 	before, assertion, err := askAssertion(node, r.assertion)
 	if err != nil {
 		return err

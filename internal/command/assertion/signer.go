@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -34,7 +35,7 @@ type assertionSigner struct {
 // newAssertionSigner reads the identity and its key. It asks for a passphrase before anything that
 // takes time.
 func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigner, error) {
-	if err := flags.check(); err != nil {
+	if err := flags.check(cmd); err != nil {
 		return nil, err
 	}
 	id, home, err := issuer.Home(cmd, !flags.dryRun)
@@ -44,7 +45,6 @@ func newAssertionSigner(cmd *cobra.Command, flags *assertFlags) (*assertionSigne
 	if _, err := cli.IssuerArgument(id.IssuerID); err != nil {
 		return nil, err
 	}
-	home.Patience, home.WaitForRestart = flags.retryFor, cmd.Flags().Changed("retry-for")
 	key, err := id.Key(cmd)
 	if err != nil {
 		return nil, err
@@ -99,18 +99,27 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	if err != nil {
 		return err
 	}
-	if err := signer.create("/assertions", request, request, payload, a.path); err != nil {
+	defer a.forgetPicture()
+	err = signer.create("/assertions", request, request, payload, a.path)
+	if earlier, unfinished := errors.AsType[unfinishedError](err); unfinished {
+		return cmp.Or(signer.publishCodes(earlier.id, kind, a), err)
+	}
+	if err != nil {
 		return err
 	}
 	if !signer.flags.dryRun {
 		signer.warnOfContradiction(payload)
 	}
-	defer a.forgetPicture()
 	if !signer.flags.dryRun && kind == protocol.NotIssuedBy {
 		defer signer.warnOfClaims(a) // last, where it is seen
 	}
 	// The codes follow the assertion, which must not wait for a long video.
-	statement := signing.Statement{ID: payload.ID(), Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
+	return signer.publishCodes(payload.ID(), kind, a)
+}
+
+// publishCodes publishes the codes by which copies of an assertion's file are found.
+func (signer *assertionSigner) publishCodes(id string, kind protocol.AssertionType, a *artifact) error {
+	statement := signing.Statement{ID: id, Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
 	return signer.publisherOf(a).complete(statement, signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)})
 }
 
@@ -150,7 +159,11 @@ func (signer *assertionSigner) create(
 	if signer.flags.dryRun {
 		return signer.printDry(path, file, payload.ID(), request.Payload, body)
 	}
-	created, answer, kept, err := signer.submit(path, body, payload.ID())
+	created, raw, err := signer.sendAssertion(path, body, payload.ID())
+	if err != nil {
+		return signer.explainRefusal(err, payload)
+	}
+	answer, kept, err := signer.keep(created, raw, payload.ID())
 	if err != nil {
 		return err
 	}
@@ -183,15 +196,21 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 	if err != nil {
 		return nil, nil, "", withCommands(err)
 	}
-	signer.home.WaitForRestart = true // it was there a moment ago
+	answer, kept, err := signer.keep(written, raw, id)
+	return written, answer, kept, err
+}
+
+// keep checks the home's answer about an assertion, and saves the receipt. It returns the answer without
+// the private note, and the receipt's file.
+func (signer *assertionSigner) keep(written *client.Written, raw []byte, id string) ([]byte, string, error) {
 	if written.Assertion.ID != id {
-		return nil, nil, "", cli.WrongAnswer("it calls the assertion %q, but its ID is %s", written.Assertion.ID, id)
+		return nil, "", cli.WrongAnswer("it calls the assertion %q, but its ID is %s", written.Assertion.ID, id)
 	}
-	body, err := withoutNote(raw)
+	answer, err := withoutNote(raw)
 	if err != nil {
-		return nil, nil, "", err
+		return nil, "", err
 	}
-	return written, body, signer.keepReceipt(id, body), nil
+	return answer, signer.keepReceipt(id, answer), nil
 }
 
 var assertionIDPattern = lazyregexp.New(`assertion_[0-9a-f]{64}`)

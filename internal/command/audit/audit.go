@@ -101,12 +101,8 @@ func (r rows) command(cmd *cobra.Command, run func(*cobra.Command, *cli.Client, 
 	return cmd
 }
 
-func (r rows) open(cmd *cobra.Command, c *cli.Client, query url.Values) (io.ReadCloser, error) {
-	node, err := c.Node(0)
-	if err != nil {
-		return nil, err
-	}
-	return node.Stream(cmd.Context(), client.Request{Path: r.path, Query: query})
+func (r rows) open(c *cli.Client, query url.Values) (io.ReadCloser, error) {
+	return c.Stream(client.Request{Path: r.path, Query: query})
 }
 
 func (r rows) newExportCommand() *cobra.Command {
@@ -139,7 +135,7 @@ func (r rows) export(cmd *cobra.Command, node *cli.Client, query url.Values) err
 	default:
 		return fmt.Errorf("--format %q: write proofs, ndjson or csv", format)
 	}
-	body, err := r.open(cmd, node, query)
+	body, err := r.open(node, query)
 	if err != nil {
 		return node.Explain(err)
 	}
@@ -210,7 +206,7 @@ func (r rows) follow(cmd *cobra.Command, node *cli.Client, query url.Values) err
 
 // read passes whole rows to take.
 func (r rows) read(cmd *cobra.Command, node *cli.Client, query url.Values, take func(row string) error) error {
-	body, err := r.open(cmd, node, query)
+	body, err := r.open(node, query)
 	if err != nil {
 		return err
 	}

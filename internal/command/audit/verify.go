@@ -35,7 +35,7 @@ func newVerifyCommand() *cobra.Command {
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			v := &verification{cmd: cmd, roots: map[string]*log.AuditRoots{}}
-			if v.node, err = cli.NewClient(cmd); err != nil {
+			if v.node, err = cli.NewReader(cmd); err != nil {
 				return err
 			}
 			if v.keys, err = keysource.NewLogKeys(cmd); err != nil {
@@ -53,7 +53,8 @@ func newVerifyCommand() *cobra.Command {
 			return v.finish()
 		},
 	}
-	cli.AddNodeFlags(cmd)
+	cli.AddRetryFlagWithDefault(cmd, log.Patience)
+	cli.AddNodeListFlags(cmd)
 	keysource.AddLogKeyFlags(cmd)
 	return cmd
 }

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +21,6 @@ import (
 
 func newClaimSubmitCommand() *cobra.Command {
 	var ndjson bool
-	var retryFor time.Duration
 	cmd := &cobra.Command{
 		Use:   "submit [FILE|-]",
 		Short: "Submit claims to a node",
@@ -59,15 +57,12 @@ func newClaimSubmitCommand() *cobra.Command {
 				text, ndjson = buffered, cli.IsList(start)
 			}
 			if ndjson {
-				return submitList(cmd, node, retryFor, text)
+				return submitList(cmd, node, text)
 			}
-			node.Patience = retryFor
 			return submitOne(cmd, node, text, name)
 		},
 	}
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "treat the input as a list, even if it has only one claim")
-	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute,
-		"how long to wait for a busy node, or until your plan allows more claims")
 	cli.AddNodeFlags(cmd)
 	issuer.AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", issuer.APIKeyUsage)

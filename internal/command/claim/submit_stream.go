@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -44,12 +45,11 @@ type submitResult struct {
 
 // submission is the state of one stream.
 type submission struct {
-	cmd      *cobra.Command
-	node     *cli.Client
-	retryFor time.Duration
-	out      *bufio.Writer
-	meter    *cli.Meter
-	answered bool // the node has answered before, so a broken connection is worth another try
+	cmd        *cobra.Command
+	node       *cli.Client
+	out        *bufio.Writer
+	meter      *cli.Meter
+	retryAfter time.Duration // the wait that the node asked for in its last answer
 
 	done, kept, known, rejected, unreachable int
 }
@@ -74,9 +74,9 @@ func (s *submission) summary(seconds float64) string {
 }
 
 // submitList sends a list of claims in batches, in order.
-func submitList(cmd *cobra.Command, node *cli.Client, retryFor time.Duration, in io.Reader) error {
+func submitList(cmd *cobra.Command, node *cli.Client, in io.Reader) error {
 	s := &submission{
-		cmd: cmd, node: node, retryFor: retryFor, out: bufio.NewWriter(cmd.OutOrStdout()), meter: cli.NewMeter(cmd),
+		cmd: cmd, node: node, out: bufio.NewWriter(cmd.OutOrStdout()), meter: cli.NewMeter(cmd),
 	}
 	err := s.stream(cli.NewDocuments(in))
 	s.meter.Clear()
@@ -160,36 +160,15 @@ func (s *submission) batch(lines [][]byte) error {
 		lines[i] = claim.Raw()
 		waiting = append(waiting, i)
 	}
-	patience := cli.Retries{Left: s.retryFor}
-	var ended error
-	for len(waiting) > 0 {
-		left, retryAfter, err := s.send(lines, waiting, results)
-		if err != nil && (!s.answered || len(left) == 0) || ctx.Err() != nil {
-			return errors.Join(ctx.Err(), err)
+	_, err := retry.Batch(ctx, s.node.Policy(), waiting, func(waiting []int) ([]int, retry.Outcome, error) {
+		later, err := s.send(lines, waiting, results)
+		if len(later) == 0 {
+			return nil, retry.Outcome{}, err
 		}
-		if len(left) < len(waiting) { // a plan lets a part through at a time
-			patience.Left = s.retryFor
-		}
-		if waiting = left; len(waiting) == 0 {
-			break
-		}
-		first := &results[waiting[0]]
-		why := first.Error
-		if err != nil {
-			why = cli.FaultOf(err).Message
-		}
-		if patience.Wait(s.cmd, retryAfter, why) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if first.Status == http.StatusTooManyRequests { // the next batch would be refused too
-			ended = s.node.Explain(&client.Error{
-				Status: first.Status, Message: first.Error, Hint: first.Hint, RetryAfter: retryAfter,
-			})
-		}
-		break
+		return later, retry.Outcome{After: s.retryAfter, Reason: results[later[0]].Error}, err
+	})
+	if err := cmp.Or(ctx.Err(), err); err != nil {
+		return err
 	}
 	for i := range results {
 		if err := cli.WriteJSON(s.out, &results[i]); err != nil {
@@ -198,14 +177,22 @@ func (s *submission) batch(lines [][]byte) error {
 		s.count(results[i].Status)
 	}
 	s.meter.Show(0, s.summary)
-	return cmp.Or(s.out.Flush(), ended)
+	return cmp.Or(s.out.Flush(), s.limitReached(results))
+}
+
+// limitReached returns the error for a batch that a limit has stopped, since the next would be refused too.
+func (s *submission) limitReached(results []submitResult) error {
+	for _, r := range results {
+		if r.Status == http.StatusTooManyRequests {
+			return s.node.Explain(&client.Error{Status: r.Status, Message: r.Error, Hint: r.Hint, RetryAfter: s.retryAfter})
+		}
+	}
+	return nil
 }
 
 // send makes one request with the pending lines, stores the results, and returns the lines to send
 // again.
-func (s *submission) send(
-	lines [][]byte, waiting []int, results []submitResult,
-) (again []int, retryAfter time.Duration, err error) {
+func (s *submission) send(lines [][]byte, waiting []int, results []submitResult) (again []int, err error) {
 	var body bytes.Buffer
 	for _, i := range waiting {
 		body.Write(bytes.ReplaceAll(bytes.ReplaceAll(lines[i], []byte("\r"), []byte(" ")), []byte("\n"), []byte(" ")))
@@ -213,30 +200,30 @@ func (s *submission) send(
 	}
 	answer, err := s.node.Ask(http.MethodPost, "/claims/batch", "application/x-ndjson", body.Bytes())
 	if err != nil {
-		return waiting, 0, err
+		return nil, err
 	}
-	if client.Busy(answer.Status) {
+	s.retryAfter = answer.RetryAfter()
+	if client.Busy(answer.Status) { // the client has already waited for as long as it may
 		for _, i := range waiting {
 			results[i].Status, results[i].Error = answer.Status, cmp.Or(answer.Reason(), http.StatusText(answer.Status))
 			results[i].Hint = answer.Hint()
 		}
-		return waiting, answer.RetryAfter(), nil
+		return nil, nil
 	}
 	if err := answer.Err(); err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	s.answered = true
 	decoder := json.NewDecoder(bytes.NewReader(answer.Body))
 	for range waiting {
 		var item submitResult
 		if err := decoder.Decode(&item); err != nil {
-			return nil, 0, cli.WrongAnswer("%w", err)
+			return nil, cli.WrongAnswer("%w", err)
 		}
 		if item.Status < http.StatusOK {
-			return nil, 0, cli.WrongAnswer("it has no status for a claim")
+			return nil, cli.WrongAnswer("it has no status for a claim")
 		}
 		if item.Index < 0 || item.Index >= len(waiting) {
-			return nil, 0, cli.WrongAnswer("a result for claim %d of %d", item.Index, len(waiting))
+			return nil, cli.WrongAnswer("a result for claim %d of %d", item.Index, len(waiting))
 		}
 		i := waiting[item.Index]
 		item.Index = results[i].Index
@@ -245,5 +232,5 @@ func (s *submission) send(
 			again = append(again, i)
 		}
 	}
-	return again, answer.RetryAfter(), nil
+	return again, nil
 }

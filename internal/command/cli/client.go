@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -19,6 +18,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/retry"
 	pinging "mirnode/internal/base/transport"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/nearby"
@@ -35,23 +35,19 @@ const (
 
 	// maxAnswerBytes bounds a node's answer: a page of 200 claims of 16 KiB, twice.
 	maxAnswerBytes = 8 << 20
-	// MaxRetryAfter bounds the wait that a node may ask for before another try.
-	MaxRetryAfter = time.Minute
-	// RebootPatience is a [Client.Patience] that outlasts a node's wait for its peers after a clean stop.
-	RebootPatience = 25 * time.Second
-	// slowestRestartPoll is the longest pause between two tries to reach a node that is restarting.
-	slowestRestartPoll = 4 * time.Second
 )
 
 // AddNodeFlags gives a command the flags that NewClient reads.
 func AddNodeFlags(cmd *cobra.Command) {
-	cmd.Flags().String(FlagNode, DefaultNode, "URL of the node (env "+EnvNode+"; the flag takes precedence)")
+	cmd.Flags().String(FlagNode, DefaultNode, "URL or domain of the node (env "+EnvNode+"; the flag takes precedence)")
+	AddRetryFlag(cmd)
 	AddCAFlag(cmd)
 }
 
 // Client sends a command's requests to one node.
 type Client struct {
 	Base   *url.URL
+	Domain string // by which Base was found; "" if the user gave a URL
 	HTTP   *http.Client
 	CAFile string // of the flag: printed commands must repeat it
 	APIKey string // "" for none; only sent to Base's host
@@ -60,40 +56,17 @@ type Client struct {
 	APIKeyFile string
 	Linked     bool          // Base comes from a look-up link, not from a flag
 	Public     bool          // for public data: if the API key is refused, the request is repeated without it
-	Patience   time.Duration // how long each request may wait for a busy node
-	// WaitForRestart makes a request wait, within Patience, for a node that does not answer at all. Only
-	// for requests that are safe to repeat.
-	WaitForRestart bool
+	Patience   time.Duration // how long each request may wait; --retry-for sets it
 	// IdentityFolder is the folder of the issuer whose home the node is; "" for none.
 	IdentityFolder string
 
 	cmd         *cobra.Command
+	contacts    *contacts
 	nodes       *nearby.Nodes // nil unless a reader has named several
 	isOwnMirror bool          // the user has declared Base to be their mirror
 	// How errors describe a node that does not answer; "" for the node at Base.
 	what, shown, hint string
 	From              string // the identity file that names Base; "" if something else does
-}
-
-// NewClient returns a client of the node that the flags name. The user chose the address, so all
-// addresses are allowed.
-func NewClient(cmd *cobra.Command) (*Client, error) {
-	return NewClientOf(cmd, Setting(cmd, FlagNode, EnvNode))
-}
-
-// NewClientOf is NewClient for a given URL.
-func NewClientOf(cmd *cobra.Command, text string) (*Client, error) {
-	base, err := nodeURL(text)
-	if err != nil {
-		return nil, err
-	}
-	c, transport, err := newUnaddressed(cmd)
-	if err != nil {
-		return nil, err
-	}
-	c.Base = base
-	waitForListener(cmd, c.HTTP, transport)
-	return c, nil
 }
 
 // newUnaddressed returns a client without a Base, and its transport.
@@ -119,35 +92,24 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 		}
 	}
 	keepLocalhostLocal(transport)
-	c := &Client{cmd: cmd, HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout}}
+	c := &Client{
+		cmd: cmd, contacts: contactsOf(cmd), Patience: RetryFor(cmd),
+		HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout},
+	}
 	if cmd.Flags().Changed(FlagCAFile) {
 		c.CAFile = Setting(cmd, FlagCAFile, envCAFile)
 	}
 	return c, transport, nil
 }
 
-// nodeURL parses the URL of a node.
-func nodeURL(text string) (*url.URL, error) {
-	if strings.Contains(text, ",") {
-		return nil, WithHint("this command works with one node, and several are named",
-			"Give the URL of that node with --"+FlagNode+".")
-	}
-	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
-		return nil, fmt.Errorf("--%s %q is not a node's URL: write it like %s", FlagNode, text, DefaultNode)
-	}
-	if u.User != nil {
-		return nil, fmt.Errorf("--%s: leave the user name and the password out of the URL", FlagNode)
-	}
-	return u, nil
-}
-
-// Node returns a client of the same node that sends a request again for as long as patience allows
-// when the node is busy. Its errors are for Explain.
-func (c *Client) Node(patience time.Duration) (*client.Client, error) {
-	return client.New(c.Base.String(), client.Options{
-		HTTP: c.HTTP, APIKey: c.APIKey, Token: c.Token, UserAgent: "mir", Patience: patience,
-	})
+// Node returns a client of package client for the node at Base, which waits and repeats requests by
+// the command's rules. Its errors are for Explain.
+func (c *Client) Node() (*client.Client, error) {
+	one := c.Pinned()
+	one.warnOfPlainText()
+	sender := *one.HTTP
+	sender.Transport = &retry.Transport{RoundTripper: sender.Transport, Policy: one.Policy()}
+	return client.New(c.Base.String(), client.Options{HTTP: &sender, APIKey: c.APIKey, Token: c.Token, UserAgent: "mir"})
 }
 
 // Answer is a node's answer, whatever its status.
@@ -157,40 +119,33 @@ type Answer struct {
 	from *Client // nil in tests
 }
 
-// Ask sends a request. It waits and repeats it while the node is busy, as far as Patience allows.
+// Ask sends a request. It waits and repeats it as [Client.Policy] says.
 // An error means that there is no answer, and ends the program with exit code 3.
 func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, error) {
 	if c.Several() {
 		return c.askSeveral(method, path, contentType, body)
 	}
-	patience := Retries{c.Patience}
-	for pause := time.Second; ; pause = min(2*pause, slowestRestartPoll) {
-		node, err := c.Node(0)
-		if err != nil {
-			return nil, err
-		}
-		got, err := node.Do(c.cmd.Context(), client.Request{
-			Method: method, Path: path, ContentType: contentType, Body: body, MaxBytes: maxAnswerBytes,
-		})
-		if c.WaitForRestart && c.isDown(got, err) && patience.Wait(c.cmd, pause, "the node does not answer") {
-			continue
-		}
-		if err != nil {
-			return nil, c.Unreachable(err)
-		}
-		answer := &Answer{*got, method == http.MethodGet || strings.HasPrefix(path, "/claims"), c}
-		if logsRecord(method, path, answer.Status) {
-			c.Wrote()
-		}
-		keyRefused := answer.Refuses(http.StatusUnauthorized) || answer.Refuses(http.StatusForbidden)
-		switch {
-		case keyRefused && c.Public && c.APIKey != "":
-			c.APIKey = ""
-			Note(c.cmd, "warning: %s refuses the API key (%s): continuing without it", c.Base.Host, answer.Reason())
-		case !client.Busy(answer.Status) || !patience.Wait(c.cmd, answer.RetryAfter(), answer.Reason()):
-			return answer, nil
-		}
+	node, err := c.Node()
+	if err != nil {
+		return nil, err
 	}
+	got, err := node.Do(c.cmd.Context(), client.Request{
+		Method: method, Path: path, ContentType: contentType, Body: body, MaxBytes: maxAnswerBytes,
+	})
+	if err != nil {
+		return nil, explainLoss(method, path, c.Unreachable(err))
+	}
+	answer := &Answer{*got, method == http.MethodGet || strings.HasPrefix(path, "/claims"), c}
+	if logsRecord(method, path, answer.Status) {
+		c.Wrote()
+	}
+	keyRefused := answer.Refuses(http.StatusUnauthorized) || answer.Refuses(http.StatusForbidden)
+	if keyRefused && c.Public && c.APIKey != "" {
+		c.APIKey = ""
+		Note(c.cmd, "warning: %s refuses the API key (%s): continuing without it", c.Base.Host, answer.Reason())
+		return c.Ask(method, path, contentType, body)
+	}
+	return answer, nil
 }
 
 // Do is Ask for code that also works with package client. It uses the command's context.
@@ -203,19 +158,6 @@ func (c *Client) Do(_ context.Context, r client.Request) (*client.Answer, error)
 		return nil, err
 	}
 	return &answer.Answer, nil
-}
-
-// isDown reports whether the outcome of a request is that of a node that is restarting: there is no answer,
-// or only that of its proxy.
-func (c *Client) isDown(got *client.Answer, err error) bool {
-	if err == nil {
-		return got.Status == http.StatusBadGateway || got.Status == http.StatusGatewayTimeout
-	}
-	if _, waited := errors.AsType[stillRefusedError](err); waited {
-		return false
-	}
-	wrongTLS, _ := tlsProblem(err)
-	return wrongTLS == "" && !errors.Is(err, client.ErrAnswer) && c.cmd.Context().Err() == nil
 }
 
 // Reason is the node's own error in words; "" if there is none.
@@ -319,23 +261,6 @@ func refused(e *client.Error, read bool) error {
 	}}
 }
 
-// Retries bounds the total time that a command waits for a busy node.
-type Retries struct{ Left time.Duration }
-
-// Wait waits for as long as the node asked, at most MaxRetryAfter. It returns false at once if that is
-// longer than the time that is left, as until a quota begins anew. why is the node's reason; "" if it
-// gave none.
-func (p *Retries) Wait(cmd *cobra.Command, asked time.Duration, why string) bool {
-	asked = max(asked, time.Second)
-	if asked > p.Left {
-		return false
-	}
-	asked = min(asked, MaxRetryAfter)
-	p.Left -= asked
-	Note(cmd, "%s: trying again in %v", Printable(cmp.Or(why, "the node is busy")), asked)
-	return Sleep(cmd.Context(), asked)
-}
-
 // WrongAnswer returns the error for a node's answer that breaks its API.
 func WrongAnswer(format string, args ...any) error {
 	return Unreachable(fmt.Errorf("the node's answer makes no sense: "+format, args...))
@@ -381,7 +306,7 @@ func Send[T any](c *Client, method, path string, body any) (value *T, raw []byte
 		return nil, nil, err
 	}
 	if err := answer.Err(); err != nil {
-		return nil, nil, err
+		return nil, nil, explainLoss(method, path, err)
 	}
 	value = new(T)
 	if err := client.Decode(answer.Body, value); err != nil {

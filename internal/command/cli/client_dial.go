@@ -9,11 +9,6 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
-	"sync"
-	"syscall"
-	"time"
-
-	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
 )
@@ -85,43 +80,4 @@ func keepLocalhostLocal(transport *http.Transport) {
 
 func isUnderLocalhost(host string) bool {
 	return strings.HasSuffix(strings.ToLower(strings.TrimSuffix(host, ".")), ".localhost")
-}
-
-// wsaConnectionRefused is the number that Windows has for ECONNREFUSED.
-const wsaConnectionRefused = syscall.Errno(10061)
-
-// stillRefusedError is a refused connection for which --retry-for is used up.
-type stillRefusedError struct{ error }
-
-// Unwrap returns the error of the last attempt.
-func (e stillRefusedError) Unwrap() error { return e.error }
-
-// waitForListener makes the transport repeat a refused connection for as long as --retry-for allows, as
-// while a node restarts. That needs the flag itself: its default must not delay the news of a wrong URL.
-func waitForListener(cmd *cobra.Command, sender *http.Client, transport *http.Transport) {
-	limit, err := cmd.Flags().GetDuration("retry-for")
-	if err != nil || !cmd.Flags().Changed("retry-for") || limit <= 0 {
-		return
-	}
-	sender.Timeout += limit
-	var waiting sync.Mutex // guards patience, which all connections share until one succeeds
-	dial, patience := transport.DialContext, Retries{limit}
-	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		for {
-			connection, err := dial(ctx, network, address)
-			refused := errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnectionRefused)
-			waiting.Lock()
-			if err == nil {
-				patience.Left = limit
-			}
-			again := refused && patience.Wait(cmd, time.Second, "the node refuses connections")
-			waiting.Unlock()
-			switch {
-			case refused && !again:
-				return nil, stillRefusedError{err}
-			case !again:
-				return connection, err
-			}
-		}
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 )
@@ -28,7 +27,6 @@ func TestRetryForOutlastsARestart(t *testing.T) {
 	_ = server.Listener.Close()
 	cmd := &cobra.Command{}
 	AddNodeFlags(cmd)
-	cmd.Flags().Duration("retry-for", time.Minute, "")
 	cmd.SetContext(t.Context())
 	cmd.SetErr(onWrite(sync.OnceFunc(func() { // the command says that it is waiting
 		listener, err := net.Listen("tcp", address)
@@ -62,7 +60,6 @@ func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	server.Close()
 	cmd, notes := &cobra.Command{}, new(strings.Builder)
 	AddNodeFlags(cmd)
-	cmd.Flags().Duration("retry-for", time.Minute, "")
 	cmd.SetContext(t.Context())
 	cmd.SetErr(notes)
 	if err := cmd.Flags().Set("retry-for", "1s"); err != nil {
@@ -72,9 +69,8 @@ func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node.Patience, node.WaitForRestart = time.Second, true // as `mir assert` does
 	_, err = node.Ask(http.MethodGet, "/healthz", "", nil)
-	if err == nil || !strings.Contains(notes.String(), "refuses connections") ||
+	if err == nil || !strings.Contains(notes.String(), "does not answer") ||
 		strings.Count(notes.String(), "\n") != 1 {
 		t.Errorf("the command ends with %v, and should have waited once:\n%s", err, notes)
 	}

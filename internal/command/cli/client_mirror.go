@@ -65,15 +65,11 @@ func OwnMirror(cmd *cobra.Command) (*Client, error) {
 		return nil, err
 	}
 	if c.Base, err = nodeURL(declared); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("your own mirror's address %w", err)
 	}
 	c.isOwnMirror = true
 	transport.Proxy = nil
 	c.HTTP.CheckRedirect = refuseRedirect
-	waitForListener(cmd, c.HTTP, transport)
-	if c.Patience, err = cmd.Flags().GetDuration("retry-for"); err != nil { // the command lacks that flag
-		c.Patience = MaxRetryAfter
-	}
 	if warning != "" {
 		Note(cmd, "warning: %s", warning)
 	}

@@ -1,20 +1,20 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/reading/nearby"
 )
 
-// This file lets a command that only reads name a domain, or several nodes.
+// This file lets a command that only reads name several nodes.
 
 // AddReaderFlags gives a command the flags that NewReader reads.
 func AddReaderFlags(cmd *cobra.Command) {
@@ -30,17 +30,8 @@ func AddNodeListFlags(cmd *cobra.Command) {
 		EnvNode + "; the flag takes precedence)"
 }
 
-// NewReader is NewClient for a command that only reads. If several nodes are named, each request goes to
-// the best one, without credentials, and Base is the node that answered last. A declared mirror takes
-// the place of all nodes.
-func NewReader(cmd *cobra.Command) (*Client, error) {
-	if HasOwnMirror(cmd) {
-		return OwnMirror(cmd)
-	}
-	list := Setting(cmd, FlagNode, EnvNode)
-	if !strings.Contains(list, ",") {
-		return FindNode(cmd, list)
-	}
+// chooseAmong returns a client that sends each request to the best node of a list.
+func chooseAmong(cmd *cobra.Command, list string) (*Client, error) {
 	if cmd.Flags().Changed(FlagAPIKeyFile) || Flag(cmd, "note") == "true" {
 		return nil, WithHint("an API key is sent only to its own node, and several nodes are named",
 			"Name only that node with --"+FlagNode+".")
@@ -56,33 +47,25 @@ func NewReader(cmd *cobra.Command) (*Client, error) {
 	c.HTTP.Timeout = nearby.Timeout
 	c.HTTP.CheckRedirect = refuseRedirect
 	if c.nodes, err = nearby.New(list, c.HTTP, settings); err != nil {
-		return nil, fmt.Errorf("--%s: %w", FlagNode, err)
+		return nil, fmt.Errorf("%s: %w", sourceOf(cmd, list), err)
 	}
 	// An empty question sets Base to the fastest node.
 	_, err = AskAny(c, func(*Client) (nearby.Reply[bool], error) { return nearby.Reply[bool]{}, nil })
 	return c, err
 }
 
-func refuseRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-
-// FindNode is NewClientOf for one URL or domain.
-func FindNode(cmd *cobra.Command, name string) (*Client, error) {
-	if !nearby.IsDomain(name) {
-		return NewClientOf(cmd, name)
+// Pinned returns a client that stays with the node at Base. Use it where a request depends on an
+// earlier answer, as with a feed's cursor or a log's tiles.
+func (c *Client) Pinned() *Client {
+	if !c.Several() {
+		return c
 	}
-	settings, err := DiscoveryConfig(cmd)
-	if err != nil {
-		return nil, err
-	}
-	node, err := nearby.Find(cmd.Context(), name, settings)
-	if err != nil {
-		return nil, Unreachable(WithHint(err.Error(), "If you know the node's URL, write it with https://."))
-	}
-	c, err := NewClientOf(cmd, node.URL)
-	if err == nil {
-		c.HTTP.CheckRedirect = refuseRedirect
-	}
-	return c, err
+	sender := *c.HTTP
+	sender.Timeout = client.DefaultTimeout
+	one := *c
+	one.HTTP = &sender
+	one.nodes = nil
+	return &one
 }
 
 // Several reports whether the client chooses among several nodes.
@@ -99,15 +82,15 @@ func (e attemptError) Unwrap() error {
 	return nil
 }
 
-// AskAny puts a question of one or more requests to the best of a client's nodes. It waits for a
-// busy node only if no other node has answered.
+// AskAny puts a question of one or more requests to the best of a client's nodes. It waits only
+// after it has tried all of them.
 func AskAny[T any](c *Client, question func(one *Client) (nearby.Reply[T], error)) (value T, _ error) {
 	if !c.Several() {
 		reply, err := question(c)
 		return reply.Value, err
 	}
 	attempt := func(node nearby.Node) (reply nearby.Reply[T], err error) {
-		one := Client{cmd: c.cmd, HTTP: c.HTTP, CAFile: c.CAFile}
+		one := Client{cmd: c.cmd, contacts: c.contacts, HTTP: c.HTTP, CAFile: c.CAFile}
 		if one.Base, err = nodeURL(node.URL); err == nil {
 			reply, err = question(&one)
 		}
@@ -116,17 +99,22 @@ func AskAny[T any](c *Client, question func(one *Client) (nearby.Reply[T], error
 		}
 		return reply, nil
 	}
-	for patience := (Retries{c.Patience}); ; {
-		reply, err := nearby.Ask(c.cmd.Context(), c.nodes, attempt)
-		if err == nil {
-			c.Base, err = nodeURL(reply.Node.URL)
-			return reply.Value, err
+	var (
+		reply nearby.Reply[T]
+		err   error
+	)
+	interrupted := c.Policy().Request(c.cmd.Context(), func() retry.Outcome {
+		reply, err = nearby.Ask(c.cmd.Context(), c.nodes, attempt)
+		if failed, asked := errors.AsType[attemptError](err); asked || err == nil {
+			return outcomeOf(failed.error)
 		}
-		refusal, refused := errors.AsType[*client.Error](err)
-		if !refused || !client.Busy(refusal.Status) || !patience.Wait(c.cmd, refusal.RetryAfter, refusal.Message) {
-			return value, c.explainFailure(err)
-		}
+		return outcomeOfSearch(err)
+	})
+	if err := cmp.Or(interrupted, err); err != nil {
+		return value, c.explainFailure(err)
 	}
+	c.Base, err = nodeURL(reply.Node.URL)
+	return reply.Value, err
 }
 
 // explainFailure returns the most useful node's error, and notes those of the others.

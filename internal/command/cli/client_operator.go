@@ -38,6 +38,7 @@ func AddOperatorFlag(cmd *cobra.Command) {
 	cmd.Flags().String(flagOperator, defaultOperator, "the node's operator listener: its URL, unix:PATH, its ready "+
 		"file, or a cluster's folder, which selects its first node (env "+EnvOperator+"; else the listener in the "+
 		"node's settings)")
+	AddRetryFlag(cmd)
 	addSettingsFlag(cmd)
 }
 
@@ -103,7 +104,7 @@ func (t *namingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	c := &Client{
-		cmd: cmd, what: "the operator listener",
+		cmd: cmd, contacts: contactsOf(cmd), Patience: RetryFor(cmd), what: "the operator listener",
 		hint: "The listener is at the address in the node's operator_listen setting, on the node's own machine. Use " +
 			"--" + flagOperator + " or " + EnvOperator + " to name it, or to name the folder " +
 			"of a running `mir cluster`.",

@@ -40,8 +40,17 @@ func (c *Client) Unreachable(err error) error {
 	if c.shown != "" {
 		where = c.shown
 	}
-	return Unreachable(WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint))
+	return Unreachable(noAnswerError{WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint), err})
 }
+
+// noAnswerError keeps the cause of a failed request beside its explanation.
+type noAnswerError struct {
+	error
+	cause error
+}
+
+// Unwrap returns the explanation.
+func (e noAnswerError) Unwrap() error { return e.error }
 
 // plainToTLS is part of an HTTP client's error when a server answers with a TLS record (alert or
 // handshake, RFC 8446 section 5.1).

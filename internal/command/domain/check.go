@@ -67,7 +67,8 @@ func newDomainCheckCommand() *cobra.Command {
 	cmd.Flags().DurationVar(&wait, "wait", 0,
 		"repeat until both channels answer and nothing is wrong, for up to this long, such as 10m")
 	cmd.Flags().String(cli.FlagNode, "",
-		"URL of a node to ask which keys are revoked or linked (env "+cli.EnvNode+"; default: ask none)")
+		"URL or domain of a node to ask which keys are revoked or linked (env "+cli.EnvNode+"; default: ask none)")
+	cli.AddRetryFlag(cmd)
 	cli.AddDiscoveryFlags(cmd)
 	return cmd
 }
@@ -101,7 +102,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 		if err != nil {
 			return nil, err
 		}
-		if c.node, err = named.Node(0); err != nil {
+		if c.node, err = named.Node(); err != nil {
 			return nil, err
 		}
 	}

@@ -124,7 +124,6 @@ func sendDeclaration(cmd *cobra.Command, d protocol.Declaration) ([]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	c.Patience = cli.RebootPatience
 	answer, err := c.Ask(http.MethodPost, "/declarations/"+string(d.Kind()), "", d.Raw())
 	if err != nil {
 		return nil, err

@@ -60,7 +60,9 @@ func newKeyMonitorCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.StringArray(cli.FlagNode, nil,
-		"URL of a node to ask; may be repeated (env "+cli.EnvNode+", comma-separated; default "+cli.DefaultNode+")")
+		"URL or domain of a node to ask; may be repeated (env "+cli.EnvNode+", comma-separated; default "+
+			cli.DefaultNode+")")
+	cli.AddRetryFlagWithDefault(cmd, busyPatience)
 	f.StringArrayVar(&flags.expect, "expect", nil,
 		"file with your keys, including retired ones: a mir.json, a map of names to entries, or a PEM file;\n"+
 			"may be repeated")
@@ -119,7 +121,7 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 			return nil, err
 		}
 	}
-	urls := cli.ListSetting(cmd, cli.FlagNode, cli.EnvNode)
+	urls := cli.SplitNodes(cli.ListSetting(cmd, cli.FlagNode, cli.EnvNode)...)
 	if len(urls) == 0 {
 		urls = []string{cli.DefaultNode}
 	}
@@ -127,7 +129,7 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 		return nil, fmt.Errorf("%d nodes: the maximum is %d", len(urls), maxMonitored)
 	}
 	for _, text := range urls {
-		node, err := cli.FindNode(cmd, text)
+		node, err := cli.NewClientOf(cmd, text)
 		if err != nil {
 			return nil, err
 		}

@@ -26,7 +26,7 @@ type erasureFinding struct {
 
 // askErasures adds the erasure requests that a node holds. An older node has none.
 func (m *monitor) askErasures(ctx context.Context, node *cli.Client, result *nodeResult) error {
-	api, err := node.Node(busyPatience)
+	api, err := node.Node()
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ const (
 	maxObservers = 256
 	// checkTimeout bounds one check of all nodes, verification included.
 	checkTimeout = 5 * time.Minute
-	// busyPatience bounds the wait for a busy node, for each page.
+	// busyPatience is the default of --retry-for. It is short, because waiting delays the alerts.
 	busyPatience = 30 * time.Second
 	// parallelChecks bounds the observations that are verified in parallel. Each may wait for a
 	// look-up.
@@ -80,7 +80,7 @@ func (m *monitor) askNode(ctx context.Context, node *cli.Client, found *findings
 		result.Error, result.Hint = f.Message, f.Hint
 		return result
 	}
-	api, err := node.Node(busyPatience)
+	api, err := node.Node()
 	if err != nil {
 		return fail(err)
 	}

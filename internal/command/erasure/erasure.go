@@ -76,7 +76,7 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 	if err != nil {
 		return nil, "", err
 	}
-	api, err := home.Node(0)
+	api, err := home.Node()
 	if err != nil {
 		return nil, "", err
 	}

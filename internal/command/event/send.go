@@ -6,7 +6,6 @@ import (
 	"hash/maphash"
 	"io"
 	"net/http"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,7 +16,6 @@ import (
 )
 
 func newSendCommand() *cobra.Command {
-	var retryFor time.Duration
 	cmd := &cobra.Command{
 		Use:   "send [FILE|-]",
 		Short: "Send a list of events: CSV, an Excel workbook, or JSON",
@@ -66,11 +64,9 @@ func newSendCommand() *cobra.Command {
 				return dryRun(cmd, list)
 			}
 			s := &sending{cmd: cmd, home: home, meter: cli.NewMeter(cmd), list: list, seed: maphash.MakeSeed()}
-			return s.run(retryFor)
+			return s.run()
 		},
 	}
-	cmd.Flags().DurationVar(&retryFor, "retry-for", time.Minute,
-		"how long to wait for a busy node, for each 1,000 events")
 	claim.AddListFlags(cmd)
 	issuer.AddHomeFlags(cmd)
 	return cmd
@@ -97,8 +93,8 @@ type sending struct {
 	left   int         // their number
 }
 
-func (s *sending) run(retryFor time.Duration) error {
-	node, err := s.home.Node(retryFor)
+func (s *sending) run() error {
+	node, err := s.home.Node()
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func follow(cmd *cobra.Command, argument string, q client.FeedQuery, count uint)
 	if err != nil {
 		return err
 	}
-	node, err := cli.NewClientOf(cmd, cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
+	node, err := cli.NewReader(cmd)
 	if err != nil {
 		return err
 	}
@@ -31,6 +31,7 @@ func follow(cmd *cobra.Command, argument string, q client.FeedQuery, count uint)
 	if err != nil {
 		return err
 	}
+	node = node.Pinned()
 	if record.Issuer.Home == node.Base.Hostname() {
 		cli.Note(cmd, "This node is the issuer's home. To be alerted to what the home itself does, name another node "+
 			"with --node.")

@@ -97,7 +97,7 @@ func watch(cmd *cobra.Command, home *cli.Client, q client.FeedQuery, count uint)
 	if watched.Domain == "" {
 		cli.Note(cmd, "The issuer has no verified domain, so there are no events of claims and keys.")
 	}
-	node, err := home.Node(0)
+	node, err := home.Node()
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,9 @@ func newKeyEndorseCommand() *cobra.Command {
 	}
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(FlagIssuer, "", "ID of the issuer, instead of the identity's")
-	cmd.Flags().String(cli.FlagNode, "", "URL of the node that is to log the endorsement (default: the issuer's home)")
+	cmd.Flags().String(cli.FlagNode, "",
+		"URL or domain of the node that is to log the endorsement (default: the issuer's home)")
+	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 	AddSigningFlags(cmd)
 	return cmd

@@ -72,7 +72,7 @@ func saveKey(cmd *cobra.Command, key, file string) error {
 	if file == "" {
 		return nil
 	}
-	err := keyfile.WriteSecret(file, []byte(key+"\n"))
+	err := atomicfile.CreateSecret(file, []byte(key+"\n"))
 	if err != nil {
 		cli.Note(cmd, "warning: the key was created but could not be saved: revoke it")
 	}
@@ -211,17 +211,13 @@ func newAPIKeyRotateCommand() *cobra.Command {
 				return cli.WithHint("--use: no file holds the API key that is in use",
 					"Name one for the new key with --out.")
 			}
+			if use {
+				r := replacement{cmd: cmd, home: home, keys: issuer + "/api-keys", oldID: args[0], overlap: overlap}
+				return r.run()
+			}
 			made, raw, err := cli.Send[client.FreshAPIKey](home, http.MethodPost, path+"/rotate", rotation(overlap))
 			if err != nil {
 				return err
-			}
-			if use {
-				file := home.APIKeyFile
-				if err := atomicfile.WriteFile(filepath.Clean(file), []byte(made.Secret+"\n"), 0o600); err != nil {
-					cli.Note(cmd, "warning: the new key could not be written to %s: %v", file, err)
-					file = "" // print it, since there is no other copy
-				}
-				return printNewKey(cmd, made, raw, file)
 			}
 			if err := saveKey(cmd, made.Secret, out); err != nil {
 				return err
@@ -243,7 +239,7 @@ func newAPIKeyRotateCommand() *cobra.Command {
 	cmd.Flags().StringVar(&out, "out", "", outUsage)
 	cmd.Flags().DurationVar(&overlap, "overlap", 0,
 		"how long the old key stays valid, such as 24h; at most 168h (default: it stops working at once)")
-	cmd.Flags().BoolVar(&use, "use", false, "write it to the identity's API key file, replacing the old one")
+	cmd.Flags().BoolVar(&use, "use", false, "write it to the identity's API key file before the old one ends")
 	cmd.MarkFlagsMutuallyExclusive("use", "out")
 	return cmd
 }

@@ -30,6 +30,7 @@ func newAPIKeyUseCommand() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, args []string) error { return runAPIKeyUse(cmd, args[0]) },
 	}
 	AddIdentityFlag(cmd)
+	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 	return cmd
 }

@@ -72,8 +72,9 @@ func AddIssuerFlags(cmd *cobra.Command) {
 func AddHomeFlags(cmd *cobra.Command) {
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagNode, "",
-		"URL of the issuer's home node (default: the identity's URL, or else env "+cli.EnvNode+")")
+		"URL or domain of the issuer's home node (default: the identity's URL, or else env "+cli.EnvNode+")")
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", APIKeyUsage)
+	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
 }
 
@@ -230,9 +231,19 @@ func checkAPIKey(from, key string) (string, error) {
 	return key, nil
 }
 
+// connect returns a client of the node, without an API key. It replaces a domain in id.Node by the
+// node's URL, so that no later change in DNS can redirect the API key of a saved identity.
+func (id *Identity) connect(cmd *cobra.Command) (*cli.Client, error) {
+	node, err := cli.NewClientOf(cmd, id.Node)
+	if err == nil && node.Domain != "" {
+		id.Node = node.Base.String()
+	}
+	return node, err
+}
+
 // client returns a client of the node, with the API key if there is one for this node.
 func (id *Identity) client(cmd *cobra.Command) (*cli.Client, error) {
-	node, err := cli.NewClientOf(cmd, id.Node)
+	node, err := id.connect(cmd)
 	if err != nil {
 		return nil, err
 	}
@@ -279,7 +290,7 @@ func (id *Identity) writer(cmd *cobra.Command) (*cli.Client, error) {
 	case cli.Getenv(cmd, cli.EnvAPIKey) != "":
 		return nil, cli.WithHint(
 			fmt.Sprintf("this needs the issuer's API key, and the key in %s is not for %s", cli.EnvAPIKey, id.Node),
-			"It is sent to the node that "+cli.EnvNode+" names, or --"+cli.FlagNode+
+			"It is sent to the node that "+cli.EnvNode+" names by its URL, or --"+cli.FlagNode+
 				" if that is not set, and to no other. --"+cli.FlagAPIKeyFile+" sends one to any node.")
 	}
 	return nil, cli.WithHint("this needs the issuer's API key",

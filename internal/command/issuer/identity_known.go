@@ -172,6 +172,9 @@ func (id *Identity) addAPIKey(cmd *cobra.Command, node *cli.Client) (err error) 
 		if node.APIKeyFile, err = id.file(id.APIKeyFile); err != nil {
 			return err
 		}
+	case key != "" && node.Domain != "" && node.Domain == beside && !node.Public:
+		return cli.WithHint(cli.EnvAPIKey+" needs the node's URL, and "+node.Domain+" is a domain",
+			"If "+node.Base.String()+" is the node that created the key, set "+cli.EnvNode+" to that URL.")
 	}
 	if node.APIKeyFile != "" {
 		node.APIKey, err = readAPIKey(cmd, node.APIKeyFile)

@@ -192,10 +192,9 @@ func (k *keyFlags) register(
 			return nil, "", err
 		}
 	}
-	home.Patience = cli.RebootPatience
 	registered, err := registerKey(home, id.IssuerID, key, asked.Challenge)
 	exit, failed := errors.AsType[*cli.Exit](err)
-	if k.acceptRegistered && failed && exit.Code == cli.ExitRejected {
+	if cli.AnswerLost(err) || (k.acceptRegistered && failed && exit.Code == cli.ExitRejected) {
 		if existing := findActiveKey(home, id.IssuerID, key); existing != nil {
 			registered, err = existing, nil
 		}
@@ -295,14 +294,16 @@ func publicCommand(
 		} else if id, err = ReadIdentity(cmd); err != nil {
 			return err
 		}
+		connect := id.connect
 		if len(args) > 0 || cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != "" {
+			connect = cli.NewReader
 			id.Node = cli.Setting(cmd, cli.FlagNode, cli.EnvNode)
 		}
 		issuer, err := cli.IssuerArgument(id.IssuerID)
 		if err != nil {
 			return err
 		}
-		node, err := cli.NewClientOf(cmd, id.Node)
+		node, err := connect(cmd)
 		if err != nil {
 			return err
 		}
@@ -319,6 +320,6 @@ func publicCommand(
 		return show(cmd, node, record)
 	}
 	AddIdentityFlag(cmd)
-	cli.AddNodeFlags(cmd)
+	cli.AddNodeListFlags(cmd)
 	return cmd
 }

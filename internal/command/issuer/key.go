@@ -159,7 +159,6 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	body := struct {
 		CompromisedAt time.Time `json:"compromisedAt,omitzero"`
 	}{compromisedAt}
-	home.Patience = cli.RebootPatience
 	revoked, raw, err := cli.Send[client.KeyAnswer](home, http.MethodPost, issuer+"/keys/"+fingerprint+"/revoke", body)
 	if err != nil {
 		return err

@@ -42,6 +42,7 @@ func (m *migration) askOldHome(held logEnd) (_ originalLog, answered bool) {
 		return originalLog{}, false
 	}
 	old.HTTP.Timeout = oldHomeTimeout
+	old.Patience = 0 // it may be gone for good
 	end, err := newestLog(old, held.log.Domain)
 	if err != nil || end.before(held) { // a home that has lost data does not know where its log ends
 		return originalLog{}, false

@@ -22,7 +22,8 @@ func newMoveCommand() *cobra.Command {
 		RunE:    func(cmd *cobra.Command, _ []string) error { return runMove(cmd) },
 	}
 	AddIdentityFlag(cmd)
-	cmd.Flags().String(cli.FlagNode, "", "the new URL of the issuer's home node")
+	cmd.Flags().String(cli.FlagNode, "", "the new URL of the issuer's home node, or its domain")
+	cli.AddRetryFlag(cmd)
 	cli.RequireFlags(cmd, cli.FlagNode)
 	cli.AddCAFlag(cmd)
 	return cmd
@@ -34,7 +35,7 @@ func runMove(cmd *cobra.Command) error {
 		return err
 	}
 	before := id.home
-	node, err := cli.NewClientOf(cmd, id.Node) // without the API key, until it is known whose node this is
+	node, err := id.connect(cmd) // without the API key, until it is known whose node this is
 	if err != nil {
 		return err
 	}

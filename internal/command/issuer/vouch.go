@@ -44,7 +44,9 @@ func newKeyVouchCommand() *cobra.Command {
 	}
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(FlagIssuer, "", "ID of the issuer, instead of the identity's")
-	cmd.Flags().String(cli.FlagNode, "", "URL of the node that is to log the statement (default: the issuer's home)")
+	cmd.Flags().String(cli.FlagNode, "",
+		"URL or domain of the node that is to log the statement (default: the issuer's home)")
+	cli.AddRetryFlag(cmd)
 	cmd.Flags().StringVar(&until, "until", "",
 		"confirm only what was logged before this time (default: the key's theft or revocation, or else now)")
 	cli.AddCAFlag(cmd)

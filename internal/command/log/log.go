@@ -43,19 +43,27 @@ func logCommand(
 				return err
 			}
 		}
-		connect := cli.FindNode
-		if len(args) > 0 { // the argument is always a URL
-			connect = cli.NewClientOf
-		}
-		node, err := connect(cmd, cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
+		node, err := connect(cmd)
 		if err != nil {
 			return err
 		}
 		return run(cmd, node, keys)
 	}
-	cli.AddNodeFlags(cmd)
+	cli.AddRetryFlagWithDefault(cmd, Patience)
+	cli.AddNodeListFlags(cmd)
 	keysource.AddLogKeyFlags(cmd)
 	return cmd
+}
+
+// connect returns a client of the node to read from. Any node of a list can serve a mirrored log.
+// Without --mirror, the node decides what is read, so it must be the same one in every run.
+func connect(cmd *cobra.Command) (*cli.Client, error) {
+	names := cli.SplitNodes(cli.Setting(cmd, cli.FlagNode, cli.EnvNode))
+	if len(names) < 2 || cli.Flag(cmd, flagMirror) != "" {
+		return cli.NewReader(cmd)
+	}
+	cli.Note(cmd, "Each node has its own log, so only the first of the named nodes is read.")
+	return cli.NewClientOf(cmd, names[0])
 }
 
 func addMirrorFlag(cmd *cobra.Command) {

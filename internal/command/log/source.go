@@ -22,8 +22,8 @@ import (
 const (
 	// logReaders is how many resources of a log are read in parallel.
 	logReaders = 8
-	// maxLogWait bounds the total wait for a busy node, for one resource.
-	maxLogWait = 5 * time.Minute
+	// Patience is the default of --retry-for when reading a log, which is costly to begin again.
+	Patience = 5 * time.Minute
 	// maxNamedLogs is how many logs a hint names.
 	maxNamedLogs = 20
 	// faultMissing is the fault of a report where the node lacks the log, or a part of it.
@@ -46,7 +46,7 @@ func newSource(cmd *cobra.Command, c *cli.Client) (*source, error) {
 	if transport, ok := c.HTTP.Transport.(*http.Transport); ok {
 		transport.MaxIdleConnsPerHost = logReaders + 1 // with the default, most connections are used once
 	}
-	node, err := c.Node(maxLogWait)
+	node, err := c.Node()
 	if err != nil {
 		return nil, err
 	}

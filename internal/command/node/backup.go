@@ -106,7 +106,7 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder, findings *[]string)
 	if operator.Base.Port() != "" {
 		cli.Note(cmd, "warning: a backup over TCP does not include the node's key. Keep a copy of node-key.pem.")
 	}
-	node, err := operator.Node(0)
+	node, err := operator.Node()
 	return func(w io.Writer) error {
 		body, err := node.Stream(cmd.Context(), client.Request{Path: "/admin/backup"})
 		if err != nil {

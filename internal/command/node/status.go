@@ -42,12 +42,10 @@ func NewStatusCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&longest, "wait", 0, "how long to wait for the node to accept claims")
+	cli.AddRetryFlagWithDefault(cmd, 0)
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }
-
-// takeoverPatience is how long a request for the status waits for a new leader on PostgreSQL.
-const takeoverPatience = 15 * time.Second
 
 // askStatus asks the command's node for its status.
 func askStatus(cmd *cobra.Command) (*cli.Client, *client.Status, []byte, error) {
@@ -55,7 +53,6 @@ func askStatus(cmd *cobra.Command) (*cli.Client, *client.Status, []byte, error) 
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	operator.Patience = takeoverPatience
 	status, raw, err := cli.Get[client.Status](operator, "/admin/status")
 	return operator, status, raw, err
 }

@@ -44,13 +44,21 @@ func Find(ctx context.Context, domain string, settings discovery.Config) (Node, 
 	return Node{}, fmt.Errorf("cannot find the node of %s: %w", domain, failed)
 }
 
+// StatusError is the HTTP status with which a server has answered instead of sending a node's descriptor.
+type StatusError int
+
+// Error names the status.
+func (e StatusError) Error() string {
+	return fmt.Sprintf("it answered %d %s", int(e), http.StatusText(int(e)))
+}
+
 func readDescriptor(ctx context.Context, peers *discovery.PeerClient, place string) (*protocol.Descriptor, error) {
 	body, status, err := peers.Document(ctx, place)
 	switch {
 	case err != nil:
 		return nil, errors.New(discovery.Explain(err))
 	case status != http.StatusOK:
-		return nil, fmt.Errorf("it answered %d %s", status, http.StatusText(status))
+		return nil, StatusError(status)
 	}
 	return protocol.ParseDescriptor(body)
 }

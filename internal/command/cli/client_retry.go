@@ -1,0 +1,166 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/client"
+	"mirnode/internal/base/retry"
+)
+
+// This file decides, for all commands, when a request is sent again.
+
+const (
+	// FlagRetryFor bounds the wait for a node, for each request.
+	FlagRetryFor = "retry-for"
+	// defaultPatience outlasts a node's wait for its peers after a restart.
+	defaultPatience = time.Minute
+)
+
+// AddRetryFlag gives a command --retry-for, unless it has it already.
+func AddRetryFlag(cmd *cobra.Command) { AddRetryFlagWithDefault(cmd, defaultPatience) }
+
+// AddRetryFlagWithDefault gives a command --retry-for with a default other than a minute. Call it
+// before adding the flags that name the node.
+func AddRetryFlagWithDefault(cmd *cobra.Command, patience time.Duration) {
+	if cmd.Flags().Lookup(FlagRetryFor) == nil {
+		cmd.Flags().Duration(FlagRetryFor, patience, "how long each request waits for a node that is busy or stops "+
+			"answering; if you give this flag, also for a node that is down from the start")
+	}
+}
+
+// RetryFor returns how long each of the command's requests may wait. A shorter --wait lowers the
+// default, so that a busy node does not keep the command for much longer than the user has allowed.
+func RetryFor(cmd *cobra.Command) time.Duration {
+	patience, err := cmd.Flags().GetDuration(FlagRetryFor)
+	if err != nil { // the command lacks the flag
+		patience = defaultPatience
+	}
+	if wait, _ := cmd.Flags().GetDuration("wait"); wait > 0 && !cmd.Flags().Changed(FlagRetryFor) {
+		return min(patience, wait)
+	}
+	return patience
+}
+
+// repeatablePosts are the paths at which a second POST changes nothing that matters, and still gets a
+// useful answer. Routes that create a secret or use up a challenge do not belong here.
+var repeatablePosts = []string{
+	"/claims", "/claims/batch", "/events", "/resolve", "/declarations/*",
+	"/assertions", "/assertions/batch", "/assertions/check", "/assertions/lookup", "/assertions/similar",
+	"/assertions/*/revoke", "/assertions/*/supersede", "/assertions/*/content-code",
+	"/issuers/*/keys/challenge", "/issuers/*/keys/*/revoke", "/issuers/*/domain", "/issuers/*/domain/check",
+	"/issuers/*/events/key", "/issuers/*/events/key/export", "/issuers/*/events/subject-secret/export",
+	"/issuers/*/attention/dismiss", "/feed/acknowledge", "/webhooks/*/enable",
+	"/auth/device", "/auth/token", "/auth/logout",
+}
+
+// safeToRepeat reports whether a request may be sent again although the node may have carried it out.
+// A DELETE may not, because the second one would be refused.
+func safeToRepeat(method, target string) bool {
+	if method != http.MethodPost {
+		return method != http.MethodDelete
+	}
+	target, _, _ = strings.Cut(target, "?")
+	return slices.ContainsFunc(repeatablePosts, func(pattern string) bool {
+		matches, _ := path.Match(pattern, target) // the patterns are valid
+		return matches
+	})
+}
+
+// Policy returns the client's rules for sending something again.
+func (c *Client) Policy() retry.Policy {
+	return retry.Policy{Patience: c.Patience, CountAttempts: true, Again: c.again, Waiting: c.noteWaiting}
+}
+
+// again reports whether to repeat a request. A node that has never answered is more often a wrong URL
+// than a restart, so the command only waits for it if the user has asked for that.
+func (c *Client) again(o retry.Outcome) bool {
+	if !o.Unanswered() {
+		if o.Status != 0 && c.Base != nil {
+			c.contacts.answered.Store(c.Base.Host, true)
+		}
+		return o.Busy()
+	}
+	if c.cmd.Context().Err() != nil || isLasting(o.Err) {
+		return false
+	}
+	expected := c.cmd.Flags().Changed(FlagRetryFor) || c.contacts.hasAnswered(c.Base)
+	return expected && (neverSent(o.Err) || safeToRepeat(o.Method, o.Path))
+}
+
+// isLasting reports whether waiting cannot cure the error of a request.
+func isLasting(err error) bool {
+	if err == nil {
+		return false
+	}
+	wrongTLS, _ := tlsProblem(err)
+	return wrongTLS != "" || errors.Is(err, client.ErrAnswer)
+}
+
+// neverSent reports whether a request has failed before there was a connection.
+func neverSent(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "dial"
+}
+
+func (c *Client) noteWaiting(o retry.Outcome, pause time.Duration) {
+	why := cmp.Or(o.Reason, "the node is busy")
+	if o.Err != nil && o.Reason == "" {
+		why = FaultOf(c.Unreachable(o.Err)).Message
+	}
+	c.note("%s: trying again in %v", why, pause)
+}
+
+// outcomeOf returns the outcome behind an error of a [Client]. It is zero if no request has failed.
+func outcomeOf(err error) retry.Outcome {
+	if silence, ok := errors.AsType[noAnswerError](err); ok {
+		return retry.Outcome{Err: silence.cause, Reason: FaultOf(err).Message}
+	}
+	if fault, ok := errors.AsType[*Fault](err); ok && fault.Refusal != nil {
+		return retry.Outcome{Status: fault.Refusal.Status, After: fault.Refusal.RetryAfter, Reason: fault.Message}
+	}
+	return retry.Outcome{}
+}
+
+// AnswerLost reports whether an error of a [Client] leaves it open if the node has carried out the
+// request.
+func AnswerLost(err error) bool {
+	o := outcomeOf(err)
+	return o.Unanswered() && !neverSent(o.Err) && !isLasting(o.Err)
+}
+
+// explainLoss sets the hint of an error if the answer to a request that cannot be repeated was lost.
+func explainLoss(method, target string, err error) error {
+	if fault, ok := errors.AsType[*Fault](err); ok && AnswerLost(err) && !safeToRepeat(method, target) {
+		if fault.Refusal == nil || fault.Hint == "" {
+			fault.Hint = "The node may have carried out the request, so it was not sent again. Check its effect " +
+				"before you repeat the command."
+		}
+	}
+	return err
+}
+
+// Stream opens an answer of any length, which the caller closes. It waits for the beginning of the
+// answer as [Client.Ask] does. Its errors are for [Client.Explain].
+func (c *Client) Stream(r client.Request) (body io.ReadCloser, err error) {
+	node, err := c.Node()
+	if err != nil {
+		return nil, err
+	}
+	interrupted := c.Policy().Request(c.cmd.Context(), func() retry.Outcome {
+		body, err = node.Stream(c.cmd.Context(), r)
+		outcome := outcomeOf(c.Explain(err))
+		outcome.Method, outcome.Path = r.Method, r.Path
+		return outcome
+	})
+	return body, cmp.Or(interrupted, err)
+}
