@@ -5,6 +5,7 @@ package command
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -200,6 +201,14 @@ func TestAccidentsWithRealCommands(t *testing.T) {
 	if got, want := <-sent, strings.TrimSpace(string(saved)); got != want {
 		t.Errorf("mir key submit sends %s, want %s", got, want)
 	}
+
+	expect(fullDisk{}, "admin account logout account_0123456789abcdef0123456789abcdef --json --operator "+node.URL, 2,
+		"already accepted")
+
+	if err := errors.Join(os.Mkdir(".mir", 0o700), os.WriteFile(".mir/issuer.json", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	expect(io.Discard, "assert saved.json --type ISSUED_BY", 2, "$HOME is not defined")
 
 	var checked strings.Builder
 	expect(&checked, "node --check --json", 0, "")

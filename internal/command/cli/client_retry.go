@@ -88,6 +88,7 @@ func (c *Client) again(o retry.Outcome) bool {
 		if o.Status != 0 && c.Base != nil {
 			c.contacts.answered.Store(c.Base.Host, true)
 		}
+		c.noteAnswer(o.Method, o.Path, o.Status)
 		return o.Busy()
 	}
 	if c.cmd.Context().Err() != nil || isLasting(o.Err) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -65,10 +66,7 @@ func (c *Client) Wrote() {
 
 // noteAnswer notes whether a request with that answer has changed anything at the client's node.
 func (c *Client) noteAnswer(method, path string, status int) {
-	if logsRecord(method, path, status) {
-		c.Wrote()
-	}
-	if status/100 == 2 && !onlyReads(method, path) {
+	if status/100 == 2 && !onlyReads(cmp.Or(method, http.MethodGet), path) {
 		writesOf(c.cmd.Context()).accepted.Store(true)
 	}
 }

@@ -43,7 +43,8 @@ func (o *checkedOutput) explain(result error, accepted bool) error {
 	if exit, ok := errors.AsType[*Exit](result); ok {
 		result = exit.Err
 	}
-	if result != nil && !errors.Is(result, *failure) && o.onFailure == nil {
+	saysMore := result != nil && result.Error() != (*failure).Error()
+	if saysMore && o.onFailure == nil {
 		fault.Hint += " The command also reported: " + FaultOf(result).Message
 	}
 	return Misuse(fault)

@@ -210,13 +210,13 @@ func (m *monitor) sum(r *monitorResult, found *findings) {
 		}
 	}
 	for _, k := range unexpected {
-		slices.SortFunc(k.Findings, byFirstSeen)
+		slices.SortFunc(k.Findings, mostRecentlySeenFirst)
 		r.Strange = append(r.Strange, k)
 	}
 	slices.SortFunc(r.Strange, func(a, b *unexpectedKey) int {
 		return cmp.Or(b.LastSeen.Compare(a.LastSeen), strings.Compare(a.Fingerprint, b.Fingerprint))
 	})
-	slices.SortFunc(r.Forged, byFirstSeen)
+	slices.SortFunc(r.Forged, mostRecentlySeenFirst)
 	r.Own = len(own)
 	answered := slices.ContainsFunc(r.Nodes, func(n nodeResult) bool { return n.Error == "" })
 	if answered && len(found.findings) == 0 && found.unread == 0 {
@@ -225,7 +225,7 @@ func (m *monitor) sum(r *monitorResult, found *findings) {
 	r.conclude()
 }
 
-func byFirstSeen(a, b *keyFinding) int {
+func mostRecentlySeenFirst(a, b *keyFinding) int {
 	return cmp.Or(b.LastSeen.Compare(a.LastSeen), strings.Compare(a.Observer, b.Observer),
 		strings.Compare(a.Log, b.Log),
 		cmp.Compare(a.Index, b.Index))

@@ -40,7 +40,8 @@ func (r *replacement) run() error {
 		return err
 	}
 	file := r.home.APIKeyFile
-	if err := atomicfile.ReplaceSecret(file, []byte(made.Secret+"\n")); err != nil {
+	// The file keeps its mode, because a service may read it through its group.
+	if err := atomicfile.ReplaceFile(file, []byte(made.Secret+"\n"), 0o600); err != nil {
 		hint := "Install the printed key yourself."
 		if !r.ended {
 			hint += " Then revoke the old one: " + r.revokeCommand()

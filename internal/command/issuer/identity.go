@@ -102,8 +102,7 @@ func ReadIdentity(cmd *cobra.Command) (*Identity, error) {
 		return id, nil
 	case id.ignored:
 		return nil, cli.WithHint(
-			fmt.Sprintf("which issuer? There is a %s, but it was not written on this machine by `mir issuer new`",
-				id.path),
+			fmt.Sprintf("which issuer? There is a %s, but %s", id.path, whyUntrusted(cmd)),
 			fmt.Sprintf("If it is yours, and did not come with somebody else's folder, name it: --%s %s, or %s.",
 				FlagIdentity, cli.ShellQuote(id.path), cli.EnvIdentity))
 	case cmd.Flags().Lookup(FlagIssuer) == nil:
@@ -305,8 +304,7 @@ func WithAPIKey(cmd *cobra.Command, node *cli.Client) error {
 		return err
 	}
 	if id.ignored {
-		cli.Note(cmd, "%s is not used: it was not written on this machine by `mir issuer new`. "+
-			"If it is yours, name it with --%s.", id.path, FlagIdentity)
+		cli.Note(cmd, "%s is not used: %s. If it is yours, name it with --%s.", id.path, whyUntrusted(cmd), FlagIdentity)
 	}
 	return id.addAPIKey(cmd, node)
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
@@ -116,12 +115,6 @@ func RefuseByteOrderMark(flag, path string, secret []byte, hint string) error {
 	return cli.WithHint(
 		fmt.Sprintf("--%s %s: the file begins with the byte order mark of %s, % X", flag, path, bom, secret[:length]),
 		hint+remove)
-}
-
-// WriteSecret writes a new file that only its owner can read (0600), and syncs it. The error wraps
-// fs.ErrExist if the file exists.
-func WriteSecret(path string, data []byte) error {
-	return atomicfile.CreateSecret(path, data)
 }
 
 // FlagIssuerKey names the file of an issuer's private key.
