@@ -68,6 +68,24 @@ func TestAGatewaysPageIsNoAnswerInJavaScript(t *testing.T) {
 	}
 }
 
+func TestJavaScriptKeepsThePathOfANode(t *testing.T) {
+	const script = `
+		import { Client } from "../pages/js/mir.js";
+		globalThis.fetch = async (url) => {
+			console.log(new URL(url).pathname);
+			return Response.json({});
+		};
+		for (const path of ["/mir", "/api/mir/", "/?hash=ab", "/a/1234", "/sign#key"]) {
+			await new Client("http://127.0.0.1" + path).request("GET", "/node");
+		}
+		await new Client("http://127.0.0.1/mir").keys()("a.test").catch(() => {});`
+	out, err := proctest.NodeJS(t.Context(), t, "--input-type=module", "-e", script).Output()
+	const want = "/mir/node\n/api/mir/node\n/node\n/node\n/node\n/mir/domains/a.test/keys\n"
+	if err != nil || string(out) != want {
+		t.Errorf("the clients asked for %q (%v), want %q", out, err, want)
+	}
+}
+
 func TestAnOfficesResolverRejectsNoClaim(t *testing.T) {
 	office := dnstest.Serve(t, func(query *dns.Msg, _ string) []byte {
 		return dnstest.Pack(new(dns.Msg).SetRcode(query, dns.RcodeNameError))

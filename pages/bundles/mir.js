@@ -2665,6 +2665,15 @@ async function verifyLookup(answer, hash, options) {
   return { ...conclude(q), issuers, formerDomains, uncovered, unproved, unnamed, positions };
 }
 
+// js/mir/address.js
+var OWN_PATH = new RegExp(
+  "^/(\\.well-known|a|account|assertions|auth|badge|claims|coverage|docs|domains|events|healthz|history|issuers|js|link|log|login|logs|manual|node|openapi\\.json|peers|portal|proof|readyz|shared|sign|static|status|v1|verify)(/|$)"
+);
+function baseOf(url) {
+  const { origin, pathname } = new URL(url);
+  return OWN_PATH.test(pathname) ? origin : origin + pathname.replace(/\/+$/, "");
+}
+
 // js/mir/keyreport.js
 function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
   if (agreement === "unknown" && keys.length === 0) {
@@ -2683,7 +2692,7 @@ function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
 function keysAt(node) {
   const found = /* @__PURE__ */ new Map();
   async function ask(domain) {
-    const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
+    const answer = await fetch(new URL(`${baseOf(node)}/domains/${encodeURIComponent(domain)}/keys`));
     const report = await answer.json();
     if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
     return keyDocumentOf(domain, report);
@@ -2899,7 +2908,7 @@ var Client = class {
     const local = isLoopback(origin);
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
-    this.#url = origin;
+    this.#url = baseOf(url);
     this.#apiKey = apiKey?.trim();
     this.#timeout = timeout;
   }

@@ -1,4 +1,5 @@
 // A client of a node's HTTP API. A node's /docs describes every member of the answers.
+import { baseOf } from "./address.js";
 import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
 
@@ -115,7 +116,7 @@ export class Client {
     if (apiKey && protocol === "http:" && !local) throw new TypeError("an API key is only sent to a URL with https://");
     // fetch would quote a malformed key in its error.
     if (apiKey && /[^!-~]/.test(apiKey.trim())) throw new TypeError("the API key contains invalid characters");
-    this.#url = origin;
+    this.#url = baseOf(url);
     this.#apiKey = apiKey?.trim();
     this.#timeout = timeout;
   }

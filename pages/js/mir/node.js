@@ -1,3 +1,4 @@
+import { baseOf } from "./address.js";
 import { keyDocumentOf } from "./keyreport.js";
 
 /**
@@ -9,7 +10,7 @@ export function keysAt(node) {
   const found = new Map();
   /** @param {string} domain */
   async function ask(domain) {
-    const answer = await fetch(new URL(`/domains/${encodeURIComponent(domain)}/keys`, node));
+    const answer = await fetch(new URL(`${baseOf(node)}/domains/${encodeURIComponent(domain)}/keys`));
     const report = await answer.json();
     if (!answer.ok) throw new Error(`the keys of ${domain}: ${report.error ?? "the domain does not answer"}`);
     return keyDocumentOf(domain, report);
