@@ -44,7 +44,7 @@ func NewAssertCommand() *cobra.Command {
 			"yet, and ends with a summary. It holds back files that you have denied or that another domain has\n" +
 			"claimed, and those that look like them. You can repeat such a run at any time. --dry-run lists what\n" +
 			"it would sign, and `mir assertion revoke --run` undoes it. At a terminal, the first run shows a\n" +
-			"summary and asks before it signs.\n\n" + assertionTypesHelp(),
+			"summary and asks before it signs.\n\n",
 		Example: "  mir assert photo.jpg --type ISSUED_BY\n" +
 			"  mir assert fake.mp4 --type NOT_ISSUED_BY --context \"Impersonates our CFO\"\n" +
 			"  mir assert photo.jpg --type METHOD --scope \"AI-generated\" --dry-run\n" +
@@ -64,6 +64,12 @@ func NewAssertCommand() *cobra.Command {
 			return runAssert(cmd, &a, args)
 		},
 	}
+	// Only the help needs the types' meanings, and reading them would slow down every command's start.
+	introduction := cmd.Long
+	cmd.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		cmd.Long = introduction + assertionTypesHelp()
+		cmd.Parent().HelpFunc()(cmd, args)
+	})
 	a.addFlags(cmd)
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion: "+strings.Join(typeNames(), ", "))
 	cmd.Flags().StringVar(&a.hash, "hash", "", "the SHA-256 of a file that is not here, instead of FILE")
