@@ -240,7 +240,7 @@ func TestAnAddedPeerOutlastsATakeover(t *testing.T) {
 	s.awaitText(leader.url+"/peers", "peer.test")
 
 	leader.end(t, os.Kill)
-	status, _ := s.command("status", "--operator", s.operator(1)).CombinedOutput() // it waits for the takeover
+	status, _ := s.command("status", "--operator", s.operator(1), "--retry-for", "1m").CombinedOutput()
 	o.says(string(status), "data1, whose status this is", "peer.test")
 	s.awaitText(follower.url+"/peers", "peer.test")
 }

@@ -38,7 +38,8 @@ func TestAFailoverIsNoRestore(t *testing.T) {
 	w.awaitLeader(follower)
 	takes(2)
 
-	out, _ := program{dir: dir}.result(t.Context(), "status", "--json", "--operator", operator) // it exits with 1 if anything needs attention
+	// The command exits with 1 if anything needs attention.
+	out, _ := program{dir: dir}.result(t.Context(), "status", "--json", "--operator", operator, "--retry-for", "1m")
 	var status client.Status
 	if w.Must(json.Unmarshal([]byte(out), &status)); !status.Machine.Leads || status.Machine.Restore != nil {
 		t.Errorf("it leads: %v; restore: %+v", status.Machine.Leads, status.Machine.Restore)

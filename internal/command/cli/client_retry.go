@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -54,7 +55,7 @@ func RetryFor(cmd *cobra.Command) time.Duration {
 // repeatablePosts are the paths at which a second POST changes nothing that matters, and still gets a
 // useful answer. Routes that create a secret or use up a challenge do not belong here.
 var repeatablePosts = []string{
-	"/claims", "/claims/batch", "/events", "/resolve", "/declarations/*",
+	"/claims", "/claims/batch", "/events", "/resolve", "/verify", "/records/fetch", "/declarations/*",
 	"/assertions", "/assertions/batch", "/assertions/check", "/assertions/lookup", "/assertions/similar",
 	"/assertions/*/revoke", "/assertions/*/supersede", "/assertions/*/content-code",
 	"/issuers/*/keys/challenge", "/issuers/*/keys/*/revoke", "/issuers/*/domain", "/issuers/*/domain/check",
@@ -91,7 +92,7 @@ func (c *Client) again(o retry.Outcome) bool {
 		c.noteAnswer(o.Method, o.Path, o.Status)
 		return o.Busy()
 	}
-	if c.cmd.Context().Err() != nil || isLasting(o.Err) {
+	if c.cmd.Context().Err() != nil || errors.Is(o.Err, context.Canceled) || isLasting(o.Err) {
 		return false
 	}
 	expected := c.cmd.Flags().Changed(FlagRetryFor) || c.contacts.hasAnswered(c.Base)

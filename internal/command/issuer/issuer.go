@@ -199,7 +199,10 @@ func (k *keyFlags) register(
 			registered, err = existing, nil
 		}
 	}
-	if err != nil && k.taken == "" {
+	if cli.AnswerLost(err) {
+		cli.Note(cmd, "The node may have registered the key in %s, so keep that file. If `mir issuer key list %s` "+
+			"lacks the key, try again with --%s %s", path, id.IssuerID, keyfile.FlagIssuerKey, cli.ShellQuote(path))
+	} else if err != nil && k.taken == "" {
 		cli.Note(cmd, "The private key is in %s, and not registered: try again with --%s %s", path,
 			keyfile.FlagIssuerKey, cli.ShellQuote(path))
 	}
