@@ -69,7 +69,7 @@ func runCareless(t *testing.T, cmd *cobra.Command, out io.Writer, variables []st
 	root := cmd.Root()
 	root.SetOut(out)
 	root.SetErr(&messages)
-	line := append(strings.Fields(cmd.CommandPath())[1:], args...)
+	line := slices.Concat(strings.Fields(cmd.CommandPath())[1:], args)
 	code := cli.Run(cli.WithEnvironment(t.Context(), variables), root, line)
 	return code, messages.String()
 }
