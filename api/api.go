@@ -93,21 +93,17 @@ type API struct {
 	wire    *wire.Server
 	auth    *auth.Authenticator
 
-	documents *documents
-	engine    *gin.Engine
-	handler   http.Handler
-	operator  *operator.API
+	engine   *gin.Engine
+	handler  http.Handler
+	operator *operator.API
 }
 
-// New builds the API of a node. It fails only when the embedded documents cannot be read.
+// New builds the API of a node. It fails only if the compression of answers cannot be set up.
 func New(o Options) (*API, error) {
 	o.Limits.Clients = cmp.Or(o.Limits.Clients, DefaultLimits().Clients)
 	o.Requests = cmp.Or(o.Requests, LogErrors)
 	a := &API{Options: o}
 	var err error
-	if a.documents, err = loadDocuments(); err != nil {
-		return nil, err
-	}
 	if a.handler, err = a.publicHandler(a.build()); err != nil {
 		return nil, err
 	}

@@ -34,8 +34,8 @@ type documents struct {
 	files   map[string]wire.Asset // by name under /docs/
 }
 
-// loadDocuments reads what is embedded, once a process: converting the description takes longer than
-// all else that a node does to start.
+// loadDocuments reads what is embedded, at the first request for it. Converting the description
+// takes longer than everything that a node does to start.
 var loadDocuments = sync.OnceValues(readDocuments)
 
 func readDocuments() (*documents, error) {
@@ -99,22 +99,33 @@ func openAPIJSON(source []byte, change func(map[string]any)) ([]byte, error) {
 	return description, nil
 }
 
-// openAPI is GET /openapi.json.
-func (a *API) openAPI(c *gin.Context) error {
-	a.documents.openAPI.Serve(c, wire.DocumentCaching)
+// withDocuments turns a method of the documents into a handler.
+func withDocuments(serve func(*documents, *gin.Context) error) func(*gin.Context) error {
+	return func(c *gin.Context) error {
+		d, err := loadDocuments()
+		if err != nil {
+			return err
+		}
+		return serve(d, c)
+	}
+}
+
+// serveOpenAPI is GET /openapi.json.
+func (d *documents) serveOpenAPI(c *gin.Context) error {
+	d.openAPI.Serve(c, wire.DocumentCaching)
 	return nil
 }
 
-// docsPage is GET /docs.
-func (a *API) docsPage(c *gin.Context) error {
+// servePage is GET /docs.
+func (d *documents) servePage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = docsCSP
-	a.documents.page.Serve(c, wire.DocumentCaching)
+	d.page.Serve(c, wire.DocumentCaching)
 	return nil
 }
 
-// docsFile is GET /docs/{file}.
-func (a *API) docsFile(c *gin.Context) error {
-	file, ok := a.documents.files[c.Param("file")]
+// serveFile is GET /docs/{file}.
+func (d *documents) serveFile(c *gin.Context) error {
+	file, ok := d.files[c.Param("file")]
 	if !ok {
 		return wire.Refuse(http.StatusNotFound, "the page is at /docs", "there is no such file")
 	}
@@ -125,8 +136,8 @@ func (a *API) docsFile(c *gin.Context) error {
 // documentRoutes returns the routes that describe the API.
 func (a *API) documentRoutes() []wire.Route {
 	return wire.Group(wire.Route{Pays: budget.RowOnly, Budget: a.limit.Read, Follower: wire.Public}, []wire.Route{
-		{Pattern: "GET /openapi.json", Handle: a.openAPI},
-		{Pattern: "GET /docs", Handle: a.docsPage},
-		{Pattern: "GET /docs/:file", Handle: a.docsFile},
+		{Pattern: "GET /openapi.json", Handle: withDocuments((*documents).serveOpenAPI)},
+		{Pattern: "GET /docs", Handle: withDocuments((*documents).servePage)},
+		{Pattern: "GET /docs/:file", Handle: withDocuments((*documents).serveFile)},
 	})
 }
