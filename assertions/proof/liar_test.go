@@ -173,7 +173,7 @@ func TestAProofNeverContradictsAnHonestNode(t *testing.T) {
 }
 
 func TestNoLieChangesAProvedPositionInJavaScript(t *testing.T) {
-	testtier.Long(t)
+	testtier.System(t, "needs Node.js")
 	const batch = 64 // newsrooms for one run of Node.js
 	for first := uint64(0); first < *newsrooms; first += batch {
 		var trials []trial
