@@ -8,6 +8,7 @@ import (
 
 	"mirnode/api"
 	"mirnode/assertions"
+	"mirnode/internal/testkit/testtier"
 )
 
 func TestProgramsKeepTheirJSON(t *testing.T) {
@@ -68,6 +69,7 @@ func TestQRCodeNeedsNoLookUp(t *testing.T) {
 }
 
 func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
+	testtier.Scenario(t)
 	f := newFixture(t, unlimited)
 	for i := range assertions.MaxShown {
 		f.newsroom(t, fmt.Sprint("Paper ", i), fmt.Sprintf("paper%d.example", i)).asserts(t, "NOT_ISSUED_BY", file("x"))
@@ -85,6 +87,7 @@ func TestALinkKeepsItsDomainInACrowd(t *testing.T) {
 }
 
 func TestALinkKeepsItsSignerWithoutADomainInACrowd(t *testing.T) {
+	testtier.Scenario(t)
 	f := newFixture(t, unlimited)
 	for i := range assertions.MaxShown {
 		f.newsroom(t, fmt.Sprint("Paper ", i), fmt.Sprintf("paper%d.example", i)).asserts(t, "ISSUED_BY", file("x"))

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/assertions"
 	"mirnode/client"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/iscc"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -102,6 +103,7 @@ func idsOf(all []client.Assertion) (ids []string) {
 // Whatever unverified issuers, subdomains and later-verified domains add, an earlier domain-verified
 // denial stays in the first answer: alone, in a full batch and by content code.
 func TestAnEarlierDenialStaysInTheFirstAnswer(t *testing.T) {
+	testtier.Scenario(t)
 	h := newTestHome(t)
 	crowds := [][]*issuer{h.crowd(60, "s%d.cheap.test"), h.crowd(3, "s%d.herald.test")} // both verified earlier
 	victims := []*issuer{h.issuerWithDomain("herald.test"), h.issuerWithDomain("news.post.test")}
@@ -293,6 +295,7 @@ func TestFiltersAreExact(t *testing.T) {
 
 // The denial's code is the farthest and the oldest of more than are examined.
 func TestNoNumberOfCodesHidesADenial(t *testing.T) {
+	testtier.Scenario(t)
 	h := newTestHome(t)
 	code, herald := looksOf(artifact(0)), h.issuerWithDomain("herald.test")
 	far := code

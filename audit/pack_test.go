@@ -13,6 +13,7 @@ import (
 
 	"mirnode/audit"
 	"mirnode/client"
+	"mirnode/internal/testkit/testtier"
 	"mirnode/store/kv"
 )
 
@@ -98,6 +99,7 @@ func TestPackedRowsKeepTheirProofsAndCanBeDeleted(t *testing.T) {
 
 // The file is rewritten as version 1 wrote it: loose rows, each with its own keys.
 func TestAFileOfVersion1(t *testing.T) {
+	testtier.Scenario(t)
 	inWorld(t, func(_ *testing.T, w *world) {
 		w.mixedRows(segment + 100)
 		w.pass(25 * time.Hour)

@@ -102,7 +102,7 @@ func TestAFloodStaysWithinItsBudget(t *testing.T) {
 }
 
 func TestAPaddedFloodAtTheDefaultLimits(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	network := floodNetwork(t)
 	network.config.Limits = node.Default().Limits
 	const most = 50e6 // as docs/reference/budgets.md states

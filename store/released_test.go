@@ -257,7 +257,7 @@ func upgradeDespiteKills(t *testing.T, dir, url string) {
 }
 
 func TestUpgradeFromEachReleaseSurvivesKills(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			dir := folderOf(t, release)

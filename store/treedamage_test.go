@@ -130,7 +130,7 @@ func forest(t *testing.T) (dir string, trees []signedTree, held []*protocol.Clai
 // Whatever byte of a tree changes on the disk: what leaves the store is what was signed, now and
 // after a restart, and the operator learns of it once.
 func TestADamagedTreeIsMended(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	dir, trees, held := forest(t)
 	log := filepath.Join(dir, "log.db")
 	random := rand.New(rand.NewPCG(3, 7))

@@ -100,7 +100,7 @@ func (c *trial) check(t *testing.T, result *proof.Completeness) {
 // Whatever a node adds, removes or changes, with any keys except the domain's present ones and those of its
 // homes, a look-up for that domain gives the honest answer or is not proved.
 func TestNoLieChangesAProvedPosition(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	verdicts, proved := map[proof.Verdict]int{}, uint64(0)
 	for seed := range *newsrooms {
 		trials := trialsOf(seed)

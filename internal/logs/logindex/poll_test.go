@@ -42,7 +42,7 @@ func idleFederation(n *network, size int, linked func(a, b int) bool, prepare fu
 }
 
 func TestIdleNodesKeepHeadsFreshWithFewRequests(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	const size, heartbeats = 10, 4
 	everybody := func(int, int) bool { return true }
 	ring := func(a, b int) bool { return (a+1)%size == b }

@@ -99,6 +99,7 @@ func computed(tb testing.TB) vectors {
 }
 
 func TestCopiesAreToldFromChangedVersions(t *testing.T) {
+	testtier.Scenario(t)
 	t.Parallel()
 	for _, c := range versions() {
 		if got := computed(t).Results[c.name]; summary(got) != c.want {

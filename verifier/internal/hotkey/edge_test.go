@@ -45,7 +45,7 @@ func TestSpecCheck(t *testing.T) {
 // with s = 0 and several messages: the result depends on k modulo 8, which would reveal a negated
 // scalar instead of a negated point.
 func TestSmallOrderKeysAndCommitments(t *testing.T) {
-	testtier.Long(t)
+	testtier.Scenario(t)
 	accepted, refused := 0, 0
 	for _, a := range smallOrderEncodings() {
 		for _, r := range smallOrderEncodings() {
