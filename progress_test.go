@@ -11,7 +11,8 @@ func TestProgressCountsPackagesAndHidesNoFailure(t *testing.T) {
 		script, want string
 		code         int
 	}{
-		{`echo net/http >&2; printf 'ok  \tmirnode/api\t1s\n'`, "Working: 2 of 3 packages", 0},
+		{`echo net/http >&2; printf 'ok  \tmirnode/api\t1s\n'; false`, "Working: 2 of 3 packages", 1},
+		{`echo net/http`, "Working: 3 of 3 packages", 0},
 		{`printf 'a.go:1:2: undefined: x' >&2; exit 2`, "a.go:1:2: undefined: x\n", 2},
 		{`printf 'FAIL\tmirnode/api\n'; exit 1`, "FAIL\tmirnode/api\n", 1},
 		{`kill -9 $$`, "Working: 0 of 3 packages", 137},
