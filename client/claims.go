@@ -205,7 +205,7 @@ func (c *Client) sendBatch(
 	if o.NoReceipts {
 		r.Query = url.Values{"receipts": {"false"}}
 	}
-	_, err := retry.Batch(ctx, c.policy, waiting, func(waiting []int) (later []int, why retry.Outcome, _ error) {
+	_, err := retry.Batch(ctx, *c.policy, waiting, func(waiting []int) (later []int, why retry.Outcome, _ error) {
 		sent := make([][]byte, len(waiting))
 		for n, i := range waiting {
 			sent[n] = documents[i]

@@ -88,7 +88,7 @@ type Client struct {
 	base    string // without a slash at its end
 	http    *http.Client
 	options Options
-	policy  retry.Policy
+	policy  *retry.Policy // a pointer keeps clients comparable
 }
 
 // New returns a client of the node at this URL, which may have a path. It sends nothing.
@@ -111,7 +111,7 @@ func New(node string, o Options) (*Client, error) {
 	if carrier, ok := sender.Transport.(*retry.Transport); ok {
 		sender.Transport, policy = carrier.RoundTripper, carrier.Policy
 	}
-	return &Client{base: strings.TrimSuffix(base.String(), "/"), http: &sender, options: o, policy: policy}, nil
+	return &Client{base: strings.TrimSuffix(base.String(), "/"), http: &sender, options: o, policy: &policy}, nil
 }
 
 // hostAndPort matches an address without the scheme of a URL.

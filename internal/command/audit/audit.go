@@ -170,7 +170,7 @@ func (r rows) newTailCommand() *cobra.Command {
 		query.Set("order", "newest")
 		query.Set("limit", strconv.Itoa(count))
 		var last []string
-		if err := r.read(cmd, node, query, func(row string) error { last = append(last, row); return nil }); err != nil {
+		if err := r.read(node, query, func(row string) error { last = append(last, row); return nil }); err != nil {
 			return node.Explain(err)
 		}
 		for _, row := range slices.Backward(last) {
@@ -193,7 +193,7 @@ func (r rows) follow(cmd *cobra.Command, node *cli.Client, query url.Values) err
 	query.Del("limit")
 	query.Set("follow", "true")
 	for {
-		err := r.read(cmd, node, query, func(row string) error { return printRow(cmd, query, row) })
+		err := r.read(node, query, func(row string) error { return printRow(cmd, query, row) })
 		if client.Final(err) {
 			return node.Explain(err)
 		}
@@ -205,7 +205,7 @@ func (r rows) follow(cmd *cobra.Command, node *cli.Client, query url.Values) err
 }
 
 // read passes whole rows to take.
-func (r rows) read(cmd *cobra.Command, node *cli.Client, query url.Values, take func(row string) error) error {
+func (r rows) read(node *cli.Client, query url.Values, take func(row string) error) error {
 	body, err := r.open(node, query)
 	if err != nil {
 		return err
