@@ -117,6 +117,6 @@ func (s listSource) mayHaveDomain(ctx context.Context, issuerID string, r *store
 	if state == nil {
 		return false, err
 	}
-	at := piece{seq: state.Seq, seenAt: state.IngestedAt, loggedAt: state.LoggedAt}
+	at := piece{seq: state.Seq, seenAt: state.IngestedAt, loggedAt: state.LoggedAt, entry: state.HomePosition}
 	return issuer.HeldAt(at.logged()).Domain != "", nil
 }

@@ -8,7 +8,7 @@ import (
 
 // logged says when the assertion was logged.
 func (at *piece) logged() issuers.Logged {
-	return issuers.Logged{Seq: at.seq, At: at.loggedAt, SeenAt: at.seenAt}
+	return issuers.Logged{Seq: at.seq, At: at.loggedAt, SeenAt: at.seenAt, Position: at.entry}
 }
 
 // domainWhenLogged returns the domain that an assertion's issuer held when the assertion was

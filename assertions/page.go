@@ -51,6 +51,7 @@ type piece struct {
 	ingestedAt                                 time.Time           // by the home
 	seenAt                                     time.Time           // by this node
 	loggedAt, believedAt                       time.Time           // see store.AssertionState
+	entry                                      store.LogPosition   // in the home's log
 	ending                                     *position.Signature // see endingSignature
 	disowned                                   bool                // see store.AssertionState
 	whollyWithheld                             bool
@@ -129,8 +130,8 @@ func (p *page) add(a *store.AssertionState) {
 	written := piece{
 		id: a.IDHash, seq: a.Seq, active: a.Revocation == nil, ingestedAt: a.HomeIngestedAt, start: len(p.text),
 		ending: endingSignature(a), disowned: a.Disowned, whollyWithheld: withheld.Whole(), believedAt: a.BelievedAt,
+		seenAt: a.IngestedAt, loggedAt: a.LoggedAt, entry: a.HomePosition, disputes: disputedBy(a),
 	}
-	written.seenAt, written.loggedAt, written.disputes = a.IngestedAt, a.LoggedAt, disputedBy(a)
 	b := appendID(append(p.text, `{"id":`...), a.IDHash)
 	b = append(b, `,"type":"`...)
 	written.typ = len(b)

@@ -189,6 +189,6 @@ func markPositions(all []*candidate) {
 func (c *candidate) piece() *piece {
 	return &piece{
 		seq: c.Seq, active: !c.Revoked, ingestedAt: c.LoggedAt, seenAt: c.SeenAt, loggedAt: c.NotBefore,
-		believedAt: c.BelievedAt,
+		believedAt: c.BelievedAt, entry: c.Position,
 	}
 }

@@ -20,7 +20,10 @@ func (s *Service) AttachedNames(ctx context.Context, id [32]byte) (names []strin
 	if err != nil {
 		return nil, err
 	}
-	at := &piece{id: id, ingestedAt: state.HomeIngestedAt, seenAt: state.IngestedAt, loggedAt: state.LoggedAt}
+	at := &piece{
+		id: id, ingestedAt: state.HomeIngestedAt, seenAt: state.IngestedAt, loggedAt: state.LoggedAt,
+		entry: state.HomePosition,
+	}
 	details, err := s.attachedFor(ctx, at, record.KeyFingerprint, detailSlot)
 	if err != nil {
 		return nil, err

@@ -49,7 +49,7 @@ func heldDomain(issuer *issuers.State, h *store.Heading) domain {
 	if issuer == nil {
 		return domain{}
 	}
-	logged := issuers.Logged{Seq: h.Seq, At: h.LoggedAt, SeenAt: h.SeenAt}
+	logged := issuers.Logged{Seq: h.Seq, At: h.LoggedAt, SeenAt: h.SeenAt, Position: h.Position}
 	if h.NotBefore.After(logged.At) {
 		logged.At = h.NotBefore
 	}

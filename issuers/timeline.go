@@ -8,6 +8,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
+	"mirnode/store"
 )
 
 const (
@@ -32,6 +33,8 @@ type Logged struct {
 	Seq    uint64    // the record's in this node's store
 	At     time.Time // the time in the home's log, or a later one if the home is known to have backdated it
 	SeenAt time.Time // when this node received it; may be zero
+	// Position is its entry in the home's log, and may be the zero value.
+	Position store.LogPosition
 }
 
 // Holding is the domain that an issuer held at some time. The zero value means that it had none.
@@ -51,6 +54,7 @@ type Holding struct {
 type period struct {
 	seq           uint64    // in the store, of its first record
 	from          time.Time // when that record was issued
+	first         arrival   // of that record
 	domain, nonce string
 	verifiedAt    time.Time
 	names         []naming // that the issuer used in it, oldest first
@@ -67,7 +71,7 @@ func extend(periods []period, r *protocol.Issuer, seq uint64) []period {
 func periodOf(r *protocol.Issuer, seq uint64) period {
 	return period{
 		seq: seq, from: r.Issued, domain: r.Domain, nonce: r.DomainNonce, verifiedAt: r.VerifiedAt,
-		names: namingOf(r, seq),
+		names: namingOf(r, seq), first: arrival{hash: r.RecordHash()},
 	}
 }
 
@@ -103,7 +107,8 @@ func (d *Directory) readPeriods(ctx context.Context, record *protocol.Issuer, se
 	for _, p := range slices.Backward(read) {
 		periods = appendPeriod(periods, p)
 	}
-	return periods, nil
+	d.readArrivals(ctx, periods)
+	return periods, ctx.Err()
 }
 
 // periodsBefore stands in for the records that are too many to read, so that a home cannot hide an
@@ -136,6 +141,8 @@ type tenure struct {
 	changedAt time.Time
 	// replacedBy is the Seq of the record that replaced the domain with another, or 0.
 	replacedBy uint64
+	// closing is the arrival of the record that ended the period, or the zero value.
+	closing arrival
 }
 
 // window is the time for which a sighting confirms a holding. A zero time is no bound.
@@ -211,6 +218,9 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 		w.Since = (&Sighting{VerifiedAt: t.verifiedAt, FirstSeen: a.since}).since()
 		t.windows = slices.Insert(t.windows, 0, w)
 	}
+	if next != nil {
+		t.closing = next.first
+	}
 	if next != nil && next.domain != "" {
 		t.replacedBy = next.seq
 	}
@@ -274,8 +284,12 @@ func (s *State) tenureAt(l Logged) *tenure {
 // order of the log therefore decides, but only as far as clocks may differ: the token may have gone long
 // before the home logged the change.
 func (t *tenure) holding(l Logged) Holding {
+	precedesEnd := t.closing.follows(l.Position)
+	if precedesEnd && l.SeenAt.After(t.closing.at) {
+		l.SeenAt = t.closing.at
+	}
 	var skew time.Duration
-	if l.Seq < t.replacedBy {
+	if l.Seq < t.replacedBy || (precedesEnd && t.replacedBy > 0) {
 		skew = protocol.ClockSkew
 	}
 	for i := range t.windows {

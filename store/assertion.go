@@ -21,6 +21,8 @@ type AssertionState struct {
 	// HomeIngestedAt is the time of its entry in the log of the issuer's home: UTC, whole
 	// milliseconds.
 	HomeIngestedAt time.Time
+	// HomePosition is the place of that entry.
+	HomePosition LogPosition
 	// LoggedAt is HomeIngestedAt, or a later time if the home is known to have backdated the entry.
 	LoggedAt time.Time
 	// BelievedAt is the time of logging that decides whether its key had ended; see Options.BelievedAt.
@@ -170,13 +172,13 @@ func (r *reader) load(seq uint64) (held bool, err error) {
 	if err := r.store.complete(record, r.db); err != nil {
 		return false, err
 	}
+	atHome := homePosition(&record.Record)
 	r.state = AssertionState{
 		Record: record.Record, HomeIngestedAt: record.HomeIngestedAt(), Artifact: r.facts.Artifact,
 		KeyFingerprint: fingerprintIn(record.Raw),
 		Issuer:         r.facts.Issuer, Type: r.facts.Type, Timestamp: r.facts.Timestamp, Metadata: r.facts.Metadata,
 		HasTexts: record.HasTexts, Disowned: r.disowned(record),
-		LoggedAt:   r.store.loggedAt(homePosition(&record.Record)),
-		BelievedAt: r.store.believedAt(homePosition(&record.Record)),
+		HomePosition: atHome, LoggedAt: r.store.loggedAt(atHome), BelievedAt: r.store.believedAt(atHome),
 	}
 	if record.Amended {
 		if err := r.amendments(); err != nil {

@@ -29,8 +29,8 @@ type Heading struct {
 	NotBefore time.Time
 	// BelievedAt is AssertionState.BelievedAt, or zero if the record is damaged.
 	BelievedAt time.Time
-
-	position LogPosition // in the home's log
+	// Position is AssertionState.HomePosition, or the zero value if the record is damaged.
+	Position LogPosition
 }
 
 // OutlineArtifact returns the headings of all assertions about an artifact, in the order of
@@ -67,8 +67,8 @@ func (s *Store) OutlineArtifact(ctx context.Context, artifact [32]byte) (outline
 		}
 	}
 	for i := range outline {
-		outline[i].NotBefore = s.loggedAt(outline[i].position)
-		outline[i].BelievedAt = s.believedAt(outline[i].position)
+		outline[i].NotBefore = s.loggedAt(outline[i].Position)
+		outline[i].BelievedAt = s.believedAt(outline[i].Position)
 	}
 	r.nameDamaged(outline)
 	return slices.DeleteFunc(outline, func(h Heading) bool { return h.Issuer == "" }), nil
@@ -83,7 +83,7 @@ func (r *reader) readHeading(h *Heading, artifact *[32]byte) error {
 		return r.store.db.PassOver(err)
 	}
 	if held && r.state.Artifact == *artifact {
-		h.Issuer, h.SeenAt, h.position = string(r.state.Issuer), r.state.IngestedAt, homePosition(&r.state.Record)
+		h.Issuer, h.SeenAt, h.Position = string(r.state.Issuer), r.state.IngestedAt, homePosition(&r.state.Record)
 		h.Key = string(r.state.KeyFingerprint)
 		r.store.headings.remember(h, artifact)
 	}
@@ -134,7 +134,7 @@ func (c *headingCache) recall(h *Heading, artifact *[32]byte) bool {
 	if !found || known.artifact != *artifact {
 		return false
 	}
-	h.Issuer, h.SeenAt, h.position = known.issuer, known.seenAt, known.position
+	h.Issuer, h.SeenAt, h.Position = known.issuer, known.seenAt, known.position
 	h.Key = known.key
 	return true
 }
@@ -145,7 +145,7 @@ func (c *headingCache) remember(h *Heading, artifact *[32]byte) {
 	if c.bySeq == nil || len(c.bySeq) >= maxRemembered {
 		c.bySeq = map[uint64]remembered{}
 	}
-	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.Key, h.SeenAt, h.position}
+	c.bySeq[h.Seq] = remembered{*artifact, h.Issuer, h.Key, h.SeenAt, h.Position}
 }
 
 // VisitHeadings passes the assertions with these sequences, which are from OutlineArtifact, to visit

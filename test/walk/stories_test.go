@@ -37,8 +37,8 @@ var stories = []namedStory{
 		"assert herald a f1; join mirror; wait 20s; isolate c; isolate mirror; revoke herald a; replace-key herald a; night 25h; night 25h",
 	},
 	{
-		"ALiftedBlockAcceptsAnOldWithdrawal",
-		"block c herald; assert herald a f1; wait 20s; revoke herald a; replace-key herald a; night 25h; isolate c; wait 20s; unblock c herald; wait 4m; night 25h; night 25h",
+		"ALiftedBlockAcceptsAnOldWithdrawalAndAnEarlierDomain",
+		"assert post a f2; wait 20s; block c post; assert post a f3; change-domain post a; block c herald; assert herald a f1; wait 20s; revoke herald a; replace-key herald a; night 25h; isolate c; wait 20s; unblock c herald; unblock c post; wait 4m; night 25h; night 25h",
 	},
 	{
 		"AStoppedMirrorAcceptsWithdrawalsByKeysThatEndedLater",

@@ -1,0 +1,45 @@
+package issuers
+
+import (
+	"context"
+	"time"
+
+	"mirnode/store"
+)
+
+// arrival says when and in which log one of an issuer's records reached this node. The node then
+// had all earlier entries of that log too, even if a block or a budget held their records back.
+type arrival struct {
+	hash     [32]byte
+	at       time.Time
+	position store.LogPosition // the zero value unless readArrivals has found the record
+}
+
+// follows reports whether the record comes after an entry in the same log.
+func (a *arrival) follows(entry store.LogPosition) bool {
+	return a.position.Origin == entry.Origin && a.position.Index > entry.Index
+}
+
+// recordFinder is implemented by a *store.Store.
+type recordFinder interface {
+	Record(ctx context.Context, hash [32]byte) (store.Record, error)
+}
+
+// readArrivals completes the arrivals of the records that have ended a domain's period. If a record
+// cannot be read, assertions count from their own arrival.
+func (d *Directory) readArrivals(ctx context.Context, periods []period) {
+	records, ok := d.options.Store.(recordFinder)
+	if !ok {
+		return
+	}
+	for i := 1; i < len(periods); i++ {
+		if periods[i-1].domain == "" {
+			continue
+		}
+		first := &periods[i].first
+		if held, err := records.Record(ctx, first.hash); err == nil && len(held.Positions) > 0 {
+			first.at = held.IngestedAt
+			first.position = held.Positions[0] // a home could repeat the record in a later log
+		}
+	}
+}
