@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -107,7 +108,9 @@ func (w *world) findStatementLimits(s *statement) {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 	}
 	// A notice stays in quarantine wherever its key was not seen.
-	if slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) }) {
+	lacksNotice := slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) })
+	// With a wrong clock, a statement can seem to follow a theft that it has just preceded (key-ends.md).
+	if lacksNotice || (w.skewed && s.nearTheft) {
 		s.unsure = true
 		w.limits = append(w.limits, limit{question: s.question()}, limit{question: s.fileQuestion()})
 	}
@@ -145,6 +148,9 @@ func (p *person) findIssuerLimits() {
 			limit{suffix: ".domainWhenLogged.change", onlyNewcomers: true},
 			limit{suffix: ".domainWhenLogged.movedTo", onlyNewcomers: true})
 	}
+	if len(p.owned) > 1 && !p.quorumSawFirstDomain() {
+		limits = append(limits, limit{suffix: ".inheritedSince"})
+	}
 	for _, question := range p.questions() {
 		for _, l := range limits {
 			l.question = question
@@ -167,6 +173,22 @@ func (w *world) quorumSaw(domain string, k *key, by time.Time) bool {
 			observers[name] = true
 		}
 	}
+	return len(observers) >= 2
+}
+
+// quorumSawFirstDomain reports whether two nodes have logged a sighting of the issuer's first domain.
+func (p *person) quorumSawFirstDomain() bool {
+	page, err := p.member("b").public.Declarations(p.t.Context(), protocol.KindDomainSighting, p.owned[0], "")
+	if err != nil || page.Next != "" {
+		return true // nothing is excused without all the sightings
+	}
+	observers := map[string]bool{}
+	for _, logged := range page.Declarations {
+		var sighting struct{ Observer string }
+		p.must(json.Unmarshal([]byte(logged.Body), &sighting))
+		observers[sighting.Observer] = true
+	}
+	p.logf("SIGHTINGS of %s by %v", p.owned[0], sorted(observers))
 	return len(observers) >= 2
 }
 

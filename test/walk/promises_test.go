@@ -29,12 +29,14 @@ type statement struct {
 	id, label, file, issuer string
 	by                      *person
 	domain                  string
+	made                    time.Time
 	key                     *key   // only its fingerprint
 	noticeKeys              []*key // those that have declared the thefts in which it was signed or withdrawn
 
 	leads     bool // an intruder has contradicted it, and it must still come first
 	withdrawn bool // or superseded
 	forged    bool // its key was stolen or had ended
+	nearTheft bool // it was signed within maxSkew before a theft
 	unsure    bool // a withdrawal has failed, and may still have been logged
 }
 

@@ -4,10 +4,14 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 )
 
 // randomSteps is how many verbs a random story draws.
 const randomSteps = 20
+
+// maxSkew is the most by which two nodes' clocks differ with the choices of OFFSET.
+const maxSkew = 3 * time.Minute
 
 // choices has the values that random stories give each kind of argument. A repeated one is likelier.
 var choices = map[string][]string{

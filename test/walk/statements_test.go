@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"time"
 
 	"mirnode/protocol"
 )
@@ -39,6 +40,7 @@ func (p *person) sign(file, format string, args ...any) (*statement, error) {
 	}
 	s := &statement{id: id, file: file, by: p, issuer: p.id, label: p.unique(file + "#%d")}
 	s.domain = p.domain
+	s.made = time.Now()
 	s.key = &key{fingerprint: written.Assertion.KeyFingerprint}
 	p.logf("  %s is %s", s.label, s.id)
 	p.statements = append(p.statements, s)
