@@ -34,8 +34,8 @@ func (s *Store) refuseSkip() error {
 	}
 	return fmt.Errorf("origin.epoch is %d, but this node's log %d has never had an entry, and skipping a number "+
 		"spoils proofs at every node. Start the node with --origin-epoch %[2]d (origin.epoch: %[2]d in its file). "+
-		"If it used that number before a restore, or announced it with another key, keep the higher number and "+
-		"rename the file %[3]s instead", origin.Epoch, next, s.options.Log.SignedFile)
+		"If it used that number before a restore, if it announced it with another key, or if an intruder has used it, "+
+		"keep the higher number and rename the file %[3]s instead", origin.Epoch, next, s.options.Log.SignedFile)
 }
 
 // wasUsed reports whether the data, the signed file or a peer has shown that a log of this node had entries.

@@ -160,8 +160,8 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 		err = endorseWithOwnKey(cmd, id, home, added)
 	}
 	if err == nil {
-		cli.Note(cmd,
-			"The previous key has endorsed the new one. Keep the published key in DNS: the endorsement depends on it.")
+		cli.Note(cmd, "The previous key has endorsed the new one. The endorsement depends on the published key, "+
+			"so keep that key in DNS unless it was stolen.")
 		return
 	}
 	cli.Note(cmd, "warning: the new key was not endorsed: %s", firstLine(err))
