@@ -144,7 +144,9 @@ func TestARestoreRevivesNoAssertion(t *testing.T) {
 	s.must(err)
 	s.says(string(receipt), `"proof":`)
 	assert("fake.txt", "NOT_ISSUED_BY")
-	s.until("nothing is lost any more", func() bool { return len(n.status(t).Machine.Lost) == 0 })
+	if lost := n.status(t).Machine.Lost; len(lost) > 0 {
+		t.Errorf("as soon as the node has the records again, its status lists %+v as lost, want none", lost)
+	}
 	s.until("the assertion is shown as revoked", func() bool {
 		status, answer, _ = s.send("GET", "/assertions/"+wrong, "")
 		return status == http.StatusOK && strings.Contains(answer, "REVOKED")

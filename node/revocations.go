@@ -25,6 +25,9 @@ import (
 // refreshEvery is how often a process compares its journal of revocations with the store's.
 const refreshEvery = time.Second
 
+// lostCheckTimeout bounds how long a status request looks for records that peers have just returned.
+const lostCheckTimeout = 5 * time.Second
+
 // revoking has a node's journal of revocations, and what the node knew when it opened it.
 type revoking struct {
 	journal *restore.Journal
@@ -297,6 +300,8 @@ func (p *parts) describeRevocations(m *client.Machine) {
 		m.RevocationsError = err.Error()
 	}
 	if m.Restore = (*client.Restore)(p.revoking.journal.Review()); m.Restore != nil {
-		m.Lost = p.revoking.lost.Records()
+		ctx, cancel := context.WithTimeout(context.Background(), lostCheckTimeout)
+		defer cancel()
+		m.Lost = p.revoking.lost.Current(ctx)
 	}
 }

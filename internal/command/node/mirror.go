@@ -97,6 +97,9 @@ func (t *mirrorTeller) tell(s catchup.Status) {
 	case s.Ready && !t.ready:
 		t.ready = true
 		t.lacking = s.Lacking
+		if s.Lacking > 0 {
+			s.Progress += " It answers look-ups now, and fetches the rest in the background."
+		}
 		fmt.Fprintf(t.out, "The mirror is ready. %s\nOpen %s, or run: mir lookup FILE --own-mirror %[2]s\n",
 			s.Progress, t.url)
 	case catchingUp && s.Progress != t.progress && time.Since(t.progressAt) >= progressEvery:

@@ -130,6 +130,13 @@ func (s *screen) revocations() {
 // maxLostLines is how many lost records of each kind get a line.
 const maxLostLines = 20
 
+// awaitsOwnRecords reports whether peers may still return records of the node's own log. A restored
+// node accepts no claims until it has compared that log with their copies.
+func (s *screen) awaitsOwnRecords() bool {
+	incomplete := func(log client.HeldLog) bool { return log.Own && log.Missing+log.Quarantined > 0 }
+	return len(s.Peers) > 0 && (!s.Ready || slices.ContainsFunc(s.Logs, incomplete))
+}
+
 // lost names the records that issuers have to sign again.
 func (s *screen) lost() {
 	var revocations, denials []string
@@ -146,14 +153,18 @@ func (s *screen) lost() {
 		}
 		return "      * " + strings.Join(lines, "\n      * ")
 	}
+	problem, ask := "the restore has lost ", "Ask"
+	if s.awaitsOwnRecords() {
+		problem, ask = "peers have not yet returned ", "Check again in a few minutes. If no peer has the records, ask"
+	}
 	if len(revocations) > 0 {
-		s.needs("the restore has lost the revocation of "+cli.Plural(len(revocations), "assertion"),
-			"This node withholds those assertions, but other nodes may show them as active. Ask each issuer to run "+
-				"`mir assertion revoke ID` again, without a reason:\n%s", list(revocations))
+		s.needs(problem+"the revocation of "+cli.Plural(len(revocations), "assertion"),
+			"This node withholds those assertions, but other nodes may show them as active. %s each issuer to run "+
+				"`mir assertion revoke ID` again, without a reason:\n%s", ask, list(revocations))
 	}
 	if len(denials) > 0 {
-		s.needs("the restore has lost "+cli.Plural(len(denials), "denial"),
-			"Ask each issuer to sign its NOT_ISSUED_BY again:\n%s", list(denials))
+		s.needs(problem+cli.Plural(len(denials), "denial"),
+			"%s each issuer to sign its NOT_ISSUED_BY again:\n%s", ask, list(denials))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/logs/catchup"
 )
 
 func TestStatusShowsWaitingDomainsWithoutAlarm(t *testing.T) {
@@ -32,5 +33,38 @@ func TestStatusDoesNotSayThatAMirrorAcceptsClaims(t *testing.T) {
 	}
 	if want := "The mirror is ready\n"; out.String() != want {
 		t.Errorf("the status begins with %q, want %q", out.String(), want)
+	}
+}
+
+func TestStatusDoesNotCallLostWhatPeersMayReturn(t *testing.T) {
+	const lost, awaited = "the restore has lost 1 denial", "peers have not yet returned 1 denial"
+	peers := []client.Peer{{Domain: "peer.example"}}
+	incomplete := []client.HeldLog{{Own: true, Missing: 1}}
+	for name, c := range map[string]struct {
+		status client.Status
+		want   string
+	}{
+		"no peers":             {client.Status{}, lost},
+		"a recovered log":      {client.Status{Peers: peers, Ready: true}, lost},
+		"a log to recover":     {client.Status{Peers: peers}, awaited},
+		"a record to wait for": {client.Status{Peers: peers, Ready: true, Logs: incomplete}, awaited},
+	} {
+		s := &screen{Status: &c.status}
+		s.Machine.Lost = []client.LostRecord{{IssuerID: "issuer_1"}}
+		s.lost()
+		if len(s.todo) != 1 || !strings.Contains(s.todo[0], c.want) {
+			t.Errorf("with %s, the advice is %q, want %q", name, s.todo, c.want)
+		}
+	}
+}
+
+func TestAReadyMirrorExplainsWhatItLacks(t *testing.T) {
+	for lacking, want := range map[uint64]bool{0: false, 4: true} {
+		var out strings.Builder
+		teller := mirrorTeller{out: &out}
+		teller.tell(catchup.Status{Ready: true, Lacking: lacking})
+		if got := strings.Contains(out.String(), "the rest in the background"); got != want {
+			t.Errorf("a mirror that lacks %d records says %q, want a mention of the rest: %v", lacking, out.String(), want)
+		}
 	}
 }

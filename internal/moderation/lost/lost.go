@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"mirnode/client"
@@ -40,14 +41,14 @@ func Note(ctx context.Context, journal *restore.Journal, a *store.AssertionState
 	return nil
 }
 
-// Finder compares the journal with the store. Calls of Check must not overlap, but Records is safe for
-// concurrent use.
+// Finder compares the journal with the store. It is safe for concurrent use.
 type Finder struct {
 	Journal *restore.Journal
 	Store   *store.Store
 	// Changed is called by Check whenever the result of Records has changed.
 	Changed func([]client.LostRecord)
 
+	checking sync.Mutex    // held by Check, which owns the next four fields
 	restore  string        // the restore that lacking belongs to
 	lacking  []restore.Key // the entries whose records the store lacked at the last check
 	sequence uint64        // of the store at that check
@@ -64,9 +65,19 @@ func (f *Finder) Records() []client.LostRecord {
 	return *f.found.Load()
 }
 
+// Current is like Records, but first checks whether those records have arrived since the last Check.
+func (f *Finder) Current(ctx context.Context) []client.LostRecord {
+	if len(f.Records()) > 0 {
+		_ = f.Check(ctx) // the last result stands, and the node's regular check reports the error
+	}
+	return f.Records()
+}
+
 // Check brings Records up to date. It reads the store only after a restore, and from then on only
 // while records are lacking. The errors are those of the store.
 func (f *Finder) Check(ctx context.Context) error {
+	f.checking.Lock()
+	defer f.checking.Unlock()
 	last, sequence, version := f.Journal.LastRestore(), f.Store.Stats().LastSeq, f.Journal.Version()
 	suspects := f.lacking
 	switch {
