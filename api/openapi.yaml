@@ -6809,7 +6809,7 @@ components:
             confirm: {value: {error: you need to confirm your identity again to do this, hint: 'confirm with a passkey, or with a link sent by email', confirm: true}}
             passkey: {value: {error: 'this account has a passkey, so a link is not enough for this', hint: 'confirm with a passkey; if you have lost it, stay logged in for a week, and then confirm with a link', confirm: true}}
             intercepted: {value: {error: 'a link for this account was opened elsewhere, so a link is not enough for this', hint: 'add a passkey, and confirm with it', confirm: true}}
-            program: {value: {error: programs are not allowed to do this, hint: 'do it in a browser, at /account'}}
+            program: {value: {error: programs are not allowed to do this, hint: 'do it in a browser, at /account or /portal'}}
             site: {value: {error: another site sent this request, hint: open /account on this node}}
     NoAccounts:
       description: This node does not offer accounts.

@@ -41,7 +41,7 @@ test("an international address is shown in both forms", async () => {
   assert.match(listed, /bookseller@example\.org You/);
 });
 
-test("removing a member leaves the choice of API keys to the owner", async () => {
+test("removing a member leaves the choice of API keys to the owner, who can also release an issuer", async () => {
   const { owner, team, issuer } = await newTeam("publisher@example.org");
   const email = "printer@example.org";
   await post(owner, `/orgs/${team}/invitations`, { email, role: "admin" });
@@ -71,4 +71,13 @@ test("removing a member leaves the choice of API keys to the owner", async () =>
   let mail = "";
   while (!mail.includes("You have been removed")) mail = await nextMail(email);
   assert.match(mail, /publisher@example\.org/);
+
+  await owner.goto(`/portal/team?issuer=${second.id}`);
+  await owner.getByText("Release this issuer").click();
+  await press(owner, "Release Maps");
+  assert.match(await owner.getByRole("dialog").innerText(), /only its API keys can act for it/);
+  await press(owner, "Yes, continue");
+  await owner.waitForURL(/\/account$/);
+  const remaining = await owner.evaluate(async (id) => (await (await fetch(`/orgs/${id}`)).json()).issuers, team);
+  assert.deepEqual(remaining, [issuer]);
 });

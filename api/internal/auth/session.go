@@ -73,7 +73,7 @@ func (a *Authenticator) Person(c *gin.Context, programs bool) (*accounts.Session
 	return s, err
 }
 
-var errProgram = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account",
+var errProgram = wire.Refuse(http.StatusForbidden, "do it in a browser, at /account or /portal",
 	"programs are not allowed to do this")
 
 // Session returns the session of a request: of the token that a program sends, or of a browser's

@@ -54,7 +54,7 @@ func (r *Rules) Adopt(
 		return caller.Issuer, nil
 	case caller.Organisation != "":
 		return "", refusal.New(refusal.Forbidden,
-			"an owner there can release it: DELETE /orgs/{orgId}/issuers/{issuerId}",
+			"an owner there can release it on the Team page, or with DELETE /orgs/{orgId}/issuers/{issuerId}",
 			"the issuer belongs to another organisation")
 	}
 	return caller.Issuer, r.move(ctx, s, organisation, caller.Issuer, organisation)

@@ -58,6 +58,10 @@ define({
     const { adopted } = await ask("POST", `/orgs/${team}/issuers`, undefined, { "X-Api-Key": String(data.get("key")).trim() });
     await leave(`/portal?issuer=${adopted}`);
   },
+  async "release-issuer"(path) {
+    await ask("DELETE", path);
+    await leave("/account");
+  },
   async "remove-member"(path) {
     await ask("DELETE", path);
     await leave(`/portal/departure?issuer=${issuer}`);
