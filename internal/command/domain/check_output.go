@@ -214,9 +214,13 @@ func writeFinding(page *cli.Page, f discovery.Finding) {
 		discovery.Fail: page.Red}[f.Level]
 	page.Text("  " + colour(string(f.Level)) + "  " + cli.Printable(f.Message))
 	lead := "fix:"
+	if f.Level == discovery.Pass {
+		lead = "note:"
+	}
+	width := len(lead)
 	for line := range strings.SplitSeq(strings.TrimSpace(f.Fix), "\n") {
 		if line != "" {
-			page.Text(fmt.Sprintf("        %-4s %s", lead, cli.Printable(line)))
+			page.Text(fmt.Sprintf("        %-*s %s", width, lead, cli.Printable(line)))
 		}
 		lead = ""
 	}

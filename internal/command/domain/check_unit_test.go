@@ -26,6 +26,18 @@ func TestClosedNetworkIsNamed(t *testing.T) {
 	}
 }
 
+func TestAdviceUnderAPassIsNoFix(t *testing.T) {
+	var out bytes.Buffer
+	page := cli.NewPage(&out)
+	writeFinding(page, discovery.Finding{Level: discovery.Pass, Message: "fine", Fix: "one\ntwo"})
+	if err := page.Print(); err != nil {
+		t.Fatal(err)
+	}
+	if want := "  pass  fine\n        note: one\n              two\n"; out.String() != want {
+		t.Errorf("the finding is printed as %q, want %q", out.String(), want)
+	}
+}
+
 func TestFindingsAreColouredOnRequestAlone(t *testing.T) {
 	f := discovery.Finding{Level: discovery.Warn, Message: "so\x1b[31m so", Fix: "one\ntwo"}
 	for on, want := range map[bool]string{
