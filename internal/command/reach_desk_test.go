@@ -32,6 +32,10 @@ type trouble struct {
 	delivered bool   // the node carries out the request first
 	always    bool   // every attempt fails
 	method    string // only these requests fail; "" for all
+	path      string // only requests for this path fail; "" for all
+	hold      bool   // the proxy never answers
+	cut       bool   // the proxy closes the connection in the middle of an answer
+	interrupt bool   // the user presses Ctrl-C after ten and a half seconds
 }
 
 var noTrouble trouble
@@ -61,6 +65,9 @@ func (p *troubledProxy) troubleFor(r *http.Request) trouble {
 	if p.seen[request] || (p.trouble.method != "" && p.trouble.method != r.Method) {
 		return noTrouble
 	}
+	if p.trouble.path != "" && p.trouble.path != r.URL.Path {
+		return noTrouble
+	}
 	p.seen[request] = !p.trouble.always
 	return p.trouble
 }
@@ -71,6 +78,11 @@ func (p *troubledProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p.node.ServeHTTP(httptest.NewRecorder(), r)
 	}
 	switch {
+	case t.hold:
+		<-r.Context().Done()
+	case t.cut:
+		w.Header().Set("Content-Length", "1000")
+		fmt.Fprint(w, "the first few bytes")
 	case t.drop:
 		panic(http.ErrAbortHandler)
 	case t.status != 0:
@@ -106,7 +118,7 @@ func newDesk(t *testing.T) *desk {
 	}
 	d.values = map[string]string{
 		"NODE": node.Domain, "URL": node.URL, "PROXY": bubble.NewServer(t, d.proxy).URL,
-		"DOMAIN": "shop.test", "CLUSTER": state.Dir,
+		"DOMAIN": "shop.test", "CLUSTER": state.Dir, "OPERATOR": state.Nodes[0].Operator,
 	}
 	c.Must(os.Mkdir("folder", 0o700))
 	d.write("a.txt", "A statement")
@@ -151,8 +163,15 @@ func (d *desk) run(t trouble, line string) outcome {
 	}
 	ctx, cancel := context.WithTimeout(cli.WithEnvironment(d.t.Context(), d.env), 5*time.Minute)
 	defer cancel()
+	var input io.Reader = strings.NewReader("")
+	if t.interrupt {
+		defer time.AfterFunc(10500*time.Millisecond, cancel).Stop()
+		silent, keyboard := io.Pipe()
+		context.AfterFunc(ctx, func() { keyboard.CloseWithError(cli.ErrInterrupted) }) // as with a terminal
+		input = silent
+	}
 	var output, messages strings.Builder
-	exit := Run(ctx, args, cli.Streams{In: strings.NewReader(""), Out: &output, Err: &messages})
+	exit := Run(ctx, args, cli.Streams{In: input, Out: &output, Err: &messages})
 	return outcome{line, output.String(), messages.String(), exit}
 }
 

@@ -100,6 +100,16 @@ func TestEveryFlagWithAnEmptyValue(t *testing.T) {
 	checkGenerated(t, "testdata/may-be-empty.txt", accepted.String())
 }
 
+func TestADryRunOfAssertNeedsNoNodeOrAPIKey(t *testing.T) {
+	cmd, _, err := carelessCommands()[0].Find([]string{"assert"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if code, messages := runCareless(t, cmd, io.Discard, nil, "--node=", "--api-key-file=", "--dry-run"); code != 0 {
+		t.Errorf("mir assert --node= --api-key-file= --dry-run exits with %d and says %q, want 0", code, messages)
+	}
+}
+
 func TestEveryCommandWithAnEmptyArgumentOrMirror(t *testing.T) {
 	for _, cmd := range carelessCommands() {
 		if code, messages := runCareless(t, cmd, io.Discard, nil, ""); code != cli.ExitMisuse {

@@ -150,7 +150,7 @@ func (r *report) progress(seconds float64) string {
 	const width = 24
 	done, total := r.done.Load(), r.total.Load()
 	if total == 0 {
-		return fmt.Sprintf("%s, %.0f s", r.summary(), seconds)
+		return fmt.Sprintf("%s, %.0f s", r.summary(false), seconds)
 	}
 	done = min(done, total)
 	filled := int(width * done / total)
@@ -257,13 +257,16 @@ func (o *outcome) describe() string {
 	return text
 }
 
-// summary returns the counts in one line.
-func (r *report) summary() string {
+// summary returns the counts in one line. complete says whether the run has reached its end.
+func (r *report) summary(complete bool) string {
 	var parts []string
 	for _, l := range labels {
 		if count := r.counts[l.kind]; count > 0 {
 			parts = append(parts, fmt.Sprintf("%s: %d", r.label(l.kind), count))
 		}
+	}
+	if len(parts) == 0 && !complete {
+		return "no results yet"
 	}
 	return cmp.Or(strings.Join(parts, ", "), "no files found")
 }
@@ -316,7 +319,7 @@ func (r *report) printText(j *journal, complete bool) error {
 		heading = "Finished the dry run"
 	}
 	took := time.Duration(r.meter.Seconds() * float64(time.Second)).Round(100 * time.Millisecond)
-	text := fmt.Sprintf("%s after %v (%s).\n", heading, took, r.summary())
+	text := fmt.Sprintf("%s after %v (%s).\n", heading, took, r.summary(complete))
 	if r.dryRun {
 		text = r.review.String() + text
 	}
@@ -341,7 +344,10 @@ func (r *report) printText(j *journal, complete bool) error {
 	if r.undated > 0 {
 		text += "To add the date of publication to " + cli.Plural(r.undated, "earlier statement") + ", use --add-dates.\n"
 	}
-	if !complete && (len(r.counts) > 0 || j.name != "") {
+	if !complete && cli.ChangeUnanswered(r.cmd.Context()) {
+		text += "An answer is missing, so the node may have carried out more than this summary shows.\n"
+	}
+	if !complete && (len(r.counts) > 0 || j.name != "" || r.undoes != "") {
 		text += "Run the same command again to continue.\n"
 	}
 	if j.name != "" {

@@ -117,7 +117,7 @@ func (r *run) ask(args []string) error {
 		return err
 	}
 	trial.report.stop()
-	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary())
+	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary(true))
 	trial.warnOfUnmatched()
 	agreed, err := cli.Confirm(r.cmd, fmt.Sprintf("Statements are public and permanent, and so are file names unless "+
 		"you add --no-filename. Sign %s?", cli.Plural(len(r.approved), "file")))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
@@ -15,6 +16,9 @@ import (
 
 // This file finds an assertion that the home has accepted, although its answer never arrived.
 
+// recoveryTimeout bounds each request after a lost answer, when the command has waited long enough.
+const recoveryTimeout = 10 * time.Second
+
 // sendAssertion sends a new assertion, and returns the home's answer. If that is lost, it asks the home
 // whether the assertion is there.
 func (signer *assertionSigner) sendAssertion(path string, request any, id string) (*client.Written, []byte, error) {
@@ -22,7 +26,10 @@ func (signer *assertionSigner) sendAssertion(path string, request any, id string
 	if !cli.AnswerLost(err) {
 		return written, raw, err
 	}
+	sender := *signer.home.HTTP
+	sender.Timeout = recoveryTimeout
 	once := *signer.home
+	once.HTTP = &sender
 	once.Patience = 0
 	proven, record, missing := askAssertion(&once, id)
 	if missing != nil {

@@ -65,7 +65,7 @@ func (signer *assertionSigner) printCreated(
 	}
 	page.Add("receipt", kept)
 	if created.Duplicate {
-		cli.Note(signer.cmd, "The node has had it since %s.", created.Assertion.CreatedAt)
+		cli.Note(signer.cmd, "The node has had it since %s.", shortTime(created.Assertion.CreatedAt))
 	}
 	return page.Print()
 }

@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -93,7 +94,7 @@ func openList(ctx context.Context, in, opened io.Reader) (*eventlist.Input, erro
 		}
 	}
 	input, err := eventlist.NewInput(in, file)
-	if err != nil {
+	if err := cmp.Or(ctx.Err(), err); err != nil { // an interrupted input would look empty
 		return nil, explained(err)
 	}
 	input.Stopped = ctx.Err

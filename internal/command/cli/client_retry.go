@@ -21,7 +21,7 @@ import (
 // This file decides, for all commands, when a request is sent again.
 
 const (
-	// FlagRetryFor bounds the wait for a node, for each request.
+	// FlagRetryFor bounds how long each request is repeated. It never cuts an attempt short.
 	FlagRetryFor = "retry-for"
 	// defaultPatience outlasts a node's wait for its peers after a restart.
 	defaultPatience = time.Minute
@@ -34,8 +34,9 @@ func AddRetryFlag(cmd *cobra.Command) { AddRetryFlagWithDefault(cmd, defaultPati
 // before adding the flags that name the node.
 func AddRetryFlagWithDefault(cmd *cobra.Command, patience time.Duration) {
 	if cmd.Flags().Lookup(FlagRetryFor) == nil {
-		cmd.Flags().Duration(FlagRetryFor, patience, "how long each request waits for a node that is busy or stops "+
-			"answering; if you give this flag, also for a node that is down from the start")
+		cmd.Flags().Duration(FlagRetryFor, patience, "how long to repeat a request if the node is busy or stops "+
+			"answering; if you give this flag, also if it is down from the start; each attempt may take up to "+
+			atLeast(client.DefaultTimeout))
 	}
 }
 
@@ -85,14 +86,18 @@ func (c *Client) Policy() retry.Policy {
 // again reports whether to repeat a request. A node that has never answered is more often a wrong URL
 // than a restart, so the command only waits for it if the user has asked for that.
 func (c *Client) again(o retry.Outcome) bool {
+	c.noteEffect(o)
 	if !o.Unanswered() {
 		if o.Status != 0 && c.Base != nil {
 			c.contacts.answered.Store(c.Base.Host, true)
 		}
-		c.noteAnswer(o.Method, o.Path, o.Status)
 		return o.Busy()
 	}
 	if c.cmd.Context().Err() != nil || errors.Is(o.Err, context.Canceled) || isLasting(o.Err) {
+		return false
+	}
+	timedOut := errors.Is(o.Err, context.DeadlineExceeded) && !neverSent(o.Err)
+	if timedOut && c.HTTP.Timeout >= c.Patience { // this attempt alone has used up the patience
 		return false
 	}
 	expected := c.cmd.Flags().Changed(FlagRetryFor) || c.contacts.hasAnswered(c.Base)
@@ -135,13 +140,18 @@ func outcomeOf(err error) retry.Outcome {
 
 // AnswerLost reports whether an error of a [Client] leaves it open if the node has carried out the
 // request.
-func AnswerLost(err error) bool {
-	o := outcomeOf(err)
+func AnswerLost(err error) bool { return isLost(outcomeOf(err)) }
+
+// isLost reports whether an attempt may have reached the node without getting an answer.
+func isLost(o retry.Outcome) bool {
 	return o.Unanswered() && !neverSent(o.Err) && !isLasting(o.Err)
 }
 
 // explainLoss sets the hint of an error if the answer to a request that cannot be repeated was lost.
 func explainLoss(method, target string, err error) error {
+	if errors.Is(outcomeOf(err).Err, context.Canceled) {
+		return err // Run knows whether the request was on its way
+	}
 	if fault, ok := errors.AsType[*Fault](err); ok && AnswerLost(err) && !safeToRepeat(method, target) {
 		if fault.Refusal == nil || fault.Hint == "" {
 			fault.Hint = "The node may have carried out the request, so it was not sent again. Check its effect " +
@@ -158,7 +168,12 @@ func (c *Client) Stream(r client.Request) (body io.ReadCloser, err error) {
 	if err != nil {
 		return nil, err
 	}
-	interrupted := c.Policy().Request(c.cmd.Context(), func() retry.Outcome {
+	// A stream has its own timeout, so the clock tells whether one attempt has used up the patience.
+	var began time.Time
+	policy := c.Policy()
+	policy.Again = func(o retry.Outcome) bool { return c.again(o) && time.Since(began) < c.Patience }
+	interrupted := policy.Request(c.cmd.Context(), func() retry.Outcome {
+		began = time.Now()
 		body, err = node.Stream(c.cmd.Context(), r)
 		outcome := outcomeOf(c.Explain(err))
 		outcome.Method, outcome.Path = r.Method, r.Path

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -11,8 +12,12 @@ import (
 	"strings"
 )
 
-// Unreachable returns the error for a node that gave no answer: it is not there, or TLS failed.
+// Unreachable returns the error for a node that gave no answer: it is not there, or TLS failed. If the
+// command was interrupted, the error says so instead of blaming the node.
 func (c *Client) Unreachable(err error) error {
+	if errors.Is(err, context.Canceled) {
+		return Unreachable(noAnswerError{WithHint(ErrInterrupted.Error(), ""), err})
+	}
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		err = failed.Err // it repeats the URL
 	}

@@ -71,6 +71,8 @@ func mayBeEmpty(cmd *cobra.Command, flag *pflag.Flag) bool {
 		return true // a list that needs one of these is refused without it
 	case "created", "cursor", "format", "mime-type", "return-url":
 		return true // the default is harmless
+	case FlagNode, FlagAPIKeyFile: // a real run would lose the identity's home or its API key
+		return nameOf(cmd) == "assert" && Flag(cmd, "dry-run") == "true"
 	case "passphrase-file":
 		return cmd.Flags().Lookup("passphrase") == nil // a new key would be saved unencrypted
 	}
@@ -85,7 +87,7 @@ func harmlessDefaults(command string) []string {
 	case "admin audit export", "audit export", "issuer key new", "issuer new", "proof":
 		return []string{"out"}
 	case "assert":
-		return []string{"disputes", "hash", "link", "scope"}
+		return []string{"disputes", "hash", "link", "resolver", "scope"}
 	case "assertion supersede":
 		return []string{"disputes", "scope", "type"}
 	case "bench", "bench copies":
@@ -112,6 +114,8 @@ func harmlessDefaults(command string) []string {
 		return []string{"identity"}
 	case "setup":
 		return []string{"domain", "resolver"}
+	case "status":
+		return []string{"config"} // the command changes nothing, and names the node that it shows
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/retry"
 )
 
 // A command that has added records to a node's log ends with a warning if no other node has them. The
@@ -33,8 +34,9 @@ const (
 
 // writes records what a command has changed at nodes.
 type writes struct {
-	accepted atomic.Bool            // whether a node has accepted any change
-	logger   atomic.Pointer[Client] // through which the command last logged a record
+	accepted   atomic.Bool            // whether a node has accepted any change
+	unanswered atomic.Bool            // whether the answer to any change is missing
+	logger     atomic.Pointer[Client] // through which the command last logged a record
 }
 
 type writesKey struct{}
@@ -46,6 +48,10 @@ func writesOf(ctx context.Context) *writes {
 	}
 	return new(writes)
 }
+
+// ChangeUnanswered reports whether the command with this context has sent a change and missed the
+// answer. It stays true even if a later attempt succeeds.
+func ChangeUnanswered(ctx context.Context) bool { return writesOf(ctx).unanswered.Load() }
 
 // watchWrites returns the context for a command, and the function to call after the command.
 func watchWrites(ctx context.Context) (_ context.Context, report func()) {
@@ -64,10 +70,14 @@ func (c *Client) Wrote() {
 	w.logger.Store(c)
 }
 
-// noteAnswer notes whether a request with that answer has changed anything at the client's node.
-func (c *Client) noteAnswer(method, path string, status int) {
-	if status/100 == 2 && !onlyReads(cmp.Or(method, http.MethodGet), path) {
+// noteEffect notes whether an attempt has changed anything at the client's node, or may have.
+func (c *Client) noteEffect(o retry.Outcome) {
+	switch {
+	case onlyReads(cmp.Or(o.Method, http.MethodGet), o.Path):
+	case o.Status/100 == 2:
 		writesOf(c.cmd.Context()).accepted.Store(true)
+	case isLost(o):
+		writesOf(c.cmd.Context()).unanswered.Store(true)
 	}
 }
 
@@ -76,7 +86,7 @@ func onlyReads(method, path string) bool {
 	route, _, _ := strings.Cut(path, "?")
 	questions := []string{
 		"/assertions/check", "/assertions/lookup", "/assertions/similar", "/assertions/states",
-		"/partners/link/status", "/records/fetch", "/resolve", "/verify",
+		"/auth/device", "/partners/link/status", "/records/fetch", "/resolve", "/verify",
 	}
 	return method == http.MethodGet || method == http.MethodHead || slices.Contains(questions, route)
 }

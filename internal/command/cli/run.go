@@ -71,5 +71,11 @@ func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	if life == serves {
 		return err
 	}
+	if life == follows && errors.Is(outcomeOf(err).Err, context.Canceled) {
+		err = nil // it was stopped while it waited for a node
+	}
+	if life == finishes && err != nil && isInterrupted(ctx) {
+		err = explainInterruption(err, writesOf(ctx))
+	}
 	return output.explain(cmp.Or(err, unknown), writesOf(ctx).accepted.Load())
 }

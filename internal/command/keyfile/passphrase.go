@@ -87,7 +87,11 @@ func ChoosePassphrase(cmd *cobra.Command, flag string) ([]byte, error) {
 func passphraseFrom(cmd *cobra.Command, flag, prompt string) ([]byte, error) {
 	file := cli.Flag(cmd, flag)
 	if file == "" {
-		return askPassphrase(cmd.Context(), prompt)
+		passphrase, err := askPassphrase(cmd.Context(), prompt)
+		if errors.Is(err, errNoTerminal) && flag != flagPassphraseFile {
+			err = cli.WithHint("there is no terminal to ask for the new passphrase", "Give a file with --"+flag+".")
+		}
+		return passphrase, err
 	}
 	data, err := cli.ReadInput(cmd, file, maxPassphraseBytes)
 	if err != nil {

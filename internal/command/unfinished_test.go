@@ -1,0 +1,82 @@
+//go:build !windows
+
+package command
+
+import (
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/testkit/bubble"
+)
+
+func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
+	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
+		d := newDesk(t)
+		d.must("issuer new --issuer $ISSUER --api-key-file api.key --node $PROXY")
+		d.keep(`KEY=key_\w+`, d.must("issuer api-key list"))
+		d.write("c.txt", "A third statement")
+		d.write("d.txt", "A fourth statement")
+		busy := trouble{status: http.StatusServiceUnavailable, always: true, interrupt: true}
+		held := trouble{hold: true, delivered: true, method: http.MethodPost, interrupt: true}
+		busyDeletes := busy
+		busyDeletes.method = http.MethodDelete
+		lost := trouble{status: http.StatusGatewayTimeout, delivered: true, method: http.MethodPost}
+		lostBatch := lost
+		lostBatch.path = "/assertions/batch"
+		silent := trouble{hold: true, always: true}
+		silentWrites := trouble{hold: true, always: true, delivered: true, method: http.MethodPost}
+		for _, c := range []struct {
+			trouble        trouble
+			line           string
+			exit           int
+			want, unwanted string
+		}{
+			{busy, "assert a.txt --type ISSUED_BY", 3, "mir: interrupted", "carried out"},
+			{busy, "issuer api-key new --label spare", 3, "mir: interrupted", "carried out"},
+			{busy, "login --node $PROXY", 3, "mir: interrupted", "does not answer"},
+			{trouble{interrupt: true}, "login --node $PROXY", 3, "mir: interrupted", "carried out"},
+			{busy, "watch --count 1", 3, "mir: interrupted", "does not answer"},
+			{busy, "watch", 0, "", "interrupted"},
+			{busy, "claim sign --key domain.pem", 3, "mir: interrupted", "is empty"},
+			{busy, "events send -", 3, "mir: interrupted", "is empty"},
+			{held, "assert a.txt --type ISSUED_BY", 3, "may have carried out", "migrate"},
+			{held, "claim submit claims.ndjson --node $PROXY", 3, "may have carried out", "does not answer"},
+			{held, "issuer api-key rotate $KEY --use", 3, "The old key still works", "does not answer"},
+			{busyDeletes, "issuer api-key rotate $KEY --use", 3, "has already carried out", "may have"},
+			{lost, "assert c.txt --type ISSUED_BY --retry-for 0", 0, "has had it since", "+0000"},
+			{lostBatch, "assert folder --type ISSUED_BY --retry-for 0", 3, "may have carried out", "no files"},
+			{lostBatch, "assertion revoke --run last --retry-for 0", 3, "same command again", "no files"},
+			{silent, "claim list --domain $DOMAIN --node $PROXY --retry-for 2s", 3, "does not answer", "trying again"},
+			{silent, "audit export --retry-for 2s", 3, "does not answer", "trying again"},
+			{silentWrites, "assert d.txt --type ISSUED_BY", 0, "", "trying again"},
+			{trouble{hold: true}, "claim list --domain $DOMAIN --node $PROXY --retry-for 5m", 0, "trying again", "mir:"},
+		} {
+			began := time.Now() // in virtual time
+			got := d.run(c.trouble, c.line)
+			text := got.output + got.messages
+			if got.exit != c.exit || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) {
+				t.Errorf("%v\nwant exit code %d and %q, without %q", got, c.exit, c.want, c.unwanted)
+			}
+			if took := time.Since(began); took >= 2*client.DefaultTimeout {
+				t.Errorf("mir %s took %v, want it to wait out at most one timeout", c.line, took)
+			}
+		}
+
+		operator, err := url.Parse(d.values["OPERATOR"])
+		if err != nil {
+			t.Fatal(err)
+		}
+		d.proxy = &troubledProxy{node: httputil.NewSingleHostReverseProxy(operator)}
+		d.values["PROXY"] = bubble.NewServer(t, d.proxy).URL
+		d.expect(trouble{cut: true, path: "/admin/backup"}, "backup saved --operator $PROXY", 3, "No backup was saved")
+		if files, _ := os.ReadDir("saved"); len(files) > 0 {
+			t.Errorf("an incomplete download leaves %v, want no file", files)
+		}
+	})
+}
