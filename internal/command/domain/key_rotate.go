@@ -3,6 +3,7 @@ package domain
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,6 +41,13 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
+	link := fmt.Sprintf("mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
+		sameTarget(cmd)+cli.SameFlags(cmd, flagSave))
+	// A link is permanent, so only the user can say that an existing file holds the right key.
+	if cli.Exists(out) {
+		return cli.WithHint(out+" exists, and a key is never overwritten",
+			"Name another file with --out. If an earlier run created this one and then failed, finish with: "+link)
+	}
 	written := false
 	err = declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
 		_, next, err := ed25519.GenerateKey(rand.Reader)
@@ -58,11 +66,12 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	case err == nil && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "The new private key is in %s: keep it secret, and keep a copy in a safe place.", out)
 		cli.Note(cmd, "Next, publish it: mir key publish %s --key %s", domain, cli.ShellQuote(out))
+	case written && cli.AnswerLost(err):
+		cli.FaultOf(err).Hint = "The new key is in " + out + ", but the node may not have its link. To finish: " + link
 	case written && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish the new one "+
 			"without a link. Otherwise, try again:", out)
-		cli.Note(cmd, "mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
-			sameTarget(cmd))
+		cli.Note(cmd, "%s", link)
 	}
 	return err
 }

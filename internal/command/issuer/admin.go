@@ -86,6 +86,11 @@ func newAdminNewCommand() *cobra.Command {
 			}
 			made, raw, err := cli.Send[client.HostedAnswer](operator, http.MethodPost, adminIssuers,
 				map[string]string{"name": name})
+			if cli.AnswerLost(err) {
+				cli.FaultOf(err).Hint = "The node may have created the issuer, and repeating this command would " +
+					"create a second issuer. If `mir admin issuer list` shows it, give it an API key instead: " +
+					"mir admin issuer api-key new ISSUER-ID --label first"
+			}
 			if err != nil {
 				return err
 			}

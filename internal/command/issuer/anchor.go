@@ -150,11 +150,11 @@ func endorse(node *cli.Client, issuer string, key keyfile.SigningKey, endorsed s
 }
 
 // endorseNewKey endorses a key that was just added with the key that has signed here until now. The
-// new key works without that, so a failure is only reported.
-func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added string) {
+// new key works without that, so a failure is only a warning, unless the node is unreachable.
+func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added string) error {
 	record, _, err := cli.Get[client.IssuerRecord](home, "/issuers/"+id.IssuerID)
 	if err == nil && !record.Issuer.HasAnchoredKey {
-		return
+		return nil
 	}
 	if err == nil {
 		err = endorseWithOwnKey(cmd, id, home, added)
@@ -162,18 +162,23 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 	if err == nil {
 		cli.Note(cmd, "The previous key has endorsed the new one. The endorsement depends on the published key, "+
 			"so keep that key in DNS unless it was stolen.")
-		return
+		return nil
+	}
+	if unreachable(err) {
+		cli.Note(cmd, "The node has not confirmed the new key's endorsement. To do without it, add --endorse=false.")
+		return err
 	}
 	cli.Note(cmd, "warning: the new key was not endorsed: %s", firstLine(err))
 	cli.Note(cmd, "That does not matter if your domain publishes it. Otherwise readers see a warning on what it "+
 		"signs. To endorse it, run this where an anchored key signs: mir issuer key endorse %s", added)
 	if record == nil || record.Issuer.Verification == nil || record.Issuer.Verification.Domain == "" {
-		return
+		return nil
 	}
 	if key, ok := keyToPublish(record.Keys, added); ok && protocol.Fingerprint(key) == added {
 		cli.Note(cmd, "If you have no anchored key left, add this DNS record instead:")
 		noteKeyRecord(cmd, record.Issuer.Verification.Domain, key)
 	}
+	return nil
 }
 
 var errPreviousKeyMissing = errors.New("the previous key's file is missing")

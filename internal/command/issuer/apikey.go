@@ -203,36 +203,29 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			path, err := apiKeyPath(issuer, args[0])
-			if err != nil {
+			if _, err := apiKeyPath(issuer, args[0]); err != nil {
 				return err
 			}
 			if use && (home.APIKeyFile == "" || home.APIKeyFile == cli.StdinName) {
 				return cli.WithHint("--use: no file holds the API key that is in use",
 					"Name one for the new key with --out.")
 			}
-			if use {
-				r := replacement{cmd: cmd, home: home, keys: issuer + "/api-keys", oldID: args[0], overlap: overlap}
-				return r.run()
+			r := replacement{
+				cmd: cmd, home: home, keys: issuer + "/api-keys", oldID: args[0], overlap: overlap, use: use, out: out,
 			}
-			made, raw, err := cli.Send[client.FreshAPIKey](home, http.MethodPost, path+"/rotate", rotation(overlap))
-			if err != nil {
+			if err := r.run(); err != nil || use {
 				return err
 			}
-			if err := saveKey(cmd, made.Secret, out); err != nil {
-				return err
-			}
-			err = printNewKey(cmd, made, raw, out) // first: there may be no other copy
 			if overlap > 0 {
 				next := "Before then, install the new one wherever the old one is used."
 				if isOwnKey(home, issuer, args[0]) {
 					next = "Before then, install the new one: mir issuer api-key use " + fileOr(out)
 				}
-				cli.Note(cmd, "The old one stays valid for another %s. %s", overlap, next)
-				return err
+				cli.Note(cmd, "The old one stays valid %s. %s", r.remaining(), next)
+				return nil
 			}
 			warnOfOwnKey(cmd, home, issuer, "Install the new one: mir issuer api-key use "+fileOr(out))
-			return err
+			return nil
 		},
 	}
 	AddIssuerFlags(cmd)

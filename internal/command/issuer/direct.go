@@ -55,7 +55,7 @@ func (r Revoker) Run(cmd *cobra.Command) error {
 		}
 		return nil
 	}
-	if refusal == nil && unreachable(err) {
+	if unreachable(err) {
 		return id.noteIfUnreachable(cmd, err)
 	}
 	if statusOf(err) != http.StatusNotFound { // an older node lacks the route
@@ -110,6 +110,14 @@ func statusOf(err error) int {
 func unreachable(err error) bool {
 	exit, ok := errors.AsType[*cli.Exit](err)
 	return ok && exit.Code == cli.ExitUnreachable
+}
+
+// ifUnreachable returns err if repeating the command may cure it, and otherwise nil.
+func ifUnreachable(err error) error {
+	if unreachable(err) {
+		return err
+	}
+	return nil
 }
 
 // SignRecord signs a payload, and makes its record with a constructor of package protocol.
@@ -192,8 +200,12 @@ func revokeKeyDirectly(
 			continue
 		}
 		NoteLogged(cmd, node)
-		vouchForRevoked(cmd, id, node, fingerprint, compromisedAt)
-		declareTheft(cmd, id, node, fingerprint, compromisedAt)
+		if err := unfinishedRevocation(cmd,
+			vouchForRevoked(cmd, id, node, fingerprint, compromisedAt),
+			declareTheft(cmd, id, node, fingerprint, compromisedAt),
+		); err != nil {
+			return err
+		}
 		if cli.WantsJSON(cmd) {
 			return cli.PrintJSON(cmd, client.KeyAnswer{Key: key})
 		}
@@ -205,17 +217,20 @@ func revokeKeyDirectly(
 // confirmKeyRevocation adds the issuer's own signature to a revocation that its home has recorded, which
 // makes it final: a key that only the home has revoked can still sign a move. It is skipped if the
 // signing key needs a passphrase, and a refusal changes nothing about the home's revocation.
-func confirmKeyRevocation(cmd *cobra.Command, id *Identity, home *cli.Client, fingerprint string, since time.Time) {
+func confirmKeyRevocation(
+	cmd *cobra.Command, id *Identity, home *cli.Client, fingerprint string, since time.Time,
+) error {
 	if id.fingerprint() == "" && !cmd.Flags().Changed(keyfile.FlagIssuerKey) {
-		return
+		return nil
 	}
 	if record, _, err := cli.Get[client.IssuerRecord](home, "/issuers/"+id.IssuerID); err != nil ||
 		!record.Issuer.HasAnchoredKey {
-		return
+		return ifUnreachable(err)
 	}
 	anybody := *home
-	anybody.APIKey, anybody.Patience = "", 0
-	_, _ = declareKeyRevocation(cmd, id, &anybody, fingerprint, since)
+	anybody.APIKey = ""
+	_, err := declareKeyRevocation(cmd, id, &anybody, fingerprint, since)
+	return ifUnreachable(err)
 }
 
 // NoteLogged says that a node has logged a revocation for which no API key was needed.

@@ -34,7 +34,7 @@ func NewCommand() *cobra.Command {
 }
 
 func newNewCommand() *cobra.Command {
-	making := keyFlags{acceptRegistered: true}
+	var making keyFlags
 	cmd := &cobra.Command{
 		Use:   "new --issuer ISSUER-ID --api-key-file FILE --node URL",
 		Short: "Set up an issuer on this machine: create its signing key and register it",
@@ -57,7 +57,7 @@ func newNewCommand() *cobra.Command {
 	return cmd
 }
 
-func runNew(cmd *cobra.Command, making *keyFlags) error {
+func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 	path := cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)
 	if cli.Exists(path) {
 		return cli.WithHint(path+" already names an issuer", "To add a key to it, run mir issuer key new. To set up "+
@@ -68,7 +68,6 @@ func runNew(cmd *cobra.Command, making *keyFlags) error {
 	}
 	node := cmp.Or(cli.Setting(cmd, cli.FlagNode, cli.EnvNode), cli.DefaultNode)
 	id := &Identity{path: path, Node: node, trusted: true}
-	var err error
 	if id.IssuerID, err = cli.IssuerArgument(cli.Flag(cmd, FlagIssuer)); err != nil {
 		return err
 	}
@@ -76,6 +75,7 @@ func runNew(cmd *cobra.Command, making *keyFlags) error {
 	if err != nil {
 		return err
 	}
+	defer func() { making.conclude(cmd, id.IssuerID, err) }()
 	registered, keyFile, err := making.register(cmd, id, home, keyfile.DefaultIssuerFile)
 	if err != nil {
 		return err
@@ -134,8 +134,8 @@ func (id *Identity) keepAPIKey(home *cli.Client) (err error) {
 // keyFlags says how to create a key, or which one to use.
 type keyFlags struct {
 	algorithm, out, taken string
-	// acceptRegistered allows a key that the issuer already has, such as a browser's backup.
-	acceptRegistered bool
+	// file holds the key, once register has read or created it.
+	file string
 }
 
 func (k *keyFlags) addFlags(cmd *cobra.Command) {
@@ -162,7 +162,12 @@ func (k *keyFlags) register(
 	}
 	path := cmp.Or(k.taken, k.out, filepath.Join(id.Folder(), filepath.Base(fallback)))
 	var key keyfile.SigningKey
-	if k.taken != "" {
+	resumed := k.taken == "" && k.isUnfinished(cmd, id.IssuerID, path)
+	if resumed {
+		cli.Note(cmd, "An earlier run created %s and could not finish, so this run continues with that key.", path)
+	}
+	exists := resumed || k.taken != ""
+	if exists {
 		if key, err = keyfile.ReadSigningKey(cmd, path); err != nil {
 			return nil, "", err
 		}
@@ -179,7 +184,7 @@ func (k *keyFlags) register(
 	if !challengePattern.MatchString(asked.Challenge) {
 		return nil, "", cli.WrongAnswer("its challenge is invalid")
 	}
-	if k.taken == "" {
+	if !exists {
 		passphrase, err := keyfile.NewPassphrase(cmd)
 		if err != nil {
 			return nil, "", err
@@ -192,17 +197,18 @@ func (k *keyFlags) register(
 			return nil, "", err
 		}
 	}
+	k.file = path
 	registered, err := registerKey(home, id.IssuerID, key, asked.Challenge)
+	// The issuer may already have the key, from an earlier run or as a browser's backup.
 	exit, failed := errors.AsType[*cli.Exit](err)
-	if cli.AnswerLost(err) || (k.acceptRegistered && failed && exit.Code == cli.ExitRejected) {
-		if existing := findActiveKey(home, id.IssuerID, key); existing != nil {
-			registered, err = existing, nil
+	refused := failed && exit.Code == cli.ExitRejected
+	if cli.AnswerLost(err) || (refused && exists && !id.signsWith(key, path)) {
+		existing, lookupErr := findActiveKey(home, id.IssuerID, key)
+		if existing != nil || unreachable(lookupErr) {
+			registered, err = existing, lookupErr
 		}
 	}
-	if cli.AnswerLost(err) {
-		cli.Note(cmd, "The node may have registered the key in %s, so keep that file. If `mir issuer key list %s` "+
-			"lacks the key, try again with --%s %s", path, id.IssuerID, keyfile.FlagIssuerKey, cli.ShellQuote(path))
-	} else if err != nil && k.taken == "" {
+	if err != nil && !unreachable(err) && k.taken == "" {
 		cli.Note(cmd, "The private key is in %s, and not registered: try again with --%s %s", path,
 			keyfile.FlagIssuerKey, cli.ShellQuote(path))
 	}
@@ -212,24 +218,38 @@ func (k *keyFlags) register(
 	return registered, path, err
 }
 
+// signsWith reports whether a key, which was read from path, is the one that signs here.
+func (id *Identity) signsWith(key keyfile.SigningKey, path string) bool {
+	fingerprint, err := key.Fingerprint()
+	return sameFile(path, id.keyPath()) || (err == nil && fingerprint == id.fingerprint())
+}
+
+// keyPath returns the file of the key that signs here, as the user would name it.
+func (id *Identity) keyPath() string {
+	if id.KeyFile == "" || filepath.IsAbs(id.KeyFile) {
+		return id.KeyFile
+	}
+	return filepath.Join(id.Folder(), id.KeyFile)
+}
+
 // findActiveKey returns the key's entry in the issuer's record. It returns nil if the key is not
-// listed or has been revoked, or if the record cannot be read.
-func findActiveKey(home *cli.Client, issuer string, key keyfile.SigningKey) *client.IssuerKey {
+// listed or has been revoked.
+func findActiveKey(home *cli.Client, issuer string, key keyfile.SigningKey) (*client.IssuerKey, error) {
 	fingerprint, err := key.Fingerprint()
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	record, _, err := cli.Get[client.IssuerRecord](home, "/issuers/"+issuer)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	for i := range record.Keys {
 		listed := &record.Keys[i]
 		if listed.Fingerprint == fingerprint && listed.RevokedAt.IsZero() {
-			return listed
+			return listed, nil
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 var challengePattern = lazyregexp.New(`^[A-Za-z0-9_-]{16,128}$`)

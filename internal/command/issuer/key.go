@@ -27,28 +27,34 @@ func newKeyNewCommand() *cobra.Command {
 			"now on, unless --use=false. If the key that has signed here until now is anchored, it endorses the\n" +
 			"new one.",
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			id, home, err := Home(cmd, true)
 			if err != nil {
 				return err
 			}
-			registered, path, err := making.register(cmd, id, home, nextKeyName(id))
+			defer func() { making.conclude(cmd, id.IssuerID, err) }()
+			registered, path, err := making.register(cmd, id, home, making.nextKeyName(cmd, id))
 			if err != nil {
 				return err
 			}
 			if endorse {
-				endorseNewKey(cmd, id, home, registered.Fingerprint)
+				if err := endorseNewKey(cmd, id, home, registered.Fingerprint); err != nil {
+					return err
+				}
 			}
-			before := id.KeyFile
+			before := id.keyPath()
 			previous := id.fingerprint()
 			if use && id.home != "" {
 				if id.KeyFile, err = id.relativePath(path); err != nil {
 					return err
 				}
+				if err := vouchForRevoked(cmd, id, home, previous, time.Time{}); err != nil {
+					return err
+				}
+				// This comes last, so that a repeated command still knows the previous key.
 				if err := id.write(cmd); err != nil {
 					return err
 				}
-				vouchForRevoked(cmd, id, home, previous, time.Time{})
 			}
 			if cli.WantsJSON(cmd) {
 				return cli.PrintJSON(cmd, map[string]string{"keyFile": path, "algorithm": string(registered.Algorithm),
@@ -56,7 +62,7 @@ func newKeyNewCommand() *cobra.Command {
 			}
 			err = cli.Print(cmd, "key          %s, %s\nfingerprint  %s\n", path, registered.Algorithm,
 				registered.Fingerprint)
-			if use && before != id.KeyFile {
+			if use && before != id.keyPath() {
 				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.path, before,
 					previousState(home, id.IssuerID, previous))
 			}
@@ -84,8 +90,12 @@ func previousState(home *cli.Client, issuer, fingerprint string) string {
 
 // nextKeyName returns the first free file name for another key. The present key keeps its name even
 // if its file is missing, because a copy that is put back later would overwrite the new key.
-func nextKeyName(id *Identity) string {
-	taken := func(file string) bool { return file == id.KeyFile || cli.Exists(filepath.Join(id.Folder(), file)) }
+// The file of an unfinished run counts as free.
+func (k *keyFlags) nextKeyName(cmd *cobra.Command, id *Identity) string {
+	taken := func(file string) bool {
+		path := filepath.Join(id.Folder(), file)
+		return file == id.KeyFile || (cli.Exists(path) && !k.isUnfinished(cmd, id.IssuerID, path))
+	}
 	name := keyfile.DefaultIssuerFile
 	for n := 2; taken(filepath.Base(name)); n++ {
 		name = strings.TrimSuffix(keyfile.DefaultIssuerFile, ".pem") + fmt.Sprintf("-%d.pem", n)
@@ -163,9 +173,13 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	if err != nil {
 		return err
 	}
-	confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt)
-	vouchForRevoked(cmd, id, home, fingerprint, compromisedAt)
-	declareTheft(cmd, id, home, fingerprint, compromisedAt)
+	if err := unfinishedRevocation(cmd,
+		confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt),
+		vouchForRevoked(cmd, id, home, fingerprint, compromisedAt),
+		declareTheft(cmd, id, home, fingerprint, compromisedAt),
+	); err != nil {
+		return err
+	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
@@ -177,6 +191,16 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 		cli.Note(cmd, "If this is the key that signs here, %s, create a new one: mir issuer key new", id.KeyFile)
 	}
 	return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
+}
+
+// unfinishedRevocation returns the first error of the steps after a revocation, and says what to do.
+func unfinishedRevocation(cmd *cobra.Command, results ...error) error {
+	err := cmp.Or(results...)
+	if err != nil {
+		cli.Note(cmd, "The key is revoked, but the node has not confirmed all the statements that go with that. "+
+			"Repeat the command to send them.")
+	}
+	return err
 }
 
 // wholeFingerprint finds the issuer's only key whose fingerprint starts with text.

@@ -12,17 +12,17 @@ import (
 )
 
 // declareTheft sends the domain's notice about a key that was just revoked as stolen. It does nothing
-// if since is zero. The revocation holds anyway, so after a failure it only says what remains to do.
-func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen string, since time.Time) {
+// if since is zero. Only an unreachable node is an error. After other failures, it says what to do.
+func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen string, since time.Time) error {
 	if since.IsZero() {
-		return
+		return nil
 	}
 	date := since.UTC().Format(time.RFC3339)
 	domain := "DOMAIN"
 	v, err := newVoucher(cmd, id, node)
 	if err == nil {
 		if !v.record.Issuer.HasAnchoredKey {
-			return // no domain has ever vouched for the key
+			return nil // no domain has ever vouched for the key
 		}
 		if verified := v.record.Issuer.Verification; verified != nil && verified.Domain != "" {
 			domain = verified.Domain
@@ -31,19 +31,23 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen str
 			err = errors.New("the issuer has no verified domain")
 		}
 	}
+	if unreachable(err) {
+		return err
+	}
 	if err == nil {
 		cli.Note(cmd, "Your current key has declared the theft in the name of %s.", domain)
 		if !v.isOwn(stolen) {
 			cli.Note(cmd, "If the stolen key was yours, also run this command, so that the notice counts:")
 			noteVouchCommand(cmd, stolen, date)
 		}
-		return
+		return nil
 	}
 	cli.Note(cmd, "Your domain has not declared the theft yet, because %s.", firstLine(err))
 	cli.Note(cmd, "If the key was yours, finish with another key that your domain publishes:")
 	noteVouchCommand(cmd, stolen, date)
 	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s%s", cli.ShellQuote(domain),
 		stolen, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
+	return nil
 }
 
 func noteVouchCommand(cmd *cobra.Command, key, until string) {

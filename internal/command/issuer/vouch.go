@@ -135,38 +135,44 @@ func declareText[T protocol.Record](
 }
 
 // vouchForRevoked has the identity's key vouch for a key if that one is revoked. stolen is the time of
-// the theft that the user has given, or zero. The revocation holds anyway, so a failure is only reported.
-func vouchForRevoked(cmd *cobra.Command, id *Identity, node *cli.Client, revoked string, stolen time.Time) {
+// the theft that the user has given, or zero. Only an unreachable node is an error.
+func vouchForRevoked(cmd *cobra.Command, id *Identity, node *cli.Client, revoked string, stolen time.Time) error {
 	if cli.Flag(cmd, flagVouch) != "true" {
-		return
+		return nil
 	}
 	v, err := newVoucher(cmd, id, node)
+	if unreachable(err) {
+		return err
+	}
 	if err != nil {
 		cli.Note(cmd, "warning: no key has vouched for the past of the earlier key: %s", firstLine(err))
-		return
+		return nil
 	}
 	key := v.listed(revoked)
 	if !v.record.Issuer.HasAnchoredKey || key.RevokedAt.IsZero() {
-		return
+		return nil
 	}
 	until := endOf(key)
 	if !stolen.IsZero() && stolen.Before(until) {
 		until = stolen
 	}
-	v.offer(key, until)
-	if !key.CompromisedAt.IsZero() {
-		v.repeatSince(revoked, until)
+	if err := v.offer(key, until); err != nil || key.CompromisedAt.IsZero() {
+		return err
 	}
+	return v.repeatSince(revoked, until)
 }
 
 // offer vouches for a key if it is known to be the issuer's own, and otherwise says how to do so.
-func (v *voucher) offer(key client.IssuerKey, until time.Time) {
+func (v *voucher) offer(key client.IssuerKey, until time.Time) error {
 	err := errors.New("this command cannot tell that the key was yours")
 	switch {
 	case v.isOwn(key.Fingerprint):
 		_, err = v.vouch(key.Fingerprint, until)
 	case key.Anchor == client.AnchorEndorsement:
-		return // its past stands with that of its endorser
+		return nil // its past stands with that of its endorser
+	}
+	if unreachable(err) {
+		return err
 	}
 	if err != nil {
 		arguments := key.Fingerprint
@@ -176,16 +182,21 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) {
 		cli.Note(v.cmd, "No key has vouched for the past of %.8s, because %s.", key.Fingerprint, firstLine(err))
 		cli.Note(v.cmd, "If your domain has published that key, run this with its successor to keep its assertions "+
 			"provable: mir issuer key vouch %s", arguments)
-		return
+		return nil
 	}
 	cli.Note(v.cmd, "Your current key has vouched for what %.8s signed until %s. You can remove the earlier key from "+
 		"DNS once the current one is published there, unless the earlier key has also signed claims.",
 		key.Fingerprint, cli.FormatTime(until))
+	return nil
 }
 
 // repeatSince offers again what a stolen key has vouched for since the theft, which no longer counts.
-func (v *voucher) repeatSince(stolen string, since time.Time) {
-	for _, declared := range predecessors(v.node, protocol.EndorserTerm(v.id.IssuerID, stolen)) {
+func (v *voucher) repeatSince(stolen string, since time.Time) error {
+	statements, err := predecessors(v.node, protocol.EndorserTerm(v.id.IssuerID, stolen))
+	if err != nil {
+		return err
+	}
+	for _, declared := range statements {
 		inTime := slices.ContainsFunc(declared.Logs, func(p client.LogPosition) bool {
 			return p.IngestedAt.Before(since)
 		})
@@ -194,9 +205,12 @@ func (v *voucher) repeatSince(stolen string, since time.Time) {
 			continue
 		}
 		if key := v.listed(p.Previous); !key.RevokedAt.IsZero() {
-			v.offer(key, endOf(key))
+			if err := v.offer(key, endOf(key)); err != nil {
+				return err
+			}
 		}
 	}
+	return nil
 }
 
 // notePredecessors says which keys have vouched for the past of others. The table of keys shows only
@@ -205,7 +219,8 @@ func notePredecessors(cmd *cobra.Command, node *cli.Client, record *client.Issue
 	if !record.Issuer.HasAnchoredKey {
 		return
 	}
-	for _, declared := range predecessors(node, record.Issuer.ID) {
+	statements, _ := predecessors(node, record.Issuer.ID) // the table is complete without them
+	for _, declared := range statements {
 		if p, err := protocol.ParsePredecessor([]byte(declared.Body)); err == nil {
 			cli.Note(cmd, "The key %.8s has vouched for what %.8s signed until %s.",
 				p.KeyFingerprint, p.Previous, cli.FormatTime(p.Until))
@@ -214,12 +229,12 @@ func notePredecessors(cmd *cobra.Command, node *cli.Client, record *client.Issue
 }
 
 // predecessors returns the statements about earlier keys that a node has filed under a term.
-func predecessors(node *cli.Client, term string) []client.Declaration {
+func predecessors(node *cli.Client, term string) ([]client.Declaration, error) {
 	page, _, err := cli.Get[client.DeclarationPage](node, "/declarations/"+string(protocol.KindPredecessor)+"?term="+term)
 	if err != nil {
-		return nil // an older node has none
+		return nil, ifUnreachable(err) // an older node has none
 	}
-	return page.Declarations
+	return page.Declarations, nil
 }
 
 // isOwn reports whether a key was registered on this machine, or is in the identity's folder. The
@@ -245,8 +260,8 @@ func ownKeyMark(cmd *cobra.Command, issuer, fingerprint string) (string, error) 
 // a failure, the user is merely asked to run `mir issuer key vouch` when the key is revoked.
 func markOwnKey(cmd *cobra.Command, issuer string, key keyfile.SigningKey) {
 	fingerprint, _ := key.Fingerprint() // the key has just signed
-	if mark, err := ownKeyMark(cmd, issuer, fingerprint); err == nil && os.MkdirAll(filepath.Dir(mark), 0o700) == nil {
-		_ = os.WriteFile(mark, nil, 0o600)
+	if mark, err := ownKeyMark(cmd, issuer, fingerprint); err == nil {
+		_ = writeMark(mark, "")
 	}
 }
 
