@@ -178,7 +178,8 @@ func (d *Directory) returned(check *domainCheck, at time.Time) {
 func (c *domainCheck) resume(before Sighting) {
 	c.firstSeen, c.absent, c.attested = before.FirstSeen, before.Absent, before.Attested
 	c.claimLogged = before.ClaimLogged
-	c.logged = true // when it ended
+	// Its end is in the log. If that came in its first hours, it may not overlap any other node's sighting.
+	c.logged = before.End.Sub(before.FirstSeen) >= sinceTolerance/2
 }
 
 // beginAnew makes a confirmed check's sighting start at a time, and vouch for nothing earlier.

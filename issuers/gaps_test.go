@@ -260,3 +260,20 @@ func TestANewKeyLongAfterAGapCostsNothing(t *testing.T) {
 		i.wantClosed(true)
 	})
 }
+
+// A sighting of a few seconds overlaps no other node's, so it cannot be part of a quorum.
+func TestASightingWithAnEarlyGapIsLoggedOnceItLasts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i := &interruption{chronicle: newChronicle(t)}
+		i.first = i.verify(draft("home.test", 1, "herald.test"))
+		time.Sleep(time.Minute)
+		i.removeTokens("herald.test")
+		i.latest = i.log(withDomain(i.first, ""))
+		time.Sleep(time.Minute)
+		i.restore()
+		time.Sleep(5 * aDay)
+		if got := i.loggedDays(); len(got) != 2 {
+			t.Errorf("the log has sightings of %v days, want one that has ended and one that lasts", got)
+		}
+	})
+}
