@@ -148,6 +148,10 @@ func (h *Issuers) CheckDomain(ctx context.Context, id string) (DomainCheck, erro
 		}
 		check, result := h.lookUp(ctx, taskOf(id, p))
 		if result == tokenFound {
+			// A client that waits for the log must not use up the day's verifications meanwhile.
+			if err := h.logReady(); err != nil {
+				return DomainCheck{}, err
+			}
 			if err := take(issuer.verifying, now, "verified domains"); err != nil {
 				return DomainCheck{}, err
 			}

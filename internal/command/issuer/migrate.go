@@ -200,8 +200,8 @@ func (m *migration) prepare() error {
 func (m *migration) verifyDomain(path string) error {
 	v := &domainVerification{cmd: m.cmd, home: m.home, issuer: path, domain: m.move.Domain}
 	if m.wait == 0 { // otherwise the record may not exist yet
-		if found, _, err := v.look(); err == nil && found.Verified {
-			return nil
+		if found, _, err := v.look(); unreachable(err) || (err == nil && found.Verified) {
+			return err
 		}
 	}
 	task, raw, err := cli.Send[client.DomainTask](m.home, http.MethodPost, path+"/domain",
@@ -234,7 +234,7 @@ func (m *migration) verifyDomain(path string) error {
 			return err
 		}
 		if time.Now().After(deadline) {
-			return notMovedYet()
+			return cmp.Or(err, notMovedYet())
 		}
 		if !cli.Sleep(m.cmd.Context(), min(pause, time.Until(deadline))) {
 			return cli.ErrInterrupted
