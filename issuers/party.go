@@ -126,12 +126,13 @@ func (d *Directory) join(ctx context.Context, p *party) error {
 	return nil
 }
 
-// needsOwnAnchors reports whether the present ID's anchors cannot stand in for those of the ID i, because the
-// key or the domain of its move has been replaced. That key is then the start of the old ID's chain of keys.
+// needsOwnAnchors reports whether the present ID's anchors cannot stand in for those of the ID i, because that
+// ID had other keys too, or the key or the domain of its move has been replaced. The move's key is then the
+// start of the old ID's chain of keys.
 func (p *party) needsOwnAnchors(i int) bool {
 	m, present := p.moves[i], p.alone[len(p.alone)-1]
 	otherDomain := present.Domain != "" && present.Domain != m.Domain
-	return p.alone[i+1].Keyring(m.Domain).Replaced(m.KeyFingerprint) ||
+	return len(p.alone[i].Record.Keys) > 1 || p.alone[i+1].Keyring(m.Domain).Replaced(m.KeyFingerprint) ||
 		(otherDomain && !present.VouchedFor(m.KeyFingerprint, m.Domain, m.Time))
 }
 

@@ -107,6 +107,10 @@ func (w *world) findStatementLimits(s *statement) {
 	if s.forged && (w.skewed || !w.quorumSaw(s.domain, s.key, time.Now())) {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 	}
+	// Under an earlier ID, newcomers also need sightings for it, which nodes log only after a day.
+	if s.forged && s.issuer != s.by.id && time.Since(s.made) < 24*time.Hour {
+		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor", onlyNewcomers: true})
+	}
 	// A notice stays in quarantine wherever its key was not seen.
 	lacksNotice := slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) })
 	// With a wrong clock, a statement can seem to follow a theft that it has just preceded (key-ends.md).

@@ -30,7 +30,7 @@ var stories = []namedStory{
 	},
 	{
 		"AMoveThatPeersMissedOutlastsItsKey",
-		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b; heal; wait 70s; revoke herald b",
+		"assert herald a f1; stop a; stop c; move herald b; drop-old-record herald b; replace-key herald b; heal; wait 70s; revoke herald b; assert post a f2; wait 20s; replace-key post a; move post b; drop-old-record post b",
 	},
 	{
 		"ACutOffNodeAcceptsAnOldWithdrawal",
@@ -134,7 +134,7 @@ var stories = []namedStory{
 	// Lagging homes, skipped logs, clocks and resolvers.
 	{
 		"AMoveToALaggingHomeLosesNothing",
-		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b; heal; drop-old-record herald b; change-domain herald b; move herald c",
+		"assert herald a f1; isolate b; revoke herald a; assert herald a f2; try move herald b; heal; drop-old-record herald b; change-domain herald b; move herald c; assert post a f3; resolver-down c; try move post c; isolate c; night 25h; resolver-up c; try assert post a f4",
 	},
 	{
 		"NeitherARehearsalNorASkippedLogSpoilsAProof",
