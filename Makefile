@@ -17,7 +17,7 @@ RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/int
 # $(call compiling,PROGRAMS) goes before their `go build -v`, and $(call testing,PACKAGES) before their tests.
 compiling      = scripts/progress Compiling \
 	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
-testing        = scripts/progress Testing $(words $(1)) env
+testing        = scripts/progress 'Testing, with the slowest first' $(words $(1)) env
 # Tests run without any network but loopback. Only those that install packages stay outside.
 ISOLATED      := scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=
@@ -76,14 +76,15 @@ LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@echo 'The times are for a virtual server with two 2 GHz cores.'
 
-demo: build ## start three nodes on this machine, and show them at work
+demo: build ## start three nodes on this machine, and show them at work (about three minutes for the first build)
 	@bin/mir cluster
 
-check: lint ## run the linters and the quick tests (under two minutes with a warm cache)
+check: lint ## run the linters and the quick tests (a few minutes, depending on what has changed)
 	$(PLAIN) $(ISOLATED) $(GO) test $(TEST_FLAGS) -short ./...
 
-test: test-program ## run the tests that need only Go (about five minutes); RACE=1 adds the race detector
+test: test-program ## run the tests that need only Go (about six minutes after the build); RACE=1 adds the race detector
 	@rm -rf $(LOGS)
 	@$(call testing,$(NOT_RACED)) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
 		$(RUN_TESTS) $(LOGS)/first $(TEST_FLAGS) -p 3 $(NOT_RACED)
