@@ -20,7 +20,7 @@ func (a *arrival) follows(entry store.LogPosition) bool {
 	return a.position.Origin == entry.Origin && a.position.Index > entry.Index
 }
 
-// recordFinder is implemented by a *store.Store.
+// recordFinder reads a stored record, with its positions in logs, by its hash. A *store.Store is one.
 type recordFinder interface {
 	Record(ctx context.Context, hash [32]byte) (store.Record, error)
 }
