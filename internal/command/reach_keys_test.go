@@ -5,11 +5,15 @@ package command
 import (
 	"io"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
+	"mirnode/client"
+	"mirnode/cluster"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/testkit/bubble"
+	"mirnode/internal/testkit/market"
 	"mirnode/protocol"
 )
 
@@ -57,6 +61,12 @@ func TestTheAPIKeyInUseSurvivesAFailedRotation(t *testing.T) {
 		d.keep(id, d.expect(noTrouble, rotate+" --out new.key", 0, "it is refused now").output)
 		d.must("issuer api-key use new.key")
 
+		d.must("admin issuer status $ISSUER SUSPENDED")
+		d.expect(noTrouble, "issuer api-key new --label spare", 1, "")
+		d.failAt("/rotate", answerLost, rotate+" --use", "The old key still works")
+		d.keep(id, d.must(rotate+" --use"))
+		d.must("admin issuer status $ISSUER UNVERIFIED")
+
 		for range 17 { // up to the daily limit on new keys
 			d.keep(id, d.must(rotate+" --use"))
 		}
@@ -76,6 +86,51 @@ func TestTheAPIKeyInUseSurvivesAFailedRotation(t *testing.T) {
 		d.expect(noTrouble, rotate+" --use", 1, "--overlap 0")
 		d.expect(noTrouble, rotate+" --use --overlap 0", 0, "the old key ends before the new one is saved")
 		d.must("issuer api-key list")
+	})
+}
+
+// joinOrganisation brings the issuer into a new organisation, and saves an API key from there as team.key.
+func (d *desk) joinOrganisation() {
+	d.t.Helper()
+	apiKey, err := os.ReadFile("api.key")
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	front := bubble.NewServer(d.t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "/issuers") { // this request needs both the session and the key
+			r.Header.Set("X-Api-Key", strings.TrimSpace(string(apiKey)))
+		}
+		d.proxy.ServeHTTP(w, r)
+	}))
+	owner, err := market.SignUp(d.t.Context(), d.values["CLUSTER"], cluster.Node{URL: front.URL}, "owner@shop.test")
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	post := func(path string, body, answer any) {
+		if err := owner.Send(d.t.Context(), http.MethodPost, path, body, answer); err != nil {
+			d.t.Fatal(err)
+		}
+	}
+	var organisation struct{ ID string }
+	post("/orgs", map[string]string{"name": "Shop"}, &organisation)
+	post("/orgs/"+organisation.ID+"/issuers", nil, nil)
+	var made client.FreshAPIKey
+	post("/issuers/"+d.values["ISSUER"]+"/api-keys", map[string]string{"label": "team"}, &made)
+	d.write("team.key", made.Secret)
+}
+
+func TestARotatedAPIKeyGainsNoAccessToTheOrganisation(t *testing.T) {
+	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
+		d := newDesk(t)
+		d.keep(`SIGNER=\w{64}`, d.must("issuer new --issuer $ISSUER --api-key-file api.key --node $PROXY"))
+		d.keep(`KEY=key_\w+`, d.must("issuer api-key list"))
+		d.joinOrganisation()
+		d.must("issuer api-key rotate $KEY --api-key-file team.key --out new.key")
+
+		const label = "issuer key label $SIGNER Desk --api-key-file "
+		d.must(label + "team.key")
+		d.expect(noTrouble, label+"new.key", 1, "does not act for one")
+		d.expect(noTrouble, "issuer api-key revoke $KEY --api-key-file new.key", 1, "has no API key")
 	})
 }
 
@@ -108,6 +163,13 @@ func TestARepeatFinishesAChangeOfSigningKeys(t *testing.T) {
 			d.failAt(string(kind), requestLost, revoke, "The key is revoked, but")
 		}
 		d.expect(noTrouble, revoke, 0, "has declared the theft")
+
+		// The home refuses the API key, and the revocation that needs none does not arrive.
+		d.keep(`SPARE=\w{64}`, d.must(add+" --use=false"))
+		d.must("issuer api-key new --label reader --scope lookup --out reader.key")
+		const refused = "issuer key revoke $SPARE --api-key-file reader.key --retry-for 0"
+		d.failAt(string(protocol.KindIssuerKeyRevocation), requestLost, refused, "any other node accepts")
+		d.expect(noTrouble, refused, 0, "accepted the signature alone")
 
 		const rotate = "key rotate $DOMAIN --key domain.pem --out next.pem --node $PROXY --retry-for 0"
 		const link = "key link shop.test --previous domain.pem --key next.pem"
