@@ -18,11 +18,16 @@ type process struct {
 
 type processKey struct{}
 
+// repeatWindow is how long further signals are ignored after SIGTERM. GNU timeout sends that signal
+// twice, first to its child and then to their process group.
+const repeatWindow = time.Second
+
 // Main calls run, which must pass its context to [Run], and ends the process with the returned code.
 //
 // SIGINT and SIGTERM cancel the context. When the command has cleaned up, the process dies of that
 // signal, because a shell continues a loop or a script after any ordinary exit. Commands that run until
-// they are stopped exit with their own code. A second signal ends the process at once.
+// they are stopped exit with their own code. A second signal ends the process at once, except in the
+// first second after SIGTERM.
 func Main(run func(context.Context) int) {
 	p := &process{signals: make(chan os.Signal, 1)}
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), processKey{}, p))
@@ -30,7 +35,11 @@ func Main(run func(context.Context) int) {
 	received := make(chan os.Signal, 1)
 	go func() {
 		first := <-p.signals
-		signal.Stop(p.signals)
+		if first == syscall.SIGTERM {
+			time.AfterFunc(repeatWindow, func() { signal.Stop(p.signals) })
+		} else {
+			signal.Stop(p.signals)
+		}
 		cancel()
 		received <- first
 	}()

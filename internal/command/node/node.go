@@ -37,7 +37,7 @@ func NewCommand() *cobra.Command {
 			"Settings come from the flags, then from the MIR_* variables, then from the YAML file, then from the\n" +
 			"defaults. Without any of them this is a development node on 127.0.0.1:8080 with its data in\n" +
 			"./mir-data.\n\n" +
-			"SIGTERM and Ctrl-C shut the node down after it has answered the running requests. A second signal\n" +
+			"SIGTERM and Ctrl-C shut the node down after it has answered the running requests. A second Ctrl-C\n" +
 			"ends it at once. Acknowledged submissions are never lost. SIGHUP reloads the certificate.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
