@@ -184,6 +184,12 @@ func storeFailure(err error) error {
 		return cli.WithHint("the node is running",
 			"Stop it first. If you installed the package, run: systemctl stop mirnode")
 	}
+	// These errors say nothing about the data, so they are no verdict.
+	for _, cause := range []error{syscall.ENOSPC, syscall.EDQUOT, syscall.EFBIG, syscall.EROFS, fs.ErrPermission} {
+		if errors.Is(err, cause) {
+			return cli.Misuse(err)
+		}
+	}
 	return cli.Rejected(err)
 }
 
