@@ -78,5 +78,15 @@ func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
 		if files, _ := os.ReadDir("saved"); len(files) > 0 {
 			t.Errorf("an incomplete download leaves %v, want no file", files)
 		}
+
+		// A repeat gets past the item that the first run has dealt with.
+		d.keep(`FIRST=claim_\w+`, d.must("claim submit claims.ndjson --json"))
+		d.write("more.ndjson", d.must("claim sign events.csv --key first.pem --domain $DOMAIN"))
+		d.keep(`SECOND=claim_\w+`, d.must("claim submit more.ndjson --json"))
+		const erase = "admin erase $FIRST $SECOND --reason Requested --operator $PROXY"
+		d.expect(lost, erase, 3, "may have carried out")
+		d.must("claim get $SECOND")
+		d.expect(noTrouble, erase, 1, d.values["FIRST"]+": this claim was erased")
+		d.expect(noTrouble, "claim get $SECOND", 1, "erased")
 	})
 }

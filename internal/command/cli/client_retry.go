@@ -153,7 +153,7 @@ func explainLoss(method, target string, err error) error {
 		return err // Run knows whether the request was on its way
 	}
 	if fault, ok := errors.AsType[*Fault](err); ok && AnswerLost(err) && !safeToRepeat(method, target) {
-		if fault.Refusal == nil || fault.Hint == "" {
+		if fault.Refusal == nil || fault.Refusal.Hint == "" {
 			fault.Hint = "The node may have carried out the request, so it was not sent again. Check its effect " +
 				"before you repeat the command."
 		}

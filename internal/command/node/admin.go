@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -37,13 +38,37 @@ func order(use, short, route, done string) *cobra.Command {
 		if reason := cli.Flag(cmd, "reason"); reason != "" {
 			body["reason"] = reason
 		}
-		operator, err := cli.NewOperatorClient(cmd)
-		for i := 0; i < len(args) && err == nil; i++ {
-			err = cli.Show(operator, http.MethodPost, "/admin/"+fmt.Sprintf(route, url.PathEscape(args[i])), body,
-				func(*json.RawMessage) error { return cli.Print(cmd, "%s: %s\n", args[i], done) })
-		}
-		return err
+		return orderEach(cmd, args, func(operator *cli.Client, item string) error {
+			return cli.Show(operator, http.MethodPost, "/admin/"+fmt.Sprintf(route, url.PathEscape(item)), body,
+				func(*json.RawMessage) error { return cli.Print(cmd, "%s: %s\n", item, done) })
+		})
 	}
 	cli.AddOperatorFlag(cmd)
 	return cmd
+}
+
+// orderEach calls send for each item. If the node refuses one of several, it reports that item and
+// continues, so that a repeated command gets past the work of an earlier run. The exit code is then 1.
+// Any other error ends the command.
+func orderEach(cmd *cobra.Command, items []string, send func(operator *cli.Client, item string) error) error {
+	operator, err := cli.NewOperatorClient(cmd)
+	if err != nil {
+		return err
+	}
+	var result error
+	for _, item := range items {
+		err := send(operator, item)
+		if err == nil {
+			continue
+		}
+		exit, ok := errors.AsType[*cli.Exit](err)
+		if !ok || exit.Code != cli.ExitRejected || len(items) == 1 {
+			return err
+		}
+		refusal := *cli.FaultOf(err)
+		refusal.Message = item + ": " + refusal.Message
+		cli.PrintError(cmd.ErrOrStderr(), &refusal, cli.WantsJSON(cmd))
+		result = cli.Rejected(nil)
+	}
+	return result
 }

@@ -142,17 +142,15 @@ func newPeerBlockCommand() *cobra.Command {
 		Long: "The node no longer exchanges logs with the peer. To refuse the claims of a domain, use\n" +
 			"`mir admin block` instead.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			operator, err := cli.NewOperatorClient(cmd)
-			for i := 0; i < len(args) && err == nil; i++ {
-				err = cli.Show(operator, http.MethodPost, "/admin/peers/"+url.PathEscape(args[i])+"/block", struct{}{},
+			return orderEach(cmd, args, func(operator *cli.Client, domain string) error {
+				return cli.Show(operator, http.MethodPost, "/admin/peers/"+url.PathEscape(domain)+"/block", struct{}{},
 					func(done *client.PeerOrder) error {
 						if done.Note != "" {
 							defer cli.Note(cmd, "%s", done.Note)
 						}
-						return cli.Print(cmd, "%s: blocked\n", args[i])
+						return cli.Print(cmd, "%s: blocked\n", domain)
 					})
-			}
-			return err
+			})
 		},
 	}
 	cli.AddOperatorFlag(cmd)

@@ -38,14 +38,12 @@ func newWithholdCommand() *cobra.Command {
 		if record {
 			order["what"] = client.WithheldRecord
 		}
-		operator, err := cli.NewOperatorClient(cmd)
-		for i := 0; i < len(ids) && err == nil; i++ {
-			err = cli.Show(operator, http.MethodPost, "/admin/withheld/"+url.PathEscape(ids[i]), order,
+		return orderEach(cmd, ids, func(operator *cli.Client, id string) error {
+			return cli.Show(operator, http.MethodPost, "/admin/withheld/"+url.PathEscape(id), order,
 				func(w *client.Withheld) error {
 					return cli.Print(cmd, "%s: the %s is withheld\n", cli.Printable(w.ID), withheldPart(w))
 				})
-		}
-		return err
+		})
 	}
 	cmd.Flags().String("reason", "",
 		"the reason; it is public and permanent, so do not repeat the text or name anybody")
