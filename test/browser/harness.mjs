@@ -57,6 +57,8 @@ const launch = () => chromium.launch({
     "--disable-sync",
     "--disable-gpu", // without a real one, Chromium emulates it at great cost
     "--in-process-gpu", "--enable-features=NetworkServiceInProcess2", // fewer processes pass fewer messages
+    // The emulator of WebGL calls setenv at its start, which can crash any other thread that is inside getenv.
+    "--disable-software-rasterizer",
     // Chromium looks up its maker's hosts all the same, so only names of this machine resolve.
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1",
   ],
