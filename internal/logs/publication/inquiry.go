@@ -149,7 +149,8 @@ func (w *Watcher) ask(
 	case view == nil: // any entries have come through a relay, and the peer says no more about them
 		return 0, fmt.Sprintf("%s has not added %s as a peer.", p.Domain, w.o.Origin.Domain), nil
 	case view.Origin != w.o.Origin.String() || view.Missing > 0: // the records may still arrive
-	case !hasRefused(view): // it leaves out on purpose whatever it lacks, as a partial node does
+	case !hasRefused(view, w.o.Client.Software(p.Domain)):
+		// It leaves out on purpose whatever it lacks, as a partial node does.
 		held = min(entries, view.ProcessedSize)
 	case min(entries, view.ProcessedSize) >= size:
 		w.noteRefusal(refusal{index: lacking, size: size})
@@ -162,10 +163,18 @@ func (w *Watcher) ask(
 	return held, reason, nil
 }
 
-// hasRefused reports whether a peer has refused any of this node's records, or cannot verify some. Nodes before
-// 0.6 do not count refusals, but they complain of them.
-func hasRefused(view *client.Peer) bool {
-	return view.Refused > 0 || view.Quarantined > 0 || view.Complaint != ""
+// hasRefused reports whether a peer has refused any of this node's records, or cannot verify some.
+// A complaint may be about anything, and never expires. It therefore stands for a refusal only if the
+// peer's software does not count refusals.
+func hasRefused(view *client.Peer, software string) bool {
+	return view.Refused > 0 || view.Quarantined > 0 || (view.Complaint != "" && !countsRefusals(software))
+}
+
+// countsRefusals reports whether a name such as "mirnode/0.7.0 6731e79" is that of version 0.7 or later.
+func countsRefusals(software string) bool {
+	var major, minor int
+	_, err := fmt.Sscanf(software, "mirnode/%d.%d", &major, &minor)
+	return err == nil && (major > 0 || minor >= 7)
 }
 
 // problemIn returns what keeps a peer from mirroring this node, in its own words, or "".

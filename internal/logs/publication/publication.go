@@ -56,6 +56,8 @@ type Registry interface {
 type Client interface {
 	Get(ctx context.Context, p peers.Peer, path string, limit int64) ([]byte, error)
 	Post(ctx context.Context, p peers.Peer, path, contentType string, body []byte, limit int64) ([]byte, error)
+	// Software returns what a peer last said that it runs, or "".
+	Software(domain string) string
 }
 
 // Options configure a Watcher. All fields are required.

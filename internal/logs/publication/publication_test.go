@@ -37,6 +37,7 @@ type remote struct {
 	row     string // the members of the log's row in GET /peers; "" for no row
 	lacks   []int  // the indexes of earlier records that it does not return
 	hangs   bool
+	runs    string        // its software, as it names it
 	from    time.Duration // it refuses connections until then
 }
 
@@ -126,6 +127,8 @@ func (f *federation) Get(ctx context.Context, p peers.Peer, path string, _ int64
 	return checkpoint.Note, err
 }
 
+func (f *federation) Software(domain string) string { return f.remotes[domain].runs }
+
 func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, body []byte, _ int64) (lines []byte, _ error) {
 	var request struct{ Records []string }
 	err := json.Unmarshal(body, &request)
@@ -143,6 +146,7 @@ func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, body []b
 func TestWhatCountsAsPublished(t *testing.T) {
 	type all = map[string]remote
 	complete := remote{entries: 5, serves: true}
+	const complains = `"admitted":true,"settledSize":5,"complaint":"it sent invalid data"`
 	for name, c := range map[string]struct {
 		remotes all
 		want    string // the state and the reasons
@@ -161,6 +165,13 @@ func TestWhatCountsAsPublished(t *testing.T) {
 		"an older node has refused it": {
 			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"complaint":"entry 4 is refused"`}},
 			"unpublished a.test says about home.test: “entry 4 is refused”.",
+		},
+		"a complaint of a node that does not count refusals": {
+			all{"a.test": {entries: 5, row: complains, runs: "mirnode/0.6.0 30da71a"}},
+			"unpublished a.test says about home.test: “it sent invalid data”.",
+		},
+		"an old complaint, and the last record is left out": {
+			all{"a.test": {entries: 5, row: complains, runs: "mirnode/0.7.0+20261229150000.1a2b3c4d 1a2b3c4"}}, "published",
 		},
 		"the record is in quarantine": {
 			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"quarantined":1`}},
