@@ -269,7 +269,7 @@ func (o *Observer) Accepted(found *protocol.FoundKey) {
 		return
 	}
 	domain := strings.Clone(found.Domain) // it may be a substring of a whole document
-	if known, _ := o.used.ContainsOrAdd(domain, struct{}{}); known {
+	if _, known, _ := o.used.PeekOrAdd(domain, struct{}{}); known {
 		return
 	}
 	if !o.shardOf(domain).put(task{domain: domain}) {
