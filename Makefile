@@ -19,7 +19,8 @@ compiling      = scripts/progress Compiling \
 	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
 testing        = scripts/progress 'Testing, with the slowest first' $(words $(1)) env
 # Tests run without any network but loopback. Only those that install packages stay outside.
-ISOLATED      := scripts/loopback-only
+# SSL_CERT_DIR keeps each program that they start from reading the system's bundle of certificates twice more.
+ISOLATED      := env SSL_CERT_DIR=/nonexistent scripts/loopback-only
 FIRST_TIER    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=
 BOTH_TIERS    := TEST_PROGRAM="$(CURDIR)/bin/test/mir" TEST_SYSTEM=1
 IN_MEMORY      = TMPDIR="$(shell scripts/temp-folder)"

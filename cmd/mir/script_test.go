@@ -80,6 +80,7 @@ func TestScripts(t *testing.T) {
 				env.Setenv(name, home)
 			}
 			env.Setenv("XDG_CONFIG_HOME", "")
+			env.Setenv("SSL_CERT_DIR", os.Getenv("SSL_CERT_DIR")) // the Makefile explains it
 			// No script asks the system's resolver, or a node that happens to run on this machine.
 			env.Setenv("CLOSED", closed)
 			env.Setenv("MIR_RESOLVERS", "udp://"+closed)
