@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"time"
 
+	"mirnode/internal/base/rootcerts"
 	"mirnode/protocol"
 )
 
@@ -155,17 +156,8 @@ func setDefault[T cmp.Ordered](name string, field *T, value T) error {
 	return nil
 }
 
-// roots returns the system's certificate authorities and the extra ones.
-func (c Config) roots() *x509.CertPool {
-	pool, err := x509.SystemCertPool()
-	if err != nil {
-		pool = x509.NewCertPool() // the system has none: use only the extra ones
-	}
-	for _, cert := range c.ExtraCAs {
-		pool.AddCert(cert)
-	}
-	return pool
-}
+// roots returns the certificate authorities to trust, or nil for just the system's.
+func (c Config) roots() *x509.CertPool { return rootcerts.With(c.ExtraCAs) }
 
 // lifetime returns how long an answer is cached: within MinTTL and MaxTTL if it has keys, otherwise
 // up to NegativeTTL. given reports whether the answer has a TTL.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +18,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/retry"
+	"mirnode/internal/base/rootcerts"
 	pinging "mirnode/internal/base/transport"
 	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/nearby"
@@ -77,14 +77,7 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 	}
 	transport := pinging.WithPings(http.DefaultTransport.(*http.Transport))
 	if len(authorities) > 0 {
-		pool, err := x509.SystemCertPool()
-		if err != nil {
-			pool = x509.NewCertPool() // a machine without system certificates: only the given ones
-		}
-		for _, authority := range authorities {
-			pool.AddCert(authority)
-		}
-		transport.TLSClientConfig = &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12}
+		transport.TLSClientConfig = &tls.Config{RootCAs: rootcerts.With(authorities), MinVersion: tls.VersionTLS12}
 	}
 	if resolvers := ListSetting(cmd, flagResolver, envResolvers); len(resolvers) > 0 {
 		if err := resolveBy(transport, resolvers); err != nil {

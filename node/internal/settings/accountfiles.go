@@ -2,7 +2,6 @@ package settings
 
 import (
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +11,7 @@ import (
 	"mirnode/accounts"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/rootcerts"
 )
 
 // AccountsFile returns the file that holds the accounts of a node without a database.
@@ -119,14 +119,7 @@ func (c Effective) Mailer() (accounts.Mailer, error) {
 		return nil, fmt.Errorf("discovery.extra_ca_file: %w", err)
 	}
 	if len(authorities) > 0 {
-		trusted, err := x509.SystemCertPool()
-		if err != nil {
-			trusted = x509.NewCertPool()
-		}
-		for _, authority := range authorities {
-			trusted.AddCert(authority)
-		}
-		o.Config = &tls.Config{RootCAs: trusted, ServerName: o.Host, MinVersion: tls.VersionTLS12}
+		o.Config = &tls.Config{RootCAs: rootcerts.With(authorities), ServerName: o.Host, MinVersion: tls.VersionTLS12}
 	}
 	mailer, err := accounts.NewSMTP(o)
 	if err != nil {
