@@ -17,6 +17,11 @@ func TestCheckedSettings(t *testing.T) {
 	text := writeFile(t, "text", "not PEM, not JSON")
 	const logIn = "accounts: {url: 'https://node.example', smtp: 'smtps://mail.example', from: node@node.example, "
 	sealed := filepath.Dir(writeFile(t, "accounts.db", "x"))
+	// A folder stands in for another user's file, because not even root can open it for writing.
+	signed := filepath.Join(t.TempDir(), "signed")
+	if err := os.Mkdir(signed+".revocations", 0o700); err != nil {
+		t.Fatal(err)
+	}
 	for _, test := range []struct {
 		name, yaml string
 		want       []string
@@ -40,6 +45,10 @@ func TestCheckedSettings(t *testing.T) {
 		{"a folder that is not there yet", "data_dir: " + filepath.Join(t.TempDir(), "a", "b"), nil},
 		{"no folder for what was signed", "origin: {signed_file: /proc/x/y}",
 			[]string{"origin.signed_file: ", "cannot be written by this user"}},
+		{"an unusable file of what was signed", "origin: {signed_file: " + t.TempDir() + "}",
+			[]string{"origin.signed_file: open "}},
+		{"an unusable file of revocations", "origin: {signed_file: " + signed + "}",
+			[]string{"origin.signed_file: open " + signed + ".revocations"}},
 		{"a folder below a file", "data_dir: " + filepath.Join(text, "x"), []string{"data_dir: ", "not a directory"}},
 		{"a file as the folder", "data_dir: " + text, []string{"data_dir: ", "is not a folder"}},
 		{"accounts, before the first start", "data_dir: " + t.TempDir() + "\n" + logIn + "}", nil},

@@ -102,8 +102,8 @@ func inUTC(t time.Time) string { return t.UTC().Format(time.DateTime) + " UTC" }
 func (s *screen) revocations() {
 	if fault := s.Machine.RevocationsError; fault != "" {
 		s.needs("a restore could undo revocations, because their file cannot be used: "+fault,
-			"Let the node write to that folder, or stop it and set origin.signed_file to a file in another one. "+
-				"Copy that file and the one that ends in .revocations there before you start the node.")
+			"Let the node's user write to that file and its folder, and restart the node. To use another folder, stop "+
+				"the node, copy origin.signed_file and the file that ends in .revocations there, and change that setting.")
 	}
 	r := s.Machine.Restore
 	if r == nil {

@@ -66,7 +66,7 @@ func (c *Config) Check() error {
 		}
 	}
 	_, err = c.Metrics.token()
-	return errors.Join(append(faults, err, c.checkOwned(), c.checkAccountFiles())...)
+	return errors.Join(append(faults, err, c.checkOwned(), c.checkSignedFiles(), c.checkAccountFiles())...)
 }
 
 // Warnings returns what does not prevent a start, but may do harm later.
@@ -105,6 +105,27 @@ func (c *Config) checkOwned() (faults error) {
 	for _, name := range []string{backup.LogFile, backup.AuditFile, backup.FeedFile, backup.AccountsFile} {
 		if path := filepath.Join(c.DataDir, name); errors.Is(unix.Access(path, unix.R_OK|unix.W_OK), fs.ErrPermission) {
 			faults = errors.Join(faults, fmt.Errorf("data_dir: %s: permission denied: chown -R the folder", path))
+		}
+	}
+	return faults
+}
+
+// checkSignedFiles checks that the node can use the file of origin.signed_file and the file of
+// revocations, if they exist. Operators copy both by hand, which can leave them owned by root.
+func (c *Config) checkSignedFiles() (faults error) {
+	signed, _ := c.effective().SignedFile() // checkDataDir reports a path that cannot be resolved
+	revocations, _ := c.RevocationsFile()
+	for _, path := range []string{signed, revocations} {
+		if _, err := os.Stat(path); err != nil {
+			continue
+		}
+		file, err := os.OpenFile(path, os.O_RDWR, 0)
+		if err == nil {
+			err = file.Close()
+		}
+		if err != nil {
+			faults = errors.Join(faults,
+				fmt.Errorf("origin.signed_file: %w: the node's user must be able to read and write this file", err))
 		}
 	}
 	return faults
