@@ -2,6 +2,7 @@ package node
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -14,7 +15,11 @@ import (
 func (s *screen) certificate() {
 	starts, ends := s.Machine.CertificateStarts, s.Machine.CertificateEnds
 	if ends.IsZero() {
-		s.Add("TLS", "none of its own")
+		state := "none of its own"
+		if slices.ContainsFunc(s.Checks, isCertificateCheck) {
+			state = "waiting for a certificate"
+		}
+		s.Add("TLS", state)
 		return
 	}
 	s.Addf("TLS", "the certificate expires on %s", ends.Format(time.DateOnly))
@@ -24,11 +29,14 @@ func (s *screen) certificate() {
 	}
 }
 
+// isCertificateCheck recognises the check that only a node with tls.acme has.
+func isCertificateCheck(check client.Check) bool { return check.Name == "certificate" }
+
 // retryCertificate asks the node to repeat a failed order, and returns a sentence about the outcome.
 // It returns "" if no order has failed.
 func retryCertificate(operator *cli.Client, status *client.Status) string {
 	for _, check := range status.Checks {
-		if check.Name != "certificate" || check.Detail == "" {
+		if !isCertificateCheck(check) || check.Detail == "" {
 			continue
 		}
 		answer, err := operator.Ask(http.MethodPost, "/admin/certificate/retry", "application/json", []byte("{}"))

@@ -33,3 +33,22 @@ func TestStatusWarnsByTheShareOfACertificatesLifetime(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusSaysThatTheFirstCertificateIsAwaited(t *testing.T) {
+	for check, want := range map[string]string{
+		"certificate": "waiting for a certificate",
+		"store":       "none of its own",
+	} {
+		var status client.Status
+		status.Checks = []client.Check{{Name: check, OK: true}}
+		var out strings.Builder
+		s := &screen{Page: cli.NewPage(&out), Status: &status}
+		s.certificate()
+		if err := s.Print(); err != nil {
+			t.Fatal(err)
+		}
+		if got := out.String(); !strings.Contains(got, want) {
+			t.Errorf("with the check %q and no certificate, the status is %q, want %q", check, got, want)
+		}
+	}
+}
