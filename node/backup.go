@@ -49,6 +49,24 @@ func (p *parts) noteBackup() {
 	_ = os.WriteFile(filepath.Join(p.config.DataDir, lastBackupName), nil, 0o600) // a full disk can still be backed up
 }
 
+// recallBackup notes the time of a backup in backup.dir, unless a later one is noted. A restored data
+// folder does not know of that backup, so the status would otherwise call the next one overdue.
+func (p *parts) recallBackup(made time.Time) {
+	if made.Unix() > p.lastBackup().Unix() { // some file systems keep only whole seconds
+		p.noteBackup()
+		_ = os.Chtimes(filepath.Join(p.config.DataDir, lastBackupName), made, made)
+	}
+}
+
+// lastBackup returns the time of the last backup, or the zero time if none is noted.
+func (p *parts) lastBackup() time.Time {
+	info, err := os.Stat(filepath.Join(p.config.DataDir, lastBackupName))
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime().UTC()
+}
+
 // backUp writes a backup that a restore would accept, and returns the damage in it.
 func (p *parts) backUp(ctx context.Context, w io.Writer, withKey bool) (found damage.Report, _ error) {
 	if p.sharing.onDatabase() {
@@ -136,6 +154,7 @@ func marked(whole backup.Folder, mark string) backup.Folder {
 func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
 	recent := func(mark string) bool {
 		_, last := marked(folder, mark).List(p.now())
+		p.recallBackup(last)
 		return p.now().Sub(last) < p.config.Backup.Every
 	}
 	if recent("") || recent(markDamaged) {

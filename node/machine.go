@@ -2,8 +2,6 @@ package node
 
 import (
 	"math"
-	"os"
-	"path/filepath"
 
 	"mirnode/client"
 )
@@ -25,9 +23,7 @@ func (p *parts) machine() client.Machine {
 	if p.certificates != nil {
 		m.CertificateStarts, m.CertificateEnds = p.certificates.Validity()
 	}
-	if info, err := os.Stat(filepath.Join(c.DataDir, lastBackupName)); err == nil {
-		m.LastBackup = info.ModTime().UTC()
-	}
+	m.LastBackup = p.lastBackup()
 	if c.Backup.Dir != "" {
 		m.BackupEverySeconds = int64(c.Backup.Every.Seconds())
 	}

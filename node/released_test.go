@@ -47,6 +47,12 @@ func TestTheBackupAndTheRecoveryFileOfAReleaseRestore(t *testing.T) {
 
 	// The node's own next backup has the settings, and the old recovery file opens it.
 	s.until("the scheduled backup is written", func() bool { return !n.status(t).Machine.LastBackup.IsZero() })
+
+	// Data that was restored to a new disk lacks this file, although the backups are still there.
+	s.must(n.stop(), os.Remove(filepath.Join(c.DataDir, "last-backup")))
+	n = network.run(t)
+	s.until("the status shows the last backup", func() bool { return !n.status(t).Machine.LastBackup.IsZero() })
+
 	s.must(n.stop(), os.CopyFS(filepath.Join(s.dir, "fetched"), os.DirFS(c.Backup.Dir)), os.RemoveAll(machine))
 	s.says(s.run("restore", "fetched", "--recovery", writeFile(t, "node.recovery", string(kept.Encode()))),
 		"!contains no settings", "node.test/mir-dev/2")
