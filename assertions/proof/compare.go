@@ -27,6 +27,9 @@ func (q *inquiry) compare(answer *client.Lookup, s *statement) {
 	case found:
 	case s.isElsewhere(): // a node finds it only if it knows of a signed change
 		q.gaps.Add(evidence.Gap{Origin: s.at.Origin}, "%s", s.elsewhere(s.asked))
+	case s.predatesFormerDomain():
+		q.gaps.Add(evidence.Gap{Origin: s.at.Origin}, "The issuer had no domain when %s was logged, and no longer "+
+			"has %s. Ask about its present domain too.", s.ID(), s.asked)
 	case answer.Truncated:
 		q.gaps.Add(omitted, "The answer has further pages, and this one does not show %s.", what)
 	default:
@@ -98,6 +101,9 @@ func (s *statement) hasDomainOf(shown *client.Assertion) bool {
 		}
 	}
 	if s.finding.Domain != "" {
+		if s.held.later && now != "" && now == s.by.issuer.MovedTo {
+			now = s.finding.Domain // a node does not say which domain came first after the statement
+		}
 		// Only a node can know that a gap in the domain's verification has stayed open.
 		inOpenGap := shown.DomainWhenLogged != nil && then == "" && !s.held.later && s.held.domain == now
 		return cmp.Or(then, now) == s.finding.Domain && !shown.Issuer.AfterMove && !inOpenGap

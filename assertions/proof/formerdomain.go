@@ -79,6 +79,13 @@ func (s *statement) isElsewhere() bool {
 	return s.asked != "" && s.held.domain != "" && s.held.domain != s.asked
 }
 
+// predatesFormerDomain reports whether a statement was logged before the issuer's first domain, and
+// the reader asks about a domain that the issuer has left. Nodes list it only under the present one.
+func (s *statement) predatesFormerDomain() bool {
+	present := s.by.present().Domain
+	return s.held.later && s.asked != "" && present != "" && present != s.asked
+}
+
 // attribute gives a statement to the domain under which it was logged.
 func (s *statement) attribute() {
 	d, held := s.by, s.held.domain

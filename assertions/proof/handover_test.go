@@ -54,6 +54,20 @@ func (s *scene) denyAfterChange(by string) {
 	s.showNothing()
 }
 
+// denyBeforeAnyDomain logs the denial before the issuer's first domain, which the issuer then changes.
+func (s *scene) denyBeforeAnyDomain() {
+	first := s.issuer.Draft()
+	first.VerifiedAt = timeOfEntry(2)
+	unverified := protocol.IssuerDraft{
+		Home: oldHome, Nonce: first.Nonce, Network: protocol.Development, Name: "Herald", Sequence: 1,
+		Status: protocol.IssuerUnverified, Issued: first.Issued, Keys: first.Keys,
+	}
+	s.logs[oldHome+"/mir-dev"] = nil
+	s.log(oldHome, must(unverified.Sign(keyOf(oldHome))), s.denial, must(first.Sign(keyOf(oldHome))))
+	s.changeDomain("desk")
+	s.shown().DomainWhenLogged = &client.LoggedDomain{Change: client.DomainAdded}
+}
+
 // leaveClosedHome moves the issuer away from a home whose key is gone. The reader gives no filter.
 func (s *scene) leaveClosedHome() {
 	s.move()
@@ -137,6 +151,12 @@ var handovers = []answerCase{
 		hidden := must(back.Sign(keyOf(oldHome)))
 		s.log(oldHome, hidden, s.denial, must(away.Sign(keyOf(oldHome))))
 		s.recordOf(hidden).Body = ""
+	}, proof.Unproved, "herald.test false false"},
+	{"a denial from before both domains", (*scene).denyBeforeAnyDomain, proof.Complete, "herald.test false false"},
+	{"a denial from before both domains, which nodes do not list under the old one", func(s *scene) {
+		s.denyBeforeAnyDomain()
+		s.askDomain(s.issuer)
+		s.showNothing()
 	}, proof.Unproved, "herald.test false false"},
 	{"a signed change that the node does not know", func(s *scene) {
 		s.changeDomain("desk")

@@ -1492,6 +1492,7 @@ async function hasLeftFor(d, domain) {
   return d.present.domain !== left && path.includes(domain);
 }
 var isElsewhere = ({ asked, held }) => Boolean(asked && held.domain) && held.domain !== asked;
+var predatesFormerDomain = ({ asked, held, by }) => Boolean(held.later && asked && by.present.domain) && by.present.domain !== asked;
 async function attribute(s) {
   const d = s.by;
   const held = s.held.domain;
@@ -1670,6 +1671,10 @@ function compare(q, answer, s) {
 }
 function omission(answer, s) {
   if (isElsewhere(s)) return { text: elsewhere(s, s.asked) };
+  if (predatesFormerDomain(s)) {
+    const reason = `The issuer had no domain when ${s.id} was logged, and no longer has ${s.asked}.`;
+    return { text: `${reason} Ask about its present domain too.` };
+  }
   const text = answer.truncated ? `The answer has further pages, and this one does not show ${s.id}, ${describe(s)}.` : `The answer leaves out entry ${s.at.index} of ${s.at.origin}: ${s.id}, ${describe(s)}.`;
   return { verdict: "incomplete", admitted: Boolean(answer.truncated), text };
 }
@@ -1717,7 +1722,8 @@ function hasDomainOf({ issuer, domainWhenLogged }, s) {
   let then = !domainWhenLogged?.unconfirmed && domainWhenLogged?.domain;
   if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
   const inOpenGap = domainWhenLogged && !then && !s.held.later && s.held.domain === now;
-  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove && !inOpenGap;
+  const added = s.held.later && now && now === s.by.issuer.movedTo ? s.finding.domain : now;
+  if (s.finding.domain) return (then || added) === s.finding.domain && !issuer.afterMove && !inOpenGap;
   const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
   return !now || addedLater || !s.by.dns.options.tokensOf;
 }

@@ -1,7 +1,7 @@
 // Compares the node's answer with the finished result, which can only lower the verdict.
 // assertions/proof/compare.go does the same in Go.
 import { elsewhere } from "./doubts.js";
-import { isElsewhere } from "./formerdomain.js";
+import { isElsewhere, predatesFormerDomain } from "./formerdomain.js";
 import { listOf } from "./records.js";
 import { predatesDomain } from "./statement.js";
 import { UNPROVABLE_AGE } from "./thefts.js";
@@ -27,6 +27,10 @@ export function compare(q, answer, s) {
 /** @param {any} answer @param {Statement} s @returns {import("./report.js").Gap} */
 function omission(answer, s) {
   if (isElsewhere(s)) return { text: elsewhere(s, s.asked) }; // a node finds it only if it knows of a signed change
+  if (predatesFormerDomain(s)) {
+    const reason = `The issuer had no domain when ${s.id} was logged, and no longer has ${s.asked}.`;
+    return { text: `${reason} Ask about its present domain too.` };
+  }
   const text = answer.truncated
     ? `The answer has further pages, and this one does not show ${s.id}, ${describe(s)}.`
     : `The answer leaves out entry ${s.at.index} of ${s.at.origin}: ${s.id}, ${describe(s)}.`;
@@ -100,7 +104,9 @@ function hasDomainOf({ issuer, domainWhenLogged }, s) {
   if (s.adopted && then === s.held.domain) then = domainWhenLogged.movedTo || then;
   // Only a node can know that a gap in the domain's verification has stayed open.
   const inOpenGap = domainWhenLogged && !then && !s.held.later && s.held.domain === now;
-  if (s.finding.domain) return (then || now) === s.finding.domain && !issuer.afterMove && !inOpenGap;
+  // A node does not say which domain came first after the statement.
+  const added = s.held.later && now && now === s.by.issuer.movedTo ? s.finding.domain : now;
+  if (s.finding.domain) return (then || added) === s.finding.domain && !issuer.afterMove && !inOpenGap;
   const addedLater = predatesDomain(s) && domainWhenLogged && then !== s.by.issuer.domain;
   return !now || addedLater || !s.by.dns.options.tokensOf;
 }

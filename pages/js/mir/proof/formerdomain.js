@@ -92,6 +92,14 @@ export async function hasLeftFor(d, domain) {
 /** isElsewhere reports whether a statement was logged under another domain than the asked one. @param {Statement} s */
 export const isElsewhere = ({ asked, held }) => Boolean(asked && held.domain) && held.domain !== asked;
 
+/**
+ * predatesFormerDomain reports whether a statement was logged before the issuer's first domain, and the reader asks
+ * about a domain that the issuer has left. Nodes list it only under the present one.
+ * @param {Statement} s
+ */
+export const predatesFormerDomain = ({ asked, held, by }) =>
+  Boolean(held.later && asked && by.present.domain) && by.present.domain !== asked;
+
 /** attribute gives a statement to the domain under which it was logged. @param {Statement} s */
 export async function attribute(s) {
   const d = s.by;
