@@ -202,8 +202,11 @@ func testOneCommandDeclaresATheft(t *testing.T) {
 	since := time.Now().UTC().Format(time.RFC3339)
 	e.sign("ISSUED_BY", "forged")
 	const declared = "has declared the theft in the name of herald.test"
-	if got := e.replaceKey(firstKey, "second.pem", "--compromised-at", since); !strings.Contains(got, declared) {
-		t.Fatalf("the revocation printed %q, want %q", got, declared)
+	got := e.replaceKey(firstKey, "second.pem", "--compromised-at", since)
+	for _, want := range []string{declared, "If your domain still publishes the stolen key, remove it now"} {
+		if !strings.Contains(got, want) {
+			t.Fatalf("the revocation printed %q, want %q", got, want)
+		}
 	}
 	e.reads(1, true, `"keyStolen": ?true`, "forged", "--json")
 	e.do("vouched for", "issuer", "key", "vouch", stolen, "--until", since)

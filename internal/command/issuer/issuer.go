@@ -109,8 +109,8 @@ func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 		cli.Note(cmd, "The node has the public key. Keep %s secret, and keep a copy in a safe place.", keyFile)
 	}
 	cli.Note(cmd,
-		"Next, prove that your domain is yours: mir issuer verify-domain YOUR.DOMAIN. Then make an assertion about "+
-			"a file: mir assert FILE --type ISSUED_BY")
+		"Next, verify your domain if you have not done so: mir issuer verify-domain YOUR.DOMAIN. Then make an "+
+			"assertion about a file: mir assert FILE --type ISSUED_BY")
 	return err
 }
 

@@ -184,9 +184,13 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) error {
 			"provable: mir issuer key vouch %s", arguments)
 		return nil
 	}
-	cli.Note(v.cmd, "Your current key has vouched for what %.8s signed until %s. You can remove the earlier key from "+
-		"DNS once the current one is published there, unless the earlier key has also signed claims.",
-		key.Fingerprint, cli.FormatTime(until))
+	advice := "You can remove the earlier key from DNS once the current one is published there, unless the earlier " +
+		"key has also signed claims."
+	if !key.CompromisedAt.IsZero() {
+		advice = "If your domain still publishes the stolen key, remove it now, because it can sign claims until then."
+	}
+	cli.Note(v.cmd, "Your current key has vouched for what %.8s signed until %s. %s",
+		key.Fingerprint, cli.FormatTime(until), advice)
 	return nil
 }
 
