@@ -21,6 +21,8 @@ class Matched {
   statements = [];
   /** The statements whose detail codes are wrong. @type {Statement[]} */
   #miscoded = [];
+  /** Says whether readers can find copies. */
+  note = make("small", "");
 
   /**
    * @param {File} file @param {string} hash @param {import("../../js/codes.js").Codes} codes
@@ -63,6 +65,7 @@ class Matched {
     await complete(sign, this.statements, COPIES, recordsOf(this.codes));
     if (this.#miscoded.length > 0) await complete(sign, this.#miscoded, PUBLIC, (await detailOf(this.file)).records);
     settle(this.hash);
+    this.note.textContent = lacking(this.codes);
   }
 
   /**
@@ -144,7 +147,8 @@ async function match(file, found, progress) {
   /** @type {(() => Promise<unknown>)[]} */
   const mends = active.flatMap((statement) => metadataMends(statement, file));
   if (matched.lacksContentCodes()) mends.push(() => matched.mend());
-  found.append(make("small", "", matched.lacksContentCodes() ? text("do.code.missing") : lacking(matched.codes)));
+  matched.note.textContent = matched.lacksContentCodes() ? text("do.code.missing") : lacking(matched.codes);
+  found.append(matched.note);
   await matched.offerDetail();
   if (mends.length > 0) offerMends(found, mends);
 }

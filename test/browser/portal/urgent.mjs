@@ -128,6 +128,7 @@ test("a press officer with a video", async (t) => {
     await steps.unlock(page);
     await see(page, "Signed again: 1 of 1.");
     await see(page, "Nothing needs your attention");
+    await page.getByText("Signed without your domain").waitFor({ state: "detached" });
 
     const active = lookUp({ hash: video.path }).filter(({ revoked }) => !revoked);
     const facts = active.map((a) => [a.type, a.anchor, a.domainWhenLogged, a.metadata.displayName]);

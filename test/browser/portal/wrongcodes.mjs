@@ -68,6 +68,7 @@ test("wrong codes are replaced by choosing the file again", async (t) => {
     await push(desk, "Publish the missing details");
     await unlock(desk);
     await see(desk, "Saved.");
+    assert.doesNotMatch(await desk.locator("#matches").innerText(), /missing or wrong/);
     const { similar, compared } = foundFor(picture);
     assert.deepEqual([similar[0].grade, compared[0].outcome], ["strong", "no-difference"], picture.copy);
   }
