@@ -20,7 +20,7 @@ type processKey struct{}
 
 // repeatWindow is how long further signals are ignored after SIGTERM. GNU timeout sends that signal
 // twice, first to its child and then to their process group.
-const repeatWindow = time.Second
+var repeatWindow = time.Second
 
 // Main calls run, which must pass its context to [Run], and ends the process with the returned code.
 //

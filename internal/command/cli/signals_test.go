@@ -19,6 +19,7 @@ import (
 func TestACommandCleansUpAfterADoubledSIGTERM(t *testing.T) {
 	const asCommand = "TEST_DOUBLED_SIGTERM"
 	if os.Getenv(asCommand) != "" {
+		cli.KeepRepeatWindowOpen()
 		cli.Main(func(ctx context.Context) int {
 			for range 1000 { // a single repeat could still be on its way when the command ends
 				if err := syscall.Kill(os.Getpid(), syscall.SIGTERM); err != nil {
