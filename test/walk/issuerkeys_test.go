@@ -102,6 +102,11 @@ func loseDevice(p *person, m *member, _ []string) error {
 			s.noticeKeys = append(s.noticeKeys, next)
 		}
 	}
+	for _, s := range p.statements {
+		if s.key.fingerprint == old.fingerprint {
+			s.keyReportedBy = next
+		}
+	}
 	runbook := []chore{
 		p.command("issuer key new --key %s", next.file),
 		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire,

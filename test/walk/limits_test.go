@@ -113,6 +113,10 @@ func (w *world) findStatementLimits(s *statement) {
 	}
 	// A notice stays in quarantine wherever its key was not seen.
 	lacksNotice := slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) })
+	// The stolen key's earlier statements then lack only the notice's date.
+	if s.keyReportedBy != nil && !w.canBeFound(s.domain, s.keyReportedBy) {
+		w.limits = append(w.limits, limit{question: s.question(), suffix: ".keyStolenSince"})
+	}
 	// With a wrong clock, a statement can seem to follow a theft that it has just preceded (key-ends.md).
 	if lacksNotice || (w.skewed && s.nearTheft) {
 		s.unsure = true

@@ -32,6 +32,7 @@ type statement struct {
 	made                    time.Time
 	key                     *key   // only its fingerprint
 	noticeKeys              []*key // those that have declared the thefts in which it was signed or withdrawn
+	keyReportedBy           *key   // the one that has declared the theft of its key, if any
 
 	leads     bool // an intruder has contradicted it, and it must still come first
 	withdrawn bool // or superseded
