@@ -16,7 +16,11 @@ import (
 )
 
 func TestAnUnfinishedCommandSaysWhatHappened(t *testing.T) {
-	bubble.Run(t, bubble.Seeded(t), func(t *testing.T, _ *bubble.Network) {
+	// Ctrl-C must fall into the pause between two attempts. On a slow link, the delays add up until it
+	// meets a request on its way, and the command then rightly says that the node may have acted.
+	options := bubble.Seeded(t)
+	options.Latency = 2 * time.Millisecond
+	bubble.Run(t, options, func(t *testing.T, _ *bubble.Network) {
 		d := newDesk(t)
 		d.must("issuer new --issuer $ISSUER --api-key-file api.key --node $PROXY")
 		d.keep(`KEY=key_\w+`, d.must("issuer api-key list"))
