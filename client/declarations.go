@@ -56,10 +56,13 @@ type KeyFacts struct {
 	LinkedSince time.Time `json:"linkedSince,omitzero"`
 	// Compromises has the latest notice of each key that has reported this one as compromised.
 	Compromises []CompromiseNotice `json:"compromises,omitempty"`
+	// Thefts has the notices that give the date of the key's theft for some records, in the order of their
+	// logging. It is empty if no notice counts, and nil without notices or at nodes before version 0.9.
+	Thefts []Theft `json:"thefts,omitzero"`
 }
 
 // CompromiseNotice is a domain's statement that somebody else may have had one of its keys. It
-// removes no claim. Unless it [CompromiseNotice.Counts], it is only a label.
+// removes no claim. [KeyFacts.Theft] says which notice counts.
 type CompromiseNotice struct {
 	Since    time.Time `json:"since"`
 	LoggedAt time.Time `json:"loggedAt"`
@@ -76,6 +79,6 @@ type CompromiseNotice struct {
 	Unmet string `json:"unmet,omitempty"`
 }
 
-// Counts reports whether the node flags what the key has signed since the notice's date. If several
-// notices about a key count, the one that was logged last gives the date.
+// Counts reports whether a node before version 0.9 flags what the key has signed since the notice's date.
+// Use [KeyFacts.Theft], which gives the verdict of any node.
 func (n CompromiseNotice) Counts() bool { return n.Disowns || (n.Linked && !n.SignerRevoked) }
