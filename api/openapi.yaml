@@ -336,7 +336,8 @@ paths:
 
         Each event becomes a claim from that domain. The node verifies it with the keys that the
         domain publishes, and stores it like a submitted claim. Its subject is an HMAC of
-        `userExternalId`. The ID itself is neither stored nor logged.
+        `userExternalId`, computed with a secret that only you and your node have. The ID itself is
+        neither stored nor logged.
 
         The body is either one event or a list of up to 1,000. A list can be a JSON array, NDJSON,
         or CSV whose first line names the columns. Each event in a list gets its own result, in the
@@ -817,8 +818,9 @@ paths:
       description: |
         Lists the files that verified domains have denied, disputed or labelled, with those statements
         as they are now. A listed file is listed again whenever its answer changes.
-        Continue while `more` is true, even after an empty page. A cursor survives a restart. It is
-        refused by other nodes, and after a restore from an older backup. A page counts as 100 reads.
+        Continue while `more` is true, even after an empty page. A cursor survives a restart.
+        It is refused with status 400 by other nodes, and after a restore from an older backup.
+        A page counts as 100 reads.
       parameters:
         - {name: cursor, in: query, description: 'The `cursor` of the previous page, or `now` to skip the past. Without it, the list begins with the oldest change.', schema: {type: string, maxLength: 512}}
         - {name: limit, in: query, description: 'The page ends with the file that brings it to this many statements or files.', schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
@@ -5274,6 +5276,9 @@ paths:
       description: |
         Lists the queries at this node and its named peers, newest first. Look-ups without an API
         key cannot be attributed to anybody, so they are not listed.
+
+        The list shows which platform asked, when it asked, which node it used, and what kind of
+        answer it got.
       security: [{Session: []}]
       parameters:
         - {name: limit, in: query, description: The maximum number of results. The default is 50., schema: {type: integer, minimum: 1, maximum: 200}}
@@ -5436,7 +5441,7 @@ paths:
                     required: [artifactHash, state, search, headline, sentences, caveat, node, link]
                     properties:
                       artifactHash: {type: string}
-                      state: {type: string, enum: [theirs, not-theirs, shared, disagree, version, described, withdrawn, disowned, similar, withheld, blocked, none]}
+                      state: {type: string, description: One word for the exact file, enum: [theirs, not-theirs, shared, disagree, version, described, withdrawn, disowned, similar, withheld, blocked, none]}
                       shown:
                         type: array
                         description: The statements behind the sentences, in order
@@ -5454,7 +5459,7 @@ paths:
                             otherFile: {type: boolean, description: 'The speaker claims your exact file, so this is about a look-alike'}
                             label: {type: string, description: 'A standard term, such as `ai` or `satire`'}
                             file: {type: string, description: The hash of the file that the statement is about}
-                            match: {type: string, description: 'How well that file matches, such as `exact`, `copy`, `alike` or `differs`'}
+                            match: {type: string, description: 'How well that file matches, such as `exact`, `copy`, `alike` or `differs`. `alike` means that the files were not compared in detail'}
                             tracks: {type: object, description: 'What was compared of a recording. `frames` and `sound` each have an `outcome`, and under `differs` the seconds that differ'}
                             assertion: {type: object, required: [id, type, revoked], description: 'An `Assertion`, in which a missing text is empty', properties: {id: {type: string}, type: {type: string}, revoked: {type: boolean}}}
                       related: *said
@@ -6001,6 +6006,10 @@ paths:
         Needs the scope `audit` or `manage`. The answer is a stream of Server-Sent Events, in which
         `data` is a FeedEvent and `id` is the cursor. Without a cursor, the stream starts with the
         next event. A message without data only moves the cursor.
+
+        Send the ID of the last event that you received as `Last-Event-ID` or `?cursor=`. You then
+        get every later event exactly once. A feed contains only the events of its own issuer. Send
+        the API key in the `x-api-key` header, because the node never accepts it in a URL.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {name: cursor, in: query, description: 'The ID of the last event that you received, or 0 to start with the oldest event that the node keeps.', schema: {type: string}}

@@ -12,7 +12,7 @@ import (
 // Error is a node's refusal, or a fault that it reports: an answer with a status other than 2xx.
 // The texts are the node's; treat them as untrusted input.
 type Error struct {
-	Status  int    `json:"-"` // 400, 429 … (docs/reference/api.md has the table)
+	Status  int    `json:"-"` // 400, 429 … (docs/spec/http.md has the table)
 	Message string `json:"error"`
 	Hint    string `json:"hint"` // what to do about it
 	// why a document was rejected; "" where the protocol has no code for it

@@ -57,7 +57,7 @@ func TestThePeerProfileTestsOnlyThePage(t *testing.T) {
 
 // TestEveryMustOfThePageHasACase also checks the reverse: a MUST case of the page quotes a "must".
 func TestEveryMustOfThePageHasACase(t *testing.T) {
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", pages["Peers"]))
+	data, err := os.ReadFile(filepath.Join("..", "..", pages["Peers"]))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,15 +11,38 @@ import (
 	"mirnode/conformance/chaos"
 )
 
-// pages are the project's sources of requirements, by the first word of a section.
+// pages are the project's sources of requirements, by the part of a section before its first comma.
 var pages = map[string]string{
-	"Protocol": "spec/protocol.md", "API": "reference/api.md", "Receipts": "spec/receipts.md", "Federation": "spec/federation.md", "Operators": "reference/operations.md", "Partners": "guides/send-events.md",
-	"Audit": "guides/read-histories.md", "Feeds": "guides/watch-a-domain.md", "Peers": "spec/peers.md",
-	"Answers":              "reference/answers.md",
-	"Histories":            "spec/histories.md",
-	"Erasure":              "guides/erase-claims.md",
-	"OpenAPI":              "../api/openapi.yaml",
-	"Joining a federation": "guides/join-a-federation.md", "A federation on one machine": "guides/run-a-cluster.md",
+	"API":        "docs/spec/http.md",
+	"Federation": "docs/spec/federation.md",
+	"Histories":  "docs/spec/histories.md",
+	"OpenAPI":    "api/openapi.yaml",
+	"Peers":      "docs/spec/peers.md",
+	"Protocol":   "docs/spec/protocol.md",
+	"Receipts":   "docs/spec/receipts.md",
+}
+
+// outsideSource matches the standards and the MIR protocol's own documents, which are not in this
+// repository. "Security" is one of those documents, and not the manual's page of that name.
+var outsideSource = regexp.MustCompile(`^(RFC \d+|C2SP [a-z-]+|Claim format|MIR Assertions|Security)$`)
+
+// Anybody may reword a guide or a reference page, so no case can depend on its words.
+func TestOnlySpecificationsAreQuoted(t *testing.T) {
+	for source, file := range pages {
+		if !strings.HasPrefix(file, "docs/spec/") && file != "api/openapi.yaml" {
+			t.Errorf("the source %q is %s, want a page in docs/spec or the OpenAPI document", source, file)
+		}
+	}
+	all, err := cases.Embedded()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range append(all, chaos.Cases()...) {
+		source, _, _ := strings.Cut(c.Requirement.Section, ",")
+		if pages[source] == "" && !outsideSource.MatchString(source) {
+			t.Errorf("%s quotes %q, want a page in docs/spec, the OpenAPI document or a standard", c.ID, source)
+		}
+	}
 }
 
 // TestRequirementsAreQuoted checks that the words of each requirement stand on the page that it
@@ -27,7 +50,7 @@ var pages = map[string]string{
 func TestRequirementsAreQuoted(t *testing.T) {
 	texts := map[string]string{}
 	for source, file := range pages {
-		data, err := os.ReadFile(filepath.Join("..", "..", "docs", file))
+		data, err := os.ReadFile(filepath.Join("..", "..", file))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,7 +70,7 @@ func TestRequirementsAreQuoted(t *testing.T) {
 		quoted++
 		for part := range strings.SplitSeq(c.Requirement.Words, "…") {
 			if !strings.Contains(text, strings.Trim(plainWords(part), " .")) {
-				t.Errorf("%s: %q does not stand in docs/%s", c.ID, part, pages[source])
+				t.Errorf("%s: %q does not stand in %s", c.ID, part, pages[source])
 			}
 		}
 	}

@@ -30,12 +30,10 @@ type guarantee struct {
 
 var guarantees = []guarantee{
 	{kept, "Claims are acknowledged by nodes that are then killed, stopped, frozen or cut off",
-		"The node parses the claim, finds the keys of its domain, verifies the signature, and stores the claim byte " +
-			"for byte. By the time you get the answer, the claim is on disk.", "API, Submit a claim",
+		"When the answer is 201 or 200, the claim is on disk.", "OpenAPI, POST /claims",
 		"A client does not resend a claim that was acknowledged. If the node loses it, nobody ever notices."},
 	{spread, "Claims are acknowledged by one node while others are down or cut off",
-		"In a federation, nodes of different domains share the records that they have accepted. Each node " +
-			"keeps its own log, and mirrors the logs of its peers.", "Joining a federation",
+		"Each node keeps its own log, and mirrors the logs of its peers.", "Federation, Other nodes' logs",
 		"A claim that only one node has is lost with that node, and every other node says that it does not exist."},
 	{taken, "Valid claims are submitted during faults",
 		"After a 4xx, correct the request. After a 5xx, send the same", "API, Errors",
@@ -61,17 +59,17 @@ var guarantees = []guarantee{
 		"Federation, When a node opens its log",
 		"A second history is a fork: correct peers would have to freeze the log for good."},
 	{agree, "After the faults, all nodes' mirrors are compared",
-		"Once the link has healed, the two nodes have the same data again as soon as one of them retries",
-		"A federation on one machine, What goes wrong",
+		"Once a broken link has healed, the two nodes have the same data again as soon as one of them retries",
+		"Federation, Other nodes' logs",
 		"Nodes that do not converge give different answers to the same query."},
 	{noFalseAccusation, "All nodes are asked for their fork proofs and complaints",
 		"If the peer served invalid data, a record that was refused or a log that had shrunk, the `complaint` " +
 			"stays until the operator retries the peer",
-		"API, Between nodes",
+		"API, The node",
 		"If a network fault or a wrong clock leads to an accusation, an attacker can exclude correct nodes."},
 	{invented, "Peers serve invalid logs and forged records, and nodes are asked for these records",
-		"The nodes do not have to trust each other, because each of them verifies every record that it " +
-			"receives and checks every log against its signed checkpoints.", "Joining a federation",
+		"It verifies every record that it receives, and checks every log against its signed checkpoints.",
+		"Federation, Other nodes' logs",
 		"One misbehaving peer could forge claims of any domain at every node of the federation."},
 	{recovered, "After the faults, the nodes are asked whether they accept claims again",
 		"`/readyz` reports whether the node can currently accept claims", "API, The node",
