@@ -12,10 +12,10 @@ import (
 )
 
 // Each of these releases wrote and compacted a file with 25 rows each of Anna and Ben, after 8,152 rows that
-// have expired. Forty rows are therefore in a full segment, which 6731e794 has packed, and ten are in the
-// open one. roots.json has what the public log was given.
+// have expired. Forty rows are therefore in a full segment, which is packed since 6731e794, and ten are in
+// the open one. roots.json has what the public log was given.
 func TestAccessLogsOfReleasesOpenWhole(t *testing.T) {
-	for _, release := range []string{"30da71a6", "6731e794"} {
+	for _, release := range []string{"30da71a6", "6731e794", "c356cf87"} {
 		t.Run(release, func(t *testing.T) {
 			inWorld(t, func(t *testing.T, w *world) {
 				w.openFileOf(release)

@@ -34,7 +34,7 @@ import (
 )
 
 // releases has the commits of the releases, oldest first.
-var releases = []string{"d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794"}
+var releases = []string{"d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794", "c356cf87"}
 
 var (
 	exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
