@@ -210,8 +210,8 @@ soak-restarts: deps test-program
 	$(IN_MEMORY) $(SOAK_TEST) ./test/restart -every-point
 
 soak-walk:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m
-	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EveryKeyEnd|RandomStories' ./test/walk -table -seeds $(WALKS)
+	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
+	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EveryKeyEnd|EveryPair|RandomStories' ./test/walk -epilogue -table -pairs -seeds $(WALKS)
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program

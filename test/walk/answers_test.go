@@ -114,11 +114,11 @@ func (a answer) add(path string, value any) {
 	}
 }
 
-// compare reports each answer that differs. source says where the wanted answers come from.
-func (m *member) compare(kind string, got, want answers, source string) {
+// compare reports each answer that differs. source is the node that gave the wanted answers.
+func (m *member) compare(kind string, got, want answers, source *member) {
 	for _, question := range sorted(want) {
 		paths := slices.DeleteFunc(differences(got[question], want[question]), func(path string) bool {
-			return m.mayDiffer(question, path)
+			return m.mayDiffer(question, path) || m.isExcused(question, path) || source.isExcused(question, path)
 		})
 		if len(paths) == 0 {
 			continue
@@ -130,7 +130,7 @@ func (m *member) compare(kind string, got, want answers, source string) {
 		}
 		topic, _, _ := strings.Cut(question, " ")
 		m.wrongf(fmt.Sprintf("%s the %s's %s", kind, topic, arrayIndex.ReplaceAllString(paths[0], "")),
-			"%s is not as %s: %s", question, source, strings.Join(details, "; "))
+			"%s is not as it was at %s: %s", question, source.name, strings.Join(details, "; "))
 	}
 }
 

@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 	"maps"
@@ -20,16 +21,22 @@ const ttl = time.Minute
 type key struct {
 	private                   ed25519.PrivateKey
 	public, fingerprint, file string
+	ended                     time.Time // when it was first stolen, revoked, removed or expired
+	expired                   bool
 }
+
+func (k *key) noteEnd() { k.ended = cmp.Or(k.ended, time.Now()) }
 
 func (w *world) newKey(dir string) *key {
 	public, private, err := ed25519.GenerateKey(nil)
 	file := filepath.Join(dir, w.unique("key%d.pem"))
 	w.must(err, pemfile.WriteKey(file, private))
-	return &key{
+	k := &key{
 		private: private, file: file,
 		public: protocol.EncodePublicKey(public), fingerprint: protocol.Fingerprint(public),
 	}
+	w.keys[k.fingerprint] = k
+	return k
 }
 
 // change changes what a domain publishes. At first, only the shops have websites.
@@ -85,7 +92,14 @@ func (w *world) publish(domain string, k *key) {
 	w.change(domain, func(d *testnet.Domain) { d.Keys = append(d.Keys, listed) })
 }
 
+func (w *world) publishes(domain string, k *key) bool {
+	return slices.ContainsFunc(w.domains[domain].Keys, func(listed testnet.Key) bool {
+		return listed.Fingerprint == k.fingerprint
+	})
+}
+
 func (w *world) remove(domain string, k *key) {
+	k.noteEnd()
 	w.change(domain, func(d *testnet.Domain) {
 		d.Keys = slices.DeleteFunc(d.Keys, func(listed testnet.Key) bool { return listed.Public == k.public })
 	})
@@ -93,6 +107,8 @@ func (w *world) remove(domain string, k *key) {
 
 // expire lets a key expire now. DNS cannot show an expiry, so the key moves to the website.
 func (w *world) expire(domain string, k *key) {
+	k.noteEnd()
+	k.expired = true
 	w.change(domain, func(d *testnet.Domain) {
 		d.Addresses = nil
 		for i := range d.Keys {

@@ -89,12 +89,16 @@ func expectQuarantine(p *person, m *member, _ []string) error {
 	return nil
 }
 
-// expectProof requires that a proved look-up finds a statement "withdrawn", or leaves that "undecided".
+// expectProof requires that a proved look-up finds a statement "stolen" or "withdrawn", or leaves its
+// withdrawal "undecided".
 func expectProof(m *member, args []string) error {
-	want, proved := "may have been withdrawn", args[1] == "withdrawn"
-	if proved {
-		want = "withdrew its statement"
+	want, known := map[string]string{
+		"stolen": "reported as stolen", "withdrawn": "withdrew its statement", "undecided": "may have been withdrawn",
+	}[args[1]]
+	if !known {
+		return fmt.Errorf("there is no result %q", args[1])
 	}
+	proved := args[1] != "undecided"
 	output, err := m.mir(m.world.dir, "lookup %s --prove --network development --node %s", hashOf(args[0]), m.url)
 	if got := fmt.Sprint(output, err); !strings.Contains(got, want) || (err == nil) != proved {
 		return fmt.Errorf("want %q and a proof: %v, got %s", want, proved, got)

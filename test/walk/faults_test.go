@@ -53,20 +53,26 @@ func wait(_ *world, args []string) error {
 // passNight lets time pass cheaply, with all nodes stopped. They get a while to work before and
 // after it, so a night of more than a day includes their daily checks.
 func passNight(w *world, args []string) error {
+	length, err := time.ParseDuration(args[0])
 	time.Sleep(30 * time.Second)
+	w.skip(length)
+	time.Sleep(time.Minute)
+	return err
+}
+
+// skip stops all nodes for a time.
+func (w *world) skip(length time.Duration) {
 	var paused []func()
 	for _, m := range w.nodes() {
 		paused = append(paused, m.pause())
 	}
-	err := wait(w, args)
+	time.Sleep(length)
 	if w.forgers != nil {
 		w.forgers.renewDescriptors()
 	}
 	for _, resume := range paused {
 		resume()
 	}
-	time.Sleep(time.Minute)
-	return err
 }
 
 // isolate cuts the node off from the other nodes. People and DNS can still reach it.
@@ -111,10 +117,18 @@ func breakWebsite(d *testnet.Domain) {
 }
 
 func skewClock(w *world, args []string) error {
-	w.skewed = true
+	offset, err := time.ParseDuration(args[1])
+	if err != nil {
+		return err
+	}
+	w.ahead = max(w.ahead, offset)
+	w.behind = max(w.behind, -offset)
 	w.member(args[0]).set("clock_offset", args[1])
 	return nil
 }
+
+// skew returns the most by which two clocks can have differed so far.
+func (w *world) skew() time.Duration { return w.ahead + w.behind }
 
 func healNow(w *world, _ []string) error {
 	w.heal()

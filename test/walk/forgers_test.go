@@ -26,6 +26,7 @@ var forgerVerbs = []verb{
 	{usage: "backdate-withdrawal ISSUER LOG", play: asForger(backdateWithdrawal)},
 	{usage: "backdate-move ISSUER LOG", play: asForger(backdateMove)},
 	{usage: "backdate-erasure SHOP LOG USER", play: asForger(backdateErasure)},
+	{usage: "backdate-notice SHOP LOG", play: asForger(backdateNotice)},
 	{usage: "forge-withdrawal ISSUER LOG", play: asForger(forgeWithdrawal)},
 	{usage: "forge-removal ISSUER LOG", play: asForger(forgeRemoval)},
 }
@@ -192,6 +193,14 @@ func backdateErasure(p *person, log *peer.Peer, args []string) error {
 	}.Sign(p.former.private)
 	p.must(err)
 	return appendTo(log, dated, request)
+}
+
+func backdateNotice(p *person, log *peer.Peer, _ []string) error {
+	signed, err := p.falseNotice()
+	if err != nil {
+		return err
+	}
+	return appendTo(log, p.formerGood, signed)
 }
 
 // forgeWithdrawal logs a withdrawal by a key that has never had any authority.

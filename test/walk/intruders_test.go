@@ -22,9 +22,9 @@ const intrusionLasts = ttl + 15*time.Second
 
 // An intrusion is a time in which somebody else controlled a domain's DNS or website.
 type intrusion struct {
-	intruder *person
-	began    time.Time
-	only     *member // the node whose resolver alone was wrong, or nil
+	intruder   *person
+	began      time.Time
+	ownersLine []*key // the owner's keys at that time, or nil if the present key does not succeed them
 }
 
 // intrude lets a new person act in the owner's domain, and then repairs the domain. After the verb
@@ -32,7 +32,8 @@ type intrusion struct {
 func (p *person) intrude(act func(intruder *person) error) error {
 	intruder := p.person(p.unique("intruder%d"))
 	intruder.domain = p.domain
-	p.intrusions = append(p.intrusions, &intrusion{intruder: intruder, began: time.Now(), only: p.fooled})
+	intruder.intrudes = true
+	p.intrusions = append(p.intrusions, &intrusion{intruder: intruder, began: time.Now(), ownersLine: p.line})
 	genuine := *p.domains[p.domain]
 	p.misleadOnly(p.fooled)
 	err := act(intruder)
@@ -70,11 +71,9 @@ func hijackZone(p *person, m *member, _ []string) error {
 			return err
 		}
 		for _, file := range []string{contested.file, p.unique("planted%d")} {
-			s, err := intruder.assert(file, intruder.key)
-			if err != nil {
+			if _, err := intruder.assert(file, intruder.key); err != nil {
 				return err
 			}
-			s.unsure = true
 		}
 		return nil
 	})
@@ -134,43 +133,24 @@ func (w *world) nameEverywhere(domains ...string) {
 // disownStrayKey reports the key of the domain's latest intruder, so that nothing it has signed may count.
 func disownStrayKey(p *person, m *member, _ []string) error {
 	for _, i := range slices.Backward(p.intrusions) {
-		if i.intruder.domain == p.domain {
-			return p.follow(p.report(m, i.intruder.key, p.key, i.began), do(i.void))
+		if i.intruder.domain == p.domain && i.ownersLine != nil {
+			return p.follow(p.report(m, i.intruder.key, p.key, i.began), do(func() { i.setDisowned(true) }))
 		}
 	}
 	return errPointless
 }
 
-func (i *intrusion) void() {
+func (i *intrusion) setDisowned(disowned bool) {
+	mark := func(r *record) {
+		if r.key == i.intruder.key {
+			r.forged = disowned
+			r.stray = !disowned
+		}
+	}
 	for _, c := range i.intruder.claims {
-		c.forged = c.forged || c.key == i.intruder.key
+		mark(&c.record)
 	}
 	for _, s := range i.intruder.statements {
-		if s.by == i.intruder {
-			s.forged = true
-			s.unsure = false
-		}
-	}
-}
-
-// findLimits allows nodes to differ about an intruder whom only one of them has seen. The promises still
-// hold at each node.
-func (i *intrusion) findLimits() {
-	if i.only == nil {
-		return
-	}
-	p := i.intruder
-	for _, question := range p.questions() {
-		p.limits = append(p.limits, limit{question: question})
-	}
-	for _, s := range p.statements {
-		if s.by == p {
-			p.limits = append(p.limits, limit{question: s.fileQuestion()})
-		}
-	}
-	for _, c := range p.claims {
-		if c.key == p.key {
-			c.unsure = !c.forged
-		}
+		mark(&s.record)
 	}
 }

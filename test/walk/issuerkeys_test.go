@@ -52,17 +52,20 @@ func (p *person) recheck() chore { return p.command("issuer verify-domain %s --c
 // addUnendorsedKey switches to a key for which only DNS vouches. The old key stays good.
 func addUnendorsedKey(p *person, _ *member, _ []string) error {
 	p.introduceKey("--endorse=false")
+	p.breakLine()
 	return p.follow(p.recheck())
 }
 
 func expireKey(p *person, _ *member, _ []string) error {
 	old := p.introduceKey("")
+	p.breakLine()
 	return p.follow(p.everywhere(p.expire, old), cachesExpire, p.recheck())
 }
 
 // removeKey takes the old key out of DNS without revoking it.
 func removeKey(p *person, _ *member, _ []string) error {
 	old := p.introduceKey("")
+	p.breakLine()
 	return p.follow(p.everywhere(p.remove, old), cachesExpire, p.recheck())
 }
 
@@ -93,31 +96,23 @@ func loseDevice(p *person, m *member, _ []string) error {
 	if err == nil {
 		forged.forged = true
 	}
-	victim := p.lastActive()
-	p.withdraw(victim, m, p.key) // the thief may fail
-	since := timestamp(p.noticeTheft())
+	p.withdraw(p.lastActive(), m, p.key) // the thief may fail
+	since := p.noticeTheft()
 	old, next := p.changeKey()
-	for _, s := range []*statement{forged, victim} {
-		if s != nil {
-			s.noticeKeys = append(s.noticeKeys, next)
-		}
-	}
-	for _, s := range p.statements {
-		if s.key.fingerprint == old.fingerprint {
-			s.keyReportedBy = next
-		}
-	}
-	runbook := []chore{
-		p.command("issuer key new --key %s", next.file),
+	p.chores = append(p.chores, p.command("issuer key new --key %s", next.file),
 		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire,
-		p.command("issuer key revoke %s --compromised-at %s", old.fingerprint, since),
-		p.command("issuer key vouch %s --until %s", old.fingerprint, since),
-	}
+		p.command("issuer key revoke %s --compromised-at %s", old.fingerprint, timestamp(since)))
+	return p.follow(p.declareTheft(old, since)...)
+}
+
+// declareTheft returns the chores in which the present key vouches for a stolen one, and reports it in
+// all of the issuer's domains.
+func (p *person) declareTheft(stolen *key, since time.Time) []chore {
+	chores := []chore{p.command("issuer key vouch %s --until %s", stolen.fingerprint, timestamp(since))}
 	for _, domain := range p.owned {
-		runbook = append(runbook, p.command("key compromised %s --stolen %s --since %s --key %s --node %s",
-			domain, old.fingerprint, since, next.file, p.home.url))
+		chores = append(chores, p.send(notice{domain, stolen, p.key}, p.home, since))
 	}
-	return p.follow(runbook...)
+	return chores
 }
 
 // reportTheftAsHome lists the key as stolen in the issuer's record, which only the home signs.

@@ -45,7 +45,7 @@ func asIssuer(play act) action {
 		p := w.person(args[0])
 		m := w.member(args[1])
 		if m.closed {
-			m = w.member("b")
+			m = w.elder()
 		}
 		if err := p.enrol(m); err != nil {
 			return err
@@ -174,7 +174,7 @@ func dropOldRecord(p *person, _ *member, _ []string) error {
 }
 
 func changeDomain(p *person, _ *member, _ []string) error {
-	if len(p.owned) > 1 || p.hasEvents {
+	if len(p.owned) > 2 || p.hasEvents {
 		return errPointless
 	}
 	next := "new-" + p.domain
@@ -196,6 +196,7 @@ func dropRecordBriefly(p *person, m *member, args []string) error {
 // sellDomain hands the issuer's domain to the issuer "buyer", who signs up at the node.
 func sellDomain(p *person, m *member, _ []string) error {
 	p.changeKey()
+	p.line = []*key{p.key}
 	p.sold = true
 	p.change(p.domain, func(d *testnet.Domain) {
 		d.Keys = nil
@@ -221,7 +222,7 @@ func sendEvent(p *person, _ *member, args []string) error {
 		return err
 	}
 	p.claims = append(p.claims, &claim{
-		id: claimID.FindString(output), domain: p.domain, user: p.id + args[0], label: p.unique("event#%d"),
+		record: p.newRecord(claimID.FindString(output), "event", nil), user: p.id + args[0],
 	})
 	return nil
 }

@@ -53,9 +53,12 @@ func (w *world) judge() {
 	w.within(afterRestart, func() {
 		after := w.question()
 		for _, m := range w.nodes() {
-			m.compare("a restart changes", after[m], before[m], "before")
+			m.compare("a restart changes", after[m], before[m], m)
 		}
 	})
+	if w.hasEpilogue {
+		w.playEpilogue()
+	}
 	w.wantNoAccusation()
 }
 
@@ -138,7 +141,7 @@ func (w *world) question() map[*member]answers {
 	all := map[*member]answers{}
 	for _, m := range nodes {
 		all[m] = m.answers()
-		m.compare("nodes differ in", all[m], all[nodes[0]], "at "+nodes[0].name)
+		m.compare("nodes differ in", all[m], all[nodes[0]], nodes[0])
 		m.wantPromises()
 		m.wantHealth()
 		m.wantForgeriesSeen()
@@ -164,7 +167,7 @@ func (w *world) wantQuiet() {
 
 func (w *world) wantNoAccusation() {
 	line := accusation.FindString(w.log.String())
-	if line == "" && !w.skewed && w.forgers == nil {
+	if line == "" && w.skew() == 0 && w.forgers == nil {
 		line = backdating.FindString(w.log.String())
 	}
 	if line != "" {

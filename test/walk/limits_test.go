@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/testkit/testnet"
 	"mirnode/protocol"
 )
 
@@ -52,10 +51,10 @@ type limit struct {
 // mayDiffer reports whether this story allows the node its own value of a member.
 func (m *member) mayDiffer(question, path string) bool {
 	// A slow clock looks like backdating, but only to the nodes that were polling its log.
-	if m.skewed && path == ".loggedAt" {
+	if m.skew() > 0 && path == ".loggedAt" {
 		return true
 	}
-	newcomer := !slices.Contains(founders, m.name)
+	newcomer := !slices.Contains(m.founders, m.name)
 	return slices.ContainsFunc(m.limits, func(l limit) bool {
 		return l.question == question && strings.HasSuffix(path, l.suffix) && (newcomer || !l.onlyNewcomers)
 	})
@@ -66,7 +65,7 @@ func (m *member) mayDiffer(question, path string) bool {
 func (w *world) findLimits() {
 	for _, c := range w.claims {
 		if c.key == nil { // a home has signed it
-			if fingerprint := w.member("b").askAboutClaim(c)[".claim.keyFingerprint"]; fingerprint != "" {
+			if fingerprint := w.elder().askAboutClaim(c)[".claim.keyFingerprint"]; fingerprint != "" {
 				c.key = &key{fingerprint: fingerprint}
 			}
 		}
@@ -78,70 +77,34 @@ func (w *world) findLimits() {
 		w.findStatementLimits(s)
 	}
 	for _, p := range w.people {
-		if p.noticeKey != nil {
-			p.findNoticeLimits()
-		}
 		if p.firstKey != nil {
 			p.findIssuerLimits()
 		}
-	}
-	for _, i := range w.intrusions {
-		i.findLimits()
 	}
 	w.logf("LIMITS %v", w.limits)
 }
 
 func (w *world) findClaimLimits(c *claim) {
-	switch {
-	case w.quorumSaw(c.domain, c.key, c.made.Add(protocol.ClockSkew)):
-	case w.canBeFound(c.domain, c.key):
+	if !w.quorumSaw(c.domain, c.key, c.made.Add(protocol.ClockSkew)) {
 		w.limits = append(w.limits, limit{question: c.question(), suffix: ".predatesKey"})
-	default: // the claim stays in quarantine wherever its key was not seen
-		c.unsure = true
-		w.limits = append(w.limits, limit{question: c.question()}, limit{question: c.listQuestion()})
 	}
 }
 
 func (w *world) findStatementLimits(s *statement) {
 	// No successor vouches for a thief's statement, and a slow clock dates the key's removal before it.
-	if s.forged && (w.skewed || !w.quorumSaw(s.domain, s.key, time.Now())) {
+	if s.forged && w.behind > 0 {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 	}
-	// Under an earlier ID, newcomers also need sightings for it, which nodes log only after a day.
-	if s.forged && s.issuer != s.by.id && time.Since(s.made) < 24*time.Hour {
+	// Under an earlier ID or domain, newcomers also need sightings for it, which nodes log only after a day.
+	hasMoved := s.issuer != s.by.id || s.domain != s.by.domain
+	if s.forged && hasMoved && time.Since(s.made) < day {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor", onlyNewcomers: true})
-	}
-	// A notice stays in quarantine wherever its key was not seen.
-	lacksNotice := slices.ContainsFunc(s.noticeKeys, func(k *key) bool { return !w.canBeFound(s.domain, k) })
-	// The stolen key's earlier statements then lack only the notice's date.
-	if s.keyReportedBy != nil && !w.canBeFound(s.domain, s.keyReportedBy) {
-		w.limits = append(w.limits, limit{question: s.question(), suffix: ".keyStolenSince"})
-	}
-	// With a wrong clock, a statement can seem to follow a theft that it has just preceded (key-ends.md).
-	if lacksNotice || (w.skewed && s.nearTheft) {
-		s.unsure = true
-		w.limits = append(w.limits, limit{question: s.question()}, limit{question: s.fileQuestion()})
 	}
 }
 
 // canBeFound reports whether a domain publishes a key, or a quorum has seen it do so.
 func (w *world) canBeFound(domain string, k *key) bool {
-	published := slices.ContainsFunc(w.domains[domain].Keys, func(listed testnet.Key) bool { return listed.Public == k.public })
-	return published || w.quorumSaw(domain, k, time.Now())
-}
-
-// findNoticeLimits allows for a shop's notice of theft that stays in quarantine wherever its key was not seen.
-func (p *person) findNoticeLimits() {
-	if p.canBeFound(p.domain, p.noticeKey) {
-		return
-	}
-	for _, c := range p.claims {
-		if c.domain == p.domain {
-			c.unsure = c.unsure || c.forged
-			p.limits = append(p.limits,
-				limit{question: c.question(), suffix: ".compromisedSince"}, limit{question: c.question(), suffix: ".loggedAfterEnd"})
-		}
-	}
+	return w.publishes(domain, k) || w.quorumSaw(domain, k, time.Now())
 }
 
 func (p *person) findIssuerLimits() {
@@ -169,24 +132,30 @@ func (p *person) findIssuerLimits() {
 
 // quorumSaw reports whether two named nodes have logged that they saw a key by a certain time.
 func (w *world) quorumSaw(domain string, k *key, by time.Time) bool {
-	report, err := w.member("b").public.DomainKeys(w.t.Context(), domain, "")
+	return w.observers(domain, by, k) >= 2
+}
+
+// observers returns how many named nodes have logged that they saw any of some keys by a certain time.
+func (w *world) observers(domain string, by time.Time, keys ...*key) int {
+	report, err := w.elder().public.DomainKeys(w.t.Context(), domain, "")
 	if err != nil || report.HistoryNext != "" {
-		return true // nothing is excused without the whole history
+		return len(allFounders) // nothing is excused without the whole history
 	}
 	observers := map[string]bool{}
 	for _, seen := range report.History {
 		name := strings.TrimSuffix(seen.Observer, ".test")
-		named := slices.Contains(founders, name) && !w.member(name).closed
-		if named && seen.Fingerprint == k.fingerprint && !seen.FirstSeen.After(by) {
+		named := slices.Contains(w.founders, name) && !w.member(name).closed
+		wanted := slices.ContainsFunc(keys, func(k *key) bool { return k.fingerprint == seen.Fingerprint })
+		if named && wanted && !seen.FirstSeen.After(by) {
 			observers[name] = true
 		}
 	}
-	return len(observers) >= 2
+	return len(observers)
 }
 
 // quorumSawFirstDomain reports whether two nodes have logged a sighting of the issuer's first domain.
 func (p *person) quorumSawFirstDomain() bool {
-	page, err := p.member("b").public.Declarations(p.t.Context(), protocol.KindDomainSighting, p.owned[0], "")
+	page, err := p.elder().public.Declarations(p.t.Context(), protocol.KindDomainSighting, p.owned[0], "")
 	if err != nil || page.Next != "" {
 		return true // nothing is excused without all the sightings
 	}
@@ -204,7 +173,7 @@ func (p *person) quorumSawFirstDomain() bool {
 // lost if it closes, as "When a node is gone" in docs/reference/federation.md says.
 func (m *member) quorumHasLog() bool {
 	own, err := m.logSizes()
-	return err == nil && !slices.ContainsFunc(founders, func(name string) bool {
+	return err == nil && !slices.ContainsFunc(m.founders, func(name string) bool {
 		held, err := m.member(name).logSizes()
 		return err != nil || held[m.domain] < own[m.domain]
 	})

@@ -95,7 +95,7 @@ func (m *member) setUpDomain() {
 // peers returns the domains of the nodes that the operator names.
 func (m *member) peers() []string {
 	domains := slices.DeleteFunc(slices.Clone(m.morePeers), func(domain string) bool { return domain == m.domain })
-	for _, name := range founders {
+	for _, name := range m.founders {
 		if other := m.members[name]; other != m && !other.closed {
 			domains = append(domains, other.domain)
 		}

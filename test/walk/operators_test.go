@@ -25,8 +25,8 @@ var operatorVerbs = []verb{
 	{usage: "unblock-peer NODE NODE", play: lifting("peer")},
 	{usage: "withhold NODE ISSUER", play: asOperator(withhold), weight: 1, then: "show"},
 	{usage: "show NODE ISSUER", play: lifting("withhold")},
-	{usage: "narrow SPARE", play: onNode(func(m *member) { m.set("keep.kinds", "assertions") }), weight: 1, then: "widen"},
-	{usage: "widen SPARE", play: onNode(func(m *member) { m.unset("keep.kinds") })},
+	{usage: "narrow LAST", play: asOperator(narrow), weight: 1, then: "widen"},
+	{usage: "widen LAST", play: onNode(func(m *member) { m.unset("keep.kinds") })},
 	{usage: "backup NODE", play: asOperator(backUp), weight: 2, then: "restore"},
 	{usage: "restore NODE", play: asOperator(restore)},
 	{usage: "rehearse NODE", play: asOperator(rehearse)},
@@ -101,6 +101,15 @@ func withhold(m *member, args []string) error {
 	return m.decide("withhold "+args[0], "withhold "+s.id+" --record --reason order", "withheld lift "+s.id+" --reason over")
 }
 
+// narrow makes the node a partial one, which needs a quorum of peers that keep everything.
+func narrow(m *member, _ []string) error {
+	if len(m.founders) < len(allFounders) {
+		return errNotCopied
+	}
+	m.set("keep.kinds", "assertions")
+	return nil
+}
+
 // eraseOwnClaim erases a claim of the node's own domain, which has a separate key for its claims.
 func eraseOwnClaim(m *member, args []string) error {
 	shop := m.person(m.name)
@@ -116,7 +125,10 @@ func eraseOwnClaim(m *member, args []string) error {
 
 // awaitCopies fails if losing a node's data could lose something that it has acknowledged.
 func (w *world) awaitCopies() error {
-	for _, name := range founders {
+	if len(w.founders) == 1 {
+		return errNotCopied
+	}
+	for _, name := range w.founders {
 		m := w.member(name)
 		publication, err := m.public.Publication(w.t.Context())
 		published := err == nil && publication.State == client.PublicationDone
@@ -198,6 +210,9 @@ func replaceNodeKey(m *member, _ []string) error {
 
 // closeNode ends a node permanently, and has the others stop naming it.
 func closeNode(m *member, _ []string) error {
+	if len(m.founders) < len(allFounders) {
+		return errNotCopied // no quorum would be left to vouch for its log
+	}
 	for _, p := range m.people {
 		if len(p.chores) > 0 {
 			return errors.New("somebody is in the middle of a runbook, which may need the node")

@@ -12,33 +12,45 @@ import (
 
 // This file compares each node with what people were promised, because all nodes can be wrong alike.
 
-// A claim is one that a node has acknowledged.
-type claim struct {
-	id, label, domain, user string
-	raw                     []byte
-	key                     *key // nil if a home has signed it
-	made, erasureDue        time.Time
-
-	erased bool
-	forged bool // its key was stolen or had ended
-	unsure bool // a failed request to erase it may have been logged, or no quorum saw its key
+// A signature says which key signed something, and when.
+type signature struct {
+	key  *key // nil if a home has signed a claim
+	made time.Time
 }
 
-// A statement is one that a home has acknowledged.
-type statement struct {
-	id, label, file, issuer string
-	by                      *person
-	domain                  string
-	made                    time.Time
-	key                     *key   // only its fingerprint
-	noticeKeys              []*key // those that have declared the thefts in which it was signed or withdrawn
-	keyReportedBy           *key   // the one that has declared the theft of its key, if any
+// A record is a claim or a statement that a node has acknowledged.
+type record struct {
+	signature
+	id, label, domain string
+	withdrawals       []signature // of a statement, with or without authority
 
-	leads     bool // an intruder has contradicted it, and it must still come first
-	withdrawn bool // or superseded
-	forged    bool // its key was stolen or had ended
-	nearTheft bool // it was signed within maxSkew before a theft
-	unsure    bool // a withdrawal has failed, and may still have been logged
+	forged bool // its key was stolen or disowned, or had ended
+	stray  bool // an intruder has signed it and no report is in force, so the nodes need only agree
+	unsure bool // a request to erase or withdraw it has failed, and may still have been logged
+}
+
+func (p *person) newRecord(id, name string, k *key) record {
+	return record{
+		signature: signature{k, time.Now()}, id: id, label: p.unique(name + "#%d"), domain: p.domain, stray: p.intrudes,
+	}
+}
+
+type claim struct {
+	record
+	user       string
+	raw        []byte
+	node       *member // where it was submitted
+	flaggedBy  *key    // the signer of the notice that makes it a thief's, or nil
+	erasureDue time.Time
+	erased     bool
+}
+
+type statement struct {
+	record
+	file, issuer string
+	by           *person
+	leads        bool // an intruder has contradicted it, and it must still come first
+	withdrawn    bool // or superseded
 }
 
 func (m *member) wantPromises() {
@@ -58,46 +70,70 @@ func (m *member) wantClaim(c *claim) {
 	served := got["status"] == "200"
 	flagged := got[".key.loggedAfterEnd"] == "true"
 	switch {
-	case c.unsure:
 	case c.erased && served:
 		m.wrongf("an erased claim is served", "%s has the status 200, want 404 or 410", c.label)
-	case !c.erased && !c.forged && !served:
+	case !served && (c.erased || c.unsure || c.forged || m.mayLack(c)):
+	case !served:
 		m.wrongf("a claim is lost", "%s has the status %s, want 200", c.label, got["status"])
-	case !served || m.skewed:
-	case flagged && !c.forged:
+	case flagged == c.forged || c.stray || m.mayMisjudge(&c.record):
+	case flagged:
 		m.wrongf("an honest claim is flagged", "%s has a key that is %s, want it to count", c.label, got[".key.status"])
-	case !flagged && c.forged:
+	default:
 		m.wrongf("a thief's claim counts", "%s has a key that is %s, want it flagged", c.label, got[".key.status"])
 	}
 }
 
-func (m *member) wantStatement(s *statement) {
+// lookUp returns the answer about a statement's file, and the statement in it. It reports a failure and
+// returns nil if the node lacks the statement.
+func (m *member) lookUp(s *statement) (*client.Lookup, *client.Assertion) {
 	found, err := m.public.LookUp(m.t.Context(), hashOf(s.file), "")
 	if err != nil {
 		m.wrongf("a look-up fails", "%s: %v", s.file, err)
-		return
+		return nil, nil
 	}
 	i := slices.IndexFunc(found.Assertions, func(a client.Assertion) bool { return a.ID == s.id })
 	if i < 0 {
 		m.wrongf("a statement is lost", "got %q, want %s", headline(found), s.label)
+		return nil, nil
+	}
+	return found, &found.Assertions[i]
+}
+
+func (m *member) wantStatement(s *statement) {
+	found, got := m.lookUp(s)
+	if got == nil || s.stray {
 		return
 	}
-	got := &found.Assertions[i]
-	domain := position.FindingOf(got, nil).Domain
+	wrong := func(kind, want string) {
+		if !m.mayMisjudge(&s.record) {
+			m.wrongf(kind, "got %q, want %s %s", headline(found), s.label, want)
+		}
+	}
 	switch {
-	case s.unsure:
-	case s.withdrawn && !got.Revoked:
-		m.wrongf("a withdrawn statement stands", "got %q, want %s withdrawn", headline(found), s.label)
-	case !s.forged && !slices.Contains(s.by.owned, domain):
-		m.wrongf("a statement loses its domain", "got %q, want %s from %s", headline(found), s.label, s.by.domain)
-	case s.withdrawn || m.skewed:
-	case got.Revoked:
-		m.wrongf("a withdrawal without authority counts", "got %q, want %s to stand", headline(found), s.label)
 	case s.forged && position.OwnWord(got, nil):
-		m.wrongf("an ended key speaks for its domain", "got %q, want %s disowned", headline(found), s.label)
+		wrong("an ended key speaks for its domain", "disowned")
+	case m.mayDoubt(s, got):
+	case !s.forged && !slices.Contains(s.by.owned, position.FindingOf(got, nil).Domain):
+		m.wrongf("a statement loses its domain", "got %q, want %s from %s", headline(found), s.label, s.by.domain)
+	case s.withdrawn && !got.Revoked:
+		wrong("a withdrawn statement stands", "withdrawn")
+	case got.Revoked && (s.withdrawn || s.unsure):
+	case got.Revoked:
+		wrong("a withdrawal without authority counts", "to stand")
 	case !s.forged && !position.OwnWord(got, nil):
-		m.wrongf("an honest statement is doubted", "got %q, want %s as the domain's own word", headline(found), s.label)
-	case s.leads && (found.Positions[0].Assertion != s.id || firstShown(found) != s.id):
+		wrong("an honest statement is doubted", "as the domain's own word")
+	default:
+		m.wantLead(s, found)
+	}
+}
+
+// wantLead requires that a statement comes before that of an intruder, if only those two speak of its file.
+func (m *member) wantLead(s *statement, found *client.Lookup) {
+	contested := s.leads && !s.withdrawn && !s.unsure && len(found.Assertions) == 2
+	if !contested || m.mayMisjudge(&s.record) {
+		return
+	}
+	if len(found.Positions) == 0 || found.Positions[0].Assertion != s.id || firstShown(found) != s.id {
 		m.wrongf("an intruder hides a statement", "got %q, want %s first", headline(found), s.label)
 	}
 }
@@ -148,7 +184,7 @@ func (w *world) wantProofs() {
 	if n := len(w.statements); n > 0 {
 		files = slices.Compact([]string{w.statements[0].file, w.statements[n-1].file})
 	}
-	for _, m := range []*member{w.member("b"), w.member("late")} {
+	for _, m := range []*member{w.elder(), w.member("late")} {
 		m.wantProof("unknown", "complete")
 		for _, file := range files {
 			m.wantProof(file, "complete", "unproved")

@@ -14,6 +14,9 @@ var reportVerbs = []verb{
 	{usage: "buyer-reports ISSUER NODE", play: asIssuer(reportAsBuyer)},
 	{usage: "seller-reports ISSUER NODE", play: asIssuer(reportAsSeller)},
 	{usage: "thief-reports SHOP NODE", play: asShop(reportAsThief)},
+	{usage: "agency-reports SHOP NODE", play: asShop(reportAsAgency)},
+	{usage: "dismiss-agency SHOP NODE", play: asShop(dismissAgency)},
+	{usage: "report-live-key SHOP NODE", play: asShop(reportLiveKey)},
 	{usage: "impostor-reports ISSUER NODE", play: asIssuer(reportAsImpostor)},
 	{usage: "backdate-theft ISSUER NODE", play: atHome(backdateTheft)},
 	{usage: "expect-report NODE RESULT", play: asOperator(expectReport)},
@@ -22,14 +25,67 @@ var reportVerbs = []verb{
 // longAgo is the date of a malicious report.
 var longAgo = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// A report is a compromise notice, with the fingerprints of its keys.
-type report struct{ domain, key, signer string }
+// A notice is a compromise notice that somebody has sent, or is about to.
+type notice struct {
+	domain      string
+	key, signer *key
+}
 
-// report runs `mir key compromised` for the person's domain.
-func (p *person) report(m *member, reported, signer *key, since time.Time) chore {
-	p.lastReport = report{p.domain, reported.fingerprint, signer.fingerprint}
+// send runs `mir key compromised`.
+func (p *person) send(n notice, m *member, since time.Time) chore {
+	p.notices = append(p.notices, n)
 	return p.command("key compromised %s --stolen %s --since %s --key %s --node %s",
-		p.domain, reported.fingerprint, timestamp(since), signer.file, m.url)
+		n.domain, n.key.fingerprint, timestamp(since), n.signer.file, m.url)
+}
+
+// report sends a notice for the person's present domain.
+func (p *person) report(m *member, reported, signer *key, since time.Time) chore {
+	p.lastReport = notice{p.domain, reported, signer}
+	return p.send(p.lastReport, m, since)
+}
+
+// useYoungerKey publishes a further key without a link, and signs a claim with it.
+func (p *person) useYoungerKey(m *member) (*key, error) {
+	younger := p.newKey(p.dir)
+	p.publish(p.domain, younger)
+	time.Sleep(ttl)
+	_, err := p.claim(m, "younger", younger, time.Now())
+	time.Sleep(onePoll)
+	return younger, err
+}
+
+// reportLiveKey has the shop report a younger key by mistake, which stays published.
+func reportLiveKey(p *person, m *member, _ []string) error {
+	younger, err := p.useYoungerKey(m)
+	if err != nil {
+		return err
+	}
+	return p.report(m, younger, p.key, longAgo)()
+}
+
+// reportAsAgency leaves the shop's key to an agency. The shop loses its first key of its own and goes on
+// with another, and the agency reports the lost one. The verb "dismiss-agency" must follow.
+func reportAsAgency(p *person, m *member, _ []string) error {
+	lost, err := p.useYoungerKey(m)
+	if err != nil {
+		return err
+	}
+	p.remove(p.domain, lost)
+	own, err := p.useYoungerKey(m)
+	if err != nil {
+		return err
+	}
+	p.agency = p.key
+	p.changeKeyTo(own)
+	p.breakLine()
+	return p.report(m, lost, p.agency, longAgo)()
+}
+
+func dismissAgency(p *person, _ *member, _ []string) error {
+	if p.agency == nil {
+		return errPointless
+	}
+	return p.follow(p.everywhere(p.remove, p.agency), cachesExpire)
 }
 
 // reportAsBuyer has the buyer of the issuer's domain report the seller's key.
@@ -57,13 +113,10 @@ func reportAsSeller(p *person, m *member, _ []string) error {
 // reportAsThief has the shop use and retire a second key, which the thief of its first key then reports.
 // The verb "theft" must follow.
 func reportAsThief(p *person, m *member, _ []string) error {
-	second := p.newKey(p.dir)
-	p.publish(p.domain, second)
-	time.Sleep(ttl)
-	if _, err := p.claim(m, "second", second, time.Now()); err != nil {
+	second, err := p.useYoungerKey(m)
+	if err != nil {
 		return err
 	}
-	time.Sleep(onePoll)
 	p.remove(p.domain, second)
 	time.Sleep(ttl)
 	p.steal()
@@ -76,26 +129,23 @@ func backdateTheft(p *person, m *member, _ []string) error {
 	colleague := p.newKey(p.dir)
 	old, next := p.changeKey()
 	since := time.Now().Add(time.Second)
-	return p.follow(
+	old.noteEnd()
+	p.chores = append(p.chores,
 		p.command("issuer key new --key %s --use=false", colleague.file), cachesExpire,
 		p.command("issuer key revoke %s --compromised-at %s --key %s --node %s",
 			old.fingerprint, timestamp(longAgo), colleague.file, m.url),
 		cachesExpire, p.command("issuer key new --key %s --endorse=false", next.file),
-		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire, p.recheck(),
-		p.command("issuer key vouch %s --until %s", old.fingerprint, timestamp(since)),
-		p.report(p.home, old, next, since))
+		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire, p.recheck())
+	return p.follow(p.declareTheft(old, since)...)
 }
 
 // reportAsImpostor has an intruder list the issuer's present key in an issuer of its own, and vouch for it.
 // That must not make the intruder's key older than any other.
 func reportAsImpostor(p *person, m *member, _ []string) error {
-	younger := p.newKey(p.dir)
-	p.publish(p.domain, younger)
-	time.Sleep(ttl)
-	if _, err := p.claim(m, "younger", younger, time.Now()); err != nil {
+	younger, err := p.useYoungerKey(m)
+	if err != nil {
 		return err
 	}
-	time.Sleep(onePoll)
 	p.remove(p.domain, younger)
 	return p.intrude(func(intruder *person) error {
 		if err := intruder.enrol(m); err != nil {
@@ -111,20 +161,26 @@ func reportAsImpostor(p *person, m *member, _ []string) error {
 
 // expectReport requires that the latest report "counts" at a node, or has a certain unmet condition.
 func expectReport(m *member, args []string) error {
-	last := m.lastReport
-	keys, err := m.public.DomainKeys(m.t.Context(), last.domain, "")
-	if err != nil {
-		return err
+	if m.lastReport.key == nil {
+		return errPointless
 	}
-	got := "missing"
-	for _, facts := range keys.KeyFacts {
-		bySigner := func(n client.CompromiseNotice) bool { return n.SignedBy == last.signer }
-		if at := slices.IndexFunc(facts.Compromises, bySigner); at >= 0 && facts.Fingerprint == last.key {
-			got = cmp.Or(facts.Compromises[at].Unmet, "counts")
-		}
-	}
-	if got != args[0] {
+	if got := m.resultOf(m.lastReport); got != args[0] {
 		return fmt.Errorf("the report's result at %s is %q, want %q", m.name, got, args[0])
 	}
 	return nil
+}
+
+// resultOf returns "missing", "counts", the condition that a report does not meet, or an error's text.
+func (m *member) resultOf(n notice) string {
+	keys, err := m.public.DomainKeys(m.t.Context(), n.domain, "")
+	if err != nil {
+		return err.Error()
+	}
+	bySigner := func(listed client.CompromiseNotice) bool { return listed.SignedBy == n.signer.fingerprint }
+	for _, facts := range keys.KeyFacts {
+		if at := slices.IndexFunc(facts.Compromises, bySigner); at >= 0 && facts.Fingerprint == n.key.fingerprint {
+			return cmp.Or(facts.Compromises[at].Unmet, "counts")
+		}
+	}
+	return "missing"
 }

@@ -2,7 +2,6 @@ package walk_test
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"mirnode/protocol"
@@ -53,10 +52,7 @@ func (p *person) claim(m *member, user string, k *key, dated time.Time) (*claim,
 	if _, err := m.public.SubmitClaim(p.t.Context(), signed.Raw()); err != nil {
 		return nil, err
 	}
-	c := &claim{
-		id: signed.ID(), label: p.unique(user + "#%d"), domain: p.domain, user: user,
-		key: k, raw: signed.Raw(), made: time.Now(),
-	}
+	c := &claim{record: p.newRecord(signed.ID(), user, k), user: user, raw: signed.Raw(), node: m}
 	p.logf("  %s is %s", c.label, c.id)
 	p.claims = append(p.claims, c)
 	return c, nil
@@ -126,6 +122,7 @@ func (p *person) link(m *member, old, next *key) chore {
 // revokeDomainKey runs `mir key revoke`, which cancels the erasures that are not due yet.
 func (p *person) revokeDomainKey(m *member, k *key) chore {
 	return func() error {
+		k.noteEnd()
 		_, err := p.run("key revoke %s --key %s --node %s", p.domain, k.file, m.url)
 		for _, c := range p.claims {
 			if err == nil && c.domain == p.domain && c.erasureDue.After(time.Now()) {
@@ -155,6 +152,7 @@ func rotateAndRevoke(p *person, m *member, _ []string) error {
 
 func rotateWithoutLink(p *person, _ *member, _ []string) error {
 	old, next := p.changeKey()
+	p.breakLine()
 	return p.follow(p.everywhere(p.publish, next), cachesExpire, p.everywhere(p.remove, old))
 }
 
@@ -162,20 +160,15 @@ func rotateWithoutLink(p *person, _ *member, _ []string) error {
 // key was stolen" at the first one.
 func sufferTheft(p *person, m *member, args []string) error {
 	p.steal()
-	if c, err := p.claim(p.member(args[0]), "thief", p.key, time.Now()); err == nil {
-		c.forged = true
-	}
+	forged, err := p.claim(p.member(args[0]), "thief", p.key, time.Now())
 	since := p.noticeTheft()
 	old, next := p.changeKey()
-	runbook := []chore{
-		p.link(m, old, next), p.revokeDomainKey(m, old), p.everywhere(p.publish, next), p.everywhere(p.remove, old),
+	if err == nil {
+		forged.forged = true
+		forged.flaggedBy = next
 	}
-	p.thefts = append(p.thefts, fmt.Sprintf("--stolen %s --since %s", old.file, timestamp(since)))
-	p.noticeKey = next
-	for _, theft := range p.thefts { // the runbook says to repeat earlier notices
-		runbook = append(runbook, p.command("key compromised %s %s --key %s --node %s", p.domain, theft, next.file, m.url))
-	}
-	return p.follow(runbook...)
+	return p.follow(p.link(m, old, next), p.revokeDomainKey(m, old),
+		p.everywhere(p.publish, next), p.everywhere(p.remove, old), p.send(notice{p.domain, old, next}, m, since))
 }
 
 // dropKeyBriefly is a bad deployment, which one node sees before it is rolled back.
@@ -185,5 +178,6 @@ func dropKeyBriefly(p *person, m *member, _ []string) error {
 	m.get("/domains/" + p.domain + "/keys")
 	time.Sleep(5 * time.Second)
 	p.publish(p.domain, p.key)
+	p.key.ended = p.stolenSince
 	return nil
 }

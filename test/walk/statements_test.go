@@ -38,10 +38,8 @@ func (p *person) sign(file, format string, args ...any) (*statement, error) {
 	if slices.ContainsFunc(p.statements, func(s *statement) bool { return s.id == id }) {
 		return nil, errPointless
 	}
-	s := &statement{id: id, file: file, by: p, issuer: p.id, label: p.unique(file + "#%d")}
-	s.domain = p.domain
-	s.made = time.Now()
-	s.key = &key{fingerprint: written.Assertion.KeyFingerprint}
+	s := &statement{file: file, by: p, issuer: p.id}
+	s.record = p.newRecord(id, file, p.keys[written.Assertion.KeyFingerprint])
 	p.logf("  %s is %s", s.label, s.id)
 	p.statements = append(p.statements, s)
 	return s, nil
@@ -70,6 +68,7 @@ func (p *person) withdraw(s *statement, m *member, k *key) error {
 	if s == nil || k == nil {
 		return errPointless
 	}
+	s.withdrawals = append(s.withdrawals, signature{k, time.Now()})
 	return p.command("assertion revoke %s --key %s --node %s", s.id, k.file, m.url)()
 }
 
@@ -91,6 +90,7 @@ func supersede(p *person, _ *member, _ []string) error {
 	if s == nil || p.home.process == nil {
 		return errPointless
 	}
+	s.withdrawals = append(s.withdrawals, signature{p.key, time.Now()})
 	_, err := p.sign(s.file, "assertion supersede %s --context %s", s.id, p.unique("edition%d"))
 	s.withdrawn = err == nil
 	s.unsure = err != nil

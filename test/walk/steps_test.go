@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +16,8 @@ import (
 const (
 	// betweenSteps gives each step a later timestamp, even where timestamps have whole seconds.
 	betweenSteps = 1100 * time.Millisecond
-	longestStory = 80 * 24 * time.Hour
+	day          = 24 * time.Hour
+	longestStory = 3 * 365 * day
 )
 
 // An action carries out a step. It returns an error if the step was refused or made no sense.
@@ -25,7 +27,7 @@ type action func(w *world, args []string) error
 type verb struct {
 	usage  string // the name, and then the kinds of its arguments, which are keys of choices
 	play   action
-	weight int    // how often random stories choose it; 0 means never
+	weight int    // how often random stories choose it; with 0, only a scene or then brings it in
 	then   string // the verb that follows some steps later in a random story, with the same arguments
 }
 
@@ -34,7 +36,31 @@ func (v verb) kinds() []string { return strings.Fields(v.usage)[1:] }
 
 func verbs() []verb {
 	return slices.Concat(shopVerbs, issuerVerbs, issuerKeyVerbs, operatorVerbs, faultVerbs, forgerVerbs,
-		intruderVerbs, surroundingVerbs, reportVerbs, expectVerbs)
+		intruderVerbs, surroundingVerbs, reportVerbs, noticeVerbs, expectVerbs, settingVerbs)
+}
+
+// settingVerbs describe the whole story, so they take effect before it begins.
+var settingVerbs = []verb{
+	{usage: "founders COUNT", play: setFounders},
+	{usage: "epilogue", play: addEpilogue},
+}
+
+func (v verb) isAmong(some []verb) bool {
+	return slices.ContainsFunc(some, func(other verb) bool { return other.usage == v.usage })
+}
+
+func setFounders(w *world, args []string) error {
+	count, err := strconv.Atoi(args[0])
+	if err != nil || count < 1 || count > len(allFounders) {
+		return fmt.Errorf("got %q founders, want 1 to %d", args[0], len(allFounders))
+	}
+	w.founders = allFounders[:count]
+	return nil
+}
+
+func addEpilogue(w *world, _ []string) error {
+	w.hasEpilogue = true
+	return nil
 }
 
 type step struct {
@@ -90,6 +116,14 @@ func play(t *testing.T, story string) string {
 	if *reports != "" {
 		defer w.saveReport(t, story)
 	}
+	var plot []step
+	for _, s := range steps {
+		if s.verb.isAmong(settingVerbs) {
+			w.take(s)
+		} else {
+			plot = append(plot, s)
+		}
+	}
 	options := bubble.Seeded(t)
 	options.Longest = longestStory
 	options.Write = func(_ string, commit func() error) error {
@@ -98,7 +132,7 @@ func play(t *testing.T, story string) string {
 	}
 	bubble.Run(t, options, func(t *testing.T, n *bubble.Network) {
 		w.begin(t, n)
-		for _, s := range steps {
+		for _, s := range plot {
 			w.take(s)
 			time.Sleep(betweenSteps)
 		}

@@ -2,13 +2,29 @@ package walk_test
 
 type namedStory struct{ name, story string }
 
-// stories are the ones that CI plays. Each takes a few processor seconds, so keep them to 35, and
+// stories are the ones that CI plays. Each takes a few processor seconds, so keep them to about 40, and
 // extend a story before you add one. A story stays on one line, so that -story can take a copy.
 var stories = []namedStory{
 	// Thefts.
 	{
-		"AThiefsWithdrawalAtAnotherNodeIsVoid",
-		"assert herald a f1; lose-device herald b",
+		"ARepairOutlastsTheKeyThatDeclaredIt",
+		"skew c 5s; assert herald a f1; assert post a f2; claim shop a u1; wait 20s; lose-device herald b; lose-device post a; theft shop a a; night 25h; revoke-key herald a; revoke-key post a; rotate-revoke shop a",
+	},
+	{
+		"ARepairOutlastsItsDomain",
+		"founders 2; assert herald a f1; claim shop a u1; lose-device herald b; change-domain herald a; theft shop a a; epilogue",
+	},
+	{
+		"ASuccessorCorrectsADateAndAnExpiredKeyDoesNot",
+		"founders 2; claim shop a u1; rotate shop a; claim shop a u2; rotate shop a; assert herald a f1; night 25h; correct-theft herald a f2; night 1h; expect-proof b f2 stolen; old-key-notifies shop a",
+	},
+	{
+		"AnOwnerUndoesTheNoticeOfAThief",
+		"founders 2; assert herald a f1; claim shop a u1; claim bakery a u2; replace-key herald a; rotate-remove shop a; rotate-remove bakery a; thief-notifies herald b; thief-notifies shop b; thief-notifies bakery b; night 1500h; lose-device herald a; theft shop a a; lose-key bakery a; epilogue",
+	},
+	{
+		"ASpareKeyWinsAndAnAgencyLoses",
+		"founders 2; claim shop a u1; claim bakery a u2; wait 20s; agency-reports bakery b; expect-report b counts; break-in shop b 1500h; dismiss-agency bakery a; epilogue",
 	},
 	{
 		"ATheftAfterAMoveVoidsTheWithdrawalButNotTheMove",
@@ -85,6 +101,14 @@ var stories = []namedStory{
 		"claim shop a u1; join mirror; wait 20s; stop c; stray-key shop b; disown shop a; expect-report a counts; rotate-revoke shop a",
 	},
 	{
+		"AMirrorOfOneNodeFollowsItsReports",
+		"founders 1; assert herald a f1; claim shop a u1; join mirror; wait 20s; hijack herald a; disown herald a; stray-key shop a; disown shop a; wait 20s; expect-report mirror counts",
+	},
+	{
+		"ALapseNeitherEndsAReportNorGivesItEffect",
+		"founders 2; assert herald a f1; claim shop a u1; claim bakery a u2; night 25h; hijack herald b; disown herald a; stray-key shop b; disown shop a; report-live-key bakery a; expect-report a still-published; epilogue",
+	},
+	{
 		"AnIntruderInOneResolverIsDisowned",
 		"assert herald a f1; claim shop a u1; wait 20s; fool b; hijack herald b; disown herald a; fool b; stray-key shop b; disown shop a",
 	},
@@ -98,7 +122,7 @@ var stories = []namedStory{
 	},
 	{
 		"NeitherBuyerNorSellerDisownsTheOther",
-		"assert herald a f1; night 25h; sell herald b; assert buyer b f2; join late; wait 70s; buyer-reports herald late; expect-report late not-older; remove-key buyer b; seller-reports herald b; expect-report b signer-gone",
+		"founders 2; assert herald a f1; lose-device herald a; night 25h; sell herald b; assert buyer b f2; join late; wait 70s; buyer-reports herald late; expect-report late not-older; remove-key buyer b; seller-reports herald b; expect-report b signer-gone; epilogue",
 	},
 	{
 		"AnOwnerUndoesTheReportOfAThief",
@@ -115,8 +139,8 @@ var stories = []namedStory{
 		"forgers; assert herald a f1; silence-forgers; claim shop a u1; wait 20s; theft shop a a; replace-key herald a; backdate-erasure shop unnamed u1; backdate-withdrawal herald unnamed",
 	},
 	{
-		"ANamedLogCannotBackdatePastAnAnsweredPoll",
-		"forgers; assert herald a f1; join mirror; wait 20s; replace-key herald a; wait 70s; backdate-withdrawal herald named",
+		"NoLogCanBackdatePastAnAnsweredPoll",
+		"forgers; assert herald a f1; join mirror; wait 20s; claim shop a u1; rotate-remove shop a; claim shop a u2; rotate-revoke shop a; replace-key herald a; wait 70s; backdate-withdrawal herald named; backdate-notice shop unnamed",
 	},
 	{
 		"ANamedLogDatesAWithdrawalWithinItsOutage",

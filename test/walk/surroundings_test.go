@@ -115,7 +115,7 @@ func expectNoVerdict(m *member, args []string) error {
 
 // expectNothingGone requires that no node has logged the end of one of a domain's keys.
 func expectNothingGone(w *world, args []string) error {
-	for _, name := range founders {
+	for _, name := range w.founders {
 		status, body := w.member(name).get("/domains/" + args[0] + ".test/keys")
 		if !bytes.Contains(body, []byte(`"observer"`)) || bytes.Contains(body, []byte(`"gone":true`)) {
 			return fmt.Errorf("the observations at %s are %d %s, want none of a key that is gone", name, status, body)

@@ -1,0 +1,113 @@
+package walk_test
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/trust/position"
+)
+
+// This file says when one node need not keep a promise about one record. Each excuse is a limit that the
+// manual states, and applies only if the story has met its conditions. A bug never belongs here.
+
+// mayLack reports whether a claim may wait in quarantine, because no quorum has seen its key ("Nodes that
+// join later" in docs/reference/federation.md).
+func (m *member) mayLack(c *claim) bool {
+	return c.key != nil && m != c.node && !m.canBeFound(c.domain, c.key)
+}
+
+// mayDoubt reports whether a node says that it is unsure about a statement, and has a reason from the same
+// table: no quorum has seen a key for which no successor vouches, or an issuer's former hold on a domain.
+func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
+	if position.FindingOf(got, nil).Domain == "" {
+		return m.mayMissDomain(s.by)
+	}
+	unsure := got.Anchor == client.AnchorHome || got.RevocationUndecided
+	vouchedFor := !s.forged && slices.Contains(s.by.line, s.key) && m.publishes(s.domain, s.by.key)
+	return unsure && !vouchedFor && !m.canBeFound(s.domain, s.key)
+}
+
+// mayMissDomain reports whether DNS no longer shows all of an issuer's past, and no quorum can tell the node.
+func (m *member) mayMissDomain(p *person) bool {
+	if p.intrudes {
+		return !m.quorumSaw(p.domain, p.key, time.Now())
+	}
+	hasPast := len(p.ids) > 1 || len(p.owned) > 1 || !m.publishes(p.domain, p.key)
+	return hasPast && m.namesOnePeer()
+}
+
+// namesOnePeer reports whether the node has joined a single founder, and so cannot have a quorum.
+func (m *member) namesOnePeer() bool { return len(m.founders) == 1 && m != m.elder() }
+
+// mayMisjudge reports whether a node cannot know on which side of a key's end a record lies.
+func (m *member) mayMisjudge(r *record) bool {
+	return slices.ContainsFunc(append([]signature{r.signature}, r.withdrawals...), func(s signature) bool {
+		return s.key != nil && (m.isNearEnd(s) || m.lacksNotice(s.key))
+	})
+}
+
+// isNearEnd reports whether the nodes' clocks have differed by more than lies between a signature and the
+// end of its key ("These limits remain" in docs/reference/key-ends.md).
+func (w *world) isNearEnd(s signature) bool {
+	return s.key.ended.Sub(s.made).Abs() < w.skew()
+}
+
+// lacksNotice reports whether a notice about a key waits in the node's quarantine, because no quorum has
+// seen its signer. A report also needs a quorum that saw the signer's line before the intrusion ("Reports
+// by an older key" in docs/spec/federation.md).
+func (m *member) lacksNotice(k *key) bool {
+	return slices.ContainsFunc(m.notices, func(n notice) bool {
+		if n.key != k {
+			return false
+		}
+		switch m.resultOf(n) {
+		case "missing":
+			return !m.canBeFound(n.domain, n.signer)
+		case client.UnmetNotOlder:
+			return slices.ContainsFunc(m.intrusions, func(i *intrusion) bool {
+				return i.intruder.key == k && !m.canKnowOwner(i)
+			})
+		}
+		return false
+	})
+}
+
+// canKnowOwner reports whether enough of the node's peers saw the owner's keys before an intrusion.
+func (m *member) canKnowOwner(i *intrusion) bool {
+	needed := 2
+	if len(m.founders) == 1 && (m.isMirror() || m == m.elder()) {
+		needed = 1
+	}
+	return m.observers(i.intruder.domain, i.began, i.ownersLine...) >= needed
+}
+
+// isExcused reports whether one of the excuses explains the node's own value of a member of an answer.
+func (m *member) isExcused(question, path string) bool {
+	for _, c := range m.claims {
+		if question == c.question() && strings.HasPrefix(path, ".key.") {
+			return m.mayMisjudge(&c.record)
+		}
+		concerned := question == c.question() || question == c.listQuestion()
+		if concerned && !c.erased && m.askAboutClaim(c)["status"] != "200" && m.mayLack(c) {
+			return true
+		}
+	}
+	for _, s := range m.statements {
+		if question != s.question() && question != s.fileQuestion() {
+			continue
+		}
+		if _, got := m.lookUp(s); got != nil && (m.mayDoubt(s, got) || m.mayMisjudge(&s.record)) {
+			return true
+		}
+	}
+	for _, p := range m.people {
+		for i, id := range p.ids {
+			if question == p.questionAboutID(i) {
+				return m.ask("/issuers/" + id)[path] == "" && m.mayMissDomain(p)
+			}
+		}
+	}
+	return false
+}
