@@ -9,27 +9,17 @@ import (
 	"mirnode/protocol"
 )
 
-// This file finds the compromise notice that counts, as packages keystatus and anchors do at a node. Its
-// signer must continue the stolen key, or else vouch for it, and the last one in the logs decides. A proof
+// This file finds the compromise notice that counts, as package timeline does at a node. Its
+// signer must continue the stolen key, or vouch for it, and the last one in the logs decides. A proof
 // may lack the link or the order, and a signature is then in doubt if the choice matters to it.
 
 // unprovableAge ends each doubt that may come from an older key's report about a younger one.
 const unprovableAge = "A report by an unrelated key counts only if that key is older, which a reader cannot verify."
 
-// standing says how far the proof shows that the signer of a notice was entitled to report the theft.
-type standing int
-
-// A notice of a higher standing outranks all of a lower one.
-const (
-	unrelated standing = iota
-	vouching
-	continuing
-)
-
 // notice is a verified compromise notice.
 type notice struct {
 	*protocol.KeyCompromise
-	standing standing
+	entitled bool      // the proof shows that its signer continues the stolen key, or vouches for it
 	logged   time.Time // by a home; zero if that is not proved
 }
 
@@ -50,12 +40,12 @@ type theft struct {
 // theftOf returns what the keys that a domain publishes have declared about a key.
 func (d *dossier) theftOf(domain publication, fingerprint string) (t theft) {
 	notices := d.noticesAbout(domain, fingerprint)
-	best := unrelated
+	anyEntitled := false
 	for _, n := range notices {
-		best = max(best, n.standing)
+		anyEntitled = anyEntitled || n.entitled
 		t.reported = earliest(t.reported, n.Issued)
 	}
-	notices = slices.DeleteFunc(notices, func(n notice) bool { return n.standing < best })
+	notices = slices.DeleteFunc(notices, func(n notice) bool { return anyEntitled && !n.entitled })
 	slices.SortFunc(notices, func(a, b notice) int { return cmp.Or(a.Issued.Compare(b.Issued), a.Since.Compare(b.Since)) })
 	for _, n := range notices {
 		if slices.ContainsFunc(notices, func(later notice) bool { return later.corrects(n) }) {
@@ -63,7 +53,7 @@ func (d *dossier) theftOf(domain publication, fingerprint string) (t theft) {
 		}
 		t.since = n.Since
 		t.earliest = earliest(t.earliest, n.Since)
-		if best > unrelated && n.Since.After(t.latest) {
+		if anyEntitled && n.Since.After(t.latest) {
 			t.latest = n.Since
 		}
 	}
@@ -93,15 +83,11 @@ func (d *dossier) noticesAbout(domain publication, fingerprint string) (notices 
 			continue
 		}
 		vouches := func(p *protocol.Predecessor) bool { return p.Previous == fingerprint && d.home(p.IssuerID) != nil }
-		right := unrelated
-		if slices.Contains(d.dns.store.Lineage(domain.name, signer.Public), fingerprint) {
-			right = continuing
-		} else if slices.ContainsFunc(declared.Predecessors, vouches) {
-			right = vouching
-		}
+		entitled := slices.Contains(d.dns.store.Lineage(domain.name, signer.Public), fingerprint) ||
+			slices.ContainsFunc(declared.Predecessors, vouches)
 		for _, n := range declared.Notices {
 			if n.Domain == domain.name && n.Compromised == fingerprint {
-				notices = append(notices, notice{n, right, d.loggedAt(n)})
+				notices = append(notices, notice{n, entitled, d.loggedAt(n)})
 			}
 		}
 	}

@@ -4,7 +4,7 @@ import { Keyring } from "../keyring.js";
 import { loggedAt } from "./residence.js";
 
 /** @typedef {import("./dossier.js").Dossier} Dossier */
-/** @typedef {{since: number, issued: number, logged?: number, standing: number}} Notice */
+/** @typedef {{since: number, issued: number, logged?: number, entitled: boolean}} Notice */
 /**
  * @typedef {object} Theft what a domain's notices say about one key, in milliseconds
  * @property {number} since the likeliest start
@@ -12,11 +12,6 @@ import { loggedAt } from "./residence.js";
  * @property {number} latest Infinity if it is possible that no notice counts
  * @property {number} reported the date of the first notice
  */
-
-// The right of a notice's signer to report a theft. A higher one outranks a lower one.
-const UNRELATED = 0;
-const VOUCHING = 1;
-const CONTINUING = 2;
 
 /** UNPROVABLE_AGE ends each doubt that may come from an older key's report about a younger one. */
 export const UNPROVABLE_AGE =
@@ -36,13 +31,12 @@ function noticesAbout(d, domain, fingerprint) {
     const vouches = declared.some(
       ({ kind, value }) => kind === "predecessor" && value.previousKey === fingerprint && d.home(value.issuerId),
     );
-    let standing = vouches ? VOUCHING : UNRELATED;
-    if (lineage.includes(fingerprint)) standing = CONTINUING;
+    const entitled = vouches || lineage.includes(fingerprint);
     return own
       .filter(({ kind, value }) => kind === "key-compromise" && value.compromised === fingerprint)
       .map((record) => {
         const { since, issuedAt } = record.value;
-        return { since: end(since), issued: end(issuedAt), logged: loggedAt(d.homes, record), standing };
+        return { since: end(since), issued: end(issuedAt), logged: loggedAt(d.homes, record), entitled };
       });
   });
 }
@@ -55,8 +49,8 @@ function noticesAbout(d, domain, fingerprint) {
 export function theftOf(d, domain, fingerprint) {
   const all = noticesAbout(d, domain, fingerprint);
   if (all.length === 0) return undefined;
-  const best = Math.max(...all.map(({ standing }) => standing));
-  const notices = all.filter(({ standing }) => standing === best);
+  const anyEntitled = all.some(({ entitled }) => entitled);
+  const notices = all.filter(({ entitled }) => entitled === anyEntitled);
   const starts = notices
     .filter((n) => !notices.some((later) => corrects(later, n)))
     .sort((a, b) => a.issued - b.issued || a.since - b.since)
@@ -64,7 +58,7 @@ export function theftOf(d, domain, fingerprint) {
   return {
     since: starts[starts.length - 1],
     earliest: Math.min(...starts),
-    latest: best === UNRELATED ? Infinity : Math.max(...starts),
+    latest: anyEntitled ? Math.max(...starts) : Infinity,
     reported: Math.min(...all.map(({ issued }) => issued)),
   };
 }
