@@ -8233,8 +8233,9 @@ components:
         compromises:
           type: array
           description: >-
-            Notices that somebody else may have had the key. They do not remove any claims. A notice
-            is only a label unless it has `disowns`, or is linked and its signer has not been revoked.
+            Notices that somebody else may have had the key. They do not remove any claims. `thefts`
+            says which of them count. At a node without that member, a notice counts if it has `disowns`,
+            or is linked and its signer has not been revoked.
           items:
             type: object
             required: [since, loggedAt, signedBy, linked]
@@ -8249,7 +8250,29 @@ components:
               unmet:
                 type: string
                 enum: [not-older, signer-ended, signer-gone, signer-absent, still-published, successor-published]
-                description: The first condition that keeps a notice without a link from counting
+                description: The first condition that keeps a notice without a link from counting as an older key's report
+        thefts:
+          type: array
+          description: >-
+            The notices that give the date of the key's theft, in the order of their logging. For each
+            record, use the last one that covers it. Since version 0.9, this member is present whenever
+            `compromises` is, and it is empty if no notice counts.
+          items:
+            type: object
+            required: [since, loggedAt, signedBy, basis]
+            additionalProperties: false
+            properties:
+              since: {type: string, format: date-time, description: When the key ended for the records that the notice covers}
+              loggedAt: {type: string, format: date-time}
+              signedBy: {$ref: '#/components/schemas/Hash'}
+              basis: {type: string, enum: [linked, vouching, older], description: Why the signing key may report this key}
+              issuers: {type: array, items: {type: string}, description: 'The IDs of the only issuers whose records the notice covers. Absent if it covers all records, including claims'}
+              revocationCancels:
+                type: string
+                enum: [all, part]
+                description: >-
+                  What revoking the signing key now would cancel. With `part`, the notice would go on counting
+                  only for the issuers in which a successor vouches for that key. Absent if nothing would change
     Declaration:
       type: object
       required: [kind, recordHash, body, logs]

@@ -109,6 +109,7 @@ func (d *Directory) Declared(record protocol.Record) {
 		}
 	}
 	if move, ok := record.(*protocol.Move); ok {
+		d.options.Anchors.Moved(move)
 		d.awaitInheritance(move.To)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"mirnode/api"
 	"mirnode/audit"
 	"mirnode/backup"
-	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
@@ -96,7 +95,7 @@ func (p *parts) holds(issuer, domain, fingerprint string) bool {
 // intruder could sign one. If the store fails, the alert stays.
 func (p *parts) isReported(ctx context.Context, domain, fingerprint string) bool {
 	key, err := p.keyFacts.History.Timeline(ctx, domain, fingerprint, time.Time{})
-	return err == nil && slices.ContainsFunc(key.Notices, func(n client.CompromiseNotice) bool { return n.Disowns })
+	return err == nil && key.Disowned()
 }
 
 func (p *parts) mailManagers(issuer, subject, text string) error {

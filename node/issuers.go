@@ -91,7 +91,7 @@ func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
 		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, Left: p.issuing.left,
 		Times: p.keyFacts.Times, Declared: p.keyFacts.Status.Status, Timeline: p.keyFacts.History.Timeline,
-		AskLeader: p.sharing.askLeader, Unprompted: p.config.IsMirror(), Changed: p.seniority.Reconsider,
+		AskLeader: p.sharing.askLeader, Unprompted: p.config.IsMirror(), Changed: p.seniority.IssuerChanged,
 		Now: p.now, Logger: p.logger.With("package", "anchors"),
 	})
 	if err != nil {

@@ -67,6 +67,7 @@ func (p *parts) makeKeyFacts() {
 		Issued: func(ctx context.Context, domain string) (timeline.Issued, error) {
 			return p.issuing.anchors.Issued(ctx, domain) // that part opens later
 		},
+		Vouches: func(domain string) []timeline.Vouch { return p.issuing.anchors.Vouches(domain) },
 	})
 }
 
@@ -95,6 +96,9 @@ func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
 // logTimesEvery is how often the node notes how current its copies of the other logs are.
 const logTimesEvery = 10 * time.Minute
 
+// coveredEvery is how often the node notes whether it has all the logs that count.
+const coveredEvery = 10 * time.Second
+
 // lastPollsPatience is how long a store that accepts no writes can delay a stop.
 const lastPollsPatience = time.Second
 
@@ -107,9 +111,17 @@ func (p *parts) openLogTimes(context.Context) (view.Part, error) {
 		}
 		return times.SavePolls(ctx, false)
 	}
+	covered := view.Infallible(func(context.Context) {
+		if details := p.federation.Coverage().Now().Details(p.now()); details != nil {
+			times.Covered(details)
+		}
+	})
 	const failure = "cannot save when the peers last answered"
 	return view.Part{
-		Jobs: []view.Job{{Failure: failure, Step: view.Every(logTimesEvery, note), Delay: logTimesEvery}},
+		Jobs: []view.Job{
+			{Failure: failure, Step: view.Every(logTimesEvery, note), Delay: logTimesEvery},
+			{Step: view.Every(coveredEvery, covered), Delay: coveredEvery},
+		},
 		Close: func() error {
 			ctx, cancel := context.WithTimeout(context.Background(), lastPollsPatience)
 			defer cancel()

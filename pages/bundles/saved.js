@@ -464,12 +464,15 @@ function readKeys(document2, usable = isKey) {
   }
   return keys;
 }
+function theftOfClaims({ thefts, compromises }) {
+  const counting = thefts ? [thefts].flat().filter((theft) => !theft?.issuers) : [compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+  return counting.at(-1);
+}
 function addFacts(keys, keyFacts) {
   for (const facts of keyFacts) {
     const ends = keys.get(facts?.fingerprint)?.ends;
     if (!ends) continue;
-    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
-    ends.stolen = notices.at(-1)?.since;
+    ends.stolen = theftOfClaims(facts)?.since;
     ends.revoked = justAfter(facts.revokedAt);
   }
 }
@@ -971,9 +974,6 @@ var Residence = class {
 };
 
 // js/mir/proof/thefts.js
-var UNRELATED = 0;
-var VOUCHING = 1;
-var CONTINUING = 2;
 var UNPROVABLE_AGE = "A report by an unrelated key counts only if that key is older, which a reader cannot verify.";
 var corrects = (n, other) => (n.logged ?? -Infinity) > (other.logged ?? Infinity) && n.issued >= other.issued;
 function noticesAbout(d, domain, fingerprint) {
@@ -983,24 +983,23 @@ function noticesAbout(d, domain, fingerprint) {
     const vouches = declared.some(
       ({ kind, value }) => kind === "predecessor" && value.previousKey === fingerprint && d.home(value.issuerId)
     );
-    let standing2 = vouches ? VOUCHING : UNRELATED;
-    if (lineage.includes(fingerprint)) standing2 = CONTINUING;
+    const entitled = vouches || lineage.includes(fingerprint);
     return own.filter(({ kind, value }) => kind === "key-compromise" && value.compromised === fingerprint).map((record) => {
       const { since, issuedAt } = record.value;
-      return { since: end(since), issued: end(issuedAt), logged: loggedAt(d.homes, record), standing: standing2 };
+      return { since: end(since), issued: end(issuedAt), logged: loggedAt(d.homes, record), entitled };
     });
   });
 }
 function theftOf(d, domain, fingerprint) {
   const all = noticesAbout(d, domain, fingerprint);
   if (all.length === 0) return void 0;
-  const best = Math.max(...all.map(({ standing: standing2 }) => standing2));
-  const notices = all.filter(({ standing: standing2 }) => standing2 === best);
+  const anyEntitled = all.some(({ entitled }) => entitled);
+  const notices = all.filter(({ entitled }) => entitled === anyEntitled);
   const starts = notices.filter((n) => !notices.some((later) => corrects(later, n))).sort((a, b) => a.issued - b.issued || a.since - b.since).map(({ since }) => since);
   return {
     since: starts[starts.length - 1],
     earliest: Math.min(...starts),
-    latest: best === UNRELATED ? Infinity : Math.max(...starts),
+    latest: anyEntitled ? Math.max(...starts) : Infinity,
     reported: Math.min(...all.map(({ issued }) => issued))
   };
 }

@@ -411,12 +411,15 @@ function readKeys(document, usable = isKey) {
   }
   return keys;
 }
+function theftOfClaims({ thefts, compromises }) {
+  const counting = thefts ? [thefts].flat().filter((theft) => !theft?.issuers) : [compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+  return counting.at(-1);
+}
 function addFacts(keys, keyFacts) {
   for (const facts of keyFacts) {
     const ends = keys.get(facts?.fingerprint)?.ends;
     if (!ends) continue;
-    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
-    ends.stolen = notices.at(-1)?.since;
+    ends.stolen = theftOfClaims(facts)?.since;
     ends.revoked = justAfter(facts.revokedAt);
   }
 }
@@ -723,10 +726,10 @@ function keyDocumentOf(domain, { keys, keyFacts = [], agreement }) {
     throw new Error(`the keys of ${domain}: the domain does not answer`);
   }
   const published = new Set(keys.map((key) => key.fingerprint));
-  const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map(({ fingerprint, revokedAt, compromises = [] }) => ({
-    fingerprint,
-    revokedAt,
-    compromises: compromises.filter((notice) => notice.linked && !notice.signerRevoked).slice(-1)
+  const relevant = keyFacts.filter((facts) => published.has(facts.fingerprint) && (facts.revokedAt || facts.compromises)).map((facts) => ({
+    fingerprint: facts.fingerprint,
+    revokedAt: facts.revokedAt,
+    [facts.thefts ? "thefts" : "compromises"]: [theftOfClaims(facts)].filter(Boolean)
   }));
   return JSON.stringify({ keys, keyFacts: relevant.length > 0 ? relevant : void 0 });
 }

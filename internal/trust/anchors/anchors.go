@@ -14,7 +14,8 @@
 // changes.go for replaced domains, and inquiry.go asks the domains that an issuer's record no longer
 // names. witnessed.go adds the keys that only other nodes have seen, ends.go takes the end of each key
 // from its timeline, and direct.go dates what an issuer signs without its home. issued.go says which
-// keys inherit an age. part.go saves the facts and passes them to followers.
+// keys inherit an age, and thefts.go applies the domain's notices. part.go saves the facts and passes them
+// to followers.
 package anchors
 
 import (
@@ -100,6 +101,7 @@ type Registry struct {
 	sets       map[string]*Set
 	ofHome     map[string]int
 	ofDomain   map[string][]string        // the issuers whose keys each domain has published
+	movedFrom  map[string]string          // the ID from which an issuer has moved, by its next one
 	renouncing map[string]bool            // the issuers that have signed the revocation of a key
 	checked    map[issuerDomain]time.Time // when each remembered domain last answered
 	inquired   recent.Unlocked[inquiryName, time.Time]
@@ -130,6 +132,7 @@ func New(o Options) (*Registry, error) {
 		o: o, inquiries: make(chan inquiry, maxInquiries), inquired: inquired, tables: view.NewTables(o.Store),
 		sets: map[string]*Set{}, ofHome: map[string]int{}, checked: map[issuerDomain]time.Time{},
 		ofDomain: map[string][]string{}, renouncing: map[string]bool{}, searched: searched,
+		movedFrom: map[string]string{},
 	}
 	r.unsaved = r.tables.Add(view.Table{Space: stateSpace, Load: r.load, Encode: r.encode})
 	r.unread = view.NewPending[string](&r.wake)
@@ -199,11 +202,9 @@ func (r *Registry) put(issuer string, f facts) {
 		if before == nil || before.indexOf(p.Domain) < 0 {
 			r.ofDomain[p.Domain] = append(r.ofDomain[p.Domain], issuer)
 		}
-		if r.o.Changed != nil {
-			r.o.Changed(p.Domain)
-		}
 	}
 	r.sets[issuer] = r.newSet(issuer, f)
+	r.announce(issuer)
 }
 
 // change replaces an issuer's Set if edit changes its facts. The caller holds mu.

@@ -3,7 +3,6 @@ package anchors
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"mirnode/internal/trust/keyend"
@@ -41,11 +40,8 @@ func (r *Registry) Issued(ctx context.Context, domain string) (issued timeline.I
 	if r == nil {
 		return issued, nil
 	}
-	r.mu.RLock()
-	ids := slices.Clone(r.ofDomain[domain])
-	r.mu.RUnlock()
 	parties := map[string][]string{}
-	for _, id := range ids {
+	for _, id := range r.issuersOf(domain) {
 		present := id
 		for _, move := range r.movesFrom(id) {
 			present = move.To

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/client"
 	"mirnode/internal/trust/position"
 	"mirnode/internal/trust/timeline"
+	"mirnode/protocol"
 )
 
 // day returns a day of January in the form that facts have.
@@ -132,21 +132,24 @@ func vouching(by, key string, on int) predecessor {
 
 // TestATheftNeedsASuccessor has a thief of the key "lost" report the key "old" as stolen.
 func TestATheftNeedsASuccessor(t *testing.T) {
-	notices := map[string][]client.CompromiseNotice{
-		"old":  {{SignedBy: "lost", Since: at(1), LoggedAt: at(11)}},
-		"lost": {{SignedBy: "new", Since: at(10), LoggedAt: at(12)}},
-		"new":  {{SignedBy: "the domain's buyer", Since: at(1), LoggedAt: at(25)}},
+	notice := func(signer string, since, on int) []timeline.Declaration {
+		return []timeline.Declaration{{Kind: protocol.KindKeyCompromise, Other: signer, Since: at(since), Logged: at(on)}}
 	}
-	r, err := New(Options{
-		Declared: func(_, key string) timeline.Key { return timeline.Key{Notices: notices[key]} },
-	})
+	declared := timeline.Declarations{
+		"old": notice("lost", 1, 11), "lost": notice("new", 10, 12), "new": notice("the domain's buyer", 1, 25),
+	}
+	var r *Registry
+	r, err := New(Options{Declared: func(domain, key string) timeline.Key {
+		return timeline.Key{Verdict: timeline.Verdicts(declared, r.Vouches(domain), timeline.Circumstances{})[key]}
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := r.Keyring(r.newSet("issuer", facts{
+	r.put("issuer", facts{
 		Domains:      news(map[string]int64{"old": 0, "lost": 0, "new": 0}),
 		Predecessors: []predecessor{vouching("lost", "old", 11), vouching("new", "lost", 12)},
-	}), "news.test")
+	})
+	keys := r.Keyring(r.Of("issuer"), "news.test")
 	for key, want := range map[string]bool{"old": false, "lost": true, "new": false} {
 		if got := keys.Stolen(position.Signature{Key: key, Logged: at(20)}); got != want {
 			t.Errorf("Stolen(%s) = %v, want %v", key, got, want)

@@ -1,21 +1,17 @@
 package anchors
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
-	"mirnode/client"
 	"mirnode/internal/trust/timeline"
+	"mirnode/protocol"
 )
 
-// A compromise notice usually counts only if the stolen key has signed a link to the notice's key.
-// A key on a lost device cannot do that. So for an issuer's assertions, it is enough that the
-// notice's key vouches for the stolen one as its predecessor. The domain's next owner cannot do so,
-// because it has none of the issuer's keys.
+// Package timeline decides which compromise notice counts for an issuer's records. This file tells it which
+// keys vouch for each other, and gives each issuer its result.
 
-// newSet returns the Set of an issuer's facts, with the thefts that its keys have declared. Those under
-// its later IDs count too, because an issuer moves first and declares a theft afterwards.
+// newSet returns the Set of an issuer's facts, with the thefts that cover its records.
 func (r *Registry) newSet(issuer string, f facts) *Set {
 	s := newSet(f, nil)
 	if r.o.Declared == nil {
@@ -23,25 +19,13 @@ func (r *Registry) newSet(issuer string, f facts) *Set {
 	}
 	s.declared = func(domain, fingerprint string) timeline.Key {
 		key := r.o.Declared(domain, fingerprint)
-		if !key.Stolen.IsZero() || len(key.Notices) == 0 {
-			return key
+		if len(key.Thefts) > 0 {
+			theft := key.Theft(issuer)
+			key.Stolen, key.TheftDeclared = theft.Since, theft.LoggedAt
 		}
-		notice := r.thefts(r.withLaterIDs(issuer, &s.facts), domain)[fingerprint]
-		key.Stolen, key.TheftDeclared = notice.Since, notice.LoggedAt
 		return key
 	}
 	return s
-}
-
-// withLaterIDs returns an ID's facts, followed by those of the IDs to which the issuer has moved.
-func (r *Registry) withLaterIDs(issuer string, own *facts) []*facts {
-	all := []*facts{own}
-	for _, move := range r.movesFrom(issuer) {
-		if later := r.Of(move.To); later != nil {
-			all = append(all, &later.facts)
-		}
-	}
-	return all
 }
 
 // AsOf returns the anchors without the thefts that were declared after a time. The zero time leaves
@@ -61,32 +45,61 @@ func (s *Set) AsOf(at time.Time) *Set {
 	return &then
 }
 
-// thefts returns the notice that counts for each key, among those by the keys that vouch for its past.
-// It starts with the latest notice, so that the owner can void the notices of a thief.
-func (r *Registry) thefts(ids []*facts, domain string) map[string]client.CompromiseNotice {
-	type theft struct {
-		client.CompromiseNotice
-		key string
+// Vouches returns which keys vouch for which within the issuers of a domain. What an issuer signs under a later
+// ID covers its earlier ones too, because it moves first and declares a theft afterwards. Vouches answers from
+// memory, and a nil Registry knows no issuers.
+func (r *Registry) Vouches(domain string) (vouches []timeline.Vouch) {
+	if r == nil {
+		return nil
 	}
-	var declared []theft
-	for _, f := range ids {
-		for _, p := range f.Predecessors {
-			ended, isRevoked := f.Revoked[p.By]
-			for _, notice := range r.o.Declared(domain, p.Key).Notices {
-				inUse := !notice.SignerRevoked && (!isRevoked || notice.LoggedAt.UnixMilli() <= ended.At)
-				if notice.SignedBy == p.By && inUse {
-					declared = append(declared, theft{notice, p.Key})
-				}
+	covered := map[string][]string{} // by the ID that covers them
+	for _, id := range r.issuersOf(domain) {
+		covered[id] = append(covered[id], id)
+		for _, move := range r.movesFrom(id) {
+			covered[move.To] = append(covered[move.To], id, move.To)
+		}
+	}
+	for id, issuers := range covered {
+		s := r.Of(id)
+		if s == nil {
+			continue
+		}
+		for _, p := range s.facts.Predecessors {
+			v := timeline.Vouch{Handover: timeline.Handover{From: p.Key, To: p.By}, Issuers: issuers}
+			if revoked, known := s.facts.Revoked[p.By]; known {
+				v.Ended = time.UnixMilli(revoked.At)
 			}
+			vouches = append(vouches, v)
 		}
 	}
-	slices.SortStableFunc(declared, func(a, b theft) int { return b.LoggedAt.Compare(a.LoggedAt) })
-	counting := map[string]client.CompromiseNotice{}
-	for _, t := range declared {
-		signerStolen := cmp.Or(r.o.Declared(domain, t.SignedBy).Stolen, counting[t.SignedBy].Since, FromNowOn)
-		if t.LoggedAt.Before(signerStolen) {
-			counting[t.key] = cmp.Or(counting[t.key], t.CompromiseNotice)
+	return vouches
+}
+
+// issuersOf returns the IDs of the issuers whose keys a domain has published.
+func (r *Registry) issuersOf(domain string) []string {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.Clone(r.ofDomain[domain])
+}
+
+// Moved takes note of a move that Options.Left now returns. It does not wait.
+func (r *Registry) Moved(move *protocol.Move) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.movedFrom[move.To] = move.IssuerID
+	r.announce(move.To)
+}
+
+// announce calls Options.Changed with the domains of an ID, and of those from which its issuer has moved. The
+// caller holds mu.
+func (r *Registry) announce(issuer string) {
+	if r.o.Changed == nil {
+		return
+	}
+	for done := map[string]bool{}; issuer != "" && !done[issuer]; issuer = r.movedFrom[issuer] {
+		done[issuer] = true
+		for _, domain := range r.sets[issuer].Domains() {
+			r.o.Changed(domain)
 		}
 	}
-	return counting
 }

@@ -70,7 +70,9 @@ func New(o Options) Parts {
 		Node: o.Node, Key: o.Key, Observers: o.Observers, Named: o.Named, Clock: o.Clock, Now: o.Now,
 		Logger: o.Logger.With("package", "logtime"),
 	})
-	status := keystatus.New(keystatus.Options{Keys: o.Keys, Observers: o.Observers, Times: times, Now: o.Now})
+	status := keystatus.New(keystatus.Options{
+		Node: o.Node, Keys: o.Keys, Observers: o.Observers, Times: times, Now: o.Now,
+	})
 	history := keyhistory.New(keyhistory.Options{
 		Node: o.Node, Network: o.Network, Observers: o.Observers, Times: times, Status: status,
 		LookUp: o.LookUp, Now: o.Now,

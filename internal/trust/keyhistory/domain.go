@@ -28,7 +28,7 @@ func (h *History) Keys(ctx context.Context, domain string, limit int) (keys []Do
 	if h == nil {
 		return nil, false, nil
 	}
-	fingerprints, more, err := h.recentKeys(ctx, domain)
+	fingerprints, more, err := h.RecentKeys(ctx, domain)
 	if err != nil {
 		return nil, false, fmt.Errorf("reading the observations of a domain: %w", err)
 	}
@@ -50,9 +50,9 @@ func (h *History) Keys(ctx context.Context, domain string, limit int) (keys []Do
 	return keys, more || len(fingerprints) > limit, nil
 }
 
-// recentKeys returns the fingerprints in the latest observations of a domain, the most recently seen
-// first, and reports whether there may be older observations.
-func (h *History) recentKeys(ctx context.Context, domain string) (fingerprints []string, more bool, err error) {
+// RecentKeys returns the fingerprints in the latest observations of a domain, the most recently seen
+// first, and reports whether there may be older observations. The error is the store's.
+func (h *History) RecentKeys(ctx context.Context, domain string) (fingerprints []string, more bool, err error) {
 	lastSeen, read := make(map[string]time.Time), make(map[string]int)
 	err = h.Store.Observed(ctx, domain, "", h.currentObservers().Observers(),
 		func(o *protocol.Observation) bool {

@@ -253,7 +253,7 @@ func (h *History) load(ctx context.Context, domain, fingerprint string, now time
 	}
 	logged := timeline.Of(evidence)
 	declared := h.options.Status.Declared(domain)
-	evidence.Declared = declared.Declarations
+	evidence.Declared, evidence.Verdict = declared.Declarations, declared.Verdicts()[fingerprint]
 
 	h.mu.Lock()
 	defer h.mu.Unlock()

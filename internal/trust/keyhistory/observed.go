@@ -25,7 +25,8 @@ func (h *History) Timeline(ctx context.Context, domain, fingerprint string, seen
 		own := timeline.Sighting{Observer: evidence.Node, Last: seenHere, Unlogged: true}
 		evidence.Sightings = append(evidence.Sightings, own)
 	}
-	evidence.Declared = h.options.Status.Declared(domain).Declarations
+	declared := h.options.Status.Declared(domain)
+	evidence.Declared, evidence.Verdict = declared.Declarations, declared.Verdicts()[fingerprint]
 	return timeline.Of(evidence), nil
 }
 

@@ -57,12 +57,12 @@ func (x *Index) Facts(ctx context.Context, domain string, published []protocol.D
 func (x *Index) declaredFacts(
 	domain string, published []protocol.DomainKey,
 ) (facts []client.KeyFacts, lineages [][]string) {
-	declared := x.Declared(domain).Declarations
+	declared := x.Declared(domain)
 	var current, revoked, others []string
 	for _, key := range published {
 		current = append(current, key.Fingerprint)
 	}
-	for _, fingerprint := range slices.Sorted(maps.Keys(declared)) {
+	for _, fingerprint := range slices.Sorted(maps.Keys(declared.Declarations)) {
 		switch {
 		case slices.Contains(current, fingerprint):
 		case x.Revoked(domain, fingerprint):
@@ -73,9 +73,10 @@ func (x *Index) declaredFacts(
 	}
 	all := slices.Concat(current, revoked, others)
 	for _, fingerprint := range all[:min(len(all), maxFacts)] {
-		key := timeline.Of(timeline.Evidence{Key: fingerprint, Declared: declared})
+		key := declared.Key(fingerprint)
 		facts = append(facts, client.KeyFacts{
 			Fingerprint: fingerprint, RevokedAt: key.Revoked, Continues: key.Continues, Compromises: key.Notices,
+			Thefts: key.Thefts,
 		})
 		lineages = append(lineages, declared.Lineage(fingerprint))
 	}
@@ -83,11 +84,11 @@ func (x *Index) declaredFacts(
 }
 
 // firstSeen returns when an observer first saw the domain publish a key, or the zero time.
-func (x *Index) firstSeen(ctx context.Context, domain, fingerprint string) (first time.Time, _ error) {
-	observers := x.options.Observers.Get().Observers()
-	err := x.store.Observed(ctx, domain, fingerprint, observers, func(o *protocol.Observation) bool {
-		first = keyend.Earliest(first, o.FirstSeen)
+func (x *Index) firstSeen(ctx context.Context, domain, fingerprint string) (time.Time, error) {
+	e := timeline.Evidence{Key: fingerprint, Node: x.options.Node, Observers: x.options.Observers.Get()}
+	err := x.store.Observed(ctx, domain, fingerprint, e.Observers.Observers(), func(o *protocol.Observation) bool {
+		e.Sightings = append(e.Sightings, timeline.Sighting{Observer: o.Observer, First: o.FirstSeen, Last: o.LastSeen})
 		return true
 	})
-	return first, err
+	return timeline.Of(e).FirstSeen, err
 }

@@ -5,7 +5,7 @@
 //
 // An [Index] keeps all of these declarations in memory, and package timeline says which of them count.
 // rules.go decides which declarations the node keeps, dated.go hands them to the timeline, and facts.go
-// describes a domain's keys to clients.
+// describes a domain's keys to clients. backdating.go finds what an ended key has dated into its past.
 package keystatus
 
 import (
@@ -34,20 +34,23 @@ type Store interface {
 		visit func(o *protocol.Observation) (more bool)) error
 }
 
-// Options are the parts that an Index needs. All of them are required.
+// Options are the parts that an Index needs. All of them are required, but a node without a log has no Node.
 type Options struct {
+	Node      string             // this node's domain
 	Keys      verifier.KeySource // finds the keys that domains publish now
 	Observers *quorum.Current    // the nodes whose observations count
 	Times     *logtime.Times
 	Now       func() time.Time
 }
 
-// Reports decides about the notices that have no link, and passes its results to [Index.SetStandings].
+// Reports has the further evidence on which notices depend, and calls [Index.SetCircumstances].
 type Reports interface {
 	// Declared is called for each declaration that the Index gains or dates. It must not block.
 	Declared(domain string, kind protocol.Kind)
-	// Settle returns once a domain's standings are up to date. The error is the store's.
+	// Settle returns once a domain's circumstances are up to date. The error is the store's.
 	Settle(ctx context.Context, domain string) error
+	// Vouches returns which keys vouch for which within a domain's issuers. It must answer from memory.
+	Vouches(domain string) []timeline.Vouch
 }
 
 // declared is one declaration. Only its positions change, under the lock of the Index.
@@ -84,7 +87,7 @@ type Index struct {
 	brought map[string]int // how many declarations the logs of each owner brought first
 	today   dailyCounts
 
-	standings map[string]map[timeline.Report]timeline.Standing // by domain
+	circumstances map[string]timeline.Circumstances // by domain
 }
 
 // New returns an empty Index. Call [Index.Load] before anything else that needs the store.
@@ -92,7 +95,7 @@ func New(o Options) *Index {
 	x := &Index{
 		options: o, domains: make(map[string]keys), dated: make(map[string]*Dated),
 		byHash: make(map[[32]byte]*declared), brought: make(map[string]int),
-		standings: make(map[string]map[timeline.Report]timeline.Standing),
+		circumstances: make(map[string]timeline.Circumstances),
 	}
 	x.stale = view.NewPending[[32]byte](&x.wake)
 	return x

@@ -20,6 +20,7 @@
 //
 // A node also keeps findings that it cannot log (private.go). They rest on a poll before its last start,
 // on its peers' news of a relayed log, or on the polls of a mirror, which has no log.
+// absences.go has the evidence against declarations that an ended key has backdated.
 //
 // # Which time applies
 //
@@ -85,8 +86,9 @@ type Times struct {
 
 	learned atomic.Uint64 // counts the changes of floors
 
-	polls   polls
-	private private
+	polls    polls
+	private  private
+	absences absences
 }
 
 // Version changes whenever the result of [Times.LoggedAt] may have changed. It is comparable.
@@ -102,8 +104,9 @@ func (t *Times) Version() Version { return Version{t.learned.Load(), t.options.O
 func New(o Options) *Times {
 	return &Times{
 		options: o, floors: make(map[string]map[string][]floor), logs: make(map[string]int),
-		polls:   polls{nodes: make(map[string]*followed)},
-		private: private{polls: polls{nodes: make(map[string]*followed)}, floors: make(map[string][]floor)},
+		polls:    polls{nodes: make(map[string]*followed)},
+		private:  private{polls: polls{nodes: make(map[string]*followed)}, floors: make(map[string][]floor)},
+		absences: absences{complete: map[string]bool{}, appeared: map[string]bool{}, ofLog: map[string][]absence{}},
 	}
 }
 
@@ -159,27 +162,29 @@ func (t *Times) FirstLogged(positions []store.LogPosition) (first time.Time) {
 // Learned takes a verified finding of any node into account, and ignores other records. It does not
 // block.
 func (t *Times) Learned(r protocol.Record) {
-	late, ok := r.(*protocol.LateEntries)
-	if !ok {
-		return
+	if late, ok := r.(*protocol.LateEntries); ok {
+		t.addFloor(late.Observer, late.Log.String(), floor{late.From, late.NotBefore})
 	}
+}
+
+// addFloor adds an observer's finding about a log, if there is room for it.
+func (t *Times) addFloor(observer, log string, f floor) {
 	most := maxStrangersLogs
-	if t.options.Observers.Get().Has(late.Observer) || late.Observer == t.options.Node {
+	if t.options.Observers.Get().Has(observer) || observer == t.options.Node {
 		most = store.MaxMirrors
 	}
-	log := late.Log.String()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.floors[log][late.Observer] == nil {
-		if t.logs[late.Observer] >= most {
+	if t.floors[log][observer] == nil {
+		if t.logs[observer] >= most {
 			return
 		}
-		t.logs[late.Observer]++
+		t.logs[observer]++
 	}
 	if t.floors[log] == nil {
 		t.floors[log] = make(map[string][]floor)
 	}
-	t.floors[log][late.Observer] = raise(t.floors[log][late.Observer], floor{late.From, late.NotBefore})
+	t.floors[log][observer] = raise(t.floors[log][observer], f)
 	t.learned.Add(1)
 }
 

@@ -53,6 +53,9 @@ func (t *Times) Polled(ctx context.Context, log protocol.Origin, size uint64, li
 	if t.options.Clock != nil && t.options.Clock() != nil {
 		return
 	}
+	if held == 0 && size > 0 && t.Named(log.Domain) {
+		t.absences.widen()
+	}
 	t.polls.note(log, size, listed, held, at)
 	t.private.polls.note(log, size, listed, held, at)
 	t.logFindings(ctx)
@@ -107,6 +110,9 @@ func (t *Times) Arrived(ctx context.Context, log protocol.Origin, named bool, st
 		return
 	}
 	defer t.findPrivately(ctx, log, start, entries) // for what the logged findings leave over
+	if !named {
+		t.findAbsence(ctx, log.String(), start, entries)
+	}
 	if t.options.Key == nil {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"mirnode/protocol"
@@ -48,13 +49,19 @@ func (t *Times) loadPrivate() error {
 		}
 	}
 	t.private.saved = t.options.Now()
+	_ = json.Unmarshal(values[currentKey], &t.absences.current) // likewise
+	t.absences.saved = t.absences.current.Last
 	return nil
 }
 
 // Follow takes a value of [Space] that this node, or its leader, has saved.
 func (t *Times) Follow(key string, value []byte) {
+	if log, found := strings.CutPrefix(key, absencesPrefix); found {
+		t.absences.follow(log, value)
+		return
+	}
 	var saved []savedFloor
-	if key == pollsKey || json.Unmarshal(value, &saved) != nil {
+	if key == pollsKey || key == currentKey || json.Unmarshal(value, &saved) != nil {
 		return
 	}
 	t.mu.Lock()
@@ -75,8 +82,11 @@ func (t *Times) saveFloors(ctx context.Context, log string) error {
 }
 
 // SavePolls saves the last poll that each peer has answered, if the node is stopping or a peer has fallen
-// silent. A node whose peers all answer thus writes nothing. The error is the store's.
+// silent. Otherwise it only saves once a day that the node is current. The error is the store's.
 func (t *Times) SavePolls(ctx context.Context, stopping bool) error {
+	if err := t.saveCurrency(ctx, stopping); err != nil {
+		return err
+	}
 	now := t.options.Now()
 	due := now.Add(-silentAfter)
 	if stopping {

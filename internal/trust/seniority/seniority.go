@@ -1,21 +1,19 @@
-// Package seniority applies the rules that depend on which of a domain's keys came first: an older key can
-// disown a younger one, and a node's erasure notice reaches no further back than its key.
+// Package seniority gathers the evidence for the rules that compare several keys of a domain: which
+// compromise notices count, and how far back a node's erasure notice reaches.
 //
-// Package timeline has the rules. This package gathers their evidence from keystatus, keyhistory and
-// anchors, and gives the standing of each report back to keystatus. Whatever asks there whether a key was
-// stolen then also learns of disowned keys. Nothing is stored, so every start derives the standings again.
+// Package timeline has the rules. This package reads their evidence from keystatus, keyhistory and anchors,
+// and gives keystatus the circumstances of each domain's notices. Nothing is stored, so every start derives
+// the circumstances again.
 //
-// watch.go keeps the standings up to date.
+// watch.go keeps them up to date.
 package seniority
 
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
-	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/trust/keyhistory"
 	"mirnode/internal/trust/keystatus"
@@ -32,6 +30,8 @@ type Options struct {
 	History   *keyhistory.History
 	// Issued returns what the issuers of a domain have signed about its keys. The error is the store's.
 	Issued func(ctx context.Context, domain string) (timeline.Issued, error)
+	// Vouches returns which keys vouch for which within a domain's issuers, from memory.
+	Vouches func(domain string) []timeline.Vouch
 	// CaughtUp reports whether the node has had the chance to read its observers' logs since it started.
 	CaughtUp func(ctx context.Context) bool
 	// LookUp returns what a domain publishes, from a cache while that is fresh. Refresh asks the domain.
@@ -77,6 +77,12 @@ func (j *Judge) examine(ctx context.Context, domain string, look *discovery.Repo
 			}
 			return seen
 		},
+		Keys: func() (keys []string) {
+			if err == nil {
+				keys, _, err = j.o.History.RecentKeys(ctx, domain)
+			}
+			return keys
+		},
 	}))
 	return err
 }
@@ -96,6 +102,13 @@ func (j *Judge) Reaches(
 
 // Disowned reports whether an older key of a domain has disowned a key. It answers from memory.
 func (j *Judge) Disowned(domain, key string) bool {
-	disowns := func(n client.CompromiseNotice) bool { return n.Disowns }
-	return slices.ContainsFunc(j.o.Status.Status(domain, key).Notices, disowns)
+	return j.o.Status.Status(domain, key).Disowned()
+}
+
+// Vouches returns which keys vouch for which within a domain's issuers, unless the domain has no notices.
+func (j *Judge) Vouches(domain string) []timeline.Vouch {
+	if j.find(domain) == nil {
+		return nil
+	}
+	return j.o.Vouches(domain)
 }

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// reviewEvery is how often all standings are derived again, because an expiry or a long absence takes
+	// reviewEvery is how often all circumstances are derived again, because an expiry or a long absence takes
 	// effect without any new record.
 	reviewEvery = time.Hour
 	// retryEvery is the pause after the store has failed, or a domain's rate limit was reached.
@@ -25,13 +25,13 @@ const (
 
 // reported is a domain with a compromise notice.
 type reported struct {
-	settling sync.Mutex                       // held while its standings are derived
+	settling sync.Mutex                       // held while its circumstances are derived
 	settled  atomic.Bool                      // no evidence has arrived since then
-	open     atomic.Bool                      // an older key has signed a report, so its present keys matter
+	open     atomic.Bool                      // a verdict depends on its present keys
 	look     atomic.Pointer[discovery.Report] // this node's latest look-up that got an answer, or nil
 }
 
-// Part derives the standings, and keeps them up to date. It must follow the parts that have the evidence.
+// Part derives the circumstances, and keeps them up to date. It must follow the parts that have the evidence.
 func (j *Judge) Part() view.Part {
 	settleAll := func(ctx context.Context) error { return j.outdated.Drain(ctx, j.Settle) }
 	askAll := func(ctx context.Context) error { return j.doubted.Drain(ctx, j.ask) }
@@ -60,20 +60,26 @@ func (j *Judge) find(domain string) *reported {
 
 // Declared takes note of a declaration about a domain's keys. It does not block.
 func (j *Judge) Declared(domain string, kind protocol.Kind) {
-	if kind != protocol.KindKeyCompromise {
-		j.Reconsider(domain)
-		return
-	}
 	j.mu.Lock()
-	if j.domains[domain] == nil {
+	if kind == protocol.KindKeyCompromise && j.domains[domain] == nil {
 		j.domains[domain] = new(reported)
 	}
 	j.mu.Unlock()
 	j.Reconsider(domain)
-	j.doubted.Add(domain) // the cache may still have the reported key
+	if kind != protocol.KindKeySuccession && j.find(domain) != nil {
+		j.doubted.Add(domain) // the cache may still have a reported key, or lack a revoked key's successor
+	}
 }
 
-// Reconsider has a domain's standings derived again, because their evidence has changed. It does not block.
+// IssuerChanged takes note of new facts about one of a domain's issuers. It does not block.
+func (j *Judge) IssuerChanged(domain string) {
+	if j.find(domain) != nil {
+		j.o.Status.VouchesChanged(domain)
+		j.Reconsider(domain)
+	}
+}
+
+// Reconsider has a domain's circumstances derived again, because their evidence has changed. It does not block.
 func (j *Judge) Reconsider(domain string) {
 	if r := j.find(domain); r != nil {
 		r.settled.Store(false)
@@ -81,7 +87,7 @@ func (j *Judge) Reconsider(domain string) {
 	}
 }
 
-// ReconsiderAll has the standings of all domains derived again. It does not block.
+// ReconsiderAll has the circumstances of all domains derived again. It does not block.
 func (j *Judge) ReconsiderAll() {
 	j.mu.RLock()
 	defer j.mu.RUnlock()
@@ -91,7 +97,7 @@ func (j *Judge) ReconsiderAll() {
 	}
 }
 
-// learned has the standings derived again when the store gains an observer's evidence. It does not block.
+// learned has the circumstances derived again when the store gains an observer's evidence. It does not block.
 func (j *Judge) learned(record protocol.Record) {
 	observers := j.o.Observers.Get()
 	switch r := record.(type) {
@@ -136,7 +142,7 @@ func (j *Judge) LookedUp(look *discovery.Report) {
 	}
 }
 
-// Settle brings a domain's standings up to date now, which a job does in a moment. The error is the store's.
+// Settle brings a domain's circumstances up to date now, which a job does in a moment. The error is the store's.
 func (j *Judge) Settle(ctx context.Context, domain string) error {
 	r := j.find(domain)
 	if r == nil {
@@ -147,14 +153,17 @@ func (j *Judge) Settle(ctx context.Context, domain string) error {
 	if r.settled.Swap(true) {
 		return nil
 	}
-	var standings map[timeline.Report]timeline.Standing
-	err := j.examine(ctx, domain, r.look.Load(), func(d *timeline.Domain) { standings = d.Standings() })
+	var c timeline.Circumstances
+	err := j.examine(ctx, domain, r.look.Load(), func(d *timeline.Domain) { c = d.Circumstances(j.o.Vouches(domain)) })
 	if err != nil {
 		j.Reconsider(domain)
 		return err
 	}
-	j.o.Status.SetStandings(domain, standings)
-	if wasOpen := r.open.Swap(len(standings) > 0); !wasOpen && len(standings) > 0 {
+	j.o.Status.SetCircumstances(domain, c)
+	if j.o.Status.DateLateDeclarations(domain) {
+		j.ReconsiderAll()
+	}
+	if wasOpen := r.open.Swap(c.Watched()); !wasOpen && c.Watched() {
 		j.doubted.Add(domain)
 	}
 	return nil

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"mirnode/internal/trust/keyend"
@@ -13,9 +14,6 @@ import (
 
 // oneLook is how far apart one look-up may date two keys, because it dates each channel separately.
 const oneLook = 250 * time.Millisecond
-
-// Handover says that one key has passed its authority on to another. Both are fingerprints.
-type Handover struct{ From, To string }
 
 // Issued is what the issuers of a domain have signed about its keys. Anybody can list somebody else's key
 // in an issuer, so Vouched and Renounced concern only keys that have themselves signed for that issuer.
@@ -33,9 +31,11 @@ type DomainEvidence struct {
 	Observers *quorum.Electorate
 	// Sightings returns the sightings of a key. It is called at most once for each key.
 	Sightings func(fingerprint string) []Sighting
-	Declared  Declarations
-	Issued    Issued
-	Now       time.Time
+	// Keys returns the keys that observers have seen. It is called at most once, and only for a closure.
+	Keys     func() []string
+	Declared Declarations
+	Issued   Issued
+	Now      time.Time
 }
 
 // Domain answers questions that involve several keys of a domain. It is for one goroutine.
@@ -43,6 +43,7 @@ type Domain struct {
 	e                                   DomainEvidence
 	predecessors, successors, endorsers relation
 	keys                                map[string]*seenKey
+	observedKeys                        func() []string
 }
 
 // seenKey is a key's timeline together with each observer's sightings.
@@ -51,42 +52,37 @@ type seenKey struct {
 	seen map[string]sightings
 }
 
-// relation has the keys to which each key leads directly.
-type relation map[string][]string
-
-// from returns some keys, followed by up to [MaxLineage] keys to which they lead, the nearest first.
-func (r relation) from(keys ...string) []string {
-	found := slices.Clone(keys)
-	for i := 0; i < len(found); i++ {
-		for _, next := range slices.Sorted(slices.Values(r[found[i]])) {
-			if len(found) < len(keys)+MaxLineage && !slices.Contains(found, next) {
-				found = append(found, next)
-			}
-		}
-	}
-	return found
-}
-
 // OfDomain relates a domain's keys to each other. As with [Of], the order of the evidence does not matter.
 func OfDomain(e DomainEvidence) *Domain {
-	d := &Domain{
-		e: e, predecessors: relation{}, successors: relation{}, endorsers: relation{}, keys: map[string]*seenKey{},
+	if observers := e.Observers.Observers(); e.Node == "" && len(observers) == 1 {
+		e = e.through(observers[0])
 	}
-	handovers := slices.Clone(e.Issued.Vouched)
-	for key := range e.Declared {
-		for _, earlier := range e.Declared.continues(key) {
-			handovers = append(handovers, Handover{From: earlier, To: key})
-		}
+	links := e.Declared.links()
+	return &Domain{
+		e: e, predecessors: predecessorsBy(links, e.Issued.Vouched), successors: successorsBy(links, e.Issued.Vouched),
+		endorsers: predecessorsBy(e.Issued.Endorsed), keys: map[string]*seenKey{}, observedKeys: sync.OnceValue(e.Keys),
 	}
-	for _, h := range handovers {
-		d.predecessors[h.To] = append(d.predecessors[h.To], h.From)
-		d.successors[h.From] = append(d.successors[h.From], h.To)
-	}
-	for _, h := range e.Issued.Endorsed {
-		d.endorsers[h.To] = append(d.endorsers[h.To], h.From)
-	}
-	return d
 }
+
+// through lets the only observer of a mirror stand in for the log that the mirror lacks. Otherwise no key would
+// have an age there. The mirror's own look-ups still say what is published now.
+func (e DomainEvidence) through(observer string) DomainEvidence {
+	read := e.Sightings
+	e.Node = observer
+	e.Sightings = func(fingerprint string) []Sighting {
+		seen := slices.Clone(read(fingerprint))
+		for i := range seen {
+			if seen[i].Unlogged {
+				seen[i].Observer = observer
+			}
+		}
+		return seen
+	}
+	return e
+}
+
+// voters returns evidence without a key, which counts votes as this node does.
+func (d *Domain) voters() *Evidence { return &Evidence{Node: d.e.Node, Observers: d.e.Observers} }
 
 func (d *Domain) key(fingerprint string) *seenKey {
 	if d.keys[fingerprint] == nil {
@@ -120,8 +116,7 @@ func earliestOf(sights map[string]time.Time) (first time.Time) {
 
 // age returns the earliest of some first sights that this node or a quorum supports, or the zero time.
 func (d *Domain) age(sights map[string]time.Time) time.Time {
-	voters := Evidence{Node: d.e.Node, Observers: d.e.Observers}
-	return voters.earliestEstablished(sights)
+	return d.voters().earliestEstablished(sights)
 }
 
 // Reaches reports whether a key is old enough to act on a record that another key has signed, and that was

@@ -1,12 +1,9 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 	"time"
 
-	"mirnode/client"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
@@ -16,8 +13,6 @@ import (
 //
 //   - A revocation takes effect when it was first logged, and never earlier.
 //   - A link counts only if it was logged before the earlier key was revoked.
-//   - A notice counts if its signer continues the compromised key and is not revoked. That takes
-//     both the old key and the domain. Any other notice needs the standing of an older key.
 
 // MaxLineage bounds the earlier keys that are followed from one key.
 const MaxLineage = 128
@@ -28,8 +23,6 @@ type Declaration struct {
 	Other  string    // the fingerprint of a notice's signer, or of a link's earlier key
 	Since  time.Time // the start of the theft, in a notice
 	Logged time.Time // when it was first logged
-
-	Standing Standing // of a notice, from [Domain.Standings]
 }
 
 // Declarations are those of one domain, by the fingerprint of the key that is revoked, compromised or
@@ -77,46 +70,29 @@ func (all Declarations) continues(fingerprint string) (earlier []string) {
 	return slices.Compact(earlier)
 }
 
-// notices returns the latest notice of each signer about a key, in the order in which they were
-// logged. A signer can thus correct its date, but its thief cannot replace a notice that counts.
-func (all Declarations) notices(fingerprint string) (last []client.CompromiseNotice) {
-	var notices []client.CompromiseNotice
-	for _, d := range all[fingerprint] {
-		if d.Kind == protocol.KindKeyCompromise {
-			notices = append(notices, all.notice(fingerprint, &d))
+// links returns the links that count.
+func (all Declarations) links() (links []Handover) {
+	for key := range all {
+		for _, earlier := range all.continues(key) {
+			links = append(links, Handover{From: earlier, To: key})
 		}
 	}
-	slices.SortFunc(notices, func(a, b client.CompromiseNotice) int {
-		return cmp.Or(a.LoggedAt.Compare(b.LoggedAt), a.Since.Compare(b.Since), strings.Compare(a.SignedBy, b.SignedBy))
-	})
-	for _, n := range notices {
-		sameSigner := func(o client.CompromiseNotice) bool { return o.SignedBy == n.SignedBy }
-		if at := slices.IndexFunc(last, sameSigner); at < 0 || n.Counts() || !last[at].Counts() {
-			last = append(slices.DeleteFunc(last, sameSigner), n)
-		}
-	}
-	return last
+	return links
 }
 
-// notice says whether a notice about a key counts.
-func (all Declarations) notice(fingerprint string, d *Declaration) client.CompromiseNotice {
-	n := client.CompromiseNotice{
-		Since: d.Since, LoggedAt: d.Logged, SignedBy: d.Other,
-		Linked: slices.Contains(all.Lineage(d.Other), fingerprint), SignerRevoked: !all.revoked(d.Other).IsZero(),
-	}
-	if !n.Linked {
-		n.Unmet = d.Standing.unmet(d.Logged)
-		n.Disowns = n.Unmet == ""
-	}
-	return n
-}
+// report names the compromise notices that one key has signed about another.
+type report struct{ key, signer string }
 
-// theft returns the time from which a notice that counts ends a key.
-func (all Declarations) theft(fingerprint string, n *client.CompromiseNotice) time.Time {
-	for _, d := range all[fingerprint] {
-		if n.Disowns && d.Kind == protocol.KindKeyCompromise && d.Other == n.SignedBy {
-			return latest(n.Since, d.Standing.Began)
+// reports returns each pair of keys with a notice once, in no particular order.
+func (all Declarations) reports() (reports []report) {
+	listed := map[report]bool{}
+	for key, about := range all {
+		for _, d := range about {
+			if r := (report{key: key, signer: d.Other}); d.Kind == protocol.KindKeyCompromise && !listed[r] {
+				listed[r] = true
+				reports = append(reports, r)
+			}
 		}
 	}
-	return n.Since
+	return reports
 }

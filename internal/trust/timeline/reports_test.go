@@ -1,29 +1,38 @@
 package timeline_test
 
 import (
+	"maps"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
 	"mirnode/client"
 	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/trust/quorum"
 	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
 )
 
-// past is the evidence about a domain on day 31.
+// past is the evidence about a domain on one day.
 type past struct {
 	seen     map[string][]timeline.Sighting
 	declared timeline.Declarations
 	issued   timeline.Issued
+	vouches  []timeline.Vouch
 	partial  bool
+	today    int
+	mirrorOf []string // nil for a node
+}
+
+func until(today int) *past {
+	return &past{seen: map[string][]timeline.Sighting{}, declared: timeline.Declarations{}, today: today}
 }
 
 // intrusion has the key "owner" from day 2, and "stray" from day 10 to 11. On day 12, the first reports the second.
 func intrusion() *past {
-	p := &past{seen: map[string][]timeline.Sighting{}, declared: timeline.Declarations{}}
-	return p.saw("owner", 2, 0, self).saw("stray", 10, 11, self).report("stray", "owner", 9, 12)
+	return until(31).saw("owner", 2, 0, self).saw("stray", 10, 11, self).report("stray", "owner", 9, 12)
 }
 
 // saw adds that some observers saw a key from one day until another, or until today for 0.
@@ -31,8 +40,9 @@ func (p *past) saw(key string, from, gone int, by ...string) *past {
 	for _, observer := range by {
 		s := timeline.Sighting{Observer: observer, First: day(from), Last: day(from)}
 		p.seen[key] = append(p.seen[key], s)
-		if s.Gone = day(gone); gone == 0 {
-			s.Last = day(31)
+		s.Last, s.Gone = day(p.today), day(gone)
+		if gone != 0 {
+			s.Last = s.Gone.Add(-time.Hour)
 		}
 		p.seen[key] = append(p.seen[key], s)
 	}
@@ -65,6 +75,18 @@ func (p *past) revoke(key string, on int) *past {
 
 func (p *past) vouch(from, to string) *past {
 	p.issued.Vouched = append(p.issued.Vouched, timeline.Handover{From: from, To: to})
+	return p.vouchIn("desk", from, to)
+}
+
+// vouchIn has a key vouch within an issuer for which the earlier key need not have signed.
+func (p *past) vouchIn(issuer, from, to string) *past {
+	handover := timeline.Handover{From: from, To: to}
+	p.vouches = append(p.vouches, timeline.Vouch{Handover: handover, Issuers: []string{issuer}})
+	return p
+}
+
+func (p *past) atMirror(of ...string) *past {
+	p.mirrorOf = of
 	return p
 }
 
@@ -84,25 +106,29 @@ func (p *past) catchingUp() *past {
 }
 
 func (p *past) domain() *timeline.Domain {
-	return timeline.OfDomain(timeline.DomainEvidence{
-		Node: self, Observers: evidence().Observers, Declared: p.declared, Issued: p.issued, Now: day(31),
+	e := timeline.DomainEvidence{
+		Node: self, Observers: evidence().Observers, Declared: p.declared, Issued: p.issued, Now: day(p.today),
 		Domain: "c.test", Sightings: func(key string) []timeline.Sighting { return p.seen[key] },
-	})
+		Keys: func() []string { return slices.Collect(maps.Keys(p.seen)) },
+	}
+	if p.mirrorOf != nil {
+		e.Node, e.Observers = "", quorum.New(2, quorum.ByRegistrableDomain, p.mirrorOf...)
+	}
+	return timeline.OfDomain(e)
 }
 
-// stray returns the timeline of the reported key, from evidence in a random order.
-func (p *past) stray(r *rand.Rand) timeline.Key {
+func (p *past) stray(r *rand.Rand) timeline.Key { return p.key("stray", r) }
+
+// key returns the timeline of a key, from evidence in a random order.
+func (p *past) key(name string, r *rand.Rand) timeline.Key {
 	for key := range p.seen {
 		p.seen[key] = shuffled(r, p.seen[key])
 	}
 	for key := range p.declared {
 		p.declared[key] = shuffled(r, p.declared[key])
 	}
-	standings := p.domain().Standings()
-	for i, d := range p.declared["stray"] {
-		p.declared["stray"][i].Standing = standings[timeline.Report{Key: "stray", Signer: d.Other}]
-	}
-	return timeline.Of(timeline.Evidence{Key: "stray", Declared: p.declared})
+	verdicts := timeline.Verdicts(p.declared, shuffled(r, p.vouches), p.domain().Circumstances(p.vouches))
+	return timeline.Of(timeline.Evidence{Key: name, Declared: p.declared, Verdict: verdicts[name]})
 }
 
 func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
@@ -116,6 +142,7 @@ func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
 	for want, cases := range map[string]map[string]*past{
 		"": {
 			"this node saw both keys":         intrusion(),
+			"a mirror's only node saw both":   intrusion().atMirror(self),
 			"only a quorum saw the owner":     intrusion().only("owner", 2, 0, a, b),
 			"one resolver was wrong":          intrusion().only("stray", 10, 11, a),
 			"nobody logged the stray key":     intrusion().only("stray", 0, 0),
@@ -137,6 +164,7 @@ func TestWhenAnOlderKeyDisownsAYoungerOne(t *testing.T) {
 		client.UnmetNotOlder: {
 			"the signer is younger":          young(),
 			"the signer is only endorsed":    young().endorse("old", "owner"),
+			"one of a mirror's nodes saw it": intrusion().atMirror(self, a),
 			"both appeared together":         intrusion().only("stray", 2, 11, self),
 			"one peer calls the signer old":  young().saw("owner", 2, 0, a, "twin.a.test"),
 			"one peer saw the other earlier": intrusion().saw("stray", 1, 11, a),

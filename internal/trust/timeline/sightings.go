@@ -45,6 +45,11 @@ func (e *Evidence) byObserver() map[string]sightings {
 	return seen
 }
 
+// established reports whether some observers include this node or a quorum.
+func (e *Evidence) established(observers []string) bool {
+	return slices.Contains(observers, e.Node) || e.Observers.Reached(observers)
+}
+
 // earliestEstablished returns the earliest time that this node's vote, or a quorum of votes, supports.
 func (e *Evidence) earliestEstablished(votes map[string]time.Time) time.Time {
 	return keyend.Earliest(votes[e.Node], e.Observers.Earliest(votes))

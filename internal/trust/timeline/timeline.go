@@ -1,22 +1,25 @@
 // Package timeline says when a key spoke for its domain, and why it stopped.
 //
-// [Of] is the only place where a node draws that conclusion. It reads no clock, store or network, and
+// A node draws that conclusion nowhere else. The package reads no clock, store or network, and
 // the order of its input does not matter, so nodes with the same evidence agree. Other packages only
 // collect the evidence: keystatus has what domains have declared, keyhistory has what nodes have seen,
 // and logtime dates both. A record counts if it was logged before its key ended.
 //
 // The package knows only the keys of domains. Package anchors adds an issuer's endorsements.
 //
-// sightings.go has the rules for removals, expiries.go those for expiries, and declarations.go those
-// for revocations, links and compromise notices. ages.go says which of two keys is older, and reports.go
-// when the older one can disown the other.
+// [Of] returns the past of one key. sightings.go has its rules for removals, expiries.go those for expiries,
+// and declarations.go those for revocations and links.
+//
+// [Verdicts] says which compromise notices count, and what they cover. notices.go has that rule,
+// conflicts.go decides between notices that void each other's signers, and cancellations.go says what
+// revoking a signer does. [Domain.Circumstances] supplies what depends on sightings: ages.go says which of two
+// keys is older, reports.go when the older one can disown the other, and closures.go when that outlasts it.
 package timeline
 
 import (
 	"cmp"
 	"time"
 
-	"mirnode/client"
 	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/quorum"
 )
@@ -31,6 +34,7 @@ type Evidence struct {
 	Sightings []Sighting
 	// Declared is about all of the domain's keys, because a notice or a link involves two of them.
 	Declared Declarations
+	Verdict  Verdict // on this key, from [Verdicts]
 }
 
 // Key is the past of one key. A zero time means that something is not known to have happened.
@@ -47,10 +51,9 @@ type Key struct {
 	cachedUntil time.Time
 
 	Revoked time.Time // when its revocation was first logged
-	// Stolen is the date in the latest compromise notice that counts, which was logged at TheftDeclared.
+	// Stolen is the date in the compromise notice that counts for claims, which was logged at TheftDeclared.
 	Stolen, TheftDeclared time.Time
-	// Notices has each signer's latest notice, whether or not it counts, in the order of their logging.
-	Notices []client.CompromiseNotice
+	Verdict
 	// Continues has the fingerprints of the keys whose links to this one count, sorted. Anybody can make
 	// up an earlier key, so a link means something only if the domain published that key.
 	Continues []string
@@ -68,12 +71,9 @@ func Of(e Evidence) (k Key) {
 	}
 	k.Revoked = e.Declared.revoked(e.Key)
 	k.Continues = e.Declared.continues(e.Key)
-	k.Notices = e.Declared.notices(e.Key)
-	for _, n := range k.Notices {
-		if n.Counts() {
-			k.Stolen, k.TheftDeclared = e.Declared.theft(e.Key, &n), n.LoggedAt
-		}
-	}
+	k.Verdict = e.Verdict
+	theft := k.Theft("")
+	k.Stolen, k.TheftDeclared = theft.Since, theft.LoggedAt
 	return k
 }
 
@@ -104,6 +104,20 @@ func (k *Key) Witnessed(now time.Time) (until time.Time, ended bool) {
 		return time.Time{}, !end.IsZero()
 	}
 	return cmp.Or(end, k.LastSeen), !end.IsZero()
+}
+
+// publishedUntil returns when a key was revoked, removed or expired. That is never if it may still be published,
+// and zero if nobody has seen it. If no quorum has seen the key, as with one wrong resolver, it takes none to
+// say that the key is gone.
+func (k *Key) publishedUntil(now time.Time) time.Time {
+	end := keyend.Earliest(k.Revoked, k.Unpublished(now))
+	switch {
+	case !k.LastSeen.IsZero():
+		return cmp.Or(end, never)
+	case !k.FirstSeen.IsZero():
+		return cmp.Or(keyend.Earliest(end, k.Missed), never)
+	}
+	return time.Time{}
 }
 
 // passed returns a time unless it is in the future.

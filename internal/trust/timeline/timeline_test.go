@@ -116,6 +116,9 @@ func TestTheOrderOfTheEvidenceDoesNotMatter(t *testing.T) {
 		for _, key := range []string{"old", "new", "newest"} {
 			other.Declared[key] = shuffled(r, e.Declared[key])
 		}
+		vouches := []timeline.Vouch{{Handover: timeline.Handover{From: "new", To: "old"}, Issuers: []string{"desk"}}}
+		e.Verdict = timeline.Verdicts(e.Declared, vouches, timeline.Circumstances{})["old"]
+		other.Verdict = timeline.Verdicts(other.Declared, vouches, timeline.Circumstances{})["old"]
 		want := timeline.Of(e)
 		if got := timeline.Of(other); !reflect.DeepEqual(got, want) {
 			t.Fatalf("Of(%+v) = %+v, want %+v as for %+v", other, got, want, e)

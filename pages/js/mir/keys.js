@@ -52,13 +52,23 @@ export function readKeys(document, usable = isKey) {
   return keys;
 }
 
+/**
+ * theftOfClaims returns the notice that a node counts for a key's claims. Nodes before 0.9 do not name it.
+ * @param {any} facts @returns {{since: string} | undefined}
+ */
+export function theftOfClaims({ thefts, compromises }) {
+  const counting = thefts
+    ? [thefts].flat().filter((theft) => !theft?.issuers)
+    : [compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
+  return counting.at(-1);
+}
+
 /** addFacts adds the ends that a node knows of. @param {Map<string, Key>} keys @param {any[]} keyFacts */
 function addFacts(keys, keyFacts) {
   for (const facts of keyFacts) {
     const ends = keys.get(facts?.fingerprint)?.ends;
     if (!ends) continue;
-    const notices = [facts.compromises].flat().filter((notice) => notice?.linked && !notice.signerRevoked);
-    ends.stolen = notices.at(-1)?.since;
+    ends.stolen = theftOfClaims(facts)?.since;
     ends.revoked = justAfter(facts.revokedAt);
   }
 }
