@@ -26,7 +26,8 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 	}
 	unsure := got.Anchor == client.AnchorHome || got.RevocationUndecided
 	vouchedFor := !s.forged && slices.Contains(s.by.line, s.key) && m.publishes(s.domain, s.by.key)
-	return unsure && !vouchedFor && !m.canBeFound(s.domain, s.key)
+	inForce := m.publishes(s.domain, s.key) && !s.key.expired
+	return unsure && !vouchedFor && !inForce && !m.quorumSaw(s.domain, s.key, time.Now())
 }
 
 // mayMissDomain reports whether DNS no longer shows all of an issuer's past, and no quorum can tell the node.
