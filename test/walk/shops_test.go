@@ -167,8 +167,12 @@ func sufferTheft(p *person, m *member, args []string) error {
 		forged.forged = true
 		forged.flaggedBy = next
 	}
+forget := func() error {
+_, err := m.admin("forget %s", p.domain)
+return err
+}
 	return p.follow(p.link(m, old, next), p.revokeDomainKey(m, old),
-		p.everywhere(p.publish, next), p.everywhere(p.remove, old), p.send(notice{p.domain, old, next}, m, since))
+		p.everywhere(p.publish, next), p.everywhere(p.remove, old), forget, p.send(notice{p.domain, old, next}, m, since))
 }
 
 // dropKeyBriefly is a bad deployment, which one node sees before it is rolled back.
