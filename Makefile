@@ -14,6 +14,8 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack $(COMPILE_FLAGS)
 export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
 # -s leaves out the tables that only a debugger needs. Stack traces and profiles keep their names.
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/internal/base/version.release=$(VERSION)"
+# This comes after a build, so that its warning is the last thing on the screen.
+WARN_OLD_GO   := scripts/check-toolchain "$$($(GO) env GOVERSION)"
 # $(call compiling,PROGRAMS) goes before their `go build -v`, and $(call testing,PACKAGES) before their tests.
 compiling      = scripts/progress Compiling \
 	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
@@ -69,8 +71,12 @@ NOT_RACED      = $(filter-out $(RACED),$(PACKAGES))
 VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/walk
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
+# These tests compare the manual with the code and with the suite's quotations, without following any guide.
+MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
+MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
+	./internal/format/eventlist ./internal/trust/position ./node ./pages ./protocol
 
-.PHONY: help demo check test test-system test-program test-outside test-apart repeat times modules all-modules
+.PHONY: help demo check test test-manual test-system test-program test-outside test-apart repeat times modules all-modules
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
 .PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-links soak-mutants soak-race soak-restarts soak-sockets
 .PHONY: soak-walk soak-windows
@@ -99,6 +105,9 @@ endif
 	@touch $(LOGS)/passed
 	@echo 'All tests that need only Go have passed. `make test-system` installs what the others need, and runs them:'
 	@echo 'browsers, BIND, PostgreSQL, proxies, clients in other languages, mutants, deployment and the long scenarios.'
+
+test-manual: all-modules ## check the manual's links, quotations and generated tables (seconds, once they are compiled)
+	@$(PLAIN) $(ISOLATED) $(GO) test $(TEST_FLAGS) -run '$(MANUAL_TESTS)' $(MANUAL_READERS)
 
 # The first tier's logs say which tests are left, so they must be those of the present sources.
 test-system: deps test-program ## install other programs, and run the tests that `make test` has left
@@ -145,9 +154,11 @@ install: ## install the program into PREFIX/bin (/usr/local)
 
 deb: build ## build the Debian package for this machine, in dist
 	deploy/deb bin/mir $(VERSION) $$($(GO) env GOARCH) dist
+	@$(WARN_OLD_GO)
 
 dist: ## build Linux packages, tarballs for Linux, macOS and Windows, and their checksums, in dist (about ten minutes)
 	deploy/dist $(VERSION) env $(RELEASE)
+	@$(WARN_OLD_GO)
 
 npm: ## build the JavaScript package, in dist; needs only Node.js and npm
 	mkdir -p dist

@@ -16,6 +16,8 @@ import (
 	"mirnode/internal/testkit/guidetest"
 )
 
+//go:generate go test -vet=off . -run TestTableOf -update
+
 var update = flag.Bool("update", false, "write the manual's tables of cautions and metrics")
 
 // A node's /manual and the package have no source code, so their readers cannot follow a link to it.

@@ -18,6 +18,8 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
+//go:generate go test -vet=off . -run TestWhoMayDoWhat -update
+
 var update = flag.Bool("update", false, "write the table of docs/reference/security.md")
 
 const (

@@ -10,6 +10,8 @@ import (
 	"mirnode/node"
 )
 
+//go:generate go test -vet=off . -run TestSettingsPage -update
+
 var update = flag.Bool("update", false, "write docs/reference/settings.md")
 
 const (
@@ -22,7 +24,7 @@ ones to set first, and how the file, environment variables and flags combine.
 Unless its row names others, a setting's variable and flag follow from its name. For example,
 ` + "`log.level` has the variable `MIR_LOG_LEVEL` and the flag `--log-level`" + `.
 
-The page is generated from the source code with ` + "`go test ./node -run TestSettingsPage -update`" + `.
+The page is generated from the source code with ` + "`go generate ./node`" + `.
 `
 )
 
@@ -51,7 +53,7 @@ func TestSettingsPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(page) != want {
-		t.Errorf("%s is not up to date: run go test ./node -run TestSettingsPage -update", settingsPage)
+		t.Errorf("%s is not up to date: run go generate ./node", settingsPage)
 	}
 	for _, s := range c.Settings() {
 		if strings.Count(want, "| `"+s.Key+"` |") != 1 {

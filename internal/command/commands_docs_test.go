@@ -16,6 +16,8 @@ import (
 	"mirnode/internal/command/cli"
 )
 
+//go:generate go test -vet=off . -run TestCommandsPage -update-commands
+
 var updateCommands = flag.Bool("update-commands", false, "write docs/reference/commands.md and docs/flags.txt")
 
 // TestCommandsPage checks that the reference names every command and flag.
@@ -65,7 +67,7 @@ func checkGenerated(t *testing.T, path, want string) {
 		}
 	}
 	if got, err := os.ReadFile(path); err != nil || string(got) != want {
-		t.Errorf("%s is out of date (%v): run `go test ./internal/command -run TestCommandsPage -update-commands`", path, err)
+		t.Errorf("%s is out of date (%v): run `go generate ./internal/command`", path, err)
 	}
 }
 

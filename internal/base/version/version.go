@@ -1,6 +1,6 @@
 // Package version names the program's version.
 //
-// To begin a new version, change version.txt, and run `go test ./internal/base/version -update`.
+// To begin a new version, change version.txt, and run `go generate ./internal/base/version`.
 // That writes the version into the package.json files, because npm cannot read it from elsewhere.
 package version
 

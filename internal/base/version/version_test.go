@@ -10,6 +10,8 @@ import (
 	"mirnode/internal/base/version"
 )
 
+//go:generate go test -vet=off . -run TestTheJavaScriptPackage -update
+
 var update = flag.Bool("update", false, "write the version into the package.json files")
 
 const root = "../../../"
@@ -33,7 +35,7 @@ func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 			}
 		}
 		if got := member.FindString(read(t, name)); got != want {
-			t.Errorf("%s has %s, want %s: run this test with -update", name, got, want)
+			t.Errorf("%s has %s, want %s: run `go generate ./...`", name, got, want)
 		}
 	}
 }

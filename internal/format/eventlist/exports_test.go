@@ -8,6 +8,8 @@ import (
 	"mirnode/internal/testkit/guidetest"
 )
 
+//go:generate go test -vet=off . -run TestTableOf -update
+
 var update = flag.Bool("update", false, "write the table of known exports in docs/reference/event-lists.md")
 
 func TestTableOfKnownExports(t *testing.T) {

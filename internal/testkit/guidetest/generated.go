@@ -32,8 +32,8 @@ func Table(t testing.TB, file, head string, rows []string, update bool) {
 		return
 	}
 	if !update {
-		t.Errorf("%s has the rows\n%swant\n%sIf you meant to change them, run %s with -update.",
-			file, rest[:end], want, t.Name())
+		t.Errorf("%s has the rows\n%swant\n%sIf you meant to change them, run `go generate ./...`.",
+			file, rest[:end], want)
 		return
 	}
 	//nolint:gosec // the calling test names a file of the repository

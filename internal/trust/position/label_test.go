@@ -8,6 +8,8 @@ import (
 	"mirnode/internal/trust/position"
 )
 
+//go:generate go test -vet=off . -run TestTableOf -update
+
 var update = flag.Bool("update", false, "write the table of labels in docs/reference/answers.md")
 
 func TestTableOfLabels(t *testing.T) {
