@@ -41,6 +41,7 @@ func TestCommandsPage(t *testing.T) {
 // listFlags writes a section for the command and for each command below it, with the flags as its help
 // shows them. The flags that all commands inherit appear only once.
 func listFlags(page *strings.Builder, cmd *cobra.Command) {
+	cli.ShowSwitchesPlainly(cmd)
 	flags := pflag.NewFlagSet(cmd.Name(), pflag.ContinueOnError)
 	flags.AddFlagSet(cmd.LocalFlags())
 	cmd.InheritedFlags().VisitAll(func(inherited *pflag.Flag) {
@@ -106,6 +107,16 @@ func TestHelpShowsTheFirstSteps(t *testing.T) {
 	for _, cmd := range newRootCommand(cli.Streams{}).Commands() {
 		if !strings.Contains(all, "  "+cmd.Name()) {
 			t.Errorf("mir --help does not name %q:\n%s", cmd.Name(), all)
+		}
+	}
+}
+
+func TestHelpListsSwitchesByTheirNamesAlone(t *testing.T) {
+	for _, line := range []string{"--help", "assert --help", "help claim verify"} {
+		var out bytes.Buffer
+		Run(t.Context(), strings.Fields(line), cli.Streams{Out: &out, Err: &out})
+		if help := out.String(); !strings.Contains(help, "--json  ") || strings.Contains(help, "true|false") {
+			t.Errorf("mir %s printed\n%s\nwant --json and the other switches without values", line, help)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"mirnode/internal/command/cli"
 )
 
 // firstSteps has the commands that each kind of user needs first, in the order of their use.
@@ -31,6 +33,7 @@ mir conformance also uses 4, which means that only SHOULDs failed.`
 func showFirstSteps(root *cobra.Command) {
 	usualHelp := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		cli.ShowSwitchesPlainly(cmd)
 		if cmd != root {
 			usualHelp(cmd, args)
 			return
