@@ -7180,10 +7180,10 @@ components:
       additionalProperties: false
       properties:
         id: {type: string}
-        type: {type: string, description: '`claim.logged`, `key.published`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.vouched`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `events.lost`, `domain.changed`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
+        type: {type: string, description: '`claim.logged`, `key.published`, `key.reported`, `key.revoked`, `assertion.logged`, `assertion.disputed`, `assertion.revoked`, `signing-key.added`, `signing-key.endorsed`, `signing-key.vouched`, `signing-key.unanchored`, `signing-key.revoked`, `issuer.namesake`, `domain.failing`, `domain.lost`, `events.lost`, `domain.changed`, `erasure.requested`, `link.accepted`, `link.ended`, `log.forked`, `webhook.failing`, `webhook.disabled`, `feed.test` or `feed.gap`. More types may be added.'}
         timestamp: {type: string, format: date-time}
         alert: {type: boolean}
-        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, formerDomain: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
+        data: {type: object, additionalProperties: false, properties: {domain: {type: string}, keyFingerprint: {type: string}, seenBy: {type: string}, claimId: {type: string}, type: {type: string}, subject: {type: string}, assertionId: {type: string}, issuerId: {type: string}, artifactHash: {type: string}, yourAssertionId: {type: string}, endorsedBy: {type: string}, reportedBy: {type: string}, since: {type: string, format: date-time}, formerDomain: {type: string}, erasureId: {type: string}, reference: {type: string}, origin: {type: string}, webhookId: {type: string}, error: {type: string}}}
     Attention:
       type: object
       required: [items, more, asOf]

@@ -24,6 +24,9 @@ const (
 	FeedTest      = "feed.test"          // was asked for
 	FeedGap       = "feed.gap"           // events behind the cursor are no longer kept
 
+	FeedDomainKeyReported = "key.reported" // a compromise notice names a key of the issuer's domain
+	FeedDomainKeyRevoked  = "key.revoked"  // a key of the issuer's domain has signed its own revocation
+
 	FeedWebhookFailing  = "webhook.failing"  // deliveries to a webhook have failed for an hour or more
 	FeedWebhookDisabled = "webhook.disabled" // its receiver answered 410, or failed for as long as events are kept
 )
@@ -54,6 +57,9 @@ type FeedData struct {
 
 	EndorsedBy string `json:"endorsedBy,omitempty"` // the key that endorsed or vouched for the one in Fingerprint
 	ErasureID  string `json:"erasureId,omitempty"`  // the request that the key in Fingerprint signed
+
+	ReportedBy string    `json:"reportedBy,omitempty"` // the key that signed a notice about the one in Fingerprint
+	Since      time.Time `json:"since,omitzero"`       // the date in that notice
 
 	FormerDomain string `json:"formerDomain,omitempty"` // the domain that the issuer has left for Domain
 

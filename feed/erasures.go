@@ -14,7 +14,8 @@ const erasureAdvice = `
 If you or a colleague asked for this, you do not need to do anything.
 
 If not, somebody else has your domain's key, one of your API keys or access
-to your account. Revoke the domain's key now with "mir key revoke". That
+to your account. Link a new key to the domain's key with "mir key rotate",
+and then revoke the old one at once with "mir key revoke". That
 cancels the request at every node that has not applied it yet.
 "mir erasure status" with the request's ID shows which nodes have.
 `

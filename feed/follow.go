@@ -62,6 +62,7 @@ func (f *Feed) follow() {
 // watchedKinds are the kinds of records that may concern a watched domain, although the store does not say so.
 var watchedKinds = []protocol.Kind{
 	protocol.KindAssertion, protocol.KindObservation, protocol.KindKeyCompromise, protocol.KindErasure,
+	protocol.KindKeyRevocation,
 }
 
 // follow takes the next records, and reports whether more wait.
@@ -105,7 +106,10 @@ func (c *change) follow() (more bool, err error) {
 		case *protocol.Erasure:
 			c.erasureNotice(of, r.IngestedAt)
 		case *protocol.KeyCompromise:
+			c.keyReported(of, r.IngestedAt)
 			err = c.theft(of)
+		case *protocol.KeyRevocation:
+			c.domainKeyRevoked(of, r.IngestedAt)
 		}
 	}
 	if err != nil {

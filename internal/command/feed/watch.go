@@ -22,7 +22,7 @@ func addFilterFlags(cmd *cobra.Command, q *client.FeedQuery) {
 		client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyEndorsed, client.FeedKeyUnanchored,
 		client.FeedKeyVouched, client.FeedAssertionRevoked, client.FeedLinkAccepted, client.FeedLinkEnded,
 		client.FeedErasure, client.FeedDomainFailing, client.FeedDomainLost, client.FeedDomainChanged,
-		client.FeedEventsLost}, ", "))
+		client.FeedEventsLost, client.FeedDomainKeyReported, client.FeedDomainKeyRevoked}, ", "))
 	cmd.Flags().BoolVar(&q.Alerts, "alerts", false,
 		"only alerts: new keys, claims by unknown keys, revocations, erasures, disputes, forks and failing webhooks")
 }
@@ -133,6 +133,11 @@ func printEvent(cmd *cobra.Command, e *client.FeedEvent) error {
 		if e.Alert {
 			text += ". " + ifNotOurs(d.Domain, d.Fingerprint)
 		}
+	case client.FeedDomainKeyReported:
+		text = fmt.Sprintf("%s %s, since %s, by the key %s", d.Domain, d.Fingerprint, cli.FormatTime(d.Since),
+			d.ReportedBy)
+	case client.FeedDomainKeyRevoked:
+		text = d.Domain + " " + d.Fingerprint
 	case client.FeedAssertion, client.FeedDispute:
 		text = fmt.Sprintf("%s by %s about the file %s", d.Type, d.Issuer, d.Artifact)
 	case client.FeedKeyAdded, client.FeedKeyRevoked, client.FeedKeyUnanchored:
