@@ -32,7 +32,8 @@ func newSupersedeCommand() *cobra.Command {
 			"reads its name, type and size again, and it must be the same file. An edited version is a\n" +
 			"different file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
 			"The new assertion keeps the codes of the old one. If it turns a claim into a denial, a dispute or a\n" +
-			"label, give FILE, so that its keypoints or its sound codes are published again.",
+			"label, give FILE, so that its keypoints or its sound codes are published again. Also give FILE if the\n" +
+			"old assertion was signed while its key was stolen, because its codes then no longer count.",
 		Example: "  mir assertion supersede assertion_5d2c… --context \"Fabricated; we have informed the police\"",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -75,7 +76,7 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 				"revoke "+id)
 	}
 	defer signer.noteReceipts()
-	plan, lost, err := signer.successorPlan(record, draft.Type, file)
+	plan, lost, err := signer.successorPlan(record, signedDuringTheft(&before.Assertion), draft.Type, file)
 	if err != nil {
 		return err
 	}

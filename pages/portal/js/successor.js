@@ -2,21 +2,37 @@
 // the file, so it points to "Match a file".
 import { element as make } from "../../js/dom.js";
 import { ask, issuer, text } from "./common.js";
-import { publishedNames } from "./records.js";
-import { neededAfter } from "./signing.js";
+import { PUBLIC, publishedNames } from "./records.js";
+import { neededAfter, open } from "./signing.js";
 
 /** The item of sessionStorage with the families that a statement needs. @param {string} id */
 const itemOf = (id) => `mir-needed-codes:${id}`;
+
+/** @param {string} family */
+const isSound = (family) => family === "sound";
+
+/**
+ * Reports whether the node says that somebody else had a statement's key when the statement was logged.
+ * @param {{keyStolen?: boolean, keyStolenSince?: string, keyCompromisedAt?: string, createdAt: string}} statement
+ */
+function signedDuringTheft({ keyStolen, keyStolenSince, keyCompromisedAt, createdAt }) {
+  return keyStolen || Date.parse(createdAt) >= Date.parse(keyStolenSince ?? keyCompromisedAt ?? "");
+}
 
 /**
  * Returns the families that a statement's successor will need. Call it before the statement is replaced.
  * @param {string} id @param {string} successor its type
  */
 export async function neededBySuccessor(id, successor) {
-  const { type, artifactHash, signed, metadata } = (await ask("GET", `/assertions/${id}`)).assertion;
-  if (type === successor) return [];
+  const { assertion } = await ask("GET", `/assertions/${id}`);
+  const { type, artifactHash, signed, metadata } = assertion;
+  const stolen = signedDuringTheft(assertion);
+  if (type === successor && !stolen) return [];
   const mediaType = signed.artifactMimeType ?? metadata?.artifactMimeType ?? "";
   const published = await publishedNames({ id, type, hash: artifactHash });
+  // The home still lists a stolen key's content codes, but not its sound codes.
+  if (stolen && published?.includes("code")) return ["code"];
+  if (stolen) return open({ mediaType, type: successor, published, consent: PUBLIC }).filter(isSound);
   return neededAfter({ mediaType, type, published }, successor);
 }
 

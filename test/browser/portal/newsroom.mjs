@@ -7,8 +7,8 @@ import * as steps from "./steps.mjs";
 const { push } = steps;
 
 /** Signs a denial of a new file on the signer's page, and returns the file. */
-export async function deny(page, name, { locked = false } = {}) {
-  const fake = steps.file(name);
+export async function deny(page, name, { locked = false, content } = {}) {
+  const fake = steps.file(name, content);
   await steps.choose(page, "Choose files", fake);
   await steps.signAs(page, "NOT_ISSUED_BY");
   if (locked) await steps.unlock(page);
