@@ -53,7 +53,7 @@ func TestAssertionsPage(t *testing.T) {
 		"news.test says that this file is not theirs", "the same scene as one that news.test says is not", `"distance":`, "filled in: content code ISCC:EE",
 		"further codes", "is complete", "possibly related to a picture that news.test", "other views of it",
 		"Fabricated; the police know", ": revoked ", "Withdrawn or replaced", "ACCEPT", "proved", "ACCEPT  proof.json",
-		`"type":"ROLE_SCOPE"`, `"meta":{"hashesRequested":1,"hashesQueried":1}`, "assertion_", "METHOD by news.test since", "MIR records who made each assertion",
+		`"type":"ROLE_SCOPE"`, `"meta":{"hashesRequested":1,"hashesQueried":1}`, "assertion_", "news.test says",
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {

@@ -2,11 +2,11 @@
 // command, with the JavaScript library, on a phone's first screen, and through the link that the reader shares.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { files, mir, otherNode } from "../harness.mjs";
+import { files, mir, otherNode, site } from "../harness.mjs";
 import { commandSays, desk, lookUp, phone, says, screenSays } from "./readers.mjs";
 
 const SEED = "77";
@@ -127,12 +127,22 @@ test("a video that was not compared is neither denied nor claimed", async () => 
   await hasNoColour();
 });
 
+/** Runs the first program in a language that a guide has, and returns what it prints about a file. */
+function runExample(guide, language, file) {
+  const [, rest] = readFileSync(`../../docs/guides/${guide}.md`, "utf8").split(`\`\`\`${language}\n`);
+  const [program, name] = language === "js" ? ["node", "who.mjs"] : ["python3", "look.py"];
+  writeFileSync(join(files, name), rest.split("```")[0]);
+  return execFileSync(program, [name, file], { cwd: files, encoding: "utf8", env: { ...process.env, NODE: site } });
+}
+
 test("a thief's denial is not the domain's own word", async () => {
   const gazette = anchoredDesk("Gazette", "gazette.test");
   const since = new Date().toISOString();
   says(gazette, "stolen", "NOT_ISSUED_BY");
   await commandSays(["stolen.png"], ["gazette.test says this file is not theirs"]);
   leadHas(commandAnswers("stolen.png"), { ownWord: true, cautions: undefined });
+  writeFileSync(join(files, "mir.mjs"), await (await fetch(`${site}/js/mir.js`)).text());
+  assert.match(runExample("look-up-a-file", "js", "stolen.png"), /^gazette.test NOT_ISSUED_BY/);
 
   mir("key", "new", "--out", "next.pem");
   mir("cluster", "publish", "gazette.test", "--key", "next.pem");
@@ -141,6 +151,8 @@ test("a thief's denial is not the domain's own word", async () => {
   const members = { ownWord: false, unconfirmed: true, cautions: ["key-stolen"] };
   await everybodySees("stolen.png", members, "Someone using a key reported as stolen from gazette.test", "Do not rely");
   assert.equal(commandAnswers("stolen.png").state, "disowned");
+  assert.equal(runExample("look-up-a-file", "js", "stolen.png"), "");
+  assert.match(runExample("sign-assertions", "python", "stolen.png"), /^Someone using a key reported as stolen/);
   await hasNoColour();
 });
 

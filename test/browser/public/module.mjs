@@ -11,7 +11,7 @@ const load = async () => import(file("mir.mjs", await (await fetch(`${site}/js/m
 test("Node.js runs the manual's example, and hashes pieces of any length", async () => {
   const { hashFile } = await load();
   const [, example] = /```js\n(.*?)```/s.exec(readFileSync("../../docs/guides/look-up-a-file.md", "utf8"));
-  assert.match(execFileSync("node", [file("who.mjs", example).path, photo.path], { cwd: files, encoding: "utf8" }), /^Harbour News ISSUED_BY/);
+  assert.match(execFileSync("node", [file("who.mjs", example).path, photo.path], { cwd: files, encoding: "utf8" }), /^harbour.test ISSUED_BY/);
   for (let length = 0; length < 300; length++) {
     const bytes = randomBytes(length), cut = (length * 7) % 131;
     assert.equal(await hashFile([bytes.subarray(0, cut), bytes.subarray(cut)]), sha256(bytes));
