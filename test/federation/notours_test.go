@@ -12,6 +12,7 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/command/demopictures"
 	"mirnode/internal/testkit/bubble"
 	"mirnode/protocol"
 )
@@ -59,7 +60,7 @@ func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 		"domain", "check", "herald.test")
 
 	report := e.followAlert(`(?s)still published on your website.*1 claim and 0 assertions.*transaction.disputed`)
-	e.do("does not count yet", report...)
+	e.do("(?s)still publishes this key.*cannot withdraw it.*does not count yet", report...)
 	e.dns("unpublish", "herald.test", "--key", "stray.pem")
 	for node := range 2 {
 		e.says(node, true, "The report counts", "domain", "check", "herald.test")
@@ -201,21 +202,61 @@ func testOneCommandDeclaresATheft(t *testing.T) {
 	stolen := e.key
 	since := time.Now().UTC().Format(time.RFC3339)
 	e.sign("ISSUED_BY", "forged")
+	e.write("sales.csv",
+		"type,subject,timestamp\nmir.transaction.completed,"+hashOfText("ann")+",2026-12-11T10:00:00Z\n")
+	e.write("claim.json", e.do(`\{.*\}`, "claim", "sign", "sales.csv", "--key", firstKey, "--domain", "herald.test"))
+	claim := e.do(`claim_\w+`, "claim", "submit", "claim.json")
 	const declared = "has declared the theft in the name of herald.test"
 	got := e.replaceKey(firstKey, "second.pem", "--compromised-at", since)
-	for _, want := range []string{declared, "If your domain still publishes the stolen key, remove it now"} {
+	for _, want := range []string{
+		declared, "If your domain still publishes the stolen key, remove it now", "still counts 1 claim", claim,
+	} {
 		if !strings.Contains(got, want) {
 			t.Fatalf("the revocation printed %q, want %q", got, want)
 		}
 	}
 	e.reads(1, true, `"keyStolen": ?true`, "forged", "--json")
 	e.do("vouched for", "issuer", "key", "vouch", stolen, "--until", since)
-	e.do("is reported", "key", "compromised", "herald.test", "--stolen", stolen, "--since", since,
-		"--key", "second.pem")
+	report := []string{"key", "compromised", "herald.test", "--stolen", stolen, "--since", since, "--key", "second.pem"}
+	e.do(`(?s)counts for the statements of `+e.issuer+`.*`+claim+`.*mir key link`, report...)
+	e.do("", "key", "link", "herald.test", "--previous", firstKey, "--key", "second.pem")
+	e.do(`The report counts\.`, report...)
+	e.says(1, true, client.FlagLoggedAfterKeyEnded, "claim", "list", "--domain", "herald.test", "--json")
+
+	// The home raises an alert wherever a record was sent.
+	e.says(1, true, "permanently revoked", "key", "revoke", "herald.test", "--key", firstKey)
+	for kind, text := range map[string]string{
+		client.FeedDomainKeyReported: stolen + ", since " + since + ", by the key " + e.key,
+		client.FeedDomainKeyRevoked:  stolen,
+	} {
+		e.do("ALERT "+kind+"  herald.test "+text, "watch", "--cursor", "0", "--type", kind, "--count", "1")
+	}
 
 	e.do("", "issuer", "key", "new", "--out", "unpublished.pem")
 	e.do(`(?s)not declared the theft yet, because [^A-Z].*mir key compromised herald.test --stolen `+e.key,
 		"issuer", "key", "revoke", e.key, "--compromised-at", since)
+}
+
+func TestAReplacedStatementGetsItsStolenCodesBack(t *testing.T) {
+	bubble.Test(t, testAReplacedStatementGetsItsStolenCodesBack)
+}
+
+func testAReplacedStatementGetsItsStolenCodesBack(t *testing.T) {
+	e := startEditor(t)
+	since := time.Now().UTC().Format(time.RFC3339)
+	fake, forwarded := demopictures.Fake()
+	photo, _ := demopictures.Photo()
+	e.write("fake.jpg", string(fake))
+	e.write("forwarded.jpg", string(forwarded))
+	e.write("photo.jpg", string(photo))
+	denial := e.do(`assertion_\w+`, "assert", "fake.jpg", "--type", "NOT_ISSUED_BY", "--detail-code")
+	claim := e.do(`assertion_\w+`, "assert", "photo.jpg", "--type", "ISSUED_BY")
+	e.replaceKey(firstKey, "second.pem", "--compromised-at", since)
+
+	e.do("will not find copies.*mir assertion match FILE", "assertion", "supersede", claim)
+	e.do("", "assertion", "supersede", denial, "fake.jpg")
+	// The exit code is 1, because no statement is about the exact file.
+	e.says(1, false, "This looks like a picture that herald.test says is not theirs", "lookup", "forwarded.jpg")
 }
 
 func TestStatusNamesALogThatAnotherKeyBegan(t *testing.T) {

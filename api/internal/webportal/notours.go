@@ -25,15 +25,16 @@ type notOurs struct {
 	View                *portal.View
 	Domain, Fingerprint string
 
-	Places   []string  // sentences about where the key is still published
-	NextLook time.Time // when the node asks the domain again
-	Use      *client.KeyUse
-	Unlisted bool      // Use counts more records than it lists
-	Since    time.Time // the suggested date
-	Signers  []string
-	Reports  []client.CompromiseNotice
-	Counts   bool // one of the reports counts
-	TooLate  bool // the one that gives the date leaves some of the key's records out
+	Published bool
+	Places    []string  // sentences about where the key is still published
+	NextLook  time.Time // when the node asks the domain again
+	Use       *client.KeyUse
+	Unlisted  bool      // Use counts more records than it lists
+	Since     time.Time // the suggested date
+	Signers   []string
+	Reports   []disown.Report
+	Counts    bool // one of the reports counts
+	TooLate   bool // the one that gives the date leaves some of the key's records out
 }
 
 // Frame returns the page as the portal's frame needs it.
@@ -41,9 +42,6 @@ func (n *notOurs) Frame(page portal.Page) *portal.Page {
 	page.Data = n.View
 	return &page
 }
-
-// Explain says whether a report counts.
-func (*notOurs) Explain(report client.CompromiseNotice) string { return disown.Explain(report) }
 
 // notOursPage shows the steps for the key that the query names.
 func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
@@ -67,17 +65,18 @@ func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 		Places: disown.Places(report, key.Fingerprint), NextLook: report.ExpiresAt,
 		Use: use, Unlisted: len(use.Records) < use.Claims+use.Assertions,
 		Since:   disown.SuggestedDate(keyend.Earliest(use.Since, key.Seen)),
-		Signers: disown.Signers(report, key.Fingerprint), Reports: disown.Reports(report.KeyFacts, key.Fingerprint),
+		Signers: disown.Signers(report, key.Fingerprint), Published: disown.IsPublished(report, key.Fingerprint),
+		Reports: disown.Reports(disown.FactsOf(report, key.Fingerprint), true), // the monitor has seen the key
 	}
 	// The intruder's other keys must not make the work look done.
-	page.Reports = slices.DeleteFunc(slices.Clone(page.Reports), func(n client.CompromiseNotice) bool {
+	page.Reports = slices.DeleteFunc(page.Reports, func(n disown.Report) bool {
 		unknownSigner := func(k client.WatchedKey) bool { return k.Fingerprint == n.SignedBy && !k.Known }
 		return n.Linked && slices.ContainsFunc(v.Watched, unknownSigner)
 	})
 	for _, n := range page.Reports {
-		if n.Counts() {
+		if n.CoversAll() {
 			page.Counts = true
-			page.TooLate = disown.Misses(n, use)
+			page.TooLate = n.Misses(use)
 		}
 	}
 	return a.People.WritePage(c, http.StatusOK, notOursTab+".html", page)

@@ -67,7 +67,7 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 			add(discovery.Pass, "", "%s was first seen on %s, with no link to earlier keys", name,
 				cli.FormatDate(f.FirstSeen))
 		}
-		for _, n := range f.Compromises {
+		for _, n := range disown.Reports(f, published) {
 			level, fix := discovery.Pass, ""
 			if n.Unmet == client.UnmetStillPublished || n.Unmet == client.UnmetSuccessorPublished {
 				level = discovery.Warn
@@ -81,17 +81,18 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 	return list
 }
 
-// standingOf describes the key that signed a notice, and says so if the notice has no effect.
-func standingOf(n client.CompromiseNotice) string {
+// standingOf describes the key that signed a notice, and gives the node's verdict.
+func standingOf(r disown.Report) string {
+	relation := "does not continue it"
 	switch {
-	case n.Disowns:
-		return "is older. " + disown.Explain(n)
-	case n.SignerRevoked:
-		return "has been revoked, so the report flags no claims"
-	case n.Linked:
-		return "continues it"
-	case n.Unmet != "":
-		return "does not continue it. " + disown.Explain(n)
+	case r.Theft == nil && r.SignerRevoked:
+		relation = "has been revoked"
+	case r.Linked:
+		relation = "continues it"
+	case r.Disowns:
+		relation = "is older"
+	case r.Theft != nil && r.Theft.Basis == client.BasisVouching:
+		relation = "vouches for it"
 	}
-	return "does not continue it, so the report flags no claims"
+	return relation + ". " + r.Explain()
 }

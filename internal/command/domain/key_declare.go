@@ -3,6 +3,7 @@ package domain
 import (
 	"bytes"
 	"cmp"
+	"crypto"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
@@ -38,8 +39,8 @@ func addDeclarationFlags(cmd *cobra.Command, what string) {
 // signing signs a declaration for a network.
 type signing func(protocol.Network) (protocol.Declaration, error)
 
-// declare signs a declaration, and then saves or submits it as the flags say.
-func declare(cmd *cobra.Command, sign signing) error {
+// declare signs a declaration, and then saves or submits it as the flags say. key is the one that signs.
+func declare(cmd *cobra.Command, key crypto.Signer, sign signing) error {
 	network, err := networkOf(cmd)
 	if err != nil {
 		return err
@@ -51,7 +52,7 @@ func declare(cmd *cobra.Command, sign signing) error {
 	if path := cli.Flag(cmd, flagSave); path != "" {
 		return saveDeclaration(cmd, path, d, network)
 	}
-	return submitDeclaration(cmd, d)
+	return submitDeclaration(cmd, d, key)
 }
 
 // networkOf returns the network to sign for. It asks the node unless the flags decide.
@@ -93,6 +94,9 @@ func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, ne
 		cli.Note(cmd, "If your node is in another network, save it again with --%s staging or development.",
 			flagNetwork)
 	}
+	if d.Kind() == protocol.KindKeyRevocation {
+		cli.Note(cmd, "Also link a spare key with `mir key rotate`, because a revoked or lost key cannot sign a link.")
+	}
 	cli.Note(cmd, "To submit it, run: mir key submit %s%s", cli.ShellQuote(path),
 		cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile))
 	return nil
@@ -103,7 +107,11 @@ func sameTarget(cmd *cobra.Command) string {
 	return cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile, flagNetwork)
 }
 
-func submitDeclaration(cmd *cobra.Command, d protocol.Declaration) error {
+// submitDeclaration reviews a declaration, sends it, and says what it has achieved. key may be nil.
+func submitDeclaration(cmd *cobra.Command, d protocol.Declaration, key crypto.Signer) error {
+	if err := review(cmd, d, key); err != nil {
+		return err
+	}
 	raw, err := sendDeclaration(cmd, d)
 	if err != nil {
 		return err
@@ -114,7 +122,9 @@ func submitDeclaration(cmd *cobra.Command, d protocol.Declaration) error {
 	if err := cli.Print(cmd, "%s\n", effectOf(d)); err != nil {
 		return err
 	}
-	noteEffect(cmd, d)
+	if notice, ok := d.(*protocol.KeyCompromise); ok {
+		noteReport(cmd, notice)
+	}
 	return nil
 }
 
@@ -167,6 +177,8 @@ func newKeyRevokeCommand() *cobra.Command {
 		Long: "Signs a revocation with the key itself and submits it to a node, which passes it on. Nodes then\n" +
 			"refuse new claims with the key, whatever DNS and their caches say. Claims that were logged earlier\n" +
 			"stay valid. A revocation cannot be undone. If the key is yours, run `mir key rotate` first.\n\n" +
+			"The command warns if no key continues this one, and names any compromise notices that the revocation\n" +
+			"will cancel. At a terminal, it then offers to link a spare key, and asks before it revokes.\n\n" +
 			"With --save nothing is sent. Keep that file apart from the key, for the day when the key is lost.\n" +
 			"The file is for the production network, unless you give --network.",
 		Example: "  mir key revoke shop.example.com --key .mir/key.pem --save revocation.json\n" +
@@ -181,7 +193,7 @@ func newKeyRevokeCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+			return declare(cmd, key, func(network protocol.Network) (protocol.Declaration, error) {
 				return protocol.NewKeyRevocationWith(domain, network, key)
 			})
 		},
@@ -189,6 +201,7 @@ func newKeyRevokeCommand() *cobra.Command {
 	cmd.Flags().String("key", "", "PEM file of the private key to revoke")
 	cli.RequireFlags(cmd, "key")
 	addDeclarationFlags(cmd, "revocation")
+	addYesFlag(cmd)
 	return cmd
 }
 
@@ -202,6 +215,7 @@ func newKeyCompromisedCommand() *cobra.Command {
 			"For a stolen key, sign with a key that continues it (see `mir key rotate`). For a key that was never\n" +
 			"yours, sign with an older key, and remove the reported one from your DNS and website.\n\n" +
 			"The command says where the key is still published, what it has signed, and whether the notice counts.\n" +
+			"It warns first if the key is unknown, or is published and unrelated to yours, and asks at a terminal.\n" +
 			"Without --since it sends nothing, suggests a time, and exits with code 2.",
 		Example: "  mir key compromised shop.example.com --stolen stolen.pem --since 2026-11-20 --key new.pem\n" +
 			"  mir key compromised shop.example.com --stolen FINGERPRINT",
@@ -213,6 +227,7 @@ func newKeyCompromisedCommand() *cobra.Command {
 	cmd.Flags().String("key", keyfile.DefaultFile, "PEM file of the published key that signs the notice")
 	cli.RequireFlags(cmd, "stolen")
 	addDeclarationFlags(cmd, "notice")
+	addYesFlag(cmd)
 	return cmd
 }
 
@@ -248,7 +263,7 @@ func runKeyCompromised(cmd *cobra.Command, name string) (err error) {
 		return cli.WithHint("--key is the stolen key, so the notice could just as well come from the thief",
 			"Publish a new key, and name its file with --key.")
 	}
-	return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+	return declare(cmd, key, func(network protocol.Network) (protocol.Declaration, error) {
 		draft.Network = network
 		return draft.SignWith(key)
 	})
@@ -261,7 +276,7 @@ func newKeySubmitCommand() *cobra.Command {
 		Use:   "submit FILE",
 		Short: "Submit a saved revocation, link or compromise notice to a node",
 		Long: "Submits a file that was written with --save. It needs no key and no account, and any node will do.\n" +
-			"Submitting a revocation cannot be undone.",
+			"Submitting cannot be undone, so it warns and asks as `mir key revoke` and `mir key compromised` do.",
 		Example: "  mir key submit revocation.json --node https://node.example",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -285,12 +300,13 @@ func newKeySubmitCommand() *cobra.Command {
 				if err != nil {
 					return cli.RejectInvalid(err)
 				}
-				return submitDeclaration(cmd, d)
+				return submitDeclaration(cmd, d, nil)
 			}
 			return cli.WithHint(cli.InputName(args[0])+" is not a revocation, a link or a compromise notice",
 				"Name a file that was written with --"+flagSave+".")
 		},
 	}
 	cli.AddNodeFlags(cmd)
+	addYesFlag(cmd)
 	return cmd
 }

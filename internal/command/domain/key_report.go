@@ -3,6 +3,7 @@ package domain
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
+	"mirnode/internal/command/stolen"
 	"mirnode/internal/signing/disown"
 	"mirnode/protocol"
 	"mirnode/words"
@@ -22,6 +24,7 @@ import (
 type reportedKey struct {
 	*client.KeyReport
 	cmd         *cobra.Command
+	node        *cli.Client
 	fingerprint string
 }
 
@@ -31,12 +34,39 @@ func askAboutKey(cmd *cobra.Command, domain, fingerprint string) (*reportedKey, 
 	if err != nil {
 		return nil, err
 	}
+	return askNodeAboutKey(cmd, node, domain, fingerprint)
+}
+
+func askNodeAboutKey(cmd *cobra.Command, node *cli.Client, domain, fingerprint string) (*reportedKey, error) {
 	path := "/domains/" + domain + "/keys"
 	report, _, err := cli.Get[client.KeyReport](node, path+"?key="+fingerprint)
 	if err != nil && cli.FaultOf(err).Refusal != nil {
 		report, _, err = cli.Get[client.KeyReport](node, path)
 	}
-	return &reportedKey{KeyReport: report, cmd: cmd, fingerprint: fingerprint}, err
+	return &reportedKey{KeyReport: report, cmd: cmd, node: node, fingerprint: fingerprint}, err
+}
+
+func (k *reportedKey) facts() client.KeyFacts { return disown.FactsOf(k.KeyReport, k.fingerprint) }
+
+func (k *reportedKey) reports() []disown.Report { return disown.Reports(k.facts(), k.isSeen()) }
+
+func (k *reportedKey) isContinuedBy(signer string) bool {
+	return slices.Contains(disown.Successors(k.KeyReport, k.fingerprint), signer)
+}
+
+// isSeen reports whether the node has any trace of the key.
+func (k *reportedKey) isSeen() bool {
+	isUsed := k.Use != nil && !k.Use.Since.IsZero()
+	return isUsed || disown.HasTrace(k.facts()) || disown.IsPublished(k.KeyReport, k.fingerprint)
+}
+
+// isUnknown reports whether the node has searched for the key in vain.
+func (k *reportedKey) isUnknown() bool { return k.Use != nil && !k.isSeen() }
+
+// warnOfUnknown shows the whole fingerprint, because a mistyped one looks right when it is shortened.
+func (k *reportedKey) warnOfUnknown() {
+	cli.Note(k.cmd, "warning: this node has no record that the domain ever published the key. "+
+		"Check the fingerprint: %s", k.fingerprint)
 }
 
 // askForDate shows what the owner needs to choose a report's date, and returns the error that asks for it.
@@ -46,11 +76,14 @@ func askForDate(cmd *cobra.Command, domain, fingerprint string) error {
 	if err != nil {
 		return err
 	}
+	if k.isUnknown() {
+		k.warnOfUnknown()
+	}
 	k.notePlaces()
 	k.noteUse()
-	for _, n := range disown.Reports(k.KeyFacts, fingerprint) {
+	for _, n := range k.reports() {
 		cli.Note(cmd, "The key %s has reported it, with the date %s. %s", short(n.SignedBy),
-			n.Since.UTC().Format(time.RFC3339), disown.Explain(n))
+			n.Since.UTC().Format(time.RFC3339), n.Explain())
 	}
 	since := "TIME"
 	if k.Use != nil && !k.Use.Since.IsZero() {
@@ -83,15 +116,25 @@ func (k *reportedKey) signerFile() string {
 	if k.cmd.Flags().Changed("key") {
 		return cli.Flag(k.cmd, "key")
 	}
-	files, _ := filepath.Glob(filepath.Join(filepath.Dir(keyfile.DefaultFile), "*.pem")) // the pattern is valid
 	for _, signer := range disown.Signers(k.KeyReport, k.fingerprint) {
+		if file := findKeyFile(signer, filepath.Dir(keyfile.DefaultFile)); file != "" {
+			return file
+		}
+	}
+	return unknownSignerFile
+}
+
+// findKeyFile returns a PEM file in one of some folders that holds a key, or "".
+func findKeyFile(fingerprint string, folders ...string) string {
+	for _, folder := range folders {
+		files, _ := filepath.Glob(filepath.Join(folder, "*.pem")) // a folder with an odd name has no matches
 		for _, file := range files {
-			if keyfile.FingerprintOf(file) == signer {
+			if keyfile.FingerprintOf(file) == fingerprint {
 				return file
 			}
 		}
 	}
-	return unknownSignerFile
+	return ""
 }
 
 // notePlaces says where the key is still published.
@@ -112,10 +155,6 @@ func (k *reportedKey) noteUse() {
 	use := k.Use
 	if use == nil {
 		return
-	}
-	if use.Since.IsZero() {
-		cli.Note(k.cmd,
-			"warning: this node has no record that the domain ever published the key. Check the fingerprint.")
 	}
 	cli.Note(k.cmd, "The key has signed %s and %s.", cli.Plural(use.Claims, "claim"),
 		cli.Plural(use.Assertions, "assertion"))
@@ -145,24 +184,24 @@ func noteReport(cmd *cobra.Command, notice *protocol.KeyCompromise) {
 	k.notePlaces()
 	k.noteUse()
 	_, signer := notice.Signer()
-	for _, n := range disown.Reports(k.KeyFacts, k.fingerprint) {
+	for _, n := range k.reports() {
 		if n.SignedBy != signer {
 			continue
 		}
-		lacksLink := !n.Counts() && (n.Unmet == "" || n.Unmet == client.UnmetNotOlder)
-		vouched := (n.Counts() || lacksLink) && !n.SignerRevoked && k.noteVouching(n)
-		if vouched && lacksLink && k.Use.Claims == 0 && !k.Use.Incomplete {
-			continue // there are no claims to flag
+		if !n.Since.Equal(notice.Since) {
+			cli.Note(cmd, "This report has no effect. The node keeps another one by the same key, with the date %s. "+
+				"To correct that date, sign a new report with a working key that your domain publishes.",
+				n.Since.UTC().Format(time.RFC3339))
+			continue
 		}
-		cli.Note(cmd, "%s", disown.Explain(n))
+		cli.Note(cmd, "%s", n.Explain())
+		k.noteVouching(n)
 		switch {
-		case disown.Misses(n, k.Use):
+		case n.Misses(k.Use):
 			cli.Note(cmd, "%s", words.Text("not-ours.late"))
-		case n.Counts(), vouched:
-		case lacksLink:
-			cli.Note(cmd, "For an issuer's assertions, the notice counts if its key has vouched for the stolen one, "+
-				"which `mir issuer key list` shows. If it has vouched only until an earlier date, run: %s",
-				k.vouchCommand(n.Since))
+		case n.CoversAll():
+		case n.Theft != nil, lacksLink(n):
+			stolen.Key{Domain: notice.Domain, Fingerprint: k.fingerprint, Since: n.Since}.NoteClaims(cmd, k.node)
 		default:
 			cli.Note(cmd, "%s", checkLater)
 		}

@@ -1,6 +1,7 @@
 package domain
 
 import (
+	"crypto"
 	"crypto/ed25519"
 	"crypto/rand"
 	"fmt"
@@ -19,7 +20,7 @@ func newKeyRotateCommand() *cobra.Command {
 		Short: "Create the key that replaces a domain's key, and link the two",
 		Long: "Creates a new key, signs a link with both keys, and submits the link to a node. Readers then see\n" +
 			"that the new key continues the old one. Publish the new key next; the old one stays valid.\n" +
-			"For a key without a link, use `mir key new`.",
+			"A spare key stays unpublished until you need it. For a key without a link, use `mir key new`.",
 		Example: "  mir key rotate shop.example.com --key .mir/key.pem --out key-2027.pem",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return runKeyRotate(cmd, args[0]) },
@@ -36,11 +37,16 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return err
 	}
-	old, out := cli.Flag(cmd, "key"), cli.Flag(cmd, "out")
-	previous, err := keyfile.DomainSigner(cmd, old)
+	previous, err := keyfile.DomainSigner(cmd, cli.Flag(cmd, "key"))
 	if err != nil {
 		return err
 	}
+	return rotate(cmd, domain, previous, cli.Flag(cmd, "out"))
+}
+
+// rotate creates a key in the file out, and links it to the previous key, which --key names.
+func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out string) error {
+	old := cli.Flag(cmd, "key")
 	link := fmt.Sprintf("mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
 		sameTarget(cmd)+cli.SameFlags(cmd, flagSave))
 	// A link is permanent, so only the user can say that an existing file holds the right key.
@@ -49,7 +55,7 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 			"Name another file with --out. If an earlier run created this one and then failed, finish with: "+link)
 	}
 	written := false
-	err = declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+	err := declare(cmd, previous, func(network protocol.Network) (protocol.Declaration, error) {
 		_, next, err := ed25519.GenerateKey(rand.Reader)
 		if err != nil {
 			return nil, err
@@ -65,7 +71,8 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 	switch {
 	case err == nil && !cli.WantsJSON(cmd):
 		cli.Note(cmd, "The new private key is in %s: keep it secret, and keep a copy in a safe place.", out)
-		cli.Note(cmd, "Next, publish it: mir key publish %s --key %s", domain, cli.ShellQuote(out))
+		cli.Note(cmd, "Unless you keep it as a spare, publish it next: mir key publish %s --key %s", domain,
+			cli.ShellQuote(out))
 	case written && cli.AnswerLost(err):
 		cli.FaultOf(err).Hint = "The new key is in " + out + ", but the node may not have its link. To finish: " + link
 	case written && !cli.WantsJSON(cmd):
@@ -97,7 +104,7 @@ func newKeyLinkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return declare(cmd, func(network protocol.Network) (protocol.Declaration, error) {
+			return declare(cmd, next, func(network protocol.Network) (protocol.Declaration, error) {
 				draft := protocol.KeySuccessionDraft{Domain: domain, Network: network, Issued: time.Now()}
 				return draft.SignWith(previous, next)
 			})

@@ -7,33 +7,53 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/signing/disown"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
-// For an issuer's statements, a notice also counts if its key has vouched for the reported one. This
-// file tells the owner about that.
+// This file tells the owner whether the key that signed a notice still has to vouch for the reported one.
 
-// noteVouching names the issuers for which a notice counts in that way, and reports whether there are
-// any. It says how to vouch for the time up to the notice's date, where that is still needed.
-func (k *reportedKey) noteVouching(notice client.CompromiseNotice) (vouched bool) {
-	node, err := cli.NewClient(k.cmd)
-	if err != nil || k.Use == nil {
-		return false
+// lacksLink reports whether the node has found a report's signer neither linked to the key nor older.
+func lacksLink(r disown.Report) bool {
+	return !r.Linked && !r.Disowns && (r.Unmet == "" || r.Unmet == client.UnmetNotOlder)
+}
+
+// noteVouching says how to vouch for the time up to a report's date, where that is still needed.
+func (k *reportedKey) noteVouching(r disown.Report) {
+	if r.Theft == nil && !lacksLink(r) {
+		return
 	}
-	for _, issuer := range issuersOf(node, k.Use.Records) {
-		until := vouchedUntil(node, issuer, notice.SignedBy, k.fingerprint)
-		if until.IsZero() {
-			continue
-		}
-		vouched = true
-		cli.Note(k.cmd, "The notice counts for the statements of %s, because your key vouches for the reported one.",
-			issuer)
-		if until.Before(notice.Since.Truncate(time.Second)) {
-			cli.Note(k.cmd, "Your key has vouched only until %s. So that readers can confirm what you signed between "+
-				"then and the theft, run: %s", cli.FormatTime(until), k.vouchCommand(notice.Since))
-		}
+	until := k.vouchedUntil(r.SignedBy)
+	switch {
+	case r.Theft != nil:
+	case until.IsZero():
+		cli.Note(k.cmd, "For an issuer's assertions, it is enough that your key vouches for the stolen one. "+
+			"If `mir issuer key list` does not show that, run: %s", k.vouchCommand(r.Since))
+	case k.facts().Thefts == nil:
+		cli.Note(k.cmd, "Your key vouches for the reported one, but this node is too old to say whether it applies "+
+			"the report to your issuer's statements. Look one of them up to find out.")
+	default:
+		cli.Note(k.cmd, "Your key vouches for the reported one, but the node does not apply the report to your "+
+			"issuer's statements either. If your key has ended, vouch and report again with a working key.")
+		return
 	}
-	return vouched
+	if !until.IsZero() && until.Before(r.Since.Truncate(time.Second)) {
+		cli.Note(k.cmd, "Your key has vouched only until %s. So that readers can confirm what you signed between "+
+			"then and the theft, run: %s", cli.FormatTime(until), k.vouchCommand(r.Since))
+	}
+}
+
+// vouchedUntil returns the time until which a key has vouched for the reported one, or the zero time. If it has
+// done so for several issuers, that is the earliest of their times.
+func (k *reportedKey) vouchedUntil(signer string) (until time.Time) {
+	if k.Use == nil {
+		return time.Time{}
+	}
+	for _, issuer := range issuersOf(k.node, k.Use.Records) {
+		until = keyend.Earliest(until, vouchedForIssuer(k.node, issuer, signer, k.fingerprint))
+	}
+	return until
 }
 
 // vouchCommand returns the command that vouches for the reported key's past.
@@ -63,9 +83,9 @@ func issuersOf(node *cli.Client, records []client.SignedRecord) (issuers []strin
 	return slices.Compact(issuers)
 }
 
-// vouchedUntil returns the latest time until which an issuer's key has vouched for a previous one. It
+// vouchedForIssuer returns the latest time until which an issuer's key has vouched for a previous one. It
 // is zero if the node shows no such record.
-func vouchedUntil(node *cli.Client, issuer, signer, previous string) (until time.Time) {
+func vouchedForIssuer(node *cli.Client, issuer, signer, previous string) (until time.Time) {
 	term := url.QueryEscape(protocol.EndorserTerm(issuer, signer))
 	path := "/declarations/" + string(protocol.KindPredecessor) + "?term=" + term
 	page, _, err := cli.Get[client.DeclarationPage](node, path)

@@ -8,12 +8,13 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/command/stolen"
 	"mirnode/protocol"
 )
 
 // declareTheft sends the domain's notice about a key that was just revoked as stolen. It does nothing
 // if since is zero. Only an unreachable node is an error. After other failures, it says what to do.
-func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen string, since time.Time) error {
+func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, key string, since time.Time) error {
 	if since.IsZero() {
 		return nil
 	}
@@ -26,7 +27,7 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen str
 		}
 		if verified := v.record.Issuer.Verification; verified != nil && verified.Domain != "" {
 			domain = verified.Domain
-			err = v.sendNotice(domain, stolen, since)
+			err = v.sendNotice(domain, key, since)
 		} else {
 			err = errors.New("the issuer has no verified domain")
 		}
@@ -36,17 +37,18 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, stolen str
 	}
 	if err == nil {
 		cli.Note(cmd, "Your current key has declared the theft in the name of %s.", domain)
-		if !v.isOwn(stolen) {
+		if !v.isOwn(key) {
 			cli.Note(cmd, "If the stolen key was yours, also run this command, so that the notice counts:")
-			noteVouchCommand(cmd, stolen, date)
+			noteVouchCommand(cmd, key, date)
 		}
+		stolen.Key{Domain: domain, Fingerprint: key, Since: since}.NoteClaims(cmd, node)
 		return nil
 	}
 	cli.Note(cmd, "Your domain has not declared the theft yet, because %s.", firstLine(err))
 	cli.Note(cmd, "If the key was yours, finish with another key that your domain publishes:")
-	noteVouchCommand(cmd, stolen, date)
+	noteVouchCommand(cmd, key, date)
 	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s%s", cli.ShellQuote(domain),
-		stolen, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
+		key, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
 	return nil
 }
 
@@ -57,7 +59,7 @@ func noteVouchCommand(cmd *cobra.Command, key, until string) {
 
 // sendNotice signs a compromise notice with the identity's key. The node refuses the notice unless the
 // domain publishes that key.
-func (v *voucher) sendNotice(domain, stolen string, since time.Time) error {
+func (v *voucher) sendNotice(domain, compromised string, since time.Time) error {
 	key, err := v.id.Key(v.cmd)
 	if err != nil {
 		return err
@@ -66,7 +68,7 @@ func (v *voucher) sendNotice(domain, stolen string, since time.Time) error {
 	switch {
 	case err != nil:
 		return err
-	case signer == stolen:
+	case signer == compromised:
 		return errors.New("the key that signs here is the stolen one")
 	case key.Algorithm() != protocol.Ed25519:
 		return errors.New("the key that signs here is not an Ed25519 key, so no domain can publish it")
@@ -76,7 +78,8 @@ func (v *voucher) sendNotice(domain, stolen string, since time.Time) error {
 		return err
 	}
 	notice, err := protocol.KeyCompromiseDraft{
-		Domain: domain, Network: protocol.Network(about.Network), Compromised: stolen, Since: since, Issued: time.Now(),
+		Domain: domain, Network: protocol.Network(about.Network), Compromised: compromised,
+		Since: since, Issued: time.Now(),
 	}.SignWith(key.Signer())
 	if err != nil {
 		return cli.WithoutCode(err)

@@ -23,8 +23,7 @@ func SuggestedDate(first time.Time) time.Time { return first.Add(-margin).UTC().
 // Signers returns the fingerprints of the published keys that can sign a report, the oldest first.
 func Signers(report *client.KeyReport, reported string) (signers []string) {
 	usable := slices.DeleteFunc(slices.Clone(report.KeyFacts), func(f client.KeyFacts) bool {
-		ended := !f.RevokedAt.IsZero() || slices.ContainsFunc(f.Compromises, client.CompromiseNotice.Counts)
-		return ended || f.Fingerprint == reported || indexOf(report.Keys, f.Fingerprint) < 0
+		return hasEnded(f) || f.Fingerprint == reported || !IsPublished(report, f.Fingerprint)
 	})
 	never := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 	firstSeen := func(f client.KeyFacts) time.Time {
@@ -37,33 +36,37 @@ func Signers(report *client.KeyReport, reported string) (signers []string) {
 	return signers
 }
 
-// Reports returns the notices about a key, in the order of their logging.
-func Reports(facts []client.KeyFacts, reported string) []client.CompromiseNotice {
-	for _, f := range facts {
-		if f.Fingerprint == reported {
-			return f.Compromises
+// Successors returns the keys that continue a key, directly or not, without those that are revoked or stolen.
+func Successors(report *client.KeyReport, fingerprint string) []string {
+	line := []string{fingerprint}
+	for i := 0; i < len(line); i++ {
+		for _, f := range report.KeyFacts {
+			if slices.Contains(f.Continues, line[i]) && !slices.Contains(line, f.Fingerprint) {
+				line = append(line, f.Fingerprint)
+			}
 		}
 	}
-	return nil
+	return slices.DeleteFunc(line[1:], func(key string) bool { return hasEnded(FactsOf(report, key)) })
 }
 
-// Explain says whether a report counts, and otherwise why not and what to do.
-func Explain(n client.CompromiseNotice) string {
-	switch {
-	case n.Counts():
-		return words.Text("not-ours.counts")
-	case n.SignerRevoked:
-		return words.Text("not-ours.unmet." + client.UnmetSignerEnded)
-	case words.Has("not-ours.unmet." + n.Unmet):
-		return words.Text("not-ours.unmet." + n.Unmet)
+func hasEnded(f client.KeyFacts) bool {
+	_, stolen := f.Theft("")
+	return stolen || !f.RevokedAt.IsZero()
+}
+
+// FactsOf returns what a node knows about one key, or the zero value if it does not list the key.
+func FactsOf(report *client.KeyReport, fingerprint string) client.KeyFacts {
+	for _, f := range report.KeyFacts {
+		if f.Fingerprint == fingerprint {
+			return f
+		}
 	}
-	return words.Text("not-ours.unlinked")
+	return client.KeyFacts{}
 }
 
-// Misses reports whether a report disowns a key, but has a date that leaves out some of what the key
-// has signed. use may be nil.
-func Misses(n client.CompromiseNotice, use *client.KeyUse) bool {
-	return n.Disowns && use != nil && len(use.Records) > 0 && use.Records[0].LoggedAt.Before(n.Since)
+// IsPublished reports whether the node finds a key in the domain's DNS or on its website.
+func IsPublished(report *client.KeyReport, fingerprint string) bool {
+	return indexOf(report.Keys, fingerprint) >= 0
 }
 
 // Places returns a sentence for each channel that still publishes a key, or that gives no answer.

@@ -1,5 +1,5 @@
 // The page "This key is not ours", where an older key of the domain reports a stranger's key.
-import { define } from "./actions.js";
+import { define, refresh, sure } from "./actions.js";
 import { ask, element, nodeTime, text } from "./common.js";
 import { normalise } from "./endorse.js";
 import { readKeyFile } from "./keyfile.js";
@@ -32,6 +32,8 @@ define({
   async "report-key"(compromised, data, form) {
     const since = new Date(String(data.get("since")));
     if (since > nodeTime()) throw new Error(text("do.not-ours.future"));
+    await refresh(); // the question says whether the key is published now
+    if (!(await sure(element("button", HTMLButtonElement, form), String(element("#consequence").textContent)))) return;
     const key = await chooseKey(data);
     const sign = await unlock(key);
     const { domain, network } = form.dataset;

@@ -38,9 +38,11 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await see(page, "The key is still published in DNS.");
   await see(page, "Claims: 0. Statements about files: 1.");
   await push(page, "Sign the report");
+  await page.getByRole("dialog").getByText("Your domain still publishes this key").waitFor();
   await push(page, "Yes, continue");
   await steps.unlock(page);
   await see(page, "The report does not count yet");
+  await steps.mailWith(email, "has reported the key");
   await look(page, "portal-not-ours");
 
   await steps.unfold(page, "Sign with a key file");

@@ -1,0 +1,84 @@
+package disown
+
+import (
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/words"
+)
+
+// Report is a notice about a key, together with the node's verdict on it.
+type Report struct {
+	client.CompromiseNotice
+	// Theft says which records the notice covers. It is nil if the notice gives no date.
+	Theft *client.Theft
+
+	replaced bool // a later notice gives the date for all records
+	unseen   bool // the node has no trace of the reported key
+}
+
+// Reports returns the notices about a key, in the order of their logging. seen says that the caller knows of
+// the key from another source than its facts, such as a record that it has signed.
+func Reports(facts client.KeyFacts, seen bool) (reports []Report) {
+	thefts := Thefts(facts)
+	general, _ := facts.Theft("")
+	for _, n := range facts.Compromises {
+		report := Report{
+			CompromiseNotice: n, replaced: general.LoggedAt.After(n.LoggedAt),
+			unseen: !seen && !n.Linked && !HasTrace(facts),
+		}
+		for i, theft := range thefts {
+			if theft.SignedBy == n.SignedBy && theft.LoggedAt.Equal(n.LoggedAt) {
+				report.Theft = &thefts[i]
+			}
+		}
+		reports = append(reports, report)
+	}
+	return reports
+}
+
+// Thefts returns the notices about a key that give a date. A node before version 0.9 leaves out those that
+// count only for an issuer.
+func Thefts(facts client.KeyFacts) []client.Theft {
+	if theft, stolen := facts.Theft(""); stolen && facts.Thefts == nil {
+		return []client.Theft{theft}
+	}
+	return facts.Thefts
+}
+
+// HasTrace reports whether a key's facts show that it exists. A notice does not, as it can name any fingerprint.
+func HasTrace(facts client.KeyFacts) bool {
+	return !facts.FirstSeen.IsZero() || !facts.RevokedAt.IsZero() || len(facts.Continues) > 0
+}
+
+// CoversAll reports whether the notice counts for everything that the key has signed, including claims.
+func (r Report) CoversAll() bool { return r.Theft != nil && len(r.Theft.Issuers) == 0 }
+
+// Explain says whether the report counts, and otherwise why not and what to do.
+func (r Report) Explain() string {
+	switch {
+	case r.CoversAll() && r.unseen:
+		return words.Text("not-ours.unseen")
+	case r.CoversAll():
+		return words.Text("not-ours.counts")
+	case r.Theft != nil:
+		return words.Text("not-ours.counts.issuers", strings.Join(r.Theft.Issuers, ", "))
+	case r.replaced && (r.Linked || r.Disowns):
+		return words.Text("not-ours.replaced")
+	case r.Linked, r.Disowns, r.SignerRevoked && r.Unmet == "":
+		return words.Text("not-ours.unmet." + client.UnmetSignerEnded)
+	case words.Has("not-ours.unmet." + r.Unmet):
+		return words.Text("not-ours.unmet." + r.Unmet)
+	}
+	return words.Text("not-ours.unlinked")
+}
+
+// Misses reports whether the report disowns a key, but has a date that leaves out some of what the key
+// has signed. use may be nil.
+func (r Report) Misses(use *client.KeyUse) bool {
+	if use == nil || r.Theft == nil || r.Theft.Basis != client.BasisOlder {
+		return false
+	}
+	return slices.ContainsFunc(use.Records, func(s client.SignedRecord) bool { return s.LoggedAt.Before(r.Since) })
+}
