@@ -1,6 +1,7 @@
 package anchors
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -94,15 +95,16 @@ func (s *Set) sharedKeyring(former, present string, signers []string) *position.
 // Otherwise a node that joins late would call the keys of all earlier statements unconfirmed.
 func (r *Registry) askFormerDomains(ctx context.Context, issuer string) error {
 	known := r.Of(issuer).Domains()
-	latest := true // package issuers asks that record's domain
+	var latest *protocol.Issuer // package issuers asks that record's domain
 	_, err := r.o.Store.VisitIssuerRecords(ctx, issuer, maxRecordsRead, func(record *protocol.Issuer, _ uint64) {
 		if domain := record.Domain; domain != "" && len(known) < maxDomains && !slices.Contains(known, domain) {
 			known = append(known, domain)
-			if !latest {
-				r.queue(inquiryName{issuer: issuer, domain: domain}, inquiry{issuer: issuer, domain: domain})
+			if latest != nil {
+				name := inquiryName{issuer: issuer, domain: domain, keys: len(latest.Keys)}
+				r.queue(name, inquiry{issuer: issuer, domain: domain})
 			}
 		}
-		latest = false
+		latest = cmp.Or(latest, record)
 	})
 	return err
 }

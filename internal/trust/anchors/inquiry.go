@@ -29,7 +29,10 @@ const (
 )
 
 // inquiryName identifies the inquiries that would have the same result.
-type inquiryName struct{ issuer, signer, ender, domain string }
+type inquiryName struct {
+	issuer, signer, ender, domain string
+	keys                          int // how many the issuer's record lists, because a domain is asked only about those
+}
 
 // inquiry is about an assertion that another key has ended, or about a domain.
 type inquiry struct {
