@@ -34,7 +34,11 @@ func (l *observerList) set(owners map[string]string) (changed bool) {
 
 // copyObservers makes the list of observers equal to that of the mirror's quorum.
 func (p *parts) copyObservers(context.Context) {
-	if p.observers.set(p.observers.mirror.Observers()) {
+	owners := p.observers.mirror.Observers()
+	if p.config.IsMirror() {
+		delete(owners, p.config.Self().Domain) // it logs nothing
+	}
+	if p.observers.set(owners) {
 		p.issuing.anchors.Reconsider()
 		p.seniority.ReconsiderAll()
 	}

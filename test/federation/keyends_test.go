@@ -92,6 +92,10 @@ var keyStories = map[string]func(s *keyStory){
 		s.signDuringTheft()
 		s.revokeKey()
 	},
+	"It was logged during a theft, and the notice's signer is replaced, revoked and removed": func(s *keyStory) {
+		s.signDuringTheft()
+		s.retireNextKey()
+	},
 	"The theft's date was corrected to a later one": func(s *keyStory) {
 		s.signDuringTheft()
 		s.reportTheft(nextMillisecond())
@@ -129,13 +133,16 @@ func (s *keyStory) publishKeys(secondIsOlder bool) {
 		s.claimWith(s.next)
 	}
 	s.Publish(s.domain, s.first.public())
-	if !secondIsOlder {
-		return
+	if secondIsOlder {
+		s.awaitKeys(2)
 	}
-	s.Await("the node sees both keys of "+s.domain, func(ctx context.Context) error {
+}
+
+func (s *keyStory) awaitKeys(count int) {
+	s.Await("the node sees all keys of "+s.domain, func(ctx context.Context) error {
 		report, err := s.Client(0).DomainKeys(ctx, s.domain, "")
-		if err == nil && len(report.KeyFacts) != 2 {
-			return fmt.Errorf("its keys are %s, want two", asJSON(report.KeyFacts))
+		if err == nil && len(report.Keys) != count {
+			return fmt.Errorf("its keys are %s, want %d", asJSON(report.Keys), count)
 		}
 		return err
 	})
@@ -214,6 +221,18 @@ func (s *keyStory) revokeKey() {
 	nextMillisecond()
 	record, err := protocol.NewKeyRevocation(s.domain, protocol.Development, s.first.PrivateKey)
 	s.declare(0, record, err)
+}
+
+// retireNextKey gives the second key a published successor, and then revokes and removes it.
+func (s *keyStory) retireNextKey() {
+	third := newIssuerKey("third " + s.domain)
+	s.Publish(s.domain, third.public())
+	s.link(0, s.signer(s.next), s.signer(third), time.Now())
+	s.awaitKeys(3)
+	record, err := protocol.NewKeyRevocation(s.domain, protocol.Development, s.next.PrivateKey)
+	s.declare(0, record, err)
+	s.withdraw(s.signer(s.next))
+	s.awaitKeys(2)
 }
 
 func (s *keyStory) reportTheft(since time.Time) {

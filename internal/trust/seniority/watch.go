@@ -60,15 +60,17 @@ func (j *Judge) find(domain string) *reported {
 
 // Declared takes note of a declaration about a domain's keys. It does not block.
 func (j *Judge) Declared(domain string, kind protocol.Kind) {
+	if kind != protocol.KindKeyCompromise {
+		j.Reconsider(domain)
+		return
+	}
 	j.mu.Lock()
-	if kind == protocol.KindKeyCompromise && j.domains[domain] == nil {
+	if j.domains[domain] == nil {
 		j.domains[domain] = new(reported)
 	}
 	j.mu.Unlock()
 	j.Reconsider(domain)
-	if kind != protocol.KindKeySuccession && j.find(domain) != nil {
-		j.doubted.Add(domain) // the cache may still have a reported key, or lack a revoked key's successor
-	}
+	j.doubted.Add(domain) // the cache may still have the reported key
 }
 
 // IssuerChanged takes note of new facts about one of a domain's issuers. It does not block.

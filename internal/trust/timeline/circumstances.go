@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"mirnode/internal/trust/keyend"
 )
 
 // Circumstances are what [Verdicts] needs to know from the sightings of a domain's keys. Those have to be read
@@ -57,10 +59,13 @@ func (d *Domain) Circumstances(vouches []Vouch) Circumstances {
 
 func (d *Domain) publication(fingerprint string) publication {
 	key := d.key(fingerprint)
-	p := publication{seen: !key.LastSeen.IsZero()}
-	if p.seen { // otherwise a look-up that missed the key may have come before its publication
-		p.ended = key.Unpublished(d.e.Now)
-		p.longGone = tooLateToCancel(p.ended, d.e.Now)
+	if key.LastSeen.IsZero() { // a look-up that missed the key may have come before its publication
+		return publication{}
 	}
-	return p
+	ended := key.Unpublished(d.e.Now)
+	if !passed(key.Expires, d.e.Now).IsZero() {
+		// The notice's own submission may have shown the expiry to one node, and its peers saw it only afterwards.
+		ended = keyend.Earliest(ended, key.Lapses)
+	}
+	return publication{seen: true, ended: ended, longGone: tooLateToCancel(ended, d.e.Now)}
 }
