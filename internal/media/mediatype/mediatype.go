@@ -3,6 +3,7 @@ package mediatype
 
 import (
 	"bytes"
+	"cmp"
 	"path/filepath"
 	"strings"
 
@@ -10,8 +11,9 @@ import (
 )
 
 const (
-	// SniffBytes is how many bytes of a file decide its type: the library's default.
-	SniffBytes = 3072
+	// SniffBytes is how many bytes of a file decide its type. It must equal the library's limit,
+	// because the library takes fewer bytes for a whole file, and then finds its JSON unfinished.
+	SniffBytes = 4096
 
 	unknownMediaType = "application/octet-stream"
 	transportStream  = "video/mp2t"
@@ -55,13 +57,20 @@ func namedMediaTypes(found string) map[string]string {
 // if these are not specific.
 func Of(name string, start []byte) string {
 	found, _, _ := strings.Cut(mimetype.Detect(start).String(), ";")
-	if found == unknownMediaType {
-		found = recordingMediaType(start)
+	if found == unknownMediaType || found == "audio/mpeg" { // the library also finds MP3 inside containers
+		found = cmp.Or(recordingMediaType(start), found)
 	}
 	if named, ok := namedMediaTypes(found)[strings.ToLower(filepath.Ext(name))]; ok {
 		return named
 	}
-	return found
+	return cmp.Or(releasedNames[found], found)
+}
+
+// releasedNames keeps the names that mir has published for the types that the library has since renamed.
+var releasedNames = map[string]string{
+	"application/vnd.rar": "application/x-rar-compressed",
+	"image/apng":          "image/vnd.mozilla.apng",
+	"video/matroska":      "video/x-matroska",
 }
 
 // recordingHeaders has the first bytes of the recordings that the library does not know.
@@ -76,7 +85,7 @@ var recordingHeaders = map[string]string{
 }
 
 // recordingMediaType recognises the formats of messengers, recorders and broadcasters that the library does
-// not know.
+// not know. It returns "" for other files.
 func recordingMediaType(start []byte) string {
 	for header, mediaType := range recordingHeaders {
 		if bytes.HasPrefix(start, []byte(header)) {
@@ -86,7 +95,7 @@ func recordingMediaType(start []byte) string {
 	if hasPackets(start, 0) || hasPackets(start, 4) { // .MTS and .m2ts put a time before each packet
 		return transportStream
 	}
-	return unknownMediaType
+	return ""
 }
 
 // hasPackets reports whether a file begins with several packets of an MPEG transport stream, each of
