@@ -95,11 +95,6 @@ func (w *world) findStatementLimits(s *statement) {
 	if s.forged && w.behind > 0 {
 		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor"})
 	}
-	// Under an earlier ID or domain, newcomers also need sightings for it, which nodes log only after a day.
-	hasMoved := s.issuer != s.by.id || s.domain != s.by.domain
-	if s.forged && hasMoved && time.Since(s.made) < day {
-		w.limits = append(w.limits, limit{question: s.question(), suffix: ".anchor", onlyNewcomers: true})
-	}
 }
 
 // canBeFound reports whether a domain publishes a key, or a quorum has seen it do so.

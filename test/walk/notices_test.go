@@ -39,7 +39,11 @@ func notifyAsThief(p *person, m *member, _ []string) error {
 		return errPointless
 	}
 	p.steal()
-	return p.report(m, p.former, p.key, longAgo)()
+err := p.report(m, p.former, p.key, longAgo)()
+if err == nil {
+p.key.accuses = p.former
+}
+return err
 }
 
 // falseNotice returns a notice in which the former key dates a theft of its line's first key to 2020. It is
@@ -63,7 +67,7 @@ func notifyWithOldKey(p *person, m *member, _ []string) error {
 }
 
 // loseKey submits the revocation that the shop has prepared, and goes on with an unlinked key. That cancels
-// all of the lost key's notices, including the true ones.
+// all of the lost key's notices, including the true ones, so a false notice that they had undone counts again.
 func loseKey(p *person, m *member, _ []string) error {
 	p.noticeTheft()
 	old, next := p.changeKey()
@@ -72,6 +76,9 @@ func loseKey(p *person, m *member, _ []string) error {
 		if c.flaggedBy == old {
 			c.forged = false
 		}
+if c.key != nil && c.key == old.clears {
+c.forged = true
+}
 	}
 	return p.follow(p.revokeDomainKey(m, old), p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire)
 }
@@ -90,7 +97,8 @@ func sufferBreakIn(p *person, m *member, args []string) error {
 		sendClaim := func() error { return submitClaim(thief, m, []string{"victim"}) }
 		return thief.follow(
 			thief.link(m, stolen, thief.key), p.everywhere(p.publish, thief.key), cachesExpire, sendClaim,
-			thief.report(m, stolen, thief.key, longAgo), thief.report(m, spare, thief.key, longAgo),
+			thief.report(m, stolen, thief.key, longAgo), do(func() { spare.clears = stolen }),
+thief.report(m, spare, thief.key, longAgo),
 			thief.revokeDomainKey(m, stolen), p.everywhere(p.remove, stolen),
 			func() error { return passNight(p.world, args) })
 	})

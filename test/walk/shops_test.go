@@ -163,14 +163,15 @@ func sufferTheft(p *person, m *member, args []string) error {
 	forged, err := p.claim(p.member(args[0]), "thief", p.key, time.Now())
 	since := p.noticeTheft()
 	old, next := p.changeKey()
+next.clears = old.accuses
 	if err == nil {
 		forged.forged = true
 		forged.flaggedBy = next
 	}
-forget := func() error {
-_, err := m.admin("forget %s", p.domain)
-return err
-}
+	forget := func() error {
+		_, err := m.admin("forget %s", p.domain)
+		return err
+	}
 	return p.follow(p.link(m, old, next), p.revokeDomainKey(m, old),
 		p.everywhere(p.publish, next), p.everywhere(p.remove, old), forget, p.send(notice{p.domain, old, next}, m, since))
 }
