@@ -23,8 +23,8 @@ type key struct {
 	public, fingerprint, file string
 	ended                     time.Time // when it was first stolen, revoked, removed or expired
 	expired                   bool
-accuses *key // the key about which its thief has signed a false notice, or nil
-clears *key // the key about which it has undone such a notice, or nil
+	accuses                   *key // the key about which its thief has signed a false notice, or nil
+	clears                    *key // the key about which it has undone such a notice, or nil
 }
 
 func (k *key) noteEnd() { k.ended = cmp.Or(k.ended, time.Now()) }

@@ -28,12 +28,12 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 	vouchedFor := !s.forged && slices.Contains(s.by.line, s.key) && m.publishes(s.domain, s.by.key)
 	inForce := m.publishes(s.domain, s.key) && !s.key.expired
 	if !unsure || vouchedFor || inForce {
-return false
-}
-// Under an earlier ID or domain, a newcomer also needs sightings, which nodes log only after a day.
-hasMoved := s.issuer != s.by.id || s.domain != s.by.domain
-lacksSightings := hasMoved && !slices.Contains(m.founders, m.name) && time.Since(s.made) < day
-return lacksSightings || !m.quorumSaw(s.domain, s.key, time.Now())
+		return false
+	}
+	// Under an earlier ID or domain, a newcomer also needs sightings, which nodes log only after a day.
+	hasMoved := s.issuer != s.by.id || s.domain != s.by.domain
+	lacksSightings := hasMoved && !slices.Contains(m.founders, m.name) && time.Since(s.made) < day
+	return lacksSightings || !m.quorumSaw(s.domain, s.key, time.Now())
 }
 
 // mayMissDomain reports whether DNS no longer shows all of an issuer's past, and no quorum can tell the node.

@@ -39,11 +39,11 @@ func notifyAsThief(p *person, m *member, _ []string) error {
 		return errPointless
 	}
 	p.steal()
-err := p.report(m, p.former, p.key, longAgo)()
-if err == nil {
-p.key.accuses = p.former
-}
-return err
+	err := p.report(m, p.former, p.key, longAgo)()
+	if err == nil {
+		p.key.accuses = p.former
+	}
+	return err
 }
 
 // falseNotice returns a notice in which the former key dates a theft of its line's first key to 2020. It is
@@ -76,9 +76,9 @@ func loseKey(p *person, m *member, _ []string) error {
 		if c.flaggedBy == old {
 			c.forged = false
 		}
-if c.key != nil && c.key == old.clears {
-c.forged = true
-}
+		if c.key != nil && c.key == old.clears {
+			c.forged = true
+		}
 	}
 	return p.follow(p.revokeDomainKey(m, old), p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire)
 }
@@ -98,7 +98,7 @@ func sufferBreakIn(p *person, m *member, args []string) error {
 		return thief.follow(
 			thief.link(m, stolen, thief.key), p.everywhere(p.publish, thief.key), cachesExpire, sendClaim,
 			thief.report(m, stolen, thief.key, longAgo), do(func() { spare.clears = stolen }),
-thief.report(m, spare, thief.key, longAgo),
+			thief.report(m, spare, thief.key, longAgo),
 			thief.revokeDomainKey(m, stolen), p.everywhere(p.remove, stolen),
 			func() error { return passNight(p.world, args) })
 	})

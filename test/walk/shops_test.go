@@ -163,7 +163,7 @@ func sufferTheft(p *person, m *member, args []string) error {
 	forged, err := p.claim(p.member(args[0]), "thief", p.key, time.Now())
 	since := p.noticeTheft()
 	old, next := p.changeKey()
-next.clears = old.accuses
+	next.clears = old.accuses
 	if err == nil {
 		forged.forged = true
 		forged.flaggedBy = next
