@@ -27,6 +27,7 @@ func ParseRecipients(keys []string) ([]age.Recipient, error) {
 	if len(keys) == 0 {
 		return nil, nil
 	}
+	//nolint:staticcheck // existing settings and recovery files have X25519 keys, which the replacement refuses
 	recipients, err := age.ParseRecipients(strings.NewReader(strings.Join(keys, "\n")))
 	if err != nil {
 		return nil, errors.New("this is not an age public key, which begins with age1: `age-keygen -y FILE` prints one")

@@ -85,7 +85,7 @@ func TestBackupWhileWriting(t *testing.T) {
 
 func TestScheduledBackups(t *testing.T) {
 	network := newTestNetwork(t)
-	identity, _ := age.GenerateX25519Identity()
+	identity, _ := age.GenerateX25519Identity() //nolint:staticcheck // a recovery file has an X25519 key
 	folder := backup.Folder{Dir: t.TempDir(), Name: "node.test-scheduled"}
 	byHand := backup.Folder{Dir: folder.Dir, Name: "node.test"}
 	for days := range 3 {
@@ -156,7 +156,7 @@ func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 
 func TestBackupsWithoutTheSettingsPushNoWholeOneOut(t *testing.T) {
 	network, o := newTestNetwork(t), &operated{t: t}
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateX25519Identity() //nolint:staticcheck // a recovery file has an X25519 key
 	o.must(err)
 	whole := backup.Folder{Dir: t.TempDir(), Name: "node.test-scheduled"}
 	incomplete := backup.Folder{Dir: whole.Dir, Name: whole.Name + "-incomplete"}

@@ -77,7 +77,7 @@ func updateRecovery(settings string, c *node.Config, create bool) (written bool,
 
 // startRecovery writes a recovery file with a new key. No backup may be encrypted for that key earlier.
 func startRecovery(settings string, c *node.Config) (*recovery.Recovery, error) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // a recovery file has an X25519 key
 	if err != nil {
 		return nil, err
 	}
