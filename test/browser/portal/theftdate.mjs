@@ -56,6 +56,7 @@ test("the owner chooses the date of a theft, and corrects it", async (t) => {
   const [{ id, issuer }] = lookUp(later);
   await page.goto(`/portal/assertion?issuer=${issuer.id}&id=${id}`);
   await steps.unfold(page, "Replace this statement");
+  await steps.say(page, "NOT_ISSUED_BY");
   await push(page, /^Sign and replace: /);
   await steps.loading(page, () => steps.unlock(page));
   await see(page, "Readers will not find copies of this file");
