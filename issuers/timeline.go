@@ -245,11 +245,25 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 		t.change = client.DomainSucceeded
 	case record.Domain != "" && record.Domain != t.domain:
 		t.change = client.DomainReplaced
-	case slices.ContainsFunc(others, outlasts): // as when an owner returns, which not every node notices
+	case slices.ContainsFunc(others, outlasts) || d.leftLater(record.ID, t):
+		// That happens when an owner returns, which not every node notices.
 		t.change = client.DomainSucceeded
 	default:
 		t.change = client.DomainLapsed
 	}
+}
+
+// leftLater reports whether another issuer held a tenure's domain beyond its end, and then changed to a new
+// domain. This node may not have looked for that issuer's token in between. The caller holds mu.
+func (d *Directory) leftLater(id string, t *tenure) bool {
+	return slices.ContainsFunc(d.holders(t.domain), func(other string) bool {
+		present := d.byIssuer[other]
+		if present == nil || present.domain == t.domain || d.sameParty(other, id) {
+			return false
+		}
+		left, _ := d.lastEnded(other, t.domain)
+		return left.End.After(t.changedAt) && left.End.Sub(present.verifiedAt).Abs() <= protocol.ClockSkew
+	})
 }
 
 // windowStart returns the earliest time for which a sighting counts. A token that is there now also

@@ -114,9 +114,6 @@ func (p *person) findIssuerLimits() {
 			limit{suffix: ".domainWhenLogged.change", onlyNewcomers: true},
 			limit{suffix: ".domainWhenLogged.movedTo", onlyNewcomers: true})
 	}
-	if p.intrudes && time.Now().Before(secondDay) { // without them, its hold may seem succeeded instead of lapsed
-		limits = append(limits, limit{suffix: ".domainWhenLogged.change", onlyNewcomers: true})
-	}
 	if len(p.owned) > 1 && !p.quorumSawFirstDomain() {
 		limits = append(limits, limit{suffix: ".inheritedSince"})
 	}
