@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/internal/moderation/erasure"
 	"mirnode/internal/view"
@@ -20,14 +21,29 @@ func (p *parts) openErasures(ctx context.Context) (_ view.Part, err error) {
 	if err != nil {
 		return view.Part{}, err
 	}
+	started := p.now()
 	worker := erasure.Worker{
 		Requests: p.erasures, Traces: subjectTraces{p}, Alert: p.alertOfErasure,
-		Eraser: erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
+		CaughtUp: func() bool { return p.hasCaughtUp(started) },
+		Eraser:   erasure.Eraser{Store: p.store, Node: p.config.Domain, Network: p.declarations.Network, Now: p.now},
 	}
 	if p.key != nil {
 		worker.Eraser.Sign = func(draft protocol.ErasureDraft) (*protocol.Erasure, error) { return draft.Sign(p.key) }
 	}
 	return worker.Part(), nil
+}
+
+// hasCaughtUp reports whether the node has all that was logged before its start, or has waited long enough.
+func (p *parts) hasCaughtUp(started time.Time) bool {
+	if p.federation == nil || p.now().Sub(started) > catchUpWithin {
+		return true
+	}
+	details := p.federation.Coverage().Now().Details(p.now())
+	if details == nil || details.Coverage.State != client.CoverageCurrent {
+		return false
+	}
+	asOf := details.Coverage.CurrentAsOf
+	return asOf.IsZero() || !asOf.Before(started)
 }
 
 // erasureReporter returns what tells clients about erasure requests.

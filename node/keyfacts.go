@@ -75,7 +75,7 @@ func (p *parts) makeKeyFacts() {
 	})
 }
 
-// catchUpWithin is how long after a start a silent peer can hold up the comparison of two keys.
+// catchUpWithin is how long after a start a silent peer can hold up a decision that needs its log.
 const catchUpWithin = 10 * time.Minute
 
 // isCurrent reports whether a federating node has all the logs that count. It also brings the list of

@@ -22,7 +22,10 @@ func (m *member) mayLack(c *claim) bool {
 // table: no quorum has seen a key for which no successor vouches, or an issuer's former hold on a domain.
 func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 	if position.FindingOf(got, nil).Domain == "" {
-		return m.mayMissDomain(s.by)
+		// A sighting confirms only what a node has received in time ("The domain of an assertion" in
+		// docs/spec/domains.md), and an intruder's is over within minutes.
+		cameLate := s.by.intrudes && !got.SeenAt.IsZero() && slices.Contains(m.founders, m.name)
+		return cameLate || m.mayMissDomain(s.by)
 	}
 	unsure := got.Anchor == client.AnchorHome || got.RevocationUndecided
 	vouchedFor := !s.forged && slices.Contains(s.by.line, s.key) && m.publishes(s.domain, s.by.key)

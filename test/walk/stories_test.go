@@ -139,6 +139,10 @@ var stories = []namedStory{
 		"forgers; assert herald a f1; silence-forgers; claim shop a u1; wait 20s; theft shop a a; replace-key herald a; backdate-erasure shop unnamed u1; backdate-withdrawal herald unnamed",
 	},
 	{
+		"AStrangersErasureWaitsUntilANodeHasCaughtUp",
+		"founders 2; forgers; claim shop a u1; wait 20s; cut a b; theft shop b b; stop a; backdate-erasure shop unnamed u1; start a; wait 40s",
+	},
+	{
 		"NoLogCanBackdatePastAnAnsweredPoll",
 		"forgers; assert herald a f1; join mirror; wait 20s; claim shop a u1; rotate-remove shop a; claim shop a u2; rotate-revoke shop a; replace-key herald a; wait 70s; backdate-withdrawal herald named; backdate-notice shop unnamed",
 	},

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirnode/internal/trust/declaration"
@@ -53,6 +54,8 @@ type Requests struct {
 
 	undated    *view.Pending[*request] // the requests that a further log has named
 	wakeDating view.Signal             // of undated
+
+	catchingUp atomic.Bool // as the Worker found at the start of its latest round
 
 	mu      sync.RWMutex
 	byHash  map[[32]byte]*request
@@ -204,7 +207,7 @@ func (q *Requests) Erased(claim *protocol.Claim) *store.ErasedError {
 		return nil
 	}
 	for _, r := range q.naming(claim) {
-		if q.inForce(r) && q.mayErase(r, claim) {
+		if q.inForce(r) && !q.awaitsPeers(r) && q.mayErase(r, claim) {
 			return &store.ErasedError{Reason: r.reason(), At: q.dueAt(r)}
 		}
 	}

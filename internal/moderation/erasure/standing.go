@@ -3,9 +3,11 @@ package erasure
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/logtime"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -28,6 +30,19 @@ func (q *Requests) cancelled(r *request) bool {
 	logged := q.o.Keys.Times.Dates(positions, r.arrived, nil).Believed
 	revokedInTime := keyend.Ends{Revoked: key.Revoked}.At(logged.Add(q.o.Delay)) != ""
 	return revokedInTime || !logged.Before(key.Stolen)
+}
+
+// awaitsPeers reports whether a request that only strangers have logged must wait until the node has caught up.
+// A named peer's log may have the revocation of its key.
+func (q *Requests) awaitsPeers(r *request) bool {
+	if !q.catchingUp.Load() {
+		return false
+	}
+	q.mu.RLock()
+	positions, applied := r.positions, !r.progress.AppliedAt.IsZero()
+	q.mu.RUnlock()
+	inNamedLog := func(p store.LogPosition) bool { return q.o.Keys.Times.Named(logtime.NodeOf(p)) }
+	return !applied && !slices.ContainsFunc(positions, inNamedLog)
 }
 
 func (q *Requests) place(r *request, positions []store.LogPosition) {

@@ -48,6 +48,9 @@ type Worker struct {
 	Traces   Traces
 	// Alert tells the domain's owner of a new request, which will be applied at due.
 	Alert func(r *protocol.ErasureRequest, due time.Time) error
+	// CaughtUp reports whether the node has had the chance to read its named peers' logs since it started.
+	// It may be nil if there are none.
+	CaughtUp func() bool
 }
 
 // Part applies requests as they become due.
@@ -69,6 +72,7 @@ func (w *Worker) Part() view.Part {
 // long the next round can wait. Calls must not overlap.
 func (w *Worker) Round(ctx context.Context) (pause time.Duration, err error) {
 	q := w.Requests
+	q.catchingUp.Store(w.CaughtUp != nil && !w.CaughtUp())
 	q.mu.RLock()
 	all := slices.Collect(maps.Values(q.byHash))
 	q.mu.RUnlock()
@@ -79,9 +83,13 @@ func (w *Worker) Round(ctx context.Context) (pause time.Duration, err error) {
 		if left := q.dueAt(r).Sub(q.o.Now()); left > 0 {
 			pause = min(pause, left)
 		}
-		if err := errors.Join(w.alert(ctx, r), q.review(ctx, r)); err != nil {
+		switch err := errors.Join(w.alert(ctx, r), q.review(ctx, r)); {
+		case err != nil:
 			failures = append(failures, err) // nothing is erased unnoticed
-		} else if w.isDue(r) {
+		case !w.isDue(r):
+		case q.awaitsPeers(r):
+			pause = min(pause, retryEvery)
+		default:
 			due[r.Domain] = append(due[r.Domain], r)
 		}
 	}
