@@ -19,6 +19,9 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 	}
 	left := maxWitnessedPeriods
 	for i, p := range periods {
+		if replaced := i+1 < len(periods) && periods[i+1].domain != ""; replaced && p.attested == nil {
+			p.attested = d.ownAttestation(record.ID, p.domain)
+		}
 		if p.attested == nil || left == 0 {
 			continue
 		}
@@ -46,6 +49,18 @@ func (d *Directory) adoptAnchors(ctx context.Context, record *protocol.Issuer, p
 		}
 	}
 	return nil
+}
+
+// ownAttestation returns the time for which this node has watched an issuer hold a former domain, or nil. Its
+// last checks may have failed, so it may still have missed keys of that time.
+func (d *Directory) ownAttestation(id, domain string) *attestation {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	seen, _ := d.lastEnded(id, domain)
+	if !seen.watched() || seen.missedEnd() {
+		return nil
+	}
+	return &attestation{since: seen.FirstSeen, until: seen.End}
 }
 
 // adoptEndedKeys takes from observers the keys that a confirmed domain has published and ended unseen by

@@ -174,7 +174,7 @@ var stories = []namedStory{
 	},
 	{
 		"AnInheritedAgeSurvivesAnOutageAndClocks",
-		"kill b; assert post c f1; change-domain post c; dns-down post; start b; wait 20s; dns-up post; skew c 5s; skew b -90s; assert herald c f2; change-domain herald c",
+		"assert wire a f3; wait 20s; resolver-down b; replace-key wire a; lose-device wire a; resolver-up b; lose-device wire a; change-domain wire a; kill b; assert post c f1; change-domain post c; dns-down post; start b; wait 20s; dns-up post; skew c 5s; skew b -90s; assert herald c f2; change-domain herald c",
 	},
 	{
 		"NeitherAFilterNorABrokenDocumentEndsAKey",
