@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -45,11 +46,14 @@ func (m *member) mayMissDomain(p *person) bool {
 		return !m.quorumSaw(p.domain, p.key, time.Now())
 	}
 	hasPast := len(p.ids) > 1 || len(p.owned) > 1 || !m.publishes(p.domain, p.key)
-	return hasPast && m.namesOnePeer()
+	return hasPast && m.hasOneWitness()
 }
 
-// namesOnePeer reports whether the node has joined a single founder, and so cannot have a quorum.
-func (m *member) namesOnePeer() bool { return len(m.founders) == 1 && m != m.elder() }
+// hasOneWitness reports whether the node has the past from a single peer, which is no quorum. It has either
+// joined the only founder, or is one of two and has lost its data.
+func (m *member) hasOneWitness() bool {
+	return (len(m.founders) == 1 && m != m.elder()) || (len(m.founders) == 2 && m.restored)
+}
 
 // mayMisjudge reports whether a node cannot know on which side of a key's end a record lies.
 func (m *member) mayMisjudge(r *record) bool {
@@ -93,8 +97,28 @@ func (m *member) canKnowOwner(i *intrusion) bool {
 	return m.observers(i.intruder.domain, i.began, i.ownersLine...) >= needed
 }
 
+// mayAdmitGaps reports whether a proved look-up is incomplete only because a node without a quorum says that
+// it lacks records, as it does those of a key that it never saw ("Nodes that join later").
+func (m *member) mayAdmitGaps(output string) bool {
+	type finding struct {
+		Verdict  string
+		Admitted bool
+	}
+	var findings []finding
+	_, list, _ := strings.Cut(output, `"findings":`)
+	if !m.hasOneWitness() || json.NewDecoder(strings.NewReader(list)).Decode(&findings) != nil {
+		return false
+	}
+	gap := finding{Verdict: "incomplete", Admitted: true}
+	isFault := func(f finding) bool { return f != gap && f.Verdict != "unproved" }
+	return slices.Contains(findings, gap) && !slices.ContainsFunc(findings, isFault)
+}
+
 // isExcused reports whether one of the excuses explains the node's own value of a member of an answer.
 func (m *member) isExcused(question, path string) bool {
+	if m.hasOneWitness() && (strings.HasSuffix(path, ".firstSight") || strings.HasSuffix(path, ".inheritedSince")) {
+		return true
+	}
 	for _, c := range m.claims {
 		if question == c.question() && strings.HasPrefix(path, ".key.") {
 			return m.mayMisjudge(&c.record)

@@ -10,7 +10,7 @@ import (
 
 // Each intrusion ends with the domain's records as they were. The owner reports it with "disown".
 var intruderVerbs = []verb{
-	{usage: "hijack ISSUER NODE", play: asIssuer(hijackZone)},
+	{usage: "hijack ISSUER NODE", play: atHome(hijackZone)},
 	{usage: "stray-key SHOP NODE", play: asShop(claimWithStrayKey)},
 	{usage: "stray-node SHOP NODE USER", play: asShop(eraseWithStrayNode)},
 	{usage: "fool NODE", play: onNode(func(m *member) { m.fooled = m })},
