@@ -173,7 +173,8 @@ func sufferTheft(p *person, m *member, args []string) error {
 		return err
 	}
 	return p.follow(p.link(m, old, next), p.revokeDomainKey(m, old),
-		p.everywhere(p.publish, next), p.everywhere(p.remove, old), forget, p.send(notice{p.domain, old, next}, m, since))
+		p.everywhere(p.publish, next), p.everywhere(p.remove, old), forget,
+		p.send(notice{p.domain, old, next}, m, since))
 }
 
 // dropKeyBriefly is a bad deployment, which one node sees before it is rolled back.

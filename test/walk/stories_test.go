@@ -90,7 +90,11 @@ var stories = []namedStory{
 	// Intruders, and reports without a link.
 	{
 		"AnOwnerWhoReturnsSucceedsTheIntruder",
-		"assert herald a f1; join mirror; night 25h; stop c; hijack herald b; start c; assert post a f2; wait 20s; hijack post b; change-domain post a",
+		"assert herald a f1; join mirror; night 25h; stop c; hijack herald b",
+	},
+	{
+		"AnOwnerWhoWasSeenToReturnCanMoveOn",
+		"founders 2; assert herald a f1; wait 20s; hijack herald b; disown herald b; change-domain herald a",
 	},
 	{
 		"AnIntruderInDNSIsDisownedByASuccessor",
