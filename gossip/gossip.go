@@ -243,11 +243,8 @@ func New(o Options) (*Federation, error) {
 	if f.mirror, err = o.Mirror(f.registry, f.client); err != nil {
 		return nil, err
 	}
-	if o.Past != nil {
-		f.past = past.New(past.Options{
-			Evidence: *o.Past, Origin: o.Origin, Key: o.Key, Registry: f.registry, Client: f.client, Mirror: f.mirror,
-			Coverage: f.coverage, Now: o.Now, Logger: o.Logger,
-		})
+	if err := f.openPast(o); err != nil {
+		return nil, err
 	}
 	if err := f.openCoverage(); err != nil {
 		return nil, err

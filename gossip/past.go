@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirnode/gossip/internal/past"
+	"mirnode/internal/trust/roll"
 )
 
 type (
@@ -14,6 +15,25 @@ type (
 	// MissingLog is a log that the node knows of and does not hold in full.
 	MissingLog = past.MissingLog
 )
+
+// openPast makes the keeper of earlier logs, if the options ask for one. It shares the mirror's observers.
+func (f *Federation) openPast(o Options) (err error) {
+	if o.Past == nil {
+		return nil
+	}
+	options := past.Options{
+		Evidence: *o.Past, Origin: o.Origin, Key: o.Key, Registry: f.registry, Client: f.client, Mirror: f.mirror,
+		Coverage: f.coverage, Now: o.Now, Logger: o.Logger,
+	}
+	if m, ok := f.mirror.(interface{ Roll() *roll.Roll }); ok {
+		options.Roll = m.Roll()
+	} else {
+		own := roll.Options{Node: o.Origin.Domain, Quorum: o.Past.Quorum, Store: o.Past.Store, Peers: f.registry}
+		options.Roll, err = roll.Open(own)
+	}
+	f.past = past.New(options)
+	return err
+}
 
 // keepPast fetches the logs that their nodes no longer write.
 func (f *Federation) keepPast(ctx context.Context) {

@@ -30,6 +30,9 @@ type Attestations struct {
 		[]store.LoggedDeclaration, error)
 	// Observers returns the domains of the nodes whose word counts.
 	Observers func() []string
+	// Electorate also has the past and inherited observers. If it is set, it decides about the past in place
+	// of Observers and Quorum.
+	Electorate func() *quorum.Electorate
 	// Published returns the time during which a quorum of them saw a domain publish a key, or zero
 	// times. If it is nil, only the anchors that this node has seen itself count.
 	Published func(ctx context.Context, domain, fingerprint string) (since, until time.Time, err error)
@@ -53,7 +56,7 @@ func (d *Directory) withAttestations(ctx context.Context, id string, periods []p
 	if d.options.Attestations == nil || !d.missedAny(id, periods) {
 		return periods, nil
 	}
-	observers := quorum.New(d.options.Attestations.Quorum, quorum.ByZone, d.options.Attestations.Observers()...)
+	observers := d.options.Attestations.electorate()
 	votes, err := d.readVotes(ctx, id, observers.Observers())
 	if err != nil {
 		return nil, err
@@ -63,6 +66,23 @@ func (d *Directory) withAttestations(ctx context.Context, id string, periods []p
 		periods[i].attested = agreed(observers, votes[periods[i].domain])
 	}
 	return periods, nil
+}
+
+func (a *Attestations) electorate() *quorum.Electorate {
+	if a.Electorate == nil {
+		return quorum.New(a.Quorum, quorum.ByZone, a.Observers()...)
+	}
+	return a.Electorate().By(quorum.ByZone)
+}
+
+// counts reports whether a record lies within the part of an observer's logs that has a vote.
+func (a *Attestations) counts(observer string, positions []store.LogPosition) bool {
+	if a.Electorate == nil {
+		return true
+	}
+	observers := a.Electorate()
+	within := func(p store.LogPosition) bool { return !observers.Excludes(observer, p.Origin, p.Index) }
+	return slices.ContainsFunc(positions, within)
 }
 
 // missedAny reports whether a period has a domain that this node did not confirm, or see end, in
@@ -84,6 +104,9 @@ func (d *Directory) readVotes(
 ) (map[string]map[string]attestation, error) {
 	votes := make(map[string]map[string]attestation)
 	for _, observer := range observers {
+		if observer == d.options.Home {
+			continue // this node's own sightings count directly
+		}
 		found, err := d.options.Attestations.readSightings(ctx, observer, id)
 		if err != nil {
 			return nil, err
@@ -121,7 +144,7 @@ func (a *Attestations) readSightings(ctx context.Context, observer, id string) (
 		for _, logged := range found {
 			signer, sightings := sightingsIn(logged.Declaration)
 			for _, s := range sightings {
-				if signer == observer && s.IssuerID == id {
+				if signer == observer && s.IssuerID == id && a.counts(observer, logged.Positions) {
 					all = append(all, receivedSighting{s, logged.IngestedAt})
 				}
 			}

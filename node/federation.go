@@ -114,15 +114,17 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 	if p.federation, err = gossip.New(options); err != nil {
 		return view.Part{}, err
 	}
+	p.observers.mirror.Roll().Publish(p.observers.current)
+	p.updateObservers()
 	jobs := []view.Job{
 		{Failure: "the federation has stopped", Step: view.Once(p.federation.Run)},
-		{Step: view.Every(observersEvery, view.Infallible(p.copyObservers)), Delay: observersEvery},
+		p.keepObservers(),
 	}
 	if !c.IsMirror() {
 		p.fetchFromPeers(outside)
 		jobs = append(jobs, p.ownLogJobs()...)
 	}
-	return view.Part{Jobs: jobs, Close: p.federation.Close}, nil
+	return view.Part{Load: p.keyFacts.Times.Reread, Jobs: jobs, Close: p.federation.Close}, nil
 }
 
 // ownLogJobs look after the node's own key and log.

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/planner"
+	"mirnode/internal/trust/quorum"
 	"mirnode/internal/view"
 	"mirnode/node/internal/bulletin"
 )
@@ -33,8 +34,9 @@ func (p *parts) openBoard(context.Context) (_ view.Part, err error) {
 }
 
 func (p *parts) followTrust() {
-	if trust := p.board.Trust(); trust != nil {
-		p.observers.set(trust.Observers)
+	if trust := p.board.Trust(); trust != nil && len(trust.Electorate.Members) > 0 { // a leader of 0.8 left none
+		p.observers.current.Set(quorum.From(trust.Electorate))
+		p.applyObservers(p.observers.current.Get())
 	}
 }
 

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -19,7 +18,6 @@ import (
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/view"
 	"mirnode/issuers"
-	"mirnode/node/internal/bulletin"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -130,7 +128,7 @@ func (p *parts) attestations() *issuers.Attestations {
 	a := &issuers.Attestations{
 		Log: p.logSighting, Read: p.store.Declarations, Observers: p.namedPeers, Quorum: p.config.Peers.Quorum,
 		Published: p.keyFacts.History.Witnessed, Defer: p.confirmed.DeferSighting, // a follower logs none
-		KeyEnded: p.keyFacts.History.Ended,
+		KeyEnded: p.keyFacts.History.Ended, Electorate: p.observers.current.Get,
 	}
 	if p.config.IsMirror() {
 		a.Log = func(context.Context, protocol.DomainSightingDraft) error { return nil }
@@ -194,23 +192,7 @@ func (p *parts) logSighting(ctx context.Context, draft protocol.DomainSightingDr
 	return err
 }
 
-// namedPeers returns the domains of the peers that the operator has named, including those that are
-// gone, but not those that have signed two histories.
-func (p *parts) namedPeers() []string {
-	if p.board != nil {
-		return cmp.Or(p.board.Trust(), &bulletin.Trust{}).Named
-	}
-	named := slices.Clone(p.config.Peers.Domains)
-	for _, peer := range p.federation.Registry().Admitted() {
-		named = slices.DeleteFunc(named, func(domain string) bool { return domain == peer.Domain })
-		if status, _ := p.store.LogStatus(peer.Origin.String()); peer.Configured && !status.Frozen {
-			named = append(named, peer.Domain)
-		}
-	}
-	return named
-}
-
-// isNamed reports whether the operator has named a peer. Unlike namedPeers, it does not call the store.
+// isNamed reports whether the operator has named a peer. It does not call the store.
 func (p *parts) isNamed(domain string) bool {
 	if p.federation == nil { // a follower checks no domains
 		return false

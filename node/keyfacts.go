@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/gossip/mirror"
 	"mirnode/internal/trust/keyfacts"
 	"mirnode/internal/trust/quorum"
 	"mirnode/internal/trust/seniority"
@@ -13,36 +12,6 @@ import (
 	"mirnode/internal/view"
 	"mirnode/protocol"
 )
-
-// observersEvery is how often the list of observers is brought up to date.
-const observersEvery = time.Second
-
-// observerList has the nodes whose word about keys and logs counts. It is a copy, so that the
-// store's hooks and readers need no lock of the federation.
-type observerList struct {
-	current *quorum.Current
-	mirror  *mirror.Mirror // nil at a follower, which takes the list from the leader's bulletin
-}
-
-// get returns the observers, each with its registrable domain.
-func (l *observerList) get() map[string]string { return l.current.Get().Owners() }
-
-// set replaces the observers, and reports whether they have changed.
-func (l *observerList) set(owners map[string]string) (changed bool) {
-	return l.current.Set(quorum.FromOwners(l.current.Get().Size(), owners))
-}
-
-// copyObservers makes the list of observers equal to that of the mirror's quorum.
-func (p *parts) copyObservers(context.Context) {
-	owners := p.observers.mirror.Observers()
-	if p.config.IsMirror() {
-		delete(owners, p.config.Self().Domain) // it logs nothing
-	}
-	if p.observers.set(owners) {
-		p.issuing.anchors.Reconsider()
-		p.seniority.ReconsiderAll()
-	}
-}
 
 // makeKeyFacts makes the parts that know about keys. The observers are at first this node and the
 // peers in its settings.
@@ -67,7 +36,7 @@ func (p *parts) makeKeyFacts() {
 	p.seniority = seniority.New(seniority.Options{
 		Node: c.LogOrigin().Domain, Observers: p.observers.current, Status: p.keyFacts.Status,
 		History: p.keyFacts.History, LookUp: lookUp, Refresh: p.discoverer.Refresh, Now: p.now,
-		CaughtUp: func(ctx context.Context) bool { return p.isCurrent(ctx) || p.now().Sub(started) > catchUpWithin },
+		CaughtUp: func(context.Context) bool { return p.isCurrent() || p.now().Sub(started) > catchUpWithin },
 		Issued: func(ctx context.Context, domain string) (timeline.Issued, error) {
 			return p.issuing.anchors.Issued(ctx, domain) // that part opens later
 		},
@@ -80,21 +49,20 @@ const catchUpWithin = 10 * time.Minute
 
 // isCurrent reports whether a federating node has all the logs that count. It also brings the list of
 // observers up to date.
-func (p *parts) isCurrent(ctx context.Context) bool {
+func (p *parts) isCurrent() bool {
 	details := p.federation.Coverage().Now().Details(p.now())
-	p.copyObservers(ctx)
+	p.updateObservers()
 	return details != nil && details.Coverage.State == client.CoverageCurrent
 }
 
-func (p *parts) openSeniority(ctx context.Context) (view.Part, error) {
-	if p.observers.mirror != nil && len(p.config.Peers.Addresses) > 0 {
-		p.copyObservers(ctx) // the settings do not have those peers' domains
-	}
+func (p *parts) openSeniority(context.Context) (view.Part, error) {
 	return p.seniority.Part(), nil
 }
 
 func (p *parts) openKeyFacts(context.Context) (view.Part, error) {
-	return p.keyFacts.Part(p.store), nil
+	part := p.keyFacts.Part(p.store)
+	part.Jobs = append(part.Jobs, p.keyFacts.Times.Job(p.reconsider))
+	return part, nil
 }
 
 // logTimesEvery is how often the node notes how current its copies of the other logs are.

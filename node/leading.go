@@ -23,7 +23,7 @@ const (
 // openBulletin prepares the bulletin of a leader on a database.
 func (p *parts) openBulletin(context.Context) (view.Part, error) {
 	writer, err := bulletin.NewWriter(p.store, p.federation, func() bulletin.Trust {
-		return bulletin.Trust{Observers: p.observers.get(), Named: p.namedPeers(), Settings: p.readerSettings()}
+		return bulletin.Trust{Electorate: p.observers.current.Get().Describe(), Settings: p.readerSettings()}
 	})
 	return writer.Part(), err
 }

@@ -18,7 +18,7 @@ func (k keyRecall) sources() recall.Sources {
 	p := k.parts
 	s := recall.Sources{
 		Node: p.config.LogOrigin().Domain, Network: protocol.Network(p.config.Network),
-		Logs: []recall.Observations{p.store}, Observers: p.observers.current.Get(), Now: p.now(),
+		Logs: []recall.Observations{p.store}, Observers: p.observers.current.Get().Present(), Now: p.now(),
 		Memory: p.mirroring.keys, InSync: p.namedInSync,
 	}
 	if p.confirmed != nil { // it also has the sights that are not logged yet

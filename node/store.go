@@ -26,6 +26,7 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 		Learned:       p.runtime.Learned, Erased: p.recordErasure, Relearning: p.rolledBack,
 		CheckLogs: p.checkOwner,
 		MayEnd:    p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
+		Unheard:    p.observers.excludes,
 		BelievedAt: p.keyFacts.Times.AtHome, Direct: &p.issuing,
 	}
 	if p.sharing.onDatabase() {

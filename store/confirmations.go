@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"slices"
+	"sort"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -10,7 +11,7 @@ import (
 	"mirnode/store/kv"
 )
 
-// Only the newest confirmation of a roster is ever read. A node that stops confirming a key first
+// Only the newest confirmation of a roster that counts is read. A node that stops confirming a key first
 // logs an observation with its last sight, so the earlier confirmations add nothing.
 
 const (
@@ -19,6 +20,8 @@ const (
 	maxListings = 16
 	// maxListingsPassed bounds the earlier ones that are skipped to reach those.
 	maxListingsPassed = 4_096
+	// maxOfRound bounds the listings that are skipped to reach the confirmation of the day before.
+	maxOfRound = 512
 )
 
 // rosterKey is the key in the bucket of declarations whose value has the time and the sequence of a
@@ -41,20 +44,18 @@ func (t *transaction) noteConfirmation(c *protocol.Confirmation, seq uint64) err
 // with the fingerprint "", newest first.
 func (s *Store) confirmed(tx kv.Tx, observer, domain, fingerprint string) ([]*protocol.Observation, error) {
 	var found []*protocol.Observation
-	bucket := tx.Bucket(logdb.DeclarationsBucket)
-	for _, seq := range slices.Backward(listings(bucket, observer, domain)) {
-		listing, err := s.confirmationAt(tx, seq)
+	listed := s.heard(tx, observer, listings(tx.Bucket(logdb.DeclarationsBucket), observer, domain))
+	for _, seq := range slices.Backward(listed[max(0, len(listed)-maxListings):]) {
+		listing, err := s.confirmationAt(tx, observer, seq)
 		if err != nil {
 			return nil, err
 		}
 		if listing == nil || listing.Log.Domain != observer {
 			continue
 		}
-		var newest *protocol.Confirmation
-		if value := bucket.Get(rosterKey(listing)); len(value) == 16 {
-			if newest, err = s.confirmationAt(tx, beUint64(value[8:])); err != nil {
-				return nil, err
-			}
+		newest, err := s.newestOfRoster(tx, listing, seq)
+		if err != nil {
+			return nil, err
 		}
 		for i := range listing.Keys {
 			if k := &listing.Keys[i]; k.Domain == domain && (fingerprint == "" || k.Key.Fingerprint == fingerprint) {
@@ -66,7 +67,46 @@ func (s *Store) confirmed(tx kv.Tx, observer, domain, fingerprint string) ([]*pr
 	return found, nil
 }
 
-// listings returns the sequences of an observer's latest confirmations that list a domain's keys.
+// newestOfRoster returns the newest confirmation that counts in the roster of a listing, or nil. listedAt is
+// the listing's sequence.
+func (s *Store) newestOfRoster(tx kv.Tx, listing *protocol.Confirmation, listedAt uint64) (*protocol.Confirmation, error) {
+	observer, roster := listing.Log.Domain, rosterKey(listing)
+	value := tx.Bucket(logdb.DeclarationsBucket).Get(roster)
+	if len(value) != 16 {
+		return nil, nil
+	}
+	if newest, err := s.confirmationAt(tx, observer, beUint64(value[8:])); newest != nil || err != nil {
+		return newest, err
+	}
+	var later []uint64
+	for seq := range withTerm(tx, DeclarationQuery{Kind: protocol.KindConfirmation, Term: observer}, listedAt) {
+		if later = append(later, seq); len(later) == maxSkipped {
+			break
+		}
+	}
+	later = s.heard(tx, observer, later)
+	for _, seq := range slices.Backward(later[max(0, len(later)-maxOfRound):]) {
+		c, err := s.confirmationAt(tx, observer, seq)
+		if err != nil || (c != nil && len(c.Seen) > 0 && bytes.Equal(rosterKey(c), roster)) {
+			return c, err
+		}
+	}
+	return nil, nil
+}
+
+// heard cuts off those of an observer's records, in the order of their arrival, that Options.Unheard leaves out.
+func (s *Store) heard(tx kv.Tx, observer string, seqs []uint64) []uint64 {
+	isUnheard := func(i int) bool {
+		r, err := s.db.Records(tx).Record(seqs[i])
+		return err == nil && s.unheard(observer, &r) // whoever reads the record gets the error
+	}
+	if len(seqs) == 0 || !isUnheard(len(seqs)-1) {
+		return seqs
+	}
+	return seqs[:sort.Search(len(seqs), isUnheard)]
+}
+
+// listings returns the sequences of an observer's confirmations that list a domain's keys.
 func listings(declarations kv.Bucket, observer, domain string) (seqs []uint64) {
 	prefix := logdb.TermPrefix(protocol.KindConfirmation, protocol.SightingTerm(observer, domain))
 	cursor := declarations.Cursor()
@@ -74,13 +114,13 @@ func listings(declarations kv.Bucket, observer, domain string) (seqs []uint64) {
 	for ; len(seqs) < maxListingsPassed && len(k) == len(prefix)+8 && bytes.HasPrefix(k, prefix); k, _ = cursor.Next() {
 		seqs = append(seqs, beUint64(k[len(prefix):]))
 	}
-	return seqs[max(0, len(seqs)-maxListings):]
+	return seqs
 }
 
-// confirmationAt reads a confirmation. It returns nil for one that is erased or damaged.
-func (s *Store) confirmationAt(tx kv.Tx, seq uint64) (*protocol.Confirmation, error) {
+// confirmationAt reads a confirmation. It returns nil for one that is erased, damaged or unheard.
+func (s *Store) confirmationAt(tx kv.Tx, observer string, seq uint64) (*protocol.Confirmation, error) {
 	r, err := s.db.Records(tx).Record(seq)
-	if err != nil || r.Erased || r.Kind != protocol.KindConfirmation {
+	if err != nil || r.Erased || r.Kind != protocol.KindConfirmation || s.unheard(observer, &r) {
 		return nil, s.db.PassOver(err)
 	}
 	c, err := protocol.ParseConfirmation(r.Raw)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/protocol"
+	"mirnode/store/internal/envelope"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/kv"
@@ -105,19 +106,20 @@ func (r *reader) observedBy(observer, domain, fingerprint string, visit func(*pr
 		return more
 	}
 	r.indexKeys.Start(indexkey.Key{IndexKey: r.store.indexKeys.ObservedBy(observer, domain, one...)}, false)
-	for i := range most {
-		e, found := r.indexKeys.Next()
-		if !found {
-			break
-		}
-		if fingerprint != "" && i == most-1 {
+	e, found, err := r.newestHeard(observer)
+	if err != nil {
+		return err
+	}
+	for i := 0; found && i < most; e, found = r.indexKeys.Next() {
+		i++
+		if fingerprint != "" && i == most {
 			e = r.skipToOldest(e)
 		}
 		o, err := r.observation(e.At.Seq())
 		if err != nil {
 			return err
 		}
-		if o == nil || o.Observer != observer || o.Domain != domain ||
+		if o == nil || o.Observer != observer || o.Domain != domain || r.store.unheard(observer, &r.record) ||
 			fingerprint != "" && o.Key.Fingerprint != fingerprint {
 			continue
 		}
@@ -127,6 +129,25 @@ func (r *reader) observedBy(observer, domain, fingerprint string, visit func(*pr
 	}
 	passConfirmed(time.Time{})
 	return nil
+}
+
+// unheard reports whether Options.Unheard leaves out one of an observer's records.
+func (s *Store) unheard(observer string, r *envelope.Decoded) bool {
+	return s.options.Unheard != nil && s.options.Unheard(observer, s.logs.exportedPosition(r.First))
+}
+
+// newestHeard returns the next entry of the index key that Options.Unheard does not leave out. What a node
+// logs after its removal thus cannot bury what it had logged before.
+func (r *reader) newestHeard(observer string) (e indexkey.Entry, found bool, _ error) {
+	for range maxSkipped {
+		if e, found = r.indexKeys.Next(); !found {
+			break
+		}
+		if err := r.at(e.At.Seq(), &r.record); err != nil || !r.store.unheard(observer, &r.record) {
+			return e, true, r.store.db.PassOver(err)
+		}
+	}
+	return e, false, nil
 }
 
 // skipToOldest returns the last entry of the index key that is being read, given the present entry.

@@ -339,6 +339,9 @@ type Options struct {
 	// BelievedAt returns when an issuer's home logged an entry, as far as that decides whether a key had
 	// ended. It is called as MayEnd is. Nil: all logs are believed.
 	BelievedAt func(LogPosition) time.Time
+	// Unheard reports whether an entry lies beyond the part of an observer's logs that counts, so that
+	// Observed leaves it out. It is called as MayEnd is. Nil: all entries count.
+	Unheard func(observer string, p LogPosition) bool
 	// Direct decides which direct revocations count. Nil: all of them do.
 	Direct DirectJudge
 	// Left returns the move by which an issuer has left an ID, or nil. What the ID's home has logged

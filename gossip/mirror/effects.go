@@ -82,7 +82,7 @@ func (m *Mirror) carryOut(ctx context.Context, e effects) {
 	}
 	quorum := m.newQuorum()
 	for key := range e.keys {
-		if m.isObserver(key[0]) { // else no quorum has changed
+		if quorum.electorate().Has(key[0]) { // else no quorum has changed
 			m.warn("quarantined records could not be verified", key[1], m.releaseKey(ctx, quorum, key[1], key[2]))
 		}
 	}

@@ -56,7 +56,7 @@ func (j *judgingNode) load(t testing.TB, own mirror.Own, s *store.Store, now fun
 	return keys
 }
 
-func (j *judgingNode) updateObservers() { j.observers.Set(quorum.FromOwners(2, j.mirror.Observers())) }
+func (j *judgingNode) updateObservers() { j.observers.Set(j.mirror.Roll().Electorate()) }
 
 // learns tells the node of a declaration now, without putting it into a log.
 func (j *judgingNode) learns(record protocol.Declaration, err error) {

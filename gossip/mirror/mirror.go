@@ -61,6 +61,7 @@ import (
 	"mirnode/internal/format/vindex"
 	"mirnode/internal/logs/owner"
 	"mirnode/internal/moderation/budget"
+	"mirnode/internal/trust/roll"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
@@ -184,6 +185,7 @@ type Mirror struct {
 	cosigner *translog.Cosigner // signs what we mirror
 	trusted  map[string]bool    // nodes whose erasures count for any domain
 	quorum   int
+	roll     *roll.Roll
 	limits   Limits
 	now      func() time.Time
 	log      *slog.Logger
@@ -276,9 +278,10 @@ func New(o Options) (*Mirror, error) {
 	for _, domain := range o.TrustErasures {
 		m.trusted[domain] = true
 	}
-	if err := m.notices.load(o.Store); err != nil {
+	if err := errors.Join(m.notices.load(o.Store), m.openRoll()); err != nil {
 		return nil, err
 	}
+	m.lastCheck.observers = m.electorate()
 	m.noTail, _ = lru.New[string, time.Time](store.MaxMirrors) // it fails only for a size below 1
 	m.owners, _ = lru.New[positionName, vindex.Key](store.MaxMissing)
 	m.spare, _ = lru.New[spareKey, protocol.Record](maxSpare)

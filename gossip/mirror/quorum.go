@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/gossip/peers"
 	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -53,10 +52,12 @@ func (q *quorumFinder) verify(
 	if err != nil {
 		return v, nil, err
 	}
-	observers = quorum.Voters(q.observers, observations,
-		func(o *protocol.Observation) string { return o.Observer },
-		func(o *protocol.Observation) bool { return covers(o, signer.at, logged) })
-	if len(observers) < q.observers.Size() {
+	for _, o := range observations {
+		if covers(o, signer.at, logged) {
+			observers = append(observers, o.Observer)
+		}
+	}
+	if observers = q.observers.Among(slices.Compact(observers)); observers == nil {
 		return v, nil, nil
 	}
 	if late, err := q.m.declaredAfterWithdrawal(ctx, record, signer, logged); late || err != nil {
@@ -122,11 +123,8 @@ func (q *quorumFinder) observations(ctx context.Context, key signedKey) ([]*prot
 	if list, ok := q.seen[key]; ok {
 		return list, nil
 	}
-	if q.observers == nil {
-		q.observers = q.m.electorate()
-	}
 	var list []*protocol.Observation
-	observers := q.observers.Observers()
+	observers := q.electorate().Observers()
 	err := q.m.store.Observed(ctx, key.domain, key.fingerprint, observers, func(o *protocol.Observation) bool {
 		if o.Network() == q.m.own.Origin.Network {
 			list = append(list, o)
@@ -143,42 +141,12 @@ func (q *quorumFinder) observations(ctx context.Context, key signedKey) ([]*prot
 	return list, nil
 }
 
-// electorate returns the nodes whose word counts now: this one and the peers of peerIsObserver.
-func (m *Mirror) electorate() *quorum.Electorate {
-	observers := []string{m.own.Origin.Domain}
-	for _, p := range m.registry.Admitted() {
-		if m.peerIsObserver(p) {
-			observers = append(observers, p.Domain)
-		}
+// electorate returns the observers, which stay the same for the life of the quorumFinder.
+func (q *quorumFinder) electorate() *quorum.Electorate {
+	if q.observers == nil {
+		q.observers = q.m.electorate()
 	}
-	return quorum.New(m.quorum, quorum.ByRegistrableDomain, observers...)
-}
-
-// Observers returns the nodes whose observations count, each with its registrable domain: this
-// node, and the named peers whose logs are not frozen. It answers from memory.
-func (m *Mirror) Observers() map[string]string { return m.electorate().Owners() }
-
-// IsQuorum reports whether the nodes with these domains are a quorum of the peers that the operator
-// has named. As with observations of keys, nodes below one registrable domain count as one.
-func (m *Mirror) IsQuorum(nodes []string) bool { return m.electorate().Reached(nodes) }
-
-// isObserver reports whether a domain's observations count in a quorum.
-func (m *Mirror) isObserver(domain string) bool {
-	if domain == m.own.Origin.Domain {
-		return true
-	}
-	p, admitted := m.registry.Peer(domain)
-	return admitted && m.peerIsObserver(p)
-}
-
-// peerIsObserver is isObserver for an admitted peer. Only peers that the operator named count:
-// domains are cheap, and two of them would make a quorum.
-func (m *Mirror) peerIsObserver(p peers.Peer) bool {
-	if !p.Configured {
-		return false
-	}
-	logStatus, _ := m.store.LogStatus(p.Origin.String())
-	return !logStatus.Frozen // a node that signed two histories is not trusted
+	return q.observers
 }
 
 // observedKey is the context key of the key that a quorum vouches for.

@@ -81,6 +81,13 @@ func (k *Keeper) vouched(ctx context.Context, c copyOf, copies []copyOf) bool {
 		}) >= k.observers.Size()
 }
 
+// electorate returns the nodes whose copies count towards a quorum. A mirror observes no keys, but its own copy
+// of a log counts like a node's.
+func (k *Keeper) electorate() *quorum.Electorate {
+	named := k.o.Roll.Electorate().Present().Observers()
+	return quorum.New(k.o.Quorum, quorum.ByRegistrableDomain, append([]string{k.o.Origin.Domain}, named...)...)
+}
+
 // votes counts the observers whose copy agrees, with one vote for each owner.
 func (k *Keeper) votes(copies []copyOf, agrees func(copyOf) bool) int {
 	return len(quorum.Voters(k.observers, copies, func(c copyOf) string { return c.holder.Domain }, agrees))

@@ -12,7 +12,6 @@ import (
 
 	"mirnode/gossip/peers"
 	"mirnode/internal/format/loglist"
-	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -28,7 +27,7 @@ type copyOf struct {
 
 // readLists updates the peers' lists. A peer that does not answer keeps its last list.
 func (k *Keeper) readLists(ctx context.Context, admitted []peers.Peer) {
-	maps.DeleteFunc(k.lists, func(domain string, _ []loglist.Log) bool {
+	maps.DeleteFunc(k.lists, func(domain string, _ loglist.List) bool {
 		_, stays := k.o.Registry.Peer(domain)
 		return !stays
 	})
@@ -40,14 +39,14 @@ func (k *Keeper) readLists(ctx context.Context, admitted []peers.Peer) {
 			continue // it can vouch for nobody, and has no past
 		}
 		group.Go(func() error {
-			logs, err := k.readList(ctx, p)
+			list, err := k.readList(ctx, p)
 			if err != nil {
 				k.o.Logger.Debug("a peer's log list cannot be read", "peer", p.Domain, "error", err)
 				return nil
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			k.lists[p.Domain] = logs
+			k.lists[p.Domain] = list
 			return nil
 		})
 	}
@@ -56,21 +55,22 @@ func (k *Keeper) readLists(ctx context.Context, admitted []peers.Peer) {
 
 // readList returns the logs for which a peer's word counts: all that it lists if it is named, and
 // otherwise only its own.
-func (k *Keeper) readList(ctx context.Context, p peers.Peer) ([]loglist.Log, error) {
+func (k *Keeper) readList(ctx context.Context, p peers.Peer) (loglist.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	signed, err := k.o.Client.Get(ctx, p, loglist.Path, loglist.MaxBytes)
 	if err != nil {
-		return nil, err
+		return loglist.List{}, err
 	}
-	logs, err := loglist.Open(signed, p.Origin, p.LogKey)
+	list, err := loglist.OpenList(signed, p.Origin, p.LogKey)
 	if err != nil && !namesLaterLog(signed, p.Origin) {
 		k.o.Registry.Complain(p.Domain, fmt.Errorf("its answer to GET %s is refused: %w", loglist.Path, err))
 	}
-	logs = slices.DeleteFunc(logs, func(l loglist.Log) bool {
+	logs := slices.DeleteFunc(list.Logs, func(l loglist.Log) bool {
 		return l.Checkpoint.Size == 0 || !p.Configured && l.Origin.Domain != p.Domain
 	})
-	return slices.Clone(logs), err
+	list.Logs = slices.Clone(logs)
+	return list, err
 }
 
 // namesLaterLog reports whether a list is signed under a later log of a node than the known one. That
@@ -80,18 +80,6 @@ func namesLaterLog(signed []byte, known protocol.Origin) bool {
 	name, _, _ := bytes.Cut(signature, []byte(" "))
 	origin, err := protocol.ParseOrigin(string(name))
 	return err == nil && origin.Domain == known.Domain && origin.Epoch > known.Epoch
-}
-
-// electorate returns the nodes whose copies count towards a quorum: this node, and the named peers
-// that have not signed two histories.
-func (k *Keeper) electorate(admitted []peers.Peer) *quorum.Electorate {
-	observers := []string{k.o.Origin.Domain}
-	for _, p := range admitted {
-		if status, _ := k.o.Store.LogStatus(p.Origin.String()); p.Configured && !status.Frozen {
-			observers = append(observers, p.Domain)
-		}
-	}
-	return quorum.New(k.o.Quorum, quorum.ByRegistrableDomain, observers...)
 }
 
 // copies returns who lists which log, by the log's domain and origin.
@@ -111,7 +99,7 @@ func (k *Keeper) copies(ctx context.Context, admitted []peers.Peer) map[string]m
 	}
 	add(own, peers.Peer{Domain: k.o.Origin.Domain})
 	for _, p := range admitted {
-		add(k.lists[p.Domain], p)
+		add(k.lists[p.Domain].Logs, p)
 	}
 	return all
 }

@@ -85,7 +85,8 @@ func (k *Keeper) held(ctx context.Context) ([]loglist.Log, []byte, error) {
 	var signed []byte
 	var err error
 	if k.o.Key != nil {
-		signed, err = loglist.Sign(k.o.Origin, k.o.Key, logs)
+		groups := k.o.Roll.Mark(logs)
+		signed, err = loglist.Sign(k.o.Origin, k.o.Key, logs, groups...)
 	}
 	if err == nil && ctx.Err() == nil {
 		own.made, own.logs, own.signed = time.Now(), logs, signed

@@ -4,6 +4,7 @@
 // list (own.go), and surveys those of its peers:
 //
 //  1. It reads the lists of the named peers, and of other peers that have had earlier logs (lists.go).
+//     The roll of observers inherits from their marks.
 //  2. It decides which of the listed logs this node wants, and whether there is enough evidence for
 //     each log's key and end (evidence.go). The peer registry then records the log as retired.
 //  3. It pulls retired logs, up to their end, from any peer that holds them (survey.go).
@@ -28,6 +29,7 @@ import (
 	"mirnode/internal/base/wait"
 	"mirnode/internal/format/loglist"
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/trust/roll"
 	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/verifier"
@@ -69,6 +71,7 @@ type Options struct {
 	Registry *peers.Registry
 	Client   *peers.Client
 	Mirror   Puller
+	Roll     *roll.Roll
 	Coverage Coverage
 	Now      func() time.Time
 	Logger   *slog.Logger
@@ -92,11 +95,11 @@ type Keeper struct {
 	own ownList
 
 	// Owned by Run.
-	observers *quorum.Electorate       // as of the current survey
-	lists     map[string][]loglist.Log // the newest list of each peer that has one, by domain
-	taken     map[string][]time.Time   // when logs of peers that are not named were retired, by domain
-	recalled  []MissingLog             // the findings of the last run that still stand
-	saved     []byte                   // the findings as the store has them
+	observers *quorum.Electorate      // the named ones, as of the current survey
+	lists     map[string]loglist.List // the newest list of each peer that has one, by domain
+	taken     map[string][]time.Time  // when logs of peers that are not named were retired, by domain
+	recalled  []MissingLog            // the findings of the last run that still stand
+	saved     []byte                  // the findings as the store has them
 
 	mu      sync.Mutex
 	missing []MissingLog        // owned by mu; replaced, never changed
@@ -109,7 +112,7 @@ type Keeper struct {
 // New returns a Keeper. It sends nothing.
 func New(o Options) *Keeper {
 	k := &Keeper{
-		o: o, lists: make(map[string][]loglist.Log), taken: make(map[string][]time.Time),
+		o: o, lists: make(map[string]loglist.List), taken: make(map[string][]time.Time),
 		follows: make(map[string][]string),
 	}
 	k.recall()

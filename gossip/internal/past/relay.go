@@ -51,13 +51,14 @@ func (k *Keeper) Follows(peer string, origins []string) {
 // follows the newest log whose key is proven, and treats the others as ended.
 func (r *round) considerRelayed(ctx context.Context, domain string, logs map[protocol.Origin][]copyOf) {
 	stranger := !r.o.Coverage.Counts(domain)
-	if err := r.o.Registry.RoomToRelay(domain, stranger); err != nil && !r.holdsAny(logs) {
+	needed := slices.ContainsFunc(inOrder(logs), r.lacksInherited)
+	if err := r.o.Registry.RoomToRelay(domain, stranger); err != nil && !needed && !r.holdsAny(logs) {
 		for origin, copies := range logs {
 			r.report(origin, copies, !stranger, fmt.Sprintf("There is no room for it: %v.", err))
 		}
 		return
 	}
-	if stranger && time.Since(r.began) > strangersFor {
+	if stranger && !needed && time.Since(r.began) > strangersFor {
 		r.keepFindings(domain)
 		return
 	}

@@ -41,10 +41,11 @@ type job struct {
 // round is one survey.
 type round struct {
 	*Keeper
-	began   time.Time // by the system's clock
-	named   []string
-	jobs    []job
-	missing map[string]MissingLog // by origin
+	began     time.Time // by the system's clock
+	named     []string
+	inherited map[string]uint64 // how many entries of each log have a vote by inheritance, by origin
+	jobs      []job
+	missing   map[string]MissingLog // by origin
 }
 
 // survey reads the peers' lists, retires the logs that have ended, and fetches them. It reports
@@ -54,7 +55,9 @@ func (k *Keeper) survey(ctx context.Context) (grown bool) {
 	k.readLists(ctx, admitted)
 	r := &round{Keeper: k, began: time.Now(), named: k.o.Registry.Named(), missing: make(map[string]MissingLog)}
 	all := k.copies(ctx, admitted)
-	k.observers = k.electorate(admitted)
+	k.observers = k.electorate()
+	k.o.Roll.Hear(k.lists)
+	r.inherited = k.o.Roll.Wanted()
 	for _, domain := range k.strangersLast(all) {
 		if !k.o.Registry.Blocked(domain) {
 			r.considerNode(ctx, domain, all[domain])
@@ -122,13 +125,20 @@ func (r *round) considerNode(ctx context.Context, domain string, logs map[protoc
 			r.considerLater(p, origin, copies)
 		case (own || admitted) && origin.Epoch >= p.Origin.Epoch && !retired:
 			r.considerCurrent(p, origin, copies)
-		case wanted || retired:
+		case wanted || (retired && r.inherited[origin.String()] == 0) || r.lacksInherited(origin):
 			r.considerEnded(ctx, p, copies, ofPeer)
 		default:
 			r.report(origin, copies, false, "Its node is not a peer, and is not known to have closed. Name it, or set "+
 				"peers.admission to transitive.")
 		}
 	}
+}
+
+// lacksInherited reports whether this node lacks entries of a log that have a vote here. It fetches those under
+// any admission policy.
+func (r *round) lacksInherited(origin protocol.Origin) bool {
+	status, _ := r.o.Store.LogStatus(origin.String())
+	return !holdsAll(status, r.inherited[origin.String()])
 }
 
 // considerCurrent checks that a node shows its current log under the same key as it did to others.
@@ -170,7 +180,7 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 	case !retired && r.followed(ctx, p, end):
 		r.report(origin, copies, true, "It is being fetched.")
 		return
-	case !retired && p.Domain != "" && !p.Configured && !r.allow(p.Domain):
+	case !retired && p.Domain != "" && !p.Configured && r.inherited[name] == 0 && !r.allow(p.Domain):
 		r.report(origin, copies, true, fmt.Sprintf("This node accepts %d earlier logs a day from a peer that it does "+
 			"not name. It will fetch this one later.", logsPerDay))
 		return

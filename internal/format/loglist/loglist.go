@@ -12,7 +12,8 @@
 // Readers ignore JSON members that they do not know.
 //
 // For the node's own earlier logs, the list states where each log ended. For the logs of other nodes
-// it vouches that this key signed this history while the node was following it.
+// it vouches that this key signed this history while the node was following it. It also marks the
+// node's observers, and says which of them vote together.
 package loglist
 
 import (
@@ -37,6 +38,8 @@ const (
 	MaxLogs = 1_024
 	// MaxBytes bounds a signed list.
 	MaxBytes = 2 << 20
+	// MaxGroups bounds the groups of a list, and maxGroupBytes the domains in all of them.
+	MaxGroups, maxGroupBytes = 256, 512 << 10
 
 	header = "mir log list v1\n"
 )
@@ -47,7 +50,27 @@ type Log struct {
 	Key        ed25519.PublicKey
 	Checkpoint translog.Checkpoint // signed by Key
 	// Closed says that the log belongs to another node, which the list's node no longer follows.
-	Closed bool
+	Closed   bool
+	Observer Mark // the zero value unless the log's node is an observer of the list's node
+}
+
+// Mark says that the first entries of a log have a vote at the list's node.
+type Mark struct {
+	Role string `json:"role"`           // "named", "past" or "inherited"
+	Size uint64 `json:"size"`           // at most that of the log's checkpoint
+	Past bool   `json:"past,omitempty"` // those who named the log's node no longer do, or it has closed
+}
+
+// Group is observers that vote together at the list's node.
+type Group struct {
+	Size  int      `json:"quorum"` // how many of them must agree
+	Nodes []string `json:"nodes"`  // their domains
+}
+
+// List is the content of a signed list.
+type List struct {
+	Logs   []Log
+	Groups []Group
 }
 
 // NewLog returns the log of a signed checkpoint. The error reports a checkpoint that is malformed,
@@ -77,11 +100,13 @@ type logJSON struct {
 	Key        string `json:"key"` // a verifier key: name+hash+key
 	Checkpoint string `json:"checkpoint"`
 	Closed     bool   `json:"closed,omitempty"`
+	Observer   Mark   `json:"observer,omitzero"`
 }
 
 // MarshalJSON returns the log as a list has it.
 func (l Log) MarshalJSON() ([]byte, error) {
-	return json.Marshal(logJSON{translog.VerifierKey(l.Origin.String(), l.Key), string(l.Checkpoint.Note), l.Closed})
+	key := translog.VerifierKey(l.Origin.String(), l.Key)
+	return json.Marshal(logJSON{key, string(l.Checkpoint.Note), l.Closed, l.Observer})
 }
 
 // UnmarshalJSON parses a log of a list, and verifies the signature of its checkpoint.
@@ -101,45 +126,69 @@ func (l *Log) UnmarshalJSON(data []byte) error {
 		return fmt.Errorf("the key of %s is listed with a checkpoint of %s", name, l.Origin)
 	}
 	l.Closed = j.Closed
+	l.Observer = j.Observer
+	l.Observer.Size = min(l.Observer.Size, l.Checkpoint.Size)
 	return nil
 }
 
 type listJSON[L any] struct {
-	Origin string `json:"origin"`
-	Logs   []L    `json:"logs"`
+	Origin string  `json:"origin"`
+	Logs   []L     `json:"logs"`
+	Groups []Group `json:"groups,omitempty"`
+}
+
+// fitting returns as many of the first groups as a list has room for.
+func fitting(groups []Group) []Group {
+	size := 0
+	for i, g := range groups {
+		for _, node := range g.Nodes {
+			size += len(node) + len(`"",`)
+		}
+		if i == MaxGroups || size > maxGroupBytes {
+			return groups[:i]
+		}
+	}
+	return groups
 }
 
 // Sign returns the signed list of the node whose current log is origin. It lists the first MaxLogs.
-func Sign(origin protocol.Origin, key ed25519.PrivateKey, logs []Log) ([]byte, error) {
+func Sign(origin protocol.Origin, key ed25519.PrivateKey, logs []Log, groups ...Group) ([]byte, error) {
 	signer, err := translog.NewSigner(origin.String(), key)
 	if err != nil {
 		return nil, err
 	}
-	body, err := json.Marshal(listJSON[Log]{origin.String(), append([]Log{}, logs[:min(len(logs), MaxLogs)]...)})
+	logs = append([]Log{}, logs[:min(len(logs), MaxLogs)]...)
+	body, err := json.Marshal(listJSON[Log]{origin.String(), logs, fitting(groups)})
 	if err != nil {
 		return nil, err
 	}
 	return note.Sign(&note.Note{Text: header + string(body) + "\n"}, signer)
 }
 
-// Open verifies that a list is signed by the node whose current log has this origin and key, and
-// returns its logs, each of them once. It skips logs that are invalid or belong to another network.
+// Open verifies a signed list, and returns only its logs. See [OpenList].
 func Open(signed []byte, origin protocol.Origin, key ed25519.PublicKey) ([]Log, error) {
+	list, err := OpenList(signed, origin, key)
+	return list.Logs, err
+}
+
+// OpenList verifies that a list is signed by the node whose current log has this origin and key, and
+// returns it with each log once. It skips logs that are invalid or belong to another network.
+func OpenList(signed []byte, origin protocol.Origin, key ed25519.PublicKey) (List, error) {
 	if len(signed) > MaxBytes {
-		return nil, fmt.Errorf("the log list has more than %d bytes", MaxBytes)
+		return List{}, fmt.Errorf("the log list has more than %d bytes", MaxBytes)
 	}
 	verifier, err := translog.NewVerifier(origin.String(), key)
 	if err != nil {
-		return nil, err
+		return List{}, err
 	}
 	opened, err := note.Open(signed, note.VerifierList(verifier))
 	if err != nil {
-		return nil, fmt.Errorf("the log list is not signed by the key of %s: %w", origin, err)
+		return List{}, fmt.Errorf("the log list is not signed by the key of %s: %w", origin, err)
 	}
 	var list listJSON[json.RawMessage]
 	body, ok := strings.CutPrefix(opened.Text, header)
 	if !ok || json.Unmarshal([]byte(body), &list) != nil || list.Origin != origin.String() || len(list.Logs) > MaxLogs {
-		return nil, errors.New("the log list is malformed")
+		return List{}, errors.New("the log list is malformed")
 	}
 	var logs []Log
 	listed := make(map[protocol.Origin]bool)
@@ -150,7 +199,7 @@ func Open(signed []byte, origin protocol.Origin, key ed25519.PublicKey) ([]Log, 
 			logs = append(logs, l)
 		}
 	}
-	return logs, nil
+	return List{Logs: logs, Groups: fitting(list.Groups)}, nil
 }
 
 // Includes reports whether a checkpoint is part of the history that the log's checkpoint commits

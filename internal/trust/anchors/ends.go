@@ -75,11 +75,11 @@ func (r *Registry) Reconsider() {
 func (r *Registry) evidenceArrived(record protocol.Record) {
 	switch evidence := record.(type) {
 	case *protocol.Observation:
-		if r.o.Times.Named(evidence.Observer) {
+		if r.o.Times.Observes(evidence.Observer) {
 			r.observed(evidence)
 		}
 	case *protocol.LateEntries: // an observer may have backdated a removal or a declaration
-		if r.o.Times.Named(evidence.Observer) && r.o.Times.Named(evidence.Log.Domain) {
+		if r.o.Times.Observes(evidence.Observer) && r.o.Times.Observes(evidence.Log.Domain) {
 			r.Reconsider()
 		}
 	}

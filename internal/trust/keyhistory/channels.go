@@ -12,7 +12,7 @@ import (
 // It keeps nothing in memory, since anybody can name any key. The error is the store's.
 func (h *History) SeenIn(ctx context.Context, domain, fingerprint string) ([]protocol.Channel, error) {
 	newest := make(map[string]*protocol.Observation)
-	observers := h.options.Observers.Get().Observers()
+	observers := h.options.Observers.Get().Present().Observers()
 	err := h.Store.Observed(ctx, domain, fingerprint, observers, func(o *protocol.Observation) (more bool) {
 		if o.Network() != h.options.Network {
 			return true

@@ -153,6 +153,13 @@ func (h *History) confirmed(c *protocol.Confirmation) {
 	}
 }
 
+// Reconsider has all keys read again, because the observers or their findings have changed. It does not block.
+func (h *History) Reconsider() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.outdateAll()
+}
+
 // outdateAll has all keys read again. The caller holds mu.
 func (h *History) outdateAll() {
 	for _, d := range h.domains {

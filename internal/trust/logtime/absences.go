@@ -154,9 +154,11 @@ func (t *Times) DateByArrival(p store.LogPosition) {
 	log, _ := protocol.ParseOrigin(p.Origin) // the store holds only logs with valid names
 	if t.options.Key != nil {
 		t.found(log, f, p.IngestedAt)
-	} else {
-		t.addFloor(t.options.Node, p.Origin, f)
+		return
 	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.addFloor(t.options.Node, p.Origin, f)
 }
 
 // follow takes the saved absences of a log.

@@ -52,7 +52,7 @@ func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome f
 		switch node := NodeOf(p); {
 		case node == t.options.Node:
 			trusted = append(trusted, date{"", at})
-		case t.Named(node):
+		case t.Named(node) && !t.options.Observers.Get().Excludes(node, p.Origin, p.Index):
 			trusted = append(trusted, date{node, at})
 		case atHome != nil && atHome(p):
 			at = t.AtHome(p)
@@ -68,9 +68,14 @@ func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome f
 	return Dates{Believed: first.at, By: first.node, Otherwise: trusted[next].at, Claimed: claimed}
 }
 
-// Named reports whether a node is this one, or a peer that its operator has named.
+// Named reports whether a node is this one, or a peer that its operator names or once named.
 func (t *Times) Named(node string) bool {
-	return t.options.Observers.Get().Has(node) || slices.Contains(t.options.Named, node)
+	return t.options.Observers.Get().Chosen(node) || slices.Contains(t.options.Named, node)
+}
+
+// Observes reports whether a node's word may count, alone or within a quorum.
+func (t *Times) Observes(node string) bool {
+	return t.Named(node) || t.options.Observers.Get().Has(node)
 }
 
 // NodeOf returns the domain of the node whose log has a position.

@@ -33,7 +33,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
@@ -41,6 +40,7 @@ import (
 	"time"
 
 	"mirnode/internal/trust/quorum"
+	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -60,8 +60,8 @@ type Options struct {
 	Key  ed25519.PrivateKey // this node's key, which signs its findings
 	// Observers has the nodes whose findings count once a quorum of them agrees.
 	Observers *quorum.Current
-	// Named has the domains of the peers in the node's settings. Their logs date records even after they
-	// have closed, and so are no observers any more.
+	// Named has the domains of the peers in the node's settings. Their logs date records even while a
+	// fork has suspended their votes.
 	Named []string
 	// Clock, if set, returns an error while this node's clock is known to be wrong.
 	Clock  func() error
@@ -85,6 +85,7 @@ type Times struct {
 	logs   map[string]int                // owned by mu; by observer, the logs that it has findings about
 
 	learned atomic.Uint64 // counts the changes of floors
+	wake    view.Signal   // of the job that reads them again
 
 	polls    polls
 	private  private
@@ -116,14 +117,7 @@ func (t *Times) Load(ctx context.Context, s *store.Store) error {
 	if err := t.loadPrivate(); err != nil {
 		return err
 	}
-	err := s.EachDeclaration(ctx, protocol.KindLateEntries, func(d store.LoggedDeclaration) error {
-		t.Learned(d.Declaration)
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("reading the statements about late entries: %w", err)
-	}
-	return nil
+	return t.Reread(ctx)
 }
 
 // LoggedAt returns when the entry at a position was logged: the time that its log gives it, or a
@@ -162,19 +156,24 @@ func (t *Times) FirstLogged(positions []store.LogPosition) (first time.Time) {
 // Learned takes a verified finding of any node into account, and ignores other records. It does not
 // block.
 func (t *Times) Learned(r protocol.Record) {
-	if late, ok := r.(*protocol.LateEntries); ok {
+	late, ok := r.(*protocol.LateEntries)
+	switch {
+	case !ok:
+	case t.options.Observers.Get().Limited(late.Observer):
+		t.wake.Send()
+	default:
+		t.mu.Lock()
+		defer t.mu.Unlock()
 		t.addFloor(late.Observer, late.Log.String(), floor{late.From, late.NotBefore})
 	}
 }
 
-// addFloor adds an observer's finding about a log, if there is room for it.
+// addFloor adds an observer's finding about a log, if there is room for it. The caller holds mu.
 func (t *Times) addFloor(observer, log string, f floor) {
 	most := maxStrangersLogs
 	if t.options.Observers.Get().Has(observer) || observer == t.options.Node {
 		most = store.MaxMirrors
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
 	if t.floors[log][observer] == nil {
 		if t.logs[observer] >= most {
 			return

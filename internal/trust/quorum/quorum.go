@@ -1,11 +1,11 @@
 // Package quorum decides when enough other nodes agree for this node to believe them.
 //
 // A node relies on others for what it could not see itself: a key that is no longer published, an
-// entry that was backdated, the log of a node that is gone. Domains are cheap, so two rules apply
+// entry that was backdated, the log of a node that is gone. Domains are cheap, so these rules apply
 // to all such questions:
 //
-//   - Only observers count. The caller chooses them from this node and the peers that its operator
-//     has named.
+//   - Only observers count. Package roll chooses them.
+//   - A quorum lies within one [Group] of observers.
 //   - Observers with the same owner have one vote between them. A [Rule] says who the owner is.
 //
 // An [Electorate] holds the observers, their owners and the size of a quorum. [Voters] counts the
@@ -14,7 +14,6 @@
 package quorum
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -47,37 +46,30 @@ func (r Rule) Owner(node string) string {
 // Electorate is the nodes whose word counts, and how many of them must agree. It never changes, so
 // it is safe for concurrent use.
 type Electorate struct {
-	size      int
+	described Description
 	observers []string
-	owners    map[string]string // by observer
+	members   map[string]Member // by domain
+	sizes     []int             // of a quorum in each group
+	groupsOf  map[string][]int  // the indexes of each observer's groups
+	present   *Electorate
 }
 
-// New returns the electorate of the observers with these domains, in which a quorum takes size
+// New returns the electorate of named observers with these domains, in which a quorum takes size
 // different owners. A size below [MinSize] is raised to it.
 func New(size int, rule Rule, observers ...string) *Electorate {
-	e := &Electorate{size: max(size, MinSize), owners: make(map[string]string, len(observers))}
+	d := Description{Size: size}
 	for _, observer := range observers {
-		if !e.Has(observer) {
-			e.observers = append(e.observers, observer)
-			e.owners[observer] = rule.Owner(observer)
-		}
+		d.Members = append(d.Members, Member{Domain: observer, Owner: rule.Owner(observer), Role: Named})
 	}
-	return e
-}
-
-// FromOwners is like [New] for the result of [Electorate.Owners]. It keeps the owners as they are,
-// so that a follower counts as its leader does even if its public suffix list is different.
-func FromOwners(size int, owners map[string]string) *Electorate {
-	observers := slices.Sorted(maps.Keys(owners))
-	return &Electorate{size: max(size, MinSize), observers: observers, owners: maps.Clone(owners)}
+	return From(d)
 }
 
 // Size returns how many different owners make a quorum.
-func (e *Electorate) Size() int { return e.size }
+func (e *Electorate) Size() int { return e.described.Size }
 
 // Has reports whether the node with this domain is an observer.
 func (e *Electorate) Has(node string) bool {
-	_, has := e.owners[node]
+	_, has := e.members[node]
 	return has
 }
 
@@ -86,35 +78,66 @@ func (e *Electorate) Has(node string) bool {
 func (e *Electorate) Observers() []string { return e.observers }
 
 // Owners returns a new map from each observer to its owner.
-func (e *Electorate) Owners() map[string]string { return maps.Clone(e.owners) }
-
-// Equal reports whether two electorates have the same observers, owners and size of a quorum.
-func (e *Electorate) Equal(other *Electorate) bool {
-	return e == other || e.size == other.size && maps.Equal(e.owners, other.owners)
+func (e *Electorate) Owners() map[string]string {
+	owners := make(map[string]string, len(e.members))
+	for domain, m := range e.members {
+		owners[domain] = m.Owner
+	}
+	return owners
 }
 
 // Reached reports whether the nodes with these domains include a quorum.
-func (e *Electorate) Reached(nodes []string) bool { return len(e.distinct(nodes)) >= e.size }
+func (e *Electorate) Reached(nodes []string) bool {
+	last, _ := e.firstQuorum(nodes)
+	return last >= 0
+}
+
+// Among returns one observer for each owner among those of the nodes that make a quorum together, or nil.
+func (e *Electorate) Among(nodes []string) []string {
+	last, group := e.firstQuorum(nodes)
+	if last < 0 {
+		return nil
+	}
+	return Voters(e, nodes, identity, func(node string) bool { return slices.Contains(e.groupsOf[node], group) })
+}
+
+// firstQuorum returns the index of the first node that completes a quorum with earlier ones, or -1, and their group.
+func (e *Electorate) firstQuorum(nodes []string) (last, group int) {
+	owners := make([][]string, len(e.sizes))
+	for i, node := range nodes {
+		m, counts := e.members[node]
+		for _, g := range e.groupsOf[node] {
+			if counts && !slices.Contains(owners[g], m.Owner) {
+				owners[g] = append(owners[g], m.Owner)
+			}
+			if len(owners[g]) >= e.sizes[g] {
+				return i, g
+			}
+		}
+	}
+	return -1, 0
+}
+
+func identity(node string) string { return node }
 
 // Voters returns the first observer of each owner who has made a statement that agrees, in the
-// order of the statements. They are a quorum if there are at least [Electorate.Size] of them. Since
+// order of the statements. [Electorate.Reached] says whether they are a quorum. Since
 // agrees may cost a request, it is called only for statements that could still add a vote.
 func Voters[S any](e *Electorate, statements []S, author func(S) string, agrees func(S) bool) (voters []string) {
 	voted := make(map[string]bool)
 	for _, s := range statements {
 		node := author(s)
-		if owner, counts := e.owners[node]; counts && !voted[owner] && agrees(s) {
-			voted[owner] = true
+		if m, counts := e.members[node]; counts && !voted[m.Owner] && agrees(s) {
+			voted[m.Owner] = true
 			voters = append(voters, node)
 		}
 	}
 	return voters
 }
 
-// Ranked takes votes by the domains of their nodes, and returns one vote for each owner, sorted by
-// compare. An owner's vote is the one that sorts first among those of its observers. Equal votes
-// keep the order of [Electorate.Observers].
-func Ranked[V any](e *Electorate, votes map[string]V, compare func(a, b V) int) []V {
+// Agreed returns the boldest vote that a quorum supports. compare sorts bolder votes first, and a
+// vote supports all that sort after it. If too few owners have voted, ok is false.
+func Agreed[V any](e *Electorate, votes map[string]V, compare func(a, b V) int) (vote V, ok bool) {
 	var cast []string
 	for _, observer := range e.observers {
 		if _, voted := votes[observer]; voted {
@@ -122,26 +145,11 @@ func Ranked[V any](e *Electorate, votes map[string]V, compare func(a, b V) int) 
 		}
 	}
 	slices.SortStableFunc(cast, func(a, b string) int { return compare(votes[a], votes[b]) })
-	var ranked []V
-	for _, voter := range e.distinct(cast) {
-		ranked = append(ranked, votes[voter])
-	}
-	return ranked
-}
-
-// distinct returns the first observer of each owner among the nodes.
-func (e *Electorate) distinct(nodes []string) []string {
-	return Voters(e, nodes, func(node string) string { return node }, func(string) bool { return true })
-}
-
-// Agreed returns the boldest vote that a quorum supports. compare sorts bolder votes first, and a
-// vote supports all that sort after it. If too few owners have voted, ok is false.
-func Agreed[V any](e *Electorate, votes map[string]V, compare func(a, b V) int) (vote V, ok bool) {
-	ranked := Ranked(e, votes, compare)
-	if len(ranked) < e.size {
+	last, _ := e.firstQuorum(cast)
+	if last < 0 {
 		return vote, false
 	}
-	return ranked[e.size-1], true
+	return votes[cast[last]], true
 }
 
 // Earliest returns the earliest time that a quorum of the votes goes back to, or zero without a

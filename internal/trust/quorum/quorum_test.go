@@ -33,7 +33,7 @@ func TestWhoMakesAQuorum(t *testing.T) {
 	} {
 		for rule, want := range map[quorum.Rule]bool{quorum.ByRegistrableDomain: c.usual, quorum.ByZone: c.stricter} {
 			e := quorum.New(c.size, rule, observers...)
-			for _, e := range []*quorum.Electorate{e, quorum.FromOwners(c.size, e.Owners())} {
+			for _, e := range []*quorum.Electorate{e, quorum.From(e.Describe())} {
 				if got := e.Reached(strings.Fields(c.nodes)); got != want {
 					t.Errorf("%s: under rule %d, Reached(%s) = %t, want %t", name, rule, c.nodes, got, want)
 				}
@@ -101,9 +101,9 @@ func TestTheTimesThatAQuorumSupports(t *testing.T) {
 func TestEqualVotesKeepTheOrderOfTheObservers(t *testing.T) {
 	e := quorum.New(2, quorum.ByRegistrableDomain, "c.test", "www.a.test", "c.test", "a.test", "b.test")
 	votes := map[string]string{"a.test": "aa", "www.a.test": "ww", "b.test": "b", "c.test": "cc"}
-	got := quorum.Ranked(e, votes, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
-	if want := []string{"b", "cc", "ww"}; !slices.Equal(got, want) {
-		t.Errorf("Ranked by length = %q, want %q", got, want)
+	got, _ := quorum.Agreed(e, votes, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
+	if want := "cc"; got != want {
+		t.Errorf("Agreed by length = %q, want %q", got, want)
 	}
 }
 
@@ -114,8 +114,8 @@ func TestElectoratesAreEqualIfTheyCountAlike(t *testing.T) {
 		want  bool
 	}{
 		"another order":   {quorum.New(2, quorum.ByRegistrableDomain, "a.github.io", "b.test"), true},
-		"a follower's":    {quorum.FromOwners(2, e.Owners()), true},
-		"another size":    {quorum.FromOwners(3, e.Owners()), false},
+		"a follower's":    {quorum.From(e.Describe()), true},
+		"another size":    {quorum.New(3, quorum.ByRegistrableDomain, e.Observers()...), false},
 		"another rule":    {quorum.New(2, quorum.ByZone, "b.test", "a.github.io"), false},
 		"fewer observers": {quorum.New(2, quorum.ByRegistrableDomain, "b.test"), false},
 	} {

@@ -1,11 +1,11 @@
 package timeline
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
-	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/quorum"
 )
 
@@ -54,7 +54,7 @@ type seenKey struct {
 
 // OfDomain relates a domain's keys to each other. As with [Of], the order of the evidence does not matter.
 func OfDomain(e DomainEvidence) *Domain {
-	if observers := e.Observers.Observers(); e.Node == "" && len(observers) == 1 {
+	if observers := e.Observers.Present().Observers(); e.Node == "" && len(observers) == 1 {
 		e = e.through(observers[0])
 	}
 	links := e.Declared.links()
@@ -64,7 +64,7 @@ func OfDomain(e DomainEvidence) *Domain {
 	}
 }
 
-// through lets the only observer of a mirror stand in for the log that the mirror lacks. Otherwise no key would
+// through lets the only named observer of a mirror stand in for the log that the mirror lacks. Otherwise no key would
 // have an age there. The mirror's own look-ups still say what is published now.
 func (e DomainEvidence) through(observer string) DomainEvidence {
 	read := e.Sightings
@@ -105,13 +105,10 @@ func (d *Domain) firstSights(keys ...string) map[string]time.Time {
 }
 
 // firstSight returns when any observer first saw any of some keys, or the zero time.
-func (d *Domain) firstSight(keys ...string) time.Time { return earliestOf(d.firstSights(keys...)) }
+func (d *Domain) firstSight(keys ...string) time.Time { return d.earliestOf(d.firstSights(keys...)) }
 
-func earliestOf(sights map[string]time.Time) (first time.Time) {
-	for _, at := range sights {
-		first = keyend.Earliest(first, at)
-	}
-	return first
+func (d *Domain) earliestOf(sights map[string]time.Time) time.Time {
+	return d.voters().earliestReported(sights)
 }
 
 // age returns the earliest of some first sights that this node or a quorum supports, or the zero time.
@@ -129,15 +126,11 @@ func (d *Domain) Reaches(key, signer string, logged time.Time, caughtUp bool) (r
 		return true, true
 	}
 	other := d.firstSights(signer)
-	if !caughtUp || len(other) == 0 {
+	if !caughtUp || d.earliestOf(other).IsZero() {
 		return false, false
 	}
-	for observer, first := range other {
-		if precedes(first, own[observer]) {
-			return false, true
-		}
-	}
-	return true, true
+	maps.DeleteFunc(other, func(observer string, first time.Time) bool { return !precedes(first, own[observer]) })
+	return d.earliestOf(other).IsZero(), true
 }
 
 // precedes reports whether one sight came in an earlier look-up than another. The zero time means never.

@@ -19,6 +19,7 @@ func (s Sighting) expiry() time.Time { return keyend.Earliest(s.Expires, never) 
 // expiry returns when the key expires according to this node or a quorum, and when it does for claims.
 func (e *Evidence) expiry(seen map[string]sightings) (established, reported time.Time) {
 	votes := make(map[string]time.Time)
+	forClaims := make(map[string]time.Time)
 	for observer, own := range seen {
 		previous := never
 		for _, s := range own {
@@ -29,11 +30,11 @@ func (e *Evidence) expiry(seen map[string]sightings) (established, reported time
 			expires := latest(s.expiry(), e.expirySeenAfter(seen, s.Last))
 			if expires.Before(never) {
 				votes[observer] = keyend.Earliest(votes[observer], latest(s.Last, expires))
-				reported = keyend.Earliest(reported, latest(s.Last, expires.Add(protocol.ClockSkew)))
+				forClaims[observer] = keyend.Earliest(forClaims[observer], latest(s.Last, expires.Add(protocol.ClockSkew)))
 			}
 		}
 	}
-	return e.earliestEstablished(votes), reported
+	return e.earliestEstablished(votes), e.earliestReported(forClaims)
 }
 
 // expirySeenAfter returns the latest expiry that this node or a quorum has seen after a time, or zero.

@@ -85,3 +85,23 @@ func (own periods) countBack(end time.Time, length time.Duration) time.Time {
 	}
 	return start
 }
+
+// returnedSoon reports whether this node or a quorum had some keys on record again within maxAbsence of a gap's start.
+func (d *Domain) returnedSoon(seen map[string]periods, gap time.Time) bool {
+	isReturn := func(p period) bool { return p.from.After(gap) && p.from.Sub(gap) <= maxAbsence }
+	var observers []string
+	for observer, own := range seen {
+		if slices.ContainsFunc(own, isReturn) {
+			observers = append(observers, observer)
+		}
+	}
+	return d.voters().established(observers)
+}
+
+// sawAfter reports whether an observer saw any of some keys after a time. A node that has closed logs no key as
+// gone, so its last period does not show that.
+func (d *Domain) sawAfter(observer string, keys []string, at time.Time) bool {
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return slices.ContainsFunc(d.key(key).seen[observer], func(s Sighting) bool { return s.Last.After(at) })
+	})
+}

@@ -98,13 +98,14 @@ func (d *Domain) isOlder(signer string, reported []string) bool {
 	}
 	ours := d.firstSights(own...)
 	theirs := d.firstSights(slices.DeleteFunc(d.predecessors.from(reported...), isOwn)...)
-	if precedes(d.age(ours), earliestOf(theirs)) {
+	if precedes(d.age(ours), d.earliestOf(theirs)) {
 		return true
 	}
 	// An intruder can log any sighting as the domain's own node, so that node cannot overrule the others.
 	delete(ours, d.e.Domain)
 	delete(theirs, d.e.Domain)
-	return len(theirs) > 0 && precedes(d.age(ours), earliestOf(theirs))
+	first := d.earliestOf(theirs)
+	return !first.IsZero() && precedes(d.age(ours), first)
 }
 
 // isPublished reports whether this node or a quorum has seen a key, and has not seen it end.
@@ -126,10 +127,14 @@ func (d *Domain) longAbsence(keys []string) time.Time {
 	var kept []string
 	for observer, own := range seen {
 		gap := own.longGap(d.e.Now)
+		if d.e.Observers.Limited(observer) && d.returnedSoon(seen, gap) {
+			continue // its word may have ended during the gap
+		}
 		if !gap.IsZero() {
 			gaps[observer] = gap
 		}
-		if own[0].from.Before(ownGap) && (gap.IsZero() || gap.Sub(ownGap) > maxAbsence) {
+		watched := own[0].from.Before(ownGap) && (!d.e.Observers.Limited(observer) || d.sawAfter(observer, keys, ownGap))
+		if watched && (gap.IsZero() || gap.Sub(ownGap) > maxAbsence) {
 			kept = append(kept, observer)
 		}
 	}

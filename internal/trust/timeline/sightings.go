@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"mirnode/internal/trust/keyend"
-	"mirnode/internal/trust/quorum"
 )
 
 // sameSight is how far apart observers may first have seen a key and still confirm each other.
@@ -55,6 +54,17 @@ func (e *Evidence) earliestEstablished(votes map[string]time.Time) time.Time {
 	return keyend.Earliest(votes[e.Node], e.Observers.Earliest(votes))
 }
 
+// earliestReported returns the earliest vote of any one observer. An inherited one needs a quorum even for that.
+func (e *Evidence) earliestReported(votes map[string]time.Time) time.Time {
+	first := e.earliestEstablished(votes)
+	for observer, at := range votes {
+		if e.Observers.Chosen(observer) {
+			first = keyend.Earliest(first, at)
+		}
+	}
+	return first
+}
+
 // latestEstablished returns the latest time that this node's vote, or a quorum of votes, supports.
 func (e *Evidence) latestEstablished(votes map[string]time.Time) time.Time {
 	return latest(votes[e.Node], e.Observers.Latest(votes))
@@ -66,12 +76,16 @@ func (e *Evidence) firstSeen(seen map[string]sightings) time.Time {
 	first := make(map[string]time.Time)
 	addFirstSights(first, seen)
 	confirmed := e.earliestEstablished(first)
-	for _, at := range quorum.Ranked(e.Observers, first, time.Time.Compare) {
-		if confirmed.IsZero() || confirmed.Sub(at) <= sameSight {
-			return at
+	if confirmed.IsZero() {
+		return e.earliestReported(first)
+	}
+	earliest := confirmed
+	for _, at := range first {
+		if confirmed.Sub(at) <= sameSight {
+			earliest = keyend.Earliest(earliest, at)
 		}
 	}
-	return confirmed
+	return earliest
 }
 
 // addFirstSights moves each observer's time back to its first sight of a key.
@@ -101,7 +115,6 @@ func (e *Evidence) removal(seen map[string]sightings, lastSeen time.Time) (estab
 		gone := own.loggedGone()
 		if !gone.IsZero() && (observer == e.Node || !gone.Before(lastSeen)) {
 			votes[observer] = gone
-			reported = keyend.Earliest(reported, gone)
 		}
 	}
 	// A logged time is the same at every node, so an unlogged one only stands in for it.
@@ -111,7 +124,7 @@ func (e *Evidence) removal(seen map[string]sightings, lastSeen time.Time) (estab
 			unlogged = keyend.Earliest(unlogged, s.Gone)
 		}
 	}
-	return cmp.Or(e.earliestEstablished(votes), unlogged), cmp.Or(reported, unlogged)
+	return cmp.Or(e.earliestEstablished(votes), unlogged), cmp.Or(e.earliestReported(votes), unlogged)
 }
 
 // loggedGone returns when the observer logged that the key is gone, unless it has seen the key since.

@@ -21,6 +21,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
+	"mirnode/internal/trust/quorum"
 )
 
 // space is the space of the store's state that has the bulletin.
@@ -39,10 +40,7 @@ func keyOf(section string, piece int) string { return section + "/" + strconv.It
 
 // Trust says whose statements count at the leader.
 type Trust struct {
-	// Observers has the nodes whose observations of keys count, each with its registrable domain.
-	Observers map[string]string `json:"observers"`
-	// Named has the peers whose sightings of issuers' domains count.
-	Named []string `json:"named"`
+	Electorate quorum.Description `json:"electorate"`
 	// Settings are those in which a follower must equal the leader in order to give the same answers.
 	Settings Settings `json:"settings"`
 }
