@@ -113,3 +113,42 @@ func TestOneObserverDoesNotCrowdOutOthers(t *testing.T) {
 	s = open(t, dir, options)
 	check(s)
 }
+
+// TestWhatAnObserverLogsLaterBuriesNothing has a peer confirm a key for two days, and go on after its removal.
+func TestWhatAnObserverLogsLaterBuriesNothing(t *testing.T) {
+	const observer = "removed.example"
+	s := open(t, t.TempDir(), withLog(store.Options{
+		Unheard: func(_ string, p store.LogPosition) bool { return p.Index >= 4 },
+	}))
+	log := newOtherLog(observer)
+	first := sees(t, observer, "shop.example", "shop", noon)
+	log.add(first)
+	for days := range 2 * store.MaxObservations {
+		draft := protocol.ConfirmationDraft{
+			Log:    protocol.Origin{Domain: observer, Network: protocol.Development, Epoch: 1},
+			Roster: noon, SeenAt: noon.AddDate(0, 0, days), Seen: []bool{true},
+		}
+		if days == 0 || days > 2 {
+			draft.Keys = []protocol.ObservationDraft{{Domain: first.Domain, Key: first.Key, FirstSeen: noon}}
+		}
+		confirmation, err := draft.Sign(nodeKey(observer))
+		if err != nil {
+			t.Fatal(err)
+		}
+		log.add(confirmation)
+		if days > 2 {
+			log.add(sees(t, observer, "shop.example", "shop", draft.SeenAt))
+		}
+	}
+	log.mirror(t, s)
+	log.process(t, s, store.Held)
+	var got []time.Time
+	err := s.Observed(t.Context(), first.Domain, first.Key.Fingerprint, []string{observer},
+		func(o *protocol.Observation) bool {
+			got = append(got, o.LastSeen)
+			return true
+		})
+	if want := []time.Time{noon.AddDate(0, 0, 2), noon}; err != nil || !slices.EqualFunc(got, want, time.Time.Equal) {
+		t.Errorf("Observed() passes sights at %v (%v), want %v", got, err, want)
+	}
+}
