@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"mirnode/discovery/internal/dnsclient"
@@ -81,9 +82,11 @@ func absence(others int) string {
 // bounded limits the numbers of keys and problems, and notes in Problems what it omits.
 func bounded(c ChannelReport) ChannelReport {
 	if len(c.Keys) > MaxKeys {
-		c.Problems = append([]string{fmt.Sprintf("only the first %d of %d keys are used", MaxKeys, len(c.Keys))},
-			c.Problems...)
-		c.Keys = append([]protocol.DomainKey(nil), c.Keys[:MaxKeys]...) // frees the rest
+		problem := fmt.Sprintf("only %d of %d keys are used, and those with the earliest expiry are left out first",
+			MaxKeys, len(c.Keys))
+		c.Problems = append([]string{problem}, c.Problems...)
+		slices.SortStableFunc(c.Keys, latestExpiryFirst)
+		c.Keys = slices.Clone(c.Keys[:MaxKeys]) // frees the rest
 	}
 	if more := len(c.Problems) - maxProblems; more > 0 {
 		c.Problems = append(append([]string(nil), c.Problems[:maxProblems]...), fmt.Sprintf("and %d more", more))
@@ -92,6 +95,14 @@ func bounded(c ChannelReport) ChannelReport {
 		c.Problems[i] = clip(p)
 	}
 	return c
+}
+
+// latestExpiryFirst compares two keys. One without an expiry comes before all others.
+func latestExpiryFirst(a, b protocol.DomainKey) int {
+	if a.Expires.IsZero() || b.Expires.IsZero() {
+		return a.Expires.Compare(b.Expires)
+	}
+	return b.Expires.Compare(a.Expires)
 }
 
 // clip formats an untrusted text for a report: printable and short.

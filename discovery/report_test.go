@@ -180,6 +180,34 @@ func TestMissingKeyHint(t *testing.T) {
 	}
 }
 
+func TestTheLongestExpiredKeyMakesRoom(t *testing.T) {
+	w := newFixture(t)
+	var document protocol.KeyDocument
+	for i := range discovery.MaxKeys + 1 {
+		key := protocol.DomainKey{Public: newKey(t)}
+		key.Fingerprint = protocol.Fingerprint(key.Public)
+		if i < discovery.MaxKeys {
+			key.Expires = time.Date(2020, time.January, i, 0, 0, 0, 0, time.UTC)
+		}
+		document.Keys = append(document.Keys, key)
+	}
+	w.Set("shop.example", "60 IN A 127.0.0.1")
+	w.web.handle("shop.example", serveJSON(string(document.JSON())))
+	report, err := w.discoverer(t, nil).Keys(t.Context(), "shop.example")
+	if err != nil {
+		t.Fatal(err)
+	}
+	used := map[string]bool{}
+	for _, key := range report.Keys {
+		used[key.Fingerprint] = true
+	}
+	for i, key := range document.Keys {
+		if got, want := used[key.Fingerprint], i > 0; got != want {
+			t.Errorf("key %d is used: %v, want %v", i+1, got, want)
+		}
+	}
+}
+
 // TestHostileDomain checks the limits of a report for a domain that publishes too much.
 func TestHostileDomain(t *testing.T) {
 	w := newFixture(t)

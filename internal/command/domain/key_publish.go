@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/discovery"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -206,6 +207,10 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 			key.Created.Format(time.RFC3339))
 	}
 	document.Keys[at] = key
+	if len(document.Keys) >= discovery.MaxKeys {
+		cli.Note(cmd, "warning: the document has %d keys, and verifiers use at most %d. They leave out the "+
+			"longest-expired keys first, as if you had removed them.", len(document.Keys), discovery.MaxKeys)
+	}
 	for i := range document.Keys {
 		if other := document.Keys[i]; i != at && other.Expires.IsZero() {
 			cli.Note(cmd,
