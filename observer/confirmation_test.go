@@ -274,6 +274,35 @@ func TestASightAfterALongPauseIsLoggedAtOnce(t *testing.T) {
 	})
 }
 
+func TestALongExpiredKeyCostsOnlyItsChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startIdleNode(t)
+		expireAt := func(expires time.Time) {
+			n.answer(shop, func(r *discovery.Report) error {
+				r.Keys[0].Expires = expires
+				return nil
+			})
+		}
+		expireAt(time.Now())
+		n.settle(shop)
+		n.pass(26 * oneDay)
+		if got := n.pass(oneDay); got != 1 {
+			t.Errorf("on day 29 the log gained %d entries, want one confirmation", got)
+		}
+		n.pass(3 * oneDay)
+		before := n.size()
+		n.settle(shop)
+		if got := n.size() - before; got != 0 {
+			t.Errorf("after day 32 the log gained %d entries, want none", got)
+		}
+		expireAt(time.Time{})
+		n.use(shop)
+		if _, o := n.latest(shop); !o.Key.Expires.IsZero() {
+			t.Errorf("the last observation has the expiry %v, want none", o.Key.Expires)
+		}
+	})
+}
+
 func TestOneLostAnswerCostsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startIdleNode(t)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -109,7 +110,7 @@ func (m *domainKeys) compareKey(r *discovery.Report, key protocol.DomainKey, ref
 	switch {
 	case !sameData(&draft, &before.draft):
 		return change{isOther, key.Fingerprint, draft}, true
-	case draft.LastSeen.Sub(before.draft.LastSeen) >= refresh:
+	case draft.LastSeen.Sub(before.draft.LastSeen) >= refresh && !keyend.LongExpired(draft.Key, draft.LastSeen):
 		return change{isOld, key.Fingerprint, draft}, true
 	}
 	return change{}, false

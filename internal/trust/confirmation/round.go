@@ -10,6 +10,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/wait"
+	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/quorum"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -147,7 +148,8 @@ func chooseKeys(keys []*key, now time.Time) map[string][]*key {
 	byDomain, ofOwner, total := make(map[string][]*key), make(map[string]int), 0
 	for _, k := range keys {
 		owner := quorum.ByRegistrableDomain.Owner(k.name.domain)
-		if total < maxKeys && ofOwner[owner] < maxKeysOfOwner && now.Sub(k.latest().LastSeen) <= giveUpAfter {
+		wanted := now.Sub(k.latest().LastSeen) <= giveUpAfter && !keyend.LongExpired(k.latest().Key, now)
+		if wanted && total < maxKeys && ofOwner[owner] < maxKeysOfOwner {
 			byDomain[k.name.domain] = append(byDomain[k.name.domain], k)
 			ofOwner[owner]++
 			total++

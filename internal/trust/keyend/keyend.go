@@ -35,6 +35,12 @@ type Ends struct {
 // Published returns all that a domain's own listing says about the end of a key.
 func Published(key protocol.DomainKey) Ends { return Ends{Expired: key.Expires} }
 
+// LongExpired reports whether a key expired more than 30 days before a time. Nodes stop confirming such a key,
+// so that a domain can keep its earlier keys published at no cost to them.
+func LongExpired(key protocol.DomainKey, now time.Time) bool {
+	return !key.Expires.IsZero() && now.Sub(key.Expires) > 30*24*time.Hour
+}
+
 // At returns the gravest reason why the key could not sign what was logged at a time, or "". If that time
 // is zero, it is not known, and every end applies.
 func (e Ends) At(logged time.Time) Cause {
