@@ -123,7 +123,7 @@ func (s *Store) confirmationAt(tx kv.Tx, observer string, seq uint64) (*protocol
 	if err != nil || r.Erased || r.Kind != protocol.KindConfirmation || s.unheard(observer, &r) {
 		return nil, s.db.PassOver(err)
 	}
-	c, err := protocol.ParseConfirmation(r.Raw)
+	c, err := parseOnce(s.parsed, r.Raw, protocol.ParseConfirmation)
 	if err != nil {
 		return nil, s.db.PassOver(s.db.Corrupt(seq, err))
 	}

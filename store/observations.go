@@ -181,11 +181,12 @@ func (r *reader) observation(seq uint64) (*protocol.Observation, error) {
 	if err != nil || r.record.Erased || r.record.Kind != protocol.KindObservation {
 		return nil, r.store.db.PassOver(err)
 	}
-	o, err := protocol.ParseObservation(r.record.Raw)
+	o, err := parseOnce(r.store.parsed, r.record.Raw, protocol.ParseObservation)
 	if err != nil {
 		return nil, r.store.db.PassOver(r.store.db.Corrupt(seq, err))
 	}
-	return o, nil
+	own := *o // the caller may change its fields
+	return &own, nil
 }
 
 // history is one page of all observers' observations of a domain's keys.

@@ -63,6 +63,7 @@ import (
 
 // Store holds the records of one node. Open opens it, and Close closes it.
 type Store struct {
+	parsed    parsedRecords
 	options   Options
 	logger    *slog.Logger
 	db        *logdb.File // log.db
@@ -150,6 +151,7 @@ func Open(dir string, options Options) (*Store, error) {
 		options:     options,
 		logger:      options.Logger,
 		db:          db,
+		parsed:      newParsedRecords(),
 		indexKeys:   indexkey.NewHasher(db.Identity),
 		queue:       make(chan *request, options.QueueRequests),
 		queued:      semaphore.NewWeighted(options.QueueBytes),

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -43,6 +44,31 @@ func (all Declarations) Lineage(fingerprint string) []string {
 		}
 	}
 	return line[1:]
+}
+
+// WithLineages returns some keys, followed by up to [MaxLineage] further keys that they continue.
+func (all Declarations) WithLineages(keys []string) []string {
+	return predecessorsBy(all.links()).from(keys...)
+}
+
+// LinkedSince returns the earliest first sight among the keys that each key continues, directly or not.
+// firstSeen has those sights by key, and the zero time for a key that nobody has seen.
+func (all Declarations) LinkedSince(firstSeen map[string]time.Time) map[string]time.Time {
+	successors := successorsBy(all.links())
+	since := make(map[string]time.Time)
+	oldestFirst := func(a, b string) int { return firstSeen[a].Compare(firstSeen[b]) }
+	for _, earlier := range slices.SortedFunc(maps.Keys(firstSeen), oldestFirst) {
+		if firstSeen[earlier].IsZero() {
+			continue
+		}
+		for next := slices.Clone(successors[earlier]); len(next) > 0; next = next[1:] {
+			if key := next[0]; key != earlier && since[key].IsZero() {
+				since[key] = firstSeen[earlier]
+				next = append(next, successors[key]...)
+			}
+		}
+	}
+	return since
 }
 
 // revoked returns when the first revocation of a key was logged, or the zero time.

@@ -77,6 +77,9 @@ func Of(e Evidence) (k Key) {
 	return k
 }
 
+// FirstSeen returns only when a key was first seen, which is quicker than asking [Of] for its whole past.
+func FirstSeen(e Evidence) time.Time { return e.firstSeen(e.byObserver()) }
+
 // Reported returns the ends that apply to claims at a time. One observer is enough for those, because
 // the others may still have the key in their caches. A dishonest observer achieves little by that: its
 // word is void once this node or a quorum has seen the key at a later time.
