@@ -139,6 +139,7 @@ var benchmarks = []struct {
 	{"tessera", benchTessera},
 	{"table", benchTable},
 	{"builds", benchBuilds},
+	{"rotations", benchRotations},
 	{"restart", benchRestart},
 	{"scale", benchScale},
 	{"archive-scale", benchArchiveScale},

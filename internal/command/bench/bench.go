@@ -74,7 +74,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().StringVar(&options.Database, "store-url", "",
 		"an empty PostgreSQL database, for the benchmarks postgres and table")
 	cmd.Flags().StringVar(&options.Against, "against", "",
-		"another build of mir, for the benchmarks builds, join-…, restart and traffic-scale")
+		"another build of mir, for the benchmarks builds, join-…, restart, rotations and traffic-scale")
 	cmd.AddCommand(newAppenderCommand(), newSimulateCommand(), newCopiesCommand())
 	return cmd
 }
