@@ -7898,7 +7898,7 @@ components:
         setAside: {type: integer, minimum: 1, description: How many other logs are stale or missing}
         lacking: {type: integer, minimum: 1, description: 'How many of the logs that are set aside have entries which a named peer holds and this node does not'}
         reasons: {type: array, items: {$ref: '#/components/schemas/CoverageReason'}, description: 'Why the state is `partial`, in alphabetical order'}
-        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs are silent or have been set aside'}
+        staleHomes: {type: array, maxItems: 100, items: {type: string}, description: 'The home nodes of issuers in this answer, if their logs are silent, have ended or have been set aside'}
         silent:
           type: object
           description: The nodes whose logs have gone unconfirmed, by default for two minutes, among those to which a chain of named peers leads
@@ -7909,7 +7909,7 @@ components:
             of: {type: integer, minimum: 1, description: 'How many nodes there are, including this one unless it is a mirror'}
             since: {type: string, format: date-time, description: When the longest silence began}
             domains: {type: array, maxItems: 8, items: {type: string}, description: The first silent nodes in alphabetical order}
-        cutOff: {type: boolean, description: 'More than half of the other nodes are silent, so another node may have a better answer'}
+        cutOff: {type: boolean, description: 'More than half of the other nodes are silent, or all peers have closed, so another node may have a better answer'}
         mirrorOf: {type: string, description: 'Only a mirror sends it, which has no domain and takes no writes. It is the URL of a public node, for links that people share'}
     CoverageReason:
       type: string
@@ -7945,6 +7945,8 @@ components:
               error: {type: string, description: "Why the last request to the log's node failed, as readable text"}
               knownSize: {type: integer, minimum: 1, description: 'A size that the log has reached, and for which this node has been waiting'}
               knownAt: {type: string, format: date-time, description: When the log was first known to have that size}
+              closed: {type: boolean, description: 'The node has been silent for 30 days, and has not returned with a trusted key'}
+              otherKey: {type: string, description: "The fingerprint of an unlinked key that has answered since, and awaits the operator's consent"}
     Peers:
       type: object
       required: [domain, origin, network, peers]
@@ -7985,6 +7987,8 @@ components:
         refused: {type: integer, minimum: 1, description: The number of records that the node has refused or given up on}
         frozen: {type: string, description: Why the peer's log is frozen. Absent if it is not frozen}
         missingLogs: {type: integer, minimum: 1, description: 'The number of logs that this node wants but does not hold, among those that the peer lists or wrote'}
+        closed: {type: boolean, description: 'The node has been silent for 30 days, and has not returned with a trusted key'}
+        otherKey: {type: string, description: "The fingerprint of an unlinked key that has answered since, and awaits the operator's consent"}
         cosignedUpTo: {type: integer, minimum: 0, description: The size of this node's log that the peer has cosigned}
         cosignedAt: {type: string, format: date-time}
     Event:

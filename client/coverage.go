@@ -48,12 +48,13 @@ type Coverage struct {
 	// Reasons say why State is [CoveragePartial], with constants such as [ReasonFork], in alphabetical
 	// order. Older nodes give none.
 	Reasons []string `json:"reasons,omitempty"`
-	// StaleHomes are the home nodes of issuers in this answer whose logs are silent or set aside. The
+	// StaleHomes are the home nodes of issuers in this answer whose logs are silent, ended or set aside. The
 	// node may not know of these issuers' latest revocations.
 	StaleHomes []string `json:"staleHomes,omitempty"`
 	// Silent describes the nodes of which this node has no recent news. It is nil if there are none.
 	Silent *Silence `json:"silent,omitempty"`
-	// CutOff means that more than half of the other nodes are silent, so the fault is probably here.
+	// CutOff means that more than half of the other nodes are silent, so the fault is probably here. It is
+	// also set if all peers have closed.
 	CutOff bool `json:"cutOff,omitzero"`
 	// MirrorOf is set by a mirror, which has no domain and only reads other nodes' logs. It is the URL of a
 	// public node, to which links that people share should lead.
@@ -139,6 +140,9 @@ type CoveredLog struct {
 	// has been waiting for those entries.
 	KnownSize uint64    `json:"knownSize,omitzero"`
 	KnownAt   time.Time `json:"knownAt,omitzero"`
+	// Closed and OtherKey are as in [Peer], for the node of a named or relayed log.
+	Closed   bool   `json:"closed,omitzero"`
+	OtherKey string `json:"otherKey,omitzero"`
 }
 
 // CoverageDetails lists the logs behind a [Coverage].

@@ -210,6 +210,10 @@ type Peer struct {
 	Refused uint64 `json:"refused,omitzero"`
 	// MissingLogs counts the wanted logs that the peer lists or wrote, and that the node does not hold.
 	MissingLogs int `json:"missingLogs,omitempty"`
+	// Closed means that the peer has been silent for 30 days, and has not returned with a key that is trusted.
+	Closed bool `json:"closed,omitzero"`
+	// OtherKey is the fingerprint of an unlinked key that has answered since, and awaits the operator's consent.
+	OtherKey string `json:"otherKey,omitzero"`
 }
 
 // Peers returns the state of the node's peers.

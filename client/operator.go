@@ -62,6 +62,14 @@ type MissingLog struct {
 	Peers  []string `json:"peers,omitempty"` // the domains of the peers that list the log or wrote it
 }
 
+// Observer is a node whose signed observations have a vote.
+type Observer struct {
+	Domain string `json:"domain"`
+	Role   string `json:"role"` // "named", "past" or "inherited"
+	// Sizes has how many entries of each log count, by origin. All entries of a named observer do.
+	Sizes map[string]uint64 `json:"sizes,omitempty"`
+}
+
 // Machine is what a node depends on besides its store and peers.
 type Machine struct {
 	Resolvers       []string  `json:"resolvers,omitempty"` // none: the system's
@@ -99,6 +107,10 @@ type Machine struct {
 
 	// Publication says whether another node has this node's records. It is nil for a node without a domain.
 	Publication *Publication `json:"publication,omitzero"`
+
+	// Observers are the nodes that have a vote, and Quorum is how many of them must agree.
+	Observers []Observer `json:"observers,omitempty"`
+	Quorum    int        `json:"quorum,omitzero"`
 
 	// Budgets is what domains have stored today. It is nil for a node that has no storage budgets.
 	Budgets *StorageBudgets `json:"budgets,omitzero"`

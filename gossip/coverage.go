@@ -96,8 +96,8 @@ func (f *Federation) isConfirmed() bool {
 // judge tells the tracker what the store holds and whom the node follows.
 func (f *Federation) judge(ctx context.Context) {
 	facts := coverage.Facts{
-		Now: f.o.Now(), Blocked: f.registry.Blocked,
-		Logs: make(map[protocol.Origin]coverage.Log), Unfound: make(map[string]string),
+		Now: f.o.Now(), Blocked: f.registry.Blocked, AllClosed: f.registry.AllClosed(),
+		Logs: make(map[protocol.Origin]coverage.Log), Unfound: make(map[string]coverage.Log),
 	}
 	change := func(name string, apply func(*coverage.Log)) {
 		if origin, err := protocol.ParseOrigin(name); err == nil {
@@ -151,11 +151,12 @@ func (f *Federation) judge(ctx context.Context) {
 	for _, s := range statusOfPeers {
 		name, failure := cmp.Or(s.Domain, s.Address), failureOf(&s)
 		inContact[name] = failure == ""
-		switch isNamed := slices.Contains(named, name); {
+		switch isNamed := slices.Contains(named, name) || (s.OtherKey != "" && !facts.Blocked(name)); {
 		case isNamed && s.Origin == "":
-			facts.Unfound[name] = failure
+			facts.Unfound[name] = coverage.Log{Failure: failure, Closed: s.Closed}
 		case isNamed:
 			follow(s.Origin, client.SourceNamed, failure)
+			change(s.Origin, func(l *coverage.Log) { l.Closed, l.OtherKey = s.Closed, s.OtherKey })
 		case s.Admitted:
 			follow(s.Origin, client.SourceOpen, failure)
 		}
@@ -165,6 +166,7 @@ func (f *Federation) judge(ctx context.Context) {
 	for _, relayed := range f.registry.Relayed() {
 		change(relayed.Origin.String(), func(l *coverage.Log) {
 			l.Source = client.SourceRelayed
+			l.Closed = f.registry.Closed(relayed.Origin.Domain)
 			l.RelayDown = !inContact[relayed.Via]
 		})
 	}

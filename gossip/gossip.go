@@ -129,6 +129,11 @@ type Options struct {
 	Verifier peers.StatementVerifier
 	// Revoked is that of [peers.Options]. It may be nil.
 	Revoked func(domain, fingerprint string) bool
+	// Lineage is that of [peers.Options]. It may be nil.
+	Lineage func(domain, fingerprint string) []string
+	// ResolverWorks tests this node's resolver, before another node's failure counts towards its closure. It may
+	// be nil.
+	ResolverWorks func(context.Context) bool
 	// Mirror makes the mirror from the peer registry and the client that New makes:
 	//	func(r *peers.Registry, c *peers.Client) (gossip.Mirror, error) {
 	//		return mirror.New(mirror.Options{
@@ -169,6 +174,7 @@ type PeerOptions struct {
 	Addresses                 []string
 	Admission                 peers.Admission
 	Block                     []string
+	AcceptKeys                []string
 	Max, PerRegistrableDomain int
 	RefreshEvery              time.Duration
 	// StaleAfter is how long a log may go unconfirmed before answers say that they are stale; 0: ten minutes.
@@ -232,7 +238,7 @@ func New(o Options) (*Federation, error) {
 		Admission: o.Peers.Admission, Block: o.Peers.Block, Max: o.Peers.Max,
 		PerRegistrableDomain: o.Peers.PerRegistrableDomain, RefreshEvery: o.Peers.RefreshEvery,
 		Finder: o.Outside, Verifier: o.Verifier, State: o.Store, Changed: f.registryChanged, Now: o.Now,
-		Revoked: o.Revoked, Logger: o.Logger,
+		Revoked: o.Revoked, Lineage: o.Lineage, AcceptKeys: o.Peers.AcceptKeys, Logger: o.Logger,
 		Random: rand.New(rand.NewPCG(o.Seed, 1)), //nolint:gosec // jitter is no secret
 	})
 	if err != nil {

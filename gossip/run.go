@@ -48,7 +48,7 @@ func (f *Federation) Run(ctx context.Context) error {
 	running.Go(func() { d.run(ctx) })
 	loops := []func(context.Context){
 		f.keepRegistry, f.keepExchange, f.keepRetrying, f.keepMissing, f.keepForks, f.keepFlushing, f.watchClock,
-		f.keepPast, f.keepJudging, f.keepReports, f.keepMerging,
+		f.keepPast, f.keepJudging, f.keepReports, f.keepMerging, f.keepClosures,
 	}
 	if f.o.OnlyReads == nil {
 		loops = append(loops,
@@ -339,7 +339,7 @@ func (f *Federation) readClocks(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, readClocksEvery)
 	defer cancel()
 	for _, domain := range f.o.Peers.Domains {
-		if _, admitted := f.registry.Peer(domain); admitted || ctx.Err() != nil {
+		if _, admitted := f.registry.Peer(domain); admitted || f.registry.Closed(domain) || ctx.Err() != nil {
 			continue
 		}
 		urls, _ := f.o.Outside.NodeURLs(ctx, domain) // there may be some despite the error

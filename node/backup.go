@@ -18,6 +18,7 @@ import (
 	"mirnode/internal/format/damage"
 	"mirnode/internal/format/recovery"
 	"mirnode/internal/view"
+	"mirnode/store"
 	"mirnode/store/kv"
 )
 
@@ -113,7 +114,8 @@ const (
 )
 
 // openBackups writes the scheduled backups. It writes none while the store accepts no writes, because
-// copies of a damaged or an empty store must not push the good ones out.
+// copies of a damaged or an empty store must not push the good ones out. A node that merely waits for its
+// peers writes a series of its own.
 func (p *parts) openBackups(context.Context) (view.Part, error) {
 	if path, err := p.config.MasterKeyFile(); err == nil && p.accounts != nil {
 		p.accountsKey, _ = masterkey.Read(path, false) // each backup reports a file that it cannot read
@@ -121,9 +123,16 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 	c := p.config.Backup
 	folder := backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
 	pause := min(backupSoon, c.Every)
+	var waited time.Duration
 	step := func(ctx context.Context) (_ time.Duration, err error) {
-		if p.store.Ready() == nil {
+		switch {
+		case p.store.Ready() == nil:
 			pause, err = min(backupUsually, c.Every), p.backUpIfDue(ctx, folder)
+		case !p.waitsForPeers():
+		case waited < backupUsually: // every start waits for a moment
+			waited += pause
+		default:
+			pause, err = min(backupUsually, c.Every), p.backUpWaiting(ctx, folder)
 		}
 		return pause, err
 	}
@@ -138,6 +147,7 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 const (
 	markDamaged    = "-damaged"    // it lacks a record
 	markIncomplete = "-incomplete" // it has all records, but lacks settings or secrets
+	markWaiting    = "-waiting"    // no peer has confirmed that it has the end of the log
 )
 
 // keptDamaged is how many scheduled backups with damage are kept.
@@ -167,6 +177,37 @@ func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
 		}
 	}
 	err := p.saveScheduled(ctx, folder)
+	p.backupFault.Store(&err)
+	return err
+}
+
+// waitsForPeers reports whether the log is closed, although it has entries and is not known to lack any.
+func (p *parts) waitsForPeers() bool {
+	if p.key == nil || !errors.Is(p.store.Ready(), store.ErrNotConfirmed) {
+		return false
+	}
+	own, _ := p.store.LogStatus(p.config.LogOrigin().String())
+	return own.Size > 0 && p.store.Unheld() == nil && p.guard.Held() == nil && p.mayWrite() == nil
+}
+
+// backUpWaiting writes a backup of a node that waits for its peers, unless there is a recent one of any kind.
+func (p *parts) backUpWaiting(ctx context.Context, whole backup.Folder) error {
+	for _, mark := range []string{"", markDamaged, markIncomplete, markWaiting} {
+		if _, last := marked(whole, mark).List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
+			return nil
+		}
+	}
+	write, incomplete := p.withSettings(func(w io.Writer) error {
+		_, err := p.backUp(ctx, w, true)
+		return err
+	})
+	series := marked(whole, markWaiting)
+	path, err := series.Save(p.now(), write)
+	if err == nil {
+		p.noteBackup()
+		p.logger.Info("wrote a backup", "file", path)
+		err = errors.Join(incomplete, series.Prune(p.now(), p.config.Backup.Keep))
+	}
 	p.backupFault.Store(&err)
 	return err
 }
@@ -218,6 +259,7 @@ func pruneAfterWhole(whole backup.Folder, now time.Time, keep int) error {
 		whole.Prune(now, keep),
 		incomplete.Prune(now, max(0, keep-newer)),
 		marked(whole, markDamaged).Prune(now, 0),
+		marked(whole, markWaiting).Prune(now, 0),
 	)
 }
 

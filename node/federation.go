@@ -72,16 +72,22 @@ func (p *parts) openFederation(context.Context) (view.Part, error) {
 	if err != nil {
 		return view.Part{}, err
 	}
+	gaps, err := c.AcceptedGaps()
+	if err != nil {
+		return view.Part{}, err
+	}
 	logger := p.logger.With("package", "gossip")
 	options := gossip.Options{
 		Origin: c.Self(), Key: p.key, URL: c.OwnURL(), Source: source, Hints: hints,
 		StartAlone: c.Origin.StartAlone, MayLackRecords: p.restoreEndedLog,
+		Lineage: p.keyFacts.Status.Lineage, ResolverWorks: p.resolverWorks,
 		Past: &gossip.Evidence{
 			Store: p.store, Keys: p.discoverer, Revoked: p.keyFacts.Status.Revoked, Quorum: c.Peers.Quorum,
+			AcceptGaps: gaps,
 		},
 		Peers: gossip.PeerOptions{
 			Domains: c.Peers.Domains, Addresses: c.Peers.Addresses, Admission: peers.Admission(c.Peers.Admission),
-			Block: c.Peers.Block, Max: c.Peers.Max, StaleAfter: c.Peers.StaleLimit(),
+			Block: c.Peers.Block, Max: c.Peers.Max, StaleAfter: c.Peers.StaleLimit(), AcceptKeys: c.Peers.AcceptKeys,
 		},
 		Store: p.store, Outside: outside, Verifier: p.verifier, Revoked: p.keyFacts.Status.Revoked, Clocks: p.clocks,
 		Planner: planner.Options{PollEvery: c.Peers.PollEvery}, Now: p.now, Logger: logger,

@@ -194,7 +194,7 @@ func (p *parts) logSighting(ctx context.Context, draft protocol.DomainSightingDr
 
 // isNamed reports whether the operator has named a peer. It does not call the store.
 func (p *parts) isNamed(domain string) bool {
-	if p.federation == nil { // a follower checks no domains
+	if p.federation == nil || p.federation.Registry().Closed(domain) { // a follower checks no domains
 		return false
 	}
 	peer, admitted := p.federation.Registry().Peer(domain)

@@ -40,6 +40,11 @@ func (p *parts) machine() client.Machine {
 		waiting, about := p.issuing.directory.Waiting()
 		m.WaitingDomains, m.WaitingSeconds = waiting, int64(math.Ceil(about.Seconds()))
 	}
+	observers := p.observers.current.Get().Describe()
+	m.Quorum = observers.Size
+	for _, o := range observers.Members {
+		m.Observers = append(m.Observers, client.Observer{Domain: o.Domain, Role: string(o.Role), Sizes: o.Sizes})
+	}
 	p.describeRevocations(&m)
 	return m
 }

@@ -66,9 +66,15 @@ func (p *parts) catchUpFacts() catchup.Facts {
 	if f.Budgets != nil {
 		f.Budgets.Postponed = stats.Postponed
 	}
+	f.Missing = make(map[string]string)
+	for _, log := range p.federation.MissingLogs() {
+		f.Missing[log.Origin] = log.Reason
+	}
 	voices := make(map[string]bool)
 	for _, domain := range p.mirroring.registry.Named() {
-		voices[peers.RegistrableDomain(domain)] = true
+		if !p.mirroring.registry.Closed(domain) {
+			voices[peers.RegistrableDomain(domain)] = true
+		}
 	}
 	f.Voices = len(voices)
 	return f

@@ -50,6 +50,17 @@ func (p *parts) testResolver(ctx context.Context) error {
 	return err
 }
 
+// resolverWorks reports whether the resolver answers for the node's own domain, or for that of a peer in contact.
+// A mirror needs the latter if its first peer is the one that has failed.
+func (p *parts) resolverWorks(ctx context.Context) bool {
+	living := p.namedInSync()
+	domains := append([]string{p.probeDomain()}, living[:min(len(living), 1)]...)
+	return slices.ContainsFunc(domains, func(domain string) bool {
+		_, err := p.discoverer.TXT(ctx, "_mir-key."+domain)
+		return err == nil
+	})
+}
+
 // openResolverWatch keeps a mirror's status true, since no request may make a mirror test its resolver.
 func (p *parts) openResolverWatch(context.Context) (view.Part, error) {
 	watch := func(ctx context.Context) {

@@ -1,6 +1,10 @@
 package words
 
-import "mirnode/client"
+import (
+	"strings"
+
+	"mirnode/client"
+)
 
 // LogHealth returns the name of a log's health, and a sentence about its cause, which may be "". A
 // value that this version does not know is returned as it is.
@@ -23,6 +27,12 @@ func LogHealth(log *client.CoveredLog) (health, cause string) {
 	}
 	if log.Source == client.SourceOwn && log.Cause == client.ReasonMissingLog {
 		cause = Text("status.cause.unconfirmed")
+	}
+	switch {
+	case log.OtherKey != "":
+		cause = strings.TrimSpace(cause + " " + Text("status.other-key"))
+	case log.Closed:
+		cause = strings.TrimSpace(cause + " " + Text("status.closed"))
 	}
 	if log.Health == client.HealthNoContact && !log.CurrentAsOf.IsZero() {
 		cause += " " + Text("status.confirmed", Time(log.CurrentAsOf))

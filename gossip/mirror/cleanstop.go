@@ -39,6 +39,7 @@ func (m *Mirror) RecordStop(ctx context.Context) error {
 
 // recallStop reads the note of the last run.
 func (m *Mirror) recallStop(restored bool) error {
+	m.intact = !restored && m.store.Unbroken()
 	notes, err := m.store.State(stopSpace)
 	note := notes[m.own.Origin.String()]
 	if err != nil || note == nil {
@@ -48,7 +49,7 @@ func (m *Mirror) recallStop(restored bool) error {
 	age := m.now().Sub(stopped)
 	recent := err == nil && age > -m.limits.Ahead && age <= recentStop
 	m.lastStop = voidStop
-	if recent && !restored && m.store.Unbroken() {
+	if recent && m.intact {
 		m.lastStop = cleanStop
 	}
 	return nil
@@ -61,6 +62,7 @@ func (m *Mirror) doubtStop(ctx context.Context, held store.LogStatus, copies []*
 	for _, c := range copies {
 		older = older || c.checkpoint.Size > held.Size
 	}
+	m.intact = m.intact && !older
 	if older || m.lastStop == voidStop {
 		return m.forgetStop(ctx)
 	}

@@ -61,7 +61,8 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 		return err
 	}
 	if err := needed.check(copies, m.now()); err != nil && !needed.optional {
-		if m.lastStop != cleanStop {
+		why := m.whyUnaided()
+		if why == "" {
 			return fmt.Errorf("%w%s", err, needed.silent(m.registry.Admitted(), copies))
 		}
 		if m.now().Before(needed.patience) {
@@ -70,8 +71,7 @@ func (m *Mirror) Confirm(ctx context.Context, own protocol.Origin, alone bool) e
 				Kind: ErrUnconfirmed,
 			}
 		}
-		m.log.Info("the local log opens although too few peers have answered, because the node stopped cleanly " +
-			"within the last hour")
+		m.log.Info("the local log opens although too few peers have answered, because " + why)
 	}
 	return m.startWriting(ctx)
 }
@@ -105,7 +105,8 @@ func (m *Mirror) startWriting(ctx context.Context) error {
 // nothing. If the log is empty, one is enough after ConfirmPatience.
 //
 // Nobody has to answer a process that takes over from another one either (Options.Continues).
-// After a recent clean stop, nobody has to once ConfirmPatience is over; see cleanstop.go.
+// After a recent clean stop, nobody has to once ConfirmPatience is over; see cleanstop.go. The same goes
+// for an intact log whose named peers have all closed.
 //
 // Only peers that the operator named are required; if none are named, all are. Under open admission
 // one person may run a hundred peers.
@@ -140,7 +141,7 @@ func (m *Mirror) needed(logStatus store.LogStatus) (*confirmation, error) {
 		named = named || p.Configured
 	}
 	for _, p := range all {
-		if named && !p.Configured {
+		if (named && !p.Configured) || m.hasClosed(p.Domain) {
 			continue
 		}
 		least := cosigned[p.Domain]

@@ -44,7 +44,7 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 		return nil
 	case m.requests != nil && m.requests.Repeats(e) && e.Node != m.own.Origin.Domain:
 		return nil
-	case m.trusted[e.Node], e.Node == m.own.Origin.Domain:
+	case m.trusted[e.Node] && !m.hasClosed(e.Node), e.Node == m.own.Origin.Domain:
 		return m.erase(ctx, e.Record, e.Reason)
 	case e.Node == e.ClaimDomain:
 		began, err := m.newestLogBegan(ctx, e.Node)

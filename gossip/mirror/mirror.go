@@ -204,6 +204,7 @@ type Mirror struct {
 
 	continues bool     // Options.Continues, until it is used; guarded by the lock of the local log
 	lastStop  stopKind // guarded by the lock of the local log
+	intact    bool     // guarded likewise; that log holds all that this machine has signed, and was not restored
 
 	origins originLocks
 	// homeLocks are by domain. The holder verifies and processes the records of that home's logs

@@ -117,7 +117,8 @@ func (r *Registry) blocks() (n int) {
 }
 
 // Add makes a domain a peer from now on, as if Options.Domains had named it. It is not stored, so the
-// next registry must get it in its options. The error says why the domain cannot be a peer.
+// next registry must get it in its options. It reopens a closed peer, whatever its key. The error says why the
+// domain cannot be a peer.
 func (r *Registry) Add(domain string) error {
 	domain, err := protocol.ParseDomain(domain)
 	if err != nil {
@@ -138,6 +139,7 @@ func (r *Registry) Add(domain string) error {
 		return refuse("this node has reached its limit of peers (%d)", r.o.Max)
 	}
 	r.entry(domain).seed = true
+	r.silences.End(domain)
 	r.sources[domain] = &source{name: domain, domain: domain, seed: true}
 	r.updateAdmitted()
 	r.signal()
@@ -164,6 +166,7 @@ func (r *Registry) Remove(domain string) error {
 		return nil
 	}
 	e.seed = false
+	r.silences.End(domain)
 	r.sources[domain] = &source{name: domain, domain: domain, next: r.o.Now().Add(r.spread())}
 	r.updateAdmitted()
 	return nil

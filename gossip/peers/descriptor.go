@@ -32,16 +32,16 @@ func (r *Registry) Observe(ctx context.Context, document []byte, from string) er
 	if err != nil {
 		return err
 	}
-	_, err = r.observe(ctx, d, from, false)
+	_, err = r.observe(ctx, d, from, nil)
 	return err
 }
 
-// observe implements Observe. seed: the operator named the address that has it. asked reports
+// observe implements Observe. address is the named address that has it, or nil. asked reports
 // whether the domain's key was looked up.
 func (r *Registry) observe(
-	ctx context.Context, d *protocol.Descriptor, from string, seed bool,
+	ctx context.Context, d *protocol.Descriptor, from string, address *source,
 ) (asked bool, err error) {
-	if err := r.begin(d, seed); err != nil {
+	if err := r.begin(d, address); err != nil {
 		if errors.Is(err, errKnown) {
 			return false, nil
 		}
@@ -58,7 +58,7 @@ func (r *Registry) observe(
 		r.refused(d.Domain, err)
 		return true, err
 	}
-	if err := r.take(d, seed); err != nil {
+	if err := r.take(d, address); err != nil {
 		return true, err
 	}
 	r.o.Logger.Info("learned a peer's descriptor", "peer", d.Domain, "origin", d.Origin.String(), "url", d.URL,
@@ -67,10 +67,10 @@ func (r *Registry) observe(
 }
 
 // begin does the checks that cost no look-up, and marks the domain as being verified.
-func (r *Registry) begin(d *protocol.Descriptor, seed bool) error {
+func (r *Registry) begin(d *protocol.Descriptor, address *source) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.acceptable(d, seed); err != nil {
+	if err := r.acceptable(d, address); err != nil {
 		return err
 	}
 	if r.checking[d.Domain] {
@@ -88,21 +88,18 @@ func (r *Registry) end(domain string) {
 
 // acceptable returns why a descriptor is refused, without verifying its signature. The caller holds
 // mu.
-func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
+func (r *Registry) acceptable(d *protocol.Descriptor, address *source) error {
 	if d.Network() != r.o.Network {
 		return refuse("it is a node of the network %s, but this node is in %s", d.Network(), r.o.Network)
 	}
 	e := r.entries[d.Domain]
-	if err := r.policy(d.Domain); err != nil && (!seed || d.Domain == r.o.Domain || r.blocked(d.Domain)) {
+	if err := r.policy(d.Domain); err != nil && (address == nil || d.Domain == r.o.Domain || r.blocked(d.Domain)) {
 		return err
 	}
 	if e != nil && e.descriptor != nil {
 		switch old := e.descriptor; {
 		case old.RecordHash() == d.RecordHash():
-			if seed && !e.seed { // the operator has named it since
-				e.seed = true
-				r.updateAdmitted()
-			}
+			r.nameAt(address, e) // the operator may have named it since
 			return errKnown
 		case d.Sequence == old.Sequence && !newer(d, old, r.o.Now()) && !newer(old, d, r.o.Now()):
 			return refuse("it published two different descriptors with the sequence number %d", d.Sequence)
@@ -124,7 +121,7 @@ func (r *Registry) acceptable(d *protocol.Descriptor, seed bool) error {
 		return refuse("its descriptor expired on %s", d.ExpiresAt.Format(time.RFC3339))
 	case !d.Valid(now):
 		return refuse("its descriptor is dated in the future, on %s: check both clocks", d.Issued.Format(time.RFC3339))
-	case seed:
+	case address != nil:
 		return nil
 	}
 	return r.checkQuota(d.Domain)
@@ -156,14 +153,15 @@ func newer(d, old *protocol.Descriptor, now time.Time) bool {
 }
 
 // take stores a verified descriptor, unless it is no longer acceptable.
-func (r *Registry) take(d *protocol.Descriptor, seed bool) error {
+func (r *Registry) take(d *protocol.Descriptor, address *source) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.acceptable(d, seed); err != nil {
+	if err := r.acceptable(d, address); err != nil {
 		return err
 	}
 	e := r.entry(d.Domain)
-	e.seed = e.seed || seed
+	r.nameAt(address, e)
+	r.noteDescriptor(d)
 	if e.descriptor != nil {
 		e.previous = e.descriptor.RecordHash()
 		for range min(d.Origin.Epoch-e.descriptor.Origin.Epoch, MaxRaises) {

@@ -8,7 +8,7 @@ func (r *Registry) NamedDomains() map[string]bool {
 	named := make(map[string]bool)
 	for domain, e := range r.entries {
 		if e.seed {
-			named[domain] = true
+			named[domain] = !r.Closed(domain)
 		}
 	}
 	return named

@@ -76,7 +76,7 @@ type Peer struct {
 	LogKey     ed25519.PublicKey // of its current log
 	Verifier   note.Verifier     // checks the checkpoints of its current log
 	Descriptor *protocol.Descriptor
-	Configured bool // the operator named its domain or address; false: admitted by the open policy
+	Configured bool // the operator named its domain or address, and it has not closed
 }
 
 // Admission is the policy that decides whose logs are mirrored.

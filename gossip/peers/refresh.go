@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/logs/closure"
 	"mirnode/protocol"
 )
 
@@ -47,6 +49,7 @@ type source struct {
 	seed      bool
 	failures  int
 	next      time.Time
+	asked     time.Time // when the last read ended
 	woken     time.Time // when Wake last made it due
 	lastError string
 	running   bool
@@ -169,7 +172,7 @@ func (r *Registry) due() (due []*source) {
 			r.forget(e)
 		case s.domain != "" && r.blocked(s.domain):
 			s.next = now.Add(r.o.RefreshEvery)
-		case !s.running && !s.next.After(now):
+		case !s.running && r.isDue(s, now):
 			s.running = true
 			due = append(due, s)
 		}
@@ -206,7 +209,11 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 	defer r.mu.Unlock()
 	now := r.o.Now()
 	s.running = false
+	s.asked = now
 	if err == nil {
+		if s.url != "" {
+			r.foundAt(s, domain)
+		}
 		s.domain, s.failures, s.lastError, s.next = domain, 0, "", now.Add(r.spread())
 		return
 	}
@@ -217,6 +224,9 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 		most = min(most, missingMax)
 	}
 	s.next = now.Add(r.backoff(s.failures, missingFirst, most))
+	if r.Closed(cmp.Or(s.domain, s.name)) {
+		s.next = now.Add(closure.AskEvery)
+	}
 	r.o.Logger.Debug("no descriptor", "peer", s.name, "error", s.lastError, "failures", s.failures)
 }
 
@@ -248,7 +258,11 @@ func (r *Registry) readAt(ctx context.Context, s *source, address string) (domai
 	if s.domain != "" && d.Domain != s.domain && s.url == "" {
 		return "", fmt.Errorf("%s holds the descriptor of another domain, %s", address, clip(d.Domain))
 	}
-	_, err = r.observe(ctx, d, address, s.url != "") // a domain may have been removed since the read began
+	var named *source // only an address, because a domain may have been removed since the read began
+	if s.url != "" {
+		named = s
+	}
+	_, err = r.observe(ctx, d, address, named)
 	if err == nil || errors.Is(err, ErrStale) {
 		return d.Domain, nil // an old copy is no fault of the node
 	}
@@ -330,7 +344,7 @@ func (r *Registry) exchange(ctx context.Context, c *Client, p Peer) error {
 		if err != nil {
 			continue // other documents may be valid
 		}
-		asked, err := r.observe(ctx, d, p.Domain, false)
+		asked, err := r.observe(ctx, d, p.Domain, nil)
 		if asked {
 			budget--
 		}

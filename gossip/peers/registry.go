@@ -13,6 +13,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/net/publicsuffix"
 
+	"mirnode/internal/logs/closure"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
@@ -38,6 +39,10 @@ type Options struct {
 	// Revoked reports whether a domain's key is revoked. It is called under the registry's lock, and must
 	// not block. Nil: none is.
 	Revoked func(domain, fingerprint string) bool
+	// Lineage returns the fingerprints of the earlier keys to which a domain's key is linked. It may be nil.
+	Lineage func(domain, fingerprint string) []string
+	// AcceptKeys are the fingerprints of further keys with which a closed peer may return.
+	AcceptKeys []string
 	// Changed is called when the admitted peers change, under the registry's lock. It must not
 	// block, nor call the registry. May be nil.
 	Changed func()
@@ -50,6 +55,8 @@ type Options struct {
 type Registry struct {
 	o    Options
 	wake chan struct{} // capacity 1: a source is due before the time that Refresh returned
+
+	silences *closure.Book
 
 	slots   chan struct{}  // tokens for descriptors that are being read
 	reading sync.WaitGroup // counts the same
@@ -75,6 +82,7 @@ type known struct {
 type entry struct {
 	domain     string
 	seed       bool                 // the operator named it
+	addresses  []string             // the named addresses at which it was found
 	blocked    bool                 // by the API, not by configuration
 	descriptor *protocol.Descriptor // nil: not found yet
 	previous   [32]byte             // hash of the previous descriptor
@@ -96,6 +104,9 @@ func NewRegistry(o Options) (*Registry, error) {
 		o: o, wake: make(chan struct{}, 1), slots: make(chan struct{}, readAtOnce),
 		entries: make(map[string]*entry), sources: make(map[string]*source), checking: make(map[string]bool),
 	}
+	if r.silences, err = closure.Open(o.State); err != nil {
+		return nil, err
+	}
 	if err := r.load(); err != nil {
 		return nil, err
 	}
@@ -110,8 +121,9 @@ func NewRegistry(o Options) (*Registry, error) {
 		r.sources[domain] = &source{name: domain, domain: domain, seed: true}
 	}
 	for _, address := range o.Addresses {
-		r.sources[address] = &source{name: address, url: address, seed: true}
+		r.addAddress(address)
 	}
+	r.dropSilences()
 	r.updateAdmitted()
 	return r, nil
 }
@@ -292,7 +304,7 @@ func (r *Registry) updateAdmitted() {
 		}
 		admitted = append(admitted, Peer{
 			Domain: domain, Origin: e.descriptor.Origin, URL: e.descriptor.URL, LogKey: e.descriptor.LogKey,
-			Verifier: k.verifier, Descriptor: e.descriptor, Configured: e.seed,
+			Verifier: k.verifier, Descriptor: e.descriptor, Configured: r.isChosen(domain),
 		})
 	}
 	slices.SortFunc(admitted, func(a, b Peer) int { return strings.Compare(a.Domain, b.Domain) })

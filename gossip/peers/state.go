@@ -18,6 +18,7 @@ type kept struct {
 	Logs        []keptLog   `json:"logs,omitempty"`
 	Raises      []time.Time `json:"raises,omitempty"` // when its newest logs began
 	Seed        bool        `json:"seed,omitempty"`   // named by address
+	Addresses   []string    `json:"addresses,omitempty"`
 	Blocked     bool        `json:"blocked,omitempty"`
 	LastContact time.Time   `json:"lastContact,omitzero"`
 	Failures    int         `json:"failures,omitempty"`
@@ -59,7 +60,7 @@ func (r *Registry) restore(domain string, value []byte) (*entry, error) {
 	if err := json.Unmarshal(value, &k); err != nil {
 		return nil, err
 	}
-	e := &entry{domain: domain, blocked: k.Blocked}
+	e := &entry{domain: domain, blocked: k.Blocked, addresses: k.Addresses}
 	e.health = health{
 		lastContact: k.LastContact, keptContact: k.LastContact, failures: k.Failures, until: k.Until,
 		lastError: k.LastError, in: k.In, out: k.Out, complaint: k.Complaint, complained: k.Complained,
@@ -106,6 +107,7 @@ func (e *entry) keep() ([]byte, error) {
 	if e.descriptor != nil {
 		k.Descriptor = string(e.descriptor.Raw())
 		k.Raises = e.raises
+		k.Addresses = e.addresses
 		k.Previous = hex.EncodeToString(e.previous[:])
 		for _, l := range e.logs {
 			k.Logs = append(k.Logs, keptLog{l.origin.String(), protocol.EncodePublicKey(l.key)})
@@ -141,6 +143,9 @@ func (r *Registry) save(ctx context.Context, domain string) error {
 // Flush stores the entries that have changed. It is called periodically, and before the store
 // closes.
 func (r *Registry) Flush(ctx context.Context) error {
+	if err := r.silences.Save(ctx); err != nil {
+		return err
+	}
 	r.mu.Lock()
 	var domains []string
 	for domain, e := range r.entries {

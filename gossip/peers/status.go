@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -46,6 +47,10 @@ type Status struct {
 	Refused uint64 `json:"refused,omitzero"`
 	// MissingLogs counts the wanted logs that the peer lists or wrote, and that are not held here.
 	MissingLogs int `json:"missingLogs,omitempty"`
+	// Closed means that the peer has been silent for 30 days, and has not returned with a key that is trusted.
+	Closed bool `json:"closed,omitzero"`
+	// OtherKey is the fingerprint of an unlinked key that has answered since, and awaits the operator's consent.
+	OtherKey string `json:"otherKey,omitzero"`
 }
 
 // Status lists all entries by domain: peers, named peers that were not found yet, and blocks.
@@ -69,6 +74,8 @@ func (r *Registry) Status() []Status {
 		}
 	}
 	for i := range list {
+		list[i].Closed = r.Closed(cmp.Or(list[i].Domain, list[i].Address))
+		list[i].OtherKey = r.otherKey(list[i].Domain)
 		list[i].LastContact, list[i].NextTry = millis(list[i].LastContact), millis(list[i].NextTry)
 		list[i].ComplainedAt = millis(list[i].ComplainedAt)
 	}
@@ -143,9 +150,15 @@ func millis(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
 // Named returns the sorted domains of the peers that the operator named and has not blocked, whether
 // they were found or not. For an address whose domain is not known yet it returns the address.
+// It leaves out a closed peer's domain while another key awaits consent there.
 func (r *Registry) Named() (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	return slices.DeleteFunc(r.named(), func(name string) bool { return r.otherKey(name) != "" })
+}
+
+// named returns the sorted names of all named peers that are not blocked. The caller holds mu.
+func (r *Registry) named() (names []string) {
 	for _, e := range r.entries {
 		if e.seed && r.policy(e.domain) == nil {
 			names = append(names, e.domain)

@@ -55,6 +55,8 @@ type Evidence struct {
 	Quorum int
 	// Revoked reports whether a key was revoked, which overrides what its domain publishes. It may be nil.
 	Revoked func(domain, fingerprint string) bool
+	// AcceptGaps has, by origin, the size up to which copies without enough evidence are not reported as missing.
+	AcceptGaps map[string]uint64
 }
 
 // Puller updates a mirror from a peer. [*mirror.Mirror] implements it.

@@ -13,20 +13,13 @@ import (
 	"mirnode/protocol"
 )
 
-const (
-	// closedAfter is the silence after which this node lists a relayed log as closed. Without it, two
-	// nodes that relay a log would keep it open for each other for ever.
-	closedAfter = 30 * 24 * time.Hour
-	// strangersFor is how long a survey keeps looking up the keys of strangers, whose domains may never answer.
-	strangersFor = 20 * time.Second
-)
+// strangersFor is how long a survey keeps looking up the keys of strangers, whose domains may never answer.
+const strangersFor = 20 * time.Second
 
 // Coverage tells a Keeper about the logs of nodes that are not peers. [*coverage.Tracker] implements it.
 type Coverage interface {
 	// Counts reports whether a chain of named peers leads to the domain's node.
 	Counts(domain string) bool
-	// CurrentAsOf returns the time up to which this node has all entries of a log, or the zero time.
-	CurrentAsOf(origin string) time.Time
 }
 
 // Follows notes the logs that a named peer follows. If they have changed, a survey is due at once.
@@ -137,6 +130,7 @@ func (r *round) chooseRelayed(
 	}
 	// A peer that has not answered since this node started may be the one that mirrors the log.
 	unread := slices.ContainsFunc(r.named, func(peer string) bool { _, read := r.lists[peer]; return !read })
+	unread = unread || r.o.Registry.Closed(before.Via) // the list of a new owner does not count
 	listed := slices.ContainsFunc(logs[before.Origin], func(c copyOf) bool { return !r.isOwn(c) })
 	return before, relayed && unread && !listed
 }
@@ -158,14 +152,11 @@ func (r *round) proven(ctx context.Context, c copyOf, agreed bool) bool {
 	return err == nil || agreed && !refused
 }
 
-// relaying reports whether this node follows a log through its peers, and has heard of it lately.
+// relaying reports whether this node follows a log through its peers, and its node has not closed. Two nodes
+// that relay a log would otherwise keep it open for each other for ever.
 func (k *Keeper) relaying(domain string) bool {
-	l, ok := k.o.Registry.RelayedOf(domain)
-	if !ok {
-		return false
-	}
-	asOf := k.o.Coverage.CurrentAsOf(l.Origin.String())
-	return asOf.IsZero() || k.o.Now().Sub(asOf) < closedAfter
+	_, relayed := k.o.Registry.RelayedOf(domain)
+	return relayed && !k.o.Registry.Closed(domain)
 }
 
 // relayedKey returns the key of a domain's relayed log, or nil.

@@ -174,8 +174,7 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 	case retired && (!ok || end.Key.Equal(before.Key) && end.Checkpoint.Size <= before.Checkpoint.Size):
 		end.Checkpoint = before.Checkpoint
 	case !ok:
-		r.report(origin, copies, true, fmt.Sprintf("Its key is no longer published, and fewer than %d named peers "+
-			"vouch for it. Name more of the peers that hold it.", r.observers.Size()))
+		r.reportGap(copies, "Its key is no longer published")
 		return
 	case !retired && r.followed(ctx, p, end):
 		r.report(origin, copies, true, "It is being fetched.")
@@ -195,7 +194,9 @@ func (r *round) considerEnded(ctx context.Context, p peers.Peer, copies []copyOf
 	if status, _ := r.o.Store.LogStatus(name); !holdsAll(status, end.Checkpoint.Size) && !status.Frozen {
 		r.jobs = append(r.jobs, job{origin, end.Checkpoint.Size, copies})
 		r.report(origin, copies, true, "It is being fetched.")
+		return
 	}
+	r.reportLonger(copies)
 }
 
 // holdsAll reports whether so many entries of a log are processed, and under a checkpoint. A damaged
@@ -273,6 +274,7 @@ func (r *round) fetch(ctx context.Context, j job) (grown bool) {
 		switch after, _ := r.o.Store.LogStatus(name); {
 		case holdsAll(after, j.size):
 			delete(r.missing, name)
+			r.reportLonger(j.copies)
 			return grown
 		case progress && time.Since(began) > fetchFor:
 			reason, sources = "It is being fetched.", nil

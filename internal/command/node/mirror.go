@@ -46,7 +46,10 @@ func NewMirrorCommand() *cobra.Command {
 	cmd.Flags().StringVar(&file, "config", "", "YAML file with further settings (env "+cli.EnvConfig+")")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	addSettingFlags(all, given)
-	for _, name := range []string{"data-dir", "listen", "resolver", "keep-kinds", "keep-domains", "keep-days"} {
+	for _, name := range []string{
+		"data-dir", "listen", "resolver", "keep-kinds", "keep-domains", "keep-days",
+		"peers-accept-keys", "peers-accept-gaps",
+	} {
 		cmd.Flags().AddFlag(all.Lookup(name))
 	}
 	all.Lookup("data-dir").DefValue = "~/.local/share/mirnode/mirror"

@@ -18,7 +18,8 @@ func newPeerAddCommand() *cobra.Command {
 		Short: "Add a peer to the settings and to the running node",
 		Long: "Adds the domain to peers.domains in the node's settings. The node starts to mirror it without a\n" +
 			"restart. The other operator has to add your domain too. On PostgreSQL, run the command for\n" +
-			"each process of the node.",
+			"each process of the node.\n\n" +
+			"The command also gives a closed peer its vote back, even if that peer now has another key.",
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerAdd,
 	}
@@ -32,7 +33,9 @@ func newPeerRemoveCommand() *cobra.Command {
 		Short: "Remove a peer from the settings and from the running node",
 		Long: "Removes the domain from peers.domains in the node's settings. The node stops waiting for it without\n" +
 			"a restart, and keeps the records that it already has. On PostgreSQL, run the command for each\n" +
-			"process of the node.",
+			"process of the node.\n\n" +
+			"What the peer has observed so far keeps its vote. If you distrust the peer, use\n" +
+			"`mir admin peer block`. You do not have to remove a peer that has closed.",
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerRemove,
 	}
@@ -117,5 +120,7 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 		return cli.PrintRaw(cmd, raw)
 	}
 	return cli.Print(cmd, "Removed %s from the peers in %s. The node keeps the records that it already has.\n"+
-		"If that peer is silent, answers go on mentioning it for ten minutes.\n", c.domain, c.file)
+		"If that peer is silent, answers go on mentioning it for ten minutes.\n"+
+		"What it has observed so far keeps its vote. If you distrust it, run: mir admin peer block %[1]s\n",
+		c.domain, c.file)
 }

@@ -81,6 +81,8 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.checks()
 	s.validation(cmd)
 	s.federation()
+	s.observers()
+	s.tooFewPeers()
 	s.witnesses()
 	s.coverage()
 	s.missing()
@@ -121,7 +123,7 @@ var mends = map[string]string{
 		"the loss. Then delete the damaged copy from data_dir."),
 	"clock":     "Synchronise it: timedatectl set-ntp true",
 	"witnesses": "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm",
-	"coverage": "Check the links to the peers. Remove a peer that has closed with `mir admin peer remove`. For a " +
+	"coverage": "Check the links to the peers. If they have closed, name another peer. For a " +
 		"log that is left out, set peers.admission to transitive, or add its domain to peers.block.",
 }
 
@@ -206,6 +208,10 @@ func (s *screen) federation() {
 		s.Addf("peers", "%d", len(s.Peers))
 	}
 	for i, p := range s.Peers {
+		if p.Closed {
+			s.closedPeer(&p)
+			continue
+		}
 		state, trouble := s.peerHealth(&p), p.Complaint
 		switch {
 		case !p.Admitted && state != p.State:
@@ -223,8 +229,8 @@ func (s *screen) federation() {
 			s.Addf("peer", "%s: %s", p.Domain, state)
 		}
 		if trouble != "" {
-			s.needs(p.Domain+": "+trouble, "Ask its operator, and try again with `mir admin peer retry %[1]s`. "+
-				"If it has closed permanently, run `mir admin peer remove %[1]s`.", cli.ShellQuote(p.Domain))
+			s.needs(p.Domain+": "+trouble, "Ask its operator, and try again with `mir admin peer retry %s`. "+
+				"After 30 days of silence, it counts as closed and needs no attention.", cli.ShellQuote(p.Domain))
 		}
 	}
 }

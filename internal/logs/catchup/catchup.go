@@ -41,6 +41,9 @@ type Facts struct {
 	AssertionsOnly   bool // the mirror keeps no claims
 	StoreIsLimited   bool // limits.store_mb is set
 
+	// Missing says, by origin, why a log is not held in full and what to do about it.
+	Missing map[string]string
+
 	Budgets *client.StorageBudgets // nil if there are none
 	// Voices is how many independent nodes are named, and Quorum how many it takes to vouch for the past.
 	Voices, Quorum int

@@ -3,6 +3,7 @@ package catchup
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/text/language"
@@ -46,7 +47,7 @@ func (w *Watcher) Status() Status {
 			"answers say how old they are.", c.CurrentAsOf.UTC().Format(time.DateTime+" UTC")))
 	}
 	for _, l := range f.Coverage.Logs {
-		if note := noteOn(l, s.Ready); note != "" {
+		if note := noteOn(l, s.Ready, f.Missing[l.Origin]); note != "" {
 			s.Notes = append(s.Notes, note)
 		}
 	}
@@ -91,15 +92,20 @@ func waiting(f Facts) string {
 
 // noteOn says what is wrong with a log, or returns "". A log that is merely missing is normal until the
 // mirror is ready.
-func noteOn(l client.CoveredLog, ready bool) string {
+func noteOn(l client.CoveredLog, ready bool, whyMissing string) string {
 	switch {
 	case l.Reason == client.ReasonFork:
 		return fmt.Sprintf("%s has signed two different histories of its log, so it has shown different records to "+
 			"different nodes. The mirror keeps the proof, and serves it at /log/forks.", l.Domain)
+	case l.OtherKey != "":
+		return fmt.Sprintf("The node %s had closed, and now has another key. The domain may have a new owner, so its "+
+			"new log has no vote. If you trust its operator, start the mirror with --peers-accept-keys %s",
+			l.Domain, l.OtherKey)
 	case l.Origin == "" && l.Error != "" && ready:
 		return fmt.Sprintf("The node %s cannot be mirrored: %s.", l.Domain, l.Error)
 	case l.Reason == client.ReasonMissingLog && l.Counts && l.Health != client.HealthCatchingUp && ready:
-		return fmt.Sprintf("The mirror lacks records of %s, so its answers say that they are incomplete.", l.Domain)
+		return strings.TrimSpace(fmt.Sprintf(
+			"The mirror lacks records of %s, so its answers say that they are incomplete. %s", l.Domain, whyMissing))
 	}
 	return ""
 }

@@ -34,6 +34,8 @@
 // That excuses a log's silence, but not its records. If a named peer holds entries that this node lacks,
 // the log counts, unless its node is a running stranger. Even then, answers say that a log is lacking.
 //
+// A node that has closed is no longer a member (closed.go).
+//
 // A [Tracker] collects the sights (tracker.go) and judges the logs (judge.go). Answers read the result
 // from a [View] without a lock. The view also makes them partial while the store is damaged (damage.go).
 package coverage

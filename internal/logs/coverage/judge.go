@@ -28,17 +28,20 @@ type Log struct {
 	HeldBack  bool   // a record of an issuer is missing, in quarantine or postponed
 	Failure   string // why the last request to the log's node failed, if that node is a peer
 	RelayDown bool   // the log is relayed, and the peer that relays it does not answer
+	Closed    bool   // its node has closed; see package closure
+	OtherKey  string // see [client.CoveredLog]
 }
 
 func (l Log) named() bool { return l.Source == client.SourceOwn || l.Source == client.SourceNamed }
 
 // Facts are the input of a judgement.
 type Facts struct {
-	Now     time.Time
-	Logs    map[protocol.Origin]Log
-	Unfound map[string]string        // the named peers whose log is not known, with the last error
-	Blocked func(domain string) bool // whose logs the operator does not want
-	Mirror  Mirror                   // zero for a node with a domain
+	Now       time.Time
+	Logs      map[protocol.Origin]Log
+	Unfound   map[string]Log           // the named peers whose log is not known, with only Failure and Closed
+	Blocked   func(domain string) bool // whose logs the operator does not want
+	Mirror    Mirror                   // zero for a node with a domain
+	AllClosed bool                     // there are named peers, and all of them have closed
 }
 
 // Mirror is what a node without a domain adds to its coverage.
@@ -51,6 +54,7 @@ type Mirror struct {
 func (t *Tracker) Judge(f Facts) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.deserted = isDeserted(f)
 	t.takeFacts(f)
 	t.renewNames(f.Now)
 	t.forgetObsolete(f)
@@ -81,7 +85,7 @@ func (t *Tracker) Judge(f Facts) {
 // holds mu.
 func (t *Tracker) takeFacts(f Facts) {
 	for _, l := range t.logs {
-		if l.facts.named() && !f.Logs[l.origin].named() { // the operator has removed the peer
+		if t.isChosen(l.facts) && !t.isChosen(f.Logs[l.origin]) { // the peer was removed, or has closed
 			l.namedAt = time.Time{}
 		}
 		l.facts = Log{}
@@ -112,12 +116,16 @@ func (t *Tracker) judgeLogs(f Facts) []client.CoveredLog {
 			add(origin, nil, log)
 		}
 	}
-	for name, failure := range f.Unfound {
-		lines = append(lines, client.CoveredLog{
-			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: true,
+	for name, log := range f.Unfound {
+		line := client.CoveredLog{
+			Domain: name, Source: client.SourceNamed, State: client.CoverageMissing, Counts: !log.Closed || t.deserted,
 			Reason: client.ReasonMissingLog, Health: client.HealthNoContact, Cause: client.CauseUnreachable,
-			Error: failure,
-		})
+			Error: log.Failure, Closed: log.Closed,
+		}
+		if !line.Counts {
+			line.Health, line.Cause = client.HealthEnded, ""
+		}
+		lines = append(lines, line)
 	}
 	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
 		if a.Domain == b.Domain {
@@ -125,9 +133,10 @@ func (t *Tracker) judgeLogs(f Facts) []client.CoveredLog {
 		}
 		return strings.Compare(a.Domain, b.Domain)
 	})
+	closed := closedPeers(f)
 	for i := range lines { // the earlier logs of a node count if its current log does
 		if line := &lines[i]; line.State == client.CoverageMissing {
-			line.Counts = anyCounts(lines, line.Domain)
+			line.Counts = anyCounts(lines, line.Domain) || (closed[line.Domain] && line.OtherKey == "")
 		}
 	}
 	return lines
@@ -147,22 +156,27 @@ func anyCounts(lines []client.CoveredLog, domain string) bool {
 // renewNames renews the membership of the logs that this node's operator names, and of the logs to
 // which a named peer led before it went away. The caller holds mu.
 func (t *Tracker) renewNames(now time.Time) {
+	for _, l := range t.logs {
+		l.orphaned = false
+	}
 	for _, peer := range t.logs {
 		if !peer.facts.named() {
 			continue
 		}
 		silence := now.Sub(peer.heard())
-		if !peer.asOf.IsZero() || silence <= silenceCounts { // other nodes cannot date a log without a time
+		datable := !peer.asOf.IsZero() || silence <= silenceCounts // other nodes cannot date a log without a time
+		if datable && t.isChosen(peer.facts) {
 			peer.namedAt, peer.namedBy = now, peer.origin.Domain
 		}
-		away := peer.facts.Failure != "" || silence > t.silentAfter
+		away := peer.facts.Closed || peer.facts.Failure != "" || silence > t.silentAfter
 		if !away || peer.facts.Source == client.SourceOwn {
 			continue
 		}
 		for _, l := range t.logs {
 			behindPeer := l.namedBy == peer.origin.Domain || l.namedBy == ""
-			if behindPeer && l != peer && t.isMember(l.namedAt, peer.heard()) {
+			if behindPeer && l != peer && !l.facts.Closed && t.isMember(l.namedAt, peer.heard()) {
 				l.namedAt = now
+				l.orphaned = l.namedBy != ""
 			}
 		}
 	}
@@ -225,12 +239,19 @@ func (t *Tracker) judgeLog(origin protocol.Origin, l *tracked, log Log, now time
 	line := client.CoveredLog{
 		Domain: origin.Domain, Source: cmp.Or(log.Source, client.SourceNone),
 		State: client.CoverageEnded, Size: log.Processed, Waiting: log.Waiting,
+		Closed: log.Closed, OtherKey: log.OtherKey,
 	}
-	if l == nil {
+	switch {
+	case l == nil:
 		line.Origin = origin.String()
-	} else {
+	case t.isExcused(l, now):
 		line.Origin = l.name
-		line.Counts = log.named() || t.isMember(l.namedAt, now) && now.Sub(l.heard()) <= silenceCounts
+		line.CurrentAsOf = millis(l.asOf)
+		l = nil // it is judged like any other log that has ended
+		log.Failure = ""
+	default:
+		line.Origin = l.name
+		line.Counts = t.isChosen(log) || (t.isMember(l.namedAt, now) && now.Sub(l.heard()) <= silenceCounts)
 		line.CurrentAsOf, line.NamedAt = millis(l.asOf), millis(l.namedAt)
 	}
 	owed, waited := t.waitingFor(origin, l, now)

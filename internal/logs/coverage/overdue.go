@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/logs/closure"
 	"mirnode/protocol"
 )
 
@@ -115,4 +116,7 @@ func (t *Tracker) Asked(origin protocol.Origin, err error, now time.Time) {
 	l.failure = err.Error()
 	l.pause = min(max(2*l.pause, t.grace), t.staleAfter)
 	l.notBefore = now.Add(l.pause/2 + l.partOf(l.pause/2))
+	if t.isExcused(l, now) {
+		l.notBefore = now.Add(closure.AskEvery)
+	}
 }

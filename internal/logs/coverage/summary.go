@@ -13,7 +13,8 @@ const maxSilentDomains = 8
 // summarise returns the coverage without the number of logs, and the domains that are silent or set
 // aside.
 func (t *Tracker) summarise(lines []client.CoveredLog, now time.Time) (c client.Coverage, staleHomes map[string]bool) {
-	staleHomes = make(map[string]bool)
+	staleHomes = goneHomes(lines)
+	c.CutOff = t.deserted
 	for _, line := range lines {
 		switch gap := line.State == client.CoverageStale || line.State == client.CoverageMissing; {
 		case !line.Counts && gap:
@@ -38,7 +39,7 @@ func (t *Tracker) summarise(lines []client.CoveredLog, now time.Time) (c client.
 	switch {
 	case c.Missing > 0:
 		c.State = client.CoveragePartial
-	case c.Stale > 0:
+	case c.Stale > 0 || t.deserted:
 		c.State = client.CoverageStale
 	default:
 		c.State = client.CoverageCurrent

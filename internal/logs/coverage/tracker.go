@@ -47,19 +47,26 @@ type tracked struct {
 	asOf     time.Time // the latest sight whose entries are processed
 	sights   []sight   // those that are not, oldest first
 	namedAt  time.Time // see [client.CoveredLog]
-	namedBy  string    // the named peer to which namedAt is owed; "" after a restart
+	namedBy  string    // the named peer to which namedAt is owed; "" after a restart, unless it was away
+	orphaned bool      // that peer is away, so this node renews namedAt, and other peers may only echo it
 	reported time.Time // when a named peer last said that it follows the log
 	awaited  sight     // a size that the log had reached, and for which a named peer is waiting
 	facts    Log       // as of the last judgement
 	inquiry
 }
 
+// lastSight returns the time of the latest sight, or the zero time.
+func (l *tracked) lastSight() time.Time {
+	last := l.asOf
+	for _, s := range l.sights {
+		last = latest(last, s.at)
+	}
+	return last
+}
+
 // heard returns the time of the latest sight or, without any, when the log became known.
 func (l *tracked) heard() time.Time {
-	heard := l.asOf
-	for _, s := range l.sights {
-		heard = latest(heard, s.at)
-	}
+	heard := l.lastSight()
 	if heard.IsZero() {
 		return l.known
 	}
@@ -75,6 +82,7 @@ type Tracker struct {
 	seed        uint64
 
 	mu       sync.Mutex
+	deserted bool                         // owned by mu; see isDeserted
 	logs     []*tracked                   // owned by mu; sorted by domain and name
 	byOrigin map[protocol.Origin]*tracked // owned by mu; the same logs
 	byName   map[string]*tracked          // owned by mu; the same again
@@ -179,7 +187,7 @@ func (t *Tracker) Learn(peer protocol.Origin, details *client.CoverageDetails, a
 			}
 			l = t.track(origin, at)
 		}
-		if namedAt := ours(line.NamedAt); namedAt.After(l.namedAt.Add(rounding)) {
+		if namedAt := ours(line.NamedAt); namedAt.After(l.namedAt.Add(rounding)) && !l.orphaned {
 			l.namedAt, l.namedBy = namedAt, peer.Domain
 		}
 		if line.Source == client.SourceNone {
@@ -216,7 +224,8 @@ type savedLog struct {
 	Origin      string    `json:"origin"`
 	CurrentAsOf time.Time `json:"currentAsOf"`
 	NamedAt     time.Time `json:"namedAt,omitzero"`
-	Owed        uint64    `json:"owed,omitzero"` // the signed size that the node is behind, if it is
+	NamedBy     string    `json:"namedBy,omitzero"` // set while that peer is away
+	Owed        uint64    `json:"owed,omitzero"`    // the signed size that the node is behind, if it is
 	// KnownSize and KnownAt are set instead of Owed if only a named peer says that the node is behind.
 	KnownSize uint64    `json:"knownSize,omitzero"`
 	KnownAt   time.Time `json:"knownAt,omitzero"`
@@ -268,11 +277,22 @@ func (t *Tracker) savedLine(l *client.CoveredLog, now time.Time) savedLog {
 	// The settings of the next run decide about peers.
 	if l.Source != client.SourceOwn && l.Source != client.SourceNamed && t.isMember(l.NamedAt, now) {
 		line.NamedAt = l.NamedAt
+		line.NamedBy = t.awayPeerOf(l.Origin)
 	}
 	if l.Reason == client.ReasonBehind && line.Owed == 0 && l.Source != client.SourceOwn {
 		line.KnownSize, line.KnownAt = l.KnownSize, l.KnownAt
 	}
 	return line
+}
+
+// awayPeerOf returns the named peer that led to a log before it went away, or "".
+func (t *Tracker) awayPeerOf(origin string) string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if l := t.byName[origin]; l != nil && l.orphaned {
+		return l.namedBy
+	}
+	return ""
 }
 
 // owedOf returns the signed size that a mirror is behind, or 0.
@@ -303,6 +323,7 @@ func (t *Tracker) Restore(saved []byte, now time.Time) error {
 		if origin, err := protocol.ParseOrigin(line.Origin); err == nil && !line.CurrentAsOf.After(now) {
 			l := t.track(origin, now)
 			l.asOf, l.namedAt = line.CurrentAsOf, line.NamedAt
+			l.namedBy = line.NamedBy
 			l.awaited = sight{line.KnownSize, line.KnownAt}
 			if line.Owed > 0 {
 				t.owed[origin] = sight{size: line.Owed}

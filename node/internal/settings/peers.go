@@ -26,6 +26,8 @@ type Peers struct {
 	StaleAfter      time.Duration // see StaleLimit
 	OutgoingAddress string        // the local address that connections to peers come from
 	TrustErasures   []string      // domains of nodes whose erasure notices count for claims of any domain
+	AcceptKeys      []string      // fingerprints of unlinked keys with which closed peers may return
+	AcceptGaps      []string      // each is LOG=SIZE; see AcceptedGaps
 }
 
 // Gossip has the settings of hints between nodes. An empty Listen turns them off.
@@ -84,6 +86,10 @@ func (c *Config) federationSettings() []Setting {
 			"chooses one", &c.Peers.OutgoingAddress),
 		list("peers.trust_erasures", "DOMAIN,…", "nodes whose erasure notices count for claims of any domain; those "+
 			"of other nodes only count for claims of the node's own domain", &c.Peers.TrustErasures),
+		list("peers.accept_keys", "FINGERPRINT,…", "new keys with which a closed peer gets its vote back, although "+
+			"they are not linked to its earlier key", &c.Peers.AcceptKeys),
+		list("peers.accept_gaps", "LOG=SIZE,…", "ended logs whose entries up to that size no longer make answers "+
+			"partial if too few peers vouch for them", &c.Peers.AcceptGaps),
 		text("gossip.listen", "ADDR:PORT", "the address for hints from other nodes, over UDP and TCP; without it, "+
 			"gossip is off and the node polls its peers", &c.Gossip.Listen),
 		text("gossip.advertise", "ADDR:PORT",
@@ -139,7 +145,7 @@ func (c *Config) checkFederation() error {
 	if c.Domain == "" && p.Admission == AdmitOpen && !c.effective().IsMirror() {
 		faults = append(faults, errors.New("peers: no peer can find a node without a domain: set domain, or name a peer"))
 	}
-	return errors.Join(append(faults, c.checkSignedFile(), c.checkGossip())...)
+	return errors.Join(append(faults, c.checkSignedFile(), c.checkGossip(), c.checkConsent())...)
 }
 
 // checkSignedFile checks that the file is not in the data folder, since a restored copy of the
