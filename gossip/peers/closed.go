@@ -1,6 +1,7 @@
 package peers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -112,5 +113,8 @@ func (r *Registry) isDue(s *source, now time.Time) bool {
 	}
 	lives := func(p Peer) bool { return p.Configured && r.entries[p.Domain].health.failures < awayAfter }
 	resting := s.next.Sub(s.asked) == closure.AskEvery
+	if resting && !r.Closed(cmp.Or(s.domain, s.name)) {
+		return true // it has reopened since
+	}
 	return resting && now.Sub(s.asked) >= r.o.RefreshEvery && !slices.ContainsFunc(r.admitted, lives)
 }
