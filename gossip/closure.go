@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirnode/client"
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 )
 
 // keepClosures tells the registry which named and relayed nodes fail, and when there was last news of them.

@@ -190,26 +190,13 @@ func (p *parts) waitsForPeers() bool {
 	return own.Size > 0 && p.store.Unheld() == nil && p.guard.Held() == nil && p.mayWrite() == nil
 }
 
-// backUpWaiting writes a backup of a node that waits for its peers, unless there is a recent one of any kind.
+// backUpWaiting writes the backups of a node that waits for its peers. No peer may ever confirm its clock, so
+// that series is pruned regardless.
 func (p *parts) backUpWaiting(ctx context.Context, whole backup.Folder) error {
-	for _, mark := range []string{"", markDamaged, markIncomplete, markWaiting} {
-		if _, last := marked(whole, mark).List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
-			return nil
-		}
+	if _, last := whole.List(p.now()); p.now().Sub(last) < p.config.Backup.Every {
+		return nil
 	}
-	write, incomplete := p.withSettings(func(w io.Writer) error {
-		_, err := p.backUp(ctx, w, true)
-		return err
-	})
-	series := marked(whole, markWaiting)
-	path, err := series.Save(p.now(), write)
-	if err == nil {
-		p.noteBackup()
-		p.logger.Info("wrote a backup", "file", path)
-		err = errors.Join(incomplete, series.Prune(p.now(), p.config.Backup.Keep))
-	}
-	p.backupFault.Store(&err)
-	return err
+	return p.backUpIfDue(ctx, marked(whole, markWaiting))
 }
 
 func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
@@ -235,7 +222,7 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	}
 	p.noteBackup()
 	p.logger.Info("wrote a backup", "file", path)
-	if p.clockInDoubt() != nil {
+	if p.clockInDoubt() != nil && !strings.HasSuffix(folder.Name, markWaiting) {
 		return incomplete
 	}
 	switch {
@@ -260,6 +247,8 @@ func pruneAfterWhole(whole backup.Folder, now time.Time, keep int) error {
 		incomplete.Prune(now, max(0, keep-newer)),
 		marked(whole, markDamaged).Prune(now, 0),
 		marked(whole, markWaiting).Prune(now, 0),
+		marked(whole, markWaiting+markDamaged).Prune(now, 0),
+		marked(whole, markWaiting+markIncomplete).Prune(now, 0),
 	)
 }
 

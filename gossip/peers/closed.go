@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 	"mirnode/protocol"
 )
 

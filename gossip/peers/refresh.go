@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 	"mirnode/protocol"
 )
 

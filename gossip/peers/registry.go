@@ -13,7 +13,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/net/publicsuffix"
 
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 	"mirnode/protocol"
 	"mirnode/translog"
 )

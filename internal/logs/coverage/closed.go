@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 )
 
 // Closure excuses only silence. A closed node is no longer a member, so misses do not mention it. Whatever is

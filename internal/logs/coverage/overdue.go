@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 	"mirnode/protocol"
 )
 

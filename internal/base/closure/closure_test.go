@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"mirnode/internal/logs/closure"
+	"mirnode/internal/base/closure"
 )
 
 type memory map[string][]byte
