@@ -93,8 +93,11 @@ func (r *Roll) derive(held heldLogs) *quorum.Electorate {
 				sizes[log.Origin] = inherited[log.Origin]
 			}
 		}
-		if len(sizes) > 0 {
+		switch _, named := r.facts.named[domain]; {
+		case len(sizes) > 0:
 			d.Members = append(d.Members, member(domain, quorum.Inherited, sizes))
+		case named && !chosen.Has(domain) && !r.facts.excluded[domain]: // it had closed before any of its logs arrived
+			d.Members = append(d.Members, member(domain, quorum.Past, nil))
 		}
 	}
 	for _, g := range r.record.Groups {

@@ -13,7 +13,8 @@ import (
 func (r *Roll) noteNamed(named map[string]bool, held heldLogs) {
 	for domain, running := range named {
 		sizes, known := r.record.Chosen[domain]
-		if (!known && len(held[domain]) > 0) || (running && sizes != nil) {
+		isNew := !known && len(held[domain]) > 0
+		if running && (isNew || sizes != nil) {
 			r.record.Chosen[domain] = nil
 			r.changed()
 		}
@@ -33,13 +34,13 @@ func (r *Roll) noteNamed(named map[string]bool, held heldLogs) {
 
 // noteTogether remembers that the node and its named peers vote together. A peer that the operator blocks
 // joins no new group.
-func (r *Roll) noteTogether(held heldLogs) {
+func (r *Roll) noteTogether() {
 	var together quorum.Group
 	if r.o.Node != "" {
 		together.Nodes = append(together.Nodes, r.o.Node)
 	}
 	for domain := range r.facts.named {
-		if len(held[domain]) > 0 && !r.o.Peers.Blocked(domain) {
+		if _, chosen := r.record.Chosen[domain]; chosen && !r.o.Peers.Blocked(domain) {
 			together.Nodes = append(together.Nodes, domain)
 		}
 	}

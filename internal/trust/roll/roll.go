@@ -115,7 +115,7 @@ func (r *Roll) refresh() *quorum.Electorate {
 	now.excluded = r.excluded(now.named, held)
 	if r.outdated || !reflect.DeepEqual(now, r.facts) {
 		r.facts = now
-		r.noteTogether(held)
+		r.noteTogether()
 		r.current.Set(r.derive(held))
 		r.outdated = false
 	}

@@ -230,3 +230,12 @@ func TestALogUnderAnotherKeyInheritsNothing(t *testing.T) {
 	w.sign(originOf("a.test", 1), keyOf("buyer"), 10)
 	f.names("de").wantPart("a.test", "")
 }
+
+func TestTheNextOwnerOfAPeerThatWasNeverFoundHasNoVote(t *testing.T) {
+	w := newWorld(t)
+	d := w.node("d", "az")
+	d.named["z.test"] = false // it has closed
+	w.sign(originOf("z.test", 1), keyOf("buyer"), 5)
+	d.wantPart("z.test", quorum.Past)
+	d.wantQuorum(false, "az")
+}

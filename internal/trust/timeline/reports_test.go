@@ -1,6 +1,7 @@
 package timeline_test
 
 import (
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -17,13 +18,14 @@ import (
 
 // past is the evidence about a domain on one day.
 type past struct {
-	seen     map[string][]timeline.Sighting
-	declared timeline.Declarations
-	issued   timeline.Issued
-	vouches  []timeline.Vouch
-	partial  bool
-	today    int
-	mirrorOf []string // nil for a node
+	seen      map[string][]timeline.Sighting
+	declared  timeline.Declarations
+	issued    timeline.Issued
+	vouches   []timeline.Vouch
+	partial   bool
+	today     int
+	mirrorOf  []string           // nil for a node
+	observers *quorum.Electorate // nil for the usual ones
 }
 
 func until(today int) *past {
@@ -111,6 +113,7 @@ func (p *past) domain() *timeline.Domain {
 		Domain: "c.test", Sightings: func(key string) []timeline.Sighting { return p.seen[key] },
 		Keys: func() []string { return slices.Collect(maps.Keys(p.seen)) },
 	}
+	e.Observers = cmp.Or(p.observers, e.Observers)
 	if p.mirrorOf != nil {
 		e.Node, e.Observers = "", quorum.New(2, quorum.ByRegistrableDomain, p.mirrorOf...)
 	}
