@@ -65,6 +65,9 @@ type domainCheck struct {
 	logged              bool      // this node has logged the sighting, or is about to
 	attempted           bool      // attemptSpace has the check, or is about to
 
+	// Since these times, the domain has not answered for its token and for its keys. An answer resets them.
+	tokenSilent, keysSilent time.Time
+
 	due       time.Time  // when the next check is due
 	urgent    bool       // see Directory.CheckFirst
 	number    uint64     // orders checks that are due at the same time
@@ -99,6 +102,7 @@ func (c *domainCheck) tokenFound(at time.Time) {
 	}
 	c.lastSeen, c.lastAsked, c.unreachable, c.failures, c.misses, c.everSeen = at, at, false, 0, 0, true
 	c.doubted, c.missingSince = false, time.Time{}
+	c.tokenSilent = time.Time{}
 }
 
 // group has the checks that are confirmed, or those that are not, by home.

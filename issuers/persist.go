@@ -44,6 +44,7 @@ type savedCheck struct {
 	Renamed    time.Time `json:"renamed,omitzero"`
 	Absent     time.Time `json:"absent,omitzero"`
 	Doubted    bool      `json:"doubted,omitempty"`
+	KeysSilent time.Time `json:"keysSilent,omitzero"`
 	Attested   time.Time `json:"attested,omitzero"`
 	Logged     bool      `json:"logged,omitempty"`
 	Due        time.Time `json:"due,omitzero"`
@@ -80,6 +81,7 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.anchors, c.sequence, c.latest, c.keys = s.Anchors, s.Sequence, s.Latest, s.Keys
 	c.name, c.verifiedAt, c.renamed, c.absent = s.Name, s.VerifiedAt, s.Renamed, s.Absent
 	c.doubted, c.attested, c.logged, c.usedNames = s.Doubted, s.Attested, s.Logged, s.UsedNames
+	c.keysSilent = s.KeysSilent
 	c.keyCheck = s.KeyCheck
 	c.claimLogged, c.returned = s.ClaimLogged, s.Returned
 	c.resolverDown, c.hidden = s.ResolverDown, s.Hidden
@@ -206,7 +208,8 @@ func (d *Directory) encoder(belongs func(*domainCheck) bool) func(id string) ([]
 			Due: c.due, KeyCheck: c.keyCheck,
 			Unreachable: c.unreachable, Failures: c.failures, Misses: c.misses, Anchors: c.anchors, Sequence: c.sequence,
 			Name: c.name, VerifiedAt: c.verifiedAt, Renamed: c.renamed, Absent: c.absent, Doubted: c.doubted,
-			Attested: c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
+			KeysSilent: c.keysSilent,
+			Attested:   c.attested, Logged: c.logged, Latest: c.latest, UsedNames: c.usedNames, Keys: c.keys,
 			ClaimLogged: c.claimLogged, Returned: c.returned, ResolverDown: c.resolverDown, Hidden: c.hidden,
 			Inherited: savedAge{Since: c.inherited.since, Claimed: c.inherited.claimed, NotBefore: c.inherited.notBefore},
 		})

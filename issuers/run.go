@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/dormant"
 	"mirnode/internal/view"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -219,7 +220,8 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.resolverDown = errors.Is(err, ErrResolverDown)
 		check.hidden = errors.Is(err, errHidden) || (check.hidden && check.unreachable)
 		inGap := !check.isConfirmed() && d.awaits(check)
-		if check.resolverDown || inGap {
+		check.tokenSilent = silentSince(check.tokenSilent, check.unreachable && !check.resolverDown, now)
+		if check.resolverDown || (inGap && !dormant.Is(check.tokenSilent, now)) {
 			check.due = earlier(check.due, now.Add(lookInGapEvery))
 		}
 		if check.resolverDown {
@@ -285,8 +287,13 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		every := d.options.RecheckEvery
 		spread := rand.N(every / 5) //nolint:gosec // G404: it only spreads look-ups
 		check.due = check.lastSeen.Add(every - every/10 + spread)
+		check.keysSilent = silentSince(check.keysSilent, unreachable, now)
 		if unreachable {
-			check.due, check.sequence = now.Add(min(time.Hour, every)), 0
+			wait := time.Hour
+			if dormant.Is(check.keysSilent, now) {
+				wait = dormant.AskEvery
+			}
+			check.due, check.sequence = now.Add(min(wait, every)), 0
 		}
 		if wait, awaited := d.awaitKey(record, anchors, now); awaited && now.Add(wait).Before(check.due) {
 			check.due = now.Add(wait)
@@ -305,6 +312,17 @@ func (d *Directory) checkKeys(ctx context.Context, check *domainCheck, record *p
 		}
 		d.unsaved.Add(check.id)
 	})
+}
+
+// silentSince returns when a domain's silence began, given that time before a check. It is zero after an answer.
+func silentSince(before time.Time, silent bool, now time.Time) time.Time {
+	switch {
+	case !silent:
+		return time.Time{}
+	case before.IsZero():
+		return now
+	}
+	return before
 }
 
 // finishCheck applies the result of a check and schedules the next one, unless the check was

@@ -19,6 +19,11 @@ type answer struct {
 	// Hidden is set if the resolver may have hidden the domain. VisibleAt is then the last time that it did not.
 	Hidden    bool      `json:"hidden,omitzero"`
 	VisibleAt time.Time `json:"visibleAt,omitzero"`
+	// SilentSince is when the first attempt to renew the answer failed. The age of the answer would not do,
+	// because the mirror may have been switched off.
+	SilentSince time.Time `json:"silentSince,omitzero"`
+
+	failedAt time.Time // of the latest such attempt in this run
 }
 
 type key struct {

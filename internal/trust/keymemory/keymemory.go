@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/dormant"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/view"
@@ -120,9 +121,11 @@ func (m *Memory) learned(record protocol.Record) {
 // renew asks the domains whose answers are old.
 func (m *Memory) renew(ctx context.Context) error {
 	var due []string
+	now := m.now()
 	m.mu.RLock()
 	for domain, a := range m.answers {
-		if m.now().Sub(a.At) > askEvery {
+		rests := dormant.Is(a.SilentSince, now) && now.Sub(a.failedAt).Abs() < dormant.AskEvery
+		if now.Sub(a.At) > askEvery && !rests {
 			due = append(due, domain)
 		}
 	}
@@ -132,8 +135,25 @@ func (m *Memory) renew(ctx context.Context) error {
 		if err := m.ask(ctx, domain); err != nil {
 			return err
 		}
+		m.noteSilence(domain, now)
 	}
 	return nil
+}
+
+// noteSilence notes a failure if a domain's answer is still old after it was asked.
+func (m *Memory) noteSilence(domain string, asked time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	next := *m.answers[domain]
+	if asked.Sub(next.At) <= askEvery {
+		return
+	}
+	next.failedAt = asked
+	if next.SilentSince.IsZero() {
+		next.SilentSince = asked
+		m.unsaved.Add(domain)
+	}
+	m.answers[domain] = &next
 }
 
 // ask looks a domain up. The result arrives through LookedUp, and a failure leaves the answer as old as it was.
