@@ -24,7 +24,7 @@ type LogStatus struct {
 	Witnessed translog.Checkpoint
 	// Processed is the number of entries, from the first, whose bodies were processed (see
 	// Store.Process). Of these bodies, Quarantined and Missing ones are tried again, Refused and
-	// GivenUp ones are not.
+	// GivenUp ones are not. Quarantined includes the shelved claims.
 	Processed                              uint64
 	Quarantined, Missing, Refused, GivenUp uint64
 	// Version grows, in this run of the store, with each change of a log that peers want to know
@@ -49,7 +49,8 @@ func (l *logs) status(log *originLog) (status LogStatus, held bool) {
 	return LogStatus{
 		Origin: log.name, Hash: log.hash, Own: log == l.local.Load(),
 		Size: s.size, Root: s.root, Checkpoint: s.checkpoint, Cosigned: s.cosigned, Witnessed: s.witnessed,
-		Processed: s.Processed, Quarantined: s.Quarantined, Missing: s.Missing, Refused: s.Refused, GivenUp: s.GivenUp,
+		Processed: s.Processed, Quarantined: s.Quarantined + s.Unverified,
+		Missing: s.Missing, Refused: s.Refused, GivenUp: s.GivenUp,
 		Version: s.version, Frozen: s.Frozen, FrozenWhy: s.FrozenWhy, Merged: s.Merged, Unindexed: s.Unindexed,
 	}, true
 }

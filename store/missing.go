@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -44,6 +45,10 @@ func (t *transaction) miss(c *logChange, index uint64, next time.Time) error {
 
 // removeMissing forgets a missing body.
 func (t *transaction) removeMissing(c *logChange, m backlog.Miss) error {
+	if m.Queue == backlog.Unverified {
+		c.state.Unverified -= min(1, c.state.Unverified)
+		return t.backlog().RemoveMissing(m)
+	}
 	c.state.Missing--
 	// An older version may have dropped these counts.
 	if m.Attempts == backlog.Postponed {
@@ -75,24 +80,29 @@ func (s *Store) dueIn(
 ) (due []MissingRecord, err error) {
 	err = s.view(ctx, func(tx kv.Tx) error {
 		misses, damaged := s.db.Backlog(tx).MissingDue(now, limit, share, queues...)
-		for _, m := range misses {
-			log := s.logs.numbered(m.Log)
-			if log == nil {
-				return &CorruptError{File: s.db.Path, Reason: "what it holds of a missing body is invalid"}
-			}
-			entry, err := s.missedEntry(log.entries(tx), log, m.Index)
-			if err != nil {
-				return err
-			}
-			due = append(due, MissingRecord{
-				Origin: log.name, Index: m.Index, Hash: entry.Record, Kind: entry.Kind,
-				Attempts: int(m.Attempts % backlog.Postponed), Postponed: m.Attempts == backlog.Postponed,
-				IngestedAt: entry.IngestedAt,
-			})
-		}
-		return damaged
+		due, err = s.exportMissing(tx, misses)
+		return cmp.Or(err, damaged)
 	})
 	return due, err
+}
+
+func (s *Store) exportMissing(tx kv.Tx, misses []backlog.Miss) (list []MissingRecord, _ error) {
+	for _, m := range misses {
+		log := s.logs.numbered(m.Log)
+		if log == nil {
+			return list, &CorruptError{File: s.db.Path, Reason: "what it holds of a missing body is invalid"}
+		}
+		entry, err := s.missedEntry(log.entries(tx), log, m.Index)
+		if err != nil {
+			return list, err
+		}
+		list = append(list, MissingRecord{
+			Origin: log.name, Index: m.Index, Hash: entry.Record, Kind: entry.Kind,
+			Attempts: int(m.Attempts % backlog.Postponed), Postponed: m.Attempts == backlog.Postponed,
+			IngestedAt: entry.IngestedAt,
+		})
+	}
+	return list, nil
 }
 
 // MissingOf returns the log positions of missing bodies of a kind in the logs of a node, by its

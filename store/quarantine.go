@@ -16,7 +16,7 @@ import (
 
 const (
 	// MaxQuarantine bounds the bodies in quarantine that one log brought. Further ones count as
-	// Missing.
+	// Missing, except for claims: see [Store.Shelved].
 	MaxQuarantine = 10_000
 	// MaxQuarantineAll bounds those of all logs together.
 	MaxQuarantineAll = 100_000
@@ -85,9 +85,12 @@ func idOf(r protocol.Record) string {
 }
 
 // quarantineFull reports whether the log may have no more in quarantine.
-func (t *transaction) quarantineFull(log *originLog) bool {
+func (t *transaction) quarantineFull(log *originLog) bool { return t.quarantinePercent(log) >= 100 }
+
+// quarantinePercent returns how full the log's part of the quarantine is, or the whole if that is fuller.
+func (t *transaction) quarantinePercent(log *originLog) uint64 {
 	all := t.store.logs.quarantined.Load() + uint64(t.quarantined)
-	return t.peek(log).Quarantined >= MaxQuarantine || all >= MaxQuarantineAll
+	return max(100*t.peek(log).Quarantined/MaxQuarantine, 100*all/MaxQuarantineAll)
 }
 
 // quarantine keeps a body without serving it, or adds a log position to one that is held or in
@@ -114,6 +117,14 @@ func (t *transaction) quarantine(c *logChange, st *processing) error {
 			return err
 		}
 		return t.miss(c, st.Index, now.Add(firstRetry))
+	}
+	if claim, isClaim := st.Record.(*protocol.Claim); isClaim {
+		if err := t.noteUnverified(claim); err != nil {
+			return err
+		}
+		if !t.hasRoomFor(c.log, claim) {
+			return t.shelve(c, st.Index, claim)
+		}
 	}
 	if t.quarantineFull(c.log) {
 		return t.miss(c, st.Index, now.Add(firstRetry))
@@ -315,7 +326,10 @@ func (s *Store) Postpone(ctx context.Context, hash [32]byte, next time.Time, wan
 			return ErrNotFound, nil
 		}
 		t.changed = true
-		return nil, err
+		if err != nil {
+			return nil, err
+		}
+		return nil, t.reviewClaim(hash)
 	})
 }
 

@@ -104,7 +104,7 @@ func (t *transaction) resolveAll(log *originLog, prepared []processing, nextTrie
 		if !missing {
 			continue
 		}
-		if st.State == Quarantined && t.quarantineFull(log) {
+		if st.State == Quarantined && st.entry.Kind != protocol.KindClaim && t.quarantineFull(log) {
 			st.State = Missing
 		}
 		if err := t.resolve(log, st, m, nextTries[i]); err != nil {
@@ -120,6 +120,8 @@ func (t *transaction) resolve(log *originLog, st *processing, m backlog.Miss, ne
 	t.changed = true
 	postponed, stillMissing := m.Attempts == backlog.Postponed, st.State == Missing && st.Until.IsZero()
 	switch {
+	case stillMissing && m.Queue == backlog.Unverified:
+		return nil
 	case stillMissing && m.Attempts+1 < MissingAttempts:
 		return t.backlog().Retry(m, m.Attempts+1, nextTry)
 	// A revocation may be waiting for a postponed assertion, which must not arrive without it.

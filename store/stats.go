@@ -72,7 +72,7 @@ func (s *Store) Stats() Stats {
 	for _, log := range s.logs.all {
 		stats.Logs++
 		stats.Entries += log.state.size
-		stats.Quarantined += log.state.Quarantined
+		stats.Quarantined += log.state.Quarantined + log.state.Unverified
 		stats.Missing += log.state.Missing
 		stats.Postponed += log.state.Postponed
 	}

@@ -224,6 +224,7 @@ type Mirror struct {
 	clock     latestTime
 	resolver  resolverHealth
 	lastCheck reconsidered
+	shelf     shelf
 	ahead     aheadCheckpoints
 	future    sync.Map // a futureEntry for each origin: see EndsInFuture
 	signed    signedSizes

@@ -35,7 +35,8 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 	if err := m.correctWaits(ctx); err != nil {
 		return 0, now.Add(retryEvery), err
 	}
-	// The rounds go on while postponed bodies fit, and each begins with those that could not be fetched.
+	// The rounds go on while postponed bodies fit or shelved claims are due, and each begins with
+	// those that could not be fetched.
 	for began := time.Now(); ; {
 		missing, err := m.store.MissingDue(ctx, m.now(), retryBatch, retryShare)
 		if err != nil {
@@ -44,9 +45,10 @@ func (m *Mirror) RetryMissing(ctx context.Context) (done int, next time.Time, er
 		missing = slices.DeleteFunc(missing, func(r store.MissingRecord) bool { return r.Postponed })
 		found, missingErr := byLog(ctx, missingLogsAtOnce, byOrigin(missing), m.retryMissing)
 		tried, admitted, err := m.retryPostponed(ctx)
-		done += found + admitted
-		err = cmp.Or(missingErr, err)
-		if err != nil || admitted == 0 || time.Since(began) > retryRound {
+		verified, more, shelfErr := m.retryShelved(ctx)
+		done += found + admitted + verified
+		err = cmp.Or(missingErr, err, shelfErr)
+		if err != nil || (admitted == 0 && !more) || time.Since(began) > retryRound {
 			return done, nextRetry(now, len(missing)+tried, err), err
 		}
 	}
@@ -63,9 +65,20 @@ func byOrigin(missing []store.MissingRecord) map[string][]store.MissingRecord {
 // retryMissing asks for the missing bodies of one log. Some may have arrived by another log
 // meanwhile.
 func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.MissingRecord) (resolved int, err error) {
+	outcomes, err := m.fetchMissing(ctx, log, list)
+	for i := range outcomes {
+		if outcomes[i].State != store.Missing {
+			resolved++
+		}
+	}
+	return resolved, err
+}
+
+// fetchMissing fetches and verifies missing bodies of one log, and stores and returns their outcomes.
+func (m *Mirror) fetchMissing(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
 	origin, err := protocol.ParseOrigin(log)
 	if err != nil {
-		return 0, storeFailure("reading what is missing", err)
+		return nil, storeFailure("reading what is missing", err)
 	}
 	// dependants stand after what they depend on
 	slices.SortFunc(list, func(a, b store.MissingRecord) int { return cmp.Compare(a.Index, b.Index) })
@@ -76,11 +89,11 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	outcomes := make([]store.Outcome, len(list))
 	want, indexes, err := m.lacks(ctx, origin.Domain, 0, entries, outcomes)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	verified, err := m.verifyMissing(ctx, origin, want, m.missingLoggedAt(list, indexes))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	for n, i := range indexes {
 		outcomes[i] = verified[n]
@@ -96,14 +109,9 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 	if err == nil {
 		err = m.processMissingDeclarations(ctx, list, outcomes)
 	}
-	for i := range outcomes {
-		if outcomes[i].State != store.Missing {
-			resolved++
-		}
-	}
 	effects.note(outcomes, &m.notices)
 	m.carryOut(ctx, effects)
-	return resolved, storeFailure("processing missing records", err)
+	return outcomes, storeFailure("processing missing records", err)
 }
 
 // verifyMissing fetches bodies and verifies them. Those that there was no time to verify stay

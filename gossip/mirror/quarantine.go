@@ -91,6 +91,7 @@ func (m *Mirror) Observed(ctx context.Context, domain, fingerprint string) error
 
 // releaseKey is Observed with the caller's quorum.
 func (m *Mirror) releaseKey(ctx context.Context, quorum *quorumFinder, domain, fingerprint string) error {
+	m.shelf.noteKey(domain, fingerprint)
 	for after := ([32]byte{}); ; {
 		waiting, err := m.store.QuarantinedBy(ctx, domain, fingerprint, after, observedPage)
 		if err != nil {
@@ -268,9 +269,12 @@ func (m *Mirror) processQuarantined(
 func (m *Mirror) processOne(
 	ctx context.Context, hash [32]byte, attempts int, o *store.Outcome, home string,
 ) (err error) {
+	if claim, isClaim := o.Record.(*protocol.Claim); isClaim && o.State != store.Quarantined {
+		m.shelf.noteKey(claim.Host(), claim.KeyFingerprint)
+	}
 	switch o.State {
 	case store.Quarantined:
-		err = m.store.Postpone(ctx, hash, m.nextAttempt(attempts+1, o.Unanswered), o.Wants)
+		err = m.store.Postpone(ctx, hash, m.nextAttempt(ctx, hash, attempts+1, o.Unanswered), o.Wants)
 	case store.Held:
 		err = m.store.Release(ctx, hash, home, o.Provenance, o.Replaces...)
 	case store.Skipped:

@@ -38,6 +38,7 @@ func (m *Mirror) reconsider(ctx context.Context) error {
 		if err := m.store.CorrectWaits(ctx, now, noWait, m.missingWait); err != nil {
 			return storeFailure("making the quarantine due", err)
 		}
+		m.shelf.noteAll()
 		last.observers = observers
 	}
 	if !changed && !isFirst {

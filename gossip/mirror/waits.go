@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/base/dormant"
 	"mirnode/store"
 )
 
@@ -48,11 +49,16 @@ func (m *Mirror) correctWaits(ctx context.Context) error {
 }
 
 // nextAttempt returns when a quarantined record is due again after so many attempts.
-func (m *Mirror) nextAttempt(attempts int, unanswered bool) time.Time {
+func (m *Mirror) nextAttempt(ctx context.Context, hash [32]byte, attempts int, unanswered bool) time.Time {
 	now := m.now()
 	wait := m.quarantineWait(attempts, unanswered)
 	if m.resolver.isDown(now) {
 		wait = min(wait, outageWait)
+	}
+	if unanswered && wait == maxQuarantineWait {
+		if q, err := m.store.Waiting(ctx, hash); err == nil && dormant.Is(q.Since, now) {
+			wait = dormant.AskEvery
+		}
 	}
 	return now.Add(wait)
 }

@@ -16,5 +16,8 @@
 //	missing due         time of the next attempt, number of a log (4), index (8) → nothing
 //
 // In the last two, the first byte of a time names its [Queue]. Release 0.7 takes that for a time in
-// the far future, which it corrects at its start.
+// the far future, which it corrects at its start. The queue [Unverified] has a [KeyTag] in place of the rest
+// of the time. The first claim that cannot be verified creates one more bucket:
+//
+//	unverified names    mark of a domain or a subject, 8 bytes of the hash of the claim's key → nothing
 package backlog

@@ -29,6 +29,7 @@ const (
 	Failed     Queue = iota // bodies that could not be fetched, and those that release 0.7 postponed
 	Statements              // postponed assertions, with their codes and edits
 	Claims                  // postponed claims, and whatever else says nothing about a file
+	Unverified              // claims without room in quarantine, which are never due; see unverified.go
 )
 
 // timeBits are the bits of a stored time below the byte that names its queue.
@@ -39,7 +40,7 @@ type Miss struct {
 	Log      uint32 // by its number here
 	Index    uint64
 	Attempts uint64
-	Next     int64 // the time of the next attempt, Unix milliseconds
+	Next     int64 // the time of the next attempt, Unix milliseconds; in the queue Unverified, a [KeyTag]
 	Queue    Queue
 }
 
@@ -147,12 +148,12 @@ func (b Backlog) Queued(from Miss, limit int) (list []Miss) {
 }
 
 // MissingIn returns the indexes of a log's entries whose bodies are missing, in ascending order, with
-// or without the postponed ones.
+// or without the postponed ones. It leaves out the queue Unverified.
 func (b Backlog) MissingIn(log uint32, postponed bool) iter.Seq[uint64] {
 	return func(yield func(uint64) bool) {
 		prefix, cursor := binary.BigEndian.AppendUint32(nil, log), b.tx.Bucket(missingBucket).Cursor()
 		for k, v := cursor.Seek(prefix); len(k) == missingKeyBytes && bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
-			if m, _ := decodeMiss(k, v); m.Attempts == Postponed && !postponed {
+			if m, _ := decodeMiss(k, v); m.Queue == Unverified || (m.Attempts == Postponed && !postponed) {
 				continue
 			}
 			if !yield(binary.BigEndian.Uint64(k[4:])) {

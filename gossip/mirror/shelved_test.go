@@ -1,0 +1,92 @@
+package mirror_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirnode/protocol"
+	"mirnode/store"
+)
+
+func TestUnverifiableClaimsWaitForEvidence(t *testing.T) {
+	synctest.Test(t, testUnverifiableClaimsWaitForEvidence)
+}
+
+func testUnverifiableClaimsWaitForEvidence(t *testing.T) {
+	w := newWorld(t)
+	one, two, late := w.node("node1.test"), w.node("node2.test"), w.node("late.test")
+	logClaims := func(domain string, count int) (list []*protocol.Claim) {
+		for i := range count {
+			list = append(list, claimOf(t, domain, domain, i))
+		}
+		one.takes(list...)
+		return list
+	}
+	logClaims("closed.test", store.MaxQuarantine)
+	observed, returning := logClaims("observed.test", 600), logClaims("returning.test", 40)
+	living := claim(t, 1)
+	one.takes(living)
+	late.pull(one, one.origin)
+	late.retry()
+	late.holds(living)
+	if s := late.logStatus(one.origin); s.Missing != 0 || s.Quarantined != s.Size-1 {
+		t.Fatalf("%d of %d claims are missing and %d in quarantine, want none and all but one",
+			s.Missing, s.Size, s.Quarantined)
+	}
+	kept, err := late.store.QuarantineDue(t.Context(), start.Add(time.Hour), store.MaxQuarantine, store.MaxQuarantine)
+	if err != nil || len(kept) == store.MaxQuarantine {
+		t.Fatalf("the quarantine has %d bodies (%v), want room for the records of issuers", len(kept), err)
+	}
+	wantLack := func(c *protocol.Claim, want bool) {
+		t.Helper()
+		byDomain := late.store.MayLackClaims(t.Context(), c.Domain, "")
+		if bySubject := late.store.MayLackClaims(t.Context(), "", c.Subject); byDomain != want || bySubject != want {
+			t.Errorf("MayLackClaims = %v for %s and %v for its subject, want %v", byDomain, c.Domain, bySubject, want)
+		}
+	}
+	wantLack(living, false)
+	wantLack(observed[599], true)
+
+	for _, observer := range []*node{one, two} {
+		observer.observes("observed.test", "observed.test", start.Add(-48*time.Hour), start)
+		late.pull(observer, observer.origin)
+	}
+	wantLack(observed[599], true) // it has yet to be fetched
+	late.retry()
+	late.holds(observed...)
+	wantLack(observed[599], false)
+
+	w.domains.publish("returning.test", public("returning.test"))
+	w.clock.move(25 * time.Hour)
+	asked := one.askedRecords()
+	if _, _, err := late.mirror.RetryMissing(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	late.holds(returning[1:]...) // the first one is in quarantine, and left to Retry
+	if got := one.askedRecords() - asked; got > 100 {
+		t.Errorf("the daily pass has asked for %d bodies, want only a sample of the closed domain's", got)
+	}
+}
+
+func TestADormantDomainsClaimsAreTriedDaily(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		one, late := w.node("node1.test"), w.node("late.test")
+		one.takes(claimOf(t, "silent.test", "silent.test", 1))
+		w.domains.silence("silent.test")
+		late.pull(one, one.origin)
+		lookUpsIn := func(days int) int {
+			before := w.domains.asked()
+			for range 4 * days {
+				w.clock.move(6 * time.Hour)
+				late.retry()
+			}
+			return w.domains.asked() - before
+		}
+		lookUpsIn(8)
+		if got := lookUpsIn(3); got != 3 {
+			t.Errorf("the domain was asked %d times in three days, want 3", got)
+		}
+	})
+}
