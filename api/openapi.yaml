@@ -7493,6 +7493,7 @@ components:
         compromisedSince: {type: string, format: date-time, description: The domain has declared that somebody else has had the key since this time}
         expiredAt: {type: string, format: date-time, description: 'When the key''s expiry took effect, which is no earlier than nodes first saw it published. It is missing until then'}
         firstSeenAt: {type: string, format: date-time, description: When an observer first saw the domain publish the key}
+        lastSeenAt: {type: string, format: date-time, description: 'When this node or a quorum last saw the key, if that was at least seven days ago and the key is not known to have ended'}
         continuesSince: {type: string, format: date-time, description: 'Earlier keys of the domain have signed this key, and this is when the first of them was first seen'}
         loggedAfterEnd: {type: boolean, description: 'The claim was first logged after the key had expired, or had been withdrawn, revoked or compromised. It does not count in any history'}
         predatesKey: {type: boolean, description: 'The claim''s timestamp is earlier than the first sighting of the key, and of any key that it continues'}
@@ -7910,6 +7911,8 @@ components:
             since: {type: string, format: date-time, description: When the longest silence began}
             domains: {type: array, maxItems: 8, items: {type: string}, description: The first silent nodes in alphabetical order}
         cutOff: {type: boolean, description: 'More than half of the other nodes are silent, or all peers have closed, so another node may have a better answer'}
+        alone: {type: boolean, description: 'The node follows no other, so it has searched only its own records'}
+        unverifiedClaims: {type: boolean, description: 'This list or history may lack logged claims, because the node cannot confirm their keys. It does not change `state`'}
         mirrorOf: {type: string, description: 'Only a mirror sends it, which has no domain and takes no writes. It is the URL of a public node, for links that people share'}
     CoverageReason:
       type: string

@@ -29,7 +29,8 @@ const ReasonDamaged = "damaged"
 const ReasonCatchingUp = "catching-up"
 
 // Coverage says which part of the federation an answer draws on. It is the node's own unsigned
-// statement. Older nodes send none, and a node without a domain or peers sends it only for [ReasonDamaged].
+// statement. Older nodes send none. In answers about claims, a node without a domain or peers sends it
+// only for [ReasonDamaged].
 //
 // A log counts if it is the node's own, or if a chain of operators who name each other as peers
 // leads to it. The logs of other nodes are searched too, but their silence does not change State.
@@ -59,6 +60,11 @@ type Coverage struct {
 	// MirrorOf is set by a mirror, which has no domain and only reads other nodes' logs. It is the URL of a
 	// public node, to which links that people share should lead.
 	MirrorOf string `json:"mirrorOf,omitzero"`
+	// Alone means that the node follows no other, so it has searched only its own records.
+	Alone bool `json:"alone,omitzero"`
+	// UnverifiedClaims means that this list or history may lack claims which the logs have, because the node
+	// cannot confirm their keys. It does not change State, since any node can log such a claim.
+	UnverifiedClaims bool `json:"unverifiedClaims,omitzero"`
 }
 
 // Silence describes the nodes whose logs have gone unconfirmed, by default for two minutes. It covers

@@ -45,6 +45,9 @@ type ClaimKey struct {
 	// FirstSeenAt is when an observer first saw the domain publish the key; zero if none has logged
 	// it.
 	FirstSeenAt time.Time `json:"firstSeenAt,omitzero"`
+	// LastSeenAt is when the node or a quorum last saw the key. It is set only if that was at least seven days
+	// ago and the key is not known to have ended, as when its domain no longer answers.
+	LastSeenAt time.Time `json:"lastSeenAt,omitzero"`
 	// ContinuesSince is set if earlier keys of the domain have signed this one, directly or in a
 	// chain. It is when the first of them was first seen.
 	ContinuesSince time.Time `json:"continuesSince,omitzero"`

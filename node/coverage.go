@@ -12,5 +12,6 @@ func (p *parts) coverageView() *coverage.View {
 		view = p.board.Coverage()
 	}
 	view.Watch(p.store.DamageMark)
+	view.WatchClaims(p.store.MayLackClaims)
 	return view
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -27,8 +28,8 @@ type (
 	outcome struct {
 		Error, Node string
 		Shown       []struct {
-			Match, Unverified      string
-			Verified, Contradicted bool
+			Match, Unverified              string
+			Verified, Contradicted, Lapsed bool
 		}
 		Headline, Caveat string
 	}
@@ -36,6 +37,8 @@ type (
 )
 
 const refuted = "a statement fails verification"
+
+var pastStatement = regexp.MustCompile(`^This server's record of a past statement, from \d+ \w+ \d{4}: `)
 
 func (o outcome) String() string {
 	switch {
@@ -45,6 +48,11 @@ func (o outcome) String() string {
 		return cmp.Or(o.Error, "nothing")
 	case o.Shown[0].Verified:
 		return o.Shown[0].Match + " verified" + o.Shown[0].Unverified
+	case o.Shown[0].Lapsed:
+		if !pastStatement.MatchString(o.Headline) || !strings.Contains(o.Caveat, "only this server's word") {
+			return o.Headline + " " + o.Caveat
+		}
+		return o.Shown[0].Match + " lapsed"
 	case o.Shown[0].Contradicted:
 		doubtLeads := strings.HasPrefix(o.Headline, "Not confirmed on this device: ")
 		if !doubtLeads || !strings.HasPrefix(o.Caveat, "Your own DNS look-up did not show that") {
@@ -61,6 +69,8 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 	proctest.NodeProgram(t)
 	n := startNewsroom(t)
 	n.Publish("other.test", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey))
+	n.mir(t, "cluster", "publish", "keyless.test", "--dir", n.State().Dir,
+		"--record", `_mir-verify.keyless.test. IN TXT "mir-verify=00000000000000000000000000000000"`)
 	inJavaScript := n.startJavaScript(t)
 	readers := map[string]lookUp{"Go": n.inGo, "JavaScript": inJavaScript, "command": n.inCommand}
 	// Node.js asks no website, so it cannot tell that a domain lacks a key.
@@ -131,7 +141,18 @@ type altered struct {
 
 func alterations(t *testing.T, unvouched string) []altered {
 	const moved = `"domainWhenLogged":{"domain":"news.test","change":"replaced","movedTo":"other.test"},"anchor":`
+	lapsed := func(domain string) alteration {
+		return func(path, body string) string {
+			body = inLookUp(`"anchor":`, `"domainWhenLogged":{"domain":"news.test","change":"lapsed"},"anchor":`)(path, body)
+			return inLookUp(`news\.test`, domain)(path, body)
+		}
+	}
 	return []altered{
+		{"a lapsed domain", "denied.txt", lapsed("gone.test"), "exact lapsed"},
+		{"a false lapse of a domain with a key", "denied.txt", lapsed("other.test"), unvouched},
+		{"a false lapse of a domain with a token", "denied.txt", lapsed("keyless.test"), unvouched},
+		{"a hidden domain", "denied.txt", inLookUp(`news\.test`, "gone.test"), unvouched},
+
 		{"a denial", "denied.txt", nil, "exact verified"},
 		{"a withdrawal", "withdrawn.txt", nil, "exact verified"},
 		{"an endorsed key", "endorsed.txt", nil, "exact verified"},

@@ -49,7 +49,11 @@ func (v voice) claimKeyFacts(loggedAt time.Time, k *client.ClaimKey) (facts []Fa
 	}
 	switch k.Status {
 	case client.KeyPublished:
-		add("status", v.text("claimkey.published"))
+		status := v.text("claimkey.published")
+		if !k.LastSeenAt.IsZero() {
+			status = v.text("claimkey.unseen", v.Time(k.LastSeenAt))
+		}
+		add("status", status)
 	case client.KeyWithdrawn, client.KeyRevoked:
 		add("status", v.text("claimkey."+k.Status, v.Time(k.Since)))
 	}

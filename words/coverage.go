@@ -11,6 +11,13 @@ import (
 
 // Coverage returns a notice for a list to which any node could add records, or "" if it needs none.
 func Coverage(c *client.Coverage) string {
+	if c != nil && c.UnverifiedClaims {
+		return strings.TrimSpace(coverageOfLogs(c) + " " + Text("coverage.unverified"))
+	}
+	return coverageOfLogs(c)
+}
+
+func coverageOfLogs(c *client.Coverage) string {
 	switch {
 	case c == nil:
 		return ""
@@ -66,6 +73,9 @@ func (v voice) cover(r *Reading, a *position.Answer) *Reading {
 	default:
 		v.markOutOfDate(r, c)
 	}
+	if r.State == None && isAlone(a) {
+		r.Caveat = v.text("coverage.alone") + " " + r.Caveat
+	}
 	if c != nil && c.CutOff {
 		return r // the caution covers the homes
 	}
@@ -94,4 +104,10 @@ func (v voice) markOutOfDate(r *Reading, c *client.Coverage) {
 	if reason := reasonKey(c); reason != "" {
 		r.Cautions = append(r.Cautions, v.say(reason))
 	}
+}
+
+// isAlone reports whether an answer comes from a node that follows no other.
+func isAlone(a *position.Answer) bool {
+	c := a.Evidence.Lookup.Coverage
+	return c != nil && c.Alone
 }

@@ -73,6 +73,7 @@ func (w wording) withoutSentence() *Reading {
 // miss says what was not found. Only a complete search without any result says "nobody" of the file.
 func (w wording) miss() *Reading {
 	r := w.newReading(None, w.say("state.none"))
+	othersMayKnow := w.OnlySilence || isAlone(w.Answer)
 	switch {
 	case len(w.Listed) > 0:
 		r.Headline, r.Caveat = w.say("none.related"), w.text("none.related.caveat")
@@ -85,9 +86,9 @@ func (w wording) miss() *Reading {
 		r.Headline = w.say("none.partial")
 	case w.Only != "":
 		r.Headline = w.say("state.none.filtered", w.Only)
-	case w.OnlySilence && w.Search == position.SearchComplete:
+	case othersMayKnow && w.Search == position.SearchComplete:
 		r.Headline, r.Caveat = w.say("coverage.silent.none"), w.text("like.none")
-	case w.OnlySilence && w.Search == position.SearchSkipped:
+	case othersMayKnow && w.Search == position.SearchSkipped:
 		r.Headline = w.say("coverage.silent.none.exact")
 	case w.Search == position.SearchComplete:
 		r.Caveat = w.text("like.none")
@@ -190,6 +191,9 @@ func (w wording) addContradiction(r *Reading) {
 		return
 	}
 	reason := w.text("contradicted.caveat", said[at].Domain)
+	if said[at].Lapsed {
+		reason = w.text("lapsed.caveat", said[at].Domain)
+	}
 	if at == 0 && len(w.Shown) > 0 {
 		r.Caveat = reason
 	} else {

@@ -16,6 +16,9 @@ import (
 
 // sentenceOf words a statement without any text of its issuer's. form is as for speaker.
 func (w wording) sentenceOf(s *position.Said, form string) Sentence {
+	if s.Lapsed {
+		return w.say("lapsed", w.Date(s.Assertion.CreatedAt), w.plainSentenceOf(s, form))
+	}
 	if s.Contradicted {
 		return w.say("contradicted", w.plainSentenceOf(s, form))
 	}

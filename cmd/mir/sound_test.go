@@ -29,7 +29,7 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	const ffmpeg, search = "ffmpeg -nostdin -v error ", "mir lookup --search-sound "
 
 	n.run(0, "mir assert note.wav --type NOT_ISSUED_BY", "only exact copies of note.wav", "--detail-code")
-	n.run(1, search+"excerpt.wav", "Nobody has said anything about this file")
+	n.run(1, search+"excerpt.wav", "No statement about this file")
 	n.run(0, "mir assertion match --detail-code note.wav", "filled in")
 	n.run(0, "mir assertion match --detail-code note.wav", "is complete")
 	n.run(0, "mir assert silent.wav --type NOT_ISSUED_BY --detail-code", "too quiet")
@@ -47,8 +47,8 @@ func TestSoundIsFoundAndCompared(t *testing.T) {
 	n.run(1, search+"edited.wav", "This recording differs", "The sound differs at 0:04–0:05.")
 	n.run(1, search+"--json edited.wav", `"tracks":{"sound":{"outcome":"different"`)
 	n.write("short.wav", string(note.Between(0, 1).WAV()))
-	n.run(1, search+"short.wav", "too short", "Nobody has said anything about this exact file")
-	n.run(1, search+"other.wav", "Nobody has said anything about this file")
+	n.run(1, search+"short.wav", "too short", "No statement about this exact file")
+	n.run(1, search+"other.wav", "No statement about this file")
 	n.run(1, ffmpeg+"-i note.wav -i other.wav -map 0 -map 1 -c copy two.mka; "+search+"two.mka", "possibly related")
 	n.run(1, ffmpeg+"-f lavfi -i anullsrc=r=10:cl=mono:d=9000 long.wav; "+search+"long.wav", "limit of 128 minutes")
 
@@ -88,7 +88,7 @@ func TestTheDefaultSoundTrackIsCoded(t *testing.T) {
 	n.run(0, "chmod +x old/ffmpeg; ffmpeg -nostdin -v error -i first.wav -i played.wav -map 0 -map 1 "+
 		"-disposition:a:0 0 -disposition:a:1 default -c copy two.mka")
 	n.run(0, `PATH="$PWD/old:$PATH" mir assert two.mka --type NOT_ISSUED_BY --detail-code`, "describe track 1")
-	n.run(1, "mir lookup --search-sound played.wav", "Nobody has said anything")
+	n.run(1, "mir lookup --search-sound played.wav", "No statement about this")
 	n.run(0, "mir assertion match two.mka --detail-code", "has 2 sound tracks", "describe track 2", "filled in")
 	n.run(1, "mir lookup --search-sound played.wav", "This sounds like a recording that")
 	n.run(0, "mir assertion match two.mka --detail-code", "is complete")

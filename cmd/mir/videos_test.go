@@ -46,7 +46,7 @@ func TestAFakeIsToldFromTheVideoThatItWasMadeOf(t *testing.T) {
 	n.run(0, denyInDetail+"fakes --recordings --dry-run") // the codes in the cache must stay there
 	n.run(0, denyInDetail+"fakes", "already signed: 1", "voice.wav get detail codes only if you add --recordings")
 	n.write("heard.wav", string(voice.Speak(1, 6).WithHiss(0.001).WAV()))
-	n.run(1, "mir lookup --search-sound heard.wav", "Nobody has said anything")
+	n.run(1, "mir lookup --search-sound heard.wav", "No statement about this")
 	n.viewerSees(t, "genuine.mp4", "This may be a different video")
 	n.run(2, "mir assert fakes --type NOT_ISSUED_BY --recordings", "needs --detail-code")
 	n.run(0, denyInDetail+"fakes --recordings", "(codes added: 2)")

@@ -742,17 +742,21 @@ var MAX_CACHED = 1e3;
 var KEEP_ANSWER = 3e5;
 var KEEP_FAILURE = 1e4;
 var DNS_TIMEOUT = 2e3;
-async function keysInDNS(domain) {
+async function textsInDNS(name) {
   const dns = Object(globalThis).process?.getBuiltinModule?.("node:dns");
   if (!dns) return void 0;
   const resolver = new dns.promises.Resolver({ timeout: DNS_TIMEOUT, tries: 2 });
   resolver.setServers(dns.getServers());
-  const texts = await resolver.resolveTxt(`_mir-key.${domain}`).catch((error) => {
+  const texts = await resolver.resolveTxt(name).catch((error) => {
     if (error.code === dns.NOTFOUND || error.code === dns.NODATA) return [];
     throw error;
   });
-  return texts.flatMap((parts) => {
-    const raw = base64url(/^mir-key=(?<key>.*)$/.exec(parts.join("").trim())?.groups?.key, 43);
+  return texts.map((parts) => parts.join("").trim());
+}
+async function keysInDNS(domain) {
+  const texts = await textsInDNS(`_mir-key.${domain}`);
+  return texts?.flatMap((text) => {
+    const raw = base64url(/^mir-key=(?<key>.*)$/.exec(text)?.groups?.key, 43);
     return raw && isKey(raw) ? [{ fingerprint: hex(sha256(raw)), ends: {} }] : [];
   });
 }
@@ -788,6 +792,17 @@ var Domains = class _Domains {
   at(node, url, coverage) {
     const isOwnMirror = coverage?.mirrorOf && isLoopback(url);
     return isOwnMirror && !this.#keys ? _Domains.atMirror(node) : this;
+  }
+  /**
+   * Tells whether a domain has answered without any key or issuer's token. A source that takes the place of DNS is only
+   * asked for keys.
+   * @param {string} domain
+   */
+  async isVacant(domain) {
+    if ((await this.published(domain))?.length !== 0) return false;
+    if (this.#keys) return true;
+    const texts = await textsInDNS(`_mir-verify.${domain}`).catch(() => void 0);
+    return texts?.every((text) => !text.includes("mir-verify=")) ?? false;
   }
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */
   published(domain) {
@@ -887,6 +902,10 @@ async function gapOf(said, seen, records, domains) {
   }
   return void 0;
 }
+async function hasLapsed({ domain = "", assertion }, domains) {
+  const { change, movedTo } = Object(assertion).domainWhenLogged ?? {};
+  return change === "lapsed" && !movedTo && await domains.isVacant(domain);
+}
 async function verifyAnswer(answer, seen, node, domains) {
   const statements = mentioned(answer);
   const records = new Records(node);
@@ -897,26 +916,39 @@ async function verifyAnswer(answer, seen, node, domains) {
     const gap = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
     said.unverified = gap === NOT_IN_DNS ? "no-dns" : gap;
     said.verified = !gap;
+    const lacksKey = said.contradicted || gap === NOT_IN_DNS;
+    said.lapsed = lacksKey && await hasLapsed(said, domains) ? true : void 0;
     if (said.contradicted || UNBACKED.includes(gap ?? "")) lacks = true;
   }
   compareState(answer);
   putDoubtsFirst(answer);
   return lacks;
 }
+var isDoubted = (said) => said.contradicted || said.lapsed;
+function doubted(said, text) {
+  if (!said.lapsed) return `Not confirmed on this device: ${text}`;
+  const date = new Date(said.assertion.createdAt).toLocaleDateString("en-GB", { dateStyle: "long", timeZone: "UTC" });
+  return `This server's record of a past statement, from ${date}: ${text}`;
+}
+function reasonForDoubt({ domain, lapsed }) {
+  if (lapsed) {
+    return `${domain} no longer has its records in DNS, so your device cannot verify this statement. You have only this server's word for it.`;
+  }
+  return `Your own DNS look-up did not show that ${domain} vouches for the signing key. A filtering resolver or a removed key can cause this, so ask another node too.`;
+}
 function putDoubtsFirst(answer) {
   const { shown = [], related, sentences = [] } = answer;
   const worded = related ? [...shown, related] : shown;
-  const first = worded.find((said) => said.contradicted);
+  const first = worded.find(isDoubted);
   if (!first) return;
-  const doubted = (text) => `Not confirmed on this device: ${text}`;
   const skipped = shown.length === 0 ? 1 : 0;
   for (const [i, said] of worded.entries()) {
     const sentence = sentences[i + skipped];
-    if (said.contradicted && sentence) sentence.text = doubted(sentence.text);
+    if (isDoubted(said) && sentence) sentence.text = doubted(said, sentence.text);
   }
-  const reason = `Your own DNS look-up did not show that ${first.domain} vouches for the signing key. A filtering resolver or a removed key can cause this, so ask another node too.`;
+  const reason = reasonForDoubt(first);
   const leads = first === shown[0];
-  if (leads) answer.headline = doubted(answer.headline);
+  if (leads) answer.headline = doubted(first, answer.headline);
   answer.caveat = leads ? reason : `${answer.caveat} ${reason}`;
 }
 export {

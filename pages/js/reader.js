@@ -32,6 +32,7 @@ import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
  * @property {boolean} verified its signatures and its match were checked here, and its domain vouches for the keys
  * @property {string} [unverified] why it is only the node's word, such as "no-dns"
  * @property {boolean} [contradicted] the domain's own answer does not show that it vouches for the keys, as the node says
+ * @property {boolean} [lapsed] the node says that the domain has lapsed, and DNS agrees; it is never verified then
  * @property {string} file the hash of the file that it is about
  * @property {string} match such as "exact", "copy", "differs" or "alike"
  * @property {string} [extent] the part of your file on which the match rests, such as "first-frame" or "scene"

@@ -100,6 +100,15 @@ async function gapOf(said, seen, records, domains) {
 }
 
 /**
+ * Tells whether the node says that a statement's domain has lapsed, and the domain agrees.
+ * @param {Said} said @param {KeySource} domains
+ */
+async function hasLapsed({ domain = "", assertion }, domains) {
+  const { change, movedTo } = Object(assertion).domainWhenLogged ?? {};
+  return change === "lapsed" && !movedTo && (await domains.isVacant(domain));
+}
+
+/**
  * Sets `verified` or `unverified` in each statement, whatever the node has put there. It throws if the records
  * refute the answer, or if the node is down or busy. It returns whether another node should be asked.
  * @param {import("./reader.js").Result} answer @param {Seen} seen
@@ -116,11 +125,37 @@ export async function verifyAnswer(answer, seen, node, domains) {
     const gap = i < MAX_STATEMENTS ? await gapOf(said, seen, records, domains) : "too-many";
     said.unverified = gap === NOT_IN_DNS ? "no-dns" : gap;
     said.verified = !gap;
+    const lacksKey = said.contradicted || gap === NOT_IN_DNS;
+    said.lapsed = lacksKey && (await hasLapsed(said, domains)) ? true : undefined;
     if (said.contradicted || UNBACKED.includes(gap ?? "")) lacks = true;
   }
   compareState(answer);
   putDoubtsFirst(answer);
   return lacks;
+}
+
+/** @param {Said} said */
+const isDoubted = (said) => said.contradicted || said.lapsed;
+
+/** Begins a statement's sentence with the doubt about it. @param {Said} said @param {string} text */
+function doubted(said, text) {
+  if (!said.lapsed) return `Not confirmed on this device: ${text}`;
+  const date = new Date(said.assertion.createdAt).toLocaleDateString("en-GB", { dateStyle: "long", timeZone: "UTC" });
+  return `This server's record of a past statement, from ${date}: ${text}`;
+}
+
+/** @param {Said} said */
+function reasonForDoubt({ domain, lapsed }) {
+  if (lapsed) {
+    return (
+      `${domain} no longer has its records in DNS, so your device cannot verify this statement. ` +
+      "You have only this server's word for it."
+    );
+  }
+  return (
+    `Your own DNS look-up did not show that ${domain} vouches for the signing key. ` +
+    "A filtering resolver or a removed key can cause this, so ask another node too."
+  );
 }
 
 /**
@@ -131,19 +166,15 @@ export async function verifyAnswer(answer, seen, node, domains) {
 function putDoubtsFirst(answer) {
   const { shown = [], related, sentences = [] } = answer;
   const worded = related ? [...shown, related] : shown;
-  const first = worded.find((said) => said.contradicted);
+  const first = worded.find(isDoubted);
   if (!first) return;
-  /** @param {string} text */
-  const doubted = (text) => `Not confirmed on this device: ${text}`;
   const skipped = shown.length === 0 ? 1 : 0; // the headline is then about no statement
   for (const [i, said] of worded.entries()) {
     const sentence = sentences[i + skipped];
-    if (said.contradicted && sentence) sentence.text = doubted(sentence.text);
+    if (isDoubted(said) && sentence) sentence.text = doubted(said, sentence.text);
   }
-  const reason =
-    `Your own DNS look-up did not show that ${first.domain} vouches for the signing key. ` +
-    "A filtering resolver or a removed key can cause this, so ask another node too.";
+  const reason = reasonForDoubt(first);
   const leads = first === shown[0];
-  if (leads) answer.headline = doubted(answer.headline);
+  if (leads) answer.headline = doubted(first, answer.headline);
   answer.caveat = leads ? reason : `${answer.caveat} ${reason}`;
 }

@@ -19,7 +19,7 @@ var (
 		"revocationDatedBy", "datedBy",
 	}
 	// remarks say how or when a node has learned something.
-	remarks = []string{"places", "fetched", "detail", "lookup", "endorsedBy", "expiredAt", "changedAt"}
+	remarks = []string{"places", "fetched", "detail", "lookup", "endorsedBy", "expiredAt", "changedAt", "lastSeenAt"}
 	// loggedTimes come from the logs. Other times depend on when a node looked at DNS.
 	loggedTimes = []string{"loggedAt", "createdAt", "revokedAt", "compromisedSince", "keyCompromisedAt"}
 )

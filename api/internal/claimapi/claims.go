@@ -146,6 +146,7 @@ func (a *API) findClaims(c *gin.Context) error {
 		return cursorProblem(err)
 	}
 	return a.Wire.WritePage(c, wire.JSONType, limit.PageReserve, func(ctx context.Context, b []byte) ([]byte, error) {
+		covered := covered.About(ctx, query.Domain, query.Subject)
 		b, err := a.appendPage(ctx, b, query, fresh, fetched)
 		if err != nil {
 			return b, err

@@ -51,6 +51,7 @@ func appendKey(b []byte, k *client.ClaimKey) []byte {
 	b = appendTime(b, `,"compromisedSince":`, k.CompromisedSince)
 	b = appendTime(b, `,"expiredAt":`, k.ExpiredAt)
 	b = appendTime(b, `,"firstSeenAt":`, k.FirstSeenAt)
+	b = appendTime(b, `,"lastSeenAt":`, k.LastSeenAt)
 	b = appendTime(b, `,"continuesSince":`, k.ContinuesSince)
 	if k.LoggedAfterEnd {
 		b = append(b, `,"loggedAfterEnd":true`...)

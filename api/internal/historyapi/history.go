@@ -100,6 +100,10 @@ func (a *API) tellHistory(c *gin.Context, caller *hosted.Caller, person client.P
 	if err != nil {
 		return err
 	}
+	covered = covered.About(c.Request.Context(), "", h.Subject)
+	for _, platform := range h.Platforms { // by domain, so that the answer reveals nothing about a linked subject
+		covered = covered.About(c.Request.Context(), platform.Domain, "")
+	}
 	return wire.WriteBuilt(c, http.StatusOK, func(b []byte) ([]byte, error) {
 		b = appendSummary(b, h)
 		if len(h.Unanswered) == 0 {

@@ -24,7 +24,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 		proved := lookup{filter: answer.filter, Lookup: derivedLookup(q.hash, r)}
 		if c := answer.Coverage; c != nil && len(r.Assertions) == 0 && answer.filter == (client.Filter{}) {
 			// A silent log's head stays valid for a while. The node's word can only weaken this miss.
-			proved.Coverage = &client.Coverage{State: client.CoverageCurrent, Silent: c.Silent}
+			proved.Coverage = &client.Coverage{State: client.CoverageCurrent, Silent: c.Silent, Alone: c.Alone}
 		}
 		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
 			return err

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -126,6 +127,11 @@ func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, sto
 	tally.add(verdict, err)
 	report := newVerifyReport(verdict, err)
 	report.fromMirror = fromMirror
+	_, unreachable := errors.AsType[*protocol.UnreachableError](err)
+	if unreachable && stored.Key != nil && !stored.Key.LastSeenAt.IsZero() {
+		report.Hint = "There is no verdict on the claim. The node says that its key was last seen on " +
+			words.Time(stored.Key.LastSeenAt) + ", so the domain may have closed."
+	}
 	if note != "" {
 		report.warnings = append(report.warnings, "the node says that "+note)
 	}

@@ -64,6 +64,7 @@ type Client struct {
 	contacts    *contacts
 	nodes       *nearby.Nodes // nil unless a reader has named several
 	isOwnMirror bool          // the user has declared Base to be their mirror
+	isReader    bool          // the command only reads, so a new and empty node would not help
 	// How errors describe a node that does not answer; "" for the node at Base.
 	what, shown, hint string
 	From              string // the identity file that names Base; "" if something else does

@@ -31,7 +31,12 @@ func NewReader(cmd *cobra.Command) (*Client, error) {
 	if list := Setting(cmd, FlagNode, EnvNode); strings.Contains(list, ",") {
 		return chooseAmong(cmd, list)
 	}
-	return NewClient(cmd)
+	c, err := NewClient(cmd)
+	if err != nil {
+		return nil, err
+	}
+	c.isReader = true
+	return c, nil
 }
 
 // NewClientOf returns a client of the one node at an address. The user chose it, so a URL may lead to

@@ -26,6 +26,10 @@ func (c *Client) Unreachable(err error) error {
 	if !wrongTLS {
 		problem, hint = "does not answer: "+err.Error(), "Is it running? `mir node` starts a node, and `mir cluster` "+
 			"starts a whole federation for testing. Use --node to name another node."
+		if c.isReader {
+			hint = "Use --node to name a node of the federation that you want to ask, or run `mir cluster` to " +
+				"start one for testing. If this node is your own, check that it is running."
+		}
 		if c.isOwnMirror {
 			hint = "Is your mirror running? `mir mirror` starts it. Nobody else was asked."
 		}

@@ -59,8 +59,9 @@ const maxStaleHomes = 100
 
 // View has the latest judgement. It is safe for concurrent use. The zero value and nil have none.
 type View struct {
-	latest atomic.Pointer[Judgement]
-	mark   atomic.Pointer[func() damage.Mark] // see Watch
+	latest  atomic.Pointer[Judgement]
+	mark    atomic.Pointer[func() damage.Mark] // see Watch
+	mayLack atomic.Pointer[MayLackClaims]
 }
 
 // Judgement is the coverage at one moment. It changes only if the store finds damage afterwards. A nil
@@ -157,7 +158,13 @@ func (j *Judgement) Details(now time.Time) *client.CoverageDetails {
 
 // Add adds the member "coverage" to an answer about claims, which must be a JSON object with at least
 // one member.
-func (j *Judgement) Add(answer []byte) []byte { return j.OfClaims().shown().add(answer) }
+func (j *Judgement) Add(answer []byte) []byte {
+	j = j.OfClaims().shown()
+	if j != nil && j.withoutLogs && !j.summary.Incomplete() {
+		return answer
+	}
+	return j.add(answer)
+}
 
 func (j *Judgement) add(answer []byte) []byte {
 	if j == nil {

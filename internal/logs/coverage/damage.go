@@ -15,11 +15,15 @@ import (
 // cheap, and must not wait for the store.
 func (v *View) Watch(mark func() damage.Mark) { v.mark.Store(&mark) }
 
-// WithoutLogs returns the view of a node that follows no logs. Its answers have a coverage only while
-// the store is damaged.
+// WithoutLogs returns the view of a node that follows no logs. Its answers about claims have a coverage
+// only while the store is damaged.
 func WithoutLogs() *View {
 	v := new(View)
-	v.latest.Store(&Judgement{view: v, withoutLogs: true})
+	alone := client.Coverage{State: client.CoverageCurrent, Alone: true}
+	v.latest.Store(&Judgement{
+		details: client.CoverageDetails{Coverage: alone}, summary: alone, member: appendMember(nil, alone),
+		view: v, withoutLogs: true,
+	})
 	return v
 }
 
@@ -64,8 +68,6 @@ func (j *Judgement) shown() *Judgement {
 		next.summary = damaged(j.summary)
 		next.member = appendMember(nil, next.summary)
 		return &next
-	case j.withoutLogs:
-		return nil
 	}
 	return j
 }

@@ -71,6 +71,7 @@ func (t *Tracker) Judge(f Facts) {
 		}
 	}
 	summary.MirrorOf = f.Mirror.Of
+	summary.Alone = isAlone(lines)
 	if f.Mirror.CatchingUp {
 		summary.State = client.CoveragePartial
 		summary.Reasons = append(summary.Reasons, client.ReasonCatchingUp)

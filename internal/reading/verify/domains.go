@@ -3,6 +3,8 @@ package verify
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,6 +21,8 @@ type Domains struct {
 	// keys returns an error unless the domain has answered.
 	keys  func(ctx context.Context, domain string) ([]protocol.DomainKey, error)
 	local bool // keys is quick, and uses the connection to the node
+	// lacksTokens reports whether DNS has answered without any issuer's token. It is nil if local is set.
+	lacksTokens func(ctx context.Context, domain string) bool
 }
 
 var errNoAnswer = errors.New("the domain has not answered")
@@ -27,7 +31,16 @@ var errNoAnswer = errors.New("the domain has not answered")
 // yet. If the settings give no resolver, every domain counts as unreachable.
 func NewDomains(settings discovery.Config) *Domains {
 	discoverer := sync.OnceValues(func() (*discovery.Discoverer, error) { return discovery.New(settings) })
-	return &Domains{keys: func(ctx context.Context, domain string) ([]protocol.DomainKey, error) {
+	lacksTokens := func(ctx context.Context, domain string) bool {
+		live, err := discoverer()
+		if err != nil {
+			return false
+		}
+		answer, err := live.TXT(ctx, protocol.VerifyLabel+domain)
+		isToken := func(value string) bool { return strings.Contains(value, protocol.VerifyPrefix) }
+		return err == nil && !slices.ContainsFunc(answer.Values, isToken)
+	}
+	keys := func(ctx context.Context, domain string) ([]protocol.DomainKey, error) {
 		live, err := discoverer()
 		if err != nil {
 			return nil, err
@@ -40,7 +53,8 @@ func NewDomains(settings discovery.Config) *Domains {
 			return nil, errNoAnswer
 		}
 		return report.Keys, nil
-	}}
+	}
+	return &Domains{keys: keys, lacksTokens: lacksTokens}
 }
 
 // AtMirror returns a source that asks only the reader's own mirror.

@@ -99,6 +99,7 @@ func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer
 		said.Unverified = f.gap
 		said.Verified = f.gap == ""
 		said.Contradicted = f.contradicted
+		said.Lapsed = f.contradicted && c.hasLapsed(ctx, domains, said)
 	}
 	return ctx.Err()
 }

@@ -31,7 +31,7 @@ type Claims struct {
 // store keeps apart from the records. The reader pays if a partial node has to ask a peer.
 func (d *Directory) Claims(ctx context.Context, reader partial.Reader, q store.Query) (page *Claims, err error) {
 	q.Limit = PageSize
-	covered := d.Coverage.Now().OfClaims()
+	covered := d.Coverage.Now().OfClaims().About(ctx, q.Domain, q.Subject)
 	var fetched *partial.Page
 	if d.Partial != nil {
 		fetched, err = d.Partial.Find(ctx, reader, q)

@@ -85,7 +85,8 @@ type Gaps struct {
 
 // Any reports whether the node may lack something that belongs in the list.
 func (g Gaps) Any() bool {
-	return g.Coverage.OutOfDate() || g.Coverage != nil && len(g.Coverage.StaleHomes) > 0 || len(g.Blocks) > 0
+	qualified := g.Coverage != nil && (len(g.Coverage.StaleHomes) > 0 || g.Coverage.UnverifiedClaims)
+	return g.Coverage.OutOfDate() || qualified || len(g.Blocks) > 0
 }
 
 func (d *Directory) keepsAssertions() bool { return d.Issuers != nil && d.Assertions != nil }

@@ -28,6 +28,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/dormant"
 	"mirnode/internal/trust/keystatus"
 	"mirnode/internal/trust/logtime"
 	"mirnode/internal/trust/quorum"
@@ -89,8 +90,9 @@ type knownKey struct {
 	channels []protocol.Channel // in which the key was last seen
 	declared *keystatus.Dated   // the declarations from which past was derived
 	loaded   bool               // past has all sightings
-	changes  int                // counts the reasons to read it again
-	missedAt time.Time          // since when this node's look-ups have lacked the key
+	loadedAt time.Time
+	changes  int       // counts the reasons to read it again
+	missedAt time.Time // since when this node's look-ups have lacked the key
 }
 
 // New returns a History. Without [History.Run] it learns of withdrawals only from its hooks.
@@ -126,6 +128,12 @@ func (h *History) Learned(r protocol.Record) {
 func (k *knownKey) outdate() {
 	k.loaded = false
 	k.changes++
+}
+
+// mayHaveBeenSeen reports whether the key's last sight is old enough for answers to mention it, and should be
+// read again first. Further sights of a published key do not otherwise have it read again.
+func (k *knownKey) mayHaveBeenSeen(now time.Time) bool {
+	return dormant.Is(k.past.LastSeen, now) && now.Sub(k.loadedAt) > time.Hour
 }
 
 // outdateKey has a key read again, if it is in memory. The caller holds mu.
@@ -228,7 +236,7 @@ func (h *History) cached(domain, fingerprint string, now time.Time) (_ timeline.
 		return timeline.Key{}, false
 	}
 	k := d.keys[fingerprint]
-	if k == nil || !k.loaded || k.declared != declared {
+	if k == nil || !k.loaded || k.declared != declared || k.mayHaveBeenSeen(now) {
 		return timeline.Key{}, false
 	}
 	h.recheck(d, now)
@@ -268,6 +276,7 @@ func (h *History) load(ctx context.Context, domain, fingerprint string, now time
 	k.channels = channels
 	k.declared = declared
 	k.loaded = k.changes == changes
+	k.loadedAt = now
 	k.compare(d.look, fingerprint) // what the latest look-up means depends on what the logs have
 	evidence.Sightings = append(evidence.Sightings, k.sighting(evidence.Node, d.look, fingerprint))
 	k.past = timeline.Of(evidence)

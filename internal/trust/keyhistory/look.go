@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/dormant"
 	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
 )
@@ -42,7 +43,7 @@ func (l look) key(fingerprint string) (key protocol.DomainKey, found bool) {
 }
 
 // compare notes whether a look-up found the key, or found that it is gone. It reports whether that may
-// change when the key ended.
+// change what answers say about the key.
 func (k *knownKey) compare(l look, fingerprint string) (matters bool) {
 	var seenIn []protocol.Channel
 	if k.loaded { // otherwise the key may have moved to another channel
@@ -54,7 +55,7 @@ func (k *knownKey) compare(l look, fingerprint string) (matters bool) {
 	} else if l.report != nil && l.report.Gone(fingerprint, seenIn) && !k.missedAt.After(k.past.LastSeen) {
 		k.missedAt = l.at.UTC().Truncate(time.Millisecond)
 	}
-	return !found || k.hasEnd()
+	return !found || k.hasEnd() || dormant.Is(k.past.LastSeen, l.at)
 }
 
 // hasEnd reports whether somebody has missed the key or seen an expiry, which a later sighting can undo.

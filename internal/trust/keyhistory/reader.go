@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/base/dormant"
 	"mirnode/internal/trust/keyend"
 	"mirnode/internal/trust/timeline"
 	"mirnode/protocol"
@@ -52,6 +53,9 @@ func (h *History) key(name keyName, from source) (k key, complete bool) {
 		k.facts.Status, k.facts.Since = client.KeyRevoked, ends.Revoked
 	} else if !ends.Withdrawn.IsZero() {
 		k.facts.Status, k.facts.Since = client.KeyWithdrawn, ends.Withdrawn
+	}
+	if dormant.Is(past.LastSeen, now) && ends.First().IsZero() {
+		k.facts.LastSeenAt = past.LastSeen.UTC().Truncate(time.Millisecond)
 	}
 	k.ends = keyend.OfClaim(&k.facts)
 	k.ends.Withdrawn = keyend.JustAfter(ends.Withdrawn) // the facts do not mention it after a revocation

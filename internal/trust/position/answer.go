@@ -158,6 +158,9 @@ type Said struct {
 	// Contradicted means that the node says that the domain vouches for the keys, but the domain's answer to
 	// the reader does not show that. Unverified is then "key", and the statement's sentence begins with the doubt.
 	Contradicted bool `json:"contradicted,omitzero"`
+	// Lapsed is set besides Contradicted if the node says that the domain has lapsed, and the reader has found
+	// neither a key nor an issuer's token there. The sentence then gives the statement as the node's record.
+	Lapsed bool `json:"lapsed,omitzero"`
 
 	Assertion *client.Assertion `json:"assertion"`
 	Found     *client.Match     `json:"-"` // the result of the search that led to it; nil for the exact file

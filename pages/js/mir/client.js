@@ -41,6 +41,8 @@ import { keysAt } from "./node.js";
  * @property {string[]} [staleHomes]
  * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
  * @property {boolean} [cutOff] more than half of the other nodes are silent
+ * @property {boolean} [alone] the node follows no other, so it has searched only its own records
+ * @property {boolean} [unverifiedClaims] the list or history may lack claims whose keys the node cannot confirm
  * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
  */
 /**

@@ -87,6 +87,10 @@ export type Said = {
      */
     contradicted?: boolean;
     /**
+     * the node says that the domain has lapsed, and DNS agrees; it is never verified then
+     */
+    lapsed?: boolean;
+    /**
      * the hash of the file that it is about
      */
     file: string;

@@ -14,20 +14,26 @@ const DNS_TIMEOUT = 2_000;
 
 /** @typedef {{fingerprint: string, ends: import("../mir/keyend.js").Ends}} PublishedKey */
 
-/** @param {string} domain @returns {Promise<PublishedKey[] | undefined>} */
-async function keysInDNS(domain) {
+/** Returns a name's TXT records, or undefined in a browser. It throws without an answer. @param {string} name */
+async function textsInDNS(name) {
   // Unlike an import, this call is invisible to bundlers for browsers.
   const dns = Object(globalThis).process?.getBuiltinModule?.("node:dns");
   if (!dns) return undefined;
   const resolver = new dns.promises.Resolver({ timeout: DNS_TIMEOUT, tries: 2 });
   resolver.setServers(dns.getServers());
   /** @type {string[][]} */
-  const texts = await resolver.resolveTxt(`_mir-key.${domain}`).catch((/** @type {{code: string}} */ error) => {
+  const texts = await resolver.resolveTxt(name).catch((/** @type {{code: string}} */ error) => {
     if (error.code === dns.NOTFOUND || error.code === dns.NODATA) return [];
     throw error;
   });
-  return texts.flatMap((parts) => {
-    const raw = base64url(/^mir-key=(?<key>.*)$/.exec(parts.join("").trim())?.groups?.key, 43);
+  return texts.map((parts) => parts.join("").trim());
+}
+
+/** @param {string} domain @returns {Promise<PublishedKey[] | undefined>} */
+async function keysInDNS(domain) {
+  const texts = await textsInDNS(`_mir-key.${domain}`);
+  return texts?.flatMap((text) => {
+    const raw = base64url(/^mir-key=(?<key>.*)$/.exec(text)?.groups?.key, 43);
     return raw && isKey(raw) ? [{ fingerprint: hex(sha256(raw)), ends: {} }] : [];
   });
 }
@@ -69,6 +75,18 @@ export class Domains {
   at(node, url, coverage) {
     const isOwnMirror = coverage?.mirrorOf && isLoopback(url);
     return isOwnMirror && !this.#keys ? Domains.atMirror(node) : this;
+  }
+
+  /**
+   * Tells whether a domain has answered without any key or issuer's token. A source that takes the place of DNS is only
+   * asked for keys.
+   * @param {string} domain
+   */
+  async isVacant(domain) {
+    if ((await this.published(domain))?.length !== 0) return false;
+    if (this.#keys) return true;
+    const texts = await textsInDNS(`_mir-verify.${domain}`).catch(() => undefined);
+    return texts?.every((text) => !text.includes("mir-verify=")) ?? false;
   }
 
   /** Returns a domain's keys, or undefined without an answer. @param {string} domain */

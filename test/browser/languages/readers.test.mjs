@@ -138,7 +138,7 @@ for (const tag of tags) {
     const video = await lookUp(phone, tag, "talk-fake.webm", differs);
     await video.getByRole("group", { name: texts["js.timeline.sound"] }).waitFor();
 
-    const miss = await lookUp(phone, tag, "unknown.png", texts["state.none"]);
+    const miss = await lookUp(phone, tag, "unknown.png", texts["coverage.silent.none"]);
     await miss.getByText(texts["next.private"]).waitFor();
     await miss.getByRole("link", { name: "check.test/tips" }).waitFor();
 

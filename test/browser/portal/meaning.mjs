@@ -31,7 +31,7 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
   await makeKey(page, "Ed");
   const fake = file("fake.jpg");
   await choose(page, "Choose files", fake);
-  await see(page, "Nobody has said anything about this file yet.");
+  await see(page, "This server has no statement about this file yet.");
   await type(page, "Context", `Fake. ${hostile}`);
   await push(page, "Sign and publish");
   await page.locator("[name=choice]:focus:invalid").waitFor();

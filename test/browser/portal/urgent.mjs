@@ -102,7 +102,7 @@ test("a press officer with a video", async (t) => {
     await look(page, "urgent-checklist");
 
     await effort.act("choose the video", () => choose(page, "Choose files", video));
-    await see(page, "Nobody has said anything about this file yet.");
+    await see(page, "This server has no statement about this file yet.");
     await effort.act("deny it", () => page.getByRole("radio", { name: "This is not from us" }).check());
     await effort.act("say that it is public", () => page.getByLabel("Yes, already public").check());
     await page.locator("#copy-headline .headline").waitFor();

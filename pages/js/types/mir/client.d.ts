@@ -65,6 +65,14 @@ export type Coverage = {
      */
     cutOff?: boolean;
     /**
+     * the node follows no other, so it has searched only its own records
+     */
+    alone?: boolean;
+    /**
+     * the list or history may lack claims whose keys the node cannot confirm
+     */
+    unverifiedClaims?: boolean;
+    /**
      * the URL of a public node, if the one that answers is a mirror without a domain
      */
     mirrorOf?: string;
@@ -137,6 +145,8 @@ export type Change = {
  * @property {string[]} [staleHomes]
  * @property {{nodes: number, of: number, since: string, domains: string[]}} [silent] nodes without recent news
  * @property {boolean} [cutOff] more than half of the other nodes are silent
+ * @property {boolean} [alone] the node follows no other, so it has searched only its own records
+ * @property {boolean} [unverifiedClaims] the list or history may lack claims whose keys the node cannot confirm
  * @property {string} [mirrorOf] the URL of a public node, if the one that answers is a mirror without a domain
  */
 /**

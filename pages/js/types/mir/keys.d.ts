@@ -18,6 +18,13 @@ export declare function verifies(raw: Bytes, text: string, signature: Bytes | nu
 /** readKeys gives the keys of a document by fingerprint. @param {string | Bytes} document */
 export declare function readKeys(document: string | Bytes, usable?: typeof isKey): Map<string, Key>;
 /**
+ * theftOfClaims returns the notice that a node counts for a key's claims. Nodes before 0.9 do not name it.
+ * @param {any} facts @returns {{since: string} | undefined}
+ */
+export declare function theftOfClaims({ thefts, compromises }: any): {
+    since: string;
+} | undefined;
+/**
  * isKey tells whether 32 bytes are a point of the curve, in its one spelling, and not of small order: under such a point anybody can sign.
  * @param {Bytes} raw
  */
