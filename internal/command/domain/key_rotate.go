@@ -76,8 +76,8 @@ func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out strin
 	case written && cli.AnswerLost(err):
 		cli.FaultOf(err).Hint = "The new key is in " + out + ", but the node may not have its link. To finish: " + link
 	case written && !cli.WantsJSON(cmd):
-		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish the new one "+
-			"without a link. Otherwise, try again:", out)
+		cli.Note(cmd, "The new key is in %s, but it has no link yet. If the old key is revoked, publish your spare "+
+			"key, or the new one if you have no spare. Otherwise, check that the old key is published, and run:", out)
 		cli.Note(cmd, "%s", link)
 	}
 	return err

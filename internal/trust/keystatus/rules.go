@@ -57,7 +57,7 @@ func (x *Index) check(ctx context.Context, c declaration.Candidate) error {
 	if c.Submitted && d.kind == protocol.KindKeySuccession && x.Revoked(domain, signer) {
 		return &protocol.Error{
 			Code: protocol.KeyNotFound, Message: "the earlier key has been revoked, so it can no longer sign a link",
-			Hint: "use the new key without a link",
+			Hint: "use a spare key that you linked earlier, or else the new key without a link",
 		}
 	}
 	seen, err := x.firstSeen(ctx, domain, signer)
