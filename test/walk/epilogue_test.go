@@ -14,7 +14,10 @@ import (
 // The epilogue follows a story's checks with ordinary events, none of which may change the past.
 
 // A verdict is what a node says about the authority of a claim or a statement.
-type verdict struct{ flagged, stolen, withdrawn bool }
+type verdict struct {
+	flagged, stolen, withdrawn bool
+	hasDomain                  bool
+}
 
 // verdicts has a node's verdicts on the records that it holds.
 type verdicts map[*record]verdict
@@ -33,9 +36,10 @@ func (w *world) playEpilogue() {
 		{"after the domains have lapsed", w.lapseDomains},
 		{"a week after the lapse", func() {
 			w.skip(8 * day)
-			before[w.member("heir")] = maps.Clone(before[w.elder()])
-			w.member("heir").start()
+			w.startSecondGeneration()
 		}},
+		{"in the third generation", w.startThirdGeneration},
+		{"after the second generation has closed", w.closeSecondGeneration},
 	}
 	for _, stage := range stages {
 		if len(w.failures) > 0 {
@@ -47,6 +51,9 @@ func (w *world) playEpilogue() {
 		w.showDomains()
 		w.within(afterJoining, func() {
 			for _, m := range w.nodes() {
+				if before[m] == nil {
+					before[m] = before[w.elder()]
+				}
 				m.wantVerdicts(before[m])
 			}
 		})
@@ -63,7 +70,10 @@ func (m *member) verdicts() verdicts {
 	}
 	for _, s := range m.statements {
 		if _, got := m.lookUp(s); got != nil && !m.mayDoubt(s, got) {
-			all[&s.record] = verdict{stolen: position.DuringTheft(got), withdrawn: got.Revoked}
+			all[&s.record] = verdict{
+				stolen: position.DuringTheft(got), withdrawn: got.Revoked,
+				hasDomain: position.FindingOf(got, nil).Domain != "",
+			}
 		}
 	}
 	maps.DeleteFunc(all, func(r *record, _ verdict) bool { return m.mayMisjudge(r) })
@@ -79,6 +89,7 @@ func (m *member) wantVerdicts(before verdicts) {
 	for _, c := range m.claims {
 		if _, held := before[&c.record]; held {
 			m.wantClaim(c)
+			m.wantListed(c)
 		}
 	}
 	for _, s := range m.statements {
@@ -88,6 +99,17 @@ func (m *member) wantVerdicts(before verdicts) {
 		if found, got := m.lookUp(s); got != nil && disowned && !m.mayDoubt(s, got) {
 			m.wantLead(s, found)
 		}
+	}
+}
+
+// wantListed requires that the list of a domain's claims has an honest claim, or says that it may lack some.
+func (m *member) wantListed(c *claim) {
+	if c.erased || c.unsure || c.forged {
+		return
+	}
+	_, body := m.get("/claims?limit=100&domain=" + c.domain)
+	if list := string(body); !strings.Contains(list, c.id) && !strings.Contains(list, `"unverifiedClaims":true`) {
+		m.wrongf("a list hides what it lacks", "want %s or unverifiedClaims, got %s", c.label, list)
 	}
 }
 

@@ -91,7 +91,8 @@ func (m *member) lacksNotice(k *key) bool {
 // canKnowOwner reports whether enough of the node's peers saw the owner's keys before an intrusion.
 func (m *member) canKnowOwner(i *intrusion) bool {
 	needed := 2
-	if len(m.founders) == 1 && (m.isMirror() || m == m.elder()) {
+	mirrorsFounder := m.isMirror() && m.named == nil
+	if len(m.founders) == 1 && (mirrorsFounder || m == m.elder()) {
 		needed = 1
 	}
 	return m.observers(i.intruder.domain, i.began, i.ownersLine...) >= needed

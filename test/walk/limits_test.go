@@ -125,27 +125,40 @@ func (p *person) findIssuerLimits() {
 	}
 }
 
-// quorumSaw reports whether two named nodes have logged that they saw a key by a certain time.
+// quorumSaw reports whether two founders have logged that they saw a key by a certain time.
 func (w *world) quorumSaw(domain string, k *key, by time.Time) bool {
 	return w.observers(domain, by, k) >= 2
 }
 
-// observers returns how many named nodes have logged that they saw any of some keys by a certain time.
+// observers returns how many founders have logged that they saw any of some keys by a certain time.
 func (w *world) observers(domain string, by time.Time, keys ...*key) int {
-	report, err := w.elder().public.DomainKeys(w.t.Context(), domain, "")
-	if err != nil || report.HistoryNext != "" {
+	history, complete := w.keyHistory(domain)
+	if !complete {
 		return len(allFounders) // nothing is excused without the whole history
 	}
 	observers := map[string]bool{}
-	for _, seen := range report.History {
+	for _, seen := range history {
 		name := strings.TrimSuffix(seen.Observer, ".test")
-		named := slices.Contains(w.founders, name) && !w.member(name).closed
+		named := slices.Contains(w.founders, name)
 		wanted := slices.ContainsFunc(keys, func(k *key) bool { return k.fingerprint == seen.Fingerprint })
 		if named && wanted && !seen.FirstSeen.After(by) {
 			observers[name] = true
 		}
 	}
 	return len(observers)
+}
+
+// keyHistory returns the observations of a domain's keys that the elder has, or had when it closed.
+func (w *world) keyHistory(domain string) (history []client.KeyObservation, complete bool) {
+	if w.elder().closed {
+		history, complete = w.lastHistories[domain]
+		return history, complete
+	}
+	report, err := w.elder().public.DomainKeys(w.t.Context(), domain, "")
+	if err != nil {
+		return nil, false
+	}
+	return report.History, report.HistoryNext == ""
 }
 
 // quorumSawFirstDomain reports whether two nodes have logged a sighting of the issuer's first domain.

@@ -29,6 +29,7 @@ type member struct {
 	process                *bubble.Process // nil while it is stopped
 	ended                  chan error
 
+	named            []string // its peers, or nil if they are the founders that have not closed
 	key              *key
 	epoch            int
 	backup           string            // the file of its latest backup
@@ -81,7 +82,7 @@ func (w *world) member(name string) *member {
 	return m
 }
 
-func (m *member) isMirror() bool { return m.name == "mirror" || m.name == "fresh" }
+func (m *member) isMirror() bool { return strings.HasSuffix(m.name, "mirror") || m.name == "fresh" }
 
 func (m *member) setUpDomain() {
 	m.url = "https://" + m.domain
@@ -96,14 +97,24 @@ func (m *member) setUpDomain() {
 func (m *member) peers() []string {
 	domains := slices.DeleteFunc(slices.Clone(m.morePeers), func(domain string) bool { return domain == m.domain })
 	for _, name := range m.founders {
-		if other := m.members[name]; other != m && !other.closed {
+		if other := m.members[name]; m.named == nil && other != m && !other.closed {
 			domains = append(domains, other.domain)
 		}
+	}
+	for _, name := range m.named {
+		domains = append(domains, name+".test")
 	}
 	if m.forgers != nil {
 		domains = append(domains, namedForger)
 	}
 	return domains
+}
+
+// startWith starts or restarts the node with these peers.
+func (m *member) startWith(peers ...string) {
+	m.stop()
+	m.named = peers
+	m.start()
 }
 
 // configFile writes the node's present settings with a new certificate, and returns their file.
@@ -197,6 +208,15 @@ func (m *member) kill() {
 	if m.process != nil {
 		m.process.Kill()
 		m.stop()
+	}
+}
+
+// close stops the node permanently, and removes its domain's keys.
+func (m *member) close() {
+	m.stop()
+	m.closed = true
+	if !m.isMirror() {
+		m.change(m.domain, func(d *testnet.Domain) { d.Keys = nil })
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"mirnode/client"
-	"mirnode/internal/testkit/testnet"
 )
 
 const (
@@ -225,9 +224,7 @@ func closeNode(m *member, _ []string) error {
 	if !m.quorumHasLog() {
 		return errNotCopied
 	}
-	m.stop()
-	m.closed = true
-	m.change(m.domain, func(d *testnet.Domain) { d.Keys = nil })
+	m.close()
 	for _, other := range m.nodes() {
 		other.restart()
 	}

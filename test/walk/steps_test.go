@@ -108,6 +108,12 @@ func parseStep(text string) (step, error) {
 // play plays a story in a new federation, and returns its failures, one to a line.
 func play(t *testing.T, story string) string {
 	t.Helper()
+	return playWithEnding(t, story, (*world).judge)
+}
+
+// playWithEnding plays a story's steps, calls a function in place of the usual checks, and returns the failures.
+func playWithEnding(t *testing.T, story string, ending func(*world)) string {
+	t.Helper()
 	steps, err := parse(story)
 	if err != nil {
 		t.Fatal(err)
@@ -136,7 +142,7 @@ func play(t *testing.T, story string) string {
 			w.take(s)
 			time.Sleep(betweenSteps)
 		}
-		w.judge()
+		ending(w)
 	})
 	return w.summary()
 }
