@@ -29,6 +29,7 @@ const (
 type domainCheck struct {
 	id, home, domain, nonce string
 	former                  bool // the issuer has left the domain; see Directory.lookBack
+	leftInGap               bool // it left while its token was awaited; see Directory.lookOnceMore
 	dropped                 bool // the home has dropped the verification; see dropped.go
 
 	// These come from the latest record that was seen, which has the sequence number latest.

@@ -277,3 +277,41 @@ func TestASightingWithAnEarlyGapIsLoggedOnceItLasts(t *testing.T) {
 		}
 	})
 }
+
+func TestAChangeOfDomainClosesAGapOnlyIfTokenAndKeyAreBack(t *testing.T) {
+	for name, c := range map[string]struct {
+		gap   time.Duration
+		token bool
+		keys  []int
+		want  bool
+	}{
+		"both are back":   {2 * aDay, true, []int{0}, true},
+		"no token":        {2 * aDay, false, []int{0}, false},
+		"no key":          {2 * aDay, true, nil, false},
+		"an unlinked key": {2 * aDay, true, []int{1}, false},
+		"too late":        {issuers.MaxGap + aDay, true, []int{0}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				i := interrupt(t)
+				time.Sleep(time.Hour) // more than clocks may differ
+				denial := i.assertion(time.Now())
+				time.Sleep(c.gap)
+				synctest.Wait()
+				if c.token {
+					i.publish(i.first)
+				}
+				i.publishKeys(c.keys...)
+				// The node gets the record that restores the domain together with the one that replaces it.
+				again := i.first.Draft()
+				again.Sequence = i.latest.Sequence + 1
+				again.Issued = time.Now()
+				i.verify(withDomain(i.store(again), "new-herald.test"))
+				time.Sleep(time.Minute)
+				if got := stateAfterCheck(t, i.d, i.first.ID).HeldAt(denial).Confirmed; got != c.want {
+					t.Errorf("the denial from the gap is confirmed: %t, want %t", got, c.want)
+				}
+			})
+		})
+	}
+}

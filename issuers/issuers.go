@@ -364,6 +364,7 @@ func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	everSeen := len(d.sightings(record.ID, record.Domain)) > 0 ||
 		check != nil && check.everSeen && check.domain == record.Domain
 	if check != nil && (check.domain != record.Domain || check.nonce != record.DomainNonce) {
+		d.lookOnceMore(check, record, now)
 		d.endSighting(check, now)
 		d.setAwaited(check, false)
 		d.drop(check)

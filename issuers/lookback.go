@@ -36,6 +36,57 @@ func (d *Directory) lookBackAll(record *protocol.Issuer, periods []period, now t
 	}
 }
 
+// lookOnceMore schedules a last look for a check's token if a record replaces the domain during a gap. The
+// token may have returned since this node last looked, and the gap would otherwise stay open for ever. A home
+// has seen the return itself. The caller holds mu.
+func (d *Directory) lookOnceMore(check *domainCheck, record *protocol.Issuer, now time.Time) {
+	replaced := record.Domain != "" && record.Domain != check.domain
+	inGap := !check.isConfirmed() && d.awaits(check)
+	if !replaced || !inGap || d.follows() || check.home == d.own {
+		return
+	}
+	d.add(&domainCheck{
+		id: check.id, home: check.home, domain: check.domain, nonce: check.nonce, verifiedAt: check.verifiedAt,
+		former: true, leftInGap: true, due: now,
+	})
+	d.wake.Send()
+}
+
+// closeLastGap finishes a last look that has found the token. It extends the earlier sighting until now, but
+// only within MaxGap, and only if the issuer's keys have returned too.
+func (d *Directory) closeLastGap(ctx context.Context, check *domainCheck) {
+	var answer anchors.Answer
+	record, _, err := d.options.Store.Issuer(ctx, check.id)
+	if err != nil {
+		d.options.Logger.Warn("cannot read the issuer's record", "issuer", check.id, "error", err)
+	} else {
+		d.refreshKeys(ctx, check.domain)
+		answer = anchors.Ask(ctx, d.options.Keys, check.domain, record, d.options.Now())
+	}
+	d.finishCheck(check, func(now time.Time) {
+		check.due = now.Add(never)
+		before, ended := d.lastEnded(check.id, check.domain)
+		if !ended || now.Sub(before.End) > MaxGap {
+			return
+		}
+		sameKeys := len(before.Anchors) == 0 || d.options.Anchors.Of(check.id).Descends(answer.Published, before.Anchors)
+		switch {
+		case err == nil && sameKeys:
+			d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
+			found := *check
+			g := d.past.byIssuer[check.id].Gaps[check.domain]
+			found.name, found.renamed, found.usedNames = g.Name, g.Renamed, g.UsedNames
+			found.anchors = answer.Published
+			found.resume(before)
+			found.tokenFound(now)
+			d.endSighting(&found, now)
+		case err != nil || len(answer.Undecided) > 0:
+			check.due = now.Add(d.backoff(check.failures))
+			check.failures++
+		}
+	})
+}
+
 // askFormerKeys asks a former domain for the issuer's keys, without which a signed change does not count.
 // Package anchors asks too, as soon as it knows the issuer, but after a failure only on the next day.
 func (d *Directory) askFormerKeys(ctx context.Context, check *domainCheck) {

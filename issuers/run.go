@@ -153,7 +153,12 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 // stays in place but is never due again, so that the domain is asked only once.
 func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
 	values, err := d.askForToken(ctx, check)
-	if err == nil && Published(values, check.token()) {
+	hasToken := err == nil && Published(values, check.token())
+	if hasToken && check.leftInGap {
+		d.closeLastGap(ctx, check)
+		return
+	}
+	if hasToken {
 		d.askFormerKeys(ctx, check)
 	}
 	d.finishCheck(check, func(now time.Time) {
@@ -161,7 +166,7 @@ func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
 		switch {
 		case err != nil:
 			check.due = now.Add(d.backoff(check.failures))
-		case Published(values, check.token()):
+		case hasToken:
 			found := *check
 			found.tokenFound(now)
 			d.endSighting(&found, now)

@@ -90,7 +90,7 @@ var stories = []namedStory{
 	// Intruders, and reports without a link.
 	{
 		"AnOwnerWhoReturnsSucceedsTheIntruder",
-		"assert herald a f1; join mirror; night 25h; stop c; hijack herald b",
+		"assert herald a f1; join mirror; night 25h; stop c; hijack herald b; start c; assert post a f2; wait 20s; hijack post b; change-domain post a",
 	},
 	{
 		"AnOwnerWhoWasSeenToReturnCanMoveOn",
