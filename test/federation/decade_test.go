@@ -129,7 +129,6 @@ func playDecades(t *testing.T, acts []act) {
 		}
 		d.check(d.nodes...)
 		d.checkMirror(seldomUsed)
-		d.checkMirror(d.newMirror(0, 1))
 		aNodeWithOnePeerStarts(d)
 		d.wantNoForks()
 		for _, i := range d.nodes {

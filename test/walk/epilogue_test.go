@@ -55,6 +55,7 @@ func (w *world) playEpilogue() {
 					before[m] = before[w.elder()]
 				}
 				m.wantVerdicts(before[m])
+				m.wantPeersOpen()
 			}
 		})
 	}
@@ -98,6 +99,17 @@ func (m *member) wantVerdicts(before verdicts) {
 		disowned := slices.ContainsFunc(m.statements, func(o *statement) bool { return o.file == s.file && o.forged })
 		if found, got := m.lookUp(s); got != nil && disowned && !m.mayDoubt(s, got) {
 			m.wantLead(s, found)
+		}
+	}
+}
+
+// wantPeersOpen requires that the time for which all nodes were stopped has closed none that is running.
+func (m *member) wantPeersOpen() {
+	coverage, err := m.public.Coverage(m.t.Context())
+	m.must(err)
+	for _, log := range coverage.Logs {
+		if other := m.members[strings.TrimSuffix(log.Domain, ".test")]; log.Closed && other != nil && !other.closed {
+			m.wrongf("a running node counts as closed", "the log %s is closed, want it open", log.Origin)
 		}
 	}
 }

@@ -62,8 +62,13 @@ func inheritFromAfar(w *world) {
 	// A log goes on beyond its inherited part, for the nodes that follow it.
 	w.must(asShop(submitClaim)(w, []string{"bakery", "a", "u2"}))
 	g.await("a:inherited b:inherited e:named f:named", g.wantPast)
-	f.startWith("a", "d", "e")
-	f.await("a:named b:inherited d:named e:named", f.wantPast, f.wantHealth)
+	f.await("a:inherited b:inherited d:named e:named", func() {
+		if _, body := f.get("/claims?domain=bakery.test"); !strings.Contains(string(body), client.ReasonMissingLog) {
+			f.wrongf("a list hides what it lacks", "want the reason %s, got %s", client.ReasonMissingLog, body)
+		}
+	})
+	f.startWith("a", "b", "d", "e")
+	f.await("a:named b:named d:named e:named", f.wantPast, f.wantHealth)
 }
 
 // blockLiars has an operator decide that the past was invented, first by an observer and then by a peer that
@@ -89,7 +94,7 @@ func markByOnePeer(w *world) {
 	w.join("d", "transitive", "a", "b")
 	e := w.join("e", "transitive", "a")
 	f := w.join("f", "transitive", "d", "e")
-	f.await("a:inherited d:named e:named", f.wantNoPast)
+	f.await("a:inherited d:named e:named", f.wantNoPast, func() { f.wantListed(w.claims[0]) })
 	e.startWith("a", "b")
 	f.restart() // it reads the lists again
 	f.await("a:inherited b:inherited d:named e:named", f.wantPast)
@@ -156,7 +161,8 @@ func (m *member) wantPast() {
 	if found, got := m.lookUp(s); got != nil && !position.OwnWord(got, nil) {
 		m.wrongf("an honest statement is doubted", "got %q, want the word of %s", headline(found), s.domain)
 	}
-	if _, body := m.get("/assertions?hash=" + hashOf(s.file) + "&domain=" + s.domain); !strings.Contains(string(body), s.id) {
+	_, body := m.get("/assertions?hash=" + hashOf(s.file) + "&domain=" + s.domain)
+	if !strings.Contains(string(body), s.id) {
 		m.wrongf("a look-up by domain misses a statement", "want %s, got %s", s.label, body)
 	}
 }
@@ -167,7 +173,7 @@ func (m *member) wantNoDomain() {
 	}
 }
 
-// wantNoPast requires that the node holds both founders' logs, does not believe them, and says what it lacks.
+// wantNoPast requires that the node holds both founders' logs, and does not believe them.
 func (m *member) wantNoPast() {
 	if held, err := m.logSizes(); held["a.test"] == 0 || held["b.test"] == 0 {
 		m.wrongf("a log is not mirrored", "got %v and the error %v, want the logs of a and b", held, err)
@@ -177,5 +183,4 @@ func (m *member) wantNoPast() {
 	if got := m.askAboutClaim(c)["status"]; got != "404" {
 		m.wrongf("less than a quorum confirms a key", "%s has the status %s, want 404", c.label, got)
 	}
-	m.wantListed(c)
 }
