@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"slices"
 	"time"
 
 	"mirnode/client"
@@ -48,6 +49,25 @@ func (t *Tracker) isExcused(l *tracked, now time.Time) bool {
 // isChosen reports whether a log is a member on the word of this node's operator. The caller holds mu.
 func (t *Tracker) isChosen(log Log) bool {
 	return log.named() && log.OtherKey == "" && (!log.Closed || t.deserted)
+}
+
+// holdsAllOf reports whether a named peer that cannot be found has only retired logs, which this node holds in
+// full. Another named peer must be answering, because nobody else could tell of a later log.
+func holdsAllOf(domain string, f Facts, lines []client.CoveredLog) bool {
+	var retired, inContact bool
+	for origin, log := range f.Logs {
+		switch {
+		case origin.Domain != domain:
+			inContact = inContact || (log.Source == client.SourceNamed && log.Failure == "" && !log.Closed)
+		case log.Held && log.Retired:
+			retired = true
+		default:
+			return false
+		}
+	}
+	return retired && inContact && !slices.ContainsFunc(lines, func(line client.CoveredLog) bool {
+		return line.Domain == domain && line.State != client.CoverageEnded
+	})
 }
 
 // closedPeers returns the domains of the named peers that have closed.

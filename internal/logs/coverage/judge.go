@@ -126,6 +126,7 @@ func (t *Tracker) judgeLogs(f Facts) []client.CoveredLog {
 		if !line.Counts {
 			line.Health, line.Cause = client.HealthEnded, ""
 		}
+		line.Counts = line.Counts && !holdsAllOf(name, f, lines)
 		lines = append(lines, line)
 	}
 	slices.SortFunc(lines, func(a, b client.CoveredLog) int {
