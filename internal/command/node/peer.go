@@ -114,7 +114,7 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 	}
 	if admission := peers.Admission(c.config.Peers.Admission); admission == peers.Transitive || admission == peers.Open {
 		cli.Note(cmd, "Because peers.admission is %s, the node may still mirror the log of %s. To prevent that, "+
-			"run: mir admin peer block %[2]s", admission, c.domain)
+			"and to take away its vote, run: mir admin peer block %[2]s", admission, c.domain)
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
