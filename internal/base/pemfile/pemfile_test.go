@@ -120,7 +120,7 @@ func TestKeyFormats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	certified := &ssh.Certificate{Key: line, CertType: ssh.UserCert}
+	certified := &ssh.Certificate{ValidPrincipals: []string{"desk"}, Key: line, CertType: ssh.UserCert}
 	if err := certified.SignCert(rand.Reader, signer); err != nil {
 		t.Fatal(err)
 	}
