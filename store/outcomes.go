@@ -196,7 +196,7 @@ func (t *transaction) processable(log *originLog, prepared []processing) error {
 	for i := range prepared {
 		st := &prepared[i]
 		switch {
-		case st.State == Missing && st.Until.IsZero():
+		case st.State == Missing && st.Until.IsZero() && !crowdsOut(st.entry.Kind, missing):
 			missing++
 		case st.State == Held && st.item == nil:
 			if err := t.mustHold(&st.known); err != nil {
@@ -237,6 +237,9 @@ func (t *transaction) process(c *logChange, st *processing) error {
 	case Missing:
 		if !st.Until.IsZero() {
 			return t.postpone(c, st.Index, queueOf(st.entry.Kind), st.Until)
+		}
+		if crowdsOut(st.entry.Kind, c.state.Missing-min(c.state.Postponed, c.state.Missing)) {
+			return t.shelveUnder(c, st.Index, ShelfKey("", ""))
 		}
 		return t.miss(c, st.Index, t.store.options.Now().Add(QuickRetry))
 	case Refused:

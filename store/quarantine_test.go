@@ -2,12 +2,14 @@ package store_test
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -234,5 +236,28 @@ func TestOneLogsQuarantineDoesNotHideAnothers(t *testing.T) {
 	}
 	if len(seen) != 52 {
 		t.Errorf("%d of 52 that wait for the key", len(seen))
+	}
+}
+
+func TestClaimsThatNoPeerSuppliesHoldUpNoLog(t *testing.T) {
+	testtier.Long(t)
+	s := open(t, t.TempDir(), withLog(store.Options{}))
+	other := newOtherLog("other.example")
+	for len(other.entries) <= store.MaxMissing {
+		for range store.MaxOutcomes {
+			hash := sha256.Sum256(fmt.Append(nil, len(other.entries)))
+			other.addEntry(protocol.Entry{IngestedAt: noon, Kind: protocol.KindClaim, Record: hash}, nil)
+		}
+		other.mirror(t, s)
+		other.process(t, s, store.Missing)
+	}
+	if got, _ := s.LogStatus(other.name()); got.Missing+got.Quarantined != got.Size || got.Missing >= store.MaxMissing {
+		t.Errorf("of %d claims, %d are missing and %d shelved, want all to wait and room for other records",
+			got.Size, got.Missing, got.Quarantined)
+	}
+	for _, counts := range []bool{false, true} {
+		if got := s.LacksBodies(func(string) bool { return counts }); got != counts {
+			t.Errorf("LacksBodies(a log that counts: %v) = %v, want %v", counts, got, counts)
+		}
 	}
 }

@@ -26,6 +26,7 @@ type ShelfPlace struct {
 }
 
 // ShelfKey returns the number under which claims are shelved that name a key of a domain (in lower case).
+// Both are "" for the claims whose bodies no peer has supplied.
 func ShelfKey(domain, fingerprint string) int64 { return backlog.KeyTag(domain, fingerprint) }
 
 // Shelved returns up to limit claims that could not be verified and had no room in quarantine, and the place
@@ -71,6 +72,16 @@ func (s *Store) MayLackClaims(ctx context.Context, domain, subject string) bool 
 	return lacks || err != nil
 }
 
+// LacksBodies reports whether no peer has supplied some record of a log that counts. Peers do not pass on the
+// claims that they cannot verify, so such a record may be a claim of any domain. counts must not call the store.
+func (s *Store) LacksBodies(counts func(origin string) bool) bool {
+	s.logs.RLock()
+	defer s.logs.RUnlock()
+	return slices.ContainsFunc(s.logs.all, func(log *originLog) bool {
+		return (log.state.Missing > log.state.Postponed || log.state.GivenUp > 0) && counts(log.name)
+	})
+}
+
 func (s *Store) claimMarks(domain, subject string) (marks [][]byte) {
 	if domain != "" {
 		marks = append(marks, s.omissionMark(sha256.Sum256([]byte(strings.ToLower(domain)))))
@@ -103,11 +114,19 @@ func (t *transaction) hasRoomFor(log *originLog, claim *protocol.Claim) bool {
 
 // shelve keeps only the log position of a claim.
 func (t *transaction) shelve(c *logChange, index uint64, claim *protocol.Claim) error {
+	return t.shelveUnder(c, index, ShelfKey(claim.Host(), claim.KeyFingerprint))
+}
+
+// crowdsOut reports whether one more missing body would take the room that is kept for records other than claims.
+func crowdsOut(kind protocol.Kind, missing uint64) bool {
+	return kind == protocol.KindClaim && missing >= MaxMissing*claimsPercent/100
+}
+
+func (t *transaction) shelveUnder(c *logChange, index uint64, key int64) error {
 	c.state.Unverified++
 	t.changed = true
 	return t.backlog().AddMissing(backlog.Miss{
-		Log: c.log.number, Index: index, Attempts: backlog.Postponed, Queue: backlog.Unverified,
-		Next: backlog.KeyTag(claim.Host(), claim.KeyFingerprint),
+		Log: c.log.number, Index: index, Attempts: backlog.Postponed, Queue: backlog.Unverified, Next: key,
 	})
 }
 

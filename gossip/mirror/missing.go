@@ -71,6 +71,9 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 			resolved++
 		}
 	}
+	if resolved > 0 {
+		m.shelf.noteKey("", "") // the same peer may have the claims that had no room among the missing bodies
+	}
 	return resolved, err
 }
 

@@ -94,7 +94,7 @@ func markByOnePeer(w *world) {
 	w.join("d", "transitive", "a", "b")
 	e := w.join("e", "transitive", "a")
 	f := w.join("f", "transitive", "d", "e")
-	f.await("a:inherited d:named e:named", f.wantNoPast, func() { f.wantListed(w.claims[0]) })
+	f.await("a:inherited d:named e:named", f.wantNoPast)
 	e.startWith("a", "b")
 	f.restart() // it reads the lists again
 	f.await("a:inherited b:inherited d:named e:named", f.wantPast)
@@ -180,6 +180,7 @@ func (m *member) wantNoPast() {
 	}
 	m.wantNoDomain()
 	c := m.claims[0]
+	m.wantListed(c)
 	if got := m.askAboutClaim(c)["status"]; got != "404" {
 		m.wrongf("less than a quorum confirms a key", "%s has the status %s, want 404", c.label, got)
 	}
