@@ -115,6 +115,13 @@ func (m *member) mayAdmitGaps(output string) bool {
 	return slices.Contains(findings, gap) && !slices.ContainsFunc(findings, isFault)
 }
 
+// mayMisrank reports whether a node without a quorum has to rank two honest domains that speak of one file. It
+// knows their ages only from its own first sight ("Nodes that join later").
+func (m *member) mayMisrank(s *statement) bool {
+	isRival := func(other *statement) bool { return other.file == s.file && other.by != s.by && !other.by.intrudes }
+	return m.hasOneWitness() && !s.by.intrudes && slices.ContainsFunc(m.statements, isRival)
+}
+
 // isExcused reports whether one of the excuses explains the node's own value of a member of an answer.
 func (m *member) isExcused(question, path string) bool {
 	if m.hasOneWitness() && (strings.HasSuffix(path, ".firstSight") || strings.HasSuffix(path, ".inheritedSince")) {
@@ -133,6 +140,9 @@ func (m *member) isExcused(question, path string) bool {
 		if question != s.question() && question != s.fileQuestion() {
 			continue
 		}
+		if path == "headline" && m.mayMisrank(s) {
+			return true
+		}
 		if _, got := m.lookUp(s); got != nil && (m.mayDoubt(s, got) || m.mayMisjudge(&s.record)) {
 			return true
 		}
@@ -140,7 +150,9 @@ func (m *member) isExcused(question, path string) bool {
 	for _, p := range m.people {
 		for i, id := range p.ids {
 			if question == p.questionAboutID(i) {
-				return m.ask("/issuers/" + id)[path] == "" && m.mayMissDomain(p)
+				// Without the issuer's signed revocation of a key, a node has only the date by the home's clock.
+				byHomesClock := strings.HasSuffix(path, ".revokedAt") && m.hasOneWitness() && m.skew() > 0
+				return byHomesClock || (m.ask("/issuers/" + id)[path] == "" && m.mayMissDomain(p))
 			}
 		}
 	}

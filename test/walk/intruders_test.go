@@ -95,7 +95,7 @@ func claimWithStrayKey(p *person, m *member, _ []string) error {
 // claim, which must stay, and one that the shop makes meanwhile, which only erasure.delay can save.
 func eraseWithStrayNode(p *person, m *member, args []string) error {
 	earlier := p.claimOf(args[0])
-	if earlier == nil {
+	if earlier == nil || len(p.founders) == 1 { // newcomers need a quorum for the report and for the closed log
 		return errPointless
 	}
 	err := p.intrude(func(intruder *person) error {
@@ -141,6 +141,7 @@ func disownStrayKey(p *person, m *member, _ []string) error {
 }
 
 func (i *intrusion) setDisowned(disowned bool) {
+	i.intruder.key.ended = i.began
 	mark := func(r *record) {
 		if r.key == i.intruder.key {
 			r.forged = disowned

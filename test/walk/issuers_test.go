@@ -95,6 +95,7 @@ func (p *person) acquire(domain string) chore {
 		if !slices.Contains(p.owned, domain) {
 			p.publish(domain, p.key)
 			p.owned = append(p.owned, domain)
+			p.verified = time.Now()
 		}
 	})
 }

@@ -108,7 +108,9 @@ func (p *person) findIssuerLimits() {
 	if !p.quorumSaw(p.owned[0], p.firstKey, secondDay) {
 		limits = append(limits, limit{suffix: ".firstSight"})
 	}
-	if len(p.owned) > 1 && time.Now().Before(secondDay) { // nodes log a sighting only after its first day
+	// Nodes log a sighting only after its first day. With three domains, that of the middle one is needed too.
+	lacksMiddle := len(p.owned) > 2 && time.Since(p.verified) < day
+	if lacksMiddle || (len(p.owned) > 1 && time.Now().Before(secondDay)) {
 		limits = append(limits,
 			limit{suffix: ".inheritedSince", onlyNewcomers: true},
 			limit{suffix: ".domainWhenLogged.change", onlyNewcomers: true},
