@@ -2444,6 +2444,9 @@ async function decided(saved) {
   if (s.by.homes.length < issuersIn(answer.proof).length) {
     doubts.push("Nothing here shows that the issuer's domain vouched for the key that signed its move.");
   }
+  if (answer.assertion.keyStolen && answer.assertion.keyStolenSince && !finding.stolen) {
+    doubts.push("The node says that the domain has reported the key as stolen, but the proof does not show that.");
+  }
   if (s.keysRemoved) {
     doubts.push("The node says that the domain used to publish a key of the issuer, and does not vouch for this one.");
   }
