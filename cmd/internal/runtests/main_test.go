@@ -16,6 +16,7 @@ const sampleTests = `package sample
 
 import (
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -46,6 +47,9 @@ func TestStory(t *testing.T) {
 		switch os.Getenv("FAULT") {
 		case "error":
 			t.Error("FAIL case log/checkpoint: no signature")
+		case "script":
+			filler := strings.Repeat("filler\n", 100)
+			t.Error(filler + "the cause\nFAIL: testdata/a.txtar:22: unexpected command failure\n" + filler)
 		case "exit":
 			os.Exit(3)
 		}
@@ -98,6 +102,7 @@ func TestTheLastLinesSayHowToRepeatAFailure(t *testing.T) {
 		"a test fails": {sampleTests, "error", []string{
 			"FAIL ./sample TestStory/it's_over, with the seed 7\n     case:   FAIL case log/checkpoint: no signature\n", repeat,
 		}},
+		"a long script fails":  {sampleTests, "script", []string{"the cause\n", repeat}},
 		"the process ends":     {sampleTests, "exit", []string{repeat}},
 		"the code is misspelt": {"package sample\nvar x = y", "", []string{"undefined: y", "FAIL ./sample, with"}},
 	} {

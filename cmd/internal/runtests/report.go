@@ -79,13 +79,18 @@ func (r *results) describe(out io.Writer, t *test) {
 	fmt.Fprintf(out, "     log:    %s.log\n     repeat: %s SEED=%s\n", r.log, repeat, seed)
 }
 
-// excerpt returns the beginning and the end of a test's output.
+// excerpt returns the beginning and the end of a test's output. If a case fails further down, the lines that
+// lead up to it take the place of the beginning.
 func excerpt(output string) string {
 	var lines []string
 	for line := range strings.Lines(output) {
 		if !strings.HasPrefix(line, "=== ") {
 			lines = append(lines, shorten(strings.TrimSuffix(line, "\n"))+"\n")
 		}
+	}
+	failure := slices.IndexFunc(lines, caseLine.MatchString)
+	if failure >= excerptLines && failure < len(lines)-excerptLines {
+		lines = lines[failure+1-excerptLines:]
 	}
 	if len(lines) > 2*excerptLines {
 		lines = slices.Replace(lines, excerptLines, len(lines)-excerptLines, "    …\n")
