@@ -3,8 +3,11 @@ package accounts
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 )
 
@@ -26,7 +29,7 @@ func (s *SMTP) password() (string, error) {
 	}
 	text, err := textfile.Read(s.o.PasswordFile, textfile.MaxSmall)
 	if err != nil {
-		return "", fmt.Errorf("the mail server's password cannot be read: %w", err)
+		return "", fmt.Errorf("the mail server's password cannot be read: %w", unreadSecret(s.o.PasswordFile, err))
 	}
 	password := strings.TrimRight(string(text), "\r\n")
 	if password == "" {
@@ -50,11 +53,21 @@ func (s *SMTP) token(ctx context.Context) (string, error) {
 func readTokenFile(path string) (string, error) {
 	text, err := textfile.Read(path, maxTokenBytes)
 	if err != nil {
-		return "", fmt.Errorf("the mail server's token cannot be read: %w", err)
+		return "", fmt.Errorf("the mail server's token cannot be read: %w", unreadSecret(path, err))
 	}
 	token := strings.TrimSpace(string(text))
 	if !bearerToken.MatchString(token) {
 		return "", fmt.Errorf("%s must contain only the mail server's access token", path)
 	}
 	return token, nil
+}
+
+// unreadSecret returns the error from reading a path. It names a missing file only if the path has a
+// folder that exists, because anything else may be the password itself.
+func unreadSecret(path string, err error) error {
+	folder := filepath.Dir(path)
+	if _, missing := os.Stat(folder); missing == nil && len(folder) > 1 {
+		return err
+	}
+	return secret.File(err)
 }

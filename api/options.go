@@ -60,6 +60,8 @@ type Options struct {
 	// Machine and Backup are for the operator's routes; nil leaves them out.
 	Machine func() client.Machine
 	Backup  func(ctx context.Context, w io.Writer, withKey bool) error
+	// BackupSecrets returns the node's settings and keys, encrypted for its backups' recipients. It may be nil.
+	BackupSecrets func() ([]byte, error)
 	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
 	// its route out.
 	AcknowledgeRestore func(ctx context.Context) (bool, error)

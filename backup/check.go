@@ -3,6 +3,7 @@ package backup
 import (
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"os"
@@ -25,6 +26,16 @@ type Expect struct {
 	Origin   protocol.Origin // of the node, in any epoch; zero for one without a log
 	KeyPath  string          // of the key that signed its latest log
 	Receipts []translog.Receipt
+	// SpareKey is used if KeyPath cannot be read, as before a restore has put the key back. It may be nil.
+	SpareKey ed25519.PrivateKey
+}
+
+func (want Expect) publicKey() (ed25519.PublicKey, error) {
+	key, err := pemfile.ReadPublicKey(want.KeyPath)
+	if err != nil && want.SpareKey != nil {
+		return want.SpareKey.Public().(ed25519.PublicKey), nil
+	}
+	return key, err
 }
 
 // Report is what a check found.
@@ -155,7 +166,7 @@ func AcceptLoss(ctx context.Context, where string, o CopyOptions) (lost []string
 
 // checkOwner refuses the data of another domain or network.
 func (want Expect) checkOwner(logs []store.LogStatus) error {
-	key, _ := pemfile.ReadPublicKey(want.KeyPath) // only mixed data needs it
+	key, _ := want.publicKey() // only mixed data needs it
 	return owner.Node{Domain: want.Origin.Domain, Network: want.Origin.Network, Key: key}.Check(logs)
 }
 
@@ -168,7 +179,7 @@ func (want Expect) ownLog(logs []store.LogStatus) (store.LogStatus, error) {
 	if err != nil {
 		return store.LogStatus{}, err
 	}
-	return *own, checkSigned(own, want.KeyPath)
+	return *own, want.checkSigned(own)
 }
 
 func latestOf(logs []store.LogStatus, node protocol.Origin) (latest *store.LogStatus, _ error) {
@@ -187,8 +198,8 @@ func latestOf(logs []store.LogStatus, node protocol.Origin) (latest *store.LogSt
 }
 
 // checkSigned completes the proof of every receipt that the log gives: their entries make this root.
-func checkSigned(log *store.LogStatus, keyPath string) error {
-	key, err := pemfile.ReadPublicKey(keyPath)
+func (want Expect) checkSigned(log *store.LogStatus) error {
+	key, err := want.publicKey()
 	if err != nil {
 		return fmt.Errorf("the node's key: %w", err)
 	}
@@ -197,7 +208,7 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 		return err
 	}
 	signed, err := translog.ParseCheckpoint(log.Checkpoint.Note, verifier)
-	if (err != nil || signed.Root != log.Checkpoint.Root) && !nearlySigned(log, keyPath) {
+	if (err != nil || signed.Root != log.Checkpoint.Root) && !want.nearlySigned(log) {
 		return fmt.Errorf(
 			"the node's key did not sign the log %s: either the data belongs to another node, or the key was replaced",
 			log.Origin)
@@ -206,9 +217,12 @@ func checkSigned(log *store.LogStatus, keyPath string) error {
 }
 
 // nearlySigned reports whether a checkpoint is the key's, apart from damage that a start repairs.
-func nearlySigned(log *store.LogStatus, keyPath string) bool {
-	key, err := pemfile.ReadPrivateKey(keyPath)
+func (want Expect) nearlySigned(log *store.LogStatus) bool {
+	key, err := pemfile.ReadPrivateKey(want.KeyPath)
 	if err != nil {
+		key = want.SpareKey
+	}
+	if key == nil {
 		return false
 	}
 	signer, err := translog.NewSigner(log.Origin, key)

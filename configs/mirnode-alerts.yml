@@ -1,4 +1,5 @@
 # Prometheus alert rules for a node. When an alert fires, `mir status` says what to do.
+# The scrape job must be named mirnode. If yours has another name, change it in MirDown, or that alert never fires.
 groups:
   - name: mirnode
     rules:

@@ -50,7 +50,8 @@ func (p *parts) newAPI() (*api.API, error) {
 
 		Partial: p.selecting.claims,
 
-		Machine: p.machine, Backup: p.writeBackup, AcknowledgeRestore: p.revoking.journal.Acknowledge,
+		Machine: p.machine, Backup: p.writeBackup,
+		BackupSecrets: p.sealSecrets, AcknowledgeRestore: p.revoking.journal.Acknowledge,
 		Domain: c.Domain, Network: c.Network, Version: api.BuildVersion(),
 		Published: c.PublishedReaders(p.logger), PublishedMaxAge: c.PublishMaxAge,
 		Limits: c.Budgets(), Storage: p.budgets, TrustedProxies: proxies,

@@ -258,17 +258,29 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if len(p.config.Backup.Recipients) == 0 {
 		return write, nil
 	}
-	files, err := p.config.PresentRecovery()
-	if files != nil {
-		write = files.Before(write)
-	}
-	if err == nil && files != nil {
+	secrets, err := p.config.PresentSecrets()
+	write = secrets.Before(write)
+	if err == nil {
 		err = p.checkMasterKey()
 	}
 	if err != nil {
 		return write, fmt.Errorf("%w: %w", recovery.ErrIncomplete, err)
 	}
 	return write, nil
+}
+
+// sealSecrets encrypts the settings and keys for backup.recipients. `mir backup` asks for them, because
+// it cannot see the node's flags, pipes or variables.
+func (p *parts) sealSecrets() ([]byte, error) {
+	recipients, err := backup.ParseRecipients(p.config.Backup.Recipients)
+	if recipients == nil {
+		return nil, cmp.Or(err, errors.New("backup.recipients is not set"))
+	}
+	secrets, err := p.config.PresentSecrets()
+	if err := cmp.Or(err, p.checkMasterKey()); err != nil {
+		return nil, err
+	}
+	return secrets.Seal(recipients)
 }
 
 // checkMasterKey fails if the master key's file no longer has the key that decrypts the accounts. It

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"syscall"
 
 	"mirnode/backup"
 	"mirnode/internal/base/filelock"
@@ -46,7 +47,9 @@ func connect(e environment) (*process, error) {
 	host, _ := os.Hostname()
 	dir, _ := filepath.Abs(c.DataDir)
 	p := &process{environment: e, name: host + ":" + dir, db: db, folder: folder, relay: relay}
-	p.lease = lease.NewKeeper(db, p, lease.Options{Name: p.name, Shared: sharedSettings(c, key), Now: c.Now})
+	p.lease = lease.NewKeeper(db, p, lease.Options{
+		Name: p.name, Lock: lockName(folder), Shared: sharedSettings(c, key), Now: c.Now,
+	})
 	p.streams, p.endStreams = context.WithCancel(context.Background())
 	return p, nil
 }
@@ -86,6 +89,20 @@ func lockFolder(dir string) (*os.File, error) {
 		return nil, errors.Join(errors.New("another process is using it: give each process its own"), folder.Close())
 	}
 	return folder, err
+}
+
+// lockName identifies the lock on a folder among all machines, which a host name and a path do not. It
+// returns "" on a system that has no ID for its running kernel.
+func lockName(folder *os.File) string {
+	kernel, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	if err != nil {
+		return ""
+	}
+	var info syscall.Stat_t
+	if syscall.Fstat(int(folder.Fd()), &info) != nil {
+		return ""
+	}
+	return fmt.Sprintf("%s %d %d", bytes.TrimSpace(kernel), info.Dev, info.Ino)
 }
 
 // sharedSettings returns the settings in which the processes must not differ. The keys are

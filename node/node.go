@@ -61,6 +61,9 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if warning := c.UnexpandedWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}
+	if err := c.CheckVariables(); err != nil {
+		return err
+	}
 	if warning := c.ProxyWarning(); warning != "" {
 		n.logger.Warn(warning)
 	}

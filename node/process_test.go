@@ -54,7 +54,11 @@ type shared struct {
 
 func newShared(t *testing.T) *shared {
 	t.Parallel()
-	s := &shared{newTestNetwork(t), t, pgtest.Start(t)}
+	return sharedOn(t, pgtest.Start(t))
+}
+
+func sharedOn(t *testing.T, pg *pgtest.Pair) *shared {
+	s := &shared{newTestNetwork(t), t, pg}
 	s.publish(t, "shop.test")
 	s.publish(t, "node.test")
 	c := &s.config

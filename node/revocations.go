@@ -62,7 +62,7 @@ func (p *parts) openRevocations(ctx context.Context) (view.Part, error) {
 	p.revoking.journal, err = restore.Open(ctx, restore.Options{
 		Store: p.store, Path: path, Follower: p.sharing.follows(),
 		Folder: p.dataFolder(), Untouched: p.revoking.untouched,
-		Led:      p.leader.hasStarted,
+		Led: p.leader.hasStarted, CheckMark: p.sharing.checkMark,
 		Restored: missing == nil || p.revoking.knewEnd && !p.sharing.follows(),
 		Now:      p.now, Logger: logger,
 	})

@@ -52,6 +52,14 @@ func (s sharing) open(name string) kv.Shared {
 	return s.db.DB(name, s.epoch)
 }
 
+// checkMark reports whether the data is in a database that shows that it has not been restored.
+func (s sharing) checkMark() (unchanged bool, renew func()) {
+	if !s.onDatabase() {
+		return false, func() {}
+	}
+	return s.db.CheckMark(s.epoch)
+}
+
 // shareStore changes the options of the store for a database. Only the leader has the peers confirm
 // where the log ends; a follower waits for the leader instead.
 func (p *parts) shareStore(o *store.Options) {

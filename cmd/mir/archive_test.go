@@ -38,6 +38,7 @@ func TestArchives(t *testing.T) {
 		{"drupal", testDrupal}, {"crashes", testCrashes}, {"vault", testSmallVault}, {"credits", testCredits},
 		{"letterhead", testLetterhead}, {"choice", testOnlyOurPictures}, {"nightly", testNightlyRuns},
 		{"dates", testDates}, {"share", testSharedFolder}, {"review", testFirstRunAsks},
+		{"jobs", testParallelJobs},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, newNewsroom(t, c, test.name+".test")) })
 	}
@@ -306,4 +307,18 @@ func testCrashes(t *testing.T, n *newsroom) {
 	n.run(0, "mir assert in --type ISSUED_BY", "missing receipts of the interrupted run", "(already signed: 121)")
 	n.run(0, countReceipts, "receipts: 121, files: 2.")
 	n.run(0, `mir assertion revoke --run "$(ls .mir/runs | sed -n '1s/.txt//p')"`, "(revoked: 100)")
+}
+
+// testParallelJobs signs the same files from three empty folders at once, with secrets from pipes and variables.
+func testParallelJobs(_ *testing.T, n *newsroom) {
+	n.write("release/a.txt", "job a", "release/b.txt", "job b", "release/c.txt", "job c", "single.txt", "job d")
+	n.run(0, `export KEY="$(cat .mir/issuer-key.pem)" TOKEN="$(cat desk.key)"
+		issuer=$(sed -n 's/.*"issuerId": "\(.*\)".*/\1/p' .mir/issuer.json)
+		sign="mir assert --type ISSUED_BY --issuer $issuer --api-key-file env:TOKEN"
+		$sign single.txt --key <(echo "$KEY")
+		for job in 1 2 3; do
+			(mkdir $job && cd $job && $sign ../release --key env:KEY) &
+			started[job]=$!
+		done
+		for job in 1 2 3; do wait ${started[job]}; done`)
 }

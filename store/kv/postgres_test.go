@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"mirnode/internal/testkit/pgtest"
+	"mirnode/internal/testkit/tlstest"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )
@@ -241,12 +242,22 @@ func TestPassfile(t *testing.T) {
 }
 
 func TestURLs(t *testing.T) {
+	root := filepath.Join(t.TempDir(), "root.pem")
+	certificate, _ := tlstest.NewCA(t).PEM(t, tlstest.Leaf{})
+	if err := os.WriteFile(root, certificate, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for address, good := range map[string]bool{
 		"postgres://u:hunter2@db.test/mir?sslmode=verify-full": true, "postgres:///mir?host=/run/postgresql": true,
 		"postgres://u:hunter2@db.test/mir": false, "postgres://u:hunter2@db.test/mir?sslmode=verify-ca": false,
 		"postgres://u:a/hunter2@/mir?host=/run/postgresql": false, "postgres://u:hunter2@db.test/mir?sslmode=verify_full": false,
-		"postgres:///mir?host=/run/postgresql&passfile=~/pgpass": false,
-		"postgres://u:hunter2%@db.test/mir":                      false, "host=db.test password=hunter2": false,
+		"postgres:///mir?host=/run/postgresql&passfile=~/pgpass":           false,
+		"postgres://mir@127.0.0.1/mir?sslmode=disable":                     true,
+		"postgres://mir@127.0.0.1/mir":                                     false,
+		"postgres://mir@127.0.0.1,db.test/mir?sslmode=disable":             false,
+		"postgres://mir@db.test/mir?sslmode=verify-ca&sslrootcert=" + root: true,
+		"postgres://mir@db.test/mir?sslmode=prefer&sslrootcert=" + root:    false,
+		"postgres://u:hunter2%@db.test/mir":                                false, "host=db.test password=hunter2": false,
 	} {
 		if err := postgres.CheckURL(address); (err == nil) != good || strings.Contains(fmt.Sprint(err), "hunter2") {
 			t.Error(address, err)

@@ -136,6 +136,7 @@ type API struct {
 
 	Machine            func() client.Machine
 	Backup             func(ctx context.Context, w io.Writer, withKey bool) error
+	BackupSecrets      func() ([]byte, error)
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
 	AddPeer            func(domain string) error
 	RemovePeer         func(domain string) error

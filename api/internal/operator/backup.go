@@ -27,6 +27,18 @@ func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// adminBackupSecrets is GET /admin/backup/secrets. The caller cannot choose who can decrypt the answer.
+func (a *API) adminBackupSecrets(w http.ResponseWriter, r *http.Request) {
+	sealed, err := a.BackupSecrets()
+	if err != nil {
+		a.operatorFail(w, r, wire.Refuse(http.StatusConflict, "`mir status` may say more", "%v", err))
+		return
+	}
+	a.logOperator(r, http.StatusOK)
+	w.Header().Set("Content-Type", "application/octet-stream")
+	_, _ = w.Write(sealed) // the client notices a short answer
+}
+
 // patientWriter gives each write a minute, however long all of them take.
 type patientWriter struct {
 	w     http.ResponseWriter

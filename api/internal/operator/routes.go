@@ -59,6 +59,9 @@ func (a *API) table() []route {
 		{pattern: "/", handle: order(noRoute), quiet: true},
 	}
 	routes = append(routes, a.withholdingRoutes()...)
+	if a.BackupSecrets != nil {
+		routes = append(routes, route{pattern: "GET /admin/backup/secrets", handle: a.adminBackupSecrets})
+	}
 	if a.Backup != nil {
 		routes = append(routes, route{pattern: "GET /admin/backup", handle: a.adminBackup})
 	}

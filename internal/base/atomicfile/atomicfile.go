@@ -20,6 +20,7 @@ import (
 	"path/filepath"
 
 	"mirnode/internal/base/seam"
+	"mirnode/internal/base/secret"
 )
 
 // Unfinished begins the name of a file while it is written.
@@ -50,6 +51,9 @@ func ReplaceFile(path string, data []byte, mode fs.FileMode) error {
 // ReplaceSecret replaces a file, or the target of a link, by a secret that only its owner can read
 // (0600), even if others could read the old file.
 func ReplaceSecret(path string, data []byte) error {
+	if err := secret.CheckWritable(path); err != nil {
+		return err
+	}
 	pending, err := begin(path, options{mode: secretMode, resetMode: true, followLink: true})
 	if err != nil {
 		return err
@@ -89,6 +93,9 @@ func Restore(path string, data []byte, mode fs.FileMode, uid, gid int) error {
 // CreateSecret writes a new file that only its owner can read (0600). If a file or a link has that name,
 // the error wraps fs.ErrExist. After any other error the file is removed, so the call can be repeated.
 func CreateSecret(path string, data []byte) error {
+	if err := secret.CheckWritable(path); err != nil {
+		return err
+	}
 	dir, name, err := locate(path, false)
 	if err != nil {
 		return failure(path, err)

@@ -36,18 +36,42 @@ const (
 // WriteKey writes a private key to a new file that only its owner can read (mode 0600), and syncs
 // it. If the file exists, the error wraps fs.ErrExist. After any other error the file is removed.
 func WriteKey(path string, key ed25519.PrivateKey) error {
-	der, err := x509.MarshalPKCS8PrivateKey(key)
+	text, err := EncodeKey(key)
 	if err != nil {
 		return err
 	}
-	return atomicfile.CreateSecret(path, pem.EncodeToMemory(&pem.Block{Type: privateKeyType, Bytes: der}))
+	return atomicfile.CreateSecret(path, text)
 }
 
-// ReadableByOthers reports whether users other than its owner can read the file, which a private
-// key's should not allow.
+// EncodeKey returns a private key as WriteKey writes it.
+func EncodeKey(key ed25519.PrivateKey) ([]byte, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, err
+	}
+	return pem.EncodeToMemory(&pem.Block{Type: privateKeyType, Bytes: der}), nil
+}
+
+// ReadableByOthers reports whether more users can read a file than a private key's file should allow.
+// The group does not count if this process needs it to read the file, as with a mounted secret.
 func ReadableByOthers(path string) bool {
 	info, err := os.Stat(path)
-	return err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" // it has no such modes
+	if err != nil || !info.Mode().IsRegular() || runtime.GOOS == "windows" { // it has no such modes
+		return false
+	}
+	if borrowed(info) {
+		return info.Mode().Perm()&0o007 != 0
+	}
+	return info.Mode().Perm()&0o077 != 0
+}
+
+// PrivateMode returns the mode, as chmod takes it, that suits a private key's file. The group keeps its
+// access to a file that belongs to another user.
+func PrivateMode(path string) string {
+	if info, err := os.Stat(path); err == nil && borrowed(info) {
+		return "440"
+	}
+	return "600"
 }
 
 // ReadCertificates reads all certificates of a PEM file, at least one, and skips other blocks. For

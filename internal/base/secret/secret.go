@@ -1,5 +1,6 @@
-// Package secret removes misplaced secrets from errors, logs and published texts: an API key given
-// instead of its ID, a private key instead of its file's name.
+// Package secret opens secrets wherever they are kept: in a file, a pipe or a variable (source.go). It
+// also removes misplaced secrets from errors, logs and published texts, such as an API key given instead
+// of its ID, or a private key instead of its file's name.
 package secret
 
 import (
@@ -19,6 +20,8 @@ const (
 	// privateKeyStart is the start of an Ed25519 private key in PEM without its first line: the
 	// base64 of the PKCS #8 header (RFC 8410 section 7).
 	privateKeyStart = "MC4CAQAwBQYDK2VwBCIEI"
+	// ageKeyStart is the start of the private key of encrypted backups.
+	ageKeyStart = "AGE-SECRET-KEY-"
 )
 
 // A truncated key is removed too, from 20 letters and digits on. Fewer may be another kind of name.
@@ -28,7 +31,7 @@ var (
 	session    = lazyregexp.New(`mir_session_[0-9A-Za-z_-]{20,}`)
 	privateKey = lazyregexp.New(`(?s)-----BEGIN [0-9A-Z ]*PRIVATE KEY-----` +
 		`(?:\s|\\[nr])*(?:Proc-Type|[0-9A-Za-z+/]{16}).*?(?:-----END [0-9A-Z ]*PRIVATE KEY-----|$)|` +
-		privateKeyStart + `[0-9A-Za-z+/=_-]*`)
+		privateKeyStart + `[0-9A-Za-z+/=_-]*|` + ageKeyStart + `[0-9A-Z-]{20,}`)
 	// the URL of a database, if it has a password
 	databaseURL = lazyregexp.New(`postgres(?:ql)?://(?:[^\s:/@]*:\S*@|\S*[?&]password=)[^\s"]*`)
 )
@@ -49,8 +52,9 @@ func Blank(text string) string {
 }
 
 func hasPrivateKey(text string) bool {
-	return (strings.Contains(text, privateKeyPrefix) || strings.Contains(text, privateKeyStart)) &&
-		privateKey.MatchString(text)
+	likely := strings.Contains(text, privateKeyPrefix) || strings.Contains(text, privateKeyStart) ||
+		strings.Contains(text, ageKeyStart)
+	return likely && privateKey.MatchString(text)
 }
 
 // In returns the kind of key that the text contains, or "".
@@ -68,6 +72,11 @@ func In(text string) string {
 
 // HasAPIKey reports whether the text contains an API key.
 func HasAPIKey(text string) bool { return apiKey.MatchString(text) }
+
+// ErrTooLarge is wrapped by the errors for inputs over their limit.
+var ErrTooLarge = errors.New("too large")
+
+var errNoName = errors.New("env: must be followed by the name of a variable, not the secret itself")
 
 // errNoFile is an fs.ErrNotExist without the file's name.
 type errNoFile struct{}

@@ -11,34 +11,42 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"mirnode/internal/base/secret"
 )
 
 // ErrTooLarge is wrapped by the errors for inputs over their limit.
-var ErrTooLarge = errors.New("too large")
+var ErrTooLarge = secret.ErrTooLarge
 
 // MaxSmall bounds a file of keys, a password or a token, in bytes.
 const MaxSmall = 1 << 20
 
-// Read returns a file's text, at most max bytes of UTF-8, in which every line ends in LF or CR LF. Its
-// errors are of the type *fs.PathError.
+// Read returns a file's text, at most max bytes of UTF-8, in which every line ends in LF or CR LF. It takes
+// the paths of [Open]. The errors about files are of the type *fs.PathError.
 func Read(path string, max int64) ([]byte, error) {
 	text, err := read(path, max, NewReader)
 	return WithLineFeeds(text), err
 }
 
-// ReadBytes returns at most max bytes of a file that may be binary, unchanged. Its errors are of the
-// type *fs.PathError.
+// ReadBytes returns at most max bytes of a file that may be binary, unchanged. Its paths and errors
+// are those of Read.
 func ReadBytes(path string, max int64) ([]byte, error) {
 	return read(path, max, func(in io.Reader) io.Reader { return in })
 }
 
+// Open opens a file, a pipe or env:NAME as [secret.Open] does, for a caller that reads at most max bytes
+// of UTF-8 from it.
+func Open(path string, max int64) (io.ReadCloser, error) {
+	return secret.Open(path, 2*max+2) // UTF-16 takes twice the room, and has a byte order mark
+}
+
 func read(path string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := Open(path, max)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close() //nolint:errcheck // it is only read
-	if info, err := f.Stat(); err == nil && info.IsDir() {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, &fs.PathError{Op: "read", Path: path, Err: errors.New("it is a folder")}
 	}
 	text, err := ReadBounded(decode(f), max)

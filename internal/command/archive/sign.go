@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 
 	"mirnode/client"
@@ -18,6 +19,7 @@ func (r *run) sign(files []*file) error {
 		return err
 	}
 	var assertions []*write
+	var refused []refusedFile
 	for _, f := range unsettled(files) {
 		if f.uncoded != nil {
 			r.report.note("warning: %s has no content code, so it is not compared with other files, and only "+
@@ -43,7 +45,7 @@ func (r *run) sign(files []*file) error {
 		case f.status.Assertion != "" && len(r.missingRecords(f)) == 0:
 			r.settle(f, signedBefore, "")
 		case !r.DryRun && f.status.Assertion == "":
-			assertions = append(assertions, r.assertionWrite(f))
+			assertions = append(assertions, r.assertionWrite(f, &refused))
 		case !r.DryRun:
 		case r.listed[hash]:
 			r.settle(f, repeated, "is the same as another file")
@@ -54,10 +56,38 @@ func (r *run) sign(files []*file) error {
 			r.settle(f, completed, "")
 		}
 	}
-	if err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts()); err != nil {
+	err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts())
+	r.settleRefused(refused)
+	if err != nil {
 		return err
 	}
 	return r.sendCodes(files)
+}
+
+// refusedFile is a file whose assertion the home has refused.
+type refusedFile struct {
+	file *file
+	err  error
+}
+
+// settleRefused asks about refused files again, because another run may have signed them meanwhile.
+func (r *run) settleRefused(refused []refusedFile) {
+	if len(refused) == 0 {
+		return
+	}
+	questions := make([]question, len(refused))
+	for i, refusal := range refused {
+		questions[i].Hash = refusal.file.cached.Facts.Hash
+	}
+	statuses, err := r.home.check(r.Type, questions)
+	for i, refusal := range refused {
+		if err != nil || statuses[i].Assertion == "" {
+			r.fail(refusal.file, refusal.err)
+			continue
+		}
+		refusal.file.status = statuses[i]
+		r.settle(refusal.file, signedBefore, "")
+	}
 }
 
 // check asks the home about files, and settles those that need no write or must not get one.
@@ -121,14 +151,19 @@ func (r *run) objection(s *client.FileStatus) string {
 	return ""
 }
 
-// assertionWrite returns the write of a file's new assertion.
-func (r *run) assertionWrite(f *file) *write {
+// assertionWrite returns the write of a file's new assertion. If the home calls the assertion invalid,
+// the file is added to refused.
+func (r *run) assertionWrite(f *file, refused *[]refusedFile) *write {
 	w := &write{file: f}
 	w.sign = func() (request writeRequest, err error) {
 		request.Assertion, w.id, err = r.Signer.Assertion(f.baseName(), f.picture.article, f.cached.Facts)
 		return request, err
 	}
 	w.done = func(result *client.WriteResult, err error) {
+		if result != nil && result.Status == http.StatusBadRequest {
+			*refused = append(*refused, refusedFile{f, err})
+			return
+		}
 		if err != nil {
 			r.fail(f, err)
 			return

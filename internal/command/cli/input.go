@@ -19,9 +19,9 @@ import (
 // StdinName names standard input where a file is expected.
 const StdinName = "-"
 
-// ReadFile reads a file of at most max bytes.
+// ReadFile reads a file, a pipe or env:NAME of at most max bytes.
 func ReadFile(path string, max int64) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := textfile.Open(path, max)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func ReadInput(cmd *cobra.Command, name string, max int64) ([]byte, error) {
 }
 
 func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader) io.Reader) ([]byte, error) {
-	in, err := OpenInput(cmd, name)
+	in, err := openSmall(cmd, name, max)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +49,13 @@ func readInput(cmd *cobra.Command, name string, max int64, decode func(io.Reader
 		return nil, fmt.Errorf("%s: %w", InputName(name), err)
 	}
 	return data, nil
+}
+
+func openSmall(cmd *cobra.Command, name string, max int64) (io.ReadCloser, error) {
+	if name == StdinName {
+		return OpenInput(cmd, name)
+	}
+	return textfile.Open(name, max)
 }
 
 // InputName returns the name of an input for people.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/configs"
+	"mirnode/internal/base/textfile"
 	"mirnode/node"
 )
 
@@ -20,6 +21,8 @@ const (
 	EnvConfig = "MIR_CONFIG"
 	// ServerConfig is where the Debian package keeps the settings.
 	ServerConfig = "/etc/mirnode/node.yaml"
+
+	envOperatorListen = "MIR_OPERATOR_LISTEN"
 )
 
 // AddConfigFlag gives a command the flag that ConfigFile reads. AddOperatorFlag includes it.
@@ -42,6 +45,12 @@ func ConfigFile(cmd *cobra.Command) string {
 	return namedSettings(cmd)
 }
 
+// HasSettings reports whether a file or the environment describes a node.
+func HasSettings(cmd *cobra.Command) bool {
+	variables := cmp.Or(Getenv(cmd, "MIR_DOMAIN"), Getenv(cmd, "MIR_DATA_DIR"), Getenv(cmd, envOperatorListen))
+	return ConfigFile(cmd) != "" || variables != ""
+}
+
 // ReadConfig loads the settings in ConfigFile. Unlike a node, it ignores MIR_* variables that are not
 // settings, because an operator's shell may have those of any command. After an error, the result has
 // the settings that could be read.
@@ -49,16 +58,19 @@ func ReadConfig(cmd *cobra.Command) (node.Config, error) {
 	defaults := node.Default()
 	settings := defaults.Settings()
 	environ := slices.DeleteFunc(Environ(cmd), func(line string) bool {
-		return !slices.ContainsFunc(settings, func(s node.Setting) bool { return strings.HasPrefix(line, s.Env()+"=") })
+		sets := func(s node.Setting) bool { return strings.HasPrefix(line, s.Env()+"=") }
+		return strings.HasPrefix(line, "MIR_") && !slices.ContainsFunc(settings, sets)
 	})
 	return node.Load(node.Sources{File: ConfigFile(cmd), Environ: environ})
 }
 
-// listenerInSettings returns the operator_listen of ConfigFile, or "" if no node has been set up there.
+// listenerInSettings returns the operator_listen of the settings, or "" if no node has been set up.
 // A mistake elsewhere in the file does not keep the operator from a node that is running.
 func listenerInSettings(cmd *cobra.Command) (string, error) {
 	file, named := ConfigFile(cmd), namedSettings(cmd) != ""
-	if text, _ := os.ReadFile(file); !named && (file == "" || configs.IsUnset(text)) {
+	text, _ := textfile.Read(file, textfile.MaxSmall)
+	unset := !named && (file == "" || configs.IsUnset(text))
+	if unset && Getenv(cmd, envOperatorListen) == "" {
 		return "", nil
 	}
 	config, err := ReadConfig(cmd)

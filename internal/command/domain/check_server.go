@@ -17,7 +17,7 @@ import (
 // and notes the node's key and those that it publishes for the domain. The check can do without them,
 // so it leaves mistakes in the settings to `mir status`.
 func (c *domainCheck) useNodeSettings(cmd *cobra.Command) {
-	if cli.ConfigFile(cmd) == "" {
+	if !cli.HasSettings(cmd) {
 		return
 	}
 	config, err := cli.ReadConfig(cmd)

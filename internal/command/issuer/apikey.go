@@ -57,6 +57,9 @@ func checkFree(path string) error {
 	if path == "" {
 		return nil
 	}
+	if err := secret.CheckWritable(path); err != nil {
+		return err
+	}
 	if err := keyfile.MakeFolder(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -206,7 +209,7 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			if _, err := apiKeyPath(issuer, args[0]); err != nil {
 				return err
 			}
-			if use && (home.APIKeyFile == "" || home.APIKeyFile == cli.StdinName) {
+			if use && (home.APIKeyFile == "" || home.APIKeyFile == cli.StdinName || secret.Fixed(home.APIKeyFile)) {
 				return cli.WithHint("--use: no file holds the API key that is in use",
 					"Name one for the new key with --out.")
 			}

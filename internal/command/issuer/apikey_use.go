@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 )
@@ -51,6 +52,9 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 	if err != nil {
 		return err
 	}
+	if err := secret.CheckWritable(file); err != nil {
+		return err
+	}
 	fresh := file == ""
 	if fresh {
 		file = filepath.Join(id.Folder(), filepath.Base(defaultAPIKey))
@@ -83,7 +87,7 @@ func runAPIKeyUse(cmd *cobra.Command, from string) error {
 		cli.Note(cmd, "The previous one is kept in %s. To use it again: mir issuer api-key use %s", kept,
 			cli.ShellQuote(kept))
 	}
-	if !same && from != cli.StdinName {
+	if !same && from != cli.StdinName && !secret.Fixed(from) {
 		cli.Note(cmd, "%s still contains the key, so delete that file.", from)
 	}
 	if cli.Getenv(cmd, cli.EnvAPIKey) != "" {

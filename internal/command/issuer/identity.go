@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -153,6 +154,9 @@ func (id *Identity) Folder() string { return filepath.Dir(id.path) }
 // can be moved together. If the folder is a link, paths outside it are absolute, because ".." would
 // lead elsewhere.
 func (id *Identity) relativePath(path string) (string, error) {
+	if _, ok := secret.Variable(path); ok {
+		return path, nil
+	}
 	folder, err := filepath.Abs(id.Folder())
 	if err != nil {
 		return "", err
@@ -181,7 +185,7 @@ func (id *Identity) Key(cmd *cobra.Command) (keyfile.SigningKey, error) {
 	if err != nil {
 		return keyfile.SigningKey{}, err
 	}
-	if _, err := os.Stat(path); path != "" && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(path); path != "" && !secret.Fixed(path) && errors.Is(err, fs.ErrNotExist) {
 		return keyfile.SigningKey{}, cli.WithHint("there is no key at "+path,
 			"Put your copy back, or name its file with --"+keyfile.FlagIssuerKey+". If the key is lost, create "+
 				"another one: mir issuer key new"+sameFlags(cmd))

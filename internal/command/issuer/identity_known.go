@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
@@ -122,10 +123,12 @@ func (id *Identity) file(path string) (string, error) {
 		return "", nil
 	}
 	from := path
-	if !filepath.IsAbs(path) {
+	_, isVariable := secret.Variable(path)
+	if !filepath.IsAbs(path) && !isVariable {
 		from = filepath.Join(id.Folder(), path)
+		_, isVariable = secret.Variable(from)
 	}
-	if id.trusted || id.inFolder(path) {
+	if id.trusted || (!isVariable && id.inFolder(path)) {
 		return from, nil
 	}
 	return "", cli.WithHint(id.path+" names a file outside its folder, "+path+", "+

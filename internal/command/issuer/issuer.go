@@ -15,6 +15,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -226,7 +227,7 @@ func (id *Identity) signsWith(key keyfile.SigningKey, path string) bool {
 
 // keyPath returns the file of the key that signs here, as the user would name it.
 func (id *Identity) keyPath() string {
-	if id.KeyFile == "" || filepath.IsAbs(id.KeyFile) {
+	if id.KeyFile == "" || filepath.IsAbs(id.KeyFile) || secret.Fixed(id.KeyFile) {
 		return id.KeyFile
 	}
 	return filepath.Join(id.Folder(), id.KeyFile)

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -75,8 +76,8 @@ func DomainSigner(cmd *cobra.Command, path string) (crypto.Signer, error) {
 // WarnOfReaders warns if others can read a file with a secret.
 func WarnOfReaders(cmd *cobra.Command, path string) {
 	if path != cli.StdinName && pemfile.ReadableByOthers(path) {
-		cli.Note(cmd, "warning: %s can be read by other users; fix it with: chmod 600 %s", path,
-			cli.ShellQuote(path))
+		cli.Note(cmd, "warning: %s can be read by other users; fix it with: chmod %s %s", path,
+			pemfile.PrivateMode(path), cli.ShellQuote(path))
 	}
 }
 
@@ -95,9 +96,18 @@ func Read(path string) (any, error) {
 // missingKey adds how to create a key to the error for a missing file.
 func missingKey(path string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("there is no key at %s: create one with `mir key new`, or name its file with --key", path)
+		return fmt.Errorf("there is no key at %s: create one with `mir key new`, or name its file with --key",
+			shown(path))
 	}
 	return err
+}
+
+// shown returns the path of a missing key for a message, unless it seems to be the key itself.
+func shown(path string) string {
+	if secret.In(path) == "" && secret.CheckPath(path) != nil { // errors name the other kinds of keys
+		return "(a secret)"
+	}
+	return path
 }
 
 // RefuseByteOrderMark refuses a secret's file that begins with a byte order mark. An editor added

@@ -88,7 +88,7 @@ func HoldsPublicKey(path string) bool {
 func ReadPrivateKey(cmd *cobra.Command, path string) (SigningKey, error) {
 	block, err := pemfile.ReadKeyBlock(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return SigningKey{}, cli.WithHint("there is no key at "+path,
+		return SigningKey{}, cli.WithHint("there is no key at "+shown(path),
 			"`mir issuer new` creates one, or name its file with --"+FlagIssuerKey+".")
 	} else if err != nil {
 		return SigningKey{}, err

@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"os"
 	"os/user"
+	"slices"
 	"strconv"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/node"
 )
@@ -19,7 +22,13 @@ import (
 const serviceUser = "mirnode"
 
 func loadConfig(cmd *cobra.Command) (node.Config, error) {
-	return node.Load(node.Sources{File: cli.ConfigFile(cmd), Environ: cli.Environ(cmd), Foreign: otherVariables})
+	foreign := slices.Clone(otherVariables)
+	for _, flag := range []string{"identity", "recovery"} {
+		if name, ok := secret.Variable(cli.Flag(cmd, flag)); ok {
+			foreign = append(foreign, name)
+		}
+	}
+	return node.Load(node.Sources{File: cli.ConfigFile(cmd), Environ: cli.Environ(cmd), Foreign: foreign})
 }
 
 // becomeOwner has root go on as the node's user, so that it sees what the node would, and leaves no file that the node
@@ -89,7 +98,7 @@ func checkAsOwner(name, file string, c *node.Config) error {
 	if name == "" {
 		return c.Check()
 	}
-	if _, err = os.ReadFile(file); !errors.Is(err, os.ErrPermission) {
+	if _, err = textfile.Read(file, textfile.MaxSmall); !errors.Is(err, os.ErrPermission) {
 		err = nil
 	}
 	if err = errors.Join(err, c.Check()); err != nil {

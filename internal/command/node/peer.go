@@ -2,12 +2,14 @@ package node
 
 import (
 	"errors"
+	"io/fs"
 	"net/http"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
 	"mirnode/node"
 )
@@ -43,10 +45,13 @@ func newPeerRemoveCommand() *cobra.Command {
 	return cmd
 }
 
+// envPeers overrides peers.domains in the file.
+const envPeers = "MIR_PEERS_DOMAINS"
+
 // peerChange is what a command needs in order to add or remove a peer.
 type peerChange struct {
 	domain   string
-	file     string // of the settings
+	file     string // of the settings; "" if the peers do not come from a file that can be edited
 	config   node.Config
 	operator *cli.Client
 }
@@ -55,9 +60,12 @@ func newPeerChange(cmd *cobra.Command, argument string) (c peerChange, err error
 	if c.domain, err = cli.DomainArgument(argument); err != nil {
 		return c, err
 	}
-	if c.file = cli.ConfigFile(cmd); c.file == "" || cli.NamesOperator(cmd) {
-		return c, cli.WithHint("a peer is kept in the node's settings, so this command needs their file",
-			"Name the node with --config FILE or "+cli.EnvConfig+".")
+	if !cli.HasSettings(cmd) || cli.NamesOperator(cmd) {
+		return c, cli.WithHint("a peer is kept in the node's settings, so this command needs their file or variables",
+			"Name the node with --config FILE or "+cli.EnvConfig+", or set MIR_OPERATOR_LISTEN.")
+	}
+	if file := cli.ConfigFile(cmd); cli.Getenv(cmd, envPeers) == "" && !secret.Fixed(file) {
+		c.file = file
 	}
 	if c.config, err = cli.ReadConfig(cmd); err != nil {
 		return c, err
@@ -76,9 +84,12 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if c.file == "" {
+		return printUnsaved(cmd, raw, c.domain+" is now a peer. Its operator has to add your domain too.", "add it to")
+	}
 	if err := addToSetting(c.file, "peers", "domains", c.domain); err != nil {
 		return cli.WithHint("the node has the peer only until it stops: "+err.Error(),
-			"Run the command again as root, or add the domain to peers.domains yourself.")
+			editAdvice(err, "add the domain to"))
 	}
 	if c.config.Store.URL != "" {
 		cli.Note(cmd, "Run this command for each of the other processes too, so that they keep the peer when they "+
@@ -100,13 +111,16 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	if c.file == "" {
+		return printUnsaved(cmd, raw, "The node no longer names "+c.domain+" as a peer.", "remove it from")
+	}
 	switch err := removeFromSetting(c.file, "peers", "domains", c.domain); {
 	case errors.Is(err, errNotListed):
 		return cli.Rejected(cli.WithHint("peers.domains in "+c.file+" does not list "+c.domain,
 			"`mir status` lists the peers. If a flag or an environment variable names this one, remove it there too."))
 	case err != nil:
 		return cli.WithHint("the peer will return when the node restarts: "+err.Error(),
-			"Run the command again as root, or remove the domain from peers.domains yourself.")
+			editAdvice(err, "remove the domain from"))
 	}
 	if c.config.Store.URL != "" {
 		cli.Note(cmd, "Run this command for each of the other processes too, so that the peer does not return when "+
@@ -123,4 +137,22 @@ func runPeerRemove(cmd *cobra.Command, args []string) error {
 		"If that peer is silent, answers go on mentioning it for ten minutes.\n"+
 		"What it has observed so far keeps its vote. If you distrust it, run: mir admin peer block %[1]s\n",
 		c.domain, c.file)
+}
+
+// printUnsaved reports a change that only the running node has, and the edit that makes it last.
+func printUnsaved(cmd *cobra.Command, answer []byte, result, edit string) error {
+	cli.Note(cmd, "warning: the change to this peer lasts only until the node stops. To keep the change, %s %s, "+
+		"or wherever else you set peers.domains.", edit, envPeers)
+	if cli.WantsJSON(cmd) {
+		return cli.PrintRaw(cmd, answer)
+	}
+	return cli.Print(cmd, "%s\n", result)
+}
+
+// editAdvice says what to do after an edit of the settings has failed.
+func editAdvice(err error, edit string) string {
+	if errors.Is(err, fs.ErrPermission) {
+		return "Run the command again as root, or " + edit + " peers.domains yourself."
+	}
+	return "You have to " + edit + " peers.domains yourself. If the file is mounted, change its source."
 }

@@ -93,7 +93,7 @@ func startRecovery(settings string, c *node.Config) (*recovery.Recovery, error) 
 // except for the settings that the package has just brought.
 func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 	settings := r.Files[0].Path
-	if ofBackup == nil {
+	if len(ofBackup.Files) == 0 {
 		ofBackup = r
 	}
 	files, moved := r.With(ofBackup)

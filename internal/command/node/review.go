@@ -66,6 +66,9 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 	}
 	cli.Note(cmd, "If the node has no peers, set origin.epoch to one more than the highest number that it has "+
 		"used. Then start the node. Any peers will return the records that came after the backup.")
+	if cli.ConfigFile(cmd) == "" {
+		cli.Note(cmd, "The variable for origin.epoch is MIR_ORIGIN_EPOCH.")
+	}
 	file, err := config.RevocationsFile()
 	if err != nil {
 		return err

@@ -20,6 +20,7 @@ import (
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/node"
@@ -69,6 +70,9 @@ func NewSetupCommand() *cobra.Command {
 }
 
 func runSetup(cmd *cobra.Command, server *setupAnswers) error {
+	if cli.ConfigFile(cmd)+server.Dir+server.Domain == "" && cli.Getenv(cmd, "MIR_DOMAIN") != "" {
+		return checkSetup(cmd)
+	}
 	file := cmp.Or(cli.ConfigFile(cmd), cli.ServerConfig)
 	if server.Dir != "" {
 		file = filepath.Join(server.Dir, "node.yaml")
@@ -98,7 +102,7 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 			cli.Note(cmd, "Turned accounts on in %s. Restart the node, so that people can log in.", file)
 		}
 	}
-	newKey := err == nil && !cli.Exists(config.Expect().KeyPath)
+	newKey := err == nil && lacksFile(config.Expect().KeyPath)
 	if err == nil {
 		err = makeFiles(serviceOf(file), &config)
 	}
@@ -114,6 +118,34 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 	}
 	return err
 }
+
+// checkSetup prints the remaining steps for a node whose settings are all in variables. It writes nothing.
+func checkSetup(cmd *cobra.Command) error {
+	const noFile = "this node's settings are in variables, which this command cannot change"
+	if cli.Flag(cmd, "recovery") == "true" {
+		return cli.WithHint(noFile, "Set MIR_BACKUP_RECIPIENTS to a public key from age-keygen. The backups then "+
+			"contain both of the node's keys, so you need no recovery file.")
+	}
+	if cmd.Flags().Changed("accounts") {
+		return cli.WithHint(noFile, "For accounts, set MIR_ACCOUNTS_URL to the node's address, and "+
+			"MIR_ACCOUNTS_SIGNUP to invited.")
+	}
+	config, err := loadConfig(cmd)
+	if err != nil {
+		return err
+	}
+	if config.NodeKey == "" && lacksFile(config.Expect().KeyPath) {
+		return cli.WithHint("the node has no key yet", "Start the node, which creates one, and run this command again.")
+	}
+	missing, err := printSteps(cmd, "", &config, false)
+	if err == nil && missing {
+		return cli.Rejected(nil)
+	}
+	return err
+}
+
+// lacksFile reports whether a key belongs in a file that does not exist.
+func lacksFile(path string) bool { return !secret.Fixed(path) && !cli.Exists(path) }
 
 // enableAccounts lets invited people log in at the node's own address. It changes both c and its file.
 func enableAccounts(file string, c *node.Config) error {
@@ -135,7 +167,7 @@ func enableAccounts(file string, c *node.Config) error {
 // file has it from the start.
 func prepareRecovery(cmd *cobra.Command, file string, c *node.Config, fresh bool) error {
 	unused := fresh && c.Store.URL == "" && !cli.Exists(filepath.Join(c.DataDir, backup.LogFile))
-	if path := c.Accounts.KeyFile; unused && !cli.Exists(path) {
+	if path := c.Accounts.KeyFile; unused && lacksFile(path) {
 		if _, err := masterkey.Read(path, true); err != nil {
 			return err
 		}
@@ -265,7 +297,7 @@ func makeFiles(owner string, c *node.Config) error {
 		return err
 	}
 	path := c.Expect().KeyPath
-	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+	if lacksFile(path) {
 		if c.HasSigned() {
 			return cli.WithHint(path+" is missing, and this node has signed with it", node.LostKeyMend)
 		}

@@ -88,7 +88,9 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	}
 	start, reach := "systemctl enable --now mirnode",
 		"Point the domain's A or AAAA record at this server, and open port 443."
-	if file != cli.ServerConfig {
+	if file == "" {
+		start = "mir node"
+	} else if file != cli.ServerConfig {
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
 	if silent == nil {
@@ -113,7 +115,8 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
-			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " + file},
+			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " +
+				cmp.Or(file, "MIR_RESOLVERS")},
 		{"DNS has its key", has(found.DNS),
 			"Add this record at your DNS provider;\n" + whenToExpect(&found.DNS) + ":\n" +
 				discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
@@ -144,9 +147,9 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (m
 		return false, err
 	}
 	steps, page := stepsOf(cmd, file, c, key, newKey), cli.NewPage(cmd.OutOrStdout())
-	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain, file,
-		c.Expect().KeyPath))
-	if file != cli.ServerConfig {
+	page.Text(fmt.Sprintf("The node of %s has its settings in %s, and its key in %s.\n", c.Domain,
+		cmp.Or(file, "MIR_* variables"), c.Expect().KeyPath))
+	if file != "" && file != cli.ServerConfig {
 		absolute, err := filepath.Abs(file) // the variable has to work in any folder
 		if err != nil {
 			return false, err

@@ -328,7 +328,7 @@ func (s *screen) backups() {
 	}
 	if every > 0 && len(m.BackupRecipients) == 0 {
 		s.needs("the scheduled backups are not encrypted, although they contain private keys",
-			"Run `mir setup --recovery` or set backup.recipients, and restart the node.")
+			"Run `mir setup --recovery` or set backup.recipients (MIR_BACKUP_RECIPIENTS), and restart the node.")
 	}
 	switch {
 	case strings.HasPrefix(m.BackupError, recovery.ErrIncomplete.Error()):

@@ -1,11 +1,13 @@
 package node
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/ownaddress"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/logs/owner"
 )
@@ -24,18 +26,21 @@ func (s *screen) surroundings() {
 // recovery file. That needs the node's settings, so it adds nothing for a node that was named by its
 // listener.
 func (s *screen) outside(cmd *cobra.Command) {
-	if cli.NamesOperator(cmd) || cli.ConfigFile(cmd) == "" {
+	if cli.NamesOperator(cmd) || !cli.HasSettings(cmd) {
 		return
 	}
 	config, err := cli.ReadConfig(cmd)
 	if err != nil {
-		s.needs("the settings have a mistake: "+err.Error(), "Correct %s before the node starts again.", cli.ConfigFile(cmd))
+		s.needs("the settings have a mistake: "+err.Error(), "Correct %s before the node starts again.",
+			cmp.Or(cli.ConfigFile(cmd), "the MIR_* variables"))
 		return
 	}
 	if s.Node.Domain == nil || *s.Node.Domain != config.Domain {
 		return
 	}
-	s.recovery(cli.ConfigFile(cmd), &config)
+	if file := cli.ConfigFile(cmd); file != "" && !secret.Fixed(file) {
+		s.recovery(file, &config)
+	}
 	address, err := config.ReachOwn(cmd.Context())
 	if err == nil {
 		s.Add("address", address+" answers")

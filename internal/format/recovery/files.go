@@ -18,7 +18,7 @@ import (
 // need not exist. If a file cannot be read, Collect returns an error along with the remaining files, or
 // with nil if they are of no use.
 func Collect(domain string, paths []string) (r *Recovery, unread error) {
-	r = &Recovery{Version: version, Domain: domain}
+	r = New(domain)
 	for i, path := range paths {
 		switch file, err := keep(path); {
 		case err == nil:

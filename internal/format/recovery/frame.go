@@ -45,7 +45,8 @@ func FromBackup(backup *bufio.Reader) (*Recovery, error) {
 		err = r.unmarshal(frame[len(header):])
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the settings in the backup cannot be read: %w", err)
+		return nil, fmt.Errorf("the file is truncated, damaged or too new, so the settings in the backup cannot be "+
+			"read: %w", err)
 	}
 	return r, nil
 }

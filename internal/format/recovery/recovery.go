@@ -37,10 +37,16 @@ const (
 type Recovery struct {
 	Version int    `json:"version"`
 	Domain  string `json:"domain"`
-	Files   []File `json:"files"` // the settings come first
+	Files   []File `json:"files"`         // the settings come first; a backup may have none
+	Keys    Keys   `json:"keys,omitzero"` // only in a backup
+	// Sealed replaces Files and Keys in a backup whose maker could not read them: see [Recovery.Seal].
+	Sealed []byte `json:"sealed,omitzero"`
 
 	Key *age.X25519Identity `json:"-"` // decrypts the backups
 }
+
+// New returns a Recovery for a domain's node, without files or keys.
+func New(domain string) *Recovery { return &Recovery{Version: version, Domain: domain} }
 
 // File is a file that a restore puts back.
 type File struct {
@@ -91,7 +97,13 @@ func Parse(text []byte) (*Recovery, error) {
 	if !whole {
 		return nil, errNoRecovery
 	}
-	return r, r.unmarshal(data)
+	if err := r.unmarshal(data); err != nil {
+		return nil, err
+	}
+	if len(r.Files) == 0 {
+		return nil, errNoRecovery
+	}
+	return r, nil
 }
 
 func (r *Recovery) marshal() []byte {
@@ -104,7 +116,7 @@ func (r *Recovery) unmarshal(data []byte) error {
 	if r.Version > version {
 		return errors.New("a newer version of this program wrote it")
 	}
-	if err != nil || len(r.Files) == 0 {
+	if err != nil {
 		return errNoRecovery
 	}
 	return nil

@@ -13,6 +13,8 @@ import (
 	"io"
 	"os/exec"
 	"strings"
+
+	"mirnode/internal/base/secret"
 )
 
 // runProgram runs a program that reads a file, and returns its last messages. If the program fails,
@@ -24,6 +26,7 @@ func runProgram(program *exec.Cmd, name string) (messages string, err error) {
 	} else {
 		program.Stderr = io.MultiWriter(program.Stderr, &stderr)
 	}
+	program.Env = secret.CleanEnviron() // a decoder works on files from strangers
 	err = program.Run()
 	messages = strings.TrimSpace(strings.ReplaceAll(string(stderr), name+": ", ""))
 	if _, failed := errors.AsType[*exec.ExitError](err); failed {

@@ -53,10 +53,13 @@ type Options struct {
 	// Led reports whether a follower has seen a leader at work, which has compared the store with its
 	// own file. Until then a follower does not replace a lost file: if it came to lead, it would take
 	// a copy of a restored store for a witness. Nil means that it has.
-	Led    func() bool
-	Limit  int              // of entries; default DefaultLimit, and at least 100
-	Logger *slog.Logger     // default: none
-	Now    func() time.Time // default time.Now
+	Led func() bool
+	// CheckMark reports whether a database shows that it has not been restored since renew was last called.
+	// Only a leader calls it. Nil means that the store cannot show that.
+	CheckMark func() (unchanged bool, renew func())
+	Limit     int              // of entries; default DefaultLimit, and at least 100
+	Logger    *slog.Logger     // default: none
+	Now       func() time.Time // default time.Now
 }
 
 // Journal is a node's journal. It is safe for concurrent use. Change, Record, State, Ended, All and
@@ -74,6 +77,8 @@ type Journal struct {
 	opened  time.Time         // the last mark that the store had at Open
 	waiting atomic.Bool       // for Options.Led; Ready reads it without the lock
 	settled bool              // RolledBack has nothing to add
+	// unchanged means that the database showed at Open that it had not been restored.
+	unchanged bool
 
 	version atomic.Uint64 // see Version
 
@@ -94,10 +99,13 @@ func Open(ctx context.Context, o Options) (*Journal, error) {
 		o.Now = time.Now
 	}
 	j := &Journal{o: o, file: file{path: o.Path}, entries: entries{}}
+	unchanged, renew := j.checkDatabase()
+	j.unchanged = unchanged
 	if err := j.sync(ctx, true); err != nil {
 		return nil, fmt.Errorf("reading the journal of revocations: %w", err)
 	}
 	j.mark(ctx)
+	renew()
 	return j, o.Folder.forgetReplaced()
 }
 

@@ -32,7 +32,7 @@ var (
 //   - if the store lacks an entry that the file or the memory has;
 //   - at the start, if the caller says so;
 //   - at the leader's start, if the file is lost although the store has entries. The node may only
-//     have moved to another machine, but it cannot tell.
+//     have moved to another machine, but only a database can show that.
 func (j *Journal) sync(ctx context.Context, starting bool) error {
 	heads, err := j.o.Store.State(headSpace) // first, so that no later change is missed
 	if err != nil {
@@ -63,7 +63,7 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 	ahead := len(all.beyond(stored)) > 0
 	lost := len(kept) == 0 || j.file.damaged
 	waiting := lost && j.o.Follower && j.o.Led != nil && !j.o.Led()
-	lost = lost && starting && !j.o.Follower
+	lost = lost && starting && !j.o.Follower && !j.unchanged
 	// The node cannot tell what was done to its files after a crash, or while it was stopped.
 	gap := starting && j.o.Folder != "" && len(stored) > 0 && !j.o.Untouched && !known.replacedIsLatest()
 	gapFrom := all.lastMark()
@@ -169,6 +169,7 @@ func parseReview(state string) *Review {
 func (j *Journal) Refresh(ctx context.Context) error {
 	j.writing.Lock()
 	defer j.writing.Unlock()
+	_, renew := j.checkDatabase() // a restart or a failover of the database voids its mark
 	heads, err := j.o.Store.State(headSpace)
 	if err != nil {
 		return err
@@ -183,7 +184,22 @@ func (j *Journal) Refresh(ctx context.Context) error {
 	if now.Sub(j.marked).Abs() >= markEvery {
 		j.mark(ctx)
 	}
+	renew()
 	return nil
+}
+
+// checkDatabase reads the database's mark. Call it before comparing the store with the journal, and call
+// renew only once the result is stored, so that a crash in between cannot hide a restore.
+func (j *Journal) checkDatabase() (unchanged bool, renew func()) {
+	if j.o.CheckMark == nil || j.o.Follower {
+		return false, func() {}
+	}
+	unchanged, write := j.o.CheckMark()
+	return unchanged, func() {
+		if j.fault == nil { // without its file, the journal may have overlooked a restore
+			write()
+		}
+	}
 }
 
 // Ready returns an error while a follower has yet to write its file, without which it would take its

@@ -98,3 +98,44 @@ func (p *Pair) PreventTakeOver(schema string) (allow func()) {
 		FOR EACH ROW WHEN (NEW.epoch <> OLD.epoch) EXECUTE FUNCTION public.skip()`)
 	return func() { p.Exec("DROP TRIGGER kept ON " + schema + ".lease") }
 }
+
+// Restart kills a single server, and starts it again.
+func (p *Pair) Restart() { p.whileDown(func() {}) }
+
+func (p *Pair) whileDown(work func(), args ...string) {
+	p.kill(0)
+	work()
+	p.start(0, args...)
+	p.Await("true")
+}
+
+// Snapshot copies the disk of a single server that keeps running. restore starts the server from that
+// copy, which it recovers as after a crash.
+func (p *Pair) Snapshot() (restore func()) {
+	copied := p.copyDisk()
+	return func() { p.whileDown(func() { p.swapDisk(copied) }) }
+}
+
+// PointInTime makes a base backup of a single server, and notes a later point in its WAL. restore
+// replays the WAL up to that point, and promotes the server.
+func (p *Pair) PointInTime() (restore func()) {
+	copied := p.copyDisk()
+	p.Exec("SELECT pg_create_restore_point('" + copied + "')")
+	p.run("touch", copied+"/recovery.signal")
+	return func() {
+		p.whileDown(func() { p.swapDisk(copied) }, "-c", "restore_command=cp ../replaced/pg_wal/%f %p",
+			"-c", "recovery_target_name="+copied, "-c", "recovery_target_action=promote")
+	}
+}
+
+func (p *Pair) copyDisk() (folder string) {
+	folder = rand.Text()
+	p.Run("pg_basebackup", "", "--no-sync", "-c", "fast", "-D", folder)
+	return folder
+}
+
+func (p *Pair) swapDisk(folder string) {
+	p.must(os.RemoveAll(filepath.Join(p.dir, "replaced")))
+	p.run("mv", "0", "replaced")
+	p.run("mv", folder, "0")
+}

@@ -50,7 +50,8 @@ type News struct {
 
 // Options describe the process to the others.
 type Options struct {
-	Name   string           // is unique among the processes, and the same after a restart
+	Name   string           // is for people, and need not be unique
+	Lock   string           // identifies a lock that no two running processes can hold; may be ""
 	Shared postgres.Shared  // the settings in which the processes must not differ
 	Now    func() time.Time // the node's clock
 }
@@ -86,7 +87,7 @@ type Leader struct {
 // NewKeeper returns a keeper that has not yet read the lease.
 func NewKeeper(db *postgres.Server, process Process, o Options) *Keeper {
 	k := &Keeper{db: db, process: process, now: o.Now, self: postgres.Holder{
-		Name: o.Name, Shared: o.Shared, Settings: sentence(o.Shared), Closed: Starting,
+		Name: o.Name, Lock: o.Lock, Shared: o.Shared, Settings: sentence(o.Shared), Closed: Starting,
 	}}
 	k.leader.Term, k.endTerm = context.WithCancel(context.Background())
 	return k
@@ -100,7 +101,8 @@ func (k *Keeper) Join(address string) error {
 	if err != nil {
 		return err
 	}
-	if !current.Live || current.Name == k.self.Name { // this process held it before a crash
+	crashed := current.Lock != "" && current.Lock == k.self.Lock // the holder would still have its lock
+	if !current.Live || (crashed && current.Name == k.self.Name) {
 		return k.take(current)
 	}
 	_, err = k.compare(current)

@@ -43,7 +43,7 @@ func (w world) connect(name string) *process {
 	w.must(err)
 	w.Cleanup(db.Close)
 	p := &process{}
-	p.Keeper = lease.NewKeeper(db, p, lease.Options{Name: name, Shared: same, Now: time.Now})
+	p.Keeper = lease.NewKeeper(db, p, lease.Options{Name: "pod:/data", Lock: name, Shared: same, Now: time.Now})
 	return p
 }
 

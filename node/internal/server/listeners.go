@@ -31,7 +31,7 @@ type Options struct {
 	Operator string // ADDR:PORT, unix:PATH, or "" for none
 	Metrics  string // ADDR:PORT, or "" for none
 
-	MetricsToken   string
+	MetricsToken   func() string // returns the present token
 	MetricsInClear bool          // serve metrics over plain HTTP even with Certificates
 	Certificates   *Certificates // nil for plain HTTP
 
@@ -88,7 +88,10 @@ func (l *Listeners) bindMetrics(ctx context.Context, o Options, routes Routes) e
 	if err != nil {
 		return err
 	}
-	metrics := l.add(netutil.LimitListener(listener, operatorConnections), routes.Metrics(o.MetricsToken), o.Logger)
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		routes.Metrics(o.MetricsToken()).ServeHTTP(w, r)
+	})
+	metrics := l.add(netutil.LimitListener(listener, operatorConnections), handler, o.Logger)
 	if o.Certificates != nil && !o.MetricsInClear {
 		metrics.useTLS(o.Certificates)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/crypto/acme"
 
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 )
 
@@ -68,6 +69,9 @@ func (c *Certificates) load() (*loadedCertificate, error) {
 func (c *Certificates) changed() (times [2]time.Time, err error) {
 	settings := [2]string{"tls.cert", "tls.key"}
 	for i, path := range []string{c.certFile, c.keyFile} {
+		if secret.Fixed(path) {
+			continue
+		}
 		info, err := os.Stat(path)
 		if err != nil {
 			return times, fmt.Errorf("%s: %w", settings[i], err)

@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/rootcerts"
+	"mirnode/internal/base/secret"
 )
 
 // AccountsFile returns the file that holds the accounts of a node without a database.
@@ -62,7 +63,7 @@ func (c *Config) checkAccountKey() error {
 		return err
 	}
 	_, missing := os.Stat(key)
-	if missing == nil {
+	if missing == nil || secret.Fixed(key) {
 		_, err := masterkey.Read(key, false)
 		if err == nil && c.Accounts.URL != "" && c.effective().HasAccountsFile() {
 			err = accounts.CheckKey(c.effective().AccountsFile(), key)
@@ -85,7 +86,7 @@ func (c *Config) checkAccountKey() error {
 // checkKeyNotLost fails if there are accounts, but the file with their master key does not exist.
 func (c *Config) checkKeyNotLost() error {
 	key, err := c.effective().MasterKeyFile()
-	if err != nil {
+	if err != nil || secret.Fixed(key) {
 		return err
 	}
 	_, missing := os.Stat(key)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirnode/accounts"
+	"mirnode/internal/base/secret"
 )
 
 // Accounts has the settings for people who log in. Without a URL there are no accounts.
@@ -144,8 +145,11 @@ func checkPasskeyHost(host string) error {
 	return nil
 }
 
-// MasterKeyFile returns the file with the master key of the accounts.
+// MasterKeyFile returns the file, the pipe or the env:NAME with the master key of the accounts.
 func (c Effective) MasterKeyFile() (string, error) {
+	if secret.Fixed(c.Accounts.KeyFile) {
+		return c.Accounts.KeyFile, nil
+	}
 	if c.Accounts.KeyFile != "" {
 		return filepath.Abs(c.Accounts.KeyFile)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/format/recovery"
 )
 
@@ -86,6 +87,10 @@ func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
 		paths = append(paths, dir+".accounts-key")
 	}
 	for _, setting := range c.Settings() {
+		isKey := setting.Key == "node_key" || setting.Key == "accounts.key_file"
+		if isKey && secret.Fixed(setting.Value()) {
+			continue // there is no file to put back, and BackupSecrets adds the key itself
+		}
 		if setting.Unit == "FILE" && setting.Value() != "" && !slices.Contains(notRecovered, setting.Key) {
 			paths = append(paths, setting.Value())
 		}
@@ -97,15 +102,38 @@ func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
 	return files, errors.Join(err, c.checkKeyNotLost())
 }
 
-// PresentRecovery is Recovery for the settings as their file has them now, which the next start would
-// use. It returns nil for a node without such a file.
-func (c Effective) PresentRecovery() (*recovery.Recovery, error) {
+// KeyPaths returns where the node's key and the master key belong, each as a path or as env:NAME.
+func (c *Config) KeyPaths() (nodeKey, masterKey string) {
+	masterKey, _ = c.effective().MasterKeyFile() // Check reports a path that cannot be resolved
+	return c.nodeKeyPath(), masterKey
+}
+
+// BackupSecrets returns what an encrypted backup has besides the data: both keys and, if the settings
+// were loaded from a file, the files of Recovery. After an error, the result has what could be read.
+func (c *Config) BackupSecrets() (*recovery.Recovery, error) {
+	if c.sources == nil || secret.Fixed(c.sources.File) {
+		return c.withKeys(nil, c.checkKeyNotLost())
+	}
+	return c.withKeys(c.Recovery(c.sources.File))
+}
+
+// withKeys adds the keys to files, which may be nil, and its own errors to unread.
+func (c *Config) withKeys(files *recovery.Recovery, unread error) (*recovery.Recovery, error) {
+	if files == nil {
+		files = recovery.New(c.Domain)
+	}
+	return files, errors.Join(unread, files.AddKeys(c.KeyPaths()))
+}
+
+// PresentSecrets is BackupSecrets for the settings as their file has them now, which the next start
+// would use.
+func (c Effective) PresentSecrets() (*recovery.Recovery, error) {
 	if c.sources == nil {
-		return nil, nil
+		return c.BackupSecrets()
 	}
 	present, err := Load(*c.sources)
 	if err != nil { // a restore could not read them either
-		return nil, err
+		return c.withKeys(nil, err)
 	}
-	return present.Recovery(c.sources.File)
+	return present.BackupSecrets()
 }

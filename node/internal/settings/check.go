@@ -20,6 +20,9 @@ import (
 // everything that is wrong, with the settings' names. The settings must have passed Validate, as
 // those of Load have.
 func (c *Config) Check() error {
+	if err := c.effective().CheckVariables(); err != nil {
+		return err
+	}
 	quiet := slog.New(slog.DiscardHandler)
 	var faults []error
 	if discoverer, err := c.effective().NewDiscoverer(quiet, DiscoveryHooks{}); err != nil {

@@ -12,6 +12,8 @@ package settings
 import (
 	"time"
 
+	"golang.org/x/net/http/httpproxy"
+
 	"mirnode/api"
 	"mirnode/audit"
 	"mirnode/discovery"
@@ -69,7 +71,8 @@ type Config struct {
 	sources    *Sources // that Load has read; nil without a file
 	// proxyVariable is the variable that names a proxy in the environment that Load has read, or "".
 	proxyVariable string
-	mirrored      []string // the nodes that `mir mirror` names, in order
+	proxy         httpproxy.Config // from the same environment
+	mirrored      []string         // the nodes that `mir mirror` names, in order
 }
 
 // TLS says where the certificate comes from.
@@ -90,6 +93,7 @@ type Discovery struct {
 	AllowRanges   []string
 	ExtraCAFile   string
 	WellKnownPort int
+	UseProxy      bool // connect through the proxy that HTTPS_PROXY names in Sources.Environ
 
 	MinTTL, MaxTTL, DefaultTTL, NegativeTTL time.Duration
 	FailureTTL, Timeout                     time.Duration

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"time"
 
@@ -36,9 +35,8 @@ func (c Effective) DiscoveryConfig(logger *slog.Logger) (discovery.Config, error
 		OwnDomains: append(slices.Collect(maps.Keys(c.Publish)), c.Domain),
 		Now:        c.Now, Logger: logger.With("package", "discovery"),
 	}
-	if c.MayContact != nil {
-		// A node never uses a proxy, but every client asks for one before it dials, and stops at an error.
-		config.Proxy = func(r *http.Request) (*url.URL, error) { return nil, c.MayContact(r.Context()) }
+	if c.MayContact != nil || d.UseProxy {
+		config.Proxy = c.chooseProxy
 	}
 	return config, nil
 }

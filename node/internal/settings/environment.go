@@ -17,16 +17,3 @@ var (
 func describesService(name, value string) bool {
 	return serviceVariable.MatchString(name) || serviceAssignment.MatchString(name+"="+value)
 }
-
-// proxyVariables name the proxy that other programs use for HTTPS.
-var proxyVariables = []string{"HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy"}
-
-// ProxyWarning says that the node ignores the proxy in its environment. It is "" if none is set. It
-// leaves out the proxy's URL, which may contain a password.
-func (c Effective) ProxyWarning() string {
-	if c.proxyVariable == "" {
-		return ""
-	}
-	return c.proxyVariable + " is set, but a node does not use a proxy. It needs a resolver that knows public " +
-		"names, and direct connections to domains and peers"
-}

@@ -1,9 +1,9 @@
 package settings
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
-	"os"
 	"path/filepath"
 
 	"mirnode/gossip"
@@ -73,17 +73,14 @@ func (c Effective) Hints() (gossip.HintOptions, error) {
 	if g.Listen == "" || g.Keys == "" {
 		return o, nil
 	}
-	info, err := os.Stat(g.Keys)
-	if err == nil && info.Size() > maxGossipKeysBytes {
+	file, err := textfile.Read(g.Keys, maxGossipKeysBytes)
+	if errors.Is(err, textfile.ErrTooLarge) {
 		err = fmt.Errorf("%s is larger than %d bytes", g.Keys, maxGossipKeysBytes)
 	}
 	if err != nil {
 		return o, fmt.Errorf("gossip.keys: %w", secret.File(err))
 	}
-	file, err := textfile.Read(g.Keys, textfile.MaxSmall)
-	if err == nil {
-		o.Keys, err = gossip.ParseKeys(file)
-	}
+	o.Keys, err = gossip.ParseKeys(file)
 	if err != nil {
 		return o, fmt.Errorf("gossip.keys: %w", err)
 	}

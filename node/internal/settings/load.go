@@ -49,7 +49,7 @@ func Load(s Sources) (Config, error) {
 			return c, err
 		}
 	}
-	if err := c.loadEnviron(s.Environ, s.Foreign); err != nil {
+	if err := c.loadEnviron(s.Environ, slices.Concat(s.Foreign, c.secretVariables(s))); err != nil {
 		return c, err
 	}
 	for _, setting := range c.Settings() {
@@ -81,6 +81,7 @@ func (c *Config) loadEnviron(environ, foreign []string) error {
 	for i, setting := range settings {
 		names[i] = setting.Env()
 	}
+	c.proxy = proxyIn(environ)
 	for _, line := range environ {
 		name, value, _ := strings.Cut(line, "=")
 		if value != "" && slices.Contains(proxyVariables, name) {

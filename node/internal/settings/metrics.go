@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
+	"sync"
 
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/secret"
@@ -42,6 +43,20 @@ func (m Metrics) token() (string, error) {
 		return token, nil
 	}
 	return "", errors.New("metrics.token_file: name a file with one word of at least 16 characters: openssl rand -hex 32")
+}
+
+// rotating returns a function that reads the token again. While the file is unusable, as in the middle
+// of its replacement, the last token stays valid.
+func (m Metrics) rotating(last string) func() string {
+	var mu sync.Mutex
+	return func() string {
+		mu.Lock()
+		defer mu.Unlock()
+		if token, err := m.token(); err == nil {
+			last = token
+		}
+		return last
+	}
 }
 
 func onLoopback(address string) bool {

@@ -51,7 +51,7 @@ func (c Effective) OpenNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) 
 		return nil, fmt.Errorf("node_key: %w", err)
 	}
 	if pemfile.ReadableByOthers(path) {
-		logger.Warn("other users can read the node's key: run chmod 600", "file", path)
+		logger.Warn("other users can read the node's key: run chmod "+pemfile.PrivateMode(path), "file", path)
 	}
 	return key, nil
 }

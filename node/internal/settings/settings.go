@@ -117,6 +117,8 @@ func (c *Config) discoverySettings() []Setting {
 			&c.Discovery.ExtraCAFile), "ca-file", "MIR_CA_FILE"),
 		named(number("discovery.well_known_port", "the port of other domains' HTTPS servers, for closed networks",
 			&c.Discovery.WellKnownPort), "well-known-port", "MIR_WELL_KNOWN_PORT"),
+		toggle("discovery.use_proxy", "connect to domains, peers and other HTTPS servers through the proxy in "+
+			"HTTPS_PROXY, except for those in NO_PROXY", &c.Discovery.UseProxy),
 		duration("discovery.min_ttl", "the shortest time that found keys are cached", &c.Discovery.MinTTL),
 		duration("discovery.max_ttl", "the longest time that found keys are cached", &c.Discovery.MaxTTL),
 		duration("discovery.default_ttl", "how long found keys are cached if the domain sets no time",

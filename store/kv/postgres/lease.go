@@ -32,6 +32,8 @@ type Holder struct {
 	// Notes names an unbroken line of holders that have written all that followers need in order to answer readers. It
 	// is "" if the holder is a process of release d074ff23, which does not write that.
 	Notes string `json:"notes,omitzero"`
+	// Lock identifies a lock that the holder keeps for as long as it runs. It is "" if the holder names none.
+	Lock string `json:"lock,omitzero"`
 }
 
 // Shared has the settings in which the processes of a node must not differ. They are compared as

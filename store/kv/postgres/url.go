@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"net/url"
 	"slices"
 	"strconv"
@@ -30,7 +31,7 @@ var (
 	errForm = fmt.Errorf("%w must look like postgres://USER@HOST/DATABASE?sslmode=verify-full, "+
 		"with %%-escapes in a password", ErrURL)
 	errTLS = fmt.Errorf("%w needs sslmode=verify-full over TCP, and sslrootcert=FILE if you use your own "+
-		"certificate authority",
+		"certificate authority. It may also have sslmode=verify-ca with sslrootcert, or sslmode=disable on loopback",
 		ErrURL)
 )
 
@@ -83,7 +84,7 @@ func parse(address string) (*pgxpool.Config, error) {
 	}
 	c := config.ConnConfig
 	for _, host := range hosts(c) {
-		if !strings.HasPrefix(host.Host, "/") && (host.TLSConfig == nil || host.TLSConfig.InsecureSkipVerify) {
+		if !protected(host, given) {
 			return nil, errTLS
 		}
 	}
@@ -95,6 +96,21 @@ func parse(address string) (*pgxpool.Config, error) {
 		return readPassword(c)
 	}
 	return config, nil
+}
+
+// protected reports whether nobody on the network can pose as a host. Anything less than verify-full
+// counts only if the URL itself asks for it.
+func protected(host *pgconn.FallbackConfig, given url.Values) bool {
+	switch mode := given.Get("sslmode"); {
+	case strings.HasPrefix(host.Host, "/"):
+		return true
+	case host.TLSConfig == nil:
+		return mode == "disable" && (host.Host == "localhost" || net.ParseIP(host.Host).IsLoopback())
+	case host.TLSConfig.InsecureSkipVerify:
+		root := given.Get("sslrootcert")
+		return mode == "verify-ca" && root != "" && root != "system" && host.TLSConfig.VerifyPeerCertificate != nil
+	}
+	return true
 }
 
 // takeSchema returns the name of the schema, and removes it from the start-up parameters.
