@@ -4743,6 +4743,12 @@ paths:
           description: A random value that you have not used before.
           schema: {type: string, pattern: '^[A-Za-z0-9_-]{16,64}$'}
           example: N5XW4Y3FEBXW43DZEBXW4Y3FEE
+        - name: report
+          in: query
+          description: >-
+            The sender's state and checkpoint, [signed with the node's key](/manual/spec/http#challenges).
+            The node ignores a report that is invalid, old or repeated.
+          schema: {type: string}
       responses:
         '200':
           description: The signed answer, which no cache may keep.
@@ -4759,6 +4765,7 @@ paths:
                 properties:
                   process: {type: string, pattern: '^[A-Za-z0-9_-]{16,64}$', description: A random ID that changes with each start.}
                   signature: {type: string, description: "The Ed25519 signature by the node's key, in base64 with padding."}
+                  report: {type: string, description: "The state and the checkpoint of the process, signed separately. Version 0.8 sends none."}
               examples:
                 signed: {value: {"process": "OBZG6Y3FONZSA33OMUQG6ZRAMU", "signature": "5VZDAMNgrHKQhuLMgG6CioSHfx645dl02HPgZSJJAVVfuIIVkKM7rMYeOXAc+bRr0lv18FlbviRlUUFDjnoQCw=="}}
         '400': {$ref: '#/components/responses/BadRequest'}
@@ -4790,14 +4797,22 @@ paths:
     get:
       operationId: readyz
       tags: [node]
-      summary: Check whether the node can accept claims
+      summary: Check whether the node can accept claims, or should get traffic
       description: >-
         The answer is 503 while the store is read-only (because the disk is full) or the DNS
         resolver does not answer. Reads may still work in that state. While a new leader takes over on
         PostgreSQL, the answer stays 200 for up to 30 seconds, and has a check named `leader`.
+      parameters:
+        - name: for
+          in: query
+          description: >-
+            With `traffic`, the answer is 503 only for this process's own faults, and never because of
+            peers, DNS or a database's standby. Use this probe for a load balancer, and the plain one for alerts.
+          schema: {type: string, enum: [traffic]}
+          example: traffic
       responses:
         '200':
-          description: The node can accept claims.
+          description: The node can accept claims. With `for=traffic`, this process should get traffic.
           headers:
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
           content:
@@ -4805,9 +4820,10 @@ paths:
               schema: {$ref: '#/components/schemas/Ready'}
               examples:
                 ready: {value: {ready: true, checks: [{name: store, ok: true}, {name: resolver, ok: true}]}}
+        '400': {$ref: '#/components/responses/BadRequest'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503':
-          description: The node cannot accept claims. `checks` says why.
+          description: The node is not ready. `checks` says why.
           headers:
             Retry-After: {$ref: '#/components/headers/Retry-After'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}

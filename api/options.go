@@ -67,6 +67,8 @@ type Options struct {
 	AcknowledgeRestore func(ctx context.Context) (bool, error)
 	// Guard knows whether the process is a copy of a running node; nil for a node without a key.
 	Guard *sole.Guard
+	// TrafficChecks are the conditions of /readyz?for=traffic. They run for each request, so they must be quick.
+	TrafficChecks []Check
 	// AddPeer makes a domain a peer of the running node, or says why it cannot be one; nil leaves its
 	// route out.
 	AddPeer func(domain string) error

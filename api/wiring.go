@@ -91,8 +91,8 @@ func (a *API) build() []wire.Route {
 		Software: client.Software{Name: "mirnode", Version: o.Version.Version, Revision: o.Version.Revision,
 			Go: o.Version.Go},
 		Started: started, Domain: o.Domain, Network: o.Network, LogOrigin: logOrigin, LogKey: o.LogKey,
-		Witness: o.Witness,
-		Policy:  o.Policy, Publishes: slices.Sorted(maps.Keys(o.Published)),
+		Witness: o.Witness, TrafficChecks: o.TrafficChecks,
+		Policy: o.Policy, Publishes: slices.Sorted(maps.Keys(o.Published)),
 		Selection: o.Partial.Describe, Publication: o.Publication, Guard: o.Guard,
 		Federated: o.Federation != nil, PartnersOnly: o.PartnersOnly,
 	}

@@ -119,6 +119,9 @@ type Machine struct {
 	ForeignLogs []string `json:"foreignLogs,omitempty"`
 	// ProxyWarning is set if the node's environment names a proxy, which the node does not use.
 	ProxyWarning string `json:"proxyWarning,omitzero"`
+	// UntrustedProxy is a private address outside trusted_proxies that has sent forwarding headers, and has run
+	// into a limit within the last hour. It is "" if there is none.
+	UntrustedProxy string `json:"untrustedProxy,omitzero"`
 
 	// RevocationsError is why the file of revocations cannot be read or written, or "".
 	RevocationsError string `json:"revocationsError,omitzero"`

@@ -44,7 +44,8 @@ func (p *parts) newAPI() (*api.API, error) {
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},
 			{Name: "key", Ready: p.recheckKey, Doubt: p.keyDoubt},
 		},
-		Declarations: p.declarations, KeyStatus: p.keyFacts.Status, KeyHistory: p.keyFacts.History,
+		TrafficChecks: p.trafficChecks(),
+		Declarations:  p.declarations, KeyStatus: p.keyFacts.Status, KeyHistory: p.keyFacts.History,
 		Coverage: p.coverageView(),
 		Erasures: p.erasureReporter(),
 
@@ -76,7 +77,7 @@ func (p *parts) newAPI() (*api.API, error) {
 	p.addIssuing(&options)
 	if p.sharing.follows() {
 		options.AccountsAtLeader = c.Accounts.URL != ""
-		options.Checks = append(options.Checks,
+		options.Checks = append(options.Checks, p.sharing.contact.check(),
 			api.Check{Name: "readers", Ready: func(context.Context) error { return nil }, Doubt: p.readerDoubt})
 		return api.New(options)
 	}

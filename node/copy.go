@@ -63,9 +63,19 @@ func (p *parts) openGuard(context.Context) (view.Part, error) {
 		Now: p.now, Logger: p.logger.With("package", "sole"),
 	}
 	if p.key != nil && !p.sharing.follows() {
-		options.State = p.store
+		options.Store = p.store
+		options.Origin = c.LogOrigin().String()
 	}
 	return view.Part{}, p.guard.Open(options)
+}
+
+// relearning is the store's hook for entries of the local log that a peer returns. Either another
+// process is writing the log, or the data is an older copy.
+func (p *parts) relearning(ctx context.Context) error {
+	if err := p.guard.MayRecover(ctx); err != nil {
+		return err
+	}
+	return p.rolledBack(ctx)
 }
 
 // watchCertificates keeps the certificate current until ctx ends.

@@ -126,7 +126,9 @@ func TestACopySignsNothingAndContactsNobody(t *testing.T) {
 		o.answers(200, "GET", "/claims/"+kept.ID(), "", kept.Subject)
 		o.answers(200, "GET", "/assertions?hash="+strings.Repeat("ab", 32), "")
 		o.send("GET", "/domains/shop.test/keys", "")
-		for _, path := range []string{"/readyz", "/log/list", "/log/index/selection", "/.well-known/mir-node.json"} {
+		for _, path := range []string{
+			"/readyz", trafficProbe, "/log/list", "/log/index/selection", "/.well-known/mir-node.json",
+		} {
 			o.answers(503, "GET", path, "", why)
 		}
 		for _, path := range []string{"/claims", "/events", "/witness/add-checkpoint"} {
@@ -221,8 +223,10 @@ func TestTheProcessesOfOneDatabaseCountAsOne(t *testing.T) {
 	leadTo(leader.URL())
 	follower := s.ready(&child{url: start().URL()})
 	leadTo(follower.url)
+	submit(t, s.ready(&child{url: leader.URL()}), claim(t, "shop.test", 0))
 	const challenge = "/node/challenge?nonce=0123456789abcdef"
 	_, ofLeader := get(t, http.DefaultClient, leader.URL()+challenge)
+	ofLeader, _, _ = strings.Cut(ofLeader, `"report"`) // which has the time
 	s.awaitText(follower.url+challenge, ofLeader)
 
 	s.config.DataDir = t.TempDir()
@@ -236,6 +240,9 @@ func TestTheProcessesOfOneDatabaseCountAsOne(t *testing.T) {
 	s.awaitText(start().URL()+"/readyz", waitsForOriginal)
 	second := start()
 	s.awaitText(second.URL()+"/readyz", waitsForOriginal)
-	leadTo(second.URL())
-	s.ready(&child{url: second.URL()})
+	s.awaitText(second.URL()+trafficProbe, waitsForOriginal)
+	leadTo("")
+	s.mir("admin", "take-over", "--operator", second.Operator())
+	s.awaitText(second.URL()+trafficProbe, `"ready":true`)
+	s.awaitText(second.URL()+"/readyz", "--origin-epoch 2") // this database lacks the claim
 }

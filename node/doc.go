@@ -55,8 +55,8 @@
 //
 // # The loops of a process
 //
-// Four loops run five times a second. They are separate because each can take long, and must not
-// hold up the others:
+// Five loops run up to five times a second. They are separate because each can take long, and must
+// not hold up the others:
 //
 //   - The lease loop renews, reads or takes the lease. A renewal is a commit, so it waits for as
 //     long as the database's standby is away.
@@ -65,6 +65,7 @@
 //   - The replication loop checks that commits are safe. It only reads, so it can report a missing
 //     standby while a renewal waits.
 //   - The errand loop repeats at the leader the look-ups that would make it check a domain.
+//   - The contact loop checks that a follower can reach the leader.
 //
 // # What keeps a failover safe
 //

@@ -113,6 +113,10 @@ func (p *process) EndStreams() {
 func (p *process) receiver() server.Receiver {
 	operator := func(w http.ResponseWriter, r *http.Request) { p.serveAsLeader(w, r, (*api.API).Operator) }
 	public := func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == contactPath && r.Method == http.MethodGet {
+			p.answerCall(w)
+			return
+		}
 		// While this process opens the leader's role, it can already answer readers.
 		if s, _ := p.current(); s == leading || p.routes().FollowerServes(r) != api.AfterRefresh || !p.serveReader(w, r) {
 			p.serveAsLeader(w, r, (*api.API).Handler)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync/atomic"
+	"time"
 
 	"mirnode/internal/base/filelock"
 	"mirnode/node/internal/server"
@@ -26,7 +28,8 @@ type Node struct {
 type environment struct {
 	config       settings.Effective
 	logger       *slog.Logger
-	certificates *server.Certificates // nil for plain HTTP
+	certificates *server.Certificates       // nil for plain HTTP
+	stopBegan    *atomic.Pointer[time.Time] // holds nil until the node begins to stop
 }
 
 // backend is what stands behind the listeners: the parts of a node on files, or a process on a
@@ -43,6 +46,7 @@ type backend interface {
 // checked. After an error nothing is left open. ctx is only used until New returns.
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{environment: environment{config: settings.Effective{Config: &c}, logger: logger}}
+	n.stopBegan = new(atomic.Pointer[time.Time])
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -154,6 +158,7 @@ func (n *Node) Run(ctx context.Context) error {
 	case fault = <-failed:
 		n.logger.Error("a listener failed", "error", fault)
 	}
+	n.stopBegan.Store(new(time.Now()))
 	stopWork()
 	return errors.Join(fault, n.stop(context.WithoutCancel(ctx)))
 }

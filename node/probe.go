@@ -12,6 +12,10 @@ import (
 // serveProbe answers /readyz. A takeover pauses the claims of all processes at once, so a process
 // that still answers readers stays ready meanwhile. Otherwise a load balancer would drop them all.
 func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Query().Get("for") != "" {
+		p.serveTrafficProbe(w, r)
+		return
+	}
 	if !p.servesDuringTakeover() {
 		answer := &probeWriter{ResponseWriter: w, process: p}
 		p.serve(answer, r, (*api.API).Handler, p.refreshIfUsable)
@@ -22,6 +26,34 @@ func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
 	server.WriteJSON(w, http.StatusOK, client.Readiness{Ready: true, Checks: []client.Check{{
 		Name: "leader", OK: true, Detail: "a new leader is taking over: reads work, and writes have to wait a moment",
 	}}})
+}
+
+// serveTrafficProbe leaves /readyz?for=traffic to the first role that can read the database. During a
+// takeover, that is the retired one.
+func (p *process) serveTrafficProbe(w http.ResponseWriter, r *http.Request) {
+	for _, reader := range p.readers() {
+		if reader != nil && !p.db.Silent() && reader.serveIfReadable(w, r) {
+			return
+		}
+	}
+	w.Header().Set("Retry-After", "1")
+	server.WriteJSON(w, http.StatusServiceUnavailable, client.Readiness{
+		Error: errUnreadable.Error(), Hint: "its log says why",
+		Checks: []client.Check{{Name: "store", Detail: errUnreadable.Error()}},
+	})
+}
+
+// serveIfReadable returns false, and has written nothing, if the role cannot read the database.
+func (r *role) serveIfReadable(w http.ResponseWriter, request *http.Request) bool {
+	if !r.requests.TryRLock() {
+		return false
+	}
+	defer r.requests.RUnlock()
+	if r.refresh() != nil {
+		return false
+	}
+	r.parts.api.Handler().ServeHTTP(w, request)
+	return true
 }
 
 // servesDuringTakeover reports whether a takeover is under way, and the process can answer readers.

@@ -53,6 +53,10 @@ type process struct {
 	errands                                          errands
 	closing                                          sync.WaitGroup // for retired roles
 
+	contactLoop loop
+	contact     contact
+	contactLost bool // the fault has been logged; only the contact loop uses it
+
 	// signed is the newest checkpoint of the local log in any earlier role. Only the role loop uses it.
 	signed translog.Checkpoint
 	// opened is when the open role was opened. Only the role loop uses it.
@@ -134,6 +138,7 @@ func (p *process) start(ctx context.Context, address string) error {
 	}
 	p.roleLoop.start(ctx, p.logger, p.keepRole)
 	p.errandLoop.start(ctx, p.logger, p.runErrands)
+	p.contactLoop.start(ctx, p.logger, p.callLeader)
 	return nil
 }
 
@@ -251,7 +256,7 @@ func (p *process) remember(r *role) {
 // Closed tells the lease loop what to announce to the followers. See [lease.Process].
 func (p *process) Closed(epoch int64) string {
 	_, r := p.current()
-	if r == nil || r.epoch != epoch {
+	if r == nil || r.epoch != epoch || p.stopsSlowly() {
 		return lease.Starting
 	}
 	switch err := r.parts.store.Ready(); {
@@ -265,6 +270,7 @@ func (p *process) Closed(epoch int64) string {
 
 // Hear passes the leader's news from the lease loop to the open role. See [lease.Process].
 func (p *process) Hear(news lease.News) bool {
+	p.contact.hear(news)
 	_, r := p.current()
 	if r == nil {
 		return false
@@ -289,6 +295,7 @@ func (p *process) gossipAddress() string {
 func (p *process) close() error {
 	impatient := time.AfterFunc(p.config.ShutdownTimeout, p.db.Close)
 	defer impatient.Stop()
+	p.contactLoop.stop()
 	p.errandLoop.stop()
 	p.roleLoop.stop()
 	p.setRetired(nil)

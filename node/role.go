@@ -50,6 +50,7 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 			return nil, err
 		}
 		r.notes, s.askLeader = current.Notes, p.errands.add
+		s.contact = &p.contact
 	} else {
 		s.appended = r.observe
 	}

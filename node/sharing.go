@@ -31,6 +31,7 @@ type sharing struct {
 	continues bool                  // the process saw the log take entries within continueWithin
 	appended  func(*protocol.Claim) // is told of the claims that other processes append; may be nil
 	askLeader func(id string)       // has the leader look up an issuer or an assertion; nil unless following
+	contact   *contact              // with the leader; nil unless following
 }
 
 func (s sharing) onDatabase() bool { return s.db != nil }

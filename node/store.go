@@ -23,7 +23,7 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 	setting, options := "data_dir", store.Options{
 		Log: log, Logger: p.logger.With("package", "store"), Now: p.now, FlushClaims: p.config.Store.MergeClaims,
 		QueueRequests: p.config.Store.QueueRequests,
-		Learned:       p.runtime.Learned, Erased: p.recordErasure, Relearning: p.rolledBack,
+		Learned:       p.runtime.Learned, Erased: p.recordErasure, Relearning: p.relearning,
 		CheckLogs: p.checkOwner,
 		MayEnd:    p.issuing.mayEnd, Left: p.issuing.left, LoggedAt: p.keyFacts.Times.LoggedAt,
 		Unheard:    p.observers.excludes,

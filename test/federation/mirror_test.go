@@ -72,8 +72,10 @@ func (f mirrored) catchUp(m *ownMirror) {
 	if want := "may have missed statements"; !strings.Contains(string(refused.Body), want) {
 		f.t.Errorf("a new mirror refuses a proof with %s, want %q", refused.Body, want)
 	}
-	if answer, err := m.Do(f.t.Context(), client.Request{Path: "/readyz"}); err != nil || answer.Status != 503 {
-		f.t.Errorf("/readyz of a new mirror gives %+v, %v, want status 503", answer, err)
+	for _, probe := range []string{"/readyz", "/readyz?for=traffic"} {
+		if answer, err := m.Do(f.t.Context(), client.Request{Path: probe}); err != nil || answer.Status != 503 {
+			f.t.Errorf("%s of a new mirror gives %+v, %v, want status 503", probe, answer, err)
+		}
 	}
 	f.Await("the mirror has a complete answer", func(context.Context) error {
 		headline, coverage := f.headline(m)

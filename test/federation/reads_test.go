@@ -329,7 +329,7 @@ func (r *readers) killLeader() {
 		}
 		return err
 	}
-	all := slices.Concat(r.same, r.current)
+	all := slices.Concat(r.same, r.current, []read{{path: "/readyz?for=traffic"}})
 	asked := make([]atomic.Int64, len(r.followers))
 	for i, follower := range r.followers {
 		asking.Go(func() {

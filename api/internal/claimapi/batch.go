@@ -101,6 +101,9 @@ func (a *API) readBatch(c *gin.Context, client netip.Addr) (items []intake.Item,
 			beyond[i].Err = budget.Exhausted(client, len(beyond))
 		}
 		a.Limit.Pacer.Refused(client, len(beyond))
+		if len(beyond) > 0 {
+			a.Wire.NoteLimited(c.Request)
+		}
 	}
 	return items, array, nil
 }

@@ -20,6 +20,7 @@ func (a *API) machine() (m client.Machine) {
 	if a.Machine != nil {
 		m = a.Machine()
 	}
+	m.UntrustedProxy = a.Wire.UntrustedProxy()
 	return m
 }
 

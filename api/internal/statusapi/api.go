@@ -37,10 +37,11 @@ type API struct {
 	Limit *limit.Set
 	Now   func() time.Time
 
-	Store    Store
-	Peers    Peers
-	Checks   []Check
-	Coverage *coverage.View // nil: answers do not say what they cover
+	Store         Store
+	Peers         Peers
+	Checks        []Check
+	TrafficChecks []Check
+	Coverage      *coverage.View // nil: answers do not say what they cover
 
 	Software                   client.Software
 	Started                    time.Time

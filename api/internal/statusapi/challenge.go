@@ -15,7 +15,7 @@ func (a *API) answerChallenge(c *gin.Context) error {
 	if a.Guard == nil {
 		return wire.Refuse(http.StatusNotFound, "ask a node with a domain", "this node has no key of its own")
 	}
-	answer, err := a.Guard.Answer(c.Query("nonce"))
+	answer, err := a.Guard.Answer(c.Query("nonce"), c.Query("report"))
 	if errors.Is(err, sole.ErrNonce) {
 		return wire.BadRequest("send a random value as ?nonce=", "%v", err)
 	}

@@ -15,8 +15,35 @@ import (
 	"mirnode/store"
 )
 
-// readyz is GET /readyz. It says whether the node can take claims now.
+// readyz is GET /readyz.
 func (a *API) readyz(c *gin.Context) error {
+	switch c.Query("for") {
+	case "":
+		return a.readyForClaims(c)
+	case "traffic":
+		return a.readyForTraffic(c)
+	}
+	return wire.BadRequest("ask /readyz or /readyz?for=traffic", "the parameter for has an unknown value")
+}
+
+// readyForTraffic says whether a load balancer should send requests to this process.
+func (a *API) readyForTraffic(c *gin.Context) error {
+	answer := client.Readiness{Ready: true, Checks: []client.Check{}}
+	for _, check := range a.TrafficChecks {
+		result := check.run(c.Request.Context())
+		answer.Checks = append(answer.Checks, result)
+		answer.Ready = answer.Ready && result.OK
+	}
+	if answer.Ready {
+		return wire.WriteValue(c, http.StatusOK, answer)
+	}
+	c.Writer.Header()["Retry-After"] = []string{"1"}
+	answer.Error, answer.Hint = "this process should get no traffic right now", "the checks say why"
+	return wire.WriteValue(c, http.StatusServiceUnavailable, answer)
+}
+
+// readyForClaims says whether the node can take claims now.
+func (a *API) readyForClaims(c *gin.Context) error {
 	answer := a.Readiness(c.Request.Context())
 	if answer.Ready {
 		return wire.WriteValue(c, http.StatusOK, answer)
@@ -83,13 +110,7 @@ func (a *API) otherChecks(ctx context.Context) []client.Check {
 	defer cancel()
 	r.results = nil
 	for _, check := range a.Checks {
-		result := client.Check{Name: check.Name, OK: true}
-		if err := check.Ready(ctx); err != nil {
-			result.OK, result.Detail = false, err.Error()
-		} else if check.Doubt != nil {
-			result.Detail = check.Doubt()
-		}
-		r.results = append(r.results, result)
+		r.results = append(r.results, check.run(ctx))
 	}
 	r.checked = a.Now()
 	return r.results
@@ -147,6 +168,16 @@ type Check struct {
 	Ready func(ctx context.Context) error
 	// Doubt returns what may be wrong although claims can be taken; "" for nothing. It may be nil.
 	Doubt func() string
+}
+
+func (check Check) run(ctx context.Context) client.Check {
+	result := client.Check{Name: check.Name, OK: true}
+	if err := check.Ready(ctx); err != nil {
+		result.OK, result.Detail = false, err.Error()
+	} else if check.Doubt != nil {
+		result.Detail = check.Doubt()
+	}
+	return result
 }
 
 // Stopped says why the node's local log takes nothing. It is "" if the log is open, or there is

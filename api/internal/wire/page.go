@@ -2,6 +2,7 @@ package wire
 
 import (
 	"cmp"
+	"net/http"
 
 	"github.com/gin-gonic/gin"
 
@@ -23,6 +24,9 @@ func (srv *Server) ForPeople(h Handler) Handler {
 			return err
 		}
 		p := srv.ProblemOf(c.Request.Context(), RequestID(c), err)
+		if p.Status == http.StatusTooManyRequests {
+			srv.NoteLimited(c.Request)
+		}
 		p.SetRetryAfter(c.Writer.Header())
 		c.Writer.Header()["Content-Security-Policy"] = PublicCSP
 		return WriteBuiltAs(c, p.Status, PageType, func(b []byte) ([]byte, error) {

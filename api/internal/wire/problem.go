@@ -85,6 +85,7 @@ func (srv *Server) Fail(c *gin.Context, err error) {
 	}
 	if p.Status == http.StatusTooManyRequests {
 		srv.Limit.Pacer.Refused(srv.ClientKey(c), limit.RefusalCost)
+		srv.NoteLimited(c.Request)
 	}
 	h := c.Writer.Header()
 	h.Del("Etag")

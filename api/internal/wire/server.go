@@ -14,6 +14,7 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"sync/atomic"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -51,6 +52,7 @@ type Server struct {
 	causes     causes
 	streams    streams
 	unreadable *rate.Limiter // limits the warnings about a proxy's unreadable header
+	untrusted  atomic.Pointer[untrustedProxy]
 }
 
 // NewServer returns a server without routes.

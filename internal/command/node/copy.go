@@ -32,9 +32,10 @@ func newTakeOverCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "take-over",
 		Short: "Let a waiting copy replace its original, which you have stopped permanently",
-		Long: "A node that has met another process with its key waits until it answers at its public address\n" +
-			"itself. This command ends the wait of a node that cannot reach that address. It refuses while the\n" +
-			"original answers there. If the original runs unseen, or starts again, the two can fork the log.",
+		Long: "A node that has met another process with its key waits until it alone has answered at its public\n" +
+			"address for a minute. This command skips that minute. It is the only way for a copy that cannot reach\n" +
+			"itself there, as behind a load balancer's probe. It refuses while it hears an active process. If the\n" +
+			"original runs unseen, or starts again, the two can fork the log.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			operator, err := cli.NewOperatorClient(cmd)
@@ -46,7 +47,8 @@ func newTakeOverCommand() *cobra.Command {
 					if !answer.Acknowledged {
 						return cli.Print(cmd, "This node was not waiting for another process.\n")
 					}
-					return cli.Print(cmd, "This copy is now the node. Make sure that the original stays off.\n")
+					return cli.Print(cmd, "This copy is now the node. Make sure that the original stays off.\n"+
+						"`mir status` shows whether its log has opened.\n")
 				})
 		},
 	}

@@ -30,10 +30,12 @@ func NewHealthCommand() *cobra.Command {
 		Long: "Asks one server once. https:// URLs are reached as a node's peers reach it: with the resolvers,\n" +
 			"authorities and address ranges of the flags and MIR_* variables. http:// URLs are requested\n" +
 			"directly. dns://ADDR:PORT/NAME asks a DNS server for the addresses of a name.\n\n" +
+			"A node's /readyz says whether it accepts claims, and is for alerts. /readyz?for=traffic says whether\n" +
+			"this process should get requests, and is for load balancers.\n\n" +
 			"Exit code 0: healthy (status 200, or the name has an address). 1: it answers, but is not healthy.\n" +
 			"3: no answer.",
-		Example: "  mir health http://127.0.0.1:8080/readyz\n  mir health https://node.example/readyz\n  mir " +
-			"health dns://127.0.0.1:5353/node.example",
+		Example: "  mir health 'http://127.0.0.1:8080/readyz?for=traffic'\n  mir health https://node.example/readyz\n" +
+			"  mir health dns://127.0.0.1:5353/node.example",
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			target, err := url.Parse(args[0])

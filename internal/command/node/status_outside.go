@@ -17,6 +17,11 @@ func (s *screen) surroundings() {
 	if logs := s.Machine.ForeignLogs; len(logs) > 0 {
 		s.needs("the data is mixed with that of another domain or network: "+strings.Join(logs, ", "), "%s", owner.Repair)
 	}
+	// Any client on a private network can send such headers, so this must not make the node count as unhealthy.
+	if proxy := s.Machine.UntrustedProxy; proxy != "" {
+		s.Addf("limits", "%s sends forwarding headers, and has run into a limit: if it is your proxy, add it to "+
+			"trusted_proxies", cli.Printable(proxy))
+	}
 	if s.Machine.ProxyWarning != "" {
 		s.Add("proxy", cli.Printable(s.Machine.ProxyWarning))
 	}

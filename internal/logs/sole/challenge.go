@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"mirnode/internal/base/lazyregexp"
 )
@@ -24,20 +25,29 @@ var ErrNonce = errors.New("the nonce must consist of 16 to 64 letters, digits, h
 type Answer struct {
 	Process   string `json:"process"`   // its random ID
 	Signature []byte `json:"signature"` // by the node's key
+	Report    string `json:"report"`    // its state and its log, signed separately; "" from version 0.8
 }
 
-func signedText(nonce, process string) []byte { return []byte(prefix + nonce + "\n" + process + "\n") }
+func signedText(first, nonce, last string) []byte { return []byte(first + nonce + "\n" + last + "\n") }
 
 // Answer signs a challenge. A waiting copy does so too, because that is how it recognises itself.
+// challenger is the report of the sender, and is ignored unless it is valid and fresh.
 // The error is ErrNonce, or that of [Guard.Held] at a copy for inspection.
-func (g *Guard) Answer(nonce string) (Answer, error) {
+func (g *Guard) Answer(nonce, challenger string) (Answer, error) {
 	if g.o.Inspect {
 		return Answer{}, g.Held()
 	}
 	if !token.MatchString(nonce) {
 		return Answer{}, ErrNonce
 	}
-	return Answer{Process: g.id, Signature: ed25519.Sign(g.o.Key, signedText(nonce, g.id))}, nil
+	if r, valid := g.openReport(inChallenge, nonce, challenger); valid && r.Process != g.id && g.isFresh(nonce, r.Time) {
+		g.hear(inChallenge, r)
+	}
+	return Answer{
+		Process:   g.id,
+		Signature: ed25519.Sign(g.o.Key, signedText(prefix, nonce, g.id)),
+		Report:    g.signReport(inAnswer, nonce),
+	}, nil
 }
 
 // responder says who has answered at the public address.
@@ -46,29 +56,38 @@ type responder int
 const (
 	nobody responder = iota // or somebody without the node's key, such as a cache
 	itself
-	another
+	anotherIdle // a process that is asking or waiting
+	anotherActive
 )
 
 // ask sends one fresh challenge to the public address.
 func (g *Guard) ask(ctx context.Context) responder {
 	nonce := rand.Text()
-	body, err := g.o.Fetch(ctx, g.o.Address+"/node/challenge?nonce="+nonce)
+	body, err := g.o.Fetch(ctx, g.o.Address+"/node/challenge?nonce="+nonce+"&report="+g.signReport(inChallenge, nonce))
 	var answer Answer
 	if err != nil || json.Unmarshal(body, &answer) != nil || !token.MatchString(answer.Process) {
 		return nobody
 	}
-	if !ed25519.Verify(g.o.Key.Public().(ed25519.PublicKey), signedText(nonce, answer.Process), answer.Signature) {
+	if !ed25519.Verify(g.publicKey(), signedText(prefix, nonce, answer.Process), answer.Signature) {
 		return nobody
 	}
 	if answer.Process == g.id {
 		return itself
 	}
-	return another
+	r, valid := g.openReport(inAnswer, nonce, answer.Report)
+	if !valid || r.Process != answer.Process {
+		r = report{State: stateActive} // version 0.8 sends none
+	}
+	g.hear(inAnswer, r)
+	if r.active() {
+		return anotherActive
+	}
+	return anotherIdle
 }
 
-// askBriefly is for an ordinary start, which must not wait long for an address that it cannot reach.
-func (g *Guard) askBriefly(ctx context.Context) responder {
-	ctx, cancel := context.WithTimeout(ctx, briefTimeout)
+// askWithin is ask with a time limit.
+func (g *Guard) askWithin(ctx context.Context, limit time.Duration) responder {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	return g.ask(ctx)
 }
@@ -84,4 +103,17 @@ func (g *Guard) askThoroughly(ctx context.Context) responder {
 		}
 	}
 	return itself
+}
+
+// seekActive asks many times, and stops early only for another active process. It returns the last
+// process that has answered, or nobody if none has.
+func (g *Guard) seekActive(ctx context.Context) (last responder) {
+	ctx, cancel := context.WithTimeout(ctx, thoroughTimeout)
+	defer cancel()
+	for round := 0; round < seekRounds && last != anotherActive && ctx.Err() == nil; round++ {
+		if who := g.ask(ctx); who != nobody {
+			last = who
+		}
+	}
+	return last
 }

@@ -8,16 +8,21 @@
 //	ID OF THE ANSWERING PROCESS
 //
 // Only a fresh signature by the node's own key counts as an answer, so neither a cache nor a stranger
-// can keep a node down. A [Guard] has these states:
+// can keep a node down. Challenges and answers also carry a signed report with the sender's state and
+// its checkpoint. For ten minutes after it has heard from another process, an active one challenges
+// the address too, so that a copy hears it even if the copy gets all the traffic.
+//
+// A [Guard] has these states:
 //
 //	asking      → active    Nobody has answered, or the process itself has.
 //	asking      → waiting   Another process has answered. The store remembers this state.
-//	waiting     → active    The process itself has answered, or the operator calls for a takeover
-//	                        and no other process answers.
+//	waiting     → active    For a minute, only the process itself has answered, and no active one has
+//	                        challenged it. Or the operator calls for a takeover, and no active one is heard.
+//	active      → waiting   A peer holds more of the log, and another active process answers.
 //	inspecting              The operator has chosen this state, and it never ends.
 //
 // Until the guard is active, the node runs no jobs ([Guard.Active]), signs nothing ([Guard.Held]) and
-// contacts nobody ([Guard.MayContact]).
+// contacts nobody ([Guard.MayContact]). If it goes back to waiting, its jobs go on within those limits.
 //
 // On PostgreSQL, only the leader asks and answers. The other processes forward the challenge to it
 // and append only while its log is open, so all processes of one database count as one.
@@ -36,25 +41,31 @@ import (
 
 	"mirnode/internal/base/wait"
 	"mirnode/store"
+	"mirnode/translog"
 )
 
 const (
-	briefTimeout    = 2 * time.Second
+	briefTimeout    = 2 * time.Second // an ordinary start must not wait long for an unreachable address
 	thoroughTimeout = 5 * time.Second
 	thoroughRounds  = 4
-	askEvery        = 5 * time.Second // at a waiting copy
+	seekRounds      = 16
+	askEvery        = 5 * time.Second
+	watchFor        = 10 * time.Minute // how long an active process asks after it has heard from another
 
-	// The store's state has this value while the node waits: the time at which it met the original.
-	space, waitingKey = "copy", "waiting"
+	space      = "copy"    // in the store's state
+	waitingKey = "waiting" // while the node waits: the time at which it met the original
+	heardKey   = "heard"   // a keptHeard
 )
 
-// ErrOriginalAnswers refuses a takeover that would fork the log.
-var ErrOriginalAnswers = errors.New("another process with this node's key still answers")
+var (
+	errClosed = errors.New("the node is stopping")
+	errAsking = errors.New("this process is still checking whether it is a copy of a running node")
+)
 
-var errClosed = errors.New("the node is stopping")
-
-// State keeps a waiting copy waiting across its restarts. [*store.Store] implements it.
-type State interface {
+// Store has the node's log, and keeps a copy waiting across its restarts. [*store.Store] implements it.
+type Store interface {
+	LogStatus(origin string) (store.LogStatus, bool)
+	RequireCheckpoint(ctx context.Context, c translog.Checkpoint, by string) error
 	State(space string) (map[string][]byte, error)
 	PutState(ctx context.Context, space, key string, value []byte) error
 }
@@ -62,11 +73,12 @@ type State interface {
 // Options describe the node that a Guard protects.
 type Options struct {
 	Key     ed25519.PrivateKey
+	Origin  string // the name of the node's log
 	Address string // the node's public URL, without a final slash
 	// Fetch returns the bounded body at a URL. It must use a new connection each time.
 	Fetch func(ctx context.Context, url string) ([]byte, error)
-	// State is nil for a process that never asks, because it has no log or follows a leader.
-	State State
+	// Store is nil for a process that never asks, because it has no log or follows a leader.
+	Store Store
 
 	Inspect   bool // the process is a copy for inspection
 	Restored  bool // the data comes from a backup
@@ -84,13 +96,23 @@ type Guard struct {
 	held atomic.Pointer[store.StoppedError] // nil while it is asking or active
 
 	active, decided chan struct{}
-	decide          func()     // closes decided, once
-	changing        sync.Mutex // keeps the stored state and the one in memory in step
+	allow, decide   func()                    // close active and decided, once
+	changing        sync.Mutex                // keeps the stored state and the one in memory in step
+	sought          atomic.Pointer[time.Time] // when MayRecover last asked
+
+	wake, unsaved chan struct{} // tell Run and keepHeard that heard has changed
+	hearing       sync.Mutex    // guards the fields below
+	heard         heard
+	nonces        map[string]time.Time // of other processes' recent challenges, with their times
 }
 
 // New returns a guard in the state asking, which the parts that are opened before the store can use.
 func New() *Guard {
-	g := &Guard{id: rand.Text(), active: make(chan struct{}), decided: make(chan struct{})}
+	g := &Guard{
+		id: rand.Text(), active: make(chan struct{}), decided: make(chan struct{}),
+		wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1), nonces: make(map[string]time.Time),
+	}
+	g.allow = sync.OnceFunc(func() { close(g.active) })
 	g.decide = sync.OnceFunc(func() { close(g.decided) })
 	return g
 }
@@ -102,14 +124,15 @@ func (g *Guard) Open(o Options) error {
 		g.hold("this node is a copy for inspection (--inspect), so it signs nothing and contacts nobody", "")
 		return nil
 	}
-	if o.State == nil {
+	if o.Store == nil {
 		g.activate()
 		return nil
 	}
-	kept, err := o.State.State(space)
+	kept, err := o.Store.State(space)
 	if err != nil {
 		return fmt.Errorf("reading whether the node is a waiting copy: %w", err)
 	}
+	g.recallHeard(kept[heardKey])
 	if since, waiting := kept[waitingKey]; waiting {
 		g.waitSince(string(since))
 	} else if o.Continues {
@@ -118,39 +141,64 @@ func (g *Guard) Open(o Options) error {
 	return nil
 }
 
-// Run asks the public address until the guard is active or ctx ends. The node's listeners must be
-// bound, because the address may lead to them.
+// Waits reports whether a store is that of a waiting copy. It is for a process that follows a leader.
+// The error is that of the store.
+func Waits(s Store) (bool, error) {
+	kept, err := s.State(space)
+	return kept[waitingKey] != nil, err
+}
+
+// Run sends the challenges until ctx ends. A node that hears from no other process sends only the first.
+// The node's listeners must be bound, because the address may lead to them.
 func (g *Guard) Run(ctx context.Context) {
-	if g.o.Inspect || g.isActive() {
+	if g.o.Inspect || g.o.Store == nil {
 		return
 	}
-	if g.Held() == nil {
+	var saving sync.WaitGroup
+	defer saving.Wait()
+	saving.Go(func() { g.keepHeard(ctx) })
+	if g.state() == stateAsking {
 		g.askFirst(ctx)
 	}
-	for pause := time.Duration(0); !g.isActive() && wait.For(ctx, pause); pause = askEvery {
-		if g.askThoroughly(ctx) != itself {
-			continue
+	for ctx.Err() == nil {
+		next := time.Now().Add(askEvery)
+		switch {
+		case g.Waiting():
+			g.takeOverIfAlone(ctx)
+		case time.Since(g.others().last) < watchFor:
+			g.askWithin(ctx, askEvery)
+		default:
+			select {
+			case <-g.wake:
+			case <-ctx.Done():
+			}
 		}
-		if err := g.endWait(ctx); err != nil && ctx.Err() == nil {
-			g.o.Logger.Error("this copy answers at the public address, but cannot take over", "error", err)
-		}
+		wait.For(ctx, time.Until(next))
 	}
 }
 
-// askFirst goes from asking to active or waiting.
+// askFirst goes from asking to active or waiting. Even a waiting copy's answer holds the process, which
+// may be a second copy of an original that gets no traffic.
 func (g *Guard) askFirst(ctx context.Context) {
-	ask := g.askBriefly
+	var who responder
 	if g.o.Restored {
-		ask = g.askThoroughly
+		who = g.askThoroughly(ctx)
+	} else {
+		who = g.askWithin(ctx, briefTimeout)
 	}
-	if ask(ctx) != another {
-		if ctx.Err() == nil {
-			g.activate()
-		}
-		return
+	if who == anotherIdle || who == anotherActive {
+		g.beginWait(ctx)
+	} else if ctx.Err() == nil {
+		g.activate()
 	}
+}
+
+// beginWait goes from asking or active to waiting.
+func (g *Guard) beginWait(ctx context.Context) {
+	g.changing.Lock()
+	defer g.changing.Unlock()
 	since := g.o.Now().UTC().Format(time.RFC3339)
-	if err := g.o.State.PutState(ctx, space, waitingKey, []byte(since)); err != nil {
+	if err := g.o.Store.PutState(ctx, space, waitingKey, []byte(since)); err != nil {
 		g.o.Logger.Warn("cannot record that this node is a copy, so its next start will ask again", "error", err)
 	}
 	g.waitSince(since)
@@ -161,7 +209,8 @@ func (g *Guard) waitSince(since string) {
 		fmt.Sprintf("another process with this node's key answered at %s (%s), so this copy signs nothing and "+
 			"contacts nobody", g.o.Address, since),
 		"To replace that process, stop it permanently and point the address at this copy, which then continues by "+
-			"itself. If this copy cannot reach its own address, also run `mir admin take-over`")
+			"itself after a minute. If this copy cannot reach itself at that address, as behind a load balancer's "+
+			"probe, run `mir admin take-over`")
 }
 
 func (g *Guard) hold(why, do string) {
@@ -172,41 +221,9 @@ func (g *Guard) hold(why, do string) {
 }
 
 func (g *Guard) activate() {
-	close(g.active) // first, so that MayContact never finds the guard neither active nor held
+	g.allow() // first, so that MayContact never finds the guard neither active nor held
 	g.held.Store(nil)
 	g.decide()
-}
-
-// TakeOver goes from waiting to active, and reports whether the guard was waiting. It repeats the
-// challenge first, which takes up to five seconds. The error is ErrOriginalAnswers, that of ctx or
-// the store, or that of Held at a copy for inspection.
-func (g *Guard) TakeOver(ctx context.Context) (waited bool, _ error) {
-	if !g.Waiting() {
-		return false, g.Held()
-	}
-	if g.askThoroughly(ctx) == another {
-		return false, fmt.Errorf("%w at %s", ErrOriginalAnswers, g.o.Address)
-	}
-	if err := ctx.Err(); err != nil {
-		return false, err
-	}
-	err := g.endWait(ctx)
-	return err == nil, err
-}
-
-// endWait makes a waiting guard active without asking.
-func (g *Guard) endWait(ctx context.Context) error {
-	g.changing.Lock()
-	defer g.changing.Unlock()
-	if !g.Waiting() {
-		return nil
-	}
-	if err := g.o.State.PutState(ctx, space, waitingKey, nil); err != nil {
-		return err
-	}
-	g.activate()
-	g.o.Logger.Info("this copy has taken over as the node", "address", g.o.Address)
-	return nil
 }
 
 // Waiting reports whether the process is a copy that may still replace its original.
@@ -215,13 +232,24 @@ func (g *Guard) Waiting() bool { return !g.o.Inspect && g.Held() != nil }
 // Active returns a channel that is closed once the process may act in the node's name.
 func (g *Guard) Active() <-chan struct{} { return g.active }
 
-func (g *Guard) isActive() bool {
+func (g *Guard) state() string {
+	if g.Held() != nil {
+		return stateWaiting
+	}
 	select {
 	case <-g.active:
-		return true
+		return stateActive
 	default:
-		return false
+		return stateAsking
 	}
+}
+
+// Ready returns why the process is not active, in words that anybody may read, or nil. It never waits.
+func (g *Guard) Ready() error {
+	if g.state() == stateAsking {
+		return errAsking
+	}
+	return g.Held()
 }
 
 // Held returns a *store.StoppedError if the process is known to be a copy, and never waits. While the
@@ -241,10 +269,10 @@ func (g *Guard) MayContact(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if err := g.Held(); err != nil || g.isActive() {
-		return err
+	if g.state() == stateAsking {
+		return errClosed
 	}
-	return errClosed
+	return g.Held()
 }
 
 // Close ends the calls of MayContact that still wait. It may be called more than once.

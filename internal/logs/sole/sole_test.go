@@ -7,13 +7,16 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"maps"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"mirnode/internal/logs/sole"
+	"mirnode/store"
 )
 
 const someNonce = "0123456789abcdef"
@@ -22,15 +25,30 @@ func keyOf(seed byte) ed25519.PrivateKey {
 	return ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))
 }
 
-// memory is a store's state with one space.
-type memory map[string][]byte
+// memory is a store with an empty log, and one space of state.
+type memory struct {
+	sole.Store
+	mu     sync.Mutex
+	values map[string][]byte
+}
 
-func (m memory) State(string) (map[string][]byte, error) { return m, nil }
+func (*memory) LogStatus(string) (store.LogStatus, bool) { return store.LogStatus{}, true }
 
-func (m memory) PutState(_ context.Context, _, key string, value []byte) error {
-	m[key] = value
+func (m *memory) State(string) (map[string][]byte, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return maps.Clone(m.values), nil
+}
+
+func (m *memory) PutState(_ context.Context, _, key string, value []byte) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.values == nil {
+		m.values = make(map[string][]byte)
+	}
+	m.values[key] = value
 	if value == nil {
-		delete(m, key)
+		delete(m.values, key)
 	}
 	return nil
 }
@@ -39,8 +57,9 @@ type fetch = func(ctx context.Context, url string) ([]byte, error)
 
 func answeredBy(g *sole.Guard) fetch {
 	return func(_ context.Context, url string) ([]byte, error) {
-		_, nonce, _ := strings.Cut(url, "nonce=")
-		answer, err := g.Answer(nonce)
+		_, query, _ := strings.Cut(url, "nonce=")
+		nonce, report, _ := strings.Cut(query, "&report=")
+		answer, err := g.Answer(nonce, report)
 		if err != nil {
 			return nil, err
 		}
@@ -74,7 +93,7 @@ func expect(t *testing.T, g *sole.Guard, when string, wantActive bool) {
 	select {
 	case <-g.Active():
 		active = true
-	case <-time.After(time.Minute):
+	case <-time.After(2 * time.Minute):
 	}
 	synctest.Wait()
 	held, contact := g.Held(), g.MayContact(t.Context())
@@ -96,18 +115,18 @@ func TestOnlyAFreshAnswerByAnotherProcessHoldsANode(t *testing.T) {
 				return original(ctx, "nonce="+someNonce)
 			},
 		} {
-			expect(t, start(t, sole.New(), sole.Options{State: memory{}, Fetch: answer}), name, true)
+			expect(t, start(t, sole.New(), sole.Options{Store: new(memory), Fetch: answer}), name, true)
 		}
 		self := sole.New()
-		expect(t, start(t, self, sole.Options{State: memory{}, Fetch: answeredBy(self)}), "itself", true)
+		expect(t, start(t, self, sole.Options{Store: new(memory), Fetch: answeredBy(self)}), "itself", true)
 
 		relayed := sole.New()
-		start(t, relayed, sole.Options{State: memory{}, Fetch: func(ctx context.Context, url string) ([]byte, error) {
+		start(t, relayed, sole.Options{Store: new(memory), Fetch: func(ctx context.Context, url string) ([]byte, error) {
 			body, err := answeredBy(relayed)(ctx, url)
 			return bytes.Replace(body, []byte(`"process":"`), []byte(`"process":"x`), 1), err
 		}})
 		expect(t, relayed, "its own answer with another ID", true)
-		expect(t, start(t, sole.New(), sole.Options{State: memory{}, Fetch: original}), "the original", false)
+		expect(t, start(t, sole.New(), sole.Options{Store: new(memory), Fetch: original}), "the original", false)
 	})
 }
 
@@ -118,7 +137,7 @@ func TestACopyWaitsUntilOnlyItAnswers(t *testing.T) {
 		var backends atomic.Value
 		backends.Store([]fetch{answeredBy(g), original})
 		turn := -1
-		start(t, g, sole.Options{State: memory{}, Restored: true,
+		start(t, g, sole.Options{Store: new(memory), Restored: true,
 			Fetch: func(ctx context.Context, url string) ([]byte, error) {
 				turn++
 				all := backends.Load().([]fetch)
@@ -134,10 +153,10 @@ func TestACopyWaitsUntilOnlyItAnswers(t *testing.T) {
 
 func TestTheWaitSurvivesRestartsUntilATakeover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		state := memory{}
+		state := new(memory)
 		original := answeredBy(start(t, sole.New(), sole.Options{}))
-		expect(t, start(t, sole.New(), sole.Options{State: state, Fetch: original}), "at first", false)
-		g := start(t, sole.New(), sole.Options{State: state, Fetch: silence, Continues: true})
+		expect(t, start(t, sole.New(), sole.Options{Store: state, Fetch: original}), "at first", false)
+		g := start(t, sole.New(), sole.Options{Store: state, Fetch: silence, Continues: true})
 		expect(t, g, "after a restart", false)
 		for _, want := range []bool{true, false} {
 			if waited, err := g.TakeOver(t.Context()); waited != want || err != nil {
@@ -145,19 +164,19 @@ func TestTheWaitSurvivesRestartsUntilATakeover(t *testing.T) {
 			}
 		}
 		expect(t, g, "after the takeover", true)
-		expect(t, start(t, sole.New(), sole.Options{State: state, Fetch: silence}), "at the next start", true)
+		expect(t, start(t, sole.New(), sole.Options{Store: state, Fetch: silence}), "at the next start", true)
 	})
 }
 
 func TestTheSignedText(t *testing.T) {
 	g := start(t, sole.New(), sole.Options{})
-	answer, err := g.Answer(someNonce)
+	answer, err := g.Answer(someNonce, "")
 	text := "mirnode process challenge v1\n" + someNonce + "\n" + answer.Process + "\n"
 	if err != nil || !bytes.Equal(answer.Signature, ed25519.Sign(keyOf(1), []byte(text))) {
 		t.Errorf("Answer = %v, %v, want a signature of %q", answer, err, text)
 	}
 	for _, nonce := range []string{"", "short", someNonce + "\n", strings.Repeat("a", 65)} {
-		if _, err := g.Answer(nonce); !errors.Is(err, sole.ErrNonce) {
+		if _, err := g.Answer(nonce, ""); !errors.Is(err, sole.ErrNonce) {
 			t.Errorf("Answer(%q) fails with %v, want ErrNonce", nonce, err)
 		}
 	}

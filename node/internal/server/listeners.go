@@ -37,7 +37,7 @@ type Options struct {
 
 	Connections          int            // the limit for the public listener
 	ConnectionsPerClient int            // 0 for no limit
-	Proxies              []netip.Prefix // are exempt from ConnectionsPerClient
+	Proxies              []netip.Prefix // are exempt from ConnectionsPerClient; with any, idle connections last longer
 
 	ClockOffset time.Duration // shifts the Date header of public answers
 	Logger      *slog.Logger
@@ -73,6 +73,9 @@ func (l *Listeners) bindPublic(ctx context.Context, o Options, routes Routes) er
 	// The limit for each client comes first, so that closed connections take no shared slot.
 	listener = netutil.LimitListener(limitPerClient(listener, o.ConnectionsPerClient, o.Proxies), o.Connections)
 	l.public = l.add(listener, withShiftedDate(routes.Handler(), o.ClockOffset), o.Logger)
+	if len(o.Proxies) > 0 {
+		l.public.http.IdleTimeout = proxiedIdleTime
+	}
 	l.public.http.RegisterOnShutdown(routes.EndStreams)
 	if o.Certificates != nil {
 		l.public.useTLS(o.Certificates)

@@ -23,6 +23,10 @@ const (
 	maxHeaderBytes = 16 << 10
 	maxStreams     = 100 // concurrent requests on one HTTP/2 connection
 
+	// proxiedIdleTime replaces idleTime behind a proxy. Load balancers reuse a connection for up to 600
+	// seconds, and answer 502 if the node closes it just then.
+	proxiedIdleTime = 11 * time.Minute
+
 	// operatorConnections bounds the connections on the operator's listener.
 	operatorConnections = 64
 )
