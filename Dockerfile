@@ -4,7 +4,7 @@
 #   docker build -t mirnode .
 #   docker run --read-only -v mirdata:/data -p 127.0.0.1:8080:8080 mirnode
 #
-# docs/reference/operations.md ("Start and stop") lists the other volumes that a production node needs.
+# docs/guides/run-in-containers.md has the variables and the probes that a production node needs.
 #
 # docker-compose.yml runs three nodes, together with the DNS and HTTPS servers that they need.
 

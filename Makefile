@@ -222,6 +222,7 @@ soak-restarts: deps test-program
 
 soak-walk:
 	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
+	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
 	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EveryKeyEnd|EveryPair|RandomStories' ./test/walk -epilogue -table -pairs -seeds $(WALKS)
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.

@@ -1,0 +1,36 @@
+# Restores a backup from standard input into the volume of files.yaml, while the node is stopped.
+# docs/guides/run-in-containers.md has the steps.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: mirnode-restore
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 65532
+    runAsGroup: 65532
+    fsGroup: 65532
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: { type: RuntimeDefault }
+  containers:
+    - name: node
+      image: registry.example/mirnode:VERSION
+      args: [restore, "-", --identity, "env:BACKUP_KEY"]
+      stdin: true
+      stdinOnce: true
+      envFrom:
+        - configMapRef: { name: mirnode }
+        - secretRef: { name: mirnode }
+        - secretRef: { name: mirnode-restore }
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: { drop: [ALL] }
+      volumeMounts:
+        - { name: data, mountPath: /data }
+  volumes:
+    - name: data
+      persistentVolumeClaim: { claimName: mirnode }
