@@ -38,6 +38,15 @@ func TestOnlyAnUnreadableDatabaseTakesProcessesOutOfTraffic(t *testing.T) {
 	}
 }
 
+func TestALostStandbyLeavesAProcessInTraffic(t *testing.T) {
+	s := newShared(t)
+	s.ready(s.process(0))
+	follower := s.ready(s.process(1))
+	s.pg.KillStandby()
+	s.awaitText(follower.url+"/readyz", "standby")
+	s.mir("health", follower.url+trafficProbe)
+}
+
 func TestAFollowerThatCannotReachItsLeaderAsksForNoTraffic(t *testing.T) {
 	s := newShared(t)
 	leader := s.run(t)

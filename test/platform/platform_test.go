@@ -167,7 +167,7 @@ func (d *deployment) awaitClaims() {
 
 func (d *deployment) awaitCosignature(peer *deployment) {
 	d.await(peer.domain+" has cosigned", func() error {
-		note, err := d.ask(d.url+"/log/checkpoint/cosigned", "", http.StatusOK)
+		note, err := d.ask(d.url+"/log/checkpoint?cosigned=true", "", http.StatusOK)
 		if err == nil && !strings.Contains(note, "— "+peer.domain) {
 			err = fmt.Errorf("the checkpoint is %s", note)
 		}

@@ -43,11 +43,18 @@ func playTwins(t *testing.T, peers int, story func(w twins)) {
 		w.publish(w.shop.domain, w.shop.key)
 		w.balancer = original.balance(original.secondMachine())
 		t.Cleanup(w.second.stop)
+		original.restart() // so that no peer keeps a connection that bypasses the balancer
+		time.Sleep(onePoll)
 		w.expectSigner(original, "at first")
 		w.must(backUp(original, nil))
 		_, err := w.mir(w.second.dir, "restore %s --config %s", original.backup, w.second.configFile())
 		w.must(err)
 		w.second.settings["origin.start_alone"] = peers == 0 // or it would not start with the same log
+		defer func() {
+			if t.Failed() {
+				t.Logf("The nodes have logged:\n%s", &w.log)
+			}
+		}()
 		story(w)
 		if len(w.failures) > 0 {
 			t.Errorf("the story has failed: %v", w.failures)
