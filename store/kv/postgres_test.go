@@ -257,7 +257,8 @@ func TestURLs(t *testing.T) {
 		"postgres://mir@127.0.0.1,db.test/mir?sslmode=disable":             false,
 		"postgres://mir@db.test/mir?sslmode=verify-ca&sslrootcert=" + root: true,
 		"postgres://mir@db.test/mir?sslmode=prefer&sslrootcert=" + root:    false,
-		"postgres://u:hunter2%@db.test/mir":                                false, "host=db.test password=hunter2": false,
+		"postgres://u:hunter2%@db.test/mir":                                false,
+		"host=db.test password=hunter2":                                    false,
 	} {
 		if err := postgres.CheckURL(address); (err == nil) != good || strings.Contains(fmt.Sprint(err), "hunter2") {
 			t.Error(address, err)

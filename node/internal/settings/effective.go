@@ -54,8 +54,9 @@ func (c Effective) Listeners() (server.Options, error) {
 	}
 	return server.Options{
 		Public: c.Listen, Operator: c.OperatorListen,
-		Metrics: c.Metrics.Listen, MetricsToken: c.Metrics.rotating(token), MetricsInClear: onLoopback(c.Metrics.Listen),
-		Connections: c.Limits.Connections, ConnectionsPerClient: c.Limits.ConnectionsPerClient, Proxies: proxies,
+		Metrics: c.Metrics.Listen, MetricsToken: c.Metrics.rotating(token),
+		MetricsInClear: onLoopback(c.Metrics.Listen),
+		Connections:    c.Limits.Connections, ConnectionsPerClient: c.Limits.ConnectionsPerClient, Proxies: proxies,
 		ClockOffset: c.ClockOffset,
 	}, nil
 }
