@@ -120,7 +120,7 @@ func (h *tileHashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	for i, x := range indexes {
 		at := tlog.TileForIndex(TileHeight, x)
 		tile, ok := TileIn(at.L, uint64(at.N), h.size)
-		if !ok {
+		if !ok || tile.Width < at.W {
 			return nil, fmt.Errorf("the tree of %d entries has no hash %d", h.size, x)
 		}
 		data, ok := h.read[tile]
@@ -134,11 +134,7 @@ func (h *tileHashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 			}
 			h.read[tile] = data
 		}
-		at.W = tile.Width
-		var err error
-		if hashes[i], err = tlog.HashFromTile(at, data, x); err != nil {
-			return nil, err
-		}
+		hashes[i] = hashInTile(data, x)
 	}
 	return hashes, nil
 }
