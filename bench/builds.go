@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -43,11 +44,15 @@ func benchBuilds(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
+	readers, err := w.compareReaders(ctx, claims[:spreadFirst], claims[spreadFirst:])
+	if err != nil {
+		return nil, err
+	}
 	catchingUp, err := w.compareCatchingUp(ctx, claims[:spreadFirst], claims[spreadFirst:])
 	if err != nil {
 		return nil, err
 	}
-	return append(all, catchingUp), nil
+	return slices.Concat(all, readers, []Measurement{catchingUp}), nil
 }
 
 // build is one side of the comparison.
@@ -102,6 +107,11 @@ func (w *suite) compareRequests(ctx context.Context, first, claims []*protocol.C
 	}
 	rows = append(rows, claimLookUps(claims, w.Requests)...)
 	rows = append(rows, assertionLookUps(w.Requests)...)
+	return compareRows(ctx, sides, rows)
+}
+
+// compareRows has the nodes of both builds do the same work in turns.
+func compareRows(ctx context.Context, sides [2]*contender, rows []work) ([]Measurement, error) {
 	for i := range rows {
 		rows[i].name, rows[i].target = "a whole node: "+rows[i].name, noSlowerTarget
 	}

@@ -27,6 +27,8 @@ type load struct {
 	total       int                // how many requests in all
 	// whole reports whether the answer to the i-th request has what it must. It may be nil.
 	whole func(i int, answer []byte) bool
+	// enough ends the load early, once it reports true after an answer. It may be nil.
+	enough func() bool
 }
 
 // loadResult has the rate and the times of a load.
@@ -42,7 +44,7 @@ func (l load) run(ctx context.Context) (loadResult, error) {
 	times := make([][]time.Duration, l.connections)
 	group, ctx := errgroup.WithContext(ctx)
 	start := time.Now()
-	for c := range l.connections {
+	for c := range min(l.connections, l.total) {
 		group.Go(func() (err error) {
 			times[c], err = l.connection(ctx, &next)
 			return err
@@ -90,6 +92,9 @@ func (l load) connection(ctx context.Context, next *atomic.Int64) ([]time.Durati
 			return nil, fmt.Errorf("request %d was answered %s: %.1000s", i, answer.Status, body)
 		}
 		times = append(times, time.Since(start))
+		if l.enough != nil && l.enough() {
+			return times, nil
+		}
 	}
 }
 

@@ -28,18 +28,23 @@ func newPartner(
 		return nil, err
 	}
 	p := &partner{id: issuer.ID, domain: domain, home: home.WithAPIKey(apiKey), apiKey: apiKey, names: names}
-	task, err := p.home.StartDomain(ctx, p.id, domain)
+	return p, p.verifyDomain(ctx)
+}
+
+// verifyDomain publishes the token of the partner's domain, and has its home check it.
+func (p *partner) verifyDomain(ctx context.Context) error {
+	task, err := p.home.StartDomain(ctx, p.id, p.domain)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := p.publish(task.Name, task.Value); err != nil {
-		return nil, err
+		return err
 	}
 	check, err := p.home.CheckDomain(ctx, p.id)
 	if err == nil && !check.Verified {
 		err = fmt.Errorf("the domain is not verified: %s", check.Detail)
 	}
-	return p, err
+	return err
 }
 
 // publish adds a TXT record to the partner's domain.

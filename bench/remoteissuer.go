@@ -22,8 +22,13 @@ type remoteIssuer struct {
 	assertions []string // their IDs; assertion i is about artifact(i)
 }
 
-// newRemoteIssuer creates an issuer at the node, and writes so many assertions through the API.
-func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*remoteIssuer, error) {
+// remoteSigner is an issuer with a signing key.
+type remoteSigner struct {
+	partner
+	key ed25519.PrivateKey
+}
+
+func newRemoteSigner(ctx context.Context, node cluster.Node, name string) (*remoteSigner, error) {
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return nil, err
@@ -32,7 +37,7 @@ func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*r
 	if err != nil {
 		return nil, err
 	}
-	created, apiKey, err := operator.CreateIssuer(ctx, "Newsroom")
+	created, apiKey, err := operator.CreateIssuer(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -49,28 +54,36 @@ func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*r
 		Algorithm: protocol.Ed25519, PublicKey: base64.StdEncoding.EncodeToString(public), Challenge: challenge.Challenge,
 		Signature: ed25519.Sign(private, protocol.PossessionText(created.ID, challenge.Challenge)),
 	})
+	return &remoteSigner{partner{id: created.ID, home: home, apiKey: apiKey}, private}, err
+}
+
+// assertion signs an assertion about artifact(i), and builds the request that submits it.
+func (s *remoteSigner) assertion(i int, kind protocol.AssertionType) (id string, request []byte) {
+	payload := protocol.AssertionPayload{
+		Artifact: artifact(i), Type: kind, IssuerID: s.id, Timestamp: time.Now().UTC().Format(time.RFC3339),
+	}
+	signed := payload.Encode()
+	body, _ := json.Marshal(client.Signed{Payload: string(signed), Signature: ed25519.Sign(s.key, signed)})
+	return protocol.AssertionID(sha256.Sum256(signed)), post("/assertions", body, "x-api-key: "+s.apiKey)
+}
+
+// newRemoteIssuer creates an issuer at the node, and writes so many assertions through the API.
+func newRemoteIssuer(ctx context.Context, node cluster.Node, assertions int) (*remoteIssuer, error) {
+	signer, err := newRemoteSigner(ctx, node, "Newsroom")
 	if err != nil {
 		return nil, err
 	}
-	reading, err := home.NewAPIKey(ctx, created.ID, client.NewAPIKey{
-		Label: "reading", Scopes: []string{"lookup", "history"},
-	})
+	reading, err := signer.keyFor(ctx, "lookup", "history")
 	if err != nil {
 		return nil, err
 	}
-	issuer := &remoteIssuer{apiKey: reading.Secret, assertions: make([]string, assertions)}
+	issuer := &remoteIssuer{apiKey: reading, assertions: make([]string, assertions)}
 	_, err = load{
 		address: strings.TrimPrefix(node.URL, "http://"), connections: serveConnections, total: assertions,
 		want: http.StatusCreated,
-		request: func(i int) []byte {
-			payload := protocol.AssertionPayload{
-				Artifact: artifact(i), Type: protocol.IssuedBy, IssuerID: created.ID,
-				Timestamp: time.Now().UTC().Format(time.RFC3339),
-			}
-			signed := payload.Encode()
-			issuer.assertions[i] = protocol.AssertionID(sha256.Sum256(signed))
-			body, _ := json.Marshal(client.Signed{Payload: string(signed), Signature: ed25519.Sign(private, signed)})
-			return post("/assertions", body, "x-api-key: "+apiKey)
+		request: func(i int) (request []byte) {
+			issuer.assertions[i], request = signer.assertion(i, protocol.IssuedBy)
+			return request
 		},
 	}.run(ctx)
 	return issuer, err
