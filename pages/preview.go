@@ -1,15 +1,13 @@
 package pages
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/hex"
 	"image"
 	"image/color"
-	"image/draw"
-	"image/png"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/go-fonts/dejavu/dejavusans"
 	"golang.org/x/image/font"
@@ -33,40 +31,25 @@ const (
 // maxPreviewName is how many characters of an issuer's name a preview shows.
 const maxPreviewName = 40
 
-// The colours of a caution.
-var cautionPaper, cautionInk = color.RGBA{0xff, 0xe3, 0xa3, 0xff}, color.RGBA{0x2b, 0x1d, 0x00, 0xff}
+// Picture has all that the preview of a link shows: white text on the colour of the state. Every leading
+// position has a sentence of the same size. The headline's registrable domains stand on white, and
+// cautions on yellow. Get one from [Share.Picture].
+type Picture struct {
+	language         *language.Language
+	colour, sign     string
+	denied, doubtful bool
+	top              string
+	headline         words.Sentence
+	remarks          []remark
+	notes            []words.Sentence
+}
 
-// AppendPreview appends the picture for link previews, as PNG: white text on the colour of the state.
-// Every leading position has a sentence of the same size. The headline's registrable domains stand on
-// white, and cautions on yellow.
-func (s Share) AppendPreview(b []byte) ([]byte, error) {
+// Picture returns the picture for link previews.
+func (s Share) Picture() Picture {
 	s.Reading = cmp.Or(s.Preview(), s.Reading)
-	p, err := newPreview(s.Colour, s.shownIn())
-	if err != nil {
-		return b, err
-	}
-	p.drawSign(s.Sign, s.Denied)
 	top := "MIR · " + s.Name
 	if s.Network != "production" {
 		top += " · " + s.Network
-	}
-	p.write(words.Sentence{{Text: top}}, textStyle{size: 28, gap: 28})
-	headline := textStyle{size: 68, marked: !s.Doubtful}
-	sentences := []words.Sentence{s.Headline}
-	for _, added := range s.Additions {
-		sentences = append(sentences, added.Says)
-	}
-	for headline.size > 32 && p.height(sentences, headline.size) > sentencesHeight {
-		headline.size -= 4
-	}
-	headline.gap = headline.size / 3
-	p.write(s.Headline, headline)
-	for _, r := range s.remarks() {
-		style := textStyle{size: headline.size, gap: headline.gap}
-		if r.isCaution {
-			style = textStyle{size: 28, gap: 12, caution: true}
-		}
-		p.write(r.Sentence, style)
 	}
 	notes := []words.Sentence{{{Text: strings.TrimSpace(s.Method + " " + s.Caveat)}}}
 	if s.Others != "" {
@@ -75,19 +58,50 @@ func (s Share) AppendPreview(b []byte) ([]byte, error) {
 	if l := s.shownIn(); !l.Reviewed {
 		notes = append(notes, words.Sentence{{Text: l.Text("language.model")}})
 	}
-	for _, note := range append(notes, s.Bylines...) {
+	return Picture{
+		language: s.shownIn(), colour: s.Colour, sign: s.Sign, denied: s.Denied, doubtful: s.Doubtful,
+		top: top, headline: s.Headline, remarks: s.remarks(), notes: append(notes, s.Bylines...),
+	}
+}
+
+// AppendPreview appends [Share.Picture] as PNG.
+func (s Share) AppendPreview(b []byte) ([]byte, error) { return s.Picture().Append(b) }
+
+// Append appends the picture as PNG.
+func (shown Picture) Append(b []byte) ([]byte, error) {
+	p := newPreview(shown.colour, shown.language)
+	defer canvases.Put(p.canvas)
+	p.drawSign(shown.sign, shown.denied)
+	p.write(words.Sentence{{Text: shown.top}}, textStyle{size: 28, gap: 28})
+	headline := textStyle{size: 68, marked: !shown.doubtful}
+	sentences := []words.Sentence{shown.headline}
+	for _, r := range shown.remarks {
+		if !r.isCaution {
+			sentences = append(sentences, r.Sentence)
+		}
+	}
+	for headline.size > 32 && p.height(sentences, headline.size) > sentencesHeight {
+		headline.size -= 4
+	}
+	headline.gap = headline.size / 3
+	p.write(shown.headline, headline)
+	for _, r := range shown.remarks {
+		style := textStyle{size: headline.size, gap: headline.gap}
+		if r.isCaution {
+			style = textStyle{size: 28, gap: 12, caution: true}
+		}
+		p.write(r.Sentence, style)
+	}
+	for _, note := range shown.notes {
 		p.write(note, textStyle{size: 28, gap: 12})
 	}
-	out := bytes.NewBuffer(b)
-	err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(out, p.picture)
-	return out.Bytes(), err
+	return p.appendPNG(b)
 }
 
 // preview is a picture that is filled from the top.
 type preview struct {
-	picture     *image.RGBA
-	tone        color.Color
-	text, mono  *opentype.Font
+	*canvas
+	text        *opentype.Font
 	rightToLeft bool
 	y           int // where the next paragraph begins
 }
@@ -107,18 +121,20 @@ type piece struct {
 	domain   bool // it is a registrable domain
 }
 
-func newPreview(colour string, l *language.Language) (*preview, error) {
-	tone, _ := hex.DecodeString(colour[1:]) // from the table of states
-	p := &preview{
-		picture: image.NewRGBA(image.Rect(0, 0, previewWidth, previewHeight)),
-		tone:    color.RGBA{tone[0], tone[1], tone[2], 0xff}, y: previewMargin - 24, rightToLeft: l.RightToLeft(),
+func newPreview(colour string, l *language.Language) *preview {
+	rgb, _ := hex.DecodeString(colour[1:]) // from the table of states
+	return &preview{
+		canvas:      takeCanvas(color.RGBA{rgb[0], rgb[1], rgb[2], 0xff}),
+		text:        cmp.Or(typefaceOf(l), typefaceOf(language.English)),
+		rightToLeft: l.RightToLeft(),
+		y:           previewMargin - 24,
 	}
-	p.fill(p.picture.Rect, p.tone)
-	p.text = cmp.Or(typefaceOf(l), typefaceOf(language.English))
-	var err error
-	p.mono, err = opentype.Parse(gomonobold.TTF)
-	return p, err
 }
+
+var domainTypeface = sync.OnceValue(func() *opentype.Font {
+	typeface, _ := opentype.Parse(gomonobold.TTF) // the file is valid
+	return typeface
+})
 
 // typefaceOf returns a typeface that has the letters of a language's name, or nil.
 var typefaceOf = language.Cached(func(l *language.Language) *opentype.Font {
@@ -140,10 +156,6 @@ func hasGlyph(face font.Face, r rune) bool {
 	return has
 }
 
-func (p *preview) fill(area image.Rectangle, with color.Color) {
-	draw.Draw(p.picture, area, image.NewUniform(with), image.Point{}, draw.Src)
-}
-
 // height returns the height of the letters in all lines of the sentences.
 func (p *preview) height(sentences []words.Sentence, size int) (sum int) {
 	for _, sentence := range sentences {
@@ -156,7 +168,7 @@ func (p *preview) height(sentences []words.Sentence, size int) (sum int) {
 func (p *preview) write(sentence words.Sentence, style textStyle) {
 	const padding = 16
 	lines, leading := p.wrap(sentence, style.size), style.size*4/3
-	top, ink := p.y, color.Color(color.White)
+	top, ink := p.y, white
 	if p.y += len(lines) * leading; p.y > previewHeight-2*padding {
 		return
 	}
@@ -173,12 +185,10 @@ func (p *preview) write(sentence words.Sentence, style textStyle) {
 				x = previewWidth - x - piece.width
 			}
 			if piece.domain && style.marked {
-				p.fill(image.Rect(x-style.size/10, top+2, x+piece.width+style.size/10, top+leading-2), color.White)
-				pen = p.tone
+				p.fill(image.Rect(x-style.size/10, top+2, x+piece.width+style.size/10, top+leading-2), white)
+				pen = tone
 			}
-			drawer := font.Drawer{Dst: p.picture, Src: image.NewUniform(pen), Face: piece.face}
-			drawer.Dot = fixed.P(x, top+style.size)
-			drawer.DrawString(piece.text)
+			p.drawText(piece.text, piece.face, fixed.P(x, top+style.size), pen)
 		}
 		top += leading
 	}
@@ -208,7 +218,7 @@ func (p *preview) wrap(sentence words.Sentence, size int) [][]piece {
 			add(subdomain+" ", small, false)
 		}
 		fitting := previewLine * 8 / 5 / len(part.Domain) // a letter is just under 5/8 of the size wide
-		add(part.Domain, faceOf(p.mono, min(size, fitting)), true)
+		add(part.Domain, faceOf(domainTypeface(), min(size, fitting)), true)
 		if subdomain != "" && p.rightToLeft { // it still stands to the left of its domain
 			add(subdomain+" ", small, false)
 		}

@@ -2,8 +2,6 @@ package pages
 
 import (
 	"image"
-	"image/color"
-	"image/draw"
 	"math"
 	"sync"
 
@@ -26,7 +24,6 @@ func (p *preview) drawSign(sign string, inDiamond bool) {
 	if p.rightToLeft {
 		centre.X = previewWidth - centre.X
 	}
-	shape := image.NewAlpha(image.Rect(-radius, -radius, radius, radius))
 	for y := -radius; y < radius; y++ {
 		for x := -radius; x < radius; x++ {
 			across, down := math.Abs(float64(x)+0.5), math.Abs(float64(y)+0.5)
@@ -34,13 +31,10 @@ func (p *preview) drawSign(sign string, inDiamond bool) {
 			if inDiamond {
 				inside = radius - across - down
 			}
-			shape.SetAlpha(x, y, color.Alpha{uint8(0xff * min(max(inside, 0), 1))})
+			p.paint(centre.X+x, centre.Y+y, white, uint8(0xff*min(max(inside, 0), 1)))
 		}
 	}
-	draw.DrawMask(p.picture, shape.Rect.Add(centre), image.White, image.Point{}, shape, shape.Rect.Min, draw.Over)
-
-	drawer := font.Drawer{Dst: p.picture, Src: image.NewUniform(p.tone), Face: faceOf(signTypeface(), size)}
-	bounds, _ := drawer.BoundString(sign)
-	drawer.Dot = fixed.P(centre.X, centre.Y).Sub(bounds.Min.Add(bounds.Max).Div(fixed.I(2)))
-	drawer.DrawString(sign)
+	face := faceOf(signTypeface(), size)
+	bounds, _ := font.BoundString(face, sign)
+	p.drawText(sign, face, fixed.P(centre.X, centre.Y).Sub(bounds.Min.Add(bounds.Max).Div(fixed.I(2))), tone)
 }

@@ -130,8 +130,14 @@ func (s Share) Metadata() string {
 }
 
 // AppendQR appends the QR code of the page's address, as SVG.
-func (s Share) AppendQR(b []byte) ([]byte, error) {
-	code, err := qr.Encode(s.Link(), qr.M, qr.Auto)
+func (s Share) AppendQR(b []byte) ([]byte, error) { return QRCode(s.Link()).Append(b) }
+
+// QRCode is an address that is to be shown as a QR code.
+type QRCode string
+
+// Append appends the code as SVG. It fails if the address is too long for a QR code.
+func (address QRCode) Append(b []byte) ([]byte, error) {
+	code, err := qr.Encode(string(address), qr.M, qr.Auto)
 	if err != nil {
 		return b, err
 	}
