@@ -75,7 +75,7 @@ func (f *fixture) addIssuing(t testing.TB, s *setup) *issuers.Directory {
 	must(t, err)
 	options := assertions.Options{
 		Store: f.store, Issuers: directory, Home: "node.example", Network: protocol.Development, LookupURL: "https://mir.example", Now: s.api.Now,
-		NodeURL: func(home string) string { return "https://" + home }, Withheld: s.api.Withheld,
+		NodeURL: func(home string) string { return "https://" + home }, Withheld: s.api.Withheld, Blocks: s.api.Blocks,
 	}
 	if !s.homeless {
 		own, err = hosted.New(t.Context(), hosted.Options{

@@ -85,8 +85,13 @@ type Reading struct {
 	// Contested means that one speaker disputes another, or may do so where the answer is cut off.
 	Contested bool `json:"-"`
 
-	from wording // its Answer is nil for a claim
+	// from has a nil Answer for a claim. An exported method that reads it belongs in [Reading.Derived].
+	from wording `rendered:"-"`
 }
+
+// Derived returns the results of the methods that tell more than the reading's fields. Two readings look
+// the same if these results and their fields are equal.
+func (r *Reading) Derived() []any { return []any{r.Query(), r.OfCopy(), r.Preview(), r.Comparables()} }
 
 func (v voice) newReading(state State, headline Sentence) *Reading {
 	r := &Reading{

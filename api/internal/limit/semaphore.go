@@ -191,7 +191,6 @@ func (s *Share) Shrink(n int64) {
 }
 
 // Release releases everything.
-// Release frees a slot.
 func (s *Share) Release() {
 	s.Shrink(0)
 	s.from.removeUser(s.client, s.part)

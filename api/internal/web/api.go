@@ -1,7 +1,7 @@
 // Package web serves the pages that need no account: the look-up with its search (search.go), the
-// manual and the status (pages.go), the page of a claim or a file with its preview and badge
-// (share.go), and the proof that a reader can save (savedproof.go). Package pages has the templates,
-// and package words the wording.
+// manual and the status (pages.go), the page of a claim or a file with its badge (share.go), its preview
+// and QR code (pictures.go), and the proof that a reader can save (savedproof.go). Package pages has the
+// templates, and package words the wording.
 package web
 
 import (

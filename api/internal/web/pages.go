@@ -20,14 +20,9 @@ import (
 )
 
 func (a *API) show(c *gin.Context, p pages.Page) error {
-	return a.showIn(c, language.Choice{}, func(language.Choice) pages.Page { return p })
-}
-
-// showIn answers with a page that is translated.
-func (a *API) showIn(c *gin.Context, in language.Choice, page func(language.Choice) pages.Page) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.Wire.WritePage(c, wire.PageType, wire.FoundReserve, func(_ context.Context, b []byte) ([]byte, error) {
-		return wire.InLanguage(c, in, func(in language.Choice) ([]byte, error) { return pages.Append(b, page(in)) })
+		return wire.InLanguage(c, language.Choice{}, func(language.Choice) ([]byte, error) { return pages.Append(b, p) })
 	})
 }
 

@@ -20,7 +20,7 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /a/:id/answer", Handle: a.exactAnswer, Compress: wire.Always},
 		{Pattern: "POST /a/:id/answer", Handle: a.alikeAnswer, Body: assertionapi.MaxAlikeBody, Compress: wire.Always},
 		{Pattern: "GET /a/:id/qr.svg", Handle: page(a.qrCode), Compress: wire.Always},
-		{Pattern: "GET /a/:id/preview.png", Handle: page(a.preview), Compress: wire.Always},
+		{Pattern: "GET /a/:id/preview.png", Handle: page(a.preview)},
 		{Pattern: "GET /proof/:id", Handle: page(a.savedProof), Compress: wire.Always},
 		{Pattern: "GET /badge", Handle: page(a.badgePage), Compress: wire.Always},
 		{Pattern: "GET /status", Handle: page(a.statusPage), Compress: wire.Always},

@@ -55,10 +55,13 @@ func (a *API) lookupPage(c *gin.Context) error {
 	if examples := a.examples(); len(examples) > 0 {
 		page.Examples = &examples
 	}
-	return a.showIn(c, in, func(in language.Choice) pages.Page {
+	in.Here = queryWith(c, "q")
+	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
+	return a.Wire.WriteRendered(c, wire.HTML, wire.FoundReserve, in, func(in language.Choice) (wire.Rendering, error) {
 		page.Lang = in
 		page.Answer = answer.worded(page.Site)
-		return page
+		render := func(b []byte) ([]byte, error) { return pages.Append(b, page) }
+		return wire.Rendering{From: page, Append: render, Private: text != ""}, nil
 	})
 }
 

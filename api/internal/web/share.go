@@ -179,45 +179,47 @@ func (a *API) SharePage(c *gin.Context) error {
 		return nil
 	}
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
-	return a.writeShared(c, wire.PageLanguage(c), wire.PageType[0], func(s *shared, b []byte) ([]byte, error) {
-		if s.OfFile() && assertionapi.AsksSimilar(c) {
+	byCode := assertionapi.AsksSimilar(c)
+	in := wire.PageLanguage(c)
+	if !byCode {
+		in.Here = queryWith(c, "hash", "domain", "issuer", "like", "differs", "search", "extent", "cursor")
+	}
+	return a.Wire.WriteRendered(c, wire.HTML, wire.ManyReserve, in, func(in language.Choice) (wire.Rendering, error) {
+		s, err := a.findShared(c, in)
+		if err != nil {
+			return wire.Rendering{}, err
+		}
+		if s.OfFile() && byCode {
 			found, err := a.findSimilar(c)
 			if err != nil {
-				return b, err
+				return wire.Rendering{}, err
 			}
 			s.read(found)
 		}
-		return pages.Append(b, s.Share)
+		return wire.Rendering{
+			From:    []any{s.Share, s.Derived()},
+			Append:  func(b []byte) ([]byte, error) { return pages.Append(b, s.Share) },
+			Private: byCode || s.ofReadersFile(),
+		}, nil
 	})
 }
 
-// qrCode is GET /a/{id}/qr.svg.
-func (a *API) qrCode(c *gin.Context) error {
-	return a.Wire.WritePage(c, []string{"image/svg+xml"}, wire.ManyReserve,
-		func(_ context.Context, b []byte) ([]byte, error) {
-			find := a.findNamed
-			if c.Query("domain") != "" || c.Query("issuer") != "" || c.Query("like") != "" { // the code has them too
-				find = a.findShared
-			}
-			s, err := find(c, wire.NamedLanguage(c))
-			if err != nil {
-				return b, err
-			}
-			s.ID = cmp.Or(s.only, s.ID) // a statement's link keeps its speaker
-			return s.AppendQR(b)
-		})
+// ofReadersFile reports whether the page has anything that only the reader's own file can have supplied,
+// such as a hash that is not on record.
+func (s *shared) ofReadersFile() bool {
+	return len(s.Statements) == 0 || s.search != "" || s.extent != ""
 }
 
-// preview is GET /a/{id}/preview.png.
-func (a *API) preview(c *gin.Context) error {
-	if err := a.Wire.Charge(c, a.Limit.Read, costlyRead-1); err != nil {
-		return err
+// queryWith returns the request's query with only the named parameters. Social networks add one for each
+// click, which would otherwise give every reader a different page.
+func queryWith(c *gin.Context, names ...string) string {
+	kept := url.Values{}
+	for _, name := range names {
+		if values, given := c.GetQueryArray(name); given {
+			kept[name] = values
+		}
 	}
-	in := wire.NamedLanguage(c)
-	if !pages.CanPreview(in.Language) {
-		in.Language = language.English
-	}
-	return a.writeShared(c, in, "image/png", (*shared).AppendPreview)
+	return "?" + kept.Encode()
 }
 
 // readings is the answer that a badge's script gets.

@@ -83,11 +83,9 @@ func BriefCaching(c *gin.Context) []string {
 	return briefCaching
 }
 
-// unchanged sets the headers of an answer that caches may keep briefly. If the client has the same
-// body, it answers 304 and returns true. The tag is weak, because compression does not change it.
-func unchanged(c *gin.Context, body []byte) bool {
+// tagOf returns the entity tag of a body. The tag is weak, because compression does not change it.
+func tagOf(body []byte) string {
 	sum := sha256.Sum256(body)
 	tag := append(make([]byte, 0, 32), `W/"`...)
-	tag = append(base64.RawURLEncoding.AppendEncode(tag, sum[:18]), '"')
-	return NotModified(c, string(tag), BriefCaching(c))
+	return string(append(base64.RawURLEncoding.AppendEncode(tag, sum[:18]), '"'))
 }

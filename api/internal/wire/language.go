@@ -27,8 +27,8 @@ func PageLanguage(c *gin.Context) language.Choice {
 
 // InLanguage builds an answer in the chosen language, or again in English if a text is missing. It
 // sets Content-Language.
-func InLanguage(c *gin.Context, choice language.Choice, build func(language.Choice) ([]byte, error)) ([]byte, error) {
-	body, err := language.Whole(choice.Shown(), func(l *language.Language) ([]byte, error) {
+func InLanguage[T any](c *gin.Context, choice language.Choice, build func(language.Choice) (T, error)) (T, error) {
+	body, err := language.Whole(choice.Shown(), func(l *language.Language) (T, error) {
 		if choice.Language != nil {
 			choice.Language = l
 		}

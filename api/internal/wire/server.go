@@ -3,6 +3,7 @@
 //   - route.go declares a [Route] with its properties, and table.go finds the route of a request.
 //   - query.go, parameters.go, body.go and shape.go read requests within their bounds.
 //   - write.go, asset.go, page.go and stream.go write answers, and caching.go lets caches keep them.
+//   - rendering.go renders each popular page and picture only once.
 //   - A handler returns an error instead of writing it. errors.go has the one table that turns
 //     errors into a [Problem] with a status, and problem.go answers with it.
 //
@@ -21,6 +22,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/api/internal/limit"
+	"mirnode/internal/base/rendered"
 	"mirnode/internal/logs/coverage"
 )
 
@@ -49,6 +51,7 @@ type Server struct {
 	Damage Damage // that requests have found in the store
 
 	routes     table
+	rendered   *rendered.Cache
 	causes     causes
 	streams    streams
 	unreadable *rate.Limiter // limits the warnings about a proxy's unreadable header
@@ -58,6 +61,7 @@ type Server struct {
 // NewServer returns a server without routes.
 func NewServer(o Options) *Server {
 	srv := &Server{Options: o, unreadable: rate.NewLimiter(rate.Every(unreadableEvery), 1)}
+	srv.rendered = rendered.NewCache()
 	srv.streams.of = map[string]int{}
 	srv.streams.ending, srv.streams.end = context.WithCancel(context.Background())
 	return srv

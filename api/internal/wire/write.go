@@ -52,7 +52,7 @@ const bufferedBody = 2048
 // WriteBody answers with a whole body.
 func WriteBody(c *gin.Context, status int, contentType []string, body []byte) {
 	h := c.Writer.Header()
-	if status == http.StatusOK && mayCache(h) && unchanged(c, body) {
+	if status == http.StatusOK && mayCache(h) && NotModified(c, tagOf(body), BriefCaching(c)) {
 		return
 	}
 	h["Content-Type"] = contentType

@@ -35,8 +35,8 @@ type Language struct {
 	Direction string `json:"direction"` // "ltr" or "rtl"
 	Reviewed  bool   `json:"reviewed"`  // a person has checked the translation
 
-	parsed    bcp47.Tag
-	catalogue func() *catalogue // reads the texts when they are first needed
+	parsed    bcp47.Tag         `rendered:"-"`
+	catalogue func() *catalogue `rendered:"-"` // reads the texts when they are first needed
 	metGap    *bool             // set only inside Whole
 }
 
@@ -51,6 +51,9 @@ func (l *Language) IsEnglish() bool { return l.Tag == "en" }
 
 // RightToLeft reports whether the language is written from right to left.
 func (l *Language) RightToLeft() bool { return l.Direction == "rtl" }
+
+// HasGaps reports whether any text is missing, invalid or outdated.
+func (l *Language) HasGaps() bool { return len(l.catalogue().gaps) > 0 }
 
 // All returns English, and then the translations in the order of their tags. Do not change the slice.
 func All() []*Language { return all() }
@@ -113,7 +116,7 @@ func Whole[T any](l *Language, build func(*Language) (T, error)) (T, error) {
 	if l == nil {
 		return build(English)
 	}
-	if len(l.catalogue().gaps) == 0 {
+	if !l.HasGaps() {
 		return build(l)
 	}
 	watched := *l

@@ -1,0 +1,49 @@
+package web
+
+import (
+	"cmp"
+
+	"github.com/gin-gonic/gin"
+
+	"mirnode/api/internal/wire"
+	"mirnode/internal/format/language"
+	"mirnode/pages"
+)
+
+// qrCode is GET /a/{id}/qr.svg.
+func (a *API) qrCode(c *gin.Context) error {
+	ofCopy := c.Query("like") != "" // the link then has the hash of a reader's file
+	find := a.findNamed
+	if c.Query("domain") != "" || c.Query("issuer") != "" || ofCopy { // the code has them too
+		find = a.findShared
+	}
+	return a.Wire.WriteRendered(c, wire.SVG, wire.ManyReserve, wire.NamedLanguage(c),
+		func(in language.Choice) (wire.Rendering, error) {
+			s, err := find(c, in)
+			if err != nil {
+				return wire.Rendering{}, err
+			}
+			s.ID = cmp.Or(s.only, s.ID) // a statement's link keeps its speaker
+			code := pages.QRCode(s.Link())
+			return wire.Rendering{From: code, Append: code.Append, Private: ofCopy}, nil
+		})
+}
+
+// preview is GET /a/{id}/preview.png. The picture names no file, so all links with the same sentences share it.
+func (a *API) preview(c *gin.Context) error {
+	if err := a.Wire.Charge(c, a.Limit.Read, costlyRead-1); err != nil {
+		return err
+	}
+	in := wire.NamedLanguage(c)
+	if !pages.CanPreview(in.Language) {
+		in.Language = language.English
+	}
+	return a.Wire.WriteRendered(c, wire.PNG, wire.ManyReserve, in, func(in language.Choice) (wire.Rendering, error) {
+		s, err := a.findShared(c, in)
+		if err != nil {
+			return wire.Rendering{}, err
+		}
+		picture := s.Picture()
+		return wire.Rendering{From: picture, Append: picture.Append}, nil
+	})
+}
