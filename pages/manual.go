@@ -13,6 +13,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 	"github.com/yuin/goldmark/text"
 
+	"mirnode"
 	"mirnode/docs"
 	"mirnode/internal/base/lazyregexp"
 )
@@ -61,10 +62,14 @@ func NewManual(site Site, name string) (Manual, bool) {
 var chapters = sync.OnceValue(func() (all []Chapter) {
 	names, _ := fs.Glob(docs.Pages, "*/*.md") // the pattern is valid
 	for _, name := range names {
-		all = append(all, readChapter(name))
+		source, _ := docs.Pages.ReadFile(name) // it was listed
+		all = append(all, readChapter(name, source))
 	}
-	return all
+	return append(all, readChapter(changelogFile, []byte(mirnode.Changelog)))
 })
+
+// changelogFile is the one chapter that lies outside docs.
+const changelogFile = "../CHANGELOG.md"
 
 // movedChapters maps earlier names to current ones, which may end in the anchor of a heading.
 var movedChapters = sync.OnceValue(func() map[string]string {
@@ -84,8 +89,11 @@ var movedChapters = sync.OnceValue(func() map[string]string {
 // chapterName returns the name under which a file of docs is served. The index has the empty name,
 // and any other README.md takes the name of its folder.
 func chapterName(file string) string {
-	if file == "start/README.md" {
+	switch file {
+	case "start/README.md":
 		return ""
+	case changelogFile:
+		return "changelog"
 	}
 	return strings.TrimSuffix(strings.TrimSuffix(file, ".md"), "/README")
 }
@@ -102,8 +110,7 @@ var (
 // commandsChapter is served with the flags of every command at its end.
 const commandsChapter = "reference/commands"
 
-func readChapter(file string) Chapter {
-	source, _ := docs.Pages.ReadFile(file) // it was listed
+func readChapter(file string, source []byte) Chapter {
 	c := Chapter{Name: chapterName(file), Decision: file == "design/README.md"}
 	if c.Name == commandsChapter {
 		flags, _ := docs.Pages.ReadFile("flags.txt") // it is embedded by name
@@ -141,8 +148,8 @@ func manualLink(from, link string) string {
 	if file == "" || strings.Contains(file, ":") {
 		return link
 	}
-	target := path.Join(path.Dir(from), file)
-	if _, err := fs.Stat(docs.Pages, target); err != nil {
+	target := strings.TrimPrefix(path.Join(path.Dir(from), file), "../docs/")
+	if _, err := fs.Stat(docs.Pages, target); err != nil && target != changelogFile {
 		return ""
 	}
 	return chapterPath(chapterName(target)) + link[len(file):]

@@ -25,6 +25,7 @@ import (
 func TestManualAddresses(t *testing.T) {
 	for name, title := range map[string]string{
 		"":                       "The mirnode manual",
+		"changelog":              "Changelog",
 		"concepts":               "Concepts",
 		"runbooks.md":            "Runbooks",
 		"ARCHITECTURE":           "Architecture",

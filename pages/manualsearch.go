@@ -35,11 +35,17 @@ var manualIndex = sync.OnceValue(func() *search.Index {
 	return index
 })
 
+// isBackground reports whether a chapter ranks below the guides and the reference.
+func isBackground(name string) bool {
+	section, _, _ := strings.Cut(name, "/")
+	return section == "spec" || section == "design" || name == commandsChapter || name == chapterName(changelogFile)
+}
+
 func passageOf(c Chapter, heading []string, body string) search.Passage {
 	p := search.Passage{
 		Link:       chapterPath(c.Name),
 		Page:       c.Title,
-		Background: strings.HasPrefix(c.Name, "spec") || strings.HasPrefix(c.Name, "design") || c.Name == commandsChapter,
+		Background: isBackground(c.Name),
 	}
 	if heading[renderedHeading.SubexpIndex("level")] != "1" {
 		p.Link += "#" + heading[renderedHeading.SubexpIndex("anchor")]

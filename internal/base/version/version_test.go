@@ -41,8 +41,8 @@ func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 }
 
 func TestTheManualListsTheVersion(t *testing.T) {
-	const page = "docs/reference/versions.md"
-	if row := "\n| " + version.Current() + " |"; !strings.Contains(read(t, page), row) {
-		t.Errorf("%s has no row that begins with %q", page, row)
+	const page = "CHANGELOG.md"
+	if heading := "\n## " + version.Current() + "\n"; !strings.Contains(read(t, page), heading) {
+		t.Errorf("%s lacks the heading %q", page, heading)
 	}
 }
