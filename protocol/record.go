@@ -110,7 +110,7 @@ var parsers = map[Kind]parser{
 	KindFurtherCodes: parserOf(ParseFurtherCodes),
 }
 
-// declarations has the kinds of declarations. CONTRIBUTING.md explains how to add one.
+// declarations has the kinds of declarations. docs/design/recipes.md explains how to add one.
 var declarations = map[Kind]parser{
 	KindEndorsement:   parserOf(ParseEndorsement),
 	KindPredecessor:   parserOf(ParsePredecessor),

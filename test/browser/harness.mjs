@@ -24,7 +24,7 @@ export const pictureFolder = setting("PICTURES");
 
 const takesPictures = process.env.TEST_PICTURES !== "off"; // no test reads them, and they are slow
 
-/** `make soak` sets TEST_SOAK, and then takes none of the shortcuts that CONTRIBUTING.md lists. */
+/** `make soak` sets TEST_SOAK, and then takes none of the shortcuts in docs/design/testing.md. */
 export const thorough = Boolean(process.env.TEST_SOAK);
 
 export const patience = Number(setting("PATIENCE_MS")); // how long to wait for what must come
