@@ -27,6 +27,10 @@ func TestTour(t *testing.T) {
 		t.Fatal(err)
 	}
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	readme, err := os.ReadFile(filepath.Join("..", "..", "README.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	var script strings.Builder
 	for _, block := range blocks {
 		if command := block[1]; strings.Contains(command, "cluster env") || strings.Contains(command, "issuer new") || strings.Contains(command, "curl") {
@@ -38,6 +42,7 @@ func TestTour(t *testing.T) {
 			t.Fatalf("the tour has no command with %q any more: update this test", part)
 		}
 	}
+	script.Write(regexp.MustCompile("(?m)^SUBJECT=[^`]*").Find(readme)) // its example needs a cluster too
 
 	dir := t.TempDir()
 	program, err := clustertest.Program()
@@ -68,6 +73,9 @@ func TestTour(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	guidetest.CheckOutput(t, string(page), string(out))
+	if want := `"receipt":.*\s*\{"claims":\[.*"domain":"demo.test".*\s*$`; !regexp.MustCompile(want).Match(out) {
+		t.Errorf("the commands printed\n%s\nwant the README's receipt and claim at the end: %s", out, want)
+	}
 	if strings.Contains(string(out), "warning") {
 		t.Errorf("the commands warn:\n%s", out)
 	}
