@@ -46,6 +46,8 @@ SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS
 export TEST_SEED := $(or $(SEED),1)
 # `make test-system TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
+# $(call sized,SAMPLE,WHOLE) chooses the size of a part of the soak. A sample should take at most about half an hour.
+sized          = $(if $(FULL),$(2),$(1))
 # How many random stories `make soak-walk` plays, from SEED on.
 WALKS         ?= 200
 # For `make repeat` and `make times`, which take their packages from PKG.
@@ -71,6 +73,8 @@ NOT_RACED      = $(filter-out $(RACED),$(PACKAGES))
 VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/walk
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
+BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
+	soak-stories soak-key-ends soak-pairs soak-walk soak-windows
 # These tests compare the manual with the code and with the suite's quotations, without following any guide.
 MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
 MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
@@ -78,8 +82,7 @@ MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/b
 
 .PHONY: help demo check test test-manual test-system test-program test-outside test-apart repeat times modules all-modules
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
-.PHONY: soak-others soak-faults soak-postgres soak-storage soak-programs soak-links soak-mutants soak-race soak-restarts soak-sockets
-.PHONY: soak-walk soak-windows
+.PHONY: soak-others soak-faults soak-postgres $(BUSY_SOAKS)
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -194,19 +197,20 @@ simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about
 	$(GO) run ./cmd/mir bench simulate
 
 # The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
-soak: deps test-program ## run the long versions of the tests, and inject a thousand faults (several hours)
+soak: deps test-program ## run the long versions of the tests, and inject faults (several hours); FULL=1 takes no samples
 	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file deps --old-file test-program soak-faults soak-postgres soak-others
 	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file deps --old-file test-program \
-		soak-links soak-sockets soak-mutants soak-programs soak-race soak-storage soak-restarts soak-walk soak-windows
+	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file deps --old-file test-program $(BUSY_SOAKS)
 
 soak-faults: deps test-program
-	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults 1000 -soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak.json"
+	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults $(call sized,150,1000) \
+		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak.json"
 
 soak-postgres: deps test-program
-	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults 200 -soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
+	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults $(call sized,40,200) \
+		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
 
 soak-links: deps test-program
 	$(SOAK_TEST) -run OutagesOnBadLinks -v ./test/federation -soak-outages 10 -soak-seed $(TEST_SEED)
@@ -214,16 +218,24 @@ soak-links: deps test-program
 soak-storage: deps test-program
 	$(SOAK_TEST) ./store -thorough -rapid.checks 300
 	$(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
-	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills 200 -suite
+	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills $(call sized,40,200) -suite
 
 # The test decides which writes reach the stores, so a real disk would add nothing but time.
 soak-restarts: deps test-program
-	$(IN_MEMORY) $(SOAK_TEST) ./test/restart -every-point
+	$(IN_MEMORY) $(SOAK_TEST) ./test/restart $(call sized,-points 20,-every-point)
 
-soak-walk:
+soak-stories:
 	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
 	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
-	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EveryKeyEnd|EveryPair|RandomStories' ./test/walk -epilogue -table -pairs -seeds $(WALKS)
+
+soak-key-ends:
+	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table
+
+soak-pairs:
+	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryPair ./test/walk -epilogue -pairs
+
+soak-walk:
+	$(IN_MEMORY) $(SOAK_TEST) -v -run RandomStories ./test/walk -epilogue -seeds $(WALKS)
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program
@@ -236,8 +248,11 @@ soak-programs: deps test-program
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
-	TEST_SOAK=1 $(SOAK_TEST) ./test/browser
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
+
+soak-browsers: deps test-program
+	scripts/test-deps soak
+	TEST_SOAK=1 $(SOAK_TEST) ./test/browser
 
 soak-windows: deps test-program
 	GOOS=windows GOARCH=amd64 $(RELEASE) -o bin/test/mir.exe ./cmd/mir
