@@ -129,7 +129,7 @@ func TestCachesAreHeldByAnInterface(t *testing.T) {
 	concrete := regexp.MustCompile(`\*\w*lru\.\w+\[`)
 	for _, p := range listPackages(t) {
 		for _, name := range p.GoFiles {
-			name = filepath.Join(strings.TrimPrefix(p.ImportPath, "mirnode/"), name)
+			name = filepath.Join(".", strings.TrimPrefix(p.ImportPath, "mirnode"), name)
 			source, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
