@@ -16,6 +16,9 @@ info:
     **Answers.** A newer node may add members, and values to a list of known ones, so ignore what
     you do not know.
 
+    **Times.** A signed time is text, so it is a plain string here, which you must pass on unchanged.
+    An unsigned time is an instant. It has the format `date-time`, and its spelling does not matter.
+
     **Errors.** Every error has the form `{"error","hint"}`, which says what is wrong and what to do
     about it. An error also has a `code` if the protocol defines one. After a 4xx, correct the
     request. After a 5xx, you can send the same request again. A repeated submission is not an
@@ -101,7 +104,7 @@ paths:
             Set this to false to leave the receipts out, which makes the answer much smaller. You
             can get them later from `GET /log/proof`.
           schema: {type: boolean, default: true}
-      requestBody: {$ref: '#/components/requestBodies/Claim'}
+      requestBody: {$ref: '#/components/requestBodies/ClaimBody'}
       responses:
         '201':
           description: The claim was verified and is stored.
@@ -132,7 +135,7 @@ paths:
         '402': {$ref: '#/components/responses/PaymentRequired'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/SlowBody'}
-        '410': {$ref: '#/components/responses/Erased'}
+        '410': {$ref: '#/components/responses/ErasedResponse'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
@@ -319,7 +322,7 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NotFound'}
         '405': {$ref: '#/components/responses/WrongMethod'}
-        '410': {$ref: '#/components/responses/Erased'}
+        '410': {$ref: '#/components/responses/ErasedResponse'}
         '421': {$ref: '#/components/responses/NotHeld'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
@@ -459,7 +462,7 @@ paths:
         '402': {$ref: '#/components/responses/PaymentRequired'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/SlowBody'}
-        '410': {$ref: '#/components/responses/Erased'}
+        '410': {$ref: '#/components/responses/ErasedResponse'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/UnsupportedMediaType'}
         '422': {$ref: '#/components/responses/OtherBody'}
@@ -659,13 +662,13 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
-        - {$ref: '#/components/parameters/Similar'}
+        - {$ref: '#/components/parameters/SimilarParameter'}
         - {$ref: '#/components/parameters/LookupDomain'}
         - {$ref: '#/components/parameters/LookupIssuer'}
         - {$ref: '#/components/parameters/Prove'}
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
-        '200': {$ref: '#/components/responses/Lookup'}
+        '200': {$ref: '#/components/responses/LookupResponse'}
         '304': {$ref: '#/components/responses/NotModified'}
         '302':
           description: A browser whose link contains a shortened hash is redirected to the search.
@@ -744,13 +747,13 @@ paths:
       parameters:
         - {$ref: '#/components/parameters/ArtifactHash'}
         - {$ref: '#/components/parameters/LookupCursor'}
-        - {$ref: '#/components/parameters/Similar'}
+        - {$ref: '#/components/parameters/SimilarParameter'}
         - {$ref: '#/components/parameters/LookupDomain'}
         - {$ref: '#/components/parameters/LookupIssuer'}
         - {$ref: '#/components/parameters/Prove'}
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
-        '200': {$ref: '#/components/responses/Lookup'}
+        '200': {$ref: '#/components/responses/LookupResponse'}
         '304': {$ref: '#/components/responses/NotModified'}
         '302':
           description: A browser whose link contains a shortened hash is redirected to the search.
@@ -1001,7 +1004,7 @@ paths:
         with the scope `write` or `manage`, the answer also includes the `note`.
       security: [{}, {ApiKey: []}]
       parameters:
-        - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/AssertionIdParameter'}
         - {$ref: '#/components/parameters/Prove'}
         - {$ref: '#/components/parameters/ProvedLogs'}
       responses:
@@ -1021,8 +1024,8 @@ paths:
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/AssertionNotFound'}
-        '410': {$ref: '#/components/responses/Withheld'}
-        '451': {$ref: '#/components/responses/Withheld'}
+        '410': {$ref: '#/components/responses/WithheldResponse'}
+        '451': {$ref: '#/components/responses/WithheldResponse'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -1036,7 +1039,7 @@ paths:
         is recorded in the log, except for edits of `note`, which never leaves the home node.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/AssertionIdParameter'}
       requestBody:
         required: true
         content:
@@ -1078,7 +1081,7 @@ paths:
         successor is active. In that case, the answer is 400 and names the successor.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/AssertionIdParameter'}
       requestBody:
         required: true
         content:
@@ -1177,7 +1180,7 @@ paths:
         every 16 codes count as one request. Attachments have a third such limit.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/AssertionIdParameter'}
       requestBody:
         required: true
         content:
@@ -1261,7 +1264,7 @@ paths:
         in one transaction, so either both are stored or neither is.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/AssertionId'}
+        - {$ref: '#/components/parameters/AssertionIdParameter'}
       requestBody:
         required: true
         content:
@@ -1375,7 +1378,7 @@ paths:
         seen for itself. If the home node says that a domain was verified, but this node has not
         found the token in that domain's DNS, the issuer is UNVERIFIED here, and `detail` says why.
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The issuer.
@@ -1392,8 +1395,8 @@ paths:
         '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '410': {$ref: '#/components/responses/Withheld'}
-        '451': {$ref: '#/components/responses/Withheld'}
+        '410': {$ref: '#/components/responses/WithheldResponse'}
+        '451': {$ref: '#/components/responses/WithheldResponse'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -1407,7 +1410,7 @@ paths:
         Sending the current name changes nothing.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -1459,7 +1462,7 @@ paths:
         with the scope `write` or `manage`, each assertion includes its `note`.
       security: [{}, {ApiKey: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - name: limit
           in: query
           description: The number of assertions per page.
@@ -1498,7 +1501,7 @@ paths:
         can be used only once.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The challenge.
@@ -1529,7 +1532,7 @@ paths:
         can be PEM, a JWK, or the DER or raw form in base64.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -1570,7 +1573,7 @@ paths:
         may have had the key, so that readers can judge what was signed after that.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/Fingerprint'}
       requestBody:
         required: false
@@ -1611,7 +1614,7 @@ paths:
         token is valid for 7 days. Asking again returns the same token, and renews it if it has expired.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -1653,7 +1656,7 @@ paths:
         shows their current anchors.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The result of the check. A missing record is reported as a result, not as an error.
@@ -1684,7 +1687,7 @@ paths:
         against that budget.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The valid keys.
@@ -1713,7 +1716,7 @@ paths:
         20 keys a day. Replacing a key does not count towards that limit.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -1753,7 +1756,7 @@ paths:
         Needs the scope `manage`. The key stops working immediately.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/KeyId'}
       responses:
         '200':
@@ -1787,7 +1790,7 @@ paths:
         `planUntil` are absent if there is no plan.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The plan and its usage.
@@ -1820,7 +1823,7 @@ paths:
         once.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/KeyId'}
       requestBody:
         required: false
@@ -1893,7 +1896,7 @@ paths:
         next.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The keys. The list is empty until you create the first key.
@@ -1927,7 +1930,7 @@ paths:
         have chosen, events are public and the answer has a `warning`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: false
         content:
@@ -1972,7 +1975,7 @@ paths:
         if you start again.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The node no longer holds any of the issuer's keys.
@@ -2004,7 +2007,7 @@ paths:
         not create another key.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: Both keys, with their records.
@@ -2036,7 +2039,7 @@ paths:
         Needs the scope `manage`. Anybody who has these keys can sign for your domain.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: 'The keys as PEM (PKCS #8), oldest first.'
@@ -2071,7 +2074,7 @@ paths:
         because a different secret would give every user a different subject.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -2112,7 +2115,7 @@ paths:
         lost.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: false
         content:
@@ -2165,7 +2168,7 @@ paths:
         `POST /declarations/erasure-request`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -2294,7 +2297,7 @@ paths:
       summary: Get an organisation with its members and issuers
       security: [{Session: []}, {Program: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       responses:
         '200':
           description: The organisation.
@@ -2320,7 +2323,7 @@ paths:
         Only owners can do this.
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       requestBody:
         required: true
         content:
@@ -2358,7 +2361,7 @@ paths:
         confirmation within the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       responses:
         '200':
           description: The request succeeded.
@@ -2389,7 +2392,7 @@ paths:
         (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       requestBody:
         required: true
         content:
@@ -2426,7 +2429,7 @@ paths:
         Only owners can do this.
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       requestBody:
         required: true
         content:
@@ -2462,7 +2465,7 @@ paths:
       description: You can do this if the organisation is listed in your `invitations` (`GET /orgs`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       requestBody:
         required: true
         content:
@@ -2501,7 +2504,7 @@ paths:
         the last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
         - {name: account, in: path, required: true, description: 'The `account` of a member, from `GET /orgs/{orgId}`', schema: {$ref: '#/components/schemas/AccountId'}}
       requestBody:
         required: true
@@ -2547,7 +2550,7 @@ paths:
         revoke them, call `DELETE /orgs/{orgId}/members/{account}/credentials`.
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
         - {name: account, in: path, required: true, description: 'The `account` of a member, from `GET /orgs/{orgId}`', schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
@@ -2583,7 +2586,7 @@ paths:
         Keys and webhooks without a recorded creator do not appear in anybody's list.
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
         - {name: account, in: path, required: true, description: The account of a current or former member, schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
@@ -2616,7 +2619,7 @@ paths:
         `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
         - {name: account, in: path, required: true, description: The account of a current or former member, schema: {$ref: '#/components/schemas/AccountId'}}
       responses:
         '200':
@@ -2652,7 +2655,7 @@ paths:
         (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: [], ApiKey: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
       responses:
         '200':
           description: The request succeeded.
@@ -2681,8 +2684,8 @@ paths:
         last ten minutes (`POST /auth/confirm` or `POST /auth/passkey`).
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/OrgId'}
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/OrgIdParameter'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         '200':
           description: The request succeeded.
@@ -4285,7 +4288,7 @@ paths:
                 one: {$ref: '#/components/examples/Proof'}
         '400': {$ref: '#/components/responses/BadRequest'}
         '404': {$ref: '#/components/responses/NotFound'}
-        '410': {$ref: '#/components/responses/Erased'}
+        '410': {$ref: '#/components/responses/ErasedResponse'}
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
@@ -6075,7 +6078,7 @@ paths:
         `assertion.revoked` and `feed.gap`. An unknown issuer has no events.
       security: [{}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {name: cursor, in: query, description: 'The `cursor` of the previous page. Use 0 (the default) to start with the oldest event that the node keeps, or `now` to get only future events.', schema: {type: string}}
       responses:
         <<: *refusals
@@ -6114,7 +6117,7 @@ paths:
         of item has its own limit, so that a flood of one kind cannot hide the others.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         <<: *refusals
         '200':
@@ -6134,7 +6137,7 @@ paths:
         arrived since `asOf` remain.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -6163,7 +6166,7 @@ paths:
         hash. Dismissed conflicts are included, unless `item` is given.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {name: item, in: query, description: Lists only the conflicts of the item with this ID., schema: {type: string}}
         - {name: limit, in: query, description: The number of files per page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
         - {name: cursor, in: query, description: 'The `nextCursor` of the previous page.', schema: {type: string}}
@@ -6186,7 +6189,7 @@ paths:
         private to the issuer's organisation.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       responses:
         <<: *refusals
         '200':
@@ -6206,7 +6209,7 @@ paths:
         owner, a person needs a confirmation within the last ten minutes.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/Fingerprint'}
       requestBody:
         required: true
@@ -6237,7 +6240,7 @@ paths:
         get an email. A member can have three requests waiting, and each expires after 14 days.
       security: [{Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
       requestBody:
         required: true
         content:
@@ -6267,7 +6270,7 @@ paths:
         the domain publishes `dnsRecord`.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/Fingerprint'}
       responses:
         <<: *refusals
@@ -6290,7 +6293,7 @@ paths:
         Needs the scope `manage`. Members can withdraw their own requests.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
-        - {$ref: '#/components/parameters/IssuerId'}
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
         - {$ref: '#/components/parameters/Fingerprint'}
       responses:
         <<: *refusals
@@ -6360,7 +6363,7 @@ paths:
               properties:
                 issuerId: {type: string}
                 keyFingerprint: {type: string}
-                time: {type: string, format: date-time, description: "The signed time, within ten minutes of the node's."}
+                time: {type: string, description: "The signed time (RFC 3339), within ten minutes of the node's."}
                 signature: {type: string, description: The signature in base64.}
             examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e}}}
       responses:
@@ -6481,7 +6484,9 @@ paths:
 
         Events carry the headers of Standard Webhooks, arrive in order, and are retried until the
         answer is 2xx. The node honours `Retry-After` for up to six hours, and disables the webhook
-        if the answer is 410.
+        if the answer is 410. After three refusals with a 4xx other than 401, 408, 410 or 429, it also
+        tries later events. Once one of those is accepted, it offers the refused events again, and
+        passes over those that are refused again (`passedOver`).
       security: [{ApiKey: []}, {Session: []}]
       requestBody:
         required: true
@@ -6602,7 +6607,7 @@ components:
       in: query
       description: Selects the issuer with this ID, including under its IDs at other home nodes.
       schema: {type: string}
-    Similar:
+    SimilarParameter:
       name: similar
       in: query
       description: >-
@@ -6615,21 +6620,21 @@ components:
       description: The SHA-256 of the file's bytes, as 64 hex digits in upper or lower case.
       schema: {$ref: '#/components/schemas/AnyCaseHash'}
       example: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855
-    AssertionId:
+    AssertionIdParameter:
       name: assertionId
       in: path
       required: true
       description: '`assertion_` followed by 64 hex digits in upper or lower case.'
       schema: {type: string, pattern: '^assertion_[a-fA-F0-9]{64}$'}
       example: assertion_5d2c0f6a5c1f3e1b6d0c4a0f9f0e2b7a3d4c5b6a79881726354453627180918a
-    OrgId:
+    OrgIdParameter:
       name: orgId
       in: path
       required: true
       description: '`org_` followed by 32 hex digits.'
       schema: {$ref: '#/components/schemas/OrgId'}
       example: org_0123456789abcdef0123456789abcdef
-    IssuerId:
+    IssuerIdParameter:
       name: issuerId
       in: path
       required: true
@@ -6649,7 +6654,7 @@ components:
       description: The API key's ID, as shown in the list of API keys.
       schema: {type: string, minLength: 1, maxLength: 64}
   requestBodies:
-    Claim:
+    ClaimBody:
       required: true
       description: |
         A signed claim of at most 16 KiB. The content type that `curl` sets by default
@@ -6765,7 +6770,7 @@ components:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
             batch: {value: {error: this route does not answer GET, hint: 'use one of POST, OPTIONS'}}
-    Lookup:
+    LookupResponse:
       description: What is asserted about the file.
       headers:
         RateLimit: {$ref: '#/components/headers/RateLimit'}
@@ -6905,7 +6910,7 @@ components:
           schema: {$ref: '#/components/schemas/Error'}
           examples:
             slow: {value: {error: the body did not arrive in time, hint: send the whole body at once}}
-    Erased:
+    ErasedResponse:
       description: The operator has erased the claim. The reason is still available.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -6914,7 +6919,7 @@ components:
           schema: {$ref: '#/components/schemas/Erased'}
           examples:
             erased: {value: {error: this claim was erased, hint: the erasure is permanent; see the reason for details, reason: 'court order 2026/4711', erasedAt: '2026-11-22T10:00:00Z'}}
-    Withheld:
+    WithheldResponse:
       description: The operator of this node withholds the record. The status is 451 if the operator acts on a legal demand, and 410 otherwise.
       headers:
         X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -7319,6 +7324,19 @@ components:
         nextTry: {type: string, format: date-time}
         failingSince: {type: string, format: date-time, description: 'The time of the first of these failures.'}
         disabledAt: {type: string, format: date-time, description: 'When the node stopped sending events to the webhook. It is absent while the webhook is enabled.'}
+        passedOver:
+          type: array
+          maxItems: 100
+          description: The latest events that the receiver kept refusing while it accepted a later one, oldest first. They are not sent again.
+          items:
+            type: object
+            required: [id, type, status, at]
+            additionalProperties: false
+            properties:
+              id: {type: string, description: The event's ID in the feed.}
+              type: {type: string}
+              status: {type: integer, description: The HTTP status of the last refusal.}
+              at: {type: string, format: date-time, description: When the node passed the event over.}
     Role:
       type: string
       description: >-
@@ -7441,7 +7459,7 @@ components:
         type: {type: string, description: 'A core type (mir.category.action) or an extension (host:category.action)', pattern: '^([A-Za-z0-9.-]+:|mir\.)[a-z][a-z0-9]*\.[a-z][a-z0-9_]*$'}
         domain: {$ref: '#/components/schemas/Domain'}
         subject: {$ref: '#/components/schemas/Hash'}
-        timestamp: {type: string, format: date-time}
+        timestamp: {$ref: '#/components/schemas/SignedTime'}
         metadata: {type: object, description: At most 4096 bytes in canonical form}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$', description: The 64-byte signature in base64url}
@@ -7605,7 +7623,7 @@ components:
       required: [ingestedAt, kind, record]
       additionalProperties: false
       properties:
-        ingestedAt: {type: string, format: date-time}
+        ingestedAt: {$ref: '#/components/schemas/SignedTime'}
         kind: {$ref: '#/components/schemas/Kind'}
         record: {$ref: '#/components/schemas/Hash'}
     Kind:
@@ -7862,8 +7880,8 @@ components:
         origin: {$ref: '#/components/schemas/Origin'}
         logKey: {type: string, pattern: '^[A-Za-z0-9_-]{43}$', description: 'The Ed25519 public key that signs the node''s log, in base64url'}
         sequence: {type: integer, minimum: 0, description: A number that increases with each new descriptor}
-        issuedAt: {type: string, format: date-time}
-        expires: {type: string, format: date-time}
+        issuedAt: {$ref: '#/components/schemas/SignedTime'}
+        expires: {$ref: '#/components/schemas/SignedTime'}
         keyFingerprint: {$ref: '#/components/schemas/Hash'}
         sig: {type: string, pattern: '^[A-Za-z0-9_-]{86}$'}
     Publication:
@@ -8856,16 +8874,36 @@ components:
         artifactHash: {$ref: '#/components/schemas/AnyCaseHash'}
         type: {$ref: '#/components/schemas/AssertionType'}
         issuerId: {$ref: '#/components/schemas/IssuerId'}
-        timestamp: {type: string, format: date-time, description: Must be within 5 minutes of the node's time}
+        timestamp: {type: string, description: "A signed time (RFC 3339), within 5 minutes of the node's time"}
         scope: {type: string, maxLength: 500}
         context: {type: string, maxLength: 500}
         disputes: {type: string, description: The assertion that is disputed}
         supersedes: {type: string, description: The assertion that this one replaces. See the supersede route}
         artifactMimeType: {type: string}
         artifactByteSize: {type: integer, minimum: 0}
+    RevocationPayload:
+      type: object
+      description: The content that the issuer signs to revoke an assertion. Other members are refused.
+      required: [version, action, assertionId, issuerId, timestamp]
+      additionalProperties: false
+      properties:
+        version: {type: integer, const: 1}
+        action: {type: string, enum: [REVOKE, SUPERSEDE], description: Only the supersede route takes SUPERSEDE}
+        assertionId: {$ref: '#/components/schemas/AssertionId'}
+        issuerId: {$ref: '#/components/schemas/IssuerId'}
+        timestamp: {type: string, description: "A signed time (RFC 3339), within 5 minutes of the node's time"}
+        reason: {type: string, maxLength: 500}
+    PayloadText:
+      type: string
+      description: A payload's JSON as a string, which holds exactly the bytes that were signed.
     Payload:
-      description: 'The payload (#/components/schemas/AssertionPayload) as an object, or as a string that holds exactly the bytes that were signed.'
-      type: [object, string]
+      description: The payload as an object, or as a string that holds exactly the bytes that were signed.
+      oneOf:
+        - {$ref: '#/components/schemas/AssertionPayload'}
+        - {$ref: '#/components/schemas/PayloadText'}
+    SignedTime:
+      type: string
+      description: An RFC 3339 time whose exact text a signature covers. Pass it on unchanged.
     Signature:
       type: string
       description: >-
@@ -8918,7 +8956,10 @@ components:
       required: [payload, signature]
       additionalProperties: false
       properties:
-        payload: {$ref: '#/components/schemas/Payload'}
+        payload:
+          oneOf:
+            - {$ref: '#/components/schemas/RevocationPayload'}
+            - {$ref: '#/components/schemas/PayloadText'}
         signature: {$ref: '#/components/schemas/Signature'}
         keyFingerprint: {$ref: '#/components/schemas/MaybeFingerprint'}
         algorithm: {type: [string, 'null'], enum: [Ed25519, ES256, null]}
