@@ -96,6 +96,9 @@ type Options struct {
 	// SoldDomains returns the domains of an organisation's issuers that show a sign of a new owner, each
 	// with the time at which its record went missing. It must not block or use the accounts; may be nil.
 	SoldDomains func(organisation string) map[string]time.Time
+	// SeenBeforeSale returns when the node last found the record of such a domain before it went missing,
+	// or the zero time. It must not block or use the accounts; may be nil.
+	SeenBeforeSale func(organisation, domain string) time.Time
 }
 
 // Accounts are the accounts of a node.
@@ -147,7 +150,7 @@ func Open(o Options) (*Accounts, error) {
 	if err := a.prepare(); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	if a.outbox, err = openOutbox(db); err != nil {
+	if a.outbox, err = openOutbox(db, a.keys); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	a.db = a.journalled(db)

@@ -57,8 +57,9 @@ type node struct {
 	dir  string
 	mail mailbox
 
-	mu  sync.Mutex
-	now time.Time
+	mu   sync.Mutex
+	now  time.Time
+	sold map[string]time.Time // the domains that show a sign of a new owner
 }
 
 func (n *node) clock() time.Time { n.mu.Lock(); defer n.mu.Unlock(); return n.now }
@@ -82,7 +83,7 @@ func (n *node) start(signup accounts.Signup) {
 	var err error
 	n.Accounts, err = accounts.Open(accounts.Options{
 		Path: filepath.Join(n.dir, "accounts.db"), KeyFile: filepath.Join(n.dir, "key"), Signup: signup, URL: "https://node.test",
-		Mailer: n.mail, Now: n.clock,
+		Mailer: n.mail, Now: n.clock, SoldDomains: func(string) map[string]time.Time { return n.sold },
 	})
 	if err != nil {
 		n.t.Fatal(err)

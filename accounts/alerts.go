@@ -17,7 +17,7 @@ type news struct {
 	advice   string
 }
 
-const unexpectedAdvice = `If you did not expect this, ask the node's operator to reset the account.
+const unexpectedAdvice = `If you did not expect this, ask the server's operator to reset the account.
 A reset ends all its sessions and passkeys.`
 
 var (
@@ -26,25 +26,26 @@ var (
 	passkeyReported = news{
 		headline: "A passkey was reported as lost",
 		advice: `The passkey can no longer log in. It will be removed in a week, unless
-somebody objects. If the report is wrong, try to log in with the passkey,
-and then choose "Object to the report". To restore access sooner, ask the
-node's operator to reset the account.`,
+somebody objects. If you made the report by mistake, cancel it under
+"Passkeys" in your account, in the same browser. If somebody else made it,
+try to log in with the passkey, and then choose "Object to the report".`,
 	}
-	reportDisputed = news{
+	reportCancelled = news{headline: "A passkey that was reported as lost works again", advice: unexpectedAdvice}
+	reportDisputed  = news{
 		headline: "Somebody objected to the report of a lost passkey",
 		advice: `Two different people may have the passkey and the mailbox. All sessions of
 the account have ended, and emailed links cannot confirm anything. Ask the
-node's operator to reset the account.`,
+server's operator to reset the account.`,
 	}
 	accountReset = news{
 		headline: "The operator has reset an account",
 		advice: `All sessions and passkeys of the account have ended, and the operator has
-a link that opens it once. If you did not expect this, contact the node's
+a link that opens it once. If you did not expect this, contact the server's
 operator.`,
 	}
 	accountDeleted = news{
 		headline: "An account was deleted",
-		advice:   "If you did not expect this, contact the node's operator.",
+		advice:   "If you did not expect this, contact the server's operator.",
 	}
 	ownerAdded = news{
 		headline: "Your team has a new owner",

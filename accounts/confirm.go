@@ -34,7 +34,7 @@ func (a *Accounts) IsFresh(s *Session) bool { return a.fresh(s) == nil }
 // IsOld reports whether a session has lasted LostPasskeyWait, so that a link is enough to confirm it.
 // The time for which it was limited does not count.
 func (a *Accounts) IsOld(s *Session) bool {
-	return !s.Limited() && a.o.Now().Sub(cmp.Or(s.upgraded, s.Created)) >= LostPasskeyWait
+	return !s.Limited() && a.o.Now().Sub(s.began()) >= LostPasskeyWait
 }
 
 // fresh refuses a session whose owner has not logged in or confirmed lately.
@@ -77,6 +77,9 @@ func (a *Accounts) confirmedToShare(s *Session) error {
 	who, err := a.personOf(s)
 	if err != nil {
 		return err
+	}
+	if who.reports.Reset != nil {
+		return errUnfinishedReset
 	}
 	if who.hasPasskey(a.o.Now()) {
 		return refuse(Unconfirmed,

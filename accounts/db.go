@@ -15,10 +15,10 @@ import (
 const (
 	lockTimeout = 5 * time.Second
 	// format is the version of accounts.db. Each version only adds buckets and members.
-	format = "4"
+	format = "5"
 )
 
-var readableFormats = []string{"1", "2", "3", format}
+var readableFormats = []string{"1", "2", "3", "4", format}
 
 // table is a bucket of sealed JSON documents.
 type table[T any] string

@@ -61,7 +61,7 @@ const (
 	demotedAdvice = `If you did not expect this, contact an owner of the team.
 The portal shows what you can still access:`
 	demotedOwnerAdvice = `If you did not expect this, contact an owner of the team. Only owners
-are told when an issuer is moved, so if you get your role back, check the
-team's issuers and members in the portal:`
-	remainingOwnerAdvice = `If you did not expect this, review your members and issuers in the portal:`
+are told when a signer is moved, so if you get your role back, check the
+team's signers and members in the portal:`
+	remainingOwnerAdvice = `If you did not expect this, review your members and signers in the portal:`
 )

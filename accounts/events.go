@@ -32,6 +32,8 @@ const (
 
 	eventPasskeyReported EventKind = "passkey-reported"
 	eventObjected        EventKind = "passkey-objected"
+	eventReportCancelled EventKind = "passkey-restored"
+	eventPasskeyDeclined EventKind = "passkey-declined"
 	eventReset           EventKind = "reset"
 )
 

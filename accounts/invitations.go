@@ -175,7 +175,7 @@ func (a *Accounts) AnswerInvitation(s *Session, id string, accept bool) error {
 		if at < 0 {
 			return refuse(NotFound, "GET /orgs lists your invitations", "you have no invitation to this organisation")
 		}
-		if err := a.refuseSold(s, raw); err != nil {
+		if err := a.refuseSold(tx, s, raw); err != nil {
 			return err
 		}
 		if accept && o.member(s.account) < 0 {

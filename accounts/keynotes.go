@@ -43,6 +43,7 @@ type KeyNote struct {
 	Device  string `json:"device,omitempty"`
 	// Request is set until an admin has decided on the key.
 	Request *KeyRequest `json:"request,omitempty"`
+	History KeyHistory  `json:"history,omitzero"`
 
 	// OwnerEmail is the owner's address. It is looked up when the note is read.
 	OwnerEmail string `json:"-"`
@@ -284,7 +285,8 @@ func (a *Accounts) RequestKey(s *Session, organisation, issuer, fingerprint, lab
 			return err
 		}
 		subject, text := a.keyRequestMail(s, issuer)
-		return errors.Join(a.putNote(tx, n), a.alertRoles(tx, o, subject, text, RoleOwner, RoleAdmin))
+		mail := Mail{Subject: subject, Text: text}
+		return errors.Join(a.putNote(tx, n), a.alertRoles(tx, o, routine, mail, RoleOwner, RoleAdmin))
 	})
 }
 
@@ -292,7 +294,7 @@ func (a *Accounts) RequestKey(s *Session, organisation, issuer, fingerprint, lab
 func (a *Accounts) keyRequestMail(s *Session, issuer string) (subject, text string) {
 	return "A signing key is waiting for your approval at " + a.host(),
 		fmt.Sprintf(`%s has created a signing key in %s,
-and asks you to approve it. Once you do, the key can sign in your issuer's name.
+and asks you to approve it. Once you do, the key can sign in your team's name.
 
 Ask them for the key's fingerprint in person or by phone, and compare it with
 the one in the portal before you approve:
@@ -304,8 +306,8 @@ The request expires in %d days.
 }
 
 // CloseKeyRequest ends a request. The note on an approved key stays, and any other is removed. The
-// key's owner gets a mail unless by is their own session; by is nil for an API key. A request that
-// has ended already is no error.
+// key's owner gets a mail, unless by is their own session or they hear of every new key anyway. by is nil
+// for an API key. A request that has ended already is no error.
 func (a *Accounts) CloseKeyRequest(by *Session, organisation, issuer, fingerprint string, approved bool) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		all, err := a.notesIn(tx, readOrganisationID(organisation))
@@ -323,9 +325,23 @@ func (a *Accounts) CloseKeyRequest(by *Session, organisation, issuer, fingerprin
 		if err != nil || by != nil && by.Account == n.Owner {
 			return err
 		}
-		return a.alert(tx, n.ownedKey()[:accountBytes], "Your signing key was "+outcome+" at "+a.host(),
-			fmt.Sprintf("An admin has %s your signing key %.8s.\n%s\n\n%s/portal/keys?issuer=%s\n",
-				outcome, fingerprint, advice, a.o.URL, issuer))
+		holder := n.ownedKey()[:accountBytes]
+		o, err := organisationsTable.get(a.keys, tx, readOrganisationID(organisation))
+		if o == nil || err != nil {
+			return err
+		}
+		if at := o.member(holder); approved && at >= 0 && o.Members[at].Role != RoleMember {
+			return nil
+		}
+		admin := "An admin"
+		if by != nil {
+			admin = asciiDomain(by.Email)
+		}
+		return a.enqueue(tx, queue{string(holder), routine}, Mail{
+			Subject: "Your signing key was " + outcome + " at " + a.host(),
+			Text: fmt.Sprintf("%s has %s your signing key %.8s.\n%s\n\n%s/portal/keys?issuer=%s\n",
+				admin, outcome, fingerprint, advice, a.o.URL, issuer),
+		})
 	})
 }
 

@@ -41,14 +41,16 @@ func (a *Accounts) SetRole(s *Session, id, account string, role Role) error {
 	})
 }
 
-// RemoveMember removes a member, or lets the session's own account leave. It cancels the
-// invitations that the member sent, and raises the same alerts as a demotion by [Accounts.SetRole].
+// RemoveMember removes a member, or lets the session's own account leave. Both need a confirmation.
+// It cancels the invitations that the member sent, and raises the same alerts as a demotion by
+// [Accounts.SetRole].
 func (a *Accounts) RemoveMember(s *Session, id, account string) error {
+	if err := a.Confirmed(s); err != nil {
+		return err
+	}
 	need := RoleOwner
 	if account == s.Account {
 		need = RoleMember
-	} else if err := a.Confirmed(s); err != nil {
-		return err
 	}
 	return a.changeMember(s, id, account, need, func(tx kv.Tx, o *organisation, at int) error {
 		gone := o.Members[at].Account
@@ -137,28 +139,33 @@ func (a *Accounts) leaveAll(tx kv.Tx, id []byte, owner *account) error {
 // MailManagers sends a security alert to each owner and admin of an organisation, if that exists.
 // The alerts are stored when it returns, and are mailed afterwards.
 func (a *Accounts) MailManagers(id, subject, text string) error {
-	return a.mailMembers(id, subject, text, RoleOwner, RoleAdmin)
+	return a.mailMembers(id, urgent, Mail{Subject: subject, Text: text}, RoleOwner, RoleAdmin)
+}
+
+// MailNews is [Accounts.MailManagers] for news of routine work, which never delays a security alert.
+func (a *Accounts) MailNews(id, subject, text string) error {
+	return a.mailMembers(id, routine, Mail{Subject: subject, Text: text}, RoleOwner, RoleAdmin)
 }
 
 // MailOwners is [Accounts.MailManagers] for the owners alone.
 func (a *Accounts) MailOwners(id, subject, text string) error {
-	return a.mailMembers(id, subject, text, RoleOwner)
+	return a.mailMembers(id, urgent, Mail{Subject: subject, Text: text}, RoleOwner)
 }
 
-func (a *Accounts) mailMembers(id, subject, text string, recipients ...Role) error {
+func (a *Accounts) mailMembers(id string, in lane, mail Mail, recipients ...Role) error {
 	return a.db.Update(func(tx kv.Tx) error {
 		o, err := organisationsTable.get(a.keys, tx, readOrganisationID(id))
 		if o == nil || err != nil {
 			return err
 		}
-		return a.alertRoles(tx, o, subject, text, recipients...)
+		return a.alertRoles(tx, o, in, mail, recipients...)
 	})
 }
 
-func (a *Accounts) alertRoles(tx kv.Tx, o *organisation, subject, text string, recipients ...Role) (err error) {
+func (a *Accounts) alertRoles(tx kv.Tx, o *organisation, in lane, mail Mail, recipients ...Role) (err error) {
 	for _, m := range o.Members {
 		if slices.Contains(recipients, m.Role) {
-			err = errors.Join(err, a.alert(tx, m.Account, subject, text))
+			err = errors.Join(err, a.enqueue(tx, queue{string(m.Account), in}, mail))
 		}
 	}
 	return err

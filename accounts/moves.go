@@ -92,22 +92,22 @@ func (a *Accounts) settleMove(m *begunMove, happened bool) error {
 			return err
 		}
 		subject, text := a.moveAlert(m, untrusted.Name(o.Name))
-		return a.alertRoles(tx, o, subject, text, RoleOwner)
+		return a.alertRoles(tx, o, urgent, Mail{Subject: subject, Text: text}, RoleOwner)
 	})
 }
 
 func (a *Accounts) moveAlert(m *begunMove, team string) (subject, text string) {
 	move := m.Move
-	moved, done, advice := "left", "released an issuer from", releasedAdvice
+	moved, done, advice := "left", "released a signer from", releasedAdvice
 	if move.Joined {
-		moved, done, advice = "joined", "brought an issuer into", joinedAdvice
+		moved, done, advice = "joined", "brought a signer into", joinedAdvice
 	}
-	subject = fmt.Sprintf("An issuer has %s your team at %s", moved, a.host())
+	subject = fmt.Sprintf("A signer has %s your team at %s", moved, a.host())
 	return subject, fmt.Sprintf(`%s has %s your team at %s.
 
 Team: %s
-Issuer's verified domain: %s
-Issuer's chosen name and ID: %s
+Signer's verified domain: %s
+Signer's chosen name and ID: %s
 API keys: %d
 Webhooks: %d
 
@@ -119,9 +119,9 @@ Webhooks: %d
 }
 
 const (
-	joinedAdvice = `The issuer's API keys and webhooks keep working, for this issuer alone.
+	joinedAdvice = `The signer's API keys and webhooks keep working, for this signer alone.
 People outside your team may hold them, so review them in the portal:`
-	releasedAdvice = `Your members can no longer act for the issuer. Its API keys and webhooks keep
+	releasedAdvice = `Your members can no longer act for the signer. Its API keys and webhooks keep
 working, and anybody who has a key with the scope "manage" can bring it into
 another team. If you did not expect this, review your team in the portal:`
 )

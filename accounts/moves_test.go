@@ -13,10 +13,10 @@ func TestAnInterruptedMoveIsMailedOnlyIfItHasHappened(t *testing.T) {
 		joins, belongs bool
 		want           string
 	}{
-		{true, true, "An issuer has joined your team at node.test"},
+		{true, true, "A signer has joined your team at node.test"},
 		{true, false, ""},
 		{false, true, ""},
-		{false, false, "An issuer has left your team at node.test"},
+		{false, false, "A signer has left your team at node.test"},
 	} {
 		inOffice(t, func(t *testing.T, o *office) {
 			move := accounts.IssuerMove{Issuer: "news", Joined: c.joins}

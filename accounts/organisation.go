@@ -42,6 +42,8 @@ type organisation struct {
 	Created time.Time   `json:"created"`
 	Members []member    `json:"members"`
 	Invited []invitedTo `json:"invited,omitempty"`
+	// Bars has the start of the latest bar of which the members were told, by its domain.
+	Bars map[string]time.Time `json:"bars,omitempty"`
 }
 
 type member struct {
@@ -248,7 +250,7 @@ func (a *Accounts) organisationOf(tx kv.Tx, s *Session, id string, need Role) (r
 	if o == nil || o.role(s.account) == "" {
 		return nil, nil, errNoOrganisation
 	}
-	if err := a.refuseSold(s, raw); err != nil {
+	if err := a.refuseSold(tx, s, raw); err != nil {
 		return nil, nil, err
 	}
 	if slices.Index(roles, o.role(s.account)) > slices.Index(roles, need) {

@@ -19,12 +19,28 @@ import (
 // removing therefore repeats a mail, and never loses one.
 
 const (
-	maxAlerts       = 50                 // that wait for one account
+	maxAlerts       = 50                 // that wait in one queue
 	maxAlertSubject = 200                // bytes
 	maxAlertText    = 16 << 10           // bytes
 	alertLifetime   = 5 * 24 * time.Hour // as RFC 5321 section 4.5.4.1 recommends
-	maxAlertPause   = 10 * time.Minute   // between two attempts for one account
+	maxHold         = 5 * time.Second    // see [Accounts.HoldAlerts]
+	maxAlertPause   = 10 * time.Minute   // between two attempts for one queue
 )
+
+// lane keeps news of routine work apart from alerts about access and keys, so that it can neither
+// delay them nor push them out.
+type lane string
+
+const (
+	urgent  lane = ""
+	routine lane = "routine"
+)
+
+// queue names the alerts that are mailed together.
+type queue struct {
+	account string // the bytes of its ID
+	lane    lane
+}
 
 // storedAlert is an alert in the outbox, under its account's ID and a sequence number.
 type storedAlert struct {
@@ -34,6 +50,7 @@ type storedAlert struct {
 	Omitted int       `json:"omitted"` // alerts that were dropped to make room for this one
 	// Email is the recipient, if that must not depend on what becomes of the account.
 	Email string `json:"email,omitempty"`
+	Lane  lane   `json:"lane,omitempty"`
 
 	key []byte
 }
@@ -48,6 +65,11 @@ func (a *Accounts) alert(tx kv.Tx, account []byte, subject, text string) error {
 // storeAlert puts a mail into an account's outbox. Without a recipient, it goes to the address that the
 // account has when it is sent.
 func (a *Accounts) storeAlert(tx kv.Tx, account []byte, m Mail) error {
+	return a.enqueue(tx, queue{string(account), urgent}, m)
+}
+
+// enqueue adds a mail to a queue, and drops an earlier one if the queue is full.
+func (a *Accounts) enqueue(tx kv.Tx, q queue, m Mail) error {
 	if !a.SendsMail() {
 		return nil
 	}
@@ -56,25 +78,26 @@ func (a *Accounts) storeAlert(tx kv.Tx, account []byte, m Mail) error {
 		Subject: untrusted.Printable(m.Subject, maxAlertSubject),
 		Text:    strings.ToValidUTF8(untrusted.Cut(m.Text, maxAlertText), "?"),
 		Email:   m.To,
+		Lane:    q.lane,
 	}
-	bucket := tx.Bucket([]byte(outboxTable))
-	if len(keysOf(bucket, account)) >= maxAlerts {
-		waiting, err := a.alertsOf(tx, account)
-		if err != nil {
-			return err
-		}
+	waiting, err := a.alertsOf(tx, q)
+	if err != nil {
+		return err
+	}
+	if len(waiting) >= maxAlerts {
 		dropped := mostRepeated(waiting)
 		added.Omitted = dropped.Omitted + 1
 		if err := outboxTable.remove(tx, dropped.key); err != nil {
 			return err
 		}
 	}
+	bucket := tx.Bucket([]byte(outboxTable))
 	number := bucket.Sequence() + 1
 	if err := bucket.SetSequence(number); err != nil {
 		return err
 	}
-	a.outbox.note(account)
-	return outboxTable.put(a.keys, tx, eventKey(account, number), added)
+	a.outbox.note(q)
+	return outboxTable.put(a.keys, tx, eventKey([]byte(q.account), number), added)
 }
 
 // mostRepeated returns the oldest alert with the most frequent subject, so that a flood of one kind
@@ -87,25 +110,27 @@ func mostRepeated(alerts []*storedAlert) *storedAlert {
 	return slices.MaxFunc(alerts, func(x, y *storedAlert) int { return counts[x.Subject] - counts[y.Subject] })
 }
 
-// alertsOf returns the alerts that wait for an account, the oldest first.
-func (a *Accounts) alertsOf(tx kv.Tx, account []byte) (all []*storedAlert, _ error) {
-	err := outboxTable.each(a.keys, tx, account, func(key []byte, alert *storedAlert) error {
-		alert.key = bytes.Clone(key)
-		all = append(all, alert)
+// alertsOf returns the alerts that wait in a queue, the oldest first.
+func (a *Accounts) alertsOf(tx kv.Tx, q queue) (all []*storedAlert, _ error) {
+	err := outboxTable.each(a.keys, tx, []byte(q.account), func(key []byte, alert *storedAlert) error {
+		if alert.Lane == q.lane {
+			alert.key = bytes.Clone(key)
+			all = append(all, alert)
+		}
 		return nil
 	})
 	return all, err
 }
 
-// mailAlerts sends everything that waits for an account in one mail for each address. After an
+// mailAlerts sends everything that waits in a queue in one mail for each address. After an
 // error the alerts are still in the outbox.
-func (a *Accounts) mailAlerts(ctx context.Context, id []byte) error {
+func (a *Accounts) mailAlerts(ctx context.Context, q queue) error {
 	var owner *account
 	var alerts []*storedAlert
 	// Unlike View, Update waits for the transaction that has just stored an alert.
 	err := a.db.Update(func(tx kv.Tx) (err error) {
-		if owner, err = accountsTable.get(a.keys, tx, id); err == nil {
-			alerts, err = a.alertsOf(tx, id)
+		if owner, err = accountsTable.get(a.keys, tx, []byte(q.account)); err == nil {
+			alerts, err = a.alertsOf(tx, q)
 		}
 		return err
 	})
@@ -168,7 +193,11 @@ func (a *Accounts) alertMail(to string, alerts []*storedAlert) *Mail {
 		fmt.Fprintf(&list, "\n%d. %s\n%s\n\n%s\n", i+1, alert.Subject, alert.Time.Format(layout),
 			strings.TrimSpace(alert.Text))
 	}
-	subject := fmt.Sprintf("%d security alerts from %s", len(alerts)+omitted, a.host())
+	kind := "security alerts"
+	if alerts[0].Lane == routine {
+		kind = "updates"
+	}
+	subject := fmt.Sprintf("%d %s from %s", len(alerts)+omitted, kind, a.host())
 	opening := "You have " + subject + ". The oldest is listed first.\n"
 	if omitted > 0 {
 		opening += fmt.Sprintf("There were too many to keep, so this list leaves out %d of them.\n", omitted)
@@ -176,64 +205,93 @@ func (a *Accounts) alertMail(to string, alerts []*storedAlert) *Mail {
 	return &Mail{To: to, Subject: subject, Text: opening + list.String()}
 }
 
-// outbox decides when each account's alerts are mailed. The pause after an attempt grows whether it
+// outbox decides when each queue's alerts are mailed. The pause after an attempt grows whether it
 // failed or not, which gives both the backoff for retries and the digests. The schedule is in memory
 // only: after a restart everything that waits is due at once.
 type outbox struct {
 	wake chan struct{}
 
-	mu       sync.Mutex
-	accounts map[string]*alertTurn // by account ID
+	mu    sync.Mutex
+	turns map[queue]*alertTurn
+	holds int // see [Accounts.HoldAlerts]
 }
 
-// alertTurn is the schedule of an account that has alerts, or had some lately.
+// alertTurn is the schedule of a queue that has alerts, or had some lately.
 type alertTurn struct {
-	waiting  bool      // the outbox may have alerts for the account
-	attempts int       // since the account last had a quiet period
+	waiting  bool      // the outbox may have alerts in the queue
+	noted    time.Time // since when it has been waiting
+	attempts int       // since the queue last had a quiet period
 	next     time.Time // the earliest time for another attempt
 }
 
 // openOutbox schedules the alerts that were waiting when the node stopped.
-func openOutbox(db kv.DB) (*outbox, error) {
-	o := &outbox{wake: make(chan struct{}, 1), accounts: map[string]*alertTurn{}}
+func openOutbox(db kv.DB, k *keys) (*outbox, error) {
+	o := &outbox{wake: make(chan struct{}, 1), turns: map[queue]*alertTurn{}}
 	return o, db.View(func(tx kv.Tx) error {
 		for _, key := range keysOf(tx.Bucket([]byte(outboxTable)), nil) {
-			o.note(key[:accountBytes])
+			q := queue{account: string(key[:accountBytes])}
+			if alert, err := outboxTable.get(k, tx, key); err == nil { // a damaged alert must not prevent a start
+				q.lane = alert.Lane
+			}
+			o.note(q)
 		}
 		return nil
 	})
 }
 
-// note records that an account has a new alert.
-func (o *outbox) note(account []byte) {
+// note records that a queue has a new alert.
+func (o *outbox) note(q queue) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	turn := o.accounts[string(account)]
+	turn := o.turns[q]
 	if turn == nil || turn.isOver() {
 		turn = &alertTurn{}
-		o.accounts[string(account)] = turn
+		o.turns[q] = turn
+	}
+	if !turn.waiting {
+		turn.noted = time.Now()
 	}
 	turn.waiting = true
+	o.wakeUp()
+}
+
+func (o *outbox) wakeUp() {
 	select {
 	case o.wake <- struct{}{}:
 	default:
 	}
 }
 
+// HoldAlerts keeps alerts in the outbox until release is called, but each for a few seconds at most. An action
+// with several steps uses it, so that each person gets one email about all of them.
+func (a *Accounts) HoldAlerts() (release func()) {
+	a.outbox.addHolds(1)
+	return func() { a.outbox.addHolds(-1) }
+}
+
+func (o *outbox) addHolds(n int) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.holds += n
+	o.wakeUp()
+}
+
 func (t *alertTurn) isOver() bool { return !t.waiting && time.Since(t.next) >= maxAlertPause }
 
-// takeDue returns the accounts whose turn has come, and how long it is until the next turn.
-func (o *outbox) takeDue() (due []string, pause time.Duration) {
+// takeDue returns the queues whose turn has come, and how long it is until the next turn.
+func (o *outbox) takeDue() (due []queue, pause time.Duration) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	pause = maxAlertPause
-	for account, turn := range o.accounts {
+	for q, turn := range o.turns {
 		switch left := time.Until(turn.next); {
 		case turn.isOver():
-			delete(o.accounts, account)
+			delete(o.turns, q)
+		case turn.waiting && o.holds > 0 && time.Since(turn.noted) < maxHold:
+			pause = min(pause, maxHold)
 		case turn.waiting && left <= 0:
 			turn.waiting, turn.next = false, time.Now()
-			due = append(due, account)
+			due = append(due, q)
 		case turn.waiting:
 			pause = min(pause, left)
 		}
@@ -241,11 +299,11 @@ func (o *outbox) takeDue() (due []string, pause time.Duration) {
 	return due, pause
 }
 
-// attempted schedules an account's next turn.
-func (o *outbox) attempted(account string, failed bool) {
+// attempted schedules a queue's next turn.
+func (o *outbox) attempted(q queue, failed bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	turn := o.accounts[account]
+	turn := o.turns[q]
 	turn.attempts++
 	turn.waiting = turn.waiting || failed
 	turn.next = time.Now().Add(pauseAfter(turn.attempts, maxAlertPause))
@@ -256,7 +314,7 @@ func (a *Accounts) runOutbox(ctx context.Context) {
 	for closing := false; ctx.Err() == nil; {
 		due, pause := a.outbox.takeDue()
 		for i := 0; i < len(due) && ctx.Err() == nil; i++ {
-			err := a.mailAlerts(ctx, []byte(due[i]))
+			err := a.mailAlerts(ctx, due[i])
 			if err != nil && !isUndeliverable(err) {
 				a.o.Logger.Warn("an alert could not be sent and will be retried", "error", withoutAddresses(err))
 			}

@@ -227,3 +227,30 @@ func TestALinkIsRetriedWhileItIsValid(t *testing.T) {
 		}
 	})
 }
+
+func TestNewsDelaysNoAlert(t *testing.T) {
+	inOffice(t, func(t *testing.T, o *office) {
+		for i := range 120 {
+			o.must(o.MailNews(o.shop, fmt.Sprint("News ", i), "A statement was replaced."))
+			o.after(time.Second)
+		}
+		o.must(o.MailManagers(o.shop, "A new key", "Somebody added a key."))
+		if mails := o.after(0); len(mails) != 1 || mails[0].Subject != "A new key" {
+			t.Errorf("the alert caused the mails %v, want itself at once", mails)
+		}
+	})
+}
+
+func TestHeldAlertsShareOneMail(t *testing.T) {
+	inOffice(t, func(t *testing.T, o *office) {
+		release := o.HoldAlerts() // by an action that then hangs
+		defer release()
+		for _, subject := range []string{"A passkey", "A key"} {
+			o.must(o.MailManagers(o.shop, subject, "It was lost."))
+			o.after(time.Second)
+		}
+		if mails := o.after(10 * time.Second); len(mails) != 1 || !strings.HasPrefix(mails[0].Subject, "2 security") {
+			t.Errorf("the action caused the mails %v, want one with both alerts", mails)
+		}
+	})
+}

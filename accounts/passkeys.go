@@ -23,6 +23,7 @@ const (
 	// MaxPasskeyName is how long a passkey's name is at most, in characters.
 	MaxPasskeyName = 60
 
+	maxWithReported  = 2 * MaxPasskeys // so that each reported passkey can be replaced
 	passkeyIDBytes   = 8
 	ceremonyLifetime = 5 * time.Minute
 )
@@ -114,10 +115,10 @@ func (a *Accounts) personOf(s *Session) (who *person, _ error) {
 }
 
 // hasPasskey reports whether a passkey protects the account from its mailbox. A reported passkey still
-// does, even if a restore has lost everything but the report.
+// does, even if a restore has lost everything but the report, and so does an unfinished reset.
 func (p *person) hasPasskey(now time.Time) bool {
 	isOpen := func(r report) bool { return !p.reports.hasRemoved(r.Passkey, now) }
-	return len(p.passkeys) > 0 || slices.ContainsFunc(p.reports.Passkeys, isOpen)
+	return len(p.passkeys) > 0 || p.reports.Reset != nil || slices.ContainsFunc(p.reports.Passkeys, isOpen)
 }
 
 // passkeyKey returns the key in passkeysTable for an ID that the node has made.
@@ -260,28 +261,40 @@ func (a *Accounts) BeginNewPasskey(s *Session) (*Ceremony, error) {
 	if err := a.controlsAccount(s); err != nil {
 		return nil, err
 	}
-	// Without email, a person who has no passkey yet has no way to confirm the session.
-	if err := a.fresh(s); err != nil && a.SendsMail() {
-		return nil, err
-	}
 	who, err := a.personOf(s)
 	if err != nil {
 		return nil, err
 	}
-	if who.hasPasskey(a.o.Now()) {
-		if err := a.Confirmed(s); err != nil {
-			return nil, err
+	if err := a.mayAddPasskey(s, who); err != nil {
+		return nil, err
+	}
+	var working webauthn.Credentials // a device that has a reported passkey must be able to replace it
+	for id, k := range who.passkeys {
+		if who.reports.reported(id).IsZero() {
+			working = append(working, k.Credential)
 		}
 	}
-	if len(who.passkeys) >= MaxPasskeys {
+	if len(working) >= MaxPasskeys || len(who.passkeys) >= maxWithReported {
 		return nil, refuse(Invalid, "remove one first", "an account can have at most %d passkeys", MaxPasskeys)
 	}
-	options, data, err := a.party.BeginRegistration(who,
-		webauthn.WithExclusions(webauthn.Credentials(who.WebAuthnCredentials()).CredentialDescriptors()))
+	options, data, err := a.party.BeginRegistration(who, webauthn.WithExclusions(working.CredentialDescriptors()))
 	if err != nil {
 		return nil, err
 	}
 	return a.begun(s.ID, options, data), nil
+}
+
+// mayAddPasskey refuses a session that lacks the confirmation for a new passkey.
+func (a *Accounts) mayAddPasskey(s *Session, who *person) error {
+	switch {
+	case who.awaitsChoiceOf(s):
+		return nil
+	case who.hasPasskey(a.o.Now()):
+		return a.Confirmed(s)
+	case a.SendsMail():
+		return a.fresh(s)
+	}
+	return nil // without email or a passkey, nothing could confirm the session
 }
 
 // CheckPasskeyName returns the [*Refusal] that [Accounts.AddPasskey] would return for a name, or nil.
@@ -317,6 +330,12 @@ func (a *Accounts) AddPasskey(s *Session, ceremony, name string, answer []byte) 
 			return refuse(Invalid, "try again, or use another device", "the passkey was not accepted: %v", err)
 		}
 		k.Credential = *made
+		if !who.hasPasskey(a.o.Now()) {
+			k.Origin = k.Origin.with(origin{Session: s.began()})
+		}
+		if err := a.finishReset(tx, who); err != nil {
+			return err
+		}
 		if err := passkeysTable.put(a.keys, tx, passkeyKey(s.account, id), k); err != nil {
 			return err
 		}

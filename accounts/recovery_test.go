@@ -30,7 +30,6 @@ type clinic struct {
 	*node
 	db      kv.DB
 	journal *restore.Journal
-	sold    map[string]time.Time
 
 	team    string
 	phone   *device
@@ -120,6 +119,7 @@ func (c *clinic) open() int {
 	c.Accounts, err = accounts.Open(accounts.Options{
 		DB: keptOpen{c.db}, KeyFile: filepath.Join(c.dir, "key"), Signup: accounts.SignupOpen, URL: "https://node.test",
 		Mailer: c, Now: c.clock, Revocations: c.journal,
+		SeenBeforeSale: func(_, domain string) time.Time { return c.sold[domain].Add(-time.Minute) },
 		SoldDomains: func(team string) map[string]time.Time {
 			if team != c.team {
 				return nil
@@ -227,6 +227,12 @@ func (d *device) objects() error {
 	return err
 }
 
+func (d *device) cancels(s *accounts.Session) error {
+	ceremony, err := d.n.BeginPasskey()
+	d.n.succeeds(err)
+	return errorOf(d.n.CancelReport(s, ceremony.ID, d.answers(ceremony)))
+}
+
 // resets resets Anna's account, and returns the link.
 func (c *clinic) resets(email string) string {
 	c.t.Helper()
@@ -303,7 +309,29 @@ func TestReportedPasskeys(t *testing.T) {
 			c.succeeds(errorOf(c.ReportPasskeys(c.onPhone, []string{c.passkey})))
 			s, err := c.Session(c.onPhone.Token)
 			c.succeeds(err)
-			c.wantRefusal("a sensitive action", c.Confirmed(s), accounts.Unconfirmed)
+			c.succeeds(c.Confirmed(s))
+			c.addsPasskey(s)
+			c.wantPowerlessMailbox()
+		},
+		"the thief reports first": func(c *clinic) {
+			c.succeeds(errorOf(c.ReportPasskeys(c.onPhone, []string{c.passkey})))
+			c.reports()
+			c.wantRefusal("the thief's session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
+		},
+		"a cancelled report": func(c *clinic) {
+			laptop := c.reports()
+			putBack := c.backUp()
+			c.wantRefusal("another session", c.phone.cancels(c.byLink(annaAddress)), accounts.Forbidden)
+			c.succeeds(c.phone.cancels(laptop))
+			c.wantAlert("works again", annaAddress, olgaAddress)
+			c.wantRefusal("the phone's session", errorOf(c.Session(c.onPhone.Token)), accounts.Unauthenticated)
+			putBack()
+			c.byPasskey(c.phone)
+		},
+		"a cancellation after a second report": func(c *clinic) {
+			for _, s := range []*accounts.Session{c.reports(), c.reports()} {
+				c.wantRefusal("a cancellation", c.phone.cancels(s), accounts.Forbidden)
+			}
 		},
 		"an objection": func(c *clinic) {
 			spare, _ := c.addsPasskey(c.onPhone)
@@ -311,6 +339,7 @@ func TestReportedPasskeys(t *testing.T) {
 			c.succeeds(c.phone.objects())
 			c.wantAlert("Somebody objected", annaAddress, olgaAddress)
 			c.wantRefusal("the reporter's session", errorOf(c.Session(laptop.Token)), accounts.Unauthenticated)
+			c.wantRefusal("a cancellation", c.phone.cancels(laptop), accounts.Forbidden)
 			patient := c.byLink(annaAddress)
 			c.wait(accounts.LostPasskeyWait)
 			c.succeeds(c.RemoveReportedPasskeys())
@@ -322,8 +351,10 @@ func TestReportedPasskeys(t *testing.T) {
 			c.succeeds(c.RemovePasskey(c.byPasskey(spare), c.passkey))
 			c.wantPowerlessMailbox()
 			c.wantObjections(1)
-			c.resets("")
+			link := c.resets("")
 			c.wantObjections(0)
+			c.wantPowerlessMailbox()
+			c.succeeds(c.DeclinePasskey(c.redeems(link)))
 			c.succeeds(c.Confirmed(c.byLink(annaAddress)))
 		},
 		"restores": func(c *clinic) {
@@ -370,7 +401,24 @@ func TestReset(t *testing.T) {
 			c.wantAdmin(s)
 			c.succeeds(c.Confirmed(s))
 		},
+		"links keep their limits": func(c *clinic) {
+			putBack := c.backUp()
+			c.reports()
+			c.resets("")
+			putBack()
+			c.wantRefusal("an objection", c.phone.objects(), accounts.Unauthenticated)
+			c.wantPowerlessMailbox()
+			s := c.redeems(c.resets(""))
+			c.wait(24 * time.Hour)
+			c.wantPowerlessMailbox()
+			c.wantRefusal("declining by link", c.DeclinePasskey(c.byLink(annaAddress)), accounts.Forbidden)
+			c.addsPasskey(s)
+			if open, err := c.UnfinishedResets(); err != nil || len(open) != 0 {
+				c.t.Errorf("UnfinishedResets = %v, %v, want none", open, err)
+			}
+		},
 		"the mailbox comes first": func(c *clinic) {
+			c.succeeds(c.RemovePasskey(c.onPhone, c.passkey))
 			link := c.resets("")
 			intruder := c.byLink(annaAddress)
 			planted, _ := c.addsPasskey(intruder)
@@ -395,6 +443,7 @@ func TestReset(t *testing.T) {
 				c.wantRefusal("the old address", errorOf(c.Find(annaAddress)), accounts.NotFound)
 				c.wantRefusal("the old passkey", errorOf(c.phone.uses(nil)), accounts.Unauthenticated)
 				c.wantAdmin(c.byLink(newAddress))
+				c.succeeds(c.Confirmed(c.byLink(newAddress)))
 				putBack()
 			}
 			if journal, err := os.ReadFile(c.journalFile()); err != nil || bytes.Contains(journal, []byte("@")) {
@@ -453,6 +502,34 @@ func TestSoldDomain(t *testing.T) {
 			c.succeeds(err)
 			second, _ := c.addsPasskey(s)
 			c.wantAdmin(c.byPasskey(second))
+		},
+		"an earlier session": func(c *clinic) {
+			early := c.byLink(annaAddress)
+			c.wait(time.Minute)
+			unseen := c.byLink(annaAddress) // after the record was last found
+			c.sells(c.clock())
+			c.wantBarred(early)
+			c.succeeds(c.RemovePasskey(c.onPhone, c.passkey))
+			c.wantAdmin(early)
+			c.wantBarred(unseen)
+			added, _ := c.addsPasskey(early)
+			c.wantAdmin(c.byPasskey(added))
+		},
+		"the key of another team": func(c *clinic) {
+			added := c.clock()
+			c.sells(added)
+			buyer := c.byLink(annaAddress)
+			c.succeeds(c.AdmitByKey(buyer, "org_other", added))
+			buyer, err := c.Session(buyer.Token)
+			c.succeeds(err)
+			c.wantBarred(buyer)
+		},
+		"the team hears once": func(c *clinic) {
+			c.sells(c.clock())
+			c.succeeds(c.AnnounceBars())
+			c.wantAlert("may have a new owner", annaAddress, olgaAddress)
+			c.succeeds(c.AnnounceBars())
+			c.wantAlert("may have a new owner")
 		},
 		"a reset": func(c *clinic) {
 			c.sells(c.clock())

@@ -13,18 +13,38 @@ import (
 // Whoever reads an account's email can report its passkeys as lost. The node cannot tell whether the
 // reporter or the holder of the passkey is the owner, so a report takes rights from the passkey and
 // gives none to the mailbox. If nobody objects within LostPasskeyWait, the passkey is removed. If its
-// holder objects, the operator has to decide, with [Accounts.Reset].
+// holder objects, the operator has to decide, with [Accounts.Reset]. A session that has both made the report
+// and shown the passkey leaves nothing to decide, so it can cancel the report.
 
 // reports has the open reports about one account's passkeys.
 type reports struct {
 	Passkeys []report `json:"passkeys"`
 	// Objected is when a reported passkey objected. Only a reset clears it.
 	Objected time.Time `json:"objected,omitzero"`
+	// Reset keeps the limits on links after a reset has removed the passkeys.
+	Reset *unfinishedReset `json:"reset,omitempty"`
 }
 
 type report struct {
 	Passkey string    `json:"passkey"` // its ID
 	Time    time.Time `json:"time"`
+	// Session is the ID of the reporting session, until another session makes a report.
+	Session string `json:"session,omitempty"`
+}
+
+// distrustsLinks reports whether an objection keeps links from confirming anything.
+func (r *reports) distrustsLinks() bool {
+	return !r.Objected.IsZero() || (r.Reset != nil && r.Reset.Objected)
+}
+
+// cancellableBy returns the IDs of the passkeys whose reports a session may cancel.
+func (r *reports) cancellableBy(s *Session) (ids []string) {
+	for _, one := range r.Passkeys {
+		if one.Session == s.ID && r.Objected.IsZero() {
+			ids = append(ids, one.Passkey)
+		}
+	}
+	return ids
 }
 
 // reported returns when a passkey was reported, or the zero time.
@@ -61,14 +81,19 @@ func (a *Accounts) reportsOf(tx kv.Tx, account []byte) (*reports, error) {
 	return open, err
 }
 
-// closeReport forgets the report about a passkey that is gone. An objection outlasts it.
+// closeReport forgets the report about a passkey. An objection outlasts it.
 func (a *Accounts) closeReport(tx kv.Tx, account []byte, id string) error {
 	open, err := reportsTable.get(a.keys, tx, account)
 	if open == nil || err != nil {
 		return err
 	}
 	open.Passkeys = slices.DeleteFunc(open.Passkeys, func(r report) bool { return r.Passkey == id })
-	if len(open.Passkeys) == 0 && open.Objected.IsZero() {
+	return a.putReports(tx, account, open)
+}
+
+// putReports stores an account's reports, or removes the document if nothing is open.
+func (a *Accounts) putReports(tx kv.Tx, account []byte, open *reports) error {
+	if len(open.Passkeys) == 0 && open.Objected.IsZero() && open.Reset == nil {
 		return reportsTable.remove(tx, account)
 	}
 	return reportsTable.put(a.keys, tx, account, open)
@@ -84,7 +109,8 @@ var (
 
 // ReportPasskeys reports some of the account's passkeys as lost, by their IDs, and returns them. They
 // can then only object, and the other sessions that they last opened or confirmed end. A recent log-in
-// by link is enough. Repeating a report changes nothing, and neither does a [*Refusal].
+// by link is enough. Repeating a report does not start its week again, but other sessions can no longer
+// cancel their reports. A [*Refusal] changes nothing.
 func (a *Accounts) ReportPasskeys(s *Session, ids []string) (reported []Passkey, _ error) {
 	if len(ids) == 0 {
 		return nil, nil
@@ -105,8 +131,13 @@ func (a *Accounts) ReportPasskeys(s *Session, ids []string) (reported []Passkey,
 				return err
 			}
 		}
+		for i := range who.reports.Passkeys {
+			if earlier := &who.reports.Passkeys[i]; earlier.Session != s.ID {
+				earlier.Session = ""
+			}
+		}
 		reported = slices.DeleteFunc(who.shownPasskeys(), func(k Passkey) bool { return !slices.Contains(ids, k.ID) })
-		return nil
+		return a.putReports(tx, who.id, who.reports)
 	})
 	return reported, err
 }
@@ -117,18 +148,17 @@ func (a *Accounts) reportPasskey(tx kv.Tx, s *Session, who *person, id string) e
 		return errNoSuchPasskey
 	}
 	if !who.reports.reported(id).IsZero() {
-		return nil
+		return a.endSessionsOfPasskey(tx, s, id) // the first reporter may be the thief
 	}
-	who.reports.Passkeys = append(who.reports.Passkeys, report{Passkey: id, Time: a.o.Now().UTC()})
+	who.reports.Passkeys = append(who.reports.Passkeys, report{Passkey: id, Time: a.o.Now().UTC(), Session: s.ID})
 	return errors.Join(
-		reportsTable.put(a.keys, tx, who.id, who.reports),
 		a.endSessionsOfPasskey(tx, s, id),
 		a.record(tx, who.id, Event{Kind: eventPasskeyReported, Device: s.Device, Detail: k.Name}),
 		a.alertWithOwners(tx, who.id, who.owner, passkeyReported.about(passkeyDetails(id, k, s.Device)...)))
 }
 
 // endSessionsOfPasskey ends the sessions that rest on a passkey. The reporter's own session goes on,
-// but with the rights of a link.
+// and keeps its confirmation: with that, it could have removed the passkey and added another anyway.
 func (a *Accounts) endSessionsOfPasskey(tx kv.Tx, reporter *Session, id string) error {
 	for _, key := range keysOf(tx.Bucket([]byte(sessionsTable)), reporter.account) {
 		s, err := sessionsTable.get(a.keys, tx, key)
@@ -136,20 +166,34 @@ func (a *Accounts) endSessionsOfPasskey(tx kv.Tx, reporter *Session, id string) 
 			return err
 		}
 		unknownPasskey := s.By == byPasskey && s.Passkey == "" // earlier versions did not record it
-		if s.Passkey != id && !unknownPasskey {
+		restsOnIt := s.Passkey == id || unknownPasskey
+		if !restsOnIt || bytes.Equal(key, reporter.key) {
 			continue
 		}
-		if bytes.Equal(key, reporter.key) {
-			s.By = byLink
-			err = sessionsTable.put(a.keys, tx, key, s)
-		} else {
-			err = a.end(tx, reporter, [][]byte{key})
-		}
-		if err != nil {
+		if err := a.end(tx, reporter, [][]byte{key}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// CancelReport takes a reported passkey's answer to [Accounts.BeginPasskey], lets that passkey work again,
+// and returns it. No session returns or is confirmed. The error is a [*Refusal] unless this session has
+// made the report, and neither an objection nor another session's report has followed.
+func (a *Accounts) CancelReport(s *Session, ceremony string, answer []byte) (restored *Passkey, _ error) {
+	err := a.withPasskey(ceremony, answer, func(tx kv.Tx, who *person, id string) error {
+		if !bytes.Equal(who.id, s.account) || !slices.Contains(who.reports.cancellableBy(s), id) {
+			return refuse(Forbidden, "use the reported passkey in the browser that reported it, or "+askForReset,
+				"this session cannot cancel a report of this passkey")
+		}
+		k := who.passkeys[id]
+		restored = k.shown(id)
+		return errors.Join(
+			a.closeReport(tx, who.id, id),
+			a.record(tx, who.id, Event{Kind: eventReportCancelled, Device: s.Device, Detail: k.Name}),
+			a.alertWithOwners(tx, who.id, who.owner, reportCancelled.about(passkeyDetails(id, k, s.Device)...)))
+	})
+	return restored, err
 }
 
 // Object takes a reported passkey's answer to [Accounts.BeginPasskey] as an objection, and returns the
@@ -181,7 +225,7 @@ func (a *Accounts) Object(ceremony string, answer []byte, d Device) (account str
 func (a *Accounts) refuseObjected(s *Session) error {
 	return a.db.View(func(tx kv.Tx) error {
 		open, err := a.reportsOf(tx, s.account)
-		if err == nil && !open.Objected.IsZero() {
+		if err == nil && open.distrustsLinks() {
 			return errObjected
 		}
 		return err

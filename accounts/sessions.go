@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"slices"
 	"strings"
@@ -35,6 +36,8 @@ type session struct {
 	// Passkey is the ID of the passkey that last opened or confirmed the session.
 	Passkey string `json:"passkey,omitempty"`
 	Origin  origin `json:"origin,omitzero"`
+	// Founded says when the session has created issuers, by their IDs.
+	Founded map[string]time.Time `json:"founded,omitempty"`
 }
 
 // Session is a session as its owner sees it.
@@ -57,7 +60,11 @@ type Session struct {
 	account, key []byte
 	upgraded     time.Time
 	origin       origin
+	founded      map[string]time.Time
 }
+
+// began returns since when the session has had more rights than a code gives.
+func (s *Session) began() time.Time { return cmp.Or(s.upgraded, s.Created) }
 
 func (s *session) expires() time.Time {
 	return slices.MinFunc([]time.Time{s.Used.Add(IdleLifetime), s.Created.Add(SessionLifetime)}, time.Time.Compare)
@@ -68,6 +75,7 @@ func (s *session) shown(owner *account, account, key []byte) *Session {
 		ID: hex.EncodeToString(key[len(account):]), Account: accountID(account), Email: owner.Email, Device: s.Device,
 		Created: s.Created, Used: s.Used, Confirmed: s.Fresh, ConfirmedBy: s.By, Scopes: s.Scopes,
 		Expires: s.expires(), account: account, key: key, upgraded: s.Upgraded, origin: s.Origin,
+		founded: s.Founded,
 	}
 }
 
@@ -95,6 +103,18 @@ func (a *Accounts) begin(tx kv.Tx, id []byte, owner *account, d Device, p proof)
 	shown := s.shown(owner, id, key)
 	shown.Token = token
 	return shown, a.record(tx, id, Event{Kind: EventLogIn, Device: d.String()})
+}
+
+// changeSession changes what is stored of a session, without confirming it.
+func (a *Accounts) changeSession(s *Session, change func(*session)) error {
+	return a.db.Update(func(tx kv.Tx) error {
+		stored, err := sessionsTable.get(a.keys, tx, s.key)
+		if stored == nil || err != nil {
+			return cmp.Or[error](err, errNoSession)
+		}
+		change(stored)
+		return sessionsTable.put(a.keys, tx, s.key, stored)
+	})
 }
 
 // maxSessions bounds the sessions of an account, since no storage budget may refuse a log-in.

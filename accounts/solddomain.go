@@ -3,6 +3,7 @@ package accounts
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"strings"
 	"time"
 
@@ -11,7 +12,7 @@ import (
 
 // Whoever buys a domain can read its email. Once Options.SoldDomains has a sign of that for a team,
 // members with an address at the domain are barred from the team and from their account's
-// credentials, unless their session has an origin that the buyer cannot have.
+// credentials, unless their session has something that the buyer cannot have.
 
 // origin says what a session or a passkey rests on besides the mailbox. A passkey passes its origin to
 // the sessions that it opens or confirms, and a session to the passkeys and programs that it adds.
@@ -19,20 +20,79 @@ import (
 type origin struct {
 	Passkey time.Time `json:"passkey,omitzero"` // when the first passkey of that chain was added
 	Reset   bool      `json:"reset,omitzero"`   // the chain began with the operator's reset
+	// Session is when the session began that gave the account its first passkey.
+	Session time.Time `json:"session,omitzero"`
+	// Keys says when the oldest signing key that was shown had been added, by the ID of its organisation.
+	Keys map[string]time.Time `json:"keys,omitempty"`
 }
 
 // with returns the origin of something that rests on both o and other.
 func (o origin) with(other origin) origin {
 	o.Reset = o.Reset || other.Reset
-	if o.Passkey.IsZero() || (!other.Passkey.IsZero() && other.Passkey.Before(o.Passkey)) {
-		o.Passkey = other.Passkey
+	o.Passkey = earliest(o.Passkey, other.Passkey)
+	o.Session = earliest(o.Session, other.Session)
+	if len(other.Keys) > 0 {
+		keys := maps.Clone(other.Keys)
+		for team, added := range o.Keys {
+			keys[team] = earliest(keys[team], added)
+		}
+		o.Keys = keys
 	}
 	return o
 }
 
-// survives reports whether the origin is out of reach of somebody who has had the mailbox since a time.
-func (o origin) survives(sold time.Time) bool {
-	return o.Reset || (!o.Passkey.IsZero() && !o.Passkey.After(sold))
+// happenedBy reports whether a time, which is zero for "never", is no later than a limit.
+func happenedBy(t, limit time.Time) bool { return !t.IsZero() && !t.After(limit) }
+
+func earliest(a, b time.Time) time.Time {
+	if b.IsZero() || happenedBy(a, b) {
+		return a
+	}
+	return b
+}
+
+// sale is a sign that a team's domain has a new owner.
+type sale struct {
+	team     string    // the ID of the organisation
+	lastSeen time.Time // when the node last found the domain's record
+	since    time.Time // when it stopped counting that record
+}
+
+func (a *Accounts) saleOf(team, domain string, since time.Time) sale {
+	sold := sale{team: team, since: since}
+	if a.o.SeenBeforeSale != nil {
+		sold.lastSeen = a.o.SeenBeforeSale(team, domain)
+	}
+	return sold
+}
+
+// survives reports whether the origin is out of the buyer's reach.
+func (o origin) survives(sold sale) bool {
+	hasEarlierKey := happenedBy(o.Passkey, sold.since) || happenedBy(o.Keys[sold.team], sold.since)
+	return o.Reset || hasEarlierKey || happenedBy(o.Session, sold.lastSeen)
+}
+
+// admits reports whether one of a person's sessions goes on after the sale. Its age is enough unless the
+// person has a passkey to show. A passkey that the buyer may have added does not count as one.
+func (sold sale) admits(s *Session, who *person) bool {
+	if s.origin.survives(sold) {
+		return true
+	}
+	for _, k := range who.passkeys {
+		if k.origin().survives(sold) {
+			return false
+		}
+	}
+	return who.reports.Reset == nil && happenedBy(s.began(), sold.lastSeen)
+}
+
+// AdmitByKey notes that a session has shown an unrevoked signing key of an organisation, which the caller
+// has checked. From its next request on, no domain that went missing after the key was added bars the
+// session from that organisation. That is no confirmation. A session that has ended gets a [*Refusal].
+func (a *Accounts) AdmitByKey(s *Session, organisation string, added time.Time) error {
+	return a.changeSession(s, func(stored *session) {
+		stored.Origin = stored.Origin.with(origin{Keys: map[string]time.Time{organisation: added}})
+	})
 }
 
 func (k *passkey) origin() origin { return k.Origin.with(origin{Passkey: k.Created}) }
@@ -45,20 +105,32 @@ func isAtDomain(email, domain string) bool {
 
 // ErrSoldDomain is the [*Refusal] of a session that rests only on a mailbox at a team's sold domain.
 var ErrSoldDomain error = refuse(Forbidden,
-	"use a passkey that you added earlier at /account/domain, or "+askForReset,
+	"use an earlier passkey or signing key at /account/domain, or "+askForReset,
 	"the domain of your email address may have a new owner, so a link is not enough for this")
 
 // refuseSold returns ErrSoldDomain if a session is barred from the organisation with an ID.
-func (a *Accounts) refuseSold(s *Session, organisation []byte) error {
-	if a.o.SoldDomains == nil {
-		return nil
-	}
-	for domain, sold := range a.o.SoldDomains(organisationID(organisation)) {
-		if isAtDomain(s.Email, domain) && !s.origin.survives(sold) {
+func (a *Accounts) refuseSold(tx kv.Tx, s *Session, organisation []byte) error {
+	team := organisationID(organisation)
+	for domain, since := range a.soldDomains(team) {
+		if !isAtDomain(s.Email, domain) {
+			continue
+		}
+		who, err := a.person(tx, s.account)
+		if err != nil {
+			return err
+		}
+		if !a.saleOf(team, domain, since).admits(s, who) {
 			return ErrSoldDomain
 		}
 	}
 	return nil
+}
+
+func (a *Accounts) soldDomains(team string) map[string]time.Time {
+	if a.o.SoldDomains == nil {
+		return nil
+	}
+	return a.o.SoldDomains(team)
 }
 
 // controlsAccount refuses a session that is limited, or barred from one of its account's teams.
@@ -77,7 +149,7 @@ func (a *Accounts) refuseBarred(s *Session) error {
 			return err
 		}
 		for _, id := range owner.Organisations {
-			if err := a.refuseSold(s, id); err != nil {
+			if err := a.refuseSold(tx, s, id); err != nil {
 				return err
 			}
 		}
@@ -105,7 +177,7 @@ func (a *Accounts) EndBarred(organisation, domain string, sold time.Time, spared
 		for _, m := range o.Members {
 			who, err := a.person(tx, m.Account)
 			if err == nil && isAtDomain(who.owner.Email, domain) {
-				err = a.endBarredOf(tx, who, sold, spared)
+				err = a.endBarredOf(tx, who, a.saleOf(organisation, domain, sold), spared)
 			}
 			if err != nil {
 				return err
@@ -117,11 +189,11 @@ func (a *Accounts) EndBarred(organisation, domain string, sold time.Time, spared
 	})
 }
 
-func (a *Accounts) endBarredOf(tx kv.Tx, who *person, sold time.Time, spared *Session) error {
+func (a *Accounts) endBarredOf(tx kv.Tx, who *person, sold sale, spared *Session) error {
 	var barred [][]byte
 	err := sessionsTable.each(a.keys, tx, who.id, func(key []byte, s *session) error {
 		isSpared := spared != nil && bytes.Equal(key, spared.key)
-		if !isSpared && !s.Origin.survives(sold) {
+		if !isSpared && !sold.admits(s.shown(who.owner, who.id, key), who) {
 			barred = append(barred, bytes.Clone(key))
 		}
 		return nil

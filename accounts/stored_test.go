@@ -95,7 +95,7 @@ func findPersonal(t *testing.T, name string, value any) {
 	}
 }
 
-// useRecovery stores a changed address, the link of a reset, and a report with its objection.
+// useRecovery stores a changed address, a report with its objection, a bar, and an unfinished reset.
 func useRecovery(n *node) {
 	n.succeeds(n.Close())
 	n.mail = nil // the alerts stay in the outbox
@@ -109,7 +109,17 @@ func useRecovery(n *node) {
 	n.succeeds(err)
 	n.succeeds(errorOf(n.ReportPasskeys(s, []string{added.ID})))
 	n.succeeds(d.objects())
-	n.succeeds(errorOf(n.UseLink(n.invitesByLink("fay@example.org"), "", accounts.Device{})))
+	fay, err := n.UseLink(n.invitesByLink("fay@example.org"), "", accounts.Device{})
+	n.succeeds(err)
+	n.succeeds(errorOf(newDevice(n).adds(fay, "")))
+	gil, err := n.UseLink(n.invitesByLink("gil@example.org"), "", accounts.Device{})
+	n.succeeds(err)
+	team, err := n.NewOrganisation(gil, "Team")
+	n.succeeds(err)
+	n.succeeds(n.BeginSetUp(gil, "issuer"))
+	n.succeeds(n.MailNews(team.ID, "News", "There is news."))
+	n.sold = map[string]time.Time{"org": n.clock()}
+	n.succeeds(n.AnnounceBars())
 	n.succeeds(errorOf(n.Reset("fay@example.org", "")))
 }
 

@@ -48,7 +48,7 @@ func TestKeysAndRevocationsAreAlerts(t *testing.T) {
 	news := f.publisher(t, "News")
 	next := news.watches(t, client.FeedQuery{Cursor: "0", Alerts: true})
 	key := next(client.FeedKeyAdded, true).Data.Fingerprint
-	mailed(key)
+	mailed(key[:8])
 	answered(t, "a webhook", news.post(t, "/webhooks", `{"url":"`+f.receiver.URL+`","types":["assertion.revoked"]}`), 201)
 
 	id := news.asserts(t, "NOT_ISSUED_BY", file("fake"))
@@ -107,14 +107,14 @@ func TestMailAboutALostKeySaysWhatToDo(t *testing.T) {
 	answered(t, "the key is lost", news.post(t, "/issuers/"+news.id+"/keys/"+news.fingerprint+"/revoke",
 		`{"compromisedAt":"`+since.Format(time.RFC3339)+`"}`), 200)
 	mail := mailed("lost or stolen", since.Format("2 January 2006 at 15:04"), "stay active until you withdraw them",
-		"https://node.example/portal?issuer="+news.id)
+		"https://node.example/portal/lost?issuer="+news.id)
 	if strings.Contains(mail, "nothing to do") {
 		t.Errorf("the mail plays the loss down:\n%s", mail)
 	}
 
 	colleague := strings.Repeat("ab", 32)
 	must(t, f.api.Feed.KeysUnanchored(news.id, "news.example", []string{colleague}))
-	mailed("no longer anchored in news.example", colleague, "Endorse each key again")
+	mailed("no longer counts for news.example", colleague[:8], "Approve each key again")
 }
 
 // TestUnanchoredKeyHidesNoCopy has a second key revoke a denial and replace its content code, at a

@@ -1570,7 +1570,8 @@ paths:
       description: |
         Needs the scope `manage`. The home node stops accepting anything signed with this key.
         Records that the key signed earlier remain. `compromisedAt` is the time from which others
-        may have had the key, so that readers can judge what was signed after that.
+        may have had the key, so that readers can judge what was signed after that. A key that is already
+        revoked stays as it is, and the answer has a `warning` if `compromisedAt` was therefore not recorded.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerIdParameter'}
@@ -6206,7 +6207,7 @@ paths:
       summary: Change a key's label or owner
       description: |
         Needs the scope `manage`. Members can change the labels of their own keys. To change the
-        owner, a person needs a confirmation within the last ten minutes.
+        owner or reject a date, a person needs a confirmation within the last ten minutes.
       security: [{ApiKey: []}, {Session: []}]
       parameters:
         - {$ref: '#/components/parameters/IssuerIdParameter'}
@@ -6215,7 +6216,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: {type: object, additionalProperties: false, properties: {label: {type: string, maxLength: 60}, owner: {type: string, description: 'The ID of a member''s account, or an empty string for no owner.'}}}
+            schema: {type: object, additionalProperties: false, properties: {label: {type: string, maxLength: 60}, owner: {type: string, description: 'The ID of a member''s account, or an empty string for no owner.'}, rejectReportedDate: {type: boolean, description: 'Drops the key''s `reportedSince`, so that only the recorded date stands.'}}}
             examples: {one: {value: {label: Picture desk laptop}}}
       responses:
         <<: *refusals
@@ -6304,6 +6305,61 @@ paths:
             application/json:
               schema: {type: object, required: [removed], additionalProperties: false, properties: {removed: {type: string}}}
               examples: {one: {value: {removed: acdf3f5ebb0aa26dd0eabbd5881e35a1010d13d6834b0cc64f06ee1ca9ca75b6}}}
+  /auth/passkeys/restore:
+    post:
+      operationId: cancelPasskeyReport
+      tags: [accounts]
+      summary: Cancel the report of a lost passkey
+      description: |
+        Only the session that made the report can cancel it, with the reported passkey, and not after an
+        objection or another session's report. The passkey then works again. Sessions and signing keys stay ended.
+      security: [{Session: []}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ceremony, credential]
+              additionalProperties: false
+              properties:
+                ceremony: {type: string, description: The `ceremony` from `POST /auth/passkey/options`.}
+                credential: {type: object, description: 'The credential, as for `POST /auth/passkey`.'}
+            examples:
+              one: {value: {ceremony: KquF-BNUKBy60D8NGxrL1TXf5DjxxsfomymCMEEEKmo, credential: {id: AAECAwQFBgc}}}
+      responses:
+        <<: *refusals
+        '200':
+          description: The passkey works again.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Passkey'}
+              examples: {one: {value: {id: '4e07408562bedb8b', name: my phone, created: '2026-12-24T16:01:19.920Z'}}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+  /auth/passkeys/decline:
+    post:
+      operationId: declinePasskey
+      tags: [accounts]
+      summary: Finish a reset without a passkey
+      description: |
+        After the operator's reset, emailed links keep their earlier limits until the reset's session adds a
+        passkey or sends this request. That session needs no confirmation for either.
+      security: [{Session: []}]
+      responses:
+        <<: *refusals
+        '200':
+          description: Emailed links have all rights again.
+          headers: *requestId
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/LogIn'}
+              examples: {one: {$ref: '#/components/examples/LogIn'}}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
   /auth/passkey/object:
     post:
       operationId: objectToReport
@@ -6345,12 +6401,16 @@ paths:
       summary: Confirm that a team's domain is back
       description: |
         After a sign that an issuer's domain has a new owner, links to addresses at that domain give
-        no access to the issuer's team. Once the issuer has verified the domain again, any member can
-        end that bar. The other sessions and the passkeys that were barred end with it.
+        no access to the issuer's team. This route admits one session, or ends that bar for everybody.
 
-        The session must have been confirmed within ten minutes by a passkey that is not barred.
-        Alternatively, an unrevoked key that the issuer had before it lost the domain signs
-        `mir-domain-back:1:ISSUER-ID:DOMAIN:TIME`, where the time is in Unix seconds.
+        An unrevoked key that the issuer had before it lost the domain signs
+        `mir-domain-back:1:ISSUER-ID:DOMAIN:TIME`, where the time is in Unix seconds. That admits the
+        session, but does not confirm it. Without a signature, the session must have been confirmed within
+        ten minutes by a passkey that is not barred.
+
+        Unless `sessionOnly` is set, the node then looks for the domain's verification record. If the record is
+        there, the bar ends, and so do the other sessions and the passkeys that were barred. Otherwise a signed
+        request gets `barred`, and any other request gets 404.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -6365,11 +6425,12 @@ paths:
                 keyFingerprint: {type: string}
                 time: {type: string, description: "The signed time (RFC 3339), within ten minutes of the node's."}
                 signature: {type: string, description: The signature in base64.}
+                sessionOnly: {type: boolean, description: Leaves the bar in place for everybody else.}
             examples: {one: {value: {issuerId: issuer_0f5cb7a2d7b7e2b44b7fb2c6a1c6ad4e}}}
       responses:
         <<: *refusals
         '200':
-          description: Links to addresses at the domain count again.
+          description: The session is admitted. Unless `barred` is set, links to addresses at the domain count again.
           headers: *requestId
           content:
             application/json:
@@ -6393,6 +6454,10 @@ paths:
         A passkey in `passkeys` can no longer log in or confirm, and the other sessions that it last
         opened or confirmed end. It is removed after a week, unless it objects through
         `POST /auth/passkey/object`. The report gives emailed links no further rights in that week.
+        A session that a passkey has just confirmed stays confirmed, and can add a new passkey.
+
+        If the account has a passkey and only a link has confirmed the session, the recorded date is at most
+        a week ago. The answer has it as `since`, and each key keeps the given date as `reportedSince`.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -7031,6 +7096,7 @@ components:
       additionalProperties: false
       properties:
         domain: {type: string}
+        barred: {type: boolean, description: Only this session has been admitted.}
     Objection:
       type: object
       required: [account, time]
@@ -7043,7 +7109,7 @@ components:
       required: [kind, time]
       additionalProperties: false
       properties:
-        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used somewhere other than where it was requested), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `passkey-reported`, `passkey-objected`, `reset` (by the operator), `client-allowed` (a program may act for the account) or `exported`. More kinds may be added.'}
+        kind: {type: string, example: logged-in, description: '`signed-up`, `logged-in`, `confirmed`, `link-refused` (a link was used somewhere other than where it was requested), `session-ended` (by its owner), `passkey-added`, `passkey-removed`, `passkey-reported`, `passkey-objected`, `passkey-restored`, `passkey-declined`, `reset` (by the operator), `client-allowed` (a program may act for the account) or `exported`. More kinds may be added.'}
         time: {type: string, format: date-time}
         device: {type: string, description: The device on which the event happened.}
         detail: {type: string, description: A human-readable description.}
@@ -7218,7 +7284,7 @@ components:
       required: [kind, since]
       additionalProperties: false
       properties:
-        kind: {type: string, description: '`lost-key`, `unknown-key`, `published-key` (the domain still publishes a revoked key), `former-key` (the key of a former member is not revoked), `key-limit` (24 or more of the 32 keys are used), `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `before-domain`, `conflict` or `namesake`. More kinds may be added.'}
+        kind: {type: string, description: '`lost-key`, `unknown-key`, `published-key` (the domain still publishes a revoked key), `former-key` (the key of a former member is not revoked), `key-limit` (24 or more of the 32 keys are used), `reported-date` (a key has `reportedSince`), `barred` (links to addresses at the domain admit nobody), `domain-lost`, `domain-failing`, `lost-events`, `unanchored-key`, `new-key`, `key-request`, `webhook`, `before-domain`, `conflict` or `namesake`. More kinds may be added.'}
         id: {type: string, description: 'Present if the item can be dismissed.'}
         since: {type: string, format: date-time}
         domain: {type: string, description: 'Your domain, or the verified domain of the other issuer.'}
@@ -7263,6 +7329,7 @@ components:
         lastUsed: {type: string, format: date-time, description: 'When the key last signed an assertion or a revocation, to the minute.'}
         revokedAt: {type: string, format: date-time}
         compromisedAt: {type: string, format: date-time, description: "The time in the domain's latest notice, or else in the key's revocation."}
+        reportedSince: {type: string, format: date-time, description: 'An earlier date of loss that only an emailed link has given, until the theft is declared or an admin rejects the date.'}
         anchor: {type: string, enum: [domain, endorsement, home]}
         dnsRecord: {type: object, required: [name, value], additionalProperties: false, description: 'The TXT record that would anchor the key.', properties: {name: {type: string}, value: {type: string}}}
     KeyNote:
@@ -7293,6 +7360,7 @@ components:
       required: [endedSessions, revokedKeys, assertions, revokedAssertions, more]
       additionalProperties: false
       properties:
+        since: {type: string, format: date-time, description: The date that was recorded for the newly revoked keys.}
         endedSessions: {type: array, items: {type: string}}
         reportedPasskeys: {type: array, items: {$ref: '#/components/schemas/Passkey'}}
         revokedKeys: {type: array, items: {$ref: '#/components/schemas/TeamKey'}}
@@ -9154,6 +9222,7 @@ components:
       additionalProperties: false
       properties:
         key: {$ref: '#/components/schemas/RegisteredKey'}
+        warning: {type: string, description: 'Says that a date was not recorded, and how to declare it.'}
     KeyRevocation:
       type: object
       additionalProperties: false

@@ -38,6 +38,7 @@ var protectedRoutes = map[string][]string{
 	"it logs somebody in": {
 		"POST /auth/magic-link", "POST /auth/magic-link/consume", "POST /auth/code", "POST /auth/passkey/options",
 		"POST /auth/passkey", "POST /auth/confirm", "POST /auth/domain-back",
+		"POST /auth/passkeys/restore", "POST /auth/passkeys/decline",
 	},
 	"it lists what can be revoked": {
 		"GET /issuers/:issuerId/api-keys", "GET /issuers/:issuerId/signing-keys", "GET /webhooks",

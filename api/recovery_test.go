@@ -31,7 +31,7 @@ func TestTheLogInPageSaysThatMailIsFailing(t *testing.T) {
 	expect(t, b.send("GET", "/login", ""), 200, "cannot send email at the moment")
 	sent := b.form("/auth/magic-link", url.Values{"email": {unreachable}})
 	expect(t, sent, 200, "cannot send email at the moment")
-	expect(t, sent, 200, "mir admin account reset")
+	expect(t, sent, 200, "operator to restore your access")
 }
 
 func TestOwnersHearOfSecrets(t *testing.T) {

@@ -211,7 +211,7 @@ func TestALostDevice(t *testing.T) {
 			t.Errorf("the audit page lacks %q with the key:\n%s", want, audit)
 		}
 	}
-	news.needs(t, "lost-key 0", "new-key 0", "new-key 0")
+	news.needs(t, "lost-key 0") // the other keys were approved
 
 	expect(t, ben.send("GET", "/portal/lost?issuer="+news.id, ""), 200, "ask them to log in on another device")
 	listed := ben.send("GET", "/portal/assertions?issuer="+news.id, "").Body.String()

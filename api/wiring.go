@@ -66,7 +66,7 @@ func (a *API) build() []wire.Route {
 	issuers := &issuerapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Issuers: o.Issuers, Proofs: o.Store, Withheld: o.Withheld,
 		SigningKeys: o.Hosted, Domains: o.Hosted, APIKeys: o.Hosted, Plans: o.Hosted, Names: has.names,
-		Anchors: has.anchors,
+		Anchors: has.anchors, Organisations: rules.organisations,
 	}
 	assertions := &assertionapi.API{
 		Wire: a.wire, Auth: a.auth, Limit: a.limit, Metrics: a.metrics, IsHome: o.Hosted != nil,
@@ -118,7 +118,8 @@ func (a *API) build() []wire.Route {
 		Wire: a.wire, Auth: a.auth, Limit: a.limit,
 		Accounts: o.Accounts, People: rules.people, Organisations: rules.organisations, Sharing: rules.sharing,
 		SoldDomains: &solddomain.Rules{
-			Accounts: o.Accounts, Directory: has.sales, IssuersOf: rules.organisations.IssuersOf, Now: o.Now,
+			Accounts: o.Accounts, Directory: has.sales, Domains: o.Hosted,
+			IssuersOf: rules.organisations.IssuersOf, Now: o.Now,
 		},
 	}
 	teams := &teamapi.API{Wire: a.wire, Auth: a.auth, Limit: a.limit, Organisations: rules.organisations}

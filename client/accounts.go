@@ -54,6 +54,8 @@ type Objection struct {
 // DomainBack is the answer of POST /auth/domain-back.
 type DomainBack struct {
 	Domain string `json:"domain"` // at which emailed links count again
+	// Barred means that only the session has been admitted, and that links still do not count.
+	Barred bool `json:"barred,omitzero"`
 }
 
 // AccountReset is the answer of POST /admin/accounts/{account}/reset.
@@ -177,4 +179,17 @@ type NewIssuer struct {
 	Status       string `json:"status"`
 	Organisation string `json:"organisation"`
 	APIKey       string `json:"apiKey"` // shown this once
+}
+
+// UnfinishedReset is the reset of an account whose owner has yet to add or decline a passkey.
+type UnfinishedReset struct {
+	Account string    `json:"account"` // its ID
+	Time    time.Time `json:"time"`
+}
+
+// Bar says that emailed links to a domain no longer admit a team's members, because it may have a new owner.
+type Bar struct {
+	Organisation string    `json:"organisation"` // its ID
+	Domain       string    `json:"domain"`
+	Since        time.Time `json:"since"` // when the node stopped counting the domain's record
 }

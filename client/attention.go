@@ -33,6 +33,8 @@ const (
 	AttentionBeforeDomain  = "before-domain"  // statements that were signed before the domain was verified
 	AttentionConflict      = "conflict"       // another issuer contests some of the issuer's files
 	AttentionNamesake      = "namesake"       // another issuer could be mistaken for this one
+	AttentionBarred        = "barred"         // links to addresses at the domain no longer admit the team's members
+	AttentionReportedDate  = "reported-date"  // see [TeamKey.ReportedSince]
 )
 
 // Attention is what the people behind an issuer should look at.

@@ -151,6 +151,8 @@ func (c *Client) KeyChallenge(ctx context.Context, issuer string) (*Challenge, e
 // KeyAnswer is the answer about one signing key.
 type KeyAnswer struct {
 	Key IssuerKey `json:"key" answer:"required"`
+	// Warning says that a revocation has not recorded the given date, and what to do about that.
+	Warning string `json:"warning,omitzero"`
 }
 
 // AddKey registers a signing key.

@@ -43,7 +43,9 @@ type Status struct {
 	Machine       Machine         `json:"machine"`
 	Mail          *MailStatus     `json:"mail"` // nil: the node has no accounts
 
-	Objections []Objection `json:"objections,omitempty"` // the oldest first
+	Objections []Objection       `json:"objections,omitempty"`       // the oldest first
+	Resets     []UnfinishedReset `json:"unfinishedResets,omitempty"` // the oldest first
+	Bars       []Bar             `json:"bars,omitempty"`             // the oldest first
 
 	MissingLogs []MissingLog `json:"missingLogs,omitempty"`
 	Quarantined uint64       `json:"quarantined"` // records of all logs that cannot be verified yet

@@ -39,6 +39,9 @@ type TeamKey struct {
 	// Record is the TXT record with which the issuer's domain would anchor the key. It is nil if the
 	// key is anchored or revoked, if it is not an Ed25519 key, or if the issuer has no domain.
 	Record *TXTRecord `json:"dnsRecord,omitzero"`
+	// ReportedSince is a date of loss that was too early to be recorded on the word of an emailed link. It is
+	// zero once the domain has declared the theft, or an admin has rejected the date.
+	ReportedSince time.Time `json:"reportedSince,omitzero"`
 }
 
 // TXTRecord is a DNS record to publish.
@@ -75,6 +78,9 @@ type LostDevice struct {
 	Revoked    []string           `json:"revokedAssertions"`
 	// More reports that the lists may be incomplete. The issuer's list of assertions has the rest.
 	More bool `json:"more"`
+	// Since is the date that was recorded for the keys which this request has revoked. It is later than the
+	// given date if only an emailed link has confirmed the report, although the account has a passkey.
+	Since time.Time `json:"since,omitzero"`
 }
 
 // SuspectAssertion is an assertion that a key signed after it was lost.

@@ -18,7 +18,8 @@ import (
 // of one kind hides nothing of another, and the work does not depend on the number of assertions.
 
 const (
-	// maxOfKind bounds the items of one kind in an answer, except conflicts.
+	// maxOfKind bounds the items of one kind in an answer, except conflicts and new keys. An issuer
+	// has few keys, and callers leave out the approved ones, which must not hide the others.
 	maxOfKind = 5
 	// maxCounted bounds the files that are counted for one challenger, and maxExamples those that
 	// are named.
@@ -129,7 +130,7 @@ func oldestOfEachKind(all []client.AttentionItem) (kept []client.AttentionItem, 
 	kept = []client.AttentionItem{}
 	counts := map[string]int{}
 	for _, item := range all {
-		if counts[item.Kind]++; counts[item.Kind] <= maxOfKind {
+		if counts[item.Kind]++; counts[item.Kind] <= maxOfKind || item.Kind == client.AttentionNewKey {
 			kept = append(kept, item)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/base/untrusted"
 	"mirnode/internal/format/lookalike"
 	"mirnode/protocol"
+	"mirnode/store"
 	"mirnode/store/kv"
 )
 
@@ -84,7 +85,8 @@ func (c *change) mailOwed() error {
 
 const conflictAdvice = `
 People who look up a contested file see both statements. You get only a few of
-these emails a day, however many files are contested.
+these emails a day, however many files are contested. "Needs attention" in the
+portal lists all of them.
 `
 
 // maxMailedName bounds the bytes of a file's name in a mail.
@@ -92,12 +94,12 @@ const maxMailedName = 200
 
 // mailConflict tells an issuer who has contested which of its files.
 func (c *change) mailConflict(issuer string, about *conflict) {
-	subject := "An issuer with a verified domain has contested your files"
+	subject := "A signer with a verified domain has contested your files"
 	who := lookalike.Zone(about.Domain)
 	switch {
 	case about.Domain == "":
-		subject = "An issuer without a verified domain has contested your files"
-		who = "An issuer without a verified domain"
+		subject = "A signer without a verified domain has contested your files"
+		who = "A signer without a verified domain"
 	case about.Domain != who:
 		who = "A subdomain of " + who
 	}
@@ -111,10 +113,7 @@ func (c *change) mailConflict(issuer string, about *conflict) {
 		says = "says this file is theirs"
 	}
 	text := fmt.Sprintf("%s %s:\n%s\n", who, says, c.f.fileName(about))
-	if c.f.o.PortalURL != "" {
-		text += fmt.Sprintf("%s/assertion?issuer=%s&id=%s\n", c.f.o.PortalURL, issuer, about.Yours)
-	}
-	c.mail(issuer, subject, text, conflictAdvice+"\nYour issuer: "+issuer+"\n"+c.f.whereToLook(issuer))
+	c.mailNews(issuer, subject, text+c.f.whereStatementIs(issuer, about.Yours), conflictAdvice)
 }
 
 // fileName returns what the contested issuer itself calls a file, or else the file's hash.
@@ -123,18 +122,18 @@ func (f *Feed) fileName(about *conflict) string {
 	if err != nil {
 		return about.Artifact
 	}
-	var names client.Metadata
 	own, err := f.o.Store.Assertion(f.ctx, id)
-	if err != nil || json.Unmarshal(own.Metadata, &names) != nil {
+	if err != nil {
 		return about.Artifact
 	}
-	return untrusted.Printable(cmp.Or(names.DisplayName, names.OriginalFilename, about.Artifact), maxMailedName)
+	return cmp.Or(nameOfFile(&own), about.Artifact)
 }
 
-// whereToLook ends a mail whose details are under "Needs attention".
-func (f *Feed) whereToLook(issuer string) string {
-	if f.o.PortalURL == "" {
-		return "\nRun \"mir watch attention\" to see the details.\n"
+// nameOfFile returns what an assertion calls its file, or "".
+func nameOfFile(a *store.AssertionState) string {
+	var names client.Metadata
+	if json.Unmarshal(a.Metadata, &names) != nil {
+		return ""
 	}
-	return "\nSee the details under \"Needs attention\" in the portal:\n\n" + f.o.PortalURL + "?issuer=" + issuer + "\n"
+	return untrusted.Printable(cmp.Or(names.DisplayName, names.OriginalFilename), maxMailedName)
 }

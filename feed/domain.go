@@ -10,13 +10,13 @@ import (
 // This file reports trouble with an issuer's verified domain.
 
 const failingDomainText = `The name servers of %s did not answer when %s checked
-that the domain still publishes your verification record. The node tries again
+that the domain still publishes your verification record. The server tries again
 every day. If they stay silent for a week, your verification is paused.
 
 Check the domain's registration and its name servers.
 `
 
-const lostDomainText = `Readers no longer see %[1]s as the verified domain of your issuer.
+const lostDomainText = `Readers no longer see %[1]s as your verified domain.
 This usually means that the TXT record at _mir-verify.%[1]s was removed, or
 that the domain's name servers did not answer for a week.
 
@@ -30,15 +30,20 @@ To resume it at once, choose "Check now" on that page, or add --check to that
 command. You then get alerts about any keys that appeared in the meantime.
 `
 
+func (f *Feed) whereDomainIs(issuer, domain string) string {
+	return f.checkAt("/domain", issuer, "", "mir domain check "+domain)
+}
+
 // DomainSilent alerts an issuer that the name servers of its verified domain have stopped answering.
 func (f *Feed) DomainSilent(issuer, domain string) error {
 	return f.Alert(issuer, Alert{
 		Type: client.FeedDomainFailing, Data: client.FeedData{Domain: domain},
 		Subject: "The check of " + domain + " is failing", Text: fmt.Sprintf(failingDomainText, domain, f.o.Node),
+		Advice: f.whereDomainIs(issuer, domain),
 	})
 }
 
-const unusableDocumentText = `Nodes cannot read a key in https://%[1]s/.well-known/mir.json.
+const unusableDocumentText = `Servers cannot read a key in https://%[1]s/.well-known/mir.json.
 They accept no new claims with that key until you correct the document. If you
 have not done so seven days after they last read the key, it counts as removed.
 
@@ -80,17 +85,18 @@ func (c *change) domainChanged(issuer, before, now string) {
 	})
 	c.alert(issuer, Alert{
 		Type: client.FeedDomainLost, Data: client.FeedData{Domain: before},
-		Subject: "Your issuer is no longer verified by " + before, Text: fmt.Sprintf(lostDomainText, before),
+		Subject: "You are no longer verified by " + before, Text: fmt.Sprintf(lostDomainText, before),
+		Advice: c.f.whereDomainIs(issuer, before),
 	})
 }
 
 const unanchoredAdvice = `
 Readers now see a warning on anything that these keys sign, and the keys cannot
 withdraw your earlier statements. This happens when a TXT record at _mir-key is
-removed: its key loses its anchor, and so does every key that it has endorsed.
+removed: its key stops counting, and so does every key that it has approved.
 
-Endorse each key again with a key that your domain still publishes, or publish
-it. That also anchors what the key has signed in the meantime.
+Approve each key again with a key that your domain still publishes, or publish
+it. That also covers what the key has signed in the meantime.
 `
 
 // KeysUnanchored alerts an issuer that its domain no longer vouches for some of its signing keys. The
@@ -100,8 +106,8 @@ func (f *Feed) KeysUnanchored(issuer, domain string, fingerprints []string) erro
 		for _, fingerprint := range fingerprints {
 			c.alert(issuer, Alert{
 				Type: client.FeedKeyUnanchored, Data: client.FeedData{Domain: domain, Fingerprint: fingerprint},
-				Subject: "A signing key is no longer anchored in " + domain,
-				Text:    domain + " no longer vouches for this key:\n" + fingerprint + "\n",
+				Subject: "A signing key no longer counts for " + domain,
+				Text:    domain + " no longer vouches for the " + keyOf(fingerprint) + ".\n",
 				Advice:  unanchoredAdvice + f.whereKeysAre(issuer),
 			})
 		}

@@ -106,16 +106,16 @@ func (f *Feed) report(h *hook, event string) error {
 		c.add(h.Issuer, event, true, client.FeedData{Webhook: h.ID, Error: h.LastError})
 		c.hook = h
 		subject, text := f.mailAbout(h)
-		c.mail(h.Issuer, subject, text, "")
+		c.mailNews(h.Issuer, subject, text, c.f.checkAt("/webhooks", h.Issuer, "", "mir watch attention"))
 		return nil
 	})
 }
 
-const failingMail = `The node %[1]s has been unable to deliver events to one of your
+const failingMail = `The server %[1]s has been unable to deliver events to one of your
 webhooks since %[2]s.
 
 %[3]s
-The node keeps trying, and will deliver the waiting events in order once
+The server keeps trying, and will deliver the waiting events in order once
 the receiver works again. If the failures continue until %[4]s,
 it will disable the webhook.
 
@@ -123,13 +123,13 @@ When you have fixed the receiver, run "mir watch test", or choose "Send a
 test" under Webhooks in the portal, to retry at once.
 `
 
-const disabledMail = `The node %[1]s has disabled one of your webhooks, and no longer sends
+const disabledMail = `The server %[1]s has disabled one of your webhooks, and no longer sends
 events to it. This happens when the receiver answers "410 Gone", or when it
-keeps failing for as long as the node keeps events.
+keeps failing for as long as the server keeps events.
 
 %[2]s
 If you still want the events, fix the receiver and run the following command,
-or choose "Enable" under Webhooks in the portal. The node then delivers the
+or choose "Enable" under Webhooks in the portal. The server then delivers the
 events that it still has.
 
   mir webhook enable %[3]s
@@ -139,7 +139,7 @@ If you no longer need the webhook, you can remove it.
 
 func (f *Feed) mailAbout(h *hook) (subject, text string) {
 	const layout = "2 January 2006, 15:04 UTC"
-	facts := fmt.Sprintf("  Issuer:      %s\n  Webhook:     %s\n", h.Issuer, h.ID)
+	facts := fmt.Sprintf("  Signer:      %s\n  Webhook:     %s\n", h.Issuer, h.ID)
 	if to, _, err := f.unseal(h); err == nil {
 		if address, err := url.Parse(to.url); err == nil {
 			facts += fmt.Sprintf("  Receiver:    %s\n", address.Host)

@@ -65,6 +65,10 @@ type Options struct {
 	Reported func(ctx context.Context, domain, fingerprint string) bool
 	// Mail sends a mail to those who manage an issuer, if there are any. It does not wait for the delivery.
 	Mail func(issuer, subject, text string) error
+	// MailNews takes the place of Mail for news of routine work. The default is Mail.
+	MailNews func(issuer, subject, text string) error
+	// People returns the people behind one of an issuer's keys. By default none are known.
+	People func(issuer, fingerprint string) KeyPeople
 	// Describe returns any issuer as this node sees it, or store.ErrNotFound. By default no issuer is
 	// known, so all that contest a file count as having no domain.
 	Describe func(ctx context.Context, issuer string) (client.Issuer, error)
@@ -135,6 +139,12 @@ func Open(o Options) (*Feed, error) {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Now == nil {
 		o.Now = time.Now
+	}
+	if o.MailNews == nil {
+		o.MailNews = o.Mail
+	}
+	if o.People == nil {
+		o.People = func(_, _ string) KeyPeople { return KeyPeople{} }
 	}
 	if o.Describe == nil {
 		o.Describe = func(context.Context, string) (client.Issuer, error) { return client.Issuer{}, store.ErrNotFound }

@@ -94,9 +94,9 @@ func (c *change) follow() (more bool, err error) {
 			}
 			err = c.keyChanges(of, r)
 		case *protocol.Endorsement:
-			c.endorsement(of)
+			c.endorsement(of, r.IngestedAt)
 		case *protocol.Predecessor:
-			c.predecessor(of)
+			c.predecessor(of, r.IngestedAt)
 		case *protocol.DomainChange:
 			c.signedChange(of)
 		case *protocol.Revocation:

@@ -17,9 +17,8 @@ const reportedKeyAdvice = `
 If you or a colleague did this on purpose, there is nothing to do.
 
 If the report counts, nothing that the key has signed since that time is
-given as your word. "mir domain check" with your domain and --node shows
-whether it does. If the report is wrong, follow "Undo a false notice" in the
-manual, under "Revoke or replace a domain's key".
+given as your word. If the report is wrong, ask whoever made it to correct
+its date, and then replace the key.
 `
 
 const revokedKeyAdvice = `
@@ -40,8 +39,8 @@ func (c *change) keyReported(notice *protocol.KeyCompromise, arrived time.Time) 
 			Domain: domain, Fingerprint: notice.Compromised, ReportedBy: signer, Since: notice.Since,
 		},
 		Subject: "A key of your domain was reported as compromised", Advice: reportedKeyAdvice,
-		Text: fmt.Sprintf("The key\n%s\nof %s has reported the key\n%s\nas compromised since %s.\n",
-			signer, domain, notice.Compromised, notice.Since.UTC().Format(mailTime)),
+		Text: fmt.Sprintf("The %s has reported the %s\nas stolen, or as not belonging to %s, since %s.\n",
+			keyOf(signer), keyOf(notice.Compromised), domain, notice.Since.UTC().Format(mailTime)),
 	})
 }
 
@@ -49,7 +48,7 @@ func (c *change) domainKeyRevoked(r *protocol.KeyRevocation, arrived time.Time) 
 	c.alertAboutKey(arrived, Alert{
 		Type: client.FeedDomainKeyRevoked, Data: client.FeedData{Domain: r.Domain, Fingerprint: r.Fingerprint},
 		Subject: "A key was revoked for your domain", Advice: revokedKeyAdvice,
-		Text: fmt.Sprintf("This key can no longer sign for %s:\n%s\n", r.Domain, r.Fingerprint),
+		Text: fmt.Sprintf("The %s can no longer sign for %s.\n", keyOf(r.Fingerprint), r.Domain),
 	})
 }
 
@@ -61,7 +60,27 @@ func (c *change) alertAboutKey(arrived time.Time, a Alert) {
 		remembers := func(key string) bool { return w.key(key) != nil || slices.Contains(w.Own, key) }
 		isFamiliar := remembers(a.Data.Fingerprint) || remembers(a.Data.ReportedBy)
 		if isFamiliar || c.isNews(issuer, a.Type+" "+arrived.UTC().Format(time.DateOnly)) {
-			c.alert(issuer, a)
+			c.alert(issuer, c.addressedTo(issuer, a, arrived))
 		}
 	}
+}
+
+// addressedTo completes the mail about a key's end for one issuer, or drops it if that issuer has just been told.
+func (c *change) addressedTo(issuer string, a Alert, arrived time.Time) Alert {
+	key := a.Data.Fingerprint
+	if slices.Contains(c.watch(issuer).Own, key) {
+		a.Text += "This is one of your team's signing keys.\n"
+	} else {
+		a.Text += "Its fingerprint is " + key + ".\n"
+	}
+	a.Advice += c.f.whereDomainIs(issuer, a.Data.Domain)
+	if a.Type == client.FeedDomainKeyReported {
+		action := keyAction{Arrived: arrived, End: a.Data.Since, Stolen: true}
+		if c.continuesAction(issuer, key, action) {
+			a.Subject = ""
+		} else {
+			c.noteAction(issuer, key, action)
+		}
+	}
+	return a
 }

@@ -15,9 +15,9 @@ import (
 var reportedRestoreKey = []byte("restore")
 
 const lostEventsText = `%s was restored from a backup, so it may have lost the private
-events that you sent after that backup. No other node has a copy of them.
+events that you sent after that backup. No other server has a copy of them.
 
-Send your export again. Events that the node still has are not counted twice.
+Send your export again. Events that the server still has are not counted twice.
 Then dismiss the notice in the portal, or run "mir watch dismiss lost-events".
 Until you do, histories that include your events say that they are partial.
 `

@@ -39,9 +39,10 @@ type watch struct {
 	Namesakes namesakes `json:"namesakes,omitzero"`
 	SlipTold  time.Time `json:"slipTold,omitzero"` // see Feed.DocumentUnusable
 
-	// These outlast a change of the domain. Used is never changed, only replaced.
+	// These outlast a change of the domain. The maps are never changed, only replaced.
 	Conflicts [len(maxOfFile)]ration `json:"conflicts,omitzero"` // by the class of challengers
 	Used      map[string]time.Time   `json:"used,omitzero"`      // by the fingerprint of a signing key
+	Actions   map[string]keyAction   `json:"actions,omitzero"`   // likewise
 	// EventsLost is set from a restore until the issuer dismisses the item about it.
 	EventsLost bool `json:"eventsLost,omitzero"`
 
@@ -88,7 +89,7 @@ func (c *change) issuer(record *protocol.Issuer) bool {
 		previous := *w
 		*w = watch{
 			Sequence: w.Sequence, Domain: record.Domain, Since: c.now, Conflicts: w.Conflicts, Used: w.Used,
-			EventsLost: w.EventsLost,
+			EventsLost: w.EventsLost, Actions: w.Actions,
 		}
 		w.carryOver(&previous)
 		c.domainChanged(record.ID, before, record.Domain)
@@ -126,7 +127,7 @@ func (c *change) published(issuer, domain, fingerprint, seenBy string) {
 	c.add(issuer, client.FeedKey, !key.Known, client.FeedData{Domain: domain, Fingerprint: fingerprint, SeenBy: seenBy})
 	if !key.Known {
 		c.mailStrangeKey(issuer, domain, fingerprint,
-			fmt.Sprintf("The node %s saw that %s publishes a new key:\n%s\n", seenBy, domain, fingerprint))
+			fmt.Sprintf("The server %s saw that %s publishes a new key:\n%s\n", seenBy, domain, fingerprint))
 	}
 }
 

@@ -82,16 +82,16 @@ func namesakeAlert(own string, later client.Namesake) Alert {
 	return Alert{
 		Type:    client.FeedNamesake,
 		Data:    client.FeedData{Issuer: later.IssuerID, Domain: later.Domain},
-		Subject: "Another issuer could be mistaken for " + own,
-		Text:    fmt.Sprintf("The issuer %s\nhas verified a domain.\n%s\n", later.IssuerID, likeness),
+		Subject: "Another signer could be mistaken for " + own,
+		Text:    fmt.Sprintf("The signer %s\nhas verified a domain.\n%s\n", later.IssuerID, likeness),
 		Advice:  namesakeAdvice,
 	}
 }
 
 const namesakeAdvice = `
-If that issuer is yours, or has nothing to do with you, you need not do
-anything. Readers see each issuer's domain, and since when it has been verified.
+If that signer is yours, or has nothing to do with you, you need not do
+anything. Readers see each signer's domain, and since when it has been verified.
 
-If it pretends to be you, report it to the operator of its home node and to
+If it pretends to be you, report it to the operator of its server and to
 the registrar of its domain.
 `

@@ -54,7 +54,7 @@ func TestANamesakeIsMailedOnceAndMailIsBounded(t *testing.T) {
 	tell(3, "two.test", "three.test", "four.test", "five.test")
 	days.Add(2)
 	tell(4, "five.test", "six.test")
-	if !strings.Contains(mails[3], "The issuer 1\n") || strings.Contains(mails[3], "six.test") {
+	if !strings.Contains(mails[3], "The signer 1\n") || strings.Contains(mails[3], "six.test") {
 		t.Errorf("the last mail is %q", mails[3])
 	}
 }

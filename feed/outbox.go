@@ -16,7 +16,8 @@ import (
 type unsentMail struct {
 	Issuer  string `json:"issuer"`
 	Subject string `json:"subject"`
-	Text    string `json:"text"`
+	Text    string `json:"text"` // with the placeholders of people.go
+	Routine bool   `json:"routine,omitzero"`
 }
 
 // saveMails has the change's mails written together with its events.
@@ -24,7 +25,7 @@ func (c *change) saveMails() {
 	for _, m := range c.mails {
 		c.lastID++
 		key := binary.BigEndian.AppendUint64(nil, c.lastID)
-		c.set(mailsBucket, key, encodeValue(unsentMail{m.issuer, m.subject, m.text()}))
+		c.set(mailsBucket, key, encodeValue(unsentMail{m.issuer, m.subject, m.text(), m.routine}))
 	}
 }
 
@@ -46,7 +47,11 @@ func (f *Feed) sendMails() error {
 		return err
 	}
 	for _, m := range mails {
-		f.warn("an alert could not be sent by email", f.o.Mail(m.Issuer, m.Subject, m.Text))
+		send := f.o.Mail
+		if m.Routine {
+			send = f.o.MailNews
+		}
+		f.warn("an alert could not be sent by email", send(m.Issuer, m.Subject, f.namePeople(m.Issuer, m.Text)))
 	}
 	return f.db.Update(func(tx kv.Tx) error {
 		for _, key := range keys {

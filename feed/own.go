@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -36,16 +37,16 @@ func (f *Feed) PublicPage(ctx context.Context, issuer string, cursor uint64) (cl
 // announce adds an alert to an issuer's public feed, and to its own if this node is its home.
 func (c *change) announce(issuer string, a Alert) {
 	a.Data.Issuer = issuer
-	a.Text = fmt.Sprintf("%s\nIssuer: %s\n", a.Text, issuer)
 	c.add(publicFeed(issuer), a.Type, true, a.Data)
 	c.alert(issuer, a)
 }
 
 const (
+	keyPowers = "It can now sign and withdraw statements in your name.\n"
 	keyAdvice = `
 If you or a colleague did this, there is nothing to do.
 
-If not, somebody else can act for your issuer. Revoke the signing keys that
+If not, somebody else can act in your name. Revoke the signing keys that
 you do not recognise, and replace your API keys.
 `
 	lostKeyAdvice = `
@@ -53,14 +54,14 @@ Readers are warned about everything that the key has signed since that time,
 but those statements stay active until you withdraw them. Check them now, and
 withdraw any that your team did not make.
 
-If nobody in your team reported the loss, somebody else can act for your
-issuer. Check its signing keys, and replace your API keys.
+If nobody in your team reported the loss, somebody else can act in your
+name. Check your signing keys, and replace your API keys.
 `
 	revocationAdvice = `
 If you or a colleague did this, there is nothing to do.
 
-If not, revoke the key with "mir issuer key revoke" and replace your API keys.
-Then check with "mir assertion get" whether the assertion is still active.
+If not, revoke that key under "Signing keys", and say since when it has been
+misused. The portal then shows how to restore your statement.
 `
 )
 
@@ -69,11 +70,7 @@ const mailTime = "2 January 2006 at 15:04 UTC"
 
 // whereKeysAre ends a mail about a signing key.
 func (f *Feed) whereKeysAre(issuer string) string {
-	if f.o.PortalURL == "" {
-		return "\nRun \"mir issuer key list\" to see your signing keys.\n"
-	}
-	return "\nSee your signing keys in the portal, or with \"mir issuer key list\":\n\n" +
-		f.o.PortalURL + "/keys?issuer=" + issuer + "\n"
+	return f.checkAt("/keys", issuer, "", "mir issuer key list")
 }
 
 // keyChanges reports how the keys in an issuer's record differ from those in the one before it.
@@ -92,17 +89,13 @@ func (c *change) keyChanges(record *protocol.Issuer, held *store.Record) error {
 		key := &record.Keys[i]
 		earlier, listed := before.Key(key.Fingerprint)
 		if !listed {
-			c.announce(record.ID, Alert{
-				Type: client.FeedKeyAdded, Data: client.FeedData{Fingerprint: key.Fingerprint},
-				Subject: "A signing key was added to your issuer", Advice: keyAdvice + c.f.whereKeysAre(record.ID),
-				Text: "This key can now sign assertions in your name:\n" + key.Fingerprint,
-			})
+			c.keyAdded(record.ID, key.Fingerprint, held.IngestedAt)
 		}
 		if !listed && len(before.Keys) > 0 { // the first key is part of setting the issuer up
 			c.raise(record.ID, keyItem(client.AttentionNewKey, key.Fingerprint))
 		}
 		if !key.RevokedAt.IsZero() && (!listed || earlier.RevokedAt.IsZero()) {
-			c.keyRevoked(record.ID, key)
+			c.keyRevoked(record.ID, key, held.IngestedAt)
 		}
 	}
 	return nil
@@ -112,39 +105,65 @@ func keyItem(kind, fingerprint string) client.AttentionItem {
 	return client.AttentionItem{Kind: kind, ID: kind + "-" + fingerprint, Fingerprint: fingerprint}
 }
 
-func (c *change) keyRevoked(issuer string, key *protocol.IssuerKey) {
-	fingerprint := key.Fingerprint
-	c.withdraw(issuer, keyItem(client.AttentionNewKey, fingerprint).ID)
-	alert := Alert{
-		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
-		Subject: "A signing key of your issuer was revoked", Advice: keyAdvice + c.f.whereKeysAre(issuer),
-		Text: "This key can no longer sign assertions:\n" + fingerprint,
-	}
-	if !key.CompromisedAt.IsZero() {
-		c.raise(issuer, keyItem(client.AttentionLostKey, fingerprint))
-		alert.Subject = "A signing key of your issuer was revoked as lost or stolen"
-		alert.Text += "\nSomebody else may have had it since " + key.CompromisedAt.UTC().Format(mailTime) + "."
-		alert.Advice = lostKeyAdvice + c.f.whereToLook(issuer)
+func (c *change) keyAdded(issuer, fingerprint string, arrived time.Time) {
+	alert := Alert{Type: client.FeedKeyAdded, Data: client.FeedData{Fingerprint: fingerprint}}
+	if people := c.f.o.People(issuer, fingerprint); !people.SetUp {
+		verb, key := "added", fmt.Sprintf("signing key %.8s", fingerprint)
+		if people.Approved {
+			verb, key = "approved", keyOf(fingerprint)
+		}
+		alert.Subject = "A signing key was " + verb
+		alert.Text = fmt.Sprintf("%s %s the %s.\n%s", adderOf(fingerprint), verb, key, keyPowers)
+		alert.Advice = keyAdvice + c.f.whereKeysAre(issuer)
+		c.noteAction(issuer, fingerprint, keyAction{Arrived: arrived})
 	}
 	c.announce(issuer, alert)
 }
 
-func (c *change) endorsement(e *protocol.Endorsement) {
-	c.announce(e.IssuerID, Alert{
-		Type: client.FeedKeyEndorsed, Data: client.FeedData{Fingerprint: e.Endorsed, EndorsedBy: e.KeyFingerprint},
-		Subject: "A signing key of your issuer was endorsed", Advice: keyAdvice + c.f.whereKeysAre(e.IssuerID),
-		Text: fmt.Sprintf("The key\n%s\nhas endorsed the key\n%s", e.KeyFingerprint, e.Endorsed),
-	})
+func (c *change) keyRevoked(issuer string, key *protocol.IssuerKey, arrived time.Time) {
+	fingerprint := key.Fingerprint
+	c.withdraw(issuer, keyItem(client.AttentionNewKey, fingerprint).ID)
+	alert := Alert{
+		Type: client.FeedKeyRevoked, Data: client.FeedData{Fingerprint: fingerprint},
+		Subject: "A signing key was revoked", Advice: keyAdvice + c.f.whereKeysAre(issuer),
+		Text: fmt.Sprintf("%s revoked the %s.\nIt can no longer sign statements.\n",
+			revokerOf(fingerprint), keyOf(fingerprint)),
+	}
+	action := keyAction{Arrived: arrived, End: key.RevokedAt}
+	if !key.CompromisedAt.IsZero() {
+		action.End, action.Stolen = key.CompromisedAt, true
+		c.raise(issuer, keyItem(client.AttentionLostKey, fingerprint))
+		alert.Subject += " as lost or stolen"
+		alert.Text += "Somebody else may have had it since " + key.CompromisedAt.UTC().Format(mailTime) + ".\n"
+		alert.Advice = lostKeyAdvice + c.f.checkAt("/lost", issuer, "&review=1", "mir watch attention")
+	}
+	c.noteAction(issuer, fingerprint, action)
+	c.announce(issuer, alert)
 }
 
-func (c *change) predecessor(p *protocol.Predecessor) {
-	c.announce(p.IssuerID, Alert{
+func (c *change) endorsement(e *protocol.Endorsement, arrived time.Time) {
+	alert := Alert{
+		Type: client.FeedKeyEndorsed, Data: client.FeedData{Fingerprint: e.Endorsed, EndorsedBy: e.KeyFingerprint},
+	}
+	if !c.completesAddition(e, arrived) {
+		alert.Subject = "A signing key was approved"
+		alert.Text = fmt.Sprintf("The %s approved the %s.\n%s", keyOf(e.KeyFingerprint), keyOf(e.Endorsed), keyPowers)
+		alert.Advice = keyAdvice + c.f.whereKeysAre(e.IssuerID)
+	}
+	c.announce(e.IssuerID, alert)
+}
+
+func (c *change) predecessor(p *protocol.Predecessor, arrived time.Time) {
+	alert := Alert{
 		Type: client.FeedKeyVouched, Data: client.FeedData{Fingerprint: p.Previous, EndorsedBy: p.KeyFingerprint},
-		Subject: "A signing key of your issuer vouched for an earlier key",
-		Text: fmt.Sprintf("The key\n%s\nhas vouched for everything that the key\n%s\nsigned before %s.",
-			p.KeyFingerprint, p.Previous, p.Until.UTC().Format(mailTime)),
-		Advice: keyAdvice + c.f.whereKeysAre(p.IssuerID),
-	})
+	}
+	if !c.continuesAction(p.IssuerID, p.Previous, keyAction{Arrived: arrived, End: p.Until}) {
+		alert.Subject = "The statements of an earlier key were confirmed as yours"
+		alert.Text = fmt.Sprintf("The %s confirmed everything that\nthe earlier %s signed before %s.\n",
+			keyOf(p.KeyFingerprint), keyOf(p.Previous), p.Until.UTC().Format(mailTime))
+		alert.Advice = keyAdvice + c.f.whereKeysAre(p.IssuerID)
+	}
+	c.announce(p.IssuerID, alert)
 }
 
 // signedChange reports a change of domain, whether or not both domains vouch for its key.
@@ -152,9 +171,9 @@ func (c *change) signedChange(d *protocol.DomainChange) {
 	c.announce(d.IssuerID, Alert{
 		Type:    client.FeedDomainChanged,
 		Data:    client.FeedData{Domain: d.To, FormerDomain: d.From, Fingerprint: d.KeyFingerprint},
-		Subject: "A change of your issuer's domain was signed",
-		Text: fmt.Sprintf("The key\n%s\nhas signed a change from %s to %s.\nIf both domains vouch for this key, "+
-			"the new domain's keys can withdraw your\nearlier statements.", d.KeyFingerprint, d.From, d.To),
+		Subject: "A change of your domain was signed",
+		Text: fmt.Sprintf("The %s signed a change from %s to %s.\nIf both domains vouch for this key, "+
+			"the new domain's keys can withdraw your\nearlier statements.\n", keyOf(d.KeyFingerprint), d.From, d.To),
 		Advice: keyAdvice + c.f.whereKeysAre(d.IssuerID),
 	})
 }

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -27,12 +28,39 @@ func (c *change) revocation(r *protocol.Revocation, seq uint64) error {
 			return err
 		}
 	}
-	c.announce(r.IssuerID, Alert{
-		Type: client.FeedAssertionRevoked, Data: data,
-		Subject: "A revocation was signed for one of your assertions", Advice: revocationAdvice,
-		Text: fmt.Sprintf("The key\n%s\nhas signed a revocation of\n%s", r.KeyFingerprint, r.AssertionID),
-	})
+	alert := Alert{Type: client.FeedAssertionRevoked, Data: data}
+	if c.watch(r.IssuerID).Sequence > 0 {
+		alert.Subject, alert.Text = wordWithdrawal(r, a)
+		alert.Text += c.f.whereStatementIs(r.IssuerID, r.AssertionID)
+		alert.Advice = revocationAdvice
+	}
+	c.announce(r.IssuerID, alert)
 	return nil
+}
+
+// wordWithdrawal says who has withdrawn or replaced an assertion, which is nil if it is gone.
+func wordWithdrawal(r *protocol.Revocation, a *store.AssertionState) (subject, text string) {
+	subject, verb := "One of your statements was withdrawn", "withdrew"
+	if r.Action == protocol.ActionSupersede {
+		subject, verb = "One of your statements was replaced", "replaced"
+	}
+	statement := "one of your statements"
+	switch {
+	case a == nil:
+	case protocol.AssertionType(a.Type) == protocol.NotIssuedBy:
+		statement = "your denial of " + cmp.Or(nameOfFile(a), "a file")
+	default:
+		statement = "your statement about " + cmp.Or(nameOfFile(a), "a file")
+	}
+	text = fmt.Sprintf("The %s %s %s.\n", keyOf(r.KeyFingerprint), verb, statement)
+	if a != nil && a.Revocation == nil {
+		text += "Readers still see the statement, because that key does not count as yours.\n"
+	}
+	return subject, text
+}
+
+func (f *Feed) whereStatementIs(issuer, id string) string {
+	return f.checkAt("/assertion", issuer, "&id="+id, "mir assertion get "+id)
 }
 
 // touch has an assertion's file assessed again. It returns the assertion, or nil if it is gone or damaged.

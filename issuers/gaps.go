@@ -52,6 +52,8 @@ type gap struct {
 	// last confirmed that the domain is back. See newowner.go.
 	Sold     time.Time `json:"sold,omitzero"`
 	Regained time.Time `json:"regained,omitzero"`
+	// Seen is when the token was last found before Sold.
+	Seen time.Time `json:"seen,omitzero"`
 }
 
 // openGap records the gap after a check's sighting, which has just been added to the past, and

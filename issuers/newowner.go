@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"mirnode/protocol"
 )
 
 // A sign of a new owner also concerns the people of this node's own issuers, whose email may now reach
@@ -31,6 +33,38 @@ func (d *Directory) SoldDomains(team []string) map[string]time.Time {
 		}
 	}
 	return sold
+}
+
+// SeenBeforeSale returns when this node last found a domain's record before the time that
+// [Directory.SoldDomains] gives, or the zero time if it does not know. The record's return does not
+// change the result. It reads memory only.
+func (d *Directory) SeenBeforeSale(team []string, domain string) time.Time {
+	since, sold := d.SoldDomains(team)[domain]
+	if !sold {
+		return time.Time{}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, id := range team {
+		if g := d.past.byIssuer[id].Gaps[domain]; g.Sold.Equal(since) && !g.Seen.IsZero() {
+			return g.Seen
+		}
+		if before, ended := d.lastEnded(id, domain); ended && before.End.Equal(since) {
+			return before.LastSeen
+		}
+	}
+	return time.Time{}
+}
+
+// LostToken returns the value of the verification record that an issuer last lost at a domain, or "".
+// It reads memory only.
+func (d *Directory) LostToken(id, domain string) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if before, ended := d.lastEnded(id, domain); ended {
+		return protocol.DomainToken(id, domain, before.Nonce)
+	}
+	return ""
 }
 
 // heldByTeam reports whether a domain confirms one of a team's issuers now, here or at a new home. The
@@ -75,7 +109,7 @@ func (d *Directory) noteNewOwner(check *domainCheck, before Sighting) {
 	g, known := gaps[check.domain]
 	isNews := known && g.Sold.IsZero() && before.End.After(g.Regained)
 	if check.home == d.own && isNews {
-		g.Sold = before.End
+		g.Sold, g.Seen = before.End, before.LastSeen
 		gaps[check.domain] = g
 		d.past.unsaved.Add(check.id)
 	}
@@ -88,7 +122,7 @@ func (d *Directory) Regain(ctx context.Context, team []string, domain string) er
 	for _, id := range team {
 		gaps := d.past.byIssuer[id].Gaps
 		if g, known := gaps[domain]; known {
-			g.Sold = time.Time{}
+			g.Sold, g.Seen = time.Time{}, time.Time{}
 			g.Regained = d.options.Now()
 			gaps[domain] = g
 			d.past.unsaved.Add(id)

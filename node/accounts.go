@@ -27,7 +27,7 @@ func (p *parts) openAccounts(context.Context) (view.Part, error) {
 		Signup: accounts.Signup(c.Accounts.Signup), URL: c.Accounts.URL, Mailer: mailer,
 		Now: p.now, Logger: p.logger.With("package", "accounts"), Revocations: p.revoking.journal,
 		Node: c.Domain, LinksChanged: p.histories.linksChanged.Send, PayForAccount: p.budgets.SignUp,
-		SoldDomains: p.soldDomains, MaySend: c.MayContact,
+		SoldDomains: p.soldDomains, SeenBeforeSale: p.seenBeforeSale, MaySend: c.MayContact,
 	})
 	if sealed, ok := errors.AsType[*accounts.KeyError](err); ok {
 		p.logger.Error("nobody can log in", "why", sealed)
@@ -46,6 +46,23 @@ func (p *parts) soldDomains(organisation string) map[string]time.Time {
 		return nil
 	}
 	return p.issuing.directory.SoldDomains(p.issuing.hosted.OfOrganisation(organisation))
+}
+
+// seenBeforeSale is only asked about a domain that soldDomains has returned.
+func (p *parts) seenBeforeSale(organisation, domain string) time.Time {
+	return p.issuing.directory.SeenBeforeSale(p.issuing.hosted.OfOrganisation(organisation), domain)
+}
+
+// openBarAlerts tells teams that their domain's mailboxes are barred. A bar can begin by the mere passing
+// of time, so no event announces it.
+func (p *parts) openBarAlerts(context.Context) (view.Part, error) {
+	if p.accounts == nil {
+		return view.Part{}, nil
+	}
+	return view.Part{Jobs: []view.Job{{
+		Failure: "cannot tell teams that their domain may have a new owner",
+		Step:    view.Every(time.Minute, func(context.Context) error { return p.accounts.AnnounceBars() }),
+	}}}, nil
 }
 
 // openTeamMoves sends the mails about issuers that joined or left a team just as the node stopped. It

@@ -7,12 +7,14 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/accounts"
 	"mirnode/api"
 	"mirnode/audit"
 	"mirnode/backup"
 	"mirnode/discovery"
 	"mirnode/events"
 	"mirnode/feed"
+	"mirnode/internal/rules/organisation"
 	"mirnode/internal/view"
 	"mirnode/node/internal/settings"
 	"mirnode/protocol"
@@ -55,7 +57,8 @@ func (p *parts) openFeed(context.Context) (view.Part, error) {
 	options := feed.Options{
 		Path: filepath.Join(c.DataDir, "feed.db"), Store: p.store, Node: c.Domain, Keys: p.publishedKeys,
 		Holds: p.holds, Reported: p.isReported, DB: p.sharing.open("feed"),
-		Mail: p.mailManagers, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
+		Mail: p.mailTeam((*accounts.Accounts).MailManagers), MailNews: p.mailTeam((*accounts.Accounts).MailNews),
+		People: p.keyPeople, MayCreate: func() bool { return !c.HasAccountsFile() && !p.events.HasSealed() },
 		Keep: days(c.Feed.KeepDays), WatchEvery: c.Feed.WatchEvery, Now: p.now, Clock: p.clockInDoubt,
 		Logger: p.logger.With("package", "feed"), Revocations: p.revoking.journal,
 		Describe: p.issuing.directory.Describe, IssuerIDs: p.issuing.hosted.IDs(),
@@ -98,11 +101,20 @@ func (p *parts) isReported(ctx context.Context, domain, fingerprint string) bool
 	return err == nil && key.Disowned()
 }
 
-func (p *parts) mailManagers(issuer, subject, text string) error {
-	if organisation := p.issuing.hosted.OrganisationOf(issuer); p.accounts != nil && organisation != "" {
-		return p.accounts.MailManagers(organisation, subject, text)
+// mailTeam returns a function that sends a mail to an issuer's team, if it has one.
+func (p *parts) mailTeam(
+	send func(a *accounts.Accounts, organisation, subject, text string) error,
+) func(issuer, subject, text string) error {
+	return func(issuer, subject, text string) error {
+		if team := p.issuing.hosted.OrganisationOf(issuer); p.accounts != nil && team != "" {
+			return send(p.accounts, team, subject, text)
+		}
+		return nil
 	}
-	return nil
+}
+
+func (p *parts) keyPeople(issuer, fingerprint string) feed.KeyPeople {
+	return organisation.PeopleOf(p.accounts, p.issuing.hosted.OrganisationOf(issuer), issuer, fingerprint)
 }
 
 // addAudit adds the access log and the feed to the API's options.

@@ -154,6 +154,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "store", Open: p.openScrub, Skip: p.sharing.onDatabase()},
 		{Name: "restore", Open: p.openReapplying, Role: view.Leader},
 		{Name: "accounts", Open: p.openTeamMoves, Role: view.Leader, Skip: noDomain},
+		{Name: "accounts", Open: p.openBarAlerts, Role: view.Leader, Skip: noDomain},
 		{Name: "api", Open: p.openAPI},
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"html/template"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -57,6 +58,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"menuOf": menuOf, "otherUse": otherUse, "publicPage": publicPage, "recordsLink": recordsLink,
 		"recoveryOf": recoveryOf, "addedDuringLoss": addedDuringLoss, "ownerOf": ownerOf,
 		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf,
+		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
 		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -31,8 +32,16 @@ func (v *View) Wants(a *client.Assertion) bool {
 // minID is the shortest piece of a hash that is searched for: "2026" is in many.
 const minID = 10
 
-// fold also joins accents with their letters: macOS keeps them apart in file names.
-func fold(text string) string { return strings.ToLower(norm.NFC.String(text)) }
+// fold leaves out case and accents, so that "muller" finds "Müller".
+func fold(text string) string {
+	withoutAccent := func(r rune) rune {
+		if r >= '\u0300' && r <= '\u036f' { // in other scripts, combining marks are letters
+			return -1
+		}
+		return unicode.ToLower(r)
+	}
+	return norm.NFC.String(strings.Map(withoutAccent, norm.NFD.String(text)))
+}
 
 // title returns what an assertion is called in lists.
 func title(a *client.Assertion) string {

@@ -60,6 +60,20 @@ func (t *Team) KeysIn(states ...string) (found []client.TeamKey) {
 	return found
 }
 
+// keysByPerson groups the issuer's keys by their owners. People with a request come first, and revoked
+// keys last.
+func keysByPerson(v *View) (groups [][]client.TeamKey) {
+	for _, key := range v.KeysIn(client.TeamKeyWaiting, client.TeamKeyActive, client.TeamKeyRevoked) {
+		at := slices.IndexFunc(groups, func(group []client.TeamKey) bool { return group[0].Owner == key.Owner })
+		if at < 0 {
+			groups = append(groups, []client.TeamKey{key})
+		} else {
+			groups[at] = append(groups[at], key)
+		}
+	}
+	return groups
+}
+
 // Key returns one of the issuer's keys. For a key from an earlier home, only the fingerprint is set.
 func (t *Team) Key(fingerprint string) client.TeamKey {
 	at := slices.IndexFunc(t.Keys, func(k client.TeamKey) bool { return k.Fingerprint == fingerprint })
@@ -129,7 +143,11 @@ func grouped(fingerprint string) string {
 }
 
 // attentionHeadline says in one sentence what an item is about.
-func attentionHeadline(item client.AttentionItem) words.Sentence {
+func attentionHeadline(v *View, item client.AttentionItem) words.Sentence {
+	personal := "attention." + item.Kind + ".of"
+	if owner := ownerOf(v.Key(item.Fingerprint)); owner != "" && words.Has(personal) {
+		return words.About(personal, "", owner)
+	}
 	if item.Kind != client.AttentionConflict {
 		return words.About("attention."+item.Kind, item.Domain)
 	}
@@ -165,17 +183,17 @@ func (v *View) AttentionLink(item client.AttentionItem) string {
 		return v.Link("assertions") + "&state=" + StateContested + "&item=" + item.ID
 	case client.AttentionNamesake:
 		return pages.IssuerPath(item.Issuer)
-	case client.AttentionLostKey:
-		return v.Link("lost") + "#recovery"
+	case client.AttentionLostKey, client.AttentionReportedDate:
+		return v.Link(lostTab) + "&review=1#signed-since"
+	case client.AttentionBarred:
+		return "/account/domain?issuer=" + v.Issuer.ID
 	case client.AttentionPublishedKey:
-		return v.Link(replacementTab(v)) + "#recovery"
+		return v.Link(replacementTab(v)) + "&review=1#recovery"
 	case client.AttentionFormerKey:
 		return v.Link(departureTab)
 	case client.AttentionKeyLimit:
 		return "/manual/guides/work-as-a-team#if-you-run-out-of-keys"
-	case client.AttentionUnanchoredKey:
-		return v.Link("keys") + "#anchored"
-	case client.AttentionNewKey, client.AttentionKeyRequest:
+	case client.AttentionNewKey, client.AttentionKeyRequest, client.AttentionUnanchoredKey:
 		return v.Link("keys")
 	case client.AttentionLostEvents:
 		return v.Link("events")

@@ -28,6 +28,9 @@ type Person struct {
 	Old   bool // a link confirms it, though the account has passkeys
 	// NoMail is set if the node sends no email, so that only a passkey can confirm the session.
 	NoMail bool
+
+	Recovery accounts.Recovery
+	Contact  string // the URL at which to reach the operator, or ""
 }
 
 // Account is what the page of an account shows.
@@ -81,6 +84,7 @@ type View struct {
 	EventKeys   []client.EventKey
 	Visibility  string // of future events; "" if the issuer has not chosen
 	Watched     []client.WatchedKey
+	Reported    map[string]bool // the fingerprints of those Watched keys that a report names
 	Webhooks    []client.Webhook
 	Credentials []client.Credential // of all issuers of the organisation
 	Usage       hosted.Usage

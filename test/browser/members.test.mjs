@@ -73,7 +73,7 @@ test("removing a member leaves the choice of API keys to the owner, who can also
   assert.match(mail, /publisher@example\.org/);
 
   await owner.goto(`/portal/team?issuer=${second.id}`);
-  await owner.getByText("Release this issuer").click();
+  await owner.getByText("Release this signer").click();
   await press(owner, "Release Maps");
   assert.match(await owner.getByRole("dialog").innerText(), /only its API keys can act for it/);
   await press(owner, "Yes, continue");

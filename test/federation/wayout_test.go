@@ -115,14 +115,19 @@ func TestEveryWayOut(t *testing.T) {
 	})
 }
 
-func TestEveryWayOutOnPostgres(t *testing.T) {
-	t.Parallel()
-	pg := pgtest.StartSingle(t)
+// accountsOnPostgres returns the flags of a node with accounts whose database is at a URL.
+func accountsOnPostgres(t *testing.T, url string) []string {
 	masterKey := filepath.Join(t.TempDir(), "master-key")
 	if err := os.WriteFile(masterKey, []byte(strings.Repeat("5a", 32)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	database := []string{"--store-url=" + pg.URL("node"), "--accounts-key-file=" + masterKey}
+	return []string{"--store-url=" + url, "--accounts-key-file=" + masterKey}
+}
+
+func TestEveryWayOutOnPostgres(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.StartSingle(t)
+	database := accountsOnPostgres(t, pg.URL("node"))
 	flags := func(i int) []string { return [][]string{database, nil}[i] }
 	m := &moving{Cluster: clustertest.Start(t, cluster.Options{Nodes: 2, Accounts: true, Flags: flags}), t: t}
 	m.takeEveryWayOut(func() (restore func()) {

@@ -41,7 +41,7 @@ var (
 		`fetchedAt`, `expiresAt`, `history`, `domainSeenAt`,
 	}, "|") + `)$`)
 	// incidentalMail matches the subjects of digests and of log-in links.
-	incidentalMail = regexp.MustCompile(`^(?:\d+ security alerts|Your link to (?:log in|sign up))`)
+	incidentalMail = regexp.MustCompile(`^(?:\d+ (?:security alerts|updates)|Your link to (?:log in|sign up))`)
 	timeOfDay      = regexp.MustCompile(`(?P<hour>\d{4}-\d\d-\d\dT\d\d):\d\d:[\d.]+Z`)
 	digestItem     = regexp.MustCompile(`\n\d+\. (?P<subject>.*)\n.* UTC\n`)
 	random         = regexp.MustCompile(`[\w+/-]{22,}=*`)

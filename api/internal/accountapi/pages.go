@@ -115,7 +115,9 @@ func (a *API) logInAgain(c *gin.Context, email string, err error) error {
 // DescribePerson returns what every page shows of the person who is logged in.
 func (a *API) DescribePerson(s *accounts.Session) (portal.Person, error) {
 	p := portal.Person{Session: s, Fresh: a.Accounts.IsFresh(s), Old: a.Accounts.IsOld(s), NoMail: !a.Accounts.SendsMail()}
-	var failed [3]error
+	p.Contact = a.Wire.Contact
+	var failed [4]error
+	p.Recovery, failed[3] = a.Accounts.RecoveryOf(s)
 	p.Passkeys, failed[0] = a.Accounts.Passkeys(s)
 	p.Warnings, failed[1] = a.Accounts.Interceptions(s)
 	if !s.Limited() {

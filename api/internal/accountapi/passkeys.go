@@ -130,3 +130,27 @@ func (a *API) removePasskey(c *gin.Context, s *accounts.Session) (any, error) {
 	id := c.Param("passkeyId")
 	return client.Removed{ID: id}, a.Accounts.RemovePasskey(s, id)
 }
+
+// cancelReport is POST /auth/passkeys/restore.
+func (a *API) cancelReport(c *gin.Context, s *accounts.Session) (any, error) {
+	ceremony, credential, err := a.readPasskeyAnswer(c)
+	if err != nil {
+		return nil, err
+	}
+	restored, err := a.Accounts.CancelReport(s, ceremony, credential)
+	if err != nil {
+		return nil, err
+	}
+	return client.Passkey(*restored), nil
+}
+
+// declinePasskey is POST /auth/passkeys/decline.
+func (a *API) declinePasskey(c *gin.Context, s *accounts.Session) (any, error) {
+	if err := a.Wire.NoBody(c); err != nil {
+		return nil, err
+	}
+	if err := a.Accounts.DeclinePasskey(s); err != nil {
+		return nil, err
+	}
+	return a.showSession(c, s)
+}

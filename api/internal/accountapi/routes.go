@@ -49,6 +49,8 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "GET /auth/passkeys", Pays: budget.RowOnly, Handle: browser(a.listPasskeys)},
 		{Pattern: "POST /auth/passkeys/options", Pays: budget.RowOnly, Handle: browser(a.beginNewPasskey)},
 		{Pattern: "POST /auth/passkeys", Pays: budget.BySender, Handle: browser(a.addPasskey)},
+		{Pattern: "POST /auth/passkeys/restore", Pays: budget.LogIn, Handle: browser(a.cancelReport)},
+		{Pattern: "POST /auth/passkeys/decline", Pays: budget.LogIn, Handle: browser(a.declinePasskey)},
 		{Pattern: "DELETE /auth/passkeys/:passkeyId", Pays: budget.Protected, Handle: browser(a.removePasskey)},
 		{Pattern: "GET /auth/events", Pays: budget.RowOnly, Handle: browser(a.listEvents)},
 		{Pattern: "POST /auth/export", Pays: budget.BySender, Handle: browser(a.exportAccount)},

@@ -1,6 +1,8 @@
 package accountapi
 
 import (
+	"cmp"
+	"context"
 	"net/http"
 	"time"
 
@@ -10,6 +12,9 @@ import (
 	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/hosted"
+	"mirnode/internal/rules/checklist"
+	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/solddomain"
 	"mirnode/pages/portal"
 )
@@ -17,9 +22,10 @@ import (
 // soldDomainView is what the page about domains with a new owner shows.
 type soldDomainView struct {
 	portal.Person
-	Signs []solddomain.Sign
-	Back  *solddomain.Sign // the first that can be confirmed, or nil
-	Now   time.Time
+	Signs   []solddomain.Sign
+	Sign    *solddomain.Sign // the one that the page deals with, or nil
+	Records []checklist.Record
+	Now     time.Time
 }
 
 // soldDomainPage is GET /account/domain.
@@ -35,13 +41,31 @@ func (a *API) soldDomainPage(c *gin.Context) error {
 	if view.Signs, err = a.SoldDomains.Signs(c.Request.Context(), s); err != nil {
 		return a.failPage(c, err)
 	}
-	for i := range view.Signs {
-		if view.Signs[i].Issuer != "" {
-			view.Back = &view.Signs[i]
-			break
+	view.Sign = cmp.Or(solddomain.Find(view.Signs, c.Query("issuer")), solddomain.Find(view.Signs, ""))
+	if view.Sign != nil {
+		if view.Records, err = a.recordsFor(c.Request.Context(), view.Sign); err != nil {
+			return a.failPage(c, err)
 		}
 	}
 	return a.WritePage(c, http.StatusOK, "solddomain.html", view)
+}
+
+// recordsFor returns the records that a sign's domain used to have. They were public, so a buyer may see them.
+func (a *API) recordsFor(ctx context.Context, sign *solddomain.Sign) ([]checklist.Record, error) {
+	stranger := &organisation.Actor{Caller: hosted.Caller{Issuer: sign.Issuer.Record.ID}} // who sees no labels
+	keys, err := a.Organisations.SigningKeys(ctx, stranger)
+	records := []checklist.Record{checklist.TokenRecord(sign.Domain, sign.Token)}
+	if sign.IsBack() {
+		records[0].Status = checklist.Found
+	}
+	for _, key := range checklist.EarlierKeys(sign.Issuer, sign.Domain, keys) {
+		status := checklist.Missing
+		if sign.IsBack() && key.Anchor == client.AnchorDomain {
+			status = checklist.Found
+		}
+		records = append(records, checklist.KeyRecord(sign.Domain, &key, status))
+	}
+	return records, err
 }
 
 // confirmDomain is POST /auth/domain-back.
@@ -53,14 +77,20 @@ func (a *API) confirmDomain(c *gin.Context, s *accounts.Session) (any, error) {
 		{Name: "keyFingerprint", Take: wire.TakeText(&confirmation.Fingerprint)},
 		{Name: "time", Take: wire.TakeTime(&confirmation.Time)},
 		{Name: "signature", Take: wire.TakeText(&confirmation.Signature)},
+		{Name: "sessionOnly", Take: wire.TakeBool(&confirmation.SessionOnly)},
 	})
 	if err != nil {
 		return nil, err
 	}
-	cleared, err := a.SoldDomains.Confirm(c.Request.Context(), s, confirmation)
+	ctx := c.Request.Context()
+	if err := a.Limit.Lookups.Acquire(ctx); err != nil { // it may wait for a DNS server
+		return nil, err
+	}
+	defer a.Limit.Lookups.Release()
+	sign, cleared, err := a.SoldDomains.Confirm(ctx, s, confirmation)
 	if err != nil {
 		return nil, err
 	}
-	auth.RowOf(c).Organisation = cleared.Team.ID
-	return client.DomainBack{Domain: cleared.Domain}, nil
+	auth.RowOf(c).Organisation = sign.Team.ID
+	return client.DomainBack{Domain: sign.Domain, Barred: !cleared}, nil
 }

@@ -25,11 +25,12 @@ type Row struct {
 	Keyed  bool // it has an API key or a program's token, right or wrong
 	logged bool
 
-	billing    budget.Billing // if it differs from the route's
-	session    string         // the ID of the session, or of the program's token
-	addsNoData bool           // see [AddsNoData]
-	decided    bool           // whether the sender is admitted
-	refused    error          // why the sender is not admitted
+	billing    budget.Billing    // if it differs from the route's
+	session    string            // the ID of the session, or of the program's token
+	person     *accounts.Session // nil for an API key
+	addsNoData bool              // see [AddsNoData]
+	decided    bool              // whether the sender is admitted
+	refused    error             // why the sender is not admitted
 }
 
 type accessKey struct{}
@@ -58,7 +59,11 @@ func (r *Row) setCaller(caller *hosted.Caller) {
 func (r *Row) setSession(s *accounts.Session) {
 	r.Account = s.Account
 	r.session = s.ID
+	r.person = s
 }
+
+// SessionOf returns the session by which a request has been authenticated, or nil for an API key.
+func SessionOf(c *gin.Context) *accounts.Session { return RowOf(c).person }
 
 // AdmitKey notes whose API key a request has, also on routes that need none, and returns the refusal if
 // that issuer is not admitted. It comes first, since the request may be refused before its key is looked

@@ -19,10 +19,10 @@ const (
 
 const alertText = `%s.
 
-Issuer: %s
+Signer: %s
 Requested by: %s
 
-If you did not expect this, review the issuer's audit log and API keys:
+If you did not expect this, review your audit log and API keys:
 
 %s/portal?issuer=%[2]s
 `

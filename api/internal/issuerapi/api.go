@@ -12,6 +12,7 @@ import (
 	"mirnode/api/internal/wire"
 	"mirnode/hosted"
 	"mirnode/internal/moderation/withholding"
+	"mirnode/internal/rules/organisation"
 	"mirnode/issuers"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -78,6 +79,8 @@ type API struct {
 	APIKeys     APIKeys
 	Plans       Plans
 	Names       Names
+
+	Organisations *organisation.Rules // notes who has added or revoked a key
 
 	Page wire.Handler // answers GET /issuers/{issuerId} for a browser
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
+	"mirnode/api/internal/auth"
 	"mirnode/api/internal/wire"
 	"mirnode/client"
 	"mirnode/internal/format/strictjson"
@@ -53,7 +54,15 @@ func (a *API) addKey(c *gin.Context, id string) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return keyAnswer(a.SigningKeys.AddKey(c.Request.Context(), id, k.algorithm, k.public, k.challenge, k.signature))
+	ctx := c.Request.Context()
+	add := func() (protocol.IssuerKey, error) {
+		return a.SigningKeys.AddKey(ctx, id, k.algorithm, k.public, k.challenge, k.signature)
+	}
+	key, err := protocol.ParseIssuerKey(k.algorithm, k.public)
+	if err != nil {
+		return keyAnswer(add()) // which explains the mistake
+	}
+	return keyAnswer(a.Organisations.AddKeyAs(ctx, auth.SessionOf(c), id, key.Fingerprint, add))
 }
 
 func decodeKeyRevocation(document []byte) (compromised time.Time, err error) {
@@ -88,8 +97,19 @@ func (a *API) revokeKey(c *gin.Context, id string) (any, error) {
 	if err := a.Auth.AdmitEnding(c, !a.isRevoked(c.Request.Context(), id, fingerprint)); err != nil {
 		return nil, err
 	}
-	return keyAnswer(a.SigningKeys.RevokeKey(c.Request.Context(), id, fingerprint, compromised))
+	ctx := c.Request.Context()
+	revoke := func() (protocol.IssuerKey, error) { return a.SigningKeys.RevokeKey(ctx, id, fingerprint, compromised) }
+	key, err := a.Organisations.RevokeKeyAs(ctx, auth.SessionOf(c), id, fingerprint, time.Time{}, revoke)
+	answer := client.KeyAnswer{Key: describeKey(&key)}
+	if !compromised.IsZero() && key.CompromisedAt.UnixMilli() != compromised.UnixMilli() {
+		answer.Warning = unrecordedDate
+	}
+	return answer, err
 }
+
+const unrecordedDate = "The key was already revoked, so this date was not recorded. To declare it with a key that " +
+	"your domain publishes, open the key's checklist under “Signing keys” in the portal, or run " +
+	"`mir issuer key vouch` and `mir key compromised`."
 
 // isRevoked reports whether the issuer's record is known to list a key as revoked.
 func (a *API) isRevoked(ctx context.Context, id, fingerprint string) bool {

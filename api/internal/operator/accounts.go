@@ -150,6 +150,31 @@ func (a *API) objections() (list []client.Objection) {
 	return list
 }
 
+// unfinishedResets returns the resets that wait for their owners, the oldest first.
+func (a *API) unfinishedResets() (list []client.UnfinishedReset) {
+	if a.Accounts == nil {
+		return nil
+	}
+	all, _ := a.Accounts.UnfinishedResets() // the store reports a database that is away
+	for account, at := range all {
+		list = append(list, client.UnfinishedReset{Account: account, Time: at})
+	}
+	slices.SortFunc(list, func(a, b client.UnfinishedReset) int { return a.Time.Compare(b.Time) })
+	return list
+}
+
+// bars returns the teams whose mailboxes are barred, the oldest first.
+func (a *API) bars() (list []client.Bar) {
+	if a.Accounts == nil {
+		return nil
+	}
+	all, _ := a.Accounts.Bars("") // the store reports a database that is away
+	for _, bar := range all {
+		list = append(list, client.Bar{Organisation: bar.Organisation, Domain: bar.Domain, Since: bar.Since})
+	}
+	return list
+}
+
 // AccountSuspender suspends the issuers that an account has created, and returns their IDs.
 type AccountSuspender interface {
 	SuspendCreatedBy(ctx context.Context, account, reason string) ([]string, error)

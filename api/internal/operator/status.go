@@ -40,6 +40,7 @@ func (a *API) status(r *http.Request) (any, error) {
 		Logs: a.logStatuses(), Machine: a.machine(), Mail: a.mailStatus(),
 		MissingLogs: a.missingLogs(), Quarantined: stored.Quarantined,
 		Coverage: a.Coverage.Now().Details(a.Now()), Objections: a.objections(),
+		Resets: a.unfinishedResets(), Bars: a.bars(),
 	}}, nil
 }
 

@@ -35,10 +35,15 @@ func takeOptional(to **string) func(strictjson.Value, string) error {
 // noteKey is PATCH /issuers/{issuerId}/signing-keys/{fingerprint}.
 func (a *API) noteKey(c *gin.Context, actor *organisation.Actor) (any, error) {
 	var change accounts.KeyChange
+	var rejectDate bool
 	err := a.Wire.ReadMembers(c, `{"label":"Picture desk laptop","owner":"acc_…"}`, wire.Shape{
 		{Name: "label", Take: takeOptional(&change.Label)},
 		{Name: "owner", Take: takeOptional(&change.Owner)},
+		{Name: "rejectReportedDate", Take: wire.TakeBool(&rejectDate)},
 	})
+	if err == nil && rejectDate {
+		err = a.Organisations.RejectReportedDate(actor, fingerprintOf(c))
+	}
 	if err != nil {
 		return nil, err
 	}

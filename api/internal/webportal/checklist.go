@@ -38,6 +38,9 @@ func (a *API) readChecklist(c *gin.Context, v *portal.View, publish string) erro
 	} else if v.Caller.Domain != "" {
 		in.Domain, in.Token, in.Verified = v.Caller.Domain, v.Token(), true
 	}
+	if in.Domain != "" {
+		in.Earlier = checklist.EarlierKeys(state, in.Domain, v.Keys)
+	}
 	v.Checklist = checklist.Of(in)
 	v.Checklist.Handover = checklist.HandoverOf(state, v.Keys)
 	return nil

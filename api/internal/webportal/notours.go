@@ -14,6 +14,7 @@ import (
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/signing/disown"
 	"mirnode/internal/trust/keyend"
+	"mirnode/issuers"
 	"mirnode/pages/portal"
 )
 
@@ -25,6 +26,7 @@ type notOurs struct {
 	View                *portal.View
 	Domain, Fingerprint string
 
+	Users     []*issuers.State // the other issuers that list the key
 	Published bool
 	Places    []string  // sentences about where the key is still published
 	NextLook  time.Time // when the node asks the domain again
@@ -68,6 +70,9 @@ func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 		Signers: disown.Signers(report, key.Fingerprint), Published: disown.IsPublished(report, key.Fingerprint),
 		Reports: disown.Reports(disown.FactsOf(report, key.Fingerprint), true), // the monitor has seen the key
 	}
+	if page.Users, _, err = a.Directory.UsersOf(c.Request.Context(), key.Domain, key.Fingerprint); err != nil {
+		return err
+	}
 	// The intruder's other keys must not make the work look done.
 	page.Reports = slices.DeleteFunc(page.Reports, func(n disown.Report) bool {
 		unknownSigner := func(k client.WatchedKey) bool { return k.Fingerprint == n.SignedBy && !k.Known }
@@ -80,6 +85,19 @@ func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 		}
 	}
 	return a.People.WritePage(c, http.StatusOK, notOursTab+".html", page)
+}
+
+// portalReported finds the keys about which the domain has a report, even one that does not count yet.
+func portalReported(a *API, c *gin.Context, v *portal.View) error {
+	if len(v.Watched) == 0 || v.Caller.Domain == "" {
+		return nil
+	}
+	all, err := a.KeyStatus.Facts(c.Request.Context(), v.Caller.Domain, nil)
+	v.Reported = map[string]bool{}
+	for i := range all {
+		v.Reported[all[i].Fingerprint] = len(all[i].Compromises) > 0
+	}
+	return err
 }
 
 // reportableKey returns the watched key that the query names, with the domain in question. Anybody can

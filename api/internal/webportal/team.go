@@ -144,7 +144,7 @@ func portalList(a *API, c *gin.Context, v *portal.View) error {
 	return nil
 }
 
-// portalLoss reads what a person can report as lost, and what compromised keys have signed.
+// portalLoss reads what a person can report as lost.
 func portalLoss(a *API, c *gin.Context, v *portal.View) error {
 	ctx := c.Request.Context()
 	sessions, err := a.Accounts.Sessions(v.Session)
@@ -159,12 +159,5 @@ func portalLoss(a *API, c *gin.Context, v *portal.View) error {
 	for i := range revocable {
 		v.Revocable = append(v.Revocable, revocable[i].TeamKey)
 	}
-	signed, err := a.Organisations.SignedAfterLoss(ctx, actorOf(v), v.Keys, v.Query.Get("cursor"))
-	if err != nil {
-		return err
-	}
-	v.Assertions, v.Cursor = signed.Assertions, signed.Cursor
-	v.Revoked, v.MoreRevoked = signed.Revoked, signed.MoreRevoked
-	_, err = a.readAssertions(c, v, v.Revoked)
-	return err
+	return nil
 }

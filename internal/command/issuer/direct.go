@@ -200,6 +200,9 @@ func revokeKeyDirectly(
 			continue
 		}
 		NoteLogged(cmd, node)
+		if dated {
+			warnOfUnrecordedDate(cmd, &key, compromisedAt)
+		}
 		if err := unfinishedRevocation(cmd,
 			vouchForRevoked(cmd, id, node, fingerprint, compromisedAt),
 			declareTheft(cmd, id, node, fingerprint, compromisedAt),

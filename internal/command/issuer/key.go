@@ -173,6 +173,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	if err != nil {
 		return err
 	}
+	warnOfUnrecordedDate(cmd, &revoked.Key, compromisedAt)
 	if err := unfinishedRevocation(cmd,
 		confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt),
 		vouchForRevoked(cmd, id, home, fingerprint, compromisedAt),
@@ -191,6 +192,15 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 		cli.Note(cmd, "If this is the key that signs here, %s, create a new one: mir issuer key new", id.KeyFile)
 	}
 	return cli.Print(cmd, "%s: %s\n", revoked.Key.Fingerprint, keyState(&revoked.Key))
+}
+
+// warnOfUnrecordedDate warns if a key's revocation lacks the date that was given. declareTheft then either
+// declares that date, or prints the commands that do.
+func warnOfUnrecordedDate(cmd *cobra.Command, key *client.IssuerKey, given time.Time) {
+	if !given.IsZero() && key.CompromisedAt.UnixMilli() != given.UnixMilli() {
+		cli.Note(cmd, "warning: the key was already revoked, so its revocation does not record this date. Only your "+
+			"domain can declare it now, with a key that it publishes (see `mir key compromised`).")
+	}
 }
 
 // unfinishedRevocation returns the first error of the steps after a revocation, and says what to do.

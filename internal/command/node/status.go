@@ -91,6 +91,8 @@ func printStatus(cmd *cobra.Command, status *client.Status, blocks []client.Bloc
 	s.budgets()
 	s.mail()
 	s.objections()
+	s.resets()
+	s.bars()
 	s.outside(cmd)
 	if len(s.todo) == 0 {
 		s.Text("\nNothing needs attention.")

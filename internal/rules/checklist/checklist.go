@@ -14,6 +14,7 @@ package checklist
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/protocol"
@@ -28,6 +29,7 @@ type State string
 // The states of a step.
 const (
 	Now      State = "now"      // it can be done
+	Open     State = "open"     // it is worth a look, but is not the next thing to do
 	Later    State = "later"    // it waits for an earlier step
 	Finished State = "finished" // it has been done
 	Unneeded State = "unneeded" // it does not apply
@@ -62,6 +64,8 @@ type Input struct {
 	Verified      bool // Domain is verified
 	// Endorsed reports whether one key has endorsed another.
 	Endorsed func(by, key string) bool
+	// Earlier has the working keys that Domain has published before; see [EarlierKeys].
+	Earlier []client.TeamKey
 
 	Account, Session string // the IDs; "" for somebody who is not logged in
 	Manages          bool   // the person is an admin or an owner
@@ -83,13 +87,17 @@ type List struct {
 	// Anchored has the working keys whose anchors do not depend on a revoked key. AtRisk has the other
 	// working keys, except for Own.
 	Anchored, AtRisk []client.TeamKey
-	// Endorsers are those of Anchored that do not belong to the person, and whose holders they can ask.
+	// Endorsers are those of Anchored that can approve the person's key: their colleagues' keys, and those
+	// on an admin's own other devices.
 	Endorsers []client.TeamKey
 	// Inherited has the working keys that a revoked key has endorsed, and that neither the domain nor a
 	// published key has confirmed itself. The revoked key's holder may have them too.
 	Inherited []client.TeamKey
 
 	Handover Handover // [Of] leaves it empty; see [HandoverOf]
+	Reviews  []Review // likewise; see [ReviewsOf]
+	// Claims are those that lost keys have signed since their loss, and that still count. [Of] leaves them out.
+	Claims []client.SignedRecord
 }
 
 // Of returns the list for a person.
@@ -107,7 +115,8 @@ func Of(in Input) List {
 		}
 	}
 	l.Endorsers = slices.DeleteFunc(slices.Clone(l.Anchored), func(k client.TeamKey) bool {
-		return k.Owner != "" && k.Owner == in.Account
+		onOtherDevice := in.Manages && k.Session != "" && k.Session != in.Session
+		return k.Owner != "" && k.Owner == in.Account && !onOtherDevice
 	})
 	l.Inherited = in.inherited()
 
@@ -247,11 +256,15 @@ func (in *Input) toPublish(own *client.TeamKey) *client.TeamKey {
 	return in.newest(fits)
 }
 
+// LostSince returns from when the checklist doubts what a key has signed, or the zero time. That is the
+// date which its owner gave, even if a later one was recorded.
+func LostSince(key *client.TeamKey) time.Time { return cmp.Or(key.ReportedSince, key.CompromisedAt) }
+
 // AddedDuringLoss reports whether a key was added while somebody else may have had one of the keys.
 func AddedDuringLoss(keys []client.TeamKey, key *client.TeamKey) bool {
 	return slices.ContainsFunc(keys, func(lost client.TeamKey) bool {
 		wasLost := !lost.CompromisedAt.IsZero()
-		return wasLost && key.Created.After(lost.CompromisedAt) && key.Created.Before(lost.RevokedAt)
+		return wasLost && key.Created.After(LostSince(&lost)) && key.Created.Before(lost.RevokedAt)
 	})
 }
 
@@ -260,21 +273,27 @@ func (l *List) addRecords(in *Input, lasting map[string]bool, nobodyToAsk bool) 
 	if in.Domain == "" {
 		return
 	}
-	token := Record{Purpose: Verifies, Status: Missing}
-	token.Name, token.Value = protocol.VerifyLabel+in.Domain, in.Token
+	token := TokenRecord(in.Domain, in.Token)
 	if in.Verified {
 		token.Status = Found
 	}
 	l.Records = []Record{token}
 	add := func(key *client.TeamKey, status string) {
-		record := client.TXTRecord{Name: "_mir-key." + in.Domain, Value: "mir-key=" + key.Public}
-		l.Records = append(l.Records, Record{TXTRecord: record, Purpose: Anchors, Status: status, Key: key})
+		sameKey := func(r Record) bool { return r.Key != nil && r.Key.Fingerprint == key.Fingerprint }
+		if !slices.ContainsFunc(l.Records, sameKey) {
+			l.Records = append(l.Records, KeyRecord(in.Domain, key, status))
+		}
 	}
 	if len(l.Anchored) == 0 || nobodyToAsk || in.Publish != "" {
 		key := in.toPublish(l.Own)
 		l.LacksKey = key == nil || lasting[key.Fingerprint]
 		if !l.LacksKey {
 			add(key, Missing)
+		}
+	}
+	if len(l.Anchored) == 0 { // a domain that returns with only new keys looks as if it had been sold
+		for i := range in.Earlier {
+			add(&in.Earlier[i], Missing)
 		}
 	}
 	for i := range in.Keys {

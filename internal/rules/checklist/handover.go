@@ -47,7 +47,7 @@ func HandoverOf(issuer *issuers.State, keys []client.TeamKey) Handover {
 	h := Handover{Domain: issuer.Domain}
 	set, keyring := issuer.Anchors(), issuer.Keyring(issuer.Domain)
 	for _, key := range keys {
-		ended := Ended{key, cmp.Or(key.CompromisedAt, key.RevokedAt)}
+		ended := Ended{key, cmp.Or(LostSince(&key), key.RevokedAt)}
 		if ended.At.IsZero() {
 			if key.Anchor == client.AnchorDomain {
 				h.Signers = append(h.Signers, key)

@@ -24,6 +24,9 @@ func (r *Rules) CreateIssuer(
 	if err != nil {
 		return client.NewIssuer{}, err
 	}
+	if err := r.Accounts.BeginSetUp(s, issuer.Record.ID); err != nil { // its first key then causes an alert
+		r.Logger.Warn("cannot note which session has created an issuer", "issuer", issuer.Record.ID, "error", err)
+	}
 	if !withAPIKey {
 		// If this fails, the issuer is left with a key whose secret nobody has ever seen.
 		secret = ""

@@ -11,6 +11,7 @@ import (
 	"mirnode/client"
 	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
+	"mirnode/internal/rules/checklist"
 )
 
 // Assertions lists an issuer's assertions, newest first: an *assertions.Service.
@@ -23,6 +24,9 @@ const (
 	// maxSuspects bounds the assertions that one call returns, and maxSearched those that it reads.
 	maxSuspects, maxSearched = 200, 10_000
 	searchedAtOnce           = 200
+
+	// maxDoubtByLink is how far back a link alone can date a loss, if the account has a passkey.
+	maxDoubtByLink = 7 * 24 * time.Hour
 )
 
 // Loss describes a device that a person has lost.
@@ -74,11 +78,15 @@ func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) 
 	if err := r.checkLoss(ctx, s, &loss); err != nil {
 		return nil, err
 	}
+	since, unrecorded, err := r.dateLoss(s, loss.Since.UTC().Truncate(time.Millisecond))
+	if err != nil {
+		return nil, err
+	}
 	ctx = context.WithoutCancel(ctx)
-	answer := new(client.LostDevice)
+	answer := &client.LostDevice{Since: since}
 	actors := map[string]*Actor{}
 	revoked, err := r.take(ctx, wayOut{
-		since:   loss.Since,
+		by: s, since: since, unrecorded: unrecorded,
 		lockOut: func() error { return r.lockDeviceOut(ctx, s, &loss, answer) },
 		keys: func(ctx context.Context) (keys []client.TeamKey, _ error) {
 			lost, err := r.lostKeys(ctx, s, &loss)
@@ -111,6 +119,17 @@ func (r *Rules) LoseDevice(ctx context.Context, s *accounts.Session, loss Loss) 
 		answer.More = answer.More || signed.Cursor != "" || signed.MoreRevoked
 	}
 	return answer, nil
+}
+
+// dateLoss returns the date to record for a loss, and the given date if that is too early. An intruder in
+// the mailbox must not cast doubt on years of statements that a passkey was meant to protect.
+func (r *Rules) dateLoss(s *accounts.Session, given time.Time) (recorded, unrecorded time.Time, _ error) {
+	recovery, err := r.Accounts.RecoveryOf(s)
+	earliest := r.Now().Add(-maxDoubtByLink).UTC().Truncate(time.Millisecond)
+	if recovery.LinkAlone && given.Before(earliest) {
+		return earliest, given, err
+	}
+	return given, time.Time{}, err
 }
 
 // checkLoss refuses a loss that is invalid, or that the session may not report.
@@ -211,7 +230,7 @@ func (r *Rules) SignedAfterLoss(
 	since := map[string]time.Time{}
 	for i := range keys {
 		if key := &keys[i]; key.Issuer == a.Issuer && !key.CompromisedAt.IsZero() {
-			since[key.Fingerprint] = key.CompromisedAt
+			since[key.Fingerprint] = checklist.LostSince(key)
 		}
 	}
 	if len(since) == 0 {

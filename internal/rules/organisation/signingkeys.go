@@ -73,7 +73,7 @@ func (r *Rules) SigningKeys(ctx context.Context, a *Actor) ([]client.TeamKey, er
 			Public: base64.RawURLEncoding.EncodeToString(k.Public), Created: k.Created, LastUsed: uses[k.Fingerprint],
 			RevokedAt: k.RevokedAt, CompromisedAt: k.CompromisedAt, Anchor: state.KeyAnchor(k.Fingerprint).By,
 		}
-		if !k.CompromisedAt.IsZero() { // the domain's notice overrules whoever revoked the key
+		if !k.RevokedAt.IsZero() { // the domain's notice overrules whoever revoked the key
 			keys[i].CompromisedAt = cmp.Or(keyring.StolenSince(k.Fingerprint), k.CompromisedAt)
 		}
 		if !k.RevokedAt.IsZero() {
@@ -89,6 +89,10 @@ func (r *Rules) SigningKeys(ctx context.Context, a *Actor) ([]client.TeamKey, er
 	slices.SortFunc(notes, func(x, y accounts.KeyNote) int { return requestTime(&x).Compare(requestTime(&y)) })
 	for i := range notes {
 		keys = a.addNote(keys, &notes[i])
+		key := findKey(keys, notes[i].Fingerprint)
+		if key != nil && key.State == client.TeamKeyRevoked && keyring.StolenSince(key.Fingerprint).IsZero() {
+			key.ReportedSince = notes[i].History.ReportedSince
+		}
 	}
 	return keys, err
 }
@@ -243,7 +247,14 @@ func (r *Rules) ApproveKey(ctx context.Context, a *Actor, fingerprint string) (*
 		if err != nil {
 			return nil, err
 		}
-		if _, err := r.Keys.AdmitKey(ctx, a.Issuer, public); err != nil {
+		admit := func() (protocol.IssuerKey, error) { return r.Keys.AdmitKey(ctx, a.Issuer, public) }
+		_, err = r.withHistory(a.Issuer, fingerprint, admit, func(h *accounts.KeyHistory) {
+			h.Approved = true
+			if a.Session != nil {
+				h.AddedBy = a.Session.Account
+			}
+		})
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/accounts"
 	"mirnode/client"
+	"mirnode/protocol"
 )
 
 // wayOut describes how a person or a device loses its access. Removing a member, leaving, deleting an
@@ -17,12 +18,16 @@ import (
 // API keys, webhooks and endorsed keys stay, because servers and colleagues depend on them. Package
 // checklist has what the team still has to decide, sign and change in DNS.
 type wayOut struct {
+	// by is the session that asks, or nil.
+	by *accounts.Session
 	// lockOut ends the membership or the sessions, or refuses the request. It may be nil.
 	lockOut func() error
 	// keys lists the signing keys that end.
 	keys func(context.Context) ([]client.TeamKey, error)
 	// since is from when somebody else may have had the keys. It is zero for a departure.
 	since time.Time
+	// unrecorded is an earlier date that was given for since, on which an admin has to decide. It may be zero.
+	unrecorded time.Time
 	// forget deletes the notes from which keys has made its list. It may be nil.
 	forget func() error
 }
@@ -34,6 +39,8 @@ func (r *Rules) take(ctx context.Context, way wayOut) ([]client.TeamKey, error) 
 	ctx = context.WithoutCancel(ctx) // somebody who leaves must not keep a key by hanging up
 	r.deciding.Lock()
 	defer r.deciding.Unlock()
+	release := r.Accounts.HoldAlerts() // so that all steps share one email
+	defer release()
 
 	// This step works even while the log takes no entries. A crash after it leaves keys that still sign.
 	// The checklist lists them, and so does "Needs attention" for a former member.
@@ -49,7 +56,10 @@ func (r *Rules) take(ctx context.Context, way wayOut) ([]client.TeamKey, error) 
 		return nil, err
 	}
 	for i := range keys {
-		err = errors.Join(err, r.revoke(ctx, &keys[i], way.since))
+		err = errors.Join(err, r.revoke(ctx, &keys[i], &way))
+	}
+	if r.Feed != nil && len(keys) > 0 {
+		r.Feed.Flush()
 	}
 
 	// This step comes last, because nobody can tell afterwards whose keys they were.
@@ -60,10 +70,16 @@ func (r *Rules) take(ctx context.Context, way wayOut) ([]client.TeamKey, error) 
 }
 
 // revoke revokes a key in its issuer's record, and updates key to match.
-func (r *Rules) revoke(ctx context.Context, key *client.TeamKey, since time.Time) error {
-	revoked, err := r.Keys.RevokeKey(ctx, key.Issuer, key.Fingerprint, since)
+func (r *Rules) revoke(ctx context.Context, key *client.TeamKey, way *wayOut) error {
+	revoke := func() (protocol.IssuerKey, error) {
+		return r.Keys.RevokeKey(ctx, key.Issuer, key.Fingerprint, way.since)
+	}
+	revoked, err := r.RevokeKeyAs(ctx, way.by, key.Issuer, key.Fingerprint, way.unrecorded, revoke)
 	if err != nil {
 		return err
+	}
+	if key.State != client.TeamKeyRevoked {
+		key.ReportedSince = way.unrecorded
 	}
 	key.State = client.TeamKeyRevoked
 	key.Record = nil
@@ -80,6 +96,7 @@ func (r *Rules) RemoveMember(
 	leaves := account == s.Account
 	var notMember error
 	revoked, err := r.take(ctx, wayOut{
+		by: s,
 		lockOut: func() error {
 			err := r.Accounts.RemoveMember(s, organisation, account)
 			refused, ok := errors.AsType[*accounts.Refusal](err)

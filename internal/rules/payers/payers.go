@@ -80,13 +80,13 @@ func (s *Senders) issuersOf(from budget.Sender) []string {
 	})
 }
 
-const usedUpText = `The node has refused a request for one of your issuers.
+const usedUpText = `The server has refused a request for one of your signers.
 
-Issuer: %s
+Signer: %s
 Reason: %s
 
 The budgets reset at midnight UTC. Until then, you can still revoke and
-delete. If you need more room, ask the node's operator. The portal shows
+delete. If you need more room, ask the server's operator. The portal shows
 your budgets:
 
 %s/portal/usage?issuer=%[1]s
@@ -100,7 +100,7 @@ func (s *Senders) Tell(from budget.Sender, reason string) (err error) {
 	for _, issuer := range s.issuersOf(from) {
 		if team := s.Hosted.OrganisationOf(issuer); team != "" {
 			text := fmt.Sprintf(usedUpText, issuer, reason, s.Accounts.URL())
-			err = errors.Join(err, s.Accounts.MailManagers(team, "A storage budget is used up for today", text))
+			err = errors.Join(err, s.Accounts.MailNews(team, "A storage budget is used up for today", text))
 		}
 	}
 	return err

@@ -6,16 +6,20 @@
 // key from before the record went missing. Such a key signs this text, with the time in Unix seconds:
 //
 //	mir-domain-back:1:ISSUER-ID:DOMAIN:TIME
+//
+// The signature also admits the session that shows it, whether or not the domain is back.
 package solddomain
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"mirnode/accounts"
+	"mirnode/hosted"
 	"mirnode/internal/base/refusal"
 	"mirnode/internal/trust/position"
 	"mirnode/issuers"
@@ -26,13 +30,21 @@ import (
 type Directory interface {
 	Issuer(ctx context.Context, id string) (*issuers.State, error)
 	SoldDomains(team []string) map[string]time.Time
+	LostToken(id, domain string) string
 	Regain(ctx context.Context, team []string, domain string) error
+}
+
+// Domains verifies the domains of the node's own issuers: a *hosted.Issuers.
+type Domains interface {
+	StartDomain(ctx context.Context, id, domain string) (hosted.DomainTask, error)
+	CheckDomain(ctx context.Context, id string) (hosted.DomainCheck, error)
 }
 
 // Rules applies the rules at one node. It is safe for concurrent use.
 type Rules struct {
 	Accounts  *accounts.Accounts
 	Directory Directory // nil at a node without issuers
+	Domains   Domains
 	IssuersOf func(organisation string) []string
 	Now       func() time.Time
 }
@@ -42,7 +54,30 @@ type Sign struct {
 	Team   accounts.Organisation
 	Domain string
 	Since  time.Time // when the node stopped counting the domain's record
-	Issuer string    // the ID of the team's issuer that has verified the domain again, or ""
+	// Issuer is one of the team's issuers that has lost the domain or holds it. Each has a sign of its own.
+	Issuer *issuers.State
+	Token  string // the value of that issuer's verification record
+	Barred bool   // the session cannot act for the team
+}
+
+// IsBack reports whether the issuer has verified the domain again.
+func (s *Sign) IsBack() bool { return s.Issuer.Domain == s.Domain }
+
+// Find returns the most urgent sign about the issuer with an ID, or about any issuer for "", or nil.
+func Find(signs []Sign, issuer string) *Sign {
+	for _, fits := range []func(*Sign) bool{
+		func(s *Sign) bool { return s.Barred && s.IsBack() },
+		func(s *Sign) bool { return s.Barred },
+		(*Sign).IsBack,
+		func(*Sign) bool { return true },
+	} {
+		for i := range signs {
+			if sign := &signs[i]; fits(sign) && (issuer == "" || sign.Issuer.Record.ID == issuer) {
+				return sign
+			}
+		}
+	}
+	return nil
 }
 
 // Signs returns the signs for all of a person's teams. A limited session sees none.
@@ -55,31 +90,39 @@ func (r *Rules) Signs(ctx context.Context, s *accounts.Session) (all []Sign, _ e
 		return nil, err
 	}
 	for _, team := range teams {
-		ids := r.IssuersOf(team.ID)
-		sold := r.Directory.SoldDomains(ids)
-		for _, domain := range slices.Sorted(maps.Keys(sold)) {
-			holder, err := r.holder(ctx, ids, domain)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, Sign{Team: team, Domain: domain, Since: sold[domain], Issuer: holder})
+		signs, err := r.signsOf(ctx, s, team)
+		if err != nil {
+			return nil, err
 		}
+		all = append(all, signs...)
 	}
 	return all, nil
 }
 
-// holder returns the first of some issuers that a domain confirms now, or "".
-func (r *Rules) holder(ctx context.Context, ids []string, domain string) (string, error) {
-	for _, id := range ids {
-		state, err := r.Directory.Issuer(ctx, id)
-		if err != nil {
-			return "", err
-		}
-		if state.Domain == domain {
-			return id, nil
+func (r *Rules) signsOf(ctx context.Context, s *accounts.Session, team accounts.Organisation) (all []Sign, _ error) {
+	_, err := r.Accounts.RoleIn(s, team.ID)
+	barred := errors.Is(err, accounts.ErrSoldDomain)
+	ids := r.IssuersOf(team.ID)
+	sold := r.Directory.SoldDomains(ids)
+	for _, domain := range slices.Sorted(maps.Keys(sold)) {
+		for _, id := range ids {
+			state, err := r.Directory.Issuer(ctx, id)
+			if err != nil {
+				return nil, err
+			}
+			sign := Sign{
+				Team: team, Domain: domain, Since: sold[domain], Issuer: state, Barred: barred,
+				Token: r.Directory.LostToken(id, domain),
+			}
+			if sign.IsBack() {
+				sign.Token = protocol.DomainToken(id, domain, state.Record.DomainNonce)
+			}
+			if sign.Token != "" {
+				all = append(all, sign)
+			}
 		}
 	}
-	return "", nil
+	return all, nil
 }
 
 // Confirmation says that an issuer's domain is back. Without a signature, it rests on the passkey that
@@ -89,34 +132,58 @@ type Confirmation struct {
 	Fingerprint string
 	Time        time.Time // within accounts.FreshLifetime of the node's
 	Signature   string    // in any form that protocol.ParseSignature reads
+	// SessionOnly leaves the bar in place for everybody else, as somebody who has sold the domain needs.
+	SessionOnly bool
 }
 
-// Confirm ends the bar on the mailboxes at an issuer's domain, and returns the sign that it has
-// cleared. What those mailboxes have opened or added ends first, so a crash only leaves the bar in
-// place. A refusal changes nothing.
-func (r *Rules) Confirm(ctx context.Context, s *accounts.Session, c Confirmation) (*Sign, error) {
+// Confirm admits a session that shows an earlier key. It then looks for the domain's record, and ends the
+// bar on the domain's mailboxes if the record is there. What those mailboxes have opened or added ends
+// first, so a crash only leaves the bar in place. It returns the sign, and whether that is cleared.
+func (r *Rules) Confirm(ctx context.Context, s *accounts.Session, c Confirmation) (_ *Sign, cleared bool, _ error) {
 	signs, err := r.Signs(ctx, s)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	at := slices.IndexFunc(signs, func(sign Sign) bool { return sign.Issuer != "" && sign.Issuer == c.Issuer })
-	if at < 0 {
-		return nil, refusal.New(refusal.NotFound, "verify the domain again first; /account/domain shows its state",
-			"none of your teams has such an issuer whose domain has returned after a sign of a new owner")
+	sign := Find(signs, c.Issuer)
+	if sign == nil || c.Issuer == "" {
+		return nil, false, refusal.New(refusal.NotFound, "/account/domain lists those that do",
+			"none of your teams has such an issuer whose domain shows a sign of a new owner")
 	}
-	sign := &signs[at]
 	if c.Signature == "" {
 		err = r.checkPasskey(s, sign)
 	} else {
-		err = r.checkSignature(ctx, c, sign)
+		err = r.admitByKey(s, c, sign)
 	}
-	if err != nil {
-		return nil, err
+	if err != nil || c.SessionOnly {
+		return sign, false, err
+	}
+	back, err := r.lookForRecord(ctx, sign)
+	if err == nil && !back && c.Signature == "" {
+		err = refusal.New(refusal.NotFound, "add the records that /account/domain shows, and try again in a few minutes",
+			"%s has not verified your team again", sign.Domain)
+	}
+	if err != nil || !back {
+		return sign, false, err
 	}
 	if err := r.Accounts.EndBarred(sign.Team.ID, sign.Domain, sign.Since, s); err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return sign, r.Directory.Regain(ctx, r.IssuersOf(sign.Team.ID), sign.Domain)
+	return sign, true, r.Directory.Regain(ctx, r.IssuersOf(sign.Team.ID), sign.Domain)
+}
+
+// lookForRecord verifies a sign's domain again if its record has returned, and reports whether it is
+// verified. It never replaces another domain that the issuer has moved to.
+func (r *Rules) lookForRecord(ctx context.Context, sign *Sign) (bool, error) {
+	record := sign.Issuer.Record
+	hasMoved := record.Domain != "" && record.Domain != sign.Domain
+	if sign.IsBack() || hasMoved {
+		return sign.IsBack(), nil
+	}
+	if _, err := r.Domains.StartDomain(ctx, record.ID, sign.Domain); err != nil {
+		return false, err
+	}
+	check, err := r.Domains.CheckDomain(ctx, record.ID)
+	return check.Verified && check.Domain == sign.Domain, err
 }
 
 func (r *Rules) checkPasskey(s *accounts.Session, sign *Sign) error {
@@ -130,11 +197,9 @@ func (r *Rules) checkPasskey(s *accounts.Session, sign *Sign) error {
 	return r.Accounts.Confirmed(s)
 }
 
-func (r *Rules) checkSignature(ctx context.Context, c Confirmation, sign *Sign) error {
-	state, err := r.Directory.Issuer(ctx, c.Issuer)
-	if err != nil {
-		return err
-	}
+// admitByKey admits a session if the confirmation is signed by an unrevoked key from before the gap.
+func (r *Rules) admitByKey(s *accounts.Session, c Confirmation, sign *Sign) error {
+	state := sign.Issuer
 	at := slices.IndexFunc(state.Record.Keys, func(k protocol.IssuerKey) bool { return k.Fingerprint == c.Fingerprint })
 	const hint = "use another signing key of the issuer, or a passkey"
 	if at < 0 || state.Record.Keys[at].Created.After(sign.Since) {
@@ -155,5 +220,5 @@ func (r *Rules) checkSignature(ctx context.Context, c Confirmation, sign *Sign) 
 		return refusal.New(refusal.Invalid, "sign exactly these bytes, without a newline: "+text,
 			"the signature does not verify with this key")
 	}
-	return nil
+	return r.Accounts.AdmitByKey(s, sign.Team.ID, key.Created)
 }

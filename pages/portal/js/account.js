@@ -2,6 +2,7 @@
 import { say } from "../../js/dom.js";
 import { define, leave } from "./actions.js";
 import { addPasskey, ask, download, element, hasPasskeys, text } from "./common.js";
+import "./passkeys.js";
 
 let code = "";
 

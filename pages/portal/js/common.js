@@ -154,6 +154,9 @@ export const usePasskey = () => ceremony("/auth/passkey", getPasskey);
 /** Has a passkey that was reported as lost object to that report. */
 export const objectWithPasskey = () => ceremony("/auth/passkey", getPasskey, undefined, "/auth/passkey/object");
 
+/** Has a passkey cancel this session's report of its loss. */
+export const restorePasskey = () => ceremony("/auth/passkey", getPasskey, undefined, "/auth/passkeys/restore");
+
 /** Makes a passkey for the account, which can protect signing keys if the device has a PRF. @param {string} name */
 export const addPasskey = (name) => ceremony("/auth/passkeys", (options) =>
   navigator.credentials.create({

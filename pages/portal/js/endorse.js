@@ -1,24 +1,22 @@
-// Shows which of the issuer's keys are anchored, and endorses the others with one that is.
-import { element as make } from "../../js/dom.js";
-import { ask, buttonFor, issuer, text } from "./common.js";
+// Approves keys, by endorsing them with an anchored key of this browser.
+import { ask, issuer, text } from "./common.js";
 import { fromHex, toBase64, toHex } from "./keyfile.js";
 import { held, unlock } from "./keyring.js";
-import { nameOf, noteOn } from "./teamkeys.js";
 
 /** @typedef {{fingerprint: string, algorithm: string, anchor: string, endorsedBy?: string, revokedAt?: string}} Listed */
 
 /** The order of the curve P-256. */
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
-/** Returns the issuer's keys that are not revoked, and an anchored one that this browser has. */
-async function listKeys() {
+/** Returns an anchored key that this browser has, if there is one. */
+async function findEndorser() {
   /** @type {{keys: Listed[]}} */
   const record = await ask("GET", `/issuers/${issuer}`);
   const keys = record.keys.filter((key) => !key.revokedAt);
   const usable = keys.filter((key) => key.anchor !== "home" && held(key.fingerprint));
   // A published key comes first, because an endorsed one may depend on a key that is about to leave DNS.
   const anchored = usable.find((key) => key.anchor === "domain") ?? usable[0];
-  return { keys, endorser: anchored && held(anchored.fingerprint) };
+  return anchored && held(anchored.fingerprint);
 }
 
 /**
@@ -34,7 +32,7 @@ export function normalise(algorithm, signature) {
 
 /** Endorses a key with an anchored one of this browser. @param {string} endorsed its fingerprint */
 export async function endorse(endorsed) {
-  const { endorser } = await listKeys();
+  const endorser = await findEndorser();
   if (!endorser) throw new Error(text("do.key.endorse.needed"));
   const sign = await unlock(endorser);
   const sig = normalise(endorser.algorithm, await sign(`mir-key-endorsement:1:${issuer}:${endorsed}`));
@@ -52,29 +50,15 @@ export async function endorse(endorsed) {
 
 /**
  * Endorses a key that was just registered, if this browser has an anchored one, and reports whether it did. The key
- * works without an endorsement, and the list of anchors offers another try.
+ * works without an endorsement, and the list of keys offers another try.
  * @param {string} fingerprint
  */
 export const endorseNewKey = (fingerprint) => endorse(fingerprint).then(Boolean, () => false);
 
-/** @param {Listed} key @param {boolean} canEndorse */
-function row(key, canEndorse) {
-  const state = make("small", "", text(`do.key.anchor.${key.anchor}`, key.endorsedBy?.slice(0, 8)));
-  const label = nameOf(key.algorithm, key.fingerprint);
-  const { owner } = noteOn(key.fingerprint);
-  const shown = make("li", "", make("div", "", label, owner ? ` · ${owner}` : "", state));
-  if (key.anchor === "home" && canEndorse) {
-    const button = buttonFor("endorse-key", key.fingerprint, text("do.key.endorse"), label);
-    button.dataset.ask = text("do.key.endorse.ask", key.fingerprint.replace(/.{8}(?!$)/g, "$& "));
-    shown.append(button);
-  }
-  return shown;
-}
-
-/** Fills the list of anchors, if the page has one. */
-export async function showAnchors() {
-  const list = document.querySelector("#anchors");
-  if (!list) return;
-  const { keys, endorser } = await listKeys();
-  list.replaceChildren(...keys.map((key) => row(key, Boolean(endorser))));
+/** Shows the buttons that approve a key, if this browser can do that. */
+export async function offerApprovals() {
+  const offers = document.querySelectorAll("[data-needs-endorser]");
+  if (offers.length === 0) return;
+  const endorser = await findEndorser();
+  for (const offer of offers) offer.toggleAttribute("hidden", !endorser);
 }

@@ -79,7 +79,7 @@ define({
     const signer = await publishedSigner();
     await declareTheft(signer, fingerprint, since);
     await vouch(signer, fingerprint, since);
-    return text("do.handover.done");
+    return form.dataset.done ?? text("do.handover.done");
   },
   async "hand-over"(_, _data, form) {
     // The page may change while the key is being unlocked, and only what the person saw is to be signed.
@@ -94,7 +94,8 @@ define({
   async "revoke-key"(fingerprint, data, form) {
     const since = String(data.get("compromisedAt"));
     const members = since ? { compromisedAt: new Date(since).toISOString() } : {};
-    await ask("POST", `/issuers/${issuer}/keys/${fingerprint}/revoke`, members);
+    const { warning } = await ask("POST", `/issuers/${issuer}/keys/${fingerprint}/revoke`, members);
+    if (warning) return warning;
     await refresh();
     const past = listed("predecessor").find(({ value }) => value === fingerprint);
     if (!past) return form.dataset.done;

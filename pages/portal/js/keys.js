@@ -4,7 +4,7 @@ import { textOf } from "../../js/files.js";
 import { newPrivateKey } from "../../js/newkey.js";
 import { confirming, define, refresh } from "./actions.js";
 import { addPasskey, ask, buttonFor, download, element, hasPasskeys, issuer, text } from "./common.js";
-import { endorse, endorseNewKey, showAnchors } from "./endorse.js";
+import { endorse, endorseNewKey, offerApprovals } from "./endorse.js";
 import { readKeyFile, writeKeyFile } from "./keyfile.js";
 import { algorithms, forget, held, heldKeys, keep, labelOf, load, sealWithPasskey, unlock, unseal } from "./keyring.js";
 import { changeNote, noteOn } from "./teamkeys.js";
@@ -15,8 +15,12 @@ const { account, manages } = element("#keyring").dataset;
 /** Admins and owners register their own keys. A member's key waits for one of them to approve it. */
 const needsApproval = manages === undefined;
 
-/** @param {import("./keyring.js").Held} key @param {string} state @param {boolean} signs */
-function row(key, state, signs) {
+/**
+ * Returns a row for one of this browser's keys.
+ * @param {import("./keyring.js").Held} key @param {string} state @param {boolean} signs
+ * @param {boolean} listed the team's list has the key's name and state already
+ */
+function row(key, state, signs, listed) {
   if (state === "unregistered" && noteOn(key.fingerprint).state === "waiting") state = "waiting";
   /** @param {string} action @param {string} label */
   const button = (action, label) => buttonFor(action, key.fingerprint, text(label), labelOf(key));
@@ -26,9 +30,10 @@ function row(key, state, signs) {
   if (state === "active" && hasPasskeys) buttons.append(button("seal-key", key.passkey ? "do.key.reseal" : "do.key.seal"));
   remove.dataset.ask = text("do.key.forget.ask");
   buttons.append(remove);
-  const mark = signs ? "do.key.signs" : state !== "active" && `do.key.${state}`;
+  const mark = signs ? "do.key.signs" : !listed && state !== "active" && `do.key.${state}`;
   const locks = make("small", "", text(key.passkey ? "do.key.both" : "do.key.one"));
-  const shown = make("li", "", make("div", "", `${labelOf(key)} `, mark ? make("b", "", text(mark)) : "", locks), buttons);
+  const name = listed ? text("do.key.here") : labelOf(key);
+  const shown = make("li", "", make("div", "", `${name} `, mark ? make("b", "", text(mark)) : "", locks), buttons);
   if (state === "waiting") shown.append(make("p", "caution", text("do.key.compare", key.fingerprint.replace(/.{8}(?!$)/g, "$& "))));
   if (!key.saved && state === "active") {
     buttons.firstElementChild?.classList.add("main");
@@ -53,7 +58,8 @@ function offerKeys(lacksKey) {
     importing.open = missing;
   }
   notice.hidden = !missing;
-  notice.textContent = missing ? text("do.key.missing", backups.join(", ")) : "";
+  const advice = needsApproval ? "do.key.missing.member" : "do.key.missing";
+  notice.textContent = missing ? text(advice, backups.join(", ")) : "";
   if (lacksKey && !missing) creating.open = true;
 }
 
@@ -70,11 +76,17 @@ async function saveBackup(fingerprint) {
 
 async function show() {
   const keys = await heldKeys(), signs = keys.find(({ state }) => state === "active")?.key;
-  element("#held").replaceChildren(...keys.map(({ key, state }) => row(key, state, key === signs)));
+  for (const place of document.querySelectorAll("#held, [data-held]")) place.replaceChildren();
+  for (const { key, state } of keys) {
+    const place = document.querySelector(`[data-held="${key.fingerprint}"]`);
+    const shown = row(key, state, key === signs, Boolean(place));
+    if (place) place.append(...shown.childNodes);
+    else element("#held").append(shown);
+  }
   const waits = keys.some(({ key, state }) => state === "unregistered" && noteOn(key.fingerprint).state === "waiting");
   offerKeys(!signs && !waits);
   if (!signs?.saved) element("#keyring").hidden = false;
-  await showAnchors();
+  await offerApprovals();
 }
 
 /** Proves possession of a key to the node, which registers it or asks an admin to. @param {string} fingerprint */
@@ -134,7 +146,9 @@ const actions = {
     return (await add(pkcs8, passphrase, true, form)).outcome;
   },
   async "seal-key"(fingerprint) {
-    if ((await ask("GET", "/auth/passkeys")).passkeys.length === 0) await addPasskey("");
+    /** @type {{passkeys: {reported?: string}[]}} */
+    const { passkeys } = await ask("GET", "/auth/passkeys");
+    if (passkeys.every(({ reported }) => reported)) await addPasskey("");
     await sealWithPasskey(fingerprint, await unseal(held(fingerprint)));
     return text("do.key.sealed");
   },
@@ -159,6 +173,7 @@ const actions = {
 for (const [name, action] of Object.entries(actions)) define({ [name]: (...asked) => action(...asked).finally(show) });
 
 const showOrSay = () => show().catch((error) => (element("#keyring > .message").textContent = reason(error)));
-new MutationObserver(showOrSay).observe(element("#team-keys"), { childList: true }); // one was revoked or renamed
+const changes = new MutationObserver(showOrSay); // a key was revoked or renamed
+for (const list of document.querySelectorAll("#team-keys, #keys")) changes.observe(list, { childList: true });
 document.addEventListener("visibilitychange", showOrSay); // or in another tab
 showOrSay();

@@ -1,8 +1,10 @@
-// The page for a lost device: report it, and revoke what its keys have signed since.
+// The checklist: report a lost device, and withdraw what lost or misused keys have signed.
 import { define, refresh } from "./actions.js";
 import { ask, text } from "./common.js";
 import { held, signer } from "./keyring.js";
 import { patiently, withProgress } from "./many.js";
+import { changeNote } from "./teamkeys.js";
+import "./passkeys.js";
 
 /** @param {string} name */
 const boxes = (name) => /** @type {HTMLInputElement[]} */ ([...document.querySelectorAll(`input[name=${name}]`)]);
@@ -35,7 +37,13 @@ define({
       keys: data.getAll("keys"),
       passkeys: data.getAll("passkeys"),
     });
-    return text("do.lost.done", endedSessions.length, revokedKeys.length, reportedPasskeys?.length ?? 0);
+    const done = text("do.lost.done", endedSessions.length, revokedKeys.length, reportedPasskeys?.length ?? 0);
+    const redated = revokedKeys.find((/** @type {{reportedSince?: string}} */ key) => key.reportedSince);
+    return redated ? `${done} ${text("do.lost.redated", new Date(redated.compromisedAt).toLocaleString())}` : done;
+  },
+  async "reject-date"(fingerprint) {
+    await changeNote(fingerprint, { rejectReportedDate: true });
+    return text("do.lost.rejected");
   },
   async "revoke-suspects"(_, data) {
     const ids = data.getAll("assertions").map(String);

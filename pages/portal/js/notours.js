@@ -1,47 +1,68 @@
 // The page "This key is not ours", where an older key of the domain reports a stranger's key.
-import { define, refresh, sure } from "./actions.js";
-import { ask, element, nodeTime, text } from "./common.js";
+import { confirming, define, refresh, sure } from "./actions.js";
+import { ask, element, issuer, nodeTime, text } from "./common.js";
 import { normalise } from "./endorse.js";
 import { readKeyFile } from "./keyfile.js";
 import { held, load, unlock } from "./keyring.js";
 
+const form = element("[data-do=report-key]", HTMLFormElement);
 const date = element("[name=since]", HTMLInputElement);
 const suggested = new Date(Number(date.dataset.suggested));
 date.valueAsNumber = suggested.getTime() - suggested.getTimezoneOffset() * 60_000;
 
-/**
- * Returns the key in the chosen file, or else the oldest published key that this browser has.
- * @param {FormData} data
- */
-async function chooseKey(data) {
+/** Unlocks a key without storing it. @param {string} file @param {string} passphrase */
+const loadFile = async (file, passphrase) =>
+  /** @type {import("./keyring.js").Held} */ (await load(await readKeyFile(file, passphrase)));
+
+/** Fetches the keys with which the node signs a shop's events. They last only as long as the page. */
+async function eventKeys() {
+  if (!("events" in form.dataset)) return [];
+  /** @type {{privateKeys: string[]}} */
+  const { privateKeys } = await confirming(() => ask("POST", `/issuers/${issuer}/events/key/export`));
+  return Promise.all(privateKeys.map((file) => loadFile(file, "")));
+}
+
+/** Returns the key in the chosen file, or else the oldest published key that this browser or the node has. */
+async function chooseKey() {
+  const data = new FormData(form);
   const signers = [...document.querySelectorAll("[data-signer]")].map((key) => String(key.getAttribute("data-signer")));
   const file = data.get("file");
   if (file instanceof File && file.name) {
-    const loaded = await load(await readKeyFile(await file.text(), String(data.get("passphrase"))));
+    const loaded = await loadFile(await file.text(), String(data.get("passphrase")));
     if (!signers.includes(loaded.fingerprint)) throw new Error(text("do.not-ours.unpublished"));
-    return /** @type {import("./keyring.js").Held} */ (loaded); // it is unlocked, and is not stored
+    return loaded;
   }
-  const key = signers.map(held).find(Boolean);
+  const key = signers.map(held).find(Boolean) ?? (await eventKeys()).find((one) => signers.includes(one.fingerprint));
   if (!key) throw new Error(text("do.not-ours.needed"));
   return key;
+}
+
+/** Signs and publishes the report. @param {Date} [from] its date; by default the present */
+async function report(from) {
+  const key = await chooseKey();
+  const sign = await unlock(key);
+  const { id: compromised, domain, network } = form.dataset;
+  const issuedAt = nodeTime();
+  const since = from ?? issuedAt;
+  // The members are in the order that the format requires.
+  const members = { compromised, domain, issuedAt, keyFingerprint: key.fingerprint, mirKeyCompromise: 1, network };
+  const sig = normalise(key.algorithm, await sign(JSON.stringify({ ...members, since })));
+  await ask("POST", "/declarations/key-compromise", { ...members, sig, since });
 }
 
 define({
   // The page is fetched again after every action.
   "look-again": async () => text("do.not-ours.checked"),
-  async "report-key"(compromised, data, form) {
+  async "report-key"(_, data) {
     const since = new Date(String(data.get("since")));
     if (since > nodeTime()) throw new Error(text("do.not-ours.future"));
     await refresh(); // the question says whether the key is published now
     if (!(await sure(element("button", HTMLButtonElement, form), String(element("#consequence").textContent)))) return;
-    const key = await chooseKey(data);
-    const sign = await unlock(key);
-    const { domain, network } = form.dataset;
-    const issuedAt = nodeTime();
-    // The members are in the order that the format requires.
-    const members = { compromised, domain, issuedAt, keyFingerprint: key.fingerprint, mirKeyCompromise: 1, network };
-    const sig = normalise(key.algorithm, await sign(JSON.stringify({ ...members, since })));
-    await ask("POST", "/declarations/key-compromise", { ...members, sig, since });
+    await report(since);
     return text("do.not-ours.done");
+  },
+  async "correct-report"() {
+    await report();
+    return text("do.not-ours.corrected");
   },
 });

@@ -1,12 +1,14 @@
-// The page about a domain that may have a new owner, on which a member confirms that it is back.
+// The page about a domain that may have a new owner, on which a member gets back in, or ends the bar.
 import { define, leave } from "./actions.js";
-import { ask, issuer, nodeTime, text, usePasskey } from "./common.js";
+import { ask, element, issuer, nodeTime, text, usePasskey } from "./common.js";
 import { readKeyFile } from "./keyfile.js";
-import { heldKeys, load, unlock } from "./keyring.js";
+import { held, load, unlock } from "./keyring.js";
 
 /** @param {object} [signed] the members of a key's signature */
 async function confirmDomain(signed) {
-  await ask("POST", "/auth/domain-back", { issuerId: issuer, ...signed });
+  const sessionOnly = !element("#still-ours", HTMLInputElement).checked;
+  const { barred } = await ask("POST", "/auth/domain-back", { issuerId: issuer, sessionOnly, ...signed });
+  if (barred && !sessionOnly) return text("do.sold.no-record");
   await leave(`/portal?issuer=${issuer}`);
 }
 
@@ -15,26 +17,25 @@ async function confirmWithKey(key, domain) {
   const sign = await unlock(key);
   const time = nodeTime();
   const signature = await sign(`mir-domain-back:1:${issuer}:${domain}:${Math.floor(time.getTime() / 1000)}`);
-  await confirmDomain({ keyFingerprint: key.fingerprint, time, signature });
+  return confirmDomain({ keyFingerprint: key.fingerprint, time, signature });
 }
 
 define({
-  enter: async () => {
-    await usePasskey();
-    await leave("/portal");
-  },
   "by-passkey": async () => {
     await usePasskey();
-    await confirmDomain();
+    return confirmDomain();
   },
   "by-held-key": async (domain) => {
-    const held = (await heldKeys()).find(({ state }) => state === "active");
-    if (!held) throw new Error(text("do.sold.no-key"));
-    await confirmWithKey(held.key, domain);
+    // Only a key from before the gap counts, and the issuer's record lists the oldest first.
+    /** @type {{keys: {fingerprint: string, revokedAt?: string}[]}} */
+    const { keys } = await ask("GET", `/issuers/${issuer}`);
+    const oldest = keys.find((key) => !key.revokedAt && held(key.fingerprint));
+    if (!oldest) throw new Error(text("do.sold.no-key"));
+    return confirmWithKey(held(oldest.fingerprint), domain);
   },
   "by-key-file": async (domain, form) => {
     const file = await /** @type {File} */ (form.get("file")).text();
     const key = await load(await readKeyFile(file, String(form.get("passphrase"))));
-    await confirmWithKey({ ...key, file, chosen: 0, saved: true }, domain);
+    return confirmWithKey({ ...key, file, chosen: 0, saved: true }, domain);
   },
 });

@@ -11,7 +11,7 @@ export function noteOn(fingerprint) {
   return note instanceof HTMLElement ? note.dataset : {};
 }
 
-/** @param {string} fingerprint @param {{label?: string, owner?: string}} change */
+/** @param {string} fingerprint @param {{label?: string, owner?: string, rejectReportedDate?: boolean}} change */
 export const changeNote = (fingerprint, change) =>
   ask("PATCH", `/issuers/${issuer}/signing-keys/${fingerprint}`, change);
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { files, look, mir, newIssuer, see } from "../harness.mjs";
+import { eventually } from "../portal/newsroom.mjs";
 import * as steps from "../portal/steps.mjs";
 
 const { follow, push } = steps;
@@ -14,9 +15,17 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await steps.makeIssuer(page, "Harbour Times");
   await steps.makeKey(page, "Ed");
   await steps.connectDomain(page, domain);
-  await steps.choose(page, "Choose files", steps.file("The harbour.jpg"));
+  const genuine = steps.file("The harbour.jpg");
+  await steps.choose(page, "Choose files", genuine);
   await steps.signAs(page, "ISSUED_BY");
   await see(page, "Published: 1 of 1.");
+  await page.goto("/portal/events");
+  await push(page, "Show the second record");
+  const eventRecord = `${await steps.copy(page, "Name")}=${await steps.copy(page, "Value")}`;
+  steps.addRecords(domain, [eventRecord]);
+  await page.waitForURL(/unchecked/);
+  await steps.comeBack(page);
+  await see(page, "You can send events");
 
   mir("issuer", "new", ...newIssuer("Intruder", domain));
   const strayKey = ".mir/issuer-key.pem";
@@ -37,6 +46,7 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await page.goto(link);
   await see(page, "The key is still published in DNS.");
   await see(page, "Claims: 0. Statements about files: 1.");
+  await see(page, "A signer that calls itself “Intruder” uses this key.");
   await push(page, "Sign the report");
   await page.getByRole("dialog").getByText("Your domain still publishes this key").waitFor();
   await push(page, "Yes, continue");
@@ -70,14 +80,22 @@ test("a newsroom reports a key that is not its own", async (t) => {
   await steps.mailWith(email, "Readers no longer see");
   await page.goto(link);
   await see(page, "Your verification is paused.");
-  steps.addRecords(domain, records);
+  steps.addRecords(domain, [...records, eventRecord]);
   await push(page, "Check now");
   await page.locator(`#issuer [data-domain="${domain}"]`).waitFor();
   await steps.reloadUntil(page, "It now publishes these keys");
 
-  const [own] = await page.locator("[data-signer]").evaluateAll((keys) => keys.map((key) => key.dataset.signer));
+  const own = steps.lookUp(genuine)[0].keyFingerprint;
   for (const key of [own, "0".repeat(64)]) {
     const answer = await page.goto(link.replace(/key=\w+/, `key=${key}`));
     assert.equal(answer.status(), 404, `the page offers to report the key ${key}`);
   }
+
+  // Had the key been a colleague's, a correction would clear its statement. Like a shop's, this browser has no
+  // key now, so the page signs with the key for events.
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(link);
+  await push(page, "Correct the report");
+  await see(page, "Now ask its holder to replace the key.");
+  await eventually(() => assert(!steps.lookUp(forged)[0].keyStolen, "the statement is still flagged"));
 });

@@ -22,7 +22,7 @@ async function approve(admin) {
   const question = await admin.locator("#sure p").textContent();
   await push(admin, "Yes, continue");
   await unlock(admin);
-  await see(admin, "The key has been approved and endorsed.");
+  await see(admin, "The key has been approved. You do not need");
   return question;
 }
 
@@ -132,18 +132,18 @@ test("a newsroom under attack", async (t) => {
     assert.deepEqual(alerts, [steps.lookUp(report)[0].keyFingerprint]);
     const overview = await phone.context().newPage();
     await overview.goto("/portal");
-    await see(overview, "A key in use is not anchored");
+    await see(overview, "is signing without approval");
     const meanwhile = file("Tide tables.jpg");
     await sign(laptop, "ISSUED_BY", meanwhile);
     await laptop.locator("#signed li", { hasText: "Tide tables.jpg" }).waitFor();
     assert.equal(steps.lookUp(meanwhile)[0].anchor, "home");
 
     await phone.bringToFront();
-    assert.equal(await steps.currentStep(phone), "Anchor your team's other keys");
+    assert.equal(await steps.currentStep(phone), "Approve your team's other keys");
     await look(phone, "portal-lost-colleagues");
-    await push(phone, /^Endorse/);
+    await push(phone, /^Approve/);
     await push(phone, "Yes, continue");
-    await see(phone, "All of your team's keys are anchored.");
+    await see(phone, "All of your team's keys are approved.");
     await steps.declareTheft(phone);
     await steps.withdrawAll(phone);
     assert.deepEqual(
@@ -151,7 +151,7 @@ test("a newsroom under attack", async (t) => {
       ["REVOKED", "endorsement"],
     );
     await overview.reload();
-    assert.equal(await overview.getByText("A key in use is not anchored").count(), 0);
+    assert.equal(await overview.getByText("is signing without approval").count(), 0);
   });
 
   await t.test("the commands show the same", async () => {

@@ -133,7 +133,11 @@ test("an editor who works alone", async (t) => {
       "the editor is sent back to a finished step",
     );
     await look(spare, "portal-lost-settled");
-    assert.equal(await spare.getByText("A new key can sign").count(), 0, "the editor is asked to check their own key");
+    assert.equal(
+      await spare.getByText("can sign in your name").count(),
+      0,
+      "the editor is asked to check their own key",
+    );
     await follow(spare, "Signing keys");
     const names = await spare.locator("#keys .key").allTextContents();
     assert.equal(new Set(names).size, 2, `the lost key and the new one are called ${names}`);

@@ -17,13 +17,13 @@ test("a newsroom replaces its key and its domain", async (t) => {
   await see(page, "Published: 1 of 1.");
 
   await follow(page, "Signing keys");
-  await page.locator("#held li").waitFor();
+  await see(page, "This browser has the key.");
   assert(await page.getByText("Keep your earlier statements").isHidden(), "there is nothing to confirm yet");
   await unfold(page, "Create a key");
   await steps.createKey(page);
   await unlock(page);
   await see(page, "The key is ready.");
-  await unfold(page, /^Anchor the key/);
+  await unfold(page, /^Publish the key/);
   const [name, value] = await page.locator(".record[data-key] pre").allTextContents();
   steps.addRecords("valley-gazette.test", [`${name}=${value}`]);
   await push(page, "Check now");

@@ -32,6 +32,7 @@ async function addSecurityKey(page, credentials = []) {
 /** Reports the phone on the laptop, and checks that the phone cannot get back in. */
 async function reportPhone(laptop, phone, since) {
   await steps.follow(laptop, "I lost a device");
+  await see(laptop, "you will have to wait a week");
   await laptop.locator("[name=sessions]").press("Space");
   await laptop.locator("label", { hasNotText: "Security key" }).locator("[name=passkeys]").press("Space");
   await steps.setTime(laptop.getByLabel("When did you last have it?"), since);
@@ -45,6 +46,16 @@ async function reportPhone(laptop, phone, since) {
   await push(phone, /passkey/);
   await see(phone.locator(".message"), "reported as lost");
   assert.equal(new URL(phone.url()).pathname, "/login");
+}
+
+async function reportSyncedPasskey(page) {
+  await steps.unfold(page, "Report another device");
+  assert.equal(await page.getByText("you will have to wait a week").count(), 0, "a passkey's holder is told to wait");
+  await page.locator("[name=passkeys]").press("Space");
+  await steps.setTime(page.getByLabel("When did you last have it?"), new Date());
+  await push(page, "Log it out and revoke its keys");
+  await push(page, "Yes, continue");
+  await see(page, "You have no working passkey left.");
 }
 
 async function wantRecovered(page, { domain, fake }) {
@@ -87,7 +98,7 @@ test("an owner who has lost her only passkey needs one command and one change of
   const laptop = await steps.arrive(t, "/portal", owner.email);
 
   await reportPhone(laptop, phone, new Date());
-  await see(laptop.locator("#loss"), "mir admin account reset");
+  await see(laptop.locator("#loss"), "ask the server's operator");
   await look(laptop, "portal-lost-waiting");
   await laptop.goto(mir("admin", "account", "reset", owner.email).match(/http\S+/)[0]);
   await steps.loading(laptop, () => push(laptop, "Log in"));
@@ -96,4 +107,16 @@ test("an owner who has lost her only passkey needs one command and one change of
   await steps.replaceKey(laptop, owner.domain, "portal-lost-reset");
   await steps.declareTheft(laptop);
   await wantRecovered(laptop, owner);
+
+  // Her next passkey is synced, so she can show it before she reports it, and need not wait.
+  await addAuthenticator(laptop);
+  await addPasskey(laptop, "Synced");
+  await steps.follow(laptop, "I lost a device");
+  await reportSyncedPasskey(laptop);
+  await look(laptop, "portal-lost-synced");
+  await push(laptop, "Cancel the report");
+  await see(laptop, "The passkey works again.");
+  await reportSyncedPasskey(laptop);
+  await push(laptop, "Add a passkey");
+  await see(laptop, "The passkey has been added.");
 });

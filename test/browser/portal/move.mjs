@@ -46,7 +46,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await see(page, "The key is ready.");
   await follow(page, "Domain and name");
   await connectDomain(page, "valley.test");
-  await unfold(page, "Move an issuer here");
+  await unfold(page, "Move a signer here");
   await type(page, "ID of the old issuer", old);
   await look(page, "portal-move");
 
@@ -62,7 +62,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await push(page, "Sign the move");
   await page.locator("#sure [value=yes]").click();
   await unlock(page);
-  await see(page, "This node may lack what you did at node1.test after");
+  await see(page, "This server may lack what you did at node1.test after");
   await page.locator('#sure [value=""]').click();
   await see(page, "Nothing was changed.");
   assert.equal(lookUp(story)[0].issuer.movedTo, undefined);
@@ -70,7 +70,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   reports.push({ health: "catching-up", currentAsOf: "2020-06-01T12:00:00Z" });
   await push(page, "Sign the move");
   await page.locator("#sure [value=yes]").click();
-  await see(page, "The issuer has moved here.");
+  await see(page, "The signer has moved here.");
   assert.ok(askedNode, "the move did not wait for the node to catch up");
   assert.equal(lookUp(story)[0].issuer.movedTo.issuerId, issuer);
   await page.goto(`/portal/assertions?issuer=${issuer}`);

@@ -46,7 +46,7 @@ export async function hire(t, founder, email) {
   await push(founder.page, /^Approve/);
   await push(founder.page, "Yes, continue");
   await steps.unlock(founder.page);
-  await see(founder.page, "The key has been approved and endorsed.");
+  await see(founder.page, "The key has been approved. You do not need");
   return { page, email, issuer: founder.issuer, backup };
 }
 

@@ -68,7 +68,7 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await comeBack(page);
   await see(page, "Your domain is verified, but the record for your key has not been found yet.");
   await follow(page, "Overview");
-  await see(page, "Anchor your key in your domain");
+  await see(page, "Publish your key in your domain");
   await look(page, "portal-unanchored");
   await follow(page, "Domain and name");
   assert.deepEqual([await recordsMarked(page, "Found"), await recordsMarked(page, "Not found yet")], [[token], [key]]);
@@ -87,6 +87,7 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await push(page, "Save");
   await page.getByRole("heading", { name: "The terminal" }).waitFor();
   await unfold(page, "Replace this statement");
+  assert.equal(await page.locator("[name=choice]:checked").inputValue(), "ISSUED_BY");
   await say(page, "ROLE_SCOPE");
   await type(page, "Details", "publisher");
   await look(page, "portal-assertion");
@@ -110,22 +111,22 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
 
   // The editor declines to unlock the published key, so a second key is not endorsed at first.
   await follow(page, "Signing keys");
-  await see(page, "Your domain publishes this key.");
+  await see(page, "Published in your domain");
   await unfold(page, "Create a key");
   await createKey(page, { algorithm: "ES256" });
   await page.getByRole("dialog", { name: "Unlock your key" }).waitFor();
   await page.keyboard.press("Escape");
-  await see(page, "This key is not anchored.");
+  await see(page, "Waiting for approval");
   const signer = await page.context().newPage();
   await signer.goto("/sign");
   assert.equal(await currentStep(signer), "Connect your domain");
   await see(signer, "If one of your browsers still has your earlier key");
   await look(signer, "checklist-endorsement");
   await signer.close();
-  await push(page, /^Endorse/);
+  await push(page, /^Approve/);
   await push(page, "Yes, continue");
   await unlock(page);
-  await see(page, "The key is endorsed.");
+  await see(page, "The key has been approved.");
   await unfold(page, "Create a key");
   await makeKey(page, "ES256");
   assert.deepEqual(JSON.parse(mir("issuer", "show", issuer, "--json")).keys.map((one) => one.anchor), ["domain", "endorsement", "endorsement"]);
@@ -176,9 +177,9 @@ test("an issuer of the command line moves in", async (t) => {
   mir("issuer", "new", "--issuer", issuer, "--api-key-file", "archive.key", ...locked);
   mir("assert", "--hash", old.hash, "--type", "ISSUED_BY", ...locked);
   const page = await arrive(t, "/portal", "archive@example.org");
-  await unfold(page, "I already have an issuer");
+  await unfold(page, "I already have a signer");
   await type(page, "API key with", readFileSync(`${files}/archive.key`, "utf8").trim());
-  await loading(page, () => push(page, "Add the issuer"));
+  await loading(page, () => push(page, "Add the signer"));
   await follow(page, "Match a file");
   await choose(page, "Choose files", old, file("other.jpg"));
   await see(page, "You have not said anything about this exact file");
@@ -219,6 +220,6 @@ test("an issuer of the command line moves in", async (t) => {
   await unfold(page, `Revoke the key ${lookUp(old)[0].keyFingerprint.slice(0, 8)}`);
   await look(page, "portal-keys");
   await push(page, "Revoke permanently");
-  await page.locator("#held li", { hasText: /ES256.*In use/ }).waitFor();
+  await page.locator("#keys li", { hasText: /ES256.*In use/s }).waitFor();
   assert(lookUp(old)[0].keyRevokedAt);
 });

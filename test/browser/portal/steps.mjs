@@ -78,7 +78,7 @@ export async function arrive(t, address, email) {
 export async function makeIssuer(page, name) {
   if (new URL(page.url()).pathname === "/sign") await follow(page, "Other ways to start");
   await type(page, "Public name", name);
-  await loading(page, () => push(page, "Create the issuer"));
+  await loading(page, () => push(page, "Create the signer"));
   return new URL(page.url()).searchParams.get("issuer");
 }
 
@@ -218,9 +218,10 @@ export async function reportLoss(t, email, since, pictureName) {
 /** Creates a new key after a loss, and makes the changes to DNS that the page asks for, all at once. */
 export async function replaceKey(page, domain, pictureName) {
   assert.equal(await currentStep(page), "Get a working key");
+  assert.equal((await recordsMarked(page, "Remove it")).length, 1, "the record to remove waits for a new key");
   await makeKey(page, "Ed");
   assert.equal(await currentStep(page), "Update your DNS records");
-  assert(await page.locator("#suspects form").isHidden(), "the page offers a withdrawal that would not count");
+  assert(await page.locator("#select-all").isHidden(), "the page offers a withdrawal that would not count");
   await look(page, pictureName);
   await updateRecords(page, domain);
 }

@@ -12,7 +12,7 @@ test("an editor is warned until another node has the denial", async (t) => {
   await page.route("**/log/publication", (route) => route.fulfill({ json }));
   await choose(page, "Choose files", file("island fake.jpg"));
   await signAs(page, "NOT_ISSUED_BY");
-  await see(page, "no other node has confirmed receiving it");
+  await see(page, "no other server has confirmed receiving it");
   await showsAsText(page);
   await look(page, "sign-unpublished");
 

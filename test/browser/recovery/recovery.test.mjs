@@ -143,6 +143,7 @@ test("a buyer stays out until an earlier passkey confirms that the domain is bac
   assert.equal((await send(buyer, "/auth/domain-back", { issuerId: id })).status, 403);
   await owner.goto("/account/domain");
   await look(owner, "sold-domain");
+  await owner.getByLabel("We control this domain").check();
   await press(owner, "Confirm with my passkey");
   await owner.waitForURL(/portal/);
   assert.equal((await send(buyer, "/auth/confirm")).status, 401, "the intruder's session has gained rights");
@@ -164,7 +165,7 @@ async function addKey(page, id) {
   return { fingerprint: (added.key ?? added).fingerprint, file: { name: "key.pem", mimeType: "text/plain", buffer } };
 }
 
-test("only an unrevoked signing key confirms that the domain is back", async () => {
+test("only an unrevoked signing key admits a new session", async () => {
   const { owner, id, restore } = await found("surgery.test");
   const key = await addKey(owner, id);
   const revoked = await addKey(owner, id);
@@ -176,13 +177,17 @@ test("only an unrevoked signing key confirms that the domain is back", async () 
   assert.match((await send(buyer, "/auth/domain-back", wrong)).error, /does not verify/);
   assert.match((await send(buyer, "/auth/domain-back", { ...wrong, time: new Date(1) })).error, /not recent/);
 
-  await wantBarred(owner, id);
-  await press(owner, "Confirm with this browser's signing key");
-  await see(owner, "This browser has no signing key");
-  await owner.getByLabel("Key file or backup").setInputFiles(revoked.file);
-  await press(owner, "Confirm with the key file");
-  await see(owner, "This key has been revoked.");
-  await owner.getByLabel("Key file or backup").setInputFiles(key.file);
-  await press(owner, "Confirm with the key file");
-  await owner.waitForURL(/portal/);
+  const returning = await byLink("owner@surgery.test");
+  await wantBarred(returning, id);
+  await see(returning, "_mir-verify.surgery.test");
+  await press(returning, "Confirm with this browser's signing key");
+  await see(returning, "This browser has no signing key");
+  await returning.getByLabel("Key file or backup").setInputFiles(revoked.file);
+  await press(returning, "Confirm with the key file");
+  await see(returning, "This key has been revoked.");
+  await returning.getByLabel("Key file or backup").setInputFiles(key.file);
+  await press(returning, "Confirm with the key file");
+  await returning.waitForURL(/portal/);
+  await see(returning, "Addresses at surgery.test no longer give access");
+  await wantBarred(buyer, id);
 });
