@@ -78,7 +78,7 @@ var guards = []struct {
 		"the bar", "the record was missing for a month", "the record and an earlier key end the bar",
 		(*guardedTeam).loseForAMonth,
 		func(g *guardedTeam) *teamBrowser {
-			g.wantPage(g.logIn(), "/account/domain", g.token, protocol.KeyRecord(g.key.public()))
+			g.wantPage(g.logIn(), "/account/domain", operatorsAddress, g.token, protocol.KeyRecord(g.key.public()))
 			g.restoreRecord()
 			g.showKey(time.Now().Add(longGap))
 			return g.logIn()
@@ -86,7 +86,10 @@ var guards = []struct {
 	},
 }
 
-const longGap = 31 * 24 * time.Hour
+const (
+	longGap          = 31 * 24 * time.Hour
+	operatorsAddress = "help@node.example"
+)
 
 func TestEveryGuard(t *testing.T) {
 	testtier.Scenario(t)
@@ -99,6 +102,7 @@ func TestEveryGuardOnPostgres(t *testing.T) {
 }
 
 func passEveryGuard(t *testing.T, flags []string) {
+	flags = append(flags, "--contact="+operatorsAddress)
 	options := cluster.Options{Nodes: 1, Accounts: true, Flags: func(int) []string { return flags }}
 	m := &moving{Cluster: clustertest.Start(t, options), t: t}
 	for i, row := range guards {
@@ -249,6 +253,14 @@ func (g *guardedTeam) rejectFalseDate() *teamBrowser {
 	t, intruder, key := g.m.t, g.logIn(), g.key.fingerprint()
 	given := time.Now().Add(-longGap).UTC().Truncate(time.Second)
 	weekAgo := time.Now().Add(-7 * 24 * time.Hour).Truncate(time.Second)
+	draft := protocol.Draft{
+		Type: "mir.transaction.completed", Domain: g.domain, Subject: protocol.Subject(g.domain, "1"),
+		Timestamp: timestampNow(),
+	}
+	claim, err := draft.Sign(g.key.PrivateKey)
+	g.m.Must(err)
+	_, err = g.m.Client(oldHome).SubmitClaim(t.Context(), claim.Raw())
+	g.m.Must(err)
 	var lost client.LostDevice
 	intruder.send("POST", "/auth/lost-device", jsonObject{"since": given, "keys": []string{key}}, &lost)
 	if got := lost.Keys[0]; lost.Since.Before(weekAgo) || !got.CompromisedAt.Equal(lost.Since) {
@@ -264,7 +276,7 @@ func (g *guardedTeam) rejectFalseDate() *teamBrowser {
 		t.Errorf("a link's rejection of the date got %v, want 403", err)
 	}
 	g.wantPage(g.owner, "/portal", "its date needs a decision")
-	g.wantPage(g.owner, "/portal/lost", given.Format(time.RFC3339), "Reject the earlier date")
+	g.wantPage(g.owner, "/portal/lost", given.Format(time.RFC3339), "Reject the earlier date", claim.ID())
 	var settled client.TeamKey
 	g.owner.send("PATCH", g.path("/signing-keys/"+key), rejection, &settled)
 	if !settled.ReportedSince.IsZero() {
