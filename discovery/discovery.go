@@ -38,6 +38,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"mirnode/discovery/internal/dnsclient"
+	"mirnode/internal/base/dnswait"
 	"mirnode/protocol"
 )
 
@@ -184,6 +185,8 @@ func (r *Report) Silence() error {
 	case r.unreachable():
 	case len(r.Undecided) == 0:
 		return nil
+	case len(r.DNS.Excused)+len(r.WellKnown.Excused) > 0:
+		return dnswait.ErrBare
 	case r.Hidden:
 		return errHidden
 	default:

@@ -41,6 +41,7 @@ func (d *Discoverer) readDNS(ctx context.Context, domain string) ChannelReport {
 	c.TTL, c.Notes, c.Chain = answer.TTL, answer.Notes, answer.Chain
 	c.DNSSEC, c.TrustsAD, c.authoritative = answer.Authenticated, answer.TrustsAD, answer.Authoritative
 	c.filtered = answer.Unproven
+	c.bare = answer.Bare()
 	meant := 0
 	seen := make(map[string]bool)
 	for _, text := range answer.TXT {
@@ -113,6 +114,8 @@ type TXTAnswer struct {
 	Values []string      // each record's strings joined; none if the name or the records do not exist
 	Chain  []string      // the CNAME targets, in order
 	TTL    time.Duration // of the records or the negative answer, or of the name's CNAME if that is longer
+	// Bare means that the reply had no records, no SOA and no authority, which a lame name server can cause.
+	Bare bool
 }
 
 // TXT queries the TXT records of any name, without the cache. It serves to find keys that were
@@ -122,5 +125,7 @@ func (d *Discoverer) TXT(ctx context.Context, name string) (TXTAnswer, error) {
 	if err != nil {
 		return TXTAnswer{}, &protocol.UnreachableError{Domain: name, RetryAfter: d.cfg.FailureTTL, Err: err}
 	}
-	return TXTAnswer{Values: answer.TXT, Chain: answer.Chain, TTL: max(answer.TTL, answer.AliasTTL)}, nil
+	return TXTAnswer{
+		Values: answer.TXT, Chain: answer.Chain, TTL: max(answer.TTL, answer.AliasTTL), Bare: answer.Bare(),
+	}, nil
 }

@@ -13,7 +13,7 @@ import (
 // Verdicts, observations, anchors and the status of keys all rest on this one rule
 // (docs/spec/protocol.md, When a key is gone).
 func (r *Report) Gone(fingerprint string, seenIn []protocol.Channel) bool {
-	if slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint }) {
+	if r.has(fingerprint) {
 		return false
 	}
 	if slices.Contains(r.Undecided, fingerprint) {
@@ -23,6 +23,10 @@ func (r *Report) Gone(fingerprint string, seenIn []protocol.Channel) bool {
 		return !r.unreachable()
 	}
 	return !slices.ContainsFunc(seenIn, r.silent)
+}
+
+func (r *Report) has(fingerprint string) bool {
+	return slices.ContainsFunc(r.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint })
 }
 
 // silent reports whether a channel gave no answer.

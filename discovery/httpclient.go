@@ -36,6 +36,7 @@ var (
 	errFamily    = errors.New("the host has no address of the family (IPv4 or IPv6) of the configured source address")
 	errNoName    = fmt.Errorf("%w: its name does not exist in DNS", errNoAddress)
 	errRedirects = error(&ruleError{fmt.Sprintf("more than %d redirects", MaxRedirects)})
+	errBare      = errors.New("the reply has no SOA")
 	errSinkhole  = errors.New("filtering resolvers give such an address")
 )
 
@@ -193,10 +194,13 @@ func (d guardedDialer) addresses(
 	if err != nil {
 		return nil, false, err
 	}
-	if answer.Missing && len(answer.Chain) == 0 {
-		return nil, false, errNoName
-	}
 	permitted, err = d.permitted(answer.Addresses)
+	if answer.Missing && len(answer.Chain) == 0 {
+		err = errNoName
+	}
+	if answer.Bare() {
+		err = fmt.Errorf("%w (%w)", err, errBare)
+	}
 	if err != nil && slices.ContainsFunc(answer.Addresses, netip.Addr.IsUnspecified) {
 		err = fmt.Errorf("%w (%w)", err, errSinkhole)
 	}

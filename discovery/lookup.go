@@ -195,6 +195,7 @@ func (d *Discoverer) lookUp(ctx context.Context, domain string) *entry {
 	r := newReport(domain, wellKnown, dns, at, d.cfg)
 	inDocument := d.excuseSlip(ctx, r, old)
 	d.recallHidden(ctx, r)
+	d.excuseBareReplies(ctx, r, old)
 	d.cfg.Logger.Debug("looked up keys", "domain", domain, "keys", len(r.Keys),
 		"wellKnown", r.WellKnown.Status, "dns", r.DNS.Status, "agreement", r.Agreement)
 	e := newEntry(r, d.cfg.Now())

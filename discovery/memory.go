@@ -26,7 +26,8 @@ func (r *Report) looksHidden() bool {
 	if len(r.Keys) > 0 || len(r.Undecided) > 0 || r.DNS.DNSSEC { // no filter can forge a validated answer
 		return false
 	}
-	hasNoWebsite := r.WellKnown.Status == StatusUnreachable || r.WellKnown.Status == StatusRefused
+	hasNoWebsite := r.WellKnown.noAddress || r.WellKnown.Status == StatusUnreachable ||
+		r.WellKnown.Status == StatusRefused
 	return r.Missing || r.WellKnown.filtered || (r.DNS.filtered && hasNoWebsite)
 }
 

@@ -64,16 +64,22 @@ type ChannelReport struct {
 	Chain     []string      // CNAME targets before the TXT records
 	FetchedAt time.Time     // when Keys were read
 	ExpiresAt time.Time     // when Keys must be read again
+	// Excused has the fingerprints of the known keys that a DNS reply without an SOA has left out of this
+	// channel. For those keys, the channel has not answered yet.
+	Excused []string
 
-	cause          string // well-known document: the fault of its server, if any, without private details
-	page           bool   // well-known document: the server returned a web page instead
-	unlimited      bool   // well-known document: it has no cache lifetime
-	noName         bool   // well-known document: the domain does not exist in DNS
-	insideResolver bool   // well-known document: the resolver knows no public names
-	authoritative  bool   // DNS: the answer came from the domain's name servers, not from a resolver
-	noResolver     bool   // DNS: this machine has no resolver that works
-	filtered       bool   // the resolver's reply looks like that of a filter
-	slip           *slip  // well-known document: what could not be used; nil in a finished report
+	cause          string   // well-known document: the fault of its server, if any, without private details
+	page           bool     // well-known document: the server returned a web page instead
+	unlimited      bool     // well-known document: it has no cache lifetime
+	noName         bool     // well-known document: the domain does not exist in DNS
+	noAddress      bool     // well-known document: its host has no address
+	insideResolver bool     // well-known document: the resolver knows no public names
+	authoritative  bool     // DNS: the answer came from the domain's name servers, not from a resolver
+	noResolver     bool     // DNS: this machine has no resolver that works
+	filtered       bool     // the resolver's reply looks like that of a filter
+	bare           bool     // DNS replied with no records, no SOA and no authority
+	lastKeys       []string // the fingerprints in the channel's last answer that counted
+	slip           *slip    // well-known document: what could not be used; nil in a finished report
 }
 
 // Report is what a domain publishes. It is shared: callers must not change it.
@@ -92,7 +98,7 @@ type Report struct {
 	// those that other nodes see, according to [Config.Memory].
 	Hidden bool
 	// Undecided has the fingerprints of the known keys that were not found, but are not gone either. Unless
-	// the report is Hidden, they are in an unusable document or entry.
+	// the report is Hidden, they are in an unusable document or entry, or in a channel's Excused.
 	Undecided []string
 }
 

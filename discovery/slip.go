@@ -65,7 +65,7 @@ func (d *Discoverer) excuseSlip(ctx context.Context, r *Report, old *entry) (inD
 	c := &r.WellKnown
 	mistake := c.slip
 	c.slip = nil
-	if c.Status == StatusUnreachable {
+	if c.Status == StatusUnreachable || c.bare {
 		return old.documentKeys()
 	}
 	if mistake == nil {

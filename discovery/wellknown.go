@@ -55,6 +55,8 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 		status, detail, chain := fetchFault(err, domain)
 		c.Notes, c.cause = chain, serverFault(err)
 		c.noName = errors.Is(err, errNoName) && detail == noSuchDomain
+		c.noAddress = errors.Is(err, errNoAddress)
+		c.bare = errors.Is(err, errBare)
 		c.insideResolver = errors.Is(err, errInsideResolver)
 		c.filtered = errors.Is(err, errSinkhole)
 		if errors.Is(err, errRedirects) {

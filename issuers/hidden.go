@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/internal/base/dnswait"
 	"mirnode/internal/trust/quorum"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -44,6 +45,9 @@ func (d *Directory) askOrHear(ctx context.Context, check *domainCheck) (values [
 		return nil, false, failed
 	}
 	if dropped || hasEnded {
+		if errors.Is(err, dnswait.ErrBare) { // others have missed the token too
+			err = nil
+		}
 		return nil, false, err
 	}
 	isHidden, published, failed := resolver.Hidden(ctx, check.domain)

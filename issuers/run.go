@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/internal/base/dnswait"
 	"mirnode/internal/base/dormant"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -226,7 +227,7 @@ func (d *Directory) tokenMissing(check *domainCheck, values []string, err error)
 		check.hidden = errors.Is(err, errHidden) || (check.hidden && check.unreachable)
 		inGap := !check.isConfirmed() && d.awaits(check)
 		check.tokenSilent = silentSince(check.tokenSilent, check.unreachable && !check.resolverDown, now)
-		if check.resolverDown || (inGap && !dormant.Is(check.tokenSilent, now)) {
+		if check.resolverDown || errors.Is(err, dnswait.ErrBare) || (inGap && !dormant.Is(check.tokenSilent, now)) {
 			check.due = earlier(check.due, now.Add(lookInGapEvery))
 		}
 		if check.resolverDown {

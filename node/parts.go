@@ -30,6 +30,7 @@ import (
 	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keyfacts"
+	"mirnode/internal/trust/misses"
 	"mirnode/internal/trust/seniority"
 	"mirnode/internal/view"
 	"mirnode/node/internal/bulletin"
@@ -65,6 +66,7 @@ type parts struct {
 	blocks       *block.List
 	observers    observerList
 	resolver     resolverState
+	misses       *misses.Counter
 	slipped      atomic.Pointer[view.Pending[string]] // domains whose issuers are to be alerted
 	keyFacts     keyfacts.Parts
 	seniority    *seniority.Judge
@@ -113,6 +115,7 @@ func (p *parts) rows() []view.Row {
 		{Name: "discovery", Open: p.openDiscovery},
 		{Name: "verifier", Open: p.openVerifier},
 		{Name: "store", Open: p.openStore},
+		{Name: "misses", Open: p.openMisses},
 		{Name: "sole", Open: p.openGuard},
 		{Name: "bulletin", Open: p.openBoard, Role: view.Follower},
 		{Name: "keymemory", Open: p.openKeyMemory, Skip: !isMirror},

@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"slices"
 
 	"mirnode/discovery"
+	"mirnode/internal/trust/misses"
 	"mirnode/internal/trust/recall"
 	"mirnode/internal/view"
 	"mirnode/protocol"
@@ -12,7 +14,10 @@ import (
 // This file gives discovery the node's memory of keys, and reports the slips that it finds with that.
 
 // keyRecall is discovery's memory. Its sources are opened after discovery, so it collects them late.
-type keyRecall struct{ parts *parts }
+type keyRecall struct {
+	parts *parts
+	*misses.Counter
+}
 
 func (k keyRecall) sources() recall.Sources {
 	p := k.parts
@@ -37,6 +42,15 @@ func (k keyRecall) SeenByOthers(ctx context.Context, domain string) ([]protocol.
 	return k.sources().SeenByOthers(ctx, domain)
 }
 
+// SeenHere tells discovery which keys a reply without an SOA leaves undecided.
+func (k keyRecall) SeenHere(
+	ctx context.Context, domain string, channel protocol.Channel, cached []string,
+) ([]string, error) {
+	return k.sources().SeenHere(ctx, domain, channel, cached)
+}
+
+func (p *parts) openMisses(context.Context) (view.Part, error) { return p.misses.Part(p.store), nil }
+
 // openSlipAlerts tells this node's issuers of mistakes in their domains' documents.
 func (p *parts) openSlipAlerts(context.Context) (view.Part, error) {
 	wake := new(view.Signal)
@@ -53,7 +67,10 @@ func (p *parts) openSlipAlerts(context.Context) (view.Part, error) {
 
 // noteSlip queues an alert if a look-up has found a known key in an unusable document. It does not block.
 func (p *parts) noteSlip(report *discovery.Report) {
-	if slipped := p.slipped.Load(); slipped != nil && len(report.Undecided) > 0 {
+	hasSlipped := func(key string) bool {
+		return !slices.Contains(report.DNS.Excused, key) && !slices.Contains(report.WellKnown.Excused, key)
+	}
+	if slipped := p.slipped.Load(); slipped != nil && slices.ContainsFunc(report.Undecided, hasSlipped) {
 		slipped.Add(report.Domain)
 	}
 }

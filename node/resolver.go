@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"mirnode/internal/base/dnswait"
 	"mirnode/internal/view"
 	"mirnode/issuers"
+	"mirnode/protocol"
 )
 
 // This file connects the node's parts to its DNS resolver. Whether an answer can be believed is decided in
@@ -97,7 +99,25 @@ func (t txtResolver) TXTWithTTL(ctx context.Context, name string) ([]string, tim
 	if err != nil && ctx.Err() == nil && (t.parts.testResolver(ctx) != nil || errors.Is(err, dnswait.ErrNoResolver)) {
 		err = fmt.Errorf("%w: %w", issuers.ErrResolverDown, err)
 	}
+	if slices.ContainsFunc(answer.Values, isToken) {
+		t.parts.misses.Found(name)
+	}
+	if answer.Bare && t.expectsToken(name) && t.parts.misses.Excuse(name) {
+		err = dnswait.ErrBare
+	}
 	return answer.Values, answer.TTL, err
+}
+
+func isToken(value string) bool { return strings.HasPrefix(strings.TrimSpace(value), protocol.VerifyPrefix) }
+
+// expectsToken reports whether an issuer's domain is confirmed by a token at a name.
+func (t txtResolver) expectsToken(name string) bool {
+	directory := t.parts.issuing.directory
+	domain, isForTokens := strings.CutPrefix(name, protocol.VerifyLabel)
+	return isForTokens && slices.ContainsFunc(directory.Holders(domain), func(id string) bool {
+		present, isConfirmed := directory.DomainOf(id)
+		return isConfirmed && present == domain
+	})
 }
 
 // mirrorResolver also tells package issuers about domains that a filter hides.

@@ -8,6 +8,7 @@ import (
 	"mirnode/gossip/peers"
 	"mirnode/internal/trust/declaration"
 	"mirnode/internal/trust/keymemory"
+	"mirnode/internal/trust/misses"
 	"mirnode/internal/view"
 	"mirnode/node/internal/settings"
 	"mirnode/protocol"
@@ -15,7 +16,8 @@ import (
 )
 
 func (p *parts) openDiscovery(context.Context) (_ view.Part, err error) {
-	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn, Memory: keyRecall{p}}
+	p.misses = misses.New(p.now)
+	hooks := settings.DiscoveryHooks{Observed: p.keysSeen, SeenIn: p.keySeenIn, Memory: keyRecall{p, p.misses}}
 	if p.discoverer, err = p.config.NewDiscoverer(p.logger, hooks); err != nil {
 		return view.Part{}, err
 	}

@@ -136,8 +136,8 @@ func draftOf(r *discovery.Report, key protocol.DomainKey) protocol.ObservationDr
 // keepUnreachable keeps the last known data of channels that do not answer now.
 func keepUnreachable(r *discovery.Report, now, before *protocol.ObservationDraft) {
 	silent := func(c *discovery.ChannelReport, channel protocol.Channel) bool {
-		return c.Status == discovery.StatusUnreachable && slices.Contains(before.Key.Channels, channel) &&
-			!slices.Contains(now.Key.Channels, channel)
+		noAnswer := c.Status == discovery.StatusUnreachable || slices.Contains(c.Excused, now.Key.Fingerprint)
+		return noAnswer && slices.Contains(before.Key.Channels, channel) && !slices.Contains(now.Key.Channels, channel)
 	}
 	if silent(&r.DNS, protocol.DNS) {
 		now.Key.Channels = append(now.Key.Channels, protocol.DNS)

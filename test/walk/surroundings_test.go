@@ -23,6 +23,7 @@ import (
 var surroundingVerbs = []verb{
 	{usage: "resolver-invents NODE FAULT", play: asOperator(inventNothing), weight: 1},
 	{usage: "filter NODE PERSON", play: asOperator(filterDomain)},
+	{usage: "empty-replies NODE PERSON", play: asOperator(emptyReplies)},
 	{usage: "break-document SHOP", play: onDomain(breakDocument)},
 	{usage: "expect-blame NODE", play: asOperator(expectBlame)},
 	{usage: "expect-no-verdict NODE FILE", play: asOperator(expectNoVerdict)},
@@ -45,6 +46,28 @@ func TestBadResolvers(t *testing.T) {
 	check(t, story+"; wait 70s; expect-nothing-gone herald")
 }
 
+func TestAFilterWithEmptyRepliesHidesNothingFromAMirror(t *testing.T) {
+	testtier.Scenario(t)
+	check(t, "assert herald a f1; wait 20s; assert bakery b f1; empty-replies mirror herald; join mirror; wait 20s"+
+		"; expect-lead mirror f1 bakery incomplete; night 28h; expect-lead mirror f1 herald hearsay; heal; night 28h")
+}
+
+// A desktop's resolver says NXDOMAIN without an SOA when a domain's servers fail, just as a filter does.
+func TestRepliesWithoutAnSOAEndNothingAtOnce(t *testing.T) {
+	testtier.Scenario(t)
+	check(t, "founders 2; assert herald a f1; claim herald a u1; wait 20s; filter a herald; night 28h; wait 70s"+
+		"; expect-refusal a 503; expect-promises a; expect-lead b f1 herald verified; expect-nothing-gone herald"+
+		"; resolver-up a; night 2h")
+}
+
+func TestADomainThatNeverGivesAnSOALosesItsKeyAndItsToken(t *testing.T) {
+	testtier.Scenario(t)
+	check(t, "founders 1; assert herald a f1; claim herald a u1; wait 20s; empty-replies a herald; night 28h"+
+		"; expect-refusal a 503; night 28h; stop a; start a"+strings.Repeat("; night 1h; expect-refusal a 503", 14)+
+		strings.Repeat("; night 2h; expect-refusal a 503,400", 6)+"; wait 70s; expect-refusal a 400"+
+		"; expect-alert herald a domain.lost; resolver-up a; night 28h")
+}
+
 func inventNothing(m *member, args []string) error {
 	fault := dnstest.BadResolvers[args[0]]
 	if fault == nil {
@@ -56,6 +79,11 @@ func inventNothing(m *member, args []string) error {
 
 func filterDomain(m *member, args []string) error {
 	m.view.Distort(dnstest.Hiding(args[0] + ".test"))
+	return nil
+}
+
+func emptyReplies(m *member, args []string) error {
+	m.view.Distort(dnstest.Emptying(args[0] + ".test"))
 	return nil
 }
 
@@ -124,11 +152,12 @@ func expectNothingGone(w *world, args []string) error {
 	return nil
 }
 
-// expectRefusal requires that a further claim with the key of the latest one is refused with a status.
+// expectRefusal requires that a further claim with the key of the latest one is refused with a status,
+// or with one of several that are separated by commas.
 func expectRefusal(m *member, args []string) error {
 	p := m.person(strings.TrimSuffix(m.claims[len(m.claims)-1].domain, ".test"))
 	err := submitClaim(p, m, []string{"u9"})
-	if refusal, ok := errors.AsType[*client.Error](err); !ok || fmt.Sprint(refusal.Status) != args[0] {
+	if refusal, ok := errors.AsType[*client.Error](err); !ok || !strings.Contains(args[0], fmt.Sprint(refusal.Status)) {
 		return errors.Join(fmt.Errorf("want the status %s", args[0]), err)
 	}
 	return nil
@@ -145,9 +174,10 @@ func expectLead(m *member, args []string) error {
 		return errors.New("got no statement, want one")
 	}
 	lead := a.Shown[0]
+	verification := lead.Assertion.Issuer.Verification
 	holds := map[string]bool{
 		"verified":    lead.Verified && lead.OwnWord && len(lead.Cautions) == 0,
-		"hearsay":     lead.Verified && lead.OwnWord && lead.Assertion.Issuer.Verification.ByNamedNodes,
+		"hearsay":     lead.Verified && lead.OwnWord && verification != nil && verification.ByNamedNodes,
 		"incomplete":  a.Incomplete && strings.Contains(fmt.Sprint(result.Sentences), "may be incomplete"),
 		"unconfirmed": slices.Contains(lead.Cautions, position.CautionKeyUnconfirmed),
 	}

@@ -112,6 +112,10 @@ type Answer struct {
 	Unproven bool
 }
 
+// Bare reports whether the answer has no records, no SOA and no authority. A working resolver gives such
+// an answer when it has asked a lame name server.
+func (a Answer) Bare() bool { return a.Unproven && !a.Authoritative && len(a.Addresses) == 0 }
+
 // Service is an SRV record (RFC 2782).
 type Service struct {
 	Host             string // in lower case, without trailing dot

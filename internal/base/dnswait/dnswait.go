@@ -15,6 +15,10 @@ import (
 // Waiting does not help then.
 var ErrBlocked = errors.New("the resolver blocks the name")
 
+// ErrBare matches the error for a known record that is missing from a reply with neither an SOA nor
+// authority. Such replies count only once they have lasted, so the record must be looked up again.
+var ErrBare = errors.New("DNS replied with nothing and without an SOA, so one of the domain's name servers may be lame")
+
 // ErrNoResolver matches the error of a look-up for which this machine has no sound resolver. It says
 // nothing about the name.
 var ErrNoResolver = errors.New("no DNS resolver works")

@@ -39,10 +39,15 @@ var BadResolvers = map[string]Fault{
 func WithoutSOA(m *dns.Msg) { m.Ns = nil }
 
 // Hiding returns a filter that denies the existence of one domain.
-func Hiding(domain string) Fault {
+func Hiding(domain string) Fault { return emptyWithin(domain, dns.RcodeNameError) }
+
+// Emptying returns a filter, or a lame name server, that has an empty NOERROR for all names in one domain.
+func Emptying(domain string) Fault { return emptyWithin(domain, dns.RcodeSuccess) }
+
+func emptyWithin(domain string, rcode int) Fault {
 	return func(m *dns.Msg) {
 		if dns.IsSubDomain(dns.Fqdn(domain), m.Question[0].Name) {
-			empty(m, dns.RcodeNameError)
+			empty(m, rcode)
 		}
 	}
 }

@@ -1,8 +1,9 @@
 // Package recall tells discovery what is known about a domain's keys when a look-up is in doubt.
 //
-// There are two such cases. If a domain's mir.json is unusable, any node needs to know which keys were in
-// it. If a mirror's resolver hides a whole domain, the mirror takes the keys that a quorum of its named
-// nodes sees now. Other nodes never do that, because they would log hearsay as their own observation.
+// There are three such cases. If a domain's mir.json is unusable, any node needs to know which keys were in
+// it. After a DNS reply without an SOA, it needs to know which keys it has seen itself. If a mirror's
+// resolver hides a whole domain, the mirror takes the keys that a quorum of its named nodes sees now. Other
+// nodes never do that, because they would log hearsay as their own observation.
 package recall
 
 import (
@@ -80,6 +81,36 @@ func (s Sources) Seen(ctx context.Context, domain string) ([]protocol.FoundKey, 
 		}
 	}
 	return seen, err
+}
+
+// SeenHere returns the fingerprints of the keys that this node last saw in a channel, together with the
+// cached ones, which may not be logged yet. A mirror leaves out those that a named node has seen go.
+func (s Sources) SeenHere(
+	ctx context.Context, domain string, channel protocol.Channel, cached []string,
+) ([]string, error) {
+	all, err := s.read(ctx, domain)
+	if err != nil {
+		return nil, err
+	}
+	own, _ := s.Memory.Remembered(domain)
+	for _, ofKey := range all {
+		if o := ofKey[s.Node]; o != nil && !o.Gone {
+			own = append(own, protocol.FoundKey{Key: o.Key})
+		}
+	}
+	seen := slices.Clone(cached)
+	for _, k := range own {
+		if slices.Contains(k.Key.Channels, channel) && !slices.Contains(seen, k.Key.Fingerprint) {
+			seen = append(seen, k.Key.Fingerprint)
+		}
+	}
+	if s.Memory == nil {
+		return seen, nil
+	}
+	return slices.DeleteFunc(seen, func(fingerprint string) bool {
+		_, _, isGone := all[fingerprint].after(s.Now)
+		return isGone
+	}), nil
 }
 
 // SeenByOthers returns the keys that a quorum of a mirror's named nodes sees now, and the fingerprints

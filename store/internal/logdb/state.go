@@ -16,7 +16,8 @@ import (
 // out. Any other value may be a revocation, a block or a secret, and only the operator can give it up.
 var renewedSpaces = []string{
 	"accounts-found", "budgets", "budget-partners", "bulletin", "changes", "cosigned-by", "coverage", "deferred",
-	"gossip", "index-announced", "issuer-attempts", "mirror-history", "missing-logs", "node", "resume", "witnessed",
+	"dns-misses", "gossip", "index-announced", "issuer-attempts", "mirror-history", "missing-logs", "node",
+	"resume", "witnessed",
 }
 
 // ErrState means that a value of the state is damaged, and that the node cannot find it out again.
