@@ -198,6 +198,8 @@ type receiver struct {
 	closed  atomic.Bool             // it refuses challenges too
 	refusal atomic.Pointer[refusal] // its answer to events; nil: it takes them
 	got     chan delivery
+	// choose, if set, returns the status for the event with an ID.
+	choose atomic.Pointer[func(id string) int]
 }
 
 type refusal struct {
@@ -225,6 +227,8 @@ func newReceiver(t testing.TB) *receiver {
 			w.WriteHeader(http.StatusGone)
 		case event.Data.Challenge != "":
 			fmt.Fprintln(w, event.Data.Challenge)
+		case r.choose.Load() != nil:
+			w.WriteHeader((*r.choose.Load())(strings.TrimPrefix(request.Header.Get("Webhook-Id"), "evt_")))
 		case refused != nil:
 			w.Header().Set("Retry-After", refused.retryAfter)
 			w.WriteHeader(refused.status)

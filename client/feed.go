@@ -203,6 +203,16 @@ type Webhook struct {
 	FailingSince time.Time `json:"failingSince,omitzero"`
 	// Disabled is when the node stopped sending events to the webhook, and zero while it sends them.
 	Disabled time.Time `json:"disabledAt,omitzero"`
+	// PassedOver has the latest 100 events that the node no longer offers to the webhook, oldest first.
+	PassedOver []RefusedEvent `json:"passedOver,omitempty"`
+}
+
+// RefusedEvent is an event that a webhook's receiver kept refusing, although it accepted a later one.
+type RefusedEvent struct {
+	ID     string    `json:"id"` // in the feed, which still has the event
+	Type   string    `json:"type"`
+	Status int       `json:"status"` // the HTTP status of the last refusal
+	At     time.Time `json:"at"`     // when the node passed it over
 }
 
 // Webhooks is the answer to GET /webhooks.

@@ -24,13 +24,13 @@ const (
 	maxAnswerBytes = 4 << 10          // that are read of an answer
 )
 
-// deliver sends a webhook's events in order, each until it is taken or no longer kept. It returns when
-// the webhook is removed or disabled.
+// deliver sends a webhook's events in order, each until it is taken, passed over or no longer kept. It
+// returns when the webhook is removed or disabled.
 func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 	if h.Asked {
 		f.awaitRetry(ctx, h, retry)
 	}
-	filter := Filter{Types: h.Types, Alerts: h.Alerts}
+	filter := h.filter()
 	for reader := f.Reader(h.Issuer, h.Cursor, filter); h.Disabled.IsZero(); {
 		select {
 		case <-ctx.Done():
@@ -49,6 +49,7 @@ func (f *Feed) deliver(ctx context.Context, h *hook, retry <-chan struct{}) {
 			f.warn("the progress of a webhook could not be saved", f.db.Update(h.save))
 		}
 		if err != nil {
+			h.acceptedEarly = 0
 			reader = f.Reader(h.Issuer, h.Cursor, filter)
 			f.awaitRetry(ctx, h, retry)
 		}
@@ -91,7 +92,7 @@ func (f *Feed) deliverPage(ctx context.Context, h *hook, reader *Reader) error {
 		return err
 	}
 	for _, e := range events {
-		if _, err := f.post(ctx, to, "evt_"+e.ID, e.JSON); err != nil {
+		if err := f.deliverEvent(ctx, h, to, e); err != nil {
 			return err
 		}
 		h.Cursor, h.health = e.Cursor, health{}
@@ -103,7 +104,9 @@ func (f *Feed) deliverPage(ctx context.Context, h *hook, reader *Reader) error {
 // challenge checks that a receiver wants the events. It must answer with the challenge alone, which a
 // server that merely echoes requests does not.
 func (f *Feed) challenge(ctx context.Context, to receiver) error {
-	const hint = `answer the event of the type webhook.challenge with status 200 and the text of its data.challenge`
+	const hint = "answer the event of the type webhook.challenge with status 200 and the text of its data.challenge. " +
+		"A chat cannot do that, so pass the output of `mir watch --alerts` on to it instead: " +
+		"see /manual/guides/watch-a-domain#alerts-in-a-chat"
 	challenge := rand.Text()
 	answer, err := f.post(ctx, to, "evt_"+challenge, fmt.Appendf(nil,
 		`{"type":"webhook.challenge","timestamp":%q,"data":{"challenge":%q}}`, f.o.Now().UTC().Format(time.RFC3339),

@@ -61,6 +61,8 @@ type health struct {
 	FailingSince time.Time `json:"failingSince,omitzero"`
 	LastError    string    `json:"lastError"`
 	NextTry      time.Time `json:"nextTry"`
+	// Refusals counts the failures in which the receiver refused the next event itself; see refused.go.
+	Refusals int `json:"refusals,omitempty"`
 	// Asked is set if the receiver sent Retry-After. NextTry then holds across a restart.
 	Asked bool `json:"asked,omitempty"`
 	// Warned is set once the issuer has been told that the webhook keeps failing.

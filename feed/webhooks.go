@@ -51,9 +51,16 @@ type hook struct {
 
 	Cursor uint64 `json:"cursor"`
 	health
+	PassedOver []client.RefusedEvent `json:"passedOver,omitempty"`
+
+	// acceptedEarly is the cursor of an event that was accepted out of turn. Any failure resets it to 0,
+	// because it then no longer shows that the receiver works.
+	acceptedEarly uint64
 }
 
 func (h *hook) key() []byte { return []byte(h.Issuer + h.ID) }
+
+func (h *hook) filter() Filter { return Filter{Types: h.Types, Alerts: h.Alerts} }
 
 // receiver is what is sealed of a hook.
 type receiver struct {
@@ -233,7 +240,7 @@ func (f *Feed) AddWebhookBy(
 func (h *hook) describe(address string) client.Webhook {
 	return client.Webhook{
 		ID: h.ID, URL: untrusted.Name(address), Types: h.Types, Alerts: h.Alerts, Created: h.Created,
-		CreatedBy: h.CreatedBy, FailingSince: h.FailingSince, Disabled: h.Disabled,
+		CreatedBy: h.CreatedBy, FailingSince: h.FailingSince, Disabled: h.Disabled, PassedOver: h.PassedOver,
 		Cursor: strconv.FormatUint(h.Cursor, 10), Failures: h.Failures, LastError: h.LastError, NextTry: h.NextTry,
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -113,6 +112,7 @@ func seedKey(seed byte) ed25519.PrivateKey {
 
 // webhookCall is the part of a posted document that the test reads.
 type webhookCall struct {
+	Text    string
 	Domain  string
 	Strange []struct {
 		Fingerprint string
@@ -170,10 +170,6 @@ func TestKeyMonitorWebhook(t *testing.T) {
 	if err := os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: hook.Certificate().Raw}), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	at, err := url.Parse(hook.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
@@ -182,8 +178,8 @@ func TestKeyMonitorWebhook(t *testing.T) {
 	go func() {
 		code <- command.Run(ctx, []string{
 			"key", "monitor", "shop.example.com", "--json", "--node", node.URL, "--fingerprint", protocol.Fingerprint(seedKey(9).Public().(ed25519.PublicKey)),
-			"--webhook", hook.URL, "--watch", "1s", "--resolver", "udp://" + names.DNS().String(), "--allow-range", "127.0.0.0/8",
-			"--well-known-port", at.Port(), "--ca-file", authority,
+			"--webhook", hook.URL, "--watch", "1s", "--resolver", "udp://" + names.DNS().String(),
+			"--ca-file", authority,
 		}, cli.Streams{In: strings.NewReader(""), Out: &out, Err: &talk})
 	}()
 	first := <-told
@@ -200,6 +196,9 @@ func TestKeyMonitorWebhook(t *testing.T) {
 		want := protocol.Fingerprint(seedKey(byte(2 + i)).Public().(ed25519.PublicKey))
 		if len(body.Strange) != 1 || body.Strange[0].Fingerprint != want || body.Domain != "shop.example.com" || body.Strange[0].Sightings[0].Check != "verified" {
 			t.Errorf("call %d told %+v", i, body)
+		}
+		if text := "shop.example.com has published 1 key that you did not expect: " + want + "."; body.Text != text {
+			t.Errorf("call %d has the text %q, want %q", i, body.Text, text)
 		}
 	}
 	if posts.Load() != 4 {

@@ -70,6 +70,16 @@ type Client struct {
 	From              string // the identity file that names Base; "" if something else does
 }
 
+// NewHTTPClient returns a client for an address that the user has named, which need not be public. It
+// uses the command's resolvers and certificate authorities. The error is about those settings.
+func NewHTTPClient(cmd *cobra.Command) (*http.Client, error) {
+	c, _, err := newUnaddressed(cmd)
+	if err != nil {
+		return nil, err
+	}
+	return c.HTTP, nil
+}
+
 // newUnaddressed returns a client without a Base, and its transport.
 func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 	authorities, err := extraAuthorities(cmd)

@@ -117,7 +117,7 @@ func newMonitor(cmd *cobra.Command, name string, flags monitorFlags) (*monitor, 
 		return nil, err
 	}
 	if flags.webhook != "" {
-		if m.webhook, err = newWebhook(flags.webhook, cfg); err != nil {
+		if m.webhook, err = newWebhook(cmd, flags.webhook); err != nil {
 			return nil, err
 		}
 	}

@@ -2,11 +2,17 @@ package domain
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
 	"mirnode/internal/command/cli"
@@ -31,34 +37,62 @@ type webhook struct {
 	wait time.Duration   // before the second try
 }
 
-// webhookBody is the posted document.
+// webhookBody is the posted document. Chats display its text, and would obey markup in it. So the text
+// has only the user's own domain and fingerprints, and nothing that a node or a signer has worded.
 type webhookBody struct {
 	Event   string           `json:"event"` // strange_key
+	Text    string           `json:"text"`
 	Domain  string           `json:"domain"`
 	At      time.Time        `json:"at"`
 	Strange []*unexpectedKey `json:"strange"`
 }
 
+func (b *webhookBody) sentence() string {
+	var fingerprints []string
+	for _, k := range b.Strange {
+		fingerprints = append(fingerprints, k.Fingerprint)
+	}
+	verb := "has published"
+	if slices.ContainsFunc(b.Strange, func(k *unexpectedKey) bool { return !k.established() }) {
+		verb = "may have published"
+	}
+	return fmt.Sprintf("%s %s %s that you did not expect: %s.",
+		b.Domain, verb, cli.Plural(len(b.Strange), "key"), strings.Join(fingerprints, ", "))
+}
+
 // erasureBody is the posted document about an erasure request.
 type erasureBody struct {
 	Event   string          `json:"event"` // erasure_request
+	Text    string          `json:"text"`  // see webhookBody
 	Domain  string          `json:"domain"`
 	At      time.Time       `json:"at"`
 	Erasure *erasureFinding `json:"erasure"`
 }
 
-// newWebhook checks the URL. The client follows the rules for hosts that others name: HTTPS, and a
-// public address unless the flags allow more.
-func newWebhook(text string, cfg discovery.Config) (*webhook, error) {
+// newWebhook checks the URL. The user has named it, so it may have any host and port.
+func newWebhook(cmd *cobra.Command, text string) (*webhook, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "https" || u.Host == "" || u.User != nil {
+	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
 		return nil, fmt.Errorf("--webhook %q: give an https:// URL without a user name or password", text)
 	}
-	client, err := discovery.NewHTTPClient(cfg)
+	if port, err := strconv.ParseUint(cmp.Or(u.Port(), "443"), 10, 16); err != nil || port == 0 {
+		return nil, fmt.Errorf("--webhook %q: give a port from 1 to 65535", text)
+	}
+	client, err := cli.NewHTTPClient(cmd)
 	if err != nil {
 		return nil, err
 	}
+	client.CheckRedirect = stayAtServer
 	return &webhook{url: u.String(), http: client, sent: make(map[string]bool), wait: webhookPause}, nil
+}
+
+// stayAtServer follows a redirect only if it takes the report to the server that the user has named.
+func stayAtServer(next *http.Request, via []*http.Request) error {
+	isSameServer := next.URL.Scheme == "https" && next.URL.Host == via[0].URL.Host
+	if !isSameServer || next.Method != http.MethodPost || len(via) > discovery.MaxRedirects {
+		return http.ErrUseLastResponse
+	}
+	return nil
 }
 
 // send posts the unexpected keys and the erasure requests that were not delivered yet.
@@ -71,7 +105,10 @@ func (h *webhook) send(ctx context.Context, r *monitorResult) error {
 		if h.sent[e.ID] || len(h.sent) >= maxReported {
 			continue
 		}
-		data, err := strictjson.Marshal(erasureBody{Event: "erasure_request", Domain: r.Domain, At: r.At, Erasure: e})
+		data, err := strictjson.Marshal(erasureBody{
+			Event: "erasure_request", Domain: r.Domain, At: r.At, Erasure: e,
+			Text: fmt.Sprintf("The key %s has asked to erase claims of %s.", e.Fingerprint, r.Domain),
+		})
 		if err != nil {
 			return err
 		}
@@ -99,6 +136,7 @@ func (h *webhook) sendKeys(ctx context.Context, r *monitorResult) error {
 		if len(body.Strange) == 0 {
 			return nil
 		}
+		body.Text = body.sentence()
 		data, err := strictjson.Marshal(body)
 		if err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -76,6 +77,23 @@ func listWebhooks(cmd *cobra.Command, home *cli.Client, _ []string) error {
 			}
 			rows = append(rows, []string{w.ID, w.URL, events, state})
 		}
-		return cli.PrintTable(cmd, "WEBHOOK\tURL\tEVENTS\tSTATE", rows)
+		if err := cli.PrintTable(cmd, "WEBHOOK\tURL\tEVENTS\tSTATE", rows); err != nil {
+			return err
+		}
+		return printPassedOver(cmd, all.Webhooks)
 	})
+}
+
+func printPassedOver(cmd *cobra.Command, webhooks []client.Webhook) error {
+	var rows [][]string
+	for _, w := range webhooks {
+		for _, e := range w.PassedOver {
+			rows = append(rows, []string{w.ID, e.ID, e.Type, strconv.Itoa(e.Status), cli.FormatTime(e.At)})
+		}
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+	cli.Note(cmd, "These events were refused, and will not be sent again. Read them with `mir watch --cursor 0`.")
+	return cli.PrintTable(cmd, "WEBHOOK\tEVENT\tTYPE\tSTATUS\tPASSED OVER", rows)
 }
