@@ -33,13 +33,12 @@ func (c *check) reported() (err error) {
 	if err != nil {
 		return err
 	}
-	for name, want := range map[string]string{
-		"at": millis(v.ReportedAt.At), "revocation": ending(v.Reported), "reason": v.Reported.Reason,
-		"keyFingerprint": v.Reported.KeyFingerprint,
-	} {
-		if !isShown || !hasMember(shown, name, want, false) {
-			return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
-		}
+	matches := isShown && hasInstant(shown, "at", v.ReportedAt.At) &&
+		hasMember(shown, "revocation", ending(v.Reported), false) &&
+		hasMember(shown, "reason", v.Reported.Reason, false) &&
+		hasMember(shown, "keyFingerprint", v.Reported.KeyFingerprint, false)
+	if !matches {
+		return fault(protocol.InvalidSchema, "the answer's reportedRevocation does not match its records")
 	}
 	if notDirect == nil {
 		c.prove("The key %s has signed a revocation (%s).", direct.KeyFingerprint, direct.Action)

@@ -41,10 +41,8 @@ func (c *check) shown() error {
 		{of: shown, name: "scope", want: p.Scope},
 		{of: shown, name: "context", want: context},
 		{of: shown, name: "contextSigned", want: contextSigned, bare: true},
-		{of: shown, name: "createdAt", want: millis(v.Logged.At)},
 		{of: shown, name: "revoked", want: strconv.FormatBool(v.Revocation != nil), bare: true},
 		{of: shown, name: "keyFingerprint", want: v.Assertion.KeyFingerprint},
-		{of: shown, name: "revokedAt", want: c.revokedAt()},
 		{of: shown, name: "revocation", want: ending(v.Revocation)},
 		{of: shown, name: "supersededBy", want: c.successorID()},
 		{of: issuer, name: "id", want: v.Issuer.ID},
@@ -61,6 +59,12 @@ func (c *check) shown() error {
 		if !hasMember(m.of, m.name, m.want, m.bare) {
 			return fault(protocol.InvalidSchema, "the answer's %s does not match its records", m.name)
 		}
+	}
+	if !hasInstant(shown, "createdAt", v.Logged.At) {
+		return fault(protocol.InvalidSchema, "the answer's createdAt does not match its records")
+	}
+	if !c.shownRevokedAt(shown) {
+		return fault(protocol.InvalidSchema, "the answer's revokedAt does not match its records")
 	}
 	if !c.shownKey(shown) {
 		return fault(protocol.InvalidSchema,
@@ -90,7 +94,7 @@ func (c *check) shownBadge(issuer strictjson.Value) bool {
 			status = protocol.IssuerUnverified
 		}
 	} else {
-		vouchedBy, since := record.Home, millis(record.VerifiedAt)
+		vouchedBy, since := record.Home, record.VerifiedAt
 		if byDomain {
 			vouchedBy = ""
 		}
@@ -103,10 +107,10 @@ func (c *check) shownBadge(issuer strictjson.Value) bool {
 			// A node that confirmed the domain later than the home shows its own time, and an issuer that
 			// has moved keeps the time of an earlier ID.
 			if at, err := time.Parse(time.RFC3339, shown.Text()); err == nil && !at.Before(c.party.since) {
-				since = millis(at)
+				since = at
 			}
 		}
-		if !hasMember(verification, "since", since, false) {
+		if !hasInstant(verification, "since", since) {
 			return false
 		}
 	}
@@ -129,7 +133,7 @@ func (c *check) shownKey(shown strictjson.Value) bool {
 	}
 	for name, at := range map[string]time.Time{"keyRevokedAt": v.Key.RevokedAt,
 		"keyCompromisedAt": v.Key.CompromisedAt} {
-		if _, named := shown.Lookup(name); named && (at.IsZero() || !hasMember(shown, name, millis(at), false)) {
+		if _, named := shown.Lookup(name); named && (at.IsZero() || !hasInstant(shown, name, at)) {
 			return false
 		}
 	}
@@ -149,6 +153,17 @@ func hasMember(of strictjson.Value, name, want string, bare bool) bool {
 	return v.Kind() == strictjson.String && !v.Bad() && v.Text() == want
 }
 
+// hasInstant reports whether an unsigned member names a time, in any spelling of RFC 3339. Answers have
+// whole milliseconds.
+func hasInstant(of strictjson.Value, name string, want time.Time) bool {
+	v, ok := of.Lookup(name)
+	if !ok || v.Kind() != strictjson.String {
+		return false
+	}
+	at, err := time.Parse(time.RFC3339, v.Text())
+	return err == nil && at.Equal(want.Truncate(time.Millisecond))
+}
+
 func (c *check) shownMetadata(shown strictjson.Value) error {
 	v, ok := shown.Lookup("metadata")
 	want := c.verified.Metadata
@@ -165,11 +180,11 @@ func (c *check) shownMetadata(shown strictjson.Value) error {
 	return fault(protocol.InvalidSchema, "the answer's metadata does not match its records")
 }
 
-func (c *check) revokedAt() string {
+func (c *check) shownRevokedAt(shown strictjson.Value) bool {
 	if c.verified.Revocation == nil {
-		return ""
+		return hasMember(shown, "revokedAt", "", false)
 	}
-	return millis(c.verified.Revoked.At)
+	return hasInstant(shown, "revokedAt", c.verified.Revoked.At)
 }
 
 // ending returns the name that answers use for the end of an assertion.
@@ -189,5 +204,3 @@ func (c *check) successorID() string {
 	}
 	return c.verified.Successor.ID()
 }
-
-func millis(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }

@@ -768,6 +768,7 @@ async function byIssuer(proven, kind, issuer, trust) {
   const stolen = compromised(key.compromisedAt, at);
   return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised: stolen, logged };
 }
+var WHOLE_MILLIS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3}0*)?(?:Z|[+-]\d\d:\d\d)$/;
 var lower = (digits) => String(digits).toLowerCase();
 async function verifyAssertion(answer, trust) {
   const { proof, assertion: shown } = answer ?? {};
@@ -801,10 +802,14 @@ ${nonce}`)).slice(0, 32)}`, "INVALID_SCHEMA", "the issuer has a different home")
     signed.metadata = edit.metadata;
   }
   const context = signed.payload.context ?? signed.metadata?.context;
-  const proved = { id: signed.id, type, artifactHash, scope, context, createdAt: signed.logged.at, revoked: !!revocation };
+  const proved = { id: signed.id, type, artifactHash, scope, context, revoked: !!revocation };
   for (const [member, value] of Object.entries(proved)) {
     need((shown[member] ?? void 0) === value, "INVALID_SCHEMA", `the answer's ${member} does not match its records`);
   }
+  const sameInstant = WHOLE_MILLIS.test(shown.createdAt) && Date.parse(shown.createdAt) === Date.parse(signed.logged.at);
+  need(sameInstant, "INVALID_SCHEMA", "the answer's createdAt does not match its records");
+  const sameText = shown.signed?.timestamp === signed.payload.timestamp;
+  need(sameText, "INVALID_SCHEMA", "the answer's timestamp does not match its records");
   const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present2.name && Boolean(shown.issuer.afterMove) === afterMove;
   need(sameIssuer, "INVALID_SCHEMA", "the answer's issuer does not match its records");
   return { ...signed, type, artifactHash, issuer: issuer.value, present: present2, afterMove, revocation, successor };

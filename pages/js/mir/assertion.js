@@ -73,6 +73,9 @@ async function byIssuer(proven, kind, issuer, trust) {
   return { id: `${kind}_${hex(sha256(form))}`, payload, metadata: value.metadata, key, compromised: stolen, logged };
 }
 
+// An RFC 3339 time in whole milliseconds. Date.parse alone would take local times, and drop further digits.
+const WHOLE_MILLIS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3}0*)?(?:Z|[+-]\d\d:\d\d)$/;
+
 /** @param {unknown} digits */
 const lower = (digits) => String(digits).toLowerCase();
 
@@ -116,10 +119,14 @@ export async function verifyAssertion(answer, trust) {
     signed.metadata = edit.metadata;
   }
   const context = signed.payload.context ?? signed.metadata?.context;
-  const proved = { id: signed.id, type, artifactHash, scope, context, createdAt: signed.logged.at, revoked: !!revocation };
+  const proved = { id: signed.id, type, artifactHash, scope, context, revoked: !!revocation };
   for (const [member, value] of Object.entries(proved)) {
     need((shown[member] ?? undefined) === value, "INVALID_SCHEMA", `the answer's ${member} does not match its records`);
   }
+  const sameInstant = WHOLE_MILLIS.test(shown.createdAt) && Date.parse(shown.createdAt) === Date.parse(signed.logged.at);
+  need(sameInstant, "INVALID_SCHEMA", "the answer's createdAt does not match its records");
+  const sameText = shown.signed?.timestamp === signed.payload.timestamp;
+  need(sameText, "INVALID_SCHEMA", "the answer's timestamp does not match its records");
   const sameIssuer = shown.issuer?.id === id && shown.issuer.name === present.name && Boolean(shown.issuer.afterMove) === afterMove;
   need(sameIssuer, "INVALID_SCHEMA", "the answer's issuer does not match its records");
   return { ...signed, type, artifactHash, issuer: issuer.value, present, afterMove, revocation, successor };
