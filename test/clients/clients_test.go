@@ -21,9 +21,11 @@ func TestClients(t *testing.T) {
 	nodes := clustertest.Start(t, cluster.Options{Nodes: 2})
 	for name, test := range map[string]func(*testing.T, *clustertest.Cluster){
 		"domain anchors a key":           testAnchor,
+		"generated client":               testGeneratedClient,
 		"package for JavaScript":         testPackage,
 		"printed errors":                 testPrintedErrors,
 		"printed requests":               testPrintedRequests,
+		"refused event":                  testRefusedEvent,
 		"revocation reaches other nodes": testRevocation,
 		"signatures":                     testSignatures,
 	} {

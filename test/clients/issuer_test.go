@@ -29,6 +29,14 @@ func newIssuer(t *testing.T, nodes *clustertest.Cluster, name string, keys keyPa
 		t.Fatal(err)
 	}
 	i := &issuer{t, nodes.Client(0).WithAPIKey(apiKey), made.ID, apiKey, keys}
+	i.register(keys)
+	return i
+}
+
+// register adds a signing key to the issuer.
+func (i *issuer) register(keys keyPair) {
+	t := i.t
+	t.Helper()
 	challenge, err := i.home.KeyChallenge(t.Context(), i.id)
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +48,6 @@ func newIssuer(t *testing.T, nodes *clustertest.Cluster, name string, keys keyPa
 		t.Fatal(err)
 	}
 	i.post("/issuers/"+i.id+"/keys", body, http.StatusCreated)
-	return i
 }
 
 // post sends a document to the issuer's home, and wants an answer of this status.

@@ -80,6 +80,17 @@ for (const issuerKey of [await importKey(await generateKey()), await importKey(a
   await node.revokeAssertion(await signRevocation({ issuerId, assertionId: id, reason: "a test" }, issuerKey));
   const proved = await verifyAssertion(await node.assertion(id), trust);
   check(proved.artifactHash === artifactHash && proved.revocation, "the assertion and its revocation verify");
+
+  const answer = await node.assertion(id);
+  const { createdAt, signed: members } = answer.assertion as any;
+  const verifiesWith = (changes: object) =>
+    verifyAssertion({ ...answer, assertion: { ...answer.assertion, ...changes } }, trust).then(Boolean, () => false);
+  check(await verifiesWith({ createdAt: createdAt.replace("Z", "000+00:00") }), "an unsigned time is an instant");
+  for (const ending of ["+01:00", "1Z", ""]) {
+    check(!(await verifiesWith({ createdAt: createdAt.replace("Z", ending) })), "another instant is rejected");
+  }
+  const timestamp = members.timestamp.replace("Z", "+00:00");
+  check(!(await verifiesWith({ signed: { ...members, timestamp } })), "a signed time is text");
 }
 
 const { claimId } = await node.sendEvent({ userExternalId: "1", eventType: "account.created", occurredAt: new Date() });
