@@ -180,7 +180,7 @@ func testADomainsPastIsNotRewritten(t *testing.T) {
 	buyer.takeOver("herald.test")
 	w.awaitDomainFacts(both, genuine, `now unverified, then "herald.test", succeeded, like other.test`)
 	browserSees(w.Cluster, 1, "/domains/herald.test", "Buyer", "may have changed hands", herald.id, "!Daily", "!"+genuine)
-	browserSees(w.Cluster, 1, "/issuers/"+herald.id, "no verified domain", genuine, "another signer has since verified")
+	browserSees(w.Cluster, 1, "/issuers/"+herald.id, "no verified domain", genuine, "now confirms another signer")
 	w.Await("the seller's home ends the verification", func(ctx context.Context) error {
 		record, err := w.Client(1).Issuer(ctx, herald.id)
 		if err == nil && record.Issuer.Detail != "" {
