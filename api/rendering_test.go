@@ -45,7 +45,7 @@ func TestTheNextPageAndPreviewShowAChange(t *testing.T) {
 		}, "blocked"},
 		"withholding": {func(t *testing.T, news *publisher, id string) {
 			news.f.withhold(t, id, "record", false)
-		}, "withh"},
+		}, "Case 17"},
 		"a theft": {func(t *testing.T, news *publisher, _ string) {
 			key := members(t, news.f.get(t, "/issuers/"+news.id))["keys"].([]any)[0].(map[string]any)["fingerprint"]
 			since := encoded(map[string]any{"compromisedAt": news.f.clock.Now().Add(-time.Minute)})

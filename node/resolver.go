@@ -108,7 +108,9 @@ func (t txtResolver) TXTWithTTL(ctx context.Context, name string) ([]string, tim
 	return answer.Values, answer.TTL, err
 }
 
-func isToken(value string) bool { return strings.HasPrefix(strings.TrimSpace(value), protocol.VerifyPrefix) }
+func isToken(value string) bool {
+	return strings.HasPrefix(strings.TrimSpace(value), protocol.VerifyPrefix)
+}
 
 // expectsToken reports whether an issuer's domain is confirmed by a token at a name.
 func (t txtResolver) expectsToken(name string) bool {

@@ -55,7 +55,7 @@ func appendRamp(palette color.Palette, from, to color.RGBA) color.Palette {
 
 // mix returns the value that lies part/whole of the way from a to b.
 func mix(a, b uint8, part, whole int) uint8 {
-	return uint8((int(a)*(whole-part) + int(b)*part + whole/2) / whole) //nolint:gosec // it lies between two bytes
+	return uint8((int(a)*(whole-part) + int(b)*part + whole/2) / whole)
 }
 
 func (c *canvas) fill(area image.Rectangle, with shade) {

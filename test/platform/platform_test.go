@@ -121,7 +121,7 @@ func (d *deployment) rollOut() {
 
 // restoreFromNothing loses the volume and the Secret, and keeps only a backup and its key.
 func (d *deployment) restoreFromNothing(peer *deployment) {
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	d.must(err)
 	lost := d.pods[0]
 	backup := lost.exec("backup", "-", "--recipient", identity.Recipient().String())
