@@ -13,10 +13,10 @@ var namedTest = regexp.MustCompile(`\[` + "`(Test\\w+)`" + `\]\(\.\./\.\./([\w/]
 // promiseStart matches the beginning of a quoted promise, or the heading of a promise of our own.
 var promiseStart = regexp.MustCompile(`\n\n(?:>|####) `)
 
-// TestSecurityPage finds the tests that docs/reference/security.md names. Each row of a table whose last column
+// TestSecurityPage finds the tests that docs/design/threats.md names. Each row of a table whose last column
 // is "shown by" needs one, and each promise ends with a paragraph that begins with "Shown by".
 func TestSecurityPage(t *testing.T) {
-	page, err := os.ReadFile("docs/reference/security.md")
+	page, err := os.ReadFile("docs/design/threats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,6 +46,11 @@ func TestSecurityPage(t *testing.T) {
 		_, shownBy, _ := strings.Cut(promise, "\n\nShown by")
 		checkNamedTests(t, promise, shownBy)
 	}
+	rights, err := os.ReadFile("docs/reference/security.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkNamedTests(t, "docs/reference/security.md", string(rights))
 	if rows < 33 || len(promises) < 33 {
 		t.Errorf("the page has only %d threats and %d promises", rows, len(promises))
 	}

@@ -35,7 +35,7 @@ func TestSearchingTheManual(t *testing.T) {
 	f := newFixture(t)
 	answered(t, "a page", f.get(t, "/manual/start/tour"), http.StatusOK, `<form action="/manual" role="search">`)
 	for query, want := range map[string]string{
-		"Our key was stolen":    "/manual/guides/a-key-was-stolen#our-key-was-stolen",
+		"Our key was stolen":    "/manual/guides/a-key-was-stolen",
 		"How do I erase claims": "/manual/guides/erase-claims",
 	} {
 		found := f.get(t, "/manual?q="+url.QueryEscape(query))

@@ -42,7 +42,7 @@ operator_listen: unix:/run/mirnode/operator.sock
 #   smtp: smtps://mail.example:465
 #   from: node@node.example
 
-# These plans set the limits for issuers (see "Plans" in docs/reference/operations.md). To give an issuer a
+# These plans set the limits for issuers (see "Plans" in docs/reference/issuers.md). To give an issuer a
 # plan, run `mir admin issuer plan ISSUER-ID press`. Issuers without a plan get "default".
 issuers:
   tiers:

@@ -244,12 +244,12 @@ func FuzzAuthenticate(f *testing.F) {
 	})
 }
 
-// TestChecksum tests the example of docs/guides/sign-assertions.md, and mistypes a key.
+// TestChecksum tests the example of docs/reference/api.md, and mistypes a key.
 func TestChecksum(t *testing.T) {
 	const start, sum = "mir_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefg", "1ZXHbi"
-	page, err := os.ReadFile("../docs/guides/sign-assertions.md")
+	page, err := os.ReadFile("../docs/reference/api.md")
 	if err != nil || !strings.Contains(string(page), start+sum) {
-		t.Errorf("docs/guides/sign-assertions.md does not have %s%s: %v", start, sum, err)
+		t.Errorf("docs/reference/api.md does not have %s%s: %v", start, sum, err)
 	}
 	f := newFakes(t)
 	production := f.open(t, func(o *hosted.Options) { o.Network = protocol.Production })

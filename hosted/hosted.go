@@ -19,7 +19,7 @@
 //
 // A key is mir_ (in staging mir_staging_, in development mir_dev_), 43 random letters and digits, and
 // a checksum of 6 more, so that a scanner knows a leaked key without asking anybody: see
-// docs/guides/sign-assertions.md. It is returned once, when it is made. Only its SHA-256 is stored, and it is
+// docs/reference/api.md. It is returned once, when it is made. Only its SHA-256 is stored, and it is
 // never logged. A revoked key is refused from the moment that the call to revoke it begins.
 //
 // # Verification

@@ -37,7 +37,7 @@ func (o *operated) decisions(target string) string {
 	return strings.Join(actions, " ")
 }
 
-// TestTheRunbookForSpam runs the commands of docs/guides/runbooks.md, and then restores an earlier backup.
+// TestTheRunbookForSpam runs the commands of docs/guides/block-or-withhold.md, and then restores an earlier backup.
 func TestTheRunbookForSpam(t *testing.T) {
 	t.Parallel()
 	network, o := newTestNetwork(t), &operated{t: t}

@@ -34,7 +34,7 @@ func (c *child) end(t *testing.T, s os.Signal) {
 	}
 }
 
-// TestOlderCopyWithoutPeers restores an older copy of a node without peers, as docs/reference/operations.md
+// TestOlderCopyWithoutPeers restores an older copy of a node without peers, as docs/reference/backups.md
 // describes. The node accepts nothing until the operator follows its advice.
 func TestOlderCopyWithoutPeers(t *testing.T) {
 	network := newTestNetwork(t)

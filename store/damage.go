@@ -61,7 +61,7 @@ func (s *Store) damageRefuses(ctx context.Context, kind protocol.Kind) error {
 	return &StoppedError{
 		Why: fmt.Sprintf("a record on this node's disk is damaged, and a new %s may depend on it", kind),
 		Do: "The node resumes when a peer has returned the record. If no peer has it, see " +
-			"/manual/guides/repair-damaged-data#damaged-data",
+			"/manual/guides/repair-damaged-data",
 		After: time.Minute, Kind: ErrNotConfirmed,
 	}
 }

@@ -23,7 +23,7 @@ const (
 	MaxSavedAssertions = 50
 )
 
-// Saved is the data in a saved proof, an HTML file (docs/guides/look-up-a-file.md). It has assertions or a claim.
+// Saved is the data in a saved proof, an HTML file (docs/spec/proofs.md). It has assertions or a claim.
 type Saved struct {
 	Format  int              `json:"mirProof"` // 1
 	Network protocol.Network `json:"network"`

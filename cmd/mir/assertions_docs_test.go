@@ -14,16 +14,21 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// TestAssertionsPage runs docs/guides/sign-assertions.md from top to bottom: its shell commands in one shell,
-// its programs under the names that the page gives them.
+// TestAssertionsPage runs the commands of docs/guides/sign-assertions.md in one shell, with those of
+// publish-codes.md after the denial. It then runs the programs of docs/reference/api.md for that issuer.
 func TestAssertionsPage(t *testing.T) {
 	testtier.Program(t, "openssl")
 	t.Parallel()
-	data, err := os.ReadFile(filepath.Join("..", "..", "docs", "guides", "sign-assertions.md"))
-	if err != nil {
-		t.Fatal(err)
+	read := func(name string) string {
+		data, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(data)
 	}
-	page, dir := string(data), t.TempDir()
+	denial, withdrawal, _ := strings.Cut(read("guides/sign-assertions.md"), "\n## Revoke and supersede\n")
+	guides := denial + read("guides/publish-codes.md") + withdrawal
+	page, dir := read("reference/api.md"), t.TempDir()
 	for kind, file := range map[string]string{"js": "say.mjs", "python": "look.py"} {
 		blocks := regexp.MustCompile("(?s)`"+regexp.QuoteMeta(file)+"`[^\n]*:\n\n```"+kind+"\n(.*?)```").FindAllStringSubmatch(page, -1)
 		if len(blocks) != 1 || strings.Count(page, "```"+kind+"\n") != 1 {
@@ -34,9 +39,11 @@ func TestAssertionsPage(t *testing.T) {
 		}
 	}
 	var script strings.Builder
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(page, -1) {
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(guides, -1) {
 		script.WriteString(block[1])
 	}
+	script.WriteString("NODE=$MIR_NODE API_KEY=$(cat desk.key)\ncp laptop.pem key.pem\n")
+	script.WriteString(regexp.MustCompile("export NODE ISSUER[^`]*").FindString(page))
 	// a look-up that never succeeds is asked for again and again
 	ctx, cancel := context.WithTimeout(t.Context(), patience.Scale(2*time.Minute))
 	defer cancel()
@@ -53,7 +60,7 @@ func TestAssertionsPage(t *testing.T) {
 		"news.test says that this file is not theirs", "the same scene as one that news.test says is not", `"distance":`, "filled in: content code ISCC:EE",
 		"further codes", "is complete", "possibly related to a picture that news.test", "other views of it",
 		"Fabricated; the police know", ": revoked ", "Withdrawn or replaced", "ACCEPT", "proved", "ACCEPT  proof.json",
-		`"type":"ROLE_SCOPE"`, `"meta":{"hashesRequested":1,"hashesQueried":1}`, "assertion_", "news.test says",
+		"/assertions?hash=", "news.test says",
 	} {
 		_, after, found := strings.Cut(rest, want)
 		if !found {

@@ -16,6 +16,7 @@ var pages = map[string]string{
 	"API":        "docs/spec/http.md",
 	"Federation": "docs/spec/federation.md",
 	"Histories":  "docs/spec/histories.md",
+	"Keys":       "docs/spec/keys.md",
 	"OpenAPI":    "api/openapi.yaml",
 	"Peers":      "docs/spec/peers.md",
 	"Protocol":   "docs/spec/protocol.md",

@@ -1,5 +1,5 @@
 // Puts a badge on each image and video with data-mir-badge about which something is asserted.
-// The manual: /manual/guides/show-the-badge#the-badge.
+// The manual: /manual/guides/show-the-badge.
 // It is a classic script for other people's pages. It sets no markup and no style attribute, so their policies allow it.
 (() => {
   /** @typedef {{text: string, name?: boolean, domain?: string}[]} Sentence */

@@ -132,7 +132,7 @@ func TestPartners(t *testing.T) {
 	want("the revoked key", second, http.StatusUnauthorized)
 	last, _ := newKey("", map[string]any{"label": "server", "scopes": []string{"events"}})
 
-	// A backup, as docs/reference/operations.md has it, and the log.
+	// A backup, as docs/reference/backups.md has it, and the log.
 	backup := filepath.Join(c.State().Dir, "backup")
 	c.Must(c.Stop(0), os.CopyFS(backup, os.DirFS(c.Node(0).DataDir)))
 	findSecrets(t, c.State().Dir, secrets)

@@ -54,11 +54,42 @@ func needs(t *testing.T, programs ...string) string {
 	return program
 }
 
-func commandsOf(t *testing.T, page string) (script string) {
-	for _, found := range regexp.MustCompile("(?s)```sh\n(.*?)```|<!-- (\\w+) -->").FindAllStringSubmatch(run(t, "cat", page), -1) {
-		script += found[1] + found[2] + "\n"
+// commandsOf returns a guide's commands, and the calls of testdata/world.sh in its comments, between two
+// headings. An empty heading stands for the guide's beginning or end.
+func commandsOf(t *testing.T, guide, from, until string) (script string) {
+	t.Helper()
+	_, text, found := strings.Cut(run(t, "cat", "../../docs/guides/"+guide+".md"), from)
+	if found && until != "" {
+		text, _, found = strings.Cut(text, until)
+	}
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```|<!-- (\\w+) -->").FindAllStringSubmatch(text, -1) {
+		script += block[1] + block[2] + "\n"
+	}
+	if !found || script == "" {
+		t.Fatalf("%s has no commands between the headings %q and %q", guide, from, until)
 	}
 	return script
+}
+
+// lifeOfANode returns the commands of the operator's guides, from a node's installation to its closure.
+func lifeOfANode(t *testing.T) string {
+	t.Helper()
+	return commandsOf(t, "install-a-node", "", "## 8. Upgrade") +
+		commandsOf(t, "back-up-and-restore", "", "## A lost disk") +
+		commandsOf(t, "install-a-node", "## 8. Upgrade", "") + "upgraded\n" +
+		commandsOf(t, "upgrade-a-node", "", "") +
+		commandsOf(t, "back-up-and-restore", "## A lost disk", "") +
+		commandsOf(t, "erase-claims", "### An erasure request", "") +
+		commandsOf(t, "block-or-withhold", "### A takedown request", "### What readers see") +
+		commandsOf(t, "block-or-withhold", "### Spam", "### Purging") +
+		commandsOf(t, "replace-a-key", "", "## If you lose your key") +
+		commandsOf(t, "a-key-was-stolen", "", "") +
+		commandsOf(t, "runbooks", "", "")
+}
+
+// TestTheGuidesHaveTheirSections notices a renamed heading without booting a server.
+func TestTheGuidesHaveTheirSections(t *testing.T) {
+	run(t, "bash", "-n", "-c", lifeOfANode(t))
 }
 
 // debianArchive returns the path of an archive with a newly installed Debian. Installing one takes minutes, so it stays
@@ -89,8 +120,8 @@ func TestEmptyServer(t *testing.T) {
 	run(t, "systemctl", "--root", root, "disable", "nginx", "caddy", "unbound")
 	run(t, "../../deploy/deb", program, "1", runtime.GOARCH, root+"/root")
 	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")
-	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + commandsOf(t, "../../docs/guides/install-a-node.md") + "upgraded\n" +
-		commandsOf(t, "../../docs/guides/runbooks.md") + "proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
+	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + lifeOfANode(t) +
+		"proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
 	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}

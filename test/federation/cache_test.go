@@ -20,7 +20,7 @@ import (
 // startNginx puts the manual's cache in front of the first node, and returns its URL. It leaves out
 // proxy_cache_bypass, so that only the node's headers protect writers, as they must at a CDN.
 func (w *world) startNginx() string {
-	manual, err := os.ReadFile("../../docs/reference/operations.md")
+	manual, err := os.ReadFile("../../docs/reference/tls-and-proxies.md")
 	w.Must(err)
 	blocks := regexp.MustCompile("(?s)```nginx\n(.*?)```").FindAllStringSubmatch(string(manual), -1)
 	if len(blocks) != 2 {

@@ -17,7 +17,7 @@ import (
 	"mirnode/protocol"
 )
 
-// The tables of docs/reference/key-ends.md are this test's vectors. This file makes each row happen, and
+// The tables of docs/spec/keys.md are this test's vectors. This file makes each row happen, and
 // keyendverifiers_test.go asks the verifiers. They need real sockets, because one of them is Node.js.
 
 // keyStory is one row. Its domain has two keys, and the first one signs.
@@ -258,8 +258,8 @@ type keyWorld struct {
 
 // storiesOf returns the rows of the table under a heading, whose domains publish both keys.
 func (w *keyWorld) storiesOf(page, heading string) map[string]*keyStory {
-	_, section, _ := strings.Cut(page, "\n## "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
+	_, section, _ := strings.Cut(page, "\n### "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n##")
 	_, table, _ := strings.Cut(section, "---|\n")
 	table, _, _ = strings.Cut(table, "\n\n")
 	stories := map[string]*keyStory{}
@@ -306,7 +306,7 @@ func TestEveryVerifierKnowsWhenAKeyEnds(t *testing.T) {
 		mir: program{dir: t.TempDir(), env: variablesOf(c.State())},
 	}
 	c.AwaitReady(0)
-	page, err := os.ReadFile("../../docs/reference/key-ends.md")
+	page, err := os.ReadFile("../../docs/spec/keys.md")
 	c.Must(err)
 	claims, statements := w.storiesOf(string(page), "Claims"), w.storiesOf(string(page), "Statements about files")
 	for name, s := range claims {

@@ -86,7 +86,7 @@ func (s *soak) underLoad(i int, happen func()) *regexp.Regexp {
 	return nil
 }
 
-// restoreFolder restores an older copy of the data folder as docs/reference/operations.md describes it.
+// restoreFolder restores an older copy of the data folder as docs/reference/backups.md describes it.
 func (s *soak) restoreFolder(i int) *regexp.Regexp {
 	s.needBackup(i)
 	s.Must(s.Kill(i))

@@ -229,7 +229,7 @@ func (s *soak) remember(i int, claim *protocol.Claim, answer *client.Submitted) 
 	s.seeReceipt(answer.Receipt)
 }
 
-// backUp copies the node's data as docs/reference/operations.md describes it, while the node is stopped.
+// backUp copies the node's data as docs/reference/backups.md describes it, while the node is stopped.
 func (s *soak) backUp(i int) {
 	s.t.Helper()
 	s.happened("%s: backup", s.Node(i).Name)

@@ -70,7 +70,7 @@ func (w *world) isNearEnd(s signature) bool {
 
 // lacksNotice reports whether a notice about a key waits in the node's quarantine, because no quorum has
 // seen its signer. A report also needs a quorum that saw the signer's line before the intrusion ("Reports
-// by an older key" in docs/spec/federation.md).
+// by an older key" in docs/spec/keys.md).
 func (m *member) lacksNotice(k *key) bool {
 	return slices.ContainsFunc(m.notices, func(n notice) bool {
 		if n.key != k {

@@ -69,7 +69,7 @@ func removeKey(p *person, _ *member, _ []string) error {
 	return p.follow(p.everywhere(p.remove, old), cachesExpire, p.recheck())
 }
 
-// replaceKey follows "Replace a key" in docs/guides/anchor-a-key.md.
+// replaceKey follows docs/guides/replace-a-key.md.
 func replaceKey(p *person, _ *member, _ []string) error {
 	old := p.introduceKey("")
 	return p.follow(p.command("issuer key revoke %s", old.fingerprint), p.everywhere(p.remove, old))
@@ -89,7 +89,7 @@ func stealKey(w *world, args []string) error {
 }
 
 // loseDevice has a thief sign a file at the home, and withdraw a statement at the node. The issuer
-// then follows "If a key is stolen" in docs/guides/anchor-a-key.md, so neither may count in the end.
+// then declares the theft (docs/guides/a-key-was-stolen.md), so neither may count in the end.
 func loseDevice(p *person, m *member, _ []string) error {
 	p.steal()
 	forged, err := p.assert(p.unique("forged%d"), p.key)

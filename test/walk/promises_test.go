@@ -175,7 +175,7 @@ func (m *member) wantHealth() {
 var proofVerdict = regexp.MustCompile(`"verdict": ?"(?P<verdict>\w+)".*`)
 
 // wantProofs asks an old and a new node to prove their answers about an unknown file, and about the
-// first and the last statement. docs/reference/key-ends.md lists the statements that are unproved.
+// first and the last statement. docs/spec/keys.md lists the statements that are unproved.
 func (w *world) wantProofs() {
 	if w.forgers != nil { // their logs have no index, so no proof can cover them
 		return

@@ -29,7 +29,7 @@ func markBackup(path, series, mark string) (string, error) {
 
 // damageHint puts the next step between the advice that applies to all damage.
 func damageHint(step string) string {
-	return "Check the disk. " + step + " The manual has the details: /manual/guides/repair-damaged-data#damaged-data"
+	return "Check the disk. " + step + " The manual has the details: /manual/guides/repair-damaged-data"
 }
 
 // recordsStep says how damaged records come back.

@@ -60,7 +60,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 	}
 	if incompleteName.MatchString(filepath.Base(path)) {
 		cli.Note(cmd, "warning: this backup lacks some of the settings or secrets. To take them from an earlier "+
-			"backup, see \"An incomplete backup\" in docs/reference/operations.md.")
+			"backup, see \"An incomplete backup\" in docs/reference/backups.md.")
 	}
 	file, err := cli.OpenInput(cmd, path)
 	if err != nil {

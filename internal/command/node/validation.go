@@ -54,6 +54,6 @@ func (s *screen) validation(cmd *cobra.Command) {
 	case validated:
 		s.Add("dnssec", "answers are validated")
 	default:
-		s.Add("dnssec", "answers are not validated: see /manual/reference/resolver#the-resolver-and-dnssec")
+		s.Add("dnssec", "answers are not validated: see /manual/reference/resolver")
 	}
 }

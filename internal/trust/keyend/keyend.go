@@ -1,6 +1,6 @@
 // Package keyend says whether a key could sign at a given time. Nodes, commands and the checker of
 // proofs ask [Ends.At] about claims, assertions, heads, receipts and links, and differ only in what they
-// have heard. pages/js/mir/keyend.js does the same in JavaScript, and docs/reference/key-ends.md shows
+// have heard. pages/js/mir/keyend.js does the same in JavaScript, and docs/spec/keys.md shows
 // the results.
 //
 // The time must come from a log that the key's holder does not sign. Ask about the present for anything

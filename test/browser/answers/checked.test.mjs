@@ -129,8 +129,9 @@ test("a video that was not compared is neither denied nor claimed", async () => 
 
 /** Runs the first program in a language that a guide has, and returns what it prints about a file. */
 function runExample(guide, language, file) {
-  const [, rest] = readFileSync(`../../docs/guides/${guide}.md`, "utf8").split(`\`\`\`${language}\n`);
   const [program, name] = language === "js" ? ["node", "who.mjs"] : ["python3", "look.py"];
+  const manual = readFileSync(`../../docs/reference/${guide}.md`, "utf8");
+  const [, rest] = manual.slice(manual.indexOf(name)).split(`\`\`\`${language}\n`);
   writeFileSync(join(files, name), rest.split("```")[0]);
   return execFileSync(program, [name, file], { cwd: files, encoding: "utf8", env: { ...process.env, NODE: site } });
 }
@@ -142,7 +143,7 @@ test("a thief's denial is not the domain's own word", async () => {
   await commandSays(["stolen.png"], ["gazette.test says this file is not theirs"]);
   leadHas(commandAnswers("stolen.png"), { ownWord: true, cautions: undefined });
   writeFileSync(join(files, "mir.mjs"), await (await fetch(`${site}/js/mir.js`)).text());
-  assert.match(runExample("look-up-a-file", "js", "stolen.png"), /^gazette.test NOT_ISSUED_BY/);
+  assert.match(runExample("javascript", "js", "stolen.png"), /^gazette.test NOT_ISSUED_BY/);
 
   mir("key", "new", "--out", "next.pem");
   mir("cluster", "publish", "gazette.test", "--key", "next.pem");
@@ -151,8 +152,8 @@ test("a thief's denial is not the domain's own word", async () => {
   const members = { ownWord: false, unconfirmed: true, cautions: ["key-stolen"] };
   await everybodySees("stolen.png", members, "Someone using a key reported as stolen from gazette.test", "Do not rely");
   assert.equal(commandAnswers("stolen.png").state, "disowned");
-  assert.equal(runExample("look-up-a-file", "js", "stolen.png"), "");
-  assert.match(runExample("sign-assertions", "python", "stolen.png"), /^Someone using a key reported as stolen/);
+  assert.equal(runExample("javascript", "js", "stolen.png"), "");
+  assert.match(runExample("api", "python", "stolen.png"), /^Someone using a key reported as stolen/);
   await hasNoColour();
 });
 

@@ -10,7 +10,8 @@ const load = async () => import(file("mir.mjs", await (await fetch(`${site}/js/m
 
 test("Node.js runs the manual's example, and hashes pieces of any length", async () => {
   const { hashFile } = await load();
-  const [, example] = /```js\n(.*?)```/s.exec(readFileSync("../../docs/guides/look-up-a-file.md", "utf8"));
+  const manual = readFileSync("../../docs/reference/javascript.md", "utf8");
+  const [, example] = /`who\.mjs`.*?```js\n(.*?)```/s.exec(manual);
   assert.match(execFileSync("node", [file("who.mjs", example).path, photo.path], { cwd: files, encoding: "utf8" }), /^harbour.test ISSUED_BY/);
   for (let length = 0; length < 300; length++) {
     const bytes = randomBytes(length), cut = (length * 7) % 131;

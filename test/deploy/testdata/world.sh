@@ -181,7 +181,7 @@ the_history_stays() {
 	mir status --wait 1m
 }
 
-# What follows is of docs/reference/operations.md.
+# What follows is of docs/reference/tls-and-proxies.md and operations.md.
 large_batch_passes() {
 	for _ in $(seq 150); do printf '%10000s%s\n' '' "$ONE"; done >batch
 	soon says '"index":149,"status":200' curl -s --data-binary @batch "$MIR_NODE/claims/batch"

@@ -1,5 +1,5 @@
 // Gives the records on standard input to the JavaScript library, and prints its results in the words of
-// docs/reference/key-ends.md.
+// docs/spec/keys.md.
 import { text } from "node:stream/consumers";
 import { Client, Rejection, verifyClaim, verifyLookup, verifyReceipt, verifySaved } from "../../../pages/js/mir.js";
 import { Reader } from "../../../pages/js/reader.js";
