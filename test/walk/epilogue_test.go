@@ -95,7 +95,7 @@ func (m *member) wantVerdicts(before verdicts) {
 	}
 	for _, s := range m.statements {
 		// Without a report, a statement leads only while its issuer holds the domain ("Former holders" in
-		// docs/spec/federation.md).
+		// docs/spec/keys.md).
 		disowned := slices.ContainsFunc(m.statements, func(o *statement) bool { return o.file == s.file && o.forged })
 		if found, got := m.lookUp(s); got != nil && disowned && !m.mayDoubt(s, got) {
 			m.wantLead(s, found)
