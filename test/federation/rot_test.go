@@ -121,7 +121,7 @@ func testANodeWithoutPeersAdmitsItsDamageAndGoesOn(t *testing.T) {
 		d.rot(0, text)
 	}
 	d.Must(d.Start(t.Context(), 0))
-	d.says(0, false, "(?s)new claims may depend on.*has no peer.*#damaged-data", "status")
+	d.says(0, false, "(?s)new claims may depend on.*has no peer.*/repair-damaged-data", "status")
 	d.says(0, true, `test-damaged-\d{8}T`, "backup", "backups")
 	d.says(0, false, "data is damaged", "lookup", "fake.txt")
 	d.wantText(d.Client(0), lookUpOf("a story"), `"damaged"`)
