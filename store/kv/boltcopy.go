@@ -4,10 +4,12 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"go.etcd.io/bbolt"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/store/internal/boltfile"
 )
 
@@ -65,7 +67,10 @@ func (b *Bolt) Compact() error {
 	if err = errors.Join(err, to.Sync(), to.Close()); err != nil {
 		return err
 	}
-	return os.Rename(unfinished, b.path)
+	if err := os.Rename(unfinished, b.path); err != nil {
+		return err
+	}
+	return atomicfile.SyncDir(filepath.Dir(b.path))
 }
 
 func (t *boltTx) Paths() (paths [][][]byte) {
