@@ -25,10 +25,15 @@ var (
 		`いいえ|なし|否|无|(not?|non|nicht|keine?|sin|sans|aucune?)([ _-].*|refund.*|cancel.*|disput.*)?|` +
 		`(000[01]-0[01]-0[01]|1970-01-01).*)$`)
 
+	// testGateway matches the folded names of payment gateways that move no money.
+	testGateway = lazyregexp.New(
+		`\(for testing\)|\b(bogus|test|dummy)[ _-](payment[ _-])?gateway\b|^(bogus|test|sandbox)$`)
+
 	// These patterns match plain names. A translated name for a status may also mean a province, so
 	// such a column only counts for the values that it is known to have for unfinished orders.
 	testName       = lazyregexp.New(`^(is)?test(mode|order|payment)?\??$`)
 	modeName       = lazyregexp.New(`^((payment)?mode|modus|environment)$`)
+	gatewayName    = lazyregexp.New(`gateway|^payment(method|provider|processor)`)
 	translatedName = lazyregexp.New(`^([ée]tat|estado|stato|zustand|state)$`)
 )
 
@@ -66,6 +71,7 @@ const (
 	byPresence               // any value, under a name such as "Cancelled at" or "Test"
 	byAbsence                // "false", under the name "livemode"
 	byMode                   // the value "test"
+	byGateway                // the name of a gateway for tests
 	byStatus                 // the status of an unfinished order
 )
 
@@ -78,6 +84,8 @@ func (c *Columns) markerOf(i int) marker {
 		return byAbsence
 	case modeName.MatchString(c.plain[i]):
 		return byMode
+	case gatewayName.MatchString(c.plain[i]):
+		return byGateway
 	case translatedName.MatchString(c.plain[i]):
 		return byStatus
 	}
@@ -97,6 +105,8 @@ func (m marker) marks(cell string) bool {
 		return fold(cell) == "false" || cell == "0"
 	case byMode:
 		return fold(cell) == "test" || fold(cell) == "sandbox"
+	case byGateway:
+		return testGateway.MatchString(fold(cell)) || isUndone(cell)
 	case byStatus:
 		return unfinished.MatchString(fold(cell)) || isUndone(cell)
 	case byWord:
