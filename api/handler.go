@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/gin-gonic/gin"
@@ -26,7 +27,7 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 	// %2F is not a slash (RFC 3986 section 2.2), so that a proxy and this node agree on the route
 	a.engine.UseRawPath = true
 	a.auth.AllowSafariOnLocalhost(a.engine)
-	a.engine.Use(a.middleware)
+	a.engine.Use(a.middleware, a.dropFinalSlash)
 	a.engine.NoRoute(a.wire.Serve(&wire.Route{Handle: a.wire.ForPeople(a.noRoute)}))
 	a.engine.NoMethod(a.wire.Serve(&wire.Route{Handle: wire.NoMethod}))
 	a.wire.Mount(a.engine, routes)
@@ -53,6 +54,20 @@ func (a *API) publicHandler(routes []wire.Route) (http.Handler, error) {
 			compressing.ServeHTTP(w, r) // it sets Vary
 		}
 	}), nil
+}
+
+// dropFinalSlash sends a browser to the page that it means, since people and chat apps add slashes to links.
+func (a *API) dropFinalSlash(c *gin.Context) {
+	r := c.Request
+	if !strings.HasSuffix(r.URL.Path, "/") || r.Method != http.MethodGet || !wire.WantsPage(c) {
+		return
+	}
+	page := &url.URL{Path: strings.TrimRight(r.URL.Path, "/"), RawQuery: r.URL.RawQuery}
+	// Only a route's path is a target, so "//other.example/" leads to no other site.
+	if r.URL.RawPath == "" && a.wire.Find(&http.Request{Method: r.Method, URL: page}).Handle != nil {
+		c.Redirect(http.StatusSeeOther, page.String())
+		c.Abort()
+	}
 }
 
 // isPoll reports whether another node asks for a route that has [wire.Route.Polled].

@@ -139,7 +139,22 @@ func TestContact(t *testing.T) {
 
 func TestBrowsersAreRefusedByAPage(t *testing.T) {
 	f := newFixture(t)
-	for target, status := range map[string]int{"/badge?hash=zz": 400, "/manual/nope": 404, "/status/": 404} {
+	for target, status := range map[string]int{"/badge?hash=zz": 400, "/manual/nope": 404, "/nope/": 404} {
 		answered(t, target, f.get(t, target, "Accept", "text/html"), status, "There is a problem")
+	}
+}
+
+func TestAFinalSlashLeadsBrowsersToThePage(t *testing.T) {
+	f := newFixture(t)
+	file := "/a/" + strings.Repeat("ab", 32)
+	for target, want := range map[string]string{
+		file + "/?lang=de": file + "?lang=de", "/manual/": "/manual", "/portal/": "/portal",
+		"/": "", "//other.example/": "",
+	} {
+		w := httptest.NewRecorder()
+		f.api.Handler().ServeHTTP(w, request("GET", target, "", "Accept", "text/html"))
+		if got := w.Header().Get("Location"); got != want {
+			t.Errorf("GET %s leads to %q, want %q", target, got, want)
+		}
 	}
 }
