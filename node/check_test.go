@@ -94,6 +94,27 @@ func TestCheckLeavesNothing(t *testing.T) {
 	}
 }
 
+func TestCheckFindsALinkThatABackupWouldNotFollow(t *testing.T) {
+	dir := t.TempDir()
+	link := filepath.Join(dir, "vol")
+	if err := errors.Join(os.MkdirAll(dir+"/disk/old", 0o700), os.Symlink("disk", link)); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Lchown(link, 1234, -1); err != nil {
+		t.Skipf("only root can give a link to another user: %v", err)
+	}
+	for _, folder := range []string{link + "/old", link + "/new"} {
+		c, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", "data_dir: "+link+"/data")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Backup.Dir = folder
+		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "a link of user 1234") {
+			t.Errorf("Check() with backups in %s = %v, want an error about the link", folder, err)
+		}
+	}
+}
+
 // TestMisspeltNetwork expects one error for one mistake.
 func TestMisspeltNetwork(t *testing.T) {
 	_, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", "network: prod")})

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/moderation/block"
 	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
@@ -64,7 +65,7 @@ func (c *Config) Check() error {
 		faults = append(faults, err)
 	}
 	if c.Backup.Dir != "" {
-		if err := checkDataDir(c.Backup.Dir); err != nil {
+		if err := checkBackupDir(c.Backup.Dir); err != nil {
 			faults = append(faults, fmt.Errorf("backup.dir: %w", err))
 		}
 	}
@@ -134,9 +135,26 @@ func (c *Config) checkSignedFiles() (faults error) {
 	return faults
 }
 
-// checkDataDir checks that the folder, or its nearest parent that exists, is writable. It creates a
-// folder there and removes it, because permissions alone do not tell.
-func checkDataDir(dir string) error {
+// checkBackupDir also begins a file as a backup does, because root does not follow every link.
+func checkBackupDir(dir string) error {
+	return tryFolder(dir, func(folder string) error {
+		if _, err := os.Stat(dir); err == nil { // otherwise the node will make a folder like the trial
+			folder = dir
+		}
+		pending, err := atomicfile.Begin(filepath.Join(folder, "next-backup"), 0o600)
+		if err == nil {
+			pending.Discard()
+		}
+		return err
+	})
+}
+
+// checkDataDir checks that the folder, or its nearest parent that exists, is writable.
+func checkDataDir(dir string) error { return tryFolder(dir, func(string) error { return nil }) }
+
+// tryFolder creates a trial folder in dir or its nearest parent that exists, because permissions alone do
+// not tell. It passes that folder to use, and then removes it.
+func tryFolder(dir string, use func(folder string) error) error {
 	at, err := filepath.Abs(dir)
 	if err != nil {
 		return err
@@ -159,5 +177,5 @@ func checkDataDir(dir string) error {
 	if err != nil {
 		return fmt.Errorf("%s cannot be written by this user: %w", at, errors.Unwrap(err))
 	}
-	return os.Remove(tried)
+	return errors.Join(use(tried), os.Remove(tried))
 }
