@@ -16,10 +16,11 @@ export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
 RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/internal/base/version.release=$(VERSION)"
 # This comes after a build, so that its warning is the last thing on the screen.
 WARN_OLD_GO   := scripts/check-toolchain "$$($(GO) env GOVERSION)"
-# $(call compiling,PROGRAMS) goes before their `go build -v`, and $(call testing,PACKAGES) before their tests.
+# $(call compiling,PROGRAMS) goes before their `go build -v`, and $(TESTING) before tests.
 compiling      = scripts/progress Compiling \
 	$(words $(shell CGO_ENABLED=0 GOFLAGS='$(GOFLAGS)' $(GO) list -deps -f '{{if .Stale}}stale{{end}}' $(1))) env
-testing        = scripts/progress 'Testing, with the slowest first' $(words $(1)) env
+# A count of packages would suggest hours, because the slowest come first, and `go test` reports them in order.
+TESTING       := scripts/progress 'Testing, which takes several minutes' 0 env
 # Tests run without any network but loopback. Only those that install packages stay outside.
 # SSL_CERT_DIR keeps each program that they start from reading the system's bundle of certificates twice more.
 ISOLATED      := env SSL_CERT_DIR=/nonexistent scripts/loopback-only
@@ -96,12 +97,12 @@ check: lint ## run the linters and the quick tests (a few minutes, depending on 
 
 test: test-program ## run the tests that need only Go (about six minutes after the build); RACE=1 adds the race detector
 	@rm -rf $(LOGS)
-	@$(call testing,$(NOT_RACED)) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
+	@$(TESTING) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
 		$(RUN_TESTS) $(LOGS)/first $(TEST_FLAGS) -p 3 $(NOT_RACED)
 ifdef RACE
-	@$(call testing,$(RACED)) $(FIRST_TIER) $(WITH_RACE) $(ISOLATED) \
+	@$(TESTING) $(FIRST_TIER) $(WITH_RACE) $(ISOLATED) \
 		$(RUN_TESTS) $(LOGS)/quick $(TEST_FLAGS) -p 3 -race -short $(RACED)
-	@$(call testing,) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
+	@$(TESTING) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
 		$(RUN_TESTS) -left-by $(LOGS)/quick $(LOGS)/long $(TEST_FLAGS) -p 3 $(RACED)
 endif
 	@$(REPORT) $(LOGS)/first $(if $(RACE),$(LOGS)/quick $(LOGS)/long)

@@ -129,3 +129,15 @@ func glob(t *testing.T, patterns ...string) (files []string) {
 	}
 	return files
 }
+
+func TestManualSaysWhatAReplacedKeyFileLoses(t *testing.T) {
+	mustContain(t, "docs/reference/scripts.md", "ACL")
+	mustContain(t, "docs/reference/scripts.md", "Mount the folder")
+}
+
+func mustContain(t *testing.T, path, want string) {
+	t.Helper()
+	if content, err := os.ReadFile(path); !strings.Contains(string(content), want) {
+		t.Errorf("%s does not contain %q (%v)", path, want, err)
+	}
+}

@@ -25,3 +25,7 @@ func TestProgressCountsPackagesAndHidesNoFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestMakeTestShowsNoMisleadingCount(t *testing.T) {
+	mustContain(t, "Makefile", "scripts/progress 'Testing, which takes several minutes' 0 ")
+}
