@@ -140,7 +140,7 @@ func TestSetupFindsAValidatingResolver(t *testing.T) {
 		h.environment = append(h.environment, "MIR_OPERATOR_LISTEN=127.0.0.1:81")
 		const setup = "setup --domain shop.test --proxy --dir "
 		h.validating.Store(true)
-		h.expect(setup+h.dir, "the validating resolver at udp://127.0.0.1:53")
+		h.expect(setup+h.dir, "the validating resolver at udp://127.0.0.1:53", "cannot tell a validator")
 		h.publish()
 		h.environment = append(h.environment, "MIR_CONFIG="+h.dir+"/node.yaml")
 		h.expect("domain check shop.test", "shop.test: pass", "the TTL of the TXT records is 5m0s", "(DNSSEC)")

@@ -107,7 +107,8 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 		cmd: cmd, contacts: contactsOf(cmd), Patience: RetryFor(cmd), what: "the operator listener",
 		hint: "The listener is at the address in the node's operator_listen setting, on the node's own machine. Use " +
 			"--" + flagOperator + " or " + EnvOperator + " to name it, or to name the folder " +
-			"of a running `mir cluster`.",
+			"of a running `mir cluster`. A plain `mir node` has no such listener: start it with " +
+			"--operator-listen " + strings.TrimPrefix(defaultOperator, "http://") + ".",
 	}
 	transport := &http.Transport{DialContext: seam.DialContext} // no proxy: it is on this machine
 	c.HTTP = &http.Client{

@@ -22,7 +22,6 @@ import (
 type conformancePlan struct {
 	target    string
 	chosen    []cases.Case // that the target takes
-	all       int          // all cases
 	forTarget int          // all cases for this kind of target
 	other     int          // selected cases for other kinds
 	offers    []cases.Need
@@ -44,7 +43,7 @@ func (r *conformanceRun) plan(target conformanceTarget) (*conformancePlan, error
 	if err != nil {
 		return nil, err
 	}
-	p := &conformancePlan{target: target.name(), all: len(all), offers: target.offers()}
+	p := &conformancePlan{target: target.name(), offers: target.offers()}
 	for i := range all {
 		if fits(target, &all[i]) && r.inProfile(&all[i]) {
 			p.forTarget++
@@ -162,9 +161,9 @@ func (p *conformancePlan) report(cmd *cobra.Command) {
 			skipped[need]++
 		}
 	}
-	cli.Note(cmd, "Testing %s with %s of %d.", p.target, cli.Plural(runs, "case"), p.all)
+	cli.Note(cmd, "Testing %s with %s of %d.", p.target, cli.Plural(runs, "case"), p.forTarget)
 	if p.other > 0 {
-		cli.Note(cmd, "  %s are for other kinds of targets.", cli.Plural(p.other, "case"))
+		cli.Note(cmd, "  That total leaves out %s for other kinds of targets.", cli.Plural(p.other, "selected case"))
 	}
 	if len(p.chosen) > runs {
 		cli.Note(cmd, "  %s will be skipped, because the target does not offer what they need:",

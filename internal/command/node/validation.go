@@ -30,6 +30,8 @@ func findLocalResolver(cmd *cobra.Command) string {
 	for _, resolver := range localResolvers {
 		if found, _ := validates(cmd.Context(), discovery.Config{Resolvers: []string{resolver}}); found {
 			cli.Note(cmd, "The node will use the validating resolver at %s.", resolver)
+			cli.Note(cmd, "Setup cannot tell a validator from a forwarder or a filter, so check that it is neither. "+
+				"A forwarder repeats what it is told, and a filter hides domains.")
 			return resolver
 		}
 	}
