@@ -5393,6 +5393,7 @@ paths:
         - {name: like, in: query, description: 'The ID, without `assertion_`, of a statement about a similar file. A shared result about a copy has up to ten. A suffix says what the reader found: `-copy`, `-crop`, `-overlap`, `-related`, `-layout`, `-scene`, `-still`, or `-part` with a percentage. The tracks of a recording follow, as in the parameter `compared`. The node does not compare the files.', schema: {type: array, items: {type: string}}}
         - {name: differs, in: query, description: 'A value of `like` whose file differed from the copy, according to whoever shared the link.', schema: {type: array, items: {type: string}}}
         - &extent {name: extent, in: query, description: 'The only part of the reader''s file that was compared: `first-page`, `first-frame` or `one-picture`.', schema: {type: string}}
+        - &extras {name: extras, in: query, description: 'What the reader''s recording holds that was not compared, separated by commas: `hidden` material, which rules out the match `copy`, and `subtitles`.', schema: {type: string}}
         - {name: search, in: query, description: 'Why the look-up page has not searched for copies: `failed`, `unsupported`, or `unheard` for sound that the reader has not yet agreed to search by.', schema: {type: string}}
         - {$ref: '#/components/parameters/Language'}
       responses:
@@ -5416,6 +5417,7 @@ paths:
       parameters: &alikeParameters
         - {name: id, in: path, required: true, description: 'The SHA-256 of a file.', schema: {type: string}}
         - *extent
+        - *extras
         - {name: compared, in: query, description: 'What the reader has found with a match''s detail code: the ID of one of its assertions, a colon, and `no-difference`, `cropped`, `different`, `shared-part`, `layout`, `unconfirmed` or `unknown`. Another colon and the share of the copy that was compared, up to 1, may follow. For a recording, each compared track comes last, with its share in per cent and the times that differ in tenths of a second, as in `~frames_no-difference_count6~sound_different_share91_retimed_extended_57to66`. For frames, `changed12` means that 12 thousandths of the picture differ, and `gap12` that up to 12 seconds lie between the compared frames.', schema: {type: array, items: {type: string}}}
         - {$ref: '#/components/parameters/Language'}
       requestBody:
@@ -5485,6 +5487,7 @@ paths:
                       related: *said
                       counted: {type: array, items: *said}
                       search: {type: string, enum: [complete, partial, failed, unsupported, skipped]}
+                      extras: {type: object, description: What your recording holds that was not compared, properties: {hidden: {type: boolean}, subtitles: {type: boolean}}}
                       incomplete: {type: boolean, description: Statements about the exact file may be missing}
                       onlySilence: {type: boolean, description: The answer is incomplete only because some other node is silent}
                       language: {type: string, description: 'The language of the sentences, unless they are in English'}

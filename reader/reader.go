@@ -16,6 +16,7 @@
 package reader
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -131,13 +132,14 @@ type Result struct {
 // A search that fails is an error. If nodes have refused, the error wraps a *[client.Error], which says
 // when to try again. Only with [ErrUnreadable] is there a result too, which covers the exact file.
 func (r *Reader) Check(ctx context.Context, path string) (*Result, error) {
-	hash, mediaType, err := identify(ctx, path)
+	hash, spool, err := r.identify(ctx, path)
 	if err != nil {
 		return nil, err
 	}
+	defer spool.Close()
 	file := new(gather.File)
 	if !r.onlyHash {
-		file = gather.Of(ctx, scan.Open(ctx, path, mediaType))
+		file = gather.Of(ctx, spool.Open(ctx))
 	}
 	if r.searchSound {
 		file.SearchSound(ctx)
@@ -204,24 +206,29 @@ func matchedFiles(a *position.Answer) []string {
 	return files
 }
 
-// identify returns a file's SHA-256 and its media type.
-func identify(ctx context.Context, path string) (hash, mediaType string, _ error) {
+// identify returns a file's SHA-256, and a spool from which it can be read again even if it is a pipe.
+func (r *Reader) identify(ctx context.Context, path string) (hash string, _ *scan.Spool, _ error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return "", "", err
+		return "", nil, err
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	// Closing the file is what interrupts the hashing of a long video.
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-	sum := sha256.New()
-	start, err := io.ReadAll(io.TeeReader(io.LimitReader(file, mediatype.SniffBytes), sum))
-	if err == nil {
-		_, err = io.Copy(sum, file)
-	}
+	start, err := io.ReadAll(io.LimitReader(file, mediatype.SniffBytes))
 	if err != nil {
-		return "", "", errors.Join(ctx.Err(), err)
+		return "", nil, errors.Join(ctx.Err(), err)
 	}
-	return hex.EncodeToString(sum.Sum(nil)), mediatype.Of(path, start), nil
+	spool := new(scan.Spool)
+	if !r.onlyHash {
+		spool = scan.NewSpool(file, path, mediatype.Of(path, start))
+	}
+	sum := sha256.New()
+	if _, err := io.Copy(io.MultiWriter(sum, spool), io.MultiReader(bytes.NewReader(start), file)); err != nil {
+		spool.Close()
+		return "", nil, errors.Join(ctx.Err(), err)
+	}
+	return hex.EncodeToString(sum.Sum(nil)), spool, nil
 }
 
 // Ask reads anything else, such as a claim, from the first node that has a current answer. It returns

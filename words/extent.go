@@ -37,6 +37,16 @@ func (w wording) aboutOnePart(s *position.Said, form string) Sentence {
 	return w.say("extent."+string(s.Extent), finding)
 }
 
+// addExtras says what the reader's recording holds that no match has taken into account.
+func (w wording) addExtras(r *Reading) {
+	if !slices.ContainsFunc(w.Listed, isOfCopy) {
+		return
+	}
+	for _, name := range w.Extras.Names() {
+		r.Cautions = append(r.Cautions, w.say("extras."+name))
+	}
+}
+
 // isDocument reports whether a statement is about a PDF, whose codes describe only its first page.
 func isDocument(s *position.Said) bool {
 	return s.Assertion.Signed.ArtifactMimeType == "application/pdf"

@@ -46,6 +46,7 @@ func (v voice) readAnswer(a *position.Answer, node string) (*Reading, []Likeness
 	r.Contested = a.Dispute != "" || a.Unseen
 	w.addContradiction(r)
 	w.addRelated(r)
+	w.addExtras(r)
 	w.addRest(r)
 	w.addGaps(r)
 	w.addRecent(r)

@@ -231,6 +231,10 @@ func everySentence(readEvidence func(position.Evidence) *words.Reading) string {
 			got.WriteString(firstScreen(kind, readEvidence(e)))
 		}
 	}
+	got.WriteString("\nThe file has hidden material and subtitles\n")
+	withExtras := evidence("alike: herald.test ISSUED_BY")
+	withExtras.Extras = extent.Extras{Hidden: true, Subtitles: true}
+	got.WriteString(firstScreen("alike", readEvidence(withExtras)))
 	got.WriteString("\nLabels\n")
 	for _, label := range position.Labels {
 		for _, typ := range label.Types {

@@ -617,6 +617,7 @@ function matchesOfTracks({ tracks: { frames, sound }, area }, isVideo, isAlike) 
   return fillsPicture && !hasMore ? ["copy", "part", ...weak] : ["part", ...weak];
 }
 function comparisonSupports(match, payloads, { copy, comparisons }) {
+  if (match === "copy" && copy.extras?.includes("hidden")) return false;
   const isSigned = (data) => payloads.some((payload) => (payload.detail ?? payload.data) === data);
   return comparisons.some(({ detail, keypoints, frames, sound, result }) => {
     const parts = [detail, keypoints, frames, sound].join(" ").split(" ").filter(Boolean);

@@ -11,6 +11,7 @@
  * @property {object} [body] the codes to send
  * @property {string[]} [compared] the outcomes of comparing the file with detail codes
  * @property {import("./extent.js").Extent} [extent] the part of the file that the codes describe
+ * @property {string[]} [extras] what else a recording holds: "hidden" material, or "subtitles"
  * @property {"failed" | "unsupported" | "unheard"} [search] why there are no codes, unless the reader chose to send none
  */
 /**
@@ -19,6 +20,7 @@
  * @property {object[]} [reframed] the codes to send next, if the first have no strong match
  * @property {string} [sound] the codes of the sound, if the reader has agreed to send them
  * @property {Question["extent"]} [extent]
+ * @property {Question["extras"]} [extras]
  * @property {Question["search"]} [search]
  * @property {(pictures: Comparable[]) => Promise<Result[] | "">} [compare] compares the file with detail codes
  */
@@ -67,12 +69,13 @@ function outcomeOf({ id, role }, result) {
  * Returns the query of a question with its "?", or "".
  * @param {Question} question @param {string | null} [domain] @param {string} [language]
  */
-export function queryOf({ compared = [], search, extent }, domain, language) {
+export function queryOf({ compared = [], search, extent, extras = [] }, domain, language) {
   const parameters = new URLSearchParams(compared.map((outcome) => ["compared", outcome]));
   if (domain) parameters.set("domain", domain);
   if (language) parameters.set("lang", language);
   if (search) parameters.set("search", search);
   if (extent) parameters.set("extent", extent);
+  if (extras.length > 0) parameters.set("extras", extras.join());
   return String(parameters) && `?${parameters}`;
 }
 
@@ -84,13 +87,13 @@ export function queryOf({ compared = [], search, extent }, domain, language) {
  * @param {(question: Question) => Promise<{answer: T, candidates: Candidate[], comparables?: Comparable[]}>} ask
  * @returns {Promise<{answer: T, results?: Map<string, Result>, uncompared?: unknown}>} results are by statement
  */
-export async function gatherEvidence({ body: first, reframed = [], sound, search, extent, compare }, ask) {
+export async function gatherEvidence({ body: first, reframed = [], sound, search, extent, extras, compare }, ask) {
   const withSound = (/** @type {object | undefined} */ codes) => (sound ? { ...codes, sound } : codes);
   let body = withSound(first);
-  let reply = await ask({ body, search, extent });
+  let reply = await ask({ body, search, extent, extras });
   for (const other of reframed.map(withSound)) {
     if (likenessIn(reply) === STRONG) break;
-    const next = await ask({ body: other });
+    const next = await ask({ body: other, extras });
     if (likenessIn(next) <= likenessIn(reply)) continue;
     reply = next;
     body = other;
@@ -103,7 +106,7 @@ export async function gatherEvidence({ body: first, reframed = [], sound, search
     const results = new Map(comparables.map(({ id }, i) => [id, found[i]]));
     const compared = comparables.map((comparable, i) => outcomeOf(comparable, found[i])).filter(Boolean);
     if (compared.length === 0) return { answer: reply.answer };
-    return { answer: (await ask({ body, compared, search, extent })).answer, results };
+    return { answer: (await ask({ body, compared, search, extent, extras })).answer, results };
   } catch (uncompared) {
     return { answer: reply.answer, uncompared };
   }

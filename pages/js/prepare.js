@@ -34,7 +34,8 @@ async function prepareRecording(file, { samples, searchSound }, film) {
   const cause = recording.problems.sound;
   if (!sound && cause) throw new TypeError(cause.message, { cause });
   if (!sound && !film) throw new TypeError("the sound is too short, too quiet or too steady to be recognised");
-  return { sound, compare: (signed) => recording.compare(signed) };
+  const extras = await (await import("./tracks.js")).extrasOf(file);
+  return { sound, extras, compare: (signed) => recording.compare(signed) };
 }
 
 /** @param {Blob} file @param {Options} options @returns {Promise<Prepared>} */

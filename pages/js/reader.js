@@ -58,6 +58,7 @@ import { Domains, mentioned, OwnMirror, verifyAnswer } from "./verify.js";
  * @property {boolean} [undecided]
  * @property {string} search
  * @property {string} [extent] the only part of your file that was searched for
+ * @property {{hidden?: boolean, subtitles?: boolean}} [extras] what your recording holds that was not compared
  * @property {boolean} [incomplete]
  * @property {boolean} [onlySilence] it is incomplete only because some other node is silent
  * @property {Coverage} [coverage]
@@ -78,6 +79,8 @@ async function askAt(node, hash, question, language) {
   if (reply?.answer?.artifactHash !== hash) throw new Error("the node's answer is not about this file");
   // A node before version 0.6 would take the outcome for one frame to be about the whole file.
   if (question.extent && !reply.answer.extent) reply.comparables = [];
+  // A node before version 0.9 would call a file with hidden material a copy.
+  if (question.extras?.includes("hidden") && !reply.answer.extras) reply.comparables = [];
   return /** @type {{answer: Result, candidates: {id: string}[], codeRecords?: Record<string, string[]>}} */ (reply);
 }
 

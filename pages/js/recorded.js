@@ -4,7 +4,7 @@ import { element, find, say } from "./dom.js";
 import { progressOf } from "./files.js";
 import { explain } from "./problems.js";
 import { Recording } from "./recording.js";
-import { tracksOf } from "./tracks.js";
+import { extrasOf, tracksOf } from "./tracks.js";
 
 /** The files whose sound the reader has agreed to search by. @type {WeakSet<File>} */
 const agreed = new WeakSet();
@@ -74,6 +74,7 @@ export async function withRecording(search, file, film, status) {
   return {
     ...search,
     sound,
+    extras: await extrasOf(file),
     search: unsearched,
     checked: sound ? [...search.checked, " ", ...say("js.checked.sound")] : search.checked,
     compare: (signed) => recording.compare(signed),

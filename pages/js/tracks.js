@@ -1,6 +1,7 @@
 // Counts the tracks of a recording, which browsers do not reveal. A file without pictures is sound, whatever
 // its name says. A file with further tracks cannot be called a copy, because only one of each kind is compared.
-import { boxHeader, EBML, ebmlHeader, numberOf, textAt, Walker } from "./container.js";
+import { boxHeader, EBML, ebmlHeader, isMatroska, numberOf, textAt, Walker } from "./container.js";
+import { hidesMaterial } from "./edits.js";
 
 /** @typedef {{video: number, sound: number, soundType: string}} Tracks with the type that it has without pictures */
 
@@ -24,18 +25,22 @@ const counted = (kinds, video, sound) => ({
 });
 
 /** @param {Blob} file */
-async function ofMP4(file) {
+async function kindsInMP4(file) {
   const handlers = await kindsIn(file, new Walker(boxHeader), ["moov"], ["trak", "mdia", "hdlr"]);
-  const kinds = handlers.map((handler) => handler.slice(8));
-  return counted(kinds, "vide", "soun");
+  return handlers.map((handler) => handler.slice(8));
 }
 
 /** @param {Blob} file */
-async function ofMatroska(file) {
+async function kindsInMatroska(file) {
   const types = await kindsIn(file, new Walker(ebmlHeader), [EBML.segment, EBML.tracks], [EBML.track, EBML.trackType]);
-  const kinds = types.map((type) => numberOf(type));
-  return counted(kinds, 1, 2);
+  return types.map((type) => numberOf(type));
 }
+
+/** @param {Blob} file */
+const ofMP4 = async (file) => counted(await kindsInMP4(file), "vide", "soun");
+
+/** @param {Blob} file */
+const ofMatroska = async (file) => counted(await kindsInMatroska(file), 1, 2);
 
 /** Each track begins with a short page, and those pages come first. @param {Blob} file */
 async function ofOgg(file) {
@@ -53,10 +58,12 @@ async function ofASF(file) {
   return { video: count("\xc0\xef\x19\xbcM["), sound: count("@\x9ei\xf8M[") };
 }
 
+const MP4 = /^.{4}(?:ftyp|moov|mdat|wide)/s;
+
 /** @type {[RegExp, string, typeof ofMP4?][]} the first bytes of each format, its type, and how to count its tracks */
 const FORMATS = [
   [/^.{4}ftyp3g/s, "audio/3gpp", ofMP4],
-  [/^.{4}(?:ftyp|moov|mdat|wide)/s, "audio/mp4", ofMP4],
+  [MP4, "audio/mp4", ofMP4],
   [/^.E\xdf\xa3.*webm/s, "audio/webm", ofMatroska],
   [/^.E\xdf\xa3/s, "audio/x-matroska", ofMatroska],
   [/^OggS/, "audio/ogg", ofOgg],
@@ -77,4 +84,26 @@ export async function tracksOf(file) {
   if (!soundType) return null;
   const { video, sound } = count ? await count(file) : { video: 0, sound: 1 };
   return video + sound > 0 ? { video, sound, soundType } : null;
+}
+
+/** One track of plain text may be the list of chapters instead. @param {Blob} file */
+async function hasSubtitlesInMP4(file) {
+  const kinds = await kindsInMP4(file);
+  const chapters = await kindsIn(file, new Walker(boxHeader), ["moov"], ["trak", "tref", "chap"]);
+  const texts = kinds.filter((kind) => kind === "text").length;
+  return texts > Math.min(chapters.length, 1) || kinds.some((kind) => ["sbtl", "subt", "subp", "clcp"].includes(kind));
+}
+
+/**
+ * Returns what a recording holds that some players show, and that no comparison reads: "hidden" and "subtitles".
+ * @param {Blob} file @returns {Promise<string[]>}
+ */
+export async function extrasOf(file) {
+  const SUBTITLE_TRACK = 17;
+  if (await isMatroska(file)) return (await kindsInMatroska(file)).includes(SUBTITLE_TRACK) ? ["subtitles"] : [];
+  if (!MP4.test(await textAt(file, 0, 8))) return [];
+  const extras = [];
+  if (await hidesMaterial(file)) extras.push("hidden");
+  if (await hasSubtitlesInMP4(file)) extras.push("subtitles");
+  return extras;
 }

@@ -50,6 +50,7 @@ type shared struct {
 	issuer     string           // the ID of the issuer whose link this is; "" for none
 	search     position.Search  // why the page's script has sent no codes
 	extent     extent.Extent    // the part of the file from which the reader has made its codes
+	extras     extent.Extras    // what else the reader's recording holds
 }
 
 func (s *shared) words() words.Translator { return words.In(s.Lang.Language) }
@@ -63,7 +64,8 @@ func (s *shared) read(similar *client.Similar) {
 	}
 	lookup.Coverage = s.covered.Summary(statements...)
 	s.answer = position.Weigh(position.Evidence{
-		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Asked: s.asked, Issuer: s.issuer,
+		Lookup: &lookup, Similar: similar, Search: s.search, Extent: s.extent, Extras: s.extras,
+		Asked: s.asked, Issuer: s.issuer,
 	})
 	s.Reading, s.Alike = s.words().ReadAnswer(s.answer, s.Name)
 }
@@ -119,6 +121,7 @@ func (a *API) findShared(c *gin.Context, in language.Choice) (*shared, error) {
 	s.issuer = s.askedIssuer(c.Query("issuer"))
 	s.search = position.Search(c.Query("search"))
 	s.extent = extent.Extent(c.Query("extent"))
+	s.extras = extent.ParseExtras(c.Query("extras"))
 	linked, err := a.linkedMatches(c)
 	if err != nil {
 		return nil, err
@@ -182,7 +185,7 @@ func (a *API) SharePage(c *gin.Context) error {
 	byCode := assertionapi.AsksSimilar(c)
 	in := wire.PageLanguage(c)
 	if !byCode {
-		in.Here = queryWith(c, "hash", "domain", "issuer", "like", "differs", "search", "extent", "cursor")
+		in.Here = queryWith(c, "hash", "domain", "issuer", "like", "differs", "search", "extent", "extras", "cursor")
 	}
 	return a.Wire.WriteRendered(c, wire.HTML, wire.ManyReserve, in, func(in language.Choice) (wire.Rendering, error) {
 		s, err := a.findShared(c, in)
@@ -207,7 +210,7 @@ func (a *API) SharePage(c *gin.Context) error {
 // ofReadersFile reports whether the page has anything that only the reader's own file can have supplied,
 // such as a hash that is not on record.
 func (s *shared) ofReadersFile() bool {
-	return len(s.Statements) == 0 || s.search != "" || s.extent != ""
+	return len(s.Statements) == 0 || s.search != "" || s.extent != "" || s.extras != extent.Extras{}
 }
 
 // queryWith returns the request's query with only the named parameters. Social networks add one for each

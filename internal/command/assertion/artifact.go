@@ -124,23 +124,30 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
-	onDisk := "" // standard input cannot be read again
-	if file, ok := in.(*os.File); ok && path != cli.StdinName {
-		onDisk = file.Name()
+	start = slices.Clone(start) // reading on overwrites the buffer
+	spool := new(scan.Spool)
+	if cmd.Annotations[onlyHashes] == "" {
+		spool = scan.NewSpool(in, path, a.mime)
 	}
-	a.scanned = scan.Open(cmd.Context(), onDisk, a.mime)
-	a.mime = a.scanned.MediaType()
-	a.digest, a.digestError = findDigest(start)
-	a.placeholder, a.pointer = placeholder(path, start, a.mime)
+	if spool.Copies() {
+		cli.AtEnd(cmd, spool.Close)
+	}
 	h := sha256.New()
-	size, err := io.Copy(h, buffered)
+	size, err := io.Copy(io.MultiWriter(h, spool), buffered)
 	counted.meter.Clear()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a.hash, a.size = hex.EncodeToString(h.Sum(nil)), uint64(size)
+	a.scanned = spool.Open(cmd.Context())
+	a.mime = cmp.Or(a.scanned.MediaType(), a.mime)
+	a.digest, a.digestError = findDigest(start)
+	a.placeholder, a.pointer = placeholder(path, start, a.mime)
 	return a, nil
 }
+
+// onlyHashes annotates a command that decodes nothing, and so needs no copy of a pipe.
+const onlyHashes = "only-hashes"
 
 const (
 	// hashBufferBytes is the read size: large enough that SHA-256 takes most of the time.

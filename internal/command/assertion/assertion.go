@@ -118,7 +118,7 @@ func newListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			node, err := cli.NewReader(cmd)
+			node, err := id.Reader(cmd)
 			if err != nil {
 				return err
 			}

@@ -81,7 +81,7 @@ func (a *artifact) code(cmd *cobra.Command) (iscc.Code, error) {
 	if a.mime == scan.PDF || media.IsVideo(a.mime) {
 		return file.Code(cmd.Context())
 	}
-	return media.Code(cmd.Context(), a.path, a.mime)
+	return media.Code(cmd.Context(), file.Path(), a.mime)
 }
 
 func describeLikeness(page *cli.Page, like *words.Likeness) {

@@ -26,8 +26,9 @@ import (
 // NewHashCommand returns `mir hash`.
 func NewHashCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "hash [FILE|-]...",
-		Short: "Print the SHA-256 of files",
+		Use:         "hash [FILE|-]...",
+		Short:       "Print the SHA-256 of files",
+		Annotations: map[string]string{onlyHashes: "true"},
 		Long: "Prints the SHA-256 of each file (or of standard input), in the form of shasum -a 256 and sha256sum.\n" +
 			"Files of any size are read as a stream.",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -52,7 +52,7 @@ func (c *matchedCodes) published(s signing.Statement, plan signing.Plan) (_ sign
 		return append(plan.Published.Without(c.wrong...), string(signing.Code), string(signing.Further)), nil
 	}
 	c.isChecked = true
-	if isRegular := file.CheckRegular() == nil; !isRegular { // a pipe cannot be read again
+	if isRegular := file.CheckRegular() == nil; !isRegular { // a pipe that could not be kept
 		return plan.Published, nil
 	}
 	if c.wrong, err = plan.Wrong(m.cmd.Context(), m.home, file, s); err != nil {

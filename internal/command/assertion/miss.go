@@ -13,14 +13,15 @@ import (
 // This file has what a reader can still learn about a file of which nothing is on record.
 // pages/js/miss.js says the same in a browser.
 
-// labels returns what a file claims about its own origin. A pipe cannot be read again, so it has none.
+// labels returns what a file claims about its own origin.
 func (a *artifact) labels(cmd *cobra.Command) labels.Labels {
-	info, err := os.Stat(a.path)
-	if a.remote || a.path == cli.StdinName || err != nil || !info.Mode().IsRegular() {
+	path := a.scan(cmd).Path()
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
 		return labels.Labels{}
 	}
 	var found labels.Labels
-	file, err := os.Open(a.path)
+	file, err := os.Open(path)
 	if err == nil {
 		defer file.Close() //nolint:errcheck // nothing was written
 		found, err = labels.Read(file, info.Size())

@@ -19,13 +19,13 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 		if q.node == "" || q.node == link {
 			continue
 		}
-		if link != "" && !namesNode(cmd) {
+		if link != "" && !cli.NamesNode(cmd) {
 			return nil, cli.WithHint("the links point to different nodes", "Name the node to ask with --"+
 				cli.FlagNode+".")
 		}
 		link = q.node
 	}
-	if link != "" && !namesNode(cmd) {
+	if link != "" && !cli.NamesNode(cmd) {
 		client, err := cli.NewClientOf(cmd, link)
 		if err == nil {
 			client.Linked = true
@@ -38,11 +38,6 @@ func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error
 		return client, err
 	}
 	return client, maybeAPIKey(cmd, client)
-}
-
-// namesNode reports whether the user named the node.
-func namesNode(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed(cli.FlagNode) || cli.Getenv(cmd, cli.EnvNode) != "" || cli.HasOwnMirror(cmd)
 }
 
 // maybeAPIKey is issuer.WithAPIKey for public data: an API key that is set up but cannot be read is

@@ -58,7 +58,7 @@ func refreshKeyFacts(cmd *cobra.Command, saved *proof.SavedClaim) (source string
 	const file = "the node that saved the file"
 	offline := cli.Flag(cmd, flagSavedKeys) == "true" || cli.Flag(cmd, cli.FlagLogKey) != ""
 	claim, err := protocol.ParseClaim([]byte(saved.Record))
-	if err != nil || offline || !namesNode(cmd) {
+	if err != nil || offline || !cli.NamesNode(cmd) {
 		return file
 	}
 	node, err := cli.NewReader(cmd)

@@ -21,6 +21,11 @@ func NewClient(cmd *cobra.Command) (*Client, error) {
 	return NewClientOf(cmd, Setting(cmd, FlagNode, EnvNode))
 }
 
+// NamesNode reports whether the user has chosen a node or a mirror, by a flag or a variable.
+func NamesNode(cmd *cobra.Command) bool {
+	return cmd.Flags().Changed(FlagNode) || Getenv(cmd, EnvNode) != "" || HasOwnMirror(cmd)
+}
+
 // NewReader returns the client for a command that only reads public data. If several nodes are named,
 // each request goes to the best one, without credentials, and Base is the node that answered last. A
 // declared mirror takes the place of all nodes.

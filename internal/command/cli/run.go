@@ -52,6 +52,8 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	ctx, cleanUp := withCleanups(ctx)
+	defer cleanUp()
 	output := &checkedOutput{stream: root.OutOrStdout()}
 	root.SetOut(output)
 	var unknown error

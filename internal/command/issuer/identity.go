@@ -254,6 +254,14 @@ func (id *Identity) client(cmd *cobra.Command) (*cli.Client, error) {
 	return node, id.addAPIKey(cmd, node)
 }
 
+// Reader is [cli.NewReader] for the issuer's own public data. If the user names no node, it asks the home.
+func (id *Identity) Reader(cmd *cobra.Command) (*cli.Client, error) {
+	if id.from() == "" || cli.NamesNode(cmd) {
+		return cli.NewReader(cmd)
+	}
+	return id.connect(cmd)
+}
+
 // Home returns the issuer that is set up here or named by flags, and a client of its home.
 // keyNeeded makes it an error if there is no API key.
 func Home(cmd *cobra.Command, keyNeeded bool) (*Identity, *cli.Client, error) {

@@ -66,7 +66,7 @@ func (r *Recording) readFrom(
 		"scale='max(1,round(iw*sar*%s))':'max(1,round(ih*%[5]s))':flags=area,format=gray",
 		clock, ticksPerSecond, float64(wanted.ticks[0])/ticksPerSecond, strings.Join(wanted.terms, "+"), zoom)
 	limits := []string{"-r", fmt.Sprint(ticksPerSecond), "-frames:v", fmt.Sprint(len(wanted.ticks))}
-	output := slices.Concat(limits, filtered(greyFormat, filters))
+	output := slices.Concat(limits, r.filtered(greyFormat, filters))
 	stream := greyStream{take: timed(wanted.ticks, take)}
 	err := r.readPictures(ctx, input, output, &stream, "")
 	if from <= 0 && stream.count == len(wanted.ticks) { // ffmpeg may still report a damaged frame

@@ -112,6 +112,9 @@ func (r *Recording) hasAllPictures(ctx context.Context, seconds float64) bool {
 	if slices.Contains(selfDescribed, r.format) && !r.outlasted && !reaches(p.end, r.stated) {
 		return false
 	}
+	if r.chosen != nil {
+		return reaches(seconds, p.last[*r.chosen])
+	}
 	return slices.ContainsFunc(r.Pictures, func(t Track) bool { return t.isKnown && reaches(seconds, p.last[t]) })
 }
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirnode/internal/media/extent"
 )
 
 // containers are the formats of recordings. Playlists are left out, because they would have ffmpeg open
@@ -24,6 +26,8 @@ type Recording struct {
 	// Unaccounted means that the file has a track that may hold pictures or sound, and that ffmpeg cannot
 	// describe. A player might use that track, so the file must not be called a copy.
 	Unaccounted bool
+	// Extras is what the file holds beside the pictures and the sound that are read.
+	Extras extent.Extras
 
 	path   string
 	format string  // ffmpeg's first name for the container
@@ -33,6 +37,7 @@ type Recording struct {
 	// such as chapters or a timecode.
 	outlasted bool
 
+	chosen       *Track   // the video track that is read; nil leaves the choice to ffmpeg
 	firstPicture float64  // its time in the file, which Scan notes
 	packets      *packets // see readPackets
 }
@@ -54,7 +59,10 @@ func Open(ctx context.Context, path string) *Recording {
 		hasHidden := declared.pictures > len(r.Pictures) || declared.sounds > len(r.Sounds)
 		r.Unaccounted = r.Unaccounted || hasHidden
 		r.outlasted = declared.whole && (declared.others > 0 || hasHidden)
+		r.Extras.Hidden = declared.extras.Hidden
+		r.Extras.Subtitles = r.Extras.Subtitles || declared.extras.Subtitles
 	}
+	r.choosePictures(ctx)
 	return r
 }
 

@@ -94,9 +94,11 @@ func (c *counter) Write(p []byte) (n int, _ error) {
 // SoundDelay returns how many seconds after a video's first picture one of its sound tracks begins. It is
 // negative if the sound begins first, and 0 if either track is empty.
 func (r *Recording) SoundDelay(ctx context.Context, t Track) (float64, error) {
+	pictures := cmp.Or(r.chosen, &Track{kind: kindPictures})
 	// Both are decoded, because a file that was cut can begin with packets that no player shows.
 	output := []string{
-		"-map", "0:V:0", "-map", t.specifier(), "-vf", "trim=end_frame=1", "-af", "atrim=end_sample=1", "-f", "framecrc", "-",
+		"-map", pictures.specifier(), "-map", t.specifier(),
+		"-vf", "trim=end_frame=1", "-af", "atrim=end_sample=1", "-f", "framecrc", "-",
 	}
 	starts := map[int]float64{}
 	err := r.read(ctx, nil, output, packetLines(func(n int, start, _ float64) { starts[n] = start }), "")

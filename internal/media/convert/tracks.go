@@ -75,8 +75,8 @@ func (r *Recording) list(ctx context.Context, selection ...string) ([]stream, *s
 
 // listTracks fills in the format and the tracks, and returns ffmpeg's summary of the file.
 func (r *Recording) listTracks(ctx context.Context) (*summary, error) {
-	// This selects everything but covers, subtitles and attached files.
-	streams, log, err := r.list(ctx, "0", "-0:v?", "-0:s?", "-0:t?", "0:V?")
+	// This selects everything but covers and attached files.
+	streams, log, err := r.list(ctx, "0", "-0:v?", "-0:t?", "0:V?")
 	r.format = log.format
 	if err != nil && r.format != "" {
 		return log, r.listOneByOne(ctx)
@@ -87,6 +87,8 @@ func (r *Recording) listTracks(ctx context.Context) (*summary, error) {
 			r.Pictures = appendTrack(r.Pictures, kindPictures, s)
 		case "audio":
 			r.Sounds = appendTrack(r.Sounds, kindSound, s)
+		case "subtitle":
+			r.Extras.Subtitles = true
 		case "data":
 			// Other containers state each track's kind, but a transport stream has new codecs as private data.
 			isOpaque := s.codec == "none" || s.codec == "bin_data"
@@ -127,5 +129,6 @@ func (r *Recording) listOneByOne(ctx context.Context) error {
 	r.Pictures = ofKind(kindPictures)
 	r.Sounds = ofKind(kindSound)
 	r.Unaccounted = true
+	r.Extras.Subtitles = slices.ContainsFunc(usable, func(s stream) bool { return s.mediaType == "subtitle" })
 	return ctx.Err()
 }

@@ -56,11 +56,11 @@ func (r *Recording) Scan(ctx context.Context, pass Pass) (Scanned, error) {
 		pass.Take, pass.PerSecond, pass.Side = func(*image.Gray) {}, SignatureRate, 2
 	}
 	stream := greyStream{take: pass.Take}
-	err = r.readPictures(ctx, nil, pass.outputs(), &stream, dir)
+	err = r.readPictures(ctx, nil, r.outputs(pass), &stream, dir)
 	if stream.count == 0 && pass.Signature && err != nil { // the signature is optional, and may be the cause
 		pass.Signature = false
 		stream = greyStream{take: pass.Take}
-		err = r.readPictures(ctx, nil, pass.outputs(), &stream, dir)
+		err = r.readPictures(ctx, nil, r.outputs(pass), &stream, dir)
 	}
 	if ctx.Err() != nil || stream.count == 0 {
 		return Scanned{}, cmp.Or(ctx.Err(), unreadableVideo(err), errors.New("the video has no pictures"))
@@ -74,15 +74,15 @@ func (r *Recording) Scan(ctx context.Context, pass Pass) (Scanned, error) {
 	return Scanned{Signature: signature, Aspect: stream.aspect}, nil
 }
 
-// outputs returns ffmpeg's arguments for the pass.
-func (p *Pass) outputs() (outputs []string) {
+// outputs returns ffmpeg's arguments for a pass.
+func (r *Recording) outputs(p Pass) (outputs []string) {
 	if p.Signature {
-		outputs = filtered("null", fmt.Sprintf("fps=%d,trim=end_frame=%d,signature=format=binary:filename=signature",
+		outputs = r.filtered("null", fmt.Sprintf("fps=%d,trim=end_frame=%d,signature=format=binary:filename=signature",
 			SignatureRate, SignatureRate*LongestVideo+1))
 	}
 	const noteStart = "metadata=add:key=first:value=1:enable='eq(n,0)',metadata=print:key=first:file=start"
 	// setsar replaces an unknown shape of the pixels with a square, so that the stream's header has the aspect.
-	return append(outputs, filtered(greyFormat, fmt.Sprintf(
+	return append(outputs, r.filtered(greyFormat, fmt.Sprintf(
 		"%s,setpts=PTS-STARTPTS,fps=%d:round=up,trim=end=%d,setsar=sar,scale=%d:%[4]d:flags=area,format=gray",
 		noteStart, p.PerSecond, LongestVideo, p.Side))...)
 }
@@ -96,8 +96,8 @@ func notedStart(path string) float64 {
 }
 
 // filtered returns the arguments of one output, whose pictures all get the size of the first.
-func filtered(format, filters string) []string {
-	return []string{"-an", "-sn", "-vf", "scale," + filters, "-f", format, "-"}
+func (r *Recording) filtered(format, filters string) []string {
+	return append(r.pictureMap(), "-an", "-sn", "-vf", "scale,"+filters, "-f", format, "-")
 }
 
 func (r *Recording) readPictures(ctx context.Context, input, outputs []string, stdout io.Writer, dir string) error {

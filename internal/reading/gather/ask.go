@@ -23,7 +23,7 @@ type Node interface {
 // Found is what the search for a file's copies has found. The zero value stands for no search.
 type Found struct {
 	Similar  client.Similar
-	Query    *iscc.Query     // the codes that were searched for, or nil
+	Queries  []*iscc.Query   // the codes that were searched for, of each track
 	Raw      json.RawMessage // the node's answer to the search, or nil
 	Compared []Compared      // the similar files that have a detail code
 	Videos   []ComparedVideo // those whose frames were compared
@@ -33,6 +33,8 @@ type Found struct {
 
 	unsearched position.Search
 	extent     extent.Extent
+	extras     extent.Extras
+	byLargest  map[string]bool // the hashes of the files that match the video's largest track
 }
 
 // Ask searches a node for the file's copies, and compares the file with them. If that fails, it returns
@@ -61,13 +63,16 @@ func (f *File) Ask(ctx context.Context, node Node, hash string, filter client.Fi
 	if err != nil {
 		return Found{unsearched: position.SearchFailed}, err
 	}
+	if f.sound.file != nil {
+		found.extras = f.sound.file.Extras(ctx)
+	}
 	return found, nil
 }
 
 // Weigh returns the answer, given the same node's statements about the exact file.
 func (found *Found) Weigh(exact *client.Lookup, filter client.Filter) *position.Answer {
 	return position.Weigh(position.Evidence{
-		Lookup: exact, Similar: &found.Similar, Search: found.unsearched, Extent: found.extent,
+		Lookup: exact, Similar: &found.Similar, Search: found.unsearched, Extent: found.extent, Extras: found.extras,
 		Asked: strings.ToLower(filter.Domain), Only: cmp.Or(filter.Issuer, filter.Domain),
 	})
 }

@@ -38,6 +38,7 @@ type File struct {
 	extent     extent.Extent  // how much of the file the picture shows
 	whole      iscc.Code      // it has no bits if ffmpeg cannot make it, or if there is no search
 	further    scan.Codes
+	largest    *File // the video's largest track, if that is another one and has codes
 	sound      soundTrack
 	unsearched position.Search // why there is no search
 	warnings   []string
@@ -45,7 +46,23 @@ type File struct {
 
 // Of makes the codes of a file. A file without codes can still be looked up by its hash.
 func Of(ctx context.Context, scanned *scan.File) *File {
-	f := &File{path: scanned.Path()}
+	f := ofOneTrack(ctx, scanned)
+	track := scanned.LargestTrack(ctx)
+	if track == nil {
+		return f
+	}
+	switch largest := ofOneTrack(ctx, track); {
+	case !largest.hasPictures():
+	case !f.hasPictures():
+		return largest
+	default:
+		f.largest = largest
+	}
+	return f
+}
+
+func ofOneTrack(ctx context.Context, scanned *scan.File) *File {
+	f := &File{path: scanned.Name()}
 	mediaType := scanned.MediaType()
 	if scan.IsRecording(mediaType) {
 		f.sound.file = scanned

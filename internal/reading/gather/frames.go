@@ -27,7 +27,11 @@ func (f *File) compareFrames(ctx context.Context, hash string, found *Found) err
 		if f.video == nil || attached == nil || m.ArtifactHash == hash {
 			continue
 		}
-		result, err := f.video.Compare(ctx, attached)
+		video := f.video
+		if found.byLargest[m.ArtifactHash] {
+			video = f.largest.video
+		}
+		result, err := video.Compare(ctx, attached)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}

@@ -19,6 +19,47 @@ import (
 
 var hashPattern = lazyregexp.New(`^[0-9a-f]{64}$`)
 
+// searchAllTracks also searches with a video's largest track. It does so even after a strong match, because
+// a claim to one track must not hide a denial of the other.
+func (f *File) searchAllTracks(ctx context.Context, node Node, filter client.Filter) (Found, error) {
+	found, err := f.searchAllFramings(ctx, node, filter)
+	if err != nil || f.largest == nil {
+		return found, err
+	}
+	other, err := f.largest.searchAllFramings(ctx, node, filter)
+	if err != nil {
+		return Found{}, err
+	}
+	found.addLargest(&other)
+	return found, nil
+}
+
+// addLargest adds the files that match the largest track better than the first.
+func (found *Found) addLargest(other *Found) {
+	known := found.Similar.All()
+	found.byLargest = map[string]bool{}
+	for _, m := range other.Similar.All() {
+		isAsGood := func(first *client.Match) bool {
+			return first.ArtifactHash == m.ArtifactHash && (m.Weak() || !first.Weak())
+		}
+		if !slices.ContainsFunc(known, isAsGood) {
+			found.byLargest[m.ArtifactHash] = true
+		}
+	}
+	merged := func(first, largest []client.Match) []client.Match {
+		first = slices.DeleteFunc(first, func(m client.Match) bool { return found.byLargest[m.ArtifactHash] })
+		largest = slices.DeleteFunc(largest, func(m client.Match) bool { return !found.byLargest[m.ArtifactHash] })
+		return append(first, largest...)
+	}
+	found.Similar.Matches = merged(found.Similar.Matches, other.Similar.Matches)
+	found.Similar.Withdrawn = merged(found.Similar.Withdrawn, other.Similar.Withdrawn)
+	found.Similar.More += other.Similar.More
+	found.Queries = append(found.Queries, other.Queries...)
+	if len(known) == 0 && len(found.byLargest) > 0 {
+		found.Raw = other.Raw
+	}
+}
+
 // searchAllFramings searches with each framing of a video until one has a strong match. Without a
 // strong match, the first answer with any match stands. A picture has only one framing.
 func (f *File) searchAllFramings(ctx context.Context, node Node, filter client.Filter) (best Found, _ error) {
@@ -51,10 +92,11 @@ func (f *File) search(ctx context.Context, node Node, framing scan.Codes, filter
 	if refusedWith(err, http.StatusNotFound, http.StatusMethodNotAllowed) {
 		found, err = sendWholeCode(ctx, node, codes.Code, filter)
 	}
-	found.Query = framing.Query(f.whole)
+	query := framing.Query(f.whole)
+	found.Queries = []*iscc.Query{query}
 	for i := range found.Similar.Matches {
 		if m := &found.Similar.Matches[i]; m.Grade == "" {
-			grade(m, found.Query)
+			grade(m, query)
 		}
 	}
 	return found, err

@@ -81,7 +81,7 @@ func (f *File) makeMarks(ctx context.Context) error {
 // The marks go in a request of their own, so that they are sent only once for all framings of a video.
 func (f *File) searchWithSound(ctx context.Context, node Node, filter client.Filter) (found Found, err error) {
 	if f.hasPictures() {
-		found, err = f.searchAllFramings(ctx, node, filter)
+		found, err = f.searchAllTracks(ctx, node, filter)
 	}
 	if err != nil || f.sound.marks == nil {
 		return found, err

@@ -64,7 +64,9 @@ func (c *check) codes(ctx context.Context, said *position.Said, f *findings) err
 			return altered("its %s record is about another file", record.kind)
 		}
 		f.signatures = append(f.signatures, record.signature)
-		matches = matches || c.resembles(record.codes, claimed)
+		for _, query := range c.queries {
+			matches = matches || resembles(query, record.codes, claimed)
+		}
 	}
 	if !matches { // no error, because a node of another release may grade differently
 		f.lacks(position.UnverifiedMatch)
@@ -89,14 +91,11 @@ func matchByCodes(said *position.Said) position.Match {
 }
 
 // resembles reports whether signed codes match the reader's as well as the node says.
-func (c *check) resembles(signed []iscc.Code, match position.Match) bool {
-	if c.query == nil {
-		return false
-	}
+func resembles(query *iscc.Query, signed []iscc.Code, match position.Match) bool {
 	if match == position.MatchAlike {
-		grade, _ := likeness.GradeOf(c.query, signed)
+		grade, _ := likeness.GradeOf(query, signed)
 		return grade == likeness.Strong
 	}
-	own := slices.Concat([]iscc.Code{c.query.Whole}, c.query.Views, c.query.Frames)
+	own := slices.Concat([]iscc.Code{query.Whole}, query.Views, query.Frames)
 	return slices.ContainsFunc(own, func(code iscc.Code) bool { return slices.ContainsFunc(signed, code.Similar) })
 }

@@ -45,9 +45,9 @@ type Node interface {
 
 // check is the verification of one answer.
 type check struct {
-	node   Node
-	answer *position.Answer
-	query  *iscc.Query
+	node    Node
+	answer  *position.Answer
+	queries []*iscc.Query
 
 	published    map[string]func() publishedKeys // by domain
 	proofs       map[string]*fetched             // by assertion
@@ -66,13 +66,13 @@ type findings struct {
 
 func (f *findings) lacks(reason position.Unverified) { f.gap = cmp.Or(f.gap, reason) }
 
-// Answer sets Verified or Unverified in each statement that an answer shows, relates or counts. The query
-// is that of the search for copies, or nil. If domains is nil, no domain is asked. An answer without such
+// Answer sets Verified or Unverified in each statement that an answer shows, relates or counts. The queries
+// are those of any search for copies. If domains is nil, no domain is asked. An answer without such
 // statements causes no request. The error wraps [ErrAltered], or says that the node is down or busy.
-func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer, query *iscc.Query) error {
+func Answer(ctx context.Context, node Node, domains *Domains, a *position.Answer, queries []*iscc.Query) error {
 	statements := position.Mentioned(a)
 	c := &check{
-		node: node, answer: a, query: query, published: map[string]func() publishedKeys{},
+		node: node, answer: a, queries: queries, published: map[string]func() publishedKeys{},
 		proofs: map[string]*fetched{}, endorsements: map[string][]endorsement{},
 		keys: map[string]*protocol.IssuerKey{},
 	}

@@ -17,6 +17,8 @@ type Evidence struct {
 	Search Search
 	// Extent is the part of the reader's file from which its codes were made. Unknown values are ignored.
 	Extent extent.Extent
+	// Extras is what the reader's recording holds beside the pictures and the sound that were read.
+	Extras extent.Extras
 	Asked  string // the domain that the reader asked about, in lower case, or ""
 	Only   string // the domain or the issuer to which the node was told to limit its answers, or ""
 	Issuer string // the ID of the issuer whose link the reader has followed, or ""
@@ -72,6 +74,8 @@ type Answer struct {
 	Search Search `json:"search"`
 	// Extent is set if only one page, frame or picture of the reader's file was searched for.
 	Extent extent.Extent `json:"extent,omitzero"`
+	// Extras says what the reader's recording holds that was neither searched for nor compared.
+	Extras extent.Extras `json:"extras,omitzero"`
 	// Linked means that only a shared link says that the similar files match.
 	Linked bool `json:"linked,omitzero"`
 	// Incomplete means that statements about the exact file may be missing.

@@ -29,6 +29,10 @@ func (a *Answer) noteExtents(similar []Finding) {
 			if s.Match == MatchCopy {
 				s.Match = MatchPart
 			}
+		case a.Extras.Hidden && s.Match == MatchCopy: // some players show more than was compared
+			s.Match = MatchPart
+			s.Tracks.Frames.Extended = Unchanged(s.Tracks.Frames)
+			s.Tracks.Sound.Extended = Unchanged(s.Tracks.Sound)
 		case s.Match == MatchAlike && IsVideo(a.Evidence.Similar, s.Found):
 			s.Extent = extent.Scene
 		}

@@ -64,6 +64,9 @@ func (a *Answer) Link() url.Values {
 		if a.Extent != extent.Whole {
 			query.Set("extent", string(a.Extent))
 		}
+		if extras := a.Extras.Names(); extras != nil {
+			query.Set("extras", strings.Join(extras, ","))
+		}
 		if s.Match == MatchDiffers {
 			query.Add("differs", id)
 		}

@@ -14,7 +14,7 @@ func Weigh(e Evidence) *Answer {
 	e.Similar = cmp.Or(e.Similar, &client.Similar{})
 	l := e.Lookup
 	a := &Answer{
-		Hash: l.ArtifactHash, Asked: e.Asked, Only: e.Only, Search: searchOf(e), Evidence: e,
+		Hash: l.ArtifactHash, Asked: e.Asked, Only: e.Only, Search: searchOf(e), Extras: e.Extras, Evidence: e,
 		Linked:     e.Similar.Code == "" && len(e.Similar.Matches) > 0,
 		Incomplete: l.Coverage.OutOfDate() || l.Damaged > 0 || len(l.Blocked) > 0 || withholds(l),
 	}

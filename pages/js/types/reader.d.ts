@@ -156,6 +156,13 @@ export type Result = {
      * the only part of your file that was searched for
      */
     extent?: string;
+    /**
+     * what your recording holds that was not compared
+     */
+    extras?: {
+        hidden?: boolean;
+        subtitles?: boolean;
+    };
     incomplete?: boolean;
     /**
      * it is incomplete only because some other node is silent

@@ -49,6 +49,7 @@ function matchesOfTracks({ tracks: { frames, sound }, area }, isVideo, isAlike) 
  * @param {string} match @param {any[]} payloads @param {Seen} seen
  */
 function comparisonSupports(match, payloads, { copy, comparisons }) {
+  if (match === "copy" && copy.extras?.includes("hidden")) return false;
   const isSigned = (/** @type {string} */ data) =>
     payloads.some((payload) => (payload.detail ?? payload.data) === data);
   return comparisons.some(({ detail, keypoints, frames, sound, result }) => {

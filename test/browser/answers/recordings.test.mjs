@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { soundDelayOf } from "../../../pages/js/delay.js";
 import { gapsOf } from "../../../pages/js/gaps.js";
 import { Reader } from "../../../pages/js/reader.js";
-import { tracksOf } from "../../../pages/js/tracks.js";
+import { extrasOf, tracksOf } from "../../../pages/js/tracks.js";
 import { enter, files, look, otherNode, press, see } from "../harness.mjs";
 import { fake, ffmpeg, film, mirror, speak } from "./clips.mjs";
 import { commandSays, desk, lookUp, phone, screenSays } from "./readers.mjs";
@@ -87,6 +87,14 @@ test("a second sound track weakens the answer", async () => {
   ffmpeg("-i talk.webm -i talk-fake.webm -map 0 -map 1:a -c copy two.webm");
   await bothSay("two.webm", "The sound could not be compared");
   await see(phone, "may have several tracks");
+});
+
+test("a file whose edit list hides a scene is no copy, and its subtitles are named", async () => {
+  writeFileSync(join(files, "false.srt"), "1\n00:00:01,000 --> 00:00:03,000\nOur results are bad.\n");
+  const vp9 = "-c:v libvpx-vp9 -deadline realtime -cpu-used 8 -b:v 1M -qmax 12 -c:a libopus";
+  ffmpeg(`-i talk.webm -vf tpad=start=8 -af adelay=1000 ${vp9} longer.mp4`);
+  ffmpeg("-ss 1 -i longer.mp4 -i false.srt -c copy -c:s mov_text hidden.mp4");
+  await bothSay("hidden.mp4", "Only part of this video", "has hidden material", "has subtitles");
 });
 
 test("sound that only its container delays is out of step", async () => {
@@ -180,7 +188,7 @@ test("tracks are counted, and no damage to a container makes that fail", async (
     const start = bytesOf(name).subarray(0, 500);
     for (let at = 0; at < start.length; at += 5) {
       for (const damaged of [start.subarray(0, at), start.with(at, 1), start.with(at, 255)]) {
-        const reading = [tracksOf, soundDelayOf, gapsOf].map((read) => read(new Blob([damaged])));
+        const reading = [tracksOf, extrasOf, soundDelayOf, gapsOf].map((read) => read(new Blob([damaged])));
         await assert.doesNotReject(Promise.all(reading), `${name} with damage at byte ${at}`);
       }
     }

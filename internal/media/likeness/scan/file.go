@@ -3,6 +3,7 @@ package scan
 import (
 	"context"
 	"errors"
+	"fmt"
 	"image"
 	"os"
 
@@ -31,7 +32,7 @@ type File struct {
 	// be compared. Such a video still gets content codes, which can take many minutes.
 	OnLongVideo func()
 
-	path, mediaType string
+	source
 
 	picture picture.Picture
 	err     error // why the picture cannot be decoded
@@ -46,17 +47,31 @@ type File struct {
 	videoErr  error
 }
 
-// NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
-func NewFile(path, mediaType string) *File { return &File{path: path, mediaType: mediaType} }
+// source is what a [File] knows without reading anything.
+type source struct {
+	name, path, mediaType string
+	spoolErr              error // why the content of a pipe could not be kept
+}
 
-// Path returns the path that [NewFile] was given.
+// NewFile describes a regular file with a media type like image/jpeg. It reads nothing yet.
+func NewFile(path, mediaType string) *File {
+	return &File{source: source{name: path, path: path, mediaType: mediaType}}
+}
+
+// Name returns what messages call the file.
+func (f *File) Name() string { return f.name }
+
+// Path returns where the file can be read. For a pipe, that is its temporary copy.
 func (f *File) Path() string { return f.path }
 
 // MediaType returns the type that [NewFile] was given.
 func (f *File) MediaType() string { return f.mediaType }
 
-// CheckRegular returns an error unless the file can be read again, which a pipe cannot.
+// CheckRegular returns an error unless the file can be read again, for which a pipe needs a [Spool].
 func (f *File) CheckRegular() error {
+	if f.spoolErr != nil {
+		return fmt.Errorf("it comes from a pipe, and cannot be kept in a temporary file (%w)", f.spoolErr)
+	}
 	if info, err := os.Stat(f.path); err != nil || !info.Mode().IsRegular() {
 		return errors.New("it comes from a pipe: name the file instead")
 	}
@@ -64,7 +79,7 @@ func (f *File) CheckRegular() error {
 }
 
 // Forget frees what was decoded, since one command can name thousands of files.
-func (f *File) Forget() { *f = File{OnLongVideo: f.OnLongVideo, path: f.path, mediaType: f.mediaType} }
+func (f *File) Forget() { *f = File{OnLongVideo: f.OnLongVideo, source: f.source} }
 
 // decode fills in f.picture, unless that was tried before.
 func (f *File) decode(ctx context.Context) error {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirnode/internal/media/convert"
+	"mirnode/internal/media/extent"
 	"mirnode/iscc/media"
 )
 
@@ -36,6 +37,21 @@ func Open(ctx context.Context, path, found string) *File {
 		f.mediaType = cmp.Or(withoutPictures[found], strings.Replace(found, "video/", "audio/", 1))
 	}
 	return f
+}
+
+// Extras returns what a recording holds beside the pictures and the sound that are compared.
+func (f *File) Extras(ctx context.Context) extent.Extras { return f.tracks(ctx).Extras }
+
+// LargestTrack returns a file whose codes describe a video's largest track, or nil if f's already do.
+func (f *File) LargestTrack(ctx context.Context) *File {
+	if !media.IsVideo(f.mediaType) || f.CheckRegular() != nil {
+		return nil
+	}
+	largest := f.tracks(ctx).Largest(ctx)
+	if largest == nil {
+		return nil
+	}
+	return &File{source: f.source, recording: largest}
 }
 
 // tracks lists the tracks of a recording on first use.
