@@ -47,6 +47,7 @@ var answerTypes = map[string]any{
 	"beginEvents":         client.EventKeys{},
 	"rotateEventKey":      client.EventKeys{},
 	"withdrawEventKeys":   client.WithdrawnEvents{},
+	"reportWithEventKey":  client.Declaration{},
 	"exportEventKeys":     client.ExportedEventKeys{},
 	"importSubjectSecret": client.ImportedSecret{},
 	"exportSubjectSecret": client.SubjectSecret{},

@@ -67,10 +67,10 @@ func TestAuditPageNamesTheActionAndTheFile(t *testing.T) {
 		"created the API key “<b>desk</b>”.",
 		"The API key “<b>desk</b>” published a statement about “ferry.jpg”.",
 		"The API key “<b>desk</b>” edited the details of “ferry.jpg”.",
-		"The API key “<b>desk</b>” tried to change the issuer's name.",
+		"The API key “<b>desk</b>” tried to change the signer's name.",
 		"Not allowed (403)",
-		"The operator of this node changed the issuer's status.",
-		"added an issuer to the team.",
+		"The operator of this server changed the signer's status.",
+		"added a signer to the team.",
 		"was asked to confirm who they are in order to start verifying a domain.",
 	} {
 		if !strings.Contains(text, want) {

@@ -95,6 +95,9 @@ var guarded = []guardedRoute{
 	{"GET /issuers/:issuerId/events/key", own("/events/key", "")},
 	{"POST /issuers/:issuerId/events/key", own("/events/key", "")},
 	{"POST /issuers/:issuerId/events/key/rotate", own("/events/key/rotate", "")},
+	{"POST /issuers/:issuerId/events/key/report", func(p *publisher, _ *testing.T) (string, string) {
+		return "/issuers/" + p.id + "/events/key/report", encoded(object{"compromised": p.newFile()})
+	}},
 	{"POST /issuers/:issuerId/events/key/export", own("/events/key/export", "")},
 	{"POST /issuers/:issuerId/events/subject-secret/import", own("/events/subject-secret/import", `{"secret":"a secret of ours"}`)},
 	{"POST /issuers/:issuerId/events/subject-secret/export", own("/events/subject-secret/export", "")},

@@ -2031,6 +2031,51 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '500': {$ref: '#/components/responses/ServerFault'}
         '503': {$ref: '#/components/responses/TryLater'}
+  /issuers/{issuerId}/events/key/report:
+    post:
+      operationId: reportWithEventKey
+      tags: [events]
+      summary: Report another key of your domain with the key that signs your events
+      description: |
+        Needs the scope `manage`. The node signs a compromise notice with the oldest of your keys for events
+        that your domain publishes, and logs it. The answer is 404 if there is no such key.
+      security: [{ApiKey: []}, {Session: []}]
+      parameters:
+        - {$ref: '#/components/parameters/IssuerIdParameter'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [compromised]
+              additionalProperties: false
+              properties:
+                compromised: {type: string, description: The fingerprint of the key to report.}
+                since: {type: string, description: From when the report applies (RFC 3339). The default is the present.}
+            examples: {one: {value: {compromised: 1c7a18dca573df8ec2620167f6f1a1f402b91df59e8db32cf9d44433e1dcd5be}}}
+      responses:
+        '200':
+          description: The notice is logged.
+          headers:
+            RateLimit: {$ref: '#/components/headers/RateLimit'}
+            RateLimit-Policy: {$ref: '#/components/headers/RateLimit-Policy'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Declaration'}
+              examples:
+                one: {$ref: '#/components/examples/Declaration'}
+        '400': {$ref: '#/components/responses/Rejected'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '408': {$ref: '#/components/responses/SlowBody'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/UnsupportedMediaType'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '500': {$ref: '#/components/responses/ServerFault'}
+        '503': {$ref: '#/components/responses/TryLater'}
   /issuers/{issuerId}/events/key/export:
     post:
       operationId: exportEventKeys
@@ -6412,8 +6457,8 @@ paths:
         ten minutes by a passkey that is not barred.
 
         Unless `sessionOnly` is set, the node then looks for the domain's verification record. If the record is
-        there, the bar ends, and so do the other sessions and the passkeys that were barred. Otherwise a signed
-        request gets `barred`, and any other request gets 404.
+        there, the bar ends, and so do the other sessions and the passkeys that were barred. Otherwise the answer
+        is 404, although a valid signature has admitted the session.
       security: [{Session: []}]
       requestBody:
         required: true
@@ -7099,7 +7144,7 @@ components:
       additionalProperties: false
       properties:
         domain: {type: string}
-        barred: {type: boolean, description: Only this session has been admitted.}
+        barred: {type: boolean, description: Only this session has been admitted. It is set only for `sessionOnly`.}
     Objection:
       type: object
       required: [account, time]

@@ -45,6 +45,7 @@ var protectedRoutes = map[string][]string{
 		"GET /issuers/:issuerId", "GET /issuers/:issuerId/events/key",
 		"GET /links/status", "GET /partners/link/status", "GET /partners/links",
 	},
+	"it reports a stolen key":          {"POST /issuers/:issuerId/events/key/report"},
 	"a key is needed to revoke it":     {"POST /issuers/:issuerId/events/key/export"},
 	"it shows that a deletion is done": {"GET /erasures/:erasureId"},
 }

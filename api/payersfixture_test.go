@@ -62,9 +62,7 @@ func newOpenHouse(t *testing.T, database *postgres.Server) *openHouse {
 	})
 	h.rebuild(t, func(o *api.Options) {
 		o.Queries.Peers, o.Queries.Key = onePeer{}, nodeKey
-		o.Declarations = &declaration.Service{Store: h.store, Verifier: o.Verifier, Network: protocol.Development, Now: o.Now}
-		o.Declarations.Register(protocol.KindKeySuccession, declaration.Rule{Public: true})
-		o.Declarations.Register(protocol.KindKeyCompromise, declaration.Rule{Public: true})
+		h.acceptDeclarations(o)
 	})
 	h.stranger = &seller{h.publisher(t, "Boots"), strangerDomain}
 	h.adopt(h.stranger.publisher)
@@ -75,6 +73,13 @@ func newOpenHouse(t *testing.T, database *postgres.Server) *openHouse {
 	h.stranger.publishes(t, h.stranger.eventKeys(t, "POST", "")...)
 	h.stranger.eventKeys(t, "GET", "") // the node notes once that it has seen the key
 	return h
+}
+
+// acceptDeclarations lets the node log the records that it signs with a key for events.
+func (w *team) acceptDeclarations(o *api.Options) {
+	o.Declarations = &declaration.Service{Store: w.store, Verifier: o.Verifier, Network: protocol.Development, Now: o.Now}
+	o.Declarations.Register(protocol.KindKeySuccession, declaration.Rule{Public: true})
+	o.Declarations.Register(protocol.KindKeyCompromise, declaration.Rule{Public: true})
 }
 
 func (h *openHouse) open(t *testing.T, database *postgres.Server, name string) kv.DB {

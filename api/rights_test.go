@@ -48,6 +48,7 @@ type asker struct {
 func TestWhoMayDoWhat(t *testing.T) {
 	testtier.Long(t)
 	w := newTeam(t, audited, policy(func(p *hosted.Policy) { p.MaxAPIKeys = 1000 }), with(func(o *api.Options) { o.PartnersOnly = true }))
+	w.rebuild(t, w.acceptDeclarations)
 	news, owner := w.publisher(t, "Harbour News"), w.members[accounts.RoleOwner]
 	w.adopt(news)
 	// Keys from before the move, and those that they create, would not act for the organisation.

@@ -54,7 +54,7 @@ type Objection struct {
 // DomainBack is the answer of POST /auth/domain-back.
 type DomainBack struct {
 	Domain string `json:"domain"` // at which emailed links count again
-	// Barred means that only the session has been admitted, and that links still do not count.
+	// Barred means that links still do not count, because the request has set sessionOnly.
 	Barred bool `json:"barred,omitzero"`
 }
 

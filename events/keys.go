@@ -140,6 +140,23 @@ func (s *Service) Succession(issuer, domain string, network protocol.Network) (*
 	return draft.Sign(signer.private[0], signer.private[1])
 }
 
+// SignNotice signs a compromise notice with the oldest of an issuer's keys that the draft's domain was last
+// seen to publish, other than the reported key. The error is a [*Refusal] if there is no such key, and a
+// [*protocol.Error] for an invalid draft.
+func (s *Service) SignNotice(issuer string, draft protocol.KeyCompromiseDraft) (*protocol.KeyCompromise, error) {
+	signer, err := s.Signer(issuer, draft.Domain)
+	if err != nil {
+		return nil, err
+	}
+	for i := range signer.Keys {
+		if key := &signer.Keys[i]; !key.Seen.IsZero() && key.Fingerprint != draft.Compromised {
+			return draft.Sign(signer.private[i])
+		}
+	}
+	return nil, refuse(NotFound, "publish the record of your key for events, or sign the report with another key",
+		"%s publishes no key for events that could sign this report", draft.Domain)
+}
+
 func noKey(issuer, domain string) *Refusal {
 	return refuse(NotFound, "begin with POST /issuers/"+issuer+"/events/key, which returns the TXT record to publish",
 		"the node keeps no signing key for %s", domain)

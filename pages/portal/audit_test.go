@@ -59,7 +59,7 @@ func TestAuditRowsOfOneStepShareALine(t *testing.T) {
 		"2 0 anna checked the domain's DNS records.",
 		"1 0 anna checked the domain's DNS records.",
 		"1 0 anna registered a signing key.",
-		"1 0 anna created the issuer “First”.",
+		"1 0 anna created the signer “First”.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the lines are\n%q, want\n%q", got, want)

@@ -42,7 +42,10 @@ var guards = []struct {
 		"the bar", "the domain is gone for good", "an earlier key admits a new log-in",
 		(*guardedTeam).loseToDepartment,
 		func(g *guardedTeam) *teamBrowser {
-			b := g.showKey(time.Now())
+			b, err := g.showKey(time.Now())
+			if status(err) != http.StatusNotFound {
+				g.m.t.Errorf("showing the key without the record got %v, want 404, because the bar stays", err)
+			}
 			g.wantStopped("another log-in", g.logIn())
 			return b
 		},
@@ -78,9 +81,11 @@ var guards = []struct {
 		"the bar", "the record was missing for a month", "the record and an earlier key end the bar",
 		(*guardedTeam).loseForAMonth,
 		func(g *guardedTeam) *teamBrowser {
-			g.wantPage(g.logIn(), "/account/domain", operatorsAddress, g.token, protocol.KeyRecord(g.key.public()))
+			g.wantPage(g.logIn(), "/account/domain", operatorsAddress, "Add if missing", g.token,
+				protocol.KeyRecord(g.key.public()))
 			g.restoreRecord()
-			g.showKey(time.Now().Add(longGap))
+			_, err := g.showKey(time.Now().Add(longGap))
+			g.m.Must(err)
 			return g.logIn()
 		},
 	},
@@ -227,13 +232,12 @@ func (g *guardedTeam) restoreRecord() {
 }
 
 // showKey logs in, and shows the team's first key at the node's time.
-func (g *guardedTeam) showKey(now time.Time) *teamBrowser {
+func (g *guardedTeam) showKey(now time.Time) (*teamBrowser, error) {
 	b := g.logIn()
 	signature := g.key.sign(fmt.Appendf(nil, "mir-domain-back:1:%s:%s:%d", g.id, g.domain, now.Unix()))
-	b.send("POST", "/auth/domain-back", jsonObject{
+	return b, b.try("POST", "/auth/domain-back", jsonObject{
 		"issuerId": g.id, "keyFingerprint": g.key.fingerprint(), "time": now.UTC(), "signature": signature,
 	}, nil)
-	return b
 }
 
 // reset resets the owner's account, and returns the link.

@@ -55,11 +55,12 @@ func (a *API) recordsFor(ctx context.Context, sign *solddomain.Sign) ([]checklis
 	stranger := &organisation.Actor{Caller: hosted.Caller{Issuer: sign.Issuer.Record.ID}} // who sees no labels
 	keys, err := a.Organisations.SigningKeys(ctx, stranger)
 	records := []checklist.Record{checklist.TokenRecord(sign.Domain, sign.Token)}
+	records[0].Status = checklist.Unchecked
 	if sign.IsBack() {
 		records[0].Status = checklist.Found
 	}
 	for _, key := range checklist.EarlierKeys(sign.Issuer, sign.Domain, keys) {
-		status := checklist.Missing
+		status := checklist.Unchecked
 		if sign.IsBack() && key.Anchor == client.AnchorDomain {
 			status = checklist.Found
 		}
@@ -88,9 +89,11 @@ func (a *API) confirmDomain(c *gin.Context, s *accounts.Session) (any, error) {
 	}
 	defer a.Limit.Lookups.Release()
 	sign, cleared, err := a.SoldDomains.Confirm(ctx, s, confirmation)
+	if sign != nil { // even a refused request may have admitted the session
+		auth.RowOf(c).Organisation = sign.Team.ID
+	}
 	if err != nil {
 		return nil, err
 	}
-	auth.RowOf(c).Organisation = sign.Team.ID
 	return client.DomainBack{Domain: sign.Domain, Barred: !cleared}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/events"
+	"mirnode/internal/rules/partner"
 )
 
 // showEventKeys is GET /issuers/{issuerId}/events/key.
@@ -55,6 +56,19 @@ func (a *API) exportEventKeys(c *gin.Context, id string) (any, error) {
 	}
 	c.Writer.Header()["Cache-Control"] = wire.NoStore
 	return a.Events.ExportKeys(c.Request.Context(), id)
+}
+
+// reportWithEventKey is POST /issuers/{issuerId}/events/key/report.
+func (a *API) reportWithEventKey(c *gin.Context, id string) (any, error) {
+	var report partner.Report
+	err := a.Wire.ReadMembers(c, `{"compromised":"FINGERPRINT"}, optionally with "since"`, wire.Shape{
+		{Name: "compromised", Required: true, Take: wire.TakeText(&report.Fingerprint)},
+		{Name: "since", Take: wire.TakeTime(&report.Since)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return a.Events.ReportKey(c.Request.Context(), a.Wire.ClientKey(c), id, report)
 }
 
 // importSubjectSecret is POST /issuers/{issuerId}/events/subject-secret/import.

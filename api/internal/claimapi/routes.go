@@ -47,6 +47,9 @@ func (a *API) Routes() []wire.Route {
 		{Pattern: "POST /issuers/:issuerId/events/key/export", Pays: budget.ProtectedRead,
 			Handle: own(http.StatusOK, hosted.ActionManageKeys, write,
 				a.Auth.HandsOut(auth.EventKey, a.exportEventKeys))},
+		// A report must work whenever an export does. Its notice is charged like any other.
+		{Pattern: "POST /issuers/:issuerId/events/key/report", Pays: budget.ProtectedRead,
+			Handle: own(http.StatusOK, hosted.ActionManageKeys, write, a.reportWithEventKey)},
 		{Pattern: "DELETE /issuers/:issuerId/events/key", Pays: budget.Protected,
 			Handle: own(http.StatusOK, hosted.ActionRevokeKey, revoke, a.withdrawEventKeys)},
 		{Pattern: "POST /issuers/:issuerId/events/subject-secret/import", Pays: budget.BySender,

@@ -45,6 +45,9 @@ func (n *notOurs) Frame(page portal.Page) *portal.Page {
 	return &page
 }
 
+// NodeCanSign reports whether the node has a key for events at the domain in question.
+func (n *notOurs) NodeCanSign() bool { return n.View.HasEventKeys && n.Domain == n.View.Caller.Domain }
+
 // notOursPage shows the steps for the key that the query names.
 func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 	if !v.Manages() {

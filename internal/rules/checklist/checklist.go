@@ -46,6 +46,8 @@ const (
 	Missing = "missing" // the domain has to add it
 	Found   = "found"   // the domain has to keep it
 	Remove  = "remove"  // the domain has to remove it, because its key was revoked
+
+	Unchecked = "unchecked" // the domain needs it, and the node has not looked for it
 )
 
 // Record is a TXT record that the domain has, or should have.

@@ -139,6 +139,9 @@ type Confirmation struct {
 // Confirm admits a session that shows an earlier key. It then looks for the domain's record, and ends the
 // bar on the domain's mailboxes if the record is there. What those mailboxes have opened or added ends
 // first, so a crash only leaves the bar in place. It returns the sign, and whether that is cleared.
+//
+// Unless SessionOnly is set, a missing record is refused as NotFound, even though a key has admitted the
+// session, because programs take success to mean that the bar has ended.
 func (r *Rules) Confirm(ctx context.Context, s *accounts.Session, c Confirmation) (_ *Sign, cleared bool, _ error) {
 	signs, err := r.Signs(ctx, s)
 	if err != nil {
@@ -158,11 +161,11 @@ func (r *Rules) Confirm(ctx context.Context, s *accounts.Session, c Confirmation
 		return sign, false, err
 	}
 	back, err := r.lookForRecord(ctx, sign)
-	if err == nil && !back && c.Signature == "" {
+	if err == nil && !back {
 		err = refusal.New(refusal.NotFound, "add the records that /account/domain shows, and try again in a few minutes",
 			"%s has not verified your team again", sign.Domain)
 	}
-	if err != nil || !back {
+	if err != nil {
 		return sign, false, err
 	}
 	if err := r.Accounts.EndBarred(sign.Team.ID, sign.Domain, sign.Since, s); err != nil {

@@ -39,7 +39,9 @@ define({
     });
     const done = text("do.lost.done", endedSessions.length, revokedKeys.length, reportedPasskeys?.length ?? 0);
     const redated = revokedKeys.find((/** @type {{reportedSince?: string}} */ key) => key.reportedSince);
-    return redated ? `${done} ${text("do.lost.redated", new Date(redated.compromisedAt).toLocaleString())}` : done;
+    if (!redated) return done;
+    const format = new Intl.DateTimeFormat(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
+    return `${done} ${text("do.lost.redated", format.format(new Date(redated.compromisedAt)))}`;
   },
   async "reject-date"(fingerprint) {
     await changeNote(fingerprint, { rejectReportedDate: true });

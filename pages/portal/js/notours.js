@@ -14,15 +14,7 @@ date.valueAsNumber = suggested.getTime() - suggested.getTimezoneOffset() * 60_00
 const loadFile = async (file, passphrase) =>
   /** @type {import("./keyring.js").Held} */ (await load(await readKeyFile(file, passphrase)));
 
-/** Fetches the keys with which the node signs a shop's events. They last only as long as the page. */
-async function eventKeys() {
-  if (!("events" in form.dataset)) return [];
-  /** @type {{privateKeys: string[]}} */
-  const { privateKeys } = await confirming(() => ask("POST", `/issuers/${issuer}/events/key/export`));
-  return Promise.all(privateKeys.map((file) => loadFile(file, "")));
-}
-
-/** Returns the key in the chosen file, or else the oldest published key that this browser or the node has. */
+/** Returns the key in the chosen file, or else the oldest published key that this browser has, if any. */
 async function chooseKey() {
   const data = new FormData(form);
   const signers = [...document.querySelectorAll("[data-signer]")].map((key) => String(key.getAttribute("data-signer")));
@@ -32,16 +24,19 @@ async function chooseKey() {
     if (!signers.includes(loaded.fingerprint)) throw new Error(text("do.not-ours.unpublished"));
     return loaded;
   }
-  const key = signers.map(held).find(Boolean) ?? (await eventKeys()).find((one) => signers.includes(one.fingerprint));
-  if (!key) throw new Error(text("do.not-ours.needed"));
-  return key;
+  return signers.map(held).find(Boolean);
 }
 
 /** Signs and publishes the report. @param {Date} [from] its date; by default the present */
 async function report(from) {
   const key = await chooseKey();
-  const sign = await unlock(key);
   const { id: compromised, domain, network } = form.dataset;
+  if (!key) {
+    if (!("events" in form.dataset)) throw new Error(text("do.not-ours.needed"));
+    await confirming(() => ask("POST", `/issuers/${issuer}/events/key/report`, { compromised, since: from }));
+    return;
+  }
+  const sign = await unlock(key);
   const issuedAt = nodeTime();
   const since = from ?? issuedAt;
   // The members are in the order that the format requires.

@@ -1,14 +1,19 @@
 // The page about a domain that may have a new owner, on which a member gets back in, or ends the bar.
 import { define, leave } from "./actions.js";
-import { ask, element, issuer, nodeTime, text, usePasskey } from "./common.js";
+import { ask, element, issuer, nodeTime, Refusal, text, usePasskey } from "./common.js";
 import { readKeyFile } from "./keyfile.js";
 import { held, load, unlock } from "./keyring.js";
 
 /** @param {object} [signed] the members of a key's signature */
 async function confirmDomain(signed) {
   const sessionOnly = !element("#still-ours", HTMLInputElement).checked;
-  const { barred } = await ask("POST", "/auth/domain-back", { issuerId: issuer, sessionOnly, ...signed });
-  if (barred && !sessionOnly) return text("do.sold.no-record");
+  try {
+    await ask("POST", "/auth/domain-back", { issuerId: issuer, sessionOnly, ...signed });
+  } catch (error) {
+    const lacksRecord = !sessionOnly && error instanceof Refusal && error.status === 404;
+    if (lacksRecord) return text("do.sold.no-record");
+    throw error;
+  }
   await leave(`/portal?issuer=${issuer}`);
 }
 

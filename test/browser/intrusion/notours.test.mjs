@@ -69,7 +69,7 @@ test("a newsroom reports a key that is not its own", async (t) => {
 
   await follow(page, "Domain and name");
   await follow(page, "Reported");
-  await see(page, "This node does not find the key");
+  await see(page, "This server does not find the key");
 
   // The link also works while the verification is paused, and resumes it.
   await follow(page, "Domain and name");
@@ -92,7 +92,7 @@ test("a newsroom reports a key that is not its own", async (t) => {
   }
 
   // Had the key been a colleague's, a correction would clear its statement. Like a shop's, this browser has no
-  // key now, so the page signs with the key for events.
+  // key now, so the node signs with the key for events.
   await page.evaluate(() => localStorage.clear());
   await page.goto(link);
   await push(page, "Correct the report");

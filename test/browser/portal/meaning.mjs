@@ -92,7 +92,7 @@ test("an editor denies a fake, disputes a statement, and renames the issuer", as
 
   await page.bringToFront();
   await follow(page, "Audit log");
-  await see(page, "night@gazette.example changed the issuer's name.");
+  await see(page, "night@gazette.example changed the signer's name.");
   await page.locator("li", { hasText: /published a statement about “fake.jpg”.*This is not from us/s }).waitFor();
   assert.doesNotMatch(await page.locator("main").textContent(), /revoked the API key|details of the signing key/);
   await look(page, "portal-audit-files");

@@ -47,7 +47,7 @@ test("an issuer moves into the portal with its key and its history", async (t) =
   await follow(page, "Domain and name");
   await connectDomain(page, "valley.test");
   await unfold(page, "Move a signer here");
-  await type(page, "ID of the old issuer", old);
+  await type(page, "ID of the old signer", old);
   await look(page, "portal-move");
 
   // The node reports first that it has lost contact with the old home, and later that it is catching up.

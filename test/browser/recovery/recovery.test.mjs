@@ -143,6 +143,7 @@ test("a buyer stays out until an earlier passkey confirms that the domain is bac
   assert.equal((await send(buyer, "/auth/domain-back", { issuerId: id })).status, 403);
   await owner.goto("/account/domain");
   await look(owner, "sold-domain");
+  assert.equal(await owner.getByLabel("Key file or backup").count(), 0, "a team without keys is asked for one");
   await owner.getByLabel("We control this domain").check();
   await press(owner, "Confirm with my passkey");
   await owner.waitForURL(/portal/);
@@ -171,7 +172,6 @@ test("only an unrevoked signing key admits a new session", async () => {
   const revoked = await addKey(owner, id);
   await send(owner, `/issuers/${id}/keys/${revoked.fingerprint}/revoke`, {});
   const buyer = await sell(id, "surgery.test");
-  restore();
   const signature = Buffer.alloc(64).toString("base64");
   const wrong = { issuerId: id, keyFingerprint: key.fingerprint, time: new Date(), signature };
   assert.match((await send(buyer, "/auth/domain-back", wrong)).error, /does not verify/);
@@ -185,6 +185,15 @@ test("only an unrevoked signing key admits a new session", async () => {
   await returning.getByLabel("Key file or backup").setInputFiles(revoked.file);
   await press(returning, "Confirm with the key file");
   await see(returning, "This key has been revoked.");
+  await returning.getByLabel("We control this domain").check();
+  await returning.getByLabel("Key file or backup").setInputFiles(key.file);
+  await press(returning, "Confirm with the key file");
+  await see(returning, "emailed links do not work yet");
+  await see(returning, "This browser can still act for your team.");
+
+  restore();
+  await returning.reload();
+  await returning.getByLabel("We control this domain").uncheck();
   await returning.getByLabel("Key file or backup").setInputFiles(key.file);
   await press(returning, "Confirm with the key file");
   await returning.waitForURL(/portal/);
