@@ -25,7 +25,9 @@ func findings(r *Report) []Finding {
 		return DocumentFix(domain, keys, r.FetchedAt)
 	})
 	document.Channel = protocol.WellKnown
-	record := channelFinding(r, r.DNS, r.WellKnown, recordFix)
+	record := channelFinding(r, r.DNS, r.WellKnown, func(domain string, keys []protocol.DomainKey) string {
+		return recordFix(domain, slices.DeleteFunc(slices.Clone(keys), r.hasExpired))
+	})
 	record.Channel = protocol.DNS
 	list = append(list, document, record)
 	if r.WellKnown.unlimited && len(r.WellKnown.Keys) > 0 {
@@ -55,6 +57,10 @@ func findings(r *Report) []Finding {
 		list = append(list, Finding{Level: Fail, Message: text, Fix: recordFix(r.Domain, nil)})
 	}
 	return list
+}
+
+func (r *Report) hasExpired(k protocol.DomainKey) bool {
+	return !k.Expires.IsZero() && !k.Expires.After(r.FetchedAt)
 }
 
 // recordFix returns the TXT records that publish the keys, or a template if there are no keys.
@@ -161,7 +167,7 @@ func agreementFindings(r *Report) []Finding {
 				Channel: protocol.WellKnown, Level: Warn, Message: disagreement(k),
 				Fix: DocumentFix(r.Domain, r.Keys, r.FetchedAt),
 			})
-		case k.Expires.IsZero() || k.Expires.After(r.FetchedAt):
+		case !r.hasExpired(k):
 			list = append(list, Finding{
 				Channel: protocol.DNS, Level: Warn, Message: disagreement(k), Fix: recordFix(r.Domain, only),
 			})

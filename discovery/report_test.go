@@ -92,6 +92,26 @@ func TestARetiredKeyNeedsNoTXTRecord(t *testing.T) {
 	}
 }
 
+func TestTheFirstTXTRecordsLeaveOutARetiredKey(t *testing.T) {
+	w := newFixture(t)
+	present, retired := newKey(t), newKey(t)
+	keys := []protocol.DomainKey{
+		{Public: present, Fingerprint: protocol.Fingerprint(present)},
+		{Public: retired, Fingerprint: protocol.Fingerprint(retired)},
+	}
+	keys[1].Expires = time.Date(2001, time.March, 1, 0, 0, 0, 0, time.UTC)
+	w.Set("shop.example", "300 IN A 127.0.0.1")
+	w.web.handle("shop.example", serveJSON(string(protocol.KeyDocument{Keys: keys}.JSON())))
+	report, err := w.discoverer(t, nil).Keys(t.Context(), "shop.example")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := discovery.TXTRecord("shop.example", protocol.KeyRecord(present))
+	if !slices.ContainsFunc(report.Findings, func(f discovery.Finding) bool { return f.Fix == want }) {
+		t.Errorf("the findings are %+v, want one with the fix %q", report.Findings, want)
+	}
+}
+
 // TestFixesAreExact publishes the fixes from the findings of a partly configured domain, and checks
 // it again.
 func TestFixesAreExact(t *testing.T) {

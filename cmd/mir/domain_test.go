@@ -247,6 +247,13 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 			"fix: serve at https://d2.test/.well-known/mir.json, as application/json:", `"created": "20`, ".test: warn"}},
 		{"in the document alone", onlyIn(protocol.WellKnown), nil, 0, []string{"warn  _mir-key.d", "fix: _mir-key.d"}},
 		{"retired", func(d *cluster.Domain) { expiring(-10 * day)(d); d.SetKey(everywhere(seededKey(8))) }, nil, 0, []string{"was retired on"}},
+		{"one's own key, retired", func(d *cluster.Domain) {
+			k := everywhere(seededKey(7))
+			k.Channels = []protocol.Channel{protocol.WellKnown}
+			k.Expires = at(-10 * day)
+			d.SetKey(k)
+			d.SetKey(everywhere(seededKey(8)))
+		}, []string{"--key", path}, 0, []string{"warn  your key has expired, so it belongs only in"}},
 		{"all retired", expiring(-10 * day), nil, 1, []string{"every key has expired"}},
 		{"long retired", expiring(-400 * day), nil, 1, []string{"over a year"}},
 		{"soon over", expiring(10 * day), nil, 0, []string{"warn", "expires soon"}},

@@ -167,6 +167,9 @@ func (c *domainCheck) ownKey(report *discovery.Report) []finding {
 			continue // unknown, and already reported
 		case inDocument && c.isServedHere(c.public):
 			continue // this server's own document is enough
+		case inDocument && !c.served(report.WellKnown):
+			f.Level, f.Fix = discovery.Warn, "" // a TXT record could not say that the key has expired
+			f.Message = "your key has expired, so it belongs only in the well-known document"
 		case one.there:
 			f.Level = discovery.Warn
 		}
