@@ -13,6 +13,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 )
 
@@ -168,6 +169,10 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 		cli.Note(cmd, "The node has not confirmed the new key's endorsement. To do without it, add --endorse=false.")
 		return err
 	}
+	if record != nil && domainPublishes(cmd, record, added) {
+		cli.Note(cmd, "Your domain publishes the new key, so it needs no endorsement.")
+		return nil
+	}
 	cli.Note(cmd, "warning: the new key was not endorsed: %s", firstLine(err))
 	cli.Note(cmd, "That does not matter if your domain publishes it. Otherwise readers see a warning on what it "+
 		"signs. To endorse it, run this where an anchored key signs: mir issuer key endorse %s", added)
@@ -179,6 +184,25 @@ func endorseNewKey(cmd *cobra.Command, id *Identity, home *cli.Client, added str
 		noteKeyRecord(cmd, record.Issuer.Verification.Domain, key)
 	}
 	return nil
+}
+
+// domainPublishes reports whether the issuer's domain is known to publish the key that was just added. It
+// asks the domain itself, because the home may not have checked that key yet.
+func domainPublishes(cmd *cobra.Command, record *client.IssuerRecord, added string) bool {
+	verified := record.Issuer.Verification
+	existedBefore := cmd.Flags().Changed(keyfile.FlagIssuerKey)
+	if !existedBefore || verified == nil || verified.Domain == "" {
+		return false
+	}
+	live, err := cli.NewDiscoverer(cmd)
+	if err != nil {
+		return false
+	}
+	defer live.Close() //nolint:errcheck // nothing was written
+	report, err := live.Keys(cmd.Context(), verified.Domain)
+	return err == nil && slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool {
+		return k.Fingerprint == added && keyend.Published(k).At(report.FetchedAt) == ""
+	})
 }
 
 var errPreviousKeyMissing = errors.New("the previous key's file is missing")
