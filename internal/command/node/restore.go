@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
@@ -178,6 +180,9 @@ func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, secrets *recov
 	var identities []byte
 	switch path := cli.Flag(cmd, "identity"); {
 	case path != "":
+		if err := secret.CheckPath(path); err != nil {
+			return nil, nil, fmt.Errorf("--identity: %w", err)
+		}
 		if identities, err = cli.ReadText(cmd, path, recovery.MaxBytes); err != nil {
 			return nil, nil, err
 		}
