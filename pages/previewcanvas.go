@@ -5,6 +5,7 @@ import (
 	"image"
 	"image/color"
 	"image/png"
+	"runtime"
 	"sync"
 
 	"golang.org/x/image/font"
@@ -80,6 +81,7 @@ func (c *canvas) paint(x, y int, with shade, opacity uint8) {
 
 // drawText draws a text from left to right, beginning at a point on its baseline.
 func (c *canvas) drawText(text string, face font.Face, dot fixed.Point26_6, ink shade) {
+	runtime.Gosched() // a preview takes as long as a hundred look-ups, which should not wait for all of it
 	var previous rune
 	for i, letter := range text {
 		if i > 0 {
