@@ -23,7 +23,7 @@ type load struct {
 	address     string             // host:port
 	connections int                // how many at once
 	request     func(i int) []byte // the i-th request, whole; it keeps the connection alive
-	want        int                // the status that each answer must have
+	want        int                // the status that each answer must have; 0: any
 	total       int                // how many requests in all
 	// whole reports whether the answer to the i-th request has what it must. It may be nil.
 	whole func(i int, answer []byte) bool
@@ -88,7 +88,8 @@ func (l load) connection(ctx context.Context, next *atomic.Int64) ([]time.Durati
 		if err = errors.Join(err, answer.Body.Close()); err != nil {
 			return nil, err
 		}
-		if answer.StatusCode != l.want || l.whole != nil && !l.whole(i, body) {
+		wrongStatus := l.want != 0 && answer.StatusCode != l.want
+		if wrongStatus || (l.whole != nil && !l.whole(i, body)) {
 			return nil, fmt.Errorf("request %d was answered %s: %.1000s", i, answer.Status, body)
 		}
 		times = append(times, time.Since(start))
