@@ -51,6 +51,7 @@ var rareScenes = []string{
 	"heal; rehearse NODE",
 	"heal; claim a a USER; wait 20s; erase-own a USER",
 	"filter NODE PERSON; wait SECONDS; resolver-up NODE",
+	"empty-replies NODE PERSON; wait SECONDS; resolver-up NODE",
 	"break-document SHOP; night HOURS; web-up SHOP",
 	"fool NODE; hijack ISSUER NODE; disown ISSUER HOME",
 	"fool NODE; stray-key SHOP NODE; disown SHOP HOME",
