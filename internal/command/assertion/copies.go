@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
+	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/check"
 	"mirnode/internal/reading/gather"
 	"mirnode/internal/reading/nearby"
@@ -28,7 +29,8 @@ func (a *artifact) searchable(cmd *cobra.Command) *gather.File {
 	if a.remote || cli.Flag(cmd, flagNoCode) == "true" {
 		return new(gather.File)
 	}
-	defer func() { a.scanned = nil }() // only the result keeps the decoded file
+	// Only the result keeps the decoded file. The path stays, because a miss reads the file's labels.
+	defer func() { a.scanned = scan.NewFile(a.scanned.Path(), a.mime) }()
 	file := gather.Of(cmd.Context(), a.scan(cmd))
 	if cli.Flag(cmd, flagSearchSound) == "true" {
 		file.SearchSound(cmd.Context())
