@@ -261,7 +261,7 @@ func (d *Discoverer) Known(domain, fingerprint string) bool {
 }
 
 // Forget removes the domain from the cache and resets its rate limit, for operators. A running
-// look-up may still cache its result.
+// look-up is repeated, because it may have read what the domain published before.
 func (d *Discoverer) Forget(domain string) {
 	domain, err := protocol.ParseDomain(domain)
 	if err != nil {
@@ -271,4 +271,7 @@ func (d *Discoverer) Forget(domain string) {
 	defer d.calls.mu.Unlock()
 	d.cache.remove(domain)
 	d.budgets.domains.Remove(domain)
+	if running, ok := d.calls.byName[domain]; ok {
+		running.outdated = true
+	}
 }

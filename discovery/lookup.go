@@ -24,6 +24,8 @@ type call struct {
 	done  chan struct{} // closed when entry and err are set
 	entry *entry
 	err   error
+
+	outdated bool // owned by callGroup.mu; Forget was called during the look-up
 }
 
 // callGroup allows one look-up at a time for each domain, and limits their number.
@@ -146,31 +148,45 @@ func finishedCall(e *entry) *call {
 // runCall carries out a look-up, even if all callers have left.
 func (d *Discoverer) runCall(domain string, at *registrableDomain, c *call) {
 	defer d.calls.running.Done()
-	ctx, cancel := context.WithTimeout(d.ctx, d.cfg.Timeout)
-	defer cancel()
-	release, err := d.acquire(ctx, domain, at)
-	var began, finished time.Time
-	if err == nil {
-		began = d.cfg.Now()
-		c.entry = d.lookUp(ctx, domain)
-		finished = d.cfg.Now()
-		release()
-	} else {
-		d.stats.busyRefusals.Add(1)
-		c.err = err
+	for finished := false; !finished; {
+		finished = d.attemptCall(domain, at, c)
 	}
-	d.calls.mu.Lock()
-	d.calls.domains.took(at.name, finished.Sub(began), finished)
-	d.calls.domains.leave(at)
-	delete(d.calls.byName, domain)
-	if c.entry != nil && d.ctx.Err() == nil {
-		d.cache.put(domain, c.entry)
-	}
-	d.calls.mu.Unlock()
 	close(c.done)
 	if c.entry != nil && d.cfg.Observed != nil {
 		d.cfg.Observed(c.entry.report)
 	}
+}
+
+// attemptCall looks the domain up, and stores the result in the call and the cache. It drops the result and
+// returns false if the domain was forgotten in the meantime.
+func (d *Discoverer) attemptCall(domain string, at *registrableDomain, c *call) bool {
+	ctx, cancel := context.WithTimeout(d.ctx, d.cfg.Timeout)
+	defer cancel()
+	release, err := d.acquire(ctx, domain, at)
+	var began, finished time.Time
+	var found *entry
+	if err == nil {
+		began = d.cfg.Now()
+		found = d.lookUp(ctx, domain)
+		finished = d.cfg.Now()
+		release()
+	} else {
+		d.stats.busyRefusals.Add(1)
+	}
+	d.calls.mu.Lock()
+	defer d.calls.mu.Unlock()
+	d.calls.domains.took(at.name, finished.Sub(began), finished)
+	if c.outdated && found != nil {
+		c.outdated = false
+		return false
+	}
+	c.entry, c.err = found, err
+	d.calls.domains.leave(at)
+	delete(d.calls.byName, domain)
+	if found != nil && d.ctx.Err() == nil {
+		d.cache.put(domain, found)
+	}
+	return true
 }
 
 // lookUp reads both channels concurrently. If one does not answer, its earlier keys are used until

@@ -202,3 +202,48 @@ func TestObserved(t *testing.T) {
 		t.Errorf("the hook got the report of %s at %v, and %d more", r.Domain, r.FetchedAt, len(seen))
 	}
 }
+
+// An operator calls Forget after changing a domain's keys, which a running look-up may have read before.
+func TestForgetRepeatsARunningLookup(t *testing.T) {
+	w := newFixture(t)
+	w.publishDNS("shop.example", newKey(t))
+	read, gate := make(chan struct{}), make(chan struct{})
+	release := sync.OnceFunc(func() { close(gate) })
+	holdFirst := sync.OnceFunc(func() {
+		close(read)
+		<-gate
+	})
+	resolver := dnstest.Serve(t, func(q *dns.Msg, network string) []byte {
+		answer := w.Answer(q, network)
+		if q.Question[0].Qtype == dns.TypeTXT {
+			holdFirst()
+		}
+		return answer
+	})
+	t.Cleanup(release)
+	d := w.discoverer(t, func(c *discovery.Config) {
+		c.Resolvers = []string{"tcp://" + resolver}
+		c.DNSTryTimeout, c.DNSTimeout, c.Timeout = time.Minute, time.Minute, time.Minute
+	})
+	var earlier sync.WaitGroup
+	defer earlier.Wait()
+	earlier.Go(func() {
+		if _, err := d.Keys(t.Context(), "shop.example"); err != nil {
+			t.Errorf("the earlier caller got %v, want a report", err)
+		}
+	})
+	<-read
+
+	successor := newKey(t)
+	w.publishDNS("shop.example", successor)
+	d.Forget("shop.example")
+	release()
+
+	report, err := d.Keys(t.Context(), "shop.example")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(report.Keys) != 1 || !successor.Equal(report.Keys[0].Public) {
+		t.Errorf("got the keys %+v, want only %s", report.Keys, protocol.Fingerprint(successor))
+	}
+}

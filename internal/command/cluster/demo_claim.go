@@ -105,10 +105,6 @@ func (d *demo) dropEarlierLookUp(ctx context.Context) error {
 	if !d.hadKey {
 		return nil
 	}
-	known, err := d.at(d.node).DomainKeys(ctx, demoDomain, "") // this waits for a look-up that is under way
-	if err != nil || known.Agreement == string(discovery.Agree) {
-		return err
-	}
 	operator, err := client.New(d.node.Operator, client.Options{HTTP: d.api})
 	if err != nil {
 		return err
