@@ -50,7 +50,7 @@ TEST_PICTURES ?= off
 # $(call sized,SAMPLE,WHOLE) chooses the size of a part of the soak. A sample should take at most about half an hour.
 sized          = $(if $(FULL),$(2),$(1))
 # How many random stories `make soak-walk` plays, from SEED on.
-WALKS         ?= 200
+WALKS         ?= $(call sized,100,200)
 # For `make repeat` and `make times`, which take their packages from PKG.
 ROUNDS        ?= 10
 MINUTES       ?= 30
@@ -188,8 +188,8 @@ coverage: test-program ## show which code the first tier's tests of PKG (all pac
 	$(GO) tool cover -html bin/coverage.out -o bin/coverage.html
 	@$(GO) tool cover -func bin/coverage.out | tail -n 1
 
-fuzz: ## run every fuzz target for FUZZTIME (20s)
-	@scripts/fuzz $(FUZZTIME)
+fuzz: all-modules ## run every fuzz target of PKG (all packages) for FUZZTIME (20s)
+	@$(PLAIN) $(ISOLATED) scripts/fuzz $(FUZZTIME) $(PKG)
 
 bench: ## measure the speeds in docs/reference/performance.md (about 50 minutes); BENCH takes names and flags of `mir bench`
 	scripts/with-postgres $(GO) run -tags nomsgpack,peers ./cmd/mir bench $(BENCH)
@@ -260,10 +260,11 @@ soak-windows: deps test-program
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -exec "'$(CURDIR)/scripts/with-wine'" ./test/windows -exe "$(CURDIR)/bin/test/mir.exe"
 
 soak-mutants: deps test-program
-	TEST_SOCKETS=real $(SOAK_TEST) ./conformance/mutants -all
+	$(IN_MEMORY) $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants -all
+	TEST_SOCKETS=real $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants $(call sized,,-all)
 
 soak-race: deps test-program
-	$(BOTH_TIERS) GORACE=atexit_sleep_ms=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
+	$(BOTH_TIERS) TEST_SAMPLE=$(call sized,20,1) $(WITH_RACE) $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
 		$(filter-out ./conformance/mutants $(DEPLOYMENT),$(PACKAGES))
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)

@@ -30,6 +30,7 @@ func System(t testing.TB, reason string) {
 		t.Attr(LeftAttribute, "system")
 		t.Skipf("This test %s, so `make test-system` or %s=1 runs it.", reason, Variable)
 	}
+	skipOutsideSample(t)
 }
 
 // Scenario makes the test a system test because of its length. Call it first in a test that takes

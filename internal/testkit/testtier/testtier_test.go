@@ -25,6 +25,7 @@ func TestAMissingProgramSkipsTheFirstTierAndFailsTheSecond(t *testing.T) {
 		testtier.Program(t, "no-such-program")
 		return
 	}
+	t.Setenv(testtier.SampleVariable, "")
 	for system, want := range map[string]string{"": "--- SKIP", "1": "--- FAIL"} {
 		if got := again(t, system); !strings.Contains(got, want) || !strings.Contains(got, "needs no-such-program") {
 			t.Errorf("with %s=%q, the test printed %q, want %q and the reason", testtier.Variable, system, got, want)
@@ -45,5 +46,21 @@ func TestACachedResultDependsOnTheScripts(t *testing.T) {
 		if !strings.Contains(string(log), "/"+folder+"\n") {
 			t.Errorf("the test's inputs lack %s (error: %v), want every folder with scripts", folder, err)
 		}
+	}
+}
+
+func TestConsecutiveSeedsSampleATestOnce(t *testing.T) {
+	if os.Getenv(childVariable) != "" {
+		testtier.System(t, "is an example")
+		return
+	}
+	t.Setenv(testtier.SampleVariable, "3")
+	var printed strings.Builder
+	for _, seed := range []string{"7", "8", "9"} {
+		t.Setenv(testtier.SeedVariable, seed)
+		printed.WriteString(again(t, "1"))
+	}
+	if got := printed.String(); strings.Count(got, "--- PASS") != 1 || strings.Count(got, "--- SKIP") != 2 {
+		t.Errorf("three seeds printed %q, want one run and two skips", got)
 	}
 }
