@@ -246,7 +246,7 @@ soak-sockets: deps test-program
 soak-programs: deps test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run EveryBenchmark ./bench
-	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages -nodes 100 -days 60
+	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
 	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
