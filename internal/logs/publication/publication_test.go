@@ -19,6 +19,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
+	"mirnode/internal/base/wait"
 	"mirnode/internal/logs/publication"
 	"mirnode/protocol"
 	"mirnode/store"
@@ -39,6 +40,7 @@ type remote struct {
 	hangs   bool
 	runs    string        // its software, as it names it
 	from    time.Duration // it refuses connections until then
+	takes   time.Duration // to send each record
 }
 
 // federation is a node's store, registry and client.
@@ -129,9 +131,14 @@ func (f *federation) Get(ctx context.Context, p peers.Peer, path string, _ int64
 
 func (f *federation) Software(domain string) string { return f.remotes[domain].runs }
 
-func (f *federation) Post(_ context.Context, p peers.Peer, _, _ string, body []byte, _ int64) (lines []byte, _ error) {
+func (f *federation) Post(
+	ctx context.Context, p peers.Peer, _, _ string, body []byte, _ int64,
+) (lines []byte, _ error) {
 	var request struct{ Records []string }
 	err := json.Unmarshal(body, &request)
+	if !wait.For(ctx, time.Duration(len(request.Records))*f.remotes[p.Domain].takes) {
+		return nil, ctx.Err()
+	}
 	for _, record := range request.Records {
 		index, _ := strconv.ParseInt(record[:2], 16, 0)
 		if r := f.remotes[p.Domain]; r.serves && !slices.Contains(r.lacks, int(index)) {
@@ -263,6 +270,20 @@ func TestARefusalDoesNotHoldUpLaterRecords(t *testing.T) {
 			t.Errorf("the next record is %s, want published", got)
 		}
 	})
+}
+
+func TestManyRecordsAreConfirmedOverASlowLink(t *testing.T) {
+	for want, lacks := range map[string][]int{client.PublicationDone: nil, client.PublicationFailed: {150}} {
+		synctest.Test(t, func(t *testing.T) {
+			peer := remote{entries: 205, serves: true, lacks: lacks, takes: time.Second / 2}
+			w, f := watch(t, map[string]remote{"a.test": peer})
+			f.grown.Add(200)
+			time.Sleep(20 * time.Minute)
+			if got := w.Status(); got.State != want {
+				t.Errorf("if the peer lacks the records %v, got %+v, want %s", lacks, got, want)
+			}
+		})
+	}
 }
 
 func TestCosignedRecordsAfterAStart(t *testing.T) {

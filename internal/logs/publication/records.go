@@ -14,6 +14,8 @@ import (
 const (
 	// maxChecked bounds the newest records that a peer is asked to return.
 	maxChecked = 256
+	// firstBatch is how many of them are asked for at first. Each further request asks for twice as many.
+	firstBatch = 8
 	// maxRecordBytes bounds one record as a line of JSON.
 	maxRecordBytes = 128 << 10
 )
@@ -55,13 +57,23 @@ func (w *Watcher) toCheck(size uint64) (start, doubted uint64) {
 
 // lackingAt returns the index of an unconfirmed record that a peer lacks, unless the peer has them all. It asks
 // for one record first, so that a peer that is behind does not send the others again and again.
+//
+// Each batch counts as soon as it arrives, because a slow link cannot carry them all within one inquiry.
 func (w *Watcher) lackingAt(ctx context.Context, p peers.Peer, size uint64) (index uint64, hasAll bool, err error) {
 	start, doubted := w.toCheck(size)
 	index, hasAll, err = w.fetch(ctx, p, doubted, doubted+1)
 	if !hasAll || start+1 == size {
 		return index, hasAll, err
 	}
-	return w.fetch(ctx, p, start, size)
+	for batch := uint64(firstBatch); start < size; batch *= 2 {
+		end := min(start+batch, size)
+		if index, hasAll, err = w.fetch(ctx, p, start, end); !hasAll {
+			return index, false, err
+		}
+		w.confirm(p.Domain, end)
+		start = end
+	}
+	return size, true, nil
 }
 
 // fetch asks a peer for the records of some entries, and returns the index of the first that it lacks. A record
