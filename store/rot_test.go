@@ -324,6 +324,26 @@ func TestDamageIsKnownUntilItIsMendedOrGivenUp(t *testing.T) {
 	}
 }
 
+// The index remembers the hash of its last record, in order to recognise an older log.db.
+func TestAStoreOpensAfterItsLastIndexedRecordWasGivenUp(t *testing.T) {
+	dir, options := t.TempDir(), withLog(store.Options{})
+	s := open(t, dir, options)
+	last := assertionKey{artifact: 1}.assertion(t)
+	appendRecords(t, s, made{id: 1}.claim(t), last)
+	succeed(t, s.FlushIndex(t.Context()), s.Close())
+	path := filepath.Join(dir, "log.db")
+	log := readFile(t, path)
+	overwrite(t, last.Raw())(log)
+	succeed(t, os.WriteFile(path, log, 0o600))
+
+	if lost, err := store.AcceptLoss(t.Context(), dir, store.Options{}); err != nil || len(lost) != 1 {
+		t.Fatalf("AcceptLoss() = %q, %v, want one record", lost, err)
+	}
+	s = open(t, dir, options)
+	mustAppend(t, s, made{id: 2}.claim(t))
+	succeed(t, s.Check(t.Context()))
+}
+
 func TestDamagedStateFailsTheCheckUntilItIsGivenUp(t *testing.T) {
 	dir := newSpecimen(t).damaged(t, true, overwrite(t, []byte("the API keys of issuer 4")))
 	if _, err := backup.Check(t.Context(), filepath.Dir(dir), backup.Expect{}); !strings.Contains(fmt.Sprint(err), "accept-loss") {

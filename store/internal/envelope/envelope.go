@@ -459,3 +459,6 @@ func Blank(ingested int64, at time.Time) []byte {
 	SetIngested(fixed, ingested)
 	return Stub(fixed, at, "")
 }
+
+// IsBlank reports whether the envelope is a stub that [Blank] has made for a lost record.
+func (r *Decoded) IsBlank() bool { return r.Erased && r.RecordHash == [32]byte{} }

@@ -296,9 +296,9 @@ func (l *File) Lacks(seq uint64, hash [32]byte, lastSeq uint64) (how string, err
 			return nil
 		}
 		// A damaged record says nothing about log.db as a whole. The next reader of it finds the
-		// damage.
+		// damage. A record that was given up has no hash left to compare.
 		var r envelope.Decoded
-		if err := l.Records(tx).Read(&r, seq, false); err == nil && r.RecordHash != hash {
+		if err := l.Records(tx).Read(&r, seq, false); err == nil && !r.IsBlank() && r.RecordHash != hash {
 			how = fmt.Sprintf("it is an older copy that has diverged: record %d differs from the one in %s",
 				seq, IndexName)
 		}
