@@ -30,6 +30,10 @@ func NewStoreCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if !cli.Exists(filepath.Join(dir, filepath.Dir(backup.LogFile))) { // Check would create an empty one
+				return cli.Rejected(cli.WithHint(dir+" contains no store",
+					"Name the node's settings with --config, and check that its disk is mounted."))
+			}
 			report, err := backup.Check(cmd.Context(), dir, want)
 			if err == nil && report.Damage != nil {
 				defer cli.Note(cmd, "Check the disk, and run `mir store compact` to remove any damaged pages.")
