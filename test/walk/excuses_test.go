@@ -20,13 +20,17 @@ func (m *member) mayLack(c *claim) bool {
 }
 
 // mayDoubt reports whether a node says that it is unsure about a statement, and has a reason from the same
-// table: no quorum has seen a key for which no successor vouches, or an issuer's former hold on a domain.
+// table: no quorum has seen a key for which no successor vouches, or an issuer's former hold on a domain,
+// or has logged a withdrawal before its key ended.
 func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 	if position.FindingOf(got, nil).Domain == "" {
 		// A sighting confirms only what a node has received in time ("The domain of an assertion" in
 		// docs/spec/domains.md), and an intruder's is over within minutes.
 		cameLate := s.by.intrudes && !got.SeenAt.IsZero() && slices.Contains(m.founders, m.name)
 		return cameLate || m.mayMissDomain(s.by)
+	}
+	if got.RevocationUndecided && s.datedByOne && m.onlyInherits() {
+		return true
 	}
 	unsure := got.Anchor == client.AnchorHome || got.RevocationUndecided
 	vouchedFor := !s.forged && slices.Contains(s.by.line, s.key) && m.publishes(s.domain, s.by.key)
@@ -54,6 +58,9 @@ func (m *member) mayMissDomain(p *person) bool {
 func (m *member) hasOneWitness() bool {
 	return (len(m.founders) == 1 && m != m.elder()) || (len(m.founders) == 2 && m.restored)
 }
+
+// onlyInherits reports whether the node has never named a founder, so that no single founder's word counts there.
+func (m *member) onlyInherits() bool { return strings.HasPrefix(m.name, "third") }
 
 // mayMisjudge reports whether a node cannot know on which side of a key's end a record lies.
 func (m *member) mayMisjudge(r *record) bool {

@@ -51,6 +51,7 @@ type statement struct {
 	by           *person
 	leads        bool // an intruder has contradicted it, and it must still come first
 	withdrawn    bool // or superseded
+	datedByOne   bool // a founder has said that only one log dates its withdrawal
 }
 
 func (m *member) wantPromises() {
@@ -95,6 +96,9 @@ func (m *member) lookUp(s *statement) (*client.Lookup, *client.Assertion) {
 	if i < 0 {
 		m.wrongf("a statement is lost", "got %q, want %s", headline(found), s.label)
 		return nil, nil
+	}
+	if found.Assertions[i].RevocationDatedBy != "" && slices.Contains(m.founders, m.name) {
+		s.datedByOne = true
 	}
 	return found, &found.Assertions[i]
 }

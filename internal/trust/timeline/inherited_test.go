@@ -3,6 +3,7 @@ package timeline_test
 import (
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"mirnode/internal/testkit/testtier"
 	"mirnode/internal/trust/quorum"
@@ -38,6 +39,19 @@ func TestAnInheritedObserverCountsOnlyWithinAQuorum(t *testing.T) {
 		p.observers = withFounders()
 		if got := !p.stray(r).Disowned(); got != c.want {
 			t.Errorf("the word of %v vetoes a report: %v, want %v", c.by, got, c.want)
+		}
+	}
+}
+
+// The founders took the first report of an end, so their heirs must not move it to the second.
+func TestAQuorumConfirmsAnInheritedObserversDate(t *testing.T) {
+	for lag, want := range map[time.Duration]time.Time{time.Minute: day(5), 24 * time.Hour: day(6)} {
+		key := timeline.Of(timeline.Evidence{Node: self, Observers: withFounders(), Sightings: []timeline.Sighting{
+			{Observer: "a.test", First: day(1), Last: day(5), Expires: day(4)},
+			{Observer: "b.test", First: day(1), Last: day(5).Add(lag), Expires: day(4)},
+		}})
+		if got := key.Reported(day(31)).First(); !got.Equal(want) {
+			t.Errorf("if the second observer is %v later, the key ends at %v, want %v", lag, got, want)
 		}
 	}
 }

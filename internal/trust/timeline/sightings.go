@@ -8,7 +8,7 @@ import (
 	"mirnode/internal/trust/keyend"
 )
 
-// sameSight is how far apart observers may first have seen a key and still confirm each other.
+// sameSight is how far apart observers may have seen the same change and still confirm each other.
 const sameSight = time.Hour
 
 // Sighting is what one observer found when it looked for a key.
@@ -54,9 +54,21 @@ func (e *Evidence) earliestEstablished(votes map[string]time.Time) time.Time {
 	return keyend.Earliest(votes[e.Node], e.Observers.Earliest(votes))
 }
 
-// earliestReported returns the earliest vote of any one observer. An inherited one needs a quorum even for that.
+// earliestConfirmed returns the earliest vote that this node or a quorum has confirmed within sameSight, or zero.
+func (e *Evidence) earliestConfirmed(votes map[string]time.Time) time.Time {
+	established := e.earliestEstablished(votes)
+	first := established
+	for _, at := range votes {
+		if at.Before(established) && established.Sub(at) <= sameSight {
+			first = keyend.Earliest(first, at)
+		}
+	}
+	return first
+}
+
+// earliestReported returns the earliest vote of any one observer. An inherited one needs confirmation even for that.
 func (e *Evidence) earliestReported(votes map[string]time.Time) time.Time {
-	first := e.earliestEstablished(votes)
+	first := e.earliestConfirmed(votes)
 	for observer, at := range votes {
 		if e.Observers.Chosen(observer) {
 			first = keyend.Earliest(first, at)
@@ -75,17 +87,10 @@ func (e *Evidence) latestEstablished(votes map[string]time.Time) time.Time {
 func (e *Evidence) firstSeen(seen map[string]sightings) time.Time {
 	first := make(map[string]time.Time)
 	addFirstSights(first, seen)
-	confirmed := e.earliestEstablished(first)
-	if confirmed.IsZero() {
-		return e.earliestReported(first)
+	if confirmed := e.earliestConfirmed(first); !confirmed.IsZero() {
+		return confirmed
 	}
-	earliest := confirmed
-	for _, at := range first {
-		if confirmed.Sub(at) <= sameSight {
-			earliest = keyend.Earliest(earliest, at)
-		}
-	}
-	return earliest
+	return e.earliestReported(first)
 }
 
 // addFirstSights moves each observer's time back to its first sight of a key.
