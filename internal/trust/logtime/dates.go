@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"mirnode/internal/trust/keyend"
+	"mirnode/internal/trust/quorum"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -29,7 +31,8 @@ func (t *Times) AtHome(p store.LogPosition) time.Time {
 type Dates struct {
 	// Believed is the earliest time in a trusted log, or else when the record reached this node.
 	Believed time.Time
-	// By is the domain of the other node whose log gives Believed. It is "" if this node had the record first.
+	// By is the domain of the other node whose log gives Believed. It is "" if this node had the record first,
+	// or if it takes a quorum of inherited observers to give that time.
 	By string
 	// Otherwise is what Believed would be without the logs of By.
 	Otherwise time.Time
@@ -39,7 +42,8 @@ type Dates struct {
 
 // Dates dates a record from its positions, and from when it reached this node. A thief can run a log of
 // their own, so the trusted logs are those of this node, of its named peers, and of the issuer's home.
-// atHome reports whether a position is in the last of these, and may be nil.
+// atHome reports whether a position is in the last of these, and may be nil. The logs of inherited
+// observers count only within a quorum.
 func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome func(store.LogPosition) bool) Dates {
 	type date struct {
 		node string
@@ -47,8 +51,11 @@ func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome f
 	}
 	trusted := []date{{"", arrived}}
 	claimed := arrived
+	if at := t.inheritedDate(positions); !at.IsZero() {
+		trusted = append(trusted, date{"", at})
+	}
 	for _, p := range positions {
-		at := later(t.LoggedAt(p), t.privateFloor(p))
+		at := t.uncontradicted(p)
 		switch node := NodeOf(p); {
 		case node == t.options.Node:
 			trusted = append(trusted, date{"", at})
@@ -66,6 +73,28 @@ func (t *Times) Dates(positions []store.LogPosition, arrived time.Time, atHome f
 	first := trusted[0]
 	next := slices.IndexFunc(trusted, func(d date) bool { return d.node == "" || d.node != first.node })
 	return Dates{Believed: first.at, By: first.node, Otherwise: trusted[next].at, Claimed: claimed}
+}
+
+// uncontradicted returns the earliest time for an entry that all findings allow.
+func (t *Times) uncontradicted(p store.LogPosition) time.Time {
+	return later(t.LoggedAt(p), t.privateFloor(p))
+}
+
+// inheritedDate returns when a quorum of observers had logged a record. It is zero without a quorum, and if no
+// inherited observer has logged the record, because the logs of the others need no quorum.
+func (t *Times) inheritedDate(positions []store.LogPosition) time.Time {
+	observers := t.options.Observers.Get()
+	isInherited := func(p store.LogPosition) bool { return observers.Role(NodeOf(p)) == quorum.Inherited }
+	if !slices.ContainsFunc(positions, isInherited) {
+		return time.Time{}
+	}
+	votes := make(map[string]time.Time)
+	for _, p := range positions {
+		if node := NodeOf(p); !observers.Excludes(node, p.Origin, p.Index) {
+			votes[node] = keyend.Earliest(votes[node], t.uncontradicted(p))
+		}
+	}
+	return observers.Earliest(votes)
 }
 
 // Named reports whether a node is this one, or a peer that its operator names or once named.

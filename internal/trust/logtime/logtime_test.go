@@ -132,3 +132,23 @@ func TestOnlyTrustedLogsDateAWithdrawal(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuorumOfInheritedObserversDatesAWithdrawal(t *testing.T) {
+	d := quorum.New(2, quorum.ByRegistrableDomain, "self.test").Describe()
+	for domain, size := range map[string]uint64{"a.test": 6, "b.test": 6, "short.test": 5, "apart.test": 6} {
+		sizes := map[string]uint64{logOf(domain).String(): size}
+		d.Members = append(d.Members, quorum.Member{Domain: domain, Owner: domain, Role: quorum.Inherited, Sizes: sizes})
+	}
+	d.Groups = []quorum.Group{{Nodes: []string{"a.test", "b.test", "short.test"}}}
+	times := logtime.New(logtime.Options{
+		Node: "self.test", Observers: quorum.NewCurrent(quorum.From(d)), Now: time.Now,
+		Logger: slog.New(slog.DiscardHandler),
+	})
+	seconds := map[string]int{"b.test": 6, "a.test": 20, "short.test": 20, "apart.test": 20, "stranger.test": 20}
+	for second, want := range seconds {
+		entries := []store.LogPosition{entry("a.test", 5), entry(second, 6)}
+		if got := times.Dates(entries, day(20), nil).Believed; !got.Equal(day(want)) {
+			t.Errorf("a.test and %s date the record to %v, want %v", second, got, day(want))
+		}
+	}
+}
