@@ -185,11 +185,12 @@ func inJSON(c conformance.Counts) jsonCounts {
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // escapeActive escapes characters that act on a terminal, which means the same in JSON. Outside
-// strings there are only line breaks, which stay.
+// strings there are only line breaks, which stay. It also escapes the replacement character, which
+// encoding/json does itself only before Go 1.27.
 func escapeActive(document []byte) []byte {
 	out := make([]byte, 0, len(document))
 	for _, r := range string(document) {
-		if isActive(r) && r != '\n' {
+		if r == utf8.RuneError || (isActive(r) && r != '\n') {
 			out = append(out, escape(r)...)
 		} else {
 			out = utf8.AppendRune(out, r)
