@@ -10,7 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/patience"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/command"
 	"mirnode/internal/command/cli"
@@ -32,7 +34,7 @@ func TestOurNodesConform(t *testing.T) {
 			wantConformance(t, "--only", *only)
 			return
 		}
-		got := wantConformance(t)
+		got := wantConformance(t, "--timeout", patience.Scale(conformance.DefaultTimeout).String())
 		all, err := cases.Embedded()
 		if err != nil {
 			t.Fatal(err)

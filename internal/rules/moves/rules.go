@@ -211,13 +211,16 @@ func (s *Service) checkEarlierDomains(
 	defer cancel()
 	before := issuer.DomainsBefore(domain)
 	for _, earlier := range before[:min(len(before), maxEarlierDomains)] {
+		var unread error
 		publishes := func(k protocol.IssuerKey) bool {
 			if k.Algorithm != protocol.Ed25519 {
 				return false
 			}
 			found, err := s.o.Keys.FindKey(asking, earlier, k.Fingerprint)
 			if _, isVerdict := errors.AsType[*protocol.Error](err); err != nil && !isVerdict {
-				return s.seenRecently(ctx, issuer, earlier, k.Fingerprint)
+				seen, err := s.seenRecently(ctx, issuer, earlier, k.Fingerprint)
+				unread = cmp.Or(unread, err)
+				return seen
 			}
 			return err == nil && keyend.Published(found.Key).At(s.o.Now()) == ""
 		}
@@ -229,19 +232,26 @@ func (s *Service) checkEarlierDomains(
 			return doubtf("publish the key at "+earlier+" too, or remove the issuer's other keys from that domain",
 				"the issuer's earlier domain %s still publishes other keys of the issuer, but not %s", earlier, key)
 		}
+		if unread != nil {
+			return unread
+		}
 	}
 	return nil
 }
 
 // seenRecently stands in for a domain that does not answer, so that an outage lets no record pass. It looks back only
-// two days, because a domain that has lapsed may never answer again.
-func (s *Service) seenRecently(ctx context.Context, issuer *issuers.State, domain, key string) bool {
-	past, err := s.o.KeyFacts.History.Timeline(ctx, domain, key, time.Time{})
+// two days, because a domain that has lapsed may never answer again. The error is the store's.
+func (s *Service) seenRecently(ctx context.Context, issuer *issuers.State, domain, key string) (bool, error) {
+	// Waiting for the domain may have used up all of the caller's time.
+	past, err := s.o.KeyFacts.History.Timeline(context.WithoutCancel(ctx), domain, key, time.Time{})
+	if err != nil {
+		return false, err
+	}
 	lastSeen, ended := past.Witnessed(s.o.Now())
 	for _, seen := range issuer.Past { // no log may have these sights yet
 		if seen.Domain == domain && slices.Contains(seen.Anchors, key) && seen.LastSeen.After(lastSeen) {
 			lastSeen = seen.LastSeen
 		}
 	}
-	return err == nil && !ended && s.o.Now().Sub(lastSeen) < 2*protocol.ObservationRefresh
+	return !ended && s.o.Now().Sub(lastSeen) < 2*protocol.ObservationRefresh, nil
 }
