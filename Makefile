@@ -40,7 +40,7 @@ REPORT        := bin/test/runtests report
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|AFakeIsTold.*)$$
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
 TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
-# Unlike the other targets, `make soak` keeps its files on a real disk.
+# Unlike the other targets, `make soak` keeps its files on a real disk, unless a part says otherwise.
 SOAK_FLAGS    := -vet=off -count=1 -timeout 0
 SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
 # SEED=N chooses other delays, samples and faults for the tests and the soak.
