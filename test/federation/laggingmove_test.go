@@ -78,7 +78,7 @@ func TestAMoveLeavesABusyHome(t *testing.T) {
 		stranger := desk{m.world, t.TempDir()}
 		stranger.assert(0)
 		m.do("", "assertion", "revoke", m.mistake)
-		m.Must(m.DelayLink(0, 1, 400*time.Millisecond), m.HealLink(0, 1))
+		m.Must(m.DelayLink(0, 1, 400*time.Millisecond))
 		ctx, stop := context.WithCancel(t.Context())
 		var signing sync.WaitGroup
 		defer signing.Wait()
@@ -91,7 +91,12 @@ func TestAMoveLeavesABusyHome(t *testing.T) {
 				}
 			}
 		})
-		m.tries(true, "Waiting.*moved ")
+		// If the link were healed earlier, the new home might catch up before the command looks.
+		out := cue{word: "Waiting", act: sync.OnceValue(func() error { return m.HealLink(0, 1) })}
+		err := m.programAt(1).run(t.Context(), &out, &out, m.migrate...)
+		if err != nil || !regexp.MustCompile("(?s)Waiting.*moved ").MatchString(out.String()) {
+			t.Fatalf("mir issuer migrate = %v, want it to wait and then to move:\n%s", err, &out)
+		}
 		m.reads(1, true, `herald.test withdrew`, "mistake")
 	})
 }

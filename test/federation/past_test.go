@@ -30,8 +30,12 @@ type desk struct {
 
 // run runs a command for the i-th node, and returns all that it printed.
 func (d desk) run(i int, args ...string) (string, error) {
+	return d.programAt(i).output(d.t.Context(), args...)
+}
+
+func (d desk) programAt(i int) program {
 	env := append(variablesOf(d.State()), "MIR_NODE="+d.Node(i).URL, "MIR_OPERATOR="+d.Node(i).Operator)
-	return program{d.dir, env}.output(d.t.Context(), args...)
+	return program{d.dir, env}
 }
 
 // says runs a command until it ends as wanted and prints a match of the pattern, which it returns.

@@ -97,3 +97,19 @@ func (t *transcript) String() string {
 	defer t.mu.Unlock()
 	return t.text.String()
 }
+
+// cue is a transcript that calls act whenever the command prints a word.
+type cue struct {
+	transcript
+	word string
+	act  func() error
+}
+
+func (c *cue) Write(p []byte) (int, error) {
+	if strings.Contains(string(p), c.word) {
+		if err := c.act(); err != nil {
+			return 0, err
+		}
+	}
+	return c.transcript.Write(p)
+}
