@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -168,6 +169,10 @@ func tilePaths(size int64) map[string]string {
 	if last > 0 {
 		paths["full"], paths["fullEntries"], paths["parent"] = logread.TilePath(0, last-1, 256),
 			logread.BundlePath(last-1, 256), logread.TilePath(1, 0, int(min(last, 256)))
+	}
+	if size > 0 { // a log has no partial tile if its size is a multiple of 256
+		paths["last"] = cmp.Or(paths["partial"], paths["full"])
+		paths["lastEntries"] = cmp.Or(paths["partialEntries"], paths["fullEntries"])
 	}
 	return paths
 }
