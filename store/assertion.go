@@ -135,6 +135,7 @@ func (a *AssertionState) keep() AssertionState {
 
 // Assertion returns the assertion whose ID has this hash. Errors: ErrNotFound.
 func (s *Store) Assertion(ctx context.Context, id [32]byte) (state AssertionState, err error) {
+	lost := s.lostAssertion() // first, because it may be mended too late for this reader
 	r, err := s.read(ctx)
 	if err != nil {
 		return state, err
@@ -150,7 +151,7 @@ func (s *Store) Assertion(ctx context.Context, id [32]byte) (state AssertionStat
 			return r.state.keep(), nil
 		}
 	}
-	return state, cmp.Or(s.lostAssertion(), ErrNotFound)
+	return state, cmp.Or(lost, ErrNotFound)
 }
 
 // maxEdits bounds what is read of the edits of one assertion.

@@ -41,10 +41,9 @@ func (s *Store) identify(ctx context.Context) (map[uint64]*logdb.Identity, error
 	s.identifying.Lock()
 	defer s.identifying.Unlock()
 	err := s.db.Read(func(tx kv.Tx) error {
-		c, r := s.db.Records(tx), envelope.Decoded{}
 		for _, seq := range d.List() {
 			one := d.Identity(seq)
-			if c.Read(&r, seq, false) == nil { // it was mended after that read
+			if s.db.StillDamaged(tx, seq) == nil { // it was mended after that read
 				d.Whole(seq)
 				continue
 			}
@@ -62,6 +61,7 @@ func (s *Store) identify(ctx context.Context) (map[uint64]*logdb.Identity, error
 		return known, err
 	}
 	if len(lost) > 0 {
+		d.Identified(known) // the index may lack these too, but they are not orphans
 		if err := s.search(maps.Clone(lost), known); err != nil {
 			return known, err
 		}
@@ -230,9 +230,10 @@ func (s *Store) nameDamaged(t *index.Memtable, damaged []envelope.Decoded) error
 		for i := range damaged {
 			r := &damaged[i]
 			if s.identified(tx, r.Seq) == nil && (s.logs.numbered(1) != nil || r.Kind == "") {
-				s.db.Damage.Lose(r.Seq)
+				s.db.Damage.NoteGap(r.Seq, logdb.LacksName)
 				continue
 			}
+			s.db.Damage.NoteGap(r.Seq, logdb.LacksKeys)
 			n := index.NamesOf(&r.Record)
 			t.Name(&n)
 		}

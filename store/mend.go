@@ -80,7 +80,7 @@ func (s *Store) saveDamaged() {
 // readable reports whether a record can be read after all: it may have been mended meanwhile.
 func (s *Store) readable(seq uint64) (whole bool) {
 	_ = s.db.Read(func(tx kv.Tx) error {
-		err := s.db.Records(tx).Read(new(envelope.Decoded), seq, false)
+		err := s.db.StillDamaged(tx, seq)
 		if whole = err == nil; whole {
 			return nil
 		}
@@ -91,19 +91,19 @@ func (s *Store) readable(seq uint64) (whole bool) {
 	return whole
 }
 
-// mendByte mends a record of whose envelope only one byte changed. It leaves others alone.
+// mendByte mends a record of whose envelope at most one byte changed. It leaves others alone.
 func (s *Store) mendByte(ctx context.Context, seq uint64) error {
 	var encoded []byte
 	err := s.db.Read(func(tx kv.Tx) error {
 		encoded = s.db.RawEnvelope(tx, seq)
 		return nil
 	})
-	if err != nil || len(encoded) < envelope.FixedBytes || len(encoded) > maxMendable {
+	if err != nil || len(encoded) < envelope.FixedBytes {
 		return err
 	}
 	var r envelope.Decoded
 	var record protocol.Record
-	mended := kv.MendByte(encoded, func(int) bool {
+	fits := func(int) bool {
 		if !envelope.Sealed(seq, encoded) || r.Decode(seq, encoded, false) != nil {
 			return false
 		}
@@ -112,7 +112,8 @@ func (s *Store) mendByte(ctx context.Context, seq uint64) error {
 		}
 		record, err = protocol.ParseRecord(r.Kind, r.Raw)
 		return err == nil && record.RecordHash() == r.RecordHash
-	})
+	}
+	mended := fits(0) || len(encoded) <= maxMendable && kv.MendByte(encoded, fits)
 	switch {
 	case !mended:
 		return nil
@@ -132,7 +133,7 @@ func (s *Store) mend(ctx context.Context, seq uint64, r *request) error {
 	write := r.work
 	r.mirror, r.weight = true, 1
 	r.work = func(t *transaction) (refused, failed error) {
-		if _, err := s.db.Records(t.tx).Record(seq); err == nil {
+		if s.db.StillDamaged(t.tx, seq) == nil {
 			return nil, nil // it was mended meanwhile
 		}
 		return write(t)

@@ -171,7 +171,10 @@ func (p *specimen) heal(t *testing.T, s *store.Store) {
 	damaged, err := s.Damaged(t.Context(), len(p.records))
 	succeed(t, err)
 	for _, one := range damaged {
-		succeed(t, s.Mend(t.Context(), p.records[one.Hash], store.Provenance{}))
+		// A damaged page may point beyond the file's end, so that a record can be found again once the file grows.
+		if err := s.Mend(t.Context(), p.records[one.Hash], store.Provenance{}); !errors.Is(err, store.ErrNotFound) {
+			succeed(t, err)
+		}
 	}
 }
 
@@ -206,12 +209,14 @@ func restoredCopy(t *testing.T, s *store.Store) (string, backup.Report) {
 }
 
 // rot changes a bit, a run of bytes or a page. loss_test.go has the file's two headers.
-func rot(seed uint64, log []byte) {
+func rot(t *testing.T, seed uint64, log []byte) {
 	random := rand.New(rand.NewPCG(seed, 4))
 	at := 0
 	for at == 0 || !slices.ContainsFunc(log[at:at+8], func(b byte) bool { return b != 0 }) { // not in unused space
 		at = 2*4096 + random.IntN(len(log)-2*4096-64)
 	}
+	// bbolt writes its buckets in a random order, so a seed decides the offset, but not what the page contains.
+	t.Logf("the damage begins at byte %d of the page with the header %x, before %q", at%4096, log[at-at%4096:][:16], log[at:at+32])
 	switch seed % 3 {
 	case 0:
 		log[at] ^= 1 << random.IntN(8)
@@ -224,47 +229,63 @@ func rot(seed uint64, log []byte) {
 	}
 }
 
+// repair takes a damaged store through a scrub and its repair, and checks the answers at each step. It reports
+// whether the store was healed without an earlier backup.
+func (p *specimen) repair(t *testing.T, dir string, askFirst bool) (healed bool) {
+	options := withLog(store.Options{})
+	s, err := store.Open(dir, options)
+	if err == nil {
+		defer s.Close()
+		if askFirst { // otherwise the scrub alone has to find the damage
+			p.check(t, s, "after the damage", true)
+		}
+		_, err = s.Scrub(t.Context())
+	}
+	if err != nil { // only an earlier backup helps, so no new one may take its place
+		if s != nil {
+			p.check(t, s, "after the scrub has failed", true)
+			succeed(t, s.Close())
+		}
+		if (backup.Source{Dir: filepath.Dir(dir)}).Write(new(bytes.Buffer)) == nil {
+			t.Errorf("a backup succeeds, although the store fails with: %v", err)
+		}
+		if t.Log(err); !strings.Contains(err.Error(), "`mir restore BACKUP`") {
+			t.Error("the error does not name the command that restores a backup")
+		}
+		p.check(t, p.restore(t, dir), "after the advised restore", false)
+		return false
+	}
+	p.heal(t, s)
+	restored, report := restoredCopy(t, s)
+	if strings.Contains(fmt.Sprint(report.Damage), `of the bucket "records" is damaged`) {
+		// The copy has that page too, where it may hide other records until a compaction. No peer is needed.
+		copied := open(t, restored, options)
+		p.check(t, copied, "with the damaged page in a restored copy", true)
+		succeed(t, copied.Close(), backup.Compact(filepath.Dir(restored)))
+	}
+	p.check(t, open(t, restored, options), "after healing and a restore", false)
+	succeed(t, s.Close(), backup.Compact(filepath.Dir(dir)))
+	s = open(t, dir, options)
+	p.check(t, s, "after healing and a compaction", false)
+	checkReceipt(t, mustAppend(t, s, made{id: 99}.claim(t))[0])
+	return true
+}
+
 func TestRandomDamageIsNeverSilent(t *testing.T) {
 	testtier.Scenario(t)
-	p, options := newSpecimen(t), withLog(store.Options{})
+	p := newSpecimen(t)
 	if slices.Contains(slices.Collect(maps.Values(p.right)), incomplete) {
 		t.Fatalf("the answers of a whole store are %v, want none that is incomplete", p.right)
 	}
 	var healed, refused int
 	for seed := range rounds(36, 3_000) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			dir := p.damaged(t, seed%2 == 0, func(log []byte) { rot(seed, log) })
-			s, err := store.Open(dir, options)
-			if err == nil {
-				defer s.Close()
-				if seed%4 < 2 { // otherwise the scrub alone has to find the damage
-					p.check(t, s, "after the damage", true)
-				}
-				_, err = s.Scrub(t.Context())
-			}
-			if err != nil { // only an earlier backup helps, so no new one may take its place
+			dir := p.damaged(t, seed%2 == 0, func(log []byte) { rot(t, seed, log) })
+			if p.repair(t, dir, seed%4 < 2) {
+				healed++
+			} else {
 				refused++
-				if s != nil {
-					p.check(t, s, "after the scrub has failed", true)
-					succeed(t, s.Close())
-				}
-				if (backup.Source{Dir: filepath.Dir(dir)}).Write(new(bytes.Buffer)) == nil {
-					t.Errorf("a backup succeeds, although the store fails with: %v", err)
-				}
-				if t.Log(err); !strings.Contains(err.Error(), "`mir restore BACKUP`") {
-					t.Error("the error does not name the command that restores a backup")
-				}
-				p.check(t, p.restore(t, dir), "after the advised restore", false)
-				return
 			}
-			p.heal(t, s)
-			restored, _ := restoredCopy(t, s)
-			p.check(t, open(t, restored, options), "after healing and a restore", false)
-			succeed(t, s.Close(), backup.Compact(filepath.Dir(dir)))
-			s = open(t, dir, options)
-			p.check(t, s, "after healing and a compaction", false)
-			checkReceipt(t, mustAppend(t, s, made{id: 99}.claim(t))[0])
-			healed++
 		})
 	}
 	if t.Logf("%d stores were healed, and %d need a backup", healed, refused); healed < 5*refused {

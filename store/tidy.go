@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"math"
 	"os"
 	"path/filepath"
 
@@ -20,6 +21,30 @@ func Tidy(dir string) error {
 	if _, err := os.Stat(path); err != nil {
 		return err
 	}
+	if err := salvage.CutLoops(path); err != nil {
+		return logdb.Advised(path, err)
+	}
+	var unindexed bool
+	err := changeLog(path, func(db *logdb.File) error {
+		damaged, _ := db.Damage.Count() // salvaging may find these again
+		unindexed = damaged > 0 || len(db.Damage.MendedBefore(math.MaxUint64)) > 0
+		torn, _, err := inspectEnds(db)
+		if err != nil {
+			return err
+		}
+		return salvageLog(db, torn)
+	})
+	if err == nil && unindexed {
+		err = flushMended(dir)
+	}
+	if err != nil {
+		return err
+	}
+	return changeLog(path, (*logdb.File).Tidy)
+}
+
+// changeLog opens log.db without its store, and closes it after the change.
+func changeLog(path string, change func(*logdb.File) error) error {
 	options, err := Options{}.withDefaults()
 	if err != nil {
 		return err
@@ -28,14 +53,18 @@ func Tidy(dir string) error {
 	if err != nil {
 		return logdb.Advised(path, err)
 	}
-	torn, _, err := inspectEnds(db)
-	if err == nil {
-		err = salvageLog(db, torn)
+	return errors.Join(logdb.Advised(path, change(db)), db.Close())
+}
+
+// flushMended mends what needs no peer, and writes the keys of mended records to index.db. Each start adds
+// them in memory, but it no longer recognises these records once they are back in their places.
+func flushMended(dir string) error {
+	s, err := Open(dir, Options{})
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		err = db.Tidy()
-	}
-	return errors.Join(logdb.Advised(path, err), db.Close())
+	s.mendFound()
+	return errors.Join(s.FlushIndex(noContext), s.Close())
 }
 
 // SalvageFile copies what can be read of a damaged bbolt file without nested buckets, such as audit.db,

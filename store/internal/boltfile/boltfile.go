@@ -24,6 +24,8 @@ import (
 
 const (
 	headerBytes, elementBytes, bucketBytes = 16, 16, 16
+	// childOffset is where an element of a branch has the number of its child.
+	childOffset = 8
 
 	branchPage, leafPage = 1, 2
 	// maxOverflow bounds the further pages of one page. No value of a node comes near it.
@@ -58,6 +60,20 @@ type Item struct {
 type Fault struct {
 	Path [][]byte // the bucket that the page belongs to; empty for the list of buckets
 	Page uint64
+	// Loop is the offset in the file of a child's number that leads back to this page or to one above it,
+	// and otherwise 0. bbolt would follow it until the process runs out of memory.
+	Loop int64
+}
+
+// CutLoop makes the fault's loop lead out of the file, where bbolt only panics. It does nothing if
+// there is no loop. The errors are those of writing.
+func (f Fault) CutLoop(file io.WriterAt) error {
+	if f.Loop == 0 {
+		return nil
+	}
+	const nowhere = 1 << 40
+	_, err := file.WriteAt(order.AppendUint64(nil, nowhere), f.Loop)
+	return err
 }
 
 // String describes the fault for an operator.
@@ -80,7 +96,8 @@ func (t Tree) Walk(visit func(Item) error) ([]Fault, error) {
 type walk struct {
 	Tree
 	visit  func(Item) error
-	seen   []bool // by page
+	seen   []bool   // by page
+	above  []uint64 // the pages from the root to the current one
 	faults []Fault
 	err    error
 }
@@ -93,10 +110,12 @@ type place struct {
 
 // page walks a page and everything below it.
 func (w *walk) page(number uint64, at place) {
+	w.above = append(w.above, number)
 	page := w.read(number)
 	if page == nil || !w.node(number, page, at) {
-		w.faults = append(w.faults, Fault{at.path, number})
+		w.faults = append(w.faults, Fault{Path: at.path, Page: number})
 	}
+	w.above = w.above[:len(w.above)-1]
 }
 
 // read returns a page with its further pages, or nil if it cannot be the one that its parent means.
@@ -140,6 +159,9 @@ func (w *walk) node(number uint64, page []byte, at place) (whole bool) {
 			whole = false
 		}
 		switch {
+		case e.branch && slices.Contains(w.above, e.child):
+			loop := number*w.PageBytes + headerBytes + uint64(i)*elementBytes + childOffset
+			w.faults = append(w.faults, Fault{Path: at.path, Page: number, Loop: int64(loop)})
 		case e.branch:
 			w.page(e.child, place{at.path, e.key, next})
 		case e.bucket:
@@ -159,10 +181,12 @@ func (w *walk) bucket(number uint64, above [][]byte, e *element) {
 	inside := place{path: append(slices.Clip(above), e.key)}
 	if root := order.Uint64(e.value); root != 0 {
 		w.page(root, inside)
-	} else if !w.node(number, e.value[bucketBytes:], inside) {
-		w.faults = append(w.faults, Fault{inside.path, number})
+	} else if leaf := e.value[bucketBytes:]; !isLeaf(leaf) || !w.node(number, leaf, inside) {
+		w.faults = append(w.faults, Fault{Path: inside.path, Page: number})
 	}
 }
+
+func isLeaf(page []byte) bool { return len(page) >= headerBytes && order.Uint16(page[8:]) == leafPage }
 
 type element struct {
 	key, value     []byte
@@ -190,13 +214,16 @@ func parse(page []byte) (list []element, unused uint64, whole bool) {
 		var start, keyBytes, valueBytes uint64
 		if e.branch {
 			start, keyBytes = at+field(0), field(1)
-			e.child = order.Uint64(page[at+8:])
+			e.child = order.Uint64(page[at+childOffset:])
 		} else {
 			start, keyBytes, valueBytes = at+field(1), field(2), field(3)
 			e.bucket = field(0)&1 == 1
 		}
 		if keyBytes == 0 || start+keyBytes+valueBytes > size || e.bucket && valueBytes < bucketBytes {
 			whole = false
+			if e.branch { // its child can be read without the key
+				list = append(list, e)
+			}
 			continue
 		}
 		whole = whole && start == next

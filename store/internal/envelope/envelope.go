@@ -422,19 +422,6 @@ func PositionIn(envelope []byte) Position {
 	}
 }
 
-// Remains reads what is left of a damaged envelope. Nothing of it is certain.
-func Remains(seq uint64, envelope []byte) (r Decoded) {
-	r.Seq, r.Damaged = seq, true
-	if len(envelope) < FixedBytes || !r.decodeKind(envelope) {
-		return r
-	}
-	r.RecordHash = [32]byte(envelope[12:])
-	r.IngestedAt = IngestedIn(envelope)
-	first := PositionIn(envelope)
-	r.First = Position{Log: first.Log, Index: first.Index}
-	return r
-}
-
 // Place makes p the record's only log position. It allocates nothing: Positions then points into r.
 func (r *Decoded) Place(p LogPosition) {
 	r.one[0] = p
@@ -449,16 +436,3 @@ func (r *Decoded) HomeIngestedAt() time.Time {
 	}
 	return time.UnixMilli(r.First.Ingested).UTC()
 }
-
-// Blank returns the stub of a dropped claim that names no record. It takes the place of a lost record,
-// which was taken in at about this time in Unix milliseconds.
-func Blank(ingested int64, at time.Time) []byte {
-	fixed := make([]byte, FixedBytes)
-	fixed[0] = envelopeVersion
-	fixed[1] = byte(slices.Index(Kinds, protocol.KindClaim) + 1)
-	SetIngested(fixed, ingested)
-	return Stub(fixed, at, "")
-}
-
-// IsBlank reports whether the envelope is a stub that [Blank] has made for a lost record.
-func (r *Decoded) IsBlank() bool { return r.Erased && r.RecordHash == [32]byte{} }

@@ -46,12 +46,11 @@ type Damage struct {
 	mu      sync.RWMutex
 	records map[uint64]*Identity // the damaged ones, by sequence; nil: not identified yet
 	mended  map[uint64]bool      // those in mendedBucket; true: the one among the records is damaged
-	// lost are damaged records that the index lacks too, so that a look-up by ID does not find
-	// them. hashes has all damaged records that a log identifies.
-	lost   map[uint64]bool
-	hashes map[[32]byte]uint64
-	logged int
-	any    atomic.Bool // there are mended records
+	gaps    map[uint64]Gap       // of the damaged records that the index was built without
+	lost    int                  // how many of those have LacksName
+	hashes  map[[32]byte]uint64  // of all damaged records that a log identifies
+	logged  int
+	any     atomic.Bool // there are mended records
 
 	classes  map[uint64]Class        // of the damaged records that have been examined
 	terms    bool                    // see NoteDamagedTerms
@@ -59,15 +58,15 @@ type Damage struct {
 	summary  atomic.Pointer[summary] // nil after a change
 
 	saving sync.Mutex
-	saved  map[uint64]byte // what damagedBucket has; guarded by saving
+	saved  map[uint64]Gap // what damagedBucket has; guarded by saving
 }
 
 func newDamage(logger *slog.Logger) Damage {
 	return Damage{
 		logger: logger, found: make(chan struct{}, 1),
 		records: make(map[uint64]*Identity), mended: make(map[uint64]bool),
-		lost: make(map[uint64]bool), hashes: make(map[[32]byte]uint64),
-		classes: make(map[uint64]Class), saved: make(map[uint64]byte),
+		gaps: make(map[uint64]Gap), hashes: make(map[[32]byte]uint64),
+		classes: make(map[uint64]Class), saved: make(map[uint64]Gap),
 	}
 }
 
@@ -171,27 +170,12 @@ func (d *Damage) Whole(seq uint64) {
 		delete(d.hashes, one.Hash)
 	}
 	delete(d.records, seq)
-	delete(d.lost, seq)
+	if d.gaps[seq] == LacksName {
+		d.lost--
+	}
+	delete(d.gaps, seq)
 	delete(d.classes, seq)
 	d.summary.Store(nil)
-}
-
-// ErrLost is the reason for a record of which nothing is left.
-var ErrLost = errors.New("none of it can be read")
-
-// Lose notes a record that neither log.db nor the index identifies.
-func (d *Damage) Lose(seq uint64) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.lost[seq] = true
-}
-
-// LostAs reports whether a record that the index lacks is held, but damaged.
-func (d *Damage) LostAs(hash [32]byte) (seq uint64, lost bool) {
-	d.mu.RLock()
-	defer d.mu.RUnlock()
-	seq, lost = d.hashes[hash]
-	return seq, lost && d.lost[seq]
 }
 
 // Is reports whether the record with this hash is known to be damaged.
@@ -221,7 +205,7 @@ func (d *Damage) Identified(known map[uint64]*Identity) {
 func (d *Damage) Count() (damaged, lost int) {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	return len(d.records), len(d.lost)
+	return len(d.records), d.lost
 }
 
 // isMended reports whether a record's envelope is in mendedBucket.
@@ -273,10 +257,10 @@ func (l *File) loadMended(tx kv.Tx) error {
 		mended = append(mended, binary.BigEndian.Uint64(k))
 		return nil
 	})
-	c, r := l.Records(tx), envelope.Decoded{}
+	var r envelope.Decoded
 	damaged := make([]bool, len(mended))
 	for i, seq := range mended {
-		damaged[i] = c.Read(&r, seq, false) != nil
+		damaged[i] = l.Records(tx).Read(&r, seq, false) != nil
 	}
 	for i, seq := range mended {
 		l.Damage.put(seq, damaged[i])
@@ -309,7 +293,9 @@ func (l *File) RawEnvelope(tx kv.Tx, seq uint64) (envelope []byte) {
 			envelope = nil
 		}
 	}()
-	if v := tx.Bucket(RecordsBucket).Get(dbfile.Number(seq)); len(v) <= maxEnvelopeBytes {
+	key := dbfile.Number(seq)
+	// Below a damaged branch, Get can miss a record that Cursor.Read finds.
+	if k, v := tx.Bucket(RecordsBucket).Cursor().Seek(key); bytes.Equal(k, key) && len(v) <= maxEnvelopeBytes {
 		return bytes.Clone(v)
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 	"mirnode/store/kv"
 )
 
-// damagedBucket lists the damaged records: sequence → 1 if the index lacks the record's hash, else 0.
+// damagedBucket lists the damaged records: sequence → its Gap, in one byte.
 // An index that was built without a record leads no reader to it, so a restart would otherwise forget
 // that the record is missing. The bucket is created for the first damaged record.
 var damagedBucket = []byte("damaged")
@@ -104,13 +104,10 @@ func (l *File) SaveDamaged() error {
 	d := &l.Damage
 	d.saving.Lock()
 	defer d.saving.Unlock()
-	now := make(map[uint64]byte)
+	now := make(map[uint64]Gap)
 	d.mu.RLock()
 	for seq := range d.records {
-		now[seq] = 0
-		if d.lost[seq] {
-			now[seq] = 1
-		}
+		now[seq] = d.gaps[seq]
 	}
 	d.mu.RUnlock()
 	if maps.Equal(now, d.saved) {
@@ -124,8 +121,8 @@ func (l *File) SaveDamaged() error {
 		for seq := range d.saved {
 			err = errors.Join(err, bucket.Delete(dbfile.Number(seq)))
 		}
-		for seq, lost := range now {
-			err = errors.Join(err, bucket.Put(dbfile.Number(seq), []byte{lost}))
+		for seq, gap := range now {
+			err = errors.Join(err, bucket.Put(dbfile.Number(seq), []byte{byte(gap)}))
 		}
 		return err
 	})
@@ -151,10 +148,11 @@ func (l *File) loadDamaged() error {
 				return nil // the next scrub finds the record again
 			}
 			seq := binary.BigEndian.Uint64(key)
-			l.Damage.saved[seq] = value[0]
-			_, err := l.Records(tx).Record(seq)
-			if err != nil && value[0] == 1 {
-				l.Damage.Lose(seq)
+			l.Damage.saved[seq] = Gap(value[0])
+			l.Damage.NoteGap(seq, Gap(value[0]))
+			err := l.StillDamaged(tx, seq)
+			if err == nil {
+				l.Damage.Whole(seq)
 			}
 			return l.PassOver(err)
 		})

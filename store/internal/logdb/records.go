@@ -34,7 +34,17 @@ func (c *Cursor) Record(seq uint64) (r envelope.Decoded, err error) {
 
 // Read reads a record. Without copyRaw its document lies in the file's pages or in r's own memory,
 // and is good until the transaction ends or r is read into again.
-func (c *Cursor) Read(r *envelope.Decoded, seq uint64, copyRaw bool) (err error) {
+func (c *Cursor) Read(r *envelope.Decoded, seq uint64, copyRaw bool) error {
+	// A damaged neighbour can mislead a step, so only a search shows that a record is damaged.
+	if c.last != 0 && c.last+1 == seq && c.read(r, seq, copyRaw) == nil {
+		return nil
+	}
+	c.last = 0
+	return c.read(r, seq, copyRaw)
+}
+
+// read steps to the next record if the cursor stands at one, and otherwise searches.
+func (c *Cursor) read(r *envelope.Decoded, seq uint64, copyRaw bool) (err error) {
 	defer func() {
 		if reason := recover(); reason != nil {
 			kv.PassOutage(reason)
@@ -48,7 +58,7 @@ func (c *Cursor) Read(r *envelope.Decoded, seq uint64, copyRaw bool) (err error)
 	}
 	binary.BigEndian.PutUint64(c.key[:], seq)
 	var k, v []byte
-	if c.last != 0 && c.last+1 == seq {
+	if c.last != 0 {
 		k, v = c.cursor.Next()
 	} else {
 		k, v = c.cursor.Seek(c.key[:])

@@ -22,7 +22,7 @@ import (
 var flatBuckets = [][]byte{RecordsBucket, CodesBucket, DeclarationsBucket, TombstonesBucket, NotesBucket, sparesBucket}
 
 // DamagedPages returns the damaged pages whose contents have a check of their own, and can be mended.
-// Any other damaged page is a *kv.CorruptError. A database has no pages.
+// Any other damaged page, and a loop, is a *kv.CorruptError. A database has no pages.
 func (l *File) DamagedPages(ctx context.Context, tx kv.Tx) ([]boltfile.Fault, error) {
 	view, file := tx.(boltfile.View)
 	if !file {
@@ -32,7 +32,7 @@ func (l *File) DamagedPages(ctx context.Context, tx kv.Tx) ([]boltfile.Fault, er
 	for _, fault := range faults {
 		mendable := within(fault.Path, 1, flatBuckets...) || within(fault.Path, 1, EntriesBucket, TilesBucket) ||
 			within(fault.Path, 2, StateBucket)
-		if !mendable {
+		if !mendable || fault.Loop != 0 {
 			return nil, &kv.CorruptError{File: l.Path, Reason: fault.String()}
 		}
 	}

@@ -3,6 +3,7 @@ package salvage
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"time"
 
@@ -37,6 +38,30 @@ func Flat(from, to string, keep func(bucket string, key, value []byte) bool) err
 		return err
 	})
 	return errors.Join(err, c.Flush(), target.Close())
+}
+
+// CutLoops turns each loop among a file's pages into ordinary damage, so that bbolt can read the rest.
+// The file must not be open. The errors are those of kv.OpenBolt and of writing.
+func CutLoops(path string) error {
+	db, err := kv.OpenBolt(path, time.Second)
+	if err != nil {
+		return err
+	}
+	defer db.Close() //nolint:errcheck // it only holds the lock, and is read
+	return db.View(func(tx kv.Tx) error {
+		faults, err := tx.(boltfile.View).WalkPages(nil)
+		if err != nil || len(faults) == 0 {
+			return err
+		}
+		file, err := os.OpenFile(path, os.O_WRONLY, 0)
+		if err != nil {
+			return err
+		}
+		for _, fault := range faults {
+			err = errors.Join(err, fault.CutLoop(file))
+		}
+		return errors.Join(err, file.Sync(), file.Close())
+	})
 }
 
 // Copier writes items to a DB in transactions of about batchBytes.
