@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
@@ -15,9 +16,18 @@ type arrival struct {
 	position store.LogPosition // the zero value unless readArrivals has found the record
 }
 
-// follows reports whether the record comes after an entry in the same log.
-func (a *arrival) follows(entry store.LogPosition) bool {
-	return a.position.Origin == entry.Origin && a.position.Index > entry.Index
+// follows reports whether the record comes after another in the home's logs. A node that catches up may
+// read an earlier log last. It has a day for that, or else a home could present such a log at any time.
+func (a *arrival) follows(l Logged) bool {
+	if a.position.Origin == l.Position.Origin {
+		return a.position.Index > l.Position.Index
+	}
+	if l.SeenAt.Sub(a.at) > sinceTolerance {
+		return false
+	}
+	own, ownErr := protocol.ParseOrigin(a.position.Origin)
+	other, otherErr := protocol.ParseOrigin(l.Position.Origin)
+	return ownErr == nil && otherErr == nil && own.Epoch > other.Epoch
 }
 
 // recordFinder reads a stored record, with its positions in logs, by its hash. A *store.Store is one.

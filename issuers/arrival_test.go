@@ -16,7 +16,7 @@ func (c *chronicle) Record(_ context.Context, hash [32]byte) (held store.Record,
 		for seq, r := range c.arrivals {
 			if r != nil && r.RecordHash() == hash {
 				held.IngestedAt = r.Issued
-				held.Positions = []store.LogPosition{{Origin: "home.test/mir", Index: uint64(seq)}}
+				held.Positions = []store.LogPosition{{Origin: "home.test/mir/2", Index: uint64(seq)}}
 				err = nil
 			}
 		}
@@ -24,22 +24,26 @@ func (c *chronicle) Record(_ context.Context, hash [32]byte) (held store.Record,
 	return held, err
 }
 
-func TestOnlyTheOrderOfOneLogExcusesALateAssertion(t *testing.T) {
+func TestOnlyTheOrderOfTheLogsExcusesALateAssertion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChronicle(t)
 		r := c.verify(withDomain(c.log(unverified("home.test", 1)), "old.test"))
 		entry := c.assertion(time.Now())
 		r = c.verify(withDomain(r, "new.test"))
-		time.Sleep(aDay)
-		late := c.assertion(entry.At)
-		for position, want := range map[store.LogPosition]string{
-			{Origin: "home.test/mir", Index: entry.Seq}:   "old.test replaced",
-			{Origin: "home.test/mir", Index: late.Seq}:    "old.test replaced unconfirmed",
-			{Origin: "home.test/mir/2", Index: entry.Seq}: "old.test replaced unconfirmed",
-		} {
-			t.Logf("The assertion is entry %d of %s.", position.Index, position.Origin)
-			late.Position = position
-			c.want(r, late, want)
+		const confirmed, unconfirmed = "old.test replaced", "old.test replaced unconfirmed"
+		for _, inEarlierLog := range []string{confirmed, unconfirmed} {
+			time.Sleep(13 * time.Hour)
+			late := c.assertion(entry.At)
+			for position, want := range map[store.LogPosition]string{
+				{Origin: "home.test/mir", Index: late.Seq}:    inEarlierLog,
+				{Origin: "home.test/mir/2", Index: entry.Seq}: confirmed,
+				{Origin: "home.test/mir/2", Index: late.Seq}:  unconfirmed,
+				{Origin: "home.test/mir/3", Index: entry.Seq}: unconfirmed,
+			} {
+				t.Logf("The assertion is entry %d of %s.", position.Index, position.Origin)
+				late.Position = position
+				c.want(r, late, want)
+			}
 		}
 	})
 }

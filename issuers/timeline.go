@@ -298,7 +298,7 @@ func (s *State) tenureAt(l Logged) *tenure {
 // order of the log therefore decides, but only as far as clocks may differ: the token may have gone long
 // before the home logged the change.
 func (t *tenure) holding(l Logged) Holding {
-	precedesEnd := t.closing.follows(l.Position)
+	precedesEnd := t.closing.follows(l)
 	if precedesEnd && l.SeenAt.After(t.closing.at) {
 		l.SeenAt = t.closing.at
 	}

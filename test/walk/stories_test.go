@@ -173,6 +173,10 @@ var stories = []namedStory{
 		"assert herald a f1; rehearse a; assert herald a f2; resolver-down c; next-log c; next-log c",
 	},
 	{
+		"AnEarlierLogKeepsItsDomainAtNewcomers",
+		"founders 2; assert post b f3; node-key b; next-log b; wait 20s; change-domain post b",
+	},
+	{
 		"ASlowClockCostsNoStatementItsDomain",
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
 	},
