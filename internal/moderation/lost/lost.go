@@ -48,10 +48,11 @@ type Finder struct {
 	// Changed is called by Check whenever the result of Records has changed.
 	Changed func([]client.LostRecord)
 
-	checking sync.Mutex    // held by Check, which owns the next four fields
+	checking sync.Mutex    // held by Check, which owns the next five fields
 	restore  string        // the restore that lacking belongs to
 	lacking  []restore.Key // the entries whose records the store lacked at the last check
 	sequence uint64        // of the store at that check
+	damaged  int           // records of the store at that check, because a repair adds no sequence
 	version  uint64        // of the journal at that check
 	found    atomic.Pointer[[]client.LostRecord]
 }
@@ -78,7 +79,7 @@ func (f *Finder) Current(ctx context.Context) []client.LostRecord {
 func (f *Finder) Check(ctx context.Context) error {
 	f.checking.Lock()
 	defer f.checking.Unlock()
-	last, sequence, version := f.Journal.LastRestore(), f.Store.Stats().LastSeq, f.Journal.Version()
+	last, stats, version := f.Journal.LastRestore(), f.Store.Stats(), f.Journal.Version()
 	suspects := f.lacking
 	switch {
 	case last != f.restore:
@@ -88,7 +89,7 @@ func (f *Finder) Check(ctx context.Context) error {
 				suspects = append(suspects, key)
 			}
 		}
-	case len(suspects) == 0, sequence == f.sequence && version == f.version:
+	case len(suspects) == 0, stats.LastSeq == f.sequence && stats.Damaged == f.damaged && version == f.version:
 		return nil
 	}
 	var lacking []restore.Key
@@ -116,7 +117,8 @@ func (f *Finder) Check(ctx context.Context) error {
 			}
 		}
 	}
-	f.restore, f.lacking, f.sequence, f.version = last, lacking, sequence, version
+	f.restore, f.lacking, f.version = last, lacking, version
+	f.sequence, f.damaged = stats.LastSeq, stats.Damaged
 	f.publish(found)
 	return nil
 }
