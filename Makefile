@@ -75,7 +75,8 @@ VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
-	soak-stories soak-key-ends soak-pairs soak-walk soak-windows
+	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows
+DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 # These tests compare the manual with the code and with the suite's quotations, without following any guide.
 MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
 MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
@@ -216,9 +217,15 @@ soak-postgres: deps test-program
 soak-links: deps test-program
 	$(SOAK_TEST) -run OutagesOnBadLinks -v ./test/federation -soak-outages 10 -soak-seed $(TEST_SEED)
 
+# These tests copy and repair thousands of small stores, so a real disk would add nothing but time.
+soak-damage:
+	$(IN_MEMORY) $(SOAK_TEST) -run '$(DAMAGE_TESTS)' ./store -thorough
+
 soak-storage: deps test-program
-	$(SOAK_TEST) ./store -thorough -rapid.checks 300
-	$(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
+	$(SOAK_TEST) -skip '$(DAMAGE_TESTS)' ./store -thorough -rapid.checks 300
+	$(IN_MEMORY) $(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
+
+soak-kills: deps test-program
 	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills $(call sized,40,200) -suite
 
 # The test decides which writes reach the stores, so a real disk would add nothing but time.
