@@ -90,15 +90,35 @@ func Compact(dir string) error {
 // Check reads all of a stopped node's data. Like a start, it upgrades the store, builds a missing index and
 // mends what needs no peer. It fails if a record stays damaged.
 func Check(ctx context.Context, dir string, want Expect) (Report, error) {
+	if err := findLoop(ctx, dir); errors.Is(err, damage.ErrLoop) || errors.Is(err, kv.ErrLocked) {
+		return Report{}, err
+	}
 	r, err := checkUsable(ctx, dir, want)
 	if err != nil || r.Damage == nil || !r.Damage.Lacks() {
 		return r, err
 	}
-	advice := "its peers return damaged records. Without peers, restore a backup or run `mir store accept-loss`"
+	advice := "its peers return damaged records. Without peers, try `mir store compact`. If records stay " +
+		"damaged, restore a backup or run `mir store accept-loss`"
 	if r.Damage.Records+r.Damage.PrivateClaims == 0 {
 		advice = "`mir store compact` keeps what can still be read. Only a backup has the rest"
 	}
 	return r, fmt.Errorf("%s. The node can start, and %s", strings.Join(r.Damage.Lines(), "; "), advice)
+}
+
+// findLoop returns damage.ErrLoop if the store is not safe to open. Opening it explains all other errors better.
+func findLoop(ctx context.Context, dir string) error {
+	if info, err := os.Stat(filepath.Join(dir, LogFile)); err != nil || info.Size() == 0 { // bbolt would fill it
+		return err
+	}
+	return each(dir, func(db *kv.Bolt) error {
+		if db.Walk() == nil {
+			return nil
+		}
+		return db.View(func(tx kv.Tx) error {
+			_, _, err := store.Inspect(ctx, tx)
+			return err
+		})
+	}, LogFile)
 }
 
 // checkUsable is Check, but accepts all damage with which a node can run.

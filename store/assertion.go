@@ -133,7 +133,8 @@ func (a *AssertionState) keep() AssertionState {
 	return kept
 }
 
-// Assertion returns the assertion whose ID has this hash. Errors: ErrNotFound.
+// Assertion returns the assertion whose ID has this hash. Errors: ErrNotFound, and a *CorruptError if it
+// is damaged or may be a lost record.
 func (s *Store) Assertion(ctx context.Context, id [32]byte) (state AssertionState, err error) {
 	lost := s.lostAssertion() // first, because it may be mended too late for this reader
 	r, err := s.read(ctx)

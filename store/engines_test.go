@@ -88,7 +88,7 @@ func closeServers(keep int) {
 
 // aboutFiles are the tests that read, damage, replace or lock bbolt's files.
 const aboutFiles = `Damaged[^S]|Damage[OF]|Mend|Rebuil|ALost|OlderLog|AnotherLog|TheFile|Folder|Format|Release|Upgrade|` +
-	`FullDisk|View|Postgres|RandomDamage|GivenUp|LongReader|LostPages|PeerReturnsEntries|GainChecksums`
+	`FullDisk|View|Postgres|RandomDamage|GivenUp|LongReader|LostPages|PeerReturnsEntries|GainChecksums|BuiltWithout`
 
 // TestOnPostgres runs all other tests of this package again.
 func TestOnPostgres(t *testing.T) {

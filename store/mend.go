@@ -113,7 +113,7 @@ func (s *Store) mendByte(ctx context.Context, seq uint64) error {
 		record, err = protocol.ParseRecord(r.Kind, r.Raw)
 		return err == nil && record.RecordHash() == r.RecordHash
 	}
-	mended := fits(0) || len(encoded) <= maxMendable && kv.MendByte(encoded, fits)
+	mended := fits(0) || (len(encoded) <= maxMendable && kv.MendByte(encoded, fits))
 	switch {
 	case !mended:
 		return nil

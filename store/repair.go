@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -164,8 +166,15 @@ func (t *transaction) derive(r *envelope.Decoded) error {
 
 // AcceptLoss gives up the damaged records and the damaged state of a store that is not open, and
 // describes each thing that it has given up. The store then behaves as if it had never held them,
-// although its logs keep their entries. The errors are those of Open and Scrub.
+// although its logs keep their entries. Records that a damaged page only hides are kept. The errors are
+// those of Open and Scrub.
 func AcceptLoss(ctx context.Context, dir string, options Options) (lost []string, err error) {
+	if options.Shared == nil {
+		_, err := removeDamagedPages(filepath.Join(dir, logdb.Name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+	}
 	options.acceptLoss = func(what string) { lost = append(lost, what) }
 	s, err := Open(dir, options)
 	if err != nil {

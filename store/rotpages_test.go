@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mirnode/backup"
@@ -63,6 +64,10 @@ func TestDamageOnTheWayToARecord(t *testing.T) {
 				if (backup.Source{Dir: filepath.Dir(dir)}).Write(new(bytes.Buffer)) == nil {
 					t.Error("a backup of a file with a loop succeeds, want an error")
 				}
+				_, err := backup.Check(t.Context(), filepath.Dir(dir), backup.Expect{})
+				if !strings.Contains(fmt.Sprint(err), "mir store compact") {
+					t.Errorf("Check() = %v, want the advice to compact", err)
+				}
 				succeed(t, backup.Compact(filepath.Dir(dir)))
 			}
 			p.repair(t, dir, true)
@@ -97,6 +102,21 @@ func TestAnIndexThatWasBuiltWithoutRecordsGetsThemAfterACompaction(t *testing.T)
 			p.check(t, s, "after a scrub", false)
 			p.check(t, reopen(t, s, dir, options), "after a restart", false)
 		})
+	}
+}
+
+func TestAcceptLossKeepsWhatADamagedPageOnlyHides(t *testing.T) {
+	testtier.Scenario(t)
+	p := newSpecimen(t)
+	for _, withIndex := range []bool{true, false} {
+		dir := p.damaged(t, withIndex, func(log []byte) {
+			branch, _ := recordPages(t, log)
+			branch[51] = 0x40 // the third key lies far beyond the file
+		})
+		if lost, err := store.AcceptLoss(t.Context(), dir, store.Options{}); err != nil || len(lost) > 0 {
+			t.Fatalf("AcceptLoss() gives up %d records (%v), want none", len(lost), err)
+		}
+		p.check(t, open(t, dir, withLog(store.Options{})), "after AcceptLoss", false)
 	}
 }
 

@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"math"
-	"os"
 	"path/filepath"
 
 	"mirnode/store/internal/logdb"
@@ -18,22 +17,7 @@ import (
 // The store must exist, and must not be open. The errors are those of Open.
 func Tidy(dir string) error {
 	path := filepath.Join(dir, logdb.Name)
-	if _, err := os.Stat(path); err != nil {
-		return err
-	}
-	if err := salvage.CutLoops(path); err != nil {
-		return logdb.Advised(path, err)
-	}
-	var unindexed bool
-	err := changeLog(path, func(db *logdb.File) error {
-		damaged, _ := db.Damage.Count() // salvaging may find these again
-		unindexed = damaged > 0 || len(db.Damage.MendedBefore(math.MaxUint64)) > 0
-		torn, _, err := inspectEnds(db)
-		if err != nil {
-			return err
-		}
-		return salvageLog(db, torn)
-	})
+	unindexed, err := removeDamagedPages(path)
 	if err == nil && unindexed {
 		err = flushMended(dir)
 	}
@@ -41,6 +25,24 @@ func Tidy(dir string) error {
 		return err
 	}
 	return changeLog(path, (*logdb.File).Tidy)
+}
+
+// removeDamagedPages salvages a log.db that is not open, which finds the records that such pages hide. It
+// reports whether the file had damaged or mended records, which the index on disk may lack.
+func removeDamagedPages(path string) (unindexed bool, _ error) {
+	if err := salvage.CutLoops(path); err != nil {
+		return false, logdb.Advised(path, err)
+	}
+	err := changeLog(path, func(db *logdb.File) error {
+		damaged, _ := db.Damage.Count()
+		unindexed = damaged > 0 || len(db.Damage.MendedBefore(math.MaxUint64)) > 0
+		torn, _, err := inspectEnds(db)
+		if err != nil {
+			return err
+		}
+		return salvageLog(db, torn)
+	})
+	return unindexed, err
 }
 
 // changeLog opens log.db without its store, and closes it after the change.

@@ -103,28 +103,46 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
+	damaged := true // erased records can be removed all the same
 	switch view, err := (backup.Source{Dir: dir}).View(cmd.Context(), want); {
 	case err == nil:
 		view.Close()
-		noteDamage(cmd, view.Damage.Lines())
+		damaged = len(view.Damage.Lines()) > 0
 		for _, name := range view.Damage.Files {
-			cli.Note(cmd, "The damaged %s is kept under another name, with any erased data, until you delete it.", name)
+			cli.Note(cmd, "warning: a part of %s is damaged, and only a backup has it. The original file is kept "+
+				"under another name, with any erased data, until you delete it.", name)
 		}
 	case errors.As(err, new(*owner.Error)):
 		return storeFailure(errors.Unwrap(err)) // without the words about a restore
 	case errors.Is(err, kv.ErrLocked), cmd.Context().Err() != nil, !cli.Exists(filepath.Join(dir, backup.LogFile)):
 		return storeFailure(err)
-	default: // erased records can be removed all the same
-		cli.Note(cmd, "warning: %v", err)
 	}
 	before := sizeOf(dir)
 	if err := backup.Compact(dir); err != nil {
 		return storeFailure(err)
 	}
+	if damaged {
+		noteRemainingDamage(cmd, dir, want)
+	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, map[string]uint64{"bytesBefore": before, "bytes": sizeOf(dir)})
 	}
 	return cli.Print(cmd, "%s used %s, and now uses %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
+}
+
+// noteRemainingDamage says what a compaction could not repair.
+func noteRemainingDamage(cmd *cobra.Command, dir string, want backup.Expect) {
+	view, err := backup.Source{Dir: dir}.View(cmd.Context(), want)
+	if err != nil {
+		cli.Note(cmd, "warning: %v", err)
+		return
+	}
+	view.Close()
+	lines := view.Damage.Lines()
+	if len(lines) == 0 {
+		cli.Note(cmd, "The compaction has removed all the damage that it found. Check the disk.")
+	}
+	noteDamage(cmd, lines)
 }
 
 // statBlockBytes is the unit in which stat counts a file's blocks, whatever the file system.

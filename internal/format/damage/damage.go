@@ -2,6 +2,7 @@
 package damage
 
 import (
+	"errors"
 	"fmt"
 )
 
@@ -52,6 +53,9 @@ func (r Report) Lines() (lines []string) {
 	}
 	return append(lines, r.Harmless...)
 }
+
+// ErrLoop is about a damaged page that bbolt would follow until the process runs out of memory.
+var ErrLoop = errors.New("it leads back to itself, so stop the node and run `mir store compact`")
 
 // SameNote reports whether two signed notes differ by no more than one damaged byte of a file can
 // explain. A signature by another key differs in nearly all of its bytes.

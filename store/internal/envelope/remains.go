@@ -18,7 +18,8 @@ func Remains(seq uint64, envelope []byte) (r Decoded) {
 	r.IngestedAt = IngestedIn(envelope)
 	first := PositionIn(envelope)
 	r.First = Position{Log: first.Log, Index: first.Index}
-	switch whole := wholeDocument(seq, envelope).(type) { // then the damage may be in the ID, which no log proves
+	// If the document is whole, the damage may be in the stored ID, which no log proves.
+	switch whole := wholeDocument(seq, envelope).(type) {
 	case *protocol.Claim:
 		r.IDHash = whole.SigHash()
 	case interface{ IDHash() [32]byte }:

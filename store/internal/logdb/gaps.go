@@ -31,7 +31,8 @@ func (d *Damage) NoteGap(seq uint64, gap Gap) {
 	if d.gaps[seq] == LacksName {
 		return
 	}
-	if d.gaps[seq] = gap; gap == LacksName {
+	d.gaps[seq] = gap
+	if gap == LacksName {
 		d.lost++
 	}
 }

@@ -5,12 +5,14 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/format/damage"
 	"mirnode/store/internal/boltfile"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
@@ -32,8 +34,12 @@ func (l *File) DamagedPages(ctx context.Context, tx kv.Tx) ([]boltfile.Fault, er
 	for _, fault := range faults {
 		mendable := within(fault.Path, 1, flatBuckets...) || within(fault.Path, 1, EntriesBucket, TilesBucket) ||
 			within(fault.Path, 2, StateBucket)
-		if !mendable || fault.Loop != 0 {
-			return nil, &kv.CorruptError{File: l.Path, Reason: fault.String()}
+		corrupt := &kv.CorruptError{File: l.Path, Reason: fault.String()}
+		if fault.Loop != 0 {
+			return nil, fmt.Errorf("%w; %w. If that fails, %s", corrupt, damage.ErrLoop, PutBack)
+		}
+		if !mendable {
+			return nil, corrupt
 		}
 	}
 	return faults, err
