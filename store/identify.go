@@ -229,7 +229,9 @@ func (s *Store) nameDamaged(t *index.Memtable, damaged []envelope.Decoded) error
 	return s.db.Read(func(tx kv.Tx) error {
 		for i := range damaged {
 			r := &damaged[i]
-			if s.identified(tx, r.Seq) == nil && (s.logs.numbered(1) != nil || r.Kind == "") {
+			was := s.identified(tx, r.Seq)
+			proved := was != nil && was.Kind == r.Kind
+			if !proved && (s.logs.numbered(1) != nil || r.Kind == "") {
 				s.db.Damage.NoteGap(r.Seq, logdb.LacksName)
 				continue
 			}

@@ -127,10 +127,24 @@ func TestARecordWithADamagedIDIsNotCalledUnknown(t *testing.T) {
 	for hash, record := range p.records {
 		if a, ok := record.(*protocol.Assertion); ok {
 			id := a.IDHash()
-			p.repair(t, p.damaged(t, false, func(log []byte) {
-				at := bytes.Index(log, slices.Concat(hash[:], id[:]))
-				copy(log[at:][len(hash):], "rotten")
-			}), true)
+			// The offsets count from the hash. The second change makes the kind one that has no ID.
+			for offset, rotten := range map[int]string{len(hash): "rotten", -11: "\x04rot"} {
+				p.repair(t, p.damaged(t, false, func(log []byte) {
+					copy(log[bytes.Index(log, slices.Concat(hash[:], id[:]))+offset:], rotten)
+				}), true)
+			}
 		}
+	}
+}
+
+func TestARecordWithADamagedKeyIsNotTakenForItsNeighbour(t *testing.T) {
+	testtier.Scenario(t)
+	p := newSpecimen(t)
+	for seq := uint64(18); seq < 22; seq++ {
+		p.repair(t, p.damaged(t, true, func(log []byte) {
+			// The key is followed by the envelope's version, and by the kind of a declaration.
+			key := log[bytes.Index(log, append(binary.BigEndian.AppendUint64(nil, seq), 2, 0xff)):]
+			key[7]++
+		}), false)
 	}
 }

@@ -295,10 +295,24 @@ func (l *File) RawEnvelope(tx kv.Tx, seq uint64) (envelope []byte) {
 	}()
 	key := dbfile.Number(seq)
 	// Below a damaged branch, Get can miss a record that Cursor.Read finds.
-	if k, v := tx.Bucket(RecordsBucket).Cursor().Seek(key); bytes.Equal(k, key) && len(v) <= maxEnvelopeBytes {
-		return bytes.Clone(v)
+	k, v := tx.Bucket(RecordsBucket).Cursor().Seek(key)
+	if !bytes.Equal(k, key) || len(v) > maxEnvelopeBytes || isOfNeighbour(seq, v) {
+		return nil
 	}
-	return nil
+	return bytes.Clone(v)
+}
+
+// isOfNeighbour reports whether an envelope is that of another record in the page, whose key is damaged.
+func isOfNeighbour(seq uint64, encoded []byte) bool {
+	if len(encoded) < envelope.FixedBytes {
+		return false
+	}
+	for other := seq - min(seq, pageNeighbours); other <= seq+pageNeighbours; other++ {
+		if other != seq && envelope.Sealed(other, encoded) {
+			return true
+		}
+	}
+	return false
 }
 
 // IngestedUpTo returns the time of the newest readable record up to this one; 0 if none of its
