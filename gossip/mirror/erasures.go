@@ -53,7 +53,7 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 		}
 		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, notice{
 			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: m.now().Unix(),
-			Key: key, Since: began.Add(-firstEntryWithin).Unix(),
+			Key: key, Since: began.Add(-firstEntryWithin).Unix(), Issued: e.ErasedAt.Unix(),
 		})
 	}
 	return nil
@@ -120,6 +120,9 @@ func (m *Mirror) inReach(ctx context.Context, id noticeID, one notice) (inReach,
 	logged := m.loggedAt(record.Positions...)
 	if !one.reaches(logged) || !m.needsAge(one, claim) {
 		return one.reaches(logged), true, nil
+	}
+	if one.wasOutlived(logged, record.IngestedAt) && m.now().Sub(record.IngestedAt) < evidenceWithin {
+		return false, false, nil
 	}
 	return m.keyAges.Reaches(ctx, one.Domain, one.Key, claim.KeyFingerprint, logged)
 }

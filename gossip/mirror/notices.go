@@ -46,6 +46,15 @@ type notice struct {
 	// Since is the time before which a claim is out of the notice's reach, in Unix seconds. Notices
 	// that earlier versions stored have none.
 	Since int64 `json:"since,omitempty"`
+	// Issued is the time that the notice states, in Unix seconds. Notices of earlier versions lack it too.
+	Issued int64 `json:"issued,omitempty"`
+}
+
+// wasOutlived reports whether a peer still served a claim long after both it and the notice had appeared.
+// That peer may know of a report about the notice's key, which this node has yet to read.
+func (n notice) wasOutlived(logged, received time.Time) bool {
+	longBefore := received.Add(-evidenceWithin)
+	return n.Issued != 0 && n.Issued < longBefore.Unix() && logged.Before(longBefore)
 }
 
 // reaches reports whether the notice can erase a claim from this time.
