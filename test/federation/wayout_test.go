@@ -157,6 +157,7 @@ func (m *moving) takeEveryWayOut(backUp func() (restore func())) {
 	for _, l := range teams {
 		l.check(afterChecklist)
 	}
+	(&world{Cluster: m.Cluster, t: m.t}).awaitAgreement() // the peer can return only the entries that it has
 	m.Must(m.Stop(oldHome))
 	restore()
 	m.Must(m.Start(m.t.Context(), oldHome))
