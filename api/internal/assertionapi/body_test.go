@@ -38,6 +38,7 @@ func FuzzDecodeWrite(f *testing.F) {
 		`{"payload":{"version":1},"signature":"x"}`, `{"payload":"{}","signature":"x","keyFingerprint":null,"tags":["a"],"artifactByteSize":1,"note":"n"}`,
 		`{"revocation":{"payload":{},"signature":"x"},"payload":{},"signature":"x"}`, `{"payload":[],"signature":1}`, `{"payload":{"payload":{"payload":{}}},"signature":"x"}`,
 		`{"payload":"\ud800","signature":""}`, `{"artifactByteSize":9007199254740993,"payload":{},"signature":""}`, `{"artifactByteSize":1e3}`,
+		`{"payload":{"` + strings.Repeat("a long name ", 200) + `"`,
 	} {
 		f.Add([]byte(seed))
 	}

@@ -39,7 +39,7 @@ type Error struct {
 // Error returns what is wrong and where.
 func (e *Error) Error() string {
 	if e.Path != "" {
-		return fmt.Sprintf("%s at %s (byte %d)", e.Detail, e.Path, e.Offset)
+		return fmt.Sprintf("%s at %s (byte %d)", e.Detail, clipPath(e.Path), e.Offset)
 	}
 	return fmt.Sprintf("%s (byte %d)", e.Detail, e.Offset)
 }
