@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"mirnode/protocol"
@@ -146,18 +147,17 @@ func severalKeys(text string) []ed25519.PublicKey {
 	return keys
 }
 
+// keyPrefix matches the beginning of a key's record, and its usual misspellings.
+var keyPrefix = regexp.MustCompile(`(?i)mir[-_]?key[ \t=:]*`)
+
 // intendedKey returns the part of a TXT value that was meant as the key. ok is false for records
 // that have nothing to do with keys.
 func intendedKey(value string) (key string, ok bool) {
 	if strings.Contains(value, "PRIVATE KEY") || strings.Contains(value, "BEGIN PUBLIC KEY") {
 		return value, true
 	}
-	lower := strings.ToLower(value)
-	for _, prefix := range []string{"mir-key", "mir_key", "mirkey"} {
-		if _, rest, found := strings.Cut(lower, prefix); found {
-			after := value[len(value)-len(rest):]
-			return strings.TrimLeft(after, " \t=:"), true
-		}
+	if match := keyPrefix.FindStringIndex(value); match != nil {
+		return value[match[1]:], true
 	}
 	return "", false
 }

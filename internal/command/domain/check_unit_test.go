@@ -64,6 +64,7 @@ func FuzzKeyMistake(f *testing.F) {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	public := key.Public().(ed25519.PublicKey)
 	for _, seed := range []string{"", protocol.KeyRecord(public), hex.EncodeToString(public), base64.StdEncoding.EncodeToString(key), "MIR-KEY: x",
+		"mir-key=" + strings.Repeat("\xe4", 9), // in lower case, each of these bytes becomes three
 		protocol.KeyRecord(public) + " " + protocol.KeyRecord(public), "-----BEGIN PUBLIC KEY-----", "-----BEGIN PRIVATE KEY-----"} {
 		f.Add(seed)
 	}
