@@ -27,9 +27,12 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 		// A sighting confirms only what a node has received in time ("The domain of an assertion" in
 		// docs/spec/domains.md), and an intruder's is over within minutes.
 		cameLate := s.by.intrudes && !got.SeenAt.IsZero() && slices.Contains(m.founders, m.name)
-		return cameLate || m.mayMissDomain(s.by)
+		return cameLate || (s.unsighted && m.named != nil) || m.mayMissDomain(s.by)
 	}
 	if got.RevocationUndecided && s.datedByOne && m.onlyInherits() {
+		return true
+	}
+	if got.ReportedRevocation != nil && m.named != nil && m.missedWithdrawingKey(s) {
 		return true
 	}
 	unsure := got.Anchor == client.AnchorHome || got.RevocationUndecided
@@ -41,7 +44,16 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 	// Under an earlier ID or domain, a newcomer also needs sightings, which nodes log only after a day.
 	hasMoved := s.issuer != s.by.id || s.domain != s.by.domain
 	lacksSightings := hasMoved && !slices.Contains(m.founders, m.name) && time.Since(s.made) < day
-	return lacksSightings || !m.quorumSaw(s.domain, s.key, time.Now())
+	return lacksSightings || (s.forged && m.hasOneWitness()) || !m.quorumSaw(s.domain, s.key, time.Now())
+}
+
+// missedWithdrawingKey reports whether an issuer left a statement's domain before a quorum had seen the key
+// of its withdrawal there.
+func (w *world) missedWithdrawingKey(s *statement) bool {
+	isKnown := func(by signature) bool {
+		return by.key == s.key || by.made.After(s.by.verified) || w.quorumSaw(s.domain, by.key, s.by.verified)
+	}
+	return s.withdrawn && s.domain != s.by.domain && !slices.ContainsFunc(s.withdrawals, isKnown)
 }
 
 // mayMissDomain reports whether DNS no longer shows all of an issuer's past, and no quorum can tell the node.
