@@ -184,6 +184,11 @@ func changeDomain(p *person, _ *member, _ []string) error {
 
 // dropRecordBriefly removes the issuer's token from DNS, and signs a file before it is back.
 func dropRecordBriefly(p *person, m *member, args []string) error {
+	// A key that the home first checks after the gap can be a sign of a new owner ("Interruptions" in
+	// docs/spec/domains.md). This step is about a gap with the same keys on both sides.
+	if err := p.follow(p.recheck()); err != nil {
+		return err
+	}
 	name := protocol.VerifyLabel + p.domain
 	tokens := p.domains[p.domain].Texts[name]
 	p.change(p.domain, func(d *testnet.Domain) { delete(d.Texts, name) })
