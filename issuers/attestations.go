@@ -92,7 +92,8 @@ func (d *Directory) missedAny(id string, periods []period) bool {
 	defer d.mu.Unlock()
 	return slices.ContainsFunc(periods, func(p period) bool {
 		return p.domain != "" && !slices.ContainsFunc(d.sightings(id, p.domain), func(s Sighting) bool {
-			return s.FirstSeen.Sub(p.verifiedAt) <= sinceTolerance && !s.missedEnd()
+			lookedBack := s.End.Equal(s.FirstSeen) // which shows nothing about the keys of that time
+			return !lookedBack && s.FirstSeen.Sub(p.verifiedAt) <= sinceTolerance && !s.missedEnd()
 		})
 	})
 }

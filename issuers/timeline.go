@@ -1,6 +1,7 @@
 package issuers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -235,10 +236,11 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 	if next != nil && (last.End.IsZero() || next.from.Sub(last.End) <= sinceTolerance) {
 		t.changedAt = next.from
 	}
-	outlasts := func(other Sighting) bool { return other.End.IsZero() || other.LastSeen.After(t.changedAt) }
+	heldUntil := cmp.Or(t.changedAt, last.LastSeen) // an ID that has moved away may still have its token
+	outlasts := func(other Sighting) bool { return other.End.IsZero() || other.LastSeen.After(heldUntil) }
 	succeeds := func(other Sighting) bool {
 		later := other.VerifiedAt.After(t.verifiedAt) || !last.End.IsZero() && other.FirstSeen.After(last.LastSeen)
-		return later && (other.End.IsZero() || other.End.After(t.changedAt))
+		return later && (other.End.IsZero() || other.End.After(heldUntil))
 	}
 	switch {
 	case slices.ContainsFunc(others, succeeds):

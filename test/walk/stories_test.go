@@ -177,6 +177,10 @@ var stories = []namedStory{
 		"founders 2; assert post b f3; node-key b; next-log b; wait 20s; change-domain post b",
 	},
 	{
+		"AnOwnerWhoMovesOnIsNotSucceededByItsIntruder",
+		"assert herald a f1; night 25h; hijack herald b; disown herald b; lose-disk c; move herald c; supersede herald b; drop-old-record herald c; change-domain herald a; expire-key herald b; change-domain herald a",
+	},
+	{
 		"ASlowClockCostsNoStatementItsDomain",
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
 	},
