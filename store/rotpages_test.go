@@ -143,8 +143,11 @@ func TestARecordWithADamagedKeyIsNotTakenForItsNeighbour(t *testing.T) {
 	for seq := uint64(18); seq < 22; seq++ {
 		p.repair(t, p.damaged(t, true, func(log []byte) {
 			// The key is followed by the envelope's version, and by the kind of a declaration.
-			key := log[bytes.Index(log, append(binary.BigEndian.AppendUint64(nil, seq), 2, 0xff)):]
-			key[7]++
+			at := bytes.Index(log, append(binary.BigEndian.AppendUint64(nil, seq), 2, 0xff))
+			if at < 0 {
+				t.Fatalf("record %d is not in log.db as a declaration", seq)
+			}
+			log[at+7]++
 		}), false)
 	}
 }
