@@ -396,6 +396,31 @@ func TestFirstLooksInALargeFederation(t *testing.T) {
 	})
 }
 
+// The test sees a count by its effect: a node that knows of many observers defers most of its first looks.
+func TestManyIdleLogsAreCountedOnlyOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, domains := startIdleNode(t), shops(41)
+		for i := range 40 {
+			idle := protocol.Origin{Domain: fmt.Sprintf("idle%d.test", i), Network: protocol.Development, Epoch: 1}
+			n.must(n.store.OpenMirror(t.Context(), idle))
+		}
+		n.use(domains[0])
+		for i := range 40 {
+			n.mirror(fmt.Sprintf("peer%d.test", i))
+		}
+		n.use(domains[1:21]...)
+		if logged := n.size(); logged != 21 {
+			t.Errorf("within the minute, %d of 21 first looks are logged at once, want all", logged)
+		}
+		n.pass(time.Minute)
+		before := n.size()
+		n.use(domains[21:]...)
+		if logged := n.size() - before; logged > 10 {
+			t.Errorf("after the minute, %d of 20 first looks are logged at once, want about a fifth", logged)
+		}
+	})
+}
+
 func TestSubdomainsCannotFillTheRoster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := startIdleNode(t)

@@ -48,6 +48,9 @@ const (
 	roundSlack = time.Hour
 	// recountEvery is how long the number of observing nodes is cached.
 	recountEvery = time.Minute
+	// fewLogs are cheap enough to count for each first look while a federation is still forming. Each log
+	// costs several queries in a database, so counting hundreds would hold the observer up for minutes.
+	fewLogs = 4 * speakers
 	// maxCountedLogs is more than a node holds.
 	maxCountedLogs = 4_096
 )
@@ -234,7 +237,8 @@ func (l *Log) speaksFor(ctx context.Context, domain string) (bool, error) {
 func (l *Log) observingNodes(ctx context.Context) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.nodes > speakers && l.o.Now().Sub(l.countedAt).Abs() < recountEvery {
+	cached := l.nodes > speakers || l.o.Store.LogCount() > fewLogs
+	if cached && l.o.Now().Sub(l.countedAt).Abs() < recountEvery {
 		return l.nodes, nil
 	}
 	logs, _ := l.o.Store.LogStatuses(0, maxCountedLogs)
