@@ -234,7 +234,7 @@ func (p *parser) fault(err error) error {
 // clip formats an untrusted name for an error text: short, and valid UTF-8.
 func clip(s string) string { return clipTo(s, 64) }
 
-// clipPath is clip for a path, which has several names.
+// clipPath shortens an untrusted JSON pointer for an error text, and makes it valid UTF-8.
 func clipPath(path string) string { return clipTo(path, 256) }
 
 func clipTo(s string, most int) string {
