@@ -18,7 +18,7 @@ func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
 	}
 	if !p.servesDuringTakeover() {
 		answer := &probeWriter{ResponseWriter: w, process: p}
-		p.serve(answer, r, (*api.API).Handler, p.refreshIfUsable)
+		p.serve(answer, r, (*api.API).Handler, p.prepareProbe)
 		if !answer.discarded {
 			return
 		}
@@ -74,13 +74,17 @@ func (r *role) answersReaders() bool {
 // usable reports whether the database answers and can commit safely, as far as the process knows.
 func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil }
 
-// refreshIfUsable does not wait for a database that is known to be at fault, so that a probe can
-// report the fault.
-func (p *process) refreshIfUsable(r *role) error {
-	if p.usable() {
+// prepareProbe fails for a leader that has been replaced, because the database refuses its claims. It
+// does not wait for a database that is known to be at fault, so that the probe can report the fault.
+func (p *process) prepareProbe(r *role) error {
+	switch {
+	case !p.usable():
+		return nil
+	case r.parts.sharing.follows():
 		return r.refresh()
+	default:
+		return r.confirmLead()
 	}
-	return nil
 }
 
 // probeWriter discards a refusal if a takeover began while the probe's checks were running.

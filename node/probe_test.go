@@ -22,6 +22,12 @@ func (w interruptedWriter) Header() http.Header {
 	return w.ResponseWriter.Header()
 }
 
+// beginTakeover gives the lease to a process that never finishes its start.
+func (s *shared) beginTakeover() {
+	s.pg.Exec(`UPDATE mirnode.lease SET epoch = epoch + 1, until = now() + interval '1 hour',
+		holder = holder::jsonb || '{"closed": "` + lease.Starting + `"}'`)
+}
+
 func TestATakeoverThatBeginsDuringAProbeLeavesTheProcessReady(t *testing.T) {
 	s := newShared(t)
 	s.ready(&child{url: s.run(t).URL()})
@@ -30,8 +36,7 @@ func TestATakeoverThatBeginsDuringAProbeLeavesTheProcessReady(t *testing.T) {
 	follower.AwaitStart(t.Context())
 	s.ready(&child{url: follower.URL()})
 	takeOver := func() {
-		s.pg.Exec(`UPDATE mirnode.lease SET epoch = epoch + 1, until = now() + interval '1 hour',
-			holder = holder::jsonb || '{"closed": "` + lease.Starting + `"}'`)
+		s.beginTakeover()
 		s.awaitText(follower.URL()+"/readyz", "taking over")
 	}
 
@@ -45,5 +50,15 @@ func TestATakeoverThatBeginsDuringAProbeLeavesTheProcessReady(t *testing.T) {
 		if got := answer.Header().Get(name); got != "" {
 			t.Errorf("GET /readyz kept the refusal's header %s: %s, want no such header", name, got)
 		}
+	}
+}
+
+func TestAReplacedLeaderDoesNotSayThatItAcceptsClaims(t *testing.T) {
+	s := newShared(t)
+	leader := s.ready(&child{url: s.run(t).URL()})
+	s.beginTakeover()
+	status, body := get(t, http.DefaultClient, leader.url+"/readyz")
+	if status != http.StatusServiceUnavailable && !strings.Contains(body, "writes have to wait") {
+		t.Fatalf("GET /readyz = %d %s, want 503 or the news that writes have to wait", status, body)
 	}
 }
