@@ -77,7 +77,7 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 	case !errors.Is(err, kv.ErrUnavailable), errors.Is(err, store.ErrStale), errors.Is(err, postgres.ErrDeposed):
 		return false // only this role is at fault
 	default:
-		p.refuse(w)
+		server.TryAgain(w, p.refusal().Error())
 	}
 	return true
 }
@@ -149,33 +149,38 @@ func (p *process) serveAsLeader(w http.ResponseWriter, r *http.Request, handler 
 	})
 }
 
-// serve answers a request with a handler of the open role. If first is not nil, it must succeed
-// before the handler runs.
+// serve answers a request with a handler of the open role, or with 503. If first is not nil, it must
+// succeed before the handler runs.
 func (p *process) serve(w http.ResponseWriter, r *http.Request, handler handlerOf, first func(*role) error) {
+	if err := p.tryServe(w, r, handler, first); err != nil {
+		server.TryAgain(w, err.Error())
+	}
+}
+
+// tryServe is serve, but leaves a refusal to its caller. Its error is meant for the client, and means
+// that nothing has been written.
+func (p *process) tryServe(w http.ResponseWriter, r *http.Request, handler handlerOf, first func(*role) error) error {
 	s, open := p.current()
 	if s == failed {
-		server.TryAgain(w, "this process cannot open the node's data; its log says why")
-		return
+		return errors.New("this process cannot open the node's data; its log says why")
 	}
 	if s == opening || !open.requests.TryRLock() {
-		server.TryAgain(w, "this process of the node is changing its role")
-		return
+		return errors.New("this process of the node is changing its role")
 	}
 	defer open.requests.RUnlock()
 	if first != nil && first(open) != nil {
-		p.refuse(w)
-		return
+		return p.refusal()
 	}
 	handler(open.parts.api).ServeHTTP(w, r)
+	return nil
 }
 
-// refuse answers a request for which a role could not catch up with the database.
-func (p *process) refuse(w http.ResponseWriter) {
-	why := "the node cannot use its database, or another process has taken the lead; its log says which"
+// refusal tells a client why a role could not catch up with the database.
+func (p *process) refusal() error {
 	if err := p.db.Unsafe(); err != nil && !p.db.Silent() {
-		why = err.Error()
+		return err
 	}
-	server.TryAgain(w, why)
+	return errors.New("the node cannot use its database, or another process has taken the lead; its log says which")
 }
 
 // forward passes a request to the leader, and gives up when the leader's term ends.

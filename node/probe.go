@@ -18,7 +18,9 @@ func (p *process) serveProbe(w http.ResponseWriter, r *http.Request) {
 	}
 	if !p.servesDuringTakeover() {
 		answer := &probeWriter{ResponseWriter: w, process: p}
-		p.serve(answer, r, (*api.API).Handler, p.prepareProbe)
+		if err := p.tryServe(answer, r, (*api.API).Handler, p.prepareProbe); err != nil {
+			writeNotReady(answer, err, "send the same request again")
+		}
 		if !answer.discarded {
 			return
 		}
@@ -36,10 +38,15 @@ func (p *process) serveTrafficProbe(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
+	writeNotReady(w, errUnreadable, "its log says why")
+}
+
+// writeNotReady answers a probe for which no role can run the checks.
+func writeNotReady(w http.ResponseWriter, why error, hint string) {
 	w.Header().Set("Retry-After", "1")
 	server.WriteJSON(w, http.StatusServiceUnavailable, client.Readiness{
-		Error: errUnreadable.Error(), Hint: "its log says why",
-		Checks: []client.Check{{Name: "store", Detail: errUnreadable.Error()}},
+		Error: why.Error(), Hint: hint,
+		Checks: []client.Check{{Name: "store", Detail: why.Error()}},
 	})
 }
 

@@ -58,7 +58,8 @@ func TestAReplacedLeaderDoesNotSayThatItAcceptsClaims(t *testing.T) {
 	leader := s.ready(&child{url: s.run(t).URL()})
 	s.beginTakeover()
 	status, body := get(t, http.DefaultClient, leader.url+"/readyz")
-	if status != http.StatusServiceUnavailable && !strings.Contains(body, "writes have to wait") {
-		t.Fatalf("GET /readyz = %d %s, want 503 or the news that writes have to wait", status, body)
+	refused := status == http.StatusServiceUnavailable && strings.Contains(body, `"ok":false`)
+	if !refused && !strings.Contains(body, "writes have to wait") {
+		t.Fatalf("GET /readyz = %d %s, want 503 with a failed check, or the news that writes have to wait", status, body)
 	}
 }
