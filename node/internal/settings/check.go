@@ -88,7 +88,7 @@ func (c *Config) Warnings() []string {
 	}
 	if c.Store.URL != "" {
 		warnings = append(warnings,
-			"store.url: the node only connects to the database, and compares the processes' keys, when it starts")
+			"store.url: this check does not connect to the database or compare the processes' keys; only a start does")
 	}
 	if c.Network == Development || c.effective().IsMirror() { // neither has a key or a secret worth stealing
 		return warnings
