@@ -19,14 +19,16 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/internal/base/freeport"
 	"mirnode/internal/testkit/testtier"
 )
 
-// network is some nodes, each an HTTP server and a UDP socket, with proxies before them.
+// network is some nodes, each an HTTP server and a port for gossip, with proxies before them.
 type network struct {
 	*cluster.TestProxies
 	servers []*httptest.Server
 	packets []*net.UDPConn
+	streams []net.Listener // for gossip over TCP, at the same ports as packets
 }
 
 // newNetwork starts n nodes. Each answers /stream with the lines that it is told to send, /echo
@@ -51,12 +53,15 @@ func newNetwork(t *testing.T, n int, lines <-chan string) *network {
 			}
 		}))
 		t.Cleanup(server.Close)
-		packets, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.AddrPortFrom(cluster.Source(i), 0)))
+		streams, packets, err := freeport.ListenBoth(netip.AddrPortFrom(cluster.Source(i), 0).String())
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = packets.Close() })
-		w.servers, w.packets = append(w.servers, server), append(w.packets, packets)
+		t.Cleanup(func() { _ = streams.Close() })
+		w.servers = append(w.servers, server)
+		w.packets = append(w.packets, packets.(*net.UDPConn))
+		w.streams = append(w.streams, streams)
 		api = append(api, netip.MustParseAddrPort(server.Listener.Addr().String()))
 		gossip = append(gossip, packets.LocalAddr().(*net.UDPAddr).AddrPort())
 	}
@@ -271,11 +276,6 @@ func TestGossipProxies(t *testing.T) {
 		t.Errorf("%q after %v", got, time.Since(began))
 	}
 	// Gossip over TCP goes the same ways.
-	listener, err := net.Listen("tcp4", w.packets[1].LocalAddr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
 	w.Cut(cluster.Silent, []int{1})
 	connection, err := (&net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(cluster.Source(2), 0))}).Dial("tcp4", w.Gossip(1).String())
 	if err != nil {
@@ -286,7 +286,7 @@ func TestGossipProxies(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Heal(1, 2)
-	taken, err := listener.Accept()
+	taken, err := w.streams[1].Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
