@@ -200,7 +200,7 @@ func TestKeysDomainsAndNamesakesNeedAttention(t *testing.T) {
 	expect(t, news.post(t, "/feed/acknowledge", `{"fingerprint":"`+stranger+`"}`), 200, "")
 
 	hook := decoded[client.Webhook](t, news.post(t, "/webhooks", `{"url":"`+w.receiver.URL+`","types":["log.forked"]}`))
-	w.receiver.Close()
+	w.receiver.down.Store(true)
 	until(t, func() bool {
 		news.post(t, "/feed/test", "") // each test is another try
 		return len(news.attention(t).Items) > 0

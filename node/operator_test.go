@@ -16,6 +16,7 @@ import (
 
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
 )
 
@@ -100,6 +101,7 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 func TestARestoreRevivesNoAssertion(t *testing.T) {
 	t.Parallel()
 	network, s := newTestNetwork(t), newShell(t)
+	network.config.Listen = proctest.FreeAddress(t).String() // the issuer remembers it across restarts
 	var n running
 	start := func() {
 		n = network.run(t)
@@ -114,7 +116,6 @@ func TestARestoreRevivesNoAssertion(t *testing.T) {
 	s.run("issuer", "new", "--issuer", issuer, "--api-key-file", "api.txt")
 	wrong, right := assert("wrong.txt", "ISSUED_BY"), assert("right.txt", "ISSUED_BY")
 	dir, copied := network.config.DataDir, t.TempDir()
-	network.config.Listen = strings.TrimPrefix(n.URL(), "http://") // the issuer remembers it
 	s.must(n.stop(), os.CopyFS(copied, os.DirFS(dir)))
 	start()
 	s.run("assertion", "revoke", wrong)

@@ -26,17 +26,6 @@ import (
 	"mirnode/internal/testkit/dnstest"
 )
 
-// dead returns a loopback address without a server.
-func dead(t testing.TB) string {
-	t.Helper()
-	c, err := net.ListenPacket("udp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = c.Close() }()
-	return c.LocalAddr().String()
-}
-
 // client returns a Client. Unless the options set time limits, they are long enough for a busy machine.
 func client(t testing.TB, options dnsclient.Options) *dnsclient.Client {
 	t.Helper()

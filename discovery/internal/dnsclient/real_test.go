@@ -15,6 +15,7 @@ import (
 	"mirnode/discovery/internal/dnsclient"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/dnstest"
+	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/tlstest"
 )
 
@@ -217,7 +218,8 @@ func TestUnreachable(t *testing.T) {
 		t.Errorf("lame zone: %v", err)
 	}
 	// The next resolver has the answer.
-	answer, err := w.client(t, "udp://"+dead(t), "udp://"+w.bind.Address()).TXT(t.Context(), "split.plain.example")
+	dead := proctest.FreeAddress(t).String()
+	answer, err := w.client(t, "udp://"+dead, "udp://"+w.bind.Address()).TXT(t.Context(), "split.plain.example")
 	if err != nil || len(answer.TXT) != 1 {
 		t.Errorf("fallback: %+v, %v", answer, err)
 	}

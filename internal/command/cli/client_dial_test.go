@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"mirnode/internal/testkit/proctest"
 )
 
 // onWrite is an error stream that calls a function.
@@ -23,7 +25,7 @@ func (f onWrite) Write(p []byte) (int, error) {
 func TestRetryForOutlastsARestart(t *testing.T) {
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
-	address := server.Listener.Addr().String()
+	address := proctest.FreeAddress(t).String()
 	_ = server.Listener.Close()
 	cmd := &cobra.Command{}
 	AddNodeFlags(cmd)
@@ -56,8 +58,6 @@ func TestRetryForOutlastsARestart(t *testing.T) {
 }
 
 func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
-	server := httptest.NewServer(nil)
-	server.Close()
 	cmd, notes := &cobra.Command{}, new(strings.Builder)
 	AddNodeFlags(cmd)
 	cmd.SetContext(t.Context())
@@ -65,7 +65,7 @@ func TestRetryForIsUsedUpOnlyOnce(t *testing.T) {
 	if err := cmd.Flags().Set("retry-for", "1s"); err != nil {
 		t.Fatal(err)
 	}
-	node, err := NewClientOf(cmd, server.URL)
+	node, err := NewClientOf(cmd, "http://"+proctest.FreeAddress(t).String())
 	if err != nil {
 		t.Fatal(err)
 	}
