@@ -34,6 +34,7 @@ type origin struct {
 	hintedBits        uint8               // bit n: only hints say what holders[n] holds
 	own               bool
 	relayed           bool // owner only mirrors it
+	ownerBehind       bool // since the last growth, owner has answered with less than verified
 	frozen            bool
 	pulling           bool
 	guessing          bool          // the source of the latest pull was a guess

@@ -236,10 +236,11 @@ func (p *Planner) pick(o *origin) (source int32, later time.Duration) {
 			}
 		}
 	}
-	if !o.relayed || o.holds(o.owner) > o.have {
+	ownerMayLack := o.relayed || o.ownerBehind
+	if !ownerMayLack || o.holds(o.owner) > o.have {
 		try(o.owner)
 	}
-	if best != none && o.doubted() && !o.relayed {
+	if best != none && o.doubted() && !ownerMayLack {
 		return best, later // its own node has all entries that exist
 	}
 	for n, holder := range o.holders {
@@ -247,7 +248,7 @@ func (p *Planner) pick(o *origin) (source int32, later time.Duration) {
 			try(holder)
 		}
 	}
-	if best == none && o.relayed {
+	if best == none && ownerMayLack {
 		try(o.owner)
 	}
 	if full {
@@ -352,7 +353,10 @@ func (p *Planner) behind(o *origin, source int32, size uint64) {
 	}
 	o.drop(source)
 	o.addShown(source, size)
-	if source == o.owner && o.verified <= size {
+	if source == o.owner {
+		o.ownerBehind = o.verified > size
+	}
+	if source == o.owner && !o.ownerBehind {
 		if o.anonymousSize > size {
 			o.anonymousSize, disproved = 0, true
 		}
@@ -378,6 +382,7 @@ func (p *Planner) schedule(o *origin, grew bool, r PullResult) {
 		return
 	case grew:
 		o.tries, o.guesses, o.guessed, o.doubts, o.late = 0, 0, none, 0, 0
+		o.ownerBehind = false
 		o.notBefore = p.now
 		if r.Outcome == Pulled && o.want() < o.have+catchUp {
 			o.notBefore += p.o.PullPause

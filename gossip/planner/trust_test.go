@@ -128,6 +128,31 @@ func TestAPeerWithInvalidDataIsAvoided(t *testing.T) {
 	}
 }
 
+func TestEntriesThatTheOwnNodeHasLostArePulledFromASlowerPeer(t *testing.T) {
+	p := newHarness(t, planner.Options{PollEvery: time.Hour}, "ab")
+	p.LogsAnswered(p.now, "b", hintOf('a', 5), "c")
+	for i, step := range []struct {
+		from   planner.PeerID
+		result planner.PullResult
+	}{
+		{"a", planner.PullResult{Behind: true}},
+		{"b", planner.PullResult{Outcome: planner.Unreachable}},
+		{"a", planner.PullResult{Behind: true}}, // it may have recovered them by now
+		{"b", planner.PullResult{Size: 4}},
+		{"a", planner.PullResult{Size: 5}}, // after growth, the faster source comes first again
+	} {
+		for range 100 { // the harness answers polls at once, which would make b seem fast
+			p.Measured(p.now, "a", time.Millisecond)
+			p.Measured(p.now, "b", time.Second)
+		}
+		pull := p.pull(p.pass(time.Minute))
+		if pull.Peer != step.from {
+			t.Fatalf("pull %d is from %s, want %s", i+1, pull.Peer, step.from)
+		}
+		p.end(pull, step.result)
+	}
+}
+
 func TestBackoff(t *testing.T) {
 	p := newHarness(t, planner.Options{BackoffFirst: time.Second, BackoffMax: 10 * time.Second}, "ab")
 	for i := range 8 {
