@@ -300,6 +300,7 @@ func (f *Federation) readReport(ctx context.Context, p peers.Peer) error {
 		return err
 	}
 	f.coverage.Learn(p.Origin, &details, began)
+	f.heardFrom(ctx, p)
 	if f.past != nil {
 		var followed []string
 		for _, l := range details.Logs {
@@ -310,4 +311,11 @@ func (f *Federation) readReport(ctx context.Context, p peers.Peer) error {
 		f.past.Follows(p.Domain, followed)
 	}
 	return nil
+}
+
+// heardFrom must follow every answer, other than to a poll, that makes a node's log count as current.
+// Otherwise this node would seem to be in contact again, while a backoff kept it from seeing the other
+// logs that the peer holds. An issuer who moved here in that time would lose those entries.
+func (f *Federation) heardFrom(ctx context.Context, p peers.Peer) {
+	f.do(ctx, func(d *driver) { d.planner.Heard(d.now(), planner.PeerID(p.Domain)) })
 }

@@ -45,6 +45,7 @@ func (f *Federation) askOwnNode(ctx context.Context, origin protocol.Origin) (pe
 		return node, checkpoint, errors.New("its answer is not a signed checkpoint of this log")
 	}
 	f.coverage.Saw(node.Origin, checkpoint.Size, began)
+	f.heardFrom(ctx, node)
 	return node, checkpoint, nil
 }
 

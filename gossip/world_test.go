@@ -135,6 +135,8 @@ type node struct {
 	hints int  // received over HTTP
 	pulls map[string]int
 
+	routes *http.ServeMux // a test's own routes, which come before the usual ones
+
 	observed chan string // keys whose quarantined records were verified again
 }
 
@@ -150,7 +152,9 @@ func (w *world) node(domain string, others []string, change func(*gossip.Options
 func (w *world) bare(domain string, others []string, change func(*gossip.Options)) *node {
 	w.t.Helper()
 	n := &node{disk: newDisk(), w: w, domain: domain, pulls: map[string]int{}, there: newMembers(), observed: make(chan string, 1_024)}
-	n.server = httptest.NewUnstartedServer(n)
+	n.routes = http.NewServeMux()
+	n.routes.Handle("/", n)
+	n.server = httptest.NewUnstartedServer(n.routes)
 	n.server.TLS = &tls.Config{Certificates: []tls.Certificate{w.leaf}}
 	n.server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	n.server.StartTLS()

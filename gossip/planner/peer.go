@@ -187,6 +187,16 @@ func (p *Planner) Measured(now time.Time, id PeerID, roundTrip time.Duration) {
 	}
 }
 
+// Heard reports that a peer has answered a request which the planner did not start. If the peer has
+// been failing, it is polled at once instead of after its backoff. Each call can cause one poll, so the
+// caller must bound their rate.
+func (p *Planner) Heard(now time.Time, id PeerID) {
+	p.at(now)
+	if i, known := p.peerIndex[id]; known && p.peers[i].failures > 0 {
+		p.pollSoon(i)
+	}
+}
+
 func (p *Planner) measure(i int32, took time.Duration) {
 	peer := &p.peers[i]
 	took = max(took, time.Microsecond)

@@ -120,6 +120,17 @@ func TestABackedOffPeerThatSendsHintsIsPolled(t *testing.T) {
 	}
 }
 
+func TestOnlyAFailingPeerIsPolledWhenItIsHeard(t *testing.T) {
+	p := newHarness(t, planner.Options{PollEvery: time.Hour, BackoffFirst: time.Hour, BackoffMax: time.Hour}, "ab")
+	p.PollFailed(p.now, "a")
+	for _, peer := range []planner.PeerID{"a", "b", "stranger"} {
+		p.Heard(p.now, peer)
+	}
+	if polls := only[planner.Poll](p.next()); len(polls) != 1 || polls[0].Peer != "a" {
+		t.Errorf("after Heard, the polls are %v, want one of the failing peer a", polls)
+	}
+}
+
 func TestNothingIsPulledWhileOffline(t *testing.T) {
 	p := newHarness(t, planner.Options{}, "abc")
 	for _, name := range []planner.PeerID{"a", "b", "c"} {
