@@ -187,7 +187,7 @@ func (v *voucher) offer(key client.IssuerKey, until time.Time) error {
 	advice := "You can remove the earlier key from DNS once the current one is published there, unless the earlier " +
 		"key has also signed claims."
 	if !key.CompromisedAt.IsZero() {
-		advice = "If your domain still publishes the stolen key, remove it now, because it can sign claims until then."
+		advice = "If your domain still publishes the stolen key, remove it now. Until you do, it can sign claims."
 	}
 	cli.Note(v.cmd, "Your current key has vouched for what %.8s signed until %s. %s",
 		key.Fingerprint, cli.FormatTime(until), advice)
