@@ -33,6 +33,13 @@ func newMover(e *editor) *mover {
 	return m
 }
 
+// withdrawWithoutAReceipt withdraws the mistake as a colleague would, so that only the nodes know of it.
+func (m *mover) withdrawWithoutAReceipt() {
+	m.t.Helper()
+	m.do("", "assertion", "revoke", m.mistake)
+	m.Must(os.Remove(filepath.Join(m.dir, ".mir", "receipts", m.mistake+".json")))
+}
+
 // tries runs the move once, and returns the last group of the pattern in its output.
 func (m *mover) tries(succeeds bool, pattern string, flags ...string) string {
 	m.t.Helper()
@@ -55,7 +62,7 @@ func (m *mover) movesOnceHealed() {
 func TestAMoveKeepsAWithdrawalWithoutAReceipt(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		m := startMover(t)
-		m.do("", "assertion", "revoke", m.mistake)
+		m.withdrawWithoutAReceipt()
 		m.tries(false, `Waiting.*has not moved.*1 withdrawal.*--log-size \d+`)
 		m.movesOnceHealed()
 	})
@@ -66,7 +73,7 @@ func TestAMoveWaitsForTheOldHomesNextLog(t *testing.T) {
 		m := startMover(t)
 		m.Must(m.Stop(0))
 		m.nextLog(0, 2, "--origin-start-alone")
-		m.do("", "assertion", "revoke", m.mistake)
+		m.withdrawWithoutAReceipt()
 		m.tries(false, `has not moved.*node1.test/mir-dev/2`)
 		m.movesOnceHealed()
 	})
@@ -77,7 +84,7 @@ func TestAMoveLeavesABusyHome(t *testing.T) {
 		m := startMover(t)
 		stranger := desk{m.world, t.TempDir()}
 		stranger.assert(0)
-		m.do("", "assertion", "revoke", m.mistake)
+		m.withdrawWithoutAReceipt()
 		m.Must(m.DelayLink(0, 1, 400*time.Millisecond))
 		ctx, stop := context.WithCancel(t.Context())
 		var signing sync.WaitGroup
@@ -133,13 +140,24 @@ func TestAMoveNamesTheReceiptsThatItWouldDisown(t *testing.T) {
 	})
 }
 
+func TestAMoveNamesTheWithdrawalThatItWouldUndo(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		m := startMover(t)
+		m.do("", "assertion", "revoke", m.mistake)
+		m.Must(m.Stop(0))
+		m.tries(false, `has not moved.*Your receipts show 1 withdrawal that the new home lacks: `+m.mistake)
+		m.Must(m.Start(t.Context(), 0))
+		m.movesOnceHealed()
+	})
+}
+
 func TestAMoveWaitsForAHomeThatIsCutOff(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		e := &editor{desk: desk{startWorld(t, cluster.Options{Nodes: 3}), t.TempDir()}}
 		e.setUp()
 		m := newMover(e)
 		m.Must(m.Cut(1, 2, cluster.Reset))
-		m.do("", "assertion", "revoke", m.mistake)
+		m.withdrawWithoutAReceipt()
 		m.reads(2, true, `herald.test withdrew`, "mistake")
 		m.Must(m.Stop(0))
 		healed := make(chan error, 1)

@@ -68,7 +68,7 @@ func (m *migration) chooseLog(oldHome string) error {
 // old home is asked only once, so a log that keeps growing does not hold the move up.
 func (m *migration) awaitCopy(held logEnd) (logEnd, error) {
 	oldHome := held.log.Domain
-	receipts := m.receiptsAfter(held)
+	statements, withdrawals := m.receiptsAfter(held)
 	original, answered := m.askOldHome(held)
 	news := peerNews{oldHome: oldHome}
 	limit := max(m.wait, catchUpWait)
@@ -83,7 +83,8 @@ func (m *migration) awaitCopy(held logEnd) (logEnd, error) {
 		if held, err = newestLog(m.home, oldHome); err != nil { // after the news, so that it is at least as recent
 			return held, err
 		}
-		missing := original.missing(held) + news.missing(held) + missingReceipts(receipts, held)
+		missing := original.missing(held) + news.missing(held) +
+			missingReceipts("statement", statements, held) + missingReceipts("withdrawal", withdrawals, held)
 		switch {
 		case missing == "" && (answered || news.confirmed()):
 			return held, nil

@@ -147,7 +147,7 @@ func (n *peerNews) caveat() string {
 		"and repeat what is missing."
 }
 
-func missingReceipts(receipts map[string]logEnd, held logEnd) string {
+func missingReceipts(noun string, receipts positions, held logEnd) string {
 	var ids []string
 	for id, end := range receipts {
 		if held.before(end) {
@@ -162,5 +162,5 @@ func missingReceipts(receipts map[string]logEnd, held logEnd) string {
 	if len(ids) > maxNamedReceipts {
 		named += fmt.Sprintf(" and %d more", len(ids)-maxNamedReceipts)
 	}
-	return fmt.Sprintf("Your receipts show %s that the new home lacks: %s. ", cli.Plural(len(ids), "statement"), named)
+	return fmt.Sprintf("Your receipts show %s that the new home lacks: %s. ", cli.Plural(len(ids), noun), named)
 }

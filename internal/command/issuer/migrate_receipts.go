@@ -26,13 +26,16 @@ type savedReceipt struct {
 		ID     string
 		Issuer struct{ ID string }
 	}
-	Proof   struct{ Receipt string }
+	Proof struct {
+		Receipt    string
+		Revocation struct{ Receipt string }
+	}
 	Receipt string // if only the answer to the submission could be saved
 }
 
-// end returns the shortest part of the home's logs that has the assertion.
-func (r *savedReceipt) end() (logEnd, error) {
-	receipt, err := translog.ParseReceipt([]byte(cmp.Or(r.Proof.Receipt, r.Receipt)))
+// receiptEnd returns the shortest part of a node's logs that has the receipt's record.
+func receiptEnd(text string) (logEnd, error) {
+	receipt, err := translog.ParseReceipt([]byte(text))
 	if err != nil {
 		return logEnd{}, err
 	}
@@ -44,20 +47,32 @@ func (r *savedReceipt) end() (logEnd, error) {
 	return logEnd{origin, receipt.Index + 1}, err
 }
 
-// receiptsAfter returns the positions of the issuer's saved assertions that lie beyond an end, by their
-// IDs. It warns about files that it cannot read.
-func (m *migration) receiptsAfter(held logEnd) map[string]logEnd {
-	later := map[string]logEnd{}
+// positions has the places of records in the old home's logs, by the IDs of their assertions.
+type positions map[string]logEnd
+
+// addIfAfter adds a receipt's position if it lies beyond an end of the same node's logs.
+func (p positions) addIfAfter(held logEnd, id, receipt string) error {
+	end, err := receiptEnd(receipt)
+	if err == nil && end.log.Domain == held.log.Domain && held.before(end) {
+		p[id] = end
+	}
+	return err
+}
+
+// receiptsAfter returns the issuer's saved statements and withdrawals that lie beyond an end. It warns
+// about files that it cannot read.
+func (m *migration) receiptsAfter(held logEnd) (statements, withdrawals positions) {
+	statements, withdrawals = positions{}, positions{}
 	add := func(data []byte) error {
 		var saved savedReceipt
 		if err := json.Unmarshal(data, &saved); err != nil || saved.Assertion.Issuer.ID != m.move.IssuerID {
 			return err
 		}
-		end, err := saved.end()
-		if err == nil && end.log.Domain == held.log.Domain && held.before(end) {
-			later[saved.Assertion.ID] = end
+		err := statements.addIfAfter(held, saved.Assertion.ID, cmp.Or(saved.Proof.Receipt, saved.Receipt))
+		if err != nil || saved.Proof.Revocation.Receipt == "" {
+			return err
 		}
-		return err
+		return withdrawals.addIfAfter(held, saved.Assertion.ID, saved.Proof.Revocation.Receipt)
 	}
 	folder := filepath.Join(m.id.Folder(), "receipts")
 	files, err := os.ReadDir(folder)
@@ -70,7 +85,7 @@ func (m *migration) receiptsAfter(held logEnd) map[string]logEnd {
 			cli.Note(m.cmd, "warning: %s cannot be compared with the new home: %v", cli.Printable(path), err)
 		}
 	}
-	return later
+	return statements, withdrawals
 }
 
 // readReceipts visits the receipts in the file of an assertion or of a run, and ignores other files.
