@@ -191,8 +191,8 @@ func (w *world) quorumSighted(domain string, counts func(sighting) bool) bool {
 	return len(observers) >= 2
 }
 
-// noteUnsighted marks the statements that reached a founder over a day late, and whose issuer no quorum saw at
-// its domain within that day. Once the domain has lapsed, a newcomer has no evidence of their time.
+// noteUnsighted marks the statements that a founder saw, or saw at their domain, over a day late, and whose issuer
+// no quorum saw there within that day. Once the domain has lapsed, a newcomer has no evidence of their time.
 func (w *world) noteUnsighted() {
 	for _, s := range w.statements {
 		cameLate := slices.ContainsFunc(w.nodes(), func(m *member) bool {
@@ -200,11 +200,19 @@ func (w *world) noteUnsighted() {
 				return false
 			}
 			_, got := m.lookUp(s)
-			return got != nil && got.SeenAt.Sub(s.made) > day
+			return got != nil && s.wasSeenLate(got)
 		})
 		inTime := func(seen sighting) bool { return seen.IssuerID == s.issuer && seen.Since.Sub(s.made) <= day }
 		s.unsighted = cameLate && !w.quorumSighted(s.domain, inTime)
 	}
+}
+
+// wasSeenLate reports whether an answer says that the node first saw the statement, or its issuer at the domain
+// that has since lapsed, more than a day after it was made.
+func (s *statement) wasSeenLate(got *client.Assertion) bool {
+	lapsed := got.DomainWhenLogged
+	domainCameLate := lapsed != nil && lapsed.Since.Sub(s.made) > day
+	return domainCameLate || got.SeenAt.Sub(s.made) > day
 }
 
 // quorumHasLog reports whether both other founders have all of a node's log. Otherwise its last entries are

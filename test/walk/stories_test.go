@@ -185,6 +185,14 @@ var stories = []namedStory{
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
 	},
 	{
+		"AFastHomeDoubtsOnlyWhatIsNearAKeysEnd",
+		"assert herald b f1; colleague herald b f2; wait 4m; skew b 90s; colleague herald b f3",
+	},
+	{
+		"ADomainThatAQuorumSawLateCostsNoOtherStatement",
+		"assert herald a f1; wait 20s; resolver-lags a; resolver-lags c; assert post b f2; night 80h; epilogue",
+	},
+	{
 		"AnInheritedAgeSurvivesAnOutageAndClocks",
 		"assert wire a f3; wait 20s; resolver-down b; replace-key wire a; lose-device wire a; resolver-up b; lose-device wire a; change-domain wire a; kill b; assert post c f1; change-domain post c; dns-down post; start b; wait 20s; dns-up post; skew c 5s; skew b -90s; assert herald c f2; change-domain herald c",
 	},
