@@ -40,6 +40,7 @@ type play struct {
 	sources   map[int]bool                  // where the case has put records: see noteSource
 	hidden    []func(context.Context) error // each reveals entries to the reference nodes
 	revokeBy  time.Time                     // the deadline for revoking its API keys; zero before
+	expanding time.Time                     // when the expansion of a step's arguments began; zero outside it
 }
 
 func newPlay(w *World, c *cases.Case) *play {

@@ -13,7 +13,9 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"mirnode/conformance/cases"
 	"mirnode/conformance/scenario"
@@ -66,6 +68,16 @@ func fails(t *testing.T, w *scenario.World, want string, steps ...string) {
 	if found := w.Play(t.Context(), testCase(steps...)); found.Passed || !strings.Contains(found.Message, want) {
 		t.Errorf("%q: passed %v, %q; want something with %q", steps, found.Passed, found.Message, want)
 	}
+}
+
+func TestTheTimesInAStepComeFromOneInstant(t *testing.T) {
+	w := testWorld(t, 1, mirror)
+	var readings atomic.Int64
+	w.Now = func() time.Time { return time.UnixMilli(readings.Add(1)) }
+	passes(t, w,
+		`{"request":{"query":{"since":"${nowms+1m}","issuedAt":"${nowms+1m}"}},"save":{"since":"query.since.0","issuedAt":"query.issuedAt.0"}}`,
+		`{"expectSame":["since","issuedAt"]}`,
+		`{"request":{"query":{"later":"${nowms+1m}"}},"expect":{"body":{"query.later.0":{"not":"${since}"}}}}`)
 }
 
 func TestRequestsAndTemplates(t *testing.T) {

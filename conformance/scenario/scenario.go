@@ -51,7 +51,8 @@
 //	$${                a literal ${
 //
 // Templates can be nested, as in ${hash:${c1.sig}}. A string that consists of a single template
-// takes the type of its value, so a saved number stays a number.
+// takes the type of its value, so a saved number stays a number. All times in a verb's arguments
+// refer to the same instant.
 //
 // "expect" can have these members:
 //

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"time"
 
 	"mirnode/internal/base/untrusted"
 )
@@ -48,8 +49,11 @@ func writeJSON(v any) ([]byte, error) {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), err
 }
 
-// expandJSON replaces the templates in all strings of a JSON text.
+// expandJSON replaces the templates in all strings of a JSON text. It reads the clock only once, because a
+// record's times must keep their order, and the members are expanded in a random one.
 func (p *play) expandJSON(raw json.RawMessage) (json.RawMessage, error) {
+	p.expanding = p.world.Now()
+	defer func() { p.expanding = time.Time{} }()
 	v, err := parseJSON(raw)
 	if err != nil {
 		return nil, err
@@ -221,7 +225,7 @@ func (p *play) value(name string, depth int) (any, error) {
 	case name == "suffix":
 		return p.world.Suffix, nil
 	case name == "unix":
-		return json.Number(strconv.FormatInt(p.world.Now().Unix(), 10)), nil
+		return json.Number(strconv.FormatInt(p.now().Unix(), 10)), nil
 	case isNow(name):
 		return p.instant(name)
 	}

@@ -53,6 +53,14 @@ func isNow(name string) bool {
 	return ok && (rest == "" || rest[0] == '+' || rest[0] == '-')
 }
 
+// now returns the time that templates refer to.
+func (p *play) now() time.Time {
+	if p.expanding.IsZero() {
+		return p.world.Now()
+	}
+	return p.expanding
+}
+
 // instant returns now, now-1h, nowms+6m.
 func (p *play) instant(name string) (any, error) {
 	rest := strings.TrimPrefix(name, "now")
@@ -60,7 +68,7 @@ func (p *play) instant(name string) (any, error) {
 	if r, ok := strings.CutPrefix(rest, "ms"); ok {
 		rest, layout = r, "2006-01-02T15:04:05.000Z"
 	}
-	at := p.world.Now().UTC()
+	at := p.now().UTC()
 	if rest != "" {
 		d, err := time.ParseDuration(rest)
 		if err != nil {
