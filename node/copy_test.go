@@ -102,6 +102,12 @@ func TestACopySignsNothingAndContactsNobody(t *testing.T) {
 	first := network.run(t)
 	kept := claim(t, "shop.test", 0)
 	submit(t, &child{url: first.URL()}, kept)
+	// If the original logged one of these later, the copies would be too old to take over.
+	original := &operated{t: t, url: first.URL()}
+	original.until("the original logs itself, the claim and the shop's key", func() bool {
+		_, checkpoint, _ := original.send("GET", "/log/checkpoint", "")
+		return strings.Contains(checkpoint, "\n3\n")
+	})
 	if err := first.stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +156,12 @@ func TestACopySignsNothingAndContactsNobody(t *testing.T) {
 		}
 		o.answers(400, "GET", "/node/challenge?nonce=short", "", "16 to 64")
 		operator.answers(409, "POST", "/admin/restore/take-over", "{}", "still answers")
+		// The restart ends the copy's own challenges. A late answer to one would rightly prevent the takeover.
+		o.must(n.stop())
 		leadTo("")
+		n = runCopy(t, c)
+		o.url, operator.url = n.URL(), n.Operator()
+		o.answers(503, "GET", "/readyz", "", why)
 		operator.answers(200, "POST", "/admin/restore/take-over", "{}", `"acknowledged":true`)
 		o.until("the copy opens its log and calls its peer", func() bool {
 			status, _, _ := o.send("GET", "/readyz", "")
