@@ -132,6 +132,7 @@ func (m *member) configFile() string {
 		settings["node_key"] = m.key.file
 		settings["origin.epoch"] = m.epoch
 		settings["peers.domains"] = m.peers()
+		maps.Copy(settings, m.memberlistSettings())
 	}
 	text, err := json.Marshal(nest(settings))
 	m.must(err)
