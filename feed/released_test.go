@@ -22,7 +22,7 @@ import (
 // received all events except the last, a test event, whose delivery was cut off by the feed's end.
 // answers.json has what the release itself answered just before.
 func TestFeedsOfReleasesOpenWhole(t *testing.T) {
-	for _, release := range []string{"c356cf87"} {
+	for _, release := range []string{"c356cf87", "2c788bb0"} {
 		t.Run(release, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { testReleasedFeed(t, release) })
 		})

@@ -29,7 +29,9 @@ import (
 // them. 3bf0a541 flushed the index after its third claim, and also added private.txt and a key's
 // revocation. a419a0c0 flushed in the same way, and added a content code. 6b968885 did the same
 // with an attachment. The later releases flushed in the same way, and added nothing else.
-var releases = []string{"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794", "c356cf87"}
+var releases = []string{
+	"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794", "c356cf87", "2c788bb0",
+}
 
 // released unpacks the folder of the first release.
 func released(t *testing.T) (dir string) { return folderOf(t, releases[0]) }
@@ -62,7 +64,7 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		t.Fatal(err)
 	}
 	age := slices.Index(releases, release)
-	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52, 57, 62, 67}[age] {
+	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52, 57, 62, 67, 72}[age] {
 		t.Errorf("the local log has %d entries", local.Size)
 	}
 	checkFirstRelease(t, s)

@@ -1,6 +1,7 @@
 // Package released_test checks that programs written against a release still compile, and that the
-// importable packages grow only on purpose. It compares them with the declarations that each
-// release exported, using the engine of golang.org/x/exp/cmd/apidiff.
+// importable packages grow only on purpose. It compares them with the declarations that the latest
+// release exported, using the engine of golang.org/x/exp/cmd/apidiff. That release passed the same
+// test, so whatever is compatible with it is compatible with the earlier ones.
 //
 // No outside program can name an internal type, so such a type may move, be renamed and change its
 // methods even if it appears in an exported field or signature. Its exported fields stay protected,
@@ -9,11 +10,11 @@
 // What has been added since the latest release must be listed in additions.txt. In a package that
 // is not meant for outside use, the list must also say why internal/ cannot hold the name.
 //
-// The declarations of each release are in testdata, as Go source without function bodies. To add a
-// release, append its commit to the variable releases, remove the entries from additions.txt, check
-// the release out into a folder and run:
+// The release's declarations are in testdata/names.txt, as Go source without function bodies. After
+// a release, change the constant latest, remove the entries from additions.txt, check the release
+// out into a folder and run:
 //
-//	go test ./test/released -export FOLDER -as COMMIT
+//	go test ./test/released -export FOLDER
 package released_test
 
 import (
@@ -33,31 +34,22 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
-// releases has the commits of the releases, oldest first.
-var releases = []string{"d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794", "c356cf87"}
+// latest is the commit of the latest release.
+const latest = "2c788bb0"
 
-var (
-	exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
-	exportAs   = flag.String("as", "", "the commit of that release")
-)
+var exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
 
 func TestReleasedPackagesStayCompatible(t *testing.T) {
 	testtier.Long(t)
-	fileOf := func(release string) string { return filepath.Join("testdata", release+".txt") }
+	names := filepath.Join("testdata", "names.txt")
 	if *exportFrom != "" {
-		if err := os.WriteFile(fileOf(*exportAs), export(load(t, *exportFrom).importable(t)), 0o600); err != nil {
+		if err := os.WriteFile(names, export(load(t, *exportFrom).importable(t)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if files, _ := filepath.Glob(fileOf("*")); len(files) != len(releases) {
-		t.Fatalf("testdata has the files %q, but the releases are %q", files, releases)
-	}
-	var surfaces []surface
-	for _, release := range releases {
-		surfaces = append(surfaces, surface{release, readFile(t, fileOf(release))})
-	}
+	released := surface{latest, readFile(t, names)}
 	current := load(t, filepath.Join("..", ".."))
-	for _, problem := range problems(t, surfaces, current, string(readFile(t, "additions.txt"))) {
+	for _, problem := range problems(t, released, current, string(readFile(t, "additions.txt"))) {
 		t.Error(problem)
 	}
 }
@@ -77,9 +69,9 @@ type surface struct {
 	source  []byte
 }
 
-// problems describes the changes that break one of the releases, which are given oldest first. It
-// also describes where the additions since the latest release differ from the list.
-func problems(t *testing.T, released []surface, current *program, list string) (found []string) {
+// problems describes the changes that break a release, and where the additions since that release
+// differ from the list.
+func problems(t *testing.T, released surface, current *program, list string) (found []string) {
 	t.Helper()
 	check := func(s surface) *types.Package {
 		checked, err := current.check("surface", s.source)
@@ -89,17 +81,12 @@ func problems(t *testing.T, released []surface, current *program, list string) (
 		return checked
 	}
 	now := check(surface{"the current code", export(current.importable(t))})
-	for i, s := range released {
-		before := check(s)
-		breaks, added := compare(before, now)
-		for _, change := range breaks {
-			found = append(found, fmt.Sprintf("since %s: %s", s.release, change))
-		}
-		if i == len(released)-1 {
-			found = append(found, unlisted(before, added, list)...)
-		}
+	before := check(released)
+	breaks, added := compare(before, now)
+	for _, change := range breaks {
+		found = append(found, fmt.Sprintf("since %s: %s", released.release, change))
 	}
-	return found
+	return append(found, unlisted(before, added, list)...)
 }
 
 var (

@@ -34,15 +34,12 @@ type change struct {
 	want  []string
 }
 
-func expect(t *testing.T, changes map[string]change, released ...source) {
+func expect(t *testing.T, changes map[string]change, released source) {
 	t.Helper()
-	var surfaces []surface
-	for i, s := range released {
-		surfaces = append(surfaces, surface{fmt.Sprint("v", i+1), export(s.program().importable(t))})
-	}
+	before := surface{"v1", export(released.program().importable(t))}
 	for name, c := range changes {
 		t.Run(name, func(t *testing.T) {
-			got := problems(t, surfaces, c.after.program(), c.list)
+			got := problems(t, before, c.after.program(), c.list)
 			matches := len(got) == len(c.want)
 			for _, part := range c.want {
 				matches = matches && strings.Contains(strings.Join(got, "\n"), part)
@@ -155,27 +152,25 @@ func TestWhatAnEmbeddedInternalTypePromotesStaysProtected(t *testing.T) {
 
 func TestAdditionsMustBeListed(t *testing.T) {
 	const generic = "type G[E any] struct{ V E }\nfunc (G[X]) Get() X\n"
-	first := source{"p": "type T struct{}"}
-	second := source{"p": "type T struct{ A int }", "q/r": generic}
+	released := source{"p": "type T struct{ A int }", "q/r": generic}
 	grown := source{
 		"p":   "type T struct{ A, B int }\nfunc (*T) M()\ntype N struct{ C int }\nconst K = 1",
 		"q/r": generic + "func (*G[E]) Set(E)",
 	}
 	const list = "# A comment.\n\np.T.B p.T.M: Programs use them." + reason + "p.N q/r.G.Set: These too." + reason
 	expect(t, map[string]change{
-		"the latest release has added them": {after: second},
+		"nothing is added": {after: released},
 		"none is listed": {
 			after: grown, want: want("p.T.B is new", "p.T.M is new", "p.N is new", "p.K is new", "q/r.G.Set is new"),
 		},
 		"all are listed": {after: grown, list: list + "p.K: So is this." + reason},
 		"one has no use": {after: grown, list: list + "p.K", want: want("how outside programs use p.K", "p.K is in")},
-		"one is not new": {after: second, list: "p.T.A: Programs use it." + reason, want: want("p.T.A, which is not")},
+		"one is not new": {after: released, list: "p.T.A: Programs use it." + reason, want: want("p.T.A, which is not")},
 		"a package is new": {
-			after: source{"p": second["p"], "q/r": generic, "q": "func F()\nfunc G()", "internal/s": "func F()"},
+			after: source{"p": released["p"], "q/r": generic, "q": "func F()\nfunc G()", "internal/s": "func F()"},
 			list:  "q.F q.G: Listing them does not help." + reason, want: want("q is new and importable"),
 		},
-		"only the latest release is broken": {after: source{"p": first["p"], "q/r": generic}, want: want("since v2")},
-	}, first, second)
+	}, released)
 }
 
 func TestOnlyPackagesForOutsideUseGrowWithoutAReason(t *testing.T) {

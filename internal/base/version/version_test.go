@@ -3,11 +3,14 @@ package version_test
 import (
 	"flag"
 	"os"
+	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"mirnode/internal/base/version"
+	"mirnode/internal/testkit/testtier"
 )
 
 //go:generate go test -vet=off . -run TestTheJavaScriptPackage -update
@@ -40,9 +43,35 @@ func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 	}
 }
 
-func TestTheManualListsTheVersion(t *testing.T) {
-	const page = "CHANGELOG.md"
-	if heading := "\n## " + version.Current() + "\n"; !strings.Contains(read(t, page), heading) {
-		t.Errorf("%s lacks the heading %q", page, heading)
+// changelogVersions returns the versions that have a section in the changelog, from top to bottom.
+func changelogVersions(t *testing.T) (versions []string) {
+	t.Helper()
+	for _, heading := range regexp.MustCompile(`(?m)^## [\d.]+$`).FindAllString(read(t, "CHANGELOG.md"), -1) {
+		versions = append(versions, strings.TrimPrefix(heading, "## "))
+	}
+	return versions
+}
+
+func TestTheManualListsTheVersionFirst(t *testing.T) {
+	if versions := changelogVersions(t); slices.Index(versions, version.Current()) != 0 {
+		t.Errorf("the changelog has the sections %q, want %s first", versions, version.Current())
+	}
+}
+
+// apt takes a package for an upgrade only if dpkg sorts its version later. As text, 0.10 precedes 0.9.
+func TestDpkgSortsThisBuildAfterEveryRelease(t *testing.T) {
+	testtier.Program(t, "dpkg")
+	output, err := exec.CommandContext(t.Context(), root+"scripts/version").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	built := strings.TrimSpace(string(output))
+	const laterCommit = "+99991231235959.ffffffff"
+	for _, release := range changelogVersions(t)[1:] {
+		for _, earlier := range []string{release, release + laterCommit} {
+			if err := exec.CommandContext(t.Context(), "dpkg", "--compare-versions", built, "gt", earlier).Run(); err != nil {
+				t.Errorf("dpkg --compare-versions %s gt %s: %v, want success", built, earlier, err)
+			}
+		}
 	}
 }

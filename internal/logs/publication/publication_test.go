@@ -180,6 +180,9 @@ func TestWhatCountsAsPublished(t *testing.T) {
 		"an old complaint, and the last record is left out": {
 			all{"a.test": {entries: 5, row: complains, runs: "mirnode/0.7.0+20261229150000.1a2b3c4d 1a2b3c4"}}, "published",
 		},
+		"an old complaint of version 0.10, which comes after 0.7": {
+			all{"a.test": {entries: 5, row: complains, runs: "mirnode/0.10.0 1a2b3c4"}}, "published",
+		},
 		"the record is in quarantine": {
 			all{"a.test": {entries: 5, row: `"admitted":true,"settledSize":5,"quarantined":1`}},
 			"unpublished a.test has not accepted entry 4 of this node's log.",
