@@ -71,11 +71,46 @@ func TestDocumentIsComplete(t *testing.T) {
 					}
 				}
 			}
-			if operation.Responses.Value("500") == nil || path != "/healthz" && path != "/readyz" && operation.Responses.Value("429") == nil {
-				t.Errorf("%s %s does not tell of 500 or 429", method, path)
+		}
+	}
+}
+
+func TestEveryOperationListsTheUsualAnswers(t *testing.T) {
+	f := newFixture(t)
+	published, err := openapi3.NewLoader().LoadFromData(f.get(t, "/openapi.json").Body.Bytes())
+	must(t, err)
+	for path, item := range published.Paths.Map() {
+		hasBudget := path != "/healthz" && path != "/readyz"
+		for method, operation := range item.Operations() {
+			want := []string{"500"}
+			if hasBudget {
+				want = append(want, "429", "503")
+			}
+			if operation.RequestBody != nil {
+				want = append(want, "400", "408", "413", "415")
+			}
+			if operation.Security != nil && slices.ContainsFunc(*operation.Security, isAPIKey) {
+				want = append(want, "401", "403")
+			}
+			for _, status := range want {
+				if operation.Responses.Value(status) == nil {
+					t.Errorf("%s %s lacks the answer %s", method, path, status)
+				}
+			}
+			for status, answer := range operation.Responses.Map() {
+				headers := answer.Value.Headers
+				listsBudget := headers["RateLimit"] != nil && headers["RateLimit-Policy"] != nil
+				if strings.HasPrefix(status, "2") && listsBudget != hasBudget {
+					t.Errorf("%s %s %s lists the RateLimit headers: %t, want %t", method, path, status, listsBudget, hasBudget)
+				}
 			}
 		}
 	}
+}
+
+func isAPIKey(scheme openapi3.SecurityRequirement) bool {
+	_, found := scheme["ApiKey"]
+	return found
 }
 
 // The example claim in the document verifies with the example key.
