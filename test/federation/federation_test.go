@@ -139,8 +139,7 @@ func (w *world) restore() {
 func TestPeersFollowTheNextLog(t *testing.T) { bubble.Test(t, testPeersFollowTheNextLog) }
 
 func testPeersFollowTheNextLog(t *testing.T) {
-	flags := []string{"--gossip-listen=", "--gossip-advertise="}
-	w := startWorld(t, cluster.Options{Nodes: 2, Flags: func(int) []string { return flags }})
+	w := startWorld(t, cluster.Options{Nodes: 2})
 	claims := w.claims(4)
 	w.submit(0, claims[0])
 	w.awaitClaims([]int{1}, claims[0])
@@ -152,7 +151,7 @@ func testPeersFollowTheNextLog(t *testing.T) {
 		}
 		return err
 	})
-	w.Must(w.Stop(0), w.SetFlags(0, append(flags, "--origin-epoch=2")...))
+	w.Must(w.Stop(0), w.SetFlags(0, "--origin-epoch=2"))
 	w.restart(0)
 	w.submit(0, claims[1])
 	w.submit(1, claims[2])

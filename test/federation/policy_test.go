@@ -12,10 +12,8 @@ import (
 	"mirnode/client"
 	"mirnode/cluster"
 	"mirnode/internal/testkit/bubble"
+	"mirnode/internal/testkit/clustertest"
 )
-
-// withoutGossip switches a node's hint channel off: it opens no UDP socket.
-var withoutGossip = []string{"--gossip-listen", "", "--gossip-advertise", "", "--gossip-keys", ""}
 
 const (
 	// restPolls is the number of polls of each node during which nothing else is asked of it.
@@ -30,17 +28,18 @@ const (
 var routine = []string{"/witness/add-checkpoint", "/log/heads", "/log/forks", "/.well-known/mir-node.json",
 	"/.well-known/mir.json", "/peers/descriptors", "/log/list", "/log/index", "/coverage"}
 
-// TestPoliciesComeToRest runs four nodes that mirror different peers, one of them without the hint
-// channel. All come to hold what their policies let them. Then they ask each other for nothing but
+// TestPoliciesComeToRest runs four nodes that mirror different peers, three of them with
+// memberlist. All come to hold what their policies let them. Then they ask each other for nothing but
 // news, though some records cannot be verified and some logs are not wanted.
 func TestPoliciesComeToRest(t *testing.T) { bubble.Test(t, testPoliciesComeToRest) }
 
 func testPoliciesComeToRest(t *testing.T) {
+	const memberlist = clustertest.WithMemberlist
 	policies := [][]string{
-		{"--peers-domains", "node2.test,node3.test"},                              // some
-		{"--peers-domains", "node1.test,node3.test", "--peers-admission", "open"}, // all that others name
-		{"--peers-block", "node1.test"},                                           // all but one
-		withoutGossip,                                                             // all, and without gossip
+		{memberlist, "--peers-domains", "node2.test,node3.test"},                              // some
+		{memberlist, "--peers-domains", "node1.test,node3.test", "--peers-admission", "open"}, // all that others name
+		{memberlist, "--peers-block", "node1.test"},                                           // all but one
+		nil, // all
 	}
 	mirrors := [][]int{{0, 1, 2}, {0, 1, 2, 3}, {1, 2, 3}, {0, 1, 2, 3}}
 	w := startWorld(t, cluster.Options{Nodes: 4, Idle: []int{1}, Flags: func(i int) []string {

@@ -36,7 +36,7 @@ func (w *world) processUntil(ctx context.Context, flags []string) string {
 	process := exec.CommandContext(ctx, program, slices.Concat([]string{
 		"node", "--config", w.Node(0).ConfigFile, "--data-dir", filepath.Join(dir, "data"), "--ready-file", ready,
 		"--listen", "127.0.0.1:0", "--operator-listen", "127.0.0.1:0",
-	}, longKeys, flags)...)
+	}, longKeys, clustertest.NodeFlags(flags...))...)
 	proctest.NewGroup(w.t).Add(process)
 	process.Stderr = w.t.Output()
 	w.Must(err, process.Start())

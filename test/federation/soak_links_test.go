@@ -74,7 +74,7 @@ func chainWithDefaultTimers(node int) []string {
 	}
 	return []string{
 		"--peers-domains=" + strings.Join(neighbours, ","), "--peers-admission=transitive", "--peers-poll-every=10s",
-		"--gossip-listen=", "--gossip-advertise=", "--discovery-failure-ttl=5s", manyPictures,
+		"--discovery-failure-ttl=5s", manyPictures,
 	}
 }
 
