@@ -15,6 +15,8 @@ x-node: &node
   environment:
     MIR_DOMAIN: ${DOMAIN:?the domain of the node}
     MIR_NETWORK: ${NETWORK:-development}
+    MIR_PEERS_ADMISSION: transitive
+    MIR_DISCOVERY_MAX_TTL: 1h
     MIR_LISTEN: 0.0.0.0:8080
     MIR_OPERATOR_LISTEN: 127.0.0.1:8081 # inside the container, where the commands look for it
     MIR_DATA_DIR: /data/node

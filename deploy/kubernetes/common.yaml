@@ -12,6 +12,8 @@ data:
   MIR_TRUSTED_PROXIES: 10.0.0.0/8 # the addresses from which your ingress connects
 
   MIR_NETWORK: production
+  MIR_PEERS_ADMISSION: transitive # also mirror the logs that your peers mirror
+  MIR_DISCOVERY_MAX_TTL: 1h # the longest time for which the node caches a domain's keys
   MIR_ACCOUNTS_SIGNUP: invited
   MIR_LISTEN: ":8080"
   MIR_OPERATOR_LISTEN: unix:/data/op.sock

@@ -3,6 +3,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: mirnode
+  labels: { part: volume } # lets a restore create the volume without starting a node
 spec:
   accessModes: [ReadWriteOncePod] # or ReadWriteOnce, if your storage has no CSI driver
   resources:

@@ -70,9 +70,12 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: database-ca, mountPath: /etc/postgresql, readOnly: true }
       volumes:
         - name: data
           emptyDir: {}
+        - name: database-ca # for a database that has its own certificate authority
+          configMap: { name: mirnode-database-ca, optional: true }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -20,7 +20,6 @@ import (
 	"filippo.io/age"
 
 	"mirnode/internal/testkit/clustertest"
-	"mirnode/internal/testkit/pgtest"
 	"mirnode/internal/testkit/testtier"
 	"mirnode/protocol"
 )
@@ -34,7 +33,7 @@ func TestTwoNodesBehindHAProxy(t *testing.T) {
 	w := newPlatform(t)
 	onFiles := w.deploy("files.yaml", "one.test", "two.test")
 	onDatabase := w.deploy("postgres.yaml", "two.test", "one.test")
-	onDatabase.secret["MIR_STORE_URL"] = pgtest.StartSingle(t).URL("mirnode")
+	onDatabase.useDatabaseWithOwnAuthority()
 	nodes := []*deployment{onFiles, onDatabase}
 	w.startBalancer(nodes...)
 	for _, step := range []struct {
