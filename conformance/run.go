@@ -24,6 +24,7 @@ const (
 	// DefaultCaseTimeout bounds one case.
 	DefaultCaseTimeout = 100 * time.Second
 	// DefaultTimeout bounds a run. All cases take some minutes if the target answers.
+	// TEST_PATIENCE multiplies it, as it does DefaultCaseTimeout.
 	DefaultTimeout = 30 * time.Minute
 	// MaxSilent is the number of consecutive cases without any answer after which a run ends: the
 	// target is gone, and each further case would time out too.
@@ -70,7 +71,7 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	}
 	o.Parallel = cmp.Or(o.Parallel, DefaultParallel)
 	o.CaseTimeout = cmp.Or(o.CaseTimeout, patience.Scale(DefaultCaseTimeout))
-	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
+	o.Timeout = cmp.Or(o.Timeout, patience.Scale(DefaultTimeout))
 	if o.Now == nil {
 		o.Now = time.Now
 	}
@@ -258,7 +259,8 @@ func (r *run) evaluate(ctx context.Context, c *cases.Case) cases.Finding {
 	found := make(chan cases.Finding, 1) // buffered, for a result that arrives after the timeout
 	go func() { found <- recovering(within, r.target(c), c) }()
 	finding := cases.Finding{
-		Message: fmt.Sprintf("the case did not end within %v, and could not be stopped", r.CaseTimeout),
+		Message: fmt.Sprintf("the case did not end within %v, and could not be stopped", r.CaseTimeout) +
+			patience.Advice(),
 	}
 	select {
 	case finding = <-found:
@@ -276,7 +278,7 @@ func (r *run) evaluate(ctx context.Context, c *cases.Case) cases.Finding {
 	case finding.Untested:
 		finding.Skipped = "could not be tested, because " + finding.Cause
 	case within.Err() != nil && !finding.Passed && finding.Skipped == "" && finding.Message == "":
-		finding.Message = fmt.Sprintf("the case did not end within %v", r.CaseTimeout)
+		finding.Message = fmt.Sprintf("the case did not end within %v", r.CaseTimeout) + patience.Advice()
 	}
 	finding.Duration = r.Now().Sub(began)
 	return finding

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/conformance"
 	"mirnode/conformance/cases"
+	"mirnode/internal/base/patience"
 )
 
 // fake is a target whose answers are functions by case ID. Other cases pass.
@@ -122,7 +123,9 @@ func TestCasesThatDoNotEnd(t *testing.T) {
 			Cases:  []cases.Case{scenario("keys/deaf", cases.Must), scenario("keys/explains", cases.Must), scenario("keys/obeys", cases.Must)},
 			Player: target, CaseTimeout: 10 * time.Second,
 		})
-		for i, says := range []string{"could not be stopped", "no answer came", "did not end within 10s"} {
+		for i, says := range []string{
+			"could not be stopped" + patience.Advice(), "no answer came", "did not end within 10s" + patience.Advice(),
+		} {
 			if out := result.Outcomes[i]; out.Status != conformance.Fail || !strings.Contains(out.Finding.Message, says) {
 				t.Errorf("%s: %s, %q", out.Case.ID, out.Status, out.Finding.Message)
 			}

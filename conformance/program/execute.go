@@ -12,6 +12,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"mirnode/internal/base/patience"
 )
 
 // closeTimeout is how long a program's children may keep its output open once it has exited.
@@ -21,7 +23,8 @@ const closeTimeout = time.Second
 // killed after the timeout, when ctx ends, and when it prints too much; remaining children are
 // killed once it has exited.
 func execute(ctx context.Context, words []string, input []byte, timeout time.Duration) result {
-	within, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it did not end within %v", timeout))
+	within, cancel := context.WithTimeoutCause(ctx, timeout,
+		fmt.Errorf("it did not end within %v%s", timeout, patience.Advice()))
 	defer cancel()
 	within, stop := context.WithCancelCause(within)
 	defer stop(nil)

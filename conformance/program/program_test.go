@@ -176,7 +176,7 @@ func TestBrokenPrograms(t *testing.T) {
 	c, large := aCase(t, "claim-schema/ordinary"), aCase(t, "claim-schema/size-16384")
 	brief := program.Options{Timeout: 100 * time.Millisecond}
 	hung := verifier(t, fakeLine(t, "hang"), brief).Verify(t.Context(), c)
-	check(t, hung, "did not end within 100ms; no output")
+	check(t, hung, "did not end within 100ms"+patience.Advice()+"; no output")
 	if strings.Contains(hung.Message, "exit code") {
 		t.Errorf("what was ended has an exit code: %s", hung.Message)
 	}

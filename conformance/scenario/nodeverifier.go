@@ -54,7 +54,7 @@ func (v nodeVerifier) Verify(ctx context.Context, c *cases.Case) (found cases.Fi
 	node := w.Nodes[nodeOf(c.ID, len(w.Nodes))]
 	got, a, err := p.verdict(ctx, node, c.Verdict)
 	if err != nil {
-		return cases.Finding{Message: err.Error()}
+		return cases.Finding{Message: advised(err.Error(), err)}
 	}
 	input, choice := *c.Verdict, ""
 	if c.Requirement.Level == cases.May { // both verdicts are allowed, but POST /claims must give the same one
@@ -71,7 +71,7 @@ func (v nodeVerifier) Verify(ctx context.Context, c *cases.Case) (found cases.Fi
 	}
 	if input.Options == nil { // a registry accepts claims regardless of a verifier's options
 		if err := p.submission(ctx, node, &input); err != nil {
-			return cases.Finding{Message: err.Error()}
+			return cases.Finding{Message: advised(err.Error(), err)}
 		}
 	}
 	return cases.Finding{Passed: true, Choice: choice}

@@ -118,10 +118,10 @@ func (p *play) within(ctx context.Context, s step) error {
 			if s.common.OrSkip != "" {
 				return skipError(s.common.OrSkip)
 			}
-			return fmt.Errorf("not within %v, %d tries: %w", limit, tries, err)
+			return lateError{fmt.Errorf("not within %v, %d tries: %w", limit, tries, err)}
 		}
 		if !wait.For(ctx, pause) {
-			return fmt.Errorf("not within the case's time, %d tries: %w", tries, err)
+			return lateError{fmt.Errorf("not within the case's time, %d tries: %w", tries, err)}
 		}
 	}
 }

@@ -136,6 +136,7 @@ func TestFailures(t *testing.T) {
 		"has nothing at":             `{"request":{"path":"/"},"save":{"x":"no.such"}}`,
 		"no header":                  `{"request":{"path":"/"},"save":{"x":"header:no"}}`,
 		"not within ":                `{"request":{"path":"/"},"expect":{"status":1},"within":"50ms"}`,
+		"set TEST_PATIENCE=":         `{"request":{"path":"/"},"expect":{"status":1},"within":"1ms"}`,
 		"one of body, base64, json":  `{"request":{"body":"x","json":1}}`,
 		"no answer":                  `{"request":{"url":"http://127.0.0.1:1/"}}`,
 		"does not occur in":          `{"claim":{"as":"c","replace":[["nowhere","x"]]}}`,

@@ -233,7 +233,7 @@ func (w *World) Play(ctx context.Context, c *cases.Case) (found cases.Finding) {
 				return cases.Finding{Skipped: string(why)}
 			}
 			return cases.Finding{
-				Message:  fmt.Sprintf("step %d (%s): %v", i+1, s.verb, p.exchanges.withRoute(err)),
+				Message:  advised(fmt.Sprintf("step %d (%s): %v", i+1, s.verb, p.exchanges.withRoute(err)), err),
 				Untested: s.onlyPrepared(err), Cause: p.causeOf(&s, err),
 			}
 		}

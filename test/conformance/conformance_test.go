@@ -10,9 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirnode/conformance"
 	"mirnode/conformance/cases"
-	"mirnode/internal/base/patience"
 	"mirnode/internal/base/seam"
 	"mirnode/internal/command"
 	"mirnode/internal/command/cli"
@@ -34,7 +32,7 @@ func TestOurNodesConform(t *testing.T) {
 			wantConformance(t, "--only", *only)
 			return
 		}
-		got := wantConformance(t, "--timeout", patience.Scale(conformance.DefaultTimeout).String())
+		got := wantConformance(t)
 		all, err := cases.Embedded()
 		if err != nil {
 			t.Fatal(err)
@@ -54,6 +52,7 @@ func TestOurNodesConform(t *testing.T) {
 		if !strings.Contains(got.messages, "need private-addresses: add --risk-private-addresses") {
 			t.Errorf("the messages do not say how to run the skipped cases:\n%s", got.messages)
 		}
+		checkProgress(t, got)
 	})
 }
 

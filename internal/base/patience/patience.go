@@ -21,6 +21,9 @@ const Variable = "TEST_PATIENCE"
 // inTests is the default factor in a test binary.
 const inTests = 4
 
+// maxFactor is the largest factor that the variable can set.
+const maxFactor = 100
+
 // Scale returns a limit multiplied by the factor. Use it for a limit that only a failing run
 // reaches.
 func Scale(limit time.Duration) time.Duration { return time.Duration(float64(limit) * factor()) }
@@ -33,6 +36,12 @@ func Brief(limit time.Duration) time.Duration { return time.Duration(float64(lim
 // patient as this one.
 func Setting() string { return fmt.Sprint(Variable, "=", factor()) }
 
+// Advice returns the words that follow the message of a time limit that has run out. They begin with a
+// space, and suggest three times the present factor.
+func Advice() string {
+	return fmt.Sprintf(" (on a slow or busy machine, set %s=%g)", Variable, min(3*factor(), maxFactor))
+}
+
 func factor() float64 {
 	if testing.Testing() {
 		return factorOr(inTests)
@@ -41,7 +50,7 @@ func factor() float64 {
 }
 
 func factorOr(fallback float64) float64 {
-	if chosen, err := strconv.ParseFloat(os.Getenv(Variable), 64); err == nil && chosen >= 1 && chosen <= 100 {
+	if chosen, err := strconv.ParseFloat(os.Getenv(Variable), 64); err == nil && chosen >= 1 && chosen <= maxFactor {
 		return chosen
 	}
 	return fallback

@@ -86,7 +86,7 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	cli.Note(r.cmd, "Starting %s, with faults for %v by the seed %q: %s, %s.", cli.Plural(r.cluster, "node"),
 		r.chaos.time, r.seed, cli.Plural(len(plan.Events), "event"), cli.Plural(len(plan.Submissions), "submission"))
 	began := time.Now()
-	within, over := context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("its time limit of %v was reached", r.timeout))
+	within, over := context.WithTimeoutCause(ctx, r.timeout, errors.New(r.overtime()))
 	defer over()
 	r.nodeFlags = nodeFlagsOf(ctx, r.program)
 	up, err := startTestCluster(within, r, chaos.PeerPlans(r.suffix), false, false)
@@ -103,7 +103,7 @@ func runChaos(ctx context.Context, r *conformanceRun) (err error) {
 	}
 	options := conformance.Options{
 		Cases: chosen, Player: ended, Offers: cases.Needs(), Expected: expected, Parallel: 1,
-		Progress: newCaseProgress(r).event,
+		Progress: newCaseProgress(r, chosen, cases.Needs()).event,
 	}
 	if report != nil {
 		cli.Note(r.cmd, "%d claims acknowledged, %d refused, %d without an answer, of %d.",

@@ -19,6 +19,7 @@ import (
 	"mirnode/conformance/cases"
 	"mirnode/conformance/report"
 	"mirnode/conformance/vectors"
+	"mirnode/internal/base/patience"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -148,7 +149,8 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.BoolVar(&r.privateAddresses, privateAddressesFlag, false,
 		"also run the cases that lead nodes to private and link-local addresses. "+privateAddressesRisk)
 	f.DurationVar(&r.wait, "wait", 0, "wait for the --node to answer, for up to this long, such as 30s")
-	f.DurationVar(&r.timeout, "timeout", conformance.DefaultTimeout, "end the run after this long, and report what ran")
+	f.DurationVar(&r.timeout, "timeout", conformance.DefaultTimeout,
+		"end the run after this long, and report what ran; "+patience.Variable+" multiplies the default")
 	f.IntVar(&r.parallel, "parallel", conformance.DefaultParallel,
 		fmt.Sprintf("how many cases run in parallel, up to %d", conformance.MaxParallel))
 	f.BoolVarP(&r.verbose, "verbose", "v", false, "print every case when it ends")
@@ -214,6 +216,9 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 	if r.timeout <= 0 {
 		return cli.WithHint(fmt.Sprintf("--timeout %v is not possible", r.timeout), "Give a duration such as 10m.")
 	}
+	if !cmd.Flags().Changed("timeout") {
+		r.timeout = patience.Scale(r.timeout)
+	}
 	if len(r.targetName) > maxTargetName {
 		return cli.WithHint("--target-name is too long", fmt.Sprintf("The maximum is %d bytes.", maxTargetName))
 	}
@@ -240,6 +245,15 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 		r.output.format = string(report.JSON)
 	}
 	return errors.Join(r.chaos.complete(cmd, r), r.output.complete(r.caOut))
+}
+
+// overtime says why a run ends at its time limit.
+func (r *conformanceRun) overtime() string {
+	reason := fmt.Sprintf("its time limit of %v was reached", r.timeout)
+	if r.cmd.Flags().Changed("timeout") {
+		return reason
+	}
+	return reason + patience.Advice()
 }
 
 // conformanceTarget is what the suite tests.

@@ -3,7 +3,7 @@ package conformance
 import (
 	"context"
 	"errors"
-	"fmt"
+	"math"
 	"time"
 
 	"mirnode/conformance"
@@ -37,6 +37,7 @@ type groupsRun struct {
 	plan     *conformancePlan
 	progress *caseProgress
 	stop     context.CancelCauseFunc // ends the run: the cases that are left are skipped
+	limit    *time.Timer             // calls stop when the time is up; nil until the first group's target is open
 	cleanup  error                   // what went wrong when the target was closed
 }
 
@@ -47,16 +48,18 @@ func (r *conformanceRun) runGroups(
 ) (result *conformance.Result, cleanup, err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	g := &groupsRun{conformanceRun: r, target: target, plan: plan, progress: newCaseProgress(r), stop: stop}
+	g := &groupsRun{conformanceRun: r, target: target, plan: plan, stop: stop}
+	g.progress = newCaseProgress(r, plan.chosen, plan.offers)
+	defer func() {
+		if g.limit != nil {
+			g.limit.Stop()
+		}
+	}()
 	groups := r.groups(plan.chosen)
 	result, err = g.runGroup(ctx, groups[0], 0)
 	if err != nil {
 		return nil, g.cleanup, err
 	}
-	over := time.AfterFunc(r.timeout-time.Since(result.Started), func() {
-		stop(stopped(fmt.Sprintf("its time limit of %v was reached", r.timeout)))
-	})
-	defer over.Stop()
 	for _, group := range groups[1:] {
 		if result.Interrupted {
 			stop(stopped(result.Stopped))
@@ -75,12 +78,8 @@ func (r *conformanceRun) runGroups(
 func (g *groupsRun) runGroup(ctx context.Context, group []cases.Case, done int) (*conformance.Result, error) {
 	defer g.progress.end()
 	options := conformance.Options{
-		Parallel: g.parallel, Timeout: g.timeout, Expected: g.plan.expected, Offers: g.target.offers(),
-		Progress: func(e conformance.Event) {
-			e.Done += done
-			e.Total = len(g.plan.chosen)
-			g.progress.event(e)
-		},
+		Parallel: g.parallel, Expected: g.plan.expected, Offers: g.target.offers(), Progress: g.progress.event,
+		Timeout: math.MaxInt64, // g.limit covers all groups
 	}
 	if done == 0 || ctx.Err() == nil {
 		closeTarget, err := g.target.open(ctx, group, &options, g.stop)
@@ -99,6 +98,9 @@ func (g *groupsRun) runGroup(ctx context.Context, group []cases.Case, done int) 
 	}
 	if options.Verifier != nil {
 		options.Verifier = vectors.Fresh(options.Verifier, g.vectorOptions(), time.Now)
+	}
+	if done == 0 {
+		g.limit = time.AfterFunc(g.timeout, func() { g.stop(stopped(g.overtime())) })
 	}
 	return conformance.Run(ctx, options)
 }

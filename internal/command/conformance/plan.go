@@ -161,12 +161,12 @@ func (p *conformancePlan) report(cmd *cobra.Command) {
 			skipped[need]++
 		}
 	}
-	cli.Note(cmd, "Testing %s with %s of %d.", p.target, cli.Plural(runs, "case"), p.forTarget)
+	cli.Note(cmd, "Testing %s with %s.", p.target, cli.Plural(len(p.chosen), "case"))
 	if p.other > 0 {
 		cli.Note(cmd, "  That total leaves out %s for other kinds of targets.", cli.Plural(p.other, "selected case"))
 	}
 	if len(p.chosen) > runs {
-		cli.Note(cmd, "  %s will be skipped, because the target does not offer what they need:",
+		cli.Note(cmd, "  That total includes %s that will be skipped, because the target lacks something:",
 			cli.Plural(len(p.chosen)-runs, "case"))
 	}
 	for _, need := range cases.Needs() {

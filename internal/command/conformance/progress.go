@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"mirnode/conformance"
@@ -28,30 +27,30 @@ type caseProgress struct {
 	terminal, verbose bool
 	began, shown      time.Time
 
-	running         []string // IDs, in the order of their start
+	section         string // of the case that has started last
+	estimate        *estimate
 	causes          []string // for which a case could not be tested
 	done, total     int
 	failed, skipped int
 	untold          bool // the note that further failures are not shown was printed
 }
 
-func newCaseProgress(r *conformanceRun) *caseProgress {
+func newCaseProgress(r *conformanceRun, chosen []cases.Case, offers []cases.Need) *caseProgress {
 	out, now := r.cmd.ErrOrStderr(), time.Now()
 	_, terminal := cli.Terminal(out)
 	return &caseProgress{
 		out: out, paint: cli.NewPaint(out), terminal: terminal, verbose: r.verbose, began: now, shown: now,
+		total: len(chosen), estimate: newEstimate(chosen, offers, r.parallel),
 	}
 }
 
 // event handles one event of the run. The engine calls it from one goroutine at a time.
 func (p *caseProgress) event(e conformance.Event) {
-	p.done, p.total = e.Done, e.Total
 	if e.Outcome == nil {
-		p.running = append(p.running, e.Case.ID)
+		p.section = e.Case.Section()
 	} else {
-		if at := slices.Index(p.running, e.Case.ID); at >= 0 {
-			p.running = slices.Delete(p.running, at, at+1)
-		}
+		p.done++
+		p.estimate.finish(e.Case)
 		p.caseDone(e.Outcome)
 	}
 	p.count()
@@ -146,20 +145,18 @@ func (p *caseProgress) count() {
 	}
 }
 
-// maxCasesShown bounds the running cases that a line names.
-const maxCasesShown = 2
-
 func (p *caseProgress) line() string {
 	line := fmt.Sprintf("%d of %d, %d failed", p.done, p.total, p.failed)
 	if p.skipped > 0 {
 		line += fmt.Sprintf(", %d skipped", p.skipped)
 	}
-	line += fmt.Sprintf(", %v", time.Since(p.began).Round(time.Second))
-	if len(p.running) > 0 {
-		line += ": " + strings.Join(p.running[:min(maxCasesShown, len(p.running))], ", ")
-		if more := len(p.running) - maxCasesShown; more > 0 {
-			line += fmt.Sprintf(" and %d more", more)
-		}
+	elapsed := time.Since(p.began)
+	line += fmt.Sprintf(", %v", elapsed.Round(time.Second))
+	if left := p.estimate.left(elapsed); left != "" {
+		line += ", " + left
+	}
+	if p.section != "" {
+		line += ": " + p.section
 	}
 	return line
 }
