@@ -54,7 +54,7 @@ type Node struct {
 	AccountsURL string `json:"accountsUrl,omitempty"`
 	Operator    string `json:"operator"`  // URL of the operator listener
 	PublicURL   string `json:"publicUrl"` // where its peers reach it: https, through its proxy
-	// Gossip is host:port of its gossip proxy, UDP and TCP; "": it does not gossip.
+	// Gossip is host:port of the proxy for its memberlist, UDP and TCP; "": it is the only node.
 	Gossip string `json:"gossip,omitempty"`
 	// Source is the address from which it connects to its peers; "": the system's choice.
 	Source     string `json:"source,omitempty"`

@@ -9,6 +9,16 @@ tls:
   key: /etc/mirnode/key.pem
 operator_listen: 127.0.0.1:9090
 
+# Every member names all the others.
+peers:
+  domains: [node.bank-b.test, node.bank-c.test]
+
+# Every node gossips over HTTPS. memberlist is a second channel, which shortens the slowest deliveries
+# in a large group. Open its port to the other members, for both UDP and TCP.
+gossip:
+  listen: 10.20.0.5:7946
+  keys: /etc/mirnode/gossip-keys # the same key on every node, from: openssl rand -base64 32
+
 discovery:
   # The node trusts this resolver's DNSSEC validation because it connects over TLS.
   resolvers: ["tls://10.20.0.2:853#dns.consortium.test"]

@@ -17,6 +17,7 @@ operator_listen: unix:/run/mirnode/operator.sock
 # Set this if other nodes reach this one at an address other than https://node.example.
 # public_url: https://host7.node.example:8443
 
+# The node gossips with its peers over HTTPS, so it needs no further port.
 peers:
   # The node finds each peer through its SRV record, or at the domain itself.
   domains: [node.partner.example, node.third.example]
@@ -25,10 +26,3 @@ peers:
   quorum: 2
   # An erasure notice from a node that is not listed here counts only for that node's own domain.
   trust_erasures: []
-
-# Gossip announces new entries over UDP and TCP. Without it, nodes poll their peers and notify each
-# other over HTTPS.
-gossip:
-  listen: 0.0.0.0:7946
-  advertise: 192.0.2.7:7946 # the address that other nodes send hints to
-  keys: /etc/mirnode/gossip-keys # one key per line: openssl rand -base64 32

@@ -4,8 +4,8 @@
 //
 // A record that another node has logged takes these steps:
 //
-//  1. That node sends hints that its log has grown: POST /hint to a few peers, and a memberlist
-//     message to all.
+//  1. That node sends hints that its log has grown: POST /hint to a few peers, and a message
+//     to all if it runs memberlist, which is optional.
 //  2. [Federation.Hint] or the memberlist delegate queues the hint (inbox.go), and the driver
 //     passes it to package planner (driver.go).
 //  3. The planner decides when to pull the log and from which peer (planner/pull.go).

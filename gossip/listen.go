@@ -34,7 +34,7 @@ func (f *Federation) listenForHints() error {
 		return fmt.Errorf("%w: stop the program that is listening there, or change gossip.listen", err)
 	}
 	if len(f.o.Hints.Keys) == 0 && !at.Addr().IsLoopback() {
-		f.log.Warn("hints are not encrypted, so anybody who can reach the port can send them",
+		f.log.Warn("memberlist has no key, so anybody who can reach its port can send hints; set gossip.keys",
 			"listen", f.hintsAt.String())
 	}
 	return nil

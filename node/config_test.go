@@ -224,6 +224,10 @@ func TestExampleConfigurations(t *testing.T) {
 		if needsSetup := filepath.Base(path) == "server.yaml"; (err != nil) != needsSetup {
 			t.Error(path, err)
 		}
+		memberlist, authenticated := c.Gossip.Listen != "", c.Gossip.Keys != ""
+		if want := filepath.Base(path) == "closed-network.yaml"; memberlist != want || authenticated != want {
+			t.Errorf("%s has the memberlist settings %+v, want an address and a key = %t", path, c.Gossip, want)
+		}
 		tiers = max(tiers, len(c.Issuers.Tiers))
 	}
 	if tiers != 3 {

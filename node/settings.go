@@ -57,7 +57,7 @@ type (
 	Discovery = settings.Discovery
 	// Feed has the settings of issuers' feeds.
 	Feed = settings.Feed
-	// Gossip has the settings of hints between nodes.
+	// Gossip has the settings of memberlist, the second channel for hints between nodes.
 	Gossip = settings.Gossip
 	// Issuers has the rules for issuers whose home is this node.
 	Issuers = settings.Issuers

@@ -1,5 +1,6 @@
 // Package sim simulates gossip in a network of a thousand nodes. It is a discrete-event simulation
-// in which the real decision code runs over a modelled network.
+// in which the real decision code runs over a modelled network. Every node has all the others as
+// peers, and sends hints on both channels: HTTP and memberlist.
 //
 // What is real: every node has a planner.Planner, the code of a running node that decides on hints,
 // polls and pulls, and memberlist's TransmitLimitedQueue, which decides which hints go into which

@@ -26,7 +26,7 @@ func newSimulateCommand() *cobra.Command {
 		Short: "Simulate gossip in a network of a thousand nodes",
 		Long: "Runs the gossip planner in a simulated network (latency, loss, bandwidth, nodes that are down), and\n" +
 			"reports how long records take to reach all nodes, and the cost. The same seed gives the same run,\n" +
-			"event by event.",
+			"event by event. Every node names all the others, and sends hints over both HTTPS and memberlist.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(rates) == 0 || len(rates) > maxSimulatedRates {

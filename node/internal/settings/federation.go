@@ -66,7 +66,7 @@ func (c Effective) PeerSource() (netip.Addr, error) {
 	return address.Unmap(), nil
 }
 
-// Hints returns the options for hints between nodes, with the keys from the file gossip.keys.
+// Hints returns the options for memberlist, with the keys from the file gossip.keys.
 func (c Effective) Hints() (gossip.HintOptions, error) {
 	g := &c.Gossip
 	o := gossip.HintOptions{Listen: g.Listen, Advertise: g.Advertise, Interval: g.Interval}

@@ -30,7 +30,8 @@ type Peers struct {
 	AcceptGaps      []string      // each is LOG=SIZE; see AcceptedGaps
 }
 
-// Gossip has the settings of hints between nodes. An empty Listen turns them off.
+// Gossip has the settings of memberlist, the second channel for hints. An empty Listen turns it off.
+// Hints over HTTPS need no settings.
 type Gossip struct {
 	Listen    string
 	Advertise string
@@ -90,13 +91,13 @@ func (c *Config) federationSettings() []Setting {
 			"they are not linked to its earlier key", &c.Peers.AcceptKeys),
 		list("peers.accept_gaps", "LOG=SIZE,…", "ended logs whose entries up to that size no longer make answers "+
 			"partial if too few peers vouch for them", &c.Peers.AcceptGaps),
-		text("gossip.listen", "ADDR:PORT", "the address for hints from other nodes, over UDP and TCP; without it, "+
-			"gossip is off and the node polls its peers", &c.Gossip.Listen),
+		text("gossip.listen", "ADDR:PORT", "the UDP and TCP address of memberlist, an optional second channel for "+
+			"hints; without it, the node gossips only over HTTPS", &c.Gossip.Listen),
 		text("gossip.advertise", "ADDR:PORT",
 			"the address at which other nodes reach gossip.listen, if that is different", &c.Gossip.Advertise),
-		path("gossip.keys", "FILE", "the consortium's gossip keys, one per line, each 32 bytes in base64; the first "+
-			"key encrypts; without keys, hints are not encrypted", &c.Gossip.Keys),
-		duration("gossip.interval", "how often hints are sent", &c.Gossip.Interval),
+		path("gossip.keys", "FILE", "the group's keys for memberlist, one per line, each 32 bytes in base64; the "+
+			"first key encrypts; without keys, its messages are neither encrypted nor authenticated", &c.Gossip.Keys),
+		duration("gossip.interval", "how often memberlist sends hints", &c.Gossip.Interval),
 		number("origin.epoch", "the number of the node's current log; raise it by one if the node cannot continue "+
 			"that log", &c.Origin.Epoch),
 		toggle("origin.start_alone", "accept claims even though no peer has confirmed where the node's log ends; use "+
