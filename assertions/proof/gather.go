@@ -30,7 +30,8 @@ type inquiry struct {
 
 func newInquiry(index *client.IndexProof, o LookupOptions) *inquiry {
 	o.Network = cmp.Or(o.Network, protocol.Production)
-	o.Filter = client.Filter{Domain: strings.ToLower(o.Filter.Domain), Issuer: strings.ToLower(o.Filter.Issuer)}
+	o.Filter.Domain = strings.ToLower(o.Filter.Domain)
+	o.Filter.Issuer = strings.ToLower(o.Filter.Issuer)
 	if o.Now.IsZero() {
 		o.Now = time.Now()
 	}
