@@ -242,9 +242,9 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		{"a good one", func(d *cluster.Domain) { d.SetKey(everywhere(seededKey(7))) }, []string{"--key", path}, 0,
 			[]string{"pass  your key is in DNS", "pass  your key is in the well-known document", ".test: pass\n"}},
 		{"another's key", func(d *cluster.Domain) { d.SetKey(everywhere(seededKey(8))) }, []string{"--key", path}, 1,
-			[]string{"fail  your key is not in DNS", "fail  your key is not in the well-known document"}},
-		{"in DNS alone", onlyIn(protocol.DNS), []string{"--key", path}, 0, []string{"pass  your key is in DNS", "warn  your key is not in the well-known document",
-			"fix: serve at https://d2.test/.well-known/mir.json, as application/json:", `"created": "20`, ".test: warn"}},
+			[]string{"fail  your key is not in DNS", "fail  your key is not in the well-known document",
+				"fix: serve at https://d1.test/.well-known/mir.json, as application/json:", `"created": "20`}},
+		{"in DNS alone", onlyIn(protocol.DNS), []string{"--key", path}, 0, []string{"pass  your key is in DNS", "DNS alone is enough", ".test: pass"}},
 		{"in the document alone", onlyIn(protocol.WellKnown), nil, 0, []string{"warn  _mir-key.d", "fix: _mir-key.d"}},
 		{"retired", func(d *cluster.Domain) { expiring(-10 * day)(d); d.SetKey(everywhere(seededKey(8))) }, nil, 0, []string{"was retired on"}},
 		{"one's own key, retired", func(d *cluster.Domain) {
@@ -280,7 +280,7 @@ func TestDomainCheckOfTimesAndKeys(t *testing.T) {
 		{"a page for every path, beside a good record", func(d *cluster.Domain) {
 			onlyIn(protocol.DNS)(d)
 			d.Document = &cluster.Document{Status: 200, ContentType: "text/html", Body: "<!doctype html>"}
-		}, nil, 0, []string{"was not found: the server shows a web page instead", ".test: warn"}},
+		}, nil, 0, []string{"was not found: the server shows a web page instead", ".test: pass"}},
 		{"a server that fails, beside another's record", func(d *cluster.Domain) {
 			d.SetKey(everywhere(seededKey(8)))
 			d.Document = &cluster.Document{Status: 503}
@@ -376,6 +376,31 @@ func TestDomainTextsAreHarmless(t *testing.T) {
 	for line := range strings.Lines(output) {
 		if line = strings.TrimSuffix(line, "\n"); cli.Printable(line) != line || strings.HasPrefix(line, "ACCEPT") {
 			t.Errorf("%q", line)
+		}
+	}
+}
+
+func TestDomainCheckGivesEachKeyOneLine(t *testing.T) {
+	internet := newNames(t)
+	internet.publish("news.test", func(d *cluster.Domain) {
+		d.SetKey(everywhere(seededKey(1)))
+		for seed := byte(2); seed <= 3; seed++ {
+			editors := everywhere(seededKey(seed))
+			editors.Channels = []protocol.Channel{protocol.DNS}
+			d.SetKey(editors)
+		}
+	})
+	code, output := internet.check("news.test")
+	if lines := strings.Count(output, "\n"); code != 0 || lines > 30 || !strings.HasSuffix(output, "news.test: pass\n") {
+		t.Errorf("the check exits with %d after %d lines, want a pass within 30:\n%s", code, lines, output)
+	}
+	once := []string{"mir key compromised"}
+	for seed := byte(1); seed <= 3; seed++ {
+		once = append(once, protocol.Fingerprint(publicOf(seededKey(seed)))[:16])
+	}
+	for _, text := range once {
+		if count := strings.Count(output, text); count != 1 {
+			t.Errorf("the check says %q %d times, want once:\n%s", text, count, output)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -155,7 +156,6 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 	if len(report.WellKnown.Problems) > 0 || report.WellKnown.Status == discovery.StatusInvalid {
 		findings = append(findings, c.documentMistakes(ctx, report.WellKnown.Where)...)
 	}
-	findings = append(findings, c.keyTimes(report)...)
 	var servers discovery.Comparison
 	if report.DNS.Status != discovery.StatusUnreachable { // otherwise their names would not resolve either
 		servers = discoverer.Compare(ctx, report)
@@ -164,12 +164,12 @@ func (c *domainCheck) checkOnce(ctx context.Context) (_ *checkResult, err error)
 		findings = append(findings, finding{Finding: f})
 	}
 	findings = append(findings, c.lifetimes(report, servers.TTL)...)
-	findings = append(findings, c.keysOfThisServer(report)...)
 	findings = append(findings, c.ownKey(report)...)
 	findings = append(findings, c.closedNetwork(report)...)
 	facts, silent := c.askNode(ctx)
-	result := c.result(report, append(findings, c.keyFacts(report, facts)...))
-	c.offerReports(result, report.Keys)
+	keys := keyLines(slices.Concat(c.keyPlaces(report), c.keyTimes(report), c.keyFacts(report, facts)))
+	result := c.result(report, slices.Concat(
+		findings, keys, c.allExpired(report), c.reports(report, facts), c.offerReport(report.Keys)))
 	result.KeyFacts, result.nodeSilent = facts, silent
 	return result, nil
 }

@@ -30,43 +30,43 @@ func (c *domainCheck) askNode(ctx context.Context) ([]client.KeyFacts, error) {
 	return report.KeyFacts, nil
 }
 
-// keyFacts turns what a node knows about the domain's keys into findings.
-func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts) (list []finding) {
-	add := func(level discovery.Level, fix, format string, args ...any) {
-		list = append(list, finding{Finding: discovery.Finding{
-			Level: level, Message: fmt.Sprintf(format, args...), Fix: fix,
-		}})
-	}
+// keyFacts turns what a node knows about the domain's keys into remarks.
+func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts) (list []remark) {
 	usable := slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool {
 		return !slices.ContainsFunc(facts, func(f client.KeyFacts) bool {
 			return f.Fingerprint == k.Fingerprint && !f.RevokedAt.IsZero()
 		})
 	})
 	for _, f := range facts {
-		name, revoked := "the key "+short(f.Fingerprint), f.RevokedAt.UTC().Format(time.RFC3339)
-		published := slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool {
-			return k.Fingerprint == f.Fingerprint
-		})
+		add := func(level discovery.Level, fix, text string) {
+			list = append(list, remark{f.Fingerprint, level, text, fix})
+		}
+		revoked, published := "was revoked at "+f.RevokedAt.UTC().Format(time.RFC3339), publishes(report, f.Fingerprint)
 		switch {
 		case f.RevokedAt.IsZero():
 		case c.public != nil && protocol.Fingerprint(c.public) == f.Fingerprint, published && !usable:
-			add(discovery.Fail, "mir key new\nmir key publish "+c.domain,
-				"%s was revoked at %s, so nodes refuse new claims with it", name, revoked)
+			add(discovery.Fail, c.newKey(), revoked+", so nodes refuse new claims with it")
 		case published:
 			add(discovery.Warn, "remove it, because verifiers that do not ask a node still accept it",
-				"%s was revoked at %s, but it is still published", name, revoked)
+				revoked+", but it is still published")
 		default:
-			add(discovery.Pass, "", "%s was revoked at %s", name, revoked)
+			add(discovery.Pass, "", revoked)
 		}
 		switch {
 		case !published || !f.RevokedAt.IsZero():
 		case len(f.Continues) > 0:
-			add(discovery.Pass, "",
-				"%s continues earlier keys, and was first seen on %s", name, cli.FormatDate(f.LinkedSince))
+			add(discovery.Pass, "", "continues earlier keys, and was first seen on "+cli.FormatDate(f.LinkedSince))
 		case !f.FirstSeen.IsZero():
-			add(discovery.Pass, "", "%s was first seen on %s, with no link to earlier keys", name,
-				cli.FormatDate(f.FirstSeen))
+			add(discovery.Pass, "", "was first seen on "+cli.FormatDate(f.FirstSeen)+", with no link to earlier keys")
 		}
+	}
+	return list
+}
+
+// reports returns a finding for each notice of a theft that the node knows of.
+func (c *domainCheck) reports(report *discovery.Report, facts []client.KeyFacts) (list []finding) {
+	for _, f := range facts {
+		published := publishes(report, f.Fingerprint)
 		for _, n := range disown.Reports(f, published) {
 			level, fix := discovery.Pass, ""
 			if n.Unmet == client.UnmetStillPublished || n.Unmet == client.UnmetSuccessorPublished {
@@ -74,11 +74,16 @@ func (c *domainCheck) keyFacts(report *discovery.Report, facts []client.KeyFacts
 			} else if published && f.RevokedAt.IsZero() {
 				level, fix = discovery.Warn, "if the report is right: mir key revoke "+c.domain+" --key FILE"
 			}
-			add(level, fix, "%s is reported as compromised since %s by the key %s, which %s", name,
-				n.Since.UTC().Format(time.RFC3339), short(n.SignedBy), standingOf(n))
+			message := fmt.Sprintf("the key %s is reported as compromised since %s by the key %s, which %s",
+				short(f.Fingerprint), n.Since.UTC().Format(time.RFC3339), short(n.SignedBy), standingOf(n))
+			list = append(list, finding{Finding: discovery.Finding{Level: level, Message: message, Fix: fix}})
 		}
 	}
 	return list
+}
+
+func publishes(report *discovery.Report, fingerprint string) bool {
+	return slices.ContainsFunc(report.Keys, func(k protocol.DomainKey) bool { return k.Fingerprint == fingerprint })
 }
 
 // standingOf describes the key that signed a notice, and gives the node's verdict.

@@ -16,47 +16,43 @@ import (
 )
 
 // keyTimes checks the keys' validity periods.
-func (c *domainCheck) keyTimes(report *discovery.Report) []finding {
-	var list []finding
-	add := func(level discovery.Level, fix, format string, args ...any) {
-		list = append(list, finding{
-			Finding: discovery.Finding{
-				Channel: protocol.WellKnown, Level: level, Message: fmt.Sprintf(format, args...), Fix: fix,
-			},
-		})
-	}
-	now, usable := c.now(), 0
+func (c *domainCheck) keyTimes(report *discovery.Report) (list []remark) {
+	now := c.now()
 	for _, key := range report.Keys {
-		name := "the key " + key.Fingerprint[:16] + "…"
+		add := func(level discovery.Level, fix, format string, args ...any) {
+			list = append(list, remark{key.Fingerprint, level, fmt.Sprintf(format, args...), fix})
+		}
 		if key.Created.After(now.Add(protocol.ClockSkew)) {
-			add(discovery.Warn, "", "%s says that it was created in the future, %s: claims before that are flagged",
-				name, cli.FormatDate(key.Created))
+			add(discovery.Warn, "", "says that it was created in the future, %s: claims before that are flagged",
+				cli.FormatDate(key.Created))
 		}
-		switch {
+		switch expires := cli.FormatDate(key.Expires); {
 		case key.Expires.IsZero():
-			usable++
 		case key.Expires.After(now.Add(expiresSoon)):
-			usable++
-			add(discovery.Pass, "", "%s is valid until %s", name, cli.FormatDate(key.Expires))
+			add(discovery.Pass, "", "is valid until %s", expires)
 		case key.Expires.After(now):
-			usable++
-			add(discovery.Warn, "publish its successor now: mir key new", "%s expires soon, on %s", name,
-				cli.FormatDate(key.Expires))
+			add(discovery.Warn, "publish its successor now: mir key new", "expires soon, on %s", expires)
 		case key.Expires.Add(keptAfterEnd).After(now):
-			add(discovery.Pass, "", "%s was retired on %s: older claims still verify; keep it until %s", name,
-				cli.FormatDate(key.Expires), cli.FormatDate(key.Expires.Add(keptAfterEnd)))
+			add(discovery.Pass, "", "was retired on %s: older claims still verify, so keep it until %s", expires,
+				cli.FormatDate(key.Expires.Add(keptAfterEnd)))
 		default:
-			add(discovery.Warn, "",
-				"%s was retired on %s, over a year ago: remove it, unless its claims must still verify", name,
-				cli.FormatDate(key.Expires))
+			add(discovery.Warn, "", "was retired on %s, over a year ago: remove it, unless its claims must still verify",
+				expires)
 		}
-	}
-	if len(report.Keys) > 0 && usable == 0 {
-		list = append(list, finding{Finding: discovery.Finding{Level: discovery.Fail,
-			Message: "every key has expired: new claims are rejected with " + string(protocol.KeyExpired),
-			Fix:     c.newKey()}})
 	}
 	return list
+}
+
+// allExpired fails a domain that has keys, but none that can still sign.
+func (c *domainCheck) allExpired(report *discovery.Report) []finding {
+	isUsable := func(key protocol.DomainKey) bool { return key.Expires.IsZero() || key.Expires.After(c.now()) }
+	if len(report.Keys) == 0 || slices.ContainsFunc(report.Keys, isUsable) {
+		return nil
+	}
+	return []finding{{Finding: discovery.Finding{
+		Level: discovery.Fail, Fix: c.newKey(),
+		Message: "every key has expired: new claims are rejected with " + string(protocol.KeyExpired),
+	}}}
 }
 
 // lifetimes checks how long the answers may be cached. zoneTTL is the TTL at the domain's own name
@@ -113,24 +109,6 @@ func (c *domainCheck) lifetimes(report *discovery.Report, zoneTTL time.Duration)
 	return list
 }
 
-// keysOfThisServer replaces the warning about a key that is missing from DNS, if the operator has put
-// that key into this server's own document.
-func (c *domainCheck) keysOfThisServer(report *discovery.Report) (list []finding) {
-	for _, key := range report.Keys {
-		isOurs := c.isServedHere(key.Public)
-		if !isOurs || slices.Contains(key.Channels, protocol.DNS) || report.Agreement != discovery.Disagree {
-			continue
-		}
-		list = append(list, finding{
-			Finding: discovery.Finding{Channel: protocol.WellKnown, Level: discovery.Pass,
-				Message: "the key " + short(key.Fingerprint) +
-					" is only in this server's own mir.json, which is enough"},
-			replaces: "the key " + key.Fingerprint + " is in the well-known document",
-		})
-	}
-	return list
-}
-
 func (c *domainCheck) isServedHere(public ed25519.PublicKey) bool {
 	return slices.ContainsFunc(c.servedHere, func(k protocol.DomainKey) bool { return k.Public.Equal(public) })
 }
@@ -165,8 +143,8 @@ func (c *domainCheck) ownKey(report *discovery.Report) []finding {
 			f = discovery.Finding{Channel: one.channel, Level: discovery.Pass, Message: "your key is in " + one.where}
 		case one.status == discovery.StatusUnreachable:
 			continue // unknown, and already reported
-		case inDocument && c.isServedHere(c.public):
-			continue // this server's own document is enough
+		case inDNS, inDocument && c.isServedHere(c.public):
+			continue // DNS is enough, and so is this server's own document
 		case inDocument && !c.served(report.WellKnown):
 			f.Level, f.Fix = discovery.Warn, "" // a TXT record could not say that the key has expired
 			f.Message = "your key has expired, so it belongs only in the well-known document"

@@ -124,6 +124,8 @@ func (c *domainCheck) forProgram(
 		f.Fix = "point the domain to a public address; in a closed network, allow its range: --" + cli.FlagAllowRange +
 			" 10.0.0.0/8, for example"
 		return f
+	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusAbsent && c.served(report.DNS):
+		return discovery.Finding{Channel: f.Channel, Level: discovery.Pass, Message: f.Message + "; DNS alone is enough"}
 	}
 	return withoutPlaceholders(f, report, additional)
 }
@@ -187,9 +189,10 @@ func (r *checkResult) summary() string {
 	return words
 }
 
-// page groups the findings by what the user has to edit.
+// page groups the findings by what the user has to edit, and gives each fix once.
 func (r *checkResult) page(out io.Writer) *cli.Page {
 	page := cli.NewPage(out)
+	given := make(map[string]bool)
 	for _, group := range []struct {
 		channel protocol.Channel
 		title   string
@@ -201,6 +204,11 @@ func (r *checkResult) page(out io.Writer) *cli.Page {
 			if group.title != "" {
 				page.Text(page.Bold(group.title))
 				group.title = "" // only above the first
+			}
+			if given[f.Fix] {
+				f.Fix = "as above"
+			} else if f.Fix != "" {
+				given[f.Fix] = true
 			}
 			writeFinding(page, f)
 		}
