@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -36,10 +37,10 @@ func newKeyPublishCommand() *cobra.Command {
 		Short: "Print what to publish for a key: the DNS record, the mir.json document, or both",
 		Long: "Prints the exact TXT record and the exact mir.json document that publish a domain's key. One of them\n" +
 			"is enough, but both are better. Nothing is sent: add the record to your DNS, and the document to your\n" +
-			"web server.",
+			"web server. If the web server or a node serves a file on this machine, --merge FILE --write updates it.",
 		Example: `  mir key publish shop.example.com
   mir key publish shop.example.com --format dns >> zone.db
-  mir key publish shop.example.com --format well-known --merge old/mir.json > .well-known/mir.json`,
+  mir key publish shop.example.com --merge .well-known/mir.json --write`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && flags.domain != "" && args[0] != flags.domain {
@@ -58,6 +59,8 @@ func newKeyPublishCommand() *cobra.Command {
 	f.StringVar(&flags.created, "created", "", "when the key was created, for mir.json (default: now)")
 	f.StringVar(&flags.expires, "expires", "", "when the key's validity ends, or its last day, for mir.json (default: no end)")
 	f.StringVar(&flags.merge, "merge", "", "keep the keys of this mir.json in the new document")
+	f.BoolVar(&flags.write, "write", false,
+		"replace the --merge file with the new document instead of printing it; its owner and mode are kept")
 	f.StringVar(&flags.remove, "remove", "",
 		"leave this key out of the --merge document, for example if it was stolen; give its file or its \"pub\"")
 	keyfile.AddPassphraseFileFlag(cmd)
@@ -66,6 +69,8 @@ func newKeyPublishCommand() *cobra.Command {
 
 type publishFlags struct {
 	key, domain, format, created, expires, merge, remove string
+
+	write bool
 }
 
 // publication is what a domain publishes for a key.
@@ -87,6 +92,7 @@ type documentPublication struct {
 	URL         string          `json:"url"`
 	ContentType string          `json:"contentType"`
 	Document    json.RawMessage `json:"document"`
+	Written     string          `json:"written,omitzero"` // the file that --write has replaced
 }
 
 func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
@@ -95,6 +101,11 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 	}
 	if flags.domain == "" {
 		return cli.WithHint("name the key's domain", "usage: "+cmd.UseLine())
+	}
+	if flags.write {
+		if err := checkWritable(cmd, flags.merge); err != nil {
+			return err
+		}
 	}
 	domain, err := cli.DomainFlag("domain", flags.domain)
 	if err != nil {
@@ -108,13 +119,21 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 	if flags.format != formatWellKnown {
 		p.DNS = newDNSPublication(domain, protocol.KeyRecord(public))
 	}
-	if flags.format != formatDNS {
+	if flags.format != formatDNS || flags.write {
 		document, err := keyDocument(cmd, protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)},
 			flags)
 		if err != nil {
 			return err
 		}
-		p.WellKnown = &documentPublication{"https://" + domain + "/.well-known/mir.json", "application/json", document}
+		p.WellKnown = &documentPublication{
+			URL: "https://" + domain + "/.well-known/mir.json", ContentType: "application/json", Document: document,
+		}
+	}
+	if flags.write {
+		if err := atomicfile.ReplaceFile(flags.merge, p.WellKnown.Document, 0o644); err != nil {
+			return fmt.Errorf("--write: %w", err)
+		}
+		p.WellKnown.Written = flags.merge
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, p)
@@ -142,7 +161,12 @@ func (p publication) print(out, talk io.Writer) {
 			p.DNS.Type, p.DNS.Name, shortNames(p.Domain), p.DNS.Value, p.DNS.TTL)
 		fmt.Fprintln(out, p.DNS.ZoneFile)
 	}
-	if p.WellKnown != nil {
+	switch {
+	case p.WellKnown == nil:
+	case p.WellKnown.Written != "":
+		fmt.Fprintf(talk, "\nWeb: %s is updated. It must be served at %s.\n",
+			cli.Printable(p.WellKnown.Written), p.WellKnown.URL)
+	default:
 		fmt.Fprintf(talk, "\nWeb: serve the document below at %s,\n"+
 			"with Content-Type: %s and Cache-Control: max-age=%d.\n\n",
 			p.WellKnown.URL, p.WellKnown.ContentType, recordTTL)

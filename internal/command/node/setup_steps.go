@@ -33,7 +33,7 @@ type step struct {
 }
 
 func documentOf(key ed25519.PublicKey) []byte {
-	created := time.Now().UTC().Truncate(day)
+	created := time.Now().UTC().Truncate(24 * time.Hour)
 	return protocol.KeyDocument{Keys: []protocol.DomainKey{{Public: key, Fingerprint: protocol.Fingerprint(key),
 		Created: created}}}.JSON()
 }
@@ -110,7 +110,7 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		reach += "\n" + ownaddress.Advice
 	}
 	if len(found.WellKnown.Keys) > 0 {
-		reach = "Keep the keys that it already lists: `mir key publish --merge` adds a key."
+		reach = "Keep the keys that it already lists: `mir key publish --merge FILE --write` adds a key."
 	}
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
