@@ -15,6 +15,7 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/closure"
+	"mirnode/internal/base/untrusted"
 	"mirnode/protocol"
 )
 
@@ -218,7 +219,7 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 		return
 	}
 	s.failures++
-	s.lastError = clip(err.Error())
+	s.lastError = untrusted.Printable(err.Error(), 2*maxTextBytes) // it can name the domain twice
 	most := r.o.RefreshEvery
 	if e := r.entries[s.domain]; e == nil || e.descriptor == nil || !r.inForce(e.descriptor, now) {
 		most = min(most, missingMax)
@@ -234,7 +235,8 @@ func (r *Registry) refresh(ctx context.Context, s *source) {
 // readable text, from the best URL: that the node which SRV names does not answer says more than
 // that its domain has no descriptor.
 func (r *Registry) read(ctx context.Context, s *source) (domain string, err error) {
-	for _, address := range r.addresses(ctx, s) {
+	addresses := r.addresses(ctx, s)
+	for _, address := range addresses {
 		domain, failed := r.readAt(ctx, s, address)
 		if failed == nil {
 			return domain, nil
@@ -246,7 +248,26 @@ func (r *Registry) read(ctx context.Context, s *source) (domain string, err erro
 	if err == nil {
 		err = errors.New("there is no URL to read its descriptor from")
 	}
+	if len(addresses) == 1 && r.lacksService(ctx, s) {
+		err = fmt.Errorf("%s%s has no SRV record, so the node was sought at %w", discovery.NodeService, s.domain, err)
+	}
 	return "", err
+}
+
+// lacksService reports whether a domain whose node has never been found is known to have no SRV record for it.
+func (r *Registry) lacksService(ctx context.Context, s *source) bool {
+	r.mu.Lock()
+	e := r.entries[s.domain]
+	isUnknown := s.url == "" && (e == nil || (e.descriptor == nil && e.refusal == ""))
+	r.mu.Unlock()
+	finder, canTell := r.o.Finder.(interface {
+		HomeNodes(ctx context.Context, domain string) ([]string, error)
+	})
+	if !isUnknown || !canTell {
+		return false
+	}
+	hosts, err := finder.HomeNodes(ctx, s.domain)
+	return err == nil && len(hosts) == 0
 }
 
 // readAt reads a descriptor at one URL.
