@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -30,6 +31,7 @@ func (c *Client) Unreachable(err error) error {
 			hint = "Use --node to name a node of the federation that you want to ask, or run `mir cluster` to " +
 				"start one for testing. If this node is your own, check that it is running."
 		}
+		hint = cmp.Or(c.settingsHint(), hint)
 		if c.isOwnMirror {
 			hint = "Is your mirror running? `mir mirror` starts it. Nobody else was asked."
 		}
@@ -50,6 +52,22 @@ func (c *Client) Unreachable(err error) error {
 		where = c.shown
 	}
 	return Unreachable(noAnswerError{WithHint(fmt.Sprintf("%s %s %s", what, where, problem), hint), err})
+}
+
+// settingsHint names the node in this machine's settings if the command has asked the default address. It returns ""
+// if there is no such node. The command never turns to that node by itself, because it might write there.
+func (c *Client) settingsHint() string {
+	if c.cmd == nil || c.Base.String() != DefaultNode {
+		return ""
+	}
+	switch own := nodeInSettings(c.cmd); own {
+	case "":
+		return ""
+	case DefaultNode:
+		return "That is the address of the node in this machine's settings. To check that it runs, use: mir status"
+	default:
+		return fmt.Sprintf("The node in this machine's settings is at %s. To use it, run: export %s=%[1]s", own, EnvNode)
+	}
 }
 
 // noAnswerError keeps the cause of a failed request beside its explanation.

@@ -5,6 +5,7 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"net"
 	"os"
 	"slices"
 	"strings"
@@ -83,6 +84,44 @@ func listenerInSettings(cmd *cobra.Command) (string, error) {
 		return "", err
 	}
 	return orNoOperator("", file)
+}
+
+// WorkingURL returns the URL at which a client on a node's machine can use it. listener is the URL of its socket,
+// which will not do if the node has a certificate, because that is for its public name.
+func WorkingURL(c *node.Config, listener string) string {
+	if c.Domain == "" || !strings.HasPrefix(listener, "https:") {
+		return listener
+	}
+	if c.PublicURL != "" {
+		return strings.TrimRight(c.PublicURL, "/")
+	}
+	if _, port, err := net.SplitHostPort(strings.TrimPrefix(listener, "https://")); err == nil && port != "443" {
+		return "https://" + net.JoinHostPort(c.Domain, port)
+	}
+	return "https://" + c.Domain
+}
+
+// nodeInSettings returns the URL of the node that readable settings describe, or "".
+func nodeInSettings(cmd *cobra.Command) string {
+	if !HasSettings(cmd) {
+		return ""
+	}
+	config, err := ReadConfig(cmd)
+	if err != nil {
+		return ""
+	}
+	host, port, err := net.SplitHostPort(config.Listen)
+	if err != nil || port == "0" {
+		return ""
+	}
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	scheme := "http://"
+	if config.TLS.Cert != "" || config.TLS.ACME != "" {
+		scheme = "https://"
+	}
+	return WorkingURL(&config, scheme+net.JoinHostPort(host, port))
 }
 
 // EnvClusterDir names the folder of the cluster on which the commands of `mir cluster` work.

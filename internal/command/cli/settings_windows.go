@@ -8,4 +8,6 @@ func addSettingsFlag(*cobra.Command) {}
 
 func namedSettings(*cobra.Command) string { return "" }
 
+func nodeInSettings(*cobra.Command) string { return "" }
+
 func listenerInSettings(*cobra.Command) (string, error) { return "", nil }

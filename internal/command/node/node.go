@@ -168,7 +168,8 @@ func announcement(c node.Config, n *node.Node) string {
 	if c.Inspect {
 		who = "copy of " + c.Domain + " for inspection"
 	}
-	line := fmt.Sprintf("mir: %s on %s (documentation: %s/docs), data in %s", who, n.URL(), n.URL(), c.DataDir)
+	address := cli.WorkingURL(&c, n.URL())
+	line := fmt.Sprintf("mir: %s on %s (documentation: %s/docs), data in %s", who, address, address, c.DataDir)
 	if operator := n.Operator(); operator != "" {
 		line += ", operator on " + operator
 	}
