@@ -20,7 +20,9 @@ type StorageBudgets struct {
 
 	FreeBytes    int64 `json:"freeBytes"`    // 0 if the capacity is not known
 	ReserveBytes int64 `json:"reserveBytes"` // the free space that strangers cannot use
-	GrowthBytes  int64 `json:"growthBytes"`  // of all the node's data, during the last day
+	// GrowthBytes is by how much all the node's data has grown during the last day. It includes the copies of that
+	// data in the scheduled backups, if those are on the same disk.
+	GrowthBytes int64 `json:"growthBytes"`
 	// Files has the size of each file or folder in the data folder, by its name. Backups are left out. It is
 	// nil for a node on PostgreSQL.
 	Files map[string]int64 `json:"files,omitempty"`

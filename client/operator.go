@@ -51,6 +51,18 @@ type Status struct {
 	Quarantined uint64       `json:"quarantined"` // records of all logs that cannot be verified yet
 
 	Coverage *CoverageDetails `json:"coverage,omitempty"` // nil for a node without a domain
+
+	// Problems lists what the operator should act on, the most urgent first. It is empty for a healthy node, and
+	// nil for a node that is older than 0.10.
+	Problems []Problem `json:"problems"`
+}
+
+// Problem is something that is wrong with a node, and that its operator can do something about.
+type Problem struct {
+	// Name is stable, such as "disk-full", and holds no domain or ID. Several problems can have the same name.
+	Name    string `json:"name"`
+	Message string `json:"message"` // one sentence, whose wording may change
+	Remedy  string `json:"remedy"`  // what to do; it may have several lines
 }
 
 // MissingLog is a log that a node knows of and does not hold, or holds only in part.
@@ -124,6 +136,9 @@ type Machine struct {
 	// UntrustedProxy is a private address outside trusted_proxies that has sent forwarding headers, and has run
 	// into a limit within the last hour. It is "" if there is none.
 	UntrustedProxy string `json:"untrustedProxy,omitzero"`
+
+	// NoMail means that people can log in at the node, but that it has no way to send them email.
+	NoMail bool `json:"noMail,omitzero"`
 
 	// RevocationsError is why the file of revocations cannot be read or written, or "".
 	RevocationsError string `json:"revocationsError,omitzero"`

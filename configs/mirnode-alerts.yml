@@ -76,3 +76,8 @@ groups:
         expr: mir_restore_unreviewed == 1
         for: 15m
         annotations: {summary: "The data was restored, and nobody has reviewed what that undid"}
+      # This covers every problem in /manual/reference/problems that has no rule above. The node has already waited for it to pass.
+      - alert: MirProblem
+        expr: mir_problem{name!~"not-ready|read-only|disk-low|disk-filling|certificate-expiring|mail|revocations-file|unpublished|witness-alarm|witness-failing|restore-unreviewed|cut-off|incomplete|fork"} == 1
+        for: 2m
+        annotations: {summary: "The node has the problem {{ $labels.name }}; mir status says what to do"}

@@ -6,15 +6,12 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"mirnode/internal/base/amount"
 )
 
 // Plural returns "1 noun" or "n nouns".
-func Plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func Plural(n int, noun string) string { return amount.Count(n, noun) }
 
 // Words returns a list of named strings as strings.
 func Words[T ~string](list []T) []string {

@@ -1,0 +1,276 @@
+package problems_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirnode/client"
+	"mirnode/internal/format/damage"
+	"mirnode/internal/rules/problems"
+)
+
+const day = 24 * time.Hour
+
+var now = time.Date(2027, 1, 3, 12, 0, 0, 0, time.UTC)
+
+// healthy returns the status of a node with two peers that has been running for a week.
+func healthy() *client.Status {
+	s := &client.Status{
+		Node:  client.Node{Domain: new("node.test"), Time: now, Log: &client.LocalLog{Origin: "node.test/mir"}},
+		Ready: true, UptimeSeconds: int64(7 * day / time.Second),
+		Checks: []client.Check{{Name: "store", OK: true}, {Name: "log", OK: true}, {Name: "resolver", OK: true}},
+		Machine: client.Machine{
+			DiskFree: 50e9, DiskBytes: 100e9, Quorum: 2, Budgets: &client.StorageBudgets{DomainLimit: 4e6},
+			LastBackup: now.Add(-time.Hour), BackupEverySeconds: 86400, BackupRecipients: []string{"age1"},
+		},
+		Coverage: &client.CoverageDetails{Coverage: client.Coverage{State: client.CoverageCurrent}},
+	}
+	for _, domain := range []string{"a.test", "b.test"} {
+		s.Peers = append(s.Peers, client.Peer{Domain: domain, Origin: domain + "/mir", Admitted: true, LastContact: now})
+		s.Coverage.Logs = append(s.Coverage.Logs, client.CoveredLog{
+			Origin: domain + "/mir", Domain: domain, Source: client.SourceNamed, State: client.CoverageCurrent, Counts: true,
+		})
+	}
+	return s
+}
+
+type change func(*client.Status)
+
+func changed(changes ...change) *client.Status {
+	s := healthy()
+	for _, apply := range changes {
+		apply(s)
+	}
+	return s
+}
+
+// check sets the result of a check of /readyz.
+func check(name string, ok bool, detail string) change {
+	return func(s *client.Status) {
+		s.Checks = slices.DeleteFunc(s.Checks, func(c client.Check) bool { return c.Name == name })
+		s.Checks = append(s.Checks, client.Check{Name: name, OK: ok, Detail: detail})
+		s.Ready = s.Ready && ok
+	}
+}
+
+func readOnly(s *client.Status) {
+	check("store", false, problems.SaysReadOnly)(s)
+	s.Node.Storage.ReadOnly = true
+}
+
+func silentFor(peer int, d time.Duration) change {
+	return func(s *client.Status) {
+		s.Peers[peer].Failures, s.Peers[peer].LastError, s.Peers[peer].LastContact = 3, "connection refused", now.Add(-d)
+	}
+}
+
+func lacking(reason string) change {
+	return func(s *client.Status) {
+		s.Coverage.Coverage.State = client.CoveragePartial
+		s.Coverage.Logs[0].State, s.Coverage.Logs[0].Reason = client.CoverageMissing, reason
+	}
+}
+
+func certificate(lifetime, left time.Duration) change {
+	return func(s *client.Status) {
+		s.Machine.CertificateStarts, s.Machine.CertificateEnds = now.Add(left-lifetime), now.Add(left)
+	}
+}
+
+func scrubbed(findings ...string) change {
+	return func(s *client.Status) { s.Machine.Scrub = &client.Scrub{Damage: findings} }
+}
+
+func cutOff(s *client.Status) {
+	s.Coverage.Coverage = client.Coverage{State: client.CoverageStale, CutOff: true, CurrentAsOf: now.Add(-time.Hour)}
+	s.Machine.Publication = &client.Publication{State: client.PublicationFailed, Size: 1, Since: now.Add(-time.Hour)}
+}
+
+func lostDenial(s *client.Status) {
+	s.Machine.Restore, s.Machine.Lost = &client.Restore{}, []client.LostRecord{{IssuerID: "issuer_1"}}
+}
+
+func names(list []client.Problem) string {
+	var all []string
+	for _, p := range list {
+		all = append(all, p.Name)
+	}
+	return strings.Join(all, " ")
+}
+
+func TestProblems(t *testing.T) {
+	const damagedPage = `page 10 of the bucket "records" is damaged`
+	type changes = []change
+	for name, c := range map[string]struct {
+		changes changes
+		want    string // the names
+		says    string // a part of a message or a remedy
+	}{
+		"nothing is wrong":     {nil, "", ""},
+		"domains are waiting":  {changes{check("issuers", true, "some domains wait")}, "", ""},
+		"a peer is restarting": {changes{silentFor(0, time.Minute)}, "", ""},
+		"a peer stays away":    {changes{silentFor(0, time.Hour)}, "peer-silent", "mir admin peer retry a.test"},
+		"a peer has closed": {
+			changes{silentFor(0, 40*day), func(s *client.Status) { s.Peers[0].Closed = true }}, "", "",
+		},
+		"a stranger's node stays away": {
+			changes{silentFor(0, time.Hour), func(s *client.Status) { s.Coverage.Logs[0].Source = client.SourceOpen }}, "", "",
+		},
+		"the node has only just started": {
+			changes{silentFor(0, day), check("log", false, "waiting"), func(s *client.Status) { s.UptimeSeconds = 5 }}, "", "",
+		},
+		"all peers stay away": {
+			changes{silentFor(0, time.Hour), silentFor(1, time.Hour), cutOff}, "peer-silent peer-silent", "",
+		},
+		"the resolver has cut the node off": {
+			changes{silentFor(0, time.Hour), silentFor(1, time.Hour), cutOff, check("resolver", false, "dead")}, "resolver", "",
+		},
+		"nobody fetches its records": {changes{cutOff}, "cut-off unpublished", "must have added this node"},
+		"the log is closed":          {changes{check("log", false, "it is waiting for a.test")}, "not-ready", "for a.test"},
+		"the clock has closed the log": {
+			changes{check("log", false, "the clock is wrong"), check("clock", false, "the clock is wrong")}, "clock", "",
+		},
+		"a doubt about the clock hides no closed log": {
+			changes{check("log", false, "frozen"), check("clock", true, "one is wrong")}, "clock not-ready", "",
+		},
+		"the store is read-only": {changes{readOnly}, "read-only", ""},
+		"the disk is full": {
+			changes{readOnly, check("audit", true, "cannot be written"), func(s *client.Status) {
+				s.Machine.DiskFree, s.Machine.BackupError, s.Machine.RevocationsError = 0, "no space", "no space"
+			}}, "disk-full", "",
+		},
+		"the backups have no room": {
+			changes{func(s *client.Status) { s.Machine.BackupError = "no space left" }}, "backup-failed", "backup.keep",
+		},
+		"a backup is overdue": {
+			changes{func(s *client.Status) { s.Machine.LastBackup = now.Add(-3 * day) }}, "backup-overdue", "",
+		},
+		"a short certificate is due for renewal": {changes{certificate(6*day, 47*time.Hour)}, "", ""},
+		"a short certificate is nearly over":     {changes{certificate(6*day, 23*time.Hour)}, "certificate-expiring", ""},
+		"a usual certificate is nearly over":     {changes{certificate(90*day, 13*day)}, "certificate-expiring", ""},
+		"a long certificate has 15 days left":    {changes{certificate(365*day, 15*day)}, "", ""},
+		"a certificate has expired":              {changes{certificate(6*day, -time.Hour)}, "no-certificate", "has expired"},
+		"the first order has failed": {
+			changes{check("certificate", true, "rate limited")}, "no-certificate", "rate limited",
+		},
+		"a page is damaged":    {changes{scrubbed(damagedPage)}, "damage", "mir store compact"},
+		"accounts are damaged": {changes{scrubbed(`accounts.db is damaged: page 4`)}, "damage", "Backups fail"},
+		"a file is damaged": {
+			changes{scrubbed(damage.Report{Files: []string{"audit.db"}}.Lines()...)}, "damage", "what can be read",
+		},
+		"the store and the scrub find the same records": {
+			changes{check("store", true, "damaged records: 11"), scrubbed("11 records are damaged", damagedPage)},
+			"damage", "accept the loss. After the repair",
+		},
+		"a log has forked": {changes{lacking(client.ReasonFork)}, "fork", "a.test/mir"},
+		"records are postponed": {
+			changes{lacking(client.ReasonHeldBack), func(s *client.Status) { s.Machine.Budgets.Postponed = 3 }},
+			"incomplete", "postponed",
+		},
+		"a node without peers lacks records": {
+			changes{lacking(client.ReasonHeldBack), func(s *client.Status) { s.Peers = nil }}, "incomplete", "has no peers",
+		},
+		"a restore has lost a denial": {
+			changes{lostDenial}, "restore-unreviewed restore-unreviewed", "the restore has lost 1 denial",
+		},
+		"peers may still return a denial": {
+			changes{lostDenial, func(s *client.Status) { s.Logs = []client.HeldLog{{Own: true, Missing: 1}} }},
+			"restore-unreviewed restore-unreviewed", "peers have not yet returned 1 denial",
+		},
+		"a follower leaves the peers to its leader": {
+			changes{silentFor(0, time.Hour), func(s *client.Status) { s.Machine.Database = true }}, "", "",
+		},
+		"a server sends control characters": {
+			changes{check("resolver", false, "one\ntwo\x1b[2J")}, "resolver", "one two?[2J",
+		},
+	} {
+		got := problems.Of(changed(c.changes...))
+		says := slices.ContainsFunc(got, func(p client.Problem) bool {
+			return strings.Contains(p.Message+" "+p.Remedy, c.says)
+		})
+		if got == nil || names(got) != c.want || (c.says != "" && !says) {
+			t.Errorf("if %s, the problems are %#v, want %q with the words %q", name, got, c.want, c.says)
+		}
+		if slices.ContainsFunc(got, func(p client.Problem) bool { return p.Message == "" || p.Remedy == "" }) {
+			t.Errorf("if %s, the problems are %#v, want a message and a remedy for each", name, got)
+		}
+	}
+}
+
+func TestNotBeingReadyIsAlwaysAProblem(t *testing.T) {
+	faults := []change{readOnly, check("store", false, problems.SaysDamaged)}
+	for _, name := range strings.Fields("database log resolver signed_file clock relay coverage key unknown") {
+		faults = append(faults, check(name, false, "it fails"))
+	}
+	for chosen := 1; chosen < 1<<len(faults); chosen++ {
+		s := healthy()
+		s.UptimeSeconds = 60
+		for i, apply := range faults {
+			if chosen&(1<<i) != 0 {
+				apply(s)
+			}
+		}
+		if len(problems.Of(s)) == 0 {
+			t.Fatalf("with the checks %+v, the node has no problem, want one", s.Checks)
+		}
+	}
+}
+
+func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
+	refused := func(user client.StorageUser) change {
+		return func(s *client.Status) { s.Machine.Budgets.Largest = []client.StorageUser{user} }
+	}
+	blocks := []client.Block{{Target: "blocked.test"}}
+	for _, c := range []struct {
+		change change
+		want   string // a part of the only note, or "" for none
+	}{
+		{func(*client.Status) {}, ""},
+		{func(s *client.Status) { s.Machine.NoMail = true }, "no mail server"},
+		{func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }, "a second, independent peer"},
+		{func(s *client.Status) { s.Machine.BackupRecipients = nil }, "not encrypted"},
+		{func(s *client.Status) { s.Machine.BackupEverySeconds, s.Machine.LastBackup = 0, time.Time{} }, "no backup"},
+		{func(s *client.Status) { s.Bars = []client.Bar{{Domain: "sold.test", Since: now}} }, "sold.test are barred"},
+		{func(s *client.Status) { s.Bars = []client.Bar{{Domain: "sold.test", Since: now.Add(-91 * day)}} }, ""},
+		{func(s *client.Status) { s.Objections = []client.Objection{{Account: "acc_1"}} }, "account reset acc_1"},
+		{func(s *client.Status) { s.Peers[0].Complaint = "entry 4 is refused" }, "entry 4 is refused"},
+		{func(s *client.Status) { s.Machine.WaitingDomains, s.Machine.WaitingSeconds = 900, 18 }, "will take about 18s"},
+		{refused(client.StorageUser{Domain: "shop.test", Bytes: 1e6}), ""},
+		{refused(client.StorageUser{Domain: "shop.test", Bytes: 7e6, Limit: 8e6}), "7.0 MB of 8.0 MB"},
+		{refused(client.StorageUser{Domain: "partner.test", Bytes: 9e6, Exempt: true}), ""},
+		{refused(client.StorageUser{Domain: "spam.test", Refused: 1}), "mir admin block spam.test"},
+		{refused(client.StorageUser{Domain: "blocked.test", Refused: 1}), ""},
+		{refused(client.StorageUser{Domain: "acc_1", NoDomain: true, Refused: 1}), "mir admin account suspend acc_1"},
+	} {
+		s := changed(c.change)
+		notes := problems.Notes(s, blocks)
+		if len(notes) != min(1, len(c.want)) || (c.want != "" && !strings.Contains(notes[0].Text+notes[0].Advice, c.want)) {
+			t.Errorf("the notes are %q, want only one that says %q", notes, c.want)
+		}
+		if got := problems.Of(s); len(got) > 0 {
+			t.Errorf("beside the note %q, the problems are %v, want none", c.want, got)
+		}
+	}
+}
+
+func TestAFollowerAddsOnlyItsOwnProblems(t *testing.T) {
+	leader := changed(check("clock", false, "the clock is wrong"))
+	problems.Complete(leader)
+	follower := changed(check("log", false, "the leader's log is closed"), certificate(6*day, time.Hour))
+	follower.Machine.Process = "two:/data"
+	problems.Complete(follower)
+	problems.AddFollower(leader, follower)
+	if got := leader.Problems; names(got) != "clock certificate-expiring" || !strings.Contains(got[1].Message, "two:/data") {
+		t.Errorf("the problems are %v, want the leader's clock and the certificate of two:/data", got)
+	}
+}
+
+func TestIntoKeepsUnknownMembers(t *testing.T) {
+	got := problems.Into([]byte(`{"later":12345678901234567890,"problems":null}`), []client.Problem{})
+	if want := `{"later":12345678901234567890,"problems":[]}` + "\n"; string(got) != want || !json.Valid(got) {
+		t.Errorf("Into gives %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,117 @@
+package problems
+
+import (
+	"slices"
+
+	"mirnode/client"
+)
+
+// Some checks of /readyz have several findings, which a status tells apart only by these sentences. The node
+// uses the same constants, and earlier releases wrote the same words, so they must not change.
+const (
+	SaysReadOnly       = "the store is read-only"
+	SaysDamaged        = "the store has found damage"
+	SaysKeyRevoked     = "the node's key has been revoked, so peers no longer accept it: /manual/guides/runbooks#a-stolen-key"
+	SaysPublishInvalid = "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
+)
+
+const (
+	seeOutput = "The node's output has more. If you installed the package, run: journalctl -e -u mirnode"
+
+	// MasterKeyRemedy says what to do about a master key that is missing.
+	MasterKeyRemedy = "Put the master key back and restart the node, or follow the steps at " +
+		"/manual/guides/manage-accounts#if-the-master-key-is-lost-or-leaked"
+)
+
+// checks finds the troubles that the checks of /readyz report.
+func (f *finder) checks() {
+	for _, check := range f.Checks {
+		if check.OK && check.Detail == "" {
+			continue
+		}
+		if name, remedy := f.diagnose(check); name != "" {
+			f.note(trouble{Problem: New(name, check.Detail, remedy), subject: check.Name, blocks: !check.OK})
+		}
+	}
+}
+
+// diagnose returns the problem and the remedy for a check that fails or warns. The name is "" if the check needs no
+// attention, or if another rule reports the trouble.
+func (f *finder) diagnose(check client.Check) (name, remedy string) {
+	switch check.Name {
+	case "database":
+		return Database, "Check that the database is running, has room and is not read-only. The node then " +
+			"recovers by itself."
+	case "store":
+		return f.diagnoseStore(check)
+	case "resolver":
+		if f.isMirror() {
+			return Resolver, "Check that you are online and past any log-in page, or start the mirror with " +
+				"another --resolver."
+		}
+		return Resolver, "Restart it (systemctl restart unbound), or correct discovery.resolvers."
+	case "clock":
+		return Clock, "Synchronise this machine's clock with `timedatectl set-ntp true`. If it is right already, " +
+			"tell the other operator."
+	case "key":
+		return diagnoseKey(check)
+	case "accounts":
+		return MasterKey, MasterKeyRemedy
+	case "audit":
+		return AccessLog, seeOutput
+	case "files":
+		return Damage, damageRemedy("Rows of the access log, feed events or webhooks may be lost. Restore a " +
+			"backup, or accept the loss. Then delete the damaged copy from data_dir.")
+	case "witnesses":
+		return WitnessAlarm, "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm"
+	case "readers":
+		return ProcessDiffers, "Give all processes the same peers.quorum and blocklist, and restart them."
+	}
+	switch {
+	case check.Name == "log" && f.fails("clock"): // it only repeats that check
+		return "", ""
+	case !check.OK && check.Name == "coverage":
+		return NotReady, "The mirror's output shows its progress, and what it is waiting for."
+	case !check.OK:
+		return NotReady, "The manual lists the usual causes: /manual/guides/troubleshoot#a-node-needs-attention"
+	case check.Name == "signed_file":
+		return SignedFile, "Let the node's user write to that file and its folder, and restart the node."
+	case slices.Contains([]string{"coverage", "certificate", "issuers"}, check.Name):
+		return "", ""
+	}
+	return Other, seeOutput
+}
+
+func (f *finder) diagnoseStore(check client.Check) (name, remedy string) {
+	switch {
+	case check.Detail == SaysReadOnly:
+		return ReadOnly, "Check the disk or the database. The node writes again as soon as it can. " + seeOutput
+	case f.reportsDamage(check):
+		return "", ""
+	}
+	return NotReady, seeOutput
+}
+
+func diagnoseKey(check client.Check) (name, remedy string) {
+	switch check.Detail {
+	case SaysKeyRevoked:
+		return KeyRevoked, "Replace the key, and start the next log."
+	case SaysPublishInvalid:
+		return PublishInvalid, "To see the mistake, run: mir node --check"
+	}
+	return KeyUnpublished, "To see what to publish, run: mir setup"
+}
+
+// check returns the result of a check of /readyz. A check that the node lacks has passed.
+func (f *finder) check(name string) client.Check {
+	for _, check := range f.Checks {
+		if check.Name == name {
+			return check
+		}
+	}
+	return client.Check{OK: true}
+}
+
+func (f *finder) fails(name string) bool { return !f.check(name).OK }
+
+func (f *finder) isMirror() bool { return f.Coverage != nil && f.Coverage.Coverage.MirrorOf != "" }
