@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 	"os"
@@ -113,11 +114,36 @@ func (p *parts) storeDisk() (disk budget.Disk) {
 	if !p.sharing.onDatabase() {
 		free, size := p.dataDisk()
 		disk.Free, disk.Capacity = int64(free), int64(size)
+		disk.Backups = p.backupsBesideData()
 	}
 	if most := p.config.StoreCapacity(); most > 0 && (disk.Capacity == 0 || most-disk.Stored < disk.Free) {
 		disk.Free, disk.Capacity = most-disk.Stored, most
+		disk.Backups = budget.Backups{} // that setting does not count them
 	}
 	return disk
+}
+
+// backupsBesideData describes the scheduled backups if they are on the disk of data_dir.
+func (p *parts) backupsBesideData() budget.Backups {
+	c := p.config.Backup
+	if c.Dir == "" {
+		return budget.Backups{}
+	}
+	paths, _ := p.scheduledBackups().List(p.now())
+	var data, newest unix.Stat_t
+	if len(paths) == 0 || unix.Stat(paths[len(paths)-1], &newest) != nil {
+		return budget.Backups{}
+	}
+	if unix.Stat(p.config.DataDir, &data) != nil || data.Dev != newest.Dev {
+		return budget.Backups{}
+	}
+	return budget.Backups{Newest: newest.Size, Kept: len(paths), Keep: c.Keep, Every: c.Every}
+}
+
+// scheduledBackups returns the series of the whole backups that the node makes by itself.
+func (p *parts) scheduledBackups() backup.Folder {
+	c := p.config.Backup
+	return backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
 }
 
 func (p *parts) describeBudgets() *client.StorageBudgets {

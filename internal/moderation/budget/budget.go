@@ -128,8 +128,6 @@ type Ledger struct {
 	syncing       sync.Mutex // held by Sync, and guards the rest
 	lastPartners  [][]string // the two lists from Options.Partners, once they are known to be saved
 	partnersSaved string     // see snapshot.Partners
-	diskWarned    time.Time
-	wasFull       bool
 }
 
 // Open returns a ledger with the accounts that were saved last.

@@ -199,17 +199,46 @@ func TestAFillingDiskWarnsAndThenRefusesStrangers(t *testing.T) {
 		w.disk = budget.Disk{Stored: int64(day) * 2 * gb, Free: 41*gb - int64(day)*2*gb, Capacity: 41 * gb}
 		w.now = w.now.Add(24 * time.Hour)
 		w.sync()
-		if warned == 0 && w.Status().Filling && strings.Contains(w.log.String(), "filling up") {
+		if warned == 0 && w.Status().Filling {
 			warned = day
 		}
 		if _, err := w.Spend(w.Submitted(w.claim("shop.test", 0, 0))); err != nil {
 			full = day
 		}
 	}
-	if warned != 13 || full != 20 || !strings.Contains(w.log.String(), "almost full") {
-		t.Errorf("warned on day %d and refused on day %d:\n%s", warned, full, &w.log)
+	if warned != 13 || full != 20 {
+		t.Errorf("the ledger warned on day %d and refused on day %d, want days 13 and 20", warned, full)
 	}
 	if _, refused := w.fill("partner.test", 0, 0); refused != nil {
 		t.Errorf("a partner was refused: %v", refused)
+	}
+}
+
+func TestTheForecastCountsBackupsOnTheSameDisk(t *testing.T) {
+	const mb = 1_000_000
+	daily := func(newest int64, kept int) budget.Backups {
+		return budget.Backups{Newest: newest * mb, Kept: kept, Keep: 7, Every: 24 * time.Hour}
+	}
+	for name, c := range map[string]struct {
+		grown, free int64 // in megabytes; the data has 100 afterwards
+		backups     budget.Backups
+		growth      int64
+		days        float64
+	}{
+		"no backups":                     {10, 450, budget.Backups{}, 10, 45},
+		"seven backups of half its size": {10, 450, daily(50, 7), 45, 10},
+		"two backups still to come":      {10, 550, daily(50, 5), 45, 10},
+		"backups that will not all fit":  {0, 150, daily(50, 1), 0, 3},
+	} {
+		w := newWorld(t, budget.Limits{})
+		for _, stored := range []int64{100 - c.grown, 100} {
+			w.disk = budget.Disk{Stored: stored * mb, Free: c.free * mb, Capacity: 1000 * mb, Backups: c.backups}
+			w.now = w.now.Add(24 * time.Hour)
+			w.sync()
+		}
+		s := w.Status()
+		if s.GrowthBytes != c.growth*mb || s.DaysLeft == nil || *s.DaysLeft != c.days || s.Filling != (c.days < 7) {
+			t.Errorf("with %s, the status is %+v, want a growth of %d MB and %v days", name, s, c.growth, c.days)
+		}
 	}
 }

@@ -11,8 +11,6 @@ import (
 const (
 	// warnDays is how many days before the reserve is reached the operator is warned.
 	warnDays = 7
-	// warnEvery is the time between two such warnings in the log.
-	warnEvery = 6 * time.Hour
 	// sampleEvery is the time between two samples of the data's size.
 	sampleEvery = time.Hour
 	// listed is how many payers a status names.
@@ -42,6 +40,37 @@ type Disk struct {
 	Stored   int64 // what the store, the access log, the accounts and all other data take
 	Free     int64
 	Capacity int64 // 0 if it is not known, in which case Free means nothing
+	Backups  Backups
+}
+
+// Backups describes the scheduled backups that take their space from the same [Disk]. The zero value has none.
+type Backups struct {
+	Newest     int64 // the size of the newest one, in bytes
+	Kept, Keep int   // how many there are, and how many the node keeps
+	Every      time.Duration
+}
+
+// withBackups returns how much of the disk a growth of the data takes, once every kept backup has a copy of it.
+func (d Disk) withBackups(growth int64) int64 {
+	packed := min(1, float64(d.Backups.Newest)/float64(max(1, d.Stored)))
+	return int64(float64(growth) * (1 + packed*float64(d.Backups.Keep)))
+}
+
+// daysUntil returns how long some free bytes will last, or nil if they will last for ever. Besides the daily growth,
+// each new backup takes more space until the node has as many as it keeps.
+func (d Disk) daysUntil(room, growth int64) *float64 {
+	b := d.Backups
+	toCome := b.Newest * int64(max(0, b.Keep-b.Kept))
+	var days float64
+	switch {
+	case toCome > room:
+		days = float64(room) / (float64(growth) + float64(b.Newest)*float64(day)/float64(b.Every))
+	case growth > 0:
+		days = float64(room-toCome) / float64(growth)
+	default:
+		return nil
+	}
+	return &days
 }
 
 // sample is the size of the data at a time.
@@ -109,33 +138,11 @@ func (l *Ledger) measure() {
 	}
 }
 
-// warnOfDisk logs when the reserve is near, reached, or free again. The caller holds syncing.
-func (l *Ledger) warnOfDisk() {
-	l.mu.Lock()
-	s := l.summary()
-	l.mu.Unlock()
-	log, now := l.options.Logger, l.options.Now()
-	due := now.Sub(l.diskWarned) >= warnEvery
-	switch {
-	case s.Full && (due || !l.wasFull):
-		l.diskWarned = now
-		log.Error("the disk is almost full, so the node stores no new records of strangers: /manual/reference/budgets",
-			"free", s.FreeBytes, "reserve", s.ReserveBytes)
-	case !s.Full && l.wasFull:
-		log.Info("the disk has room for the records of strangers again", "free", s.FreeBytes)
-	case s.Filling && due:
-		l.diskWarned = now
-		log.Warn("the disk is filling up, and the node will soon refuse the records of strangers: "+
-			"/manual/reference/budgets",
-			"days", int(*s.DaysLeft), "free", s.FreeBytes, "growth_per_day", s.GrowthBytes)
-	}
-	l.wasFull = s.Full
-}
-
 // summary is Status without the list of payers. The caller holds mu.
 func (l *Ledger) summary() *client.StorageBudgets {
 	s := &client.StorageBudgets{
-		GrowthBytes: l.growth(l.turnDay()), DomainLimit: l.options.Domain, StrangersLimit: l.options.Strangers,
+		GrowthBytes: l.disk.withBackups(l.growth(l.turnDay())),
+		DomainLimit: l.options.Domain, StrangersLimit: l.options.Strangers,
 		ReserveBytes: l.reserve(), Full: l.isFull(), Refused: l.refused,
 	}
 	s.StrangersBytes = l.stored.Strangers
@@ -144,12 +151,11 @@ func (l *Ledger) summary() *client.StorageBudgets {
 		return s
 	}
 	s.FreeBytes = max(0, l.disk.Free)
-	switch {
-	case s.Full:
+	if s.Full {
 		s.DaysLeft = new(0.0)
-	case s.GrowthBytes > 0:
-		s.DaysLeft = new(float64(s.FreeBytes-s.ReserveBytes) / float64(s.GrowthBytes))
-		s.Filling = *s.DaysLeft < warnDays
+	} else {
+		s.DaysLeft = l.disk.daysUntil(s.FreeBytes-s.ReserveBytes, s.GrowthBytes)
+		s.Filling = s.DaysLeft != nil && *s.DaysLeft < warnDays
 	}
 	return s
 }

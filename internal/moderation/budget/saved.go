@@ -67,7 +67,7 @@ func (l *Ledger) Part() view.Part {
 	}
 }
 
-// Sync measures the disk, warns if it is filling up, and saves what has changed. A follower reads what
+// Sync measures the disk, and saves what has changed. A follower reads what
 // the leader has saved instead. Call it once after Open, when the partners are known, and once before
 // the store closes.
 func (l *Ledger) Sync(ctx context.Context) error {
@@ -77,7 +77,6 @@ func (l *Ledger) Sync(ctx context.Context) error {
 	if l.options.Follower {
 		return l.load()
 	}
-	l.warnOfDisk()
 	if err := l.savePartners(ctx); err != nil {
 		return err
 	}
