@@ -71,6 +71,8 @@ package api
 
 import (
 	"cmp"
+	"context"
+	"log/slog"
 	"net/http"
 
 	"github.com/gin-gonic/gin"
@@ -120,6 +122,12 @@ func (a *API) Operator() http.Handler { return a.operator }
 
 // Metrics returns a handler of GET /metrics alone, for who has the bearer token.
 func (a *API) Metrics(token string) http.Handler { return a.operator.MetricsFor(token) }
+
+// WatchProblems looks for the node's problems every 15 seconds until ctx ends, and logs when each begins and ends.
+// Without it, the status and the metrics cannot tell how long a trouble has lasted. Call it at most once.
+func (a *API) WatchProblems(ctx context.Context, logger *slog.Logger) {
+	a.operator.WatchProblems(ctx, logger)
+}
 
 // EndStreams ends the answers that stay open, so that a server can shut down.
 func (a *API) EndStreams() { a.wire.EndStreams() }

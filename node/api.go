@@ -66,6 +66,9 @@ func (p *parts) newAPI() (*api.API, error) {
 			return p.certificates.Retry(func() { _, _ = c.ReachOwn(ctx) })
 		}
 	}
+	if p.sharing.onDatabase() {
+		options.Checks = append(options.Checks, p.sharing.check())
+	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {
 			return nil, err

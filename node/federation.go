@@ -16,6 +16,7 @@ import (
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/gossip/planner"
+	"mirnode/internal/rules/problems"
 	"mirnode/internal/trust/confirmation"
 	"mirnode/internal/view"
 	"mirnode/observer"
@@ -271,10 +272,10 @@ func (p *parts) recheckKey(ctx context.Context) error {
 
 func (p *parts) keyDoubt() string {
 	if _, err := p.config.PublishedDocuments(); err != nil {
-		return "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
+		return problems.SaysPublishInvalid
 	}
 	if p.ownKeyRevoked() {
-		return "the node's key has been revoked, so peers no longer accept it: /manual/guides/runbooks#a-stolen-key"
+		return problems.SaysKeyRevoked
 	}
 	if !p.keyMissing.Load() {
 		return ""

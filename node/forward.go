@@ -86,9 +86,12 @@ func (p *process) serveReaderBy(reader *role, w http.ResponseWriter, r *http.Req
 // others to the leader.
 func (p *process) Operator() http.Handler {
 	return p.peerChanges.watch(func(w http.ResponseWriter, r *http.Request) {
-		if p.routes().FollowerServesOperator(r) {
+		switch {
+		case p.routes().FollowerServesOperator(r):
 			p.serveAtOnce(w, r, (*api.API).Operator)
-		} else {
+		case r.Method == http.MethodGet && r.URL.Path == "/admin/status":
+			p.serveStatus(w, r)
+		default:
 			p.serveAtLeader(w, r, (*api.API).Operator, server.OperatorListener)
 		}
 	})

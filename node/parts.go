@@ -172,15 +172,17 @@ func openParts(ctx context.Context, e environment, s sharing) (*parts, error) {
 	return p, nil
 }
 
-// work starts what the node does by itself. All of it waits until the node is known not to be a copy.
+// work starts what the node does by itself. Apart from watching for problems, all of it waits until the node is
+// known not to be a copy.
 func (p *parts) work(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	var asking sync.WaitGroup
-	asking.Go(func() { p.guard.Run(ctx) })
+	var running sync.WaitGroup
+	running.Go(func() { p.guard.Run(ctx) })
+	running.Go(func() { p.watchProblems(ctx) })
 	stopJobs := p.runtime.StartAfter(initiative.Own(ctx, p.clockInDoubt), p.guard.Active())
 	return func() {
 		cancel()
-		asking.Wait()
+		running.Wait()
 		p.guard.Close()
 		stopJobs()
 	}

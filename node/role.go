@@ -42,7 +42,8 @@ func (p *process) newRole(ctx context.Context, epoch int64) (_ *role, err error)
 	}
 	r := &role{epoch: epoch}
 	s := sharing{
-		db: p.db, epoch: epoch, process: p.name, signed: p.signed, continues: p.lease.SawLogOpen(continueWithin),
+		db: p.db, epoch: epoch, process: p.name, lease: p.lease,
+		signed: p.signed, continues: p.lease.SawLogOpen(continueWithin),
 	}
 	if s.follows() {
 		current, err := p.db.Lease()

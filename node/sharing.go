@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/api"
 	"mirnode/internal/view"
 	"mirnode/node/internal/lease"
 	"mirnode/protocol"
@@ -26,6 +27,7 @@ type sharing struct {
 	db      *postgres.Server
 	epoch   int64  // of the lease under which the parts lead; 0 for a follower
 	process string // the name of the process
+	lease   *lease.Keeper
 
 	signed    translog.Checkpoint   // the newest that the process saw in earlier roles
 	continues bool                  // the process saw the log take entries within continueWithin
@@ -43,6 +45,11 @@ func (s sharing) role() view.Role {
 		return view.Follower
 	}
 	return view.Leader
+}
+
+// check fails /readyz while the database takes no writes. A database that is merely read-only passes all other checks.
+func (s sharing) check() api.Check {
+	return api.Check{Name: "database", Ready: func(context.Context) error { return s.lease.Lapsed() }, Uncached: true}
 }
 
 // open returns one of the node's DBs. On files it returns nil, and the caller opens its file.

@@ -30,6 +30,7 @@ import (
 	"mirnode/internal/moderation/withholding"
 	"mirnode/internal/rules/organisation"
 	"mirnode/internal/rules/personal"
+	"mirnode/internal/rules/problems"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -90,6 +91,7 @@ type APIKeys interface {
 // Status describes the node.
 type Status interface {
 	Readiness(ctx context.Context) client.Readiness
+	CostlyChecks(ctx context.Context) []client.Check
 
 	Describe() client.Node
 	StoreFault() error
@@ -148,6 +150,7 @@ type API struct {
 
 	mux    *http.ServeMux
 	routes map[string]route // by pattern
+	watch  problems.Watch
 
 	Coverage *coverage.View // nil: answers do not say what they cover
 }

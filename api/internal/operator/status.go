@@ -2,6 +2,8 @@ package operator
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 	"net/http"
 	"time"
 
@@ -21,13 +23,25 @@ func (a *API) machine() (m client.Machine) {
 		m = a.Machine()
 	}
 	m.UntrustedProxy = a.Wire.UntrustedProxy()
+	m.NoMail = a.Accounts != nil && !a.Accounts.SendsMail()
 	return m
 }
 
 // status is GET /admin/status.
 func (a *API) status(r *http.Request) (any, error) {
-	ready, stored := a.Status.Readiness(r.Context()), a.Store.Stats()
-	return status{Peers: a.Peers.List(), Status: client.Status{
+	s := a.describe(r.Context())
+	s.Objections = a.objections()
+	s.Resets = a.unfinishedResets()
+	s.Bars = a.bars()
+	return s, nil
+}
+
+// describe returns the node's status with its problems. It leaves out the lists of accounts and teams, which
+// take long to read and cause no problems.
+func (a *API) describe(ctx context.Context) status {
+	requested := time.Now()
+	ready, stored := a.Status.Readiness(ctx), a.Store.Stats()
+	s := status{Peers: a.Peers.List(), Status: client.Status{
 		Node: a.Status.Describe(), Ready: ready.Ready, Checks: ready.Checks,
 		UptimeSeconds: int64(a.Now().Sub(a.Started) / time.Second),
 		Keys:          client.KeyLookupStatus(a.Keys.Stats()),
@@ -39,9 +53,19 @@ func (a *API) status(r *http.Request) (any, error) {
 		},
 		Logs: a.logStatuses(), Machine: a.machine(), Mail: a.mailStatus(),
 		MissingLogs: a.missingLogs(), Quarantined: stored.Quarantined,
-		Coverage: a.Coverage.Now().Details(a.Now()), Objections: a.objections(),
-		Resets: a.unfinishedResets(), Bars: a.bars(),
-	}}, nil
+		Coverage: a.Coverage.Now().Details(a.Now()),
+	}}
+	s.Status.Peers = asClientsSee(s.Peers)
+	s.Problems = a.watch.See(&s.Status, requested)
+	return s
+}
+
+// asClientsSee converts the peers through their JSON, so that the node finds its problems in the very values that
+// `mir status` gets.
+func asClientsSee(list []peers.Status) (converted []client.Peer) {
+	encoded, _ := json.Marshal(list) // both types have only texts, numbers and times
+	_ = json.Unmarshal(encoded, &converted)
+	return converted
 }
 
 // missingLogs returns the logs that the node knows of and does not hold.

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/api/internal/wire"
 	"mirnode/client"
+	"mirnode/internal/rules/problems"
 	"mirnode/store"
 )
 
@@ -59,7 +60,9 @@ func (a *API) readyForClaims(c *gin.Context) error {
 
 // checkResults caches the results of the checks that cost something.
 type checkResults struct {
-	mu      sync.Mutex // guards the fields below; held during the checks, which one request runs for all
+	create sync.Once
+	// turn is a lock that guards the fields below. It is held during the checks, which one caller runs for all.
+	turn    chan struct{}
 	checked time.Time
 	results []client.Check
 }
@@ -74,7 +77,7 @@ const (
 // Readiness runs the checks of /readyz.
 func (a *API) Readiness(ctx context.Context) client.Readiness {
 	// These checks can take seconds, so they run first. The state of the store is then still current.
-	others := a.otherChecks(ctx)
+	others := a.CostlyChecks(context.WithoutCancel(ctx)) // a request that is cancelled does not cancel them
 	check := storeCheck(errors.Join(a.StoreFault(), a.Wire.Damage.Found()))
 	if stats := a.Store.Stats(); check.OK && stats.Damaged > 0 { // other records are readable
 		check.Detail = fmt.Sprintf("damaged records that have not been repaired yet: %d", stats.Damaged)
@@ -88,6 +91,11 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 		answer.Checks = append(answer.Checks, logCheck(a.logState(status), a.Store.Ready()))
 	}
 	answer.Checks = append(answer.Checks, others...)
+	for _, check := range a.Checks {
+		if check.Uncached {
+			answer.Checks = append(answer.Checks, check.run(ctx))
+		}
+	}
 	if covered := a.Coverage.Now(); covered.OutOfDate() {
 		answer.Checks = append(answer.Checks, coverageCheck(covered.Summary()))
 	}
@@ -97,23 +105,34 @@ func (a *API) Readiness(ctx context.Context) client.Readiness {
 	return answer
 }
 
-// otherChecks returns the results of the configured checks, and runs them if the last results are
-// too old. A request that is cancelled does not cancel the checks.
-func (a *API) otherChecks(ctx context.Context) []client.Check {
+// CostlyChecks returns the results of the configured checks that are cached, and runs them if the last results are
+// too old. If ctx ends first, it returns nil.
+func (a *API) CostlyChecks(ctx context.Context) []client.Check {
 	r := &a.checked
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if now := a.Now(); !r.checked.IsZero() && now.Sub(r.checked) < readinessAge {
+	r.create.Do(func() { r.turn = make(chan struct{}, 1) })
+	select {
+	case r.turn <- struct{}{}:
+		defer func() { <-r.turn }()
+	case <-ctx.Done():
+		return nil
+	}
+	if !r.checked.IsZero() && a.Now().Sub(r.checked).Abs() < readinessAge { // the clock may have been set back
 		return r.results
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readinessTime)
+	checking, cancel := context.WithTimeout(ctx, readinessTime)
 	defer cancel()
-	r.results = nil
+	var results []client.Check
 	for _, check := range a.Checks {
-		r.results = append(r.results, check.run(ctx))
+		if !check.Uncached {
+			results = append(results, check.run(checking))
+		}
 	}
+	if ctx.Err() != nil {
+		return nil
+	}
+	r.results = results
 	r.checked = a.Now()
-	return r.results
+	return results
 }
 
 // StoreFault returns why the store takes nothing, or nil if only the local log is at fault.
@@ -152,9 +171,9 @@ func storeCheck(err error) client.Check {
 	case errors.Is(err, store.ErrIndexing):
 		return client.Check{Name: "store", Detail: "the index is being rebuilt"}
 	case damaged:
-		return client.Check{Name: "store", Detail: "the store has found damage"}
+		return client.Check{Name: "store", Detail: problems.SaysDamaged}
 	case errors.Is(err, store.ErrReadOnly):
-		return client.Check{Name: "store", Detail: "the store is read-only"}
+		return client.Check{Name: "store", Detail: problems.SaysReadOnly}
 	default:
 		return client.Check{Name: "store", Detail: "the store is not available"}
 	}
@@ -168,6 +187,8 @@ type Check struct {
 	Ready func(ctx context.Context) error
 	// Doubt returns what may be wrong although claims can be taken; "" for nothing. It may be nil.
 	Doubt func() string
+	// Uncached runs the check for every request, instead of keeping its result. It must then be quick.
+	Uncached bool
 }
 
 func (check Check) run(ctx context.Context) client.Check {

@@ -74,6 +74,8 @@ type Keeper struct {
 	// takeover is when a change of leader closed a log that had just been open. It is zero once the
 	// log is open again.
 	takeover time.Time
+	renewed  time.Time // when the lease was last seen to be renewed or taken, by any process
+	fault    error     // of the last step
 }
 
 // Leader is the process that held the lease when it was last read.
@@ -86,7 +88,7 @@ type Leader struct {
 
 // NewKeeper returns a keeper that has not yet read the lease.
 func NewKeeper(db *postgres.Server, process Process, o Options) *Keeper {
-	k := &Keeper{db: db, process: process, now: o.Now, self: postgres.Holder{
+	k := &Keeper{db: db, process: process, now: o.Now, renewed: time.Now(), self: postgres.Holder{
 		Name: o.Name, Lock: o.Lock, Shared: o.Shared, Settings: sentence(o.Shared), Closed: Starting,
 	}}
 	k.leader.Term, k.endTerm = context.WithCancel(context.Background())
@@ -111,11 +113,16 @@ func (k *Keeper) Join(address string) error {
 
 // Step renews the lease, takes it if it has expired, or reads what its holder announces. It should
 // be called several times within postgres.LeaseTime.
-func (k *Keeper) Step() error {
+func (k *Keeper) Step() (err error) {
 	if epoch := k.Epoch(); epoch != 0 {
-		return k.renew(epoch)
+		err = k.renew(epoch)
+	} else {
+		err = k.watch()
 	}
-	return k.watch()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.fault = err
+	return err
 }
 
 func (k *Keeper) watch() error {
@@ -153,7 +160,11 @@ func (k *Keeper) read() (current postgres.Lease, renewed bool, err error) {
 	if current.Closed == Starting || newTerm && current.Closed != "" {
 		k.beginTakeover()
 	}
-	return current, !current.Until.Equal(before.Until), nil
+	renewed = !current.Until.Equal(before.Until)
+	if renewed {
+		k.renewed = time.Now()
+	}
+	return current, renewed, nil
 }
 
 // compare returns why this process must not append under another holder's lease, or "". Differing
@@ -178,6 +189,7 @@ func (k *Keeper) take(current postgres.Lease) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.epoch, k.leader.Address = epoch, k.self.Address
+	k.renewed = time.Now()
 	k.beginTerm()
 	k.beginTakeover()
 	return nil
@@ -203,6 +215,11 @@ func (k *Keeper) renew(epoch int64) error {
 	self := k.self
 	self.Clock, self.Closed = k.now(), k.process.Closed(epoch)
 	err := k.db.Renew(epoch, self, postgres.LeaseTime)
+	if err == nil {
+		k.mu.Lock()
+		k.renewed = time.Now()
+		k.mu.Unlock()
+	}
 	switch {
 	case err == nil && self.Closed == "":
 		k.setLogOpen(time.Now())

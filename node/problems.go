@@ -1,0 +1,90 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"log/slog"
+	"maps"
+	"net/http"
+
+	"mirnode/api"
+	"mirnode/client"
+	"mirnode/internal/rules/problems"
+	"mirnode/node/internal/server"
+)
+
+// watchProblems keeps the list of problems current until ctx ends. Nobody leaves a development node or a copy for
+// inspection alone, so those do not test their resolver unasked.
+func (p *parts) watchProblems(ctx context.Context) {
+	switch {
+	case p.config.IsMirror(): // `mir mirror` tells its user in its own words
+		p.api.WatchProblems(ctx, slog.New(slog.DiscardHandler))
+	case p.config.Domain != "" && !p.config.Inspect:
+		p.api.WatchProblems(ctx, p.logger.With("package", "problems"))
+	}
+}
+
+// serveStatus answers GET /admin/status on a database. The status is the leader's, together with the problems
+// that only this process has. If no leader can answer, a process with problems gives its own status.
+func (p *process) serveStatus(w http.ResponseWriter, r *http.Request) {
+	switch {
+	case p.lease.Lapsed() != nil:
+		p.serveAtOnce(w, r, (*api.API).Operator)
+	case p.lease.Epoch() != 0:
+		p.serveAsLeader(w, r, (*api.API).Operator)
+	default:
+		p.serveFollowerStatus(w, r)
+	}
+}
+
+func (p *process) serveFollowerStatus(w http.ResponseWriter, r *http.Request) {
+	own, leader := newRecording(), newRecording()
+	p.serveAtOnce(own, r, (*api.API).Operator)
+	p.forward(leader, r, server.OperatorListener)
+	ownStatus, status := own.status(), leader.status()
+	switch {
+	case ownStatus == nil || len(ownStatus.Problems) == 0:
+		leader.writeTo(w)
+	case status == nil:
+		own.writeTo(w)
+	default:
+		problems.Complete(status)
+		problems.AddFollower(status, ownStatus)
+		leader.body = *bytes.NewBuffer(problems.Into(leader.body.Bytes(), status.Problems))
+		leader.writeTo(w)
+	}
+}
+
+// recording is an answer that has not been sent yet.
+type recording struct {
+	header http.Header
+	code   int
+	body   bytes.Buffer
+}
+
+func newRecording() *recording { return &recording{header: make(http.Header), code: http.StatusOK} }
+
+// Header implements [http.ResponseWriter].
+func (a *recording) Header() http.Header { return a.header }
+
+// WriteHeader implements [http.ResponseWriter].
+func (a *recording) WriteHeader(code int) { a.code = code }
+
+// Write implements [http.ResponseWriter].
+func (a *recording) Write(data []byte) (int, error) { return a.body.Write(data) }
+
+// status returns the status in the answer, or nil if the answer is a refusal.
+func (a *recording) status() (status *client.Status) {
+	if a.code != http.StatusOK || json.Unmarshal(a.body.Bytes(), &status) != nil {
+		return nil
+	}
+	return status
+}
+
+func (a *recording) writeTo(w http.ResponseWriter) {
+	maps.Copy(w.Header(), a.header)
+	w.Header().Del("Content-Length")
+	w.WriteHeader(a.code)
+	_, _ = a.body.WriteTo(w) // an error means that the client is gone
+}
