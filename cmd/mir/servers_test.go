@@ -160,7 +160,7 @@ func TestSetupFindsAValidatingResolver(t *testing.T) {
 		process := network.NewProcess(t.Context(), config)
 		ended := make(chan error, 1)
 		go func() { ended <- process.Run(slog.New(slog.DiscardHandler)) }()
-		h.expect("status --wait 10s", "  answers are validated")
+		h.expect("status --wait 10s --verbose", "  answers are validated")
 		h.validating.Store(false)
 		h.expect("status", "answers are not validated")
 		process.Stop()

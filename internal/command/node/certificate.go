@@ -2,32 +2,10 @@ package node
 
 import (
 	"net/http"
-	"slices"
-	"time"
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 )
-
-// certificate shows when the certificate expires, and warns if its renewal is overdue. Renewal is due
-// when a third of the lifetime is left, so it has been failing for a while when a sixth is left.
-// configs/mirnode-alerts.yml has the same rule.
-func (s *screen) certificate() {
-	starts, ends := s.Machine.CertificateStarts, s.Machine.CertificateEnds
-	if ends.IsZero() {
-		state := "none of its own"
-		if slices.ContainsFunc(s.Checks, isCertificateCheck) {
-			state = "waiting for a certificate"
-		}
-		s.Add("TLS", state)
-		return
-	}
-	s.Addf("TLS", "the certificate expires on %s", ends.Format(time.DateOnly))
-	if ends.Sub(s.Node.Time) < min(ends.Sub(starts)/6, 14*day) {
-		s.needs("the certificate expires soon, or has expired",
-			"Unless tls.acme is set, renew it yourself (certbot renew). The node reloads it automatically.")
-	}
-}
 
 // isCertificateCheck recognises the check that only a node with tls.acme has.
 func isCertificateCheck(check client.Check) bool { return check.Name == "certificate" }

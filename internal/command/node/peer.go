@@ -1,15 +1,18 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"net/http"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/secret"
+	"mirnode/internal/base/wait"
 	"mirnode/internal/command/cli"
 	"mirnode/node"
 )
@@ -21,7 +24,8 @@ func newPeerAddCommand() *cobra.Command {
 		Long: "Adds the domain to peers.domains in the node's settings. The node starts to mirror it without a\n" +
 			"restart. The other operator has to add your domain too. On PostgreSQL, run the command for\n" +
 			"each process of the node.\n\n" +
-			"The command also gives a closed peer its vote back, even if that peer now has another key.",
+			"The command says whether the peer's node was found, but adds the peer and exits with 0 either way.\n" +
+			"It also gives a closed peer its vote back, even if that peer now has another key.",
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerAdd,
 	}
@@ -84,12 +88,29 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	if c.file == "" {
-		return printUnsaved(cmd, raw, c.domain+" is now a peer. Its operator has to add your domain too.", "add it to")
+	listed := ""
+	if c.file != "" {
+		if err := addToSetting(c.file, "peers", "domains", c.domain); err != nil {
+			return cli.WithHint("the node has the peer only until it stops: "+err.Error(),
+				editAdvice(err, "add the domain to"))
+		}
+		listed = ", and is listed in " + c.file
 	}
-	if err := addToSetting(c.file, "peers", "domains", c.domain); err != nil {
-		return cli.WithHint("the node has the peer only until it stops: "+err.Error(),
-			editAdvice(err, "add the domain to"))
+	result := c.domain + " is now a peer" + listed + ". "
+	switch peer := awaitFirstContact(cmd, c.domain); {
+	case peer.Admitted:
+		result += "Its node was found at " + cli.Printable(peer.URL) + ". Its operator has to add " +
+			cmp.Or(c.config.Domain, "your domain") + " too."
+	case peer.LastError == "":
+		result += "Its node has not answered yet, so check it with: mir status"
+	default:
+		result = c.domain + " was added" + listed + ", but this node cannot follow it yet."
+		cli.Note(cmd, "warning: no usable node was found for %s: %s", c.domain, peer.LastError)
+		cli.Note(cmd, "This node keeps trying, and meanwhile tells readers that it may lack records. If the name is "+
+			"wrong, run: mir admin peer remove %s", c.domain)
+	}
+	if c.file == "" {
+		return printUnsaved(cmd, raw, result, "add it to")
 	}
 	if c.config.Store.URL != "" {
 		cli.Note(cmd, "Run this command for each of the other processes too, so that they keep the peer when they "+
@@ -98,8 +119,30 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	if cli.WantsJSON(cmd) {
 		return cli.PrintRaw(cmd, raw)
 	}
-	return cli.Print(cmd, "%s is now a peer, and is listed in %s. Its operator has to add %s too.\n", c.domain,
-		c.file, c.config.Domain)
+	return cli.Print(cmd, "%s\n", result)
+}
+
+// contactPatience is how long `mir admin peer add` waits for the node's first contact with the peer.
+const contactPatience = 15 * time.Second
+
+// awaitFirstContact returns the state of a new peer once the node has found it, or has failed to. The result is the
+// zero value if neither happens in time.
+func awaitFirstContact(cmd *cobra.Command, domain string) client.Peer {
+	for end := time.Now().Add(contactPatience); time.Now().Before(end); {
+		_, status, _, err := askStatus(cmd)
+		if err != nil {
+			break
+		}
+		for _, peer := range status.Peers {
+			if peer.Domain == domain && (peer.Admitted || peer.LastError != "") {
+				return peer
+			}
+		}
+		if !wait.For(cmd.Context(), time.Second/10) {
+			break
+		}
+	}
+	return client.Peer{}
 }
 
 func runPeerRemove(cmd *cobra.Command, args []string) error {

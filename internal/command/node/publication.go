@@ -1,7 +1,6 @@
 package node
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -9,49 +8,11 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/wait"
-	"mirnode/internal/command/cli"
+	"mirnode/internal/rules/problems"
 )
 
-const (
-	addPeerAdvice     = "Agree with another operator that each of you runs: mir admin peer add DOMAIN"
-	unpublishedAdvice = "Peers fetch records from this node. At least one of them must be running, must have added " +
-		"this node, must be able to connect to it, and must accept its records, which needs the same network."
-
-	// publicationPatience is longer than a node takes to ask its peers.
-	publicationPatience = 8 * time.Second
-)
-
-// publication warns of records that only this node has.
-func (s *screen) publication() {
-	p := s.Machine.Publication
-	switch {
-	case p == nil:
-	case p.State == client.PublicationNoPeers:
-		s.needs("no other node mirrors this node's log, so a lost disk would lose everything since the last backup",
-			addPeerAdvice)
-	case p.State == client.PublicationFailed:
-		problem := "no peer has confirmed that it has " + unpublishedRecords(p)
-		if !p.Since.IsZero() {
-			problem += "; publication has been held up for " + roughly(max(0, s.Node.Time.Sub(p.Since)))
-		}
-		s.needs(problem, "%s", strings.Join(whyUnpublished(p), "\n    "))
-	}
-}
-
-func unpublishedRecords(p *client.Publication) string {
-	if count := p.Size - p.PublishedSize; count > 1 {
-		return fmt.Sprintf("this node's last %d records", count)
-	}
-	return "this node's last record"
-}
-
-// whyUnpublished returns a line about each peer, and then the advice.
-func whyUnpublished(p *client.Publication) (lines []string) {
-	for _, reason := range p.Reasons {
-		lines = append(lines, cli.Printable(reason))
-	}
-	return append(lines, unpublishedAdvice)
-}
+// publicationPatience is longer than a node takes to ask its peers.
+const publicationPatience = 8 * time.Second
 
 // awaitPublication has the command's node ask its peers, and returns the result. It returns nil if the
 // node does not say.
@@ -76,10 +37,10 @@ func setupVerdict(p *client.Publication) string {
 	switch {
 	case p == nil:
 	case p.State == client.PublicationNoPeers:
-		return live + "\nIt has no peers yet, so other nodes do not get its records.\n" + addPeerAdvice
+		return live + "\nIt has no peers yet, so other nodes do not get its records.\n" + problems.AddPeerRemedy
 	case p.State == client.PublicationFailed:
-		return "The node is running, but no peer has confirmed that it has " + unpublishedRecords(p) + ".\n     " +
-			strings.Join(whyUnpublished(p), "\n     ") + "\nThen run this command again."
+		return "The node is running, but no peer has confirmed that it has " + problems.UnpublishedRecords(p) +
+			".\n     " + strings.Join(problems.UnpublishedRemedy(p), "\n     ") + "\nThen run this command again."
 	}
 	return live
 }

@@ -13,11 +13,13 @@ import (
 	"filippo.io/age"
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/configs"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
+	"mirnode/internal/rules/problems"
 	"mirnode/node"
 )
 
@@ -128,33 +130,37 @@ func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 	return makeFolders(serviceOf(settings), c.Backup.Dir, filepath.Dir(c.Origin.SignedFile))
 }
 
-// recovery says whether the node's recovery file would restore it as it is now.
-func (s *screen) recovery(settings string, c *node.Config) {
+// checkRecovery finds out whether the node's recovery file would restore it as it is now. If not, it adds a problem
+// to the status. Otherwise it returns a sentence about the file.
+func checkRecovery(settings string, c *node.Config, status *client.Status) (state string) {
 	path := recoveryPath(settings)
 	kept, err := readRecovery(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		s.Add("recovery", "there is no recovery file; `mir setup --recovery` writes one")
-		return
+		return "there is no recovery file; `mir setup --recovery` writes one"
 	}
 	var current *recovery.Recovery
 	if err == nil {
 		current, err = collectRecovery(settings, c, kept.Key)
 	}
-	switch {
+	report := func(name, message, remedy string) { problems.Add(status, problems.New(name, message, remedy)) }
+	switch m := &status.Machine; {
 	case errors.Is(err, fs.ErrPermission):
-		s.Add("recovery", "only the owner of "+path+" can check it")
+		return "only the owner of " + path + " can check it"
 	case errors.Is(err, fs.ErrNotExist): // other missing files are no error
-		s.needs("the master key is missing: "+err.Error(),
-			"Put it back, or follow the steps at /manual/guides/manage-accounts#if-the-master-key-is-lost-or-leaked")
+		report(problems.MasterKey, "the master key is missing: "+err.Error(), problems.MasterKeyRemedy)
 	case err != nil:
-		s.needs("the recovery file cannot be checked: "+err.Error(), "If it is damaged, put your copy back.")
-	case s.Machine.Database && !bytes.Equal(current.Encode(), kept.Encode()):
-		s.needs("the recovery file is out of date", "Run `mir setup`, and replace your copy of %s.", cli.Printable(path))
-	case !s.Machine.Database && !slices.Contains(s.Machine.BackupRecipients, kept.Key.Recipient().String()):
-		s.needs("the recovery file cannot decrypt the node's backups", "Run `mir setup --recovery`, and restart the node.")
-	case !s.Machine.Database:
-		s.Add("recovery", path+" decrypts the backups, which contain the settings")
+		report(problems.RecoveryFile, "the recovery file cannot be checked: "+err.Error(),
+			"If it is damaged, put your copy back.")
+	case m.Database && !bytes.Equal(current.Encode(), kept.Encode()):
+		report(problems.RecoveryFile, "the recovery file is out of date",
+			"Run `mir setup`, and replace your copy of "+path+".")
+	case m.Database:
+		return path + " is up to date"
+	case !slices.Contains(m.BackupRecipients, kept.Key.Recipient().String()):
+		report(problems.RecoveryFile, "the recovery file cannot decrypt the node's backups",
+			"Run `mir setup --recovery`, and restart the node.")
 	default:
-		s.Add("recovery", path+" is up to date")
+		return path + " decrypts the backups, which contain the settings"
 	}
+	return ""
 }

@@ -2,23 +2,17 @@ package node
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"mirnode/client"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/rules/problems"
 )
 
-const (
-	// maxUserLines is how many of the domains that store the most get a line.
-	maxUserLines = 5
-	// maxFiles is how many parts of the data folder are named.
-	maxFiles = 4
-)
-
-// budgets shows who has used the most disk space today, and how long the disk will last.
+// budgets shows who has used the most disk space today.
 func (s *screen) budgets() {
 	b := s.Machine.Budgets
 	if b == nil {
@@ -27,78 +21,45 @@ func (s *screen) budgets() {
 	if len(b.Files) > 0 {
 		s.Add("data", describeFiles(b.Files))
 	}
-	s.Addf("today", "strangers have stored %s", usedOf(b.StrangersBytes, b.StrangersLimit))
+	s.Addf("today", "strangers have stored %s", problems.Used(b.StrangersBytes, b.StrangersLimit))
 	if b.SignedUpBytes > 0 {
-		s.Addf("today", "accounts and their issuers have stored another %s", usedOf(b.SignedUpBytes, 0))
+		s.Addf("today", "accounts and their issuers have stored another %s", amount.Bytes(b.SignedUpBytes))
 	}
-	for _, user := range b.Largest[:min(len(b.Largest), maxUserLines)] {
+	for _, user := range b.Largest {
 		s.storedBy(user, cmp.Or(user.Limit, b.DomainLimit))
-	}
-	if b.Postponed > 0 {
-		s.Addf("postponed", "%s of other nodes, which this node will fetch when its budgets allow",
-			cli.Plural(int(b.Postponed), "record"))
-	}
-	switch {
-	case b.Full:
-		s.needs("the disk is almost full, so the node stores nothing new for strangers",
-			"Free some space or enlarge the disk. The manual has more: /manual/reference/budgets")
-	case b.Filling && b.DaysLeft != nil:
-		s.needs(fmt.Sprintf("the data grows by %s a day, so the node will refuse strangers within %s",
-			usedOf(b.GrowthBytes, 0), cli.Plural(int(*b.DaysLeft)+1, "day")),
-			"Enlarge the disk, or lower limits.strangers_mb_per_day. The manual has more: /manual/reference/budgets")
 	}
 }
 
 // storedBy shows what one payer has stored today. limit is its budget in bytes.
 func (s *screen) storedBy(user client.StorageUser, limit int64) {
-	label, excess := "stored by", user.Domain+" has sent more than the storage budgets allow today"
+	label := "stored by"
 	if user.Reads {
-		label, excess = "reads by", user.Domain+" has read more than the storage budgets allow today"
+		label = "reads by"
 	}
-	var note string
+	var remark string
 	switch {
 	case user.Exempt:
-		note, limit = " (exempt)", 0
-	case s.isBlocked(user.Domain):
-		note = " (blocked)"
+		remark, limit = " (exempt)", 0
+	case problems.IsBlocked(user.Domain, s.blocks):
+		remark = " (blocked)"
 	case user.Share:
-		note = " (its share at another node)"
-	case user.NoDomain && user.Refused > 0:
-		note = " (no domain), and was refused " + cli.Plural(int(user.Refused), "time")
-		s.needs(excess, "%s", adviceWithoutDomain(user.Domain))
+		remark = " (its share at another node)"
 	case user.NoDomain:
-		note = " (no domain)"
-	case user.Reads && user.Refused > 0:
-		note = ", and was refused " + cli.Plural(int(user.Refused), "time")
-		s.needs(excess, "Its records are not affected. If you trust it, add it to limits.exempt_domains.")
-	case user.Refused > 0:
-		note = ", and was refused " + cli.Plural(int(user.Refused), "time")
-		s.needs(excess,
-			"If you trust it, add it to limits.exempt_domains. If it sends spam, run: mir admin block %s --reason spam",
-			cli.ShellQuote(user.Domain))
+		remark = " (no domain)"
 	}
-	s.Addf(label, "%s: %s%s", user.Domain, usedOf(user.Bytes, limit), note)
+	s.Addf(label, "%s: %s%s", user.Domain, problems.Used(user.Bytes, limit), remark)
 }
 
-// adviceWithoutDomain says what to do about a sender without a domain that has used up a budget.
-func adviceWithoutDomain(id string) string {
-	const raise = "To allow more, raise limits.domain_mb_per_day and limits.strangers_mb_per_day."
-	if !strings.HasPrefix(id, "acc_") {
-		return raise
-	}
-	return raise + " If it sends spam, run: mir admin account suspend " + cli.ShellQuote(id) + " --reason spam"
-}
-
-// describeFiles adds up the data folder, and names its largest parts.
+// describeFiles adds up the data folder, and names its parts, the largest first.
 func describeFiles(sizes map[string]int64) string {
 	largestFirst := func(a, b string) int { return cmp.Or(cmp.Compare(sizes[b], sizes[a]), cmp.Compare(a, b)) }
 	var total int64
 	var parts []string
 	for _, name := range slices.SortedFunc(maps.Keys(sizes), largestFirst) {
 		total += sizes[name]
-		parts = append(parts, name+" "+usedOf(sizes[name], 0))
+		parts = append(parts, name+" "+amount.Bytes(sizes[name]))
 	}
-	return usedOf(total, 0) + ": " + strings.Join(parts[:min(len(parts), maxFiles)], ", ")
+	return amount.Bytes(total) + ": " + strings.Join(parts, ", ")
 }
 
 // blocksOf returns the node's blocks if its status lists domains. It returns nil if the node does not
@@ -112,19 +73,4 @@ func blocksOf(operator *cli.Client, status *client.Status) []client.Block {
 		return nil
 	}
 	return list.Blocks
-}
-
-// isBlocked reports whether a block covers the domain with all its subdomains.
-func (s *screen) isBlocked(domain string) bool {
-	return slices.ContainsFunc(s.blocks, func(b client.Block) bool {
-		return !b.Lifted && strings.HasSuffix("."+domain, "."+b.Target)
-	})
-}
-
-// usedOf describes a number of bytes, and their limit unless that is 0.
-func usedOf(used, limit int64) string {
-	if limit == 0 {
-		return inBytes(uint64(used))
-	}
-	return inBytes(uint64(used)) + " of " + inBytes(uint64(limit))
 }

@@ -17,17 +17,6 @@ const maxCoverageLines = 8
 // inSync describes a peer about which there is nothing more to say.
 const inSync = "in sync"
 
-// restoreLostRecords reports whether answers are partial until the operator has reviewed a restore. A
-// node whose own log is behind for any other reason accepts no claims.
-func (s *screen) restoreLostRecords() bool {
-	if !s.Ready || s.Machine.Restore == nil || s.Coverage == nil {
-		return false
-	}
-	return slices.ContainsFunc(s.Coverage.Logs, func(log client.CoveredLog) bool {
-		return log.Source == client.SourceOwn && log.Reason == client.ReasonBehind
-	})
-}
-
 // coverage shows how current the node's answers are, and the other logs that are not simply in sync.
 func (s *screen) coverage() {
 	if s.Coverage == nil || len(s.Peers) == 0 {

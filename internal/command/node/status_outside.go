@@ -2,57 +2,51 @@ package node
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/base/ownaddress"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/logs/owner"
+	"mirnode/internal/rules/problems"
 )
 
-// surroundings shows what the node has found out of place when it started.
-func (s *screen) surroundings() {
-	if logs := s.Machine.ForeignLogs; len(logs) > 0 {
-		s.needs("the data is mixed with that of another domain or network: "+strings.Join(logs, ", "), "%s", owner.Repair)
-	}
-	// Any client on a private network can send such headers, so this must not make the node count as unhealthy.
-	if proxy := s.Machine.UntrustedProxy; proxy != "" {
-		s.Addf("limits", "%s sends forwarding headers, and has run into a limit: if it is your proxy, add it to "+
-			"trusted_proxies", cli.Printable(proxy))
-	}
-	if s.Machine.ProxyWarning != "" {
-		s.Add("proxy", cli.Printable(s.Machine.ProxyWarning))
-	}
+// outside describes what the command has checked itself. A field is "" if there is nothing to say.
+type outside struct {
+	recovery string // the state of the recovery file
+	address  string // whether the node's public address answers
 }
 
-// outside adds what the node cannot see from within, such as a proxy that has stopped or an old
-// recovery file. That needs the node's settings, so it adds nothing for a node that was named by its
-// listener.
-func (s *screen) outside(cmd *cobra.Command) {
+// lookFromOutside adds to a status the problems that the node cannot see from within, such as a proxy that has
+// stopped or an old recovery file. That needs the node's settings, so it does nothing for a node that was named by
+// its listener.
+func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 	if cli.NamesOperator(cmd) || !cli.HasSettings(cmd) {
-		return
+		return seen
 	}
 	config, err := cli.ReadConfig(cmd)
-	if err != nil {
-		s.needs("the settings have a mistake: "+err.Error(), "Correct %s before the node starts again.",
-			cmp.Or(cli.ConfigFile(cmd), "the MIR_* variables"))
-		return
+	if err != nil && !errors.Is(err, fs.ErrPermission) { // a monitor's user may be unable to read them
+		problems.Add(status, problems.New(problems.Settings, "the settings have a mistake: "+err.Error(),
+			"Correct "+cmp.Or(cli.ConfigFile(cmd), "the MIR_* variables")+" before the node starts again."))
 	}
-	if s.Node.Domain == nil || *s.Node.Domain != config.Domain {
-		return
+	if err != nil || status.Node.Domain == nil || *status.Node.Domain != config.Domain {
+		return seen
 	}
 	if file := cli.ConfigFile(cmd); file != "" && !secret.Fixed(file) {
-		s.recovery(file, &config)
+		seen.recovery = checkRecovery(file, &config, status)
 	}
 	address, err := config.ReachOwn(cmd.Context())
-	if err == nil {
-		s.Add("address", address+" answers")
-		return
+	seen.address = address + " answers"
+	if err != nil {
+		seen.address = address + " does not answer"
+		remedy := "Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and " +
+			"AAAA records.\n" + ownaddress.Advice
+		problems.Add(status, problems.New(problems.Unreachable,
+			address+" cannot be reached from this machine: "+err.Error(), strings.Split(remedy, "\n")...))
 	}
-	s.Add("address", address+" does not answer")
-	s.needs(address+" cannot be reached from this machine: "+err.Error(),
-		"Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and AAAA records."+
-			"\n    %s", strings.ReplaceAll(ownaddress.Advice, "\n", "\n    "))
+	return seen
 }

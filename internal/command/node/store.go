@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/backup"
+	"mirnode/internal/base/amount"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/logs/owner"
 	"mirnode/node"
@@ -127,7 +128,7 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, map[string]uint64{"bytesBefore": before, "bytes": sizeOf(dir)})
 	}
-	return cli.Print(cmd, "%s used %s, and now uses %s\n", dir, inBytes(before), inBytes(sizeOf(dir)))
+	return cli.Print(cmd, "%s used %s, and now uses %s\n", dir, amount.Bytes(before), amount.Bytes(sizeOf(dir)))
 }
 
 // noteRemainingDamage says what a compaction could not repair.

@@ -21,8 +21,8 @@ func validates(ctx context.Context, c discovery.Config) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	validated, err := discoverer.Validates(ctx)
-	return validated, errors.Join(err, discoverer.Close())
+	does, err := discoverer.Validates(ctx)
+	return does, errors.Join(err, discoverer.Close())
 }
 
 // findLocalResolver returns a resolver on this machine that validates DNSSEC, or "", and says which.
@@ -39,23 +39,31 @@ func findLocalResolver(cmd *cobra.Command) string {
 	return ""
 }
 
-// validation shows whether the node's resolver validates DNSSEC. The command asks the resolver itself,
-// so that monitors which poll the node's status cause no further questions.
-func (s *screen) validation(cmd *cobra.Command) {
+// validation says whether a node's resolver validates DNSSEC. It is "" if the resolver does not work.
+type validation string
+
+const (
+	validated         validation = "answers are validated"
+	notValidated      validation = "answers are not validated: see /manual/reference/resolver"
+	validationUnknown validation = "it is not known whether answers are validated, because the resolver has none " +
+		"for the root zone"
+)
+
+// askValidation asks the node's resolver directly, so that monitors which poll the node's status cause no further
+// questions.
+func askValidation(cmd *cobra.Command, status *client.Status) validation {
 	works := func(c client.Check) bool { return c.Name == "resolver" && c.OK && c.Detail == "" }
-	if !slices.ContainsFunc(s.Checks, works) {
-		return
+	if !slices.ContainsFunc(status.Checks, works) {
+		return ""
 	}
 	config, _ := cli.ReadConfig(cmd) // only a resolver with TLS may need the settings
 	authorities, _ := pemfile.ReadCertificates(config.Discovery.ExtraCAFile)
-	validated, err := validates(cmd.Context(), discovery.Config{Resolvers: s.Machine.Resolvers, ExtraCAs: authorities})
+	does, err := validates(cmd.Context(), discovery.Config{Resolvers: status.Machine.Resolvers, ExtraCAs: authorities})
 	switch {
 	case err != nil:
-		s.Add("dnssec",
-			"it is not known whether answers are validated, because the resolver has none for the root zone")
-	case validated:
-		s.Add("dnssec", "answers are validated")
-	default:
-		s.Add("dnssec", "answers are not validated: see /manual/reference/resolver")
+		return validationUnknown
+	case does:
+		return validated
 	}
+	return notValidated
 }
