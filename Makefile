@@ -80,7 +80,7 @@ DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 # These tests compare the manual with the code and with the suite's quotations, without following any guide.
 MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
 MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
-	./internal/format/eventlist ./internal/trust/position ./node ./pages ./protocol
+	./internal/format/eventlist ./internal/rules/problems ./internal/trust/position ./node ./pages ./protocol
 
 .PHONY: help demo check test test-manual test-system test-program test-outside test-apart repeat times modules all-modules
 .PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
@@ -232,9 +232,10 @@ soak-kills: deps test-program
 soak-restarts: deps test-program
 	$(IN_MEMORY) $(SOAK_TEST) ./test/restart $(call sized,-points 20,-every-point)
 
-soak-stories:
+soak-stories: deps
 	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
 	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
+	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
 
 soak-key-ends:
 	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table

@@ -32,6 +32,7 @@ var (
 
 // judge heals the federation, and questions it after a rest and after a restart.
 func (w *world) judge() {
+	w.wantRefusalsExplained()
 	w.heal()
 	w.stage = "after the rest"
 	time.Sleep(*rest)
@@ -144,6 +145,7 @@ func (w *world) question() map[*member]answers {
 		m.compare("nodes differ in", all[m], all[nodes[0]], nodes[0])
 		m.wantPromises()
 		m.wantHealth()
+		m.wantNoProblems()
 		m.wantForgeriesSeen()
 	}
 	return all

@@ -126,6 +126,13 @@ func (p *Pair) Dump(schema string) (restore func()) {
 
 func (p *Pair) plainURL() string { return strings.TrimSuffix(p.URL(""), "&search_path=") }
 
+// SetReadOnly makes the primary refuse all writes, as providers do when a database is full, or ends that. Other
+// methods fail meanwhile. Running sessions follow before their next statement.
+func (p *Pair) SetReadOnly(is bool) {
+	p.run("psql", "-qAt", "-c", fmt.Sprint("ALTER SYSTEM SET default_transaction_read_only = ", is),
+		"-c", "SELECT pg_reload_conf()", p.plainURL()+"&options=-c%20default_transaction_read_only%3Doff")
+}
+
 // Set changes a setting of the primary.
 func (p *Pair) Set(name, value string) {
 	p.Exec(fmt.Sprintf("ALTER SYSTEM SET %s = '%s'", name, value))
