@@ -95,7 +95,7 @@ the_editor_signs_up() {
 start_peer() {
 	mir domain check node.example | tee check.txt
 	test "$(grep '^  warn' check.txt)" = '  warn  the TXT records are not protected by DNSSEC'
-	says 'answers are not validated' mir status # this world has no signed root
+	says 'answers are not validated' mir status --verbose # this world has no signed root
 	cp /usr/bin/mir /opt/mir
 	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer
 	issue peer.example /opt/peer.crt /opt/peer.key
@@ -111,6 +111,21 @@ start_peer() {
 	soon says 'since 20.* is waiting for peer.example.*start-alone' curl -s "$MIR_NODE/readyz"
 	systemctl kill -s CONT peer
 	mir status --wait 1m
+}
+
+# As cron would run it. The disk of the machine that runs this test may be nearly full.
+the_node_is_quiet() {
+	local output
+	output=$(env -i PATH=/usr/bin:/bin MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES mir status --check 2>&1) ||
+		output=$(grep '^  - \|^mir:' <<<"$output" | grep -v disk-low || true)
+	test -z "$output"
+	test "$(mir status | grep -vc 'disk')" -le 12
+	says 'at https://node.example. To use it, run: export MIR_NODE=' env -u MIR_NODE mir claim list --domain node.example
+	says 'node of node.example on https://node.example ' journalctl -u mirnode
+	says 'no usable node was found for pere.example.*has no SRV record' mir admin peer add pere.example
+	says 'peer-not-found' mir status --check
+	mir admin peer remove pere.example
+	fails says 'peer-not-found' mir status --check
 }
 
 lose_the_machine() {
@@ -131,7 +146,7 @@ nothing_is_lost() {
 	mir admin forget node.example
 	mir log verify "$MIR_NODE"
 	says '"forks":\[\]' curl -s https://peer.example/log/forks
-	says 'node.recovery decrypts the backups' mir status
+	says 'node.recovery decrypts the backups' mir status --verbose
 }
 a_new_version() { BEFORE=$(systemctl show -P MainPID mirnode); }
 upgraded() { test "$BEFORE" != "$(systemctl show -P MainPID mirnode)"; }
