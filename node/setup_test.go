@@ -141,7 +141,7 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 		"Wrote the recovery file "+recovery)
 	s.env = append(s.env, "MIR_CONFIG="+settings)
 	n := start(1)
-	s.says(s.run("status"), recovery+" decrypts the backups", "!not encrypted")
+	s.says(s.run("status", "--verbose"), recovery+" decrypts the backups", "!not encrypted")
 	copied := read(recovery) // only this first copy is kept
 	s.run("admin", "peer", "add", "peer.test")
 	later := filepath.Join(machine, "blocked.txt")

@@ -104,7 +104,7 @@ func testChainOfFive(t *testing.T) {
 
 	// A node that is cut off says so in every answer, also after a restart.
 	d.Must(d.Partition([][]int{{0, 1}, {2, 3}, {last}}, cluster.Reset))
-	d.says(last, true, "4 of 5 nodes silent", "status")
+	d.says(last, true, "4 of 5 nodes silent", "status", "--verbose")
 	d.Await("the lag counts from the last contact", func(ctx context.Context) error {
 		values, err := d.metrics(ctx, last)
 		if lag := values[`mir_peer_lag_seconds{peer="node4.test"}`]; err == nil && lag < 2 {
@@ -171,7 +171,7 @@ func (d desk) wantStaleAnswers(i int, assertion, claim string) {
 		Method: http.MethodPost, Path: "/assertions/states", Body: []byte(`{"hashes":["` + hash + `"]}`),
 	}, `"state":"unknown"`, headline)
 	d.wantText(node, client.Request{Path: "/readyz"}, `"name":"coverage"`, "out of date since")
-	d.says(i, true, `coverage +cut off, from 5 logs(?s:.*)node1.test/mir\S*: no contact.* was last known to be current`, "status")
+	d.says(i, true, `coverage +cut off, from 5 logs(?s:.*)node1.test/mir\S*: no contact.* was last known to be current`, "status", "--verbose")
 	d.says(i, true, headline, "claim", "list", "--subject", hash)
 	if values, err := d.metrics(d.t.Context(), i); err != nil || values["mir_coverage_incomplete"] != 1 {
 		d.t.Errorf("mir_coverage_incomplete is %v, %v", values["mir_coverage_incomplete"], err)

@@ -251,7 +251,7 @@ func testABlockedDomainCannotBeChecked(t *testing.T) {
 	d.says(0, false, "A signer whose domain could not be checked", "lookup", "later.txt", "--prove")
 	w.restart(1)
 	d.says(1, true, "(?s)A signer whose domain could not be checked.*has not been able", "lookup", "later.txt")
-	d.says(1, true, `(?s)1 domain could not be checked.*herald.test`, "status")
+	d.says(1, true, `(?s)1 domain could not be checked.*herald.test`, "status", "--verbose")
 	d.says(0, false, "which issuers are its own: no answer for TXT",
 		"lookup", "later.txt", "--prove", "--domain", "herald.test")
 }

@@ -161,7 +161,7 @@ func TestAClosedPeerReturnsAfterAYear(t *testing.T) {
 			a.awaitPlainMiss(a.Client(i))
 			a.wantStaleHome(a.Client(i), true)
 		}
-		a.says(1, true, `(?s)node1.test: .*counts as closed.*past: node1.test.*needs a second`, "status")
+		a.says(1, true, `(?s)node1.test: .*counts as closed.*past: node1.test.*needs a second`, "status", "--verbose")
 		a.says(1, false, `(?s)\nPROVED: nothing.*node1.test/mir-dev: .*set aside`,
 			"lookup", hashOfText("unknown"), "--prove")
 		peer, err := a.peer(a.t.Context(), 1, "node1.test")
@@ -172,7 +172,7 @@ func TestAClosedPeerReturnsAfterAYear(t *testing.T) {
 		a.restart(0)
 		claims := a.claims(1)
 		a.submit(0, claims...)
-		a.says(1, true, `observers +named: .*node1.test`, "status")
+		a.says(1, true, `observers +named: .*node1.test`, "status", "--verbose")
 		a.awaitClaims([]int{1, 2, 3}, claims...)
 		a.awaitPlainMiss(a.Client(1))
 		a.wantStaleHome(a.Client(1), false)
@@ -230,7 +230,7 @@ func TestANodeOutlivesItsOnlyPeer(t *testing.T) {
 		a.Must(a.Kill(1), a.Start(a.t.Context(), 1))
 		time.Sleep(13 * time.Second)
 		a.submit(1, a.claims(1)...)
-		a.says(1, true, `(?s)cut off.*named peers have closed`, "status")
+		a.says(1, true, `(?s)cut off.*named peers have closed`, "status", "--verbose")
 		time.Sleep(11 * time.Minute)
 		if peer, err := a.peer(a.t.Context(), 1, "node1.test"); err != nil || peer.Failures != 2 {
 			a.t.Errorf("the closed peer is %s, %v, want two attempts in eleven minutes", asJSON(peer), err)
@@ -265,7 +265,7 @@ func TestAnotherKeyOfAClosedPeerNeedsConsent(t *testing.T) {
 		a.story.startMirror(a.mirror)
 		a.returnWithAnotherKey()
 		a.jump(0) // a restart is no consent
-		a.says(1, true, `(?s)past: node1.test.*another key.*mir admin peer add node1.test`, "status")
+		a.says(1, true, `(?s)past: node1.test.*another key.*mir admin peer add node1.test`, "status", "--verbose")
 		a.wantStaleHome(a.Client(1), true)
 		status, err := a.Operator(1).Status(a.t.Context())
 		a.Must(err)
@@ -284,12 +284,12 @@ func TestAnotherKeyOfAClosedPeerNeedsConsent(t *testing.T) {
 		a.mirror.awaitNote("--peers-accept-keys " + key)
 		a.settings = []string{"peers.accept_keys=" + key}
 		a.jump(0)
-		a.says(1, true, `observers +named: .*node1.test`, "status")
+		a.says(1, true, `observers +named: .*node1.test`, "status", "--verbose")
 		a.awaitClosed(a.mirror.Client, false)
 		a.awaitClosed(a.Client(2), true)
 
 		a.says(0, true, ".", "key", "link", "node1.test", "--previous", "old.pem", "--key", a.Node(0).KeyFile)
-		a.says(2, true, `observers +named: .*node1.test`, "status")
+		a.says(2, true, `observers +named: .*node1.test`, "status", "--verbose")
 	})
 }
 
@@ -306,7 +306,7 @@ func TestPassingOverALongerCopyIsPartial(t *testing.T) {
 		isPartial := func(c *client.Coverage) bool { return c.State == client.CoveragePartial }
 		a.awaitMiss(a.Client(2), "partial", isPartial)
 		a.awaitMiss(a.mirror.Client, "partial", isPartial)
-		gap := a.says(2, true, `node1.test/mir-dev=\d+`, "status")
+		gap := a.says(2, true, `node1.test/mir-dev=\d+`, "status", "--verbose")
 		a.mirror.awaitNote("--peers-accept-gaps " + gap)
 
 		a.flags[2] = ageingFlags("2", "--peers-accept-gaps=node1.test/mir-dev=1")

@@ -182,7 +182,7 @@ func (g *guardedTeam) wantStopped(who string, b *teamBrowser) {
 
 func (g *guardedTeam) wantStatus(want string) {
 	g.m.t.Helper()
-	if got := g.m.operate("status", "--operator", g.m.Node(oldHome).Operator); !strings.Contains(got, want) {
+	if got := g.m.operate("status", "--verbose", "--operator", g.m.Node(oldHome).Operator); !strings.Contains(got, want) {
 		g.m.t.Errorf("mir status printed:\n%s\nwant %q", got, want)
 	}
 }

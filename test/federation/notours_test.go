@@ -305,7 +305,7 @@ func testStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
 	d.nextLog(0, 3)
 	d.submit(0, claims[3])
 	d.awaitClaims([]int{0, 1, 2}, claims...)
-	d.says(0, true, `coverage +current`, "status") // peers may still list their complaints about log 2
+	d.says(0, true, `coverage +current`, "status", "--verbose") // peers may still list their complaints about log 2
 	for i := range 3 {
 		d.says(i, true, "The report counts", "domain", "check", node.Domain)
 	}

@@ -61,7 +61,7 @@ func TestAPartialNode(t *testing.T) {
 	}
 
 	restartWith(narrow, 3)
-	shown, err := program{dir: t.TempDir()}.output(ctx, "status", "--operator", w.Node(0).Operator)
+	shown, err := program{dir: t.TempDir()}.output(ctx, "status", "--verbose", "--operator", w.Node(0).Operator)
 	if !strings.Contains(shown, "the claims of shop1.example for 30 days") {
 		t.Errorf("mir status: %v\n%s", err, shown)
 	}

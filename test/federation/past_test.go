@@ -124,7 +124,7 @@ func testHistorySurvivesALostKey(t *testing.T) {
 	d.submit(0, claims[20])
 	d.restart(3)
 	d.awaitClaims([]int{3, 0}, claims...)
-	d.says(3, true, `(?s)node1.test: in sync.*quarantine is empty`, "status")
+	d.says(3, true, `(?s)node1.test: in sync.*quarantine is empty`, "status", "--verbose")
 	d.says(3, true, `(?s)ACCEPT.*no longer published`, "assertion", "verify", assertion)
 	d.says(3, true, "this key is no longer published", "receipt", "verify", "old.receipt")
 	d.says(3, true, "this key is no longer published", "log", "verify", "--mirror", d.origin(0).String())
@@ -188,7 +188,7 @@ func testHistorySurvivesAClosedNode(t *testing.T) {
 
 	d.Must(d.SetFlags(3, "--peers-domains=node2.test"))
 	d.restart(3)
-	d.says(3, true, `left out +the log node1.test/mir-dev`, "status")
+	d.says(3, true, `left out +the log node1.test/mir-dev`, "status", "--verbose")
 	if err := d.missingClaims(t.Context(), 3, claims[:1], "discovery"); err == nil {
 		t.Error("one peer's word was enough for a log")
 	}
@@ -204,7 +204,7 @@ func testHistorySurvivesAClosedNode(t *testing.T) {
 	d.restart(3)
 	d.awaitClaims([]int{3}, claims...)
 	d.says(3, true, "Example News", "lookup", "story.txt")
-	d.says(3, true, `(?s)node2.test: in sync.*quarantine is empty`, "status")
+	d.says(3, true, `(?s)node2.test: in sync.*quarantine is empty`, "status", "--verbose")
 
 	vouched := []string{"--vouched-by", "node2.test", "--vouched-by", "node3.test"}
 	d.says(3, false, "no longer published", "assertion", "verify", assertion)
@@ -230,7 +230,7 @@ func testHistorySurvivesAPlannedKeyChange(t *testing.T) {
 	d.Must(pemfile.WriteKey(filepath.Join(d.dir, "old.pem"), d.loseKey(0)))
 	d.nextLog(0, 2, alone)
 	d.restart(1)
-	d.says(1, true, `(?s)this node lacks 1 log.*missing +the log node1.test/mir-dev: this node holds 0`, "status")
+	d.says(1, true, `(?s)this node lacks 1 log.*missing +the log node1.test/mir-dev: this node holds 0`, "status", "--verbose")
 
 	d.says(0, true, ".", "key", "link", d.Node(0).Domain, "--previous", "old.pem", "--key", d.Node(0).KeyFile)
 	d.awaitClaims([]int{1}, claims...)

@@ -43,7 +43,7 @@ func testSomebodyIsAway(t *testing.T) {
 	d.says(1, false, `No statement about this exact file was found(?s:.*)One of 5 servers has been silent since`,
 		"lookup", hashOfText("unknown"))
 	d.says(1, false, `One of 5 servers has been silent since(?s:.*)\nPROVED: `, "lookup", hashOfText("unknown"), "--prove")
-	d.says(1, true, `coverage +connected, from 5 logs; 1 of 5 nodes silent: node5.test`, "status")
+	d.says(1, true, `coverage +connected, from 5 logs; 1 of 5 nodes silent: node5.test`, "status", "--verbose")
 	d.awaitHealth(1, last, client.HealthNoContact, client.CauseUnreachable)
 	d.awaitHealth(last-1, last, client.HealthNoContact, client.CauseUnreachable)
 	d.restart(last)
@@ -84,7 +84,7 @@ func (d desk) awaitHealth(i, of int, health, cause string) {
 	d.t.Helper()
 	domain, inWords := d.Node(of).Domain, strings.ReplaceAll(health, "-", " ")
 	series := fmt.Sprintf(`mir_log_health{cause=%q,health=%q,origin="%s/mir-dev"}`, cause, health, domain)
-	d.says(i, true, domain+`\S*: `+inWords, "status")
+	d.says(i, true, domain+`\S*: `+inWords, "status", "--verbose")
 	d.Await("the metrics have "+series, func(ctx context.Context) error {
 		values, err := d.metrics(ctx, i)
 		if alert := values["mir_coverage_out_of_date"]; err == nil && (values[series] != 1 || alert != 0) {

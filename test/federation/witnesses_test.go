@@ -46,8 +46,8 @@ func testIndependentWitnesses(t *testing.T) {
 	for i := range 2 {
 		d.says(i, true, "The witness witness.test saw that log", "assertion", "verify", assertion, "--policy", "policy")
 	}
-	d.says(0, true, `witness.test cosigned size \d`, "status")
-	d.says(1, true, `(?s)does not know this log`, "status") // the second log is not registered
+	d.says(0, true, `witness.test cosigned size \d`, "status", "--verbose")
+	d.says(1, true, `(?s)does not know this log`, "status", "--verbose") // the second log is not registered
 	d.Await("the claim's receipt is witnessed", func(ctx context.Context) error {
 		proof, err := d.Client(0).Receipt(ctx, claim.ID())
 		if err != nil {
@@ -61,7 +61,7 @@ func testIndependentWitnesses(t *testing.T) {
 	// The log grows, and the peer cosigns that, while the witness does not.
 	witness.Forget(origin)
 	d.awaitClaims([]int{1}, d.submit(0, d.claims(1)...)[0].claim)
-	d.says(0, true, "witness.test is not cosigning", "status")
+	d.says(0, true, "witness.test is not cosigning", "status", "--verbose")
 	for name, id := range map[string]string{"assertion.html": assertion, "claim.html": claim.ID()} {
 		d.says(0, true, name, "proof", id, "--out", name)
 		d.says(0, true, "The witness witness.test", "assertion", "verify", name, "--policy", "policy")
@@ -74,10 +74,10 @@ func testIndependentWitnesses(t *testing.T) {
 
 	// The node loses its disk, and starts without its peer. The witness does not keep it from starting.
 	witness.Register(origin, public)
-	d.says(0, true, `witness.test cosigned size \d`, "status")
+	d.says(0, true, `witness.test cosigned size \d`, "status", "--verbose")
 	d.Must(d.Stop(1), d.Stop(0), os.RemoveAll(d.Node(0).DataDir), os.Remove(d.Node(0).DataDir+".signed"))
 	start(0, "--origin-start-alone")
-	d.says(0, true, `(?s)accepts claims.*witness.test contradicts.*whereas the log has size.*/manual/guides/add-witnesses`, "status")
+	d.says(0, true, `(?s)accepts claims.*witness.test contradicts.*whereas the log has size.*/manual/guides/add-witnesses`, "status", "--verbose")
 	if metrics, err := d.metrics(t.Context(), 0); err != nil || metrics["mir_witness_alarms"] != 1 {
 		t.Errorf("mir_witness_alarms is %v (%v), want 1", metrics["mir_witness_alarms"], err)
 	}

@@ -112,7 +112,13 @@ func faults() map[string]fault {
 			},
 		},
 		"a mistyped peer": {
-			cause:   func(m *member) { m.mustOperate("admin peer add tpyo.test") },
+			cause: func(m *member) {
+				m.mustOperate("admin peer add tpyo.test")
+				const want = "no usable node was found for tpyo.test: _mir-node._tcp.tpyo.test has no SRV record"
+				if !strings.Contains(m.log.String(), want) {
+					m.t.Errorf("mir admin peer add has not said %q", want)
+				}
+			},
 			problem: problems.PeerNotFound, remedy: "mir admin peer remove tpyo.test",
 			follow: func(m *member) { m.mustOperate("admin peer remove tpyo.test") },
 		},

@@ -44,10 +44,10 @@ async function addPasskey(page) {
   await see(page, "The passkey has been added.");
 }
 
-/** Returns what `mir status` prints, whatever its exit code. */
+/** Returns what `mir status --verbose` prints, whatever its exit code. */
 function status() {
   try {
-    return mir("status");
+    return mir("status", "--verbose");
   } catch (error) {
     return /** @type {{stdout: string}} */ (error).stdout;
   }
