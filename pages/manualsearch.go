@@ -17,6 +17,7 @@ var (
 	renderedHeading = lazyregexp.New(`(?s)^(?P<level>[1-6]) id="(?P<anchor>[^"]*)">(?P<text>.*?)</h[1-6]>`)
 	paragraphEnd    = lazyregexp.New(`</(?:p|li|tr|pre)>`)
 	firstCell       = lazyregexp.New(`<tr>\s*<td>.*?</td>`)
+	renderedLink    = lazyregexp.New(`(?s)<a href="(?P<target>[^"]*)">(?P<text>.*?)</a>`)
 	renderedTag     = lazyregexp.New(`<[^>]*>`)
 )
 
@@ -25,15 +26,34 @@ const symptomsChapter = "guides/troubleshoot"
 
 var manualIndex = sync.OnceValue(func() *search.Index {
 	index := new(search.Index)
+	texts := linkTexts()
 	for _, c := range chapters() {
 		for part := range strings.SplitSeq(string(c.HTML), "<h") {
 			if heading := renderedHeading.FindStringSubmatch(part); heading != nil {
-				index.Add(passageOf(c, heading, part[len(heading[0]):]))
+				passage := passageOf(c, heading, part[len(heading[0]):])
+				passage.LinkTexts = texts[passage.Link]
+				index.Add(passage)
 			}
 		}
 	}
 	return index
 })
+
+// linkTexts returns the texts of the manual's links, by their targets. They describe a passage in other
+// words than its own.
+func linkTexts() map[string][]string {
+	texts := map[string][]string{}
+	for _, c := range chapters() {
+		for _, link := range renderedLink.FindAllStringSubmatch(string(c.HTML), -1) {
+			target := link[renderedLink.SubexpIndex("target")]
+			if strings.HasPrefix(target, "#") {
+				target = chapterPath(c.Name) + target
+			}
+			texts[target] = append(texts[target], plainText(link[renderedLink.SubexpIndex("text")]))
+		}
+	}
+	return texts
+}
 
 // isBackground reports whether a chapter ranks below the guides and the reference.
 func isBackground(name string) bool {

@@ -1,6 +1,8 @@
 package pages_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,5 +41,92 @@ func TestTheSearchFindsSymptomsAndFlags(t *testing.T) {
 		if got := results[0]; got.Link != "/manual/"+want.link || !strings.Contains(got.Excerpt, want.excerpt) {
 			t.Errorf("the first result for %q is %v, want %v", query, got, want)
 		}
+	}
+}
+
+// firstResults returns the addresses of a query's first three results, below /manual/.
+func firstResults(query string) (addresses []string) {
+	results := pages.Manual{Query: query}.Results()
+	for _, result := range results[:min(len(results), 3)] {
+		addresses = append(addresses, strings.TrimPrefix(result.Link, "/manual/"))
+	}
+	return addresses
+}
+
+// These questions were written before the search was tuned, without the manual's terms. Each has the
+// pages or sections that answer it. Any edit of the manual shifts the ranks, so one in ten may miss.
+func TestTheSearchFindsAnswersToOrdinaryQuestions(t *testing.T) {
+	questions := []struct{ text, answers string }{
+		{"which ports must I open", "guides/install-a-node"},
+		{"how much disk do I need", "guides/install-a-node reference/performance#sizing"},
+		{"uninstall", "guides/install-a-node"},
+		{"where are the logs", "reference/operations#log-output reference/settings#log-output"},
+		{"how do I check whether a photo is real", "guides/look-up-a-file"},
+		{
+			"someone made a fake video of our CEO",
+			"guides/publish-codes guides/sign-files-in-a-browser guides/sign-assertions#repudiation-playbook",
+		},
+		{
+			"I lost my laptop",
+			"guides/work-as-a-team#if-you-lose-a-device guides/something-went-wrong " +
+				"guides/replace-a-key#if-you-lose-your-key",
+		},
+		{
+			"our private key got leaked, what now",
+			"guides/a-key-was-stolen guides/runbooks#a-stolen-key guides/something-went-wrong",
+		},
+		{"how do I update to a newer version", "guides/upgrade-a-node guides/install-a-node#8-upgrade"},
+		{"can I roll back an update", "guides/upgrade-a-node#going-back-after-an-upgrade"},
+		{"does it work with Docker", "guides/run-in-containers"},
+		{"can I put nginx in front of it", "reference/tls-and-proxies"},
+		{"how do I get an SSL certificate", "reference/tls-and-proxies reference/settings#tls"},
+		{
+			"the hard drive is full",
+			"reference/budgets#when-the-disk-fills-up guides/run-a-partial-node " +
+				"guides/troubleshoot#a-node-needs-attention",
+		},
+		{"my database is corrupted", "guides/repair-damaged-data"},
+		{"a customer wants their data deleted", "guides/erase-claims"},
+		{"how do I add a coworker", "guides/work-as-a-team"},
+		{
+			"an employee left the company",
+			"guides/work-as-a-team#when-somebody-leaves guides/something-went-wrong#a-device-a-secret-or-a-person-is-gone " +
+				"",
+		},
+		{"I can't log in", "guides/manage-accounts reference/accounts"},
+		{"emails are not arriving", "reference/accounts#when-sending-email-fails guides/manage-accounts#mail"},
+		{
+			"I signed the wrong file, how do I undo it",
+			"guides/something-went-wrong#a-statement-is-wrong guides/sign-assertions#revoke-and-supersede",
+		},
+		{
+			"how do I connect my server to other servers",
+			"guides/join-a-federation guides/install-a-node#5-add-a-peer",
+		},
+		{"get notifications in Slack", "guides/watch-a-domain"},
+		{"import orders from a spreadsheet", "reference/event-lists guides/send-events#lists"},
+		{"how do I stop a spammer", "guides/block-or-withhold"},
+		{"is my picture uploaded anywhere when I check it", "guides/look-up-a-file reference/mirror"},
+		{
+			"what does error 429 mean",
+			"reference/api#limits reference/api#errors reference/api#pacing guides/troubleshoot#a-request-fails",
+		},
+		{"monitoring with Prometheus", "reference/metrics reference/operations#metrics"},
+		{"can I translate the site into French", "guides/add-a-language"},
+		{"we are renaming our company and moving to a new domain", "reference/domains"},
+	}
+	var misses []string
+	for _, question := range questions {
+		got, want := firstResults(question.text), strings.Fields(question.answers)
+		isAnswer := func(address string) bool {
+			page, _, _ := strings.Cut(address, "#")
+			return slices.Contains(want, address) || slices.Contains(want, page)
+		}
+		if !slices.ContainsFunc(got, isAnswer) {
+			misses = append(misses, fmt.Sprintf("%q finds %q, want one of %q", question.text, got, want))
+		}
+	}
+	if allowed := len(questions) / 10; len(misses) > allowed {
+		t.Errorf("%d questions miss their answer, want at most %d:\n%s", len(misses), allowed, strings.Join(misses, "\n"))
 	}
 }

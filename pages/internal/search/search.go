@@ -1,21 +1,23 @@
-// Package search finds passages of the manual. The manual is about a megabyte of text that never
-// changes while a node runs, so a search simply reads all of it.
+// Package search finds the passages of the manual that answer a question.
+//
+// A query becomes a few terms, each of which is a word's stem with its synonyms (query.go). Every
+// passage that has one of them is ranked with BM25: a rare term counts for more than a common one,
+// further mentions count for less and less, and a long passage gains nothing from its length. A
+// passage also gains if one of its paragraphs has several terms, or if its heading says what was
+// asked (rank.go).
+//
+// If a question misses its answer because the manual uses another word, add that word to synonyms.txt.
 package search
 
 import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
 )
 
 const (
-	maxQuery   = 200 // bytes of a query that are read
-	maxTerms   = 8
 	maxResults = 20
 	maxExcerpt = 40 // words
-
-	symptomPoints = 15 // for each term: as much as its mentions, a heading and a title can give
 )
 
 // Passage is the text under one heading.
@@ -25,8 +27,11 @@ type Passage struct {
 	Heading    string   // empty for the beginning of a page
 	Paragraphs []string // plain text; a row of a table counts as a paragraph
 	Background bool     // the passage is written for implementers, so others come first
-	// Symptoms are the error codes and problems for which the passage is the place to start.
+	// Symptoms are the error codes and problems for which the passage is the place to start. Each is
+	// part of a paragraph.
 	Symptoms []string
+	// LinkTexts are the texts of the links that lead to the passage.
+	LinkTexts []string
 }
 
 // Result is a passage that matches a query.
@@ -37,146 +42,78 @@ type Result struct {
 
 // Index holds passages for searching. The zero value is empty. Once all passages have been added,
 // it is safe for concurrent use.
-type Index struct{ entries []entry }
+type Index struct {
+	entries []entry
+	having  map[string][]int // for each stem, the positions of the entries that have it
+	words   int              // in the paragraphs of all entries
+}
 
-// entry is a passage with its texts in the form that [normalise] returns.
+// entry is a passage with its texts in the form in which they are searched.
 type entry struct {
 	Passage
-	page, heading, body string
+	page, heading                   text
+	paragraphs, symptoms, linkTexts []text
+	words                           int // in its paragraphs
 }
 
 // Add adds a passage. Among equally good results, those that were added first come first.
 func (x *Index) Add(p Passage) {
-	x.entries = append(x.entries, entry{
-		Passage: p,
-		page:    normalise(p.Page),
-		heading: normalise(cmp.Or(p.Heading, p.Page)),
-		body:    normalise(strings.Join(p.Paragraphs, " ")),
-	})
+	e := entry{
+		Passage:    p,
+		page:       textOf(p.Page),
+		heading:    textOf(cmp.Or(p.Heading, p.Page)),
+		paragraphs: textsOf(p.Paragraphs),
+		symptoms:   textsOf(p.Symptoms),
+		linkTexts:  textsOf(p.LinkTexts),
+	}
+	for _, paragraph := range p.Paragraphs {
+		e.words += len(wordsOf(paragraph))
+	}
+	if x.having == nil {
+		x.having = map[string][]int{}
+	}
+	position := len(x.entries)
+	for _, one := range slices.Concat([]text{e.page, e.heading}, e.paragraphs, e.linkTexts) {
+		for stem := range strings.FieldsSeq(string(one)) {
+			if list := x.having[stem]; len(list) == 0 || list[len(list)-1] != position {
+				x.having[stem] = append(list, position)
+			}
+		}
+	}
+	x.entries = append(x.entries, e)
+	x.words += e.words
 }
 
-// Find returns up to 20 passages that contain every word of the query, with the best first. If there
-// are none, it returns those that contain the most words. Case, punctuation and common English endings
-// do not matter. Only the query's first eight words and first 200 bytes count.
-func (x *Index) Find(query string) []Result {
-	terms := termsOf(query)
-	type match struct {
-		*entry
-		score int
-	}
-	var matches []match
-	most := 1
-	for i := range x.entries {
-		found, score := x.entries[i].score(terms)
-		if found > most {
-			matches, most = nil, found
-		}
-		if found == most {
-			matches = append(matches, match{&x.entries[i], score})
-		}
-	}
-	slices.SortStableFunc(matches, func(a, b match) int { return b.score - a.score })
-	var results []Result
+// Find returns up to 20 passages that contain a word of the query or a synonym, with the best first.
+// Case, punctuation, common English endings and words such as "which" do not matter. Only the
+// query's first twelve terms and first 200 bytes count.
+func (x *Index) Find(query string) (results []Result) {
+	matches := x.rank(x.termsOf(query))
 	for _, m := range matches[:min(len(matches), maxResults)] {
-		results = append(results, Result{m.Link, m.Page, m.Heading, excerpt(m.Paragraphs, terms)})
+		results = append(results, Result{m.Link, m.Page, m.Heading, m.excerpt()})
 	}
 	return results
 }
 
-// score returns how many terms the passage has, and how well it matches them. A heading counts for more
-// than any number of mentions, so that long passages do not always win.
-func (e *entry) score(terms []string) (found, score int) {
-	for _, term := range terms {
-		points := min(strings.Count(e.body, term), 4)
-		if strings.Contains(e.heading, term) {
-			points += 8
-		}
-		if strings.Contains(e.page, term) {
-			points += 3
-		}
-		if points > 0 {
-			found++
-		}
-		score += points
+// excerpt returns the part of the best paragraph in which the first term occurs.
+func (m *match) excerpt() string {
+	if len(m.Paragraphs) == 0 {
+		return ""
 	}
-	if e.Background {
-		return found, score
-	}
-	if slices.ContainsFunc(e.Symptoms, func(symptom string) bool { return describes(terms, symptom) }) {
-		score += symptomPoints * len(terms)
-	}
-	return found, 2 * score
-}
-
-// describes reports whether a symptom has all the terms. A single word, such as "key", names a topic
-// rather than a problem, unless it is a number such as 503. An error code such as KEY_EXPIRED counts as
-// several words.
-func describes(terms []string, symptom string) bool {
-	query := strings.Join(terms, "")
-	isTopic := strings.Count(query, " ") <= 1 && strings.ContainsFunc(query, unicode.IsLetter)
-	return !isTopic && countTerms(symptom, terms) == len(terms)
-}
-
-// normalise returns the words of a text in lower case, each after a space. A term that begins with
-// a space therefore matches only at the beginning of a word.
-func normalise(text string) string {
-	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), separates), " ")
-}
-
-// fillers are the words of a question that say nothing about its subject.
-var fillers = strings.Fields("a an can do does how i is my of our the to what")
-
-// termsOf returns the normalised stems of a query's words. A word such as peers.quorum stays one
-// term, whose parts must follow each other.
-func termsOf(query string) (terms []string) {
-	for word := range strings.FieldsSeq(query[:min(len(query), maxQuery)]) {
-		term := normalise(word)
-		if term != " " && !slices.Contains(fillers, term[1:]) && len(terms) < maxTerms {
-			terms = append(terms, stem(term))
-		}
-	}
-	return terms
-}
-
-// stem removes an ending, so that "erase", "erased" and "erasure" find each other.
-func stem(term string) string {
-	for _, ending := range []string{"ures", "ure", "ing", "ed", "es", "e", "s"} {
-		if rest, ok := strings.CutSuffix(term, ending); ok && len(rest) >= len(" key") {
-			return rest
-		}
-	}
-	return term
-}
-
-// excerpt returns the part of the paragraph with the most terms in which the first of them occurs.
-func excerpt(paragraphs, terms []string) string {
-	var words []string
-	most := -1
-	for _, paragraph := range paragraphs {
-		if found := countTerms(paragraph, terms); found > most {
-			words, most = strings.Fields(paragraph), found
-		}
-	}
-	first := slices.IndexFunc(words, func(word string) bool { return countTerms(word, terms) > 0 })
+	best, _ := m.bestParagraph()
+	words := strings.Fields(m.Paragraphs[best])
+	first := slices.IndexFunc(words, func(word string) bool {
+		_, count := m.termsIn(textOf(word))
+		return count > 0
+	})
 	start := max(0, min(first-maxExcerpt/2, len(words)-maxExcerpt))
 	end := min(len(words), start+maxExcerpt)
-	text := strings.Join(words[start:end], " ")
+	excerpt := strings.Join(words[start:end], " ")
 	if start > 0 {
-		text = "… " + text
+		excerpt = "… " + excerpt
 	}
 	if end < len(words) {
-		text += " …"
+		excerpt += " …"
 	}
-	return text
-}
-
-func countTerms(text string, terms []string) (found int) {
-	text = normalise(text)
-	for _, term := range terms {
-		if strings.Contains(text, term) {
-			found++
-		}
-	}
-	return found
+	return excerpt
 }

@@ -10,27 +10,35 @@ import (
 func TestFind(t *testing.T) {
 	var index search.Index
 	for _, p := range []search.Passage{
-		{Link: "mention", Page: "Backups", Paragraphs: []string{strings.Repeat("An erased claim stays erased. ", 9)}},
+		{Link: "mention", Page: "Backups", Heading: "Limits", Paragraphs: []string{strings.Repeat("It stays erased. ", 18)}},
 		{Link: "format", Page: "Storage", Heading: "Erasure", Paragraphs: []string{"A stub."}, Background: true},
 		{Link: "guide", Page: "Claims", Heading: "Erase a claim", Paragraphs: []string{"Sign a request."}},
 		{Link: "setting", Page: "Settings", Paragraphs: []string{"Raise peers.quorum."}},
 		{Link: "apart", Page: "Peers", Paragraphs: []string{"A quorum of peers has the monkey."}},
+		{Link: "portal", Page: "Portal", Paragraphs: []string{"You must log in, which you need to authorise."}},
+		{Link: "linked", Page: "Vaults", Paragraphs: []string{"Use an agent."}, LinkTexts: []string{"a safe place"}},
 	} {
 		index.Add(p)
 	}
 	for query, want := range map[string]string{
-		"ERASURE":                              "guide mention format",
-		"How do I erase a request?":            "guide",
-		"peers.quorum":                         "setting",
-		"quorum peers":                         "apart setting",
-		"key":                                  "",
-		"erase giraffe":                        "guide mention format",
-		"erase request giraffe":                "guide",
-		"giraffe":                              "",
-		"":                                     "",
-		"the ... \xff":                         "",
-		strings.Repeat("stub ", 8) + "giraffe": "format",
-		strings.Repeat(" ", 200) + "stub":      "",
+		"ERASURE":                   "guide mention format",
+		"How do I erase a request?": "guide mention format",
+		"erase giraffe":             "guide mention format",
+		"delete":                    "guide mention format",
+		"peers.quorum":              "setting apart",
+		"quorum peers":              "apart setting",
+		"which stub must I need":    "format",
+		"place":                     "linked",
+		"sign in":                   "portal",
+		"auth":                      "portal",
+		"ports":                     "",
+		"key":                       "",
+		"giraffe":                   "",
+		"":                          "",
+		"the ... \xff":              "",
+
+		strings.Repeat("stub ", 12) + "agent": "format",
+		strings.Repeat(" ", 200) + "stub":     "",
 	} {
 		var links []string
 		for _, result := range index.Find(query) {
@@ -55,5 +63,22 @@ func TestResultsAreShort(t *testing.T) {
 	want := "… " + strings.Repeat("hay ", 20) + "needle " + strings.Repeat("hay ", 19) + "…"
 	if results[0].Excerpt != want {
 		t.Errorf("got the excerpt %q, want %q", results[0].Excerpt, want)
+	}
+}
+
+func TestFormsOfAWordFindEachOther(t *testing.T) {
+	for _, forms := range []string{
+		"key keys", "copy copies copied", "stop stopped stopping", "verify verified verification",
+		"rotate rotating rotation", "address addresses", "organise organized organisation", "sign signed signing",
+	} {
+		for written := range strings.FieldsSeq(forms) {
+			var index search.Index
+			index.Add(search.Passage{Paragraphs: []string{written}})
+			for typed := range strings.FieldsSeq(forms) {
+				if len(index.Find(typed)) == 0 {
+					t.Errorf("searching for %q does not find %q", typed, written)
+				}
+			}
+		}
 	}
 }

@@ -1,0 +1,176 @@
+package search
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+)
+
+// These are BM25's k1 and b, and how many mentions a term is worth outside a passage's paragraphs.
+const (
+	saturation   = 1.5
+	lengthEffect = 0.6
+
+	headingMentions = 3
+	titleMentions   = 3
+	maxLinkMentions = 2
+)
+
+// A passage gains these shares of the weight of the terms that one of its texts has together.
+const (
+	paragraphBonus = 0.15
+	headingBonus   = 0.6
+	linkTextBonus  = 0.35
+	symptomBonus   = 0.9
+)
+
+// These factors apply to a passage's whole score.
+const (
+	openingFactor    = 1.15 // the beginning of a page says what the page is for
+	backgroundFactor = 0.6
+	samePageFactor   = 0.85 // for each better result of the same page, so that one page does not hide the others
+)
+
+// match is a passage with the terms that it has.
+type match struct {
+	*entry
+	terms []weighted
+	score float64
+}
+
+// weighted is a term with its weight, which is higher for a term that few passages have.
+type weighted struct {
+	term
+	weight float64
+}
+
+// rank returns the passages that have any of the terms, with the best first.
+func (x *Index) rank(terms []term) []*match {
+	all := make([]match, len(x.entries))
+	known := 0 // terms that some passage has, without quotations, which repeat other terms
+	for _, t := range terms {
+		having := x.passagesWith(t)
+		if len(having) > 0 && !t.isQuotation() {
+			known++
+		}
+		weight := x.weigh(t, len(having))
+		for i, phrases := range having {
+			all[i].terms = append(all[i].terms, weighted{phrases, weight})
+		}
+	}
+	var matches []*match
+	for i := range all {
+		if m := &all[i]; m.terms != nil {
+			m.entry = &x.entries[i]
+			m.score = x.score(m, known)
+			matches = append(matches, m)
+		}
+	}
+	bestFirst := func(a, b *match) int { return cmp.Compare(b.score, a.score) }
+	slices.SortStableFunc(matches, bestFirst)
+	better := map[string]float64{}
+	for _, m := range matches {
+		m.score *= math.Pow(samePageFactor, better[m.Page])
+		better[m.Page]++
+	}
+	slices.SortStableFunc(matches, bestFirst)
+	return matches
+}
+
+// weigh returns the weight of a term that the given number of passages have. A quotation gets BM25's
+// full weight. Other terms get its root, because the rarest word of a question is often incidental.
+func (x *Index) weigh(t term, passages int) float64 {
+	rarity := math.Log(1 + (float64(len(x.entries)-passages)+0.5)/(float64(passages)+0.5))
+	if t.isQuotation() {
+		return rarity
+	}
+	return math.Sqrt(rarity)
+}
+
+// passagesWith returns the positions of the passages that have a term, each with the phrases that it has.
+func (x *Index) passagesWith(t term) map[int]term {
+	having := map[int]term{}
+	for _, p := range t {
+		stems := strings.Fields(p.stems)
+		for _, i := range x.having[stems[0]] {
+			if len(stems) == 1 || x.mentions(&x.entries[i], term{p}) > 0 {
+				having[i] = append(having[i], p)
+			}
+		}
+	}
+	return having
+}
+
+// score says how well a passage answers a query with the given number of terms.
+func (x *Index) score(m *match, asked int) (score float64) {
+	for _, t := range m.terms {
+		mentions := x.mentions(m.entry, t.term)
+		score += t.weight * mentions / (mentions + saturation)
+	}
+	_, together := m.bestParagraph()
+	score += paragraphBonus*together + m.labelBonus(asked)
+	if m.Heading == "" {
+		score *= openingFactor
+	}
+	if m.Background {
+		score *= backgroundFactor
+	}
+	return score
+}
+
+// mentions says how often a passage has a term, relative to the passage's length.
+func (x *Index) mentions(e *entry, t term) float64 {
+	length := float64(e.words*len(x.entries)) / float64(max(x.words, 1))
+	return t.count(e.paragraphs...)/(1-lengthEffect+lengthEffect*length) +
+		headingMentions*t.best(e.heading) +
+		titleMentions*t.best(e.page) +
+		min(t.count(e.linkTexts...), maxLinkMentions)
+}
+
+// bestParagraph returns the position of the first paragraph whose terms weigh the most, and that weight.
+func (m *match) bestParagraph() (position int, most float64) {
+	for i, paragraph := range m.paragraphs {
+		if weight, _ := m.termsIn(paragraph); weight > most {
+			position, most = i, weight
+		}
+	}
+	return position, most
+}
+
+// labelBonus rewards the heading, the link's text or the symptom that is most like the query.
+func (m *match) labelBonus(asked int) float64 {
+	bonus := headingBonus * m.likeness(m.heading)
+	for _, linkText := range m.linkTexts {
+		bonus = max(bonus, linkTextBonus*m.likeness(linkText))
+	}
+	// A single word, such as "key", names a topic rather than a problem, unless it is a number such as 503.
+	isNumber := asked == 1 && strings.Trim(m.terms[0].term[0].stems, " 0123456789") == ""
+	for _, symptom := range m.symptoms {
+		if weight, count := m.termsIn(symptom); count > 1 || isNumber {
+			bonus = max(bonus, symptomBonus*weight*float64(count)/float64(max(count, asked)))
+		}
+	}
+	return bonus
+}
+
+// likeness returns the weight of the terms in a label, reduced if the label also has other words.
+func (m *match) likeness(label text) float64 {
+	weight, count := m.termsIn(label)
+	if count == 0 {
+		return 0
+	}
+	words := slices.DeleteFunc(strings.Fields(string(label)), isFiller)
+	return weight * math.Sqrt(float64(count)/float64(max(count, len(words))))
+}
+
+// termsIn returns the total weight and the number of the terms in a text.
+func (m *match) termsIn(in text) (weight float64, count int) {
+	for _, t := range m.terms {
+		if closeness := t.best(in); closeness > 0 {
+			weight += t.weight * closeness
+			count++
+		}
+	}
+	return weight, count
+}
