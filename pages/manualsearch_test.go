@@ -130,3 +130,16 @@ func TestTheSearchFindsAnswersToOrdinaryQuestions(t *testing.T) {
 		t.Errorf("%d questions miss their answer, want at most %d:\n%s", len(misses), allowed, strings.Join(misses, "\n"))
 	}
 }
+
+func TestTheSearchFindsWhatANewOperatorAsks(t *testing.T) {
+	for query, want := range map[string]string{
+		"which ports must I open": "guides/install-a-node#ports-memory-and-disk",
+		"how much disk do I need": "guides/install-a-node#ports-memory-and-disk",
+		"uninstall":               "guides/install-a-node#uninstall",
+		"where are the logs":      "reference/operations#log-output",
+	} {
+		if got := firstResults(query); !slices.Contains(got, want) {
+			t.Errorf("the first results for %q are %q, want %s among them", query, got, want)
+		}
+	}
+}

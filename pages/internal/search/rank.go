@@ -22,7 +22,7 @@ const (
 	paragraphBonus = 0.15
 	headingBonus   = 0.6
 	linkTextBonus  = 0.35
-	symptomBonus   = 0.9
+	symptomBonus   = 1.3
 )
 
 // These factors apply to a passage's whole score.
