@@ -316,7 +316,7 @@ func (p *activePull) adoptBatch(ctx context.Context, b *branch, start uint64) er
 	if err := p.processParts(ctx, &read, &effects); err != nil {
 		return err
 	}
-	effects.note(read.outcomes, &p.m.notices)
+	effects.note(read.outcomes, p.m)
 	p.m.carryOut(ctx, effects)
 	delete(b.waiting, start)
 	for i, o := range read.outcomes {

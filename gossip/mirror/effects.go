@@ -35,8 +35,8 @@ func (e *effects) observed(observer, domain, fingerprint string) {
 	e.keys[[3]string{observer, domain, fingerprint}] = true
 }
 
-// note adds the effects of outcomes.
-func (e *effects) note(outcomes []store.Outcome, waiting *notices) {
+// note adds the effects of outcomes that have been stored.
+func (e *effects) note(outcomes []store.Outcome, m *Mirror) {
 	for i := range outcomes {
 		o := &outcomes[i]
 		if _, isClaim := o.Record.(*protocol.Claim); isClaim && o.State == store.Erased {
@@ -50,7 +50,10 @@ func (e *effects) note(outcomes []store.Outcome, waiting *notices) {
 		}
 		switch r := o.Record.(type) {
 		case *protocol.Claim:
-			if _, waits := waiting.of(r); waits {
+			if requests, ok := m.requests.(storedClaims); ok {
+				requests.Stored(r)
+			}
+			if _, waits := m.notices.of(r); waits {
 				e.noticed = append(e.noticed, r)
 			}
 		case *protocol.Observation:

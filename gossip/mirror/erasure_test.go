@@ -252,3 +252,30 @@ func TestALaterOwnersNodeErasesNoEarlierClaims(t *testing.T) {
 		})
 	}
 }
+
+// lateRequests are erasure requests that arrive only after a claim has been checked against them.
+type lateRequests struct{ stored func(*protocol.Claim) }
+
+func (lateRequests) Erased(*protocol.Claim) *store.ErasedError { return nil }
+func (lateRequests) Repeats(*protocol.Erasure) bool            { return false }
+func (r lateRequests) Stored(claim *protocol.Claim)            { r.stored(claim) }
+
+func TestErasureRequestsHearOfAClaimOnceItIsStored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		holder := w.node("holder.test")
+		var two *node
+		heard := 0
+		two = w.node("node2.test", func(o *mirror.Options) {
+			o.ErasureRequests = lateRequests{func(claim *protocol.Claim) {
+				heard++
+				two.holds(claim)
+			}}
+		})
+		holder.takes(claimOf(t, "shop.test", "shop.test", 1))
+		two.pull(holder, holder.origin)
+		if heard != 1 {
+			t.Errorf("the requests have heard of %d stored claims, want 1", heard)
+		}
+	})
+}

@@ -23,6 +23,10 @@ type ErasureRequests interface {
 	Repeats(notice *protocol.Erasure) bool
 }
 
+// storedClaims is implemented by [ErasureRequests] that want to hear of each claim once it is stored.
+// Another log may have brought its request in the meantime. Stored must not block.
+type storedClaims interface{ Stored(claim *protocol.Claim) }
+
 // KeyAges compares the keys of a domain. It is safe for concurrent use.
 type KeyAges interface {
 	// Reaches reports whether a key is old enough to erase a claim, given the claim's key and when it

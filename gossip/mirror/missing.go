@@ -112,7 +112,7 @@ func (m *Mirror) fetchMissing(ctx context.Context, log string, list []store.Miss
 	if err == nil {
 		err = m.processMissingDeclarations(ctx, list, outcomes)
 	}
-	effects.note(outcomes, &m.notices)
+	effects.note(outcomes, m)
 	m.carryOut(ctx, effects)
 	return outcomes, storeFailure("processing missing records", err)
 }

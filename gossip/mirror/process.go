@@ -48,7 +48,7 @@ func (p *activePull) process(ctx context.Context, grown <-chan uint64) error {
 		done := <-next
 		if failed = p.processParts(ctx, &done, &effects); failed == nil {
 			p.charge(&done)
-			effects.note(done.outcomes, &p.m.notices)
+			effects.note(done.outcomes, p.m)
 			failed = done.err
 		}
 		if failed != nil {

@@ -259,7 +259,7 @@ func (m *Mirror) processQuarantined(
 		}
 	}
 	paid.settle(err)
-	effects.note(outcomes, &m.notices)
+	effects.note(outcomes, m)
 	m.carryOut(ctx, effects)
 	return storeFailure("processing quarantined records", err)
 }

@@ -73,6 +73,7 @@ type request struct {
 	key     string // the fingerprint of its key
 	arrived time.Time
 	applied chan struct{} // closed once it has been applied
+	missed  atomic.Bool   // a claim that it covers was stored after its latest pass began
 
 	// These are guarded by the lock of the Requests.
 	progress  progress
@@ -203,12 +204,29 @@ func (q *Requests) naming(claim *protocol.Claim) []*request {
 // Erased returns the erasure of a claim that a request in force covers, or nil. Whoever is about to
 // store a claim asks first, so that the order in which records arrive does not matter.
 func (q *Requests) Erased(claim *protocol.Claim) *store.ErasedError {
+	if r := q.covering(claim); r != nil {
+		return &store.ErasedError{Reason: r.reason(), At: q.dueAt(r)}
+	}
+	return nil
+}
+
+// Stored has the Worker erase a claim that was just stored, if a request covers it. That happens when
+// the request arrives after [Requests.Erased] was asked, and before the claim reaches the disk.
+func (q *Requests) Stored(claim *protocol.Claim) {
+	if r := q.covering(claim); r != nil {
+		r.missed.Store(true)
+		q.wake.Send()
+	}
+}
+
+// covering returns a request in force that covers a claim, or nil.
+func (q *Requests) covering(claim *protocol.Claim) *request {
 	if q == nil {
 		return nil
 	}
 	for _, r := range q.naming(claim) {
 		if q.inForce(r) && !q.awaitsPeers(r) && q.mayErase(r, claim) {
-			return &store.ErasedError{Reason: r.reason(), At: q.dueAt(r)}
+			return r
 		}
 	}
 	return nil

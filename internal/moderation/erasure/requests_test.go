@@ -235,6 +235,20 @@ func TestARequestErasesAWholeSubject(t *testing.T) {
 	}
 }
 
+// A node that joins reads a claim in one log and its request in another, at the same time.
+func TestAClaimThatWasOnItsWayIsErasedAtOnce(t *testing.T) {
+	n := newNode(t, 0)
+	id := n.asks(shop, "old", anna)
+	n.expect(true)
+	late := n.holds(shop, "old", anna)
+	n.requests.Stored(late)
+	n.expect(true, late)
+	n.reports(id, client.ErasureApplied, 1, 0)
+	if !slices.Equal(n.links, []string{ben}) {
+		t.Errorf("the linked subjects are %v, want only %s", n.links, ben)
+	}
+}
+
 func TestOnlyTheClaimsKeyOrItsSuccessorErases(t *testing.T) {
 	n := newNode(t, 0)
 	claim := n.holds(shop, "old", anna)

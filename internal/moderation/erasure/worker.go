@@ -120,12 +120,12 @@ func (w *Worker) alert(ctx context.Context, r *request) error {
 	return q.save(ctx, r, p)
 }
 
-// isDue reports whether a request has to be applied: for the first time, to settle it, or because
-// its key has been linked to further keys since.
+// isDue reports whether a request has to be applied: for the first time, for a claim that it has
+// missed, to settle it, or because its key has been linked to further keys since.
 func (w *Worker) isDue(r *request) bool {
 	q := w.Requests
 	p := q.progressOf(r)
-	unfinished := p.AppliedAt.IsZero() || len(p.Erasing) > 0
+	unfinished := p.AppliedAt.IsZero() || len(p.Erasing) > 0 || r.missed.Load()
 	return q.inForce(r) && (unfinished || !p.Settled && q.o.Now().Sub(p.AppliedAt) >= settleAfter ||
 		p.Keys != len(q.o.Keys.Status.Lineage(r.Domain, r.key)))
 }
@@ -146,6 +146,9 @@ func (q *Requests) save(ctx context.Context, r *request, p progress) error {
 
 // applyAll applies the requests of one domain, which share the search for their subjects.
 func (w *Worker) applyAll(ctx context.Context, domain string, requests []*request) error {
+	for _, r := range requests {
+		r.missed.Store(false) // if this pass fails, the one that settles the request makes up for it
+	}
 	subjects, err := w.findSubjects(ctx, domain, requests)
 	for _, r := range requests {
 		if err == nil {
