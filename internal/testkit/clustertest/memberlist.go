@@ -2,7 +2,7 @@ package clustertest
 
 import "slices"
 
-// WithMemberlist, among a node's flags, lets the node use memberlist as those of `mir cluster` do.
+// WithMemberlist can be among a node's flags, to let it use memberlist as those of `mir cluster` do.
 // It is not a flag of `mir node`, and [NodeFlags] removes it.
 const WithMemberlist = "--with-memberlist"
 
