@@ -202,7 +202,7 @@ func TestStatusAsksToCompactABloatedFile(t *testing.T) {
 	status := func() string {
 		n := network.run(t)
 		defer func() { s.must(n.stop()) }()
-		return s.run("status", "--operator", n.Operator())
+		return s.run("status", "--verbose", "--operator", n.Operator())
 	}
 	s.says(status(), "!mir store compact")
 	db, err := kv.OpenBolt(filepath.Join(network.config.DataDir, backup.AuditFile), time.Second)

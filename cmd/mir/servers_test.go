@@ -162,7 +162,7 @@ func TestSetupFindsAValidatingResolver(t *testing.T) {
 		go func() { ended <- process.Run(slog.New(slog.DiscardHandler)) }()
 		h.expect("status --wait 10s --verbose", "  answers are validated")
 		h.validating.Store(false)
-		h.expect("status", "answers are not validated")
+		h.expect("status --verbose", "answers are not validated")
 		process.Stop()
 		h.must(<-ended)
 

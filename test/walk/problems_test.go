@@ -63,10 +63,15 @@ func (m *member) acceptsGoodClaim() bool {
 }
 
 // wantNoProblems checks a node of a healed federation. It must not even have a trouble that would become a problem
-// if the test waited for longer.
+// if the test waited for longer. A newcomer whom nobody names is right to say that its records are unpublished.
 func (m *member) wantNoProblems() {
 	status := m.status()
+	isNamed := slices.ContainsFunc(m.nodes(), func(other *member) bool {
+		return !other.isMirror() && slices.Contains(other.peers(), m.domain)
+	})
 	for _, p := range ownProblems(slices.Concat(status.Problems, problems.Pending(status))) {
-		m.wrongf("a healthy node has the problem "+p.Name, "%s", p.Message)
+		if p.Name != problems.Unpublished || isNamed {
+			m.wrongf("a healthy node has the problem "+p.Name, "%s", p.Message)
+		}
 	}
 }

@@ -22,6 +22,7 @@ func (m *member) addProcess(settings map[string]any) *member {
 	other.settings["origin.signed_file"] = other.dir + "/signed"
 	other.settings["listen"] = other.address.String() + ":443"
 	other.settings["operator_listen"] = other.address.String() + ":81"
+	other.settings["store.listen"] = other.address.String() + ":82"
 	maps.Copy(other.settings, settings)
 	other.start()
 	m.t.Cleanup(other.stop)
@@ -43,6 +44,7 @@ func TestEveryProcessOnADatabaseReportsItsProblems(t *testing.T) {
 	failures := playWithEnding(t, "founders 1", func(w *world) {
 		leader := w.install()
 		leader.settings["store.url"], leader.settings["backup.dir"] = database.URL("home"), ""
+		leader.settings["store.listen"] = leader.address.String() + ":82"
 		leader.named = []string{}
 		leader.start()
 		time.Sleep(5 * time.Second)

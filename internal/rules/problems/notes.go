@@ -96,8 +96,9 @@ func (n *noter) choices() {
 	case m.BackupEverySeconds == 0 && n.Node.Time.Sub(m.LastBackup) > 7*day:
 		n.tell("there has been no backup in the last week", "Set backup.dir, or run: mir backup DIR")
 	case m.BackupEverySeconds > 0 && len(m.BackupRecipients) == 0:
-		n.tell("the scheduled backups contain private keys, and are not encrypted",
-			"Run `mir setup --recovery` or set backup.recipients (MIR_BACKUP_RECIPIENTS), and restart the node.")
+		n.tell("the scheduled backups are not encrypted",
+			"They contain private keys. Run `mir setup --recovery` or set backup.recipients (MIR_BACKUP_RECIPIENTS), "+
+				"and restart the node.")
 	}
 	if m.NoMail {
 		n.tell("there is no mail server, so editors get no security alerts",

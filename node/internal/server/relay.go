@@ -56,7 +56,7 @@ func NewRelay(nodeKey ed25519.PrivateKey, logger *slog.Logger) (*Relay, error) {
 			}
 		},
 		Transport: &http.Transport{
-			DialContext: (&net.Dialer{Timeout: time.Second}).DialContext, TLSClientConfig: config,
+			DialContext: dialProcess, TLSClientConfig: config,
 			TLSHandshakeTimeout: headerTime, ResponseHeaderTimeout: writeTime, IdleConnTimeout: idleTime / 2,
 			MaxIdleConnsPerHost: 256, DisableCompression: true,
 		},
@@ -93,6 +93,10 @@ func processTLS(nodeKey ed25519.PrivateKey) (*tls.Config, error) {
 		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}, MinVersion: tls.VersionTLS13,
 		RootCAs: pool, ServerName: name, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
 	}, nil
+}
+
+func dialProcess(ctx context.Context, network, address string) (net.Conn, error) {
+	return seam.Dial(ctx, &net.Dialer{Timeout: time.Second}, network, address)
 }
 
 // Listener names the listener at which a forwarded request first arrived.
