@@ -69,7 +69,7 @@ func TestResultsAreShort(t *testing.T) {
 func TestFormsOfAWordFindEachOther(t *testing.T) {
 	for _, forms := range []string{
 		"key keys", "copy copies copied", "stop stopped stopping", "verify verified verification",
-		"rotate rotating rotation", "address addresses", "organise organized organisation", "sign signed signing",
+		"rotate rotating rotation", "address addresses", "organise organised organisation", "sign signed signing",
 	} {
 		for written := range strings.FieldsSeq(forms) {
 			var index search.Index
