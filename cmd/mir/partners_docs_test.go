@@ -27,8 +27,8 @@ func TestPartnersPage(t *testing.T) {
 	withFraction := "```sh\nsed 's/05:00Z/05:00.5Z/' events.csv | mir events send\n```\n"
 	runClusterPage(t, dir, strings.Replace(string(page), "### In the portal", withFraction, 1),
 		"API key  in owner.key", "shop.test: verified", "Next: publish the TXT record _mir-key.shop.test", "published since", "API key  in server.key",
-		`"duplicate":false`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "3 events: 2 new, 1 already known", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
-		"it now counts twice", "secret.txt", "mir.transaction.completed", "API key  in server2.key",
+		`"duplicate":false`, `"private":true`, `"receipt":"c2sp.org`, "ACCEPT", "201 {", `200 {"claimId`, "3 events: 2 new, 1 already known", `"status":200`, "mir.transaction.fulfilled", `Not sent: "E-Mail", "Betrag"`, "Left out line 4", "2 events: 2 new",
+		"it now counts twice", "ACCEPT", "secret.txt", "mir.transaction.completed", "API key  in server2.key",
 		"Next: the new key is now signing. The record with", "key.pem", "stopped", "Keep this record",
 	)
 }
