@@ -105,7 +105,7 @@ func New(node string, o Options) (*Client, error) {
 	if sender.Transport == nil {
 		sender.Transport = transport.Shared{}
 	}
-	sender.CheckRedirect = keepKey(sender.CheckRedirect)
+	sender.CheckRedirect = keepKeyAndMethod(sender.CheckRedirect)
 	o.UserAgent = cmp.Or(o.UserAgent, "mirnode-client")
 	policy := retry.Policy{Patience: o.Patience}
 	if carrier, ok := sender.Transport.(*retry.Transport); ok {
@@ -128,11 +128,14 @@ func notNodeURL(text string) error {
 	return fmt.Errorf("%q is not the URL of a node: write https://node.example", text)
 }
 
-// keepKey follows no redirect of a request with an API key; next decides on all others.
-func keepKey(next func(*http.Request, []*http.Request) error) func(*http.Request, []*http.Request) error {
+// keepKeyAndMethod follows no redirect of a request with an API key, and none that would turn a write
+// into a read, as 301, 302 and 303 do. next decides on all others.
+func keepKeyAndMethod(next func(*http.Request, []*http.Request) error) func(*http.Request, []*http.Request) error {
 	return func(r *http.Request, via []*http.Request) error {
 		switch {
 		case via[0].Header.Get(apiKeyHeader) != "" || via[0].Header.Get("Authorization") != "":
+			return http.ErrUseLastResponse
+		case r.Method != via[0].Method:
 			return http.ErrUseLastResponse
 		case next != nil:
 			return next(r, via)

@@ -197,6 +197,31 @@ func TestKeyStaysWithItsNode(t *testing.T) {
 	}
 }
 
+func TestARedirectNeverTurnsAWriteIntoARead(t *testing.T) {
+	for status, keepsMethod := range map[int]bool{301: false, 302: false, 303: false, 307: true, 308: true} {
+		c := fake(t, client.Options{}, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != "/moved" {
+				http.Redirect(w, r, "/moved", status)
+				return
+			}
+			fmt.Fprint(w, r.Method)
+		})
+		for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete} {
+			answer, err := c.Do(t.Context(), client.Request{Method: method, Path: "/claims"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, want := fmt.Sprint(answer.Err()), "it points to /moved"
+			if keepsMethod || method == http.MethodGet {
+				got, want = string(answer.Body), method
+			}
+			if !strings.Contains(got, want) {
+				t.Errorf("%s with a %d redirect gave %q, want %q", method, status, got, want)
+			}
+		}
+	}
+}
+
 // TestBusyClaimsAreSentAgain has a node take one claim of a batch at a time, which takes longer than the
 // client's patience for one of them.
 func TestBusyClaimsAreSentAgain(t *testing.T) {
