@@ -226,7 +226,18 @@ func TestMailbox(t *testing.T) {
 	}
 	files, err := os.ReadDir(folder)
 	if err != nil || len(files) != 2 {
-		t.Errorf("%v, %v", files, err)
+		t.Fatalf("%v, %v", files, err)
+	}
+	text, err := os.ReadFile(filepath.Join(folder, files[0].Name()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for header, want := range map[string]bool{
+		"Auto-Submitted: auto-generated": true, "X-Auto-Response-Suppress: All": true, "Precedence:": false,
+	} {
+		if got := strings.Contains(string(text), header); got != want {
+			t.Errorf("the mail has the header %q: %t, want %t", header, got, want)
+		}
 	}
 }
 
