@@ -249,6 +249,6 @@ func (m *monitor) report(ctx context.Context, cmd *cobra.Command, r *monitorResu
 		return
 	}
 	if err := m.webhook.send(ctx, r); err != nil {
-		cli.Note(cmd, "warning: the webhook was not reached: %v", err)
+		cli.Note(cmd, "warning: the webhook at %s was not reached: %v", m.webhook.url.Host, err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -31,7 +32,7 @@ const (
 
 // webhook receives reports of unexpected keys.
 type webhook struct {
-	url  string
+	url  *url.URL // may be a secret, so messages name only its host
 	http *http.Client
 	sent map[string]bool // fingerprints, and the IDs of erasure requests
 	wait time.Duration   // before the second try
@@ -73,17 +74,17 @@ type erasureBody struct {
 func newWebhook(cmd *cobra.Command, text string) (*webhook, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil {
-		return nil, fmt.Errorf("--webhook %q: give an https:// URL without a user name or password", text)
+		return nil, errors.New("--webhook: give an https:// URL without a user name or password")
 	}
 	if port, err := strconv.ParseUint(cmp.Or(u.Port(), "443"), 10, 16); err != nil || port == 0 {
-		return nil, fmt.Errorf("--webhook %q: give a port from 1 to 65535", text)
+		return nil, fmt.Errorf("--webhook at %s: give a port from 1 to 65535", u.Host)
 	}
 	client, err := cli.NewHTTPClient(cmd)
 	if err != nil {
 		return nil, err
 	}
 	client.CheckRedirect = stayAtServer
-	return &webhook{url: u.String(), http: client, sent: make(map[string]bool), wait: webhookPause}, nil
+	return &webhook{url: u, http: client, sent: make(map[string]bool), wait: webhookPause}, nil
 }
 
 // stayAtServer follows a redirect only if it takes the report to the server that the user has named.
@@ -167,13 +168,16 @@ func (h *webhook) post(ctx context.Context, body []byte) error {
 
 // try posts once, and reports whether another try makes sense.
 func (h *webhook) try(ctx context.Context, body []byte) (again bool, err error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, h.url, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, h.url.String(), bytes.NewReader(body))
 	if err != nil {
 		return false, err
 	}
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("User-Agent", "mir")
 	answer, err := h.http.Do(request)
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		err = failed.Err // without the URL
+	}
 	if err != nil {
 		return true, err
 	}
