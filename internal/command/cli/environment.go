@@ -36,15 +36,16 @@ func Environ(cmd *cobra.Command) []string {
 	return os.Environ()
 }
 
-// Getenv returns a variable of the command's environment, or "" if it is not set.
+// Getenv returns a variable of the command's environment, or "" if it is not set. It drops the
+// final line feed of a value that comes from a file.
 func Getenv(cmd *cobra.Command, name string) string {
 	variables, given := givenEnvironment(cmd)
 	if !given {
-		return os.Getenv(name)
+		return strings.TrimRight(os.Getenv(name), "\r\n")
 	}
 	for _, variable := range slices.Backward(variables) {
 		if value, found := strings.CutPrefix(variable, name+"="); found {
-			return value
+			return strings.TrimRight(value, "\r\n")
 		}
 	}
 	return ""

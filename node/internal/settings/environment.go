@@ -1,6 +1,8 @@
 package settings
 
 import (
+	"strings"
+
 	"mirnode/internal/base/lazyregexp"
 )
 
@@ -16,4 +18,13 @@ var (
 // describesService reports whether Kubernetes or Docker has set a variable to describe a service.
 func describesService(name, value string) bool {
 	return serviceVariable.MatchString(name) || serviceAssignment.MatchString(name+"="+value)
+}
+
+// withoutLineEnds returns the variables without the final line feed that a value has if it comes from a
+// file, as in a Kubernetes Secret.
+func withoutLineEnds(environ []string) (trimmed []string) {
+	for _, line := range environ {
+		trimmed = append(trimmed, strings.TrimRight(line, "\r\n"))
+	}
+	return trimmed
 }

@@ -41,3 +41,16 @@ func TestANodeSaysThatItIgnoresAProxy(t *testing.T) {
 		t.Errorf("got the warnings %q (%v), want one about the proxy, without its password", warnings, err)
 	}
 }
+
+func TestAVariableMayEndWithALineFeed(t *testing.T) {
+	const address = "postgres://u:p@db.test/x?sslmode=verify-full"
+	for _, end := range []string{"\n", "\r\n"} {
+		c, err := settings.Load(settings.Sources{Environ: []string{
+			"MIR_STORE_URL=" + address + end, "MIR_DOMAIN=node.test" + end, "MIR_BACKUP_KEEP=" + end,
+		}})
+		if c.Store.URL != address || c.Domain != "node.test" || c.Backup.Keep != settings.Default().Backup.Keep {
+			t.Errorf("with the ending %q, Load gave %q, %q and %d (%v), want the values without it, and the default",
+				end, c.Store.URL, c.Domain, c.Backup.Keep, err)
+		}
+	}
+}

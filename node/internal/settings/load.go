@@ -35,6 +35,7 @@ type Sources struct {
 // Paths are relative to the working directory.
 func Load(s Sources) (Config, error) {
 	c := Default()
+	s.Environ = withoutLineEnds(s.Environ)
 	if s.Mirror != nil {
 		c.mirrorDefaults(s.Environ)
 	}
