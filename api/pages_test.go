@@ -122,6 +122,8 @@ func TestALinkToACopyNamesRealStatements(t *testing.T) {
 		answered(t, "a link that ends with "+suffix, f.get(t, link+digits+suffix), 200, want, digits+suffix+`">Share`,
 			`"og:title" content="Check whether your copy matches a file that herald.example says is not theirs"`)
 	}
+	answered(t, "a shared link", f.get(t, link+digits), 200,
+		`"og:image:width" content="1200"`, `"og:image:height" content="630"`)
 	f.browse(t, link+file("invented"), 404)
 	f.browse(t, link+id[:40], 400).has("cut off")
 	for i := range 10 {

@@ -82,6 +82,7 @@ func TemplatesIn(l *language.Language) *template.Template {
 		"characters": utf8.RuneCountInString, "withoutScheme": withoutScheme,
 		"searchText": func(a *Answer, suffix string) string { return a.text(l, suffix) },
 		"list":       func(values ...any) []any { return values }, "fullStop": fullStop, "example": exampleOf,
+		"previewWidth": func() int { return previewWidth }, "previewHeight": func() int { return previewHeight },
 	}).Funcs(directoryFuncs).ParseFS(embedded, "html/*.html"))
 }
 
