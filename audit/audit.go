@@ -88,6 +88,7 @@ type Log struct {
 	stop      context.CancelFunc
 	stopped   chan struct{}
 
+	openedAt    uint64         // the sequence of the first row after Open
 	damageNotes rate.Sometimes // logs a damaged pack the first time that one is met
 
 	mu        sync.Mutex

@@ -124,6 +124,33 @@ func parsed(row client.ProvenRow) *client.AuditRow {
 	return r
 }
 
+// A restore leaves a collector with a cursor that the log has not reached yet.
+func TestACursorBeyondTheEndLeadsToTheRowsSinceTheStart(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.add(3, audit.Row{Issuer: "a", Status: 200})
+		w.must(w.Close())
+		w.open()
+		w.add(2, audit.Row{Issuer: "a", Status: 201})
+		for _, c := range []struct {
+			query audit.Query
+			want  []uint64
+		}{
+			{audit.Query{From: 6}, []uint64{3, 4}},
+			{audit.Query{From: 30, Of: []string{"a"}}, []uint64{3, 4}},
+			{audit.Query{From: 5}, nil},
+			{audit.Query{From: 30, Newest: true}, []uint64{4, 3, 2, 1, 0}},
+		} {
+			var got []uint64
+			for _, row := range w.read(c.query) {
+				got = append(got, parsed(row).Event.Sequence)
+			}
+			if !slices.Equal(got, c.want) {
+				t.Errorf("Read(%+v) gave the rows %v, want %v", c.query, got, c.want)
+			}
+		}
+	})
+}
+
 func TestDailyRoots(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		w.add(3, audit.Row{Issuer: "a", Status: 200})

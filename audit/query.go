@@ -36,11 +36,15 @@ type Page struct {
 	More bool
 }
 
-// Read returns a page of the rows that are on disk.
+// Read returns a page of the rows that are on disk. Without Newest, a From beyond the end dates from
+// before a restore, and leads to the rows that were written since Open.
 func (l *Log) Read(ctx context.Context, q Query) (page Page, err error) {
 	err = l.db.View(func(tx kv.Tx) (err error) {
 		scanned := 0
 		page.Next = tx.Bucket(rowsBucket).Sequence()
+		if !q.Newest && q.From > page.Next {
+			q.From = l.openedAt
+		}
 		l.noteDamage(q.each(l.in(tx), func(found numbered) bool {
 			wanted := q.matches(found.stored)
 			if scanned++; scanned > maxScanned || wanted && len(page.Rows) == q.Limit {

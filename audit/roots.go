@@ -40,6 +40,7 @@ func (l *Log) load() error {
 			return &kv.CorruptError{File: l.o.Path, Reason: err.Error()}
 		}
 		l.frontier, l.rootKept = l.tree.Frontier(), true
+		l.openedAt = rows.Sequence()
 		if _, value := tx.Bucket(rootsBucket).Cursor().Last(); value != nil {
 			if err := json.Unmarshal(value, &l.root); err != nil {
 				return &kv.CorruptError{File: l.o.Path, Reason: "its last root: " + err.Error()}
