@@ -81,7 +81,8 @@ func (h *hosting) serveDNS(address string, records *dnstest.Records) {
 			if err != nil || query.Unpack(buffer[:n]) != nil || reply.Unpack(records.Answer(&query, "udp")) != nil {
 				return
 			}
-			reply.Authoritative = records != &h.cache
+			reply.Authoritative = true // as CoreDNS says of everything in its cache
+			reply.RecursionAvailable = records == &h.cache
 			reply.AuthenticatedData = h.validating.Load()
 			_, _ = socket.WriteTo(dnstest.Pack(&reply), from)
 		}

@@ -25,6 +25,9 @@ var errReferral = errors.New("it refers to other servers, so it is not a resolve
 // decode unpacks a message and checks that it answers the query (RFC 5452 section 9.1). The error
 // is errMismatch if it answers another query. A truncated message may have fewer records than its
 // header says.
+//
+// A resolver that offers recursion loses its AA bit here, because CoreDNS sets that bit on every answer
+// from its cache. A direct question to a name server asks for no recursion, so its reply keeps the bit.
 func decode(query *dns.Msg, packed []byte) (*dns.Msg, error) {
 	reply := new(dns.Msg)
 	err := reply.Unpack(packed)
@@ -46,6 +49,9 @@ func decode(query *dns.Msg, packed []byte) (*dns.Msg, error) {
 	}
 	if err != nil && !reply.Truncated {
 		return nil, fmt.Errorf("the answer cannot be read: %w", err)
+	}
+	if query.RecursionDesired && reply.RecursionAvailable {
+		reply.Authoritative = false
 	}
 	return reply, nil
 }

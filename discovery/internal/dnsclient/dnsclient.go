@@ -104,7 +104,8 @@ type Answer struct {
 	Authenticated bool          // each answer had the AD bit, from a resolver that is trusted
 	TrustsAD      bool          // each queried resolver is trusted to set the AD bit
 	Missing       bool          // NXDOMAIN: the name itself, or the one that its chain ends at, does not exist
-	// each answer had the AA bit: it came from the name's own servers, which do not validate
+	// each answer had the AA bit and no offer of recursion: it came from the name's own servers, which do
+	// not validate
 	Authoritative bool
 	Partial       bool     // one address family is missing, because it was slow
 	Notes         []string // extended DNS errors (RFC 8914)

@@ -11,11 +11,13 @@ import (
 	"mirnode/internal/testkit/dnstest"
 )
 
-// serveWithAuthority starts a name server for some records.
+// serveWithAuthority starts a server that sets the AA bit and also offers recursion, as some name servers
+// and the cache of CoreDNS do.
 func serveWithAuthority(t *testing.T, records *dnstest.Records) netip.AddrPort {
 	return netip.MustParseAddrPort(dnstest.Serve(t, func(query *dns.Msg, network string) []byte {
 		packed := records.Answer(query, network)
 		packed[2] |= 1 << 2 // the AA bit
+		packed[3] |= 1 << 7 // the RA bit
 		return packed
 	}))
 }
@@ -29,7 +31,7 @@ func TestPropagatedAsksOnlyTheZonesOwnServers(t *testing.T) {
 	servers := map[string]netip.AddrPort{
 		"127.0.0.1": serveWithAuthority(t, &primary), "127.0.0.2": serveWithAuthority(t, &secondary),
 	}
-	client, err := dnsclient.New(dnsclient.Options{Resolvers: []string{dnstest.Serve(t, cache.Answer)}})
+	client, err := dnsclient.New(dnsclient.Options{Resolvers: []string{serveWithAuthority(t, &cache).String()}})
 	if err != nil {
 		t.Fatal(err)
 	}
