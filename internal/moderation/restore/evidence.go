@@ -39,8 +39,10 @@ func (e evidence) review(all entries) Review {
 	latest, copied := all[gapKey], e.stored[gapKey]
 	// A file that is no newer than a copy may have been put back with it.
 	fileIsLatest := e.kept.newest() > e.stored.newest() || e.untouched && e.kept.newest() == e.stored.newest()
+	// Every journal begins with a gap, so one that lacks the copy's last gap has never seen that copy.
+	unrelated := !e.watched && max(e.kept[gapKey].Stamp, e.replaced[gapKey].Stamp) < copied.Stamp
 	switch {
-	case len(e.stored) == 0 || all.forgotSince(e.stored):
+	case len(e.stored) == 0 || all.forgotSince(e.stored) || unrelated:
 		return r
 	case latest.Stamp > copied.Stamp:
 		if from, previous := parseGap(latest.State); previous == copied.Stamp {

@@ -187,6 +187,71 @@ func TestWhenAFileCannotShowThatItIsComplete(t *testing.T) {
 	}
 }
 
+// loseVolume deletes the data and the file of a stopped machine.
+func (m *machine) loseVolume() { m.must(os.RemoveAll(m.data), os.Remove(m.options.Path)) }
+
+// restoreAsCommand puts a backup back as `mir restore` does, and starts the machine.
+func (m *machine) restoreAsCommand(putBack func()) {
+	untouched := m.options.Folder.Untouched()
+	replaced := filepath.Join(m.t.TempDir(), "replaced")
+	m.must(os.Rename(m.data, replaced))
+	putBack()
+	m.must(m.options.Folder.Salvage(restore.Folder(replaced), untouched))
+	m.options.Restored = true
+	m.start()
+}
+
+func TestAJournalKnowsNothingOfTheTimeBeforeItBegan(t *testing.T) {
+	for name, want := range map[string]string{
+		"the same volume": "complete", "mir restore": "incomplete", "a plain copy": "incomplete",
+		"a crash on the new volume": "incomplete",
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t)
+			putBack := m.backUp()
+			m.end(late)
+			m.stop()
+			if name != "the same volume" {
+				m.loseVolume()
+			}
+			m.start()
+			if name == "a crash on the new volume" {
+				m.must(m.store.Close())
+			} else {
+				m.stop()
+			}
+			if name == "a plain copy" {
+				putBack()
+				m.start()
+			} else {
+				m.restoreAsCommand(putBack)
+			}
+			if got := verdict(m.Journal); got != want || m.Review().Until.IsZero() != (want == "incomplete") {
+				t.Errorf("the restore is %s, with the review %+v, want %s, and a time only if it is complete",
+					got, m.Review(), want)
+			}
+		})
+	}
+}
+
+func TestTheJournalOfASpareMachineCoversNothing(t *testing.T) {
+	m := newMachine(t)
+	m.stop()
+	spare := t.TempDir()
+	m.must(os.Rename(m.data, filepath.Join(spare, "data")), os.Rename(m.options.Path, filepath.Join(spare, "file")))
+	m.start()
+	putBack := m.backUp()
+	m.end(late)
+	m.stop()
+	m.loseVolume()
+	m.must(os.Rename(filepath.Join(spare, "data"), m.data), os.Rename(filepath.Join(spare, "file"), m.options.Path))
+	m.start()
+	m.stop()
+	if m.restoreAsCommand(putBack); verdict(m.Journal) != "incomplete" || !m.Review().Until.IsZero() {
+		t.Errorf("the review is %+v, want an incomplete one without a time", m.Review())
+	}
+}
+
 func TestAFollowerThatIsPromotedAtOnceSeesNoRestore(t *testing.T) {
 	m := newMachine(t)
 	led := false

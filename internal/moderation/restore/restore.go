@@ -23,7 +23,8 @@
 // After a restore, the journal counts as complete only if it can show that it reaches the end of the
 // node's last run without a gap. The file shows that by ending with a clean stop, and the data that
 // `mir restore` replaced by being untouched since its stop. A start that finds the data changed
-// records a gap, since a version without a journal may have run. evidence.go has the rules.
+// records a gap, since a version without a journal may have run. So does a journal's first start, which
+// may be on an empty volume in place of a lost one. evidence.go has the rules.
 //
 // # Adding a kind
 //

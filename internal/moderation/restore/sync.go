@@ -67,6 +67,10 @@ func (j *Journal) sync(ctx context.Context, starting bool) error {
 	// The node cannot tell what was done to its files after a crash, or while it was stopped.
 	gap := starting && j.o.Folder != "" && len(stored) > 0 && !j.o.Untouched && !known.replacedIsLatest()
 	gapFrom := all.lastMark()
+	// A new journal knows nothing of earlier times, and the node may have had another one then.
+	if starting && !j.o.Follower && len(all) == 0 {
+		gap = true
+	}
 	// A file that could never be written proves nothing, and must not log everybody out at each start.
 	if ahead || starting && j.o.Restored || lost && len(stored) > 0 && j.file.replaceable() {
 		// On a database, another process may have led after this one wrote its file.
