@@ -138,7 +138,7 @@ func Open(o Options) (*Accounts, error) {
 	}
 	db := o.DB
 	if db == nil {
-		db, err = kv.OpenBolt(o.Path, lockTimeout)
+		db, err = openFile(o.Path, lockTimeout)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open the accounts: %w", err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/masterkey"
+	"mirnode/internal/format/damage"
 	"mirnode/internal/format/strictjson"
 	"mirnode/store/kv"
 )
@@ -69,10 +70,22 @@ var byHash = []string{
 
 var metaBucket = []byte("meta")
 
+// openFile is [kv.OpenBolt], and adds advice if the file is damaged.
+func openFile(path string, lockTimeout time.Duration) (kv.DB, error) {
+	db, err := kv.OpenBolt(path, lockTimeout)
+	if _, damaged := errors.AsType[*kv.CorruptError](err); damaged {
+		return nil, fmt.Errorf("%w; %s", err, damage.RestoreAccounts)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return db, nil
+}
+
 // CheckKey returns a *KeyError unless a master key opens the accounts in a file. It changes nothing. It
 // returns nil for a file that a running node has locked.
 func CheckKey(path, keyFile string) error {
-	db, err := kv.OpenBolt(path, time.Millisecond)
+	db, err := openFile(path, time.Millisecond)
 	if errors.Is(err, kv.ErrLocked) {
 		return nil
 	}

@@ -107,9 +107,6 @@ func Check(ctx context.Context, dir string, want Expect) (Report, error) {
 
 // findLoop returns damage.ErrLoop if the store is not safe to open. Opening it explains all other errors better.
 func findLoop(ctx context.Context, dir string) error {
-	if info, err := os.Stat(filepath.Join(dir, LogFile)); err != nil || info.Size() == 0 { // bbolt would fill it
-		return err
-	}
 	return each(dir, func(db *kv.Bolt) error {
 		if db.Walk() == nil {
 			return nil

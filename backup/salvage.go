@@ -63,6 +63,8 @@ func sortOut(damaged *[]string, name string, err error) error {
 	case slices.Contains(salvageable, name):
 		*damaged = append(*damaged, name)
 		return nil
+	case name == AccountsFile:
+		return fmt.Errorf("%w; %s", err, damage.RestoreAccounts)
 	}
 	return fmt.Errorf("%w; %s", err, damage.Restore)
 }

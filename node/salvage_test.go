@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/node"
 	"mirnode/store/kv"
 )
 
@@ -71,4 +73,31 @@ func TestADamagedFeedOrAccessLogStopsNeitherStartsNorBackups(t *testing.T) {
 		s.must(os.Remove(path))
 	}
 	s.says(s.run("status", "--operator", n.Operator()), "!damaged")
+}
+
+func TestAnEmptiedDatabaseIsDamaged(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	c := &network.config
+	c.Accounts.URL, c.Accounts.MailDir = "https://node.test", t.TempDir()
+	s.must(network.run(t).stop())
+	for _, name := range []string{backup.AccountsFile, backup.AuditFile, backup.FeedFile, "store/index.db"} {
+		s.must(os.Truncate(filepath.Join(c.DataDir, name), 0))
+	}
+
+	_, checking := backup.Check(t.Context(), c.DataDir, c.Expect())
+	_, starting := node.New(t.Context(), *c, slog.New(slog.DiscardHandler))
+	for what, err := range map[string]error{
+		"a check": checking, "a start": starting, "a backup": c.BackupSource().Write(io.Discard),
+	} {
+		for _, want := range []string{"accounts.db is damaged: it is empty", "mir restore", "if there were no accounts"} {
+			if !strings.Contains(textOf(err), want) {
+				t.Errorf("%s returned %v, want %q", what, err, want)
+			}
+		}
+	}
+
+	s.must(os.Remove(filepath.Join(c.DataDir, backup.AccountsFile)))
+	status, _ := s.try("status", "--operator", network.run(t).Operator())
+	s.says(status, "audit.db.damaged-", "feed.db.damaged-", "!index.db")
 }

@@ -118,6 +118,7 @@ func testFolder(t *testing.T, n *newsroom) {
 	}
 
 	n.run(0, "mir assert in --type ISSUED_BY --json", `{"counts":{"already-signed":4,"duplicate":1,"left-out":2},"complete":true}`)
+	n.run(0, ": > .mir/imports.db; mir assert in --type ISSUED_BY", "(already signed: 4, duplicate: 1, left out: 2)")
 	n.run(0, "rm .mir/imports.db; mir assert in --type ISSUED_BY", "(already signed: 4, duplicate: 1, left out: 2)")
 	n.run(1, "mir assert in/old.jpg --type ISSUED_BY", "already has an active")
 	n.write("in/report.txt", "A longer report")

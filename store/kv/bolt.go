@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/seam"
 )
 
@@ -40,8 +42,43 @@ type Bolt struct {
 }
 
 // OpenBolt opens or creates a file, and waits at most lockTimeout for another process to close it.
+// It creates a file under another name first, so a file of zero bytes is always damaged.
 // Errors: ErrLocked, *CorruptError, and those of the operating system.
 func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
+	switch info, err := os.Stat(path); {
+	case errors.Is(err, fs.ErrNotExist):
+		if err := createBolt(path, lockTimeout); err != nil {
+			return nil, err
+		}
+	case err == nil && info.Size() == 0:
+		return nil, &CorruptError{File: path, Reason: "it is empty"}
+	}
+	return openBolt(path, lockTimeout)
+}
+
+// createBolt creates a file without buckets, whole or not at all.
+func createBolt(path string, lockTimeout time.Duration) error {
+	unfinished := path + ".new"
+	_ = os.Remove(unfinished)   // of an attempt that was killed
+	defer os.Remove(unfinished) //nolint:errcheck // it is gone after a success
+	db, err := openBolt(unfinished, lockTimeout)
+	if err == nil {
+		err = db.Close()
+	}
+	if _, missing := os.Stat(path); missing == nil {
+		return nil // another process was faster
+	}
+	if err == nil {
+		err = os.Rename(unfinished, path)
+	}
+	if err != nil {
+		return err
+	}
+	return atomicfile.SyncDir(filepath.Dir(path))
+}
+
+// openBolt opens a file, and fills one that is missing or empty in place.
+func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	var opened *os.File
 	var db *bbolt.DB
 	options := &bbolt.Options{

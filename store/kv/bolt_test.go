@@ -55,3 +55,26 @@ func TestBoltFileThatIsCutShortIsRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAnEmptyBoltFileIsDamagedUnlessItIsUnfinished(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "db")
+	for _, leftOver := range []string{"", "half a header"} {
+		if err := errors.Join(os.RemoveAll(path), os.WriteFile(path+".new", []byte(leftOver), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		db, err := kv.OpenBolt(path, time.Second)
+		if err != nil {
+			t.Fatalf("OpenBolt beside the unfinished file %q = %v, want a new file", leftOver, err)
+		}
+		mustClose(t, db)
+	}
+	if err := os.Truncate(path, 0); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 { // the first attempt must not fill the file
+		_, err := kv.OpenBolt(path, time.Second)
+		if _, corrupt := errors.AsType[*kv.CorruptError](err); !corrupt {
+			t.Fatalf("OpenBolt of an empty file = %v, want a *CorruptError", err)
+		}
+	}
+}

@@ -9,6 +9,8 @@ import (
 const (
 	// Restore is the advice for damage that only a backup repairs.
 	Restore = "restore the newest backup with `mir restore BACKUP`"
+	// RestoreAccounts is that advice for accounts.db, which a node also has before its first account.
+	RestoreAccounts = Restore + ", or delete the file if there were no accounts"
 	// KeptMark follows the name of a damaged file that has been replaced by what could be read of it.
 	KeptMark = ".damaged-"
 )

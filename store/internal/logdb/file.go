@@ -13,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/format/damage"
 	"mirnode/store/internal/backlog"
 	"mirnode/store/internal/dbfile"
@@ -46,17 +45,12 @@ type File struct {
 	shared   bool // it is in a database
 }
 
-// Open opens log.db. It creates a missing one under another name first, so that a crash
-// leaves no half file.
+// Open opens log.db. It creates a missing one, unless index.db shows that there was one.
 func Open(path string, options Options) (*File, error) {
-	switch info, err := os.Stat(path); {
-	case options.Shared != nil:
-	case err == nil && info.Size() == 0:
-		return nil, &kv.CorruptError{File: path, Reason: "it is empty; " + PutBack}
-	case errors.Is(err, fs.ErrNotExist):
-		if err := create(path, options); err != nil {
-			return nil, err
-		}
+	if _, err := os.Stat(path); options.Shared == nil && errors.Is(err, fs.ErrNotExist) && hasIndex(path) {
+		return nil, &kv.CorruptError{File: path, Reason: "the file is missing, though " + IndexName +
+			", which was built from it, is here; " +
+			acceptLoss + "the node then starts from scratch, with no records"}
 	}
 	opened, err := openWhole(path, options)
 	if err != nil {
@@ -177,27 +171,6 @@ func openWhole(path string, options Options) (*dbfile.File, error) {
 func hasIndex(path string) bool {
 	_, err := os.Stat(filepath.Join(filepath.Dir(path), IndexName))
 	return err == nil
-}
-
-func create(path string, options Options) error {
-	if hasIndex(path) {
-		return &kv.CorruptError{File: path, Reason: "the file is missing, though " + IndexName +
-			", which was built from it, is here; " +
-			acceptLoss + "the node then starts from scratch, with no records"}
-	}
-	unfinished := path + ".new"
-	bolt, err := kv.OpenBolt(unfinished, options.LockTimeout)
-	if err != nil {
-		return err
-	}
-	created := dbfile.File{DB: bolt, Path: unfinished}
-	if err := errors.Join(created.Upgrade(format), bolt.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(unfinished, path); err != nil {
-		return fmt.Errorf("creating log.db: %w", err)
-	}
-	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
 // Read reads the file in a transaction, and remembers damage.

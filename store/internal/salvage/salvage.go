@@ -43,7 +43,7 @@ func Flat(from, to string, keep func(bucket string, key, value []byte) bool) err
 // CutLoops turns each loop among a file's pages into ordinary damage, so that bbolt can read the rest.
 // The file must not be open. The errors are those of os.Stat, kv.OpenBolt and writing.
 func CutLoops(path string) error {
-	if info, err := os.Stat(path); err != nil || info.Size() == 0 { // bbolt would write a new file
+	if _, err := os.Stat(path); err != nil { // OpenBolt would create it
 		return err
 	}
 	db, err := kv.OpenBolt(path, time.Second)
