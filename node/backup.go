@@ -15,7 +15,6 @@ import (
 	"mirnode/backup"
 	"mirnode/internal/base/initiative"
 	"mirnode/internal/base/masterkey"
-	"mirnode/internal/format/damage"
 	"mirnode/internal/format/recovery"
 	"mirnode/internal/view"
 	"mirnode/store"
@@ -39,7 +38,10 @@ func (p *parts) databases() map[string]kv.DB {
 
 // writeBackup writes a backup that the operator has asked for.
 func (p *parts) writeBackup(ctx context.Context, w io.Writer, withKey bool) error {
-	_, err := p.backUp(ctx, w, withKey)
+	data, err := p.viewForBackup(ctx, withKey)
+	if err == nil {
+		err = p.writeView(ctx, data, w)
+	}
 	if err == nil {
 		p.noteBackup()
 	}
@@ -68,13 +70,13 @@ func (p *parts) lastBackup() time.Time {
 	return info.ModTime().UTC()
 }
 
-// backUp writes a backup that a restore would accept, and returns the damage in it.
-func (p *parts) backUp(ctx context.Context, w io.Writer, withKey bool) (found damage.Report, _ error) {
+// viewForBackup returns the data for a backup that a restore would accept. The caller must write or close it.
+func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, error) {
 	if p.sharing.onDatabase() {
-		return found, ErrInDatabase
+		return nil, ErrInDatabase
 	}
 	if p.store.OtherKey() {
-		return found, errors.New(
+		return nil, errors.New(
 			"the node's key is not the one that signed its log, so a restore would refuse this backup")
 	}
 	source := p.config.BackupSource()
@@ -84,12 +86,12 @@ func (p *parts) backUp(ctx context.Context, w io.Writer, withKey bool) (found da
 	}
 	// This gives all rows in the copy their proof, if the log takes entries.
 	_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
-	data, err := p.scrubbedView(ctx, source)
-	if err != nil {
-		return found, err
-	}
+	return p.scrubbedView(ctx, source)
+}
+
+func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
 	free, _ := p.dataDisk()
-	return data.Damage, data.Write(ctx, w, free)
+	return data.Write(ctx, w, free)
 }
 
 // scrubbedView checks the data for a backup. If that finds damage, the store first mends what it can.
@@ -199,39 +201,40 @@ func (p *parts) backUpWaiting(ctx context.Context, whole backup.Folder) error {
 	return p.backUpIfDue(ctx, marked(whole, markWaiting))
 }
 
+// saveScheduled writes a backup into the series that suits its data, and deletes old backups.
 func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
-	var found damage.Report
-	write, incomplete := p.withSettings(func(w io.Writer) (err error) {
-		found, err = p.backUp(ctx, w, true)
+	began := p.now()
+	data, err := p.viewForBackup(ctx, true)
+	if err != nil {
 		return err
-	})
-	series := folder
-	if incomplete != nil {
+	}
+	defer data.Close()
+	write, incomplete := p.withSettings(func(w io.Writer) error { return p.writeView(ctx, data, w) })
+	series, keep := folder, p.config.Backup.Keep
+	switch {
+	case data.Damage.Lacks():
+		series, keep = marked(folder, markDamaged), keptDamaged
+	case incomplete != nil:
 		series = marked(folder, markIncomplete)
 	}
-	path, err := series.Save(p.now(), write)
-	if err == nil && found.Lacks() {
-		saved := path
-		ending := strings.TrimPrefix(filepath.Base(saved), series.Name)
-		series = marked(folder, markDamaged)
-		path = filepath.Join(series.Dir, series.Name+ending)
-		err = os.Rename(saved, path)
+	mayPrune := func() bool { return p.clockInDoubt() == nil || strings.HasSuffix(folder.Name, markWaiting) }
+	if mayPrune() {
+		// A full disk has room only once the backup that this one replaces is gone. The last one always stays.
+		_ = series.Prune(p.now(), max(1, keep-1)) // the pruning below reports what cannot be deleted
 	}
+	path, err := series.Save(began, write)
 	if err != nil {
 		return err
 	}
 	p.noteBackup()
 	p.logger.Info("wrote a backup", "file", path)
-	if p.clockInDoubt() != nil && !strings.HasSuffix(folder.Name, markWaiting) {
-		return incomplete
-	}
 	switch {
-	case found.Lacks():
-		return errors.Join(incomplete, series.Prune(p.now(), keptDamaged))
-	case incomplete != nil:
-		return errors.Join(incomplete, series.Prune(p.now(), p.config.Backup.Keep))
+	case !mayPrune():
+		return incomplete
+	case series.Name != folder.Name:
+		return errors.Join(incomplete, series.Prune(p.now(), keep))
 	}
-	return pruneAfterWhole(folder, p.now(), p.config.Backup.Keep)
+	return pruneAfterWhole(folder, p.now(), keep)
 }
 
 // pruneAfterWhole deletes old backups once a whole one has been written. Incomplete backups have all

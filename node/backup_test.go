@@ -19,6 +19,7 @@ import (
 	"filippo.io/age"
 
 	"mirnode/backup"
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/testkit/traces"
 	"mirnode/node"
@@ -117,6 +118,40 @@ func TestScheduledBackups(t *testing.T) {
 	}
 }
 
+// A full disk has room for the next backup only if the old ones go first.
+func TestABackupFirstMakesRoomInItsOwnSeries(t *testing.T) {
+	for keep, wantOld := range map[int]int{1: 1, 2: 1, 4: 3} {
+		network, o := newTestNetwork(t), &operated{t: t}
+		whole := backup.Folder{Dir: t.TempDir(), Name: "node.test-scheduled"}
+		waiting := backup.Folder{Dir: whole.Dir, Name: whole.Name + "-waiting"}
+		for days := range 7 {
+			for _, series := range []backup.Folder{whole, waiting} {
+				_, err := series.Save(time.Now().AddDate(0, 0, -1-days), func(io.Writer) error { return nil })
+				o.must(err)
+			}
+		}
+		unfinished, longAgo := filepath.Join(whole.Dir, atomicfile.Unfinished+"killed"), time.Now().Add(-2*time.Hour)
+		o.must(os.WriteFile(unfinished, nil, 0o600), os.Chtimes(unfinished, longAgo, longAgo))
+
+		network.config.Backup = node.Backup{Dir: whole.Dir, Every: 100 * time.Millisecond, Keep: keep}
+		var written atomic.Bool
+		n := network.runWatched(t, func(line string) {
+			if !strings.Contains(line, "wrote a backup") || written.Load() {
+				return
+			}
+			own, _ := whole.List(time.Now())
+			others, _ := waiting.List(time.Now())
+			if _, err := os.Stat(unfinished); len(own)-1 != wantOld || len(others) != 7 || err == nil {
+				t.Errorf("with keep %d, a backup was written beside %d old ones, %d others and an unfinished one (%t), "+
+					"want %d, 7 and none", keep, len(own)-1, len(others), err == nil, wantOld)
+			}
+			written.Store(true)
+		})
+		o.until("a backup is written", written.Load)
+		o.must(n.stop())
+	}
+}
+
 func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 	network, o := newTestNetwork(t), &operated{t: t}
 	network.publish(t, "shop.test")
@@ -129,13 +164,15 @@ func TestBackupsWithDamagePushNoWholeOneOut(t *testing.T) {
 	n, rotten := network.run(t), claim(t, "shop.test", 1)
 	submit(t, &child{url: n.URL()}, rotten)
 	o.must(n.stop())
-	good, err := whole.Save(time.Now(), network.config.BackupSource().Write)
+	good, err := whole.Save(time.Now().Add(-time.Hour), network.config.BackupSource().Write)
+	o.must(err)
+	_, err = whole.Save(time.Now(), network.config.BackupSource().Write)
 	o.must(err)
 	path := filepath.Join(network.config.DataDir, backup.LogFile)
 	data, err := os.ReadFile(path)
 	o.must(err, os.WriteFile(path, bytes.ReplaceAll(data, traces.Binary(rotten.Sig), make([]byte, 64)), 0o600))
 
-	network.config.Backup = node.Backup{Dir: whole.Dir, Every: 100 * time.Millisecond, Keep: 1}
+	network.config.Backup = node.Backup{Dir: whole.Dir, Every: 100 * time.Millisecond, Keep: 2}
 	var written atomic.Int32
 	n = network.runWatched(t, func(line string) {
 		if strings.Contains(line, "wrote a backup") {
