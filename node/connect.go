@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -35,7 +36,7 @@ func connect(e environment) (*process, error) {
 		return nil, err
 	}
 	e.logger.Info("connecting to the database") // it may wait for a standby
-	db, err := openDatabase(c)
+	db, err := openDatabase(c, e.logger)
 	if err != nil {
 		return nil, fmt.Errorf("store.url: %w", err)
 	}
@@ -55,11 +56,12 @@ func connect(e environment) (*process, error) {
 }
 
 // openDatabase connects to store.url, and refuses a database on which the log could fork.
-func openDatabase(c settings.Effective) (*postgres.Server, error) {
+func openDatabase(c settings.Effective, logger *slog.Logger) (*postgres.Server, error) {
 	db, err := postgres.OpenWith(c.Store.URL, postgres.Options{
 		Synchronous:   c.Store.Synchronous,
 		NeverPromoted: postgres.SplitNames(c.Store.NeverPromoted),
 		SameLog:       func(h postgres.Holder) bool { return lease.SharedBy(h).Log == c.LogOrigin().String() },
+		Logger:        logger,
 	})
 	if err != nil {
 		return nil, err

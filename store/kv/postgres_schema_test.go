@@ -2,6 +2,8 @@ package kv_test
 
 import (
 	"errors"
+	"log/slog"
+	"strings"
 	"testing"
 
 	"mirnode/internal/testkit/pgtest"
@@ -53,4 +55,45 @@ func TestStorageModeIsOptional(t *testing.T) {
 	db := connect(t, pg, "b").DB("log", 0)
 	mustPut(t, db, "a", "1")
 	mustHave(t, db, "a", "1")
+}
+
+func TestAPublicationOfAllTablesStopsNoWrite(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.StartSingle(t, "-c", "wal_level=logical")
+	connect(t, pg, "running")
+	connect(t, pg, "older").Close()
+	pg.Exec("ALTER TABLE older.lease REPLICA IDENTITY DEFAULT; ALTER TABLE older.version REPLICA IDENTITY DEFAULT")
+	pg.Exec("CREATE PUBLICATION everything FOR ALL TABLES")
+	pg.Exec("UPDATE running.lease SET epoch = epoch")
+	for _, schema := range []string{"running", "older", "new"} {
+		server := connect(t, pg, schema)
+		lease, err := server.Lease()
+		if err == nil {
+			_, err = server.Take(lease, postgres.Holder{Name: "leader"})
+		}
+		if version := pg.Exec("UPDATE " + schema + ".version SET n = n RETURNING n"); err != nil || version != "1" {
+			t.Errorf("in the schema %s, taking the lease returned %v, and the version is %s, want nil and 1",
+				schema, err, version)
+		}
+	}
+}
+
+func TestABusyTableDoesNotStopAStart(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.StartSingle(t)
+	connect(t, pg, "older").Close()
+	connect(t, pg, "current").Close()
+	pg.Exec("ALTER TABLE older.lease REPLICA IDENTITY DEFAULT; CREATE TABLE other (n int)")
+	pg.Stall("LOCK older.lease, current.lease IN ACCESS SHARE MODE; COPY other FROM STDIN") // as pg_dump does
+	for schema, wantWarning := range map[string]bool{"older": true, "current": false} {
+		var logged strings.Builder
+		server, err := postgres.OpenWith(pg.URL(schema), postgres.Options{Logger: slog.New(slog.NewTextHandler(&logged, nil))})
+		if err != nil {
+			t.Fatalf("opening the schema %s returned %v, want nil", schema, err)
+		}
+		server.Close()
+		if strings.Contains(logged.String(), "lock timeout") != wantWarning {
+			t.Errorf("opening the schema %s logged %q, want a warning: %t", schema, logged.String(), wantWarning)
+		}
+	}
 }

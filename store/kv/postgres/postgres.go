@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -59,6 +60,8 @@ type Options struct {
 	// SameLog reports whether the holder of a lease signs the same log as the caller. If it is set,
 	// OpenWith fails when it finds that log in another schema on the user's default search path.
 	SameLog func(Holder) bool
+	// Logger is told of the optional changes to the schema that have failed. It may be nil.
+	Logger *slog.Logger
 }
 
 // Open is OpenWith with only the option Synchronous.
@@ -82,7 +85,7 @@ func OpenWith(address string, o Options) (*Server, error) {
 	s.schemaName = takeSchema(config.ConnConfig)
 	s.schema = quote(s.schemaName)
 	s.ctx, s.stop = context.WithCancel(context.Background())
-	if err := s.migrate(config.ConnConfig, o.SameLog); err != nil {
+	if err := s.migrate(config.ConnConfig, o); err != nil {
 		s.stop()
 		return nil, err
 	}

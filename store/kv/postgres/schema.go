@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -29,7 +30,7 @@ func quote(name string) string {
 }
 
 // migrate checks the way to the database, and creates or upgrades the schema.
-func (s *Server) migrate(config *pgx.ConnConfig, sameLog func(Holder) bool) error {
+func (s *Server) migrate(config *pgx.ConnConfig, o Options) error {
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
 	conn, err := pgx.ConnectConfig(ctx, config)
@@ -40,8 +41,8 @@ func (s *Server) migrate(config *pgx.ConnConfig, sameLog func(Holder) bool) erro
 	if err := requireOwnSessions(ctx, conn); err != nil {
 		return err
 	}
-	if sameLog != nil {
-		if err := s.refuseStrayLog(ctx, conn, sameLog); err != nil {
+	if o.SameLog != nil {
+		if err := s.refuseStrayLog(ctx, conn, o.SameLog); err != nil {
 			return err
 		}
 	}
@@ -61,12 +62,32 @@ func (s *Server) migrate(config *pgx.ConnConfig, sameLog func(Holder) bool) erro
 		if created {
 			_, _ = conn.Exec(ctx, uncompressed) // optional
 		}
+		if err := setReplicaIdentity(ctx, conn); err != nil && o.Logger != nil {
+			o.Logger.Warn("some tables have no replica identity, so a publication that includes them would stop "+
+				"the node's writes; the next start tries again", "error", err)
+		}
 		return nil
 	}
 	if ctx.Err() != nil {
 		return unavailable(errNoStandby)
 	}
 	return fmt.Errorf("preparing the schema: %w", err)
+}
+
+// setReplicaIdentity lets the tables without a primary key be updated while they are published for
+// logical replication. It is no migration, so that earlier releases can still open the schema.
+func setReplicaIdentity(ctx context.Context, conn *pgx.Conn) error {
+	var tables []string
+	err := conn.QueryRow(ctx, `SELECT array_agg(relname::text) FROM pg_class
+		WHERE oid IN ('lease'::regclass, 'version'::regclass)
+		AND relreplident IN ('d', 'n') AND pg_get_replica_identity_index(oid) IS NULL`).Scan(&tables)
+	// While the statement waits for its lock, as behind pg_dump, the leader cannot renew its lease.
+	const alter = "SET LOCAL lock_timeout = %d; ALTER TABLE %s REPLICA IDENTITY FULL"
+	for _, table := range tables {
+		_, failed := conn.Exec(ctx, fmt.Sprintf(alter, LeaseTime.Milliseconds()/10, quote(table)))
+		err = errors.Join(err, failed)
+	}
+	return err
 }
 
 // refuseStrayLog looks for the caller's log on the default search path, so it must run before
@@ -96,7 +117,7 @@ func (s *Server) refuseStrayLog(ctx context.Context, conn *pgx.Conn, sameLog fun
 	return nil
 }
 
-// upgrade runs the migrations that are missing, and reports whether it began with the first.
+// upgrade runs the migrations that are missing, and reports whether it has created the tables.
 func (s *Server) upgrade(ctx context.Context, tx pgx.Tx) (created bool, err error) {
 	var noSchema, noTable bool
 	err = tx.QueryRow(ctx, "SELECT current_schema() IS NULL, to_regclass('version') IS NULL").Scan(&noSchema, &noTable)
@@ -106,8 +127,10 @@ func (s *Server) upgrade(ctx context.Context, tx pgx.Tx) (created bool, err erro
 	if err == nil {
 		err = s.verifySchema(ctx, tx.Conn())
 	}
-	if err == nil && noTable {
-		_, err = tx.Exec(ctx, "CREATE TABLE version (n int NOT NULL); INSERT INTO version VALUES (0)")
+	if err == nil && noTable { // without an update, which a publication of all tables would refuse
+		const create = "CREATE TABLE version (n int NOT NULL); INSERT INTO version VALUES (%d); %s"
+		_, err = tx.Exec(ctx, fmt.Sprintf(create, len(migrations), strings.Join(migrations, ";")))
+		return true, err
 	}
 	var version int
 	if err == nil {
@@ -116,9 +139,8 @@ func (s *Server) upgrade(ctx context.Context, tx pgx.Tx) (created bool, err erro
 	if version > len(migrations) {
 		return false, fmt.Errorf("it has version %d: %w", version, kv.ErrFormat)
 	}
-	created = version == 0
 	for ; err == nil && version < len(migrations); version++ {
 		_, err = tx.Exec(ctx, migrations[version]+"; UPDATE version SET n = n + 1")
 	}
-	return created, err
+	return false, err
 }
