@@ -3,6 +3,7 @@ package node_test
 import (
 	"log/slog"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -94,6 +95,26 @@ func TestMixedDataOpensWithAWarning(t *testing.T) {
 	for _, want := range []string{"mixed with that of another domain or network: node.test/mir-dev", "empty data_dir"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("mir status printed\n%s\nwant %q", out, want)
+		}
+	}
+}
+
+func TestAFolderOffersOnlyTheBackupsOfThisDomain(t *testing.T) {
+	dir := t.TempDir()
+	const own = "node.test-scheduled-waiting-incomplete-20200102T000000.000Z.tar.zst.age"
+	const newest = "peer.test-20200105T000000.000Z.tar.zst"
+	for _, name := range []string{
+		"node.test-20200101T000000.000Z.tar.zst", own, "node.test-b.test-20200103T000000.000Z.tar.zst",
+		"other.node.test-20200104T000000.000Z.tar.zst", newest,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for domain, want := range map[string]string{"node.test": own, "": newest, "new.test": "no backup of new.test in"} {
+		out, _ := newShell(t, "MIR_DOMAIN="+domain, "MIR_DATA_DIR="+t.TempDir()).try("restore", dir, "--dry-run")
+		if !strings.Contains(out, want) {
+			t.Errorf("mir restore with the domain %q printed %q, want %q", domain, out, want)
 		}
 	}
 }

@@ -64,12 +64,13 @@ func (s *Store) Scrub(ctx context.Context) (damage.Report, error) {
 }
 
 // Inspect is [Store.Scrub] for a view of a log.db of any release, whose store need not be open. It
-// changes nothing. It also returns the logs, with only their origins, sizes and checkpoints.
+// changes nothing. It also returns the logs, with only their origins, sizes, checkpoints and OfPeer.
 func Inspect(ctx context.Context, view kv.Tx) (_ damage.Report, logs []LogStatus, _ error) {
 	found, err := scrub.Run(ctx, logdb.Name, view)
 	for i := range found.Logs {
 		log := &found.Logs[i]
 		logs = append(logs, LogStatus{Origin: log.Name, Size: log.Size, Checkpoint: log.Checkpoint})
 	}
+	markLogsOfPeers(view, logs)
 	return found.Report, logs, err
 }

@@ -3,6 +3,7 @@ package store
 import (
 	"fmt"
 
+	"mirnode/protocol"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/internal/logtree"
 	"mirnode/store/kv"
@@ -55,7 +56,30 @@ func (s *Store) checkLogs() error {
 	for i, log := range s.logs.all {
 		statuses[i], _ = s.logs.status(log)
 	}
+	err := s.db.Read(func(tx kv.Tx) error {
+		markLogsOfPeers(tx, statuses)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
 	return s.options.CheckLogs(statuses)
+}
+
+// markLogsOfPeers sets OfPeer from the state that package gossip/peers keeps. The domain of the node
+// that last ran with the data is no peer, even if it was one before an earlier release mixed the data.
+func markLogsOfPeers(tx kv.Tx, logs []LogStatus) {
+	space := func(name string) map[string][]byte { return logdb.ReadSpace(tx, name).Values }
+	peers, relayed, retired := space("peers"), space("relayed-logs"), space("retired-logs")
+	var lastUser string
+	if own, err := protocol.ParseDescriptor(space("node")["descriptor"]); err == nil {
+		lastUser = own.Domain
+	}
+	for i, log := range logs {
+		origin, _ := protocol.ParseOrigin(log.Origin) // it was parsed when the log was loaded
+		known := peers[origin.Domain] != nil || relayed[origin.Domain] != nil || retired[log.Origin] != nil
+		logs[i].OfPeer = known && origin.Domain != lastUser
+	}
 }
 
 func (s *Store) loadLog(tx kv.Tx, number uint32, key, value []byte) (*originLog, error) {

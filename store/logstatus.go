@@ -38,6 +38,9 @@ type LogStatus struct {
 	// Unindexed is set if the store has adopted records that belong in the log's verifiable index. That
 	// index has only one branch, so it can never prove that an answer is complete.
 	Unindexed bool
+	// OfPeer means that the data knows the log's domain as another node, so that the log is a mirror
+	// whatever key has signed it. It is set only for Options.CheckLogs, and by Inspect.
+	OfPeer bool
 }
 
 // status returns a log's status. The caller holds the lock.

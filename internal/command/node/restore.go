@@ -31,7 +31,7 @@ func NewRestoreCommand() *cobra.Command {
 		Long: "Checks the backup's checksums, each record against its log, each log's root, and the signature\n" +
 			"on the node's receipts. It then replaces the node's data, and keeps the previous files. The exit\n" +
 			"code is 1 if the backup fails a check. Damaged records are reported, and peers return them later.\n" +
-			"Given a folder, the command restores the newest backup in it. Given -, it reads standard input.\n" +
+			"Given a folder, it restores this node's newest backup there. Given -, it reads standard input.\n" +
 			"If the node's key or the master key is missing, the command takes it from an encrypted backup.",
 		Args: cobra.ExactArgs(1),
 		RunE: runRestore,
@@ -47,7 +47,7 @@ func NewRestoreCommand() *cobra.Command {
 	return cmd
 }
 
-func runRestore(cmd *cobra.Command, args []string) error {
+func runRestore(cmd *cobra.Command, args []string) (err error) {
 	wantedKey := cli.Flag(cmd, flagPrintKey)
 	if wantedKey != "" && keyTitles[wantedKey] == "" {
 		return errors.New("--" + flagPrintKey + " must be node or master")
@@ -56,7 +56,13 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		return cli.WithHint("the backup and its key cannot both come from standard input",
 			"Give --identity a file, or env:NAME.")
 	}
-	path, err := chooseBackup(cmd, args[0])
+	var given *recovery.Recovery
+	if path := cli.Flag(cmd, "recovery"); path != "" {
+		if given, err = readRecovery(path); err != nil {
+			return err
+		}
+	}
+	path, err := chooseBackup(cmd, args[0], given)
 	if err != nil {
 		return err
 	}
@@ -69,7 +75,7 @@ func runRestore(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // it is only read
-	archive, secrets, err := openBackup(cmd, file)
+	archive, secrets, err := openBackup(cmd, file, given)
 	if err != nil {
 		return err
 	}
@@ -131,14 +137,16 @@ func rehearse(cmd *cobra.Command, archive io.Reader, want backup.Expect, lacking
 }
 
 // backupName matches the name of a backup, whose time sorts as text.
-var backupName = lazyregexp.New(`^[^.].*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
+var backupName = lazyregexp.New(`^(?P<domain>[^.].*?)(?:-scheduled|-waiting|` + damagedMark + `|` + incompleteMark +
+	`)*-(?P<time>\d{8}T\d{6}\.\d{3}Z)\.tar\.zst(?:\.age)?$`)
 
 // incompleteName matches the name of a backup that lacks settings or secrets.
 var incompleteName = lazyregexp.New(incompleteMark + `-\d{8}T`)
 
 // chooseBackup returns the path of a file, or that of the newest backup in a folder. It skips backups
-// that a wrong clock has dated in the future.
-func chooseBackup(cmd *cobra.Command, path string) (string, error) {
+// that a wrong clock has dated in the future, and those of other domains if the recovery file or the
+// settings name one.
+func chooseBackup(cmd *cobra.Command, path string, given *recovery.Recovery) (string, error) {
 	if info, err := os.Stat(path); path == cli.StdinName || err != nil || !info.IsDir() {
 		return path, nil //nolint:nilerr // opening the file says what is wrong
 	}
@@ -146,19 +154,29 @@ func chooseBackup(cmd *cobra.Command, path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	config, _ := loadConfig(cmd) // a mistake in the settings is reported when they are needed
+	domain := config.Domain
+	if given != nil {
+		domain = given.Domain
+	}
 	var newest, newestTime string
 	future := time.Now().Add(protocol.ClockSkew).UTC().Format("20060102T150405")
 	for _, entry := range entries {
-		switch match := backupName.FindStringSubmatch(entry.Name()); {
-		case match == nil:
-		case match[1] > future:
+		match := backupName.FindStringSubmatch(entry.Name())
+		if match == nil {
+			continue
+		}
+		switch owner, made := match[1], match[2]; {
+		case domain != "" && owner != domain:
+		case made > future:
 			cli.Note(cmd, "warning: %s is dated in the future, and is skipped.", entry.Name())
-		case match[1] > newestTime:
-			newest, newestTime = filepath.Join(path, entry.Name()), match[1]
+		case made > newestTime:
+			newest, newestTime = filepath.Join(path, entry.Name()), made
 		}
 	}
 	if newest == "" {
-		return "", cli.WithHint("there is no backup in "+path, "If you have renamed the backup, name the file itself.")
+		return "", cli.WithHint("there is no backup of "+cmp.Or(domain, "a node")+" in "+path,
+			"If you have renamed the backup, name the file itself.")
 	}
 	cli.Note(cmd, "The newest backup is %s.", newest)
 	if strings.Contains(filepath.Base(newest), damagedMark+"-"+newestTime) {
@@ -168,15 +186,11 @@ func chooseBackup(cmd *cobra.Command, path string) (string, error) {
 	return newest, nil
 }
 
-// openBackup decrypts a backup, and returns its archive and its secrets, which may be empty. With
-// --recovery it also restores the settings and their files, unless the command is to change nothing.
-func openBackup(cmd *cobra.Command, file io.Reader) (_ io.Reader, secrets *recovery.Recovery, err error) {
-	var given *recovery.Recovery
-	if path := cli.Flag(cmd, "recovery"); path != "" {
-		if given, err = readRecovery(path); err != nil {
-			return nil, nil, err
-		}
-	}
+// openBackup decrypts a backup, and returns its archive and its secrets, which may be empty. Given a
+// recovery file, it also restores the settings and their files, unless the command is to change nothing.
+func openBackup(
+	cmd *cobra.Command, file io.Reader, given *recovery.Recovery,
+) (_ io.Reader, secrets *recovery.Recovery, err error) {
 	var identities []byte
 	switch path := cli.Flag(cmd, "identity"); {
 	case path != "":

@@ -3,7 +3,8 @@
 //
 // A node creates its own log before it mirrors any other, so the first log names the node that created the data.
 // Releases up to 0.6 also opened data with another domain or network, and added a second log of their own. Such
-// mixed data belongs to both nodes, and [Node.Foreign] lists what is out of place in it.
+// mixed data belongs to both nodes, and [Node.Foreign] lists what is out of place in it. Data that knows
+// the node only as a peer is never the node's.
 package owner
 
 import (
@@ -51,7 +52,10 @@ func (n Node) Check(logs []store.LogStatus) error {
 		return nil
 	}
 	first := originOf(logs[0])
-	if n.matches(first) || slices.ContainsFunc(logs, n.wrote) {
+	// A peer's mirror of the node's log bears the node's signature too.
+	mirrorsNode := func(log store.LogStatus) bool { return log.OfPeer && originOf(log).Domain == n.Domain }
+	isOfPeer := first.Domain != n.Domain && slices.ContainsFunc(logs, mirrorsNode)
+	if n.matches(first) || (!isOfPeer && slices.ContainsFunc(logs, n.wrote)) {
 		return nil
 	}
 	return &Error{Node: n, Owner: first}
@@ -75,7 +79,7 @@ func (n Node) matches(origin protocol.Origin) bool {
 	return origin.Network == n.Network && (n.Domain == "" || origin.Domain == n.Domain)
 }
 
-// wrote reports whether a log is the node's own, rather than another node's mirror of it.
+// wrote reports whether a log has the node's names, and its signature unless the log is empty.
 func (n Node) wrote(log store.LogStatus) bool {
 	if !n.matches(originOf(log)) {
 		return false

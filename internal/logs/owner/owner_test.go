@@ -25,6 +25,10 @@ func TestWhoseDataItIs(t *testing.T) {
 		}
 		return store.LogStatus{Origin: origin, Size: 1, Checkpoint: checkpoint}
 	}
+	mirror := func(log store.LogStatus) store.LogStatus {
+		log.OfPeer = true
+		return log
+	}
 	type logs = []store.LogStatus
 	const refused = "refused"
 	for name, c := range map[string]struct {
@@ -38,6 +42,9 @@ func TestWhoseDataItIs(t *testing.T) {
 		"another network":          {"a.test", logs{log("a.test/mir-dev", own)}, refused},
 		"another domain":           {"a.test", logs{log("b.test/mir", own)}, refused},
 		"a peer's, with a mirror":  {"a.test", logs{log("b.test/mir", own), log("a.test/mir", other)}, refused},
+		"a peer's, signed by it":   {"a.test", logs{log("b.test/mir", other), mirror(log("a.test/mir", own))}, refused},
+		"a peer's, still empty":    {"a.test", logs{log("b.test/mir", other), {Origin: "a.test/mir", OfPeer: true}}, refused},
+		"its own, known as a peer": {"a.test", logs{log("a.test/mir-dev", own), mirror(log("a.test/mir", own))}, "a.test/mir-dev"},
 		"mixed networks":           {"a.test", logs{log("a.test/mir-dev", own), log("a.test/mir", own)}, "a.test/mir-dev"},
 		"mixed, and gone back":     {"a.test", logs{log("a.test/mir", own), log("a.test/mir-dev", own)}, "a.test/mir-dev"},
 		"mixed domains":            {"a.test", logs{log("b.test/mir", other), {Origin: "a.test/mir"}}, "b.test/mir"},
