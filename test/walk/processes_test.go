@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -63,7 +64,9 @@ func TestEveryProcessOnADatabaseReportsItsProblems(t *testing.T) {
 
 		processes := []*member{leader, follower}
 		database.SetReadOnly(true)
-		time.Sleep(35 * time.Second)
+		time.Sleep(5 * time.Second)
+		leader.acceptsGoodClaim() // this costs a connection, and the node refuses a new one that is read-only
+		time.Sleep(30 * time.Second)
 		for _, m := range processes {
 			if status, body := m.probe("/readyz"); status != http.StatusServiceUnavailable || !strings.Contains(body, "takes no writes") {
 				w.t.Errorf("at %s, GET /readyz = %d %s, want 503 and the cause", m.name, status, body)
@@ -72,6 +75,9 @@ func TestEveryProcessOnADatabaseReportsItsProblems(t *testing.T) {
 				w.t.Errorf("at %s, GET /readyz?for=traffic = %d %s, want 200", m.name, status, body)
 			}
 			status := m.status()
+			if m == leader && !strings.Contains(fmt.Sprint(status.Problems), "it is read-only") {
+				w.t.Errorf("the leader has the problems %v, want them to say that the database is read-only", status.Problems)
+			}
 			if list := ownProblems(status.Problems); status.Ready || len(list) != 1 || list[0].Name != problems.Database {
 				w.t.Errorf("at %s, ready is %t and the problems are %v, want false and the database", m.name, status.Ready, list)
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"mirnode/client"
 	"mirnode/internal/base/amount"
@@ -107,7 +108,7 @@ func (f *finder) morePeers() string {
 // publication finds records that only this node has.
 func (f *finder) publication() {
 	p := f.Machine.Publication
-	if p == nil || p.State != client.PublicationFailed {
+	if p == nil || p.State != client.PublicationFailed || f.peersCopyLog() {
 		return
 	}
 	isOut := func(t trouble) bool { return t.Name == PeerNotFound || t.Name == PeerSilent }
@@ -120,6 +121,17 @@ func (f *finder) publication() {
 		message += "; publication has been held up for " + amount.Duration(f.Node.Time.Sub(p.Since))
 	}
 	f.note(trouble{since: p.Since, Problem: New(Unpublished, message, UnpublishedRemedy(p)...)})
+}
+
+// peersCopyLog reports whether a peer keeps up with the node's log. An unpublished record is then one that the peers
+// do not accept, which anybody can cause by showing a key to this node alone.
+func (f *finder) peersCopyLog() bool {
+	const lately = 10 * time.Minute // on a busy node, the cosignatures are always a little behind
+	p := f.Machine.Publication
+	return slices.ContainsFunc(f.Peers, func(peer client.Peer) bool {
+		isAdvancing := peer.CosignedUpTo > p.PublishedSize && f.Node.Time.Sub(peer.CosignedAt) < lately
+		return peer.CosignedUpTo >= p.Size || isAdvancing
+	})
 }
 
 // UnpublishedRecords names the records that no peer has confirmed, as in "this node's last 3 records".

@@ -3,6 +3,7 @@ package problems
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -125,6 +126,9 @@ func (f *finder) namedOwners() (named, open int) {
 
 // otherNodes names what other nodes have done wrong. It becomes a problem only if it affects this node's answers.
 func (n *noter) otherNodes() {
+	if p := n.Machine.Publication; p != nil && p.State == client.PublicationFailed && n.peersCopyLog() {
+		n.tell("no peer has confirmed all of the newest records", strings.Join(p.Reasons, " "))
+	}
 	for _, p := range n.Peers {
 		if p.Complaint != "" && !p.Closed {
 			n.tell(p.Domain+": "+p.Complaint,

@@ -238,6 +238,12 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 		{func(s *client.Status) { s.Objections = []client.Objection{{Account: "acc_1"}} }, "account reset acc_1"},
 		{func(s *client.Status) { s.Peers[0].Complaint = "entry 4 is refused" }, "entry 4 is refused"},
 		{func(s *client.Status) { s.Machine.WaitingDomains, s.Machine.WaitingSeconds = 900, 18 }, "will take about 18s"},
+		{func(s *client.Status) {
+			s.Peers[0].CosignedUpTo = 9
+			s.Machine.Publication = &client.Publication{
+				State: client.PublicationFailed, Size: 9, Reasons: []string{"a.test has not accepted entry 7."},
+			}
+		}, "has not accepted entry 7"},
 		{refused(client.StorageUser{Domain: "shop.test", Bytes: 1e6}), ""},
 		{refused(client.StorageUser{Domain: "shop.test", Bytes: 7e6, Limit: 8e6}), "7.0 MB of 8.0 MB"},
 		{refused(client.StorageUser{Domain: "partner.test", Bytes: 9e6, Exempt: true}), ""},

@@ -143,6 +143,13 @@ func lockTimedOut(err error) bool {
 	return ok && refusal.Code == "55P03" // lock_not_available
 }
 
+// IsReadOnly reports whether an error means that the database takes no writes at all. It has then refused a
+// statement, or the node has refused a new connection to it.
+func IsReadOnly(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	return (ok && refusal.Code == "25006") || errors.Is(err, pgconn.ErrReadOnlyConnection) // read_only_sql_transaction
+}
+
 // evictQuery ends the session of a process that stalled in the middle of a statement, with one of the node's locks. No
 // timeout of the server does: that for idle transactions counts only between statements. A COMMIT that waits for the
 // standby does not wait for its client, and is left alone.
