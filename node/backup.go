@@ -43,21 +43,23 @@ func (p *parts) writeBackup(ctx context.Context, w io.Writer, withKey bool) erro
 		err = p.writeView(ctx, data, w)
 	}
 	if err == nil {
-		p.noteBackup()
+		p.noteBackup(p.now())
 	}
 	return err
 }
 
-func (p *parts) noteBackup() {
-	_ = os.WriteFile(filepath.Join(p.config.DataDir, lastBackupName), nil, 0o600) // a full disk can still be backed up
+// noteBackup notes the time of a backup by the node's clock, which the file system may not share.
+func (p *parts) noteBackup(made time.Time) {
+	path := filepath.Join(p.config.DataDir, lastBackupName)
+	_ = os.WriteFile(path, nil, 0o600) // a full disk can still be backed up
+	_ = os.Chtimes(path, made, made)
 }
 
 // recallBackup notes the time of a backup in backup.dir, unless a later one is noted. A restored data
 // folder does not know of that backup, so the status would otherwise call the next one overdue.
 func (p *parts) recallBackup(made time.Time) {
 	if made.Unix() > p.lastBackup().Unix() { // some file systems keep only whole seconds
-		p.noteBackup()
-		_ = os.Chtimes(filepath.Join(p.config.DataDir, lastBackupName), made, made)
+		p.noteBackup(made)
 	}
 }
 
@@ -115,6 +117,12 @@ const (
 	backupAfterFailure = 15 * time.Minute
 )
 
+// scheduledBackups returns the series of the whole backups that the node makes by itself.
+func (p *parts) scheduledBackups() backup.Folder {
+	c := p.config.Backup
+	return backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
+}
+
 // openBackups writes the scheduled backups. It writes none while the store accepts no writes, because
 // copies of a damaged or an empty store must not push the good ones out. A node that merely waits for its
 // peers writes a series of its own.
@@ -123,7 +131,7 @@ func (p *parts) openBackups(context.Context) (view.Part, error) {
 		p.accountsKey, _ = masterkey.Read(path, false) // each backup reports a file that it cannot read
 	}
 	c := p.config.Backup
-	folder := backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
+	folder := p.scheduledBackups()
 	pause := min(backupSoon, c.Every)
 	var waited time.Duration
 	step := func(ctx context.Context) (_ time.Duration, err error) {
@@ -226,7 +234,7 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	if err != nil {
 		return err
 	}
-	p.noteBackup()
+	p.noteBackup(p.now())
 	p.logger.Info("wrote a backup", "file", path)
 	switch {
 	case !mayPrune():

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"io/fs"
 	"os"
@@ -138,12 +137,6 @@ func (p *parts) backupsBesideData() budget.Backups {
 		return budget.Backups{}
 	}
 	return budget.Backups{Newest: newest.Size, Kept: len(paths), Keep: c.Keep, Every: c.Every}
-}
-
-// scheduledBackups returns the series of the whole backups that the node makes by itself.
-func (p *parts) scheduledBackups() backup.Folder {
-	c := p.config.Backup
-	return backup.Folder{Dir: c.Dir, Name: cmp.Or(p.config.Domain, "node") + "-scheduled", Recipients: c.Recipients}
 }
 
 func (p *parts) describeBudgets() *client.StorageBudgets {
