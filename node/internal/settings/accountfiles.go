@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/rootcerts"
 	"mirnode/internal/base/secret"
+	"mirnode/store/kv"
 )
 
 // AccountsFile returns the file that holds the accounts of a node without a database.
@@ -33,10 +34,11 @@ func (c *Config) checkAccountFiles() error {
 	case c.Accounts.KeyFile == "": // made beside data_dir once an issuer has events signed
 		return nil
 	}
-	if keyErr := c.checkAccountKey(); keyErr != nil {
-		err = errors.Join(err, fmt.Errorf("accounts.key_file: %w", keyErr))
+	keyErr := c.checkAccountKey()
+	if _, isDamage := errors.AsType[*kv.CorruptError](keyErr); keyErr != nil && !isDamage {
+		keyErr = fmt.Errorf("accounts.key_file: %w", keyErr)
 	}
-	return err
+	return errors.Join(err, keyErr)
 }
 
 // checkMailer also reads the password or the token, without which a node starts but sends no mail.
