@@ -116,7 +116,7 @@ start_peer() {
 # As cron would run it. The disk of the machine that runs this test may be nearly full.
 the_node_is_quiet() {
 	local output
-	output=$(env -i PATH=/usr/bin:/bin MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES mir status --check 2>&1) ||
+	output=$(env -i PATH=/usr/bin:/bin MIR_ALLOW_RANGES=$MIR_ALLOW_RANGES mir status --check --retry-for 1m 2>&1) ||
 		output=$(grep '^  - \|^mir:' <<<"$output" | grep -v disk-low || true)
 	test -z "$output"
 	test "$(mir status | grep -vc 'disk')" -le 12
