@@ -30,7 +30,7 @@ func checkWritable(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("--merge %s: %w", path, err)
 	}
-	if lost := append(document.Problems, unknownMembers(data)...); len(lost) > 0 {
+	if lost := slices.Concat(document.Problems, unknownMembers(data)); len(lost) > 0 {
 		return cli.WithHint(fmt.Sprintf("--write would lose a part of %s (%s), so nothing was changed", path, lost[0]),
 			"Correct that file, or leave out --write and edit the file yourself.")
 	}
