@@ -1,6 +1,7 @@
 package pages_test
 
 import (
+	"bytes"
 	"io/fs"
 	"net/url"
 	"os"
@@ -77,6 +78,62 @@ func TestLinksOfTheManual(t *testing.T) {
 	if links < 200 {
 		t.Errorf("found only %d links", links)
 	}
+}
+
+// TestManualAddressesInTheProgram follows the addresses that messages, pages and example settings
+// give to their readers. An earlier address passes, because a node redirects it.
+func TestManualAddressesInTheProgram(t *testing.T) {
+	pattern := regexp.MustCompile(`\bmanual/(?P<chapter>[\w/-]+)(?:\.md)?(?:#(?P<anchor>[\w-]+))?`)
+	addresses := 0
+	for _, file := range programFiles(t) {
+		source, err := os.ReadFile(path.Join("..", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !bytes.Contains(source, []byte("manual/")) {
+			continue
+		}
+		for _, address := range pattern.FindAllStringSubmatch(string(source), -1) {
+			name, anchor := address[pattern.SubexpIndex("chapter")], address[pattern.SubexpIndex("anchor")]
+			addresses++
+			to, found := pages.NewManual(pages.Site{}, name)
+			if anchor == "" {
+				_, anchor, _ = strings.Cut(to.MovedTo, "#")
+			}
+			if !found {
+				t.Errorf("%s names /%s, but the manual has no such page", file, address[0])
+			} else if anchor != "" && !strings.Contains(string(to.Chapter.HTML), `id="`+anchor+`"`) {
+				t.Errorf("%s names /%s, but %s has no heading #%s", file, address[0], to.Chapter.Name, anchor)
+			}
+		}
+	}
+	if want := 40; addresses < want {
+		t.Errorf("found %d addresses, want at least %d", addresses, want)
+	}
+}
+
+// programFiles lists the repository's code, texts, pages and example settings, without its tests.
+func programFiles(t *testing.T) (files []string) {
+	t.Helper()
+	extensions := []string{".go", ".js", ".ts", ".html", ".json", ".md", ".yaml", ".yml", ".conf", ".service"}
+	otherFolders := []string{"dist", "node_modules", "test", "testdata"}
+	err := fs.WalkDir(os.DirFS(".."), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || file == "." {
+			return err
+		}
+		hidden := strings.HasPrefix(entry.Name(), ".")
+		if entry.IsDir() && (hidden || slices.Contains(otherFolders, entry.Name())) {
+			return fs.SkipDir
+		}
+		if slices.Contains(extensions, path.Ext(file)) && !strings.HasSuffix(file, "_test.go") {
+			files = append(files, file)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
 }
 
 // TestLinksInTheRepository follows the links and images of the README and the manual as somebody who

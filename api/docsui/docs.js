@@ -6,25 +6,25 @@ const FIRST_STEPS = [
   {
     name: "Check files",
     description: "Start here as a platform or a fact-checker",
-    guide: "check-uploads",
+    guide: "manual/guides/check-uploads",
     operations: ["alikeAnswer", "lookUpAssertions", "listChanges"],
   },
   {
     name: "Sign files",
     description: "Start here as a newsroom or another publisher",
-    guide: "sign-assertions",
+    guide: "manual/guides/sign-assertions",
     operations: ["createAssertion", "addContentCode", "revokeAssertion"],
   },
   {
     name: "Record events",
     description: "Start here as a shop or a marketplace",
-    guide: "send-events",
+    guide: "manual/guides/send-events",
     operations: ["sendEvents", "submitClaim", "getClaim", "resolve"],
   },
   {
     name: "Watch a node",
     description: "Start here as an operator",
-    guide: "install-a-node",
+    guide: "manual/guides/install-a-node",
     operations: ["node", "readyz", "coverage"],
   },
 ];
@@ -35,7 +35,7 @@ function withFirstSteps(original) {
   const all = Object.values(described.paths).flatMap((path) => Object.values(path));
   const tags = FIRST_STEPS.map(({ name, description, guide, operations }) => {
     for (const id of operations) all.find(({ operationId }) => operationId === id).tags.push(name);
-    const url = new URL(`manual/guides/${guide}`, location.href).href;
+    const url = new URL(guide, location.href).href;
     return { name, description, externalDocs: { description: "Guide", url } };
   });
   described.tags.unshift(...tags);
