@@ -192,7 +192,7 @@ coverage: test-program ## show which code the first tier's tests of PKG (all pac
 fuzz: all-modules ## run every fuzz target of PKG (all packages) for FUZZTIME (20s)
 	@$(PLAIN) $(ISOLATED) scripts/fuzz $(FUZZTIME) $(PKG)
 
-bench: ## measure the speeds in docs/reference/performance.md (about 50 minutes); BENCH takes names and flags of `mir bench`
+bench: ## measure the speeds in docs/design/measurements.md (about 50 minutes); BENCH takes names and flags of `mir bench`
 	scripts/with-postgres $(GO) run -tags nomsgpack,peers ./cmd/mir bench $(BENCH)
 
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)

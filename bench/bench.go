@@ -1,5 +1,5 @@
 // Package bench measures the speed of a node, of its store and of a federation. `mir bench` runs
-// it, and docs/reference/performance.md has its results.
+// it, and docs/design/measurements.md has its results.
 //
 // A benchmark returns measurements. Each compares a value with a limit that is measured in the same
 // run, such as a web server that answers from memory, since a value alone says as much about the
@@ -77,7 +77,7 @@ type Options struct {
 	Kill func(ctx context.Context, dir string, from, enough int) error
 }
 
-// DefaultOptions returns the options that docs/reference/performance.md is made with.
+// DefaultOptions returns the options that docs/design/measurements.md is made with.
 func DefaultOptions() Options {
 	return Options{
 		Held: 1_000_000, Batch: 300_000, Requests: 60_000, Spread: 1_000, Nodes: []int{3, 10}, Missed: 100_000,

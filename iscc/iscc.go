@@ -123,7 +123,7 @@ func (c Code) Distance(other Code) (n int) {
 // about half of the bits are set.
 func (c Code) Blank() bool { return c.Distance(Code{Bits: MaxBits}) < c.Bits/4 }
 
-// The distances up to which codes are similar. docs/reference/accuracy.md says how well they work.
+// The distances up to which codes are similar. docs/design/measurements.md says how well they work.
 const (
 	threshold      = 32             // of MaxBits
 	firstThreshold = hamming.Radius // of the first 64 of them, which are indexed

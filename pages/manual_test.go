@@ -34,6 +34,7 @@ func TestManualAddresses(t *testing.T) {
 		"README":                 "Design",
 		"README.md":              "Design",
 		"0028-where-speed-stops": "Design",
+		"reference/accuracy":     "Measurements",
 	} {
 		manual, found := pages.NewManual(pages.Site{}, name)
 		if !found {

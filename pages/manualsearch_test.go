@@ -137,6 +137,7 @@ func TestTheSearchFindsWhatANewOperatorAsks(t *testing.T) {
 		"how much disk do I need": "guides/install-a-node#ports-memory-and-disk",
 		"uninstall":               "guides/install-a-node#uninstall",
 		"where are the logs":      "reference/operations#log-output",
+		"performance":             "design/measurements",
 	} {
 		if got := firstResults(query); !slices.Contains(got, want) {
 			t.Errorf("the first results for %q are %q, want %s among them", query, got, want)

@@ -74,7 +74,7 @@ type Config struct {
 // MaxNodes bounds a simulated network.
 const MaxNodes = 4096
 
-// DefaultConfig is the network of the figures in docs/reference/performance.md, at 5 records/s.
+// DefaultConfig is the network of the figures in docs/design/measurements.md, at 5 records/s.
 func DefaultConfig() Config {
 	return Config{
 		Seed: 1, Nodes: 1000, Rate: 5,
