@@ -120,7 +120,10 @@ func faults() map[string]fault {
 				}
 			},
 			problem: problems.PeerNotFound, remedy: "mir admin peer remove tpyo.test",
-			follow: func(m *member) { m.mustOperate("admin peer remove tpyo.test") },
+			follow: func(m *member) {
+				m.mustOperate("admin peer remove tpyo.test")
+				m.wantSilentCheck("right after the removal")
+			},
 		},
 		"a damaged record": {
 			isAlone: true, // peers would return the record within seconds

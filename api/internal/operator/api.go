@@ -60,9 +60,10 @@ type MissingLogs interface {
 	MissingLogs() []gossip.MissingLog
 }
 
-// Peers lists the node's peers.
+// Peers lists the node's peers. The list may be a moment old, unless Forget has been called since.
 type Peers interface {
 	List() []peers.Status
+	Forget()
 }
 
 // Issuers creates and finds the issuers whose home the node is.

@@ -59,6 +59,7 @@ func (a *API) peerOrder(
 				"this node has no peers")
 		}
 		done, err := carryOut(r, domain)
+		a.Peers.Forget() // the operator may ask for the status next
 		if errors.Is(err, peers.ErrUnknown) {
 			return nil, wire.Refuse(http.StatusNotFound, "GET /peers lists them", "there is no such peer")
 		}

@@ -35,3 +35,10 @@ func (p *PeerList) List() []peers.Status {
 	}
 	return p.list
 }
+
+// Forget makes the next call of List build a new list.
+func (p *PeerList) Forget() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.made = time.Time{}
+}
