@@ -84,7 +84,7 @@ func testANodeThatCanOnlyDialOutSaysSo(t *testing.T) {
 		t.Errorf("mir assert printed:\n%s\nwant %q", output, warning)
 	}
 	d.says(0, true, `no peer has confirmed that it has .*\s+node2.test says about node1.test: “(no connection|it closed)`,
-		"status", "--operator", w.Node(0).Operator)
+		"status", "--verbose", "--operator", w.Node(0).Operator)
 	d.says(0, true, `The node is running, but no peer has confirmed .*\s+node2.test says about`,
 		"setup", "--config", w.Node(0).ConfigFile)
 	page, err := w.Client(0).Do(t.Context(), client.Request{Path: "/status"})

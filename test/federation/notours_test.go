@@ -56,7 +56,7 @@ func testTheAlertLeadsToDisowningAKeyOnTheWebsite(t *testing.T) {
 	e.write("claim.json", e.do(`\{.*\}`, "claim", "sign", "disputes.csv",
 		"--key", "stray.pem", "--domain", "herald.test"))
 	e.says(1, true, ".", "claim", "submit", "claim.json")
-	e.do(`not yours, remove it.*\s+mir key compromised herald.test --stolen `+stray+`.*\s+if the key is yours`,
+	e.do(`(?s)warn  the key `+stray+` [^\n]*\s+fix: if the key is yours.*not yours, remove it.*mir key compromised herald.test`,
 		"domain", "check", "herald.test")
 
 	report := e.followAlert(`(?s)still published on your website.*1 claim and 0 assertions.*transaction.disputed`)
@@ -289,7 +289,7 @@ func testStatusNamesALogThatAnotherKeyBegan(t *testing.T) {
 	d.Publish(node.Domain, own.Public().(ed25519.PublicKey))
 	d.nextLog(0, 1)
 	stray := protocol.Fingerprint(strayKey.Public().(ed25519.PublicKey))
-	d.says(0, true, `another key has begun the log .* in this node's name\s.*`+stray+`.*next free epoch is 3`, "status")
+	d.says(0, true, `another key has begun the log .* in this node's name \[later-log\]\s.*`+stray+`.*next free epoch is 3`, "status")
 	for i := range 2 {
 		// The output may quote peers, which expect this node's cosignatures under the later log's name.
 		out, err := d.run(i, "key", "compromised", node.Domain, "--stolen", stray, "--since", "2020-01-01",

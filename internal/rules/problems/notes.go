@@ -126,7 +126,8 @@ func (f *finder) namedOwners() (named, open int) {
 
 // otherNodes names what other nodes have done wrong. It becomes a problem only if it affects this node's answers.
 func (n *noter) otherNodes() {
-	if p := n.Machine.Publication; p != nil && p.State == client.PublicationFailed && n.peersCopyLog() {
+	isListed := slices.ContainsFunc(n.Problems, func(p client.Problem) bool { return p.Name == Unpublished })
+	if p := n.Machine.Publication; p != nil && p.State == client.PublicationFailed && !isListed {
 		n.tell("no peer has confirmed all of the newest records", strings.Join(p.Reasons, " "))
 	}
 	for _, p := range n.Peers {
