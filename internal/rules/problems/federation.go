@@ -40,11 +40,12 @@ func (f *finder) peer(p *client.Peer) {
 	switch {
 	case p.Closed && p.OtherKey != "" && p.Admitted:
 		f.newKey(p)
-	case p.Closed, !isNamed:
-	case !p.Admitted && p.Origin == "" && !f.holdsLogOf(p.Domain):
+	case p.Closed:
+	case !p.Admitted && p.Origin == "" && !f.holdsLogOf(p.Domain): // the node seeks only the peers that are named
 		if why := p.LastError; why != "" { // without an error, the first attempt has not ended yet
 			f.addAbout(name, PeerNotFound, "no node has been found for the peer "+name+": "+why, f.notFoundRemedy(p))
 		}
+	case !isNamed:
 	case !p.Admitted, p.Failures > 0, log.State == client.CoverageStale:
 		why := cmp.Or(p.LastError, p.Complaint, "there is no news of its log")
 		if !p.Admitted && p.LastError == "" {

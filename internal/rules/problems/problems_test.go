@@ -113,6 +113,10 @@ func TestProblems(t *testing.T) {
 		"domains are waiting":  {changes{check("issuers", true, "some domains wait")}, "", ""},
 		"a peer is restarting": {changes{silentFor(0, time.Minute)}, "", ""},
 		"a peer stays away":    {changes{silentFor(0, time.Hour)}, "peer-silent", "mir admin peer retry a.test"},
+		"a peer was mistyped a moment ago": {
+			changes{func(s *client.Status) { s.Peers = append(s.Peers, client.Peer{Domain: "c.tset", LastError: "no host"}) }},
+			"peer-not-found", "mir admin peer remove c.tset",
+		},
 		"a peer has closed": {
 			changes{silentFor(0, 40*day), func(s *client.Status) { s.Peers[0].Closed = true }}, "", "",
 		},
