@@ -19,6 +19,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/format/damage"
 	"mirnode/store/kv"
 )
 
@@ -145,6 +146,7 @@ func swap(dir, staging, replaced string) error {
 	if exists(filepath.Join(staging, KeyFile)) {
 		names = append(names, KeyFile)
 	}
+	names = append(names, damage.KeptFiles(dir)...)
 	if err := errors.Join(os.Mkdir(replaced, 0o700), atomicfile.WriteFile(mark, nil, 0o600)); err != nil {
 		return err
 	}

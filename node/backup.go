@@ -220,7 +220,7 @@ func (p *parts) saveScheduled(ctx context.Context, folder backup.Folder) error {
 	write, incomplete := p.withSettings(func(w io.Writer) error { return p.writeView(ctx, data, w) })
 	series, keep := folder, p.config.Backup.Keep
 	switch {
-	case data.Damage.Lacks():
+	case data.Damage.Lacks(), p.setAside() != nil: // an earlier backup may have what a salvaged file has lost
 		series, keep = marked(folder, markDamaged), keptDamaged
 	case incomplete != nil:
 		series = marked(folder, markIncomplete)

@@ -40,16 +40,13 @@ func (p *parts) openSalvaging(name string, open func() error) error {
 	return open()
 }
 
+// setAside returns the names of the damaged originals that the operator has yet to remove.
+func (p *parts) setAside() []string { return damage.KeptFiles(p.config.DataDir) }
+
 // addSalvageCheck reports the originals of salvaged files until the operator has removed them.
 func (p *parts) addSalvageCheck(o *api.Options) {
 	doubt := func() string {
-		entries, _ := os.ReadDir(p.config.DataDir) // the store reports a folder that cannot be read
-		var kept []string
-		for _, entry := range entries {
-			if strings.Contains(entry.Name(), damage.KeptMark) {
-				kept = append(kept, entry.Name())
-			}
-		}
+		kept := p.setAside()
 		if kept == nil {
 			return ""
 		}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/base/patience"
+	"mirnode/internal/base/wait"
 	"mirnode/node"
 	"mirnode/store/kv"
 )
@@ -100,4 +102,39 @@ func TestAnEmptiedDatabaseIsDamaged(t *testing.T) {
 	s.must(os.Remove(filepath.Join(c.DataDir, backup.AccountsFile)))
 	status, _ := s.try("status", "--operator", network.run(t).Operator())
 	s.says(status, "audit.db.damaged-", "feed.db.damaged-", "!index.db")
+}
+
+func TestBackupsWithAnEmptiedAccessLogReplaceNoGoodOnes(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	c := &network.config
+	c.Backup.Dir, c.Backup.Every, c.Backup.Keep = t.TempDir(), 10*time.Millisecond, 1
+	backups := func(pattern string) []string {
+		paths, _ := filepath.Glob(filepath.Join(c.Backup.Dir, "node.test-scheduled-"+pattern+"*.zst"))
+		return paths
+	}
+	runUntil := func(what string, done func() bool) {
+		n := network.run(t)
+		for end := time.Now().Add(patience.Scale(10 * time.Second)); !done(); {
+			if !wait.For(t.Context(), 5*time.Millisecond) || time.Now().After(end) {
+				t.Fatalf("the backups are %q, want %s", backups(""), what)
+			}
+		}
+		s.must(n.stop())
+	}
+	runUntil("a whole one", func() bool { return len(backups("2")) > 0 })
+	good := backups("2")
+	s.must(os.Truncate(filepath.Join(c.DataDir, backup.AuditFile), 0))
+	runUntil("two damaged ones", func() bool { return len(backups("damaged-")) >= 2 })
+	if got := backups("2"); !slices.Equal(got, good) {
+		t.Fatalf("the whole backups are %q, want still %q", got, good)
+	}
+
+	archive, err := os.Open(good[0])
+	s.must(err)
+	defer archive.Close()
+	_, _, err = backup.Restore(t.Context(), archive, c.DataDir, c.Expect())
+	if kept, _ := filepath.Glob(filepath.Join(c.DataDir, "*.damaged-*")); err != nil || kept != nil {
+		t.Errorf("the restore returned %v and left %q, want neither", err, kept)
+	}
 }

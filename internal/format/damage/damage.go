@@ -4,6 +4,8 @@ package damage
 import (
 	"errors"
 	"fmt"
+	"os"
+	"strings"
 )
 
 const (
@@ -14,6 +16,17 @@ const (
 	// KeptMark follows the name of a damaged file that has been replaced by what could be read of it.
 	KeptMark = ".damaged-"
 )
+
+// KeptFiles returns the names in a data folder that have [KeptMark]. It returns nil if the folder cannot be read.
+func KeptFiles(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if strings.Contains(entry.Name(), KeptMark) {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
 
 // Mark is what a store knows about its damage at one moment. The zero value means that it has
 // never found any.
