@@ -65,6 +65,7 @@ type Keeper struct {
 	self    postgres.Holder
 	now     func() time.Time
 	last    postgres.Lease // as it was last read; only Join and Step use it
+	taken   int64          // the last epoch that this process took; only Join, Step and Release use it
 
 	mu      sync.Mutex // guards the rest, and is never held while the database is asked
 	epoch   int64      // of the lease that this process holds; 0 while it is watching
@@ -186,6 +187,7 @@ func (k *Keeper) take(current postgres.Lease) error {
 	if epoch == 0 {
 		return err
 	}
+	k.taken = epoch
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.epoch, k.leader.Address = epoch, k.self.Address
@@ -241,11 +243,11 @@ func (k *Keeper) Resign(epoch int64) {
 	}
 }
 
-// Release is the last step. It ends a lease that the process holds, so that another process can take
-// over at once.
+// Release is the last step. It ends a lease that the process holds or has resigned, so that another process can
+// take over at once. A process that was refused the data of another node must not keep that node from starting.
 func (k *Keeper) Release() {
-	if epoch := k.Epoch(); epoch != 0 {
-		_ = k.db.Renew(epoch, k.self, 0) // if this fails, the lease expires
+	if k.taken != 0 {
+		_ = k.db.Renew(k.taken, k.self, 0) // if this fails, the lease expires or has a new holder
 	}
 }
 

@@ -214,3 +214,18 @@ func otherSettings(w world) {
 		}
 	}
 }
+
+func TestAProcessThatGivesUpLeavesNoLeaseBehind(t *testing.T) {
+	w := world{t, pgtest.StartSingle(t), "refused"}
+	refused := w.join("refused")
+	refused.Resign(refused.Epoch())
+	refused.Release()
+	owner := w.join("owner")
+	if owner.Epoch() == 0 {
+		t.Fatal("after the first process has gone, the next one is a follower, want it to lead at once")
+	}
+	refused.Release()
+	if follower := w.join("follower"); follower.Epoch() != 0 {
+		t.Error("an earlier holder has ended its successor's lease, want it left alone")
+	}
+}
