@@ -19,6 +19,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
+	"mirnode/internal/logs/owner"
 	"mirnode/internal/moderation/restore"
 	"mirnode/protocol"
 )
@@ -101,7 +102,7 @@ func runRestore(cmd *cobra.Command, args []string) (err error) {
 	folder := restore.Folder(dir)
 	untouched := folder.Untouched()
 	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
-	if err = printReport(cmd, "restored into "+dir, report, err); replaced != "" {
+	if err = printReport(cmd, "restored into "+dir, report, ofAnotherNode(err)); replaced != "" {
 		cli.Note(cmd, "The previous data is in %s. Remove it once you are sure that the node works.", replaced)
 	}
 	if err != nil {
@@ -133,7 +134,20 @@ func rehearse(cmd *cobra.Command, archive io.Reader, want backup.Expect, lacking
 	if report.Damage != nil && report.Damage.Lacks() {
 		verdict = "the backup can be restored, but has damage"
 	}
-	return printReport(cmd, verdict, report, err)
+	return printReport(cmd, verdict, report, ofAnotherNode(err))
+}
+
+// ofAnotherNode rewords the refusal of another node's data, whose usual advice is for a start and leads away from an
+// intact node. It returns any other error unchanged.
+func ofAnotherNode(err error) error {
+	other, isForeign := errors.AsType[*owner.Error](err)
+	if !isForeign {
+		return err
+	}
+	return cli.WithHint(
+		fmt.Sprintf("nothing was replaced: this backup belongs to another node, %s in the %s network",
+			other.Owner.Domain, other.Owner.Network),
+		"Choose a backup of this node, or name the other node's settings with --config.")
 }
 
 // backupName matches the name of a backup, whose time sorts as text.

@@ -44,8 +44,9 @@ func (f *finder) incomplete(log *client.CoveredLog) {
 	switch {
 	case isOwn && !f.Ready: // the check of the log says why
 	case isOwn && f.Machine.Restore != nil && log.Reason == client.ReasonBehind:
-		f.addAbout("coverage", RestoreUnreviewed, message, "The restore may have lost records. Ask your issuers to "+
-			"sign again what they signed after the backup. "+acknowledgeRemedy)
+		f.addAbout("coverage", RestoreUnreviewed, "answers say that they may be incomplete",
+			"The restore may have lost records. Ask your issuers to sign again what they signed after the backup. "+
+				acknowledgeRemedy)
 	case log.Reason == client.ReasonFork:
 		f.addAbout(log.Origin, Fork, "answers may be incomplete, because the log "+log.Origin+" has signed two histories",
 			"Ask its operator to begin the next log. GET /log/forks has the proof.",

@@ -94,8 +94,8 @@ func (f *finder) backups() {
 			"Correct that file, or put it back. The node then makes a complete backup within 15 minutes.")
 	case m.BackupError != "":
 		f.add(BackupFailed, "the scheduled backup failed: "+m.BackupError,
-			"Unless the data is damaged, check the folder in backup.dir. If its disk is full, free some space or "+
-				"lower backup.keep.",
+			"Unless the data is damaged, check the folder in backup.dir. If its disk is full, lower backup.keep "+
+				"or free some space. It needs room for at least two backups.",
 			"The node tries again within 15 minutes. Until it succeeds, run: mir backup DIR")
 	case every > 0 && f.Node.Time.After(overdue):
 		f.note(trouble{since: overdue, Problem: New(BackupOverdue,

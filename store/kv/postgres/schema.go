@@ -85,7 +85,9 @@ func setReplicaIdentity(ctx context.Context, conn *pgx.Conn) error {
 	const alter = "SET LOCAL lock_timeout = %d; ALTER TABLE %s REPLICA IDENTITY FULL"
 	for _, table := range tables {
 		_, failed := conn.Exec(ctx, fmt.Sprintf(alter, LeaseTime.Milliseconds()/10, quote(table)))
-		err = errors.Join(err, failed)
+		if failed != nil {
+			err = errors.Join(err, fmt.Errorf("the table %s: %w", table, failed))
+		}
 	}
 	return err
 }
