@@ -78,7 +78,7 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 	s.says(s.run("status"), "node.test accepts claims", network.config.PublicURL+" cannot be reached",
 		"backups are not encrypted", "no other node mirrors")
 
-	s.says(s.run("admin", "peer", "add", "Peer.test"), "peer.test is now a peer")
+	s.says(s.run("admin", "peer", "add", "Peer.test"), "peer.test was added")
 	refused, _ := s.try("admin", "peer", "add", "node.test")
 	s.says(refused, "it is this node itself")
 	settings, err := os.ReadFile(file)
@@ -235,7 +235,7 @@ func TestAnAddedPeerOutlastsATakeover(t *testing.T) {
 		"\nnode_key: "+s.config.NodeKey+"\naccounts: {key_file: "+s.config.Accounts.KeyFile+
 		"}\nstore: {url: '"+s.config.Store.URL+"'}\n")
 	o := &operated{t: t}
-	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test is now a peer",
+	o.says(s.mir("admin", "peer", "add", "peer.test", "--config", file), "peer.test was added",
 		"each of the other processes")
 	if out, err := s.command("admin", "peer", "add", "node.test", "--config", file).CombinedOutput(); err == nil {
 		t.Errorf("the node became its own peer: %s", out)

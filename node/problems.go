@@ -26,7 +26,7 @@ func (p *parts) watchProblems(ctx context.Context) {
 }
 
 // serveStatus answers GET /admin/status on a database. The status is the leader's, together with the problems
-// that only this process has. If no leader can answer, a process with problems gives its own status.
+// that only this process has. If no leader answers, a process that is not ready gives its own status.
 func (p *process) serveStatus(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case p.lease.Lapsed() != nil:
@@ -45,6 +45,8 @@ func (p *process) serveFollowerStatus(w http.ResponseWriter, r *http.Request) {
 	ownStatus, status := own.status(), leader.status()
 	switch {
 	case ownStatus == nil || len(ownStatus.Problems) == 0:
+		leader.writeTo(w)
+	case status == nil && ownStatus.Ready: // a takeover is under way, and the client will ask again
 		leader.writeTo(w)
 	case status == nil:
 		own.writeTo(w)

@@ -104,7 +104,7 @@ func expectBlame(m *member, _ []string) error {
 	if (status == http.StatusOK) != m.isMirror() || !bytes.Contains(body, []byte(m.resolver())) {
 		return fmt.Errorf("/readyz = %d %s, want it to name the resolver, and to pass only at a mirror", status, body)
 	}
-	output, _ := m.mir(m.dir, "status --operator http://%s:81", m.address)
+	output, _ := m.mir(m.dir, "status --verbose --operator http://%s:81", m.address)
 	if !strings.Contains(output, m.resolver()+" does not work") {
 		return fmt.Errorf("want the status to say that the resolver does not work, got %s", output)
 	}
