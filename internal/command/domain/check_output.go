@@ -124,7 +124,7 @@ func (c *domainCheck) forProgram(
 		f.Fix = "point the domain to a public address; in a closed network, allow its range: --" + cli.FlagAllowRange +
 			" 10.0.0.0/8, for example"
 		return f
-	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusAbsent && c.served(report.DNS):
+	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusAbsent && len(report.DNS.Keys) > 0:
 		return discovery.Finding{Channel: f.Channel, Level: discovery.Pass, Message: f.Message + "; DNS alone is enough"}
 	}
 	return withoutPlaceholders(f, report, additional)

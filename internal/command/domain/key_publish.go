@@ -103,9 +103,11 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 		return cli.WithHint("name the key's domain", "usage: "+cmd.UseLine())
 	}
 	if flags.write {
-		if err := checkWritable(cmd, flags.merge); err != nil {
+		release, err := beginWrite(cmd, flags.merge)
+		if err != nil {
 			return err
 		}
+		defer release()
 	}
 	domain, err := cli.DomainFlag("domain", flags.domain)
 	if err != nil {
@@ -131,7 +133,7 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 	}
 	if flags.write {
 		if err := atomicfile.ReplaceFile(flags.merge, p.WellKnown.Document, 0o644); err != nil {
-			return fmt.Errorf("--write: %w", err)
+			return cli.WithHint("--write must create a file in the same folder, and rename it: "+err.Error(), editYourself)
 		}
 		p.WellKnown.Written = flags.merge
 	}

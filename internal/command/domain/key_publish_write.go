@@ -12,16 +12,34 @@ import (
 	"mirnode/protocol"
 )
 
-// checkWritable refuses --write unless the --merge document is a file that the command can write again without
-// losing any of its content.
-func checkWritable(cmd *cobra.Command, path string) error {
+// editYourself is the way around every refusal of --write.
+const editYourself = "Without --write, the command prints the new document, which you can put into that file yourself."
+
+// beginWrite locks the --merge document until release is called. It refuses a file that the command cannot replace
+// without losing something.
+func beginWrite(cmd *cobra.Command, path string) (release func(), _ error) {
 	const hint = "Name the mir.json that is served, as in --merge /etc/mirnode/mir.json --write."
 	if path == "" || path == "-" {
-		return cli.WithHint("--write needs a file in --merge", hint)
+		return nil, cli.WithHint("--write needs a file in --merge", hint)
 	}
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return cli.WithHint("--write cannot replace "+path+", which is not a regular file", hint)
+	info, err := os.Stat(path)
+	if err == nil && !info.Mode().IsRegular() {
+		return nil, cli.WithHint("--write cannot replace "+path+", which is not a regular file", hint)
 	}
+	if err == nil {
+		release, err = lockDocument(cmd.Context(), path)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--merge: %w", err)
+	}
+	if err := checkNothingIsLost(cmd, path, info); err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
+}
+
+func checkNothingIsLost(cmd *cobra.Command, path string, info os.FileInfo) error {
 	data, err := cli.ReadText(cmd, path, protocol.MaxKeyDocumentBytes)
 	if err != nil {
 		return fmt.Errorf("--merge: %w", err)
@@ -30,9 +48,9 @@ func checkWritable(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("--merge %s: %w", path, err)
 	}
-	if lost := slices.Concat(document.Problems, unknownMembers(data)); len(lost) > 0 {
-		return cli.WithHint(fmt.Sprintf("--write would lose a part of %s (%s), so nothing was changed", path, lost[0]),
-			"Correct that file, or leave out --write and edit the file yourself.")
+	if lost := slices.Concat(document.Problems, unknownMembers(data), unkeptProperties(path, info)); len(lost) > 0 {
+		return cli.WithHint(fmt.Sprintf("--write cannot replace %s without a loss (%s), so nothing was changed", path,
+			lost[0]), editYourself)
 	}
 	return nil
 }

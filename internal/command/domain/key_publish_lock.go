@@ -1,0 +1,61 @@
+//go:build !windows
+
+package domain
+
+import (
+	"context"
+	"errors"
+	"os"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"mirnode/internal/base/filelock"
+	"mirnode/internal/base/wait"
+)
+
+// lockPatience is how long --write waits for another command that is replacing the same file.
+const lockPatience = 30 * time.Second
+
+// lockDocument keeps other commands from replacing a file until release is called, so that none loses another's key.
+func lockDocument(ctx context.Context, path string) (release func(), _ error) {
+	for end := time.Now().Add(lockPatience); ; {
+		file, err := os.Open(path)
+		if err != nil {
+			return nil, err
+		}
+		if filelock.Take(file) && isStillAt(file, path) {
+			return func() { filelock.Release(file) }, nil
+		}
+		filelock.Release(file)
+		if time.Now().After(end) || !wait.For(ctx, 10*time.Millisecond) {
+			return nil, errors.New("another program has locked " + path)
+		}
+	}
+}
+
+// isStillAt reports whether no other file has taken an open file's place.
+func isStillAt(file *os.File, path string) bool {
+	opened, err := file.Stat()
+	if err != nil {
+		return false
+	}
+	present, err := os.Stat(path)
+	return err == nil && os.SameFile(opened, present)
+}
+
+// unkeptProperties describes what a new file in the place of this one would lack. Its readers may depend on those.
+func unkeptProperties(path string, info os.FileInfo) (lost []string) {
+	stat := info.Sys().(*syscall.Stat_t)
+	if stat.Nlink > 1 {
+		lost = append(lost, "it has a hard link, which would keep the old keys")
+	}
+	if user := os.Geteuid(); user != 0 && user != int(stat.Uid) {
+		lost = append(lost, "it belongs to another user, and only root can keep that owner")
+	}
+	if size, err := unix.Getxattr(path, "system.posix_acl_access", nil); err == nil && size > 0 {
+		lost = append(lost, "it has an access control list")
+	}
+	return lost
+}
