@@ -72,7 +72,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"net/http"
 
 	"github.com/gin-gonic/gin"
@@ -82,6 +81,7 @@ import (
 	"mirnode/api/internal/metrics"
 	"mirnode/api/internal/operator"
 	"mirnode/api/internal/wire"
+	"mirnode/internal/rules/problems"
 )
 
 // API is the HTTP interface of one node. It is safe for concurrent use.
@@ -125,8 +125,8 @@ func (a *API) Metrics(token string) http.Handler { return a.operator.MetricsFor(
 
 // WatchProblems looks for the node's problems every 15 seconds until ctx ends, and logs when each begins and ends.
 // Without it, the status and the metrics cannot tell how long a trouble has lasted. Call it at most once.
-func (a *API) WatchProblems(ctx context.Context, logger *slog.Logger) {
-	a.operator.WatchProblems(ctx, logger)
+func (a *API) WatchProblems(ctx context.Context, log *problems.Log) {
+	a.operator.WatchProblems(ctx, log)
 }
 
 // EndStreams ends the answers that stay open, so that a server can shut down.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/filelock"
+	"mirnode/internal/rules/problems"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"
 )
@@ -30,6 +31,7 @@ type environment struct {
 	logger       *slog.Logger
 	certificates *server.Certificates       // nil for plain HTTP
 	stopBegan    *atomic.Pointer[time.Time] // holds nil until the node begins to stop
+	problems     *problems.Log
 }
 
 // backend is what stands behind the listeners: the parts of a node on files, or a process on a
@@ -47,6 +49,7 @@ type backend interface {
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{environment: environment{config: settings.Effective{Config: &c}, logger: logger}}
 	n.stopBegan = new(atomic.Pointer[time.Time])
+	n.problems = problems.NewLog(logger.With("package", "problems"))
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}

@@ -19,9 +19,9 @@ import (
 func (p *parts) watchProblems(ctx context.Context) {
 	switch {
 	case p.config.IsMirror(): // `mir mirror` tells its user in its own words
-		p.api.WatchProblems(ctx, slog.New(slog.DiscardHandler))
+		p.api.WatchProblems(ctx, problems.NewLog(slog.New(slog.DiscardHandler)))
 	case p.config.Domain != "" && !p.config.Inspect:
-		p.api.WatchProblems(ctx, p.logger.With("package", "problems"))
+		p.api.WatchProblems(ctx, p.problems)
 	}
 }
 

@@ -125,6 +125,19 @@ func faults() map[string]fault {
 				m.wantSilentCheck("right after the removal")
 			},
 		},
+		"a peer in another network": {
+			cause: func(m *member) {
+				other := m.member("other")
+				other.named, other.settings["network"] = []string{}, "staging"
+				other.start()
+				m.mustOperate("admin peer add other.test")
+				if want := "no usable node was found for other.test: it is a node of the network staging"; !strings.Contains(m.log.String(), want) {
+					m.t.Errorf("mir admin peer add has not said %q", want)
+				}
+			},
+			problem: problems.PeerNotFound, remedy: "mir admin peer remove other.test",
+			follow: func(m *member) { m.mustOperate("admin peer remove other.test") },
+		},
 		"a damaged record": {
 			isAlone: true, // peers would return the record within seconds
 			cause:   damageRecord,
@@ -184,6 +197,7 @@ func (m *member) suffer(f fault) {
 		m.t.Errorf("these would become problems too if the fault lasted: %v", pending)
 	}
 
+	running := m.process
 	f.follow(m)
 	for began := time.Now(); time.Since(began) < 10*time.Minute && len(ownProblems(m.status().Problems)) > 0; {
 		time.Sleep(10 * time.Second)
@@ -193,6 +207,9 @@ func (m *member) suffer(f fault) {
 	if begun, all := m.logged("begun", f.problem), m.logged("begun", ""); begun != 1 || all != 1 {
 		m.t.Errorf("the node has logged the beginning of %d problems, and that of %s %d times, want only that, once",
 			all, f.problem, begun)
+	}
+	if ended := m.logged("ended", f.problem); ended != 1 && m.process == running { // a restart forgets the problem
+		m.t.Errorf("the node has logged the end of %s %d times, want once", f.problem, ended)
 	}
 }
 

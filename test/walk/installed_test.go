@@ -125,6 +125,13 @@ func TestAnInstalledNodeStaysQuiet(t *testing.T) {
 			time.Sleep(10 * time.Minute)
 			m.wantSilentCheck(fmt.Sprint("after ", passed+10*time.Minute))
 		}
+		m.stop()
+		time.AfterFunc(20*time.Second, m.start)
+		before := len(m.log.String())
+		_, err := m.operate("status --check --retry-for 1m")
+		if said := m.log.String()[before:]; !strings.Contains(said, `= 0 "" ""`) && !strings.Contains(said, "[disk-low]") {
+			w.t.Errorf("across a restart, mir status --check --retry-for ends with %v, want silence:\n%s", err, said)
+		}
 		if last := m.status().Machine.LastBackup; !last.After(first) {
 			w.t.Errorf("the last backup is from %v, want a later one than %v", last, first)
 		}

@@ -2,7 +2,6 @@ package operator
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -12,8 +11,8 @@ import (
 )
 
 // WatchProblems looks for the node's problems until ctx ends, and logs when each begins and ends.
-func (a *API) WatchProblems(ctx context.Context, logger *slog.Logger) {
-	a.watch.Run(ctx, logger, func(ctx context.Context) {
+func (a *API) WatchProblems(ctx context.Context, log *problems.Log) {
+	a.watch.Run(ctx, log, func(ctx context.Context) {
 		a.Status.CostlyChecks(ctx) // unlike those in describe, these end as soon as the node stops
 		if ctx.Err() == nil {
 			a.describe(ctx)

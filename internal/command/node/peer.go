@@ -14,6 +14,7 @@ import (
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/rules/problems"
 	"mirnode/node"
 )
 
@@ -101,11 +102,11 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 	case peer.Admitted:
 		result += "Its node was found at " + cli.Printable(peer.URL) + ". Its operator has to add " +
 			cmp.Or(c.config.Domain, "your domain") + " too."
-	case peer.LastError == "":
+	case problems.WhyUnfound(&peer) == "":
 		result += "Its node has not answered yet, so check it with: mir status"
 	default:
 		result = c.domain + " was added" + listed + ", but this node cannot follow it yet."
-		cli.Note(cmd, "warning: no usable node was found for %s: %s", c.domain, peer.LastError)
+		cli.Note(cmd, "warning: no usable node was found for %s: %s", c.domain, problems.WhyUnfound(&peer))
 		cli.Note(cmd, "This node keeps trying, and meanwhile tells readers that it may lack records. If the name is "+
 			"wrong, run: mir admin peer remove %s", c.domain)
 	}
@@ -134,7 +135,7 @@ func awaitFirstContact(cmd *cobra.Command, domain string) client.Peer {
 			break
 		}
 		for _, peer := range status.Peers {
-			if peer.Domain == domain && (peer.Admitted || peer.LastError != "") {
+			if peer.Domain == domain && (peer.Admitted || problems.WhyUnfound(&peer) != "") {
 				return peer
 			}
 		}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,11 +40,7 @@ func NewStatusCommand() *cobra.Command {
 }
 
 func runStatus(cmd *cobra.Command, o statusOptions) error {
-	end := time.Now().Add(o.wait)
-	operator, status, raw, err := askStatus(cmd)
-	for (err != nil || !status.Ready) && time.Now().Before(end) && wait.For(cmd.Context(), time.Second/4) {
-		operator, status, raw, err = askStatus(cmd)
-	}
+	operator, status, raw, err := awaitStatus(cmd, o)
 	if err != nil {
 		return err
 	}
@@ -71,6 +68,22 @@ func runStatus(cmd *cobra.Command, o statusOptions) error {
 		return cli.Rejected(nil)
 	}
 	return err
+}
+
+// awaitStatus asks for the status until the node accepts claims, or the time of --wait is over.
+func awaitStatus(cmd *cobra.Command, o statusOptions) (*cli.Client, *client.Status, []byte, error) {
+	if o.check { // cron would mail the notes about repeated requests
+		defer cmd.SetErr(cmd.ErrOrStderr())
+		cmd.SetErr(io.Discard)
+	}
+	end := time.Now().Add(o.wait)
+	for {
+		operator, status, raw, err := askStatus(cmd)
+		isReady := err == nil && status.Ready
+		if isReady || !time.Now().Before(end) || !wait.For(cmd.Context(), time.Second/4) {
+			return operator, status, raw, err
+		}
+	}
 }
 
 // askStatus asks the command's node for its status.

@@ -52,6 +52,8 @@ func (s *screen) peer(p *client.Peer) {
 	state := s.peerHealth(p)
 	switch {
 	case p.Closed:
+	case !p.Admitted && p.Origin == "":
+		state = p.State
 	case !p.Admitted && state != p.State:
 		state += " Its status is: " + p.State
 	case state != inSync:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"mirnode/client"
@@ -41,10 +42,9 @@ func (f *finder) peer(p *client.Peer) {
 	case p.Closed && p.OtherKey != "" && p.Admitted:
 		f.newKey(p)
 	case p.Closed:
-	case !p.Admitted && p.Origin == "" && !f.holdsLogOf(p.Domain): // the node seeks only the peers that are named
-		if why := p.LastError; why != "" { // without an error, the first attempt has not ended yet
-			f.addAbout(name, PeerNotFound, "no node has been found for the peer "+name+": "+why, f.notFoundRemedy(p))
-		}
+	case WhyUnfound(p) != "" && !f.holdsLogOf(p.Domain): // the node seeks only the peers that are named
+		f.addAbout(name, PeerNotFound, "no usable node has been found for the peer "+name+": "+WhyUnfound(p),
+			f.notFoundRemedy(p))
 	case !isNamed:
 	case !p.Admitted, p.Failures > 0, log.State == client.CoverageStale:
 		why := cmp.Or(p.LastError, p.Complaint, "there is no news of its log")
@@ -56,6 +56,18 @@ func (f *finder) peer(p *client.Peer) {
 			"Ask its operator, and try again with `mir admin peer retry "+name+"`.",
 			"After 30 days of silence, it counts as closed and needs no attention.")})
 	}
+}
+
+// WhyUnfound returns why a node has never found a usable node for a peer. It returns "" if it has found one, or if
+// its first attempt has not ended yet.
+func WhyUnfound(p *client.Peer) string {
+	if p.Admitted || p.Origin != "" {
+		return ""
+	}
+	if reason, isRefused := strings.CutPrefix(p.State, "refused: "); isRefused { // only the state has that reason
+		return reason
+	}
+	return p.LastError
 }
 
 func (f *finder) notFoundRemedy(p *client.Peer) string {

@@ -77,7 +77,7 @@ func (f *finder) certificate() {
 	case left <= 0:
 		f.add(NoCertificate, "the certificate has expired"+because, remedy)
 	case left < min(ends.Sub(starts)/6, 14*day):
-		f.add(CertificateExpiring, "the certificate expires soon"+because, remedy)
+		f.add(CertificateExpiring, "the certificate expires soon, on "+ends.UTC().Format(time.DateOnly)+because, remedy)
 	case failedOrder != "":
 		f.add(CertificateRenewal, failedOrder, remedy)
 	}

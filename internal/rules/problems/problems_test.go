@@ -117,6 +117,11 @@ func TestProblems(t *testing.T) {
 			changes{func(s *client.Status) { s.Peers = append(s.Peers, client.Peer{Domain: "c.tset", LastError: "no host"}) }},
 			"peer-not-found", "mir admin peer remove c.tset",
 		},
+		"a new peer is in another network": {
+			changes{func(s *client.Status) {
+				s.Peers = append(s.Peers, client.Peer{Domain: "c.test", State: "refused: it is a node of the network staging"})
+			}}, "peer-not-found", "c.test: it is a node of the network staging",
+		},
 		"a peer has closed": {
 			changes{silentFor(0, 40*day), func(s *client.Status) { s.Peers[0].Closed = true }}, "", "",
 		},

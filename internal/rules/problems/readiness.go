@@ -97,7 +97,8 @@ func diagnoseKey(check client.Check) (name, remedy string) {
 	case SaysKeyRevoked:
 		return KeyRevoked, "Replace the key, and start the next log."
 	case SaysPublishInvalid:
-		return PublishInvalid, "To see the mistake, run: mir node --check"
+		return PublishInvalid, "To see the mistake, run `mir node --check --config FILE` with the node's settings, " +
+			"which the package keeps in /etc/mirnode/node.yaml."
 	}
 	return KeyUnpublished, "To see what to publish, run: mir setup"
 }

@@ -2,8 +2,6 @@ package problems
 
 import (
 	"context"
-	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,22 +15,23 @@ import (
 // its checks, and the five that they may take, it notices a trouble within 30 seconds.
 const lookEvery = 15 * time.Second
 
-// Watch remembers since when a running node has had each trouble, and logs when a problem begins and ends. The
-// zero value is ready for use, and it is safe for concurrent use.
+// Watch remembers since when a running node has had each trouble. The zero value is ready for use, and it is safe
+// for concurrent use.
 type Watch struct {
-	logger atomic.Pointer[slog.Logger] // nil until Run is called
+	log atomic.Pointer[Log] // nil until Run is called
 
 	mu      sync.Mutex // guards the fields below
 	looked  time.Time  // when the newest status that it has seen was requested
 	unready time.Time  // since when the node has not been ready; zero while it is
 	began   map[key]time.Time
-	logged  map[key]client.Problem // the problems whose end is still to be logged
 	list    []client.Problem
 }
 
-// Run looks at the node regularly until ctx ends. describe must call [Watch.See] with the node's status.
-func (w *Watch) Run(ctx context.Context, logger *slog.Logger, describe func(context.Context)) {
-	w.logger.Store(logger)
+// Run looks at the node regularly until ctx ends, and takes over the log from any earlier watch. describe must call
+// [Watch.See] with the node's status.
+func (w *Watch) Run(ctx context.Context, log *Log, describe func(context.Context)) {
+	log.writer.Store(w)
+	w.log.Store(log)
 	for wait.For(ctx, lookEvery) {
 		describe(ctx)
 	}
@@ -41,8 +40,8 @@ func (w *Watch) Run(ctx context.Context, logger *slog.Logger, describe func(cont
 // See returns the problems in a status that was requested at the given time, and never nil. Without Run, nobody
 // looks between two calls, so See then answers like [Of].
 func (w *Watch) See(status *client.Status, requested time.Time) []client.Problem {
-	logger := w.logger.Load()
-	if logger == nil {
+	log := w.log.Load()
+	if log == nil {
 		return Of(status)
 	}
 	found := find(status)
@@ -51,7 +50,9 @@ func (w *Watch) See(status *client.Status, requested time.Time) []client.Problem
 	if !requested.Before(w.looked) { // a slow request must not bring back an older state
 		w.looked = requested
 		listed := w.lasting(found, status.Ready)
-		w.log(logger, found, listed)
+		if log.writer.Load() == w {
+			log.write(found, listed)
+		}
 		w.list = problemsOf(listed)
 	}
 	return slices.Clone(w.list)
@@ -87,26 +88,4 @@ func (w *Watch) lasting(found []trouble, ready bool) []trouble {
 	}
 	w.began = began
 	return withoutEffects(lasting)
-}
-
-// log writes a line for each problem that has begun or ended. A problem that is merely hidden has not ended. The
-// caller holds mu.
-func (w *Watch) log(logger *slog.Logger, found, listed []trouble) {
-	maps.DeleteFunc(w.logged, func(k key, p client.Problem) bool {
-		hasEnded := !slices.ContainsFunc(found, func(t trouble) bool { return t.key() == k })
-		if hasEnded {
-			logger.Info("a problem has ended", "problem", p.Name, "was", p.Message)
-		}
-		return hasEnded
-	})
-	for _, t := range listed {
-		if _, isLogged := w.logged[t.key()]; isLogged {
-			continue
-		}
-		if w.logged == nil {
-			w.logged = make(map[key]client.Problem)
-		}
-		w.logged[t.key()] = t.Problem
-		logger.Warn("a problem has begun, and `mir status` says what to do", "problem", t.Name, "why", t.Message)
-	}
 }

@@ -69,7 +69,7 @@ func watch(t *testing.T, phases []phase) string {
 	var status atomic.Pointer[client.Status]
 	var log strings.Builder
 	ctx, stop := context.WithCancel(t.Context())
-	go w.Run(ctx, slog.New(slog.NewTextHandler(&log, nil)), func(context.Context) { w.See(status.Load(), time.Now()) })
+	go w.Run(ctx, problems.NewLog(slog.New(slog.NewTextHandler(&log, nil))), func(context.Context) { w.See(status.Load(), time.Now()) })
 	for i, p := range phases {
 		status.Store(changed(p.changes...))
 		time.Sleep(p.lasts)
@@ -88,4 +88,22 @@ func watch(t *testing.T, phases []phase) string {
 		events = append(events, line[1]+" "+line[2])
 	}
 	return strings.Join(events, ", ")
+}
+
+func TestTheNextWatchLogsTheEndOfAProblem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var output strings.Builder
+		log := problems.NewLog(slog.New(slog.NewTextHandler(&output, nil)))
+		ctx, stop := context.WithCancel(t.Context())
+		for _, status := range []*client.Status{changed(check("database", false, "away")), healthy()} {
+			w := new(problems.Watch)
+			go w.Run(ctx, log, func(context.Context) { w.See(status, time.Now()) })
+			time.Sleep(time.Minute + time.Second)
+		}
+		stop()
+		synctest.Wait()
+		if got := output.String(); strings.Count(got, "has begun") != 1 || strings.Count(got, "has ended") != 1 {
+			t.Errorf("the log is\n%s\nwant one beginning and one end", got)
+		}
+	})
 }
