@@ -5,7 +5,9 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
+	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
@@ -96,4 +98,45 @@ func TestABusyTableDoesNotStopAStart(t *testing.T) {
 			t.Errorf("opening the schema %s logged %q, want a warning: %t", schema, logged.String(), wantWarning)
 		}
 	}
+}
+
+func TestAReadOnlyDatabaseIsRecognised(t *testing.T) {
+	t.Parallel()
+	pg := pgtest.StartSingle(t)
+	connected := connect(t, pg, "node")
+	reconnecting, err := postgres.Open(pg.URL("other")+"&pool_max_conn_lifetime=1ms", false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(reconnecting.Close)
+	if err := takeLease(connected); err != nil { // this opens the connection that it keeps
+		t.Fatal(err)
+	}
+	pg.SetReadOnly(true)
+
+	for want, server := range map[string]*postgres.Server{"read-only transaction": connected, "read only connection": reconnecting} {
+		if err := firstFailure(server); !postgres.IsReadOnly(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("taking the lease returned %v, want an error that says %q and counts as read-only", err, want)
+		}
+	}
+	if postgres.IsReadOnly(postgres.ErrDeposed) {
+		t.Error("IsReadOnly(ErrDeposed) = true, want false")
+	}
+}
+
+func takeLease(server *postgres.Server) error {
+	lease, err := server.Lease()
+	if err != nil {
+		return err
+	}
+	_, err = server.Take(lease, postgres.Holder{Name: "leader"})
+	return err
+}
+
+// firstFailure takes the lease until that fails, since PostgreSQL passes a new setting to its sessions in the background.
+func firstFailure(server *postgres.Server) (err error) {
+	for end := time.Now().Add(patience.Scale(10 * time.Second)); err == nil && time.Now().Before(end); {
+		err = takeLease(server)
+	}
+	return err
 }
