@@ -55,7 +55,7 @@ func faults() map[string]fault {
 		"a read-only database": {
 			settings: func(t *testing.T) map[string]any {
 				database = pgtest.StartSingle(t)
-				return map[string]any{"store.url": database.URL("home"), "backup.dir": ""}
+				return map[string]any{"store.url": withFullPools(database), "backup.dir": ""}
 			},
 			cause:   setReadOnly(true),
 			problem: problems.Database, remedy: "is not read-only",

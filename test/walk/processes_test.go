@@ -13,6 +13,10 @@ import (
 	"mirnode/internal/testkit/pgtest"
 )
 
+// withFullPools returns a URL with which a process opens all its connections at the start. Once the database is
+// read-only, it serves readers only through the connections that it has.
+func withFullPools(database *pgtest.Pair) string { return database.URL("home") + "&pool_min_conns=10" }
+
 // addProcess starts a further process of a node on a database, on a machine of its own.
 func (m *member) addProcess(settings map[string]any) *member {
 	other := *m
@@ -44,7 +48,7 @@ func TestEveryProcessOnADatabaseReportsItsProblems(t *testing.T) {
 	database := pgtest.StartSingle(t)
 	failures := playWithEnding(t, "founders 1", func(w *world) {
 		leader := w.install()
-		leader.settings["store.url"], leader.settings["backup.dir"] = database.URL("home"), ""
+		leader.settings["store.url"], leader.settings["backup.dir"] = withFullPools(database), ""
 		leader.settings["store.listen"] = leader.address.String() + ":82"
 		leader.named = []string{}
 		leader.start()
@@ -64,9 +68,7 @@ func TestEveryProcessOnADatabaseReportsItsProblems(t *testing.T) {
 
 		processes := []*member{leader, follower}
 		database.SetReadOnly(true)
-		time.Sleep(5 * time.Second)
-		leader.acceptsGoodClaim() // this costs a connection, and the node refuses a new one that is read-only
-		time.Sleep(30 * time.Second)
+		time.Sleep(35 * time.Second)
 		for _, m := range processes {
 			if status, body := m.probe("/readyz"); status != http.StatusServiceUnavailable || !strings.Contains(body, "takes no writes") {
 				w.t.Errorf("at %s, GET /readyz = %d %s, want 503 and the cause", m.name, status, body)
