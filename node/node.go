@@ -49,7 +49,6 @@ type backend interface {
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{environment: environment{config: settings.Effective{Config: &c}, logger: logger}}
 	n.stopBegan = new(atomic.Pointer[time.Time])
-	n.problems = problems.NewLog(logger.With("package", "problems"))
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -86,6 +85,7 @@ func (n *Node) open(ctx context.Context) (err error) {
 	if err := c.SettleNetwork(ctx); err != nil {
 		return err
 	}
+	n.problems = problems.NewLog(n.logger.With("package", "problems"))
 	if c.Store.URL != "" {
 		return n.openOnDatabase(ctx)
 	}
