@@ -42,7 +42,7 @@ func TestProofIsNeverAPage(t *testing.T) {
 	}
 	claim := f.shop.claim(t)
 	f.post(t, "/claims", string(claim.Raw()))
-	answered(t, "a claim", f.get(t, "/a/"+claim.ID()), 200, "says this event happened")
+	answered(t, "a claim", f.get(t, "/a/"+claim.ID()), 200, "says that a transaction was completed on")
 	f.operated(t, "POST", "/admin/claims/"+claim.ID()+"/erase", `{"reason":"asked for"}`, 200)
 	answered(t, "erased", f.get(t, "/proof/"+claim.ID()), 410)
 }

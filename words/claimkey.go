@@ -26,7 +26,9 @@ func (r *Reading) AddClaimKey(loggedAt time.Time, k *client.ClaimKey) {
 	v := voiceOf(r.from.Language)
 	r.Cautions = append(r.Cautions, v.claimWarnings(k)...)
 	if k.LoggedAfterEnd {
+		r.Headline = r.unconfirmed
 		r.Doubtful, r.Colour = true, grey
+		r.setSign(signDisowned)
 		r.Caveat = v.text("state.unconfirmed.caveat")
 	}
 	s := &r.Statements[0]

@@ -6,7 +6,6 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
-	"mirnode/protocol"
 )
 
 // State is what all statements about a file come to. None is a verdict on the file.
@@ -87,6 +86,8 @@ type Reading struct {
 
 	// from has a nil Answer for a claim. An exported method that reads it belongs in [Reading.Derived].
 	from wording `rendered:"-"`
+	// unconfirmed replaces the headline of a claim that was logged after its key had ended.
+	unconfirmed Sentence
 }
 
 // Derived returns the results of the methods that tell more than the reading's fields. Two readings look
@@ -140,19 +141,4 @@ func appendNew(list []Sentence, s Sentence) []Sentence {
 		return list
 	}
 	return append(list, s)
-}
-
-// ReadClaim puts a claim into words. AddClaimKey adds when it was recorded.
-func ReadClaim(c *protocol.Claim) *Reading { return english.readClaim(c) }
-
-func (v voice) readClaim(c *protocol.Claim) *Reading {
-	name := domainPart(c.Host())
-	r := v.newReading(Claimed, v.say("state.claim", name))
-	r.Quotes = []Quote{{Text: c.Type}}
-	r.Named, r.Statements = 1, []Statement{{
-		ID: c.ID(), Says: v.say("type.claim", name, c.Type), Dated: v.Time(c.Time()),
-		Standing: v.text("standing.claim", c.Host()), Domain: c.Host(), Subject: c.Subject,
-		Evidence: v.text("evidence.claim", c.Host()), Facts: []Fact{{v.text("fact.subject"), c.Subject}},
-	}}
-	return r
 }

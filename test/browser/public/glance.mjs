@@ -101,7 +101,7 @@ test("the page of a file answers at a glance", async (t) => {
     ["impostor", made.imitated, "harbor.test is not harbour.test", "Breaking news."],
     ["withheld", made.withheld, "withholds what was said", "A court order"],
     ["none", made.missing, "Nobody has said anything"],
-    ["claim", { id: claim.id }, "shop.test says this event happened", "mir.transaction.completed"],
+    ["claim", { id: claim.id }, "shop.test says that a transaction was completed on"],
     ["elsewhere", made.elsewhere, "See https://harbour.test.evil.test/"],
   ]) {
     await page.goto(`/a/${hash ?? id}`);

@@ -19,7 +19,7 @@ test("one box finds everything without JavaScript", async (t) => {
     [`${photo.hash.toUpperCase()}  harbour.svg`, "harbour.test says this file is theirs"],
     [`--- MIR Assertion Hash: ${short(32)} Verify at: ${site}/assertions?hash=${short(16)} ---`, "is theirs"],
     [photo.id, photo.id],
-    [claim.id, "shop.test says this event happened"],
+    [claim.id, "shop.test says that a transaction was completed on"],
     ["harbour.test", "Harbour News"],
     ["Harbour News", "harbour.test"],
     [sha256("4711"), "mir.transaction.completed"],
