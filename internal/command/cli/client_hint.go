@@ -1,42 +1,64 @@
 package cli
 
 import (
+	"cmp"
 	"strings"
 
 	"mirnode/internal/base/lazyregexp"
 )
 
 // A node's hints name routes of its API. Users of this program need the commands for them.
-var hintsInCommands = []struct {
-	route   *lazyregexp.Regexp
+
+// commandOfRoute has the command for each route that a hint can name. A * stands for an ID or a placeholder.
+// A command repeats the ID of an assertion in place of its own *.
+var commandOfRoute = map[string]string{
+	"POST /admin/issuers":                          "mir admin issuer new",
+	"POST /admin/issuers/*/plan":                   "mir admin issuer plan ISSUER-ID PLAN",
+	"POST /admin/issuers/*/status":                 "mir admin issuer status ISSUER-ID STATUS",
+	"POST /assertions":                             "mir assert FILE --type TYPE",
+	"GET /assertions/*":                            "mir assertion get *",
+	"PATCH /assertions/*":                          "mir assertion edit *",
+	"POST /assertions/*/revoke":                    "mir assertion revoke *",
+	"POST /assertions/*/supersede":                 "mir assertion supersede *",
+	"GET /claims/*":                                "mir claim get CLAIM-ID",
+	"POST /events":                                 "mir events send FILE",
+	"GET /history":                                 "mir history",
+	"GET /issuers/*":                               "mir issuer show",
+	"GET /issuers/*/api-keys":                      "mir issuer api-key list",
+	"POST /issuers/*/api-keys":                     "mir issuer api-key new",
+	"DELETE /issuers/*/api-keys/*":                 "mir issuer api-key revoke KEY-ID",
+	"POST /issuers/*/api-keys/*/rotate":            "mir issuer api-key rotate KEY-ID",
+	"GET /issuers/*/assertions":                    "mir assertion list",
+	"POST /issuers/*/domain":                       "mir issuer verify-domain DOMAIN",
+	"POST /issuers/*/domain/check":                 "mir issuer verify-domain DOMAIN --check",
+	"POST /issuers/*/events/key":                   "mir issuer events start",
+	"DELETE /issuers/*/events/key":                 "mir issuer events stop",
+	"POST /issuers/*/events/key/rotate":            "mir issuer events rotate",
+	"POST /issuers/*/events/subject-secret/export": "mir issuer events export-secret FILE",
+	"POST /issuers/*/keys":                         "mir issuer key new",
+	"POST /issuers/*/keys/challenge":               "mir issuer key new",
+	"POST /issuers/*/keys/*/revoke":                "mir issuer key revoke FINGERPRINT",
+	"GET /issuers/*/signing-keys":                  "mir issuer key team",
+	"GET /issuers/*/usage":                         "mir issuer usage",
+	"GET /links":                                   "mir link list",
+	"GET /log/forks":                               "mir log forks",
+	"GET /orgs":                                    "mir org list",
+	"GET /orgs/*":                                  "mir org show ORG",
+	"GET /peers":                                   "mir status --verbose",
+	"GET /webhooks":                                "mir webhook list",
+	// No command of ours prints these.
+	"GET /coverage":  "curl NODE-URL/coverage",
+	"GET /log/heads": "curl NODE-URL/log/heads",
+	"GET /node":      "curl NODE-URL/node",
+}
+
+// rewordedHints are the hints that need more than a command in place of a route.
+var rewordedHints = []struct {
+	hint    *lazyregexp.Regexp
 	command string
 }{
-	{route(`POST /issuers/*/events/key/rotate\b`), "mir issuer events rotate"},
-	{route(`POST /issuers/*/events/key\b`), "mir issuer events start"},
-	{route(`POST /issuers/*/events/subject-secret/export\b`), "mir issuer events export-secret FILE"},
-	{route(`POST /events\b`), "mir events send FILE"},
-	{route(`POST /issuers/*/domain/check\b`), "mir issuer verify-domain DOMAIN --check"},
-	{route(`POST /issuers/*/domain\b`), "mir issuer verify-domain DOMAIN"},
-	{route(`POST /issuers/*/api-keys/*/rotate\b`), "mir issuer api-key rotate KEY-ID"},
-	{route(`GET /issuers/*/usage\b`), "mir issuer usage"},
-	{route(`DELETE /issuers/*/api-keys/*`), "mir issuer api-key revoke KEY-ID"},
 	{lazyregexp.New(`POST /issuers/\w+/api-keys with \{"label":"…","scopes":\["(\w+)"\]\}`),
 		"mir issuer api-key new --label TEXT --scope $1"},
-	{route(`POST /issuers/*/api-keys\b`), "mir issuer api-key new"},
-	{route(`GET /issuers/*/api-keys\b`), "mir issuer api-key list"},
-	{route(`POST /issuers/*/keys/challenge\b`), "mir issuer key new"},
-	{route(`POST /issuers/*/keys/*/revoke\b`), "mir issuer key revoke FINGERPRINT"},
-	{route(`POST /issuers/*/keys\b`), "mir issuer key new"},
-	{route(`GET /issuers/*/assertions\b`), "mir assertion list"},
-	{route(`GET /issuers/*`), "mir issuer show"},
-	{route(`POST /assertions/ASSERTION/supersede\b`), "mir assertion supersede $1"},
-	{route(`POST /assertions/ASSERTION/revoke\b`), "mir assertion revoke $1"},
-	{route(`PATCH /assertions/ASSERTION\b`), "mir assertion edit $1"},
-	{route(`POST /assertions($|[ ,;.)])`), "mir assert FILE --type TYPE$1"},
-	{route(`GET /assertions/ASSERTION\b`), "mir assertion get $1"},
-	{route(`POST /admin/issuers/*/status\b`), "mir admin issuer status ISSUER-ID STATUS"},
-	{route(`POST /admin/issuers/*/plan\b`), "mir admin issuer plan ISSUER-ID PLAN"},
-	{route(`POST /admin/issuers\b`), "mir admin issuer new"},
 	{lazyregexp.New(`^"" as the plan's name\b`), "none as the plan's name"},
 	{lazyregexp.New(`^use another key of the issuer, or have one made with this scope$`),
 		"use an API key that has the scope manage to create a key with this scope (mir issuer api-key new --scope " +
@@ -48,19 +70,28 @@ var hintsInCommands = []struct {
 			"other issuer with --identity"},
 	{lazyregexp.New(`^send the issuer's API key in the header x-api-key.*$`),
 		"name the file of the issuer's API key with --" + FlagAPIKeyFile + ", or set " + EnvAPIKey},
+	// These name the command themselves.
+	{lazyregexp.New("POST /issuers/[^/]+/domain,? or (`?mir issuer verify-domain)"), "$1"},
 }
 
-// route returns the pattern of a route. A * stands for an ID, and ASSERTION for that of an
-// assertion, which the command repeats.
-func route(text string) *lazyregexp.Regexp {
-	return lazyregexp.New(
-		strings.NewReplacer("*", `[^/ ,;)]+`, "ASSERTION", `(assertion_[0-9a-f]{64})`).Replace(text))
-}
+var (
+	// wholeRoute matches a route up to the end of its path and query.
+	wholeRoute = lazyregexp.New(`\b(?:GET|POST|PUT|PATCH|DELETE) (?:/[\w{}-]+)+(?:\?\S*)?`)
+	// routeID matches a segment of a path that is an ID, a fingerprint or a placeholder.
+	routeID     = lazyregexp.New(`\{\w+\}|\b[a-z]+_\w+|\b[0-9a-f]{64}\b`)
+	assertionID = lazyregexp.New(`assertion_[0-9a-f]{64}`)
+)
 
-// InCommands replaces the routes in a node's hint by commands.
+// InCommands replaces the routes in a node's hint by commands. A route that has no command stays whole.
 func InCommands(hint string) string {
-	for _, h := range hintsInCommands {
-		hint = h.route.ReplaceAllString(hint, h.command)
+	for _, reworded := range rewordedHints {
+		hint = reworded.hint.ReplaceAllString(hint, reworded.command)
 	}
-	return hint
+	return wholeRoute.ReplaceAllStringFunc(hint, func(route string) string {
+		command, found := commandOfRoute[routeID.ReplaceAllString(route, "*")]
+		if !found {
+			return route
+		}
+		return strings.Replace(command, "*", cmp.Or(assertionID.FindString(route), "ASSERTION-ID"), 1)
+	})
 }

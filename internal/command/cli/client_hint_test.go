@@ -26,7 +26,11 @@ func TestHintsNameCommands(t *testing.T) {
 		"use a key of issuer_1a, or name your own issuer in the path: issuer_2b":                "name the file of an API key of issuer_1a with --api-key-file, or the issuer of this one with --issuer issuer_2b",
 		"use an API key of the issuer in issuerId, or write the issuer of your API key there":   "name the file of an API key of the issuer that signs with --api-key-file, or the identity of the other issuer with --identity",
 		`\"\" as the plan's name ends it now`:                                                   "none as the plan's name ends it now",
-		"send the request again in 3 s; GET /node lists the limits":                             "send the request again in 3 s; GET /node lists the limits",
+		"send the request again in 3 s; GET /node lists the limits":                             "send the request again in 3 s; curl NODE-URL/node lists the limits",
+		"GET /webhooks lists them":                                                              "mir webhook list lists them",
+		"GET /issuers/{issuerId}/signing-keys lists them":                                       "mir issuer key team lists them",
+		"prove that it is yours: POST /issuers/issuer_12/domain, or mir issuer verify-domain":   "prove that it is yours: mir issuer verify-domain",
+		"GET /issuers/issuer_12/of-a-later-version lists them":                                  "GET /issuers/issuer_12/of-a-later-version lists them",
 	} {
 		err := (&Answer{Answer: client.Answer{Status: http.StatusForbidden, Body: []byte(`{"error":"no","hint":"` + hint + `"}`)}}).Err()
 		if got := FaultOf(err).Hint; err == nil || got == "" && !strings.Contains(err.Error(), want) || got != "" && got != want {
