@@ -209,7 +209,7 @@ func (m *migration) verifyDomain(path string) error {
 	if err != nil {
 		return err
 	}
-	cli.Note(m.cmd, "Add this TXT record to your DNS. Keep the old record until the issuer has moved.")
+	cli.Note(m.cmd, "Your DNS needs this TXT record. Keep the old record until the issuer has moved.")
 	switch {
 	case !cli.WantsJSON(m.cmd):
 		err = cli.Print(m.cmd, "%s\n", task.Record)
