@@ -59,7 +59,7 @@ func NewAdminCommand() *cobra.Command {
 }
 
 var filters = []struct{ flag, parameter, help string }{
-	{"after", "after", "rows after this time, such as 2026-02-16T15:30:00Z or 2026-02-16"},
+	{"after", "after", "rows later than a time like 2026-02-16T15:30:00Z, or from a day like 2026-02-16 on"},
 	{"before", "before", "earlier rows"},
 	{"action", "action", `rows of this route, like "POST /resolve"`},
 	{"outcome", "outcome", "success or failure"},

@@ -21,7 +21,7 @@ var listFilters = []struct {
 	{"subject", "claims about this subject", subjectFilter},
 	{"domain", "claims of this domain", cli.DomainFlag},
 	{"type", "claims of this type", nil},
-	{"after", "claims with a later timestamp, like 2026-02-16T15:30:00Z or 2026-02-16", cli.TimeFilter},
+	{"after", "claims later than a time like 2026-02-16T15:30:00Z, or from a day like 2026-02-16 on", cli.TimeFilter},
 	{"before", "claims with an earlier timestamp", cli.TimeFilter},
 }
 

@@ -70,7 +70,9 @@ func ParseEnd(t *time.Time, flag, value string) error {
 	return ParseTime(t, flag, value)
 }
 
-// TimeFilter checks a flag's time and returns it in RFC 3339. A date means midnight UTC.
+// TimeFilter checks the time of --after or --before, and returns it in RFC 3339. A date means midnight UTC.
+// A node leaves out both bounds, so --after with a date gives the last instant of the day before. Lists of
+// consecutive days or months then have every record once.
 func TimeFilter(flag, value string) (string, error) {
 	var t time.Time
 	if err := ParseTime(&t, flag, value); err != nil {
@@ -79,7 +81,10 @@ func TimeFilter(flag, value string) (string, error) {
 	if strings.Contains(value, "T") {
 		return value, nil // keeps fractions of a second
 	}
-	return t.Format(time.RFC3339), nil
+	if flag == "after" {
+		t = t.Add(-time.Nanosecond)
+	}
+	return t.Format(time.RFC3339Nano), nil
 }
 
 // SubjectPattern matches a subject, and any other SHA-256 in hex.

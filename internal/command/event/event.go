@@ -52,7 +52,7 @@ func newListCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().String("type", "", "events of this type, such as transaction.completed")
-	cmd.Flags().String("after", "", "events after this time, such as 2026-02-16T15:30:00Z or 2026-02-16")
+	cmd.Flags().String("after", "", "events later than a time like 2026-02-16T15:30:00Z, or from a day like 2026-02-16 on")
 	cmd.Flags().String("before", "", "events before this time")
 	list.AddFlags(cmd)
 	issuer.AddHomeFlags(cmd)
