@@ -62,22 +62,22 @@ mir lookup demo/fake.jpg --node node3.test
 mir code demo/fake.jpg --json
 `
 
-// TestGuideForUploads follows docs/guides/check-uploads.md outside the checkout. TestDemo in test/browser
-// expects the same headlines from the page.
-func TestGuideForUploads(t *testing.T) {
+// followLibraryGuide runs the commands of a guide that installs our libraries, and then a script. It returns
+// the output, the output that the guide shows, and the folder.
+func followLibraryGuide(t *testing.T, guide, afterwards string) (out, answers, dir string) {
+	t.Helper()
 	testtier.Scenario(t)
-	proctest.NodeProgram(t)
 	testtier.Program(t, "git")
 	t.Parallel()
 	source, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(source, "docs", "guides", "check-uploads.md"))
+	page, err := os.ReadFile(filepath.Join(source, "docs", "guides", guide))
 	if err != nil {
 		t.Fatal(err)
 	}
-	script, answers := hostSources+"mkdir check\n", ""
+	script := hostSources + "mkdir check\n"
 	blocks := regexp.MustCompile("(?s)```(?P<language>\\w+) ?(?P<file>\\S*)\n(?P<text>.*?)```")
 	for _, block := range blocks.FindAllStringSubmatch(string(page), -1) {
 		switch language, file, text := block[1], block[2], block[3]; {
@@ -86,7 +86,7 @@ func TestGuideForUploads(t *testing.T) {
 		case language == "sh":
 			script += text
 		case language == "text":
-			answers = text
+			answers += text
 		}
 	}
 	script = strings.NewReplacer("git.example.com", "127.0.0.1", "127.0.0.1:8080", proctest.FreeAddress(t).String(),
@@ -99,14 +99,40 @@ func TestGuideForUploads(t *testing.T) {
 		t.Fatal(err)
 	}
 	builds, modules, _ := strings.Cut(strings.TrimSpace(string(caches)), "\n")
-	shell := proctest.Command(ctx, t, "bash", "-eu", "-c", script+afterTheGuide)
+	shell := proctest.Command(ctx, t, "bash", "-eu", "-c", script+afterwards)
 	shell.Dir = t.TempDir()
 	shell.Env = append(asUser(t, shell.Dir), "SOURCE="+source, "GOCACHE="+builds, "GOMODCACHE="+modules)
-	out, err := shell.CombinedOutput()
-	t.Logf("%s", out)
+	output, err := shell.CombinedOutput()
+	t.Logf("%s", output)
 	if err != nil {
 		t.Fatalf("following the guide: %v", err)
 	}
+	return string(output), answers, shell.Dir
+}
+
+// wantInOrder fails unless the output has each of the parts, in their order.
+func wantInOrder(t *testing.T, output string, parts []string) {
+	t.Helper()
+	for _, want := range parts {
+		_, after, found := strings.Cut(output, want)
+		if !found {
+			t.Fatalf("%q is not printed, or not in its place", want)
+		}
+		output = after
+	}
+}
+
+func TestGuideForCheckingAClaim(t *testing.T) {
+	out, answers, _ := followLibraryGuide(t, "check-a-claim.md", "")
+	wantInOrder(t, out, strings.FieldsFunc(answers, func(r rune) bool { return r == '…' || r == '\n' }))
+}
+
+// TestGuideForUploads follows docs/guides/check-uploads.md outside the checkout. TestDemo in test/browser
+// expects the same headlines from the page.
+func TestGuideForUploads(t *testing.T) {
+	testtier.Scenario(t)
+	proctest.NodeProgram(t)
+	out, answers, dir := followLibraryGuide(t, "check-uploads.md", afterTheGuide)
 	const denial = "demo/fake.jpg demo.test says this file is not theirs\n"
 	wanted := answers + answers + "2-forwarded-fake.jpg Not compared in detail: facts.test\n" +
 		"== the cursor has survived\n" +
@@ -115,15 +141,8 @@ func TestGuideForUploads(t *testing.T) {
 		answers + denial + answers + denial + "== by domain\n" + answers +
 		`"headline":"This looks like a picture that demo.test says is not theirs` + "\n" + `"node":"https://node2.test:` +
 		"\nexit code 1\nAnswered by the node at https://node3.test:\n" + `"views":["ISCC:`
-	rest := string(out)
-	for want := range strings.SplitSeq(wanted, "\n") {
-		_, after, found := strings.Cut(rest, want)
-		if !found {
-			t.Fatalf("%q is not printed, or not in its place", want)
-		}
-		rest = after
-	}
-	changed, err := os.ReadFile(filepath.Join(shell.Dir, "changed.txt"))
+	wantInOrder(t, out, strings.Split(wanted, "\n"))
+	changed, err := os.ReadFile(filepath.Join(dir, "changed.txt"))
 	if want := "demo/examples/2-forwarded-fake.jpg\n"; string(changed) != want {
 		t.Errorf("the uploads to check again are %q (%v), want %q", changed, err, want)
 	}

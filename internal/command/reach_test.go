@@ -57,6 +57,7 @@ var tour = []step{
 
 	{line: "claim submit claims.ndjson", keep: `CLAIM=claim_\w{64}`},
 	{line: "claim get $CLAIM", public: true},
+	{line: "claim verify $CLAIM", public: true},
 	{line: "claim list --domain $DOMAIN", public: true},
 	{line: "domain check $DOMAIN", public: true},
 	{line: "key monitor $DOMAIN --expect first.pem --expect domain.pem", public: true},

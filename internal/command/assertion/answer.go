@@ -32,11 +32,13 @@ const (
 
 // contextLine returns the context, and whether it was signed.
 func contextLine(a *client.Assertion, mark string) []cli.Span {
-	if a.ContextSigned != nil && !*a.ContextSigned {
+	if !isContextSigned(a) {
 		mark = " (not signed; the issuer or its home can edit it)"
 	}
 	return []cli.Span{cli.Untrusted(a.Context), cli.Trusted(mark)}
 }
+
+func isContextSigned(a *client.Assertion) bool { return a.ContextSigned == nil || *a.ContextSigned }
 
 // fileLine describes the file, and whether that was signed.
 func fileLine(a *client.Assertion, mark string) []cli.Span {
@@ -91,9 +93,6 @@ func keyLine(a *client.Assertion) string {
 	text := "confirmed by the issuer's home, " + cli.OrDash(a.Issuer.Home)
 	if a.Anchor == "domain" {
 		text = "published by the issuer's own domain"
-		if v := a.Issuer.Verification; v != nil && a.DomainWhenLogged == nil {
-			text += ", " + v.Domain
-		}
 	}
 	if a.EndorsedBy != "" {
 		text = "endorsed by the key " + a.EndorsedBy + ", for which the issuer's own domain vouches"
@@ -145,12 +144,19 @@ func shortTime(t time.Time) string {
 
 // describe writes an assertion to a page. node is the host of the answering node.
 func describe(page *cli.Page, a *client.Assertion, node string) {
-	describeWith(page, a, node, words.Cautions(a), markUnverified)
+	describeWith(page, a, node, listing{cautions: words.Cautions(a), mark: markUnverified})
 }
 
-// describeWith is describe for a look-up, whose answer has chosen the cautions, and which may have
-// verified the signature.
-func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []words.Sentence, mark string) {
+// listing is what a look-up's answer decides about the description of one statement.
+type listing struct {
+	cautions []words.Sentence
+	mark     string // for the signed members
+	// brief leaves out the statement's sentence, the issuer's name and its signed words, which the answer has given.
+	brief bool
+}
+
+// describeWith is describe for a look-up, which may have verified the signature.
+func describeWith(page *cli.Page, a *client.Assertion, node string, how listing) {
 	painted := page.Bold
 	switch {
 	case a.Revoked:
@@ -158,32 +164,41 @@ func describeWith(page *cli.Page, a *client.Assertion, node string, cautions []w
 	case a.Type == protocol.NotIssuedBy || a.Type == protocol.Dispute:
 		painted = page.Red
 	}
-	page.Headline(cli.Span{Text: string(a.Type), Painted: painted}, issuer.Spans(page, words.Says(a))...)
+	heading := cli.Span{Text: string(a.Type), Painted: painted}
+	if how.brief {
+		page.Headline(heading, cli.Trusted("since "+shortTime(a.CreatedAt)))
+	} else {
+		page.Headline(heading, issuer.Spans(page, words.Says(a))...)
+	}
 	page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
-	issuer.AddCautions(page, cautions)
+	issuer.AddCautions(page, how.cautions)
 	if a.Withheld.Whole() {
 		page.Add("since", shortTime(a.CreatedAt))
 		page.Add("id", a.ID)
 		return
 	}
-	page.Fact("name", issuer.ChosenName(words.Name(&a.Issuer))...)
-	if a.Issuer.Name == "" && a.Issuer.Withheld == nil {
-		page.Add("name", "unknown to this node; the ID is "+a.Issuer.ID)
+	if !how.brief {
+		page.Fact("name", issuer.ChosenName(words.Name(&a.Issuer))...)
+		if a.Issuer.Name == "" && a.Issuer.Withheld == nil {
+			page.Add("name", "unknown to this node; the ID is "+a.Issuer.ID)
+		}
+		page.Fact("ended", endLine(a)...)
+		page.Add("since", shortTime(a.CreatedAt))
 	}
-	page.Fact("ended", endLine(a)...)
-	page.Add("since", shortTime(a.CreatedAt))
 	page.Add("issuer", words.StatementOf(a, node).Standing)
 	page.Add("seen", a.Issuer.Detail)
 	issuer.AddFacts(page, a)
 	page.Add("key", keyLine(a))
 	page.Fact("scope", cli.Untrusted(a.Scope))
-	page.Fact("context", contextLine(a, mark)...)
+	if !how.brief || !isContextSigned(a) {
+		page.Fact("context", contextLine(a, how.mark)...)
+	}
 	page.Add("disputes", a.Signed.Disputes)
 	page.Add("replaces", a.Signed.Supersedes)
 	if m := a.Metadata; m != nil && m.DisplayName != m.OriginalFilename {
 		page.Fact("title", cli.Untrusted(m.DisplayName))
 	}
-	page.Fact("file", fileLine(a, mark)...)
+	page.Fact("file", fileLine(a, how.mark)...)
 	if a.Metadata != nil {
 		var tags []cli.Span
 		for _, tag := range a.Metadata.Tags {

@@ -34,6 +34,7 @@ type artifact struct {
 	size   uint64
 	mime   string // type/subtype
 
+	signed  []byte     // the text of a claim or a saved proof, if the command checks those; otherwise nil
 	scanned *scan.File // see scan; nil if the file is remote
 
 	// What a short text is, or a file that its owner may take for another one.
@@ -133,12 +134,14 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		cli.AtEnd(cmd, spool.Close)
 	}
 	h := sha256.New()
-	size, err := io.Copy(io.MultiWriter(h, spool), buffered)
+	signed := newSignedText(cmd, start)
+	size, err := io.Copy(io.MultiWriter(h, spool, signed), buffered)
 	counted.meter.Clear()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a.hash, a.size = hex.EncodeToString(h.Sum(nil)), uint64(size)
+	a.signed = signed.text()
 	a.scanned = spool.Open(cmd.Context())
 	a.mime = cmp.Or(a.scanned.MediaType(), a.mime)
 	a.digest, a.digestError = findDigest(start)

@@ -31,13 +31,13 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if _, err := os.Lstat(arg); err == nil {
 		return readArtifact(cmd, arg)
 	}
-	if id, err := assertionArgument(text); err == nil {
-		return nil, cli.WithHint("this is an assertion ID, not a file or its SHA-256",
-			"mir assertion get "+id)
-	}
 	hash, err := findDigest([]byte(arg))
 	if hash != "" {
 		return remoteArtifact(hash), nil
+	}
+	if strings.HasPrefix(text, "claim_") || strings.HasPrefix(text, "assertion_") {
+		return nil, cli.WithHint(fmt.Sprintf("%q is not a file or its SHA-256", text),
+			"`mir lookup` also takes an ID, which is claim_ or assertion_ followed by 64 hex digits.")
 	}
 	if err != nil {
 		return nil, explained(fmt.Sprintf("%q", arg), err)
@@ -78,8 +78,7 @@ func linkedArtifact(text string) (*artifact, error) {
 	}
 	if !ok {
 		return nil, cli.WithHint(fmt.Sprintf("the link %s contains no SHA-256", text),
-			"A look-up link ends in /assertions?hash= and 64 hex digits. To look up a file on the web, download "+
-				"it first.")
+			"A link to a file or a record ends in 64 hex digits. To look up a file on the web, download it first.")
 	}
 	a := remoteArtifact(hash)
 	node := &url.URL{Scheme: link.Scheme, Host: link.Host}
@@ -105,7 +104,7 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	case input && a.placeholder != "" && !a.pointer:
 		return nil, cli.WithHint("standard input "+a.placeholder,
 			"Perhaps the previous command failed. To hash the text itself, use: mir hash -")
-	case input && a.digestError != nil:
+	case input && a.digestError != nil && a.signed == nil:
 		return nil, explained("standard input", a.digestError)
 	case input && a.digest != "":
 		cli.Note(cmd,

@@ -113,7 +113,8 @@ func (l *lookup) printJSON(cmd *cobra.Command, node string, q *artifact) error {
 		Compared []gather.Compared      `json:"compared,omitempty"`
 		Videos   []gather.ComparedVideo `json:"comparedVideos,omitempty"`
 		Answer   report.Report          `json:"answer"`
-	}{search, l.copies.Compared, l.copies.Videos, report.New(l.answer(), l.site, node)})
+		signedFile
+	}{search, l.copies.Compared, l.copies.Videos, report.New(l.answer(), l.site, node), l.signed})
 	if err != nil {
 		return err
 	}

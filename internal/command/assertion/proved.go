@@ -85,10 +85,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	if strings.HasPrefix(q.mime, "image/") || strings.HasPrefix(q.mime, "video/") {
 		page.Add("limit", "A proof covers only this exact file. To search for similar ones, leave out --"+flagProve+".")
 	}
-	if more {
-		page.Line()
-	}
-	return page.Print()
+	return answer.signed.printAfter(page, cmd.OutOrStdout(), q, more)
 }
 
 // derivedLookup returns the answer that follows from a proof. It takes nothing from the node's own answer.

@@ -20,6 +20,7 @@ type provedAnswer struct {
 	Answer json.RawMessage `json:"answer"`
 	// Unproved has the node's own description of the statements in Completeness.Unproved.
 	Unproved json.RawMessage `json:"unproved,omitempty"`
+	signedFile
 }
 
 // unsetMember matches an empty text or a zero time, for which a node sends null or nothing. It cannot match
@@ -35,7 +36,7 @@ func printProvedJSON(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.C
 	if err != nil {
 		return err
 	}
-	printed := provedAnswer{File: q.path, Completeness: r, Answer: withNulls(derived)}
+	printed := provedAnswer{File: q.path, Completeness: r, Answer: withNulls(derived), signedFile: answer.signed}
 	unproved := slices.DeleteFunc(slices.Clone(answer.Assertions), func(a client.Assertion) bool {
 		return !slices.Contains(r.Unproved, a.ID)
 	})

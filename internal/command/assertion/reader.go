@@ -10,31 +10,14 @@ import (
 	"mirnode/internal/command/issuer"
 )
 
-// lookupClient returns the client for a look-up. The node of a link is asked only if the user named
-// none, because the author of a link must not choose who answers. It gets only an API key that the
-// user names with a flag.
+// lookupClient returns the client for a look-up. Several files share a request if there is an API key.
 func lookupClient(cmd *cobra.Command, questions []*artifact) (*cli.Client, error) {
-	link := ""
-	for _, q := range questions {
-		if q.node == "" || q.node == link {
-			continue
-		}
-		if link != "" && !cli.NamesNode(cmd) {
-			return nil, cli.WithHint("the links point to different nodes", "Name the node to ask with --"+
-				cli.FlagNode+".")
-		}
-		link = q.node
+	sites := make([]string, len(questions))
+	for i, q := range questions {
+		sites[i] = q.node
 	}
-	if link != "" && !cli.NamesNode(cmd) {
-		client, err := cli.NewClientOf(cmd, link)
-		if err == nil {
-			client.Linked = true
-			cli.Note(cmd, "The look-up uses the link's node, %s; --%s names another.", link, cli.FlagNode)
-		}
-		return client, err
-	}
-	client, err := cli.NewReader(cmd)
-	if err != nil || len(questions) < 2 {
+	client, err := cli.ReaderOfLinks(cmd, sites)
+	if err != nil || client.Linked || len(questions) < 2 {
 		return client, err
 	}
 	return client, maybeAPIKey(cmd, client)

@@ -1,10 +1,12 @@
 package assertion
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
 
+	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/sharelink"
@@ -17,13 +19,20 @@ import (
 // This file prints a look-up in the order of the pages: the answer, and then how we know.
 
 // print writes the answer as text. The assertions are sorted for display. A blank line follows if
-// there is more.
+// there is more. The verdict on a claim or a saved proof leads, unless somebody has made a statement about the file.
 func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
 	answer := l.answer()
 	reading, alike := words.ReadAnswer(answer, node)
 	page := cli.NewPage(out)
+	if l.signed.found() && reading.State == words.None && len(l.Assertions) == 0 && l.filter == (client.Filter{}) {
+		page.Text("\n" + page.Bold("Statements about the file itself"))
+		describeReading(page, reading)
+		if more {
+			page.Line()
+		}
+		return cmp.Or(l.signed.print(out, q), page.Print())
+	}
 	page.Text(page.Bold(cli.Printable(q.path)))
-	page.Line()
 	describeReading(page, reading)
 	if conflict := conflictLine(page, answer); conflict != "" {
 		page.Text(conflict)
@@ -47,7 +56,8 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	}
 
 	page.Text("\n" + page.Bold(words.Text("share.how")))
-	if q.path != q.hash {
+	brief := l.isOneStatement(reading) && len(alike) == 0
+	if q.path != q.hash && !brief { // the link to share has the hash too
 		page.Add("sha256", q.hash)
 	}
 	for _, byline := range reading.Bylines {
@@ -59,14 +69,26 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 		l.describeRegions(page, alike[i].ID)
 		l.describeFrames(page, alike[i].ID)
 	}
-	l.describeStatements(page, node, reading)
+	l.describeStatements(page, node, reading, brief)
 	if guidance := l.guidance(answer); guidance != "" {
-		page.Text("\n" + cli.Printable(guidance))
+		if !brief {
+			page.Line()
+		}
+		page.Text(cli.Printable(guidance))
 	}
-	if more {
-		page.Line()
+	return l.signed.printAfter(page, out, q, more)
+}
+
+// isOneStatement reports whether the answer's sentences are about the file's only statement, and that was
+// verified here. Its description then need not repeat them.
+func (l *lookup) isOneStatement(r *words.Reading) bool {
+	if l.verified == nil || len(l.Assertions) != 1 || len(r.Bylines) != 1 || l.Assertions[0].Revoked {
+		return false
 	}
-	return page.Print()
+	mentioned := position.Mentioned(l.verified)
+	isAlone := len(mentioned) == 1 && len(l.verified.Counted) == 0 && mentioned[0].Assertion == &l.Assertions[0]
+	isQuoted := l.Assertions[0].Signed.Context == "" || len(r.Quotes) > 0
+	return isAlone && isQuoted && mentioned[0].Verified && mentioned[0].OwnWord
 }
 
 // describeReading writes each leading sentence with its cautions and its issuer's words, and the caveat.
@@ -105,7 +127,7 @@ func conflictLine(page *cli.Page, a *position.Answer) string {
 }
 
 // describeStatements lists the assertions about the file itself.
-func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Reading) {
+func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Reading, brief bool) {
 	ended := false
 	for i := range l.Assertions {
 		a := &l.Assertions[i]
@@ -113,11 +135,15 @@ func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Readin
 			ended = true
 			page.Text("\n" + page.Dim("Withdrawn or replaced:"))
 		}
-		page.Line()
+		if !brief {
+			page.Line()
+		}
 		listed := slices.IndexFunc(r.Statements, func(s words.Statement) bool { return s.ID == a.ID })
 		checked, mark := l.verificationOf(a)
-		describeWith(page, a, node, r.Statements[listed].Cautions, mark)
-		page.Add("checked", checked)
+		describeWith(page, a, node, listing{cautions: r.Statements[listed].Cautions, mark: mark, brief: brief})
+		if !brief {
+			page.Add("checked", checked)
+		}
 	}
 	if l.Truncated {
 		rest := "There are more statements."

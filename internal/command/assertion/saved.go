@@ -40,12 +40,11 @@ func NewProofCommand() *cobra.Command {
 }
 
 func saveProof(cmd *cobra.Command, args []string) (err error) {
-	about := &artifact{hash: args[0]}
-	_, noClaim := protocol.ParseClaimID(args[0])
-	if _, noAssertion := protocol.ParseAssertionID(args[0]); noClaim != nil && noAssertion != nil {
-		if about, err = lookupArtifact(cmd, args[0]); err != nil {
-			return err
-		}
+	about := new(artifact)
+	if records, _ := recordArguments(args); records != nil { // one argument cannot be a mixture
+		about.hash, about.node = records[0].ID, records[0].Site
+	} else if about, err = lookupArtifact(cmd, args[0]); err != nil {
+		return err
 	}
 	path := cmp.Or(cli.Flag(cmd, "out"), "mir-proof-"+about.hash[len(about.hash)-64:][:12]+".html")
 	if path != cli.StdinName && cli.Exists(path) {
@@ -82,18 +81,41 @@ func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text)
 
 // verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
 func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
-	show := func(r *assertionReport, end *cli.Exit) error {
-		end = r.limitToMirror(cmd, end)
-		if keyless := r.Code == protocol.KeyNotFound || end != nil && r.Code == "" && r.payload == nil; keyless && !r.keyEnded &&
-			cli.Flag(cmd, flagSavedKeys) != "true" {
-			defer cli.Note(cmd, "If the domain no longer publishes the key, use --%s to trust the keys in the file.",
+	reports, end := checkSaved(cmd, page, o, keys, hash)
+	if end != nil && end.Err != nil {
+		return end
+	}
+	for _, r := range reports {
+		if err := cli.Finish(cmd, nil, r, func(out io.Writer) *cli.Page { return r.page(out, name) }); err != nil {
+			return err
+		}
+		keyless := r.Code == protocol.KeyNotFound || (!r.Accepted() && r.Code == "" && r.payload == nil)
+		if keyless && !r.keyEnded && cli.Flag(cmd, flagSavedKeys) != "true" {
+			cli.Note(cmd, "If the domain no longer publishes the key, use --%s to trust the keys in the file.",
 				flagSavedKeys)
 		}
-		return cli.Finish(cmd, end, r, func(out io.Writer) *cli.Page { return r.page(out, name) })
+	}
+	if first := reports[0]; first.genuine && first.payload != nil && !cli.WantsJSON(cmd) {
+		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
+			"mir lookup%s %s", sameMirrorFlag(cmd), lookupArgument(cmd, first.Artifact))
+	}
+	if end == nil {
+		return nil
+	}
+	return end
+}
+
+// checkSaved returns a report for each record of a saved proof, or that of the first that fails, and how a
+// command that verifies the proof ends.
+func checkSaved(
+	cmd *cobra.Command, page string, o proof.Options, keys proof.DomainKeys, hash string,
+) (reports []*assertionReport, end *cli.Exit) {
+	fail := func(r *assertionReport, end *cli.Exit) ([]*assertionReport, *cli.Exit) {
+		return []*assertionReport{r}, r.limitToMirror(cmd, end)
 	}
 	saved, err := proof.ReadSaved(page)
 	if err != nil {
-		return show(new(assertionReport).conclude(err))
+		return fail(new(assertionReport).conclude(err))
 	}
 	open := []string{"that a browser shows the same for this file: rely on this output instead"}
 	if cli.Flag(cmd, flagSavedKeys) == "true" {
@@ -112,20 +134,19 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 		open = append(open, "WHOSE KEYS THESE ARE: they come from the file, and a forger would put in their own")
 	}
 	o.Indexes, o.Evidence = saved.Indexes, append([]string{}, saved.Evidence...) // not nil, even if it is empty
-	var reports []*assertionReport
 	for _, answer := range saved.Assertions {
 		r, end := verifyAssertion(answer, o, hash)
 		if end == nil && r.outdated {
 			r = withLaterRecords(cmd, r, answer, o)
 		}
 		if reports = append(reports, r); end != nil {
-			return show(r, end)
+			return fail(r, end)
 		}
 		r.addLaterTheft(cmd, o)
 	}
 	if saved.Claim != nil {
 		if hash != "" || o.Cosigners != nil {
-			return errors.New("this is the proof of a claim: --file and --cosigner are for assertions")
+			return nil, cli.Misuse(errors.New("this is the proof of a claim: --file and --cosigner are for assertions"))
 		}
 		network := cmp.Or(o.Network, protocol.Production)
 		r, end := verifySavedClaim(cmd, saved.Claim, o.Retired, network, keys)
@@ -133,19 +154,15 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 			r, end = r.addWitnesses(saved.Claim.Witnesses(o.Policy))
 		}
 		if reports = append(reports, r); end != nil {
-			return show(r, end)
+			return fail(r, end)
 		}
 	}
 	for _, r := range reports {
 		r.Open = append(r.Open, open...)
-		shown := show(r, nil) // every report is shown, also after an error
-		err = cmp.Or(err, shown)
+		r.genuine = true
+		end = cmp.Or(end, r.limitToMirror(cmd, nil))
 	}
-	if saved.Claim == nil && !cli.WantsJSON(cmd) {
-		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
-			"mir lookup%s %s", sameMirrorFlag(cmd), lookupArgument(cmd, reports[0].Artifact))
-	}
-	return err
+	return reports, end
 }
 
 // lookupArgument returns what the user should look up next. It prefers the file of --file to its hash,

@@ -55,7 +55,11 @@ func newVerifyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			options, err := proofOptions(cmd, keys, args[0])
+			node, err := nodeToAsk(cmd, keys, args[0])
+			if err != nil {
+				return err
+			}
+			options, err := proofOptions(cmd, keys, node)
 			if err != nil {
 				return err
 			}
@@ -145,6 +149,7 @@ type assertionReport struct {
 	Open        []string      `json:"notProved,omitzero"`
 	Changed     []string      `json:"changedSince,omitzero"`
 
+	genuine  bool   // every record of the saved proof has verified
 	keyEnded bool   // the rejection is for that, so other keys would not help
 	outdated bool   // a node was asked, and may have later records about the issuer's keys
 	stolen   bool   // the report already says that the domain has reported the key

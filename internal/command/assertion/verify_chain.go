@@ -16,10 +16,19 @@ import (
 
 const flagNetwork = "network"
 
-// proofOptions returns the options for a saved answer, or one that was fetched by its ID. A node is
-// asked for more only if the user named one, or the answer was fetched. With a given key, no other
-// requests are made.
-func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o proof.Options, err error) {
+// nodeToAsk returns the node that has later records for an answer, or nil. A node is asked only if the user
+// named one, or the answer was fetched by its ID. With a given key, no requests are made about a file.
+func nodeToAsk(cmd *cobra.Command, keys *keysource.LogKeys, name string) (*cli.Client, error) {
+	_, notID := assertionArgument(name)
+	named := cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != cli.DefaultNode || cli.HasOwnMirror(cmd)
+	if notID != nil && (!named || keys.Given != nil) {
+		return nil, nil
+	}
+	return cli.NewReader(cmd)
+}
+
+// proofOptions returns the options for a saved answer, or one that was fetched by its ID. The node may be nil.
+func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, node *cli.Client) (o proof.Options, err error) {
 	if text := cli.Flag(cmd, flagNetwork); text != "" {
 		if o.Network, err = protocol.ParseNetwork(text); err != nil {
 			return o, fmt.Errorf("--%s: %w", flagNetwork, err)
@@ -46,14 +55,13 @@ func proofOptions(cmd *cobra.Command, keys *keysource.LogKeys, name string) (o p
 				cli.FlagLogKey, o.Log)
 		}
 	}
-	_, notID := assertionArgument(name)
-	named := cli.Setting(cmd, cli.FlagNode, cli.EnvNode) != cli.DefaultNode || cli.HasOwnMirror(cmd)
-	if notID != nil && (!named || keys.Given != nil) {
+	if node == nil {
 		return o, nil
 	}
-	node, err := cli.NewReader(cmd)
-	if err != nil {
-		return o, err
+	if node.Linked { // a link names a record, and not whom to trust
+		if o.Network, err = provedNetwork(cmd, node); err != nil {
+			return o, err
+		}
 	}
 	if o.Network == "" && o.Log == "" {
 		if about, _, err := cli.Get[client.Node](node, "/node"); err == nil {

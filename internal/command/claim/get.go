@@ -2,7 +2,6 @@ package claim
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -42,8 +41,7 @@ func newClaimGetCommand() *cobra.Command {
 }
 
 func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
-	sigHash, err := protocol.ParseClaimID(id)
-	if err != nil {
+	if _, err := protocol.ParseClaimID(id); err != nil {
 		return cli.WithHint(fmt.Sprintf("%q is not a claim ID", id),
 			"A claim ID is claim_ followed by 64 hex digits, as `mir claim submit` and `mir claim list` print it.")
 	}
@@ -51,24 +49,11 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 	if err != nil {
 		return err
 	}
-	stored, raw, err := cli.Get[client.StoredClaim](node, "/claims/"+strings.ToLower(id))
+	stored, claim, raw, err := askClaim(node, strings.ToLower(id))
 	if err != nil {
 		return err
 	}
-	if err := cli.CheckUnambiguous(raw); err != nil {
-		return cli.WrongAnswer("%w", err)
-	}
 	cli.NoteCoverage(cmd, stored.Coverage)
-	claim, err := protocol.ParseClaim(stored.Claim)
-	if err != nil {
-		return cli.RejectInvalid(err)
-	}
-	if claim.SigHash() != sigHash {
-		return cli.Rejected(fmt.Errorf("the node answered with another claim, %s", claim.ID()))
-	}
-	if claim.ID() != stored.ClaimID {
-		return cli.WrongAnswer("it gives the claim %s another ID", claim.ID())
-	}
 	if !cli.WantsJSON(cmd) {
 		noteStored(cmd, node.Base.Host, stored)
 	}
@@ -81,6 +66,28 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 		return cli.PrintRaw(cmd, raw)
 	}
 	return printDocument(cmd, claim)
+}
+
+// askClaim gets one claim, and checks that it has the requested ID, which is in lower case.
+func askClaim(node *cli.Client, id string) (_ *client.StoredClaim, _ *protocol.Claim, raw []byte, _ error) {
+	stored, raw, err := cli.Get[client.StoredClaim](node, "/claims/"+id)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if err := cli.CheckUnambiguous(raw); err != nil {
+		return nil, nil, nil, cli.WrongAnswer("%w", err)
+	}
+	claim, err := protocol.ParseClaim(stored.Claim)
+	if err != nil {
+		return nil, nil, nil, cli.RejectInvalid(err)
+	}
+	if claim.ID() != id {
+		return nil, nil, nil, cli.Rejected(fmt.Errorf("the node answered with another claim, %s", claim.ID()))
+	}
+	if stored.ClaimID != id {
+		return nil, nil, nil, cli.WrongAnswer("it gives the claim %s another ID", id)
+	}
+	return stored, claim, raw, nil
 }
 
 // noteStored prints what a node says about a claim on the error stream.
@@ -114,32 +121,13 @@ func verifyHere(cmd *cobra.Command, node *cli.Client, claim *protocol.Claim, sto
 		keys.KeySource = ownmirror.Keys{Mirror: node}
 	}
 	verdict, err := verifier.New(keys, verifier.Options{}).VerifyClaim(cmd.Context(), claim, verifier.Policy{})
-	note, late := keyend.Judge(stored.Key, stored.LoggedAt)
-	if err == nil && verdict.Accepted() && late != nil {
-		verdict.Code, verdict.Hint = late.Code, late.Hint
-		verdict.Reason = "the node says that " + late.Message
-		verdict.Flags = nil
-	}
-	if verdict.Code == protocol.KeyNotFound && verdict.Key == nil && keyend.OfClaim(stored.Key).Disowned() {
-		verdict.Hint = "The domain has given up this key, so only the node's record shows whether the claim came first."
-	}
-	var tally outcomes
-	tally.add(verdict, err)
-	report := newVerifyReport(verdict, err)
+	report := newStoredReport(verdict, err, stored)
 	report.fromMirror = fromMirror
-	_, unreachable := errors.AsType[*protocol.UnreachableError](err)
-	if unreachable && stored.Key != nil && !stored.Key.LastSeenAt.IsZero() {
-		report.Hint = "There is no verdict on the claim. The node says that its key was last seen on " +
-			words.Time(stored.Key.LastSeenAt) + ", so the domain may have closed."
-	}
-	if note != "" {
+	if note, _ := keyend.Judge(stored.Key, stored.LoggedAt); note != "" {
 		report.warnings = append(report.warnings, "the node says that "+note)
 	}
-	if end := tally.exit(); end != nil && cli.WantsJSON(cmd) { // the report takes the place of the claim
+	if end := report.exit(); end != nil && cli.WantsJSON(cmd) { // the report takes the place of the claim
 		return cmp.Or(cli.PrintJSON(cmd, report), end)
 	}
-	if err := report.page(cmd.ErrOrStderr(), claim.ID()).Print(); err != nil {
-		return err
-	}
-	return tally.exit()
+	return cmp.Or(report.page(cmd.ErrOrStderr(), claim.ID()).Print(), report.exit())
 }

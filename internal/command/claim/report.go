@@ -10,8 +10,10 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
+	"mirnode/words"
 )
 
 // outcomes counts the results of one command. It is safe for concurrent use.
@@ -75,6 +77,37 @@ func newVerifyReport(verdict verifier.Verdict, err error) *verifyReport {
 		r.Hint = cli.HintLeaveMirror
 	}
 	return r
+}
+
+// newStoredReport is newVerifyReport for a claim that a node holds. What that node says about the key can
+// only weaken the verdict.
+func newStoredReport(verdict verifier.Verdict, err error, stored *client.StoredClaim) *verifyReport {
+	if _, late := keyend.Judge(stored.Key, stored.LoggedAt); err == nil && verdict.Accepted() && late != nil {
+		verdict.Code, verdict.Hint = late.Code, late.Hint
+		verdict.Reason = "the node says that " + late.Message
+		verdict.Flags = nil
+	}
+	if verdict.Code == protocol.KeyNotFound && verdict.Key == nil && keyend.OfClaim(stored.Key).Disowned() {
+		verdict.Hint = "The domain has given up this key, so only the node's record shows whether the claim came first."
+	}
+	report := newVerifyReport(verdict, err)
+	_, unreachable := errors.AsType[*protocol.UnreachableError](err)
+	if unreachable && stored.Key != nil && !stored.Key.LastSeenAt.IsZero() {
+		report.Hint = "There is no verdict on the claim. The node says that its key was last seen on " +
+			words.Time(stored.Key.LastSeenAt) + ", so the domain may have closed."
+	}
+	return report
+}
+
+// exit returns the exit of a command that has verified only this claim.
+func (r *verifyReport) exit() error {
+	switch {
+	case r.Result == cli.ResultUnreachable:
+		return cli.Unreachable(nil)
+	case r.Code != "":
+		return cli.Rejected(nil)
+	}
+	return nil
 }
 
 // flagTexts explains the verifier's flags.

@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
 	"mirnode/verifier"
@@ -20,17 +21,21 @@ import (
 func newClaimVerifyCommand() *cobra.Command {
 	var ndjson, details bool
 	cmd := &cobra.Command{
-		Use:   "verify [FILE|-]...",
+		Use:   "verify [FILE | CLAIM-ID | LINK | -]...",
 		Short: "Verify claims",
 		Long: "Verifies claims with the keys that their domains publish, or with those of a file, which needs no\n" +
 			"network. The exit code is 0 if all were accepted, 1 if one was rejected, 3 if a key could not be\n" +
 			"looked up because the domain does not answer.\n\n" +
+			"A file is verified without asking any node. For an ID or a link, the claim is fetched from a node\n" +
+			"first, as with `mir lookup`. It is rejected if that node says that it was logged after its key had\n" +
+			"ended. The exit code is also 1 if the node has no public record of it.\n\n" +
 			"A file may be in UTF-8 or UTF-16. Standard input is verified byte for byte, like a submission.\n\n" +
 			"With --ndjson, reads one claim per line and writes one result per line in the same order:\n" +
 			"{\"result\":\"ACCEPT\"} or {\"result\":\"REJECT\",\"code\":\"…\"}; {\"result\":\"UNREACHABLE\"}\n" +
 			"if no verdict is possible now. Blank lines are skipped. With --json or --details each result also\n" +
 			"has the line's number, from 1, the error and the hint.",
 		Example: `  mir claim verify claim.json
+  mir claim verify https://mir.example.com/a/claim_239d…
   mir claim verify --keys mir.json claim.json
   mir claim verify --ndjson --keys keys.json < claims.ndjson`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -42,6 +47,17 @@ func newClaimVerifyCommand() *cobra.Command {
 			policy, err := policyFromFlags(cmd)
 			if err != nil {
 				return err
+			}
+			records, err := cli.RecordArguments(args)
+			if err != nil {
+				return err
+			}
+			if records != nil {
+				return verifyRecords(cmd, policy, records)
+			}
+			if cmd.Flags().Changed(cli.FlagNode) {
+				return cli.WithHint("--"+cli.FlagNode+" is for an ID or a link, and no node is asked about a file",
+					"To hear what a node knows about a claim in a file, run: mir lookup FILE")
 			}
 			v := verifier.New(keys, verifier.Options{})
 			if len(args) == 0 {
@@ -58,8 +74,8 @@ func newClaimVerifyCommand() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&ndjson, "ndjson", false, "read one claim per line, and write one result per line")
 	cmd.Flags().BoolVar(&details, "details", false, "with --ndjson: also print the line number, the error and the hint")
+	cli.AddReaderFlags(cmd)
 	keysource.AddFlags(cmd)
-	cli.AddOwnMirrorFlag(cmd)
 	cmd.Flags().Duration("max-age", 0, "reject claims whose timestamp is older, such as 24h (CLAIM_EXPIRED)")
 	cmd.Flags().String("expect-domain", "", "reject the claims of any other domain (DOMAIN_MISMATCH)")
 	cmd.Flags().Bool("no-expired-keys", false, "reject claims whose key has expired by now (KEY_EXPIRED)")
@@ -81,6 +97,26 @@ func policyFromFlags(cmd *cobra.Command) (verifier.Policy, error) {
 		p.ExpectDomain, err = cli.DomainFlag("expect-domain", p.ExpectDomain)
 	}
 	return p, err
+}
+
+// verifyRecords verifies claims that are named by their IDs, or by links.
+func verifyRecords(cmd *cobra.Command, policy verifier.Policy, records []sharelink.Record) error {
+	if cli.Flag(cmd, "ndjson") == "true" || cli.Flag(cmd, "details") == "true" {
+		return errors.New("--ndjson and --details are for a file of claims, and not for an ID or a link")
+	}
+	for _, record := range records {
+		if !record.IsClaim() {
+			return cli.WithHint(record.ID+" is an assertion, and not a claim", "To verify it, run: mir lookup "+record.ID)
+		}
+	}
+	node, err := cli.ReaderOfRecords(cmd, records)
+	if err != nil {
+		return err
+	}
+	checker := NewChecker(cmd, node)
+	defer checker.Close()
+	checker.policy = policy
+	return cli.VerifyEach(cmd, records, checker.Show)
 }
 
 // verifyFiles verifies one claim per file and prints each result.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/address"
 	"mirnode/internal/reading/ownmirror"
 )
 
@@ -78,6 +79,12 @@ func OwnMirror(cmd *cobra.Command) (*Client, error) {
 	}
 	cmd.SetContext(context.WithValue(cmd.Context(), ownMirrorKey{}, *c))
 	return c, nil
+}
+
+// IsLocalMirror reports whether the node at Base is a mirror on this machine, which counts as the user's own
+// without being declared. It asks the node.
+func (c *Client) IsLocalMirror() bool {
+	return address.NamesLoopback(c.Base.Host) && ownmirror.Confirm(c.cmd.Context(), c.Pinned()) == nil
 }
 
 // sameAddress reports whether two URLs differ at most in a final slash.

@@ -155,10 +155,7 @@ type cosigner struct {
 
 // cosignerArguments parses the values of --cosigner.
 func cosignerArguments(cmd *cobra.Command) ([]cosigner, error) {
-	texts, err := cmd.Flags().GetStringArray(FlagCosigner)
-	if err != nil {
-		return nil, err
-	}
+	texts, _ := cmd.Flags().GetStringArray(FlagCosigner) // a command without the flag names nobody
 	var cosigners []cosigner
 	for _, text := range texts {
 		name, public, err := cosignerKeyArgument(text)

@@ -1,0 +1,70 @@
+package assertion
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/issuer"
+	"mirnode/internal/format/lookupfilter"
+	"mirnode/internal/format/sharelink"
+)
+
+// This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
+
+// recordArguments is cli.RecordArguments, except that a link which has a file's hash always names that file.
+func recordArguments(args []string) ([]sharelink.Record, error) {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
+			args[i] = file.hash
+		}
+	}
+	return cli.RecordArguments(args)
+}
+
+// lookUpRecords fetches each record, and verifies it as `mir claim verify` or `mir assertion verify` does.
+func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
+	for _, flag := range append(lookupfilter.Names(), flagProve) {
+		if cmd.Flags().Changed(flag) {
+			return cli.WithHint("--"+flag+" is for files, and not for the ID of a claim or an assertion",
+				"Leave it out. The answer names the domain that has signed the record.")
+		}
+	}
+	node, err := cli.ReaderOfRecords(cmd, records)
+	if err != nil {
+		return err
+	}
+	checker := newSignedChecker(cmd, node)
+	defer checker.close()
+	return cli.VerifyEach(cmd, records, func(record sharelink.Record) error {
+		if record.IsClaim() {
+			return checker.claims.Show(record)
+		}
+		return checker.showAssertion(record.ID)
+	})
+}
+
+func (c *signedChecker) showAssertion(id string) error {
+	proven, _, err := askAssertion(c.node, id)
+	if err != nil {
+		return err
+	}
+	options, _, err := c.options()
+	if err != nil {
+		return err
+	}
+	report, end := verifyAssertion(proven.Raw, options, "")
+	end = report.limitToMirror(c.cmd, end)
+	c.adapt(report)
+	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
+	if err == nil && !cli.WantsJSON(c.cmd) {
+		cli.Note(c.cmd, "To see everything that is said about the file, run: mir lookup%s%s %s",
+			sameMirrorFlag(c.cmd), sameNodeFlags(c.cmd, c.node), report.Artifact)
+		issuer.NoteNode(c.cmd, c.node)
+	}
+	return err
+}

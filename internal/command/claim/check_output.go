@@ -1,0 +1,144 @@
+package claim
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"mirnode/client"
+	"mirnode/internal/command/cli"
+	"mirnode/internal/command/issuer"
+	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/sharelink"
+	"mirnode/internal/trust/keyend"
+	"mirnode/protocol"
+	"mirnode/verifier"
+	"mirnode/words"
+)
+
+// The values of Check.Signature.
+const (
+	signatureValid     = "valid"
+	signatureInvalid   = "invalid"
+	signatureUnchecked = "unchecked"
+)
+
+func signatureOf(verdict verifier.Verdict, err error) string {
+	switch {
+	case err == nil && verdict.Accepted():
+		return signatureValid
+	case verdict.Code == protocol.InvalidSignature:
+		return signatureInvalid
+	}
+	return signatureUnchecked
+}
+
+// Page returns the check as text. It keeps the signature, the log and the key apart, because only the first
+// was checked on this machine. name is what the user gave.
+func (k *Check) Page(out io.Writer, name string) *cli.Page {
+	about := name
+	if k.Code != "" {
+		about += ": " + string(k.Code)
+	}
+	page := (&cli.Verdict{Result: k.Result}).Page(out, about)
+	if k.claim == nil {
+		page.Sentence(cli.Trusted("This is not a valid claim. It may have been changed after it was signed."))
+		page.Add("reason", k.Error)
+		return page
+	}
+	k.describeHeadline(page)
+	page.Add("signature", k.aboutSignature())
+	page.Add("log", k.aboutLog())
+	page.Add("key", k.aboutKey())
+	if k.Code != protocol.InvalidSignature {
+		page.Add("hint", k.Hint)
+	}
+	for _, flag := range k.Flags {
+		if flag != verifier.FlagOneChannelOnly { // the line about the signature names the channels
+			page.Add("note", flagTexts[flag])
+		}
+	}
+	for _, warning := range k.warnings {
+		page.Add("note", warning)
+	}
+	page.Add("subject", k.claim.Subject)
+	page.Fact("metadata", cli.Untrusted(string(k.claim.Metadata())))
+	if name != k.ClaimID {
+		page.Add("claim", k.ClaimID)
+	}
+	if k.Record == recordLogged {
+		page.Add("share", sharelink.To(k.site, k.ClaimID, ""))
+	}
+	return page
+}
+
+// describeHeadline attributes the claim to its domain only if nothing speaks against that.
+func (k *Check) describeHeadline(page *cli.Page) {
+	if k.Signature == signatureInvalid {
+		page.Sentence(cli.Span{Text: "This claim is forged, or was changed after it was signed.", Painted: page.Red})
+		return
+	}
+	confirmed := k.exit() == nil && k.Warning == "" && !slices.Contains(k.Flags, verifier.FlagKeyExpiredSince)
+	if k.Record == recordLogged {
+		confirmed = k.exit() == nil
+	}
+	page.Sentence(issuer.Spans(page, words.ClaimHeadline(k.claim, confirmed))...)
+	if confirmed {
+		page.Sentence(cli.Trusted(words.Text("state.claim.caveat")))
+	}
+}
+
+func (k *Check) aboutSignature() string {
+	switch {
+	case k.Signature == signatureInvalid:
+		return "It does not verify with the key of " + k.claim.Host() + " that the claim names."
+	case k.Signature == signatureUnchecked:
+		return "It is not verified: " + strings.TrimSuffix(k.Error, ".") + "."
+	case k.fromNode:
+		return "It verifies on this machine. Only the node says that the domain publishes the key."
+	case k.fromMirror:
+		return "It verifies on this machine, with a key that the domain published when your mirror last asked."
+	}
+	found := strings.ReplaceAll(keysource.Found(k.Key.Channels, k.Key.DNSSEC), "; ", " and ")
+	return "It verifies on this machine. The key was found " + found + "."
+}
+
+func (k *Check) aboutLog() string {
+	switch k.Record {
+	case recordLogged:
+		return k.host + " says that the claim was first logged on " + words.Time(k.LoggedAt) + "."
+	case recordDifferent:
+		return k.host + " has a different claim with this ID. To see it, look up the ID."
+	case recordErased:
+		if k.ErasedAt.IsZero() {
+			return k.host + " says that the claim with this ID was erased."
+		}
+		return k.host + " says that the claim with this ID was erased on " + words.Time(k.ErasedAt) + "."
+	case recordWithheld:
+		return k.host + " withholds the claim with this ID: " + k.whyNot
+	case recordNone:
+		return k.host + " has no public record of this claim, so nothing confirms its date."
+	}
+	return "No node has said whether the claim is logged: " + k.whyNot
+}
+
+// aboutKey says whether the key had ended when the claim was logged, or has ended by now if that time is not known.
+func (k *Check) aboutKey() string {
+	if k.Signature == signatureInvalid {
+		return ""
+	}
+	if k.KeyStatus == nil {
+		return "No node has said whether the key has ended or was reported as stolen."
+	}
+	note, late := keyend.Judge(k.KeyStatus, k.LoggedAt)
+	if late != nil {
+		note = late.Message
+	}
+	if note != "" {
+		return k.host + " says that " + note + "."
+	}
+	if k.KeyStatus.Status != client.KeyPublished {
+		return k.host + " says that the domain no longer publishes the key."
+	}
+	return k.host + " knows of no expiry, revocation or theft of the key."
+}

@@ -1,0 +1,44 @@
+package sharelink
+
+import (
+	"net/url"
+	"strings"
+
+	"mirnode/internal/base/lazyregexp"
+)
+
+// A Record is a claim or an assertion that somebody has named by its ID, or by a link.
+type Record struct {
+	ID   string // claim_ or assertion_, and 64 hex digits in lower case
+	Site string // the address of the link's node; "" if the ID was given by itself
+}
+
+// IsClaim reports whether the record is a claim. Otherwise it is an assertion.
+func (r Record) IsClaim() bool { return strings.HasPrefix(r.ID, "claim_") }
+
+const idPattern = `(?P<id>(?:claim|assertion)_[0-9a-fA-F]{64})`
+
+var (
+	bareID = lazyregexp.New(`^` + idPattern + `$`)
+	// recordPath matches the path of a record's page, proof or JSON, also at the end of a sentence.
+	recordPath = lazyregexp.New(`^(?P<prefix>.*)/(?:a|proof|claims|assertions)/` + idPattern + `\b`)
+)
+
+// ParseRecord reads the ID of a claim or an assertion, or an HTTP link to one. The link may be wrapped in
+// that of a mail program. A link with a user name names no record, because its host is easy to misread.
+func ParseRecord(text string) (record Record, found bool) {
+	text = strings.TrimSpace(text)
+	if bareID.MatchString(text) {
+		return Record{ID: strings.ToLower(text)}, true
+	}
+	link, err := url.Parse(text)
+	if err != nil || (link.Scheme != "https" && link.Scheme != "http") || link.Host == "" || link.User != nil {
+		return Record{}, false
+	}
+	parts := recordPath.FindStringSubmatch(link.Path)
+	if parts == nil {
+		return ParseRecord(link.Query().Get("url"))
+	}
+	site := url.URL{Scheme: link.Scheme, Host: link.Host, Path: parts[1]}
+	return Record{ID: strings.ToLower(parts[2]), Site: site.String()}, true
+}
