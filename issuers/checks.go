@@ -2,7 +2,6 @@ package issuers
 
 import (
 	"cmp"
-	"container/heap"
 	"sync/atomic"
 	"time"
 
@@ -190,7 +189,7 @@ type domainChecks struct {
 	own        string                 // this node's domain
 	named      func(home string) bool // see Options.Named
 	byIssuer   map[string]*domainCheck
-	scheduled  checkHeap // not due yet, or not moved to the scheduler yet
+	scheduled  ranked[*domainCheck] // not due yet, or not moved to the scheduler yet
 	lastNumber uint64
 	scheduler  // due
 
@@ -213,6 +212,7 @@ func newDomainChecks(own string, named func(home string) bool) domainChecks {
 		own: own, named: named, byIssuer: make(map[string]*domainCheck),
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
+		scheduled:   ranked[*domainCheck]{before: (*domainCheck).dueBefore},
 		scheduler:   newScheduler(),
 		byZone:      make(map[string]map[string][]*domainCheck),
 	}
@@ -281,11 +281,11 @@ func (d *domainChecks) drop(c *domainCheck) {
 func (d *domainChecks) schedule(c *domainCheck) {
 	d.lastNumber++
 	c.number = d.lastNumber
-	heap.Push(&d.scheduled, c)
+	d.scheduled.add(c)
 }
 
 // unschedule takes a check out of scheduled, and reschedule puts one back after it ran.
-func (d *domainChecks) unschedule(c *domainCheck) { heap.Remove(&d.scheduled, c.index) }
+func (d *domainChecks) unschedule(c *domainCheck) { d.scheduled.remove(c) }
 
 func (d *domainChecks) reschedule(c *domainCheck) {
 	if c.index < 0 {
@@ -300,41 +300,21 @@ func (d *domainChecks) reorder(c *domainCheck) {
 		d.dequeue(c)
 		d.schedule(c)
 	case c.index >= 0:
-		heap.Fix(&d.scheduled, c.index)
+		d.scheduled.fix(c)
 	}
 }
 
-// checkHeap is a heap ordered by due time, and then by number. In a homeQueue, where all are due,
-// the urgent checks come first.
-type checkHeap []*domainCheck
+func (c *domainCheck) place() *int { return &c.index }
 
-func (q checkHeap) Len() int { return len(q) }
+// dueBefore orders checks by due time, and then by number.
+func (c *domainCheck) dueBefore(other *domainCheck) bool {
+	return cmp.Or(c.due.Compare(other.due), cmp.Compare(c.number, other.number)) < 0
+}
 
-// Less implements heap.Interface.
-func (q checkHeap) Less(i, j int) bool {
-	if q[i].homeQueue != nil && q[i].urgent != q[j].urgent {
-		return q[i].urgent
+// servedBefore orders checks that are all due. The urgent ones come first.
+func (c *domainCheck) servedBefore(other *domainCheck) bool {
+	if c.urgent != other.urgent {
+		return c.urgent
 	}
-	return q[i].due.Before(q[j].due) || q[i].due.Equal(q[j].due) && q[i].number < q[j].number
-}
-func (q checkHeap) Swap(i, j int) {
-	q[i], q[j] = q[j], q[i]
-	q[i].index, q[j].index = i, j
-}
-
-// Push implements heap.Interface.
-func (q *checkHeap) Push(x any) {
-	c := x.(*domainCheck)
-	c.index = len(*q)
-	*q = append(*q, c)
-}
-
-// Pop implements heap.Interface.
-func (q *checkHeap) Pop() any {
-	old := *q
-	c := old[len(old)-1]
-	old[len(old)-1] = nil
-	*q = old[:len(old)-1]
-	c.index = -1
-	return c
+	return c.dueBefore(other)
 }

@@ -9,7 +9,7 @@ package issuers
 func (d *Directory) Progress() (checked uint64, idle bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	due := len(d.scheduled) > 0 && !d.scheduled[0].due.After(d.options.Now())
+	due := d.scheduled.Len() > 0 && !d.scheduled.first().due.After(d.options.Now())
 	return d.keyChecks, !due && len(d.homes) == 0 && len(d.budgets.running) == 0
 }
 

@@ -82,10 +82,10 @@ func (d *Directory) next() (check *domainCheck, wait time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for range maxEnqueued {
-		if len(d.scheduled) == 0 || d.scheduled[0].due.After(now) {
+		if d.scheduled.Len() == 0 || d.scheduled.first().due.After(now) {
 			break
 		}
-		due := d.scheduled[0]
+		due := d.scheduled.first()
 		d.unschedule(due)
 		d.enqueue(due)
 	}
@@ -97,8 +97,8 @@ func (d *Directory) next() (check *domainCheck, wait time.Duration) {
 	if !opens.IsZero() {
 		wait = min(wait, opens.Sub(now))
 	}
-	if len(d.scheduled) > 0 {
-		wait = min(wait, d.scheduled[0].due.Sub(now))
+	if d.scheduled.Len() > 0 {
+		wait = min(wait, d.scheduled.first().due.Sub(now))
 	}
 	return nil, max(wait, 0)
 }

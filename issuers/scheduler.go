@@ -1,7 +1,6 @@
 package issuers
 
 import (
-	"container/heap"
 	"time"
 
 	"mirnode/internal/format/lookalike"
@@ -33,9 +32,24 @@ type targetQueue struct {
 type homeQueue struct {
 	target *targetQueue
 	home   *waitingHome
-	checks checkHeap
+	checks ranked[*domainCheck]
 	since  time.Time // when the first check entered, or when the last one was served
 	until  time.Time // no budget for this home at this target before
+
+	in    *ranked[*homeQueue] // the heap of its home that has it
+	index int                 // in that heap
+	opens time.Time           // orders waitingHome.closed
+}
+
+func (queue *homeQueue) place() *int { return &queue.index }
+
+// moveTo puts the queue into one of its home's heaps.
+func (queue *homeQueue) moveTo(to *ranked[*homeQueue]) {
+	if queue.in != nil {
+		queue.in.remove(queue)
+	}
+	queue.in = to
+	to.add(queue)
 }
 
 // before reports whether a queue is served before another: it has waited longer, or as long and
@@ -44,7 +58,15 @@ func (queue *homeQueue) before(other *homeQueue) bool {
 	if !queue.since.Equal(other.since) {
 		return queue.since.Before(other.since)
 	}
-	return queue.checks[0].number < other.checks[0].number
+	return queue.checks.first().number < other.checks.first().number
+}
+
+// servedBefore is the order within a home, where queues with an urgent check come first.
+func (queue *homeQueue) servedBefore(other *homeQueue) bool {
+	if urgent := queue.checks.first().urgent; urgent != other.checks.first().urgent {
+		return urgent
+	}
+	return queue.before(other)
 }
 
 // budgetAt returns the time before which there is no budget.
@@ -58,31 +80,33 @@ func (queue *homeQueue) budgetAt() time.Time {
 // waitingHome has all queues of a home.
 type waitingHome struct {
 	name   string
-	queues map[*homeQueue]struct{}
-	since  time.Time // as in homeQueue
-	until  time.Time // nothing to do before; zero if unknown
+	open   ranked[*homeQueue] // those that may have budget
+	closed ranked[*homeQueue] // those that were found to have none
+	since  time.Time          // as in homeQueue
+	until  time.Time          // nothing to do before; zero if unknown
+}
+
+func newWaitingHome(name string, since time.Time) *waitingHome {
+	h := &waitingHome{name: name, since: since}
+	h.open.before = (*homeQueue).servedBefore
+	h.closed.before = func(a, b *homeQueue) bool { return a.opens.Before(b.opens) }
+	return h
 }
 
 // first returns the queue that has waited longest among those that may have budget, and prefers those
 // with an urgent check. If there is none, opens is when there may be one.
 func (h *waitingHome) first(now time.Time) (first *homeQueue, opens time.Time) {
-	for queue := range h.queues {
-		switch at := queue.budgetAt(); {
-		case at.After(now):
-			if opens.IsZero() || at.Before(opens) {
-				opens = at
-			}
-		case first == nil:
-			first = queue
-		case queue.checks[0].urgent != first.checks[0].urgent:
-			if queue.checks[0].urgent {
-				first = queue
-			}
-		case queue.before(first):
-			first = queue
-		}
+	for h.closed.Len() > 0 && !h.closed.first().opens.After(now) {
+		h.closed.first().moveTo(&h.open)
 	}
-	return first, opens
+	for h.open.Len() > 0 {
+		queue := h.open.first()
+		if queue.opens = queue.budgetAt(); !queue.opens.After(now) {
+			return queue, time.Time{}
+		}
+		queue.moveTo(&h.closed)
+	}
+	return nil, h.closed.first().opens
 }
 
 // scheduler has all checks that are due and wait for budget. Homes are served in turn, so that one
@@ -125,28 +149,41 @@ func (s *scheduler) enqueue(check *domainCheck) {
 	}
 	home := s.homes[check.home]
 	if home == nil {
-		home = &waitingHome{name: check.home, queues: make(map[*homeQueue]struct{}), since: check.due}
+		home = newWaitingHome(check.home, check.due)
 		s.homes[check.home] = home
 	}
 	queue := target.queues[check.home]
 	if queue == nil {
 		queue = &homeQueue{target: target, home: home, since: check.due}
-		target.queues[check.home], home.queues[queue] = queue, struct{}{}
+		queue.checks.before = (*domainCheck).servedBefore
+		target.queues[check.home] = queue
 		home.until = time.Time{}
 	}
 	check.homeQueue = queue
-	heap.Push(&queue.checks, check)
+	queue.checks.add(check)
+	queue.moveTo(&home.open)
+}
+
+// hurry puts a check before the other checks of its home.
+func (s *scheduler) hurry(check *domainCheck) {
+	check.urgent = true
+	if queue := check.homeQueue; queue != nil {
+		queue.checks.fix(check)
+		queue.in.fix(queue)
+	}
 }
 
 // dequeue takes a check out of its queue.
 func (s *scheduler) dequeue(check *domainCheck) {
 	queue := check.homeQueue
-	heap.Remove(&queue.checks, check.index)
+	queue.checks.remove(check)
 	check.homeQueue = nil
-	if len(queue.checks) > 0 {
+	if queue.checks.Len() > 0 {
+		queue.in.fix(queue)
 		return
 	}
-	if delete(queue.home.queues, queue); len(queue.home.queues) == 0 {
+	queue.in.remove(queue)
+	if queue.home.open.Len()+queue.home.closed.Len() == 0 {
 		delete(s.homes, queue.home.name)
 	}
 	if delete(queue.target.queues, queue.home.name); len(queue.target.queues) == 0 {
@@ -194,7 +231,7 @@ func (s *scheduler) serve(b *budgets, now time.Time) (check *domainCheck, opens 
 		if queue = queue.target.nextDue(b, now); queue == nil {
 			continue // this queue has to wait too, which nextDue recorded
 		}
-		check = queue.checks[0]
+		check = queue.checks.first()
 		queue.since, queue.home.since = now, now
 		s.dequeue(check)
 		check.urgent = false

@@ -1,7 +1,6 @@
 package issuers
 
 import (
-	"container/heap"
 	"slices"
 	"time"
 )
@@ -48,10 +47,7 @@ func (d *Directory) CheckFirst(id string) {
 	if check == nil || !check.isFirst() || check.index < 0 {
 		return
 	}
-	check.urgent = true
-	if check.homeQueue != nil {
-		heap.Fix(&check.homeQueue.checks, check.index)
-	}
+	d.hurry(check)
 }
 
 // Unchecked returns the sorted domains that this node has not confirmed for an issuer, because its
