@@ -114,6 +114,13 @@ type Machine struct {
 	WaitingDomains int   `json:"waitingDomains,omitzero"`
 	WaitingSeconds int64 `json:"waitingSeconds,omitzero"`
 
+	// FullBounds are the bounds that keep the node from checking or remembering some issuers.
+	FullBounds []FullBound `json:"fullBounds,omitempty"`
+	// MemoryNeeded is the bytes of memory that the manual's formula gives for the node's data. MemoryLimit is the
+	// bytes that the machine or the node's control group offers, or 0 if that is unknown.
+	MemoryNeeded int64 `json:"memoryNeeded,omitzero"`
+	MemoryLimit  int64 `json:"memoryLimit,omitzero"`
+
 	// Scrub is nil until the node has read all of its data since it started.
 	Scrub *Scrub `json:"scrub,omitzero"`
 	// ReclaimableBytes is the unused space in files that are mostly empty, and should be compacted.

@@ -10,7 +10,7 @@ import (
 )
 
 // Bounds of the domain checks that are remembered, about 1 KiB each. Only confirmed ones are
-// kept over a restart.
+// kept over a restart. A check that has no room is postponed; see postponed.go.
 const (
 	// MaxConfirmed bounds the issuers whose token was found. It is below the number of keys that
 	// one space of the store's state holds.
@@ -142,17 +142,20 @@ const (
 )
 
 // evictFrom returns the home that has to lose a check before one more of the given home fits, or ""
-// if it fits. Only the total bounds a home that is named.
-func (g *group) evictFrom(home string, named bool) string {
-	if !named && len(g.homes[home]) >= g.homeLimit {
+// if it fits. Only the total bounds a home that is named, and this node's own issuers never lose a check.
+func (d *domainChecks) evictFrom(g *group, home string) string {
+	if !d.isNamed(home) && len(g.homes[home]) >= g.homeLimit {
 		return home
 	}
 	if g.total < g.limit {
 		return ""
 	}
-	biggest, looked := home, 0
+	biggest, looked := "", 0
+	if home != d.own && len(g.homes[home]) > 0 {
+		biggest = home
+	}
 	for other, of := range g.homes {
-		if len(of) > len(g.homes[biggest]) {
+		if other != d.own && len(of) > len(g.homes[biggest]) {
 			biggest = other
 		}
 		if looked++; looked == sampledHomes {
@@ -164,17 +167,12 @@ func (g *group) evictFrom(home string, named bool) string {
 
 // evictee returns one of the home's checks that matters little: in a sample, one of the zone with
 // most confirmed domains, since subdomains are free, and then the one that failed most often or was
-// confirmed longest ago. An urgent check goes last.
+// confirmed longest ago. Among unconfirmed checks, it is the one that could run last. An urgent check goes last.
 func (d *domainChecks) evictee(g *group, home string) *domainCheck {
 	var worst *domainCheck
-	looked := 0
+	now, looked := d.now(), 0
 	for c := range g.homes[home] {
-		if worst == nil || cmp.Or(
-			cmp.Compare(c.rank(), worst.rank()),
-			cmp.Compare(len(d.byZone[c.zone]), len(d.byZone[worst.zone])),
-			cmp.Compare(c.failures, worst.failures),
-			worst.lastSeen.Compare(c.lastSeen),
-		) > 0 {
+		if worst == nil || d.compareWorth(c, worst, now) < 0 {
 			worst = c
 		}
 		if looked++; looked == sampledChecks {
@@ -184,16 +182,31 @@ func (d *domainChecks) evictee(g *group, home string) *domainCheck {
 	return worst
 }
 
+// compareWorth orders two checks of one group, so that the one which matters less comes first.
+func (d *domainChecks) compareWorth(a, b *domainCheck, now time.Time) int {
+	if !a.isConfirmed() {
+		return cmp.Or(cmp.Compare(b.rank(), a.rank()), b.readyAt(now).Compare(a.readyAt(now)), cmp.Compare(b.number, a.number))
+	}
+	return cmp.Or(
+		cmp.Compare(len(d.byZone[b.zone]), len(d.byZone[a.zone])),
+		cmp.Compare(b.failures, a.failures),
+		a.lastSeen.Compare(b.lastSeen),
+	)
+}
+
 // domainChecks has all checks, and the order in which they run.
 type domainChecks struct {
 	own        string                 // this node's domain
 	named      func(home string) bool // see Options.Named
+	now        func() time.Time
 	byIssuer   map[string]*domainCheck
 	scheduled  ranked[*domainCheck] // not due yet, or not moved to the scheduler yet
 	lastNumber uint64
 	scheduler  // due
 
 	confirmed, unconfirmed *group
+	postponed              postponedChecks
+	recovery               recovery
 
 	// The confirmed checks are also indexed by zone and domain, and by what they look like.
 	byZone     map[string]map[string][]*domainCheck
@@ -207,12 +220,13 @@ type domainChecks struct {
 	unsavedAttempts *view.Pending[string]
 }
 
-func newDomainChecks(own string, named func(home string) bool) domainChecks {
+func newDomainChecks(own string, named func(home string) bool, now func() time.Time) domainChecks {
 	return domainChecks{
-		own: own, named: named, byIssuer: make(map[string]*domainCheck),
+		own: own, named: named, now: now, byIssuer: make(map[string]*domainCheck),
 		confirmed:   newGroup(MaxConfirmed, MaxConfirmedPerHome),
 		unconfirmed: newGroup(MaxUnconfirmed, MaxUnconfirmedPerHome),
 		scheduled:   ranked[*domainCheck]{before: (*domainCheck).dueBefore},
+		postponed:   postponedChecks{byKey: make(map[string]*postponedCheck), homes: make(map[string]*postponedHome)},
 		scheduler:   newScheduler(),
 		byZone:      make(map[string]map[string][]*domainCheck),
 	}
@@ -228,12 +242,13 @@ func (d *domainChecks) add(c *domainCheck) {
 	if earlier := d.byIssuer[c.key()]; earlier != nil {
 		d.drop(earlier)
 	}
+	d.postponed.remove(c.key())
 	d.byIssuer[c.key()] = c
 	d.schedule(c)
 	d.regroup(c)
 }
 
-// regroup counts the check in the group where it belongs, and evicts another if that is full.
+// regroup counts the check in the group where it belongs, and postpones another if that is full.
 func (d *domainChecks) regroup(c *domainCheck) {
 	in := d.unconfirmed
 	if c.isConfirmed() {
@@ -243,8 +258,8 @@ func (d *domainChecks) regroup(c *domainCheck) {
 		return
 	}
 	d.ungroup(c)
-	if home := in.evictFrom(c.home, d.isNamed(c.home)); home != "" {
-		d.drop(d.evictee(in, home))
+	if home := d.evictFrom(in, c.home); home != "" {
+		d.postpone(d.evictee(in, home), c.isConfirmed())
 	}
 	in.add(c)
 	if c.group = in; c.isConfirmed() {
@@ -276,6 +291,7 @@ func (d *domainChecks) drop(c *domainCheck) {
 	}
 	d.ungroup(c)
 	delete(d.byIssuer, c.key())
+	d.postponed.remove(c.key())
 }
 
 func (d *domainChecks) schedule(c *domainCheck) {

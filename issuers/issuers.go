@@ -27,8 +27,9 @@
 // target (the registrable domain whose servers answer), and for each pair of home and target. Homes
 // are served in turn, and domains that were confirmed once have budgets of their own. What is
 // queued or remembered is bounded for each home and in total. Where a bound is reached, a home's
-// issuers displace issuers of that home, or of the home that has most. The homes that the operator
-// has named share a larger budget, but have the same limits at each target (budgets.go).
+// issuers displace issuers of that home, or of the home that has most, whose checks are postponed
+// until there is room (postponed.go). The homes that the operator has named share a larger budget,
+// but have the same limits at each target (budgets.go).
 //
 // # API
 //
@@ -161,6 +162,7 @@ type Directory struct {
 	keyChecks uint64 // see Progress
 	// unwitnessed has the checks of hidden domains, with the number of named nodes that could be heard.
 	unwitnessed map[*domainCheck]int
+	unanchored  map[string]bool // the homes with issuers whose anchors have had no room
 }
 
 // New loads the results of earlier checks and returns a Directory. Domains are checked while Run
@@ -183,12 +185,13 @@ func New(o Options) (*Directory, error) {
 	}
 	var err error
 	if o.Anchors == nil {
-		if o.Anchors, err = anchors.New(anchors.Options{Home: o.Home, Now: o.Now}); err != nil {
+		if o.Anchors, err = anchors.New(anchors.Options{Home: o.Home, Named: o.Named, Now: o.Now}); err != nil {
 			return nil, err
 		}
 	}
-	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home, o.Named), past: newPastSightings()}
+	d := &Directory{options: o, domainChecks: newDomainChecks(o.Home, o.Named, o.Now), past: newPastSightings()}
 	d.unwitnessed = make(map[*domainCheck]int)
+	d.unanchored = make(map[string]bool)
 	d.unattested = view.NewPending[string](&d.wakeAttest)
 	if d.cache, err = lru.New[string, *State](o.Cache); err != nil {
 		return nil, fmt.Errorf("issuers: making the cache: %w", err)
@@ -354,6 +357,9 @@ func (d *Directory) Confirmed(id, domain, nonce string, at time.Time) {
 // needs. The caller holds mu.
 func (d *Directory) updateCheck(record *protocol.Issuer, now time.Time) {
 	check := d.byIssuer[record.ID]
+	if postponed := d.postponed.byKey[record.ID]; postponed != nil {
+		check = d.revive(postponed)
+	}
 	if check != nil && record.Sequence < check.latest {
 		return
 	}

@@ -128,6 +128,7 @@ func (d *Directory) recordKeys(
 	before := check.anchors
 	d.options.Anchors.Answered(check.id, check.home, check.domain, answer)
 	check.anchors = stillPublished(answer, check.anchors)
+	d.noteUnanchored(check)
 	check.keyExpiry = answer.NextExpiry
 	d.keyChecks++
 	check.keyCheck = d.keyChecks

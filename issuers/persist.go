@@ -88,10 +88,11 @@ func (s *savedCheck) copyTo(c *domainCheck) {
 	c.inherited = age{since: s.Inherited.Since, claimed: s.Inherited.Claimed, notBefore: s.Inherited.NotBefore}
 }
 
-// loadTables declares what is saved, and reads it. Ended sightings are saved first, so that a crash
-// cannot lose one together with the check that it came from.
+// loadTables declares what is saved, and reads it. Ended sightings are saved before the checks, so that
+// a crash cannot lose one together with the check that it came from.
 func (d *Directory) loadTables() error {
 	d.tables = view.NewTables(d.options.Store)
+	d.recovery.unsaved = d.tables.Add(d.markTable())
 	d.past.unsaved = d.tables.Add(view.Table{Space: pastSpace, Load: d.takePast, Encode: d.encodePast})
 	var confirmed []*domainCheck
 	d.unsaved = d.tables.Add(view.Table{
@@ -114,8 +115,9 @@ func (d *Directory) loadTables() error {
 	slices.SortFunc(confirmed, func(a, b *domainCheck) int { return cmp.Compare(a.domain, b.domain) })
 	for _, c := range confirmed {
 		d.add(c)
-		if d.options.Anchors.Of(c.id) == nil { // an earlier version kept anchors only here
+		if d.options.Anchors.Of(c.id) == nil { // they had no room, or an earlier version kept them only here
 			d.options.Anchors.Answered(c.id, c.home, c.domain, anchors.Answer{Published: c.anchors})
+			d.noteUnanchored(c)
 		}
 	}
 	for id, value := range attempts {
@@ -175,7 +177,7 @@ func (d *Directory) takePast(id string, value []byte) {
 	}
 	d.past.remove(id)
 	for _, s := range saved.Sightings {
-		d.past.add(id, saved.Home, s)
+		d.past.add(id, saved.Home, s, true) // it had room when it was saved
 	}
 	if past, kept := d.past.byIssuer[id]; kept {
 		maps.Copy(past.Gaps, saved.Gaps)

@@ -9,8 +9,13 @@ package issuers
 func (d *Directory) Progress() (checked uint64, idle bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	return d.keyChecks, d.isIdle()
+}
+
+// isIdle reports whether no check is due or running. The caller holds mu.
+func (d *Directory) isIdle() bool {
 	due := d.scheduled.Len() > 0 && !d.scheduled.first().due.After(d.options.Now())
-	return d.keyChecks, !due && len(d.homes) == 0 && len(d.budgets.running) == 0
+	return !due && len(d.homes) == 0 && len(d.budgets.running) == 0
 }
 
 // Changes returns a number that grows when a check has confirmed or lost a domain, or a key's anchor.

@@ -46,6 +46,10 @@ func (d *Directory) Run(ctx context.Context) error {
 		d.tables.Job(),
 		d.attestJob(),
 		view.Job{Step: d.awaitWitnesses, Wake: &d.wakeWitnesses},
+		view.Job{
+			Failure: "cannot take up the postponed checks of issuers' domains yet",
+			Step:    d.recoverStep, Wake: &d.recovery.wake, Retry: firstRetry,
+		},
 		view.Job{Step: startDue, Wake: &d.wake},
 	)
 	return nil

@@ -13,8 +13,8 @@ import (
 // it already has, because an old history is harder to come by than a new one.
 const (
 	maxPastOfIssuer = 16
-	maxPastOfZone   = 256 // subdomains and issuers are free
-	maxPastOfHome   = 20_000
+	maxPastOfZone   = 256     // subdomains and issuers are free
+	maxPastOfHome   = 20_000  // unless it is named
 	maxPast         = 100_000 // the number of keys that one space of the store's state holds
 )
 
@@ -104,8 +104,8 @@ func newPastSightings() pastSightings {
 }
 
 // add keeps a sighting, unless a bound is reached, and reports whether it did. A sighting that was
-// resumed replaces its earlier part.
-func (p *pastSightings) add(id, home string, s Sighting) bool {
+// resumed replaces its earlier part. If named is set, the home may exceed its share.
+func (p *pastSightings) add(id, home string, s Sighting, named bool) bool {
 	earlier, zone := p.byIssuer[id].Sightings, lookalike.Zone(s.Domain)
 	gaps := p.byIssuer[id].Gaps
 	if gaps == nil {
@@ -117,8 +117,9 @@ func (p *pastSightings) add(id, home string, s Sighting) bool {
 		p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(others, s), Gaps: gaps}
 		return true
 	}
-	if len(earlier) >= maxPastOfIssuer || p.ofZone[zone] >= maxPastOfZone || p.ofHome[home] >= maxPastOfHome ||
-		len(earlier) == 0 && len(p.byIssuer) >= maxPast {
+	shareIsFull := !named && p.ofHome[home] >= maxPastOfHome
+	totalIsFull := len(earlier) == 0 && len(p.byIssuer) >= maxPast
+	if len(earlier) >= maxPastOfIssuer || p.ofZone[zone] >= maxPastOfZone || shareIsFull || totalIsFull {
 		return false
 	}
 	p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(slices.Clip(earlier), s), Gaps: gaps}
@@ -156,7 +157,7 @@ func (d *Directory) endSighting(check *domainCheck, now time.Time) {
 	if before, _ := d.lastEnded(check.id, check.domain); !check.returned.IsZero() && check.resumes(before) {
 		s.Anchors = before.Anchors // the domain has published no key since the last gap
 	}
-	if d.past.add(check.id, check.home, s) {
+	if d.past.add(check.id, check.home, s, d.isNamed(check.home)) {
 		d.past.unsaved.Add(check.id)
 		d.generation.Add(1)
 		if s.watched() && d.openGap(check, now) {

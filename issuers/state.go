@@ -43,6 +43,7 @@ type State struct {
 	Past      []Sighting        // this node's sightings of the issuer that have ended, oldest first
 
 	unchecked  bool              // see client.Issuer.DomainUnchecked
+	unanchored bool              // see client.Issuer.AnchorsUnchecked
 	hidden     bool              // see client.Verification.ByNamedNodes
 	age        age               // of Domain, or else of Dropped
 	lent       age               // by an earlier domain; see lendAges
@@ -67,6 +68,7 @@ func (s *State) Describe() client.Issuer {
 	issuer := client.Issuer{ID: r.ID, Name: r.Name, Status: s.Status, Verified: s.Verified, Home: r.Home}
 	issuer.Namesakes, issuer.HasAnchoredKey = s.Namesakes, s.HasAnchoredKey()
 	issuer.DomainUnchecked = s.unchecked && !s.afterMove
+	issuer.AnchorsUnchecked = s.unanchored
 	switch s.By {
 	case protocol.ByDomain:
 		issuer.Verification = &client.Verification{By: s.By, Domain: s.Domain, Since: s.Since}
@@ -124,7 +126,9 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		registry: d.options.Anchors,
 	}
 	s.Withheld = d.options.Withheld.Issuer(record.ID) // after the generation was read
-	switch seen := d.byIssuer[record.ID]; {
+	seen := d.byIssuer[record.ID]
+	s.unanchored = seen.lacksAnchors(s.anchors)
+	switch {
 	case record.VerifiedBy == protocol.ByDomain && seen.confirms(record):
 		sighting := seen.sighting()
 		s.By, s.Domain, s.SeenAt = protocol.ByDomain, record.Domain, seen.lastSeen
@@ -132,7 +136,7 @@ func (d *Directory) render(record *protocol.Issuer, periods []period, readAt tim
 		s.renamed = seen.renamed
 		s.hidden = seen.hidden
 	case record.VerifiedBy == protocol.ByDomain:
-		s.Detail = seen.unconfirmedDetail(record)
+		s.Detail = seen.unconfirmedDetail(record, d.postponed.byKey[record.ID])
 		s.unchecked = !seen.hasAsked(record) || seen.unreachable
 		if s.Status == protocol.IssuerVerified {
 			s.Status = protocol.IssuerUnverified
@@ -205,11 +209,13 @@ func (c *domainCheck) hasAsked(record *protocol.Issuer) bool {
 }
 
 // unconfirmedDetail explains why an issuer is not shown as verified by its domain although its home
-// says so.
-func (c *domainCheck) unconfirmedDetail(record *protocol.Issuer) string {
+// says so. The check and the postponed one may be nil.
+func (c *domainCheck) unconfirmedDetail(record *protocol.Issuer, postponed *postponedCheck) string {
 	text := fmt.Sprintf("%s says that this issuer verified the domain %s", record.Home, record.Domain)
 	name := protocol.VerifyLabel + record.Domain
 	switch {
+	case postponed != nil && !postponed.isFirst():
+		return text + "; this node has no room to check that at present"
 	case !c.hasAsked(record):
 		return text + "; this node has not asked the domain yet"
 	case c.resolverDown:

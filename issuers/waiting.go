@@ -11,8 +11,8 @@ import (
 func (c *domainCheck) isFirst() bool { return !c.former && !c.isConfirmed() && c.lastAsked.IsZero() }
 
 // Waiting returns how many issuers' domains await their first check, and about how long the budgets
-// make the last of them wait. Slow name servers add to that time. It reads memory only. A follower
-// checks nothing, so it returns zeros.
+// make the last of them wait. Slow name servers add to that time, and so do postponed checks that share
+// a registrable domain. It reads memory only. A follower checks nothing, so it returns zeros.
 func (d *Directory) Waiting() (domains int, about time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -30,11 +30,17 @@ func (d *Directory) Waiting() (domains int, about time.Duration) {
 			}
 		}
 	}
+	for home, postponed := range d.postponed.homes {
+		domains += postponed.firsts
+		for _, one := range d.budgets.ofHome(home) {
+			needed[one] += postponed.firsts
+		}
+	}
 	now := d.options.Now()
 	for one, tokens := range needed {
 		about = max(about, d.budgets.wait(tokens, now, one))
 	}
-	return len(waiting), about
+	return domains + len(waiting), about
 }
 
 // CheckFirst puts the first check of an issuer's domain before the other checks of its home. It is
@@ -44,6 +50,9 @@ func (d *Directory) CheckFirst(id string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	check := d.byIssuer[id]
+	if postponed := d.postponed.byKey[id]; postponed != nil && postponed.isFirst() {
+		check = d.revive(postponed)
+	}
 	if check == nil || !check.isFirst() || check.index < 0 {
 		return
 	}

@@ -87,7 +87,7 @@ func (p *parts) openAssertions(context.Context) (_ view.Part, err error) {
 
 func (p *parts) openAnchors(context.Context) (_ view.Part, err error) {
 	p.issuing.anchors, err = anchors.New(anchors.Options{
-		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, Left: p.issuing.left,
+		Store: p.store, Keys: anchorKeys{p}, Home: p.config.Self().Domain, Left: p.issuing.left, Named: p.isNamed,
 		Times: p.keyFacts.Times, Declared: p.keyFacts.Status.Status, Timeline: p.keyFacts.History.Timeline,
 		AskLeader: p.sharing.askLeader, Unprompted: p.config.IsMirror(), Changed: p.seniority.IssuerChanged,
 		Now: p.now, Logger: p.logger.With("package", "anchors"),

@@ -22,6 +22,8 @@ const (
 	space, readyKey = "mirror", "ready"
 
 	stepEvery = 250 * time.Millisecond
+	// It takes time to count the waiting domains, so each of them lengthens the pause, up to longestPause.
+	pausePerDomain, longestPause = 5 * time.Millisecond, 3 * time.Second
 	// patience is how long the mirror waits while nothing arrives and no domain answers.
 	patience = 30 * time.Second
 )
@@ -109,7 +111,7 @@ func (w *Watcher) step(ctx context.Context) (time.Duration, error) {
 	wasDone := w.wasDone
 	w.wasDone = hasNamed && (isStuck || (f.Coverage.Coverage.Missing == 0 && f.Domains == 0 && !f.Checking))
 	if !wasDone || !w.wasDone {
-		return stepEvery, nil
+		return min(stepEvery+time.Duration(f.Domains)*pausePerDomain, longestPause), nil
 	}
 	w.ready.Store(true)
 	return stepEvery, w.store.PutState(ctx, space, readyKey, f.Coverage.Time.AppendFormat(nil, time.RFC3339))

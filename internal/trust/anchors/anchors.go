@@ -43,7 +43,8 @@ import (
 // Bounds of what is remembered. When one is reached, nothing old makes room for something new.
 const (
 	maxIssuers        = 50_000
-	maxIssuersPerHome = 10_000 // of one other home
+	maxIssuersPerHome = 10_000 // of one other home, unless it is named
+	reservedIssuers   = 10_000 // places that a named home leaves free once it has exceeded its share
 	maxDomains        = 8      // of one issuer
 	maxChanges        = 16     // of one issuer's domain
 	maxPredecessors   = 64     // of one issuer
@@ -62,6 +63,8 @@ type Options struct {
 	Store *store.Store // nil: the facts are kept in memory only, and Part must not be used
 	Keys  Keys
 	Home  string // this node's domain
+	// Named reports whether the operator has named a home. It must neither wait nor call the store, and may be nil.
+	Named func(home string) bool
 	// Declared has the domains' revocations and compromise notices. Nil: there are none.
 	Declared Declared
 	// Timeline returns the past of a domain's key, given when this node last found it, which may be zero.
@@ -116,6 +119,9 @@ func New(o Options) (*Registry, error) {
 	}
 	if o.Now == nil {
 		o.Now = time.Now
+	}
+	if o.Named == nil {
+		o.Named = func(string) bool { return false }
 	}
 	if o.Left == nil {
 		o.Left = func([]byte) *protocol.Move { return nil }
@@ -184,12 +190,36 @@ func (r *Registry) makeRoom(issuer, home string) bool {
 	if r.sets[issuer] != nil {
 		return true
 	}
-	if home != r.o.Home && (len(r.sets) >= maxIssuers || r.ofHome[home] >= maxIssuersPerHome) {
-		r.o.Logger.Warn("there is no room for another issuer's anchors", "issuer", issuer, "home", home)
+	if !r.hasRoom(home) {
 		return false
 	}
 	r.put(issuer, facts{Home: home})
 	return true
+}
+
+// HasRoom reports whether one more issuer of a home can have anchors. This node's own issuers always can.
+func (r *Registry) HasRoom(home string) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.hasRoom(home)
+}
+
+func (r *Registry) hasRoom(home string) bool {
+	switch free := maxIssuers - len(r.sets); {
+	case home == r.o.Home:
+		return true
+	case r.ofHome[home] < maxIssuersPerHome:
+		return free > 0
+	default:
+		return free > reservedIssuers && r.o.Named(home)
+	}
+}
+
+// IsFull reports whether there is no room for the issuers of any other home.
+func (r *Registry) IsFull() bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return len(r.sets) >= maxIssuers
 }
 
 // put gives an issuer a new Set. The caller holds mu.
