@@ -4,7 +4,22 @@ import (
 	"math"
 
 	"mirnode/client"
+	"mirnode/internal/base/memory"
 )
+
+// The formula for a node's memory, in bytes. docs/reference/performance.md states it.
+const baseMemory, memoryPerIssuer, memoryPerAssertion = 150_000_000, 15_000, 300
+
+// describeRoom says which bounds the node has reached, and how its need for memory compares with what there is.
+func (p *parts) describeRoom(m *client.Machine) {
+	m.MemoryNeeded, m.MemoryLimit = baseMemory, memory.Limit()
+	if p.issuing.directory == nil {
+		return
+	}
+	issuers, full := p.issuing.directory.Room()
+	m.FullBounds = full
+	m.MemoryNeeded += memoryPerIssuer*int64(issuers) + memoryPerAssertion*p.index.Assertions()
+}
 
 // machine describes what the node depends on besides its store and peers.
 func (p *parts) machine() client.Machine {
@@ -46,5 +61,6 @@ func (p *parts) machine() client.Machine {
 		m.Observers = append(m.Observers, client.Observer{Domain: o.Domain, Role: string(o.Role), Sizes: o.Sizes})
 	}
 	p.describeRevocations(&m)
+	p.describeRoom(&m)
 	return m
 }

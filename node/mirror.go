@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"mirnode/api"
+	"mirnode/client"
 	"mirnode/gossip"
 	"mirnode/gossip/mirror"
 	"mirnode/gossip/peers"
 	"mirnode/internal/logs/catchup"
 	"mirnode/internal/logs/coverage"
+	"mirnode/internal/rules/problems"
 	"mirnode/internal/trust/keymemory"
 	"mirnode/internal/view"
 	"mirnode/verifier"
@@ -34,7 +36,11 @@ func (n *Node) MirrorStatus() (catchup.Status, bool) {
 	if !onFiles || p.mirroring.catchUp == nil {
 		return catchup.Status{}, false
 	}
-	return p.mirroring.catchUp.Status(), true
+	status := p.mirroring.catchUp.Status()
+	var machine client.Machine
+	p.describeRoom(&machine)
+	status.Notes = append(status.Notes, problems.AboutRoom(machine)...)
+	return status, true
 }
 
 func (p *parts) openKeyMemory(context.Context) (view.Part, error) {

@@ -103,8 +103,9 @@ type log struct {
 	name   string
 	own    bool // it is this node's, under the current key or an earlier one
 	// succeeded is the epoch of the latest log of the same node that the store holds.
-	succeeded atomic.Int64
-	queued    atomic.Bool // a request for its head is waiting or under way
+	succeeded  atomic.Int64
+	queued     atomic.Bool  // a request for its head is waiting or under way
+	assertions atomic.Int64 // in the tree
 
 	// turn has a token while somebody works on the log, and guards the fields up to mu.
 	turn       chan struct{}
@@ -221,6 +222,14 @@ func find(logs []*log, origin string) *log {
 		return nil
 	}
 	return logs[at]
+}
+
+// Assertions returns how many assertions the index holds. After a start, that grows as the logs are loaded.
+func (s *Service) Assertions() (count int64) {
+	for _, l := range s.all() {
+		count += l.assertions.Load()
+	}
+	return count
 }
 
 // Part runs the service, and passes the leader's heads to followers.

@@ -213,6 +213,7 @@ func (s *Service) load(ctx context.Context, l *log) error {
 	l.tree, l.unsaved, l.stored = new(vindex.Tree), nil, 0
 	l.serve(nil, nil)
 	l.mu.Unlock()
+	l.assertions.Store(0)
 	l.scanned, l.applied, l.pending, l.borrowed, l.logged = 0, 0, nil, false, vindex.EmptyRoot()
 	status, _ := s.o.Store.LogStatus(l.name)
 	lost, err := s.forgetLostRows(ctx, l)

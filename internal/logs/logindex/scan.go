@@ -110,6 +110,9 @@ func (l *log) apply(end uint64, wrong func(r row, root vindex.Hash)) {
 			l.tree.Add(key, r.Item)
 		}
 		l.borrowed = l.borrowed || r.borrowed
+		if r.Kind == protocol.KindAssertion {
+			l.assertions.Add(1)
+		}
 		if r.Kind != protocol.KindIndexRoot {
 			continue
 		}

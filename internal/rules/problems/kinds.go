@@ -28,6 +28,7 @@ const (
 	KeyUnpublished      = "key-unpublished"
 	DiskFilling         = "disk-filling"
 	DiskLow             = "disk-low"
+	MemoryLow           = "memory-low"
 	BackupFailed        = "backup-failed"
 	BackupOverdue       = "backup-overdue"
 	RevocationsFile     = "revocations-file"
@@ -41,6 +42,7 @@ const (
 	CutOff              = "cut-off"
 	Fork                = "fork"
 	Incomplete          = "incomplete"
+	NoRoom              = "no-room"
 	Unpublished         = "unpublished"
 	WitnessFailing      = "witness-failing"
 	ProcessDiffers      = "process-differs"
@@ -89,6 +91,7 @@ var kinds = []kind{
 	{name: KeyUnpublished, causes: []string{Resolver}},
 	{name: DiskFilling, causes: []string{DiskFull}},
 	{name: DiskLow, causes: []string{DiskFull, DiskFilling}},
+	{name: MemoryLow},
 	{name: BackupFailed, causes: []string{DiskFull, ReadOnly}},
 	{name: BackupOverdue, patience: time.Hour, causes: []string{DiskFull, ReadOnly, Damage, Clock, NotReady}},
 	{name: RevocationsFile, causes: []string{DiskFull}},
@@ -104,6 +107,7 @@ var kinds = []kind{
 	}},
 	{name: Fork},
 	{name: Incomplete, patience: forOthers, causes: []string{Database, DiskFull, ReadOnly, Damage, Resolver, Clock}},
+	{name: NoRoom},
 	{name: Unpublished, patience: forOthers, causes: []string{
 		Database, Damage, Resolver, Clock, KeyRevoked, LaterLog, NoCertificate, KeyUnpublished, PeersClosed,
 	}},

@@ -42,6 +42,7 @@ func Notes(status *client.Status, blocks []client.Block) []Note {
 	n := &noter{finder: finder{Status: status}, blocks: blocks}
 	n.lockOuts()
 	n.budgets()
+	n.fullShares()
 	n.choices()
 	n.otherNodes()
 	n.surroundings()

@@ -56,6 +56,14 @@ func check(name string, ok bool, detail string) change {
 	}
 }
 
+func needs(bytes, limit int64) change {
+	return func(s *client.Status) { s.Machine.MemoryNeeded, s.Machine.MemoryLimit = bytes, limit }
+}
+
+func full(bound client.FullBound) change {
+	return func(s *client.Status) { s.Machine.FullBounds = append(s.Machine.FullBounds, bound) }
+}
+
 func readOnly(s *client.Status) {
 	check("store", false, problems.SaysReadOnly)(s)
 	s.Node.Storage.ReadOnly = true
@@ -111,6 +119,17 @@ func TestProblems(t *testing.T) {
 	}{
 		"nothing is wrong":     {nil, "", ""},
 		"domains are waiting":  {changes{check("issuers", true, "some domains wait")}, "", ""},
+		"memory suffices":      {changes{needs(890e6, 1000e6)}, "", ""},
+		"the limit is unknown": {changes{needs(890e6, 0)}, "", ""},
+		"memory runs short":    {changes{needs(910e6, 1000e6)}, "memory-low", "should have 910"},
+		"a named home has no room": {
+			changes{full(client.FullBound{Name: client.BoundAnchors, Home: "a.test", Named: true, Issuers: 3})},
+			"no-room", "the published keys of 3 issuers at a.test",
+		},
+		"no home has room": {
+			changes{full(client.FullBound{Name: client.BoundEarlierDomains, Total: true})},
+			"no-room", "the earlier domains of further issuers",
+		},
 		"a peer is restarting": {changes{silentFor(0, time.Minute)}, "", ""},
 		"a peer stays away":    {changes{silentFor(0, time.Hour)}, "peer-silent", "mir admin peer retry a.test"},
 		"a peer was mistyped a moment ago": {
@@ -253,6 +272,7 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 				State: client.PublicationFailed, Size: 9, Reasons: []string{"a.test has not accepted entry 7."},
 			}
 		}, "has not accepted entry 7"},
+		{full(client.FullBound{Name: client.BoundDomains, Home: "c.test", Issuers: 1}), "mir admin peer add c.test"},
 		{refused(client.StorageUser{Domain: "shop.test", Bytes: 1e6}), ""},
 		{refused(client.StorageUser{Domain: "shop.test", Bytes: 7e6, Limit: 8e6}), "7.0 MB of 8.0 MB"},
 		{refused(client.StorageUser{Domain: "partner.test", Bytes: 9e6, Exempt: true}), ""},
