@@ -37,7 +37,7 @@ RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
 # These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks, or
 # compare dozens of videos. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|AFakeIsTold.*)$$
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|AFakeIsTold.*)$$
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
 TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
 # Unlike the other targets, `make soak` keeps its files on a real disk, unless a part says otherwise.
@@ -75,7 +75,7 @@ VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
-	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows
+	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers
 DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 # These tests compare the manual with the code and with the suite's quotations, without following any guide.
 MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
@@ -236,6 +236,10 @@ soak-stories: deps
 	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
 	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
 	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
+
+soak-issuers:
+	$(SOAK_TEST) -run ManyIssuers ./issuers
+	$(IN_MEMORY) $(SOAK_TEST) -v -run ManyIssuers ./test/federation -named-issuers 20000 -relayed-issuers 8000
 
 soak-key-ends:
 	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table
