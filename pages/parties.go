@@ -112,8 +112,13 @@ func newProfile(p *directory.Profile) Profile {
 		Doubtful: words.Doubted(&p.Issuer),
 	}
 	for i, key := range p.Keys {
-		profile.Keys = append(profile.Keys,
-			Key{key.Fingerprint, !key.RevokedAt.IsZero(), words.IssuerKeyFacts(&p.Keys[i], p.Home)})
+		facts := words.IssuerKeyFacts(&p.Keys[i], p.Home)
+		if p.AnchorsUnchecked && key.Anchor == client.AnchorHome { // the last fact says who has confirmed the key
+			facts[len(facts)-1] = words.Fact{
+				Label: words.Text("directory.key.anchor"), Value: words.Text("directory.key.anchor.unchecked", p.Home),
+			}
+		}
+		profile.Keys = append(profile.Keys, Key{key.Fingerprint, !key.RevokedAt.IsZero(), facts})
 	}
 	return profile
 }

@@ -6,6 +6,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
 
@@ -166,6 +167,9 @@ func (v voice) timingFacts(a *client.Assertion) (facts []Fact) {
 func (v voice) evidence(a *client.Assertion) string {
 	if a.KeyStolen { // the domain no longer vouches for the key
 		return v.text("evidence.home", a.Issuer.Home)
+	}
+	if position.AnchorUnchecked(a) {
+		return v.text("evidence.unchecked", a.Issuer.Home)
 	}
 	return v.text("evidence."+anchorKey(a.Anchor), a.Issuer.Home)
 }

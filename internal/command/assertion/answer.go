@@ -91,6 +91,9 @@ func listed(line []cli.Span, part ...cli.Span) []cli.Span {
 // keyLine says who vouches for the signing key.
 func keyLine(a *client.Assertion) string {
 	text := "confirmed by the issuer's home, " + cli.OrDash(a.Issuer.Home)
+	if position.AnchorUnchecked(a) {
+		text += "; the node has not checked whether the issuer's domain publishes it"
+	}
 	if a.Anchor == "domain" {
 		text = "published by the issuer's own domain"
 	}

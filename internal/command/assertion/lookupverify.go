@@ -25,6 +25,14 @@ var unverifiedReasons = map[position.Unverified]string{
 	position.UnverifiedTooMany:  "the answer has too many statements",
 }
 
+// whyUnverified completes the sentence about a statement that is only the node's word.
+func whyUnverified(said *position.Said) string {
+	if said.Unverified == position.UnverifiedKey && position.AnchorUnchecked(said.Assertion) {
+		return "the node has not checked which keys that domain publishes"
+	}
+	return unverifiedReasons[said.Unverified]
+}
+
 // keyLookup returns the source of domains' keys, or nil if a flag says that no domain may be asked.
 func keyLookup(cmd *cobra.Command) (*verify.Domains, error) {
 	if cli.Flag(cmd, flagNoKeyLookup) == "true" || cli.HasOwnMirror(cmd) {
@@ -82,7 +90,7 @@ func (l *lookup) describeVerification(page *cli.Page) {
 		}
 		if !said.Verified {
 			text = "Not verified on this machine: a statement in the name of " + speaker +
-				" is only the node's word, because " + unverifiedReasons[said.Unverified] + "."
+				" is only the node's word, because " + whyUnverified(said) + "."
 		}
 		isInDoubt := func(other *position.Said) bool {
 			return other.Domain == said.Domain && other.Holder == said.Holder && !other.Verified

@@ -44,6 +44,12 @@ func Unanchored(a *client.Assertion) bool {
 	return a.Issuer.HasAnchoredKey && a.Anchor == client.AnchorHome
 }
 
+// AnchorUnchecked reports whether the signing key may lack an anchor only because the node has had no room to
+// remember it. That changes how the evidence is worded, but no verdict.
+func AnchorUnchecked(a *client.Assertion) bool {
+	return a.Issuer.AnchorsUnchecked && a.Anchor == client.AnchorHome
+}
+
 func isAnchored(a *client.Assertion) bool {
 	return a.Anchor == client.AnchorDomain || a.Anchor == client.AnchorEndorsement
 }
