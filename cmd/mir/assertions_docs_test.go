@@ -57,7 +57,7 @@ func TestAssertionsPage(t *testing.T) {
 	rest := string(out)
 	for _, want := range []string{
 		"API key  in desk.key", "not verified", "news.test: verified", "ISSUED_BY  photo.jpg", "No assertions found", "NOT_ISSUED_BY  fake.mp4", `"context":"Impersonates our CFO"`,
-		"news.test says that this file is not theirs", "the same scene as one that news.test says is not", `"distance":`, "filled in: content code ISCC:EE",
+		"news.test says this file is not theirs", "the same scene as one that news.test says is not", `"distance":`, "filled in: content code ISCC:EE",
 		"further codes", "is complete", "possibly related to a picture that news.test", "other views of it",
 		"Fabricated; the police know", ": revoked ", "Withdrawn or replaced", "ACCEPT", "proved", "ACCEPT  proof.json",
 		"/assertions?hash=", "news.test says",

@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/position"
+	"mirnode/protocol"
 	"mirnode/words"
 )
 
@@ -79,16 +80,20 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	return l.signed.printAfter(page, out, q, more)
 }
 
-// isOneStatement reports whether the answer's sentences are about the file's only statement, and that was
-// verified here. Its description then need not repeat them.
+// isOneStatement reports whether the file's only statement claims or denies it, was verified here, and is all
+// that the answer's sentences are about. Its description then need not repeat them.
 func (l *lookup) isOneStatement(r *words.Reading) bool {
 	if l.verified == nil || len(l.Assertions) != 1 || len(r.Bylines) != 1 || l.Assertions[0].Revoked {
 		return false
 	}
 	mentioned := position.Mentioned(l.verified)
 	isAlone := len(mentioned) == 1 && len(l.verified.Counted) == 0 && mentioned[0].Assertion == &l.Assertions[0]
-	isQuoted := l.Assertions[0].Signed.Context == "" || len(r.Quotes) > 0
-	return isAlone && isQuoted && mentioned[0].Verified && mentioned[0].OwnWord
+	if !isAlone || !mentioned[0].Verified || !mentioned[0].OwnWord {
+		return false
+	}
+	a := mentioned[0].Assertion
+	isQuoted := a.Signed.Context == "" || len(r.Quotes) > 0
+	return isQuoted && (a.Type == protocol.IssuedBy || a.Type == protocol.NotIssuedBy)
 }
 
 // describeReading writes each leading sentence with its cautions and its issuer's words, and the caveat.
