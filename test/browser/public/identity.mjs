@@ -127,7 +127,7 @@ test("a copy leads to the denial, whatever a verified issuer says about the copy
 
   const denial = "Not compared in detail: herald.test says a picture like this one is not theirs";
   const lines = mir("lookup", copy, "--node", otherNode).split("\n");
-  assert.equal(lines[2], denial);
+  assert.equal(lines[1], denial);
   assert.match(lines.join(" "), /spreader\.test says how this file was made/);
   const page = await open(t);
   for (const address of ["/badge", "/"]) {
