@@ -135,9 +135,8 @@ func (c *signedChecker) options() (o proof.Options, keys proof.DomainKeys, err e
 	if o, err = proofOptions(c.cmd, c.keys, c.node); err != nil || !c.usesNodesKeys() {
 		return o, domainKeys(c.cmd, c.keys), err
 	}
-	keys = func(domain string) ([]protocol.DomainKey, error) {
-		return ownmirror.Keys{Mirror: c.node}.Of(c.cmd.Context(), domain)
-	}
+	source := ownmirror.Keys{Mirror: c.node.Pinned()}
+	keys = func(domain string) ([]protocol.DomainKey, error) { return source.Of(c.cmd.Context(), domain) }
 	o.Keys, o.Domains, o.Retired = unexpired(keys).Public, nil, nil
 	return o, keys, nil
 }

@@ -101,9 +101,9 @@ func (c *Checker) Document(document []byte) *Check {
 	return check
 }
 
-// ID fetches a claim from the node, and checks it. The error ends a command with code 1 if the node has no
+// fetch gets a claim from the node, and checks it. The error ends a command with code 1 if the node has no
 // such claim, and with 3 if it does not answer.
-func (c *Checker) ID(id string) (*Check, error) {
+func (c *Checker) fetch(id string) (*Check, error) {
 	stored, claim, _, err := askClaim(c.node, id)
 	if err == nil {
 		return c.logged(claim, stored), nil
@@ -156,7 +156,7 @@ func (c *Checker) findKeys() error {
 	declared := cli.HasOwnMirror(c.cmd)
 	c.mirror = !given && (declared || c.node.IsLocalMirror())
 	if !declared && (c.mirror || c.TrustNode) {
-		c.keys = ownmirror.Keys{Mirror: c.node}
+		c.keys = ownmirror.Keys{Mirror: c.node.Pinned()}
 		return nil
 	}
 	keys, err := keysource.ForClaims(c.cmd)
@@ -231,7 +231,7 @@ func keyNow(report *client.KeyReport, fingerprint string) *client.ClaimKey {
 
 // Show prints the check of a claim that was named by its ID. The error has the exit code of `mir claim verify`.
 func (c *Checker) Show(record sharelink.Record) error {
-	check, err := c.ID(record.ID)
+	check, err := c.fetch(record.ID)
 	if c.cmd.Context().Err() != nil {
 		return cli.ErrInterrupted
 	}

@@ -39,11 +39,6 @@ func newClaimVerifyCommand() *cobra.Command {
   mir claim verify --keys mir.json claim.json
   mir claim verify --ndjson --keys keys.json < claims.ndjson`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			keys, err := keysource.ForClaims(cmd)
-			if err != nil {
-				return err
-			}
-			defer keys.Close() //nolint:errcheck // nothing was written
 			policy, err := policyFromFlags(cmd)
 			if err != nil {
 				return err
@@ -59,6 +54,11 @@ func newClaimVerifyCommand() *cobra.Command {
 				return cli.WithHint("--"+cli.FlagNode+" is for an ID or a link, and no node is asked about a file",
 					"To hear what a node knows about a claim in a file, run: mir lookup FILE")
 			}
+			keys, err := keysource.ForClaims(cmd)
+			if err != nil {
+				return err
+			}
+			defer keys.Close() //nolint:errcheck // nothing was written
 			v := verifier.New(keys, verifier.Options{})
 			if len(args) == 0 {
 				args = []string{cli.StdinName}

@@ -11,7 +11,7 @@ import (
 
 // commandOfRoute has the command for each route that a hint can name. A * stands for an ID or a placeholder.
 // A command repeats the ID of an assertion in place of its own *.
-var commandOfRoute = map[string]string{
+var commandOfRoute = map[string]string{ //nolint:gosec // the names of routes are no credentials
 	"POST /admin/issuers":                          "mir admin issuer new",
 	"POST /admin/issuers/*/plan":                   "mir admin issuer plan ISSUER-ID PLAN",
 	"POST /admin/issuers/*/status":                 "mir admin issuer status ISSUER-ID STATUS",
