@@ -4,7 +4,7 @@ import { define, refresh } from "./actions.js";
 import { ask, download, element, issuer, nodeTime, Refusal, request, run, text } from "./common.js";
 import { form, listReader, open, remember } from "./eventlist.js";
 import { patiently, withProgress } from "./many.js";
-import { allowChecks, membersOf } from "./portal.js";
+import { allowChecks, deferChecks, membersOf } from "./portal.js";
 
 const BATCH = 200;
 
@@ -80,7 +80,7 @@ define({
   },
   async "start-events"(_, __, choice) {
     await ask("POST", `/issuers/${issuer}/events/key`, membersOf(choice));
-    history.replaceState(null, "", `?${new URLSearchParams({ issuer, unchecked: "1" })}`);
+    deferChecks({ issuer });
   },
   async "check-key"() {
     allowChecks();

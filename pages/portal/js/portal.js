@@ -78,7 +78,7 @@ define({
   async "start-domain"(_, data) {
     const typed = String(data.get("domain")).trim(), pasted = /^https?:\/\//i.test(typed);
     const { domain } = await ask("POST", `/issuers/${issuer}/domain`, { domain: pasted ? new URL(typed).hostname.replace(/^www\./, "") : typed });
-    history.replaceState(null, "", `?${new URLSearchParams({ issuer, domain, unchecked: "1" })}`);
+    deferChecks({ issuer, domain });
   },
   // The button of one key's record names that key. Otherwise all records on the page count.
   async "check-domain"(key) {
@@ -96,11 +96,21 @@ define({
 // page nor the node looks for new records. That ends when the person asks for a check, or comes
 // back from another tab.
 const unchecked = () => new URLSearchParams(location.search).has("unchecked");
+const showWhetherChecking = () => document.body.classList.toggle("unchecked", unchecked());
+showWhetherChecking();
+
+/** @param {Record<string, string>} query the other parameters of the page's address */
+export function deferChecks(query) {
+  history.replaceState(null, "", `?${new URLSearchParams({ ...query, unchecked: "1" })}`);
+  showWhetherChecking();
+}
+
 export function allowChecks() {
   if (!unchecked()) return;
   const address = new URL(location.href);
   address.searchParams.delete("unchecked");
   history.replaceState(null, "", address);
+  showWhetherChecking();
 }
 
 // Live checks get rarer, since each is a row of the access log: after 2, 8, 18, … seconds, and anew when the person comes back.
@@ -111,6 +121,7 @@ document.addEventListener("visibilitychange", () => {
   if (!document.hidden) allowChecks();
 });
 setInterval(() => {
+  showWhetherChecking(); // an action may have changed the address
   if (button !== awaited()) [ticks, button] = [0, awaited()];
   if (!document.hidden && !unchecked() && Number.isInteger(Math.sqrt(++ticks))) button?.click();
 }, 2000);

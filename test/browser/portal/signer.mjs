@@ -61,7 +61,10 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await type(page, "Your domain", "https://www.harbour.test/news");
   await push(page, "Show the records");
   await page.waitForURL(/unchecked/);
+  const hint = page.locator(".hint", { hasText: "Changes can take a few minutes" });
+  assert.match(await hint.innerText(), /minutes\. When you have saved your changes, choose “Check now”\.$/);
   await comeBack(page);
+  assert.match(await hint.innerText(), /minutes\. This page keeps checking\.$/);
   await see(page, "The record that verifies your domain has not been found yet"); // by the live check
   const [token, key] = await recordsMarked(page, "Not found yet");
   addRecords("harbour.test", [token]);
