@@ -45,6 +45,7 @@ func TestProofIsNeverAPage(t *testing.T) {
 	answered(t, "a claim", f.get(t, "/a/"+claim.ID()), 200, "says that a transaction was completed on")
 	f.operated(t, "POST", "/admin/claims/"+claim.ID()+"/erase", `{"reason":"asked for"}`, 200)
 	answered(t, "erased", f.get(t, "/proof/"+claim.ID()), 410)
+	answered(t, "its page, for a program", f.get(t, "/a/"+claim.ID()), 410, `"reason":"asked for"`)
 }
 
 func TestStatesCountEachFile(t *testing.T) {

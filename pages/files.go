@@ -20,7 +20,8 @@ func Files() map[string][]byte {
 	for _, name := range pictures {
 		files["/static/"+path.Base(name)], _ = docs.Pages.ReadFile(name) // it was listed
 	}
-	for _, name := range []string{"mir.js", "hasher.js", "detail.js", "footage.js", "sound.js", "verify.js"} {
+	bundles := []string{"mir.js", "hasher.js", "detail.js", "footage.js", "sound.js", "verify.js", "claimcheck.js"}
+	for _, name := range bundles {
 		files["/js/"+name] = []byte(read("bundles/" + name))
 	}
 	return files

@@ -65,6 +65,12 @@ type Refusal struct {
 func (Lookup) template() string  { return "lookup.html" }
 func (Refusal) template() string { return "refused.html" }
 
+// scriptTexts has the beginnings of the keys whose texts the pages' scripts can use.
+var scriptTexts = []string{
+	"js.", "format.", "says.", "caution.", "speaker.", "event.", "fact.dated.by", "fact.recorded",
+	"state.claim.caveat", "state.unconfirmed.caveat",
+}
+
 var templates = language.Cached(TemplatesIn)
 
 // Templates returns a new set of the English templates.
@@ -73,7 +79,7 @@ func Templates() *template.Template { return TemplatesIn(language.English) }
 // TemplatesIn returns a new set of the templates in a language, to which package portal adds its own.
 func TemplatesIn(l *language.Language) *template.Template {
 	scriptWords := sync.OnceValue(func() string {
-		texts, _ := json.Marshal(words.In(l).With("js.", "format.", "says.", "caution.", "speaker.")) // strings
+		texts, _ := json.Marshal(words.In(l).With(scriptTexts...)) // strings
 		return string(texts)
 	})
 	return template.Must(template.New("").Funcs(template.FuncMap{

@@ -414,12 +414,12 @@ var FORM = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d+))?(?:Z|([+-])(\
 function timestamp(s) {
   const found = FORM.exec(s);
   if (!found || s.endsWith("\n")) return null;
-  const [year, month, day, hour, minute2, second] = found.slice(1, 7).map(Number);
+  const [year, month, day2, hour, minute2, second] = found.slice(1, 7).map(Number);
   const [fraction = "", sign = "+", offsetHour = "0", offsetMinute = "0"] = found.slice(7);
-  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute2 > 59 || second > 60) return null;
+  if (month < 1 || month > 12 || day2 < 1 || day2 > daysIn(year, month) || hour > 23 || minute2 > 59 || second > 60) return null;
   if (Number(offsetHour) > 23 || Number(offsetMinute) > 59) return null;
   const date = /* @__PURE__ */ new Date(0);
-  date.setUTCFullYear(year, month - 1, day);
+  date.setUTCFullYear(year, month - 1, day2);
   date.setUTCHours(hour, minute2, second);
   const offset = (sign === "-" ? -1 : 1) * (Number(offsetHour) * 60 + Number(offsetMinute));
   const seconds = date.getTime() / 1e3 - offset * 60;
@@ -2589,11 +2589,11 @@ function signerOf2(shown, record, logged) {
 
 // js/steps.js
 var step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
-function minute(at) {
-  const [year, month, day] = at.slice(0, 10).split("-");
-  const date = plainText("format.date", Number(day), plainText("format.months").split("|")[Number(month) - 1], year);
-  return plainText("format.time", date, at.slice(11, 16));
+function day(at) {
+  const [year, month, number] = at.slice(0, 10).split("-");
+  return plainText("format.date", Number(number), plainText("format.months").split("|")[Number(month) - 1], year);
 }
+var minute = (at) => plainText("format.time", day(at), at.slice(11, 16));
 function logSteps(logged) {
   if (!logged) return [step("open", "unlogged")];
   const others = logged.cosigners.map((c) => c.domain).join(plainText("format.comma"));

@@ -33,6 +33,9 @@ export function say(key, ...values) {
   return (plural || texts[key]).split(/\{(\d)\}/).map((part, i) => (i % 2 ? written(values[Number(part)]) : part));
 }
 
+/** Reports whether the page has a text with this key. @param {string} key */
+export const hasText = (key) => Object.hasOwn(texts, key);
+
 /** Returns a text without markup. @param {string} key @param {...unknown} values */
 export const plainText = (key, ...values) => element("p", "", ...say(key, ...values)).textContent ?? "";
 

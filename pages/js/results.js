@@ -50,7 +50,7 @@ function resultOf(file, answer) {
     waiting.replaceWith(shown);
     keepOnSwitch(shown);
     keepOneMainButton();
-    if (document.activeElement === result) result.scrollIntoView();
+    if (document.activeElement === result) result.scrollIntoView({ block: "nearest" });
     find("#spoken").textContent = `${name}: ${(shown.querySelector("h2, .outcome") ?? shown).textContent}`;
   };
   queue = queue.then(async () => title.prepend(await thumbnail(file))).then(show);

@@ -7,12 +7,14 @@ import { signerOf } from "./signer.js";
 /** @param {"done" | "open"} state @param {string} key @param {...unknown} values */
 const step = (state, key, ...values) => element("li", state, ...say(`js.step.${key}`, ...values));
 
-/** Writes a time as the rest of the page does. @param {string} at in UTC, as in RFC 3339 */
-export function minute(at) {
-  const [year, month, day] = at.slice(0, 10).split("-");
-  const date = plainText("format.date", Number(day), plainText("format.months").split("|")[Number(month) - 1], year);
-  return plainText("format.time", date, at.slice(11, 16));
+/** Writes the day of a time as the rest of the page does. @param {string} at in UTC, as in RFC 3339 */
+export function day(at) {
+  const [year, month, number] = at.slice(0, 10).split("-");
+  return plainText("format.date", Number(number), plainText("format.months").split("|")[Number(month) - 1], year);
 }
+
+/** Writes a time as the rest of the page does. @param {string} at in UTC, as in RFC 3339 */
+export const minute = (at) => plainText("format.time", day(at), at.slice(11, 16));
 
 /** @param {Verified["assertions"][0]["logged"] | null} logged */
 function logSteps(logged) {

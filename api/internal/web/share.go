@@ -3,9 +3,12 @@ package web
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/gin-gonic/gin"
 
@@ -22,6 +25,7 @@ import (
 	"mirnode/internal/trust/position"
 	"mirnode/pages"
 	"mirnode/protocol"
+	"mirnode/store"
 	"mirnode/words"
 )
 
@@ -70,12 +74,14 @@ func (s *shared) read(similar *client.Similar) {
 	s.Reading, s.Alike = s.words().ReadAnswer(s.answer, s.Name)
 }
 
+// namedID returns the hash or the ID in a link, or "".
+func namedID(c *gin.Context) string { return pages.FindID(cmp.Or(c.Param("id"), c.Query("hash"))) }
+
 // findNamed finds the claim or the file that a link names, without looking the file up. It ignores
 // unknown parameters, because social networks add their own to links.
 func (a *API) findNamed(c *gin.Context, in language.Choice) (*shared, error) {
 	ctx := c.Request.Context()
-	id := pages.FindID(cmp.Or(c.Param("id"), c.Query("hash")))
-	s := &shared{Share: pages.Share{Site: a.Wire.SiteIn(c, in), ID: id}}
+	s := &shared{Share: pages.Share{Site: a.Wire.SiteIn(c, in), ID: namedID(c)}}
 	if s.ID == "" {
 		return nil, errNoFingerprint()
 	}
@@ -190,7 +196,7 @@ func (a *API) SharePage(c *gin.Context) error {
 	return a.Wire.WriteRendered(c, wire.HTML, wire.ManyReserve, in, func(in language.Choice) (wire.Rendering, error) {
 		s, err := a.findShared(c, in)
 		if err != nil {
-			return wire.Rendering{}, err
+			return wire.Rendering{}, explainMissingClaim(c, err)
 		}
 		if s.OfFile() && byCode {
 			found, err := a.findSimilar(c)
@@ -205,6 +211,21 @@ func (a *API) SharePage(c *gin.Context) error {
 			Private: byCode || s.ofReadersFile(),
 		}, nil
 	})
+}
+
+// explainMissingClaim tells a person who has only a claim's ID what to do next. Programs and other errors
+// keep their own words.
+func explainMissingClaim(c *gin.Context, err error) error {
+	if !wire.WantsPage(c) || !strings.HasPrefix(namedID(c), "claim_") {
+		return err
+	}
+	if _, erased := errors.AsType[*store.ErasedError](err); erased {
+		return wire.Refuse(http.StatusGone, words.Text("refused.erased.hint"), "%s", words.Text("refused.erased"))
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		return wire.Refuse(http.StatusNotFound, words.Text("refused.claim.hint"), "%s", words.Text("refused.claim"))
+	}
+	return err
 }
 
 // ofReadersFile reports whether the page has anything that only the reader's own file can have supplied,

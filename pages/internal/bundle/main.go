@@ -44,6 +44,7 @@ func bundle(dir string) ([]esbuild.OutputFile, error) {
 		AbsWorkingDir: dir,
 		EntryPoints: []string{
 			"js/mir.js", "js/saved.js", "js/hasher.js", "js/detail.js", "js/footage.js", "js/sound.js", "js/verify.js",
+			"js/claimcheck.js",
 		},
 		External: []string{"./picture.js", "./detail.js", "./decoded.js"}, // the worker loads them on demand
 		Outdir:   "bundles",

@@ -3,6 +3,7 @@
 // answers does not depend on the engine, so the readers share that.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { fake, ffmpeg, film, mirror } from "../answers/clips.mjs";
@@ -99,6 +100,19 @@ function publish() {
   };
 }
 
+/** Signs a claim without submitting it, and returns its path and that of a forged copy. */
+function signClaim() {
+  mir("key", "new", "--out", "shop.pem");
+  mir("cluster", "publish", "shop.test", "--key", "shop.pem");
+  const [draft, genuine, forged] = ["draft", "claim", "forged"].map((name) => join(files, `${name}.json`));
+  const members = ["--type", "mir.account.created", "--domain", "shop.test", "--subject", "a".repeat(64)];
+  writeFileSync(draft, mir("claim", "new", ...members));
+  const signed = mir("claim", "sign", draft, "--key", "shop.pem");
+  writeFileSync(genuine, signed);
+  writeFileSync(forged, signed.replace("created", "verified"));
+  return { genuine, forged };
+}
+
 /** @typedef {ReturnType<typeof publish>} Published */
 
 /** @param {Driver} browser @param {Published} published */
@@ -184,12 +198,15 @@ async function sign(browser, name) {
 }
 
 const published = publish();
+const claim = signClaim();
 
 for (const [name, launch] of Object.entries({ firefox, webkit: webKit })) {
   const skip = name === "webkit" && process.platform !== "linux" && "WebKitGTK runs only on Linux";
   test(name, { skip }, async (t) => {
     const browser = await launch(t);
     await read(browser, published);
+    assert.match(await headlineOf(browser, claim.genuine), /^shop.test says that an account was created on/);
+    assert.match(await headlineOf(browser, claim.forged), /is forged/);
     await watch(browser, published);
     await t.test("shifted sound", { skip: !thorough && "make soak runs it" }, () => watchShifted(browser, name));
     await sign(browser, name);

@@ -36,7 +36,7 @@ async function letter(page, word) {
 const says = (issuer, { path }, type, context, ...flags) =>
   issuer("assert", path, "--type", type, "--context", context, ...flags);
 
-/** Fails unless the texts and Share are on the screen, in few words. The picture is for people. */
+/** Fails unless the texts and Share, or a claim's facts, are on the screen, in few words. The picture is for people. */
 async function atAGlance(page, name, ...texts) {
   const card = page.locator(".reading").first();
   const share = card.getByRole("button", { name: "Share", exact: true });
@@ -45,7 +45,8 @@ async function atAGlance(page, name, ...texts) {
   await page.screenshot({ path: join(pictureFolder, `glance-${name}.png`) });
   const shown = await card.innerText();
   for (const text of texts) assert(shown.includes(text), `${name} lacks "${text}": ${shown}`);
-  for (const part of [card.locator(".headline"), share, ...(await page.locator(".result .file").all()).slice(0, 1)]) {
+  const second = name === "claim" ? card.and(page.locator("[data-signature]")).locator(".facts") : share;
+  for (const part of [card.locator(".headline"), second, ...(await page.locator(".result .file").all()).slice(0, 1)]) {
     const { y, height } = await part.boundingBox();
     assert(y >= 0 && y + height <= phone.viewport.height, `${name}: ${part} is from ${y} to ${y + height} px`);
   }

@@ -9,6 +9,7 @@ import "./proof.mjs";
 import "./complete.mjs";
 import "./identity.mjs";
 import "./directory.mjs";
+import "./claims.mjs";
 import "./glance.mjs";
 import "./module.mjs";
 import "./status.mjs";

@@ -23,7 +23,18 @@ test("a reader looks up files, and verifies one", async (t) => {
     size += gzipSync(await (await fetch(url, { headers: { Accept: "text/html" } })).arrayBuffer()).length;
   }
   t.diagnostic(`the page has ${size} bytes gzipped`);
-  assert(size < 60_000);
+  assert(size < 62_000, `the page has ${size} bytes gzipped, want fewer than 62,000`);
+
+  // The first result comes right after one line for another file, on the screen and in the tab order.
+  for (const width of [1280, 320]) {
+    await page.setViewportSize({ width, height: 720 });
+    const [header, line, result] = await Promise.all(["header", ".drop", ".result"].map((s) => page.locator(s).first().boundingBox()));
+    const gap = result.y - header.y - header.height;
+    assert(line.height < 64 && gap < 100, `at ${width} px, the form is ${line.height} px high, and the result begins ${gap} px below the header`);
+  }
+  assert.equal(await page.locator(".result:focus .file").innerText(), "harbour.svg");
+  await page.keyboard.press("Shift+Tab");
+  assert.equal(await page.getByRole("button", { name: "Check another file" }).and(page.locator(":focus")).count(), 1);
 
   // The verifier is loaded only now. If the connection fails, the reader can try again.
   await unfold(page);
