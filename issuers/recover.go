@@ -135,7 +135,7 @@ func (d *Directory) search(ctx context.Context) error {
 func (d *Directory) recoverCheck(ctx context.Context, raw []byte) error {
 	record, err := protocol.ParseIssuer(raw)
 	if err != nil || record.VerifiedBy != protocol.ByDomain {
-		return nil //nolint:nilerr // it was parsed when it arrived, so this is damage, which the store reports
+		return nil // it was parsed when it arrived, so an error is damage, which the store reports
 	}
 	record, _, err = d.options.Store.Issuer(ctx, record.ID)
 	if errors.Is(err, store.ErrNotFound) || store.RecordDamaged(err) {
