@@ -13,7 +13,7 @@ import (
 type arrival struct {
 	hash     [32]byte
 	at       time.Time
-	position store.LogPosition // the zero value unless readArrivals has found the record
+	position store.LogPosition // the zero value unless readArrival has found the record
 }
 
 // follows reports whether the record comes after another in the home's logs. A node that catches up may
@@ -38,18 +38,21 @@ type recordFinder interface {
 // readArrivals completes the arrivals of the records that have ended a domain's period. If a record
 // cannot be read, assertions count from their own arrival.
 func (d *Directory) readArrivals(ctx context.Context, periods []period) {
+	for i := 1; i < len(periods); i++ {
+		if periods[i-1].domain != "" {
+			d.readArrival(ctx, &periods[i].first)
+		}
+	}
+}
+
+// readArrival completes an arrival, or leaves it unchanged if its record cannot be read.
+func (d *Directory) readArrival(ctx context.Context, a *arrival) {
 	records, ok := d.options.Store.(recordFinder)
 	if !ok {
 		return
 	}
-	for i := 1; i < len(periods); i++ {
-		if periods[i-1].domain == "" {
-			continue
-		}
-		first := &periods[i].first
-		if held, err := records.Record(ctx, first.hash); err == nil && len(held.Positions) > 0 {
-			first.at = held.IngestedAt
-			first.position = held.Positions[0] // a home could repeat the record in a later log
-		}
+	if held, err := records.Record(ctx, a.hash); err == nil && len(held.Positions) > 0 {
+		a.at = held.IngestedAt
+		a.position = held.Positions[0] // a home could repeat the record in a later log
 	}
 }

@@ -15,7 +15,7 @@ func (c *chronicle) Record(_ context.Context, hash [32]byte) (held store.Record,
 	c.set(func() {
 		for seq, r := range c.arrivals {
 			if r != nil && r.RecordHash() == hash {
-				held.IngestedAt = r.Issued
+				held.IngestedAt = c.received[r]
 				held.Positions = []store.LogPosition{{Origin: "home.test/mir/2", Index: uint64(seq)}}
 				err = nil
 			}

@@ -48,6 +48,25 @@ type Attestations struct {
 type attestation struct {
 	since, until time.Time
 	received     time.Time // when the latest of their statements reached this node
+	// cameLate means that this node received the issuer's claim to the domain too late to have seen
+	// for itself that the token was missing before since.
+	cameLate bool
+}
+
+// start returns the earliest time for which the attestation counts. It reaches back as far as a sighting of
+// this node would, unless this node could check that time itself. others are the sightings of other holders.
+func (a *attestation) start(others []Sighting) time.Time {
+	observed := a.since.Add(-sinceTolerance)
+	if !a.cameLate {
+		return observed
+	}
+	cameAfter := func(other Sighting) bool { return !other.FirstSeen.Before(a.since) }
+	// This node may have noticed the end of an earlier holder only after the observers saw the new one.
+	start := windowStart(Sighting{FirstSeen: a.until}, slices.DeleteFunc(slices.Clone(others), cameAfter))
+	if start.After(observed) {
+		return observed
+	}
+	return start
 }
 
 // withAttestations returns a copy of the periods with what observers say about those whose start
@@ -63,7 +82,13 @@ func (d *Directory) withAttestations(ctx context.Context, id string, periods []p
 	}
 	periods = slices.Clone(periods)
 	for i := range periods {
-		periods[i].attested = agreed(observers, votes[periods[i].domain])
+		a := agreed(observers, votes[periods[i].domain])
+		if a != nil {
+			claim := periods[i].first
+			d.readArrival(ctx, &claim)
+			a.cameLate = claim.at.After(a.since.Add(-sinceTolerance))
+		}
+		periods[i].attested = a
 	}
 	return periods, nil
 }

@@ -208,7 +208,7 @@ func (d *Directory) weigh(t *tenure, record *protocol.Issuer, next *period) {
 	}
 	if a := t.attested; a != nil {
 		// This node gets the home's log about as soon as the observers', unless it saw the end itself.
-		w := window{Holding: held, start: a.since.Add(-sinceTolerance), end: a.until}
+		w := window{Holding: held, start: a.start(others), end: a.until}
 		w.seenBy = a.received.Add(sinceTolerance)
 		if last.watched() && !last.missedEnd() {
 			w.seenBy = last.End

@@ -27,6 +27,7 @@ type chronicle struct {
 	anchors   *anchors.Registry
 	stop      func()
 	arrivals  []*protocol.Issuer // by Seq; nil stands for an assertion
+	received  map[*protocol.Issuer]time.Time
 	lost      []string
 	sightings []store.LoggedDeclaration // of all nodes
 	warned    []string                  // "issuer ← domain"
@@ -35,6 +36,7 @@ type chronicle struct {
 
 func newChronicle(t *testing.T) *chronicle {
 	c := &chronicle{fakes: newFakes(), t: t, arrivals: make([]*protocol.Issuer, 1), stop: func() {}}
+	c.received = map[*protocol.Issuer]time.Time{}
 	c.restart()
 	t.Cleanup(func() { c.stop() })
 	return c
@@ -122,6 +124,7 @@ func (c *chronicle) store(d protocol.IssuerDraft) *protocol.Issuer {
 	r := c.add(c.t, d)
 	c.set(func() {
 		c.arrivals = append(c.arrivals, r)
+		c.received[r] = time.Now()
 		c.seqs[r.ID] = uint64(len(c.arrivals) - 1)
 	})
 	return r
@@ -325,6 +328,56 @@ func TestALateNodeBelievesAQuorumOfNamedPeers(t *testing.T) {
 			t.Errorf("this node logged %d sightings, want one after a day and one at the end", len(own))
 		}
 	})
+}
+
+func TestAQuorumsSightingReachesBackAsFarAsANodesOwn(t *testing.T) {
+	for name, test := range map[string]struct {
+		sawMissingToken, sawEarlierHolder bool
+		want                              string
+	}{
+		"the node joined later":                   {want: "herald.test lapsed"},
+		"the node saw that the token was missing": {sawMissingToken: true, want: "herald.test lapsed unconfirmed"},
+		"the node saw an earlier holder":          {sawEarlierHolder: true, want: "herald.test lapsed unconfirmed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newChronicle(t)
+				start, claim := time.Now(), draft("home.test", 1, "herald.test")
+				var r *protocol.Issuer
+				if test.sawMissingToken {
+					r = c.log(claim)
+				}
+				if test.sawEarlierHolder {
+					c.verify(draft("other.test", 2, claim.Domain))
+					time.Sleep(5 * aDay)
+					c.removeTokens(claim.Domain)
+				}
+				time.Sleep(10 * aDay)
+
+				c.stop()
+				since := time.Now()
+				time.Sleep(30 * aDay)
+				until := time.Now()
+				c.restart()
+				if r == nil {
+					r = c.log(claim)
+				}
+				early, observed := c.assertion(start.Add(time.Hour)), c.assertion(since)
+				seen := protocol.DomainSightingDraft{IssuerID: r.ID, Domain: r.Domain, Since: since, Until: until}
+				for _, observer := range []string{"a.test", "b.test"} {
+					if err := c.attest(observer, seen); err != nil {
+						t.Fatal(err)
+					}
+				}
+				time.Sleep(3 * aDay) // a token that is missing after the sighting says nothing about its start
+				c.want(r, observed, "herald.test lapsed")
+				c.log(withDomain(r, ""))
+				c.restart()
+				c.want(r, early, test.want)
+				c.want(r, observed, "herald.test lapsed")
+			})
+		})
+	}
 }
 
 // A node that returns can find the token gone before it has caught up with the home's log.

@@ -27,7 +27,7 @@ func (m *member) mayDoubt(s *statement, got *client.Assertion) bool {
 		// A sighting confirms only what a node has received in time ("The domain of an assertion" in
 		// docs/spec/domains.md), and an intruder's is over within minutes.
 		cameLate := s.by.intrudes && !got.SeenAt.IsZero() && slices.Contains(m.founders, m.name)
-		return cameLate || (s.unsighted && m.named != nil) || m.mayMissDomain(s.by)
+		return cameLate || m.mayMissDomain(s.by)
 	}
 	if got.RevocationUndecided && s.datedByOne && m.onlyInherits() {
 		return true

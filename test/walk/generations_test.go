@@ -11,7 +11,6 @@ import (
 
 // startSecondGeneration starts two nodes that name the founders. Two are the fewest that make a quorum.
 func (w *world) startSecondGeneration() {
-	w.noteUnsighted()
 	var founders []string
 	for _, name := range w.founders {
 		if !w.member(name).closed {

@@ -165,54 +165,18 @@ func (w *world) keyHistory(domain string) (history []client.KeyObservation, comp
 
 // quorumSawFirstDomain reports whether two nodes have logged a sighting of the issuer's first domain.
 func (p *person) quorumSawFirstDomain() bool {
-	return p.quorumSighted(p.owned[0], func(sighting) bool { return true })
-}
-
-type sighting struct {
-	Observer, IssuerID string
-	Since              time.Time
-}
-
-// quorumSighted reports whether two nodes have logged a sighting of a domain that counts.
-func (w *world) quorumSighted(domain string, counts func(sighting) bool) bool {
-	page, err := w.elder().public.Declarations(w.t.Context(), protocol.KindDomainSighting, domain, "")
+	page, err := p.elder().public.Declarations(p.t.Context(), protocol.KindDomainSighting, p.owned[0], "")
 	if err != nil || page.Next != "" {
 		return true // nothing is excused without all the sightings
 	}
 	observers := map[string]bool{}
 	for _, logged := range page.Declarations {
-		var seen sighting
-		w.must(json.Unmarshal([]byte(logged.Body), &seen))
-		if counts(seen) {
-			observers[seen.Observer] = true
-		}
+		var seen struct{ Observer string }
+		p.must(json.Unmarshal([]byte(logged.Body), &seen))
+		observers[seen.Observer] = true
 	}
-	w.logf("SIGHTINGS of %s by %v", domain, sorted(observers))
+	p.logf("SIGHTINGS of %s by %v", p.owned[0], sorted(observers))
 	return len(observers) >= 2
-}
-
-// noteUnsighted marks the statements that a founder saw, or saw at their domain, over a day late, and whose issuer
-// no quorum saw there within that day. Once the domain has lapsed, a newcomer has no evidence of their time.
-func (w *world) noteUnsighted() {
-	for _, s := range w.statements {
-		cameLate := slices.ContainsFunc(w.nodes(), func(m *member) bool {
-			if !slices.Contains(w.founders, m.name) {
-				return false
-			}
-			_, got := m.lookUp(s)
-			return got != nil && s.wasSeenLate(got)
-		})
-		inTime := func(seen sighting) bool { return seen.IssuerID == s.issuer && seen.Since.Sub(s.made) <= day }
-		s.unsighted = cameLate && !w.quorumSighted(s.domain, inTime)
-	}
-}
-
-// wasSeenLate reports whether an answer says that the node first saw the statement, or its issuer at the domain
-// that has since lapsed, more than a day after it was made.
-func (s *statement) wasSeenLate(got *client.Assertion) bool {
-	lapsed := got.DomainWhenLogged
-	domainCameLate := lapsed != nil && lapsed.Since.Sub(s.made) > day
-	return domainCameLate || got.SeenAt.Sub(s.made) > day
 }
 
 // quorumHasLog reports whether both other founders have all of a node's log. Otherwise its last entries are

@@ -51,7 +51,6 @@ type statement struct {
 	by           *person
 	leads        bool // an intruder has contradicted it, and it must still come first
 	withdrawn    bool // or superseded
-	unsighted    bool // see noteUnsighted
 	datedByOne   bool // a founder has said that only one log dates its withdrawal
 }
 
