@@ -8,9 +8,11 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
+	"mirnode/protocol"
 )
 
 // The node here is a mock, so that it can give the answers of version 0.8 as well.
@@ -23,16 +25,7 @@ func TestARevocationShowsTheNodesVerdictFirst(t *testing.T) {
 		silent   = `^warning: this node knows of no key that continues`
 	)
 	t.Chdir(t.TempDir())
-	run := func(line string) string {
-		t.Helper()
-		var output strings.Builder
-		streams := cli.Streams{In: strings.NewReader(""), Out: &output, Err: &output}
-		if code := Run(cli.WithEnvironment(t.Context(), []string{}), strings.Fields(line), streams); code != 0 {
-			t.Fatalf("mir %s exits with %d, want 0:\n%s", line, code, &output)
-		}
-		return output.String()
-	}
-	run("key new --out key.pem")
+	runCommand(t, "key new --out key.pem")
 	for facts, want := range map[string]string{
 		linked:                   `cancels that notice\.`,
 		unlinked:                 `too old to say`,
@@ -53,9 +46,53 @@ func TestARevocationShowsTheNodesVerdictFirst(t *testing.T) {
 			fmt.Fprintf(w, `{"recordHash":"00","body":%q}`, body)
 		}))
 		t.Cleanup(node.Close)
-		got := run("key revoke shop.test --key key.pem --network development --node " + node.URL)
+		got := runCommand(t, "key revoke shop.test --key key.pem --network development --node "+node.URL)
 		if !regexp.MustCompile(`(?s)` + want + `.*permanently revoked`).MatchString(got) {
 			t.Errorf("with the facts %s, the command prints %q, want %q first", facts, got, want)
 		}
 	}
+}
+
+// The node is a mock, so that it can give any time. test/walk has the revocation at a real home.
+func TestAKeysRevocationIsSignedWithTheNodesTimeIfThatIsLater(t *testing.T) {
+	const issuer = "issuer_00112233445566778899aabbccddeeff"
+	t.Chdir(t.TempDir())
+	runCommand(t, "key new --out key.pem")
+	key := keyfile.FingerprintOf("key.pem")
+	for ahead, wantNodesTime := range map[time.Duration]bool{-time.Minute: false, 4 * time.Minute: true, time.Hour: false} {
+		began := time.Now().Truncate(time.Millisecond)
+		atNode := began.Add(ahead)
+		signed := make(chan time.Time, 1)
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			w.Header().Set("Date", atNode.UTC().Format(http.TimeFormat))
+			body, _ := io.ReadAll(r.Body)
+			if revocation, err := protocol.ParseIssuerKeyRevocation(body); err == nil {
+				signed <- revocation.Time
+				fmt.Fprintf(w, `{"recordHash":"00","body":%q}`, body)
+				return
+			}
+			fmt.Fprintf(w, `{"issuer":{"id":%q},"keys":[{"fingerprint":%q,"revokedAt":"2026-01-01T00:00:00Z"}]}`, issuer, key)
+		}))
+		t.Cleanup(node.Close)
+		runCommand(t, "issuer key revoke "+key+" --key key.pem --issuer "+issuer+" --node "+node.URL)
+
+		earliest, latest := began, time.Now()
+		if wantNodesTime {
+			earliest, latest = atNode, atNode.Add(time.Second)
+		}
+		if got := <-signed; got.Before(earliest) || got.After(latest) {
+			t.Errorf("at a node that is %v ahead, the command signs %v, want %v to %v", ahead, got, earliest, latest)
+		}
+	}
+}
+
+func runCommand(t *testing.T, line string) string {
+	t.Helper()
+	var output strings.Builder
+	streams := cli.Streams{In: strings.NewReader(""), Out: &output, Err: &output}
+	if code := Run(cli.WithEnvironment(t.Context(), []string{}), strings.Fields(line), streams); code != 0 {
+		t.Fatalf("mir %s exits with %d, want 0:\n%s", line, code, &output)
+	}
+	return output.String()
 }

@@ -185,11 +185,11 @@ var stories = []namedStory{
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
 	},
 	{
-		"AFastHomeDoubtsOnlyWhatIsNearAKeysEnd",
+		"AFastHomeTurnsNoRevocationIntoATheft",
 		"assert herald b f1; colleague herald b f2; wait 4m; skew b 90s; colleague herald b f3",
 	},
 	{
-		"ADomainThatAQuorumSawLateCostsNoOtherStatement",
+		"AStatementKeepsADomainThatAQuorumSawLate",
 		"assert herald a f1; wait 20s; resolver-lags a; resolver-lags c; assert post b f2; night 80h; epilogue",
 	},
 	{

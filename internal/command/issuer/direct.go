@@ -20,6 +20,9 @@ const anyNodeHint = "If your home node is gone or refuses you, any other node ac
 	"that your domain vouches for: repeat the command with --" + cli.FlagNode + " URL. To leave the home " +
 	"permanently, use `mir issuer migrate`."
 
+// datePrecision is the most by which a Date header is rounded down.
+const datePrecision = time.Second
+
 // Revoker is a revocation in its two forms.
 type Revoker struct {
 	// AtHome sends it to the issuer's home, with the API key.
@@ -149,10 +152,37 @@ func Declare(node *cli.Client, record protocol.Record) (*client.Declaration, err
 	return declared, err
 }
 
-// declareKeyRevocation revokes a key with the signature of the identity's key. A key that revokes
-// itself cannot give a time of compromise, so the time is left out then, and dated is false.
+// revocationTime returns the time to sign in a key's revocation, which is the node's if that is later than
+// this machine's. Readers take whatever the home has logged after that time for the work of a thief.
+//
+// A dishonest node gains at most five minutes. If the clocks differ by more, this machine's time is signed,
+// which an honest node refuses. It would accept a time in between, although that is too early.
+func revocationTime(atNode time.Time) time.Time {
+	now := time.Now()
+	ahead := atNode.Sub(now)
+	if ahead < 0 || ahead > protocol.AssertionSkew+datePrecision {
+		return now
+	}
+	return now.Add(min(ahead, protocol.AssertionSkew))
+}
+
+// askTime returns a node's time, rounded up, or the zero time if its answer has no date.
+func askTime(node *cli.Client) (time.Time, error) {
+	answer, err := node.Ask(http.MethodGet, "/healthz", "", nil) // no cache keeps this answer
+	if err != nil {
+		return time.Time{}, err
+	}
+	if date, err := http.ParseTime(answer.Header.Get("Date")); err == nil {
+		return date.Add(datePrecision), nil
+	}
+	return time.Time{}, nil
+}
+
+// declareKeyRevocation revokes a key with the signature of the identity's key. revokedAt is when the node
+// revoked the key as the issuer's home, or zero. A key that revokes itself cannot give a time of
+// compromise, so the time is left out then, and dated is false.
 func declareKeyRevocation(
-	cmd *cobra.Command, id *Identity, node *cli.Client, fingerprint string, compromisedAt time.Time,
+	cmd *cobra.Command, id *Identity, node *cli.Client, fingerprint string, revokedAt, compromisedAt time.Time,
 ) (dated bool, err error) {
 	key, err := id.Key(cmd)
 	if err != nil {
@@ -162,7 +192,14 @@ func declareKeyRevocation(
 	if err != nil {
 		return false, err
 	}
-	payload := protocol.IssuerKeyRevocationPayload{IssuerID: id.IssuerID, Fingerprint: fingerprint, Time: time.Now()}
+	if revokedAt.IsZero() {
+		if revokedAt, err = askTime(node); err != nil {
+			return false, err
+		}
+	}
+	payload := protocol.IssuerKeyRevocationPayload{
+		IssuerID: id.IssuerID, Fingerprint: fingerprint, Time: revocationTime(revokedAt),
+	}
 	if signer != fingerprint {
 		payload.CompromisedAt = compromisedAt
 	}
@@ -183,7 +220,7 @@ func revokeKeyDirectly(
 	if err != nil {
 		return err
 	}
-	dated, err := declareKeyRevocation(cmd, id, node, fingerprint, compromisedAt)
+	dated, err := declareKeyRevocation(cmd, id, node, fingerprint, time.Time{}, compromisedAt)
 	if err != nil {
 		return err
 	}
@@ -221,7 +258,7 @@ func revokeKeyDirectly(
 // makes it final: a key that only the home has revoked can still sign a move. It is skipped if the
 // signing key needs a passphrase, and a refusal changes nothing about the home's revocation.
 func confirmKeyRevocation(
-	cmd *cobra.Command, id *Identity, home *cli.Client, fingerprint string, since time.Time,
+	cmd *cobra.Command, id *Identity, home *cli.Client, fingerprint string, revokedAt, since time.Time,
 ) error {
 	if id.fingerprint() == "" && !cmd.Flags().Changed(keyfile.FlagIssuerKey) {
 		return nil
@@ -232,7 +269,7 @@ func confirmKeyRevocation(
 	}
 	anybody := *home
 	anybody.APIKey = ""
-	_, err := declareKeyRevocation(cmd, id, &anybody, fingerprint, since)
+	_, err := declareKeyRevocation(cmd, id, &anybody, fingerprint, revokedAt, since)
 	return ifUnreachable(err)
 }
 

@@ -175,7 +175,7 @@ func revokeKeyAtHome(cmd *cobra.Command, prefix string, compromisedAt time.Time)
 	}
 	warnOfUnrecordedDate(cmd, &revoked.Key, compromisedAt)
 	if err := unfinishedRevocation(cmd,
-		confirmKeyRevocation(cmd, id, home, fingerprint, compromisedAt),
+		confirmKeyRevocation(cmd, id, home, fingerprint, revoked.Key.RevokedAt, compromisedAt),
 		vouchForRevoked(cmd, id, home, fingerprint, compromisedAt),
 		declareTheft(cmd, id, home, fingerprint, compromisedAt),
 	); err != nil {
