@@ -90,6 +90,7 @@ type Log struct {
 
 	openedAt    uint64         // the sequence of the first row after Open
 	damageNotes rate.Sometimes // logs a damaged pack the first time that one is met
+	spans       knownSpans
 
 	mu        sync.Mutex
 	waiting   *group

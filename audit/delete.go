@@ -38,7 +38,8 @@ func (l *Log) Forget(ctx context.Context, account string) error {
 	}
 	return l.db.Update(func(tx kv.Tx) error {
 		var sequences []uint64
-		l.noteDamage((&Query{Of: []string{account}}).each(l.in(tx), func(row numbered) bool {
+		s := search{Query: &Query{Of: []string{account}}}
+		l.noteDamage(s.each(l.in(tx), func(row numbered) bool {
 			sequences = append(sequences, row.sequence)
 			return true
 		}))
@@ -65,6 +66,7 @@ func (l *Log) expire() (more bool, err error) {
 		return false, err
 	}
 	last := sequences[len(sequences)-1]
+	l.spans.forget(last)
 	return more, l.db.Update(func(tx kv.Tx) error {
 		if err := l.in(tx).remove(sequences); err != nil {
 			return err

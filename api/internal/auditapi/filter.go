@@ -1,14 +1,17 @@
 package auditapi
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"mirnode/api/internal/wire"
 	"mirnode/audit"
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/format/strictjson"
 )
 
 // rowFilters are the parameters that select rows by a field. A value that no row can have is refused:
@@ -62,6 +65,7 @@ func ReadRowRequest(query string) (r RowRequest, err error) {
 	r.Limit, faults[2] = wire.PageSize(values)
 	r.From, faults[3] = wire.CursorNumber(cmp.Or(values.Get("cursor"), "0"))
 	r.Match, faults[4] = RowMatcher(values)
+	r.Subject = strings.ToLower(values.Get("subject"))
 	switch {
 	case !r.Before.IsZero() && r.After.After(r.Before):
 		err = wire.BadRequest("swap them", "the parameter after is later than the parameter before")
@@ -78,17 +82,23 @@ func ReadRowRequest(query string) (r RowRequest, err error) {
 
 // RowMatcher returns what selects the rows that the parameters name, or nil for all rows.
 func RowMatcher(values wire.ParameterValues) (match func(row []byte) bool, err error) {
-	filtered := false
+	var texts [][]byte // that a matching row contains, in lower case
 	for _, filter := range rowFilters {
 		if values.Has(filter.name) && !filter.form.MatchString(values.Get(filter.name)) {
 			return nil, wire.BadRequest("use "+filter.like, "the value of %s is not valid", filter.name)
 		}
-		filtered = filtered || values.Has(filter.name)
+		if values.Has(filter.name) {
+			texts = append(texts, strictjson.AppendString(nil, strings.ToLower(values.Get(filter.name))))
+		}
 	}
-	if !filtered {
+	if len(texts) == 0 {
 		return nil, nil
 	}
 	return func(text []byte) bool {
+		lower := bytes.ToLower(text)
+		if slices.ContainsFunc(texts, func(wanted []byte) bool { return !bytes.Contains(lower, wanted) }) {
+			return false // this spares most rows the decoding, which costs far more
+		}
 		var row client.AuditRow
 		_ = json.Unmarshal(text, &row) // a damaged one matches nothing
 		for _, filter := range rowFilters {

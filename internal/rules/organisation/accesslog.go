@@ -40,7 +40,7 @@ func (r *Rules) RowsForKey(q *audit.Query, caller *hosted.Caller, organisation s
 		issuer, match := caller.Issuer, q.Match
 		q.Match = func(text []byte) bool {
 			var row client.AuditRow
-			return json.Unmarshal(text, &row) == nil && row.MIR.Issuer == issuer && (match == nil || match(text))
+			return (match == nil || match(text)) && json.Unmarshal(text, &row) == nil && row.MIR.Issuer == issuer
 		}
 	}
 	return nil
