@@ -49,9 +49,22 @@ func (f *Filter) Check() error {
 }
 
 func (f *Filter) passes(e *client.FeedEvent) bool {
-	return e.Type == client.FeedTest || e.Type == client.FeedGap ||
-		(len(f.Types) == 0 || slices.Contains(f.Types, e.Type)) && (e.Alert || !f.Alerts) &&
-			(f.Subject == "" || f.Subject == e.Data.Subject)
+	return passesEveryFilter(e.Type) || (f.admits(e.Type, e.Alert) && (f.Subject == "" || f.Subject == e.Data.Subject))
+}
+
+func passesEveryFilter(typ string) bool { return typ == client.FeedTest || typ == client.FeedGap }
+
+func (f *Filter) admits(typ string, alert bool) bool {
+	return (len(f.Types) == 0 || slices.Contains(f.Types, typ)) && (alert || !f.Alerts)
+}
+
+// dropsUnread reports whether a stored event cannot pass, which it tells without the cost of decoding. The
+// event's own type precedes that in its data, and no text in JSON has a bare quotation mark.
+func (f *Filter) dropsUnread(stored []byte) bool {
+	_, rest, found := bytes.Cut(stored, []byte(`"type":"`))
+	typ, _, _ := bytes.Cut(rest, []byte(`"`))
+	alert := !bytes.Contains(stored, []byte(`"alert":false`))
+	return found && !passesEveryFilter(string(typ)) && !f.admits(string(typ), alert)
 }
 
 // Event is an event as readers get it. They share it, and must not change it.
@@ -161,39 +174,49 @@ func (r *Reader) Read(ctx context.Context) (passed []*Event, err error) {
 	if !r.More() {
 		return nil, nil
 	}
-	var events []*Event
 	next, adjacent := r.topic.await(r.batch)
-	if adjacent && r.batch.events != nil {
-		events = r.batch.events
-	} else if events, err = r.readFile(ctx); err != nil || len(events) >= PageEvents {
-		next = nil
+	if !adjacent || r.batch.events == nil {
+		var more bool
+		if passed, more, err = r.readFile(ctx); err != nil || more {
+			next = nil
+		}
+		r.batch = next
+		return passed, err
 	}
-	r.batch = next
-	for _, e := range events {
+	for _, e := range r.batch.events {
 		if e.Cursor > r.Cursor {
 			if r.Cursor = e.Cursor; r.filter.passes(&e.FeedEvent) {
 				passed = append(passed, e)
 			}
 		}
 	}
-	return passed, err
+	r.batch = next
+	return passed, nil
 }
 
-func (r *Reader) readFile(ctx context.Context) ([]*Event, error) {
+// readFile moves the cursor past up to PageEvents events of the file, and returns those that pass the
+// filter. more reports that the file may have further events. After an error, the cursor has not moved.
+func (r *Reader) readFile(ctx context.Context) (passed []*Event, more bool, err error) {
 	var events []numbered
 	var w struct{ Domain string }
-	issuer := []byte(r.issuer)
-	err := r.f.db.View(func(tx kv.Tx) error {
-		if last := tx.Bucket(expiredBucket).Get(issuer); last != nil && r.Cursor > 0 && r.Cursor < idOf(last) {
-			id := idOf(last)
-			gap := client.FeedEvent{ID: strconv.FormatUint(id, 10), Type: client.FeedGap,
-				Time: time.UnixMicro(int64(id))}
-			events = append(events, numbered{id, gap})
+	issuer, cursor := []byte(r.issuer), r.Cursor
+	left := PageEvents
+	err = r.f.db.View(func(tx kv.Tx) error {
+		if last := tx.Bucket(expiredBucket).Get(issuer); last != nil && cursor > 0 && cursor < idOf(last) {
+			cursor = idOf(last)
+			gap := client.FeedEvent{ID: strconv.FormatUint(cursor, 10), Type: client.FeedGap,
+				Time: time.UnixMicro(int64(cursor))}
+			events = append(events, numbered{cursor, gap})
+			left--
 		}
 		c := tx.Bucket(eventsBucket).Cursor()
-		k, v := c.Seek(eventKey(r.issuer, r.Cursor+1))
-		for ; bytes.HasPrefix(k, issuer) && len(events) < PageEvents; k, v = c.Next() {
-			e := numbered{id: idOf(k)}
+		for k, v := c.Seek(eventKey(r.issuer, cursor+1)); bytes.HasPrefix(k, issuer) && left > 0; k, v = c.Next() {
+			cursor = idOf(k)
+			left--
+			if r.filter.dropsUnread(v) {
+				continue
+			}
+			e := numbered{id: cursor}
 			if err := json.Unmarshal(v, &e.FeedEvent); err != nil {
 				return err
 			}
@@ -210,9 +233,11 @@ func (r *Reader) readFile(ctx context.Context) ([]*Event, error) {
 		}
 	}
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return encode(events), nil
+	r.Cursor = cursor
+	events = slices.DeleteFunc(events, func(e numbered) bool { return !r.filter.passes(&e.FeedEvent) })
+	return encode(events), left == 0, nil
 }
 
 // completeClaim adds what the file does not have, unless the claim is gone.
