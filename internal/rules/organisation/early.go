@@ -9,7 +9,6 @@ import (
 	"mirnode/client"
 	"mirnode/internal/rules/checklist"
 	"mirnode/issuers"
-	"mirnode/protocol"
 )
 
 // Lists has an issuer's denials and its other statements: an *assertions.Service.
@@ -33,10 +32,13 @@ func (r *Rules) SignedBeforeDomain(ctx context.Context, issuer string) (found []
 	}
 	// A domain's age can be inherited, and then begins before its verification.
 	verified := slices.MaxFunc([]time.Time{state.Since, state.Record.VerifiedAt}, time.Time.Compare)
+	// This node has dated both the verification and the statements. A margin for differing clocks would
+	// make every request read the archive that an issuer signs right after its verification.
+	before := verified.Add(time.Millisecond)
 	for _, denials := range []bool{true, false} {
 		listing := assertions.Listing{
 			Name: issuer, Issuers: []*issuers.State{state}, Denials: denials,
-			Limit: searchedAtOnce, Before: verified.Add(protocol.ClockSkew),
+			Limit: searchedAtOnce, Before: before,
 		}
 		for range maxEarlySearched / searchedAtOnce {
 			page, next, err := r.Lists.Listed(ctx, listing)
