@@ -37,7 +37,7 @@ RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
 # These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks, or
 # compare dozens of videos. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|AFakeIsTold.*)$$
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|NoReadGrows.*|AFakeIsTold.*)$$
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
 TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
 # Unlike the other targets, `make soak` keeps its files on a real disk, unless a part says otherwise.
@@ -258,6 +258,7 @@ soak-sockets: deps test-program
 soak-programs: deps test-program
 	scripts/test-deps soak
 	$(SOAK_TEST) -run EveryBenchmark ./bench
+	$(IN_MEMORY) $(SOAK_TEST) -run NoReadGrows ./test/federation
 	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
 	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
 	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
