@@ -71,7 +71,7 @@ func (m *member) wantNoProblems() {
 	})
 	for _, p := range ownProblems(slices.Concat(status.Problems, problems.Pending(status))) {
 		if p.Name != problems.Unpublished || isNamed {
-			m.wrongf("a healthy node has the problem "+p.Name, "%s", p.Message)
+			m.wrongf("a healthy node has the problem "+p.Name, "%s (%s)", p.Message, p.Remedy)
 		}
 	}
 }
