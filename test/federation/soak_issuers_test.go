@@ -69,7 +69,7 @@ func testManyIssuers(t *testing.T) {
 	w.Must(w.Start(t.Context(), namedHome), w.Start(t.Context(), relayedHome))
 	time.Sleep(time.Minute)
 	w.awaitFirstChecks(namedHome)
-	t.Logf("the named home has checked the other one's issuers with %d DNS queries", queries.Swap(0))
+	t.Logf("the homes sent %d DNS queries before the others joined", queries.Swap(0))
 
 	heapBefore, began := liveHeap(), time.Now()
 	w.Must(w.Start(t.Context(), newPeer))
@@ -91,7 +91,7 @@ func testManyIssuers(t *testing.T) {
 		t.Errorf("the peer checked all domains in %v, want at least %v", took, least)
 	}
 	time.Sleep(time.Minute)
-	t.Logf("the peer and the mirror took %v, and together %d DNS queries and %d MB of live heap",
+	t.Logf("the peer and the mirror took %v, in which all four sent %d DNS queries, and their live heap grew by %d MB",
 		took.Round(time.Second), queries.Load(), (liveHeap()-heapBefore)/1e6)
 
 	for _, file := range files {
