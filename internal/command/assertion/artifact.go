@@ -142,6 +142,10 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 	}
 	a.hash, a.size = hex.EncodeToString(h.Sum(nil)), uint64(size)
 	a.signed = signed.text()
+	if cmd.Annotations[checksSigned] != "" && a.signed == nil && mentionsClaims(start) {
+		cli.Note(cmd, "%s may contain claims, but it is not a single claim, so none was verified. To verify them, "+
+			"run: mir claim verify FILE", cli.InputName(path))
+	}
 	a.scanned = spool.Open(cmd.Context())
 	a.mime = cmp.Or(a.scanned.MediaType(), a.mime)
 	a.digest, a.digestError = findDigest(start)

@@ -27,6 +27,9 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	page := cli.NewPage(out)
 	if l.signed.found() && reading.State == words.None && len(l.Assertions) == 0 && l.filter == (client.Filter{}) {
 		page.Text("\n" + page.Bold("Statements about the file itself"))
+		if l.signed.Claim != nil && l.signed.Claim.IsRejected() {
+			reading.Caveat = "" // it would say that the file may well be genuine
+		}
 		describeReading(page, reading)
 		if more {
 			page.Line()
@@ -115,7 +118,9 @@ func describeReading(page *cli.Page, r *words.Reading) {
 			page.Add("source", quote.Link)
 		}
 	}
-	page.Sentence(cli.Trusted(strings.TrimSpace(r.Caveat + " " + r.Others)))
+	if caveat := strings.TrimSpace(r.Caveat + " " + r.Others); caveat != "" {
+		page.Sentence(cli.Trusted(caveat))
+	}
 }
 
 // conflictLine returns the line that scripts look for if the file is disputed, or "".

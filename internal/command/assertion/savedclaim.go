@@ -15,6 +15,9 @@ import (
 	"mirnode/protocol"
 )
 
+// openKeyEnd begins the line about what no saved proof of a claim can show.
+const openKeyEnd = "that its key has not been revoked or stolen"
+
 // verifySavedClaim verifies the claim in a saved proof, and says what has become of its key.
 func verifySavedClaim(
 	cmd *cobra.Command, saved *proof.SavedClaim, retired proof.RetiredKeys, network protocol.Network,
@@ -47,8 +50,7 @@ func verifySavedClaim(
 	} else if hasExpired(c, keys) {
 		r.Changed = append(r.Changed, "its key has expired, and whoever still has it can backdate a claim")
 	}
-	r.Open = append(r.Open, "that its key has not been revoked or stolen: to ask a node, run mir claim get "+
-		c.ID()+" --verify"+sameMirrorFlag(cmd))
+	r.Open = append(r.Open, openKeyEnd+": to ask a node, run mir claim get "+c.ID()+" --verify"+sameMirrorFlag(cmd))
 	return r.conclude(nil)
 }
 

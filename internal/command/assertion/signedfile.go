@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -151,6 +152,8 @@ func (c *signedChecker) adapt(r *assertionReport) {
 	if r.Accepted() && c.usesNodesKeys() {
 		r.Open = append(r.Open, "WHOSE KEYS THESE ARE: they come from "+c.node.Base.Host+", and no domain was asked")
 	}
+	// The check of the claim itself says what a node knows about its key.
+	r.Open = slices.DeleteFunc(r.Open, func(open string) bool { return strings.HasPrefix(open, openKeyEnd) })
 	if r.Result == cli.ResultUnreachable && r.Hint != cli.HintLeaveMirror {
 		r.Hint = "This is not a verdict. Try again, or see `mir assertion verify --help` for other sources of keys."
 	}

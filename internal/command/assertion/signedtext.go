@@ -53,8 +53,19 @@ func (s *signedText) text() []byte {
 		return text
 	}
 	var members map[string]json.RawMessage
-	if json.Unmarshal(text, &members) != nil || members["mir"] == nil || members["sig"] == nil {
-		return nil
+	switch {
+	case json.Unmarshal(text, &members) != nil:
+	case members["mir"] != nil && members["sig"] != nil:
+		return text
+	case members["claimId"] != nil && bytes.HasPrefix(members["claim"], []byte("{")): // a node's answer
+		return members["claim"]
 	}
-	return text
+	return nil
+}
+
+// mentionsClaims reports whether a file's beginning looks like that of a claim, or of a list of claims.
+func mentionsClaims(start []byte) bool {
+	text := bytes.TrimSpace(textfile.Decode(start))
+	isJSON := bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("["))
+	return isJSON && bytes.Contains(text, []byte("keyFingerprint")) && bytes.Contains(text, []byte("subject"))
 }

@@ -2,6 +2,7 @@ package claim
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -109,10 +110,16 @@ func (c *Checker) fetch(id string) (*Check, error) {
 		return c.logged(claim, stored), nil
 	}
 	fault := *cli.FaultOf(err)
-	if fault.Refusal == nil || fault.Refusal.Status != http.StatusNotFound {
+	switch {
+	case fault.Refusal == nil:
+		return nil, err
+	case fault.Refusal.Status == http.StatusNotFound:
+		fault.Message = c.node.Base.Host + " has no public record of " + id
+	case fault.Refusal.Status == http.StatusGone && fault.Refusal.Withheld == nil:
+		fault.Message, fault.Hint = c.node.Base.Host+" says that "+id+" was erased", ""
+	default:
 		return nil, err
 	}
-	fault.Message = c.node.Base.Host + " has no public record of " + id
 	return nil, cli.Rejected(&fault)
 }
 
@@ -156,7 +163,7 @@ func (c *Checker) findKeys() error {
 	declared := cli.HasOwnMirror(c.cmd)
 	c.mirror = !given && (declared || c.node.IsLocalMirror())
 	if !declared && (c.mirror || c.TrustNode) {
-		c.keys = ownmirror.Keys{Mirror: c.node.Pinned()}
+		c.keys = nodeKeys{ownmirror.Keys{Mirror: c.node.Pinned()}}
 		return nil
 	}
 	keys, err := keysource.ForClaims(c.cmd)
@@ -164,6 +171,19 @@ func (c *Checker) findKeys() error {
 		c.keys, c.close = keys, keys.Close
 	}
 	return err
+}
+
+// nodeKeys are the keys that a node reports. It may have failed to reach the domain, so a key that it lacks
+// is no reason to reject a claim.
+type nodeKeys struct{ verifier.KeySource }
+
+// FindKey implements verifier.KeySource.
+func (n nodeKeys) FindKey(ctx context.Context, domain, fingerprint string) (protocol.FoundKey, error) {
+	key, err := n.KeySource.FindKey(ctx, domain, fingerprint)
+	if _, lacks := errors.AsType[*protocol.Error](err); lacks {
+		return key, errors.New("the node does not know its key as one that " + domain + " currently publishes")
+	}
+	return key, err
 }
 
 // noteMissing records why the node has not returned the claim.
@@ -181,8 +201,8 @@ func (k *Check) noteMissing(err error) {
 	}
 }
 
-// judgeKeyNow adds what the node knows about the key of a claim that has no log's time. Every end of the key
-// then counts. As at a node's POST /verify, a revoked key is a rejection, and any other end is a warning.
+// judgeKeyNow adds what the node knows about the key of a claim that has no log's time. A revoked or stolen
+// key is a rejection, since a thief could otherwise do better by not submitting. An expiry is only a warning.
 func (c *Checker) judgeKeyNow(k *Check) {
 	report, _, err := cli.Get[client.KeyReport](c.node, "/domains/"+url.PathEscape(k.claim.Host())+"/keys")
 	if err != nil {
@@ -193,12 +213,14 @@ func (c *Checker) judgeKeyNow(k *Check) {
 	if note == "" {
 		return
 	}
-	k.Warning = "the node says that " + note
-	if k.KeyStatus.Status == client.KeyRevoked && k.Signature == signatureValid {
+	if keyend.OfClaim(k.KeyStatus).Disowned() && k.Signature == signatureValid {
 		rejected := verifier.Verdict{Code: protocol.KeyNotFound}
-		k.Result, k.Code, k.Error, k.KeyRevoked = rejected.Result(), rejected.Code, k.Warning, true
-		k.Warning = ""
+		k.Result, k.Code = rejected.Result(), rejected.Code
+		k.Error = "the node says that " + note
+		k.KeyRevoked = k.KeyStatus.Status == client.KeyRevoked
+		return
 	}
+	k.Warning = "the node says that " + note
 }
 
 // keyNow returns the state of a key in a node's report on its domain, or nil if the report lacks that key.

@@ -33,6 +33,9 @@ func signatureOf(verdict verifier.Verdict, err error) string {
 	return signatureUnchecked
 }
 
+// IsRejected reports whether the claim was rejected. It is false if no verdict was possible.
+func (k *Check) IsRejected() bool { return k.Code != "" }
+
 // Page returns the check as text. It keeps the signature, the log and the key apart, because only the first
 // was checked on this machine. name is what the user gave.
 func (k *Check) Page(out io.Writer, name string) *cli.Page {
@@ -50,7 +53,7 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	page.Add("signature", k.aboutSignature())
 	page.Add("log", k.aboutLog())
 	page.Add("key", k.aboutKey())
-	if k.Code != protocol.InvalidSignature {
+	if k.Result == cli.ResultUnreachable { // the other hints are for the signer
 		page.Add("hint", k.Hint)
 	}
 	for _, flag := range k.Flags {
@@ -60,6 +63,9 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	}
 	for _, warning := range k.warnings {
 		page.Add("note", warning)
+	}
+	if k.Record == recordErased {
+		page.Add("note", "An erased claim no longer counts in any history at that node.")
 	}
 	page.Add("subject", k.claim.Subject)
 	page.Fact("metadata", cli.Untrusted(string(k.claim.Metadata())))
@@ -128,14 +134,14 @@ func (k *Check) aboutKey() string {
 		return ""
 	}
 	if k.KeyStatus == nil {
-		return "No node has said whether the key has ended or was reported as stolen."
+		return "It is not known whether the key has ended or was reported as stolen."
 	}
 	note, late := keyend.Judge(k.KeyStatus, k.LoggedAt)
 	if late != nil {
 		note = late.Message
 	}
 	if note != "" {
-		return k.host + " says that " + note + "."
+		return k.host + " says that the claim's " + strings.TrimPrefix(note, "its ") + "."
 	}
 	if k.KeyStatus.Status != client.KeyPublished {
 		return k.host + " says that the domain no longer publishes the key."

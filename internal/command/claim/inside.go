@@ -24,6 +24,9 @@ func hintInside(document []byte, name, command string) string {
 	if bytes.HasPrefix(document, []byte("[")) {
 		return "If it is a list of claims: jq -c '.[]' " + file + " | mir claim " + command + " --ndjson"
 	}
+	if bytes.Contains(document[:min(len(document), 1<<10)], []byte(`name="mir-proof"`)) {
+		return "It is a saved proof. To verify it, run: mir lookup " + file
+	}
 	if cli.IsList(document) {
 		return "To get one claim per line: mir claim " + command + " --ndjson " + file
 	}

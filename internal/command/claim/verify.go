@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -152,6 +153,10 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		}
 		if verdict.Code == protocol.KeyNotFound && verdict.Claim != nil && cli.Flag(cmd, "keys") == "" {
 			report.warnings = append(report.warnings, removedKeyNote(verdict.Claim))
+		}
+		if verdict.Accepted() && err == nil && cli.Flag(cmd, "keys") == "" {
+			report.warnings = append(slices.Clip(report.warnings),
+				"no node was asked whether the key has been revoked or stolen; to ask one, run: mir lookup FILE")
 		}
 		if len(names) > 1 {
 			report.File = name

@@ -19,15 +19,16 @@ func (r Record) IsClaim() bool { return strings.HasPrefix(r.ID, "claim_") }
 const idPattern = `(?P<id>(?:claim|assertion)_[0-9a-fA-F]{64})`
 
 var (
-	bareID = lazyregexp.New(`^` + idPattern + `$`)
+	bareID = lazyregexp.New(`^(?i)` + idPattern + `$`)
 	// recordPath matches the path of a record's page, proof or JSON, also at the end of a sentence.
 	recordPath = lazyregexp.New(`^(?P<prefix>.*)/(?:a|proof|claims|assertions)/` + idPattern + `\b`)
 )
 
-// ParseRecord reads the ID of a claim or an assertion, or an HTTP link to one. The link may be wrapped in
-// that of a mail program. A link with a user name names no record, because its host is easy to misread.
+// ParseRecord reads the ID of a claim or an assertion, or an HTTP link to one. Brackets and punctuation
+// around it are ignored, and the link may be wrapped in that of a mail program. A link with a user name
+// names no record, because its host is easy to misread.
 func ParseRecord(text string) (record Record, found bool) {
-	text = strings.TrimSpace(text)
+	text = strings.Trim(text, " \t\r\n<>()[]\"'.,;")
 	if bareID.MatchString(text) {
 		return Record{ID: strings.ToLower(text)}, true
 	}

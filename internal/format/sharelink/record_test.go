@@ -16,6 +16,8 @@ func TestParseRecord(t *testing.T) {
 		"https://n.test/a/" + claim + "?lang=es":                               {ID: claim, Site: "https://n.test"},
 		"http://n.test:8080/mir/assertions/" + assertion + ".":                 {ID: assertion, Site: "http://n.test:8080/mir"},
 		"https://mail.test/?url=" + url.QueryEscape("https://n.test/a/"+claim): {ID: claim, Site: "https://n.test"},
+		"(" + strings.ToUpper(claim) + ").":                                    {ID: claim},
+		"<https://n.test/a/" + claim + ">":                                     {ID: claim, Site: "https://n.test"},
 		"https://n.test@evil.test/a/" + claim:                                  {},
 		"https://n.test/a/" + digits:                                           {},
 		"https://n.test/a/" + claim + "0":                                      {},
