@@ -36,6 +36,7 @@ const (
 	SearchCutID    SearchKind = "id"       // the beginning of an ID
 	SearchAddress  SearchKind = "address"  // another web address; its domain, or ""
 	SearchFileName SearchKind = "filename" // ""
+	SearchClaim    SearchKind = "claim"    // "" for a signed claim or a part of one
 	SearchText     SearchKind = "text"     // "" for a text that cannot be an issuer's name
 )
 
@@ -60,6 +61,8 @@ var (
 	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
 	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
 	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
+	// The page's script has the same expression, and keeps such texts from being sent.
+	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.
@@ -67,6 +70,9 @@ func ParseSearch(text string) Search {
 	text = strings.TrimSpace(strings.ToValidUTF8(text, ""))
 	if text == "" {
 		return Search{}
+	}
+	if partOfClaim.MatchString(text) { // its hashes are not those of files
+		return Search{Kind: SearchClaim}
 	}
 	if utf8.RuneCountInString(text) > maxSearch {
 		return Search{Kind: SearchText}

@@ -54,6 +54,10 @@ var searches = map[string]string{
 	"holiday.JPG":                               "filename ",
 	digits[:32] + ".jpg":                        "filename ",
 
+	`{"keyFingerprint":"` + digits + `","mir":1}`:       "claim ",
+	`{“keyFingerprint”: “` + digits:                     "claim ",
+	`{"claimId":"claim_` + digits + `","claim":{"sig":`: "claim ",
+
 	"The  Daily Herald":         "page /issuers?name=The+Daily+Herald",
 	"100% News":                 "page /issuers?name=100%25+News",
 	"Studio 20261226":           "page /issuers?name=Studio+20261226",

@@ -465,13 +465,33 @@ async function judge(bytes, keysOf, policy, logged) {
 
 // js/claimcheck.js
 var PATIENCE = 3e4;
+function unwrapClaim(text) {
+  const root2 = parse(bytesOf(text), MAX_DEPTH + 1);
+  if (root2.kind !== "object" || !lookup(root2, "claimId")) return text;
+  let depth = 0;
+  let name = "";
+  let start = 0;
+  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\]]/g)) {
+    if (token === "{" || token === "[") {
+      if (depth === 1) start = index;
+      depth++;
+    } else if (token === "}" || token === "]") {
+      depth--;
+      if (depth === 1 && name === "claim") return text.slice(start, index + 1);
+    } else if (depth === 1) {
+      name = JSON.parse(token);
+    }
+  }
+  return text;
+}
 function parseClaim(signed) {
   const claim = readClaim(bytesOf(signed));
   forms(claim);
   const { type, domain, subject, keyFingerprint } = claim;
   const dated = new Date(Number(claim.at / 1000000n));
   const { text } = canonical(claim.root, false);
-  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, text };
+  const metadata = claim.metadata ? canonical(claim.metadata, false).text : "";
+  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, metadata, text };
 }
 async function ask(path, expected) {
   const response = await fetch(path, { cache: "no-cache", signal: AbortSignal.timeout(PATIENCE) });
@@ -523,5 +543,6 @@ async function checkSignature(claim) {
 export {
   checkSignature,
   findEntry,
-  parseClaim
+  parseClaim,
+  unwrapClaim
 };

@@ -1,6 +1,6 @@
 // The answer about a claim. It keeps three facts apart: this browser's verdict on the signature, the
 // node's record, and the end of the key. words/claim.go words the same headlines for the node.
-import { checkSignature, findEntry, parseClaim } from "./claimcheck.js";
+import { checkSignature, findEntry, parseClaim, unwrapClaim } from "./claimcheck.js";
 import { element, find, hasText, plainText, reason, say } from "./dom.js";
 import { sendsOnlyHash } from "./exact.js";
 import { failed, onRecord } from "./record.js";
@@ -51,6 +51,16 @@ function keyWords(entry, signature) {
   return [...say(`js.claim.key.${keyEnd.cause}`, timeOf(keyEnd.since)), " ", ...say(`js.claim.key.${effect}`)];
 }
 
+/** Shows a signer's text, with escapes for the characters that could reorder it. @param {string} text @returns {Words} */
+function codeWords(text) {
+  const escaped = (/** @type {string} */ character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const code = element("code", "", text.replace(/[\p{Bidi_Control}\p{Cc}\p{Zl}\p{Zp}]/gu, escaped));
+  return text ? [Object.assign(code, { dir: "ltr", translate: false })] : [];
+}
+
+/** Puts a caution directly under the headline. @param {HTMLElement} reading @param {Words} words */
+const caution = (reading, words) => find("h2", reading).after(element("p", "caution", ...words));
+
 /** Returns the rows of a list of facts, without those that have no words. @param {Record<string, Words>} facts by label */
 function rowsOf(facts) {
   return Object.entries(facts)
@@ -70,6 +80,8 @@ function showFacts(reading, claim, entry, signature) {
     "js.claim.dated": forged ? [] : dated,
     "fact.recorded": entryWords(entry),
     "js.claim.key": forged ? [] : keyWords(entry, signature),
+    "fact.subject": forged ? [] : codeWords(claim.subject),
+    "js.claim.metadata": forged ? [] : codeWords(claim.metadata),
   });
   find(".facts dl", reading).replaceChildren(...rows);
   reading.dataset.signature = signature.state;
@@ -103,26 +115,36 @@ function readingOf(claim, entry, signature) {
   const reading = confirmed
     ? newReading("confirmed", headlineOf(claim, true), say("state.claim.caveat"))
     : newReading("doubtful", headlineOf(claim, false), say("state.unconfirmed.caveat"));
-  const caution = (/** @type {Words} */ words) => find("h2", reading).after(element("p", "caution", ...words));
   // Only a valid signature shows that the erased claim was this one.
-  if (entry.state === "erased" && signature.state === "valid") caution(say("js.claim.erased"));
-  if (signature.keyEnd) caution(say(`js.claim.key.${signature.keyEnd.cause}`, timeOf(signature.keyEnd.since)));
+  if (entry.state === "erased" && signature.state === "valid") caution(reading, say("js.claim.erased"));
+  if (signature.keyEnd) caution(reading, say(`js.claim.key.${signature.keyEnd.cause}`, timeOf(signature.keyEnd.since)));
   return reading;
 }
 
 /** @param {string} href @param {string} key of its text */
 const link = (href, key) => element("p", "", Object.assign(element("a", "", ...say(key)), { href }));
 
+/** Reports whether the node has this very claim, and therefore knows its domain. @param {string} signed */
+export async function isLogged(signed) {
+  try {
+    const claim = parseClaim(signed);
+    return (await findEntry(claim.id, claim)).state === "logged";
+  } catch {
+    return false;
+  }
+}
+
 /**
- * Checks a claim that the reader has supplied, and returns the answer.
+ * Checks a claim that the reader has supplied, alone or in a node's answer, and returns the result.
  * @param {string} signed @param {boolean} [mayNameDomain] whether the node may learn a domain that it does not know of
+ * @param {() => Promise<HTMLElement>} [verify] makes the result again once the reader has agreed to that
  * @returns {Promise<HTMLElement>}
  */
-export async function aboutClaim(signed, mayNameDomain = !sendsOnlyHash()) {
+export async function aboutClaim(signed, mayNameDomain = !sendsOnlyHash(), verify = () => aboutClaim(signed, true)) {
   /** @type {Claim} */
   let claim;
   try {
-    claim = parseClaim(signed);
+    claim = parseClaim(unwrapClaim(signed));
   } catch (error) {
     return newReading("refused", say("js.claim.malformed"), say("js.claim.malformed.caveat", reason(error)));
   }
@@ -135,20 +157,24 @@ export async function aboutClaim(signed, mayNameDomain = !sendsOnlyHash()) {
   const isOnRecord = entry.state === "logged" && signature.state !== "forged";
   const reading = isOnRecord ? await onRecord(claim.id) : readingOf(claim, entry, signature);
   showFacts(reading, claim, entry, signature);
+  if (isOnRecord && signature.state !== "valid") caution(reading, say("js.claim.unverified"));
   if (entry.state === "different") {
     const { lang } = document.body.dataset;
     reading.append(link(`/a/${claim.id}${lang ? `?lang=${lang}` : ""}`, "js.claim.original"));
   }
-  if (signature.state === "unsent") reading.append(offerToVerify(signed, reading));
+  if (signature.state === "unsent") reading.append(offerToVerify(verify, reading));
   if (!isOnRecord) reading.append(element("p", "quiet", element("small", "", ...say("js.claim.private"))));
   return reading;
 }
 
-/** Returns the button with which a reader agrees to send a claim's domain. @param {string} signed @param {HTMLElement} reading */
-function offerToVerify(signed, reading) {
+/**
+ * Returns the button with which a reader agrees to send a claim's domain.
+ * @param {() => Promise<HTMLElement>} verify @param {HTMLElement} reading
+ */
+function offerToVerify(verify, reading) {
   const button = element("button", "", ...say("js.claim.verify"));
   button.addEventListener("click", async () => {
-    const verified = await aboutClaim(signed, true).catch(failed);
+    const verified = await verify().catch(failed);
     reading.replaceWith(verified);
     Object.assign(verified.querySelector("h2") ?? verified, { tabIndex: -1 }).focus();
   });
@@ -159,6 +185,7 @@ function offerToVerify(signed, reading) {
 async function verifyShown(reading) {
   const entry = await findEntry(String(reading.dataset.claim));
   if (entry.state === "logged") showFacts(reading, entry.claim, entry, await checkSignature(entry.claim));
+  if (reading.dataset.signature !== "valid") caution(reading, say("js.claim.unverified"));
 }
 
 const shown = /** @type {HTMLElement | null} */ (document.querySelector("main > [data-claim]"));

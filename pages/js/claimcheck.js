@@ -10,7 +10,10 @@ import { theftOfClaims } from "./mir/keys.js";
 import { Rejection } from "./mir/rejection.js";
 import { sha256 } from "./mir/sha256.js";
 
-/** @typedef {{id: string, type: string, domain: string, subject: string, dated: Date, keyFingerprint: string, text: string}} Claim */
+/**
+ * @typedef {{id: string, type: string, domain: string, subject: string, dated: Date, keyFingerprint: string,
+ *   metadata: string, text: string}} Claim
+ */
 /** @typedef {{cause: import("./mir/keyend.js").Cause, since: Date}} KeyEnd */
 /**
  * What the node has under a claim's ID. A forged copy has the genuine claim's ID, hence the state "different".
@@ -25,7 +28,33 @@ import { sha256 } from "./mir/sha256.js";
 const PATIENCE = 30_000; // milliseconds
 
 /**
- * Reads a claim without verifying it, or throws a Rejection. The result has its canonical record as `text`.
+ * Returns the claim in a node's answer to GET /claims/ID exactly as it is spelled there, and any other
+ * JSON as it is. It throws a Rejection if the text is not strict JSON.
+ * @param {string} text
+ */
+export function unwrapClaim(text) {
+  const root = parse(bytesOf(text), MAX_DEPTH + 1);
+  if (root.kind !== "object" || !lookup(root, "claimId")) return text;
+  let depth = 0;
+  let name = "";
+  let start = 0;
+  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\]]/g)) {
+    if (token === "{" || token === "[") {
+      if (depth === 1) start = index;
+      depth++;
+    } else if (token === "}" || token === "]") {
+      depth--;
+      if (depth === 1 && name === "claim") return text.slice(start, index + 1);
+    } else if (depth === 1) {
+      name = JSON.parse(token);
+    }
+  }
+  return text;
+}
+
+/**
+ * Reads a claim without verifying it, or throws a Rejection. The result has its canonical record as `text`,
+ * and its metadata as canonical JSON or "".
  * @param {string} signed @returns {Claim}
  */
 export function parseClaim(signed) {
@@ -34,7 +63,8 @@ export function parseClaim(signed) {
   const { type, domain, subject, keyFingerprint } = claim;
   const dated = new Date(Number(claim.at / 1_000_000n));
   const { text } = canonical(claim.root, false);
-  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, text };
+  const metadata = claim.metadata ? canonical(claim.metadata, false).text : "";
+  return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, metadata, text };
 }
 
 /** Asks the node, and throws its reason unless the status is expected. @param {string} path @param {number[]} expected */

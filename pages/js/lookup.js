@@ -1,6 +1,7 @@
 // The look-up page: files are hashed and claims are verified here, and neither is ever sent.
 import { verifyHere } from "./buttons.js";
 import { element, find, plainText, say } from "./dom.js";
+import { sendsOnlyHash } from "./exact.js";
 import { onFiles, textOf } from "./files.js";
 import { onPaste } from "./paste.js";
 import { aboutFile, failed, onRecord } from "./record.js";
@@ -17,50 +18,69 @@ const PART_OF_CLAIM = /["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s
 /** @type {WeakSet<File>} the files that stand for a pasted text */
 const pasted = new WeakSet();
 
-/** Reports whether a file's text is meant as one signed claim. It need not be valid. @param {string} text */
+/** Reports whether a file's text is meant as one claim, or as a node's answer with one. @param {string} text */
 function isClaim(text) {
   try {
     const members = JSON.parse(text);
-    return "mir" in members && "sig" in members;
+    return ("mir" in members && "sig" in members) || ("claimId" in members && "claim" in members);
   } catch {
     return false;
   }
 }
 
-/** Loads the verifier only now, because most readers never need it. @param {string} signed */
-async function aboutClaim(signed) {
-  const claims = await import("./claim.js").catch(() => Promise.reject(new Error(plainText("js.unreachable"))));
-  return claims.aboutClaim(signed);
+/** Recognises a list of claims, or a damaged claim, by its beginning. @param {File} file */
+async function mayContainClaims(file) {
+  const text = await textOf(file.slice(0, 65_536));
+  return /^\s*[{[]/.test(text) && text.includes("keyFingerprint") && text.includes("subject");
 }
 
-/** Checks a claim, and adds any statements about the file that it came in. @param {string} signed @param {string} hash */
-async function aboutClaimFile(signed, hash) {
-  const [claim, file] = await Promise.all([aboutClaim(signed), onRecord(hash).catch(failed)]);
+/** Loads the verifier only now, because most readers never need it. */
+const loadClaims = () => import("./claim.js").catch(() => Promise.reject(new Error(plainText("js.unreachable"))));
+
+/** @param {string} text @param {boolean} [mayNameDomain] */
+const aboutClaim = async (text, mayNameDomain) => (await loadClaims()).aboutClaim(text, mayNameDomain);
+
+/** Adds any statements about a file to the answer about its content. @param {HTMLElement | Promise<HTMLElement>} content @param {string} hash */
+async function withStatements(content, hash) {
+  const [claim, file] = await Promise.all([content, onRecord(hash).catch(failed)]);
   if (file.dataset.state === "none") return claim;
   return element("div", "", claim, element("p", "eyebrow", ...say("js.claim.file")), file);
 }
 
-/** aboutProof checks a saved proof, and adds what is on record today. @param {string} page */
-async function aboutProof(page) {
+/**
+ * Checks a saved proof, and adds what is on record today.
+ * @param {string} page @param {boolean} [mayNameDomain] @returns {Promise<HTMLElement>}
+ */
+async function aboutProof(page, mayNameDomain = !sendsOnlyHash()) {
+  const signed = claimIn(page);
+  if (signed && !mayNameDomain) {
+    const claims = await loadClaims();
+    if (!(await claims.isLogged(signed))) return claims.aboutClaim(signed, false, () => aboutProof(page, true));
+  }
   const box = element("div", "check");
   const verified = await showSteps(box, () => verifyHere(page), "js.limits.dropped");
   if (!verified) return box;
-  const today = verified.claim ? aboutClaim(claimIn(page)) : onRecord(verified.assertions[0].artifactHash);
+  const today = verified.claim ? aboutClaim(signed, mayNameDomain) : onRecord(verified.assertions[0].artifactHash);
   return element("div", "", box, element("p", "eyebrow", ...say("js.today")), await today.catch(failed));
 }
 
-/** Returns the claim in a saved proof that has been verified. @param {string} page */
+/** Returns the claim in a saved proof, or "" if it has none. @param {string} page */
 function claimIn(page) {
-  const [, rest] = page.split('<script type="application/json" id="mir-proof">');
-  return String(JSON.parse(rest.split("</script>")[0]).claim.record);
+  try {
+    const [, rest] = page.split('<script type="application/json" id="mir-proof">');
+    return String(JSON.parse(rest.split("</script>")[0]).claim.record);
+  } catch {
+    return "";
+  }
 }
 
 /** @type {import("./results.js").Answer} */
 async function answer(file, hash, status) {
   const text = file.size <= MAX_SAVED_BYTES ? await textOf(file) : "";
   if (pasted.has(file)) return aboutClaim(text);
-  if (isClaim(text)) return aboutClaimFile(text, hash);
+  if (isClaim(text)) return withStatements(aboutClaim(text), hash);
   if (/^\s*</.test(text) && text.includes('="mir-proof"')) return aboutProof(text);
+  if (await mayContainClaims(file)) return withStatements(element("p", "caution", ...say("js.claim.several")), hash);
   return aboutFile(file, hash, status);
 }
 
@@ -103,3 +123,7 @@ document.addEventListener("paste", (event) => {
 find("form").addEventListener("submit", (event) =>
   takeClaim(event, /** @type {HTMLInputElement} */ (find("#q")).value),
 );
+// Only now is it safe to put a claim into the search box.
+find("#q").removeAttribute("pattern");
+find("#q").removeAttribute("title");
+find("#examples span").hidden = false;

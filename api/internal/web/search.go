@@ -27,11 +27,15 @@ type Prefixes interface {
 	ArtifactsWithPrefix(ctx context.Context, prefix string, limit int) (found [][32]byte, more bool, err error)
 }
 
-// lookupPage is GET /, with the search box. Programs get no page here, only a redirect.
+// lookupPage is GET /, with the search box. Programs get no page here, only a redirect or an error.
 func (a *API) lookupPage(c *gin.Context) error {
 	c.Writer.Header().Add("Vary", "Accept")
 	text := c.Query("q")
 	if !wire.WantsPage(c) {
+		if pages.ParseSearch(text).Kind == pages.SearchClaim {
+			return wire.BadRequest("check it on your own device with `mir claim verify FILE`",
+				"this is a signed claim, and the search does not check claims")
+		}
 		next := "/docs"
 		if id := pages.FindID(text); id != "" {
 			next = "/a/" + id

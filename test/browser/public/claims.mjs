@@ -50,7 +50,8 @@ async function expectAnswer(page, want) {
   const got = await reading.evaluate((card) => {
     const labels = [...card.querySelectorAll(".facts dt")];
     const facts = labels.map((label) => [label.textContent, label.nextElementSibling.textContent]);
-    return { headline: card.querySelector("h2").textContent, ...Object.fromEntries(facts) };
+    const caution = card.querySelector("h2 + .caution")?.textContent;
+    return { headline: card.querySelector("h2").textContent, caution, ...Object.fromEntries(facts) };
   });
   for (const [name, text] of Object.entries(want)) {
     const matches = text instanceof RegExp ? text.test(got[name]) : (got[name] ?? null) === text;
@@ -69,6 +70,8 @@ const ofStored = {
   Dated: `${DATE}, 03:00 UTC according to the signer`,
   Recorded: /UTC according to the log$/,
   Key: /valid when the claim was logged/,
+  Metadata: '{"note":"secret stored","order":12345678901234567000}',
+  caution: /^This claim is dated before its key/, // and not that the signature is unverified
 };
 
 test("a stored claim gets the same answer as a file, in a proof and by its ID", async (t) => {
@@ -96,6 +99,8 @@ test("a claim that was never submitted is verified on the device, even if it is 
     Signature: VERIFIED,
     Recorded: `${NO_RECORD}.`,
     Key: /valid today/,
+    Pseudonym: subject,
+    Metadata: /"secret unsent"/,
   };
   await page.evaluate((text) => navigator.clipboard.writeText(text), `Here is my receipt:\n${unsent.content}\nThanks`);
   await page.getByRole("searchbox").press("ControlOrMeta+V");
@@ -120,7 +125,7 @@ test("a claim that was never submitted is verified on the device, even if it is 
 test("a forged copy gets none of the genuine claim's facts", async (t) => {
   const { page } = await openLookUp(t);
   const changed = ({ content }, from, to) => file("changed.json", content.replace(from, to));
-  const ofForged = { headline: FORGED, Dated: null, Recorded: new RegExp(`^${NO_RECORD}`), Key: null };
+  const ofForged = { headline: FORGED, Dated: null, Recorded: new RegExp(`^${NO_RECORD}`), Key: null, Metadata: null };
   await check(page, changed(stored, "567000", "567001"), ofForged); // JSON.parse reads both as the same number
   await look(page, "claim-forged");
   await check(page, changed(stored, "bakery.test", "shop.test"), ofForged);
@@ -139,15 +144,76 @@ test("a key that cannot be found is no verdict", async (t) => {
   await check(page, sign("stranger", { key: "shop.pem" }), { headline, Signature: /not find its key/, Key: null });
   await page.route("**/domains/*/keys", (route) => route.abort());
   await check(page, unsent, { headline, Signature: /not responding\. This does not mean that it is forged/ });
+
+  const unverified = { headline: ofStored.headline, caution: /only this server's word/ };
+  await check(page, stored, unverified);
+  await look(page, "claim-unverified");
+  const own = await open(t, null);
+  await own.route("**/domains/*/keys", (route) => route.fulfill({ json: { keys: [] } }));
+  await own.goto(`/a/${stored.id}`);
+  await expectAnswer(own, { ...unverified, Signature: /not find its key/ });
+});
+
+test("the search box neither invites nor sends a claim until the script runs", async (t) => {
+  const invitation = (page) => page.getByText("You can also paste a signed claim").isVisible();
+  for (const javaScriptEnabled of [false, true]) {
+    const page = await open(t, null, { javaScriptEnabled });
+    await page.route("**/js/lookup.js", (route) => route.abort());
+    await page.goto("/");
+    assert.equal(await invitation(page), false);
+    await page.getByRole("searchbox").fill(unsent.content.trim());
+    await page.keyboard.press("Enter");
+    assert.equal(await page.locator("#q:invalid").count(), 1);
+    assert.equal(page.url(), `${site}/`);
+  }
+
+  const address = `/?q=${encodeURIComponent(unsent.content)}`;
+  const page = await open(t, address);
+  await see(page, "This is a signed claim, and it was not checked");
+  assert.equal(await invitation(page), true);
+  const answer = await fetch(site + address, { redirect: "manual" });
+  assert.match(`${answer.status} ${await answer.text()}`, /^400 .*this is a signed claim/s);
+});
+
+test("a node's answer is checked as the claim inside it, and a list is not checked", async (t) => {
+  const { page } = await openLookUp(t);
+  const answer = await (await fetch(`${site}/claims/${stored.id}`)).text();
+  await check(page, file("answer.json", answer), ofStored);
+  await page.getByRole("searchbox").fill(answer.replace("567000", "567001").trim());
+  await page.keyboard.press("Enter");
+  await expectAnswer(page, { headline: FORGED });
+
+  const unchecked = { "list.json": `[${stored.content},${unsent.content}]`, "cut.json": unsent.content.slice(0, -30) };
+  for (const [name, text] of Object.entries(unchecked)) {
+    await page.locator("#files").setInputFiles(file(name, text).path);
+    const got = await page.locator(".result", { hasText: name }).locator("> :last-child:not(.quiet)").textContent();
+    assert.match(got, /^This file may contain claims, but none was checked\.[^.]*\.$/);
+  }
+});
+
+test("a claim's metadata is shown as text", async (t) => {
+  const { page } = await openLookUp(t);
+  await check(page, sign("<img src=x>\u202e"), { Metadata: /"secret <img src=x>\\u202e"/ });
 });
 
 test("an erased claim says so", async (t) => {
   const erased = submitted(sign("erased"));
+  mir("proof", erased.id, "--out", "erased.html");
   mir("admin", "erase", erased.id, "--reason", "The customer asked");
-  const { page } = await openLookUp(t);
+  const { page, requests } = await openLookUp(t);
   await check(page, erased, { Signature: VERIFIED, Recorded: /^This server erased the claim with this ID on \d/ });
   await see(page, "This claim was erased");
   await look(page, "claim-erased");
+
+  // The node no longer has the claim, so its proof must not give the domain away either.
+  await page.getByLabel("Send only the fingerprint").check();
+  requests.length = 0;
+  await check(page, { path: erased.path.replace(/json$/, "html") }, { Signature: /you chose to send only/ });
+  assert.doesNotMatch(requests.join(), /domains/);
+  await enter(page.getByRole("button", { name: "Ask for the keys and verify" }));
+  await see(page, "current keys, which came from this server");
+  await expectAnswer(page, { Signature: VERIFIED });
+
   const answer = await fetch(`${site}/a/${erased.id}?lang=de`, { headers: { Accept: "text/html" } });
   assert.match(`${answer.status} ${await answer.text()}`, /^410 .*diese Bescheinigung wurde gelöscht/s);
 });
