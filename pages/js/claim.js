@@ -80,7 +80,8 @@ function showFacts(reading, claim, entry, signature) {
     "js.claim.dated": forged ? [] : dated,
     "fact.recorded": entryWords(entry),
     "js.claim.key": forged ? [] : keyWords(entry, signature),
-    "fact.subject": forged ? [] : codeWords(claim.subject),
+    // A logged claim has its subject under "How we know", which keeps the digits off the first screen.
+    "fact.subject": forged || entry.state === "logged" ? [] : codeWords(claim.subject),
     "js.claim.metadata": forged ? [] : codeWords(claim.metadata),
   });
   find(".facts dl", reading).replaceChildren(...rows);
