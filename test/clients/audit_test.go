@@ -101,16 +101,16 @@ func TestRewrittenRowIsExposed(t *testing.T) {
 	shop, asked, innocent := newPlatform(t, c, 0, "boots.test"), artifactOf("a minister"), artifactOf("nobody")
 	_, err := shop.home.History(t.Context(), client.Person{Subject: asked})
 	c.Must(err, c.Kill(0), c.Start(t.Context(), 0)) // its row was on disk before the answer
-	audited := func(subject string, code int, want string) {
+	audited := func(code int, want string, filter ...string) {
 		t.Helper()
 		c.AwaitReady(0)
 		publishRoot(t, c, 0, 1)
-		export, _ := mirAt(t, c, 0, shop.apiKey, "", "audit", "export", "--subject", subject)
+		export, _ := mirAt(t, c, 0, shop.apiKey, "", append([]string{"audit", "export"}, filter...)...)
 		if out, got := mirAt(t, c, 1, "", export, "audit", "verify"); got != code || !strings.Contains(out, want) {
 			t.Errorf("exit %d, want %d with %q: %s\n%s", got, code, want, out, export)
 		}
 	}
-	audited(asked, 0, "ACCEPT  1 row: 1 proved")
+	audited(0, "ACCEPT  1 row: 1 proved", "--subject", asked)
 
 	c.Must(c.Stop(0))
 	db, err := kv.OpenBolt(filepath.Join(c.Node(0).DataDir, "audit.db"), time.Second)
@@ -127,7 +127,8 @@ func TestRewrittenRowIsExposed(t *testing.T) {
 		first, _ := roots.Cursor().First()
 		return errors.Join(roots.Delete(first), tx.Bucket([]byte("tiles")).Put(make([]byte, 9), tile))
 	}), db.Close(), c.Start(t.Context(), 0))
-	audited(innocent, 1, "it was rewritten: it belongs under the root in entry")
+	// The index by subject was not rewritten, so only the whole log shows the row.
+	audited(1, "it was rewritten: it belongs under the root in entry")
 
 	// A node that lost its store gets the roots back with its log.
 	c.Must(c.Stop(0), os.RemoveAll(filepath.Join(c.Node(0).DataDir, "store")), c.Start(t.Context(), 0))
