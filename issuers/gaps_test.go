@@ -238,6 +238,7 @@ func TestAnUpgradeClosesAnEarlierGap(t *testing.T) {
 		r := c.store(draft("home.test", 1, "herald.test"))
 		time.Sleep(400 * aDay)
 		on := func(days int) string { return r.VerifiedAt.AddDate(0, 0, days).Format(time.RFC3339) }
+		c.shutDown()
 		c.state[r.ID] = fmt.Appendf(nil, `{"home":%q,"domain":%q,"nonce":%q,"since":%[4]q,"seen":%[4]q,"asked":%[4]q}`,
 			r.Home, r.Domain, r.DomainNonce, on(400))
 		c.spaces[[2]string{"issuer-domains", r.ID}] = fmt.Appendf(nil, `{"home":%q,"sightings":[{"domain":%q,`+

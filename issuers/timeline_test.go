@@ -42,9 +42,14 @@ func newChronicle(t *testing.T) *chronicle {
 	return c
 }
 
-func (c *chronicle) restart() {
+// shutDown stops the directory once it is idle. Until the next restart, a test may change its saved state.
+func (c *chronicle) shutDown() {
 	synctest.Wait()
 	c.stop()
+}
+
+func (c *chronicle) restart() {
+	c.shutDown()
 	var err error
 	if c.anchors, err = anchors.New(anchors.Options{Home: ownDomain, Now: time.Now}); err != nil {
 		c.t.Fatal(err)
@@ -451,6 +456,7 @@ func TestDataOfTheFirstRelease(t *testing.T) {
 		old := c.assertion(time.Now())
 		r = c.store(withDomain(r, "herald.test"))
 		now := time.Now().Format(time.RFC3339)
+		c.shutDown()
 		c.state[r.ID] = fmt.Appendf(nil, `{"home":%q,"domain":%q,"nonce":%q,"since":%[4]q,"seen":%[4]q,"asked":%[4]q}`,
 			r.Home, r.Domain, r.DomainNonce, now)
 		c.restart()
