@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// The limits of a workbook, which docs/reference/event-lists.md states. A few kilobytes can unpack into
+// The limits of a workbook, which docs/spec/imports.md states. A few kilobytes can unpack into
 // more than any machine can read, so they are checked before a part is parsed.
 const (
 	maxDepth  = 64          // of elements inside each other
