@@ -18,7 +18,7 @@ import (
 )
 
 // TestConformancePage runs the shell commands of docs/guides/test-an-implementation.md in one shell, from top to
-// bottom, and checks the case that it shows.
+// bottom, and checks the case that docs/spec/conformance.md shows.
 func TestConformancePage(t *testing.T) {
 	testtier.Scenario(t)
 	t.Parallel()
@@ -26,9 +26,13 @@ func TestConformancePage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	spec, err := os.ReadFile(filepath.Join("..", "..", "docs", "spec", "conformance.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	page, dir := string(data), t.TempDir()
 	known := regexp.MustCompile("(?s)```text known.txt\n(.*?)```").FindStringSubmatch(page)
-	shown := regexp.MustCompile("(?s)```json scenario\n(.*?)```").FindStringSubmatch(page)
+	shown := regexp.MustCompile("(?s)```json scenario\n(.*?)```").FindStringSubmatch(string(spec))
 	if known == nil || shown == nil {
 		t.Fatal("the page shows no list of expected failures, or no case: mend this test")
 	}
