@@ -14,7 +14,7 @@ import (
 // manual states, and applies only if the story has met its conditions. A bug never belongs here.
 
 // mayLack reports whether a claim may wait in quarantine, because no quorum has seen its key ("Nodes that
-// join later" in docs/reference/federation.md).
+// join later" in docs/spec/federation.md).
 func (m *member) mayLack(c *claim) bool {
 	return c.key != nil && m != c.node && !m.canBeFound(c.domain, c.key)
 }
