@@ -105,7 +105,7 @@ func TestAPaddedFloodAtTheDefaultLimits(t *testing.T) {
 	testtier.Scenario(t)
 	network := floodNetwork(t)
 	network.config.Limits = node.Default().Limits
-	const most = 50e6 // as docs/reference/budgets.md states
+	const most = 50e6 // as docs/spec/budgets.md states
 	if _, grown := floodUntilRefused(t, network, 15_900, most); grown > most {
 		t.Errorf("the store grew by %d bytes", grown)
 	}

@@ -61,7 +61,7 @@ func (m *member) mayDiffer(question, path string) bool {
 }
 
 // findLimits notes the facts for which the story has left no quorum. "Nodes that join later" in
-// docs/reference/federation.md says what nodes answer then.
+// docs/spec/federation.md says what nodes answer then.
 func (w *world) findLimits() {
 	for _, c := range w.claims {
 		if c.key == nil { // a home has signed it
