@@ -174,7 +174,7 @@ func Run(ctx context.Context, o Options) (_ []Measurement, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	w := &suite{Options: o, dir: dir, corpus: newCorpus(), size: o.Held}
+	w := &suite{Options: o, dir: dir, corpus: newCorpus(corpusDomains), size: o.Held}
 	defer func() {
 		if w.names != nil {
 			err = errors.Join(err, w.names.Close())

@@ -44,6 +44,10 @@ func benchBuilds(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
+	crowded, err := w.compareManyDomains(ctx)
+	if err != nil {
+		return nil, err
+	}
 	readers, err := w.compareReaders(ctx, claims[:spreadFirst], claims[spreadFirst:])
 	if err != nil {
 		return nil, err
@@ -52,7 +56,7 @@ func benchBuilds(ctx context.Context, w *suite) ([]Measurement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(all, readers, []Measurement{catchingUp}), nil
+	return slices.Concat(all, crowded, readers, []Measurement{catchingUp}), nil
 }
 
 // build is one side of the comparison.

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	corpusDomains  = 50      // the domains that sign
+	corpusDomains  = 50      // the domains that sign in most benchmarks
 	corpusSubjects = 200_000 // the subjects they write about
 )
 
-// corpus makes claims as real domains do: of some dozens of domains, about many subjects, with
+// corpus makes claims as real domains do: of equally active domains, about many subjects, with
 // timestamps out of order over a year. Claim i is the same in every run. It is safe for concurrent
 // use.
 type corpus struct {
@@ -32,9 +32,9 @@ type corpus struct {
 	start        time.Time
 }
 
-func newCorpus() *corpus {
+func newCorpus(domains int) *corpus {
 	c := &corpus{types: protocol.CoreTypes(), start: time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)}
-	for d := range corpusDomains {
+	for d := range domains {
 		seed := sha256.Sum256(fmt.Appendf(nil, "mirnode benchmark key %d", d))
 		key := ed25519.NewKeyFromSeed(seed[:])
 		c.keys = append(c.keys, key)
@@ -59,7 +59,7 @@ func (c *corpus) subject(i int) string {
 
 // claim makes and signs claim i.
 func (c *corpus) claim(i int) (*protocol.Claim, error) {
-	d := int(spread(i, "domain") % corpusDomains)
+	d := int(spread(i, "domain") % uint64(len(c.keys)))
 	draft := protocol.Draft{
 		Type:      c.types[spread(i, "type")%uint64(len(c.types))],
 		Domain:    c.domain(d),

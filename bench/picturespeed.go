@@ -72,7 +72,7 @@ func withPictureDesk(ctx context.Context, program string, use func(desk *picture
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	w := &suite{Options: Options{Program: program}, dir: dir, corpus: newCorpus()}
+	w := &suite{Options: Options{Program: program}, dir: dir, corpus: newCorpus(corpusDomains)}
 	desk, err := w.openPictureDesk(ctx, "node", 1)
 	if err != nil {
 		return err

@@ -61,7 +61,7 @@ func AppendForever(ctx context.Context, dir string, from, enough int, ready func
 		return err
 	}
 	defer func() { err = errors.Join(err, opened.Close()) }()
-	corpus, done := newCorpus(), false
+	corpus, done := newCorpus(corpusDomains), false
 	for n := 0; ; n += ingestBatch {
 		claims, err := corpus.claims(ctx, from+n, from+n+ingestBatch)
 		if err != nil {
