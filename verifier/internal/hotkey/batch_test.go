@@ -17,10 +17,10 @@ type signature struct {
 }
 
 // signatures are made by three ordinary keys, and forged for every key of small order. Some of the
-// forged ones are valid.
+// forged ones are valid. Their keys have large and small tables in turn.
 var signatures = sync.OnceValue(func() (all []signature) {
 	add := func(public, message, sig []byte) {
-		key, err := hotkey.New(public)
+		key, err := sizes[len(all)%len(sizes)].newKey(public)
 		if err != nil {
 			panic(err)
 		}

@@ -123,8 +123,7 @@ func TestScalarBounds(t *testing.T) {
 	}
 }
 
-// TestEveryDigitOfTheScalars tries every single bit and runs of bits in s, to use every entry of
-// the tables.
+// TestEveryDigitOfTheScalars tries every single bit and runs of bits in s.
 func TestEveryDigitOfTheScalars(t *testing.T) {
 	key := smallOrderEncodings()[0]
 	for bit := range 252 {

@@ -6,8 +6,9 @@
 //	[s]B - [k]A    with k = SHA-512(R || A || m) mod L, s < L
 //
 // B is constant, and A is the same for all signatures by one key. Both multiplications can
-// therefore use precomputed tables: about 70 additions, where the standard library does 250
-// doublings and 80 additions. These details must be as in the standard library:
+// therefore use precomputed tables. The standard library does about 250 doublings and 80 additions.
+// A key from [New] takes 7 doublings and 54 additions, and one from [NewSmall] takes 63 and 86.
+// These details must be as in the standard library:
 //
 //   - k is an integer below L, and the point is negated, not k: the results differ if A has a component of small order;
 //   - A is decoded as leniently as in crypto/ed25519 (unreduced y, x = 0 with the sign bit), and hashed as given;
@@ -34,12 +35,18 @@ var ErrNotAPoint = errors.New("hotkey: the public key is not the encoding of a p
 // Key is a public key with its table. It is immutable and safe for concurrent use.
 type Key struct {
 	public [ed25519.PublicKeySize]byte
-	minusA keyTable
+	minusA *table
 }
 
-// New computes the table of a public key, which has Size bytes. That takes about as long as six
+// New computes the table of a public key, which has 62 KB. That takes about as long as five
 // verifications by crypto/ed25519. The error is ErrNotAPoint.
-func New(public []byte) (*Key, error) {
+func New(public []byte) (*Key, error) { return newKey(public, largeShape) }
+
+// NewSmall computes a table of 1.2 KB, which verifies less than half as fast as the large one. That
+// takes about as long as one verification by crypto/ed25519. The error is ErrNotAPoint.
+func NewSmall(public []byte) (*Key, error) { return newKey(public, smallShape) }
+
+func newKey(public []byte, s shape) (*Key, error) {
 	if len(public) != ed25519.PublicKeySize {
 		return nil, ErrNotAPoint
 	}
@@ -47,9 +54,7 @@ func New(public []byte) (*Key, error) {
 	if err != nil {
 		return nil, ErrNotAPoint
 	}
-	key := &Key{public: [ed25519.PublicKeySize]byte(public)}
-	fillTable(key.minusA[:], a.Negate(a), keyRows, keyMultiples, keyBits*keyStride)
-	return key, nil
+	return &Key{public: [ed25519.PublicKeySize]byte(public), minusA: newTable(a.Negate(a), s)}, nil
 }
 
 // Verify reports whether sig is a valid signature of message by the key. The result always equals
@@ -82,7 +87,6 @@ func (k *Key) commitment(p *accumulator, message, sig []byte) bool {
 	if err != nil {
 		return false
 	}
-	p.addKeyMultiple(&k.minusA, c.Bytes())
-	p.addBaseMultiple(baseMultiples(), sig[32:])
+	p.setSum(k.minusA, c.Bytes(), sig[32:])
 	return true
 }

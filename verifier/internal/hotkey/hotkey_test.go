@@ -10,20 +10,28 @@ import (
 	"mirnode/verifier/internal/hotkey"
 )
 
-// agree returns the result of the package, and fails the test if that of crypto/ed25519 differs. It
-// verifies the signature both alone and in a batch.
+// sizes are the two kinds of table.
+var sizes = []struct {
+	name   string
+	newKey func(public []byte) (*hotkey.Key, error)
+}{{"large", hotkey.New}, {"small", hotkey.NewSmall}}
+
+// agree returns the result of crypto/ed25519, and fails the test if that of the package differs. It
+// verifies the signature with each kind of table, both alone and in a batch.
 func agree(t interface{ Fatalf(string, ...any) }, public, message, sig []byte) bool {
 	want := ed25519.Verify(public, message, sig)
-	key, err := hotkey.New(public)
-	got := err == nil && key.Verify(message, sig)
-	if got != want {
-		t.Fatalf("public %x, message %x, signature %x: verified %v (%v), crypto/ed25519 says %v", public, message, sig, got, err, want)
+	for _, size := range sizes {
+		key, err := size.newKey(public)
+		if got := err == nil && key.Verify(message, sig); got != want {
+			t.Fatalf("public %x, message %x, signature %x: the %s table says %v (%v), crypto/ed25519 says %v",
+				public, message, sig, size.name, got, err, want)
+		}
+		if err == nil {
+			good := goodSignature()
+			batchAgrees(t, new(hotkey.Batch), []signature{good, {key, public, message, sig}, good})
+		}
 	}
-	if err == nil {
-		good := goodSignature()
-		batchAgrees(t, new(hotkey.Batch), []signature{good, {key, public, message, sig}, good})
-	}
-	return got
+	return want
 }
 
 func TestSignedMessagesVerify(t *testing.T) {
@@ -98,36 +106,33 @@ func BenchmarkVerify(b *testing.B) {
 			}
 		}
 	})
-	b.Run("table", func(b *testing.B) {
-		key, err := hotkey.New(public)
+	for _, size := range sizes {
+		key, err := size.newKey(public)
 		if err != nil {
 			b.Fatal(err)
 		}
-		for b.Loop() {
-			if !key.Verify(message, sig) {
-				b.Fatal("refused")
+		b.Run(size.name+" table", func(b *testing.B) {
+			for b.Loop() {
+				if !key.Verify(message, sig) {
+					b.Fatal("refused")
+				}
 			}
-		}
-	})
-	b.Run("table, in batches", func(b *testing.B) {
-		key, err := hotkey.New(public)
-		if err != nil {
-			b.Fatal(err)
-		}
-		var batch hotkey.Batch
-		for i := 1; b.Loop(); i++ {
-			batch.Add(key, message, sig)
-			if i%hotkey.BatchSize == 0 && !batch.Verify()[0] {
-				b.Fatal("refused")
+		})
+		b.Run(size.name+" table, in batches", func(b *testing.B) {
+			var batch hotkey.Batch
+			for i := 1; b.Loop(); i++ {
+				batch.Add(key, message, sig)
+				if i%hotkey.BatchSize == 0 && !batch.Verify()[0] {
+					b.Fatal("refused")
+				}
 			}
-		}
-	})
-	b.Run("making the table", func(b *testing.B) {
-		for b.Loop() {
-			if _, err := hotkey.New(public); err != nil {
-				b.Fatal(err)
+		})
+		b.Run("making the "+size.name+" table", func(b *testing.B) {
+			for b.Loop() {
+				if _, err := size.newKey(public); err != nil {
+					b.Fatal(err)
+				}
 			}
-		}
-		b.ReportMetric(float64(hotkey.Size), "table-bytes")
-	})
+		})
+	}
 }

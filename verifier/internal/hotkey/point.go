@@ -47,62 +47,18 @@ func (p *accumulator) setIdentity() {
 	p.z.One()
 }
 
-// addKeyMultiple adds [scalar]P, where table is that of P. The table has rows for every
-// keyStride-th digit; the digits between are added first and scaled by doubling.
-func (p *accumulator) addKeyMultiple(table *keyTable, scalar []byte) {
-	var digits [keyDigits]int16
-	var points [keyDigits]affineNiels
-	signedDigits(digits[:], scalar, keyBits)
-	for i, d := range digits {
-		points[i] = table[i/keyStride*keyMultiples+column(d)]
+// add adds a point, or subtracts it if negative is set.
+func (p *accumulator) add(n *affineNiels, negative bool) {
+	yPlusX, yMinusX := &n.yPlusX, &n.yMinusX
+	if negative {
+		yPlusX, yMinusX = yMinusX, yPlusX
 	}
-	for offset := keyStride - 1; offset >= 0; offset-- {
-		for i := offset; i < keyDigits; i += keyStride {
-			p.addDigit(&points[i], digits[i])
-		}
-		if offset > 0 {
-			for range keyBits {
-				p.double()
-			}
-		}
-	}
-}
-
-// addBaseMultiple adds [scalar]B.
-func (p *accumulator) addBaseMultiple(table *baseTable, scalar []byte) {
-	var digits [baseDigits]int16
-	var points [baseDigits]affineNiels
-	signedDigits(digits[:], scalar, baseBits)
-	for i, d := range digits {
-		points[i] = table[i*basePointsRow+column(d)]
-	}
-	for i, d := range digits {
-		p.addDigit(&points[i], d)
-	}
-}
-
-// column returns where a row has the multiple of a digit, whatever its sign. All points of a scalar are
-// copied out of the table before the first is added, so that their cache misses overlap.
-func column(digit int16) int { return max(int(digit), -int(digit), 1) - 1 }
-
-func (p *accumulator) addDigit(n *affineNiels, digit int16) {
-	switch {
-	case digit > 0:
-		p.add(&n.yPlusX, &n.yMinusX, &n.xy2d, false)
-	case digit < 0:
-		p.add(&n.yMinusX, &n.yPlusX, &n.xy2d, true)
-	}
-}
-
-// add adds the affine point given by the three values. To subtract it, the caller swaps the first
-// two and sets negative.
-func (p *accumulator) add(yPlusX, yMinusX, xy2d *field.Element, negative bool) {
 	var a, b, c, e, f, g, h field.Element
 	a.Subtract(&p.y, &p.x)
 	a.Multiply(&a, yMinusX)
 	b.Add(&p.y, &p.x)
 	b.Multiply(&b, yPlusX)
-	c.Multiply(&p.t, xy2d)
+	c.Multiply(&p.t, &n.xy2d)
 	e.Subtract(&b, &a)
 	h.Add(&b, &a)
 	if negative {

@@ -1,67 +1,96 @@
 package hotkey
 
 import (
-	"encoding/binary"
 	"sync"
-	"unsafe"
 
 	"filippo.io/edwards25519"
 	"filippo.io/edwards25519/field"
 )
 
-// The dimensions of the tables. A scalar below 2^253 is written in signed digits of w bits, the
-// i-th with weight 2^(w·i). A row has the multiples 1 … 2^(w-1) of one weight. A key's table has
-// rows only for every keyStride-th weight, which takes 6 more doublings and half of the
-// memory. B's table is computed once and has a row for every weight.
+// shape is the layout of a signed comb, which is a table of the multiples of a point P.
+//
+// A scalar is written with the digits +1 and -1 (see [signsOf]), and cut into blocks. A comb with
+// evenly spaced teeth slides along each block. The table has the sum of the multiples of P under the
+// teeth for each combination of signs, so one addition handles as many digits as there are teeth.
+// A multiplication takes blocks × spacing additions, and spacing - 1 doublings.
+type shape struct {
+	blocks  int
+	teeth   int
+	spacing int // in digits, from one tooth to the next; at most 64
+}
+
+// A shape must have from 253 digits, which hold any scalar below L, up to maxDigits. B shares the
+// doublings of the key, so its spacing must not be larger than a key's.
+var (
+	largeShape = shape{blocks: 4, teeth: 8, spacing: 8}  // 512 points
+	smallShape = shape{blocks: 1, teeth: 4, spacing: 64} // 8 points
+	baseShape  = shape{blocks: 3, teeth: 13, spacing: 7} // 12,288 points
+)
+
+// These limits are the sizes of buffers on the stack.
 const (
-	keyBits      = 6
-	keyDigits    = 253/keyBits + 1 // they hold a scalar below 2^253 and its carry
-	keyStride    = 2
-	keyRows      = (keyDigits + keyStride - 1) / keyStride
-	keyMultiples = 1 << (keyBits - 1)
-
-	baseBits      = 10
-	baseDigits    = 253/baseBits + 1
-	basePointsRow = 1 << (baseBits - 1)
+	maxDigits        = 5 * 64
+	maxKeyAdditions  = 64
+	maxBaseAdditions = 21
 )
 
-type (
-	keyTable  [keyRows * keyMultiples]affineNiels
-	baseTable [baseDigits * basePointsRow]affineNiels
-)
+func (s shape) digits() int { return s.blocks * s.teeth * s.spacing }
 
-// Size is the size of a Key in bytes.
-const Size = int(unsafe.Sizeof(Key{}))
+// pointsPerBlock counts the combinations whose top tooth is +1. The others are their negatives.
+func (s shape) pointsPerBlock() int { return 1 << (s.teeth - 1) }
 
-// baseMultiples returns the table of B. The first call computes it, which takes some milliseconds
-// and 1.6 MB.
-var baseMultiples = sync.OnceValue(func() *baseTable {
-	table := new(baseTable)
-	fillTable(table[:], edwards25519.NewGeneratorPoint(), baseDigits, basePointsRow, baseBits)
-	return table
+// table is the comb of a point P. It is immutable.
+type table struct {
+	shape
+	// sums has one block after another. Within a block, bit i of the index is set if tooth i is +1.
+	sums  []affineNiels
+	point [1]affineNiels // P itself
+}
+
+// baseTable returns the table of B. The first call computes it, which takes some milliseconds
+// and 1.5 MB.
+var baseTable = sync.OnceValue(func() *table {
+	return newTable(edwards25519.NewGeneratorPoint(), baseShape)
 })
 
-// fillTable writes rows of the multiples 1 … multiples of [2^(step·row)]P into the table, in affine
-// form.
-func fillTable(table []affineNiels, p *edwards25519.Point, rows, multiples, step int) {
-	weight := new(edwards25519.Point).Set(p)
-	points := make([]edwards25519.Point, rows*multiples)
-	for r := range rows {
-		row := points[r*multiples:][:multiples]
-		row[0].Set(weight)
-		for m := 1; m < multiples; m++ {
-			row[m].Add(&row[m-1], weight)
-		}
-		for range step {
-			weight.Add(weight, weight)
+func newTable(p *edwards25519.Point, s shape) *table {
+	sums := make([]edwards25519.Point, s.blocks*s.pointsPerBlock())
+	teeth := make([]edwards25519.Point, s.blocks*s.teeth) // the i-th is [2^(i·spacing)]P
+	teeth[0].Set(p)
+	for i := 1; i < len(teeth); i++ {
+		tooth := teeth[i].Set(&teeth[i-1])
+		for range s.spacing {
+			tooth.Double(tooth)
 		}
 	}
-	setAffine(table, points)
+	for block := range s.blocks {
+		fillBlock(sums[block*s.pointsPerBlock():], teeth[block*s.teeth:][:s.teeth])
+	}
+	t := &table{shape: s, sums: make([]affineNiels, len(sums))}
+	setAffine(t.sums, sums)
+	setAffine(t.point[:], teeth[:1])
+	return t
+}
+
+// fillBlock writes the sums of the top tooth and the lower teeth, with every choice of signs for those.
+func fillBlock(sums, teeth []edwards25519.Point) {
+	top := len(teeth) - 1
+	sums[0].Set(&teeth[top])
+	for tooth := range top {
+		sums[0].Subtract(&sums[0], &teeth[tooth])
+	}
+	for tooth := range top {
+		twice := new(edwards25519.Point).Double(&teeth[tooth]) // turns its -1 into +1
+		filled := 1 << tooth
+		for i := range filled {
+			sums[filled+i].Add(&sums[i], twice)
+		}
+	}
 }
 
 // setAffine normalises all points to Z = 1 with a single inversion (Montgomery's trick) and writes
 // them in Niels form.
-func setAffine(table []affineNiels, points []edwards25519.Point) {
+func setAffine(out []affineNiels, points []edwards25519.Point) {
 	var product field.Element
 	product.One()
 	before := make([]field.Element, len(points)) // the product of all Z before this point's
@@ -76,25 +105,6 @@ func setAffine(table []affineNiels, points []edwards25519.Point) {
 		var zInverse field.Element
 		zInverse.Multiply(inverse, &before[i])
 		inverse.Multiply(inverse, z)
-		table[i].set(x.Multiply(x, &zInverse), y.Multiply(y, &zInverse))
-	}
-}
-
-// signedDigits writes a little-endian scalar below 2^253 as digits of the given number of bits (at
-// most 14), each from -2^(bits-1) to 2^(bits-1) - 1, except the last one, which keeps the carry.
-func signedDigits(digits []int16, scalar []byte, bits uint) {
-	half, mask := int16(1)<<(bits-1), uint32(1)<<bits-1
-	var padded [32 + 3]byte
-	copy(padded[:], scalar)
-	carry := int16(0)
-	for i := range digits {
-		at := uint(i) * bits
-		word := binary.LittleEndian.Uint32(padded[at/8:])
-		d := int16(word>>(at%8)&mask) + carry
-		if i < len(digits)-1 {
-			carry = (d + half) >> bits
-			d -= carry << bits
-		}
-		digits[i] = d
+		out[i].set(x.Multiply(x, &zInverse), y.Multiply(y, &zInverse))
 	}
 }
