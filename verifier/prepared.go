@@ -14,12 +14,15 @@ import (
 )
 
 const (
-	// promoteAfter is the number of uses after which a key gets a table. A table costs about six
-	// plain verifications, so it pays off from about ten uses on. Keys that are used only once
-	// create no tables and evict none.
+	// promoteAfter is the number of uses after which a key gets a table: a large one if there is
+	// room, and otherwise a small one. A large table costs about five plain verifications. Keys that
+	// are used only once create no tables and evict none.
 	promoteAfter = 12
-	// seenPerExpanded is the number of keys whose uses are counted, at about 200 bytes each, for
-	// each table.
+	// displaceAfter is the number of uses after which a key takes the place of another large table.
+	// It is high, so that many equally active keys spend little time on displacing each other.
+	displaceAfter = 192
+	// seenPerExpanded is the number of keys whose uses are counted, for each large table. Each takes
+	// about 200 bytes, and 1.3 KB more once it has a small table.
 	seenPerExpanded = 16
 )
 
@@ -29,16 +32,18 @@ type publicKey = [ed25519.PublicKeySize]byte
 // values depend only on the key, so they never become stale. Whether a domain still publishes a key
 // is decided by the source for every claim.
 type preparedKeys struct {
-	promoteAfter uint32
-	hot          recent.Cache[publicKey, *hotKey]
+	promoteAfter uint32                           // less than displaceAfter
+	size         int                              // of hot
+	hot          recent.Cache[publicKey, *hotKey] // the keys with large tables
 	seen         recent.Cache[publicKey, *seenKey]
 }
 
 // seenKey is a checked public key.
 type seenKey struct {
 	fingerprint string
-	refusal     error         // of protocol.CheckPublicKey; nil for a valid key
-	uses        atomic.Uint32 // counts up to promoteAfter
+	refusal     error                  // of protocol.CheckPublicKey; nil for a valid key
+	uses        atomic.Uint32          // counts up to displaceAfter
+	small       atomic.Pointer[hotKey] // nil unless the key has a small table
 }
 
 // hotKey is a valid key with its table.
@@ -58,7 +63,7 @@ func newPreparedKeys(size int, promoteAfter uint32) *preparedKeys {
 	if err != nil {
 		panic(err)
 	}
-	return &preparedKeys{promoteAfter: promoteAfter, hot: hot, seen: seen}
+	return &preparedKeys{promoteAfter: promoteAfter, size: size, hot: hot, seen: seen}
 }
 
 // issuerKeys has the tables of issuers' keys, for the whole process. A node that catches up with archives
@@ -100,15 +105,30 @@ func (p *preparedKeys) get(public ed25519.PublicKey, fingerprint string) (signat
 	case seen.fingerprint != fingerprint:
 		return nil, noKey("its fingerprint is %s", seen.fingerprint)
 	}
-	if seen.uses.Add(1) == p.promoteAfter {
+	return p.use(public, seen), nil
+}
+
+// use counts a use of a valid key that has no large table, and makes the table that the key has earned.
+func (p *preparedKeys) use(public ed25519.PublicKey, seen *seenKey) signatureKey {
+	uses := seen.uses.Add(1)
+	isPromoted := uses == p.promoteAfter
+	switch {
+	case uses == displaceAfter, isPromoted && p.hot.Len() < p.size:
 		if table, err := hotkey.New(public); err == nil {
 			hot := &hotKey{table: table, fingerprint: seen.fingerprint}
-			p.hot.Add(id, hot)
-			p.seen.Remove(id) // the count restarts if the table is evicted
-			return hot, nil
+			p.hot.Add(publicKey(public), hot)
+			seen.uses.Store(0) // the count restarts if the table is evicted
+			return hot
+		}
+	case isPromoted && seen.small.Load() == nil:
+		if table, err := hotkey.NewSmall(public); err == nil {
+			seen.small.Store(&hotKey{table: table, fingerprint: seen.fingerprint})
 		}
 	}
-	return plainKey(public), nil
+	if small := seen.small.Load(); small != nil {
+		return small
+	}
+	return plainKey(public)
 }
 
 func noKey(format string, args ...any) error {

@@ -19,10 +19,7 @@ const many = 40
 func TestManyUsesChangeNoVerdict(t *testing.T) {
 	private := newKey(1)
 	good := claimOf(t, private, clock())
-	forged, err := protocol.ParseClaim([]byte(strings.Replace(string(good.Raw()), `"count":1`, `"count":2`, 1)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	forged := withOtherCount(t, good)
 	v := verifier.New(verifier.StaticKeys(published(private)), verifier.Options{Now: clock})
 	var users sync.WaitGroup
 	for range 4 {
@@ -40,20 +37,31 @@ func TestManyUsesChangeNoVerdict(t *testing.T) {
 	users.Wait()
 }
 
-// TestMoreKeysThanTables uses more keys in turn than can have tables.
+// withOtherCount returns a forgery, which has the signature of the good claim.
+func withOtherCount(t *testing.T, good *protocol.Claim) *protocol.Claim {
+	t.Helper()
+	forged, err := protocol.ParseClaim([]byte(strings.Replace(string(good.Raw()), `"count":1`, `"count":2`, 1)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return forged
+}
+
+// TestMoreKeysThanTables uses more keys in turn than can have large tables, until they displace each other.
 func TestMoreKeysThanTables(t *testing.T) {
 	var keys []protocol.DomainKey
 	var claims []*protocol.Claim
 	for seed := range byte(5) {
 		private := newKey(seed)
 		keys = append(keys, published(private))
-		claims = append(claims, claimOf(t, private, clock()))
+		good := claimOf(t, private, clock())
+		claims = append(claims, good, withOtherCount(t, good))
 	}
 	v := verifier.New(verifier.StaticKeys(keys...), verifier.Options{Now: clock, ExpandedKeys: 2})
-	for range many {
-		for i, claim := range claims {
-			if verdict, err := v.VerifyClaim(t.Context(), claim, verifier.Policy{}); err != nil || !verdict.Accepted() {
-				t.Fatalf("key %d: %q, %v", i, verdict.Code, err)
+	for round := range 3 * many {
+		for i, outcome := range v.VerifyBatch(t.Context(), claims, verifier.Policy{}) {
+			if got, want := outcome.Verdict.Accepted(), i%2 == 0; got != want || outcome.Err != nil {
+				t.Fatalf("round %d, claim %d: accepted = %v (%v), want %v", round, i, got, outcome.Err, want)
 			}
 		}
 	}

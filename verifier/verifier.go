@@ -48,8 +48,9 @@ type KeySource interface {
 
 // Options are the settings of a Verifier. The zero value has the defaults.
 type Options struct {
-	// ExpandedKeys bounds the keys with precomputed tables for fast verification, 85 KB each; 0
-	// means DefaultExpandedKeys.
+	// ExpandedKeys bounds the keys with large precomputed tables for fast verification. Sixteen
+	// times as many can have small tables, and together they take up to 85 KB for each of the
+	// ExpandedKeys. 0 means DefaultExpandedKeys.
 	ExpandedKeys int
 	// Parallel bounds the claims of one batch that are verified concurrently; 0 means twice the
 	// cores, at least 8, because a worker may wait for a look-up.
