@@ -22,7 +22,7 @@ var (
 // is read.
 const maxItemBytes = protocol.MaxClaimBytes + wire.BodySlack
 
-// maxPlainText bounds how far keepPlainText looks ahead, so that a string of many escapes does not
+// maxPlainText bounds how far plainLength looks ahead, so that a string of many escapes does not
 // have the whole buffer searched for each of them.
 const maxPlainText = 128
 
@@ -114,42 +114,64 @@ func (s *splitter) nextElement() ([]byte, bool, error) {
 		return nil, false, s.end()
 	}
 	s.first = false
-	tooLong, depth, inString, escaped := false, 0, false, false
-	for ; ; c, err = s.in.ReadByte() {
-		if err != nil {
+	_ = s.in.UnreadByte() // it cannot fail after a byte was read
+	var within nesting
+	for {
+		if _, err := s.in.Peek(1); err != nil {
 			return nil, false, early(err)
 		}
-		switch {
-		case inString:
-			inString = escaped || c != '"'
-			escaped = !escaped && c == '\\'
-		case c == '"':
-			inString = true
-		case c == '{' || c == '[':
-			depth++
-		case depth > 0 && (c == '}' || c == ']'):
-			depth--
-		case depth == 0 && (c == ',' || c == ']'):
-			return s.element(c, tooLong)
+		text, _ := s.in.Peek(s.in.Buffered()) // it cannot fail for buffered bytes, and neither can Discard
+		length := within.scan(text)
+		tooLong := s.keep(text[:length])
+		if length < len(text) {
+			separator := text[length]
+			_, _ = s.in.Discard(length + 1)
+			return s.element(separator, tooLong)
 		}
-		if len(s.item) <= maxItemBytes {
-			s.item = append(s.item, c)
-		}
-		if inString && !escaped {
-			s.keepPlainText()
-		}
-		tooLong = len(s.item) > maxItemBytes
+		_, _ = s.in.Discard(length)
 	}
 }
 
-// keepPlainText takes the buffered bytes of a string up to its next quote or backslash. Most of a
-// claim is such text, which need not be looked at byte by byte.
-func (s *splitter) keepPlainText() {
-	text, _ := s.in.Peek(s.in.Buffered()) // it cannot fail for buffered bytes, and neither can Discard
-	text, _, _ = bytes.Cut(text[:min(len(text), maxPlainText)], []byte{'"'})
-	text, _, _ = bytes.Cut(text, []byte{'\\'})
-	s.keep(text)
-	_, _ = s.in.Discard(len(text))
+// nesting is a position within an array's element.
+type nesting struct {
+	depth    int // of brackets
+	inString bool
+	escaped  bool // the next byte follows a backslash
+}
+
+// scan moves through the next part of an array, and returns how many of its bytes belong to the element.
+func (n *nesting) scan(text []byte) int {
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case n.escaped:
+			n.escaped = false
+		case c == '"':
+			n.inString = !n.inString
+		case n.inString && c == '\\':
+			n.escaped = true
+		case n.inString:
+			i += plainLength(text[i+1:])
+		case c == '{' || c == '[':
+			n.depth++
+		case n.depth > 0 && (c == '}' || c == ']'):
+			n.depth--
+		case n.depth == 0 && (c == ',' || c == ']'):
+			return i
+		}
+	}
+	return len(text)
+}
+
+// plainLength returns the number of bytes before the first quote or backslash, up to maxPlainText.
+// Most of a claim is such text, which need not be looked at byte by byte.
+func plainLength(text []byte) int {
+	text = text[:min(len(text), maxPlainText)]
+	for _, special := range [...]byte{'"', '\\'} {
+		if end := bytes.IndexByte(text, special); end >= 0 {
+			text = text[:end]
+		}
+	}
+	return len(text)
 }
 
 // element ends an element at the character c. After the last one it reads the rest of the body, so
