@@ -73,7 +73,7 @@ func (e *effects) note(outcomes []store.Outcome, m *Mirror) {
 // holds no home's lock.
 func (m *Mirror) carryOut(ctx context.Context, e effects) {
 	for _, notice := range e.erasures {
-		m.warn("an erasure notice could not be applied", notice.Node, m.honour(ctx, notice))
+		m.warn("an erasure notice could not be applied", notice.Node, m.honour(ctx, notice, m.now()))
 	}
 	m.applyWaiting(ctx, e.noticed)
 	for _, o := range e.erased {
@@ -112,7 +112,7 @@ func (m *Mirror) applyErasures(ctx context.Context, outcomes []store.Outcome) er
 			*o = m.accepted(r, o.Provenance)
 			o.Index = index
 		case *protocol.Erasure:
-			if err := m.honour(ctx, r); err != nil {
+			if err := m.honour(ctx, r, m.now()); err != nil {
 				return storeFailure("storing an erasure notice", err)
 			}
 		}

@@ -41,7 +41,7 @@ type KeyAges interface {
 // in a notice is not trusted: apply compares it with the claim.
 //
 // A notice that repeats a request has no effect, or it would get round the request's rules.
-func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
+func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure, arrived time.Time) error {
 	_, key := e.Signer()
 	switch {
 	case m.isDisowned(e.Node, key): // an intruder has run a node in that name
@@ -56,8 +56,8 @@ func (m *Mirror) honour(ctx context.Context, e *protocol.Erasure) error {
 			return err
 		}
 		return m.apply(ctx, noticeID{e.Record, e.ClaimDomain}, notice{
-			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: m.now().Unix(),
-			Key: key, Since: began.Add(-firstEntryWithin).Unix(), Issued: e.ErasedAt.Unix(),
+			Record: hex.EncodeToString(e.Record[:]), Domain: e.ClaimDomain, Reason: e.Reason, Kept: arrived.Unix(),
+			Key: key, Since: began.Add(-firstEntryWithin).Unix(), Issued: e.ErasedAt.Unix(), hash: e.RecordHash(),
 		})
 	}
 	return nil
@@ -205,15 +205,19 @@ func (m *Mirror) sweep(ctx context.Context) error {
 			}
 		}
 	}
+	m.warn("postponed erasure notices could not be applied", "", m.searchNotices(ctx))
 	return nil
 }
 
-// remember stores a notice that has to wait.
+// remember stores a notice that has to wait, or postpones it if there is no room.
 func (m *Mirror) remember(ctx context.Context, id noticeID, one notice) error {
-	added, full := m.notices.add(id, one)
+	added, full, first := m.notices.add(id, one)
+	if first {
+		m.log.Warn("there is no room for more erasure notices of a domain, so they are postponed; their claims "+
+			"may be served for a day longer", "domain", id.domain, "share", noticeShare)
+	}
 	if full {
-		m.log.Warn("there is no room for more erasure notices of a domain about records that are not held; such "+
-			"records may arrive and be served", "domain", id.domain, "share", noticeShare)
+		return m.postponeNotice(ctx, one.hash)
 	}
 	if !added {
 		return nil

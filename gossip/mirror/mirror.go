@@ -236,8 +236,9 @@ type Mirror struct {
 	unexplained pauses
 	noTail      recent.Cache[string, time.Time] // by domain: when the peer lacked that route
 
-	history        historyRequests
-	postponedShare atomic.Int64 // see retryPostponed
+	history          historyRequests
+	postponedShare   atomic.Int64 // see retryPostponed
+	postponedNotices postponedNotices
 
 	entryPortions, bodyPortions *portions
 	spare                       recent.Cache[spareKey, protocol.Record] // see interrupted.go
@@ -280,7 +281,7 @@ func New(o Options) (*Mirror, error) {
 	for _, domain := range o.TrustErasures {
 		m.trusted[domain] = true
 	}
-	if err := errors.Join(m.notices.load(o.Store), m.openRoll()); err != nil {
+	if err := errors.Join(m.notices.load(o.Store), m.postponedNotices.load(o.Store), m.openRoll()); err != nil {
 		return nil, err
 	}
 	m.lastCheck.observers = m.electorate()

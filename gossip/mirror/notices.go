@@ -19,7 +19,7 @@ type notices struct {
 	mu     sync.Mutex
 	known  map[noticeID]notice // owned by mu; at most maxNotices
 	shares map[string]int      // owned by mu; number of known notices, by registrable domain of their node
-	full   map[string]bool     // owned by mu; registrable domains with a notice dropped since the last sweep
+	full   map[string]bool     // owned by mu; registrable domains with a notice postponed since the last sweep
 	swept  time.Time           // owned by mu: when they were last compared with the store
 }
 
@@ -48,6 +48,8 @@ type notice struct {
 	Since int64 `json:"since,omitempty"`
 	// Issued is the time that the notice states, in Unix seconds. Notices of earlier versions lack it too.
 	Issued int64 `json:"issued,omitempty"`
+
+	hash [32]byte // of the notice's own record; it is not stored
 }
 
 // wasOutlived reports whether a peer still served a claim long after both it and the notice had appeared.
@@ -109,23 +111,23 @@ func (n *notices) of(claim *protocol.Claim) (notice, bool) {
 	return one, ok
 }
 
-// add adds a notice. added is false if it is known or there is no room. full reports, once until
-// the next sweep, that there is no room for the domain.
-func (n *notices) add(id noticeID, one notice) (added, full bool) {
+// add adds a notice. added is false if it is known or there is no room. full reports that there is no room, and
+// first that this is news about the domain since the last sweep.
+func (n *notices) add(id noticeID, one notice) (added, full, first bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if _, ok := n.known[id]; ok {
-		return false, false
+		return false, false, false
 	}
 	domain := peers.RegistrableDomain(id.domain)
 	if n.shares[domain] >= noticeShare || len(n.known) >= maxNotices {
-		full = !n.full[domain]
+		first = !n.full[domain]
 		n.full[domain] = true
-		return false, full
+		return false, true, first
 	}
 	n.known[id] = one
 	n.shares[domain]++
-	return true, false
+	return true, false, false
 }
 
 // remove removes a notice, and reports whether it was there.
