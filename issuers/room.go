@@ -73,8 +73,8 @@ func (d *Directory) Room() (issuers int, full []client.FullBound) {
 			report(client.BoundAnchors, home, d.options.Anchors.IsFull(), count)
 		}
 	}
-	for home, count := range d.past.ofHome {
-		if count >= maxPastOfHome && !d.isNamed(home) {
+	for home := range d.past.ofHome {
+		if d.past.hasUsedShare(home) && !d.isNamed(home) {
 			report(client.BoundEarlierDomains, home, false, 0)
 		}
 	}

@@ -155,7 +155,8 @@ func (d *Directory) checkDomain(ctx context.Context, check *domainCheck) {
 }
 
 // checkFormer looks for the token at a domain that the issuer has left. A check that got an answer
-// stays in place but is never due again, so that the domain is asked only once.
+// stays in place but is never due again, so that the domain is asked only once. If its home's share
+// has no room for the sighting, the check is repeated daily, because the operator may yet name that home.
 func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
 	values, err := d.askForToken(ctx, check)
 	hasToken := err == nil && Published(values, check.token())
@@ -171,6 +172,8 @@ func (d *Directory) checkFormer(ctx context.Context, check *domainCheck) {
 		switch {
 		case err != nil:
 			check.due = now.Add(d.backoff(check.failures))
+		case hasToken && d.past.hasUsedShare(check.home) && !d.isNamed(check.home):
+			check.due = now.Add(d.options.RecheckEvery)
 		case hasToken:
 			found := *check
 			found.tokenFound(now)

@@ -117,7 +117,7 @@ func (p *pastSightings) add(id, home string, s Sighting, named bool) bool {
 		p.byIssuer[id] = pastOfIssuer{Home: home, Sightings: append(others, s), Gaps: gaps}
 		return true
 	}
-	shareIsFull := !named && p.ofHome[home] >= maxPastOfHome
+	shareIsFull := !named && p.hasUsedShare(home)
 	totalIsFull := len(earlier) == 0 && len(p.byIssuer) >= maxPast
 	if len(earlier) >= maxPastOfIssuer || p.ofZone[zone] >= maxPastOfZone || shareIsFull || totalIsFull {
 		return false
@@ -130,6 +130,8 @@ func (p *pastSightings) add(id, home string, s Sighting, named bool) bool {
 	p.ofHome[home]++
 	return true
 }
+
+func (p *pastSightings) hasUsedShare(home string) bool { return p.ofHome[home] >= maxPastOfHome }
 
 // remove forgets all sightings of an issuer.
 func (p *pastSightings) remove(id string) {
