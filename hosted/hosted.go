@@ -181,6 +181,7 @@ type Issuers struct {
 
 	planning sync.Mutex // held while an organisation's plan is written
 	usages   usages
+	partners partnerLists
 }
 
 // New loads the documents from the store. It removes documents of issuers without a record: a crash

@@ -131,6 +131,7 @@ func (h *Issuers) insert(issuer *hostedIssuer) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.byID[issuer.id] = issuer
+	h.partners.outdate()
 	if at, there := slices.BinarySearch(h.order, issuer.id); !there {
 		h.order = slices.Insert(h.order, at, issuer.id)
 	}
@@ -182,6 +183,7 @@ func (h *Issuers) adopt(record *protocol.Issuer) (*hostedIssuer, error) {
 		return earlier, nil
 	}
 	h.byID[record.ID] = issuer
+	h.partners.outdate()
 	at, _ := slices.BinarySearch(h.order, record.ID)
 	h.order = slices.Insert(h.order, at, record.ID)
 	h.options.Logger.Info("an issuer's document was lost, so it has no plan and no API keys until the operator "+
@@ -269,6 +271,7 @@ func (h *Issuers) change(
 		return nil, fmt.Errorf("appending the issuer's record: %w", err)
 	}
 	issuer.setSummary(next)
+	h.partners.outdate()
 	h.options.Directory.Learned(next)
 	if err := h.options.Revocations.Change(ctx, replaced, nil); err != nil {
 		h.warn("cannot record the end of an issuer's earlier verification, so a restore could bring it back", issuer, err)

@@ -2,9 +2,21 @@ package hosted
 
 import (
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"mirnode/protocol"
 )
+
+// partnerLists keeps the result of PartnerDomains, for which the storage budgets ask every few seconds.
+type partnerLists struct {
+	current           atomic.Bool
+	mu                sync.Mutex // guards the lists, and is taken before Issuers.mu
+	created, signedUp []string
+}
+
+// outdate must be called after an issuer was added, or has got a new summary.
+func (p *partnerLists) outdate() { p.current.Store(false) }
 
 // VerifiedDomains returns the domain of each VERIFIED issuer that has one, in no particular order. It
 // reads memory only.
@@ -12,8 +24,18 @@ func (h *Issuers) VerifiedDomains() []string { return slices.Concat(h.PartnerDom
 
 // PartnerDomains is VerifiedDomains in two lists: for the issuers that the operator created, and for
 // those that people created in their accounts. A domain can be in both. Each list is in the order
-// of the issuers' IDs.
+// of the issuers' IDs. Calls share the lists until an issuer changes, so do not modify them.
 func (h *Issuers) PartnerDomains() (created, signedUp []string) {
+	p := &h.partners
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.current.Swap(true) {
+		p.created, p.signedUp = h.listPartners()
+	}
+	return slices.Clip(p.created), slices.Clip(p.signedUp)
+}
+
+func (h *Issuers) listPartners() (created, signedUp []string) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	for _, id := range h.order {

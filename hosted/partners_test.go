@@ -25,3 +25,18 @@ func TestPartnersThatSignedUpAreToldApart(t *testing.T) {
 		t.Errorf("got %q from the operator and %q from sign-ups, want one domain of each", created, signedUp)
 	}
 }
+
+func TestPartnersAreListedAgainOnlyAfterAChange(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	shop, _ := create(t, h, "Shop")
+	for _, domain := range []string{"shop.example", "store.example"} {
+		f.verify(t, h, shop, domain)
+		if created, _ := h.PartnerDomains(); !slices.Equal(created, []string{domain}) {
+			t.Errorf("PartnerDomains() = %q, want only %s", created, domain)
+		}
+		if got := testing.AllocsPerRun(1_000, func() { h.PartnerDomains() }); got != 0 {
+			t.Errorf("without a change, PartnerDomains allocates %v times, want 0", got)
+		}
+	}
+}

@@ -50,6 +50,7 @@ func (h *Issuers) Learned(r protocol.Record) {
 	if issuer != nil {
 		if known := issuer.summary.Load(); known.sequence < record.Sequence { // the start may have missed it
 			issuer.setSummary(record)
+			h.partners.outdate()
 			if known.domain != "" && issuer.mayHaveForgottenGap() {
 				h.RecheckSoon(issuer.id)
 			}
