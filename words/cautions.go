@@ -57,6 +57,9 @@ func (v voice) wordCaution(a *client.Assertion, code position.Caution) []Sentenc
 	if code == position.CautionUnverified && domainUnchecked(a) {
 		return []Sentence{v.say("caution.unchecked")}
 	}
+	if code == position.CautionKeyUnconfirmed && position.AnchorUnchecked(a) {
+		return []Sentence{v.sentence("caution.unchecked.key", v.shortly(a), a.Issuer.Home)}
+	}
 	switch code {
 	case position.CautionAfterMove:
 		return []Sentence{v.say("caution.moved", a.Issuer.Home)}

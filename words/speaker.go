@@ -85,6 +85,9 @@ func speakerKey(a *client.Assertion) string {
 	case domainOf(a) == "":
 		return "speaker.none"
 	case position.Unanchored(a) && !a.KeyStolen: // a node may know of the theft without ever having seen the key
+		if position.AnchorUnchecked(a) {
+			return "speaker.unchecked.key"
+		}
 		return "speaker.unanchored"
 	case position.Disowned(a):
 		return "speaker.disowned"

@@ -16,5 +16,6 @@ export function signerOf(shown, record, logged) {
   const verifiedLater = Date.parse(record.verifiedAt ?? "") > Date.parse(logged);
   if (checked !== record.domain || verifiedLater) return { key: "speaker.unproved", domain: "" };
   const unanchored = shown.issuer.hasAnchoredKey && shown.anchor === "home";
+  if (unanchored && shown.issuer.anchorsUnchecked) return { key: "speaker.unchecked.key", domain: String(checked) };
   return { key: unanchored ? "speaker.unanchored" : "speaker.listed", domain: String(checked) };
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"mirnode/client"
 	"mirnode/cluster"
@@ -90,4 +91,29 @@ func testAFullShareOfAnchors(t *testing.T) {
 	}
 	d.awaitAnchor(far, hash, client.AnchorDomain, false)
 	d.says(far, true, "Verified on this machine", "lookup", "herald.test.txt")
+}
+
+// A node remembers the keys of eight domains for an issuer. It must not say that a ninth has left a key unconfirmed.
+func TestANinthAnchoringDomain(t *testing.T) { bubble.Test(t, testANinthAnchoringDomain) }
+
+func testANinthAnchoringDomain(t *testing.T) {
+	d := desk{dir: t.TempDir(), world: startWorld(t, cluster.Options{Nodes: 1})}
+	issuer := d.newCrowdIssuer("Herald", "")
+	denyAs := func(domain string) (hash string) {
+		d.Publish(domain, issuer.key.Public().(ed25519.PublicKey))
+		issuer.verify(domain)
+		d.write(domain+".txt", domain)
+		file := sha256.Sum256([]byte(domain))
+		_, err := issuer.assert(protocol.NotIssuedBy, file)
+		d.Must(err)
+		return hex.EncodeToString(file[:])
+	}
+	for n := range 8 {
+		d.awaitAnchor(0, denyAs(fmt.Sprintf("herald%d.test", n)), client.AnchorDomain, false)
+		time.Sleep(time.Minute) // a home limits how often an issuer verifies a domain
+	}
+	hash := denyAs("ninth.test")
+	d.awaitAnchor(0, hash, client.AnchorHome, true)
+	d.says(0, true, `(?s)a key that has not been checked with ninth.test.*could\s+have\s+signed`, "lookup", "ninth.test.txt")
+	d.wantText(d.Client(0), client.Request{Path: "/a/" + hash}, "publishes this signing key")
 }
