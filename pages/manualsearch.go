@@ -21,8 +21,11 @@ var (
 	renderedTag     = lazyregexp.New(`<[^>]*>`)
 )
 
-// symptomsChapter has tables whose rows each begin with a symptom.
-const symptomsChapter = "guides/troubleshoot"
+// In the tables of these chapters, each row begins with a symptom or with the term that it defines.
+const (
+	symptomsChapter = "guides/troubleshoot"
+	glossaryChapter = "start/concepts"
+)
 
 var manualIndex = sync.OnceValue(func() *search.Index {
 	index := new(search.Index)
@@ -31,7 +34,7 @@ var manualIndex = sync.OnceValue(func() *search.Index {
 		for part := range strings.SplitSeq(string(c.HTML), "<h") {
 			if heading := renderedHeading.FindStringSubmatch(part); heading != nil {
 				passage := passageOf(c, heading, part[len(heading[0]):])
-				passage.LinkTexts = texts[passage.Link]
+				passage.Aliases = append(passage.Aliases, texts[passage.Link]...)
 				index.Add(passage)
 			}
 		}
@@ -71,10 +74,11 @@ func passageOf(c Chapter, heading []string, body string) search.Passage {
 		p.Link += "#" + heading[renderedHeading.SubexpIndex("anchor")]
 		p.Heading = plainText(heading[renderedHeading.SubexpIndex("text")])
 	}
-	if c.Name == symptomsChapter {
-		for _, cell := range firstCell.FindAllString(body, -1) {
-			p.Symptoms = append(p.Symptoms, plainText(cell))
-		}
+	switch c.Name {
+	case symptomsChapter:
+		p.Symptoms = firstCells(body)
+	case glossaryChapter:
+		p.Aliases = firstCells(body)
 	}
 	body = strings.ReplaceAll(body, "<td></td>\n", "")
 	body = strings.ReplaceAll(body, "</td>\n<td", " · <td")
@@ -82,6 +86,14 @@ func passageOf(c Chapter, heading []string, body string) search.Passage {
 		p.Paragraphs = append(p.Paragraphs, plainText(paragraph))
 	}
 	return p
+}
+
+// firstCells returns the text with which each row of a table begins.
+func firstCells(rendered string) (texts []string) {
+	for _, cell := range firstCell.FindAllString(rendered, -1) {
+		texts = append(texts, plainText(cell))
+	}
+	return texts
 }
 
 func plainText(rendered string) string {

@@ -12,17 +12,17 @@ const (
 	saturation   = 1.5
 	lengthEffect = 0.6
 
-	headingMentions = 3
-	titleMentions   = 3
-	maxLinkMentions = 2
+	headingMentions  = 3
+	titleMentions    = 2
+	maxAliasMentions = 2
 )
 
 // A passage gains these shares of the weight of the terms that one of its texts has together.
 const (
-	paragraphBonus = 0.15
-	headingBonus   = 0.6
-	linkTextBonus  = 0.35
-	symptomBonus   = 1.3
+	sentenceBonus = 0.5
+	headingBonus  = 0.6
+	aliasBonus    = 0.35
+	symptomBonus  = 1.3
 )
 
 // These factors apply to a passage's whole score.
@@ -32,10 +32,14 @@ const (
 	samePageFactor   = 0.85 // for each better result of the same page, so that one page does not hide the others
 )
 
+// minPassages keeps a synonym that the manual hardly uses from outweighing the word that was typed.
+const minPassages = 5
+
 // match is a passage with the terms that it has.
 type match struct {
 	*entry
 	terms []weighted
+	asked int // how many terms the query has
 	score float64
 }
 
@@ -50,7 +54,7 @@ func (x *Index) rank(terms []term) []*match {
 	all := make([]match, len(x.entries))
 	known := 0 // terms that some passage has, without quotations, which repeat other terms
 	for _, t := range terms {
-		having := x.passagesWith(t)
+		having := x.passagesWith(x.byRarity(t))
 		if len(having) > 0 && !t.isQuotation() {
 			known++
 		}
@@ -63,7 +67,8 @@ func (x *Index) rank(terms []term) []*match {
 	for i := range all {
 		if m := &all[i]; m.terms != nil {
 			m.entry = &x.entries[i]
-			m.score = x.score(m, known)
+			m.asked = known
+			m.score = x.score(m)
 			matches = append(matches, m)
 		}
 	}
@@ -88,6 +93,19 @@ func (x *Index) weigh(t term, passages int) float64 {
 	return math.Sqrt(rarity)
 }
 
+// byRarity returns a term whose phrases count for more the rarer they are. A precise word such as
+// "invite" thus keeps its weight beside a common synonym such as "new".
+func (x *Index) byRarity(t term) (scaled term) {
+	weight := func(phrases ...phrase) float64 {
+		return x.weigh(t, max(len(x.passagesWith(phrases)), minPassages))
+	}
+	together := weight(t...)
+	for _, p := range t {
+		scaled = append(scaled, phrase{p.stems, p.closeness * weight(p) / together})
+	}
+	return scaled
+}
+
 // passagesWith returns the positions of the passages that have a term, each with the phrases that it has.
 func (x *Index) passagesWith(t term) map[int]term {
 	having := map[int]term{}
@@ -102,14 +120,13 @@ func (x *Index) passagesWith(t term) map[int]term {
 	return having
 }
 
-// score says how well a passage answers a query with the given number of terms.
-func (x *Index) score(m *match, asked int) (score float64) {
+// score says how well a passage answers the query.
+func (x *Index) score(m *match) (score float64) {
 	for _, t := range m.terms {
 		mentions := x.mentions(m.entry, t.term)
 		score += t.weight * mentions / (mentions + saturation)
 	}
-	_, together := m.bestParagraph()
-	score += paragraphBonus*together + m.labelBonus(asked)
+	score += sentenceBonus*m.bestSentence() + m.labelBonus()
 	if m.Heading == "" {
 		score *= openingFactor
 	}
@@ -125,44 +142,59 @@ func (x *Index) mentions(e *entry, t term) float64 {
 	return t.count(e.paragraphs...)/(1-lengthEffect+lengthEffect*length) +
 		headingMentions*t.best(e.heading) +
 		titleMentions*t.best(e.page) +
-		min(t.count(e.linkTexts...), maxLinkMentions)
+		min(t.count(e.aliases...), maxAliasMentions)
 }
 
-// bestParagraph returns the position of the first paragraph whose terms weigh the most, and that weight.
-func (m *match) bestParagraph() (position int, most float64) {
+// bestParagraph returns the position of the first paragraph whose terms weigh the most.
+func (m *match) bestParagraph() (position int) {
+	most := 0.0
 	for i, paragraph := range m.paragraphs {
 		if weight, _ := m.termsIn(paragraph); weight > most {
 			position, most = i, weight
 		}
 	}
-	return position, most
+	return position
 }
 
-// labelBonus rewards the heading, the link's text or the symptom that is most like the query.
-func (m *match) labelBonus(asked int) float64 {
+// bestSentence returns the highest likeness of a sentence that has several terms.
+func (m *match) bestSentence() (likeness float64) {
+	for _, sentence := range m.sentences {
+		if _, count := m.termsIn(sentence); count > 1 {
+			likeness = max(likeness, m.likeness(sentence))
+		}
+	}
+	return likeness
+}
+
+// labelBonus rewards the heading, the alias or the symptom that is most like the query.
+func (m *match) labelBonus() float64 {
 	bonus := headingBonus * m.likeness(m.heading)
-	for _, linkText := range m.linkTexts {
-		bonus = max(bonus, linkTextBonus*m.likeness(linkText))
+	for _, alias := range m.aliases {
+		bonus = max(bonus, aliasBonus*m.likeness(alias))
 	}
 	// A single word, such as "key", names a topic rather than a problem, unless it is a number such as 503.
-	isNumber := asked == 1 && strings.Trim(m.terms[0].term[0].stems, " 0123456789") == ""
+	isNumber := m.asked == 1 && strings.Trim(m.terms[0].term[0].stems, " 0123456789") == ""
 	for _, symptom := range m.symptoms {
 		if weight, count := m.termsIn(symptom); count > 1 || isNumber {
-			bonus = max(bonus, symptomBonus*weight*float64(count)/float64(max(count, asked)))
+			bonus = max(bonus, symptomBonus*weight*share(count, m.asked))
 		}
 	}
 	return bonus
 }
 
-// likeness returns the weight of the terms in a label, reduced if the label also has other words.
-func (m *match) likeness(label text) float64 {
-	weight, count := m.termsIn(label)
+// likeness returns the weight of the terms in a short text. It is reduced if the text has other words
+// too, or lacks some of the query's terms.
+func (m *match) likeness(in text) float64 {
+	weight, count := m.termsIn(in)
 	if count == 0 {
 		return 0
 	}
-	words := slices.DeleteFunc(strings.Fields(string(label)), isFiller)
-	return weight * math.Sqrt(float64(count)/float64(max(count, len(words))))
+	words := slices.DeleteFunc(strings.Fields(string(in)), isFiller)
+	return weight * math.Sqrt(share(count, len(words))*share(count, m.asked))
 }
+
+// share returns part/whole, but at most 1.
+func share(part, whole int) float64 { return float64(part) / float64(max(part, whole)) }
 
 // termsIn returns the total weight and the number of the terms in a text.
 func (m *match) termsIn(in text) (weight float64, count int) {

@@ -3,8 +3,7 @@
 // A query becomes a few terms, each of which is a word's stem with its synonyms (query.go). Every
 // passage that has one of them is ranked with BM25: a rare term counts for more than a common one,
 // further mentions count for less and less, and a long passage gains nothing from its length. A
-// passage also gains if one of its paragraphs has several terms, or if its heading says what was
-// asked (rank.go).
+// passage also gains if its heading or one of its sentences says what was asked (rank.go).
 //
 // If a question misses its answer because the manual uses another word, add that word to synonyms.txt.
 package search
@@ -30,8 +29,8 @@ type Passage struct {
 	// Symptoms are the error codes and problems for which the passage is the place to start. Each is
 	// part of a paragraph.
 	Symptoms []string
-	// LinkTexts are the texts of the links that lead to the passage.
-	LinkTexts []string
+	// Aliases are the passage's other names: the texts of links to it, and the terms that it defines.
+	Aliases []string
 }
 
 // Result is a passage that matches a query.
@@ -51,9 +50,10 @@ type Index struct {
 // entry is a passage with its texts in the form in which they are searched.
 type entry struct {
 	Passage
-	page, heading                   text
-	paragraphs, symptoms, linkTexts []text
-	words                           int // in its paragraphs
+	page, heading         text
+	paragraphs, sentences []text
+	symptoms, aliases     []text
+	words                 int // in its paragraphs
 }
 
 // Add adds a passage. Among equally good results, those that were added first come first.
@@ -64,16 +64,18 @@ func (x *Index) Add(p Passage) {
 		heading:    textOf(cmp.Or(p.Heading, p.Page)),
 		paragraphs: textsOf(p.Paragraphs),
 		symptoms:   textsOf(p.Symptoms),
-		linkTexts:  textsOf(p.LinkTexts),
+		aliases:    textsOf(p.Aliases),
 	}
 	for _, paragraph := range p.Paragraphs {
 		e.words += len(wordsOf(paragraph))
+		sentences := strings.Split(strings.ReplaceAll(paragraph, "\n", " "), ". ")
+		e.sentences = append(e.sentences, textsOf(sentences)...)
 	}
 	if x.having == nil {
 		x.having = map[string][]int{}
 	}
 	position := len(x.entries)
-	for _, one := range slices.Concat([]text{e.page, e.heading}, e.paragraphs, e.linkTexts) {
+	for _, one := range slices.Concat([]text{e.page, e.heading}, e.paragraphs, e.aliases) {
 		for stem := range strings.FieldsSeq(string(one)) {
 			if list := x.having[stem]; len(list) == 0 || list[len(list)-1] != position {
 				x.having[stem] = append(list, position)
@@ -100,8 +102,7 @@ func (m *match) excerpt() string {
 	if len(m.Paragraphs) == 0 {
 		return ""
 	}
-	best, _ := m.bestParagraph()
-	words := strings.Fields(m.Paragraphs[best])
+	words := strings.Fields(m.Paragraphs[m.bestParagraph()])
 	first := slices.IndexFunc(words, func(word string) bool {
 		_, count := m.termsIn(textOf(word))
 		return count > 0

@@ -16,7 +16,7 @@ func TestFind(t *testing.T) {
 		{Link: "setting", Page: "Settings", Paragraphs: []string{"Raise peers.quorum."}},
 		{Link: "apart", Page: "Peers", Paragraphs: []string{"A quorum of peers has the monkey."}},
 		{Link: "portal", Page: "Portal", Paragraphs: []string{"You must log in, which you need to authorise."}},
-		{Link: "linked", Page: "Vaults", Paragraphs: []string{"Use an agent."}, LinkTexts: []string{"a safe place"}},
+		{Link: "linked", Page: "Vaults", Paragraphs: []string{"Use an agent."}, Aliases: []string{"a safe place"}},
 	} {
 		index.Add(p)
 	}

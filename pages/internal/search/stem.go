@@ -47,7 +47,7 @@ var endings = [][]ending{
 		{"able", "", 4}, {"ize", "is", 3}, {"iz", "is", 3},
 	},
 	{{"e", "", 3}},
-	{{"ur", "", 4}},
+	{{"ur", "", 4}, {"is", "", 6}, {"iz", "", 6}},
 }
 
 // stem removes the English endings of a word in lower case, so that "erase", "erased" and "erasure"
