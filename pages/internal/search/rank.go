@@ -32,9 +32,6 @@ const (
 	samePageFactor   = 0.85 // for each better result of the same page, so that one page does not hide the others
 )
 
-// minPassages keeps a synonym that the manual hardly uses from outweighing the word that was typed.
-const minPassages = 5
-
 // match is a passage with the terms that it has.
 type match struct {
 	*entry
@@ -54,7 +51,7 @@ func (x *Index) rank(terms []term) []*match {
 	all := make([]match, len(x.entries))
 	known := 0 // terms that some passage has, without quotations, which repeat other terms
 	for _, t := range terms {
-		having := x.passagesWith(x.byRarity(t))
+		having := x.passagesWith(t)
 		if len(having) > 0 && !t.isQuotation() {
 			known++
 		}
@@ -91,19 +88,6 @@ func (x *Index) weigh(t term, passages int) float64 {
 		return rarity
 	}
 	return math.Sqrt(rarity)
-}
-
-// byRarity returns a term whose phrases count for more the rarer they are. A precise word such as
-// "invite" thus keeps its weight beside a common synonym such as "new".
-func (x *Index) byRarity(t term) (scaled term) {
-	weight := func(phrases ...phrase) float64 {
-		return x.weigh(t, max(len(x.passagesWith(phrases)), minPassages))
-	}
-	together := weight(t...)
-	for _, p := range t {
-		scaled = append(scaled, phrase{p.stems, p.closeness * weight(p) / together})
-	}
-	return scaled
 }
 
 // passagesWith returns the positions of the passages that have a term, each with the phrases that it has.

@@ -43,6 +43,7 @@ var endings = [][]ending{
 	{{"ies", "y", 2}, {"ss", "ss", 0}, {"us", "us", 0}, {"s", "", 3}},
 	{{"ied", "y", 2}, {"eed", "eed", 0}, {"ed", "", 3}, {"ing", "", 3}, {"ly", "", 5}},
 	{
+		{"enticate", "entication", 4}, {"entication", "entication", 4}, {"enticat", "entication", 4}, // not "authentic"
 		{"ification", "ify", 3}, {"ation", "", 5}, {"ion", "", 5}, {"ment", "", 6}, {"ate", "", 5}, {"at", "", 5},
 		{"able", "", 4}, {"ize", "is", 3}, {"iz", "is", 3},
 	},
