@@ -336,6 +336,26 @@ func TestRestart(t *testing.T) {
 	})
 }
 
+func TestADomainWithoutKeysIsStillObservedAfterARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, began := newFixture(t), time.Now()
+		first := w.start(nil)
+		w.report(shop, published{seed: 2, channels: inDNS})
+		first.Accepted(accepted(shop))
+		time.Sleep(time.Hour)
+		first.Observe(w.report(shop))
+		time.Sleep(time.Hour)
+
+		second := w.start(nil)
+		second.Observe(w.report(shop, published{seed: 3, channels: inDNS}))
+		synctest.Wait()
+		want := []string{"key 2 [dns] 0-0", "key 2 [dns] 0-0 gone", "key 3 [dns] 2-2"}
+		if got := w.summary(began); !slices.Equal(got, want) {
+			t.Errorf("the observers have logged %q, want %q", got, want)
+		}
+	})
+}
+
 // TestBudgets publishes more keys than are logged in a day, for one domain and for many.
 func TestBudgets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

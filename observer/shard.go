@@ -139,7 +139,7 @@ func (s *shard) observe(ctx context.Context, t task) error {
 		if known, err = readLogged(ctx, o.options.Log, r.Domain, o.options); err != nil {
 			return fmt.Errorf("reading the last observations from the log: %w", err)
 		}
-		if t.unknown && len(known.keys) == 0 {
+		if t.unknown && known.neverSeen {
 			return nil
 		}
 		s.domains.Add(r.Domain, known)
