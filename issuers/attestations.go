@@ -130,14 +130,14 @@ func (d *Directory) readVotes(
 ) (map[string]map[string]attestation, error) {
 	votes := make(map[string]map[string]attestation)
 	for _, observer := range observers {
-		if observer == d.options.Home {
-			continue // this node's own sightings count directly
-		}
 		found, err := d.options.Attestations.readSightings(ctx, observer, id)
 		if err != nil {
 			return nil, err
 		}
 		for _, s := range found {
+			if observer == d.options.Home && d.remembers(s) {
+				continue // it counts directly
+			}
 			if votes[s.Domain] == nil {
 				votes[s.Domain] = make(map[string]attestation)
 			}
@@ -152,6 +152,16 @@ func (d *Directory) readVotes(
 		}
 	}
 	return votes, nil
+}
+
+// remembers reports whether this node's state goes back to a sighting in its own log. After a restore it may
+// not, because peers return only the log.
+func (d *Directory) remembers(logged receivedSighting) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.ContainsFunc(d.sightings(logged.IssuerID, logged.Domain), func(s Sighting) bool {
+		return !asAnswered(s.FirstSeen).After(logged.Until)
+	})
 }
 
 // receivedSighting is an observer's sighting, and when it reached this node.

@@ -173,6 +173,10 @@ var stories = []namedStory{
 		"assert herald a f1; rehearse a; assert herald a f2; resolver-down c; next-log c; next-log c",
 	},
 	{
+		"ARestoredNodeCountsTheSightingsInItsOwnLog",
+		"founders 2; backup b; assert wire b w1; night 25h; sell wire a; wait 20s; restore b",
+	},
+	{
 		"AnEarlierLogKeepsItsDomainAtNewcomers",
 		"founders 2; assert post b f3; node-key b; next-log b; wait 20s; change-domain post b",
 	},
