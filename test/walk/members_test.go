@@ -34,6 +34,7 @@ type member struct {
 	epoch            int
 	backup           string            // the file of its latest backup
 	undo             map[string]string // the commands that lift its operator's decisions
+	undoAtBackup     map[string]string
 	restored, closed bool
 
 	view                  *testnet.Network // its own resolver, and the websites as it sees them

@@ -2,6 +2,7 @@ package walk_test
 
 import (
 	"errors"
+	"maps"
 	"net/http"
 	"os"
 	"strings"
@@ -143,6 +144,7 @@ func backUp(m *member, _ []string) error {
 	output, err := m.mir(m.dir, "backup %s --config %s", m.dir, m.configFile())
 	if err == nil {
 		m.backup = strings.TrimSpace(output)
+		m.undoAtBackup = maps.Clone(m.undo)
 	}
 	return err
 }
@@ -158,6 +160,12 @@ func restore(m *member, _ []string) error {
 	m.restored = true
 	if _, err := m.mir(m.dir, "restore %s --config %s", m.backup, m.configFile()); err != nil {
 		m.wrongf("a restore fails", "%v", err)
+	}
+	// The node repeats the other decisions by itself, but leaves those about peers to the operator's review.
+	for name, command := range m.undoAtBackup {
+		if strings.HasPrefix(name, "peer ") {
+			m.undo[name] = command
+		}
 	}
 	return nil
 }

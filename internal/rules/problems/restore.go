@@ -17,7 +17,7 @@ const maxLostLines = 20
 // notJournalled lists what the node cannot repeat after any restore.
 var notJournalled = []string{
 	"Plans that you ended or changed: mir admin issuer list",
-	"Peers that you blocked: mir admin peer block DOMAIN",
+	"Peers that you blocked or unblocked: mir admin peer block DOMAIN, or mir admin peer unblock DOMAIN",
 	"Organisations whose owners all joined after the backup. The node's log names those with a new owner.",
 	"Accounts, passkeys, API keys, event keys and webhooks that were created later are gone. Tell their owners.",
 	"Revocations of assertions and denials that no peer returns must be signed again. `mir status` names them.",
