@@ -130,10 +130,19 @@ func backdateTheft(p *person, m *member, _ []string) error {
 	old, next := p.changeKey()
 	since := time.Now().Add(time.Second)
 	old.noteEnd()
+	backdate := p.command("issuer key revoke %s --compromised-at %s --key %s --node %s",
+		old.fingerprint, timestamp(longAgo), colleague.file, m.url)
+	tried := false
+	backdateUnlessLogged := func() error {
+		// The revocation voids the colleague's own endorsement, so a command that failed after it cannot be repeated.
+		if tried && p.home.process != nil && !p.homeLists(old) {
+			return nil
+		}
+		tried = true
+		return backdate()
+	}
 	p.chores = append(p.chores,
-		p.command("issuer key new --key %s --use=false", colleague.file), cachesExpire,
-		p.command("issuer key revoke %s --compromised-at %s --key %s --node %s",
-			old.fingerprint, timestamp(longAgo), colleague.file, m.url),
+		p.command("issuer key new --key %s --use=false", colleague.file), cachesExpire, backdateUnlessLogged,
 		cachesExpire, p.command("issuer key new --key %s --endorse=false", next.file),
 		p.everywhere(p.publish, next), p.everywhere(p.remove, old), cachesExpire, p.recheck())
 	return p.follow(p.declareTheft(old, since)...)
