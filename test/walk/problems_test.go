@@ -69,9 +69,22 @@ func (m *member) wantNoProblems() {
 	isNamed := slices.ContainsFunc(m.nodes(), func(other *member) bool {
 		return !other.isMirror() && slices.Contains(other.peers(), m.domain)
 	})
-	for _, p := range ownProblems(slices.Concat(status.Problems, problems.Pending(status))) {
+	found := ownProblems(slices.Concat(status.Problems, problems.Pending(status)))
+	if slices.Equal(m.peers(), []string{namedForger}) {
+		found = m.wantUnpublished(found)
+	}
+	for _, p := range found {
 		if p.Name != problems.Unpublished || isNamed {
 			m.wrongf("a healthy node has the problem "+p.Name, "%s (%s)", p.Message, p.Remedy)
 		}
 	}
+}
+
+// wantUnpublished requires that a node notices that its only peer copies nothing, and returns its other problems.
+func (m *member) wantUnpublished(found []client.Problem) []client.Problem {
+	isUnpublished := func(p client.Problem) bool { return p.Name == problems.Unpublished }
+	if !slices.ContainsFunc(found, isUnpublished) {
+		m.wrongf("a node fails in silence", "its only peer copies nothing, want the problem %s", problems.Unpublished)
+	}
+	return slices.DeleteFunc(found, isUnpublished)
 }
