@@ -30,11 +30,13 @@ const (
 var manualIndex = sync.OnceValue(func() *search.Index {
 	index := new(search.Index)
 	texts := linkTexts()
+	phrasings := search.Phrasings()
 	for _, c := range chapters() {
 		for part := range strings.SplitSeq(string(c.HTML), "<h") {
 			if heading := renderedHeading.FindStringSubmatch(part); heading != nil {
 				passage := passageOf(c, heading, part[len(heading[0]):])
 				passage.Aliases = append(passage.Aliases, texts[passage.Link]...)
+				passage.Phrasings = phrasings[passage.Link]
 				index.Add(passage)
 			}
 		}

@@ -2,11 +2,14 @@ package pages_test
 
 import (
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"mirnode/pages"
+	"mirnode/pages/internal/search"
 )
 
 func TestTheSearchFindsSymptomsAndFlags(t *testing.T) {
@@ -162,4 +165,25 @@ func TestTheSearchFindsWhatANewOperatorAsks(t *testing.T) {
 			t.Errorf("the first results for %q are %q, want %s among them", query, got, want)
 		}
 	}
+}
+
+func TestPhrasingsBelongToSectionsOfTheManual(t *testing.T) {
+	for address, phrasings := range search.Phrasings() {
+		if !isSection(address) {
+			t.Errorf("pages/internal/search/phrasings.txt lists %q, but the manual has no such section; "+
+				"correct the address, or remove the entry if no section answers %q any more", address, phrasings)
+		}
+	}
+}
+
+// isSection reports whether an address leads to a page of the manual, or to a heading below its title.
+func isSection(address string) bool {
+	page, anchor, hasAnchor := strings.Cut(address, "#")
+	name := strings.TrimPrefix(page, "/manual")
+	manual, found := pages.NewManual(pages.Site{}, strings.TrimPrefix(name, "/"))
+	if !found || page != path.Join("/manual", manual.Chapter.Name) { // an earlier name is found too
+		return false
+	}
+	heading := regexp.MustCompile(`<h[2-6] id="` + regexp.QuoteMeta(anchor) + `">`)
+	return !hasAnchor || heading.MatchString(string(manual.Chapter.HTML))
 }

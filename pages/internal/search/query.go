@@ -14,7 +14,7 @@ const (
 	minMessageWords = 3 // of a query that is also searched for as a whole
 
 	maxPhraseWords   = 3   // in synonyms.txt
-	synonymCloseness = 0.7 // the word that was typed has 1
+	synonymCloseness = 0.6 // the word that was typed has 1
 
 	minPrefix      = 4 // letters of an unknown word that is completed
 	maxCompletions = 5

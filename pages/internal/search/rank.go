@@ -14,6 +14,7 @@ const (
 
 	headingMentions  = 3
 	titleMentions    = 2
+	phrasingMentions = 4
 	maxAliasMentions = 2
 )
 
@@ -21,7 +22,7 @@ const (
 const (
 	sentenceBonus = 0.5
 	headingBonus  = 0.6
-	aliasBonus    = 0.35
+	phrasingBonus = 1
 	symptomBonus  = 1.3
 )
 
@@ -126,6 +127,7 @@ func (x *Index) mentions(e *entry, t term) float64 {
 	return t.count(e.paragraphs...)/(1-lengthEffect+lengthEffect*length) +
 		headingMentions*t.best(e.heading) +
 		titleMentions*t.best(e.page) +
+		phrasingMentions*min(t.count(e.phrasings...), 1) +
 		min(t.count(e.aliases...), maxAliasMentions)
 }
 
@@ -150,11 +152,11 @@ func (m *match) bestSentence() (likeness float64) {
 	return likeness
 }
 
-// labelBonus rewards the heading, the alias or the symptom that is most like the query.
+// labelBonus rewards the heading, the phrasing or the symptom that is most like the query.
 func (m *match) labelBonus() float64 {
 	bonus := headingBonus * m.likeness(m.heading)
-	for _, alias := range m.aliases {
-		bonus = max(bonus, aliasBonus*m.likeness(alias))
+	for _, phrasing := range m.phrasings {
+		bonus = max(bonus, phrasingBonus*m.likeness(phrasing))
 	}
 	// A single word, such as "key", names a topic rather than a problem, unless it is a number such as 503.
 	isNumber := m.asked == 1 && strings.Trim(m.terms[0].term[0].stems, " 0123456789") == ""

@@ -3,9 +3,14 @@
 // A query becomes a few terms, each of which is a word's stem with its synonyms (query.go). Every
 // passage that has one of them is ranked with BM25: a rare term counts for more than a common one,
 // further mentions count for less and less, and a long passage gains nothing from its length. A
-// passage also gains if its heading or one of its sentences says what was asked (rank.go).
+// passage also gains if its heading, one of its sentences or one of its phrasings says what was
+// asked (rank.go). The phrasings are in phrasings.txt, which works like a book's index: it says in
+// everyday words what each section answers.
 //
-// If a question misses its answer because the manual uses another word, add that word to synonyms.txt.
+// If a question misses, first check that a section really answers it, and improve the manual if none
+// does. Then add a short phrasing under that section's address in phrasings.txt, in words that other
+// people would use too. Use synonyms.txt only for a word that stands for one of ours throughout the
+// manual, as "photo" does for "picture". Do not change the weights for one question.
 package search
 
 import (
@@ -31,6 +36,8 @@ type Passage struct {
 	Symptoms []string
 	// Aliases are the passage's other names: the texts of links to it, and the terms that it defines.
 	Aliases []string
+	// Phrasings say in everyday words what the passage answers. They are never part of a result.
+	Phrasings []string
 }
 
 // Result is a passage that matches a query.
@@ -53,6 +60,7 @@ type entry struct {
 	page, heading         text
 	paragraphs, sentences []text
 	symptoms, aliases     []text
+	phrasings             []text
 	words                 int // in its paragraphs
 }
 
@@ -65,6 +73,7 @@ func (x *Index) Add(p Passage) {
 		paragraphs: textsOf(p.Paragraphs),
 		symptoms:   textsOf(p.Symptoms),
 		aliases:    textsOf(p.Aliases),
+		phrasings:  textsOf(p.Phrasings),
 	}
 	for _, paragraph := range p.Paragraphs {
 		e.words += len(wordsOf(paragraph))
@@ -75,7 +84,7 @@ func (x *Index) Add(p Passage) {
 		x.having = map[string][]int{}
 	}
 	position := len(x.entries)
-	for _, one := range slices.Concat([]text{e.page, e.heading}, e.paragraphs, e.aliases) {
+	for _, one := range slices.Concat([]text{e.page, e.heading}, e.paragraphs, e.aliases, e.phrasings) {
 		for stem := range strings.FieldsSeq(string(one)) {
 			if list := x.having[stem]; len(list) == 0 || list[len(list)-1] != position {
 				x.having[stem] = append(list, position)

@@ -50,6 +50,16 @@ func TestFind(t *testing.T) {
 	}
 }
 
+func TestAPhrasingIsRankedButNotDisplayed(t *testing.T) {
+	var index search.Index
+	index.Add(search.Passage{Link: "mention", Paragraphs: []string{"A giraffe is tall."}})
+	index.Add(search.Passage{Link: "answer", Paragraphs: []string{"Offer leaves."}, Phrasings: []string{"feed a giraffe"}})
+	want := search.Result{Link: "answer", Excerpt: "Offer leaves."}
+	if got := index.Find("giraffes"); len(got) != 2 || got[0] != want {
+		t.Errorf("searching for giraffes found %v, want two results that begin with %v", got, want)
+	}
+}
+
 func TestResultsAreShort(t *testing.T) {
 	var index search.Index
 	padding := strings.Repeat("hay ", 100)
