@@ -155,6 +155,7 @@ func TestTheSearchFindsAnswersToOrdinaryQuestions(t *testing.T) {
 
 func TestTheSearchFindsWhatANewOperatorAsks(t *testing.T) {
 	for query, want := range map[string]string{
+		"how do I make a backup":  "guides/back-up-and-restore#back-up",
 		"which ports must I open": "guides/install-a-node#ports-memory-and-disk",
 		"how much disk do I need": "guides/install-a-node#ports-memory-and-disk",
 		"uninstall":               "guides/install-a-node#uninstall",

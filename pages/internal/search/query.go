@@ -131,13 +131,21 @@ var (
 // isFiller reports whether a word says nothing about the subject of a question.
 func isFiller(word string) bool { return fillers()[word] }
 
-var fillers = sync.OnceValue(func() map[string]bool {
+// isFillerStem reports whether a word of a [text] is the stem of a filler, as "mak" is of "make".
+func isFillerStem(stem string) bool { return fillerStems()[stem] }
+
+var (
+	fillers     = sync.OnceValue(func() map[string]bool { return setOf(fillersFile) })
+	fillerStems = sync.OnceValue(func() map[string]bool { return setOf(string(textOf(fillersFile))) })
+)
+
+func setOf(words string) map[string]bool {
 	set := map[string]bool{}
-	for word := range strings.FieldsSeq(fillersFile) {
+	for word := range strings.FieldsSeq(words) {
 		set[word] = true
 	}
 	return set
-})
+}
 
 // synonyms maps the words that people type to those of the manual.
 var synonyms = sync.OnceValue(func() map[text][]text {

@@ -175,7 +175,7 @@ func (m *match) likeness(in text) float64 {
 	if count == 0 {
 		return 0
 	}
-	words := slices.DeleteFunc(strings.Fields(string(in)), isFiller)
+	words := slices.DeleteFunc(strings.Fields(string(in)), isFillerStem)
 	return weight * math.Sqrt(share(count, len(words))*share(count, m.asked))
 }
 

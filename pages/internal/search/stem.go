@@ -20,8 +20,9 @@ func textOf(plain string) text {
 	for i, word := range words {
 		words[i] = stem(word)
 	}
-	// Logging in has nothing to do with logs, so it becomes one word.
-	return text(strings.ReplaceAll(" "+strings.Join(words, " ")+" ", " log in ", " login "))
+	// Logging in has nothing to do with logs, nor backing up with going back, so each becomes one word.
+	joined := strings.ReplaceAll(" "+strings.Join(words, " ")+" ", " log in ", " login ")
+	return text(strings.ReplaceAll(joined, " back up ", " backup "))
 }
 
 func textsOf(plain []string) (texts []text) {
