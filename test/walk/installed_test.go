@@ -147,3 +147,25 @@ func TestAnInstalledNodeStaysQuiet(t *testing.T) {
 		t.Error(failures)
 	}
 }
+
+// A running node keeps its previous list, so the mistake would otherwise show only when the next start fails.
+func TestStatusReportsAMistakeInTheBlocklist(t *testing.T) {
+	testtier.Scenario(t)
+	failures := playWithEnding(t, "founders 2", func(w *world) {
+		m := w.install()
+		file := m.dir + "/blocklist.txt"
+		m.settings["blocklist"] = file
+		w.must(os.WriteFile(file, []byte("spam.example\n"), 0o600))
+		m.join()
+		m.wantSilentCheck("with a valid blocklist")
+
+		w.must(os.WriteFile(file, []byte("spam.example\nspam..example\n"), 0o600))
+		output, err := m.operate("status --check")
+		if err == nil || !strings.Contains(output, "blocklist.txt, line 2") || !strings.Contains(output, "[settings]") {
+			w.t.Errorf("mir status --check prints %q and ends with %v, want a problem that names line 2", output, err)
+		}
+	})
+	if failures != "" {
+		t.Error(failures)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,6 +13,7 @@ import (
 	"mirnode/internal/base/ownaddress"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/moderation/block"
 	"mirnode/internal/rules/problems"
 )
 
@@ -39,6 +41,7 @@ func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 	if file := cli.ConfigFile(cmd); file != "" && !secret.Fixed(file) {
 		seen.recovery = checkRecovery(file, &config, status)
 	}
+	checkBlocklist(config.Blocklist, config.Domain, status)
 	address, err := config.ReachOwn(cmd.Context())
 	seen.address = address + " answers"
 	if err != nil {
@@ -49,4 +52,16 @@ func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 			address+" cannot be reached from this machine: "+err.Error(), strings.Split(remedy, "\n")...))
 	}
 	return seen
+}
+
+// checkBlocklist adds a problem if the node of that domain could not start with its file of blocks. A relative
+// path is left out, because it depends on the node's working directory.
+func checkBlocklist(file, domain string, status *client.Status) {
+	if !filepath.IsAbs(file) {
+		return
+	}
+	if _, err := block.ReadFile(file, domain); err != nil && !errors.Is(err, fs.ErrPermission) {
+		problems.Add(status, problems.New(problems.Settings, "the settings have a mistake: "+err.Error(),
+			"Correct "+file+" before the node starts again. Until then, the node keeps its previous list."))
+	}
 }
