@@ -69,9 +69,10 @@ func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 		View: v, Domain: key.Domain, Fingerprint: key.Fingerprint,
 		Places: disown.Places(report, key.Fingerprint), NextLook: report.ExpiresAt,
 		Use: use, Unlisted: len(use.Records) < use.Claims+use.Assertions,
-		Since:   disown.SuggestedDate(keyend.Earliest(use.Since, key.Seen)),
-		Signers: disown.Signers(report, key.Fingerprint), Published: disown.IsPublished(report, key.Fingerprint),
-		Reports: disown.Reports(disown.FactsOf(report, key.Fingerprint), true), // the monitor has seen the key
+		Since:     disown.SuggestedDate(keyend.Earliest(use.Since, key.Seen)),
+		Signers:   disown.Signers(report, key.Fingerprint, v.Now),
+		Published: disown.IsPublished(report, key.Fingerprint),
+		Reports:   disown.Reports(disown.FactsOf(report, key.Fingerprint), true), // the monitor has seen the key
 	}
 	if page.Users, _, err = a.Directory.UsersOf(c.Request.Context(), key.Domain, key.Fingerprint); err != nil {
 		return err

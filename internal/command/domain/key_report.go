@@ -116,7 +116,7 @@ func (k *reportedKey) signerFile() string {
 	if k.cmd.Flags().Changed("key") {
 		return cli.Flag(k.cmd, "key")
 	}
-	for _, signer := range disown.Signers(k.KeyReport, k.fingerprint) {
+	for _, signer := range disown.Signers(k.KeyReport, k.fingerprint, time.Now()) {
 		if file := findKeyFile(signer, filepath.Dir(keyfile.DefaultFile)); file != "" {
 			return file
 		}

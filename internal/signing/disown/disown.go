@@ -21,9 +21,9 @@ const margin = 30 * 24 * time.Hour
 func SuggestedDate(first time.Time) time.Time { return first.Add(-margin).UTC().Truncate(time.Minute) }
 
 // Signers returns the fingerprints of the published keys that can sign a report, the oldest first.
-func Signers(report *client.KeyReport, reported string) (signers []string) {
+func Signers(report *client.KeyReport, reported string, now time.Time) (signers []string) {
 	usable := slices.DeleteFunc(slices.Clone(report.KeyFacts), func(f client.KeyFacts) bool {
-		return hasEnded(f) || f.Fingerprint == reported || !IsPublished(report, f.Fingerprint)
+		return hasEnded(f) || f.Fingerprint == reported || !isCurrent(report, f.Fingerprint, now)
 	})
 	never := time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 	firstSeen := func(f client.KeyFacts) time.Time {
@@ -34,6 +34,16 @@ func Signers(report *client.KeyReport, reported string) (signers []string) {
 		signers = append(signers, f.Fingerprint)
 	}
 	return signers
+}
+
+// isCurrent reports whether the domain publishes a key, and the key has not expired.
+func isCurrent(report *client.KeyReport, fingerprint string, now time.Time) bool {
+	at := indexOf(report.Keys, fingerprint)
+	if at < 0 {
+		return false
+	}
+	expires := report.Keys[at].Expires
+	return expires.IsZero() || expires.After(now)
 }
 
 // Successors returns the keys that continue a key, directly or not, without those that are revoked or stolen.
