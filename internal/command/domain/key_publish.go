@@ -78,6 +78,8 @@ type publication struct {
 	Domain    string               `json:"domain"`
 	DNS       *dnsPublication      `json:"dns,omitzero"`
 	WellKnown *documentPublication `json:"wellKnown,omitzero"`
+
+	hasExpired bool // the document gives the key an expiry time that has passed
 }
 
 type dnsPublication struct {
@@ -122,11 +124,12 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 		p.DNS = newDNSPublication(domain, protocol.KeyRecord(public))
 	}
 	if flags.format != formatDNS || flags.write {
-		document, err := keyDocument(cmd, protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)},
-			flags)
+		key := protocol.DomainKey{Public: public, Fingerprint: protocol.Fingerprint(public)}
+		document, err := keyDocument(cmd, &key, flags)
 		if err != nil {
 			return err
 		}
+		p.hasExpired = !key.Expires.IsZero() && !key.Expires.After(time.Now())
 		p.WellKnown = &documentPublication{
 			URL: "https://" + domain + "/.well-known/mir.json", ContentType: "application/json", Document: document,
 		}
@@ -154,7 +157,12 @@ func newDNSPublication(domain, value string) *dnsPublication {
 
 // print writes the record and document to out, and instructions to talk.
 func (p publication) print(out, talk io.Writer) {
-	if p.DNS != nil {
+	switch {
+	case p.DNS == nil:
+	case p.hasExpired:
+		fmt.Fprint(talk, "DNS: remove this record if you have it, because it cannot say that the key has expired:\n\n")
+		fmt.Fprintln(out, p.DNS.ZoneFile)
+	default:
 		fmt.Fprintf(talk, "DNS: add this record. For a zone file, use the line below. In a web form, enter:\n"+
 			"  type   %s\n"+
 			"  name   %s   (or %s, if the form adds the zone's name itself)\n"+
@@ -186,8 +194,8 @@ func shortNames(domain string) string {
 	return names
 }
 
-// keyDocument returns the mir.json with the key, after those of --merge.
-func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags) ([]byte, error) {
+// keyDocument returns the mir.json with the key, after those of --merge, and sets the key's times.
+func keyDocument(cmd *cobra.Command, key *protocol.DomainKey, flags publishFlags) ([]byte, error) {
 	var document protocol.KeyDocument
 	if flags.merge != "" {
 		data, err := cli.ReadText(cmd, flags.merge, protocol.MaxKeyDocumentBytes)
@@ -208,7 +216,7 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 			return nil, fmt.Errorf("--remove: %w", err)
 		}
 		gone := func(k protocol.DomainKey) bool { return k.Public.Equal(public) }
-		if !slices.ContainsFunc(document.Keys, gone) || gone(key) {
+		if !slices.ContainsFunc(document.Keys, gone) || gone(*key) {
 			return nil, fmt.Errorf(
 				"--remove %s: the key must be in the --merge document, and must differ from --key", flags.remove)
 		}
@@ -219,7 +227,7 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 		key.Created, key.Expires = document.Keys[at].Created, document.Keys[at].Expires
 	} else {
 		key.Created = time.Now().UTC().Truncate(time.Second)
-		document.Keys = append(document.Keys, key)
+		document.Keys = append(document.Keys, *key)
 		at = len(document.Keys) - 1
 	}
 	if err := cli.ParseTime(&key.Created, "created", flags.created); err != nil {
@@ -232,7 +240,7 @@ func keyDocument(cmd *cobra.Command, key protocol.DomainKey, flags publishFlags)
 		return nil, fmt.Errorf("--expires %s is not after the key's creation %s", key.Expires.Format(time.RFC3339),
 			key.Created.Format(time.RFC3339))
 	}
-	document.Keys[at] = key
+	document.Keys[at] = *key
 	if len(document.Keys) >= discovery.MaxKeys {
 		cli.Note(cmd, "warning: the document has %d keys, and verifiers use at most %d. They leave out the "+
 			"longest-expired keys first, as if you had removed them.", len(document.Keys), discovery.MaxKeys)
