@@ -90,13 +90,13 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo 'The times are for a virtual server with two 2 GHz cores.'
 
-demo: build ## start three nodes on this machine, and show them at work (about three minutes for the first build)
+demo: build ## start three nodes on this machine, and show them at work
 	@bin/mir cluster
 
 check: lint ## run the linters and the quick tests (a few minutes, depending on what has changed)
 	$(PLAIN) $(ISOLATED) $(GO) test $(TEST_FLAGS) -short ./...
 
-test: test-program ## run the tests that need only Go (about six minutes after the build); RACE=1 adds the race detector
+test: test-program ## run the tests that need only Go; RACE=1 adds the race detector
 	@rm -rf $(LOGS)
 	@$(TESTING) $(FIRST_TIER) $(PLAIN) $(ISOLATED) \
 		$(RUN_TESTS) $(LOGS)/first $(TEST_FLAGS) -p 3 $(NOT_RACED)
