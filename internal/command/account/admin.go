@@ -1,7 +1,6 @@
 package account
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -195,8 +194,8 @@ func printAccounts(cmd *cobra.Command, accounts []client.Account) error {
 	rows := make([][]string, len(accounts))
 	for i, a := range accounts {
 		rows[i] = []string{
-			a.ID, a.Email, a.Created.Format(time.DateOnly), fmt.Sprint(a.Sessions, " sessions"),
-			fmt.Sprint(a.Passkeys, " passkeys"),
+			a.ID, a.Email, a.Created.Format(time.DateOnly), cli.Plural(a.Sessions, "session"),
+			cli.Plural(a.Passkeys, "passkey"),
 		}
 	}
 	return cli.PrintTable(cmd, "", rows)
