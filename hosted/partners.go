@@ -24,7 +24,7 @@ func (h *Issuers) VerifiedDomains() []string { return slices.Concat(h.PartnerDom
 
 // PartnerDomains is VerifiedDomains in two lists: for the issuers that the operator created, and for
 // those that people created in their accounts. A domain can be in both. Each list is in the order
-// of the issuers' IDs. Calls share the lists until an issuer changes, so do not modify them.
+// of the issuers' IDs.
 func (h *Issuers) PartnerDomains() (created, signedUp []string) {
 	p := &h.partners
 	p.mu.Lock()
@@ -32,7 +32,7 @@ func (h *Issuers) PartnerDomains() (created, signedUp []string) {
 	if !p.current.Swap(true) {
 		p.created, p.signedUp = h.listPartners()
 	}
-	return slices.Clip(p.created), slices.Clip(p.signedUp)
+	return slices.Clone(p.created), slices.Clone(p.signedUp)
 }
 
 func (h *Issuers) listPartners() (created, signedUp []string) {

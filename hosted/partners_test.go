@@ -35,8 +35,24 @@ func TestPartnersAreListedAgainOnlyAfterAChange(t *testing.T) {
 		if created, _ := h.PartnerDomains(); !slices.Equal(created, []string{domain}) {
 			t.Errorf("PartnerDomains() = %q, want only %s", created, domain)
 		}
-		if got := testing.AllocsPerRun(1_000, func() { h.PartnerDomains() }); got != 0 {
-			t.Errorf("without a change, PartnerDomains allocates %v times, want 0", got)
-		}
+	}
+	for _, domain := range []string{"a.example", "b.example", "c.example", "d.example"} {
+		other, _ := create(t, h, "Shop")
+		f.verify(t, h, other, domain)
+	}
+	if got := testing.AllocsPerRun(1_000, func() { h.PartnerDomains() }); got > 1 {
+		t.Errorf("without a change, PartnerDomains allocates %v times, want only one copy", got)
+	}
+}
+
+func TestACallerMayChangeItsListOfPartners(t *testing.T) {
+	f := newFakes(t)
+	h := f.open(t)
+	shop, _ := create(t, h, "Shop")
+	f.verify(t, h, shop, "shop.example")
+	first, _ := h.PartnerDomains()
+	clear(first)
+	if created, _ := h.PartnerDomains(); !slices.Equal(created, []string{"shop.example"}) {
+		t.Errorf("after its result was cleared, PartnerDomains() = %q, want only shop.example", created)
 	}
 }

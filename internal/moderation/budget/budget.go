@@ -88,8 +88,7 @@ type Options struct {
 	Store Store
 	Disk  func() Disk
 	// Partners returns the domains that the node's own issuers have verified: those of the issuers that
-	// the operator created, and those of the issuers that signed themselves up. The ledger keeps the lists,
-	// so they must not change afterwards.
+	// the operator created, and those of the issuers that signed themselves up.
 	Partners func() (created, signedUp []string)
 	// Verified returns the domain that this node has confirmed for an issuer, or "". It must not wait.
 	Verified func(issuer string) string

@@ -174,21 +174,14 @@ func (l *Ledger) setPartners(values map[string][]byte) {
 	l.partners = partners
 }
 
-// sameList reports whether two lists are equal, without reading them if they share their memory.
-func sameList(a, b []string) bool {
-	shared := len(a) > 0 && len(a) == len(b) && &a[0] == &b[0]
-	return shared || slices.Equal(a, b)
-}
-
 // savePartners asks who the partners are, and saves changes for the followers, which know no issuers.
 func (l *Ledger) savePartners(ctx context.Context) error {
 	if l.options.Partners == nil {
 		return nil
 	}
 	created, signedUp := l.options.Partners()
-	if last := l.lastPartners; last != nil && sameList(created, last[0]) && sameList(signedUp, last[1]) {
-		l.lastPartners = [][]string{created, signedUp} // they may be equal copies
-		return nil                                     // the rest takes long with thousands of partners
+	if last := l.lastPartners; last != nil && slices.Equal(created, last[0]) && slices.Equal(signedUp, last[1]) {
+		return nil // the rest takes long with thousands of partners
 	}
 	l.lastPartners = nil
 	partners, hash := make(map[string][]byte), ""
@@ -202,7 +195,7 @@ func (l *Ledger) savePartners(ctx context.Context) error {
 		hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, partners))) // fmt sorts the keys
 	}
 	if hash == l.partnersSaved {
-		l.lastPartners = [][]string{created, signedUp}
+		l.lastPartners = [][]string{slices.Clone(created), slices.Clone(signedUp)}
 		return nil
 	}
 	saved, err := l.options.Store.State(partnerSpace)
