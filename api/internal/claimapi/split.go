@@ -132,7 +132,7 @@ func (s *splitter) nextElement() ([]byte, bool, error) {
 	}
 }
 
-// nesting is a position within an array's element.
+// nesting tracks which brackets and strings are open while an element of a JSON array is being read.
 type nesting struct {
 	depth    int // of brackets
 	inString bool

@@ -39,7 +39,7 @@ func (s shape) digits() int { return s.blocks * s.teeth * s.spacing }
 // pointsPerBlock counts the combinations whose top tooth is +1. The others are their negatives.
 func (s shape) pointsPerBlock() int { return 1 << (s.teeth - 1) }
 
-// table is the comb of a point P. It is immutable.
+// table holds precomputed multiples of a point P, which make multiplying P fast. It is immutable.
 type table struct {
 	shape
 	// sums has one block after another. Within a block, bit i of the index is set if tooth i is +1.
