@@ -99,6 +99,13 @@ type Machine struct {
 	Process  string `json:"process,omitzero"`
 	Leads    bool   `json:"leads,omitzero"`
 
+	// WriteError is why the node cannot write, in the words of the disk or the database. WritesStalled is set once no
+	// write has succeeded for 30 seconds.
+	WriteError    string `json:"writeError,omitzero"`
+	WritesStalled bool   `json:"writesStalled,omitzero"`
+	// MissingData says which of the open databases are no longer at their paths. The node is read-only meanwhile.
+	MissingData string `json:"missingData,omitzero"`
+
 	LastBackup         time.Time `json:"lastBackup,omitzero"`
 	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`

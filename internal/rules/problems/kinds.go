@@ -8,6 +8,7 @@ import (
 // The names of the problems. Scripts and alert rules rely on them, so a released name never changes.
 // docs/reference/problems.md says what each one means.
 const (
+	DataMissing         = "data-missing"
 	Database            = "database"
 	DiskFull            = "disk-full"
 	ReadOnly            = "read-only"
@@ -71,9 +72,10 @@ type kind struct {
 
 // kinds lists the most urgent problems first.
 var kinds = []kind{
+	{name: DataMissing},
 	{name: Database}, // its check has already waited for 30 seconds
 	{name: DiskFull},
-	{name: ReadOnly, patience: briefly, causes: []string{Database, DiskFull}},
+	{name: ReadOnly, patience: briefly, causes: []string{DataMissing, Database, DiskFull}},
 	{name: Damage},
 	{name: Resolver, patience: briefly},
 	{name: Clock, patience: briefly},
@@ -92,7 +94,7 @@ var kinds = []kind{
 	{name: DiskFilling, causes: []string{DiskFull}},
 	{name: DiskLow, causes: []string{DiskFull, DiskFilling}},
 	{name: MemoryLow},
-	{name: BackupFailed, causes: []string{DiskFull, ReadOnly}},
+	{name: BackupFailed, causes: []string{DataMissing, DiskFull, ReadOnly}},
 	{name: BackupOverdue, patience: time.Hour, causes: []string{DiskFull, ReadOnly, Damage, Clock, NotReady}},
 	{name: RevocationsFile, causes: []string{DiskFull}},
 	{name: SignedFile, patience: briefly, causes: []string{DiskFull}},

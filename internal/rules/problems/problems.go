@@ -29,6 +29,7 @@ type trouble struct {
 	subject string    // tells apart the troubles of one name, such as two peers
 	blocks  bool      // it keeps the node from being ready
 	since   time.Time // when it began by the node's clock; zero if the status does not say
+	overdue bool      // the node itself has seen it last for long enough
 }
 
 // key identifies a trouble from one status to the next.
@@ -100,7 +101,7 @@ func Of(status *client.Status) []client.Problem {
 		if !t.since.IsZero() {
 			lasted = min(uptime, max(0, status.Node.Time.Sub(t.since)))
 		}
-		return lasted < Patience(t.Name)
+		return lasted < Patience(t.Name) && !t.overdue
 	})
 	return problemsOf(withoutEffects(lasting))
 }

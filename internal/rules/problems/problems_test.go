@@ -69,6 +69,16 @@ func readOnly(s *client.Status) {
 	s.Node.Storage.ReadOnly = true
 }
 
+func stalled(s *client.Status) {
+	readOnly(s)
+	s.Machine.WriteError, s.Machine.WritesStalled = "a new kind of error", true
+}
+
+func dataMissing(s *client.Status) {
+	readOnly(s)
+	s.Machine.MissingData = "log.db is gone"
+}
+
 func silentFor(peer int, d time.Duration) change {
 	return func(s *client.Status) {
 		s.Peers[peer].Failures, s.Peers[peer].LastError, s.Peers[peer].LastContact = 3, "connection refused", now.Add(-d)
@@ -122,6 +132,14 @@ func TestProblems(t *testing.T) {
 		"memory suffices":      {changes{needs(890e6, 1000e6)}, "", ""},
 		"the limit is unknown": {changes{needs(890e6, 0)}, "", ""},
 		"memory runs short":    {changes{needs(910e6, 1000e6)}, "memory-low", "should have 910"},
+		"writes keep failing":  {changes{stalled}, "read-only", "a new kind of error"},
+		"the data is deleted":  {changes{dataMissing}, "data-missing", "First run: mir backup"},
+		"a database refuses writes": {
+			changes{stalled, check("database", false, "no writes")}, "database", "no writes: a new kind of error",
+		},
+		"a database refuses the log-in": {
+			changes{check("database", false, problems.SaysLogInFailed)}, "database", "the user and the password",
+		},
 		"a named home has no room": {
 			changes{full(client.FullBound{Name: client.BoundAnchors, Home: "a.test", Named: true, Issuers: 3})},
 			"no-room", "the published keys of 3 issuers at a.test",

@@ -11,6 +11,7 @@ import (
 const (
 	SaysReadOnly       = "the store is read-only"
 	SaysDamaged        = "the store has found damage"
+	SaysLogInFailed    = "the database takes no writes, because the node's log-in has failed"
 	SaysKeyRevoked     = "the node's key has been revoked, so peers no longer accept it: /manual/guides/runbooks#a-stolen-key"
 	SaysPublishInvalid = "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
 )
@@ -25,13 +26,29 @@ const (
 
 // checks finds the troubles that the checks of /readyz report.
 func (f *finder) checks() {
+	f.missingData()
 	for _, check := range f.Checks {
 		if check.OK && check.Detail == "" {
 			continue
 		}
-		if name, remedy := f.diagnose(check); name != "" {
-			f.note(trouble{Problem: New(name, check.Detail, remedy), subject: check.Name, blocks: !check.OK})
+		name, remedy := f.diagnose(check)
+		if name == "" {
+			continue
 		}
+		message, overdue := check.Detail, false
+		if m := &f.Machine; m.WriteError != "" && (name == Database || name == ReadOnly) {
+			message += ": " + m.WriteError // /readyz is public, so the check leaves that out
+			overdue = m.WritesStalled
+		}
+		f.note(trouble{Problem: New(name, message, remedy), subject: check.Name, blocks: !check.OK, overdue: overdue})
+	}
+}
+
+func (f *finder) missingData() {
+	if which := f.Machine.MissingData; which != "" {
+		f.add(DataMissing, "files that the node has open are no longer in data_dir, so it is read-only: "+which,
+			"Do not restart the node yet, because it may hold the only copy. First run: mir backup DIR",
+			"Then move the files back, or restore that backup: /manual/guides/back-up-and-restore#the-data-is-missing")
 	}
 }
 
@@ -40,6 +57,10 @@ func (f *finder) checks() {
 func (f *finder) diagnose(check client.Check) (name, remedy string) {
 	switch check.Name {
 	case "database":
+		if check.Detail == SaysLogInFailed {
+			return Database, "Check the user and the password in store.url or its passfile, and the server's " +
+				"pg_hba.conf. The node reads a passfile again by itself. After changing store.url, restart the node."
+		}
 		return Database, "Check that the database is running, has room and is not read-only. The node then " +
 			"recovers by itself."
 	case "store":

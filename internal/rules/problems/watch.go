@@ -77,7 +77,7 @@ func (w *Watch) lasting(found []trouble, ready bool) []trouble {
 		if t.blocks && !ready { // one cause may give way to the next
 			since = w.unready
 		}
-		if now.Sub(since) >= Patience(t.Name) {
+		if t.overdue || now.Sub(since) >= Patience(t.Name) {
 			lasting = append(lasting, t)
 		}
 	}

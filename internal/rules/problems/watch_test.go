@@ -38,6 +38,10 @@ func TestWatch(t *testing.T) {
 			{[]change{away}, day, "peer-silent"},
 			{nil, time.Minute, ""},
 		}, "begun peer-silent, ended peer-silent"},
+		"writes that have failed for long enough": {[]phase{
+			{[]change{readOnly}, time.Second, ""},
+			{[]change{stalled}, time.Second, "read-only"},
+		}, "begun read-only"},
 		"two causes that take turns": {[]phase{
 			{[]change{deadResolver}, 31 * time.Second, ""},
 			{[]change{closedLog}, 15 * time.Second, "not-ready"},
