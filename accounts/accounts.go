@@ -182,4 +182,9 @@ func (a *Accounts) Close() error {
 }
 
 // DB returns the file, for backups. It must only be read.
-func (a *Accounts) DB() kv.DB { return a.db }
+func (a *Accounts) DB() kv.DB {
+	if journalled, ok := a.db.(journalledDB); ok {
+		return journalled.DB
+	}
+	return a.db
+}

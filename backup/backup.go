@@ -11,6 +11,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
+	"crypto/ed25519"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -44,9 +45,10 @@ var besideLog = []string{AccountsFile, AuditFile, FeedFile}
 
 // Source is what a backup is made of.
 type Source struct {
-	Dir     string           // the data folder
-	Open    map[string]kv.DB // by name: the databases that this process has open. Others are read from Dir
-	KeyPath string           // of the node's key; "" leaves it out
+	Dir     string             // the data folder
+	Open    map[string]kv.DB   // by name: the databases that this process has open. Others are read from Dir
+	KeyPath string             // of the node's key; "" leaves it out
+	Key     ed25519.PrivateKey // is used in place of the file at KeyPath, unless it is nil
 }
 
 // Write checks and writes a backup of the moment at which it is called. Writers of the databases go on meanwhile.
@@ -62,7 +64,7 @@ func (s Source) Write(w io.Writer) error {
 // openIfThere returns nil for a missing database, unless it is log.db.
 func openIfThere(dir, name string) (*kv.Bolt, error) {
 	path := filepath.Join(dir, name)
-	switch _, err := os.Stat(path); {
+	switch _, err := os.Lstat(path); { // OpenBolt refuses a link whose target is missing
 	case errors.Is(err, os.ErrNotExist) && name != LogFile:
 		return nil, nil
 	case err != nil:

@@ -92,8 +92,9 @@ func unpack(ctx context.Context, compressed io.Reader, dir string) error {
 	}
 }
 
+// exists also counts a link whose target is missing, because its disk may only be unmounted.
 func exists(path string) bool {
-	_, err := os.Stat(path)
+	_, err := os.Lstat(path)
 	return err == nil
 }
 

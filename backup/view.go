@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/pemfile"
 	"mirnode/internal/format/damage"
 	"mirnode/store"
 	"mirnode/store/kv"
@@ -43,8 +44,8 @@ func (s Source) View(ctx context.Context, want Expect) (*View, error) {
 }
 
 func (v *View) open() error {
-	if path := v.source.KeyPath; path != "" {
-		key, err := os.ReadFile(path)
+	if v.source.KeyPath != "" {
+		key, err := v.source.readKey()
 		if err != nil {
 			return err
 		}
@@ -56,6 +57,13 @@ func (v *View) open() error {
 		}
 	}
 	return nil
+}
+
+func (s Source) readKey() ([]byte, error) {
+	if s.Key != nil {
+		return pemfile.EncodeKey(s.Key)
+	}
+	return os.ReadFile(s.KeyPath)
 }
 
 func (v *View) openDatabase(name string) error {

@@ -57,6 +57,7 @@ func (s *Store) commitTogether(b *batch) {
 	err := s.writable()
 	if err == nil {
 		err = s.write(b)
+		s.fault.commits.begin() // for the next transaction, and so that no caller sees this one as hanging
 	}
 	for i, r := range b.requests {
 		if err != nil {
@@ -96,15 +97,11 @@ func (s *Store) write(b *batch) error {
 	if errors.Is(err, dbfile.ErrNothingToDo) {
 		return nil
 	}
-	_, damaged := logdb.DamagedSeq(err)
-	if damaged || errors.Is(err, kv.ErrUnavailable) || errors.Is(err, ErrIndexing) {
-		return err
-	}
 	if err != nil {
-		if s.db.Healthy() == nil { // a damaged file is not probed
-			s.fault.set(faultWrite, err, s.logger)
-		}
-		return s.writable()
+		return s.failed(err)
+	}
+	if t.seq > s.lastSeq { // a full database may still change a value in place, which proves nothing
+		s.fault.commits.note(nil)
 	}
 	// The transaction is on disk, and nobody has seen what it wrote.
 	s.lastSeq = t.seq
@@ -120,6 +117,24 @@ func (s *Store) write(b *batch) error {
 		b.answers[i].treeAppend = t.treeAppend
 	}
 	return nil
+}
+
+// failed notes what the error of a commit says about the disk or the database, and returns the answer
+// to its requests. The caller holds writing.
+func (s *Store) failed(err error) error {
+	_, damaged := logdb.DamagedSeq(err)
+	outdated := errors.Is(err, ErrStale) || errors.Is(err, ErrBehind) || s.sharing.retired
+	switch {
+	case damaged, outdated, errors.Is(err, ErrIndexing), errors.Is(err, ErrReadOnly): // it was not tried
+		return err
+	case errors.Is(err, kv.ErrUnavailable): // a server may be back for the next commit
+		s.fault.commits.note(err)
+		return err
+	case s.db.Healthy() == nil: // a damaged file is not probed
+		s.fault.commits.note(err)
+		s.fault.set(faultWrite, err, s.logger)
+	}
+	return s.writable()
 }
 
 // begin notes where the store ends, and looks up whether the requests' records are held.

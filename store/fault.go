@@ -1,11 +1,12 @@
 package store
 
 import (
-	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
@@ -24,6 +25,8 @@ const (
 
 // faults are why the store is read-only at the moment.
 type faults struct {
+	commits stopwatch
+
 	mu      sync.Mutex
 	causes  [faultKinds]error
 	changed chan struct{} // wakes a committer that waits for a flush
@@ -53,17 +56,57 @@ func (f *faults) get(kind int) error {
 // err is nil or wraps ErrReadOnly and the causes.
 func (f *faults) err() error {
 	f.mu.Lock()
-	defer f.mu.Unlock()
-	if cause := errors.Join(f.causes[:]...); cause != nil {
+	causes := f.causes
+	f.mu.Unlock()
+	if stalled := f.commits.stalled(); stalled != nil {
+		causes[faultWrite] = stalled
+	}
+	if cause := errors.Join(causes[:]...); cause != nil {
 		return fmt.Errorf("%w: %w", ErrReadOnly, cause)
 	}
 	return nil
 }
 
-// probeBytes is what a probe writes. It is enough that a disk with one or two pages left fails.
-const probeBytes = 256 << 10
+// refusal returns the error of [kv.Bolt.Refuse] for log.db, which no probe can end.
+func (s *Store) refusal() error {
+	if file, ok := s.db.DB.(*kv.Bolt); ok {
+		return file.Refusal()
+	}
+	return nil
+}
 
-var probeKey = []byte("probe")
+// A probe writes enough that a disk with one or two pages left fails. Its values are about as large as
+// claims, because a database keeps large values in another table, which may have room of its own.
+const probeValues, probeValueBytes = 256, 1 << 10
+
+// serverProbePause is the least time between two probes of a database server that is not available.
+const serverProbePause = time.Second
+
+// nextProbe returns when to probe, or nil if no write has failed since the last success.
+func (s *Store) nextProbe() <-chan time.Time {
+	switch {
+	case s.fault.get(faultWrite) != nil:
+		return time.After(s.options.ProbeInterval)
+	case s.fault.commits.isFailing():
+		return time.After(max(s.options.ProbeInterval, serverProbePause))
+	}
+	return nil
+}
+
+// writeProbe sets all of the probe's keys to a value, or deletes them for nil.
+func (s *Store) writeProbe(value []byte) error {
+	return s.db.Write(func(tx kv.Tx) (err error) {
+		meta := tx.Bucket(dbfile.MetaBucket)
+		for i := 0; i < probeValues && err == nil; i++ {
+			if key := fmt.Appendf(nil, "probe %d", i); value == nil {
+				err = meta.Delete(key)
+			} else {
+				err = meta.Put(key, value)
+			}
+		}
+		return err
+	})
+}
 
 // probe tries whether log.db takes writes again after a fault, and ends the fault if it does.
 func (s *Store) probe() {
@@ -72,16 +115,23 @@ func (s *Store) probe() {
 	if s.db.Healthy() != nil || s.index().Healthy() != nil { // a rebuild reads log.db up to its current end
 		return
 	}
-	err := s.db.Write(func(tx kv.Tx) error {
-		return tx.Bucket(dbfile.MetaBucket).Put(probeKey, bytes.Repeat([]byte{0xff}, probeBytes))
-	})
-	if err == nil {
-		err = s.db.Write(func(tx kv.Tx) error { return tx.Bucket(dbfile.MetaBucket).Delete(probeKey) })
+	if s.sharing.retired || !s.fault.commits.isFailing() { // a commit may have succeeded meanwhile
+		return
 	}
+	value := make([]byte, probeValueBytes)
+	_, _ = rand.Read(value) // never fails; a disk that compresses must need the room too
+	err := s.writeProbe(value)
 	if err == nil {
+		err = s.writeProbe(nil)
+	}
+	readOnly := s.fault.get(faultWrite) != nil
+	if readOnly && err == nil {
 		err = s.resync()
 	}
-	s.fault.set(faultWrite, err, s.logger)
+	s.fault.commits.note(err)
+	if readOnly {
+		s.fault.set(faultWrite, err, s.logger)
+	}
 }
 
 // resync updates the memory by what log.db holds. A commit whose last sync failed may have been

@@ -53,10 +53,10 @@ func (s *Store) queueFor(r *request) (*semaphore.Weighted, chan *request) {
 }
 
 // Ready returns nil if the store takes this node's own records. Else it returns ErrClosed;
-// ErrReadOnly with the cause while the disk takes no writes; ErrReadOnly with a *CorruptError after
-// damage in log.db, until the store is closed; ErrIndexing with one while a damaged index is
-// rebuilt; ErrNotConfirmed before StartWriting; ErrFrozen if the local log is frozen. In the last
-// two cases mirrors go on.
+// ErrReadOnly with the cause while the disk takes no writes, which is a *StalledError once commits
+// have failed or hung for 30 seconds; ErrReadOnly with a *CorruptError after damage in log.db, until
+// the store is closed; ErrIndexing with one while a damaged index is rebuilt; ErrNotConfirmed before
+// StartWriting; ErrFrozen if the local log is frozen. In the last two cases mirrors go on.
 func (s *Store) Ready() error {
 	if err := s.writable(); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (s *Store) writable() error {
 	if s.stopping() {
 		return ErrClosed
 	}
-	return errors.Join(s.index().Healthy(), s.db.Healthy(), s.fault.err())
+	return errors.Join(s.index().Healthy(), s.db.Healthy(), s.fault.err(), s.refusal())
 }
 
 // commitLoop is the committer: it takes the requests that wait, writes them in one transaction,
@@ -103,11 +103,13 @@ func (s *Store) commitLoop() {
 				s.letArrive()
 			}
 			requests := s.gather(first)
+			s.fault.commits.begin() // a flush that hangs holds the requests up just as a commit would
 			s.throttle(requests)
 			s.commit(requests)
+			s.fault.commits.idle()
 		}
-		if probe == nil && s.fault.get(faultWrite) != nil {
-			probe = time.After(s.options.ProbeInterval)
+		if probe == nil {
+			probe = s.nextProbe()
 		}
 	}
 }

@@ -59,7 +59,8 @@ func (s *Store) Stats() Stats {
 		LastFlush: time.Duration(c.lastFlush.Load()),
 		Commits:   c.commits.Load(), CommittedClaims: c.committed.Load(),
 		Slowed: time.Duration(c.slowed.Load()), QueueLength: len(s.queue), MirrorQueueLength: len(s.mirrored),
-		ReadOnly: s.fault.err() != nil || s.db.Healthy() != nil, Damage: s.db.Damage.Times(),
+		ReadOnly: s.fault.err() != nil || s.db.Healthy() != nil || s.refusal() != nil,
+		Damage:   s.db.Damage.Times(),
 	}
 	stats.Damaged, stats.Lost = s.db.Damage.Count()
 	classes, _ := s.db.Damage.Classes()

@@ -25,10 +25,11 @@ const pageBytes = 4096
 // waits for ever. So Bolt does not let it into a file whose headers are bad, and a file that it
 // panicked on in a write is lost: nothing touches it any more, not even bbolt's Close.
 type Bolt struct {
-	path string
-	db   *bbolt.DB
-	file *os.File // the one that db has open
-	page int64    // bytes of a page
+	path     string
+	absolute string // the same path, whatever becomes of the working folder
+	db       *bbolt.DB
+	file     *os.File // the one that db has open
+	page     int64    // bytes of a page
 
 	writing     sync.Mutex // one write at a time, so that none waits within bbolt when the file is lost
 	txid        int        // of the last transaction that wrote the file since it was opened
@@ -37,16 +38,21 @@ type Bolt struct {
 
 	lost    atomic.Bool
 	damaged atomic.Bool
-	size    atomic.Int64 // before the last write
+	refusal atomic.Pointer[error] // see Refuse
+	size    atomic.Int64          // after the last write
 	written atomic.Int64
 }
 
 // OpenBolt opens or creates a file, and waits at most lockTimeout for another process to close it.
-// It creates a file under another name first, so a file of zero bytes is always damaged.
+// It creates a file under another name first, so a file of zero bytes is always damaged. A link whose
+// target is missing is an error.
 // Errors: ErrLocked, *CorruptError, and those of the operating system.
 func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	switch info, err := os.Stat(path); {
 	case errors.Is(err, fs.ErrNotExist):
+		if err := refuseDeadLink(path); err != nil {
+			return nil, err
+		}
 		if err := createBolt(path, lockTimeout); err != nil {
 			return nil, err
 		}
@@ -79,6 +85,10 @@ func createBolt(path string, lockTimeout time.Duration) error {
 
 // openBolt opens a file, and fills one that is missing or empty in place.
 func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		return nil, err
+	}
 	var opened *os.File
 	var db *bbolt.DB
 	options := &bbolt.Options{
@@ -93,7 +103,7 @@ func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 			return file, err
 		},
 	}
-	err := Guard(path, func() (err error) {
+	err = Guard(path, func() (err error) {
 		trimPadding(path)
 		if err := prepareFreeList(path, lockTimeout); err != nil {
 			return err
@@ -104,7 +114,7 @@ func openBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	var corrupt *CorruptError
 	switch {
 	case err == nil:
-		b := &Bolt{path: path, db: db, file: opened, page: int64(db.Info().PageSize)}
+		b := &Bolt{path: path, absolute: absolute, db: db, file: opened, page: int64(db.Info().PageSize)}
 		if err := b.checkLength(); err != nil {
 			return nil, errors.Join(err, b.Close())
 		}
@@ -132,7 +142,7 @@ func (b *Bolt) checkLength() error {
 		return err
 	}
 	return b.View(func(tx Tx) error {
-		size := (*bbolt.Tx)(tx.(*boltTx)).Size()
+		size := tx.(*boltTx).Size()
 		if b.size.Store(size); info.Size() < size {
 			return b.truncated(info.Size(), size)
 		}
@@ -155,8 +165,9 @@ func (b *Bolt) View(read func(Tx) error) error {
 		if err != nil {
 			return err
 		}
-		defer b.End((*boltTx)(tx))
-		return read((*boltTx)(tx))
+		view := &boltTx{tx, b.file}
+		defer b.End(view)
+		return read(view)
 	}))
 }
 
@@ -170,14 +181,14 @@ func (b *Bolt) Begin(use func(Tx) error) error {
 		if err != nil {
 			return err
 		}
-		return use((*boltTx)(tx))
+		return use(&boltTx{tx, b.file})
 	}))
 }
 
 // End ends a view. That of a file that is lost stays: bbolt may hold its locks.
 func (b *Bolt) End(view Tx) {
 	if view != nil && !b.lost.Load() {
-		_ = (*bbolt.Tx)(view.(*boltTx)).Rollback() // of a view that is open it never fails
+		_ = view.(*boltTx).tx.Rollback() // of a view that is open it never fails
 	}
 }
 
@@ -187,6 +198,9 @@ func (b *Bolt) Update(write func(Tx) error) error {
 	defer b.writing.Unlock()
 	if b.lost.Load() {
 		return b.isLost()
+	}
+	if err := b.Refusal(); err != nil {
+		return err
 	}
 	ended := false
 	defer func() {
@@ -210,8 +224,7 @@ func (b *Bolt) Update(write func(Tx) error) error {
 			return errors.Join(&CorruptError{File: b.path,
 				Reason: "its newest header was damaged while it was in use"}, tx.Rollback())
 		}
-		b.size.Store(tx.Size())
-		if err = write((*boltTx)(tx)); err != nil {
+		if err = write(&boltTx{tx, b.file}); err != nil {
 			err = errors.Join(err, tx.Rollback())
 		} else {
 			err = b.commit(tx)
@@ -225,14 +238,9 @@ func (b *Bolt) Update(write func(Tx) error) error {
 // all views before it maps the file again.
 func (b *Bolt) WaitsForViews() bool { return b.size.Load() > mapBytes/2 }
 
-// Size is the size of the part of the file that is in use; 0 after Close.
-func (b *Bolt) Size() (n int64) {
-	_ = b.View(func(tx Tx) error {
-		n = (*bbolt.Tx)(tx.(*boltTx)).Size()
-		return nil
-	})
-	return n
-}
+// Size is the size of the part of the file that is in use; 0 after Close. It needs no view, which would
+// wait for as long as the write of a header hangs.
+func (b *Bolt) Size() int64 { return b.size.Load() }
 
 // Written is the size of the pages that were written.
 func (b *Bolt) Written() int64 { return b.written.Load() }
@@ -276,6 +284,7 @@ func (b *Bolt) outcome(err error) error {
 // until the process ends.
 func (b *Bolt) Close() error {
 	b.saveFreeList()
+	defer b.size.Store(0)
 	if b.lost.Load() {
 		if err := letGo(b.file); err != nil && !errors.Is(err, fs.ErrClosed) {
 			return fmt.Errorf("closing %s: %w", b.path, err)
@@ -294,17 +303,20 @@ func letGo(file *os.File) error {
 	return errors.Join(file.Close(), err)
 }
 
-// boltTx and boltBucket are bbolt's own types with the methods of the interfaces, so that a
-// conversion costs nothing. A cursor of bbolt is one as it is.
-type (
-	boltTx     bbolt.Tx
-	boltBucket bbolt.Bucket
-)
+// boltTx is a transaction, and the open file, to which the path may no longer lead.
+type boltTx struct {
+	tx   *bbolt.Tx
+	file *os.File
+}
 
-func (t *boltTx) Bucket(name []byte) Bucket { return wrapped((*bbolt.Tx)(t).Bucket(name)) }
+// boltBucket is bbolt's own type with the methods of the interface, so that a conversion costs
+// nothing. A cursor of bbolt is one as it is.
+type boltBucket bbolt.Bucket
+
+func (t *boltTx) Bucket(name []byte) Bucket { return wrapped(t.tx.Bucket(name)) }
 
 func (t *boltTx) CreateBucket(path ...[]byte) (Bucket, error) {
-	bucket, err := (*bbolt.Tx)(t).CreateBucketIfNotExists(path[0])
+	bucket, err := t.tx.CreateBucketIfNotExists(path[0])
 	for _, name := range path[1:] {
 		if err != nil {
 			break

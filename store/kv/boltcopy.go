@@ -19,27 +19,22 @@ type Snapshot interface {
 	Size() int64
 }
 
-func (t *boltTx) WriteTo(w io.Writer) (int64, error) { return (*bbolt.Tx)(t).WriteTo(w) }
-func (t *boltTx) Size() int64                        { return (*bbolt.Tx)(t).Size() }
+func (t *boltTx) WriteTo(w io.Writer) (int64, error) { return t.tx.WriteTo(w) }
+func (t *boltTx) Size() int64                        { return t.tx.Size() }
 
 // WalkPages makes a view a [boltfile.View].
 func (t *boltTx) WalkPages(visit func(boltfile.Item) error) ([]boltfile.Fault, error) {
-	tx := (*bbolt.Tx)(t)
-	file, err := os.Open(tx.DB().Path())
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close() //nolint:errcheck // it is only read
+	tx := t.tx
 	page := uint64(tx.DB().Info().PageSize)
 	root := uint64(tx.Cursor().Bucket().Root())
-	return boltfile.Tree{File: file, PageBytes: page, Root: root, Pages: uint64(tx.Size()) / page}.Walk(visit)
+	return boltfile.Tree{File: t.file, PageBytes: page, Root: root, Pages: uint64(tx.Size()) / page}.Walk(visit)
 }
 
 // CheckPages is [Bolt.Walk] for the state of a view.
 func (t *boltTx) CheckPages() error {
 	faults, err := t.WalkPages(nil)
 	if len(faults) > 0 {
-		return &CorruptError{File: (*bbolt.Tx)(t).DB().Path(), Reason: faults[0].String()}
+		return &CorruptError{File: t.tx.DB().Path(), Reason: faults[0].String()}
 	}
 	return err
 }
@@ -81,6 +76,6 @@ func (t *boltTx) Paths() (paths [][][]byte) {
 			return walk(b.Bucket(name), paths[len(paths)-1])
 		})
 	}
-	_ = walk((*bbolt.Tx)(t).Cursor().Bucket(), nil) // it fails only after the transaction's end
+	_ = walk(t.tx.Cursor().Bucket(), nil) // it fails only after the transaction's end
 	return paths
 }

@@ -45,6 +45,7 @@ func (b *Bolt) commit(tx *bbolt.Tx) error {
 	err := seam.Write(b.path, tx.Commit)
 	if err == nil {
 		b.txid = id
+		b.noteSize()
 	} else {
 		_ = tx.Rollback() // in case the commit was not even tried
 	}
@@ -52,6 +53,14 @@ func (b *Bolt) commit(tx *bbolt.Tx) error {
 	b.written.Add(stats.GetPageAlloc())
 	b.usualCommit += (stats.GetPageAlloc() - b.usualCommit) / recentCommits
 	return err
+}
+
+// noteSize reads how far the last commit has made the file grow. The caller holds writing.
+func (b *Bolt) noteSize() {
+	if view, err := b.db.Begin(false); err == nil {
+		b.size.Store(view.Size())
+		_ = view.Rollback() // of a view that is open it never fails
+	}
 }
 
 // saveFreeList writes the list if the last commit has left it out.

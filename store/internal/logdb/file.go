@@ -47,7 +47,7 @@ type File struct {
 
 // Open opens log.db. It creates a missing one, unless index.db shows that there was one.
 func Open(path string, options Options) (*File, error) {
-	if _, err := os.Stat(path); options.Shared == nil && errors.Is(err, fs.ErrNotExist) && hasIndex(path) {
+	if _, err := os.Lstat(path); options.Shared == nil && errors.Is(err, fs.ErrNotExist) && hasIndex(path) {
 		return nil, &kv.CorruptError{File: path, Reason: "the file is missing, though " + IndexName +
 			", which was built from it, is here; " +
 			acceptLoss + "the node then starts from scratch, with no records"}

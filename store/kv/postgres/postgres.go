@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -148,6 +149,12 @@ func lockTimedOut(err error) bool {
 func IsReadOnly(err error) bool {
 	refusal, ok := errors.AsType[*pgconn.PgError](err)
 	return (ok && refusal.Code == "25006") || errors.Is(err, pgconn.ErrReadOnlyConnection) // read_only_sql_transaction
+}
+
+// IsLogInRefused reports whether an error means that the database does not accept the user or the password.
+func IsLogInRefused(err error) bool {
+	refusal, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && strings.HasPrefix(refusal.Code, "28") // invalid_authorization_specification
 }
 
 // evictQuery ends the session of a process that stalled in the middle of a statement, with one of the node's locks. No
