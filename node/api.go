@@ -67,7 +67,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		}
 	}
 	if p.sharing.onDatabase() {
-		options.Checks = append(options.Checks, p.sharing.check())
+		options.Checks = append(options.Checks, p.databaseCheck())
 	}
 	if p.key != nil {
 		if err := p.addFederation(&options); err != nil {

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"io"
@@ -83,12 +84,17 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	}
 	source := p.config.BackupSource()
 	source.Open = p.databases()
+	want := p.config.Expect()
+	if p.checkPaths() != nil { // the key's file may have gone with the databases
+		source.Key = p.key
+		want.KeyPath, want.SpareKey = "", p.key
+	}
 	if !withKey {
 		source.KeyPath = ""
 	}
 	// This gives all rows in the copy their proof, if the log takes entries.
 	_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
-	return p.scrubbedView(ctx, source)
+	return p.scrubbedView(ctx, source, want)
 }
 
 func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
@@ -97,8 +103,8 @@ func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) e
 }
 
 // scrubbedView checks the data for a backup. If that finds damage, the store first mends what it can.
-func (p *parts) scrubbedView(ctx context.Context, source backup.Source) (*backup.View, error) {
-	data, err := source.View(ctx, p.config.Expect())
+func (p *parts) scrubbedView(ctx context.Context, source backup.Source, want backup.Expect) (*backup.View, error) {
+	data, err := source.View(ctx, want)
 	if err == nil && data.Damage.Lines() == nil {
 		p.noteScrub(data.Damage, nil)
 		return data, nil
@@ -107,7 +113,7 @@ func (p *parts) scrubbedView(ctx context.Context, source backup.Source) (*backup
 		data.Close()
 	}
 	_ = p.scrub(ctx) // the next view meets the same error
-	return source.View(ctx, p.config.Expect())
+	return source.View(ctx, want)
 }
 
 // The pauses between two looks at whether a scheduled backup is due.
@@ -269,7 +275,7 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if len(p.config.Backup.Recipients) == 0 {
 		return write, nil
 	}
-	secrets, err := p.config.PresentSecrets()
+	secrets, err := p.config.PresentSecrets(nil)
 	write = secrets.Before(write)
 	if err == nil {
 		err = p.checkMasterKey()
@@ -287,7 +293,11 @@ func (p *parts) sealSecrets() ([]byte, error) {
 	if recipients == nil {
 		return nil, cmp.Or(err, errors.New("backup.recipients is not set"))
 	}
-	secrets, err := p.config.PresentSecrets()
+	var key ed25519.PrivateKey
+	if p.checkPaths() != nil {
+		key = p.key
+	}
+	secrets, err := p.config.PresentSecrets(key)
 	if err := cmp.Or(err, p.checkMasterKey()); err != nil {
 		return nil, err
 	}

@@ -21,15 +21,23 @@ func (p *parts) describeRoom(m *client.Machine) {
 	m.MemoryNeeded += memoryPerIssuer*int64(issuers) + memoryPerAssertion*p.index.Assertions()
 }
 
-// machine describes what the node depends on besides its store and peers.
+// machine describes what the node depends on besides its store and peers. While the disk hangs, whatever has to be
+// read from it stays as it was last seen.
 func (p *parts) machine() client.Machine {
+	m := p.surveyed.Get(p.survey)
+	if p.sharing.onDatabase() {
+		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
+	}
+	p.describeWrites(&m)
+	return m
+}
+
+func (p *parts) survey() client.Machine {
 	c := p.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
 	m.ForeignLogs = p.foreignLogs
 	m.ProxyWarning = c.ProxyWarning()
-	if p.sharing.onDatabase() {
-		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
-	} else {
+	if !p.sharing.onDatabase() {
 		m.Scrub = p.scrubbed.Load()
 		m.ReclaimableBytes = p.reclaimableBytes()
 	}

@@ -18,6 +18,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/internal/base/initiative"
+	"mirnode/internal/base/lastknown"
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/logs/logindex"
 	"mirnode/internal/logs/publication"
@@ -100,6 +101,9 @@ type parts struct {
 	feed        *feed.Feed
 	histories   sharedHistories
 	monitor     *discovery.Discoverer // see publishedKeys
+
+	paths    pathCheck
+	surveyed lastknown.Value[client.Machine]
 
 	backupFault atomic.Pointer[error]        // of the last scheduled backup
 	scrubbed    atomic.Pointer[client.Scrub] // nil before the first scrub

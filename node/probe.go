@@ -85,7 +85,7 @@ func (p *process) usable() bool { return !p.db.Silent() && p.db.Unsafe() == nil 
 // does not wait for a database that is known to be at fault, so that the probe can report the fault.
 func (p *process) prepareProbe(r *role) error {
 	switch {
-	case !p.usable():
+	case !p.usable(), r.parts.writesStalled():
 		return nil
 	case r.parts.sharing.follows():
 		return r.refresh()

@@ -29,7 +29,7 @@ func (p *parts) watchProblems(ctx context.Context) {
 // that only this process has. If no leader answers, a process that is not ready gives its own status.
 func (p *process) serveStatus(w http.ResponseWriter, r *http.Request) {
 	switch {
-	case p.lease.Lapsed() != nil:
+	case p.cannotWrite():
 		p.serveAtOnce(w, r, (*api.API).Operator)
 	case p.lease.Epoch() != 0:
 		p.serveAsLeader(w, r, (*api.API).Operator)

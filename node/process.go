@@ -262,10 +262,20 @@ func (p *process) Closed(epoch int64) string {
 	switch err := r.parts.store.Ready(); {
 	case errors.Is(err, store.ErrClosed): // the role has been closed meanwhile
 		return lease.Starting
+	case r.parts.writesStalled():
+		return lease.ErrNoWrites.Error()
+	case errors.Is(err, store.ErrReadOnly): // followers show this to the public, so it must not have the cause
+		return store.ErrReadOnly.Error()
 	case err != nil:
 		return err.Error()
 	}
 	return ""
+}
+
+// cannotWrite reports whether the database has taken no writes for 30 seconds. Asking it anything may then take long.
+func (p *process) cannotWrite() bool {
+	_, r := p.current()
+	return p.lease.Lapsed() != nil || (r != nil && r.parts.writesStalled())
 }
 
 // Hear passes the leader's news from the lease loop to the open role. See [lease.Process].

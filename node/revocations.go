@@ -117,7 +117,7 @@ func (p *parts) closeStore() error {
 		return p.store.Close()
 	}
 	p.stopJournal()
-	if err := p.store.Close(); err != nil {
+	if err := p.store.Close(); err != nil || p.dataIsMissing() { // the seal must not vouch for other files
 		return err
 	}
 	if err := p.dataFolder().Seal(); err != nil {

@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"mirnode/api"
 	"mirnode/internal/view"
 	"mirnode/node/internal/lease"
 	"mirnode/protocol"
@@ -45,11 +44,6 @@ func (s sharing) role() view.Role {
 		return view.Follower
 	}
 	return view.Leader
-}
-
-// check fails /readyz while the database takes no writes. A database that is merely read-only passes all other checks.
-func (s sharing) check() api.Check {
-	return api.Check{Name: "database", Ready: func(context.Context) error { return s.lease.Lapsed() }, Uncached: true}
 }
 
 // open returns one of the node's DBs. On files it returns nil, and the caller opens its file.

@@ -39,7 +39,11 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 	}
 	p.store.PreloadCodes()
 	p.declarations.Store = p.store
-	return view.Part{Retire: p.store.Retire, Close: p.closeStore}, nil
+	part := view.Part{Retire: p.store.Retire, Close: p.closeStore}
+	if !p.sharing.onDatabase() {
+		part.Jobs = []view.Job{p.pathJob()}
+	}
+	return part, nil
 }
 
 // checkOwner refuses the data of another domain or network, and warns of data that an earlier release has mixed.

@@ -23,6 +23,7 @@ import (
 	"mirnode/gossip"
 	"mirnode/gossip/peers"
 	"mirnode/hosted"
+	"mirnode/internal/base/lastknown"
 	"mirnode/internal/logs/coverage"
 	"mirnode/internal/logs/sole"
 	"mirnode/internal/moderation/block"
@@ -152,6 +153,11 @@ type API struct {
 	mux    *http.ServeMux
 	routes map[string]route // by pattern
 	watch  problems.Watch
+
+	// The status and the metrics read these from the disk, and must answer even while it hangs.
+	forks    lastknown.Value[float64]
+	mail     lastknown.Value[*client.MailStatus]
+	concerns lastknown.Value[client.Status]
 
 	Coverage *coverage.View // nil: answers do not say what they cover
 }

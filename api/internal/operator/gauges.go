@@ -115,7 +115,7 @@ func (m *logMetrics) Collect(values chan<- prometheus.Metric) {
 	}
 	logs, _ := m.api.Store.LogStatuses(0, statusapi.MaxLogSeries)
 	send(m.logs, float64(len(logs)))
-	send(m.forks, m.api.forkCount())
+	send(m.forks, m.api.forks.Get(m.api.forkCount))
 	for _, h := range logs {
 		send(m.entries, float64(h.Size), h.Origin)
 		send(m.signed, float64(h.Checkpoint.Size), h.Origin)

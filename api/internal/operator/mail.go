@@ -12,7 +12,7 @@ func (a *API) mailStatus() *client.MailStatus {
 	if a.Accounts == nil || !a.Accounts.SendsMail() {
 		return nil
 	}
-	return new(client.MailStatus(a.Accounts.MailStatus()))
+	return a.mail.Get(func() *client.MailStatus { return new(client.MailStatus(a.Accounts.MailStatus())) })
 }
 
 // adminTestMail is POST /admin/mail/test.

@@ -30,9 +30,10 @@ func (a *API) machine() (m client.Machine) {
 // status is GET /admin/status.
 func (a *API) status(r *http.Request) (any, error) {
 	s := a.describe(r.Context())
-	s.Objections = a.objections()
-	s.Resets = a.unfinishedResets()
-	s.Bars = a.bars()
+	lists := a.concerns.Get(func() client.Status {
+		return client.Status{Objections: a.objections(), Resets: a.unfinishedResets(), Bars: a.bars()}
+	})
+	s.Objections, s.Resets, s.Bars = lists.Objections, lists.Resets, lists.Bars
 	return s, nil
 }
 

@@ -32,7 +32,7 @@ func (k Keys) NodeKey() ed25519.PrivateKey {
 // AddKeys reads the keys from their files, pipes or variables. A node without a domain has no key of its
 // own, and the master key's file need not exist. After an error, r has whichever key could be read.
 func (r *Recovery) AddKeys(nodeKey, masterKey string) (unread error) {
-	if r.Domain != "" {
+	if r.Domain != "" && r.Keys.Node == nil { // a running node may have supplied its key
 		key, err := pemfile.ReadPrivateKey(nodeKey)
 		if err == nil {
 			r.Keys.Node, err = pemfile.EncodeKey(key)

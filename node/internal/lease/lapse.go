@@ -8,7 +8,9 @@ import (
 	"mirnode/store/kv/postgres"
 )
 
-var errLapsed = errors.New("the database takes no writes")
+// ErrNoWrites is wrapped by the errors of Lapsed. A holder whose commits have stalled announces its text, which other
+// processes compare.
+var ErrNoWrites = errors.New("the database takes no writes")
 
 // Lapsed returns an error once no process has renewed the lease for 30 seconds, which is longer than any takeover
 // needs. Anybody may read the error.
@@ -20,11 +22,20 @@ func (k *Keeper) Lapsed() error {
 	case time.Since(renewed) < takeoverWithin:
 		return nil
 	case postgres.IsReadOnly(fault):
-		return fmt.Errorf("%w, because it is read-only", errLapsed)
+		return fmt.Errorf("%w, because it is read-only", ErrNoWrites)
+	case postgres.IsLogInRefused(fault):
+		return fmt.Errorf("%w, because the node's log-in has failed", ErrNoWrites)
 	case k.db.Silent():
-		return fmt.Errorf("%w, because it does not answer", errLapsed)
+		return fmt.Errorf("%w, because it does not answer", ErrNoWrites)
 	case unsafe != nil:
-		return fmt.Errorf("%w, because %w", errLapsed, unsafe)
+		return fmt.Errorf("%w, because %w", ErrNoWrites, unsafe)
 	}
-	return errLapsed
+	return ErrNoWrites
+}
+
+// Fault returns the error of the last step, or nil. It is only for the operator.
+func (k *Keeper) Fault() error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.fault
 }

@@ -21,7 +21,7 @@ func (c Effective) AccountsFile() string { return filepath.Join(c.DataDir, "acco
 
 // HasAccountsFile reports whether that file exists, or may exist.
 func (c Effective) HasAccountsFile() bool {
-	_, err := os.Stat(c.AccountsFile())
+	_, err := os.Lstat(c.AccountsFile())
 	return !errors.Is(err, fs.ErrNotExist)
 }
 

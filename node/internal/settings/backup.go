@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/format/recovery"
 )
@@ -110,30 +112,36 @@ func (c *Config) KeyPaths() (nodeKey, masterKey string) {
 
 // BackupSecrets returns what an encrypted backup has besides the data: both keys and, if the settings
 // were loaded from a file, the files of Recovery. After an error, the result has what could be read.
-func (c *Config) BackupSecrets() (*recovery.Recovery, error) {
+func (c *Config) BackupSecrets() (*recovery.Recovery, error) { return c.secrets(nil) }
+
+func (c *Config) secrets(nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
 	if c.sources == nil || secret.Fixed(c.sources.File) {
-		return c.withKeys(nil, c.checkKeyNotLost())
+		return c.withKeys(nil, c.checkKeyNotLost(), nodeKey)
 	}
-	return c.withKeys(c.Recovery(c.sources.File))
+	files, err := c.Recovery(c.sources.File)
+	return c.withKeys(files, err, nodeKey)
 }
 
 // withKeys adds the keys to files, which may be nil, and its own errors to unread.
-func (c *Config) withKeys(files *recovery.Recovery, unread error) (*recovery.Recovery, error) {
+func (c *Config) withKeys(files *recovery.Recovery, unread error, nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
 	if files == nil {
 		files = recovery.New(c.Domain)
+	}
+	if nodeKey != nil {
+		files.Keys.Node, _ = pemfile.EncodeKey(nodeKey) // it cannot fail for a key that has signed
 	}
 	return files, errors.Join(unread, files.AddKeys(c.KeyPaths()))
 }
 
 // PresentSecrets is BackupSecrets for the settings as their file has them now, which the next start
-// would use.
-func (c Effective) PresentSecrets() (*recovery.Recovery, error) {
+// would use. Unless nodeKey is nil, it takes the place of the key's file.
+func (c Effective) PresentSecrets(nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
 	if c.sources == nil {
-		return c.BackupSecrets()
+		return c.secrets(nodeKey)
 	}
 	present, err := Load(*c.sources)
 	if err != nil { // a restore could not read them either
-		return c.withKeys(nil, err)
+		return c.withKeys(nil, err, nodeKey)
 	}
-	return present.BackupSecrets()
+	return present.secrets(nodeKey)
 }

@@ -104,11 +104,16 @@ func (c *Config) Warnings() []string {
 	return warnings
 }
 
-// checkOwned finds the files that a start as another user leaves.
+// checkOwned finds the files that a start as another user leaves, and links whose targets are missing.
 func (c *Config) checkOwned() (faults error) {
 	for _, name := range []string{backup.LogFile, backup.AuditFile, backup.FeedFile, backup.AccountsFile} {
-		if path := filepath.Join(c.DataDir, name); errors.Is(unix.Access(path, unix.R_OK|unix.W_OK), fs.ErrPermission) {
+		path := filepath.Join(c.DataDir, name)
+		target, _ := os.Readlink(path) // it is empty for anything but a link
+		switch err := unix.Access(path, unix.R_OK|unix.W_OK); {
+		case errors.Is(err, fs.ErrPermission):
 			faults = errors.Join(faults, fmt.Errorf("data_dir: %s: permission denied: chown -R the folder", path))
+		case errors.Is(err, fs.ErrNotExist) && target != "":
+			faults = errors.Join(faults, fmt.Errorf("data_dir: %s is a link to %s, which is missing", path, target))
 		}
 	}
 	return faults

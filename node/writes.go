@@ -1,0 +1,118 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mirnode/api"
+	"mirnode/client"
+	"mirnode/internal/view"
+	"mirnode/node/internal/lease"
+	"mirnode/store"
+	"mirnode/store/kv"
+)
+
+// A node asks two questions about its writes: whether they succeed, which the store finds out, and whether the next
+// start would find them.
+
+// checkPathsEvery is how often a node on files compares its open databases with their paths.
+const checkPathsEvery = 5 * time.Second
+
+// pathCheck has the result of [parts.checkPaths].
+type pathCheck struct {
+	running sync.Mutex
+	missing atomic.Pointer[string] // says which files are not at their paths; nil if all are
+}
+
+func (p *parts) pathJob() view.Job {
+	return view.Job{
+		Failure: "the node's data is missing: run `mir backup DIR` before any restart", Level: slog.LevelError,
+		Step:  view.Every(checkPathsEvery, func(context.Context) error { return p.checkPaths() }),
+		Delay: checkPathsEvery,
+	}
+}
+
+// checkPaths keeps all databases read-only while any of them is not at its path. A restore replaces them together,
+// so none of them may acknowledge a write that the operator's backup would lack.
+func (p *parts) checkPaths() error {
+	p.paths.running.Lock()
+	defer p.paths.running.Unlock()
+	var files []*kv.Bolt
+	var findings []string
+	open := p.databases()
+	for _, name := range slices.Sorted(maps.Keys(open)) {
+		if file, ok := open[name].(*kv.Bolt); ok {
+			files = append(files, file)
+			if err := file.CheckPath(); err != nil {
+				findings = append(findings, err.Error())
+			}
+		}
+	}
+	var missing *string
+	var refusal error
+	if findings != nil {
+		missing = new(strings.Join(findings, "; "))
+		refusal = fmt.Errorf("%w: %s", store.ErrReadOnly, *missing)
+	}
+	p.paths.missing.Store(missing)
+	for _, file := range files {
+		file.Refuse(refusal)
+	}
+	return refusal
+}
+
+func (p *parts) dataIsMissing() bool { return p.paths.missing.Load() != nil }
+
+// writesStalled reports whether no write has succeeded for 30 seconds.
+func (p *parts) writesStalled() bool {
+	_, stalled := errors.AsType[*store.StalledError](p.store.Ready())
+	return stalled
+}
+
+// databaseCheck fails /readyz once nobody can renew the lease, or the commits of this process or of its leader have
+// stalled. The lease alone would not do, because renewing it needs no room.
+func (p *parts) databaseCheck() api.Check {
+	return api.Check{Name: "database", Uncached: true, Ready: func(context.Context) error {
+		if err := p.sharing.lease.Lapsed(); err != nil {
+			return err
+		}
+		if p.writesStalled() || p.leader.closed() == lease.ErrNoWrites.Error() {
+			return lease.ErrNoWrites
+		}
+		return nil
+	}}
+}
+
+// describeWrites adds what /readyz must not tell the public. It never waits for the disk or the database.
+func (p *parts) describeWrites(m *client.Machine) {
+	err := p.store.Ready()
+	stalled, isStalled := errors.AsType[*store.StalledError](err)
+	switch missing := p.paths.missing.Load(); {
+	case missing != nil:
+		m.MissingData = *missing
+	case p.sharing.onDatabase() && p.sharing.lease.Lapsed() != nil && p.sharing.lease.Fault() != nil:
+		m.WriteError = causeOf(p.sharing.lease.Fault())
+	case isStalled:
+		m.WriteError = causeOf(stalled)
+	case errors.Is(err, store.ErrReadOnly):
+		m.WriteError = causeOf(err)
+	}
+	m.WritesStalled = isStalled
+}
+
+// causeOf returns the text of an error on one line, without the beginning that a problem's message already has.
+func causeOf(err error) string {
+	text := strings.Join(strings.Fields(err.Error()), " ")
+	for _, general := range []error{store.ErrReadOnly, kv.ErrUnavailable} {
+		text = strings.TrimPrefix(text, general.Error()+": ")
+	}
+	return text
+}
