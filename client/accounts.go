@@ -4,7 +4,7 @@ import "time"
 
 // LogIn is a log-in of a person, as GET /auth/session returns it.
 type LogIn struct {
-	Session Session `json:"session"`
+	Session Session `json:"session" answer:"required"`
 	// Warnings are links to log in to the account that were used elsewhere lately.
 	Warnings []AccountEvent `json:"warnings"`
 }
@@ -60,9 +60,9 @@ type DomainBack struct {
 
 // AccountReset is the answer of POST /admin/accounts/{account}/reset.
 type AccountReset struct {
-	Account string    `json:"reset"` // its ID
-	Email   string    `json:"email"` // its address from now on
-	URL     string    `json:"url"`   // a secret link that opens the account once
+	Account string    `json:"reset" answer:"required"` // its ID
+	Email   string    `json:"email"`                   // its address from now on
+	URL     string    `json:"url"`                     // a secret link that opens the account once
 	Expires time.Time `json:"expires"`
 }
 
@@ -85,7 +85,7 @@ type AccountExport struct {
 
 // Account is an account as the node's operator sees it.
 type Account struct {
-	ID       string    `json:"id"`
+	ID       string    `json:"id" answer:"required"`
 	Email    string    `json:"email"`
 	Created  time.Time `json:"created"`
 	Sessions int       `json:"sessions"`
@@ -94,7 +94,7 @@ type Account struct {
 
 // AccountPage is a page of GET /admin/accounts.
 type AccountPage struct {
-	Accounts  []Account `json:"accounts"`
+	Accounts  []Account `json:"accounts" answer:"required"`
 	NextAfter *string   `json:"nextAfter"` // nil: there are no more
 }
 
@@ -108,14 +108,14 @@ type Organisation struct {
 
 // Organisations is the answer of GET /orgs.
 type Organisations struct {
-	Organisations []Organisation `json:"organisations"`
+	Organisations []Organisation `json:"organisations" answer:"required"`
 	Invitations   []Organisation `json:"invitations"` // those that wait for an answer
 }
 
 // OrganisationDetails is the answer of GET /orgs/{orgId}.
 type OrganisationDetails struct {
 	Organisation
-	Members     []Member     `json:"members"`
+	Members     []Member     `json:"members" answer:"required"`
 	Invitations []Invitation `json:"invitations"`
 	Issuers     []string     `json:"issuers"` // their IDs
 }
@@ -167,7 +167,7 @@ type Invitation struct {
 
 // Invited is the answer to an operator who invited an address.
 type Invited struct {
-	Email   string    `json:"invited"`
+	Email   string    `json:"invited" answer:"required"`
 	Expires time.Time `json:"expires"`
 	URL     string    `json:"url"` // where the person signs up
 }

@@ -30,7 +30,7 @@ type BlockOrder struct {
 
 // BlockResult is the answer to a [BlockOrder].
 type BlockResult struct {
-	Block Block `json:"block"`
+	Block Block `json:"block" answer:"required"`
 	// Purging is set while the purge goes on. Repeat the request to wait for it.
 	Purging bool `json:"purging,omitzero"`
 	// Removed counts the records that the purge has removed since the node started.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/retry"
+	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
 
@@ -218,13 +219,16 @@ func (c *Client) sendBatch(
 		var page struct {
 			Results []BatchResult `json:"results"`
 		}
-		if err := answer.decode(&page); err != nil {
+		if err := answer.decode(&r, &page); err != nil {
 			return nil, why, err
 		}
 		if len(page.Results) != len(waiting) {
 			return nil, why, fmt.Errorf("%w: %d results for %d documents", ErrAnswer, len(page.Results), len(waiting))
 		}
 		for n, i := range waiting {
+			if err := reply.Result(documents[i], page.Results[n].Status, page.Results[n].ClaimID); err != nil {
+				return nil, why, fmt.Errorf("%w: %w", ErrAnswer, err)
+			}
 			if results[i] = page.Results[n]; Busy(results[i].Status) {
 				later = append(later, i)
 				why = retry.Outcome{After: answer.RetryAfter(), Reason: results[i].Message}
@@ -301,10 +305,15 @@ func (c *Client) AllClaims(ctx context.Context, q ClaimQuery) iter.Seq2[*StoredC
 // is called with "" first.
 func all[T any](next func(cursor string) ([]T, string, error)) iter.Seq2[*T, error] {
 	return func(yield func(*T, error) bool) {
+		used := reply.Cursors{}
 		for cursor := ""; ; {
 			items, following, err := next(cursor)
 			if err != nil {
 				yield(nil, err)
+				return
+			}
+			if err := used.Advance(cursor, following); err != nil {
+				yield(nil, fmt.Errorf("%w: %w", ErrAnswer, err))
 				return
 			}
 			for i := range items {
@@ -312,7 +321,7 @@ func all[T any](next func(cursor string) ([]T, string, error)) iter.Seq2[*T, err
 					return
 				}
 			}
-			if following == "" || following == cursor {
+			if following == "" {
 				return
 			}
 			cursor = following

@@ -12,6 +12,10 @@
 // [Client] speaks to a node's public address, an [Operator] to its operator's listener. The types
 // of the answers are the ones that the server writes, or are compared with its answers by a test.
 //
+// A method fails with [ErrAnswer] if the answer lacks its main member, or is about another hash or ID
+// than the request. A proxy's page or a cache's answer to another question therefore never counts as
+// a success. [Client.Do] and [Log] make no such checks.
+//
 // An answer is a node's statement and no proof. To believe a node no more than necessary, verify
 // what it returns:
 //
@@ -45,6 +49,7 @@ import (
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/base/transport"
+	"mirnode/internal/format/reply"
 )
 
 const (
@@ -60,8 +65,8 @@ const (
 	apiKeyHeader = "X-Api-Key" //nolint:gosec // the header's name
 )
 
-// ErrAnswer is wrapped by the errors about answers that are too large, or not in the form that the
-// API documents.
+// ErrAnswer is wrapped by the errors about answers that are too large, are not in the form that the
+// API documents, or belong to another request.
 var ErrAnswer = errors.New("the node's answer is not valid")
 
 // Options are the settings of a client. The zero value is ready for use.
@@ -163,6 +168,15 @@ type Request struct {
 	MaxBytes    int64 // of the answer; 0: MaxAnswerBytes
 }
 
+// sent returns the request in the form with which its answer is compared.
+func (r *Request) sent() reply.Request {
+	target := r.Path
+	if len(r.Query) > 0 {
+		target += "?" + r.Query.Encode()
+	}
+	return reply.Request{Method: r.Method, Target: target, Body: r.Body}
+}
+
 // Answer is a node's whole answer, whatever its status.
 type Answer struct {
 	Status int
@@ -200,11 +214,7 @@ func outcomeOf(r *Request, answer *Answer, err error) retry.Outcome {
 
 // open sends a request, and returns the answer with its body unread.
 func (c *Client) open(ctx context.Context, sender *http.Client, r *Request) (*http.Response, error) {
-	target := c.base + r.Path
-	if len(r.Query) > 0 {
-		target += "?" + r.Query.Encode()
-	}
-	request, err := http.NewRequestWithContext(ctx, r.Method, target, bytes.NewReader(r.Body))
+	request, err := http.NewRequestWithContext(ctx, r.Method, c.base+r.sent().Target, bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, err
 	}
@@ -253,12 +263,12 @@ func (a *Answer) RetryAfter() time.Duration {
 	return time.Duration(seconds) * time.Second
 }
 
-// decode reads an answer of success: see [Decode].
-func (a *Answer) decode(into any) error {
+// decode reads the answer to a request, which must be a success and belong to that request.
+func (a *Answer) decode(r *Request, into any) error {
 	if err := a.Err(); err != nil {
 		return err
 	}
-	if err := Decode(a.Body, into); err != nil {
+	if err := reply.Decode(r.sent(), a.Body, into); err != nil {
 		return fmt.Errorf("%w: %w", ErrAnswer, err)
 	}
 	return nil
@@ -291,7 +301,7 @@ func send[T any](ctx context.Context, c *Client, r Request) (*T, error) {
 		return nil, err
 	}
 	value := new(T)
-	if err := answer.decode(value); err != nil {
+	if err := answer.decode(&r, value); err != nil {
 		return nil, err
 	}
 	return value, nil
@@ -305,6 +315,9 @@ func (c *Client) read(ctx context.Context, r Request) ([]byte, error) {
 	}
 	if err := answer.Err(); err != nil {
 		return nil, err
+	}
+	if err := reply.MediaType(r.sent(), answer.Header.Get("Content-Type")); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrAnswer, err)
 	}
 	return answer.Body, nil
 }

@@ -23,7 +23,7 @@ type Declaration struct {
 
 // DeclarationPage is one page of declarations, in the order in which the node received them.
 type DeclarationPage struct {
-	Declarations []Declaration `json:"declarations"`
+	Declarations []Declaration `json:"declarations" answer:"required"`
 	Next         string        `json:"next,omitempty"` // the cursor of the next page; "" on the last
 }
 

@@ -237,6 +237,6 @@ func (c *Client) EnableWebhook(ctx context.Context, id string) (*Webhook, error)
 
 // RemoveWebhook ends a webhook.
 func (c *Client) RemoveWebhook(ctx context.Context, id string) error {
-	_, err := c.read(ctx, Request{Method: http.MethodDelete, Path: path("webhooks", id)})
+	_, err := send[Removed](ctx, c, Request{Method: http.MethodDelete, Path: path("webhooks", id)})
 	return err
 }

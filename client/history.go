@@ -152,7 +152,7 @@ func (c *Client) PartnerLinks(ctx context.Context, cursor string) (*PartnerLinks
 
 // EndLink ends a link to one of the partner's subjects.
 func (c *Client) EndLink(ctx context.Context, id string) error {
-	_, err := c.read(ctx, Request{Method: http.MethodDelete, Path: path("links", id)})
+	_, err := send[Ended](ctx, c, Request{Method: http.MethodDelete, Path: path("links", id)})
 	return err
 }
 

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"iter"
 	"net/http"
 	"time"
@@ -274,7 +273,7 @@ func (c *Client) ReplaceAPIKey(
 
 // RevokeAPIKey ends an API key.
 func (c *Client) RevokeAPIKey(ctx context.Context, issuer, keyID string) error {
-	_, err := sendJSON[json.RawMessage](ctx, c, http.MethodDelete, path("issuers", issuer, "api-keys", keyID), nil)
+	_, err := sendJSON[Revoked](ctx, c, http.MethodDelete, path("issuers", issuer, "api-keys", keyID), nil)
 	return err
 }
 

@@ -219,5 +219,8 @@ func (c *Client) Records(ctx context.Context, hashes []string) ([]Record, error)
 		}
 		records = append(records, r)
 	}
+	if len(records) == 0 && len(hashes) > 0 {
+		return nil, fmt.Errorf("%w: it has no record", ErrAnswer)
+	}
 	return records, nil
 }

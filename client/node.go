@@ -126,7 +126,9 @@ func (c *Client) Node(ctx context.Context) (*Node, error) { return get[Node](ctx
 
 // Health returns nil if the node's process answers.
 func (c *Client) Health(ctx context.Context) error {
-	_, err := get[json.RawMessage](ctx, c, "/healthz", nil)
+	_, err := get[struct {
+		Status string `json:"status" answer:"required"`
+	}](ctx, c, "/healthz", nil)
 	return err
 }
 
@@ -147,7 +149,8 @@ type Check struct {
 
 // Ready asks whether the node can take claims now. That it cannot is a result, not an error.
 func (c *Client) Ready(ctx context.Context) (*Readiness, error) {
-	answer, err := c.once(ctx, &Request{Path: "/readyz"})
+	r := &Request{Path: "/readyz"}
+	answer, err := c.once(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +161,7 @@ func (c *Client) Ready(ctx context.Context) (*Readiness, error) {
 		}
 		return ready, nil
 	}
-	if err := answer.decode(ready); err != nil {
+	if err := answer.decode(r, ready); err != nil {
 		return nil, err
 	}
 	return ready, nil

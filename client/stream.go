@@ -3,9 +3,12 @@ package client
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"time"
+
+	"mirnode/internal/format/reply"
 )
 
 // maxSilence is how long a stream may send nothing. A node sends an empty line every 20 seconds.
@@ -15,6 +18,9 @@ var errSilent = errors.New("the node has sent nothing for 90 seconds")
 
 // Stream is [Client.Do] for answers of any length: it returns the body of a success as it arrives, which
 // the caller closes. What the node refuses is an *[Error]. Reading fails after 90 seconds of silence.
+//
+// The feed, a backup and an export in NDJSON or CSV must have their media type, or the error wraps
+// [ErrAnswer]. Reading an export that ends within a row fails with [io.ErrUnexpectedEOF].
 func (c *Client) Stream(ctx context.Context, r Request) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	s := &stream{cancel: cancel, silence: time.AfterFunc(maxSilence, func() { cancel(errSilent) })}
@@ -33,14 +39,19 @@ func (c *Client) Stream(ctx context.Context, r Request) (io.ReadCloser, error) {
 		cancel(nil)
 		return nil, err
 	}
-	s.body = response.Body
+	s.connection = response.Body
+	if s.body, err = reply.Stream(r.sent(), response.Header.Get("Content-Type"), response.Body); err != nil {
+		_ = s.Close()
+		return nil, fmt.Errorf("%w: %w", ErrAnswer, err)
+	}
 	return s, nil
 }
 
 type stream struct {
-	body    io.ReadCloser
-	silence *time.Timer
-	cancel  context.CancelCauseFunc
+	body       io.Reader
+	connection io.Closer
+	silence    *time.Timer
+	cancel     context.CancelCauseFunc
 }
 
 func (s *stream) Read(p []byte) (int, error) {
@@ -51,5 +62,5 @@ func (s *stream) Read(p []byte) (int, error) {
 
 func (s *stream) Close() error {
 	defer s.cancel(nil)
-	return s.body.Close()
+	return s.connection.Close()
 }

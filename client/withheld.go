@@ -22,9 +22,9 @@ const TypeWithheld protocol.AssertionType = "WITHHELD"
 // Withheld says that the operator of the answering node has decided not to show something. Other
 // nodes may still show it.
 type Withheld struct {
-	ID     string    `json:"id"`   // of the assertion or the issuer that the decision is about
-	What   string    `json:"what"` // [WithheldText] or [WithheldRecord]
-	By     string    `json:"by"`   // the node's domain
+	ID     string    `json:"id" answer:"required"` // of the assertion or the issuer that the decision is about
+	What   string    `json:"what"`                 // [WithheldText] or [WithheldRecord]
+	By     string    `json:"by"`                   // the node's domain
 	At     time.Time `json:"at"`
 	Reason string    `json:"reason"`
 	Legal  bool      `json:"legal,omitzero"` // the operator acts on a legal demand

@@ -26,13 +26,13 @@ func NewAdminCommand() *cobra.Command {
 			func(cmd *cobra.Command, a *client.Account) error { return printAccounts(cmd, []client.Account{*a}) }),
 		newInviteCommand(), newUninviteCommand(), newInvitationsCommand(), newSuspendCommand(), newResetCommand(),
 		order("logout ACCOUNT", "End all sessions of an account", http.MethodPost, "/logout",
-			func(cmd *cobra.Command, done *struct{ LoggedOut string }) error {
-				return cli.Print(cmd, "logged out everywhere: %s\n", done.LoggedOut)
+			func(cmd *cobra.Command, done *client.LoggedOut) error {
+				return cli.Print(cmd, "logged out everywhere: %s\n", done.Account)
 			}),
 		order("delete ACCOUNT",
 			"Delete an account and all its data, and revoke its signing keys", http.MethodDelete, "",
-			func(cmd *cobra.Command, done *struct{ Deleted string }) error {
-				return cli.Print(cmd, "deleted: %s\n", done.Deleted)
+			func(cmd *cobra.Command, done *client.Deleted) error {
+				return cli.Print(cmd, "deleted: %s\n", done.ID)
 			}))
 }
 
@@ -148,8 +148,8 @@ func printInvitation(cmd *cobra.Command, done *client.Invited) error {
 
 func newUninviteCommand() *cobra.Command {
 	return orderEmail("uninvite EMAIL", "Withdraw all invitations for an email address", "/uninvite",
-		func(cmd *cobra.Command, done *struct{ Withdrawn string }) error {
-			return cli.Print(cmd, "withdrawn: %s\n", done.Withdrawn)
+		func(cmd *cobra.Command, done *client.WithdrawnInvitation) error {
+			return cli.Print(cmd, "withdrawn: %s\n", done.Email)
 		})
 }
 
@@ -157,7 +157,7 @@ func newInvitationsCommand() *cobra.Command {
 	return operate("invitations", "List the invited email addresses", cobra.NoArgs,
 		func(cmd *cobra.Command, operator *cli.Client, _ []string) error {
 			return cli.Show(operator, http.MethodGet, adminAccounts+"/invitations", nil,
-				func(all *struct{ Invitations []client.Invitation }) error {
+				func(all *client.Invitations) error {
 					rows := make([][]string, len(all.Invitations))
 					for i, invited := range all.Invitations {
 						rows[i] = []string{invited.Email, "until " + invited.Expires.Local().Format(time.DateOnly)}

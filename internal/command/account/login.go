@@ -142,7 +142,7 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 // doubtPath sets the hint of an error that may come from the URL of a page in place of the node's.
 func doubtPath(base *url.URL, err error) error {
 	fault, ok := errors.AsType[*cli.Fault](err)
-	if ok && fault.Refusal != nil && fault.Refusal.Status == http.StatusNotFound && len(base.Path) > 1 {
+	if ok && errors.Is(err, cli.ErrNoRoutes) && len(base.Path) > 1 {
 		fault.Hint = "Leave the path out: mir login --node " + base.Scheme + "://" + base.Host
 	}
 	return err
@@ -150,11 +150,12 @@ func doubtPath(base *url.URL, err error) error {
 
 // endSession ends the log-in of a client at its node.
 func endSession(node *cli.Client) error {
-	answer, err := node.Ask(http.MethodPost, "/auth/logout", "", []byte("{}"))
-	if err != nil || answer.Refuses(http.StatusUnauthorized) { // it has ended already
-		return err
+	_, _, err := cli.Send[client.Ended](node, http.MethodPost, "/auth/logout", nil)
+	fault, ok := errors.AsType[*cli.Fault](err)
+	if ok && fault.Refusal != nil && fault.Refusal.Status == http.StatusUnauthorized { // it has ended already
+		return nil
 	}
-	return answer.Err()
+	return err
 }
 
 // keep writes the log-in down, ends the one that it replaces, and says who it is.

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 )
@@ -133,7 +134,7 @@ func EachReceipt(path string, visit func(line []byte) error) error {
 func (h *home) receipt(id string) (json.RawMessage, error) {
 	anybody := *h.node
 	anybody.APIKey = ""
-	_, proof, err := cli.Get[struct{}](&anybody, "/assertions/"+id)
+	_, proof, err := cli.Get[client.ProvenAssertion](&anybody, "/assertions/"+id)
 	if err == nil {
 		return proof, nil
 	}

@@ -25,7 +25,7 @@ func NewCommand() *cobra.Command {
 
 // askAssertion gets one assertion, and checks that its signed record hashes to the requested ID.
 func askAssertion(node *cli.Client, id string) (*client.ProvenAssertion, *protocol.Assertion, error) {
-	proven, raw, err := cli.Get[client.ProvenAssertion](node, "/assertions/"+id)
+	proven, raw, err := cli.GetSigned[client.ProvenAssertion](node, "/assertions/"+id)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -122,7 +122,7 @@ func (m *matching) file(a *artifact, got []client.Assertion) (found bool, err er
 		}
 		result.Changed = !result.Set.isZero() && !m.dryRun
 		if result.Changed {
-			_, _, err := cli.Send[struct{}](m.home, http.MethodPatch, "/assertions/"+own.ID, result.Set)
+			_, _, err := cli.Send[client.Written](m.home, http.MethodPatch, "/assertions/"+own.ID, result.Set)
 			if err != nil {
 				return false, err
 			}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/strictjson"
@@ -25,7 +26,7 @@ func (signer *assertionSigner) receiptFile(id string) string {
 // affect the assertion.
 func (signer *assertionSigner) keepReceipt(id string, answer []byte) string {
 	file := signer.receiptFile(id)
-	_, proven, err := cli.Get[struct{}](signer.anybody(), "/assertions/"+id)
+	_, proven, err := cli.Get[client.ProvenAssertion](signer.anybody(), "/assertions/"+id)
 	if err == nil {
 		answer = proven
 	} else {

@@ -206,6 +206,7 @@ func (k *Check) noteMissing(err error) {
 func (c *Checker) judgeKeyNow(k *Check) {
 	report, _, err := cli.Get[client.KeyReport](c.node, "/domains/"+url.PathEscape(k.claim.Host())+"/keys")
 	if err != nil {
+		k.Warning = "the node has not said whether the key was revoked or reported as stolen: " + cli.FaultOf(err).Message
 		return
 	}
 	k.KeyStatus = keyNow(report, k.claim.KeyFingerprint)

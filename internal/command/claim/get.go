@@ -70,7 +70,7 @@ func runClaimGet(cmd *cobra.Command, id string, verify bool) error {
 
 // askClaim gets one claim, and checks that it has the requested ID, which is in lower case.
 func askClaim(node *cli.Client, id string) (_ *client.StoredClaim, _ *protocol.Claim, raw []byte, _ error) {
-	stored, raw, err := cli.Get[client.StoredClaim](node, "/claims/"+id)
+	stored, raw, err := cli.GetSigned[client.StoredClaim](node, "/claims/"+id)
 	if err != nil {
 		return nil, nil, nil, err
 	}

@@ -93,9 +93,6 @@ func submitOne(cmd *cobra.Command, node *cli.Client, in io.Reader, name string) 
 		return rejectDocument(err, document, name, "submit") // the node would refuse it too
 	}
 	return cli.Show(node, http.MethodPost, "/claims", document, func(kept *client.Submitted) error {
-		if kept.ClaimID != claim.ID() {
-			return cli.WrongAnswer("it calls the claim %q, but its ID is %s", kept.ClaimID, claim.ID())
-		}
 		err := cli.Print(cmd, "%s\n", claim.ID())
 		if at := kept.IngestedAt.Format(cli.AnswerTime); kept.Duplicate {
 			cli.Note(cmd, "The node has had it since %s.", at)

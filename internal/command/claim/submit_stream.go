@@ -17,6 +17,7 @@ import (
 	"mirnode/client"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
 
@@ -214,18 +215,17 @@ func (s *submission) send(lines [][]byte, waiting []int, results []submitResult)
 		return nil, err
 	}
 	decoder := json.NewDecoder(bytes.NewReader(answer.Body))
-	for range waiting {
+	for n, i := range waiting {
 		var item submitResult
 		if err := decoder.Decode(&item); err != nil {
 			return nil, cli.WrongAnswer("%w", err)
 		}
-		if item.Status < http.StatusOK {
-			return nil, cli.WrongAnswer("it has no status for a claim")
+		if err := reply.Result(lines[i], item.Status, item.ClaimID); err != nil {
+			return nil, cli.WrongAnswer("%w", err)
 		}
-		if item.Index < 0 || item.Index >= len(waiting) {
+		if item.Index != n {
 			return nil, cli.WrongAnswer("a result for claim %d of %d", item.Index, len(waiting))
 		}
-		i := waiting[item.Index]
 		item.Index = results[i].Index
 		results[i] = item
 		if client.Busy(item.Status) {

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -16,11 +17,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
-	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/base/retry"
 	"mirnode/internal/base/rootcerts"
 	pinging "mirnode/internal/base/transport"
-	"mirnode/internal/format/strictjson"
 	"mirnode/internal/reading/nearby"
 	"mirnode/protocol"
 )
@@ -140,6 +139,11 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 		return nil, explainLoss(method, path, c.Unreachable(err))
 	}
 	answer := &Answer{*got, method == http.MethodGet || strings.HasPrefix(path, "/claims"), c}
+	if refusal, ok := errors.AsType[*client.Error](got.Err()); ok {
+		if err := c.confirmNode(refusal); err != nil {
+			return nil, err
+		}
+	}
 	if logsRecord(method, path, answer.Status) {
 		c.Wrote()
 	}
@@ -222,13 +226,13 @@ func (c *Client) Explain(err error) error {
 	}
 	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		c.doubtNode(refusal)
-		return refused(refusal, true)
+		return cmp.Or(c.confirmNode(refusal), refused(refusal, true))
 	}
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
 	if errors.Is(err, client.ErrAnswer) {
-		return Unreachable(err)
+		return Unreachable(WithHint(err.Error(), c.IsNode()))
 	}
 	return c.Unreachable(err)
 }
@@ -268,73 +272,6 @@ func refused(e *client.Error, read bool) error {
 // WrongAnswer returns the error for a node's answer that breaks its API.
 func WrongAnswer(format string, args ...any) error {
 	return Unreachable(fmt.Errorf("the node's answer makes no sense: "+format, args...))
-}
-
-// IsNode is the hint for an answer that seems to come from something else than a node.
-func (c *Client) IsNode() string {
-	if c.what != "" {
-		return c.hint
-	}
-	return "Is " + c.Base.Redacted() + " the URL of a node? The URL must end before /claims, /log and the other routes."
-}
-
-// routeAtEnd matches the path of a URL that ends with a route of a node.
-var routeAtEnd = lazyregexp.New(`/(claims|assertions|issuers|log|node|peers|verify|domains|docs)(/batch)?/?$`)
-
-// doubtNode sets the hint of a refusal that comes from a wrong URL of the node.
-func (c *Client) doubtNode(e *client.Error) {
-	unknown := e.Status == http.StatusNotFound || e.Status == http.StatusMethodNotAllowed
-	if unknown && c.what != "" && strings.Contains(e.Hint, "/openapi.json") { // only the public listener points there
-		e.Message, e.Hint = c.Base.Redacted()+" is the node's public API, not the operator's listener", c.hint
-	}
-	if unknown && e.Hint == "" || e.Status >= 400 && e.Status < 500 && routeAtEnd.MatchString(c.Base.Path) {
-		e.Hint = c.IsNode()
-	}
-}
-
-// Send sends a value as JSON, or bytes as they are (nil: an empty object, or nothing with GET), and
-// decodes the answer of success, which it also returns as it is. Any other answer is the error that
-// ends the command. Unknown members are ignored: the node may be newer.
-func Send[T any](c *Client, method, path string, body any) (value *T, raw []byte, err error) {
-	data, ready := body.([]byte)
-	if body == nil {
-		body = struct{}{}
-	}
-	if !ready && method != http.MethodGet {
-		if data, err = strictjson.Marshal(body); err != nil {
-			return nil, nil, err
-		}
-	}
-	answer, err := c.Ask(method, path, "", data)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := answer.Err(); err != nil {
-		return nil, nil, explainLoss(method, path, err)
-	}
-	value = new(T)
-	if err := client.Decode(answer.Body, value); err != nil {
-		wrong := WrongAnswer("%w", err)
-		return nil, nil, Unreachable(WithHint(wrong.Error(), c.IsNode()))
-	}
-	return value, answer.Body, nil
-}
-
-// Get is Send for a GET.
-func Get[T any](c *Client, path string) (value *T, raw []byte, err error) {
-	return Send[T](c, http.MethodGet, path, nil)
-}
-
-// Show is Send for a command that prints the answer: as it is with --json, else as text does.
-func Show[T any](c *Client, method, path string, body any, text func(*T) error) error {
-	value, raw, err := Send[T](c, method, path, body)
-	if err != nil {
-		return err
-	}
-	if WantsJSON(c.cmd) {
-		return PrintRaw(c.cmd, raw)
-	}
-	return text(value)
 }
 
 // AnswerTime is the format of times in a node's answers, which are in UTC.

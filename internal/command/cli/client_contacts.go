@@ -12,10 +12,11 @@ import (
 
 // contacts is what all clients of one run know about nodes.
 type contacts struct {
-	found    sync.Map   // the URL of each domain's node
-	answered sync.Map   // the hosts that have answered
-	warned   sync.Map   // the hosts that got a credential without TLS
-	noting   sync.Mutex // keeps the notes of parallel requests apart
+	found     sync.Map   // the URL of each domain's node
+	answered  sync.Map   // the hosts that have answered
+	confirmed sync.Map   // the URLs at which GET /node has succeeded
+	warned    sync.Map   // the hosts that got a credential without TLS
+	noting    sync.Mutex // keeps the notes of parallel requests apart
 }
 
 type contactsKey struct{}

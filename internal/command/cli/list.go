@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/width"
 
 	"mirnode/client"
+	"mirnode/internal/format/reply"
 	"mirnode/words"
 )
 
@@ -52,6 +53,7 @@ func PrintList[T any](
 	}
 	query.Set("limit", strconv.Itoa(l.limit))
 	header, cursor := l.Header, l.cursor
+	used := reply.Cursors{}
 	for count, empty := 0, 0; ; {
 		if cursor != "" {
 			query.Set("cursor", cursor)
@@ -63,6 +65,9 @@ func PrintList[T any](
 		rows, next, err := read(page)
 		if err != nil {
 			return err
+		}
+		if err := used.Advance(cursor, next); err != nil {
+			return WrongAnswer("%w", err)
 		}
 		if WantsJSON(c.cmd) {
 			err = PrintUnambiguous(c.cmd, raw)
@@ -80,7 +85,7 @@ func PrintList[T any](
 			header, empty = "", 0
 		}
 		switch {
-		case next == "" || next == cursor:
+		case next == "":
 			Note(c.cmd, "%s.", Plural(count, l.Noun))
 			return nil
 		case !l.all:

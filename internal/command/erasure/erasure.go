@@ -134,10 +134,8 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 		return nil, "", cli.Rejected(cli.WithHint("this node is too old to accept erasure requests",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}
-	if answer, err = node.Ask(http.MethodPost, "/declarations/"+string(request.Kind()), "", request.Raw()); err != nil {
-		return nil, "", err
-	}
-	return node, request.ID(), answer.Err()
+	_, _, err = cli.Send[client.Declaration](node, http.MethodPost, "/declarations/"+string(request.Kind()), request.Raw())
+	return node, request.ID(), err
 }
 
 // newDraft drafts a request for the node's network. For a subject it lists a few of its claims.

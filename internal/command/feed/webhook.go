@@ -40,19 +40,20 @@ func NewWebhookCommand() *cobra.Command {
 			Use: "enable WEBHOOK-ID", Short: "Resume a webhook that the node has disabled", Args: cobra.ExactArgs(1),
 			Long: "The address has to answer a new challenge. The node then delivers the events that the\n" +
 				"webhook missed, as far as it still has them. The secret stays the same.",
-		}, changeWebhook(http.MethodPost, "/enable", "enabled")),
+		}, changeWebhook[client.Webhook](http.MethodPost, "/enable", "enabled")),
 		issuer.AtHomeOfKey(&cobra.Command{Use: "remove WEBHOOK-ID", Short: "Delete a webhook", Args: cobra.ExactArgs(1)},
-			changeWebhook(http.MethodDelete, "", "removed")))
+			changeWebhook[client.Removed](http.MethodDelete, "", "removed")))
 }
 
 // changeWebhook returns a command's action that sends a request about the webhook in its argument.
-func changeWebhook(method, suffix, done string) func(*cobra.Command, *cli.Client, []string) error {
+// T is the node's confirmation.
+func changeWebhook[T any](method, suffix, done string) func(*cobra.Command, *cli.Client, []string) error {
 	return func(cmd *cobra.Command, home *cli.Client, args []string) error {
 		if !strings.HasPrefix(args[0], "hook_") {
 			return cli.WithHint("the ID of a webhook begins with hook_", "`mir webhook list` shows the IDs.")
 		}
 		return cli.Show(home, method, "/webhooks/"+url.PathEscape(args[0])+suffix, nil,
-			func(*struct{}) error { return cli.Print(cmd, "%s: %s\n", done, args[0]) })
+			func(*T) error { return cli.Print(cmd, "%s: %s\n", done, args[0]) })
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/command/keyfile"
+	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
 
@@ -94,12 +95,18 @@ func signed(cmd *cobra.Command, home *cli.Client, p client.Person) (client.Perso
 // list prints every page as it arrives, so that a long list takes little memory.
 func list(cmd *cobra.Command, home *cli.Client, _ []string) error {
 	found := 0
+	used := reply.Cursors{}
 	for cursor := new(""); cursor != nil; {
 		page, raw, err := cli.Get[client.PartnerLinks](home, "/partners/links?limit=200&cursor="+url.QueryEscape(*cursor))
-		if err == nil {
-			err = printLinks(cmd, page.Links, raw)
-		}
 		if err != nil {
+			return err
+		}
+		if page.NextCursor != nil {
+			if err := used.Advance(*cursor, *page.NextCursor); err != nil {
+				return cli.WrongAnswer("%w", err)
+			}
+		}
+		if err := printLinks(cmd, page.Links, raw); err != nil {
 			return err
 		}
 		found += len(page.Links)
@@ -158,5 +165,5 @@ func end(cmd *cobra.Command, home *cli.Client, p client.Person) error {
 			"A code that is still open ends when you make another."))
 	}
 	return cli.Show(home, http.MethodDelete, "/links/"+url.PathEscape(s.ID), nil,
-		func(*struct{}) error { return cli.Print(cmd, "ended\n") })
+		func(*client.Ended) error { return cli.Print(cmd, "ended\n") })
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
@@ -134,7 +135,7 @@ func (id *Identity) tryAPIKey(cmd *cobra.Command, key string) error {
 		return err
 	}
 	home.APIKey = key
-	_, _, err = cli.Get[struct{}](home, "/issuers/"+id.IssuerID+"/api-keys")
+	_, _, err = cli.Get[client.APIKeys](home, "/issuers/"+id.IssuerID+"/api-keys")
 	if err == nil || cmd.Context().Err() != nil {
 		return err
 	}

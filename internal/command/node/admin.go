@@ -1,7 +1,6 @@
 package node
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -9,29 +8,33 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/command/cli"
 )
 
 // NewAdminCommands returns `mir admin erase`, `block`, `forget`, `peer` and their like.
 func NewAdminCommands() []*cobra.Command {
-	erase := order("erase CLAIM-ID...", "Erase claims permanently, and notify the peers", "claims/%s/erase", "erased")
+	erase := order[client.Erased]("erase CLAIM-ID...", "Erase claims permanently, and notify the peers",
+		"claims/%s/erase", "erased")
 	erase.Flags().String("reason", "", "the reason; it is public, so do not name anybody")
 	cli.RequireFlags(erase, "reason")
 	return []*cobra.Command{
 		erase,
 		newBlockCommand(), newUnblockCommand(), newBlocksCommand(),
 		newAcknowledgeCommand(), newTakeOverCommand(),
-		order("forget DOMAIN...", "Make the node look up a domain's keys again", "domains/%s/forget", "forgotten"),
+		order[client.Forgotten]("forget DOMAIN...", "Make the node look up a domain's keys again",
+			"domains/%s/forget", "forgotten"),
 		cli.Group("peer", "Manage peers",
 			newPeerAddCommand(), newPeerRemoveCommand(),
-			order("retry DOMAIN...", "Clear a peer's failures, and contact it now", "peers/%s/retry", "is asked again"),
+			order[client.PeerOrder]("retry DOMAIN...", "Clear a peer's failures, and contact it now",
+				"peers/%s/retry", "is asked again"),
 			newPeerBlockCommand(),
-			order("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),
+			order[client.PeerOrder]("unblock DOMAIN...", "End a block", "peers/%s/unblock", "unblocked")),
 	}
 }
 
-// order returns a command that posts to one route for each argument.
-func order(use, short, route, done string) *cobra.Command {
+// order returns a command that posts to one route for each argument. T is the node's confirmation.
+func order[T any](use, short, route, done string) *cobra.Command {
 	cmd := &cobra.Command{Use: use, Short: short, Args: cobra.MinimumNArgs(1)}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body := map[string]string{}
@@ -40,7 +43,7 @@ func order(use, short, route, done string) *cobra.Command {
 		}
 		return orderEach(cmd, args, func(operator *cli.Client, item string) error {
 			return cli.Show(operator, http.MethodPost, "/admin/"+fmt.Sprintf(route, url.PathEscape(item)), body,
-				func(*json.RawMessage) error { return cli.Print(cmd, "%s: %s\n", item, done) })
+				func(*T) error { return cli.Print(cmd, "%s: %s\n", item, done) })
 		})
 	}
 	cli.AddOperatorFlag(cmd)

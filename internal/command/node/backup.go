@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"io"
 	"os"
@@ -118,24 +117,12 @@ func backupWriter(cmd *cobra.Command, folder *backup.Folder, findings *[]string)
 		if err != nil {
 			return operator.Explain(err)
 		}
-		_, err = io.Copy(w, download{body})
+		err = receiveBackup(w, body)
 		if _, status, _, err := askStatus(cmd); err == nil && status.Machine.Scrub != nil {
 			*findings = status.Machine.Scrub.Damage
 		}
 		return errors.Join(err, body.Close())
 	}, err
-}
-
-// download is a backup on its way from a node. Its errors give exit code 3, unlike those of the disk.
-type download struct{ body io.Reader }
-
-func (d download) Read(data []byte) (int, error) {
-	n, err := d.body.Read(data)
-	if err == nil || errors.Is(err, io.EOF) || errors.Is(err, context.Canceled) {
-		return n, err
-	}
-	return n, cli.Unreachable(cli.WithHint("the node's backup did not arrive completely: "+err.Error(),
-		"No backup was saved. Run the command again. If it fails again, check the node's log and any proxy."))
 }
 
 func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer, findings *[]string) error {

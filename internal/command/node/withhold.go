@@ -94,7 +94,8 @@ func newWithheldListCommand() *cobra.Command {
 }
 
 func newLiftCommand() *cobra.Command {
-	cmd := order("lift ID...", "Show an assertion or an issuer again", "withheld/%s/lift", "no longer withheld")
+	cmd := order[client.Lifted]("lift ID...", "Show an assertion or an issuer again",
+		"withheld/%s/lift", "no longer withheld")
 	cmd.Flags().String("reason", "", "the reason; it is public and permanent, so do not name anybody")
 	cli.RequireFlags(cmd, "reason")
 	return cmd

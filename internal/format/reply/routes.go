@@ -1,0 +1,241 @@
+package reply
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+
+	"mirnode/protocol"
+)
+
+// echoes has the routes whose answer repeats something from the request. A * stands for the rest of a
+// segment of the path.
+var echoes = []struct {
+	route  string
+	member string                 // of the answer
+	want   func(*question) string // returns "" if there is nothing to compare
+}{
+	{"POST /claims", "claimId", sentClaim},
+	{"GET /claims/*", "claimId", segment(2)},
+	{"GET /events/claim_*", "claimId", segment(2)},
+	{"GET /erasures/*", "erasureId", segment(2)},
+	{"POST /declarations/*", "recordHash", sentDeclaration},
+	{"GET /log/proof", "entry.record", askedRecord},
+
+	{"GET /assertions", "artifactHash", parameter("hash")},
+	{"POST /assertions", "assertion.id", sentAssertion},
+	{"GET /assertions/assertion_*", "assertion.id", segment(2)},
+	{"PATCH /assertions/*", "assertion.id", segment(2)},
+	{"POST /assertions/*/revoke", "assertion.id", segment(2)},
+	{"POST /assertions/*/content-code", "assertion.id", segment(2)},
+	{"POST /assertions/*/supersede", "assertion.id", sentAssertion}, // the successor
+
+	{"GET /issuers/issuer_*", "issuer.id", segment(2)},
+	{"PATCH /issuers/*", "id", segment(2)},
+	{"GET /issuers/*/assertions", "issuerId", segment(2)},
+	{"* /issuers/*/events/key", "issuerId", segment(2)},
+	{"POST /issuers/*/events/key/rotate", "issuerId", segment(2)},
+	{"POST /issuers/*/keys", "key.fingerprint", sentKey},
+	{"POST /issuers/*/keys/*/revoke", "key.fingerprint", segment(4)},
+	{"PATCH /issuers/*/signing-keys/*", "fingerprint", segment(4)},
+	{"POST /issuers/*/key-requests/*/approve", "fingerprint", segment(4)},
+	{"DELETE /issuers/*/key-requests/*", "removed", segment(4)},
+	{"DELETE /issuers/*/api-keys/*", "revoked", segment(4)},
+
+	{"POST /resolve", "subject", sentSubject},
+	{"POST /links", "subject", sentSubject},
+	{"GET /links/status", "subject", parameter("subject")},
+	{"DELETE /links/*", "ended", segment(2)},
+	{"POST /webhooks/*/enable", "id", segment(2)},
+	{"DELETE /webhooks/*", "removed", segment(2)},
+
+	{"POST /admin/claims/*/erase", "erased", segment(3)},
+	{"POST /admin/withheld/*", "id", segment(3)},
+	{"POST /admin/withheld/*/lift", "lifted", segment(3)},
+	{"GET /admin/issuers/*", "issuer.id", segment(3)},
+	{"POST /admin/issuers/*/status", "issuer.id", segment(3)},
+	{"POST /admin/issuers/*/plan", "issuer.id", segment(3)},
+	{"DELETE /admin/issuers/*/api-keys/*", "revoked", segment(5)},
+}
+
+// checks has the routes whose answer needs more than the comparison of one member.
+var checks = []struct {
+	route string
+	check func(q *question, answer object) error
+}{
+	{"GET /claims", checkSubjects},
+	{"POST /verify", checkVerdict},
+	{"POST /assertions/lookup", checkLookups},
+	{"POST /assertions/batch", checkWrites},
+	{"POST /issuers/*/events/key", checkVisibility},
+	{"POST /admin/peers/*/*", checkPeerOrder},
+}
+
+// question is a parsed request.
+type question struct {
+	route string // such as "GET /claims"
+	query url.Values
+	body  []byte
+}
+
+// compare returns an error if an answer does not belong to a request.
+func compare(r Request, body []byte) error {
+	target, query, _ := strings.Cut(r.Target, "?")
+	q := &question{route: cmp.Or(r.Method, http.MethodGet) + " " + target, body: r.Body}
+	q.query, _ = url.ParseQuery(query) // a node refuses a malformed query
+	for _, e := range echoes {
+		if !q.matches(e.route) {
+			continue
+		}
+		if err := differs(e.member, objectOf(body).text(e.member), e.want(q)); err != nil {
+			return err
+		}
+	}
+	for _, c := range checks {
+		if q.matches(c.route) {
+			return c.check(q, objectOf(body))
+		}
+	}
+	return nil
+}
+
+func (q *question) matches(route string) bool {
+	matches, _ := path.Match(route, q.route) // the patterns are valid
+	return matches
+}
+
+// segment returns the function that reads the nth segment of the path, counted from 1.
+func segment(n int) func(*question) string {
+	return func(q *question) string {
+		text, _ := url.PathUnescape(strings.Split(q.route, "/")[n])
+		return text
+	}
+}
+
+func parameter(name string) func(*question) string {
+	return func(q *question) string { return q.query.Get(name) }
+}
+
+// askedRecord returns the hash of the record whose receipt is wanted. A receipt has no claim's or
+// assertion's ID.
+func askedRecord(q *question) string {
+	if id := q.query.Get("id"); !strings.Contains(id, "_") {
+		return id
+	}
+	return ""
+}
+
+// The following functions return "" for a document that they cannot parse, since a newer node may
+// accept it.
+
+func sentSubject(q *question) string { return objectOf(q.body).text("subject") }
+
+func sentClaim(q *question) string {
+	claim, err := protocol.ParseClaim(q.body)
+	if err != nil {
+		return ""
+	}
+	return claim.ID()
+}
+
+func sentDeclaration(q *question) string {
+	declaration, err := protocol.ParseDeclaration(protocol.Kind(segment(2)(q)), q.body)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("%x", declaration.RecordHash())
+}
+
+func sentAssertion(q *question) string { return assertionID(objectOf(q.body)) }
+
+// assertionID reads a signed payload, which is sent as an object or as a string.
+func assertionID(sent object) string {
+	payload, err := protocol.ParsePayload([]byte(cmp.Or(sent.text("payload"), string(sent["payload"]))))
+	if err != nil {
+		return ""
+	}
+	return payload.ID()
+}
+
+func sentKey(q *question) string {
+	key, err := protocol.ParseIssuerKey("", objectOf(q.body).text("publicKey"))
+	if err != nil {
+		return ""
+	}
+	return key.Fingerprint
+}
+
+// checkSubjects checks that a list has only claims about the subject that was asked for.
+func checkSubjects(q *question, answer object) error {
+	if !q.query.Has("subject") {
+		return nil
+	}
+	var claims []object
+	_ = json.Unmarshal(answer["claims"], &claims) // the caller's type has checked the form
+	for _, stored := range claims {
+		if err := differs("subject", stored.text("claim.subject"), q.query.Get("subject")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkVerdict checks the ID in a verdict on a claim. A rejection may have none.
+func checkVerdict(q *question, answer object) error {
+	if id := answer.text("claimId"); id != "" {
+		return differs("claimId", id, sentClaim(q))
+	}
+	return nil
+}
+
+// checkLookups checks that every file has its own answer.
+func checkLookups(q *question, answer object) error {
+	var hashes []string
+	_ = json.Unmarshal(objectOf(q.body)["hashes"], &hashes) // a look-up by content codes has none
+	results := objectOf(answer["results"])
+	for _, hash := range hashes {
+		if err := differs("artifactHash", results.text(strings.ToLower(hash)+".artifactHash"), hash); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkWrites checks that each proof in the answer to a batch is about the assertion that its write
+// has created or named.
+func checkWrites(q *question, answer object) error {
+	var writes, results []object
+	_ = json.Unmarshal(objectOf(q.body)["writes"], &writes) // the caller compares their numbers
+	_ = json.Unmarshal(answer["results"], &results)
+	for i, write := range writes[:min(len(writes), len(results))] {
+		got := results[i].text("proven.assertion.id")
+		if got == "" { // a refusal, or a content code
+			continue
+		}
+		want := cmp.Or(assertionID(objectOf(write["assertion"])), assertionID(objectOf(write["supersession"])),
+			write.text("assertionId"))
+		if err := differs("assertion.id", got, want); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkVisibility checks the choice between private and public events. Older nodes name none, and
+// their events are public.
+func checkVisibility(q *question, answer object) error {
+	return differs("visibility", cmp.Or(answer.text("visibility"), "public"), objectOf(q.body).text("visibility"))
+}
+
+// checkPeerOrder requires the member that confirms an order about a peer. All these orders share one
+// type, which therefore has no required member.
+func checkPeerOrder(q *question, answer object) error {
+	members := map[string]string{
+		"retry": "asked", "block": "blocked", "unblock": "unblocked", "add": "added", "remove": "removed",
+	}
+	return answer.require(members[segment(4)(q)])
+}
