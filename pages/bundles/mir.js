@@ -2907,6 +2907,35 @@ async function errorOf(response) {
   if (response.status === 429 || response.status >= 500) return new NodeError(response, {});
   return new Error(`something other than a node answered with status ${response.status}`);
 }
+function idOfClaim(claim) {
+  try {
+    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
+    return `claim_${hex(sha256(sig))}`;
+  } catch {
+    return void 0;
+  }
+}
+function idOfAssertion(payload) {
+  try {
+    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
+    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
+  } catch {
+    return void 0;
+  }
+}
+async function confirmed(request, member, wanted) {
+  const answer = await request.catch((error) => {
+    if (error?.name !== "SyntaxError") throw error;
+  });
+  const value = member.split(".").reduce((object, name) => object?.[name], answer);
+  if (typeof value !== "string" && !Array.isArray(value)) {
+    throw new Error(`something other than a node answered: the answer has no ${member}`);
+  }
+  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
+    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
+  }
+  return answer;
+}
 var Client = class {
   #url;
   #apiKey;
@@ -2933,7 +2962,8 @@ var Client = class {
     return keysAt(this.#url);
   }
   /**
-   * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+   * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
+   * it does not check that a node has answered.
    * @param {string} method
    * @param {string} path begins with a slash
    * @param {object | string} [body] a string is sent unchanged
@@ -2958,11 +2988,11 @@ var Client = class {
   }
   /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
   submitClaim(claim) {
-    return this.request("POST", "/claims", claim);
+    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
   }
   /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
   sendEvent(event) {
-    return this.request("POST", "/events", event);
+    return confirmed(this.request("POST", "/events", event), "claimId");
   }
   /**
    * Returns how many events a user has. The user can see that you asked.
@@ -2970,13 +3000,17 @@ var Client = class {
    * @returns {Promise<History>}
    */
   history(person) {
-    return this.request("POST", "/resolve", person);
+    const { subject } = (
+      /** @type {{subject?: string}} */
+      person ?? {}
+    );
+    return confirmed(this.request("POST", "/resolve", person), "subject", subject);
   }
   /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
   async lookUp(hash) {
-    const answer = await this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
-    if (!Array.isArray(answer?.assertions)) throw new Error("something other than a node answered the look-up");
-    return answer;
+    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+    await confirmed(request, "assertions");
+    return confirmed(request, "artifactHash", hash);
   }
   /**
    * Lists the files that verified domains have denied, disputed or labelled, in the order of their last change.
@@ -2984,7 +3018,8 @@ var Client = class {
    * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
    */
   changes(cursor = "") {
-    return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);
+    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
+    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
   }
   /**
    * Returns an assertion with its proof, for `verifyAssertion`.
@@ -2992,7 +3027,7 @@ var Client = class {
    * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
    */
   assertion(id) {
-    return this.request("GET", `/assertions/${encodeURIComponent(id)}`);
+    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
   }
   /**
    * Publishes an assertion at the issuer's home.
@@ -3001,12 +3036,14 @@ var Client = class {
    * @returns {Promise<{assertion: Assertion}>}
    */
   createAssertion(signed, metadata) {
-    return this.request("POST", "/assertions", { ...metadata, ...signed });
+    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
+    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
   }
   /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
   revokeAssertion(signed) {
     const { assertionId } = JSON.parse(signed.payload);
-    return this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+    return confirmed(request, "assertion.id", assertionId);
   }
   /**
    * Registers a signing key with an issuer's home, which needs an API key with the scope `manage`.
@@ -3016,10 +3053,11 @@ var Client = class {
    */
   async registerKey(issuerId, key) {
     const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
-    const { challenge } = await this.request("POST", `${path}/challenge`);
-    if (!/^[\w-]{16,128}$/.test(challenge ?? "")) throw new Error("the node's challenge is malformed");
+    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
+    if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
     const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
-    return this.request("POST", path, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+    const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
+    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
   }
 };
 

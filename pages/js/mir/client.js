@@ -1,7 +1,11 @@
 // A client of a node's HTTP API. A node's /docs describes every member of the answers.
 import { baseOf } from "./address.js";
+import { bytesOf, hex } from "./bytes.js";
+import { canonical } from "./canonical.js";
+import { parse } from "./json.js";
 import { isLoopback } from "./loopback.js";
 import { keysAt } from "./node.js";
+import { sha256 } from "./sha256.js";
 
 /** @typedef {import("./sign.js").Signed} Signed */
 /** @typedef {{claimId: string, sigHash: string, ingestedAt: string, duplicate: boolean, receipt?: string}} Submitted */
@@ -101,7 +105,57 @@ async function errorOf(response) {
   return new Error(`something other than a node answered with status ${response.status}`);
 }
 
-/** Calls one node. Its methods throw a NodeError if the node refuses, and never repeat a request. */
+/**
+ * Returns the ID of a claim, or undefined if it has no signature, which the node then says.
+ * @param {string | {sig?: string}} claim
+ */
+function idOfClaim(claim) {
+  try {
+    const { sig } = typeof claim === "string" ? JSON.parse(claim) : claim;
+    return `claim_${hex(sha256(sig))}`;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the ID of an assertion, or undefined if its payload is malformed, which the node then says.
+ * @param {string | object} payload
+ */
+function idOfAssertion(payload) {
+  try {
+    const text = typeof payload === "string" ? payload : JSON.stringify(payload);
+    return `assertion_${hex(sha256(canonical(parse(bytesOf(text), 8), false).text))}`;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns a node's answer. Proxies, caches and filters for robots report success too, so the answer must have a
+ * member that every node sends, with the hash or the ID that was asked for.
+ * @param {Promise<any>} request from `Client.request`
+ * @param {string} member the name of a text or a list, such as "assertion.id"
+ * @param {string} [wanted] its value in either case, if the request determines it
+ */
+async function confirmed(request, member, wanted) {
+  const answer = await request.catch((error) => {
+    if (error?.name !== "SyntaxError") throw error;
+  });
+  const value = member.split(".").reduce((object, name) => object?.[name], answer);
+  if (typeof value !== "string" && !Array.isArray(value)) {
+    throw new Error(`something other than a node answered: the answer has no ${member}`);
+  }
+  if (wanted && String(value).toLowerCase() !== String(wanted).toLowerCase()) {
+    throw new Error(`something other than a node answered: the answer is not about ${wanted}`);
+  }
+  return answer;
+}
+
+/**
+ * Calls one node. Its methods throw a NodeError if the node refuses, and an Error if the answer is not the node's
+ * answer to that request. They never repeat a request.
+ */
 export class Client {
   #url;
   #apiKey;
@@ -132,7 +186,8 @@ export class Client {
   }
 
   /**
-   * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+   * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
+   * it does not check that a node has answered.
    * @param {string} method
    * @param {string} path begins with a slash
    * @param {object | string} [body] a string is sent unchanged
@@ -157,12 +212,12 @@ export class Client {
 
   /** Submits a claim. Doing so again is harmless. @param {string} claim @returns {Promise<Submitted>} */
   submitClaim(claim) {
-    return this.request("POST", "/claims", claim);
+    return confirmed(this.request("POST", "/claims", claim), "claimId", idOfClaim(claim));
   }
 
   /** Has the node sign an event. Doing so again is harmless. @param {UserEvent} event @returns {Promise<Submitted>} */
   sendEvent(event) {
-    return this.request("POST", "/events", event);
+    return confirmed(this.request("POST", "/events", event), "claimId");
   }
 
   /**
@@ -171,14 +226,15 @@ export class Client {
    * @returns {Promise<History>}
    */
   history(person) {
-    return this.request("POST", "/resolve", person);
+    const { subject } = /** @type {{subject?: string}} */ (person ?? {});
+    return confirmed(this.request("POST", "/resolve", person), "subject", subject);
   }
 
   /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
   async lookUp(hash) {
-    const answer = await this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
-    if (!Array.isArray(answer?.assertions)) throw new Error("something other than a node answered the look-up");
-    return answer;
+    const request = this.request("GET", `/assertions?hash=${encodeURIComponent(hash)}`);
+    await confirmed(request, "assertions");
+    return confirmed(request, "artifactHash", hash);
   }
 
   /**
@@ -187,7 +243,8 @@ export class Client {
    * @returns {Promise<{changes: Change[], files?: string[], cursor: string, more: boolean, coverage?: Coverage}>}
    */
   changes(cursor = "") {
-    return this.request("GET", `/assertions/changes${cursor && `?cursor=${encodeURIComponent(cursor)}`}`);
+    const query = cursor && `?cursor=${encodeURIComponent(cursor)}`;
+    return confirmed(this.request("GET", `/assertions/changes${query}`), "changes");
   }
 
   /**
@@ -196,7 +253,7 @@ export class Client {
    * @returns {Promise<{assertion: Assertion, proof: unknown, coverage?: Coverage}>}
    */
   assertion(id) {
-    return this.request("GET", `/assertions/${encodeURIComponent(id)}`);
+    return confirmed(this.request("GET", `/assertions/${encodeURIComponent(id)}`), "assertion.id", id);
   }
 
   /**
@@ -206,13 +263,15 @@ export class Client {
    * @returns {Promise<{assertion: Assertion}>}
    */
   createAssertion(signed, metadata) {
-    return this.request("POST", "/assertions", { ...metadata, ...signed });
+    const request = this.request("POST", "/assertions", { ...metadata, ...signed });
+    return confirmed(request, "assertion.id", idOfAssertion(signed?.payload));
   }
 
   /** Revokes an assertion. @param {Signed} signed from `signRevocation` @returns {Promise<{assertion: Assertion}>} */
   revokeAssertion(signed) {
     const { assertionId } = JSON.parse(signed.payload);
-    return this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+    const request = this.request("POST", `/assertions/${encodeURIComponent(assertionId)}/revoke`, signed);
+    return confirmed(request, "assertion.id", assertionId);
   }
 
   /**
@@ -223,10 +282,11 @@ export class Client {
    */
   async registerKey(issuerId, key) {
     const path = `/issuers/${encodeURIComponent(issuerId)}/keys`;
-    const { challenge } = await this.request("POST", `${path}/challenge`);
+    const { challenge } = await confirmed(this.request("POST", `${path}/challenge`), "challenge");
     // The text is built here, because a node must not choose what is signed.
-    if (!/^[\w-]{16,128}$/.test(challenge ?? "")) throw new Error("the node's challenge is malformed");
+    if (!/^[\w-]{16,128}$/.test(challenge)) throw new Error("the node's challenge is malformed");
     const signature = await key.sign(`mir-key-possession:1:${issuerId}:${challenge}`);
-    return this.request("POST", path, { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature });
+    const body = { algorithm: key.algorithm, publicKey: key.publicKey, challenge, signature };
+    return confirmed(this.request("POST", path, body), "key.fingerprint", key.fingerprint);
   }
 }
