@@ -105,50 +105,12 @@ func TestAnswersAreBounded(t *testing.T) {
 	}
 }
 
-// TestOtherJSONIsNoAnswer asks a server that answers everything with the same JSON.
-func TestOtherJSONIsNoAnswer(t *testing.T) {
-	ctx := t.Context()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprint(w, `{"hello":1}`)
-	}))
-	defer server.Close()
-	c := connect(t, server.URL, client.Options{})
-	o, err := client.NewOperator(server.URL, client.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	only := func(_ any, err error) error { return err }
-	for name, err := range map[string]error{
-		"SubmitClaim":      only(c.SubmitClaim(ctx, nil)),
-		"Claim":            only(c.Claim(ctx, "a")),
-		"Claims":           only(c.Claims(ctx, client.ClaimQuery{})),
-		"Verify":           only(c.Verify(ctx, nil, client.VerifyOptions{})),
-		"Receipt":          only(c.Receipt(ctx, "a")),
-		"Logs":             only(c.Logs(ctx, "")),
-		"Forks":            only(c.Forks(ctx)),
-		"Records":          only(c.Records(ctx, []string{"a"})),
-		"Entries":          only(c.Log().Entries(ctx, 0, 0)),
-		"LookUp":           only(c.LookUp(ctx, "a", "")),
-		"LookUpMany":       only(c.LookUpMany(ctx, nil)),
-		"Assertion":        only(c.Assertion(ctx, "a")),
-		"Assert":           only(c.Assert(ctx, client.NewAssertion{})),
-		"Issuer":           only(c.Issuer(ctx, "a")),
-		"IssuerAssertions": only(c.IssuerAssertions(ctx, "a", 0, "")),
-		"KeyChallenge":     only(c.KeyChallenge(ctx, "a")),
-		"AddKey":           only(c.AddKey(ctx, "a", client.NewKey{})),
-		"StartDomain":      only(c.StartDomain(ctx, "a", "a.test")),
-		"CheckDomain":      only(c.CheckDomain(ctx, "a")),
-		"APIKeys":          only(c.APIKeys(ctx, "a")),
-		"NewAPIKey":        only(c.NewAPIKey(ctx, "a", client.NewAPIKey{})),
-		"Node":             only(c.Node(ctx)),
-		"Ready":            only(c.Ready(ctx)),
-		"Peers":            only(c.Peers(ctx)),
-		"DomainKeys":       only(c.DomainKeys(ctx, "a.test", "")),
-		"Status":           only(o.Status(ctx)),
-	} {
-		if !errors.Is(err, client.ErrAnswer) {
-			t.Errorf("%s: %v", name, err)
-		}
+// TestOtherJSONIsNoEntry covers the one method of Log that decodes. test/clients has the table for
+// the methods of Client and Operator.
+func TestOtherJSONIsNoEntry(t *testing.T) {
+	c := fake(t, client.Options{}, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"hello":1}`) })
+	if _, err := c.Log().Entries(t.Context(), 0, 0); !errors.Is(err, client.ErrAnswer) {
+		t.Errorf("Entries = %v, want ErrAnswer", err)
 	}
 }
 
@@ -170,7 +132,7 @@ func TestPatience(t *testing.T) {
 				w.Header().Set("Retry-After", test.after)
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
-			fmt.Fprint(w, `{}`)
+			fmt.Fprint(w, `{"status":"ok"}`)
 		})
 		if err := c.Health(t.Context()); (err == nil) != test.good || requests.Load() != test.requests {
 			t.Errorf("%+v: %d requests, %v", test, requests.Load(), err)
@@ -183,7 +145,7 @@ func TestKeyStaysWithItsNode(t *testing.T) {
 	var shown atomic.Value
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		shown.Store("key " + r.Header.Get("x-api-key"))
-		fmt.Fprint(w, `{}`)
+		fmt.Fprint(w, `{"status":"ok"}`)
 	}))
 	defer other.Close()
 	c := fake(t, client.Options{APIKey: "secret"}, func(w http.ResponseWriter, r *http.Request) {
@@ -226,20 +188,22 @@ func TestARedirectNeverTurnsAWriteIntoARead(t *testing.T) {
 // client's patience for one of them.
 func TestBusyClaimsAreSentAgain(t *testing.T) {
 	var requests atomic.Int32
+	signed := []*protocol.Claim{signClaim("1"), signClaim("2"), signClaim("3")}
 	c := fake(t, client.Options{Patience: time.Second}, func(w http.ResponseWriter, _ *http.Request) {
 		n := requests.Add(1)
 		refused := strings.Repeat(`,{"status":429,"error":"e","hint":"h"}`, int(3-n))
-		fmt.Fprintf(w, `{"results":[{"index":0,"status":201,"claimId":"%d"}%s]}`, n, refused)
+		fmt.Fprintf(w, `{"results":[{"index":0,"status":201,"claimId":%q}%s]}`, signed[n-1].ID(), refused)
 	})
 	var got []string
-	claims := [][]byte{signClaim("1").Raw(), []byte("}{"), signClaim("2").Raw(), signClaim("3").Raw()}
+	claims := [][]byte{signed[0].Raw(), []byte("}{"), signed[1].Raw(), signed[2].Raw()}
 	for result, err := range c.SubmitClaims(t.Context(), slices.Values(claims), client.SubmitOptions{}) {
 		if err != nil {
 			t.Fatal(err)
 		}
 		got = append(got, fmt.Sprintf("%d %d %s", result.Index, result.Status, result.ClaimID))
 	}
-	if want := []string{"0 201 1", "1 400 ", "2 201 2", "3 201 3"}; !slices.Equal(got, want) || requests.Load() != 3 {
+	want := []string{"0 201 " + signed[0].ID(), "1 400 ", "2 201 " + signed[1].ID(), "3 201 " + signed[2].ID()}
+	if !slices.Equal(got, want) || requests.Load() != 3 {
 		t.Errorf("got %q after %d requests, want %q", got, requests.Load(), want)
 	}
 }

@@ -24,7 +24,7 @@ func (last lastRequest) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
-	const empty = `{"assertions":[],"results":{},"similar":[]}`
+	const empty = `{"artifactHash":"hash","assertions":[],"results":{"hash":{"artifactHash":"hash"}},"similar":[]}`
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(empty))}, nil
 }
 
