@@ -2,6 +2,7 @@ package publication_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
@@ -47,7 +48,8 @@ type remote struct {
 type federation struct {
 	remotes  map[string]remote
 	cosigned uint64
-	grown    atomic.Uint64 // entries after the first five
+	kinds    map[uint64]protocol.Kind // of the entries that are not claims
+	grown    atomic.Uint64            // entries after the first five
 	began    time.Time
 	requests atomic.Int64
 	output   bytes.Buffer
@@ -78,9 +80,11 @@ func (f *federation) LogStatus(string) (status store.LogStatus, _ bool) {
 }
 
 // Entries returns entries whose records' hashes begin with their indexes.
-func (*federation) Entries(_ context.Context, _ string, start, end uint64) (entries []protocol.Entry, _ error) {
+func (f *federation) Entries(_ context.Context, _ string, start, end uint64) (entries []protocol.Entry, _ error) {
 	for index := start; index < end; index++ {
-		entries = append(entries, protocol.Entry{Record: [32]byte{byte(index)}})
+		entries = append(entries, protocol.Entry{
+			Kind: cmp.Or(f.kinds[index], protocol.KindClaim), Record: [32]byte{byte(index)},
+		})
 	}
 	return entries, nil
 }
@@ -273,6 +277,26 @@ func TestARefusalDoesNotHoldUpLaterRecords(t *testing.T) {
 			t.Errorf("the next record is %s, want published", got)
 		}
 	})
+}
+
+// A peer that has ever refused a record is believed only if it returns all the later ones.
+func TestPeersAreAskedOnlyForPublicRecords(t *testing.T) {
+	for _, kind := range []protocol.Kind{protocol.KindAuditRoot, protocol.KindIndexRoot, protocol.KindPrivateClaim} {
+		for want, lacks := range map[string][]int{
+			"published": {1, 4},
+			"unpublished a.test has not accepted entry 3 of this node's log.": {1, 3, 4},
+		} {
+			synctest.Test(t, func(t *testing.T) {
+				peer := remote{entries: 5, serves: true, lacks: lacks, row: `"admitted":true,"settledSize":5,"refused":1`}
+				w, f := watch(t, map[string]remote{"a.test": peer})
+				f.kinds = map[uint64]protocol.Kind{1: kind, 4: kind}
+				p := w.Await(t.Context())
+				if got := strings.Join(append([]string{p.State}, p.Reasons...), " "); got != want {
+					t.Errorf("with two entries of the kind %s, and a peer without %v, got %q, want %q", kind, lacks, got, want)
+				}
+			})
+		}
+	}
 }
 
 func TestManyRecordsAreConfirmedOverASlowLink(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"slices"
 
 	"mirnode/gossip/peers"
 	"mirnode/store"
@@ -77,30 +78,40 @@ func (w *Watcher) lackingAt(ctx context.Context, p peers.Peer, size uint64) (ind
 }
 
 // fetch asks a peer for the records of some entries, and returns the index of the first that it lacks. A record
-// that the peer has erased or withholds has reached it.
+// that the peer has erased or withholds has reached it. Roots and private claims have only an entry, so the peer
+// is not asked for them.
 func (w *Watcher) fetch(ctx context.Context, p peers.Peer, start, end uint64) (index uint64, hasAll bool, _ error) {
 	entries, err := w.o.Store.Entries(ctx, w.o.Origin.String(), start, end)
 	if err != nil || len(entries) == 0 {
 		return start, false, cmp.Or(err, store.ErrNotFound)
 	}
-	hashes := make([]string, len(entries))
+	var hashes []string
+	var indexes []uint64
 	for i, entry := range entries {
-		hashes[i] = hex.EncodeToString(entry.Record[:])
+		if entry.Kind.Known() {
+			hashes = append(hashes, hex.EncodeToString(entry.Record[:]))
+			indexes = append(indexes, start+uint64(i))
+		}
+	}
+	if len(hashes) == 0 {
+		return end, true, nil
 	}
 	request, _ := json.Marshal(map[string][]string{"records": hashes}) // strings always encode
 	data, err := w.o.Client.Post(ctx, p, "/records/fetch", "application/json", request, int64(len(hashes))*maxRecordBytes)
 	if err != nil {
 		return start, false, err
 	}
-	index = start
-	for text := range bytes.Lines(data) {
+	lines := slices.Collect(bytes.Lines(data))
+	if len(lines) == 0 {
+		return indexes[0], false, nil
+	}
+	for i, text := range lines[:min(len(lines), len(indexes))] { // a very long answer may end early
 		var line struct {
 			Body, Erased, Withheld json.RawMessage
 		}
 		if json.Unmarshal(text, &line) != nil || len(line.Body)+len(line.Erased)+len(line.Withheld) == 0 {
-			return index, false, nil
+			return indexes[i], false, nil
 		}
-		index++
 	}
-	return index, index > start, nil // a very long answer may end early
+	return end, true, nil
 }
