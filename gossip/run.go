@@ -319,6 +319,7 @@ func (f *Federation) watchClock(ctx context.Context) {
 			next = now.Add(readClocksEvery)
 			f.readClocks(ctx)
 		}
+		f.o.Clocks.Retain(f.presentNamed())
 		err, doubt := f.o.Clocks.Ready(), f.o.Clocks.Doubt()
 		switch {
 		case f.o.OnlyReads != nil: // it has no log to stop, and tells its user itself
@@ -333,13 +334,21 @@ func (f *Federation) watchClock(ctx context.Context) {
 	}
 }
 
+// presentNamed returns the domains of the peers that the operator names now, and that have not closed.
+func (f *Federation) presentNamed() []string {
+	return slices.DeleteFunc(f.registry.Named(), func(name string) bool {
+		isAddress := strings.Contains(name, "/") // its domain is not known yet
+		return isAddress || f.registry.Closed(name)
+	})
+}
+
 // readClocks reads the clocks of named peers that are not admitted, and therefore get no other
 // requests.
 func (f *Federation) readClocks(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, readClocksEvery)
 	defer cancel()
-	for _, domain := range f.o.Peers.Domains {
-		if _, admitted := f.registry.Peer(domain); admitted || f.registry.Closed(domain) || ctx.Err() != nil {
+	for _, domain := range f.presentNamed() {
+		if _, admitted := f.registry.Peer(domain); admitted || ctx.Err() != nil {
 			continue
 		}
 		urls, _ := f.o.Outside.NodeURLs(ctx, domain) // there may be some despite the error

@@ -141,9 +141,36 @@ func (c *Clocks) Disputed() error {
 	}
 }
 
-// Doubt describes peers with other clocks that are too few to decide which clock is wrong; "" if
-// there are none.
+// Retain forgets the clocks of all peers but those with these domains.
+func (c *Clocks) Retain(domains []string) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	maps.DeleteFunc(c.seen, func(_ string, r reading) bool { return !slices.Contains(domains, r.peer) })
+	maps.DeleteFunc(c.expired, func(_, peer string) bool { return !slices.Contains(domains, peer) })
+}
+
+// Outvoted returns a sentence about each peer with another clock, if more than half of all clocks agree with
+// this node's. Otherwise it returns nil.
+func (c *Clocks) Outvoted() (sentences []string) {
+	differ, clocks := c.differing()
+	if 2*len(differ) >= clocks {
+		return nil
+	}
+	for _, d := range differ {
+		sentences = append(sentences, fmt.Sprintf("the clock of %s is %s that of this node", d.peer, offset(d.ahead)))
+	}
+	return sentences
+}
+
+// Doubt describes peers with other clocks that are too few to decide which clock is wrong. It returns "" if
+// there are none, or if most clocks, and so at least one peer's, agree with this node's.
 func (c *Clocks) Doubt() string {
+	if differ, clocks := c.differing(); clocks > 1 && 2*len(differ) < clocks {
+		return ""
+	}
 	wrong, clocks := c.disagreeing()
 	if len(wrong) == 0 {
 		return c.notValid()
@@ -168,15 +195,14 @@ func (c *Clocks) notValid() string {
 		c.now().UTC().Format(time.RFC3339), strings.Join(slices.Sorted(maps.Values(c.expired)), ", "))
 }
 
-// disagreeing returns the largest group of peers that agree with each other and not with this node.
+// differing returns the peers that do not agree with this node, from the earliest clock to the latest.
 // clocks is the number of clocks, this node's included.
-func (c *Clocks) disagreeing() (wrong []clockDifference, clocks int) {
+func (c *Clocks) differing() (differ []clockDifference, clocks int) {
 	if c == nil {
 		return nil, 0
 	}
 	c.mu.Lock()
 	elapsed, now := c.elapsed(), c.now().Round(0) // strips the monotonic time
-	var differ []clockDifference
 	for _, r := range c.seen {
 		gone := elapsed - r.at
 		// the smallest difference within the reading
@@ -190,6 +216,13 @@ func (c *Clocks) disagreeing() (wrong []clockDifference, clocks int) {
 	slices.SortFunc(differ, func(a, b clockDifference) int {
 		return cmp.Or(cmp.Compare(a.ahead, b.ahead), strings.Compare(a.peer, b.peer))
 	})
+	return differ, clocks
+}
+
+// disagreeing returns the largest group of peers that agree with each other and not with this node.
+// clocks is the number of clocks, this node's included.
+func (c *Clocks) disagreeing() (wrong []clockDifference, clocks int) {
+	differ, clocks := c.differing()
 	for i, first := range differ {
 		end := i
 		for end < len(differ) && differ[end].ahead-first.ahead <= c.tolerance {
@@ -209,10 +242,13 @@ func differences(wrong []clockDifference) string {
 		names[i] = w.peer
 	}
 	slices.Sort(names)
-	direction := "behind"
-	if wrong[0].ahead < 0 {
-		direction = "ahead of"
+	return offset(-wrong[0].ahead) + " that of " + strings.Join(names, ", ")
+}
+
+// offset describes how far one clock is ahead of another, as in "1h0m0s behind".
+func offset(ahead time.Duration) string {
+	if ahead < 0 {
+		return ahead.Abs().Round(time.Minute).String() + " behind"
 	}
-	return fmt.Sprintf("%s %s that of %s",
-		wrong[0].ahead.Abs().Round(time.Minute), direction, strings.Join(names, ", "))
+	return ahead.Round(time.Minute).String() + " ahead of"
 }

@@ -17,18 +17,19 @@ import (
 func TestClocksAreComparedByAQuorum(t *testing.T) {
 	const hour = time.Hour
 	for _, test := range []struct {
-		name    string
-		peers   map[string]time.Duration // how far their clocks are ahead of the true time
-		unnamed []string
-		stops   string // part of the reason
-		doubts  bool
+		name     string
+		peers    map[string]time.Duration // how far their clocks are ahead of the true time
+		unnamed  []string
+		stops    string // part of the reason
+		doubts   bool
+		outvoted string
 	}{
 		{name: "nobody answered"},
 		{name: "all agree", peers: map[string]time.Duration{"a.test": 0, "b.test": 4 * time.Minute, "c.test": -4 * time.Minute}},
 		{name: "two of two", peers: map[string]time.Duration{"a.test": hour, "b.test": hour + time.Minute}, stops: "1h0m0s behind that of a.test, b.test"},
 		{name: "two of two are behind", peers: map[string]time.Duration{"a.test": -hour, "b.test": -hour}, stops: "ahead of that of a.test, b.test"},
 		{name: "one of one", peers: map[string]time.Duration{"a.test": hour}, doubts: true},
-		{name: "one of two", peers: map[string]time.Duration{"a.test": hour, "b.test": 0}, doubts: true},
+		{name: "one of two", peers: map[string]time.Duration{"a.test": hour, "b.test": 0}, outvoted: "the clock of a.test is 1h0m0s ahead of that of this node"},
 		{name: "two of three", peers: map[string]time.Duration{"a.test": hour, "b.test": hour, "c.test": 0}, doubts: true},
 		{name: "three of four", peers: map[string]time.Duration{"a.test": hour, "b.test": hour, "c.test": hour, "d.test": 0}, stops: "a.test, b.test, c.test"},
 		{name: "all differ, each from the others", peers: map[string]time.Duration{"a.test": hour, "b.test": 2 * hour, "c.test": -hour}, doubts: true},
@@ -50,6 +51,13 @@ func TestClocksAreComparedByAQuorum(t *testing.T) {
 			}
 			if doubt := c.Doubt(); (doubt != "") != test.doubts {
 				t.Errorf("the doubt is %q", doubt)
+			}
+			if got := strings.Join(c.Outvoted(), "; "); got != test.outvoted {
+				t.Errorf("Outvoted = %q, want %q", got, test.outvoted)
+			}
+			c.Retain([]string{"other.test"})
+			if err := errors.Join(c.Ready(), c.Disputed()); err != nil || c.Doubt() != "" {
+				t.Errorf("without these peers, the error is %v and the doubt %q, want neither", err, c.Doubt())
 			}
 		})
 	}
@@ -132,5 +140,13 @@ func TestAnExpiredCertificateSuggestsAWrongClock(t *testing.T) {
 	}
 	if err := c.Read(t.Context(), shifted(0), "a.test", "https://a.test/"); err != nil || c.Doubt() != "" {
 		t.Errorf("once it was reached: %v, %q", err, c.Doubt())
+	}
+}
+
+func TestAPeersExpiredCertificateCastsNoDoubtOnAConfirmedClock(t *testing.T) {
+	c := peers.NewClocks("node.test", 5*time.Minute, time.Now, nil)
+	_ = c.Read(t.Context(), expired{}, "a.test", "https://a.test/")
+	if err := c.Read(t.Context(), shifted(0), "b.test", "https://b.test/"); err != nil || c.Doubt() != "" {
+		t.Errorf("Read = %v, and the doubt is %q, want neither", err, c.Doubt())
 	}
 }
