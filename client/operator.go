@@ -106,6 +106,16 @@ type Machine struct {
 	// MissingData says which of the open databases are no longer at their paths. The node is read-only meanwhile.
 	MissingData string `json:"missingData,omitzero"`
 
+	// Address is nil for a node without a domain, for a copy of a node, and for a node of an earlier release.
+	Address *OwnAddress `json:"address,omitzero"`
+	// DomainError is why a resolver that works for other names gives no answer for the node's own domain, or "".
+	DomainError string `json:"domainError,omitzero"`
+	// OutvotedClocks has a sentence about each named peer whose clock differs from this node's and from the majority.
+	OutvotedClocks []string `json:"outvotedClocks,omitempty"`
+	// UncleanStarts counts the recent starts that followed a crash. It is 0 until there are three within an hour, and
+	// again after an hour without another.
+	UncleanStarts int `json:"uncleanStarts,omitzero"`
+
 	LastBackup         time.Time `json:"lastBackup,omitzero"`
 	BackupEverySeconds int64     `json:"backupEverySeconds,omitzero"` // 0: none are scheduled
 	BackupRecipients   []string  `json:"backupRecipients,omitempty"`
@@ -165,6 +175,16 @@ type Machine struct {
 	// Lost lists the revocations and denials that a restore has lost and no peer has returned. It is set
 	// only together with Restore.
 	Lost []LostRecord `json:"lost,omitempty"`
+}
+
+// OwnAddress is what a node has learned by sending challenges to its own public address.
+type OwnAddress struct {
+	URL     string `json:"url"`
+	Process string `json:"process"` // the random ID with which this process answers GET /node/challenge
+	// Reached is set if the address has ever led to the node, even before a restart. Otherwise Error may only mean
+	// that the server cannot reach its own address.
+	Reached bool   `json:"reached"`
+	Error   string `json:"error,omitzero"` // why the last challenge failed
 }
 
 // LostRecord is a record that a node had accepted before it was restored, and that only its issuer can

@@ -38,7 +38,7 @@ func (p *parts) newAPI() (*api.API, error) {
 		Logger:   p.logger.With("package", "api"),
 		Now:      p.now,
 		Checks: []api.Check{
-			{Name: "resolver", Ready: p.testResolver},
+			{Name: "resolver", Ready: p.checkResolver},
 			{Name: "signed_file", Ready: p.revoking.journal.Ready, Doubt: p.signedUnkept},
 			{Name: "clock", Ready: func(context.Context) error { return p.clocks.Ready() }, Doubt: p.clocks.Doubt},
 			{Name: "accounts", Ready: func(context.Context) error { return nil }, Doubt: p.masterKeyDoubt},

@@ -53,12 +53,7 @@ func (p *parts) openGuard(context.Context) (view.Part, error) {
 		return view.Part{}, err
 	}
 	options := sole.Options{
-		Key: p.key, Address: strings.TrimRight(c.OwnURL(), "/"),
-		Fetch: func(ctx context.Context, url string) ([]byte, error) {
-			defer outside.CloseIdleConnections() // an open one would still lead to the original after a move
-			body, _, err := outside.Document(ctx, url)
-			return body, err
-		},
+		Key: p.key, Address: strings.TrimRight(c.OwnURL(), "/"), Fetch: sole.Through(outside),
 		Inspect: c.Inspect, Restored: p.restored(), Continues: p.sharing.continues,
 		Now: p.now, Logger: p.logger.With("package", "sole"),
 	}

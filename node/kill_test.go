@@ -8,11 +8,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
+	"mirnode/client"
 	"mirnode/internal/base/patience"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
@@ -177,5 +180,32 @@ func TestFileSizeLimit(t *testing.T) {
 	}
 	if err := n.Wait(); err != nil {
 		t.Errorf("stopped with %v", err)
+	}
+}
+
+func TestOnlyRepeatedKillsAreAProblem(t *testing.T) {
+	network := newTestNetwork(t)
+	listener := clustertest.ClosedAddress(t)
+	operator, err := client.NewOperator("http://"+listener, client.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for run, end := range []syscall.Signal{
+		syscall.SIGKILL, syscall.SIGTERM, syscall.SIGKILL, syscall.SIGKILL, syscall.SIGTERM,
+	} {
+		n := network.start(t, "export MIR_OPERATOR_LISTEN="+listener)
+		status, err := operator.Status(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		isListed := slices.ContainsFunc(status.Problems, func(p client.Problem) bool { return p.Name == "crashes" })
+		if want := run == 4; isListed != want || !status.Ready {
+			t.Errorf("in run %d, ready is %t and the problems are %v, want a ready node with crashes: %t",
+				run+1, status.Ready, status.Problems, want)
+		}
+		if err := n.Process.Signal(end); err != nil {
+			t.Fatal(err)
+		}
+		_ = n.Wait() // it fails after a kill
 	}
 }

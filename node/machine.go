@@ -70,5 +70,6 @@ func (p *parts) survey() client.Machine {
 	}
 	p.describeRevocations(&m)
 	p.describeRoom(&m)
+	p.describeResults(&m)
 	return m
 }

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/internal/base/filelock"
 	"mirnode/internal/rules/problems"
+	"mirnode/node/internal/crashes"
 	"mirnode/node/internal/server"
 	"mirnode/node/internal/settings"
 )
@@ -32,6 +33,7 @@ type environment struct {
 	certificates *server.Certificates       // nil for plain HTTP
 	stopBegan    *atomic.Pointer[time.Time] // holds nil until the node begins to stop
 	problems     *problems.Log
+	crashes      *crashes.Counter
 }
 
 // backend is what stands behind the listeners: the parts of a node on files, or a process on a
@@ -49,8 +51,12 @@ type backend interface {
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 	n := &Node{environment: environment{config: settings.Effective{Config: &c}, logger: logger}}
 	n.stopBegan = new(atomic.Pointer[time.Time])
+	n.crashes = new(crashes.Counter)
 	if err := n.open(ctx); err != nil {
 		return nil, errors.Join(err, n.Close())
+	}
+	if err := n.crashes.Start(c.DataDir, n.config.Now()); err != nil {
+		logger.Warn("the start cannot be recorded, so crashes may go unnoticed", "error", err)
 	}
 	return n, nil
 }
@@ -187,6 +193,9 @@ func (n *Node) Close() error {
 		n.signedLock = nil
 	}
 	n.listeners.Close()
+	if err := n.crashes.Stop(); err != nil { // while the backend still has data_dir locked
+		n.logger.Warn("the stop cannot be recorded, so it will count as a crash", "error", err)
+	}
 	if n.backend == nil { // New failed early
 		return nil
 	}

@@ -2,15 +2,18 @@ package node
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"mirnode/api"
 	"mirnode/client"
+	"mirnode/gossip/peers"
 	"mirnode/internal/base/dnswait"
 	"mirnode/internal/view"
 	"mirnode/issuers"
@@ -20,11 +23,21 @@ import (
 // This file connects the node's parts to its DNS resolver. Whether an answer can be believed is decided in
 // discovery. The node only finds out whether it is a domain or the resolver that gives none.
 
-// watchResolverEvery is how often a mirror that is in trouble tests its resolver.
-const watchResolverEvery = 20 * time.Second
+const (
+	// watchResolverEvery is how often a mirror that is in trouble tests its resolver.
+	watchResolverEvery = 20 * time.Second
+	// askOthersAfter is when a resolver that is silent about the node's domain is asked about others too. That
+	// silence can use up all the time that the checks of /readyz have.
+	askOthersAfter = time.Second
+	// maxOtherNames bounds the peers that it is then asked about.
+	maxOtherNames = 3
+)
 
-// resolverState has the fault that the last test of the resolver found, which is nil if it passed.
-type resolverState struct{ fault atomic.Pointer[string] }
+// resolverState has what the last tests of the resolver found.
+type resolverState struct {
+	fault       atomic.Pointer[string] // nil if testResolver passed
+	domainFault atomic.Pointer[string] // nil unless checkResolver failed for the node's own domain alone
+}
 
 func (r *resolverState) doubt() string {
 	if fault := r.fault.Load(); fault != nil {
@@ -45,11 +58,60 @@ func (p *parts) testResolver(ctx context.Context) error {
 		p.resolver.fault.Store(nil)
 		return nil
 	}
-	err = fmt.Errorf("the DNS resolver does not work: %w", errors.Unwrap(err))
+	err = resolverFault(err)
 	if ctx.Err() == nil && p.resolver.fault.Swap(new(err.Error())) == nil {
-		p.logger.Warn("no domain can be checked until the DNS resolver works again", "error", errors.Unwrap(err))
+		p.logger.Warn("until the DNS resolver answers for this name, no domain is blamed for its silence",
+			"name", p.probeDomain(), "error", errors.Unwrap(err))
 	}
 	return err
+}
+
+func resolverFault(lookUp error) error {
+	return fmt.Errorf("the DNS resolver does not work: %w", errors.Unwrap(lookUp))
+}
+
+// checkResolver is the check of /readyz. Unlike testResolver, whose caution protects other domains, it blames the
+// resolver only if that also fails for other names. A node whose own domain is broken still accepts claims.
+func (p *parts) checkResolver(ctx context.Context) error {
+	answersForOthers := sync.OnceValue(func() bool { return p.config.Domain != "" && p.resolvesOthers(ctx) })
+	defer time.AfterFunc(askOthersAfter, func() { answersForOthers() }).Stop()
+	_, err := p.discoverer.TXT(ctx, "_mir-key."+p.probeDomain())
+	switch {
+	case err == nil:
+		p.resolver.fault.Store(nil) // so that testResolver logs the next fault
+		p.resolver.domainFault.Store(nil)
+		return nil
+	case answersForOthers():
+		p.resolver.domainFault.Store(new(errors.Unwrap(err).Error()))
+		return nil
+	}
+	p.resolver.domainFault.Store(nil)
+	return resolverFault(err)
+}
+
+// resolvesOthers reports whether the resolver answers for a named peer, or for the parent zone if the node names
+// none. It asks for random names, because a resolver that has lost its network still answers from its cache.
+func (p *parts) resolvesOthers(ctx context.Context) bool {
+	own := peers.RegistrableDomain(p.config.Domain)
+	zones := slices.DeleteFunc(p.namedPeers(), func(peer string) bool { return peers.RegistrableDomain(peer) == own })
+	if len(zones) == 0 {
+		_, parent, _ := strings.Cut(own, ".")
+		zones = []string{parent}
+	}
+	zones = zones[:min(len(zones), maxOtherNames)]
+	results := make(chan error, len(zones))
+	for _, zone := range zones {
+		go func() {
+			_, err := p.discoverer.TXT(ctx, "_mir-key."+strings.ToLower(rand.Text())+"."+zone)
+			results <- err
+		}()
+	}
+	for range zones {
+		if <-results == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // resolverWorks reports whether the resolver answers for the node's own domain, or for that of a peer in contact.

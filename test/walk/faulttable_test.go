@@ -28,12 +28,13 @@ var faultLasts = flag.Duration("lasts", 3*time.Minute, "how long each fault of t
 // A fault is something that goes wrong at an installed node.
 type fault struct {
 	// settings returns what the node needs for it. It runs outside virtual time, and may be nil.
-	settings func(t *testing.T) map[string]any
-	isAlone  bool // the node has no peers
-	cause    func(m *member)
-	problem  string
-	remedy   string          // a part of the printed remedy
-	follow   func(m *member) // does what that remedy says
+	settings   func(t *testing.T) map[string]any
+	isAlone    bool // the node has no peers
+	staysReady bool // the node must still accept claims, and say so
+	cause      func(m *member)
+	problem    string
+	remedy     string          // a part of the printed remedy
+	follow     func(m *member) // does what that remedy says
 }
 
 func faults() map[string]fault {
@@ -74,6 +75,43 @@ func faults() map[string]fault {
 			cause:   func(m *member) { m.setResolverDown(true) },
 			problem: problems.Resolver, remedy: "Restart it",
 			follow: func(m *member) { m.setResolverDown(false) },
+		},
+		"a broken domain": {
+			cause:   func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.Rcode = "SERVFAIL" }) },
+			problem: problems.OwnDomain, remedy: "mir domain check home.test", staysReady: true,
+			follow: func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.Rcode = "" }) },
+		},
+		"dead name servers, at a node without peers": {
+			isAlone: true,
+			cause:   func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.DropDNS = true }) },
+			problem: problems.OwnDomain, remedy: "its name servers", staysReady: true,
+			follow: func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.DropDNS = false }) },
+		},
+		"a dead proxy, and a restart": {
+			cause: func(m *member) {
+				m.behindProxy().stop()
+				m.restart()
+			},
+			problem: problems.Unreachable, remedy: "Check the reverse proxy", staysReady: true,
+			follow: (*member).pointAtItself,
+		},
+		"a website at the address": {
+			cause:   (*member).pointAtWebsite,
+			problem: problems.Unreachable, remedy: "A and AAAA records", staysReady: true,
+			follow: (*member).pointAtItself,
+		},
+		"repeated crashes": {
+			isAlone: true, // the hour then passes faster
+			cause: func(m *member) {
+				for range 3 {
+					m.kill()
+					m.write(m.dir+"/data/running", nil) // unlike a real kill, the walk's lets the node remove it
+					m.start()
+					time.Sleep(5 * time.Second)
+				}
+			},
+			problem: problems.Crashes, remedy: "ends after an hour", staysReady: true,
+			follow: func(*member) { time.Sleep(50*time.Minute - min(*faultLasts, 45*time.Minute)) },
 		},
 		"a failing mail server": {
 			settings: mailServer.start,
@@ -190,7 +228,10 @@ func (m *member) suffer(f fault) {
 	f.cause(m)
 	time.Sleep(time.Minute + problems.Patience(f.problem))
 	m.wantOnly(f)
-	m.acceptsGoodClaim() // whether or not it does, there is something to publish or to refuse
+	accepts := m.acceptsGoodClaim() // whether or not it does, there is something to publish or to refuse
+	if status, body := m.get("/readyz"); f.staysReady && (!accepts || status != http.StatusOK) {
+		m.t.Errorf("the node accepts claims: %t, and GET /readyz = %d %s, want true and 200", accepts, status, body)
+	}
 	time.Sleep(*faultLasts)
 	m.wantOnly(f)
 	if pending := ownProblems(problems.Pending(m.status())); len(pending) > 0 {

@@ -104,6 +104,7 @@ func TestAnInstalledNodeStaysQuiet(t *testing.T) {
 	failures := playWithEnding(t, "founders 2", func(w *world) {
 		m := w.install()
 		m.settings["backup.every"] = min(day, *leftAlone/2).String()
+		proxy := m.behindProxy()
 		m.join()
 		first := m.status().Machine.LastBackup
 		for passed := time.Duration(0); passed < *leftAlone; passed += 10 * time.Minute {
@@ -111,6 +112,11 @@ func TestAnInstalledNodeStaysQuiet(t *testing.T) {
 			switch passed % time.Hour {
 			case 10 * time.Minute:
 				peer.restart()
+			case 20 * time.Minute:
+				proxy.restart(8 * time.Second)
+				m.wantSilentCheck("while the proxy restarts")
+			case 50 * time.Minute:
+				proxy.restart(45 * time.Second)
 			case 30 * time.Minute:
 				peer.kill()
 			case 40 * time.Minute:
@@ -148,8 +154,8 @@ func TestAnInstalledNodeStaysQuiet(t *testing.T) {
 	}
 }
 
-// A running node keeps its previous list, so the mistake would otherwise show only when the next start fails.
-func TestStatusReportsAMistakeInTheBlocklist(t *testing.T) {
+// A running node keeps what it has read, so these mistakes would otherwise show only when the next start fails.
+func TestStatusReportsMistakesInTheFilesOfTheSettings(t *testing.T) {
 	testtier.Scenario(t)
 	failures := playWithEnding(t, "founders 2", func(w *world) {
 		m := w.install()
@@ -164,6 +170,9 @@ func TestStatusReportsAMistakeInTheBlocklist(t *testing.T) {
 		if err == nil || !strings.Contains(output, "blocklist.txt, line 2") || !strings.Contains(output, "[settings]") {
 			w.t.Errorf("mir status --check prints %q and ends with %v, want a problem that names line 2", output, err)
 		}
+
+		w.must(os.WriteFile(file, nil, 0o600), os.Remove(m.dir+"/tls.key"))
+		m.wantCheckToSay("without the certificate's key", "", "[settings]", "tls.key: ")
 	})
 	if failures != "" {
 		t.Error(failures)

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"io"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
+	"mirnode/internal/base/retry"
 	"mirnode/internal/base/wait"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/rules/problems"
@@ -40,27 +42,30 @@ func NewStatusCommand() *cobra.Command {
 }
 
 func runStatus(cmd *cobra.Command, o statusOptions) error {
-	operator, status, raw, err := awaitStatus(cmd, o)
-	if err != nil {
+	var found findings
+	var err error
+	// Each attempt begins with the status, because a restart or a takeover changes the process that has to answer.
+	again := retry.Policy{Patience: cli.RetryFor(cmd), CountAttempts: true, Again: retry.Outcome.Unanswered}
+	interrupted := again.Request(cmd.Context(), func() retry.Outcome {
+		found, err = examine(cmd, o)
+		return retry.Outcome{Err: found.outside.unreached}
+	})
+	if err := cmp.Or(err, interrupted); err != nil {
 		return err
 	}
-	reported := status.Problems
-	problems.Complete(status)
-	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status, outside: lookFromOutside(cmd, status)}
-	if reported == nil || len(reported) < len(status.Problems) {
-		raw = problems.Into(raw, status.Problems)
-	}
+	status := found.status
+	s := &screen{Page: cli.NewPage(cmd.OutOrStdout()), Status: status, outside: found.outside}
 	isWell := status.Ready
 	if o.check {
 		isWell = len(status.Problems) == 0
 	}
 	switch {
 	case cli.WantsJSON(cmd):
-		err = cli.PrintRaw(cmd, raw)
+		err = cli.PrintRaw(cmd, found.raw)
 	case o.check:
 		err = s.printProblems()
 	default:
-		s.blocks = blocksOf(operator, status)
+		s.blocks = blocksOf(found.operator, status)
 		s.dnssec = askValidation(cmd, status)
 		err = s.print(o.verbose)
 	}
@@ -68,6 +73,29 @@ func runStatus(cmd *cobra.Command, o statusOptions) error {
 		return cli.Rejected(nil)
 	}
 	return err
+}
+
+// findings are a node's status, with the problems that only the command can see.
+type findings struct {
+	operator *cli.Client
+	status   *client.Status
+	raw      []byte // the status as JSON
+	outside  outside
+}
+
+// examine asks for the status, and makes the command's own checks.
+func examine(cmd *cobra.Command, o statusOptions) (findings, error) {
+	operator, status, raw, err := awaitStatus(cmd, o)
+	if err != nil {
+		return findings{}, err
+	}
+	reported := status.Problems
+	problems.Complete(status)
+	seen := lookFromOutside(cmd, status)
+	if reported == nil || len(reported) < len(status.Problems) {
+		raw = problems.Into(raw, status.Problems)
+	}
+	return findings{operator: operator, status: status, raw: raw, outside: seen}, nil
 }
 
 // awaitStatus asks for the status until the node accepts claims, or the time of --wait is over.

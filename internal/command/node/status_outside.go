@@ -2,29 +2,31 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"io/fs"
-	"path/filepath"
-	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
-	"mirnode/internal/base/ownaddress"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/command/cli"
-	"mirnode/internal/moderation/block"
+	"mirnode/internal/logs/sole"
 	"mirnode/internal/rules/problems"
+	"mirnode/node"
 )
 
 // outside describes what the command has checked itself. A field is "" if there is nothing to say.
 type outside struct {
 	recovery string // the state of the recovery file
-	address  string // whether the node's public address answers
+	address  string // whether the node's public address leads to it
+
+	unreached error // why the command's own attempt at that address has failed, or nil
 }
 
-// lookFromOutside adds to a status the problems that the node cannot see from within, such as a proxy that has
-// stopped or an old recovery file. That needs the node's settings, so it does nothing for a node that was named by
+// lookFromOutside adds to a status the problems that the node cannot see from within, such as a missing
+// file or an old recovery file. That needs the node's settings, so it does nothing for a node that was named by
 // its listener.
 func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 	if cli.NamesOperator(cmd) || !cli.HasSettings(cmd) {
@@ -38,30 +40,53 @@ func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 	if err != nil || status.Node.Domain == nil || *status.Node.Domain != config.Domain {
 		return seen
 	}
+	if !checkFiles(cmd.Context(), &config, status) { // the other checks read the same files
+		return seen
+	}
 	if file := cli.ConfigFile(cmd); file != "" && !secret.Fixed(file) {
 		seen.recovery = checkRecovery(file, &config, status)
 	}
-	checkBlocklist(config.Blocklist, config.Domain, status)
-	address, err := config.ReachOwn(cmd.Context())
-	seen.address = address + " answers"
-	if err != nil {
-		seen.address = address + " does not answer"
-		remedy := "Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and " +
-			"AAAA records.\n" + ownaddress.Advice
-		problems.Add(status, problems.New(problems.Unreachable,
-			address+" cannot be reached from this machine: "+err.Error(), strings.Split(remedy, "\n")...))
-	}
+	seen.address, seen.unreached = checkAddress(cmd.Context(), &config, status)
 	return seen
 }
 
-// checkBlocklist adds a problem if the node of that domain could not start with its file of blocks. A relative
-// path is left out, because it depends on the node's working directory.
-func checkBlocklist(file, domain string, status *client.Status) {
-	if !filepath.IsAbs(file) {
-		return
+// filesTimeout bounds the reading of all files that the settings name, since one may be on a mount that hangs.
+const filesTimeout = 5 * time.Second
+
+// checkFiles adds a problem for each file that would make the next start fail, and reports whether it has finished
+// in time.
+func checkFiles(ctx context.Context, config *node.Config, status *client.Status) (finished bool) {
+	ctx, cancel := context.WithTimeout(ctx, filesTimeout)
+	defer cancel()
+	faults := config.CheckFiles(ctx)
+	for _, err := range faults {
+		problems.Add(status, problems.New(problems.Settings, "a file that the settings name cannot be used: "+err.Error(),
+			"Correct that file, or put it back, before the node starts again."))
 	}
-	if _, err := block.ReadFile(file, domain); err != nil && !errors.Is(err, fs.ErrPermission) {
-		problems.Add(status, problems.New(problems.Settings, "the settings have a mistake: "+err.Error(),
-			"Correct "+file+" before the node starts again. Until then, the node keeps its previous list."))
+	return !errors.Is(errors.Join(faults...), context.DeadlineExceeded)
+}
+
+// checkAddress describes the node's public address. Once that has led to the node, the node watches it itself.
+// Until then the command tries it, adds a problem if it fails, and returns the error of that attempt.
+func checkAddress(ctx context.Context, config *node.Config, status *client.Status) (state string, err error) {
+	var url string
+	switch own := status.Machine.Address; {
+	case own == nil || status.Node.Log == nil: // a copy, or a node of an earlier release
+		url, err = config.ReachOwn(ctx)
+	case !own.Reached:
+		url = own.URL
+		err = config.ChallengeOwn(ctx, own, status.Node.Log.Key)
+	case own.Error != "":
+		return own.URL + " does not lead to this node", nil
+	default:
+		url = own.URL
 	}
+	switch {
+	case err == nil:
+		return url + " answers", nil
+	case errors.Is(err, sole.ErrLimited):
+		return url + " could not be checked, because " + err.Error(), nil
+	}
+	problems.Add(status, problems.NeverReached(url, err))
+	return url + " does not lead to this node", err
 }

@@ -15,6 +15,9 @@ import (
 // pass for that of a record or a note.
 const prefix = "mirnode process challenge v1\n"
 
+// challengePath is followed by the nonce.
+const challengePath = "/node/challenge?nonce="
+
 // token matches nonces and the IDs of processes.
 var token = lazyregexp.New(`^[A-Za-z0-9_-]{16,64}$`)
 
@@ -60,20 +63,34 @@ const (
 	anotherActive
 )
 
+// challenge fetches the URL of a challenge, and returns the answer if the key has signed it for the nonce.
+func challenge(ctx context.Context, fetch Fetch, url, nonce string, key ed25519.PublicKey) (Answer, error) {
+	body, err := fetch(ctx, url)
+	if err != nil {
+		return Answer{}, err
+	}
+	var answer Answer
+	isWellFormed := json.Unmarshal(body, &answer) == nil && token.MatchString(answer.Process)
+	if !isWellFormed || !ed25519.Verify(key, signedText(prefix, nonce, answer.Process), answer.Signature) {
+		return Answer{}, errNoSignature
+	}
+	return answer, nil
+}
+
 // ask sends one fresh challenge to the public address.
 func (g *Guard) ask(ctx context.Context) responder {
 	nonce := rand.Text()
-	body, err := g.o.Fetch(ctx, g.o.Address+"/node/challenge?nonce="+nonce+"&report="+g.signReport(inChallenge, nonce))
-	var answer Answer
-	if err != nil || json.Unmarshal(body, &answer) != nil || !token.MatchString(answer.Process) {
-		return nobody
-	}
-	if !ed25519.Verify(g.publicKey(), signedText(prefix, nonce, answer.Process), answer.Signature) {
+	url := g.o.Address + challengePath + nonce + "&report=" + g.signReport(inChallenge, nonce)
+	answer, err := challenge(ctx, g.o.Fetch, url, nonce, g.publicKey())
+	if err != nil {
+		g.noteReach(err)
 		return nobody
 	}
 	if answer.Process == g.id {
+		g.noteReach(nil)
 		return itself
 	}
+	g.noteReach(errAnotherProcess)
 	r, valid := g.openReport(inAnswer, nonce, answer.Report)
 	if !valid || r.Process != answer.Process {
 		r = report{State: stateActive} // version 0.8 sends none

@@ -9,8 +9,9 @@
 //
 // Only a fresh signature by the node's own key counts as an answer, so neither a cache nor a stranger
 // can keep a node down. Challenges and answers also carry a signed report with the sender's state and
-// its checkpoint. For ten minutes after it has heard from another process, an active one challenges
-// the address too, so that a copy hears it even if the copy gets all the traffic.
+// its checkpoint. An active process repeats the challenge, to learn whether the address still leads to
+// it ([Guard.Address]). It does so more often for ten minutes after it has heard from another process,
+// so that a copy hears it even if the copy gets all the traffic.
 //
 // A [Guard] has these states:
 //
@@ -50,11 +51,12 @@ const (
 	thoroughRounds  = 4
 	seekRounds      = 16
 	askEvery        = 5 * time.Second
-	watchFor        = 10 * time.Minute // how long an active process asks after it has heard from another
+	watchFor        = 10 * time.Minute // how long an active process asks often after it has heard from another
 
 	space      = "copy"    // in the store's state
 	waitingKey = "waiting" // while the node waits: the time at which it met the original
 	heardKey   = "heard"   // a keptHeard
+	reachedKey = "reached" // the public address, once it has led to the node
 )
 
 var (
@@ -75,8 +77,7 @@ type Options struct {
 	Key     ed25519.PrivateKey
 	Origin  string // the name of the node's log
 	Address string // the node's public URL, without a final slash
-	// Fetch returns the bounded body at a URL. It must use a new connection each time.
-	Fetch func(ctx context.Context, url string) ([]byte, error)
+	Fetch   Fetch
 	// Store is nil for a process that never asks, because it has no log or follows a leader.
 	Store Store
 
@@ -100,9 +101,13 @@ type Guard struct {
 	changing        sync.Mutex                // keeps the stored state and the one in memory in step
 	sought          atomic.Pointer[time.Time] // when MayRecover last asked
 
+	unsavedReach chan struct{} // tells keepReach that reach may have changed
+	savedReach   string        // the value of reachedKey; after Open, only keepReach uses it
+
 	wake, unsaved chan struct{} // tell Run and keepHeard that heard has changed
 	hearing       sync.Mutex    // guards the fields below
 	heard         heard
+	reach         reach
 	nonces        map[string]time.Time // of other processes' recent challenges, with their times
 }
 
@@ -111,6 +116,7 @@ func New() *Guard {
 	g := &Guard{
 		id: rand.Text(), active: make(chan struct{}), decided: make(chan struct{}),
 		wake: make(chan struct{}, 1), unsaved: make(chan struct{}, 1), nonces: make(map[string]time.Time),
+		unsavedReach: make(chan struct{}, 1),
 	}
 	g.allow = sync.OnceFunc(func() { close(g.active) })
 	g.decide = sync.OnceFunc(func() { close(g.decided) })
@@ -133,6 +139,7 @@ func (g *Guard) Open(o Options) error {
 		return fmt.Errorf("reading whether the node is a waiting copy: %w", err)
 	}
 	g.recallHeard(kept[heardKey])
+	g.recallReach(kept[reachedKey])
 	if since, waiting := kept[waitingKey]; waiting {
 		g.waitSince(string(since))
 	} else if o.Continues {
@@ -148,8 +155,8 @@ func Waits(s Store) (bool, error) {
 	return kept[waitingKey] != nil, err
 }
 
-// Run sends the challenges until ctx ends. A node that hears from no other process sends only the first.
-// The node's listeners must be bound, because the address may lead to them.
+// Run sends the challenges until ctx ends. The node's listeners must be bound, because the address
+// may lead to them.
 func (g *Guard) Run(ctx context.Context) {
 	if g.o.Inspect || g.o.Store == nil {
 		return
@@ -157,6 +164,7 @@ func (g *Guard) Run(ctx context.Context) {
 	var saving sync.WaitGroup
 	defer saving.Wait()
 	saving.Go(func() { g.keepHeard(ctx) })
+	saving.Go(func() { g.keepReach(ctx) })
 	if g.state() == stateAsking {
 		g.askFirst(ctx)
 	}
@@ -169,6 +177,8 @@ func (g *Guard) Run(ctx context.Context) {
 			g.askWithin(ctx, askEvery)
 		default:
 			select {
+			case <-time.After(checkEvery):
+				g.askWithin(ctx, askEvery)
 			case <-g.wake:
 			case <-ctx.Done():
 			}

@@ -43,20 +43,20 @@ func withoutReport(g *sole.Guard) fetch {
 	}
 }
 
-func TestANodeRepeatsItsChallengeOnlyAfterHearingFromAnother(t *testing.T) {
+func TestANodeRepeatsItsChallengeMoreOftenAfterHearingFromAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, f := sole.New(), new(front)
 		f.backend.Store(answeredBy(g))
 		start(t, g, sole.Options{Store: new(memory), Fetch: f.fetch})
-		time.Sleep(time.Hour)
-		if got := f.requests.Swap(0); got != 1 {
-			t.Errorf("a lone node has sent %d challenges in an hour, want 1", got)
+		time.Sleep(time.Hour - time.Second)
+		if got := f.requests.Swap(0); got != 240 {
+			t.Errorf("a lone node has sent %d challenges in an hour, want 240", got)
 		}
 		_, ofCopy := waitingCopy(t, g)
 		ofCopy.backend.Store(silence)
 		time.Sleep(time.Hour)
-		if got := f.requests.Load(); got != 120 {
-			t.Errorf("after hearing a copy, the node has sent %d challenges, want 120 in ten minutes", got)
+		if got := f.requests.Load(); got < 319 || got > 321 {
+			t.Errorf("after hearing a copy, the node has sent %d challenges, want 120 in ten minutes and then 200", got)
 		}
 	})
 }

@@ -14,6 +14,7 @@ const (
 	ReadOnly            = "read-only"
 	Damage              = "damage"
 	Resolver            = "resolver"
+	OwnDomain           = "own-domain"
 	Clock               = "clock"
 	KeyRevoked          = "key-revoked"
 	NotReady            = "not-ready"
@@ -25,11 +26,13 @@ const (
 	NoCertificate       = "no-certificate"
 	CertificateExpiring = "certificate-expiring"
 	CertificateRenewal  = "certificate-renewal"
+	Unreachable         = "unreachable"
 	PublishInvalid      = "publish-invalid"
 	KeyUnpublished      = "key-unpublished"
 	DiskFilling         = "disk-filling"
 	DiskLow             = "disk-low"
 	MemoryLow           = "memory-low"
+	Crashes             = "crashes"
 	BackupFailed        = "backup-failed"
 	BackupOverdue       = "backup-overdue"
 	RevocationsFile     = "revocations-file"
@@ -49,10 +52,9 @@ const (
 	ProcessDiffers      = "process-differs"
 	Other               = "other"
 
-	// Only `mir status` can see these three, because it stands outside the node.
+	// Only `mir status` can see these two, because it stands outside the node.
 	Settings     = "settings"
 	RecoveryFile = "recovery-file"
-	Unreachable  = "unreachable"
 )
 
 const (
@@ -78,6 +80,7 @@ var kinds = []kind{
 	{name: ReadOnly, patience: briefly, causes: []string{DataMissing, Database, DiskFull}},
 	{name: Damage},
 	{name: Resolver, patience: briefly},
+	{name: OwnDomain, patience: briefly, causes: []string{Resolver}},
 	{name: Clock, patience: briefly},
 	{name: KeyRevoked},
 	{name: NotReady, patience: briefly, causes: []string{Database, Resolver, KeyRevoked}},
@@ -88,12 +91,14 @@ var kinds = []kind{
 	{name: MasterKey, causes: []string{Database}},
 	{name: NoCertificate},
 	{name: CertificateExpiring},
-	{name: CertificateRenewal, patience: 24 * time.Hour, causes: []string{Resolver}},
+	{name: CertificateRenewal, patience: 24 * time.Hour, causes: []string{Resolver, OwnDomain}},
+	{name: Unreachable, patience: time.Minute, causes: []string{Database, Resolver, OwnDomain, NoCertificate}},
 	{name: PublishInvalid},
-	{name: KeyUnpublished, causes: []string{Resolver}},
+	{name: KeyUnpublished, causes: []string{Resolver, OwnDomain}},
 	{name: DiskFilling, causes: []string{DiskFull}},
 	{name: DiskLow, causes: []string{DiskFull, DiskFilling}},
 	{name: MemoryLow},
+	{name: Crashes},
 	{name: BackupFailed, causes: []string{DataMissing, DiskFull, ReadOnly}},
 	{name: BackupOverdue, patience: time.Hour, causes: []string{DiskFull, ReadOnly, Damage, Clock, NotReady}},
 	{name: RevocationsFile, causes: []string{DiskFull}},
@@ -111,14 +116,14 @@ var kinds = []kind{
 	{name: Incomplete, patience: forOthers, causes: []string{Database, DiskFull, ReadOnly, Damage, Resolver, Clock}},
 	{name: NoRoom},
 	{name: Unpublished, patience: forOthers, causes: []string{
-		Database, Damage, Resolver, Clock, KeyRevoked, LaterLog, NoCertificate, KeyUnpublished, PeersClosed,
+		Database, Damage, Resolver, OwnDomain, Clock, KeyRevoked, LaterLog, NoCertificate, Unreachable,
+		KeyUnpublished, PeersClosed,
 	}},
 	{name: WitnessFailing, patience: time.Hour, causes: []string{Database, Resolver}},
 	{name: ProcessDiffers, patience: 30 * time.Minute},
 	{name: Other, patience: briefly},
-	{name: Settings},
+	{name: Settings, causes: []string{DataMissing}},
 	{name: RecoveryFile},
-	{name: Unreachable, causes: []string{Resolver, NoCertificate}},
 }
 
 // rank returns the place of a name in kinds. It must be one of this package's names.

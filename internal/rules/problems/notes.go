@@ -137,6 +137,9 @@ func (n *noter) otherNodes() {
 				"Tell its operator. To clear this note, run: mir admin peer retry "+p.Domain)
 		}
 	}
+	for _, clock := range n.Machine.OutvotedClocks {
+		n.tell(clock, "Tell its operator. The other clocks confirm this node's.")
+	}
 	for _, log := range n.Logs {
 		if log.Frozen != "" && !log.Own {
 			n.tell(log.Origin+" is frozen: "+log.Frozen, "Tell its operator. GET /log/forks has the proof.")

@@ -107,6 +107,12 @@ func cutOff(s *client.Status) {
 	s.Machine.Publication = &client.Publication{State: client.PublicationFailed, Size: 1, Since: now.Add(-time.Hour)}
 }
 
+func addressFails(hasBeenReached bool) change {
+	return func(s *client.Status) {
+		s.Machine.Address = &client.OwnAddress{URL: "https://node.test", Reached: hasBeenReached, Error: "it refuses"}
+	}
+}
+
 func lostDenial(s *client.Status) {
 	s.Machine.Restore, s.Machine.Lost = &client.Restore{}, []client.LostRecord{{IssuerID: "issuer_1"}}
 }
@@ -139,6 +145,24 @@ func TestProblems(t *testing.T) {
 		},
 		"a database refuses the log-in": {
 			changes{check("database", false, problems.SaysLogInFailed)}, "database", "the user and the password",
+		},
+		"the address has never led here": {changes{addressFails(false)}, "", ""},
+		"the address no longer leads here": {
+			changes{addressFails(true), cutOff}, "unreachable cut-off", "https://node.test no longer leads to this node",
+		},
+		"the node's own domain is broken": {
+			changes{addressFails(true), func(s *client.Status) { s.Machine.DomainError = "SERVFAIL" }},
+			"own-domain", "own domain node.test: SERVFAIL",
+		},
+		"the node keeps crashing": {changes{func(s *client.Status) { s.Machine.UncleanStarts = 6 }}, "crashes", "6 times"},
+		"a peer stays away while another is outvoted": {
+			changes{silentFor(0, time.Hour), func(s *client.Status) { s.Machine.OutvotedClocks = []string{"b.test"} }},
+			"peer-silent", "",
+		},
+		"a weekly backup is three days old": {
+			changes{func(s *client.Status) {
+				s.Machine.LastBackup, s.Machine.BackupEverySeconds = now.Add(-3*day), int64(7*day/time.Second)
+			}}, "", "",
 		},
 		"a named home has no room": {
 			changes{full(client.FullBound{Name: client.BoundAnchors, Home: "a.test", Named: true, Issuers: 3})},
@@ -275,6 +299,7 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 		want   string // a part of the only note, or "" for none
 	}{
 		{func(*client.Status) {}, ""},
+		{func(s *client.Status) { s.Machine.OutvotedClocks = []string{"the clock of b.test"} }, "the clock of b.test"},
 		{func(s *client.Status) { s.Machine.NoMail = true }, "no mail server"},
 		{func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }, "a second, independent peer"},
 		{func(s *client.Status) { s.Machine.BackupRecipients = nil }, "not encrypted"},

@@ -10,9 +10,12 @@ import (
 	"slices"
 	"time"
 
+	"mirnode/client"
 	"mirnode/discovery"
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/logs/sole"
 	"mirnode/protocol"
+	"mirnode/translog"
 )
 
 // DiscoveryConfig returns the settings of key look-ups, with the authorities of extra_ca_file.
@@ -76,7 +79,7 @@ func (c *Config) LookUpOwn(ctx context.Context) (*discovery.Report, error) {
 	return report, errors.Join(err, discoverer.Close())
 }
 
-// reachTimeout bounds ReachOwn.
+// reachTimeout bounds ReachOwn and ChallengeOwn.
 const reachTimeout = 5 * time.Second
 
 // ReachOwn asks the node's public address whether it is alive, as a peer would. It returns that address,
@@ -98,6 +101,23 @@ func (c *Config) ReachOwn(ctx context.Context) (address string, _ error) {
 		return address, fmt.Errorf("it answers with status %d", status)
 	}
 	return address, nil
+}
+
+// ChallengeOwn asks the public address of a running node to sign a fresh challenge. address and logKey are
+// Machine.Address and Node.Log.Key of that node's status. Unlike ReachOwn, it returns nil only if that very process
+// has answered. The error is in words for the operator.
+func (c *Config) ChallengeOwn(ctx context.Context, address *client.OwnAddress, logKey string) error {
+	_, key, err := translog.ParseVerifierKey(logKey)
+	if err != nil {
+		return err
+	}
+	outside, err := c.effective().NewOutside(slog.New(slog.DiscardHandler))
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	defer cancel()
+	return sole.Reach(ctx, sole.Through(outside), address.URL, key, address.Process)
 }
 
 // NewOutside returns a client for other machines that obeys the settings of key look-ups.

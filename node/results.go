@@ -1,0 +1,13 @@
+package node
+
+import "mirnode/client"
+
+// describeResults adds the results of the node's tests of its address, its domain, its clock and its starts.
+func (p *parts) describeResults(m *client.Machine) {
+	m.Address = p.guard.Address()
+	m.OutvotedClocks = p.clocks.Outvoted()
+	m.UncleanStarts = p.crashes.Repeated(p.now())
+	if fault := p.resolver.domainFault.Load(); fault != nil {
+		m.DomainError = *fault
+	}
+}
