@@ -7,77 +7,84 @@ groups:
         expr: up{job="mirnode"} == 0
         for: 2m
         annotations: {summary: "The node does not answer"}
-      - alert: MirNotReady
-        expr: mir_ready == 0
-        for: 5m
-        annotations: {summary: "The node is not accepting claims"}
-      - alert: MirReadOnly
-        expr: mir_store_read_only == 1
-        for: 1m
-        annotations: {summary: "The store cannot write"}
-      - alert: MirLogFrozen
-        expr: mir_log_frozen == 1
-        for: 0m
-        annotations: {summary: "{{ $labels.origin }} showed two histories"}
-      - alert: MirDamage
-        expr: mir_store_damaged_records > 0 or mir_scrub_damage > 0
-        for: 1h
-        annotations: {summary: "The node's data has damage"}
-      - alert: MirDiskLow
-        expr: mir_disk_free_bytes < 0.1 * mir_disk_bytes
-        for: 15m
-        annotations: {summary: "Less than a tenth of the disk is free"}
-      - alert: MirDiskFilling
-        expr: mir_disk_days_left < 7
-        for: 1h
-        annotations: {summary: "The node will refuse strangers within a week, because its disk is filling up"}
       - alert: MirStorageBudgetUsedUp
         expr: mir_budget_strangers_bytes > 0.75 * (mir_budget_strangers_limit_bytes > 0)
         for: 15m
         annotations: {summary: "Strangers have used most of today's storage budget; mir status shows who"}
+
+      # The other rules follow the node's own list, which /manual/reference/problems explains. The node has already
+      # waited for each trouble to pass, and each problem fires exactly one alert.
+      - alert: MirNotReady
+        expr: mir_problem{name=~"database|resolver|key-revoked|not-ready"} == 1
+        for: 2m
+        annotations: {summary: "The node cannot accept new records ({{ $labels.name }})"}
+      - alert: MirReadOnly
+        expr: mir_problem{name="read-only"} == 1
+        for: 2m
+        annotations: {summary: "The store cannot write"}
+      - alert: MirDamage
+        expr: mir_problem{name="damage"} == 1
+        for: 2m
+        annotations: {summary: "The node's data has damage"}
+      - alert: MirDiskLow
+        expr: mir_problem{name=~"disk-full|disk-low"} == 1
+        for: 2m
+        annotations: {summary: "Little or none of the disk is free"}
+      - alert: MirDiskFilling
+        expr: mir_problem{name="disk-filling"} == 1
+        for: 2m
+        annotations: {summary: "The node will refuse strangers within a week, because its disk is filling up"}
       - alert: MirCertificateEnds
-        expr: >-
-          (mir_certificate_end_timestamp_seconds > 0) - time() <
-          clamp_max((mir_certificate_end_timestamp_seconds - mir_certificate_start_timestamp_seconds) / 6, 14 * 86400)
-        for: 1h
-        annotations: {summary: "The certificate expires soon, and its renewal is overdue"}
+        expr: mir_problem{name=~"no-certificate|certificate-expiring"} == 1
+        for: 2m
+        annotations: {summary: "The certificate is missing, has expired, or expires soon"}
       - alert: MirNoBackup
-        expr: time() - mir_backup_timestamp_seconds > 2 * 86400
-        for: 1h
-        annotations: {summary: "There has been no backup in the last two days"}
-      - alert: MirPeerAway
-        expr: mir_peer_failures > 0 or mir_peer_lag_seconds > 600
-        for: 30m
-        annotations: {summary: "The mirror of {{ $labels.peer }} is falling behind"}
-      - alert: MirCoverageIncomplete
-        expr: mir_coverage_out_of_date == 1
-        for: 15m
-        annotations: {summary: "This node is cut off or lacks records, and its answers say so"}
-      - alert: MirMailFailing
-        expr: mir_mail_failing == 1
-        for: 15m
-        annotations: {summary: "Log-in links and security alerts cannot be sent"}
+        expr: mir_problem{name=~"backup-failed|backup-overdue"} == 1
+        for: 2m
+        annotations: {summary: "The scheduled backup has failed, or is overdue"}
       - alert: MirRevocationsFileFailing
-        expr: mir_revocations_file_failing == 1
-        for: 5m
+        expr: mir_problem{name="revocations-file"} == 1
+        for: 2m
         annotations: {summary: "The revocations file cannot be written, so a restore could undo them"}
+      - alert: MirRestoreUnreviewed
+        expr: mir_problem{name="restore-unreviewed"} == 1
+        for: 2m
+        annotations: {summary: "The data was restored, and nobody has reviewed what that undid"}
+      - alert: MirMailFailing
+        expr: mir_problem{name="mail"} == 1
+        for: 2m
+        annotations: {summary: "Log-in links and security alerts cannot be sent"}
+      - alert: MirPeerAway
+        expr: mir_problem{name=~"peer-not-found|peer-silent"} == 1
+        for: 2m
+        annotations: {summary: "A named peer does not answer; mir status says which"}
+      - alert: MirCoverageIncomplete
+        expr: mir_problem{name=~"cut-off|incomplete"} == 1
+        for: 2m
+        annotations: {summary: "This node is cut off or lacks records, and its answers say so"}
+      - alert: MirLogFrozen
+        expr: mir_problem{name="fork"} == 1
+        for: 2m
+        annotations: {summary: "Answers are partial, because a log has shown two histories; mir status says which"}
       - alert: MirUnpublished
-        expr: mir_unpublished_records > 0
-        for: 15m
+        expr: mir_problem{name="unpublished"} == 1
+        for: 2m
         annotations: {summary: "No peer has the node's newest records; mir status says why"}
       - alert: MirWitnessAlarm
-        expr: mir_witness_alarms > 0
+        expr: mir_problem{name="witness-alarm"} == 1
+        for: 2m
         annotations: {summary: "A witness has cosigned more than the log holds, or another history"}
       - alert: MirWitnessFailing
-        expr: mir_witnesses_failing > 0
-        for: 1h
+        expr: mir_problem{name="witness-failing"} == 1
+        for: 2m
         annotations: {summary: "A witness has not cosigned the log for an hour"}
-      - alert: MirRestoreUnreviewed
-        expr: mir_restore_unreviewed == 1
-        for: 15m
-        annotations: {summary: "The data was restored, and nobody has reviewed what that undid"}
-      # This covers every problem in /manual/reference/problems that has no rule above. The node has already waited for it to pass.
+      # A node that keeps crashing misses scrapes, and each gap would otherwise begin the two minutes again.
+      - alert: MirCrashes
+        expr: last_over_time(mir_problem{name="crashes"}[5m]) == 1
+        for: 2m
+        annotations: {summary: "The node keeps crashing"}
+      # If you give another problem a rule of its own, add its name here.
       - alert: MirProblem
-        expr: mir_problem{name!~"not-ready|read-only|disk-low|disk-filling|certificate-expiring|mail|revocations-file|unpublished|witness-alarm|witness-failing|restore-unreviewed|cut-off|incomplete|fork"} == 1
+        expr: mir_problem{name!~"database|resolver|key-revoked|not-ready|read-only|damage|disk-full|disk-low|disk-filling|no-certificate|certificate-expiring|backup-failed|backup-overdue|revocations-file|restore-unreviewed|mail|peer-not-found|peer-silent|cut-off|incomplete|fork|unpublished|witness-alarm|witness-failing|crashes"} == 1
         for: 2m
         annotations: {summary: "The node has the problem {{ $labels.name }}; mir status says what to do"}
