@@ -85,9 +85,8 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	source := p.config.BackupSource()
 	source.Open = p.databases()
 	want := p.config.Expect()
-	if p.checkPaths() != nil { // the key's file may have gone with the databases
-		source.Key = p.key
-		want.KeyPath, want.SpareKey = "", p.key
+	if source.Key = p.keyToRescue(); source.Key != nil {
+		want.KeyPath, want.SpareKey = "", source.Key
 	}
 	if !withKey {
 		source.KeyPath = ""
@@ -95,6 +94,15 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	// This gives all rows in the copy their proof, if the log takes entries.
 	_, _ = p.audit.Publish(initiative.Own(ctx, p.clockInDoubt))
 	return p.scrubbedView(ctx, source, want)
+}
+
+// keyToRescue returns the key in memory if a database is missing, because the key's file may have gone with it.
+// Otherwise it returns nil. It looks afresh, so that the node acknowledges nothing after the backup that saves its data.
+func (p *parts) keyToRescue() ed25519.PrivateKey {
+	if p.checkPaths() == nil {
+		return nil
+	}
+	return p.key
 }
 
 func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
@@ -275,7 +283,7 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if len(p.config.Backup.Recipients) == 0 {
 		return write, nil
 	}
-	secrets, err := p.config.PresentSecrets(nil)
+	secrets, err := p.config.PresentSecrets(p.keyToRescue())
 	write = secrets.Before(write)
 	if err == nil {
 		err = p.checkMasterKey()
@@ -293,11 +301,7 @@ func (p *parts) sealSecrets() ([]byte, error) {
 	if recipients == nil {
 		return nil, cmp.Or(err, errors.New("backup.recipients is not set"))
 	}
-	var key ed25519.PrivateKey
-	if p.checkPaths() != nil {
-		key = p.key
-	}
-	secrets, err := p.config.PresentSecrets(key)
+	secrets, err := p.config.PresentSecrets(p.keyToRescue())
 	if err := cmp.Or(err, p.checkMasterKey()); err != nil {
 		return nil, err
 	}

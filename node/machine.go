@@ -38,6 +38,7 @@ func (p *parts) survey() client.Machine {
 	m.ForeignLogs = p.foreignLogs
 	m.ProxyWarning = c.ProxyWarning()
 	if !p.sharing.onDatabase() {
+		_ = p.checkPaths() // describeWrites reports the result, which `mir backup` needs to be current
 		m.Scrub = p.scrubbed.Load()
 		m.ReclaimableBytes = p.reclaimableBytes()
 	}

@@ -238,7 +238,7 @@ func TestKeptViewsLetPagesBeUsedAgain(t *testing.T) {
 	s := openForReading(t)
 	grow := func(look bool) int64 {
 		for range 50 {
-			if err := s.db.Write(func(tx kv.Tx) error { return tx.Bucket(dbfile.MetaBucket).Put(probeKey, make([]byte, 64<<10)) }); err != nil {
+			if err := s.db.Write(func(tx kv.Tx) error { return tx.Bucket(dbfile.MetaBucket).Put([]byte("filler"), make([]byte, 64<<10)) }); err != nil {
 				t.Fatal(err)
 			}
 			if look {

@@ -51,6 +51,7 @@ import (
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/sync/semaphore"
 
+	"mirnode/internal/base/deadlink"
 	"mirnode/internal/base/mapped"
 	"mirnode/protocol"
 	"mirnode/store/internal/index"
@@ -139,7 +140,7 @@ func Open(dir string, options Options) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := cmp.Or(deadlink.Check(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return nil, fmt.Errorf("creating the store's folder: %w", err)
 	}
 	path := filepath.Join(dir, logdb.Name)

@@ -14,6 +14,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/deadlink"
 	"mirnode/internal/base/seam"
 )
 
@@ -50,7 +51,7 @@ type Bolt struct {
 func OpenBolt(path string, lockTimeout time.Duration) (*Bolt, error) {
 	switch info, err := os.Stat(path); {
 	case errors.Is(err, fs.ErrNotExist):
-		if err := refuseDeadLink(path); err != nil {
+		if err := deadlink.Check(path); err != nil {
 			return nil, err
 		}
 		if err := createBolt(path, lockTimeout); err != nil {

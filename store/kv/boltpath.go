@@ -42,13 +42,3 @@ func (b *Bolt) Refusal() error {
 	}
 	return nil
 }
-
-// refuseDeadLink returns an error if a path that leads to no file is a symbolic link. Its disk may not be mounted,
-// so the link must neither be replaced nor pass for a file that does not exist.
-func refuseDeadLink(path string) error {
-	target, err := os.Readlink(path)
-	if err != nil {
-		return nil //nolint:nilerr // it is no link
-	}
-	return fmt.Errorf("%s is a link to %s, which is missing: mount its disk, or put the file back", path, target)
-}

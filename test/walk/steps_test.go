@@ -132,8 +132,11 @@ func playWithEnding(t *testing.T, story string, ending func(*world)) string {
 	}
 	options := bubble.Seeded(t)
 	options.Longest = longestStory
-	options.Write = func(_ string, commit func() error) error {
+	options.Write = func(store string, commit func() error) error {
 		w.writes.Add(1)
+		if hook := w.beforeWrite.Load(); hook != nil {
+			(*hook)(store)
+		}
 		return commit()
 	}
 	bubble.Run(t, options, func(t *testing.T, n *bubble.Network) {

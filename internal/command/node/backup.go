@@ -135,15 +135,15 @@ func backUpStopped(cmd *cobra.Command, config *node.Config, w io.Writer, finding
 }
 
 // withSettings adds the node's settings and secrets to a backup that is encrypted. Without a settings
-// file, it prefers those of the running node. The error says which of them cannot be read, and the function
-// is worth using even then.
+// file, or if the data folder has lost files, it prefers those of the running node. The error says which of
+// them cannot be read, and the function is worth using even then.
 func withSettings(
 	cmd *cobra.Command, folder backup.Folder, write func(io.Writer) error,
 ) (func(io.Writer) error, error) {
 	if len(folder.Recipients) == 0 {
 		return write, nil
 	}
-	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) {
+	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || dataIsMissing(cmd) {
 		if secrets := askSecrets(cmd, folder); secrets != nil {
 			return secrets.Before(write), nil
 		}
@@ -159,6 +159,11 @@ func withSettings(
 	}
 	secrets, err := config.BackupSecrets()
 	return secrets.Before(write), err
+}
+
+func dataIsMissing(cmd *cobra.Command) bool {
+	_, status, _, err := askStatus(cmd)
+	return err == nil && status.Machine.MissingData != ""
 }
 
 // askSecrets returns the secrets that the running node has loaded, or nil if it cannot supply them. The

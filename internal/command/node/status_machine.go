@@ -27,7 +27,11 @@ func (s *screen) storage() {
 		s.Addf(label, "%s, whose status this is", m.Process)
 		return
 	}
-	s.Addf("disk", "%s free of %s; the store has %s", amount.Bytes(m.DiskFree), amount.Bytes(m.DiskBytes), stored)
+	room := "data_dir cannot be measured"
+	if m.DiskBytes > 0 {
+		room = amount.Bytes(m.DiskFree) + " free of " + amount.Bytes(m.DiskBytes)
+	}
+	s.Addf("disk", "%s; the store has %s", room, stored)
 	switch {
 	case s.isMirror(): // it can fetch everything again
 	case m.LastBackup.IsZero():

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/backup"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/deadlink"
 	"mirnode/internal/moderation/block"
 	"mirnode/node/internal/server"
 	"mirnode/store/kv/postgres"
@@ -108,12 +109,11 @@ func (c *Config) Warnings() []string {
 func (c *Config) checkOwned() (faults error) {
 	for _, name := range []string{backup.LogFile, backup.AuditFile, backup.FeedFile, backup.AccountsFile} {
 		path := filepath.Join(c.DataDir, name)
-		target, _ := os.Readlink(path) // it is empty for anything but a link
-		switch err := unix.Access(path, unix.R_OK|unix.W_OK); {
-		case errors.Is(err, fs.ErrPermission):
+		if errors.Is(unix.Access(path, unix.R_OK|unix.W_OK), fs.ErrPermission) {
 			faults = errors.Join(faults, fmt.Errorf("data_dir: %s: permission denied: chown -R the folder", path))
-		case errors.Is(err, fs.ErrNotExist) && target != "":
-			faults = errors.Join(faults, fmt.Errorf("data_dir: %s is a link to %s, which is missing", path, target))
+		}
+		if err := deadlink.Check(path); err != nil {
+			faults = errors.Join(faults, fmt.Errorf("data_dir: %w", err))
 		}
 	}
 	return faults

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/deadlink"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
@@ -96,8 +97,13 @@ type File struct {
 // or not of this log.
 func Open(db *logdb.File, lastSeq uint64, options Options) (*File, error) {
 	x := newFile(db, options)
-	if _, err := os.Stat(x.Path); errors.Is(err, fs.ErrNotExist) && lastSeq > 0 && options.Shared == nil {
-		options.Logger.Warn("the index is missing: building it from log.db", "records", lastSeq)
+	if _, err := os.Stat(x.Path); errors.Is(err, fs.ErrNotExist) && options.Shared == nil {
+		if err := deadlink.Check(x.Path); err != nil { // a new index might fill the wrong disk
+			return nil, err
+		}
+		if lastSeq > 0 {
+			options.Logger.Warn("the index is missing: building it from log.db", "records", lastSeq)
+		}
 	}
 	err := x.open(lastSeq)
 	corrupt, _ := errors.AsType[*kv.CorruptError](err)
