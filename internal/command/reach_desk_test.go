@@ -82,6 +82,7 @@ func (p *troubledProxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case t.cut:
 		w.Header().Set("Content-Length", "1000")
+		w.Header().Set("Content-Type", "application/zstd") // only a backup is cut
 		fmt.Fprint(w, "the first few bytes")
 	case t.drop:
 		panic(http.ErrAbortHandler)

@@ -69,7 +69,7 @@ func TestAKeysRevocationIsSignedWithTheNodesTimeIfThatIsLater(t *testing.T) {
 			body, _ := io.ReadAll(r.Body)
 			if revocation, err := protocol.ParseIssuerKeyRevocation(body); err == nil {
 				signed <- revocation.Time
-				fmt.Fprintf(w, `{"recordHash":"00","body":%q}`, body)
+				fmt.Fprintf(w, `{"recordHash":"%x","body":%q}`, revocation.RecordHash(), body)
 				return
 			}
 			fmt.Fprintf(w, `{"issuer":{"id":%q},"keys":[{"fingerprint":%q,"revokedAt":"2026-01-01T00:00:00Z"}]}`, issuer, key)

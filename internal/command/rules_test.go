@@ -177,7 +177,7 @@ func TestAccidentsWithRealCommands(t *testing.T) {
 			sent <- string(body)
 		}
 		w.Header().Set("Content-Type", "application/json")
-		fmt.Fprintf(w, `{"network":"development","recordHash":"00","body":%q}`, body)
+		fmt.Fprintf(w, `{"network":"development","loggedOut":"account","recordHash":"00","body":%q}`, body)
 	}))
 	defer node.Close()
 	expect := func(out io.Writer, line string, wantCode int, wantMessage string) {

@@ -3,6 +3,8 @@ package cluster
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -11,13 +13,22 @@ import (
 	"time"
 
 	"mirnode/cluster"
+	"mirnode/protocol"
 )
 
 // TestDemoNamesTheFailedStep runs the demo with faulty nodes.
 func TestWalkTellsWhichStepFailed(t *testing.T) {
-	kept := func(w http.ResponseWriter, _ *http.Request) {
+	var id string
+	kept := func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		claim, err := protocol.ParseClaim(body)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		id = claim.ID()
 		w.WriteHeader(http.StatusCreated)
-		_, _ = w.Write([]byte(`{"claimId":"claim_x","verified":{"channels":["dns"]}}`))
+		fmt.Fprintf(w, `{"claimId":%q,"verified":{"channels":["dns"]}}`, id)
 	}
 	for _, test := range []struct {
 		name   string
@@ -34,7 +45,7 @@ func TestWalkTellsWhichStepFailed(t *testing.T) {
 				kept(w, r)
 				return
 			}
-			_, _ = w.Write([]byte(`{"claim":{"mir":1}}`))
+			fmt.Fprintf(w, `{"claimId":%q,"claim":{"mir":1}}`, id)
 		}, "the node returned different bytes from those that were submitted", 4},
 	} {
 		t.Run(test.name, func(t *testing.T) {
