@@ -1,0 +1,163 @@
+package clients_test
+
+import (
+	"crypto/ed25519"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"filippo.io/age"
+
+	"mirnode/internal/testkit/clustertest"
+	"mirnode/internal/testkit/proctest"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/protocol"
+)
+
+// finish runs a command in a folder, with the cluster's variables and further ones.
+func (s *shop) finish(command *exec.Cmd, dir string, variables ...string) (code int, output string) {
+	state := s.nodes.State()
+	command.Dir = dir
+	command.Env = []string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), "MIR_API_KEY=" + s.apiKey}
+	for _, variable := range state.Environment() {
+		command.Env = append(command.Env, variable[0]+"="+variable[1])
+	}
+	command.Env = append(command.Env, variables...)
+	out, err := command.CombinedOutput()
+	if command.ProcessState == nil {
+		s.t.Fatal(err)
+	}
+	return command.ProcessState.ExitCode(), string(out)
+}
+
+// testCommands runs the commands that read a stream, a list or a bare confirmation behind a proxy.
+func testCommands(t *testing.T, s *shop) {
+	program, err := clustertest.Program()
+	s.nodes.Must(err)
+	identity, err := age.GenerateX25519Identity()
+	s.nodes.Must(err)
+	stolen := newKey(t)
+	s.nodes.Publish(s.domain, stolen.Public().(ed25519.PublicKey))
+	stored, erased, listed := s.claim("one", s.key), s.claim("two", s.key), s.claim("three", s.key)
+	s.post("/claims", stored.Raw(), http.StatusCreated)
+	s.post("/claims", erased.Raw(), http.StatusCreated)
+	revocation, err := protocol.NewKeyRevocation(s.domain, protocol.Development, stolen)
+	s.nodes.Must(err)
+	s.post("/declarations/"+string(revocation.Kind()), revocation.Raw(), http.StatusCreated)
+	inputs := t.TempDir()
+	for name, content := range map[string][]byte{
+		"claim.json": listed.Raw(), "list.ndjson": listed.Raw(), "stolen.json": s.claim("four", stolen).Raw(),
+		"key.pem": []byte(s.pem(s.key)), "stolen.pem": []byte(s.pem(stolen)),
+	} {
+		s.nodes.Must(os.WriteFile(filepath.Join(inputs, name), content, 0o600))
+	}
+	fill := strings.NewReplacer("IN/", inputs+"/", "DOMAIN", s.domain, "ISSUER", s.id, "STORED", stored.ID(),
+		"ERASED", erased.ID(), "RECIPIENT", identity.Recipient().String())
+
+	const exports, backups = "html empty no-query cut", "html~admin~backup cut~admin~backup half~admin~backup headers-only~admin~backup"
+	for _, test := range []struct {
+		command, faults string
+		code            int
+		want, not       string // in the output behind a fault
+		honest          int    // the exit code without a fault
+	}{
+		{command: "audit export --out OUT/rows.ndjson", faults: exports, code: 3},
+		{command: "audit export --out OUT/rows.csv", faults: exports + " headers-only", code: 3},
+		{command: "admin audit export --out OUT/rows.ndjson", faults: exports, code: 3},
+		{command: "audit export --key-id key_0 --out OUT/none.ndjson", faults: "empty", code: 3},
+		{command: "audit tail", faults: exports, code: 3},
+		{command: "backup OUT", faults: backups, code: 3},
+		{command: "backup OUT --recipient RECIPIENT", faults: backups, code: 3},
+		{command: "claim list --domain DOMAIN --all --limit 1", faults: sameCursor, code: 3, want: "repeats an earlier page"},
+		{command: "events list --all", faults: sameCursor, code: 3, want: "repeats an earlier page"},
+		{command: "link list", faults: sameCursor, code: 3, want: "repeats an earlier page"},
+		{
+			command: "lookup IN/stolen.json --json", faults: "html~domains object~domains 404~domains", code: 1, honest: 1,
+			want: `"warning":"the node has not said whether the key was revoked`,
+		},
+		{command: "lookup STORED", faults: "prefix prefix~claims", code: 3, want: "the URL of a node?", not: "no public record"},
+		{command: "claim get STORED", faults: "prefix", code: 3, want: "the URL of a node?"},
+		{
+			command: "key revoke DOMAIN --key IN/stolen.pem --network development --yes", faults: "prefix",
+			code: 3, want: "the URL of a node?", not: "too old",
+		},
+		// The node is there, and lacks only this route.
+		{
+			command: "key revoke DOMAIN --key IN/stolen.pem --network development --yes",
+			faults:  "prefix~declarations", code: 1, want: "too old",
+		},
+		{command: "admin erase ERASED --reason x", faults: "object null " + otherID, code: 3, not: ": erased"},
+		{command: "admin forget DOMAIN", faults: "object", code: 3, not: ": forgotten"},
+		{
+			command: "erasure request STORED --key IN/key.pem --domain DOMAIN", code: 3, not: "is logged",
+			faults: "html~declarations object~declarations other-id~declarations",
+		},
+		{command: "claim submit IN/claim.json --json", faults: otherID, code: 3},
+		{command: "claim submit IN/list.ndjson", faults: otherID + " status-ok", code: 3, not: "1 accepted"},
+		{command: "issuer events start --private --issuer ISSUER", faults: "no-body", code: 3, want: "visibility"},
+	} {
+		public, private := newProxy(t, s.nodes.Node(0).URL), newProxy(t, s.nodes.Node(0).Operator)
+		behind := func(fault string) (code int, output string, kept []string) {
+			out := t.TempDir()
+			args := strings.Fields(strings.ReplaceAll(fill.Replace(test.command), "OUT", out))
+			code, output = s.finish(proctest.Command(t.Context(), t, program, args...), t.TempDir(),
+				"MIR_NODE="+public.url+"/"+fault, "MIR_OPERATOR="+private.url+"/"+fault)
+			kept, _ = filepath.Glob(filepath.Join(out, "*"))
+			return code, output, kept
+		}
+		for fault := range strings.FieldsSeq(test.faults) {
+			code, output, kept := behind(fault)
+			claimsSuccess := test.not != "" && strings.Contains(output, test.not)
+			if code != test.code || !strings.Contains(output, test.want) || claimsSuccess || len(kept) > 0 {
+				t.Errorf("mir %s behind the fault %q exited with %d, kept %q and printed\n%s\nwant %d, no file, %q and not %q",
+					test.command, fault, code, kept, output, test.code, test.want, test.not)
+			}
+		}
+		code, output, kept := behind("none")
+		if code != test.honest || strings.Contains(test.command, "OUT") != (len(kept) == 1) {
+			t.Errorf("mir %s without a fault exited with %d and kept %q, want %d\n%s", test.command, code, kept, test.honest, output)
+		}
+	}
+}
+
+// testManualsPrograms runs the manual's programs that write with an API key behind a proxy.
+func testManualsPrograms(t *testing.T, s *shop) {
+	dir := t.TempDir()
+	s.nodes.Must(
+		os.WriteFile(filepath.Join(dir, "key.pem"), []byte(s.pem(s.key)), 0o600),
+		os.WriteFile(filepath.Join(dir, "photo.jpg"), []byte("a picture"), 0o600),
+	)
+	event := []string{"4713", "transaction.completed", "2026-01-16T09:00:00Z"}
+	for _, program := range []struct {
+		page, file, runner string
+		args               []string
+	}{
+		{"guides/send-events.md", "send.php", testtier.Program(t, "php"), event},
+		{"guides/send-events.md", "send.mjs", proctest.NodeProgram(t), event},
+		{"reference/api.md", "say.mjs", proctest.NodeProgram(t), nil},
+	} {
+		page, err := os.ReadFile(filepath.Join("..", "..", "docs", program.page))
+		s.nodes.Must(err)
+		source := regexp.MustCompile("(?s)`" + program.file + "`:\n\n```\\w+\n(.*?)```").FindSubmatch(page)
+		if source == nil {
+			t.Fatalf("%s has no program called %s", program.page, program.file)
+		}
+		s.nodes.Must(os.WriteFile(filepath.Join(dir, program.file), source[1], 0o600))
+		p := newProxy(t, s.nodes.Node(0).URL)
+		for _, fault := range []string{"none", "html", "object", "301", "sign-in"} {
+			command := proctest.Command(t.Context(), t, program.runner, append([]string{program.file}, program.args...)...)
+			node := p.url + "/" + fault
+			code, output := s.finish(command, dir, "MIR_NODE="+node, "NODE="+node, "ISSUER="+s.id, "API_KEY="+s.apiKey)
+			if (code == 0) != (fault == "none") {
+				t.Errorf("%s behind the fault %q exited with %d, want 0 only without a fault\n%s", program.file, fault, code, output)
+			}
+		}
+		if p.leaks.Load() > 0 {
+			t.Errorf("%s took the API key to the log-in page", program.file)
+		}
+	}
+}

@@ -1,0 +1,71 @@
+// Calls every method of the class Client, first at the node and then behind each fault of a proxy. It reads its
+// settings from standard input, and prints a line for each failure.
+import { readFileSync } from "node:fs";
+import { Client, generateKey, importKey, signAssertion, signClaim, signRevocation } from "../../../pages/js/mir.js";
+
+const { url, apiKey, issuerId, domain, pem, faults, otherID } = JSON.parse(readFileSync(0, "utf8"));
+const key = await importKey(pem);
+const spare = await importKey(await generateKey());
+const subject = "ab".repeat(32);
+const hash = "CD".repeat(32); // the node answers in lower case
+const timestamp = new Date();
+const claim = await signClaim({ type: "mir.transaction.completed", domain, subject, timestamp }, key);
+const event = { userExternalId: "4711", eventType: "transaction.completed", occurredAt: timestamp };
+const signed = await signAssertion({ type: "ISSUED_BY", artifactHash: hash, issuerId, context: "Grüße 🙂" }, key);
+const assertionId = (await new Client(`${url}/none`, { apiKey }).createAssertion(signed)).assertion.id;
+const revocation = await signRevocation({ assertionId, issuerId }, key);
+
+// Each row has a method, its arguments, and the faults that it must notice besides the common ones.
+const calls = [
+  ["submitClaim", [claim], otherID],
+  ["sendEvent", [event]],
+  ["history", [{ subject }], otherID],
+  ["history", [{ userExternalId: "4711" }]],
+  ["createAssertion", [signed], otherID],
+  ["lookUp", [hash], otherID],
+  ["assertion", [assertionId], otherID],
+  ["changes", []],
+  ["revokeAssertion", [revocation], otherID],
+  ["registerKey", [issuerId, spare], otherID],
+];
+
+/** Returns the error of a call behind a fault, or null if it has succeeded. */
+function errorOf(fault, method, args) {
+  const client = new Client(`${url}/${fault}`, { apiKey });
+  return client[method](...args).then(
+    () => null,
+    (error) => error,
+  );
+}
+
+for (const [method, args, ...more] of calls) {
+  const refused = await errorOf("none", method, args);
+  if (refused) {
+    console.log(`${method} refused the node's own answer: ${refused}`);
+    continue;
+  }
+  for (const fault of [...faults, ...more]) {
+    const error = await errorOf(fault, method, args);
+    const hasOwnError = ["502", "prefix", "sign-in"].includes(fault);
+    if (!error) {
+      console.log(`${method} succeeded behind the fault ${fault}, want an error`);
+    } else if (!hasOwnError && !error.message.startsWith("something other than a node answered")) {
+      console.log(`${method} behind the fault ${fault} failed with "${error}", want it to say that no node answered`);
+    }
+  }
+}
+
+// The function that `keys` returns asks the node when a verifier calls it.
+const keysOf = (fault) => new Client(`${url}/${fault}`).keys()(domain);
+await keysOf("none");
+for (const fault of faults) {
+  await keysOf(fault).then(
+    () => console.log(`keys succeeded behind the fault ${fault}, want an error`),
+    () => {},
+  );
+}
+
+const tested = ["constructor", "request", "keys", ...calls.map(([method]) => method)];
+for (const method of Object.getOwnPropertyNames(Client.prototype)) {
+  if (!tested.includes(method)) console.log(`the method ${method} is not tested behind a proxy: add it to faults.mjs`);
+}
