@@ -179,20 +179,24 @@ func (a *Accounts) open(tx kv.Tx, token string) (*held, error) {
 	return &held{s, key[:accountBytes], key, owner}, err
 }
 
+// PeekSession returns the session of a token without counting that as a use, so it writes nothing and
+// does not prolong the session. The error is a refusal of kind Unauthenticated if the token opens none.
+func (a *Accounts) PeekSession(token string) (shown *Session, _ error) {
+	err := a.db.View(func(tx kv.Tx) error {
+		h, err := a.open(tx, token)
+		if err == nil {
+			shown = h.shown(h.owner, h.id, h.key)
+		}
+		return err
+	})
+	return shown, err
+}
+
 // Session returns the session of a token. It notes the use, and rotates the token of a browser once a
 // day: [Session.Token] is set then.
 func (a *Accounts) Session(token string) (*Session, error) {
-	var shown *Session
-	var due bool
-	err := a.db.View(func(tx kv.Tx) error {
-		h, err := a.open(tx, token)
-		if err != nil {
-			return err
-		}
-		shown, due = h.shown(h.owner, h.id, h.key), a.o.Now().Sub(h.Used) >= noteEvery
-		return nil
-	})
-	if err != nil || !due {
+	shown, err := a.PeekSession(token)
+	if err != nil || a.o.Now().Sub(shown.Used) < noteEvery {
 		return shown, err
 	}
 	err = a.db.Update(func(tx kv.Tx) error {

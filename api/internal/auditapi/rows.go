@@ -25,7 +25,7 @@ func (a *API) auditEvents(c *gin.Context) error {
 	if err != nil {
 		return err
 	}
-	owner, err := a.narrowToReader(c, &r)
+	admitted, err := a.narrowToReader(c, &r)
 	if err != nil {
 		return err
 	}
@@ -35,34 +35,45 @@ func (a *API) auditEvents(c *gin.Context) error {
 				return a.AppendRowPage(ctx, b, &r)
 			})
 	}
-	s, err := a.Auth.OpenStream(c, owner, RowFormats[r.Format])
-	if err == nil {
-		a.StreamRows(s, &r)
+	s, err := a.Auth.OpenStream(c, admitted.owner, RowFormats[r.Format])
+	if err != nil {
+		return err
 	}
-	return err
+	a.StreamRows(s, &r, func() ([]string, bool) {
+		again := RowRequest{Organisation: r.Organisation}
+		reader, err := a.narrowToReader(c, &again)
+		return again.Of, err == nil && reader == admitted
+	})
+	return nil
 }
 
-// narrowToReader finds out who sends a request, and narrows it to the rows that they may read. It
-// returns the organisation, or else the issuer, whose rows those are.
-func (a *API) narrowToReader(c *gin.Context, r *RowRequest) (owner string, _ error) {
+// rowReader says in which capacity somebody reads the access log.
+type rowReader struct {
+	owner      string // the organisation, or else the issuer, whose rows they read
+	issuerOnly bool   // they read only the rows about the issuer of their API key
+}
+
+// narrowToReader finds out who sends a request, and narrows it to the rows that they may read.
+func (a *API) narrowToReader(c *gin.Context, r *RowRequest) (rowReader, error) {
 	if r.Organisation != "" && a.Auth.HasSession(c) {
 		s, err := a.Auth.Session(c)
 		if err != nil {
-			return "", err
+			return rowReader{}, err
 		}
 		if err := a.Organisations.RowsForMember(&r.Query, s, r.Organisation); err != nil {
-			return "", err
+			return rowReader{}, err
 		}
-		return r.Organisation, a.Auth.LogReading(c, r.Organisation)
+		return rowReader{owner: r.Organisation}, a.Auth.LogReading(c, r.Organisation)
 	}
 	caller, err := a.Auth.CallerFor(c, hosted.ScopeAudit)
 	if p, ok := errors.AsType[*wire.Problem](err); ok && p.Status == http.StatusUnauthorized && a.Auth.HasSession(c) {
 		err = wire.Refuse(p.Status, "add ?organisation=ID (GET /orgs has yours), or send an API key", "%s", p.Message)
 	}
 	if err != nil {
-		return "", err
+		return rowReader{}, err
 	}
-	return caller.Payer, a.Organisations.RowsForKey(&r.Query, &caller, r.Organisation)
+	reader := rowReader{owner: caller.Payer, issuerOnly: caller.IssuerOnly}
+	return reader, a.Organisations.RowsForKey(&r.Query, &caller, r.Organisation)
 }
 
 // AppendRowPage appends a client.AuditPage, with the rows byte for byte.
@@ -86,40 +97,4 @@ func (r *RowRequest) appendRow(b []byte, row client.ProvenRow) []byte {
 		return append(b, proven...)
 	}
 	return append(b, row.Row...)
-}
-
-// StreamRows sends all rows, and closes the stream.
-func (a *API) StreamRows(s *wire.Stream, r *RowRequest) {
-	defer s.Close()
-	_ = a.Audit.Sync(s.Ctx) // as above
-	var piece []byte
-	if r.Format == "csv" {
-		piece = []byte(rowColumns)
-	}
-	if !r.limited {
-		r.Limit = wire.MaxPage
-	}
-	for ; ; piece = piece[:0] {
-		grown := a.Audit.Grown()
-		page, err := a.Audit.Read(s.Ctx, r.Query)
-		for _, row := range page.Rows {
-			if r.Format != "csv" {
-				piece = append(r.appendRow(piece, row), '\n')
-			} else if err == nil {
-				piece, err = appendCSV(piece, row)
-			}
-		}
-		if err != nil {
-			a.Logger.Error("the access log cannot be read", "error", err)
-		}
-		if err != nil || s.Ctx.Err() != nil || !s.Send(piece) {
-			panic(http.ErrAbortHandler) // the client must not take it for all
-		}
-		if r.From = page.Next; r.limited {
-			r.Limit -= len(page.Rows)
-		}
-		if r.Limit == 0 || !page.More && (!r.follow || !s.Await(grown, "\n")) {
-			return
-		}
-	}
 }

@@ -28,6 +28,8 @@ type Row struct {
 	billing    budget.Billing    // if it differs from the route's
 	session    string            // the ID of the session, or of the program's token
 	person     *accounts.Session // nil for an API key
+	newToken   string            // the session's token, if this request has rotated it
+	streaming  bool              // see [Authenticator.OpenStream]
 	addsNoData bool              // see [AddsNoData]
 	decided    bool              // whether the sender is admitted
 	refused    error             // why the sender is not admitted

@@ -84,6 +84,9 @@ func (a *Authenticator) rejectKey(c *gin.Context, err error) error {
 // ChargeRefused counts a refused request against the client's budget for reading. It counts against
 // none of the issuer's budgets: somebody with a stolen key must not lock out its owner.
 func (a *Authenticator) ChargeRefused(c *gin.Context, err error) error {
+	if isStreaming(c) {
+		return err
+	}
 	client, b := a.Wire.ClientKey(c), a.Limit.Read
 	refused := b.Spend(client, 1)
 	if b.MayShow(c.Writer.Header()) { // else the headers are about another budget

@@ -94,6 +94,7 @@ func DropCookie(c *gin.Context, name string) { SetCookie(c, name, "", -time.Seco
 func (a *Authenticator) KeepSession(c *gin.Context, s *accounts.Session) {
 	RowOf(c).setSession(s)
 	if s.Token != "" {
+		RowOf(c).newToken = s.Token
 		SetCookie(c, SessionCookie, s.Token, accounts.SessionLifetime)
 		SetCookie(c, MarkCookie, a.Accounts.MarkBrowser(s), accounts.MarkLifetime)
 	}

@@ -102,7 +102,7 @@ func (a *Authenticator) browserSession(c *gin.Context) (*accounts.Session, error
 
 func (a *Authenticator) findSession(c *gin.Context) (*accounts.Session, error) {
 	if scheme, token, ok := strings.Cut(c.GetHeader("Authorization"), " "); ok && strings.EqualFold(scheme, "Bearer") {
-		s, err := a.Accounts.Session(token)
+		s, err := a.openSession(c, token)
 		if RowOf(c).Keyed = true; err == nil {
 			RowOf(c).setSession(s)
 		}
@@ -115,7 +115,7 @@ func (a *Authenticator) findSession(c *gin.Context) (*accounts.Session, error) {
 	if err := a.CrossOrigin.Check(c.Request); err != nil {
 		return nil, wire.Refuse(http.StatusForbidden, "open /account on this node", "another site sent this request")
 	}
-	s, err := a.Accounts.Session(ReadCookie(c, SessionCookie))
+	s, err := a.openSession(c, ReadCookie(c, SessionCookie))
 	if err != nil {
 		return nil, err
 	}

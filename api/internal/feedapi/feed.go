@@ -57,14 +57,14 @@ func (a *API) ofFeed(status int, scope hosted.Scope, h feedHandler) wire.Handler
 
 // feedReader returns the reader that a request asks for. Without a cursor it begins with the events to
 // come if fromNow is set, and else with the first that is kept.
-func (a *API) feedReader(c *gin.Context, fromNow bool) (_ *feed.Reader, payer string, _ error) {
+func (a *API) feedReader(c *gin.Context, fromNow bool) (*feed.Reader, *hosted.Caller, error) {
 	values, err := wire.Parameters(c, "cursor", "types", "subject", "alerts")
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	caller, err := a.feedCaller(c, hosted.ScopeAudit)
 	if err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	filter := feed.Filter{Alerts: values.Get("alerts") == "true"}
 	if values.Has("types") {
@@ -79,17 +79,17 @@ func (a *API) feedReader(c *gin.Context, fromNow bool) (_ *feed.Reader, payer st
 	if text == "" && fromNow {
 		cursor = a.Feed.End()
 	}
-	return a.Feed.Reader(caller.Issuer, cursor, filter), caller.Payer,
+	return a.Feed.Reader(caller.Issuer, cursor, filter), &caller,
 		cmp.Or(err, wrong, a.Feed.CheckCursor(cursor), filter.Check(), values.OneOf("alerts", "true", "false"))
 }
 
 // streamFeed is GET /feed: Server-Sent Events.
 func (a *API) streamFeed(c *gin.Context) error {
-	reader, payer, err := a.feedReader(c, true)
+	reader, caller, err := a.feedReader(c, true)
 	if err != nil {
 		return err
 	}
-	s, err := a.Auth.OpenStream(c, payer, "text/event-stream")
+	s, err := a.Auth.OpenStream(c, caller.Payer, "text/event-stream")
 	if err != nil {
 		return err
 	}
@@ -101,6 +101,10 @@ func (a *API) streamFeed(c *gin.Context) error {
 		if err != nil {
 			return err
 		}
+		// This comes after the reading, so that nothing is sent that happened after access ended.
+		if !a.mayStillRead(c, caller) {
+			return nil
+		}
 		var piece []byte
 		for _, e := range events {
 			piece, sent = fmt.Appendf(piece, "id: %s\ndata: %s\n\n", e.ID, e.JSON), e.Cursor
@@ -111,6 +115,12 @@ func (a *API) streamFeed(c *gin.Context) error {
 		open = len(piece) == 0 || s.Send(piece)
 	}
 	return nil
+}
+
+// mayStillRead reports whether the request of an open stream would be admitted again, for the same payer.
+func (a *API) mayStillRead(c *gin.Context, admitted *hosted.Caller) bool {
+	caller, err := a.feedCaller(c, hosted.ScopeAudit)
+	return err == nil && caller.Payer == admitted.Payer
 }
 
 // pageFeed is GET /feed/events.

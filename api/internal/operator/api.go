@@ -102,7 +102,7 @@ type Status interface {
 // Rows sends rows of the access log.
 type Rows interface {
 	AppendRowPage(ctx context.Context, b []byte, r *auditapi.RowRequest) ([]byte, error)
-	StreamRows(s *wire.Stream, r *auditapi.RowRequest)
+	StreamRows(s *wire.Stream, r *auditapi.RowRequest, owners func() (_ []string, allowed bool))
 }
 
 // API has the operator's handlers. It is safe for concurrent use. The fields that api.Options has

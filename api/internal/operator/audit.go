@@ -16,9 +16,8 @@ import (
 // adminAuditEvents is GET /admin/audit/events: everybody's rows.
 func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
 	r, err := auditapi.ReadRowRequest(request.URL.RawQuery)
-	if r.All = r.Organisation == ""; !r.All {
-		a.Organisations.RowsOf(&r.Query, r.Organisation)
-	}
+	r.All = r.Organisation == ""
+	r.Of = a.ownersIn(r.Organisation)
 	if a.Audit == nil {
 		err = refusal.ErrNoAccessLog
 	}
@@ -26,7 +25,7 @@ func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
 		var s *wire.Stream
 		if s, err = a.Wire.OpenStream(w, request, "", auditapi.RowFormats[r.Format]); err == nil {
 			a.logOperator(request, http.StatusOK)
-			a.Rows.StreamRows(s, &r)
+			a.Rows.StreamRows(s, &r, func() ([]string, bool) { return a.ownersIn(r.Organisation), true })
 			return
 		}
 	}
@@ -37,6 +36,15 @@ func (a *API) adminAuditEvents(w http.ResponseWriter, request *http.Request) {
 		page, err := a.Rows.AppendRowPage(request.Context(), nil, &r)
 		return json.RawMessage(page), err
 	})(w, request)
+}
+
+// ownersIn returns whose rows belong to an organisation at present, and nil for "".
+func (a *API) ownersIn(organisation string) []string {
+	var q audit.Query
+	if organisation != "" {
+		a.Organisations.RowsOf(&q, organisation)
+	}
+	return q.Of
 }
 
 // adminAuditRoot is POST /admin/audit/root.

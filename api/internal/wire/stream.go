@@ -25,12 +25,11 @@ func (srv *Server) EndStreams() { srv.streams.end() }
 
 // Stream is an answer that is sent piece by piece.
 type Stream struct {
-	w       http.ResponseWriter
-	Ctx     context.Context
-	ending  <-chan struct{}
-	Allowed func() bool // the client may still read
-	beat    *time.Ticker
-	Close   func()
+	w      http.ResponseWriter
+	Ctx    context.Context
+	ending <-chan struct{}
+	beat   *time.Ticker
+	Close  func()
 }
 
 // OpenStream begins an answer, unless the payer or the node has too many open. The caller calls
@@ -52,10 +51,7 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request, payer, con
 	}
 	all.open++
 	all.of[payer]++
-	s := &Stream{
-		w: w, Ctx: r.Context(), ending: all.ending.Done(), Allowed: func() bool { return true },
-		beat: time.NewTicker(heartbeat),
-	}
+	s := &Stream{w: w, Ctx: r.Context(), ending: all.ending.Done(), beat: time.NewTicker(heartbeat)}
 	s.Close = func() {
 		s.beat.Stop()
 		all.mu.Lock()
@@ -82,20 +78,17 @@ func (s *Stream) Send(piece []byte) bool {
 	return err == nil
 }
 
-// Await waits for ready, and sends idle from time to time. It reports whether the stream goes on.
+// Await waits for ready, or sends idle once the next heartbeat is due. It reports whether the stream goes
+// on. Since it returns after each heartbeat, the caller also notices on a quiet stream that access has ended.
 func (s *Stream) Await(ready <-chan struct{}, idle string) bool {
-	for {
-		select {
-		case <-ready:
-			return s.Allowed()
-		case <-s.beat.C:
-			if !s.Allowed() || !s.Send([]byte(idle)) {
-				return false
-			}
-		case <-s.Ctx.Done():
-			return false
-		case <-s.ending:
-			return false
-		}
+	select {
+	case <-ready:
+		return true
+	case <-s.beat.C:
+		return s.Send([]byte(idle))
+	case <-s.Ctx.Done():
+		return false
+	case <-s.ending:
+		return false
 	}
 }
