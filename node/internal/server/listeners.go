@@ -41,6 +41,7 @@ type Options struct {
 
 	ClockOffset time.Duration // shifts the Date header of public answers
 	Logger      *slog.Logger
+	LogClients  bool // log the addresses of failed connections
 }
 
 // Listeners are the listeners of one process. The zero value has none. Connections wait from the
@@ -72,7 +73,7 @@ func (l *Listeners) bindPublic(ctx context.Context, o Options, routes Routes) er
 	}
 	// The limit for each client comes first, so that closed connections take no shared slot.
 	listener = netutil.LimitListener(limitPerClient(listener, o.ConnectionsPerClient, o.Proxies), o.Connections)
-	l.public = l.add(listener, withShiftedDate(routes.Handler(), o.ClockOffset), o.Logger)
+	l.public = l.add(listener, withShiftedDate(routes.Handler(), o.ClockOffset), o)
 	if len(o.Proxies) > 0 {
 		l.public.http.IdleTimeout = proxiedIdleTime
 	}
@@ -94,7 +95,7 @@ func (l *Listeners) bindMetrics(ctx context.Context, o Options, routes Routes) e
 	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		routes.Metrics(o.MetricsToken()).ServeHTTP(w, r)
 	})
-	metrics := l.add(netutil.LimitListener(listener, operatorConnections), handler, o.Logger)
+	metrics := l.add(netutil.LimitListener(listener, operatorConnections), handler, o)
 	if o.Certificates != nil && !o.MetricsInClear {
 		metrics.useTLS(o.Certificates)
 	}
@@ -109,13 +110,13 @@ func (l *Listeners) bindOperator(ctx context.Context, o Options, routes Routes) 
 	if err != nil {
 		return err
 	}
-	l.operator = l.add(netutil.LimitListener(listener, operatorConnections), routes.Operator(), o.Logger)
+	l.operator = l.add(netutil.LimitListener(listener, operatorConnections), routes.Operator(), o)
 	l.operator.http.WriteTimeout = profileTime
 	return nil
 }
 
-func (l *Listeners) add(listener net.Listener, handler http.Handler, logger *slog.Logger) *server {
-	s := &server{http: newHTTPServer(handler, logger), listener: listener}
+func (l *Listeners) add(listener net.Listener, handler http.Handler, o Options) *server {
+	s := &server{http: newHTTPServer(handler, connectionLog(o.Logger, o.LogClients)), listener: listener}
 	l.all = append(l.all, s)
 	return s
 }

@@ -60,7 +60,7 @@ func NewRelay(nodeKey ed25519.PrivateKey, logger *slog.Logger) (*Relay, error) {
 			TLSHandshakeTimeout: headerTime, ResponseHeaderTimeout: writeTime, IdleConnTimeout: idleTime / 2,
 			MaxIdleConnsPerHost: 256, DisableCompression: true,
 		},
-		ErrorLog: connectionLog(logger),
+		ErrorLog: connectionLog(logger, false),
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
 			TryAgain(w, "the process that leads this node does not answer at its store.listen")
 		},
@@ -173,7 +173,7 @@ func (l *Listeners) BindRelay(ctx context.Context, relay *Relay, receiver Receiv
 		return "", fmt.Errorf("store.listen: %w", err)
 	}
 	listener = tls.NewListener(netutil.LimitListener(listener, receiver.Connections), relay.tls)
-	l.add(listener, http.HandlerFunc(receiver.serve), relay.logger)
+	l.add(listener, http.HandlerFunc(receiver.serve), Options{Logger: relay.logger})
 	return listener.Addr().String(), nil
 }
 

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"log"
-	"log/slog"
 	"net"
 	"net/http"
 	"time"
@@ -58,7 +57,7 @@ func (s *server) shutdown(ctx context.Context) error {
 	return err
 }
 
-func newHTTPServer(handler http.Handler, logger *slog.Logger) *http.Server {
+func newHTTPServer(handler http.Handler, errorLog *log.Logger) *http.Server {
 	return &http.Server{
 		Handler:           handler,
 		ReadHeaderTimeout: headerTime,
@@ -70,12 +69,6 @@ func newHTTPServer(handler http.Handler, logger *slog.Logger) *http.Server {
 			MaxConcurrentStreams: maxStreams, SendPingTimeout: idleTime, PingTimeout: headerTime,
 			WriteByteTimeout: writeTime,
 		},
-		ErrorLog: connectionLog(logger),
+		ErrorLog: errorLog,
 	}
-}
-
-// connectionLog logs at the debug level, because the errors of net/http are about clients that
-// disconnect, and an operator cannot correct them.
-func connectionLog(logger *slog.Logger) *log.Logger {
-	return slog.NewLogLogger(logger.Handler(), slog.LevelDebug)
 }

@@ -57,6 +57,6 @@ func (c Effective) Listeners() (server.Options, error) {
 		Metrics: c.Metrics.Listen, MetricsToken: c.Metrics.rotating(token),
 		MetricsInClear: onLoopback(c.Metrics.Listen),
 		Connections:    c.Limits.Connections, ConnectionsPerClient: c.Limits.ConnectionsPerClient, Proxies: proxies,
-		ClockOffset: c.ClockOffset,
+		ClockOffset: c.ClockOffset, LogClients: c.Log.Clients,
 	}, nil
 }
