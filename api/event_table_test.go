@@ -40,6 +40,9 @@ func TestEventTables(t *testing.T) {
 		{"an apostrophe", "/events", event("'81", "account.created", at), 400, []string{"apostrophe"}},
 		{"a formula", "/events", event("=A2", "account.created", at), 400, []string{"formula"}},
 		{"an invisible character", "/events", event("8\u200b1", "account.created", at), 400, []string{"invisible"}},
+		{"a masked customer", "/events", event("a***1", "account.created", at), 400, []string{"is masked", "one person"}},
+		{"an event in a wrapper", "/events", `{"events":[` + event("4711", "account.created", at) + `]}`, 400, []string{"events", "member"}},
+		{"a deeply nested event", "/events", `{"a":` + strings.Repeat("[", 9) + strings.Repeat("]", 9) + `}`, 400, []string{"nested too deeply"}},
 		{"a deleted customer", "/events", event("deleted@site.invalid", "account.created", at), 400, []string{"one person"}},
 		{"Excel's first day", "/events", event("81", "account.created", "1899-12-30T00:00:00Z"), 400, []string{"missing date"}},
 	} {

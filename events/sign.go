@@ -180,6 +180,10 @@ func checkNewUser(id string) error {
 		return invalid("leave the event out, because all such users would count as one person",
 			"userExternalId is a placeholder for a deleted or unknown customer")
 	}
+	if userid.Masked(id) {
+		return invalid("send the whole ID or leave the event out, because such users would count as one person",
+			"userExternalId is masked")
+	}
 	if damage := userid.Damage(id); damage != "" {
 		return invalid("send only the ID", "userExternalId "+damage)
 	}

@@ -137,7 +137,8 @@ func eventsError(err error, rows int) error {
 	return nil
 }
 
-var eventLimits = strictjson.Limits{Depth: 2, Values: 16}
+// eventLimits are wider than an event needs, so that a wrapper around one is refused by the name of its member.
+var eventLimits = strictjson.Limits{Depth: 6, Values: 128}
 
 func readEvent(document []byte) (row partner.Row) {
 	if len(document) > maxEventBytes {
@@ -151,8 +152,7 @@ func readEvent(document []byte) (row partner.Row) {
 func parseEvent(event *events.Event, document []byte) error {
 	v, err := strictjson.Parse(document, eventLimits)
 	if err != nil {
-		return &wire.Problem{Status: http.StatusBadRequest, Hint: eventHint, Cause: err,
-			Message: "the event is not valid JSON, or has a duplicate member"}
+		return &wire.Problem{Status: http.StatusBadRequest, Hint: eventHint, Cause: err, Message: whyUnreadable(err)}
 	}
 	if v.Kind() != strictjson.Object {
 		return wire.BadRequest(eventHint, "the event is %s, but must be an object", v.Kind())
@@ -180,6 +180,19 @@ func parseEvent(event *events.Event, document []byte) error {
 			"%s is in January 1970, so a number of seconds was taken for milliseconds", memberAt)
 	}
 	return complete(event)
+}
+
+// whyUnreadable words an error of the parser without quoting the event, which may name a person.
+func whyUnreadable(err error) string {
+	switch {
+	case errors.Is(err, strictjson.ErrTooDeep):
+		return "the event is nested too deeply"
+	case errors.Is(err, strictjson.ErrTooMany):
+		return "the event has too many values"
+	case errors.Is(err, strictjson.ErrDuplicateName):
+		return "the event has a duplicate member"
+	}
+	return "the event is not valid JSON"
 }
 
 // notText is the error for a member whose value is no text.

@@ -21,6 +21,8 @@ var (
 	deleted = lazyregexp.New(
 		`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
 			`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
+	mask       = lazyregexp.New(`[*＊•]{2}`)
+	padded     = lazyregexp.New(`^[\w+/-]{22,}\*\*$`) // base64, as some log-in services write it
 	exponent   = lazyregexp.New(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
 	quoted     = lazyregexp.New(`^(["“”„«»].*["“”«»]|'.*')$`)
 	apostrophe = lazyregexp.New(`^'\S*[0-9]\S*$`) // but not 't Hooft
@@ -56,6 +58,12 @@ func Decimals(id string) bool { return decimals.MatchString(id) }
 // Deleted reports whether a text is what shops and reports write where a customer was removed or
 // never known, such as deleted@site.invalid or (none).
 func Deleted(id string) bool { return strings.ContainsAny(id, "([<@'") && deleted.MatchString(id) }
+
+// Masked reports whether a text is an ID of which a marketplace has hidden some or all characters, such
+// as a***1. Many users look the same behind such a mask.
+func Masked(id string) bool {
+	return strings.ContainsAny(id, "*＊•") && mask.MatchString(id) && !padded.MatchString(id)
+}
 
 // Damage describes what a spreadsheet or copying has done to an ID, so that it would give another
 // subject than the ID itself. The description continues a sentence that begins with "the ID", and

@@ -28,6 +28,9 @@ func CheckID(id string) *Fault {
 	case userid.Guest(id), userid.Deleted(id):
 		return faultIn(ReasonGuest, id, "{} is a placeholder for a guest: all guests would become one person",
 			"Remove the row.")
+	case userid.Masked(id):
+		return faultIn(ReasonGuest, id, "the ID {} is masked: all users with that mask would become one person",
+			"Export the whole IDs, or remove the row.")
 	case userid.Shortened(id):
 		return faultIn(ReasonID, id, "the ID {} is a number that a spreadsheet shortened: its last digits are lost",
 			exportAsText+" from where the numbers are whole.")

@@ -36,6 +36,8 @@ const guest = anyOf(
   ],
   "i",
 );
+/** Matches an ID with hidden characters, but not base64 that is padded with asterisks. */
+const masked = /^(?![\w+/-]{22,}\*\*$).*[*＊•]{2}/s;
 const damaged = anyOf([
   String.raw`NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined|\[object Object\]`,
   String.raw`#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}\d/_]*\s?[!?]|#{3,}|Err:\d{3}`,
@@ -64,7 +66,7 @@ export const cellAt = (cells, column) => cells?.[column]?.trim() ?? "";
 /** @param {string} id @param {Choices} choices */
 function checkUser(id, choices) {
   if (damaged.test(id) && !/^'[-–—]+$/.test(id)) throw new Fault("id");
-  if (guest.test(id)) throw new Fault("guest");
+  if (guest.test(id) || masked.test(id)) throw new Fault("guest");
   if (!choices.realIds && (placeholder.test(id) || placeholderWord.test(id))) throw new Fault("placeholder");
   if (!choices.formattedIds && groupedNumber.test(id)) throw new Fault("formatted");
 }
