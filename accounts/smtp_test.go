@@ -89,7 +89,8 @@ func TestSMTP(t *testing.T) {
 		{name: "an unknown certificate", password: "secret", known: x509.NewCertPool(), advice: "extra_ca_file"},
 		{name: "a relay without TLS", loopback: "localhost", plain: true, password: "secret", sent: true},
 		{name: "a relay with another certificate", loopback: "127.0.0.1", password: "secret", sent: true},
-		{name: "such a relay with smtps", loopback: "localhost", direct: true, password: "secret", sent: true},
+		{name: "a relay at an IPv6 address", loopback: "::ffff:127.0.0.1", plain: true, password: "secret", sent: true},
+		{name: "a relay with smtps and another certificate", loopback: "localhost", direct: true, password: "secret", sent: true},
 		{name: "smtps at a STARTTLS port", wrongScheme: true, known: known, advice: "try smtp://"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
