@@ -170,6 +170,9 @@ func (p *Pending) Write(data []byte) (int, error) {
 // Open opens the new content for reading, for example to lock the file before others can see it.
 func (p *Pending) Open() (*os.File, error) { return p.dir.OpenFile(p.unfinished, os.O_RDONLY, 0) }
 
+// Stat describes the new file, which shows whether it has got the old one's owner and group.
+func (p *Pending) Stat() (fs.FileInfo, error) { return p.file.Stat() }
+
 // Commit puts the new content in the place of the old, and returns when that is durable.
 func (p *Pending) Commit() error {
 	if err := cmp.Or(p.file.Sync(), p.file.Close()); err != nil {

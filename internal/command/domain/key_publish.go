@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/discovery"
-	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/protocol"
@@ -37,7 +36,8 @@ func newKeyPublishCommand() *cobra.Command {
 		Short: "Print what to publish for a key: the DNS record, the mir.json document, or both",
 		Long: "Prints the exact TXT record and the exact mir.json document that publish a domain's key. One of them\n" +
 			"is enough, but both are better. Nothing is sent: add the record to your DNS, and the document to your\n" +
-			"web server. If the web server or a node serves a file on this machine, --merge FILE --write updates it.",
+			"web server. If the web server or a node serves a file on this machine, --merge FILE --write updates it.\n" +
+			"That puts a new file in its place, so a container must mount the folder, and not the file alone.",
 		Example: `  mir key publish shop.example.com
   mir key publish shop.example.com --format dns >> zone.db
   mir key publish shop.example.com --merge .well-known/mir.json --write`,
@@ -135,8 +135,8 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 		}
 	}
 	if flags.write {
-		if err := atomicfile.ReplaceFile(flags.merge, p.WellKnown.Document, 0o644); err != nil {
-			return cli.WithHint("--write must create a file in the same folder, and rename it: "+err.Error(), editYourself)
+		if err := replaceDocument(flags.merge, p.WellKnown.Document); err != nil {
+			return err
 		}
 		p.WellKnown.Written = flags.merge
 	}

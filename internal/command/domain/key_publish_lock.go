@@ -5,6 +5,7 @@ package domain
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"syscall"
 	"time"
@@ -58,4 +59,19 @@ func unkeptProperties(path string, info os.FileInfo) (lost []string) {
 		lost = append(lost, "it has an access control list")
 	}
 	return lost
+}
+
+// lostAccess says how a new file differs from the old one in who may use it, or returns "". The group matters
+// only if its permissions differ from everybody else's.
+func lostAccess(old, replacement os.FileInfo) string {
+	was, is := old.Sys().(*syscall.Stat_t), replacement.Sys().(*syscall.Stat_t)
+	ofGroup := old.Mode().Perm() >> 3 & 0o7
+	ofOthers := old.Mode().Perm() & 0o7
+	switch {
+	case was.Uid != is.Uid:
+		return "its owner would change"
+	case was.Gid != is.Gid && ofGroup != ofOthers:
+		return fmt.Sprintf("it belongs to the group %d, which only that group's members and root can keep", was.Gid)
+	}
+	return ""
 }

@@ -10,3 +10,5 @@ import (
 func lockDocument(context.Context, string) (release func(), _ error) { return func() {}, nil }
 
 func unkeptProperties(string, os.FileInfo) []string { return nil }
+
+func lostAccess(_, _ os.FileInfo) string { return "" }

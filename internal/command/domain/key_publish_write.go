@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
 )
@@ -49,10 +50,46 @@ func checkNothingIsLost(cmd *cobra.Command, path string, info os.FileInfo) error
 		return fmt.Errorf("--merge %s: %w", path, err)
 	}
 	if lost := slices.Concat(document.Problems, unknownMembers(data), unkeptProperties(path, info)); len(lost) > 0 {
-		return cli.WithHint(fmt.Sprintf("--write cannot replace %s without a loss (%s), so nothing was changed", path,
-			lost[0]), editYourself)
+		return refuseLoss(path, lost[0])
 	}
 	return nil
+}
+
+func refuseLoss(path, loss string) error {
+	return cli.WithHint(fmt.Sprintf("--write cannot replace %s without a loss (%s), so nothing was changed", path, loss),
+		editYourself)
+}
+
+// replaceDocument puts a new file in the place of the document, unless the system has given that file an owner
+// or a group which would lock a reader out.
+func replaceDocument(path string, document []byte) error {
+	old, err := os.Stat(path)
+	if err != nil {
+		return fmt.Errorf("--merge: %w", err)
+	}
+	pending, err := atomicfile.Begin(path, old.Mode().Perm())
+	if err != nil {
+		return cannotReplace(err)
+	}
+	defer pending.Discard()
+	replacement, err := pending.Stat()
+	if err != nil {
+		return cannotReplace(err)
+	}
+	if loss := lostAccess(old, replacement); loss != "" {
+		return refuseLoss(path, loss)
+	}
+	if _, err := pending.Write(document); err != nil {
+		return cannotReplace(err)
+	}
+	if err := pending.Commit(); err != nil {
+		return cannotReplace(err)
+	}
+	return nil
+}
+
+func cannotReplace(err error) error {
+	return cli.WithHint("--write must create a file in the same folder, and rename it: "+err.Error(), editYourself)
 }
 
 // unknownMembers describes the members of a valid key document that are not part of the protocol.
