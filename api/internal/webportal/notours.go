@@ -35,8 +35,8 @@ type notOurs struct {
 	Since     time.Time // the suggested date
 	Signers   []string
 	Reports   []disown.Report
-	Counts    bool // one of the reports counts
-	TooLate   bool // the one that gives the date leaves some of the key's records out
+	Counts    bool   // one of the reports counts
+	Uncovered string // says so if the one that gives the date leaves some of the key's records out
 }
 
 // Frame returns the page as the portal's frame needs it.
@@ -85,7 +85,7 @@ func (a *API) notOursPage(c *gin.Context, v *portal.View) error {
 	for _, n := range page.Reports {
 		if n.CoversAll() {
 			page.Counts = true
-			page.TooLate = n.Misses(use)
+			page.Uncovered = n.Uncovered(use)
 		}
 	}
 	return a.People.WritePage(c, http.StatusOK, notOursTab+".html", page)

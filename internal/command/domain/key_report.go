@@ -196,9 +196,10 @@ func noteReport(cmd *cobra.Command, notice *protocol.KeyCompromise) {
 		}
 		cli.Note(cmd, "%s", n.Explain())
 		k.noteVouching(n)
+		if uncovered := n.Uncovered(k.Use); uncovered != "" {
+			cli.Note(cmd, "%s", uncovered)
+		}
 		switch {
-		case n.Misses(k.Use):
-			cli.Note(cmd, "%s", words.Text("not-ours.late"))
 		case n.CoversAll():
 		case n.Theft != nil, lacksLink(n):
 			stolen.Key{Domain: notice.Domain, Fingerprint: k.fingerprint, Since: n.Since}.NoteClaims(cmd, k.node)

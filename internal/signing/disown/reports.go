@@ -3,6 +3,7 @@ package disown
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"mirnode/client"
 	"mirnode/words"
@@ -61,9 +62,9 @@ func (r Report) Explain() string {
 	case r.CoversAll() && r.unseen:
 		return words.Text("not-ours.unseen")
 	case r.CoversAll():
-		return words.Text("not-ours.counts")
+		return words.Text("not-ours.counts", r.countsFrom()) + r.whyLater()
 	case r.Theft != nil:
-		return words.Text("not-ours.counts.issuers", strings.Join(r.Theft.Issuers, ", "))
+		return words.Text("not-ours.counts.issuers", strings.Join(r.Theft.Issuers, ", "), r.countsFrom()) + r.whyLater()
 	case r.replaced && (r.Linked || r.Disowns):
 		return words.Text("not-ours.replaced")
 	case r.Linked, r.Disowns, r.SignerRevoked && r.Unmet == "":
@@ -74,11 +75,35 @@ func (r Report) Explain() string {
 	return words.Text("not-ours.unlinked")
 }
 
-// Misses reports whether the report disowns a key, but has a date that leaves out some of what the key
-// has signed. use may be nil.
-func (r Report) Misses(use *client.KeyUse) bool {
-	if use == nil || r.Theft == nil || r.Theft.Basis != client.BasisOlder {
-		return false
+// isPostponed reports whether the node counts the report from a later time than the one that it gives.
+func (r Report) isPostponed() bool { return r.Theft.Since.After(r.Since) }
+
+// countsFrom returns the first whole second from which the report covers everything.
+func (r Report) countsFrom() string {
+	return r.Theft.Since.Add(time.Second - 1).UTC().Format(time.RFC3339)
+}
+
+func (r Report) whyLater() string {
+	if r.isPostponed() {
+		return " " + words.Text("not-ours.counts.later")
 	}
-	return slices.ContainsFunc(use.Records, func(s client.SignedRecord) bool { return s.LoggedAt.Before(r.Since) })
+	return ""
+}
+
+// Uncovered says that the key has signed records before the time from which the report counts, and whether
+// another date would help. It returns "" if there are none, or if the report does not count. use may be nil.
+func (r Report) Uncovered(use *client.KeyUse) string {
+	if use == nil || r.Theft == nil {
+		return ""
+	}
+	isOlder := func(record client.SignedRecord) bool { return record.LoggedAt.Before(r.Theft.Since) }
+	switch {
+	case !slices.ContainsFunc(use.Records, isOlder):
+		return ""
+	case r.isPostponed():
+		return words.Text("not-ours.beyond", r.countsFrom())
+	case r.Theft.Basis == client.BasisOlder:
+		return words.Text("not-ours.late")
+	}
+	return words.Text("not-ours.earlier", r.countsFrom())
 }
