@@ -102,6 +102,8 @@ func OpenNames(o NamesOptions) (*Names, error) {
 			DNSListen:   netip.AddrPortFrom(o.Address, o.DNSPort).String(),
 			HTTPSListen: netip.AddrPortFrom(o.Address, o.HTTPSPort).String(),
 			Authority:   n.authority, Logger: o.Logger,
+			RealNameNote: "this answer comes from the DNS of a local `mir cluster`, which knows no real domains; " +
+				"for those, use a shell without the cluster's variables",
 		})
 		if err != nil {
 			return nil, err

@@ -56,6 +56,11 @@ func findings(r *Report) []Finding {
 		}
 		list = append(list, Finding{Level: Fail, Message: text, Fix: recordFix(r.Domain, nil)})
 	}
+	for i, f := range list {
+		if f.Channel == protocol.WellKnown && f != document { // whose detail has the redirect already
+			list[i].Message = r.WellKnown.Locate(f.Message)
+		}
+	}
 	return list
 }
 
@@ -232,13 +237,37 @@ func warnings(r *Report, k protocol.DomainKey) []string {
 // look-up.
 func reportText(r *Report, now time.Time) string {
 	text := fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
-		"check it with `mir domain check %s`; asked %s ago, %s: %s; %s: %s",
-		r.Domain, r.Domain, age(now.Sub(r.FetchedAt)), r.WellKnown.Where, publicDetail(&r.WellKnown),
-		r.DNS.Where, publicDetail(&r.DNS))
+		"check it with `mir domain check %s`; %sasked %s ago, %s: %s; %s: %s",
+		r.Domain, r.Domain, fingerprintAdvice(r.Keys), age(now.Sub(r.FetchedAt)), r.WellKnown.Where,
+		publicDetail(&r.WellKnown), r.DNS.Where, publicDetail(&r.DNS))
+	if r.Missing && len(r.DNS.Notes) > 0 {
+		text += "; the resolver reports: " + strings.Join(r.DNS.Notes, "; ")
+	}
 	if r.WellKnown.Status == StatusRefused {
 		text += "; " + splitDNS
 	}
 	return text
+}
+
+// maxShownKeys bounds the fingerprints in a hint.
+const maxShownKeys = 4
+
+// fingerprintAdvice continues the hint for a key that was not found, in case it is published and only its fingerprint
+// is wrong. It is empty for a domain without keys.
+func fingerprintAdvice(keys []protocol.DomainKey) string {
+	if len(keys) == 0 {
+		return ""
+	}
+	var shown []string
+	for _, key := range keys[:min(len(keys), maxShownKeys)] {
+		shown = append(shown, key.Fingerprint)
+	}
+	list := strings.Join(shown, ", ")
+	if more := len(keys) - len(shown); more > 0 {
+		list += fmt.Sprintf(" and %d more", more)
+	}
+	return "if it is published, correct its fingerprint, which is the SHA-256 of the key's 32 raw bytes " +
+		"(the domain publishes " + list + "); "
 }
 
 // splitDNS is the advice for a domain whose address is not public.

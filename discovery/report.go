@@ -69,6 +69,7 @@ type ChannelReport struct {
 	Excused []string
 
 	cause          string   // well-known document: the fault of its server, if any, without private details
+	redirectedTo   string   // well-known document: the last URL that was requested, unless that is Where
 	page           bool     // well-known document: the server returned a web page instead
 	unlimited      bool     // well-known document: it has no cache lifetime
 	noName         bool     // well-known document: the domain does not exist in DNS
@@ -80,6 +81,15 @@ type ChannelReport struct {
 	bare           bool     // DNS replied with no records, no SOA and no authority
 	lastKeys       []string // the fingerprints in the channel's last answer that counted
 	slip           *slip    // well-known document: what could not be used; nil in a finished report
+}
+
+// Locate adds to a message about the channel where its request has ended, if it was redirected. Otherwise it
+// returns the message unchanged.
+func (c ChannelReport) Locate(message string) string {
+	if c.redirectedTo == "" {
+		return message
+	}
+	return message + " (after a redirect to " + c.redirectedTo + ")"
 }
 
 // Report is what a domain publishes. It is shared: callers must not change it.

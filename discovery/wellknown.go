@@ -51,6 +51,7 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 	}
 	setDocumentHeader(request)
 	answer, err := d.http.Do(request)
+	c.redirectedTo = redirectTarget(request, answer, err)
 	if err != nil {
 		status, detail, chain := fetchFault(err, domain)
 		c.Notes, c.cause = chain, serverFault(err)
@@ -71,9 +72,6 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 	defer func() { _ = answer.Body.Close() }() // read to its end or given up
 	if status, detail := headerFault(answer); status != "" {
 		c.cause = detail
-		if at := answer.Request.URL; status == StatusUnreachable && redirectedToPage(answer) {
-			detail += " (it redirects to " + clip(at.Redacted()) + ")"
-		}
 		if answer.StatusCode != http.StatusOK || status != StatusInvalid {
 			return d.finish(c, status, detail)
 		}
@@ -122,6 +120,20 @@ func (d *Discoverer) readWellKnown(ctx context.Context, domain string) ChannelRe
 	return d.finish(c, StatusOK, count(len(c.Keys), "key"))
 }
 
+// redirectTarget returns the URL at which a request has ended with an answer or an error, or "" if that is its own.
+func redirectTarget(request *http.Request, answer *http.Response, err error) string {
+	last := request.URL
+	if err == nil {
+		last = answer.Request.URL
+	} else if failed, ok := errors.AsType[*url.Error](err); ok {
+		last, _ = request.URL.Parse(failed.URL) // nil for a malformed Location
+	}
+	if last == nil || last.String() == request.URL.String() {
+		return ""
+	}
+	return clip(last.Redacted())
+}
+
 // mayBeOwnNetwork reports whether a failed request looks like split DNS, or like a router that does not lead
 // its public address back inside. Such a router drops the connection, or answers with its own certificate.
 func mayBeOwnNetwork(err error, status Status) bool {
@@ -139,7 +151,7 @@ func ownNetworkFault(fault string) string {
 // finish sets a channel's status. If ExpiresAt is not set, it uses the lifetime of a failure or a
 // negative answer.
 func (d *Discoverer) finish(c ChannelReport, status Status, detail string) ChannelReport {
-	c.Status, c.Detail = status, detail
+	c.Status, c.Detail = status, c.Locate(detail)
 	switch {
 	case !c.ExpiresAt.IsZero():
 	case status == StatusUnreachable:

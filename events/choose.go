@@ -15,7 +15,7 @@ type Publishes func(ctx context.Context, domain, fingerprint string) (bool, erro
 // Choose returns what signs for a domain of an issuer, and the place in its Keys of the key to sign
 // with: the newest one that the domain publishes. The first successful call makes the subject
 // secret final. Errors are those of [Service.Signer], a Refusal with the code KEY_NOT_FOUND if the
-// domain publishes none of the keys, and that of publishes if the only key cannot be looked up.
+// domain publishes none of the keys, and that of publishes if none of them can be looked up.
 func (s *Service) Choose(
 	ctx context.Context, issuer, domain string, publishes Publishes,
 ) (signer *Signer, key int, err error) {
@@ -26,18 +26,20 @@ func (s *Service) Choose(
 		return signer, 0, nil // verifying the claim will show whether the key is still published
 	}
 	published := make(map[string]bool)
+	var silence error
 	for _, candidate := range slices.Backward(signer.Keys) {
 		found, err := publishes(ctx, domain, candidate.Fingerprint)
-		if err != nil && len(signer.Keys) == 1 {
-			return nil, 0, err
-		}
 		if err != nil {
+			silence = err
 			continue // the other key may be in the cache
 		}
 		published[candidate.Fingerprint] = found
 		if found {
 			return s.adopt(ctx, place{issuer, domain}, candidate, !signer.Used, published)
 		}
+	}
+	if len(published) == 0 && silence != nil {
+		return nil, 0, silence
 	}
 	return nil, 0, signer.notPublished(len(signer.Keys) - 1)
 }

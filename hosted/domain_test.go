@@ -82,15 +82,18 @@ func TestExplain(t *testing.T) {
 			"set the TXT record"},
 		"with quotation marks": {name, `"%s"`, false, "extra characters around it", "without quotation marks"},
 		"in upper case":        {name, "%S", false, "or is in upper case", "write exactly mir-verify="},
-		"zone appended": {name + ".news.example", "%s", false, "the record is at " + name +
-			".news.example: the domain was appended twice", "enter only _mir-verify.shop"},
-		"zone appended, beside a wildcard": {name + ".news.example", "%s", false, `"v=spf1 -all"; the record is at ` +
-			name + ".news.example: the domain was appended twice", "enter only _mir-verify.shop"},
-		"domain appended": {name + "." + domain, "%s", false, "the domain was appended twice",
-			"enter only _mir-verify.shop"},
-		"at the domain": {domain, "%s", false, "the record is at shop.news.example itself",
+		"zone appended": {name + ".news.example", "%s", false, "there is a token at " + name + ".news.example (a name " +
+			"with the zone doubled: your DNS form adds .news.example by itself, so enter only _mir-verify.shop)",
 			"set the TXT record " + name},
-		"no underscore": {"mir-verify." + domain, "%s", false, "the underscore is missing",
+		"zone appended, beside a wildcard": {name + ".news.example", "%s", false, `"v=spf1 -all"; there is a token at ` +
+			name + ".news.example (a name with the zone doubled", "set the TXT record " + name},
+		"domain appended": {name + "." + domain, "%s", false, "so enter only _mir-verify)", "set the TXT record " + name},
+		"at the domain":   {domain, "%s", false, "shop.news.example (the bare domain)", "set the TXT record " + name},
+		"no underscore": {"mir-verify." + domain, "%s", false, "a name without its underscore",
+			"set the TXT record " + name},
+		"beside the keys": {"_mir-key." + domain, "%s", false, "the name of the records that publish keys",
+			"set the TXT record " + name},
+		"underscore for the hyphen": {"_mir_verify." + domain, "%s", false, "an underscore for the hyphen",
 			"set the TXT record " + name},
 		"at the parent": {"_mir-verify.news.example", "%s", false,
 			"news.example does not cover shop.news.example", "set the TXT record " + name},
@@ -115,7 +118,7 @@ func TestExplain(t *testing.T) {
 				!strings.Contains(check.Hint, c.hint) {
 				t.Errorf("%v\ndetail %q\nhint   %q", err, check.Detail, check.Hint)
 			}
-			const maxQuestions = 7 // the record, five wrong places and a wildcard
+			const maxQuestions = 10 // the record, eight wrong places and a wildcard
 			if f.asked > maxQuestions || len(check.Detail)+len(check.Hint) > 1_000 || len(fmt.Sprint(check.Found)) > 1_000 {
 				t.Errorf("%d questions, and an answer of %d bytes", f.asked, len(check.Detail)+
 					len(fmt.Sprint(check.Found)))

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/net/publicsuffix"
 	"golang.org/x/time/rate"
 
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/format/misplaced"
 	"mirnode/protocol"
 )
 
@@ -56,14 +56,14 @@ func (h *Issuers) explain(ctx context.Context, c *DomainCheck) {
 	case len(c.Found) > 0 && h.foundWildcard(ctx, c):
 		c.Detail = fmt.Sprintf("%s has no TXT record of its own, so the zone's wildcard answers with %s",
 			c.Name, tokenText(c.Found[0]))
-		h.findMisplaced(ctx, c, record)
+		h.findMisplaced(ctx, c)
 	case len(c.Found) > 0:
 		c.Detail = fmt.Sprintf("%s holds TXT records, but none of them is the token; the first is %s",
 			c.Name, tokenText(c.Found[0]))
-		h.findMisplaced(ctx, c, record)
+		h.findMisplaced(ctx, c)
 	default:
 		c.Detail = fmt.Sprintf("there is no TXT record at %s", c.Name)
-		h.findMisplaced(ctx, c, record)
+		h.findMisplaced(ctx, c)
 	}
 	c.Hint += "; " + dnswait.Advice(c.cachedFor)
 }
@@ -100,48 +100,21 @@ func isToken(v string) bool {
 	return strings.HasPrefix(strings.TrimLeft(v, "\" \t"), protocol.VerifyPrefix)
 }
 
-// misplacement is a name at which the record may have been set by mistake.
-type misplacement struct{ name, detail, hint string }
-
-// misplacements returns the common mistakes, at most five.
-func misplacements(domain, name, record string) []misplacement {
-	zone, err := publicsuffix.EffectiveTLDPlusOne(domain)
-	if err != nil {
-		zone = domain
-	}
-	host := strings.TrimSuffix(name, "."+zone)
-	twice := "many DNS providers append the zone automatically, so enter only " + host
-	list := []misplacement{
-		{name + "." + zone, "the record is at %s: the domain was appended twice", twice},
-		{domain, "the record is at %s itself, and not at " + name, record},
-		{strings.TrimPrefix(name, "_"), "the record is at %s: the underscore is missing", record},
-	}
-	if zone != domain {
-		_, parent, _ := strings.Cut(domain, ".")
-		list = append(list,
-			misplacement{name + "." + domain, "the record is at %s: the domain was appended twice", twice},
-			misplacement{protocol.VerifyLabel + parent,
-				"there is a token at %s, but " + parent + " does not cover " + domain, record})
-	}
-	return slices.DeleteFunc(list, func(s misplacement) bool { return len(s.name) > maxNameBytes })
-}
-
-// findMisplaced looks up all of them at once, and reports the first that has a token. Names that do
-// not answer in time are ignored.
-func (h *Issuers) findMisplaced(ctx context.Context, c *DomainCheck, record string) {
-	list := misplacements(c.Domain, c.Name, record)
-	there := make([]bool, len(list))
+// findMisplaced looks up all the usual wrong names at once, and reports the first that has a token. Names
+// that do not answer in time are ignored.
+func (h *Issuers) findMisplaced(ctx context.Context, c *DomainCheck) {
+	places := misplaced.Places(misplaced.VerifyLabel, c.Domain)
+	there := make([]bool, len(places))
 	var looking sync.WaitGroup
-	for i, s := range list {
+	for i, place := range places {
 		looking.Go(func() {
-			values, err := h.options.DNS.TXT(ctx, s.name)
+			values, err := h.options.DNS.TXT(ctx, place.Name)
 			there[i] = err == nil && slices.ContainsFunc(values, isToken)
 		})
 	}
 	looking.Wait()
 	if at := slices.Index(there, true); at >= 0 {
-		c.Detail += "; " + fmt.Sprintf(list[at].detail, list[at].name)
-		c.Hint = list[at].hint
+		c.Detail += fmt.Sprintf("; there is a token at %s (%s)", places[at].Name, places[at].Why)
 	}
 }
 

@@ -32,7 +32,7 @@ func (s staticKeys) FindKey(_ context.Context, domain, fingerprint string) (prot
 			Code:    protocol.KeyNotFound,
 			Message: fmt.Sprintf("no given key has the fingerprint %s that the claim names", fingerprint),
 			Hint: "Give the key that signed the claim, or verify without a key file to look it up where the " +
-				"domain publishes it.",
+				"domain publishes it. A fingerprint is the SHA-256 of the public key's 32 raw bytes.",
 		}
 	}
 	return protocol.FoundKey{Domain: domain, Key: key, Cached: true}, nil

@@ -58,14 +58,15 @@ var problems = []func(err error) *Problem{
 		if fault, ok := errors.AsType[*discovery.WebServerError](e); ok {
 			cause, advice, advised := strings.Cut(fault.Cause, "; ")
 			hint := fmt.Sprintf("`mir domain check %s` shows more; this is not a verdict, so send the same request "+
-				"again once the problem is fixed", e.Domain)
+				"again once the problem is fixed, or once the key is in a TXT record, which needs no website", e.Domain)
 			if advised {
 				hint = advice + "; " + hint
 			}
 			return Unavailable(wait, hint, "the keys of %s cannot be looked up now: %s", e.Domain, cause)
 		}
-		return Unavailable(wait, "this is temporary and not a verdict; send the same request again later",
-			"the keys of %s cannot be looked up now", e.Domain)
+		hint := fmt.Sprintf("this is not a verdict, so send the same request again later; if the key is new, first "+
+			"publish its TXT record, and check it with `mir domain check %s`", e.Domain)
+		return Unavailable(wait, hint, "the keys of %s cannot be looked up now", e.Domain)
 	}),
 	as(func(e *store.ErasedError) *Problem {
 		return &Problem{

@@ -63,7 +63,7 @@ func NewOperatorClient(cmd *cobra.Command) (*Client, error) {
 			value = serviceSocket
 		}
 	}
-	value, err := operatorAddress(value)
+	value, err := operatorAddress(value, Source(cmd, flagOperator, EnvOperator))
 	if err != nil {
 		return nil, err
 	}
@@ -124,23 +124,24 @@ func operatorClient(cmd *cobra.Command, value string) (_ *Client, err error) {
 	}
 	if c.Base, err = nodeURL(value); err != nil || c.Base.Scheme != "http" {
 		return nil, WithHint(fmt.Sprintf(
-			"--%s %q is not an operator listener", flagOperator, value), "Write a URL like "+
-			defaultOperator+", unix:PATH, or name a node's ready file or a cluster's folder.")
+			"%s %q is not an operator listener", Source(cmd, flagOperator, EnvOperator), value),
+			"Write a URL like "+defaultOperator+", unix:PATH, or name a node's ready file or a cluster's folder.")
 	}
 	return c, nil
 }
 
-// operatorAddress reads the address from a ready file or a cluster's folder, if one is named.
-func operatorAddress(value string) (string, error) {
+// operatorAddress reads the address from a ready file or a cluster's folder, if one is named. Errors
+// begin with source.
+func operatorAddress(value, source string) (string, error) {
 	if strings.HasPrefix(value, "unix:") || strings.Contains(value, "://") {
 		return value, nil
 	}
 	info, err := os.Stat(value)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", Unreachable(WithHint(fmt.Sprintf("--%s: there is no %s", flagOperator, value),
+		return "", Unreachable(WithHint(fmt.Sprintf("%s: there is no %s", source, value),
 			"A node's ready file only exists while the node is running."))
 	} else if err != nil {
-		return "", fmt.Errorf("--%s: %w", flagOperator, err)
+		return "", fmt.Errorf("%s: %w", source, err)
 	}
 	if info.Mode()&fs.ModeSocket != 0 {
 		return "unix:" + value, nil
@@ -148,19 +149,19 @@ func operatorAddress(value string) (string, error) {
 	if info.IsDir() {
 		address, err := clusterOperator(value)
 		if err != nil {
-			return "", Unreachable(fmt.Errorf("--%s: %w", flagOperator, err))
+			return "", Unreachable(fmt.Errorf("%s: %w", source, err))
 		}
 		return orNoOperator(address, value)
 	}
 	data, err := ReadFile(value, maxReadyBytes)
 	if err != nil {
-		return "", fmt.Errorf("--%s: %w", flagOperator, err)
+		return "", fmt.Errorf("%s: %w", source, err)
 	}
 	var ready struct {
 		Operator string `json:"operator"`
 	}
 	if err := json.Unmarshal(data, &ready); err != nil {
-		return "", WithHint(fmt.Sprintf("--%s %s is not a node's ready file", flagOperator, value),
+		return "", WithHint(fmt.Sprintf("%s %s is not a node's ready file", source, value),
 			"A node writes that file to the path in its ready_file setting.")
 	}
 	return orNoOperator(ready.Operator, value)

@@ -59,13 +59,16 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 	if HasOwnMirror(cmd) {
 		return discovery.Config{}, NotPrivate("looking up a domain")
 	}
-	cfg := discovery.Config{Proxy: proxyOf(cmd)}
-	cfg.Resolvers = ListSetting(cmd, flagResolver, envResolvers)
+	resolvers, err := resolversOf(cmd)
+	if err != nil {
+		return discovery.Config{}, err
+	}
+	cfg := discovery.Config{Proxy: proxyOf(cmd), Resolvers: resolvers}
 	for _, text := range ListSetting(cmd, FlagAllowRange, envAllowRanges) {
 		prefix, err := address.ParseRange(text)
 		if err != nil {
-			return cfg, fmt.Errorf("--%s %q is not an address range: write it like 127.0.0.0/8 or fd00::/8",
-				FlagAllowRange, text)
+			return cfg, fmt.Errorf("%s %q is not an address range: write it like 127.0.0.0/8 or fd00::/8",
+				Source(cmd, FlagAllowRange, envAllowRanges), text)
 		}
 		cfg.AllowRanges = append(cfg.AllowRanges, prefix)
 	}
@@ -73,13 +76,25 @@ func DiscoveryConfig(cmd *cobra.Command) (discovery.Config, error) {
 	if text != "0" || cmd.Flags().Changed(flagWellKnownPort) {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil || port == 0 {
-			return cfg, fmt.Errorf("--%s %q is not a port: give a number from 1 to 65535", flagWellKnownPort, text)
+			return cfg, fmt.Errorf("%s %q is not a port: give a number from 1 to 65535",
+				Source(cmd, flagWellKnownPort, envWellKnownPort), text)
 		}
 		cfg.WellKnownPort = int(port)
 	}
-	authorities, err := extraAuthorities(cmd)
-	cfg.ExtraCAs = authorities
+	cfg.ExtraCAs, err = extraAuthorities(cmd)
 	return cfg, err
+}
+
+// resolversOf returns the resolvers that the user has named, or an error if one of them is malformed.
+func resolversOf(cmd *cobra.Command) ([]string, error) {
+	resolvers := ListSetting(cmd, flagResolver, envResolvers)
+	if len(resolvers) == 0 {
+		return nil, nil
+	}
+	if _, err := discovery.NewHTTPClient(discovery.Config{Resolvers: resolvers}); err != nil {
+		return nil, fmt.Errorf("%s: %w", Source(cmd, flagResolver, envResolvers), err)
+	}
+	return resolvers, nil
 }
 
 // proxyOf returns the function that chooses a proxy by the command's environment, or nil if that names none.
@@ -112,7 +127,7 @@ func extraAuthorities(cmd *cobra.Command) ([]*x509.Certificate, error) {
 	}
 	certificates, err := pemfile.ReadCertificates(path)
 	if err != nil {
-		return nil, fmt.Errorf("--%s: %w", FlagCAFile, err)
+		return nil, fmt.Errorf("%s: %w", Source(cmd, FlagCAFile, envCAFile), err)
 	}
 	return certificates, nil
 }
@@ -124,6 +139,15 @@ func Setting(cmd *cobra.Command, flag, env string) string {
 		return value
 	}
 	return Flag(cmd, flag)
+}
+
+// Source returns the name by which an error should call a setting: that of the environment variable if the value
+// came from there, and otherwise the flag with its dashes.
+func Source(cmd *cobra.Command, flag, env string) string {
+	if Getenv(cmd, env) != "" && !cmd.Flags().Changed(flag) {
+		return env
+	}
+	return "--" + flag
 }
 
 // ListSetting returns the values of a repeatable flag if it is given, else those of the

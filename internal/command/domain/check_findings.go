@@ -17,35 +17,17 @@ import (
 
 	"mirnode/discovery"
 	"mirnode/internal/base/dnswait"
+	"mirnode/internal/format/misplaced"
 	"mirnode/protocol"
 )
 
 const (
-	maxDNSName   = 253 // characters of a name in text form (RFC 1035, 2.3.4)
-	maxShown     = 60  // characters that are shown of a foreign value
+	maxShown     = 60 // characters that are shown of a foreign value
 	shortLife    = time.Minute
 	longLife     = 24 * time.Hour
 	expiresSoon  = 30 * 24 * time.Hour
 	keptAfterEnd = 365 * 24 * time.Hour // how long a retired key stays listed (protocol, section 2)
 )
-
-// wrongName is a name that is sometimes used for keys by mistake.
-type wrongName struct{ name, why string }
-
-// wrongNames are the wrong names to check. parent is the domain above, which has keys of its own.
-func wrongNames(domain string) []wrongName {
-	names := []wrongName{
-		{domain, "the bare domain"},
-		{"mir-key." + domain, "a name without its underscore"},
-		{"_mir_key." + domain, "a name with an underscore for the hyphen"},
-		{"_mir-key._mir-key." + domain, "a name with its first label doubled"},
-	}
-	for zone := domain; strings.Contains(zone, "."); _, zone, _ = strings.Cut(zone, ".") {
-		names = append(names, wrongName{"_mir-key." + domain + "." + zone,
-			"a name with the zone doubled: your DNS form adds ." + zone + " by itself"})
-	}
-	return slices.DeleteFunc(names, func(n wrongName) bool { return len(n.name) > maxDNSName })
-}
 
 // misplacedRecords checks TXT records at the right name that are not keys, and keys at wrong names.
 func (c *domainCheck) misplacedRecords(
@@ -63,18 +45,22 @@ func (c *domainCheck) misplacedRecords(
 			list = append(list, wildcardFinding(ctx, d, report.DNS.Where, answer.Values)...)
 		}
 	}
-	names := wrongNames(c.domain)
+	names := misplaced.Places(misplaced.KeyLabel, c.domain)
+	if len(report.Keys) > 0 { // the domain above has keys of its own
+		names = slices.DeleteFunc(names, func(p misplaced.Place) bool { return p.OfParent })
+	}
 	found := make([][]finding, len(names))
 	var looking sync.WaitGroup
 	for i, n := range names {
 		looking.Go(func() {
-			answer, err := d.TXT(ctx, n.name)
+			answer, err := d.TXT(ctx, n.Name)
 			if err != nil {
 				return // no answer for a wrong name means no record there
 			}
 			for _, value := range answer.Values {
-				found[i] = append(found[i], c.misplaced(n, value, len(report.DNS.Keys) > 0)...)
+				found[i] = append(found[i], c.misplacedKey(n, value, len(report.DNS.Keys) > 0)...)
 			}
+			found[i] = slices.Compact(found[i])
 		})
 	}
 	looking.Wait()
@@ -177,18 +163,23 @@ func (c *domainCheck) withFingerprint(text string, known []protocol.DomainKey) e
 	return nil
 }
 
-// misplaced explains a TXT value at a wrong name. If the right name has keys too, it may be
+// misplacedKey explains a TXT value at a wrong name. If the right name has keys too, it may be
 // intended.
-func (c *domainCheck) misplaced(at wrongName, value string, harmless bool) []finding {
+func (c *domainCheck) misplacedKey(at misplaced.Place, value string, harmless bool) []finding {
 	public, ours, err := protocol.ParseKeyRecord(value)
 	meant, named := intendedKey(value)
 	if !ours && !named {
 		return nil
 	}
+	if at.OfParent { // the key may belong to somebody else, so there is no record to propose
+		return []finding{{Finding: discovery.Finding{
+			Channel: protocol.DNS, Level: discovery.Warn, Message: "there is a key at " + at.Name + ", but " + at.Why,
+		}}}
+	}
 	f := discovery.Finding{
 		Channel: protocol.DNS, Level: discovery.Fail,
 		Message: fmt.Sprintf("there is a key at %s (%s), where verifiers do not look: it belongs at _mir-key.%s",
-			at.name, at.why, c.domain),
+			at.Name, at.Why, c.domain),
 	}
 	if harmless {
 		f.Level = discovery.Warn
@@ -198,7 +189,7 @@ func (c *domainCheck) misplaced(at wrongName, value string, harmless bool) []fin
 	} else if err == nil && ours {
 		f.Fix = c.records(public)
 	} else if m, _ := keyMistake(meant); m.private {
-		return privateKeyFinding(protocol.DNS, "a TXT record at "+at.name, m.what, "")
+		return privateKeyFinding(protocol.DNS, "a TXT record at "+at.Name, m.what, "")
 	} else {
 		f.Fix = c.records(m.keys...)
 	}

@@ -57,6 +57,9 @@ func (c *domainCheck) result(report *discovery.Report, additional []finding) *ch
 		}
 	}
 	for _, f := range additional {
+		if f.Channel == protocol.WellKnown {
+			f.Message = report.WellKnown.Locate(f.Message)
+		}
 		r.Findings = append(r.Findings, f.Finding)
 	}
 	warned, failed, unanswered := false, false, false
@@ -107,6 +110,9 @@ func (c *domainCheck) forProgram(
 		if filteredReply.MatchString(f.Message) {
 			f.Fix = "the resolver blocks this name, so choose another one with --resolver udp://ADDR:53"
 		}
+		if f.Channel == protocol.WellKnown && lacksOnlyARecord(report) {
+			f.Fix = "if you have published a key on the website, " + f.Fix
+		}
 		by := ""
 		if f.Channel == protocol.WellKnown && c.served(report.DNS) {
 			by = "DNS"
@@ -124,10 +130,33 @@ func (c *domainCheck) forProgram(
 		f.Fix = "point the domain to a public address; in a closed network, allow its range: --" + cli.FlagAllowRange +
 			" 10.0.0.0/8, for example"
 		return f
+	case f.Channel == protocol.DNS && f.Fix != "" && lacksOnlyARecord(report) && !proposeFix(additional):
+		f.Fix = "a TXT record is enough, and needs no website. " + c.recordToAdd()
+		return f
 	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusAbsent && len(report.DNS.Keys) > 0:
 		return discovery.Finding{Channel: f.Channel, Level: discovery.Pass, Message: f.Message + "; DNS alone is enough"}
 	}
 	return withoutPlaceholders(f, report, additional)
+}
+
+// lacksOnlyARecord reports whether DNS has answered without a key while the website is silent. Many bare domains
+// have no HTTPS at all, so waiting for the website may never help.
+func lacksOnlyARecord(report *discovery.Report) bool {
+	return len(report.Keys) == 0 && report.DNS.Status == discovery.StatusAbsent &&
+		report.WellKnown.Status == discovery.StatusUnreachable
+}
+
+// recordToAdd returns the record of the key that the user has named, or says where to get one.
+func (c *domainCheck) recordToAdd() string {
+	if c.public != nil {
+		return "Add this one:\n" + c.records(c.public)
+	}
+	return "Add the one that this prints:\nmir key publish --format dns " + c.domain +
+		"\nor, if a node signs your events: mir issuer events show"
+}
+
+func proposeFix(findings []finding) bool {
+	return slices.ContainsFunc(findings, func(f finding) bool { return f.Fix != "" })
 }
 
 func isReplaced(reported discovery.Finding, additional []finding) bool {
@@ -143,21 +172,29 @@ func withoutPlaceholders(f discovery.Finding, report *discovery.Report, addition
 	if len(report.Keys) > 0 || f.Level == discovery.Pass || isOutage(f, report) {
 		return f
 	}
-	known := report.WellKnown.Status == discovery.StatusInvalid
-	for _, one := range additional {
-		known = known || one.Fix != ""
+	known := report.WellKnown.Status == discovery.StatusInvalid || proposeFix(additional)
+	isRedirected := report.WellKnown.Locate("") != ""
+	newKey := "mir key new\nmir key publish " + report.Domain
+	spelling := "is the name spelt correctly, and registered?"
+	if len(report.DNS.Notes) > 0 {
+		spelling = "unless the resolver's report above explains this, " + spelling
 	}
-	switch f.Fix = ""; {
+	f.Fix = ""
+	switch {
 	case f.Channel == protocol.WellKnown && report.WellKnown.Status == discovery.StatusInvalid:
 		f.Fix = "answer 200, with Content-Type: application/json and the document of\nmir key publish --format " +
 			"well-known " + report.Domain
-	case f.Channel == "" && report.Missing && known:
-		f.Fix = "is the name spelt correctly, and registered?"
-	case f.Channel == "" && report.Missing:
-		f.Fix = "is the name spelt correctly, and registered? Then publish a key:\nmir key new\nmir key publish " +
-			report.Domain
-	case f.Channel == "" && !known:
-		f.Fix = "mir key new\nmir key publish " + report.Domain
+	case f.Channel == protocol.WellKnown && isRedirected:
+		f.Fix = "if your website has the document, exempt its path from the redirect"
+	case f.Channel != "":
+	case report.Missing && known:
+		f.Fix = spelling
+	case report.Missing:
+		f.Fix = spelling + " Then publish a key:\n" + newKey
+	case !known && isRedirected:
+		f.Fix = "if you have no key yet:\n" + newKey
+	case !known:
+		f.Fix = newKey
 	}
 	return f
 }

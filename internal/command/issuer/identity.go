@@ -122,6 +122,8 @@ func identityIfAny(cmd *cobra.Command) (*Identity, error) {
 	named := cmd.Flags().Changed(FlagIdentity) || cli.Getenv(cmd, cli.EnvIdentity) != ""
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !named: // the flags may say everything
+	case err != nil && named:
+		return nil, fmt.Errorf("%s: %w", cli.Source(cmd, FlagIdentity, cli.EnvIdentity), err)
 	case err != nil:
 		return nil, err
 	case !named && !isTrusted(cmd, id.path, data):

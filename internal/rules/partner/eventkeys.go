@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"time"
 
 	"mirnode/client"
 	"mirnode/events"
@@ -185,16 +186,45 @@ func nextStep(issuer, domain string, keys []events.Key, silent bool) string {
 	}
 	newest := &keys[len(keys)-1]
 	switch {
-	case silent:
-		return "the name servers of " + domain + " are not answering; try again in a few minutes"
 	case newest.Seen.IsZero() && len(keys) > 1:
 		return "publish the TXT record " + newest.Name + " of the new key alongside the old record; the old key " +
-			"keeps signing until then"
+			"keeps signing until then" + ifPublished(domain, silent)
 	case newest.Seen.IsZero():
-		return "publish the TXT record " + newest.Name + " with the value " + newest.Value
+		return publishRecord(newest) + ifPublished(domain, silent)
+	case silent:
+		return "the keys of " + domain + " cannot be looked up now; try again in a few minutes, or find the cause " +
+			"with `mir domain check " + domain + "`"
 	case len(keys) > 1:
 		return "the new key is now signing. The record with the value " + keys[0].Value +
 			" belongs to the old key. Keep it, or nobody can verify the claims that the old key signed"
 	}
 	return "send events with POST /events, and keep the record"
+}
+
+func publishRecord(key *events.Key) string {
+	return "publish the TXT record " + key.Name + " with the value " + key.Value
+}
+
+// ifPublished continues the advice to publish a record, in case the look-up has failed. The fault is often that
+// of a website, which does not matter once the record exists.
+func ifPublished(domain string, silent bool) string {
+	if !silent {
+		return ""
+	}
+	return "; if the record exists already, `mir domain check " + domain + "` shows why the node cannot see it"
+}
+
+// explainSilence rewords the failed look-up of a key that has never been seen, because waiting does not help
+// until its record is published. It returns other errors unchanged.
+func (e *Events) explainSilence(err error, issuer, domain string) error {
+	silence, isSilent := errors.AsType[*protocol.UnreachableError](err)
+	keys := e.Service.Keys(issuer, domain)
+	if !isSilent || len(keys) != 1 || !keys[0].Seen.IsZero() {
+		return err
+	}
+	return &refusal.Error{
+		Kind: refusal.Unavailable, RetryAfter: max(time.Second, silence.RetryAfter),
+		Message: "nothing was signed: the node has not found the key that signs the events of " + domain,
+		Hint:    publishRecord(&keys[0]) + ifPublished(domain, true),
+	}
 }

@@ -105,7 +105,7 @@ func (e *Events) Sender(ctx context.Context, client netip.Addr, issuer string, p
 	}
 	signer, key, err := e.Service.Choose(ctx, issuer, domain, e.lookUpFor(client))
 	if err != nil {
-		return nil, err
+		return nil, e.explainSilence(err, issuer, domain)
 	}
 	if e.KeyStatus.Revoked(domain, signer.Keys[key].Fingerprint) {
 		return nil, refusal.New(refusal.Forbidden, replaceRevoked(issuer),

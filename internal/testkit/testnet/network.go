@@ -25,10 +25,14 @@ type Options struct {
 	Address   netip.Addr
 	Authority *Authority   // nil: a new one, for names below Suffix and below .test alone
 	Logger    *slog.Logger // nil: silent
+	// RealNameNote accompanies the answer that a name outside .test does not exist; "": none.
+	RealNameNote string
 }
 
 // Network is a running pair of servers. Its methods may be called from several goroutines.
 type Network struct {
+	realNameNote string // see Options
+
 	suffix    string
 	address   netip.Addr
 	log       *slog.Logger
@@ -58,7 +62,7 @@ type published struct {
 func Start(o Options) (*Network, error) {
 	n := &Network{
 		suffix: plainName(o.Suffix), address: o.Address, log: o.Logger, authority: o.Authority,
-		domains: map[string]*published{}, handlers: map[string]http.Handler{},
+		domains: map[string]*published{}, handlers: map[string]http.Handler{}, realNameNote: o.RealNameNote,
 	}
 	if n.log == nil {
 		n.log = slog.New(slog.DiscardHandler)
