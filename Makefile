@@ -40,17 +40,10 @@ REPORT        := bin/test/runtests report
 ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|NoReadGrows.*|AFakeIsTold.*)$$
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
 TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
-# Unlike the other targets, `make soak` keeps its files on a real disk, unless a part says otherwise.
-SOAK_FLAGS    := -vet=off -count=1 -timeout 0
-SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
 # SEED=N chooses other delays, samples and faults for the tests and the soak.
 export TEST_SEED := $(or $(SEED),1)
 # `make test-system TEST_PICTURES=on` also takes pictures of every page, in bin/pictures.
 TEST_PICTURES ?= off
-# $(call sized,SAMPLE,WHOLE) chooses the size of a part of the soak. A sample should take at most about half an hour.
-sized          = $(if $(FULL),$(2),$(1))
-# How many random stories `make soak-walk` plays, from SEED on.
-WALKS         ?= $(call sized,100,200)
 # For `make repeat` and `make times`, which take their packages from PKG.
 ROUNDS        ?= 10
 MINUTES       ?= 30
@@ -74,17 +67,13 @@ NOT_RACED      = $(filter-out $(RACED),$(PACKAGES))
 VIRTUAL       := ./conformance/mutants ./test/conformance ./test/restart ./test/walk
 DEPLOYMENT    := ./test/deploy
 LEFT_BY_FIRST := -left-by $(LOGS)/first,$(LOGS)/long
-BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
-	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers
-DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 # These tests compare the manual with the code and with the suite's quotations, without following any guide.
 MANUAL_TESTS  := Manual|TableOf|Quote|^TestPage|(Commands|Security|Settings|The)Page|LinksInThe|EveryChapter|TheSearchFinds|WhoMayDoWhat
-MANUAL_READERS := . ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
-	./internal/format/eventlist ./internal/rules/problems ./internal/trust/position ./node ./pages ./protocol
+MANUAL_READERS := ./api ./conformance/cases ./conformance/vectors ./internal/base/version ./internal/command \
+	./internal/format/eventlist ./internal/rules/problems ./internal/trust/position ./node ./pages ./protocol ./test/layout
 
 .PHONY: help demo check test test-manual test-system test-program test-outside test-apart repeat times modules all-modules
-.PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate soak mutants clean
-.PHONY: soak-others soak-faults soak-postgres $(BUSY_SOAKS)
+.PHONY: deps build install deb dist npm lint vulncheck coverage fuzz bench simulate mutants clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-11s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -198,87 +187,7 @@ bench: ## measure the speeds in docs/design/measurements.md (about 50 minutes); 
 simulate: ## simulate gossip among a thousand nodes at 5 and 20 records/s (about a minute)
 	$(GO) run ./cmd/mir bench simulate
 
-# The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
-soak: deps test-program ## run the long versions of the tests, and inject faults (several hours); FULL=1 takes no samples
-	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file deps --old-file test-program soak-faults soak-postgres soak-others
-	@rm -f .soak.json .soak-postgres.json
-
-soak-others:
-	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file deps --old-file test-program $(BUSY_SOAKS)
-
-soak-faults: deps test-program
-	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults $(call sized,150,1000) \
-		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak.json"
-
-soak-postgres: deps test-program
-	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults $(call sized,40,200) \
-		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
-
-soak-links: deps test-program
-	$(SOAK_TEST) -run OutagesOnBadLinks -v ./test/federation -soak-outages 10 -soak-seed $(TEST_SEED)
-
-# These tests copy and repair thousands of small stores, so a real disk would add nothing but time.
-soak-damage:
-	$(IN_MEMORY) $(SOAK_TEST) -run '$(DAMAGE_TESTS)' ./store -thorough
-
-soak-storage: deps test-program
-	$(SOAK_TEST) -skip '$(DAMAGE_TESTS)' ./store -thorough -rapid.checks 300
-	$(IN_MEMORY) $(SOAK_TEST) -run RandomLogs ./gossip/mirror -rapid.checks 300
-
-soak-kills: deps test-program
-	$(SOAK_TEST) -run 'UnderFire|OnPostgres' ./node -kills $(call sized,40,200) -suite
-
-# The test decides which writes reach the stores, so a real disk would add nothing but time.
-soak-restarts: deps test-program
-	$(IN_MEMORY) $(SOAK_TEST) ./test/restart $(call sized,-points 20,-every-point)
-
-soak-stories: deps
-	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
-	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
-	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
-
-soak-issuers:
-	$(SOAK_TEST) -run ManyIssuers ./issuers
-	$(IN_MEMORY) $(SOAK_TEST) -v -run ManyIssuers ./test/federation -named-issuers 20000 -relayed-issuers 8000
-
-soak-key-ends:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table
-
-soak-pairs:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryPair ./test/walk -epilogue -pairs
-
-soak-walk:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run RandomStories ./test/walk -epilogue -seeds $(WALKS)
-
-# With --program, which real sockets need, the suite puts all cases into a single cluster.
-soak-sockets: deps test-program
-	TEST_SOCKETS=real $(SOAK_TEST) -p 1 -skip '$(ONLY_IN_SOAK)' ./test/conformance ./test/federation
-	$(MAKE) --no-print-directory repeat PKG=./test/federation RUN='TenOrdinaryYears|TenYearsOfShared' ROUNDS=4 SEED= FROM=$(TEST_SEED)
-
-soak-programs: deps test-program
-	scripts/test-deps soak
-	$(SOAK_TEST) -run EveryBenchmark ./bench
-	$(IN_MEMORY) $(SOAK_TEST) -run NoReadGrows ./test/federation
-	$(SOAK_TEST) -run OutagesQualify ./internal/logs/outages $(call sized,-nodes 40 -days 30,-nodes 100 -days 60)
-	$(SOAK_TEST) -run 'NoLieChanges|NeverContradicts' ./assertions/proof -newsrooms 1000
-	$(SOAK_TEST) -run 'WordPress|AFakeIsTold' ./cmd/mir -wordpress
-	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -run ComposeOnPostgres ./test/deploy
-
-soak-browsers: deps test-program
-	scripts/test-deps soak
-	TEST_SOAK=1 $(SOAK_TEST) ./test/browser
-
-soak-windows: deps test-program
-	GOOS=windows GOARCH=amd64 $(RELEASE) -o bin/test/mir.exe ./cmd/mir
-	$(BOTH_TIERS) CGO_ENABLED=0 $(GO) test $(SOAK_FLAGS) -exec "'$(CURDIR)/scripts/with-wine'" ./test/windows -exe "$(CURDIR)/bin/test/mir.exe"
-
-soak-mutants: deps test-program
-	$(IN_MEMORY) $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants -all
-	TEST_SOCKETS=real $(SOAK_TEST) -v -run EachMutantIsCaught ./conformance/mutants $(call sized,,-all)
-
-soak-race: deps test-program
-	$(BOTH_TIERS) TEST_SAMPLE=$(call sized,20,1) $(WITH_RACE) $(ISOLATED) $(GO) test $(SOAK_FLAGS) -race -p 2 \
-		$(filter-out ./conformance/mutants $(DEPLOYMENT),$(PACKAGES))
+include test/soak.mk
 
 mutants: deps ## run the whole conformance suite against every mutant and write the matrix to bin/mutants.json (slow: one full run per mutant)
 	$(ISOLATED) $(GO) run ./conformance/mutants/matrix

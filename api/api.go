@@ -46,6 +46,8 @@
 //	claimapi      claims and events
 //	assertionapi  assertions about files
 //	issuerapi     issuers, with their keys, domains and API keys
+//	teamapi       a team's alerts, its people's signing keys and their lost devices
+//	erasureapi    erasure requests, and what has become of them
 //	feedapi       feeds and webhooks of issuers
 //	auditapi      the access log of an organisation
 //	peerapi       logs, records, hints and cosignatures, for other nodes
@@ -56,13 +58,14 @@
 //	historyapi    histories of subjects, and links to accounts
 //	accountapi    log-in, accounts and organisations
 //	web           the public pages
+//	webdirectory  the pages of issuers, domains, subjects and logs
 //	webportal     the portal for the people of an organisation
 //	operator      the operator's listener
 //
-// A part may import only parts above it in this list, for their types and constants. It calls
-// another part through an interface of its own. A handler reads the request, calls the node, and
-// writes the answer. It decides nothing: each rule is in the package that owns its subject, or in
-// one of those that rules.go builds.
+// A part imports only the foundations, apart from the few that apiParts in test/layout allows to
+// import another part for its types and constants. It calls another part through an interface of
+// its own. A handler reads the request, calls the node, and writes the answer. It decides nothing:
+// each rule is in the package that owns its subject, or in one of those that rules.go builds.
 //
 // The released interfaces and refusal types cannot change, and handlers do not deal with either.
 // optional.go finds the methods that the interfaces lack when the API is built, and refusals.go in

@@ -1,0 +1,137 @@
+package layout_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// apiFoundations are the packages under api/internal that every part may import. Each may import those
+// before it.
+var apiFoundations = []string{"limit", "metrics", "wire", "auth"}
+
+// apiParts lists the few parts that import other parts, for their types and constants.
+var apiParts = map[string][]string{
+	"operator":  {"auditapi", "issuerapi", "statusapi"},
+	"statusapi": {"assertionapi", "peerapi"},
+	"verifyapi": {"assertionapi"},
+	"web":       {"assertionapi", "peerapi"},
+	"webportal": {"auditapi"},
+}
+
+func TestPartsOfTheAPIKeepApart(t *testing.T) {
+	t.Chdir(root)
+	const prefix = "mirnode/api/internal/"
+	for _, p := range listPackages(t) {
+		from, isPart := strings.CutPrefix(p.ImportPath, prefix)
+		if !isPart {
+			continue
+		}
+		may := slices.Concat(apiFoundations, apiParts[from])
+		if at := slices.Index(apiFoundations, from); at >= 0 {
+			may = apiFoundations[:at]
+		}
+		for _, imported := range p.Imports {
+			if to, ok := strings.CutPrefix(imported, prefix); ok && !slices.Contains(may, to) {
+				t.Errorf("%s imports %s, and may import only %q: declare an interface instead", from, to, may)
+			}
+			if from == "limit" && strings.HasPrefix(imported, "github.com/gin-gonic/gin") {
+				t.Error("limit imports gin, which the rules that use it must not need")
+			}
+		}
+	}
+}
+
+func TestTheCommentOfTheAPIListsItsPackages(t *testing.T) {
+	t.Chdir(root)
+	comment, _, _ := strings.Cut(read(t, "api/api.go"), "\npackage api")
+	for _, folder := range glob(t, "api/internal/*") {
+		if !regexp.MustCompile(`//\t` + filepath.Base(folder) + `\s`).MatchString(comment) {
+			t.Errorf("the comment of package api lacks %s, want a line for each package", folder)
+		}
+	}
+}
+
+// mayAssert lists the functions of the API that may contain a type assertion, with the reason.
+var mayAssert = map[string]string{
+	"api.as":              "the parts of a YAML document have no type",
+	"api.findOptional":    "it resolves the optional methods of the released interfaces",
+	"api.recovered":       "a panic can have any value",
+	"auth.accessOf":       "the values of a gin.Context have no type",
+	"auth.OfPerson":       "it writes a handler's answer, which is JSON or a redirection",
+	"metrics.of":          "the values of a sync.Map have no type",
+	"operator.listenerOf": "the values of a context have no type",
+	"wire.TakeBuffer":     "the values of a sync.Pool have no type",
+}
+
+func TestHandlersAssertNoTypes(t *testing.T) {
+	t.Chdir(root)
+	unused := maps.Clone(mayAssert)
+	inspectAPI(t, func(at token.Position, function string, node ast.Node) {
+		if _, asserts := node.(*ast.TypeAssertExpr); !asserts { // a type switch has one too
+			return
+		}
+		delete(unused, function)
+		if mayAssert[function] == "" {
+			t.Errorf("%s: %s contains a type assertion: resolve optional methods in api/optional.go", at, function)
+		}
+	})
+	for function := range unused {
+		t.Errorf("%s contains no type assertion: remove it from mayAssert", function)
+	}
+}
+
+func TestOneFileKnowsTheReleasedRefusals(t *testing.T) {
+	t.Chdir(root)
+	const table = "api/internal/wire/refusals.go"
+	services := []string{"accounts", "assertions", "events", "feed", "history", "hosted"}
+	inTable := 0
+	inspectAPI(t, func(at token.Position, _ string, node ast.Node) {
+		name, ok := node.(*ast.SelectorExpr)
+		switch {
+		case !ok || name.Sel.Name != "Refusal" || !slices.Contains(services, types.ExprString(name.X)):
+		case filepath.ToSlash(at.Filename) == table:
+			inTable++
+		default:
+			t.Errorf("%s names %s: call wire.RefusalOf instead", at, types.ExprString(name))
+		}
+	})
+	if inTable != len(services) {
+		t.Errorf("%s names %d refusal types, want one for each of %q", table, inTable, services)
+	}
+}
+
+// inspectAPI visits the syntax of the API's code, without its tests. The function around a node has
+// the form "package.name", without a receiver. Outside functions, it is the package's name.
+func inspectAPI(t *testing.T, visit func(at token.Position, function string, node ast.Node)) {
+	t.Helper()
+	positions := token.NewFileSet()
+	for _, p := range listPackages(t) {
+		if !within(p.ImportPath, "api") {
+			continue
+		}
+		for _, name := range p.GoFiles {
+			name = filepath.Join(strings.TrimPrefix(p.ImportPath, "mirnode/"), name)
+			file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, declaration := range file.Decls {
+				function := file.Name.Name
+				if f, ok := declaration.(*ast.FuncDecl); ok {
+					function += "." + f.Name.Name
+				}
+				for node := range ast.Preorder(declaration) {
+					visit(positions.Position(node.Pos()), function, node)
+				}
+			}
+		}
+	}
+}
