@@ -1,7 +1,9 @@
 package guidetest
 
 import (
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -32,14 +34,39 @@ func Table(t testing.TB, file, head string, rows []string, update bool) {
 		return
 	}
 	if !update {
-		t.Errorf("%s has the rows\n%swant\n%sIf you meant to change them, run `go generate ./...`.",
-			file, rest[:end], want)
+		t.Errorf("a table in %s differs from the code:\n%sIf you meant to change it, run `go generate ./...`.",
+			file, Difference(strings.Split(rest[:end], "\n"), strings.Split(want, "\n")))
 		return
 	}
 	//nolint:gosec // the calling test names a file of the repository
 	if err := os.WriteFile(file, []byte(before+head+want+rest[end:]), 0o600); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// Difference describes the rows that only one of two tables has, on a line each. If both have the same rows, it
+// names the first that is out of place. It returns "" for equal tables.
+func Difference(got, want []string) string {
+	var text strings.Builder
+	for _, row := range got {
+		if !slices.Contains(want, row) {
+			text.WriteString("the page has: " + row + "\n")
+		}
+	}
+	for _, row := range want {
+		if !slices.Contains(got, row) {
+			text.WriteString("it should have: " + row + "\n")
+		}
+	}
+	if text.Len() > 0 || slices.Equal(got, want) {
+		return text.String()
+	}
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			return fmt.Sprintf("row %d is: %s\nit should be: %s\n", i+1, got[i], want[i])
+		}
+	}
+	return fmt.Sprintf("the page has %d rows, and should have %d\n", len(got), len(want))
 }
 
 // Row returns a row of a Markdown table.
