@@ -59,19 +59,26 @@ func TestTheManualListsTheVersionFirst(t *testing.T) {
 }
 
 // apt takes a package for an upgrade only if dpkg sorts its version later. As text, 0.10 precedes 0.9.
-func TestDpkgSortsThisBuildAfterEveryRelease(t *testing.T) {
+func TestDpkgSortsABuildBetweenTheReleases(t *testing.T) {
 	testtier.Program(t, "dpkg")
-	output, err := exec.CommandContext(t.Context(), root+"scripts/version").Output()
-	if err != nil {
-		t.Fatal(err)
+	packaged := func(program string) string {
+		output, err := exec.CommandContext(t.Context(), root+"deploy/deb-version", program).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSpace(string(output))
 	}
-	built := strings.TrimSpace(string(output))
-	const laterCommit = "+99991231235959.ffffffff"
-	for _, release := range changelogVersions(t)[1:] {
-		for _, earlier := range []string{release, release + laterCommit} {
-			if err := exec.CommandContext(t.Context(), "dpkg", "--compare-versions", built, "gt", earlier).Run(); err != nil {
-				t.Errorf("dpkg --compare-versions %s gt %s: %v, want success", built, earlier, err)
-			}
+	wantOrder := func(earlier, later string) {
+		if err := exec.CommandContext(t.Context(), "dpkg", "--compare-versions", earlier, "lt", later).Run(); err != nil {
+			t.Errorf("dpkg --compare-versions %s lt %s: %v, want success", earlier, later, err)
 		}
 	}
+	const laterCommit = "+99991231235959.ffffffff" // packages up to 0.10 kept the plus sign
+	untagged := packaged(version.Current() + "+20270101000000.1a2b3c4d")
+	for _, release := range changelogVersions(t)[1:] {
+		wantOrder(release, untagged)
+		wantOrder(release+laterCommit, untagged)
+	}
+	wantOrder(untagged, packaged(version.Current()+laterCommit))
+	wantOrder(packaged(version.Current()+laterCommit), packaged(version.Current()))
 }
