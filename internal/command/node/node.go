@@ -169,7 +169,7 @@ func announcement(c node.Config, n *node.Node) string {
 		who = "copy of " + c.Domain + " for inspection"
 	}
 	address := cli.WorkingURL(&c, n.URL())
-	line := fmt.Sprintf("mir: %s on %s (documentation: %s/docs), data in %s", who, address, address, c.DataDir)
+	line := fmt.Sprintf("mir: %s on %s (manual: %s/manual), data in %s", who, address, address, c.DataDir)
 	if operator := n.Operator(); operator != "" {
 		line += ", operator on " + operator
 	}
