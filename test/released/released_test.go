@@ -35,7 +35,7 @@ import (
 )
 
 // latest is the commit of the latest release.
-const latest = "2c788bb0"
+const latest = "1fe2efed"
 
 var exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
 
