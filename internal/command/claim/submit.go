@@ -92,16 +92,24 @@ func submitOne(cmd *cobra.Command, node *cli.Client, in io.Reader, name string) 
 	if err != nil {
 		return rejectDocument(err, document, name, "submit") // the node would refuse it too
 	}
-	return cli.Show(node, http.MethodPost, "/claims", document, func(kept *client.Submitted) error {
-		err := cli.Print(cmd, "%s\n", claim.ID())
-		if at := kept.IngestedAt.Format(cli.AnswerTime); kept.Duplicate {
-			cli.Note(cmd, "The node has had it since %s.", at)
-		} else {
-			cli.Note(cmd, "The node verified and stored it at %s.", at)
-		}
-		cli.Note(cmd, "See it: mir claim get %s %s", claim.ID(), nodeFlags(node))
+	kept, raw, err := cli.Send[client.Submitted](node, http.MethodPost, "/claims", document)
+	if err != nil {
 		return err
-	})
+	}
+	var late lateClaims
+	late.add(kept.Verified.Flags, kept.Duplicate)
+	defer late.warn(cmd)
+	if cli.WantsJSON(cmd) {
+		return cli.PrintRaw(cmd, raw)
+	}
+	err = cli.Print(cmd, "%s\n", claim.ID())
+	if at := kept.IngestedAt.Format(cli.AnswerTime); kept.Duplicate {
+		cli.Note(cmd, "The node has had it since %s.", at)
+	} else {
+		cli.Note(cmd, "The node verified and stored it at %s.", at)
+	}
+	cli.Note(cmd, "See it: mir claim get %s %s", claim.ID(), nodeFlags(node))
+	return err
 }
 
 // isListName reports whether a file is a list by its name, even if it has one claim or none.

@@ -50,6 +50,7 @@ type submission struct {
 	node       *cli.Client
 	out        *bufio.Writer
 	meter      *cli.Meter
+	late       lateClaims
 	retryAfter time.Duration // the wait that the node asked for in its last answer
 
 	done, kept, known, rejected, unreachable int
@@ -84,6 +85,7 @@ func submitList(cmd *cobra.Command, node *cli.Client, in io.Reader) error {
 	if err == nil || s.done > 0 {
 		cli.Note(cmd, "%s", s.summary(s.meter.Seconds()))
 	}
+	s.late.warn(cmd)
 	switch {
 	case err != nil:
 		cli.Note(cmd, "Stopped after %s. Run the command again: it is safe to submit the same claims twice.",
@@ -176,6 +178,7 @@ func (s *submission) batch(lines [][]byte) error {
 			return err
 		}
 		s.count(results[i].Status)
+		s.late.addResult(&results[i])
 	}
 	s.meter.Show(0, s.summary)
 	return cmp.Or(s.out.Flush(), s.limitReached(results))
