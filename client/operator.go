@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"mirnode/protocol"
@@ -225,7 +224,7 @@ type Restore struct {
 // Acknowledgement is the answer of POST /admin/restore/acknowledge.
 type Acknowledgement struct {
 	// Acknowledged is false if no restore was waiting for a review.
-	Acknowledged bool `json:"acknowledged"`
+	Acknowledged bool `json:"acknowledged" answer:"required"`
 }
 
 // KeyLookupStatus counts look-ups of domains' keys since the node's start.
@@ -276,7 +275,7 @@ func (o *Operator) Status(ctx context.Context) (*Status, error) {
 
 // RetryPeer has the node forget a peer's failures and ask it at once.
 func (o *Operator) RetryPeer(ctx context.Context, domain string) error {
-	_, err := post[json.RawMessage](ctx, o.client, path("admin", "peers", domain, "retry"), nil)
+	_, err := post[PeerOrder](ctx, o.client, path("admin", "peers", domain, "retry"), nil)
 	return err
 }
 

@@ -19,7 +19,7 @@ var errSilent = errors.New("the node has sent nothing for 90 seconds")
 // Stream is [Client.Do] for answers of any length: it returns the body of a success as it arrives, which
 // the caller closes. What the node refuses is an *[Error]. Reading fails after 90 seconds of silence.
 //
-// The feed, a backup and an export in NDJSON or CSV must have their media type, or the error wraps
+// The feed, a backup and the access log must have their media type, or the error wraps
 // [ErrAnswer]. Reading an export that ends within a row fails with [io.ErrUnexpectedEOF].
 func (c *Client) Stream(ctx context.Context, r Request) (io.ReadCloser, error) {
 	ctx, cancel := context.WithCancelCause(ctx)

@@ -96,7 +96,7 @@ func startFakeHome(ts *testscript.TestScript, neg bool, args []string) {
 		"GET /issuers/{id}":       h.issuer,
 		"POST /issuers/{id}/keys": h.register,
 		"POST /assertions":        h.assert,
-		"POST /claims/batch":      func(*http.Request, []byte) (int, string) { return 200, `{"index":0,"status":201}` },
+		"POST /claims/batch":      acceptClaim,
 		"GET /assertions/{id}":    h.get,
 		"GET /assertions":         h.lookup,
 		"POST /assertions/lookup": h.batch,
@@ -386,6 +386,15 @@ func (h *fakeHome) batch(_ *http.Request, body []byte) (int, string) {
 	return 200, fmt.Sprintf(`{"results":{%s},"meta":{"hashesRequested":%d,"hashesQueried":%d}}`, strings.Join(results, ","), len(asked.Hashes), len(results))
 }
 
+// acceptClaim answers a batch of one claim.
+func acceptClaim(_ *http.Request, body []byte) (int, string) {
+	claim, err := protocol.ParseClaim(body)
+	if err != nil {
+		return 400, `{"error":"this is not one claim","hint":""}`
+	}
+	return 200, fmt.Sprintf(`{"index":0,"status":201,"claimId":%q}`, claim.ID())
+}
+
 // list returns pages of two.
 func (h *fakeHome) list(r *http.Request, _ []byte) (int, string) {
 	from := 0
@@ -400,7 +409,7 @@ func (h *fakeHome) list(r *http.Request, _ []byte) (int, string) {
 	if len(page) > 2 {
 		page, next = page[:2], fmt.Sprintf(`"from-%d"`, from+2)
 	}
-	return 200, fmt.Sprintf(`{"assertions":[%s],"nextCursor":%s}`, strings.Join(page, ","), next)
+	return 200, fmt.Sprintf(`{"issuerId":%q,"assertions":[%s],"nextCursor":%s}`, r.PathValue("id"), strings.Join(page, ","), next)
 }
 
 // check finds the domain's record at the second check.

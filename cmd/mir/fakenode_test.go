@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -172,10 +173,8 @@ func (n *fakeNode) list(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if r.FormValue("domain") == "endless.example.com" {
-		other := "0"
-		if r.FormValue("cursor") == other {
-			other = "1"
-		}
+		page, _ := strconv.Atoi(r.FormValue("cursor"))
+		other := strconv.Itoa(page + 1)
 		fmt.Fprintf(w, `{"claims":[],"nextCursor":%q}`, other)
 		return
 	}

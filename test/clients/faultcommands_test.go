@@ -80,6 +80,8 @@ func testCommands(t *testing.T, s *shop) {
 			want: `"warning":"the node has not said whether the key was revoked`,
 		},
 		{command: "lookup STORED", faults: "prefix prefix~claims", code: 3, want: "the URL of a node?", not: "no public record"},
+		{command: "log verify", faults: "prefix", code: 3, want: "the URL of a node?"},
+		{command: "proof STORED --out OUT/proof.html", faults: "html other-proof", code: 3, want: "not a proof"},
 		{command: "claim get STORED", faults: "prefix", code: 3, want: "the URL of a node?"},
 		{
 			command: "key revoke DOMAIN --key IN/stolen.pem --network development --yes", faults: "prefix",
@@ -101,6 +103,7 @@ func testCommands(t *testing.T, s *shop) {
 		{command: "issuer events start --private --issuer ISSUER", faults: "no-body", code: 3, want: "visibility"},
 	} {
 		public, private := newProxy(t, s.nodes.Node(0).URL), newProxy(t, s.nodes.Node(0).Operator)
+		public.otherClaim = erased.ID()
 		behind := func(fault string) (code int, output string, kept []string) {
 			out := t.TempDir()
 			args := strings.Fields(strings.ReplaceAll(fill.Replace(test.command), "OUT", out))

@@ -108,6 +108,10 @@ var specialFaults = map[string]fault{
 		r.query = ""
 		return p.pass(r)
 	},
+	"other-proof": func(p *proxy, r request) answer {
+		r.path = "/proof/" + p.otherClaim
+		return p.pass(r)
+	},
 	"no-body": func(p *proxy, r request) answer {
 		r.body = nil
 		return p.pass(r)
@@ -128,9 +132,10 @@ const loginPage = "sign-in-first"
 // The node gets each request once, and the proxy repeats its answer. A write can therefore be sent
 // through every fault.
 type proxy struct {
-	t         *testing.T
-	url, node string
-	leaks     atomic.Int32 // requests that have taken an API key to the log-in page
+	t          *testing.T
+	url, node  string
+	otherClaim string       // the ID for the fault "other-proof"
+	leaks      atomic.Int32 // requests that have taken an API key to the log-in page
 
 	mu      sync.Mutex
 	answers map[string]answer

@@ -132,6 +132,8 @@ func runLogin(cmd *cobra.Command, _ []string) error {
 		case g.Code == "authorization_pending":
 		case err != nil:
 			return err
+		case g.Token == "":
+			return cli.WrongAnswer("it contains no token")
 		default:
 			return keep(cmd, node, g.Token)
 		}

@@ -116,9 +116,6 @@ func (e *edit) run(cmd *cobra.Command, name string) error {
 		return err
 	}
 	return cli.Show(home, http.MethodPatch, "/assertions/"+id, patch, func(changed *client.Written) error {
-		if changed.Assertion.ID != id {
-			return cli.WrongAnswer("it is about %q", changed.Assertion.ID)
-		}
 		if signed := changed.Assertion.ContextSigned; e.m.Context != "" && signed != nil && *signed {
 			cli.Note(cmd,
 				"warning: readers still see the signed context. To replace it: mir assertion supersede %s --context …",

@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/assertions/proof"
+	"mirnode/client"
 	"mirnode/internal/base/atomicfile"
 	"mirnode/internal/command/cli"
 	"mirnode/protocol"
@@ -54,27 +56,56 @@ func saveProof(cmd *cobra.Command, args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	answer, err := node.Ask(http.MethodGet, "/proof/"+about.hash, "", nil)
+	_, page, err := askProof(node, about.hash)
 	if err != nil {
 		return err
 	}
-	if err := answer.Err(); err != nil {
-		return err
-	}
-	if _, err := proof.ReadSaved(string(answer.Body)); err != nil {
-		return cli.WrongAnswer("it is not a proof")
-	}
 	if path == cli.StdinName {
-		_, err = cmd.OutOrStdout().Write(answer.Body)
+		_, err = cmd.OutOrStdout().Write(page)
 		return err
 	}
-	if err := atomicfile.WriteFile(path, answer.Body, 0o644); err != nil {
+	if err := atomicfile.WriteFile(path, page, 0o644); err != nil {
 		return fmt.Errorf("--out %s: %w", path, cmp.Or(errors.Unwrap(err), err))
 	}
 	if cli.WantsJSON(cmd) {
 		return cli.PrintJSON(cmd, map[string]string{"file": path})
 	}
 	return cli.Print(cmd, "%s\n", path)
+}
+
+// askProof gets the proof about a file's hash, or about the ID of a claim or an assertion, and its page.
+func askProof(node *cli.Client, id string) (saved *proof.Saved, page []byte, _ error) {
+	answer, err := node.Ask(http.MethodGet, "/proof/"+id, "", nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := answer.Err(); err != nil {
+		return nil, nil, err
+	}
+	if saved, err = proof.ReadSaved(string(answer.Body)); err != nil {
+		return nil, nil, cli.WrongAnswer("it is not a proof")
+	}
+	if !isAbout(saved, id) {
+		return nil, nil, cli.WrongAnswer("it is not a proof about %s", id)
+	}
+	return saved, answer.Body, nil
+}
+
+// isAbout reports whether a proof has a signed record with this ID, or about the file with this hash.
+func isAbout(saved *proof.Saved, id string) bool {
+	if saved.Claim != nil {
+		claim, err := protocol.ParseClaim([]byte(saved.Claim.Record))
+		return err == nil && strings.EqualFold(claim.ID(), id)
+	}
+	return slices.ContainsFunc(saved.Assertions, func(raw json.RawMessage) bool {
+		var proven client.ProvenAssertion
+		_ = json.Unmarshal(raw, &proven) // a malformed proof has no record
+		record, err := protocol.ParseAssertion([]byte(proven.Proof.Record))
+		if err != nil {
+			return false
+		}
+		return strings.EqualFold(record.ID(), id) || strings.EqualFold(fmt.Sprintf("%x", record.Payload.Artifact), id)
+	})
 }
 
 func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text), "<") }

@@ -1,7 +1,6 @@
 package assertion
 
 import (
-	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -63,12 +62,6 @@ func currentProof(cmd *cobra.Command, id string) (*proof.Saved, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := node.Ask(http.MethodGet, "/proof/"+id, "", nil)
-	if err != nil {
-		return nil, err
-	}
-	if err := answer.Err(); err != nil {
-		return nil, err
-	}
-	return proof.ReadSaved(string(answer.Body))
+	saved, _, err := askProof(node, id)
+	return saved, err
 }

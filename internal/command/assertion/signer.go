@@ -163,7 +163,7 @@ func (signer *assertionSigner) create(
 	if err != nil {
 		return signer.explainRefusal(err, payload)
 	}
-	answer, kept, err := signer.keep(created, raw, payload.ID())
+	answer, kept, err := signer.keep(raw, payload.ID())
 	if err != nil {
 		return err
 	}
@@ -196,16 +196,13 @@ func (signer *assertionSigner) submit(path string, request any, id string) (*cli
 	if err != nil {
 		return nil, nil, "", withCommands(err)
 	}
-	answer, kept, err := signer.keep(written, raw, id)
+	answer, kept, err := signer.keep(raw, id)
 	return written, answer, kept, err
 }
 
-// keep checks the home's answer about an assertion, and saves the receipt. It returns the answer without
-// the private note, and the receipt's file.
-func (signer *assertionSigner) keep(written *client.Written, raw []byte, id string) ([]byte, string, error) {
-	if written.Assertion.ID != id {
-		return nil, "", cli.WrongAnswer("it calls the assertion %q, but its ID is %s", written.Assertion.ID, id)
-	}
+// keep saves the receipt of an assertion. It returns the home's answer without the private note,
+// and the receipt's file.
+func (signer *assertionSigner) keep(raw []byte, id string) ([]byte, string, error) {
 	answer, err := withoutNote(raw)
 	if err != nil {
 		return nil, "", err

@@ -140,7 +140,7 @@ func (c *Client) Ask(method, path, contentType string, body []byte) (*Answer, er
 	}
 	answer := &Answer{*got, method == http.MethodGet || strings.HasPrefix(path, "/claims"), c}
 	if refusal, ok := errors.AsType[*client.Error](got.Err()); ok {
-		if err := c.confirmNode(refusal); err != nil {
+		if err := c.ConfirmNode(refusal); err != nil {
 			return nil, err
 		}
 	}
@@ -226,7 +226,7 @@ func (c *Client) Explain(err error) error {
 	}
 	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		c.doubtNode(refusal)
-		return cmp.Or(c.confirmNode(refusal), refused(refusal, true))
+		return cmp.Or(c.ConfirmNode(refusal), refused(refusal, true))
 	}
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err

@@ -336,8 +336,6 @@ func publicCommand(
 		switch {
 		case err != nil:
 			return err
-		case record.Issuer.ID != issuer:
-			return cli.WrongAnswer("it is about %q", record.Issuer.ID)
 		case cli.WantsJSON(cmd):
 			return cli.PrintRaw(cmd, raw)
 		}

@@ -1,6 +1,7 @@
 package log
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -162,7 +163,7 @@ func (s *source) explain(ctx context.Context, err error, path string) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case refused && refusal.Status == http.StatusNotFound:
-		return &missingError{s.prefix + path}
+		return cmp.Or[error](s.client.ConfirmNode(refusal), &missingError{s.prefix + path})
 	case errors.Is(err, client.ErrAnswer) && !errors.As(err, new(*client.ForeignError)):
 		return &cli.Rejection{Fault: "size", Message: err.Error()}
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"encoding/json"
 	"net/http"
 
 	"mirnode/client"
@@ -23,6 +24,8 @@ func retryCertificate(operator *cli.Client, status *client.Status) string {
 			return "The node could not be asked to order its certificate again: " + err.Error()
 		case answer.Err() != nil:
 			return "The node is waiting before it orders its certificate again: " + answer.Reason() + "."
+		case !json.Valid(answer.Body): // the node's own answer has no member that could be required
+			return "The node could not be asked to order its certificate again: something else answered."
 		}
 		return "The domain leads to this node, which is now ordering its certificate again."
 	}

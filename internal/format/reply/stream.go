@@ -1,6 +1,7 @@
 package reply
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -28,12 +29,13 @@ func askedType(r Request) string {
 		return "application/octet-stream"
 	case "/audit/events", "/admin/audit/events":
 		values, _ := url.ParseQuery(query) // a node refuses a malformed query
-		return map[string]string{"ndjson": ndjsonType, "csv": csvType}[values.Get("format")]
+		formats := map[string]string{"json": "application/json", "ndjson": ndjsonType, "csv": csvType}
+		return formats[cmp.Or(values.Get("format"), "json")]
 	}
 	return ""
 }
 
-// MediaType checks the Content-Type of an answer that is not JSON, if its request names one.
+// MediaType checks the Content-Type of an answer that is not decoded, if its request names one.
 func MediaType(r Request, contentType string) error {
 	got, _, _ := mime.ParseMediaType(contentType)
 	if want := askedType(r); want != "" && got != want {
