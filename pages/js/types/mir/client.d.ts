@@ -192,7 +192,10 @@ export declare class NodeError extends Error {
         withheld?: object;
     });
 }
-/** Calls one node. Its methods throw a NodeError if the node refuses, and never repeat a request. */
+/**
+ * Calls one node. Its methods throw a NodeError if the node refuses, and an Error if the answer is not the node's
+ * answer to that request. They never repeat a request.
+ */
 export declare class Client {
     #private;
     /**
@@ -209,7 +212,8 @@ export declare class Client {
      */
     keys(): import("./keys.js").Keys;
     /**
-     * Sends any request, and returns the JSON of the answer, or undefined if it is empty.
+     * Sends any request, and returns the JSON of the answer, or undefined if it is empty. Unlike the other methods,
+     * it does not check that a node has answered.
      * @param {string} method
      * @param {string} path begins with a slash
      * @param {object | string} [body] a string is sent unchanged
