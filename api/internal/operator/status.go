@@ -30,11 +30,18 @@ func (a *API) machine() (m client.Machine) {
 // status is GET /admin/status.
 func (a *API) status(r *http.Request) (any, error) {
 	s := a.describe(r.Context())
-	lists := a.concerns.Get(func() client.Status {
-		return client.Status{Objections: a.objections(), Resets: a.unfinishedResets(), Bars: a.bars()}
-	})
+	var lists client.Status
+	if s.Machine.WriteError == "" { // a healthy node may take its time, so that the lists are whole
+		lists = a.accountLists()
+	} else {
+		lists = a.concerns.Get(a.accountLists)
+	}
 	s.Objections, s.Resets, s.Bars = lists.Objections, lists.Resets, lists.Bars
 	return s, nil
+}
+
+func (a *API) accountLists() client.Status {
+	return client.Status{Objections: a.objections(), Resets: a.unfinishedResets(), Bars: a.bars()}
 }
 
 // describe returns the node's status with its problems. It leaves out the lists of accounts and teams, which
