@@ -101,7 +101,7 @@ func faults() map[string]fault {
 			follow: (*member).pointAtItself,
 		},
 		"repeated crashes": {
-			isAlone: true, // the hour then passes faster
+			isAlone: true, // so that the hour can pass by a change of the clock
 			cause: func(m *member) {
 				for range 3 {
 					m.kill()
@@ -111,7 +111,7 @@ func faults() map[string]fault {
 				}
 			},
 			problem: problems.Crashes, remedy: "ends after an hour", staysReady: true,
-			follow: func(*member) { time.Sleep(50*time.Minute - min(*faultLasts, 45*time.Minute)) },
+			follow: func(m *member) { m.set("clock_offset", "1h") },
 		},
 		"a failing mail server": {
 			settings: mailServer.start,

@@ -113,3 +113,24 @@ func TestAPeersWrongClockIsNotThisNodesProblem(t *testing.T) {
 		t.Error(failures)
 	}
 }
+
+// The peer cannot verify the shop's claim, and so is believed only about the records that it returns.
+func TestARootIsNoUnpublishedRecord(t *testing.T) {
+	testtier.Scenario(t)
+	failures := playWithEnding(t, "founders 2; assert herald a f1; wait 20s; resolver-down b; claim shop a u1; dns-down shop"+
+		"; web-down shop; resolver-up b; wait 70s; assert herald a f2; assert herald a f3", func(w *world) {
+		a := w.member("a")
+		_, err := a.admin("audit root")
+		before := len(w.log.String())
+		w.must(err, assertFile(w.person("herald"), a, []string{"f4"}))
+		if said := w.log.String()[before:]; strings.Contains(said, "no other node has confirmed") {
+			w.t.Errorf("after a root, mir assert warns, want no warning:\n%s", said)
+		}
+		if w.member("b").status().Quarantined == 0 {
+			w.t.Error("the peer has accepted the shop's claim, want it in quarantine")
+		}
+	})
+	if failures != "" {
+		t.Error(failures)
+	}
+}
