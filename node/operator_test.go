@@ -75,7 +75,7 @@ func TestOperatorCommandsAgreeOnTheirNode(t *testing.T) {
 	s.says(s.run("admin", "blocks", "--operator", n.Operator()), "spam.test", "!Acting on")
 	s.says(s.run("admin", "blocks", "--operator", wrong.Operator()), "Nothing is blocked")
 	s.env = slices.DeleteFunc(s.env, func(variable string) bool { return strings.HasPrefix(variable, "MIR_OPERATOR=") })
-	s.says(s.run("status"), "node.test accepts claims", network.config.PublicURL+" cannot be reached",
+	s.says(s.run("status"), "node.test accepts claims", network.config.PublicURL+" does not lead from",
 		"backups are not encrypted", "no other node mirrors")
 
 	s.says(s.run("admin", "peer", "add", "Peer.test"), "peer.test was added")
