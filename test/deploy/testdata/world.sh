@@ -210,7 +210,7 @@ proxies() {
 		-e 's/^origin:/&\n  start_alone: true/' /etc/mirnode/node.yaml
 	environment
 	systemctl restart mirnode
-	says 'https://node.example no longer leads to this node' mir status --verbose
+	says 'https://node.example cannot be reached' mir status
 	cp /usr/share/mirnode/Caddyfile /etc/caddy/Caddyfile
 	systemctl restart caddy
 	large_batch_passes
