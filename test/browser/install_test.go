@@ -70,7 +70,7 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 		case strings.HasPrefix(line, "apt-get install"), line == "mir status": // these need the real server
 		case line == "systemctl enable --now mirnode":
 			key := filepath.Join(dir, "data", "node-key.pem")
-			c.Must(mir(t.Context(), "cluster", "publish", "node.example", "--key", key, "--dir", state.Dir).Run())
+			c.Must(mir(t.Context(), "cluster", "publish", "mir.news.example", "--key", key, "--dir", state.Dir).Run())
 			node := mir(t.Context(), "node", "--config", filepath.Join(dir, "node.yaml"),
 				"--listen", free.String(), "--accounts-url", site)
 			c.Must(node.Start())

@@ -122,13 +122,16 @@ func TestEmptyServer(t *testing.T) {
 	run(t, "../../deploy/deb", program, "2", runtime.GOARCH, root+"/root/new")
 	script := "#!/bin/bash\nexec >/out 2>&1\n" + run(t, "cat", "testdata/world.sh") + lifeOfANode(t) +
 		"proxies\nmetrics_and_firewall\ncd $(mktemp -d)\nenv -i mir cluster --once\necho all is well\n"
-	if err := os.WriteFile(root+"/pages", []byte(script), 0o700); err != nil {
+	if err := os.WriteFile(root+"/pages", []byte(underTest(script)), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	output := run(t, "sh", "-c", `unshare --mount systemd-nspawn --directory "$0" --machine mirnode-test --boot --private-network --register=no `+
 		`--keep-unit --link-journal=no --console=passive systemd.run=/pages systemd.show_status=no; cat "$0/out"; grep -qx "all is well" "$0/out"`, root)
-	guidetest.CheckOutput(t, run(t, "cat", "../../docs/guides/install-a-node.md"), output)
+	guidetest.CheckOutput(t, underTest(run(t, "cat", "../../docs/guides/install-a-node.md")), output)
 }
+
+// underTest puts a reader's own names in the place of the guides' examples: mir.news.test and news.test.
+func underTest(text string) string { return strings.ReplaceAll(text, "news.example", "news.test") }
 
 // TestTheWayToALiveNodeIsShort counts the commands that come before the guide's first signature.
 func TestTheWayToALiveNodeIsShort(t *testing.T) {

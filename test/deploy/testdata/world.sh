@@ -8,7 +8,7 @@ trap '[ $? = 0 ] || { mir status || true; journalctl -n 25 -o cat -u mirnode -u 
 soon() { for _ in $(seq 300); do "$@" >/dev/null 2>&1 && return; sleep 0.2; done; "$@"; }
 says() { grep -- "$1" <<<"$("${@:2}" 2>&1 || true)"; }
 fails() { ! "$@"; }
-claim() { mir claim new --type mir.account.created --domain node.example --user "$1" --secret-file secret.txt | mir claim sign --key "$2"; }
+claim() { mir claim new --type mir.account.created --domain news.example --user "$1" --secret-file secret.txt | mir claim sign --key "$2"; }
 dropin() { mkdir -p "/etc/systemd/system/$1.service.d" && printf '[Service]\n%b\n' "$2" >"/etc/systemd/system/$1.service.d/test.conf"; }
 
 # A second unbound is the DNS provider of all names, and lets resolvers remember a missing record for half an hour.
@@ -19,7 +19,8 @@ server:
   pidfile: ""
   local-zone: . static
   local-data: ". 1800 SOA ns. root. 1 1 1 1 1800"
-  local-data: "node.example. 1 A 127.0.0.1"
+  local-data: "mir.news.example. 1 A 127.0.0.1"
+  local-data: "news.example. 1 A 127.0.0.3"
   local-data: "ca.example. 1 A 127.0.0.1"
   local-data: "peer.example. 1 A 127.0.0.2"
 END
@@ -27,6 +28,7 @@ systemd-run -u provider unbound -d -c /etc/unbound/provider.conf
 cat >/etc/unbound/unbound.conf.d/zone.conf <<END
 server:
   do-not-query-localhost: no
+  local-zone: test. nodefault
 forward-zone:
   name: .
   forward-addr: 127.0.0.1@5353
@@ -72,35 +74,71 @@ systemd-run -u pebble env PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -c
 soon curl -fo /usr/local/share/ca-certificates/pebble.crt https://ca.example:15000/roots/0
 cat /usr/local/share/ca-certificates/pebble.crt >>/etc/ssl/certs/ca-certificates.crt
 
+publish() { echo "  local-data: '$1'" >>/etc/unbound/provider.conf && systemctl restart provider; }
+
 publish_node_key() {
 	fails mir setup
-	echo "  local-data: '$(says 'IN TXT' mir setup | sed 's/^ *//')'" >>/etc/unbound/provider.conf
-	systemctl restart provider
+	publish "$(says 'IN TXT' mir setup | sed 's/^ *//')"
 	soon mir setup
 	test -L /etc/systemd/system/multi-user.target.wants/mirnode.service
 	test "$(systemctl show -P Type mirnode)" = notify
-	says '^strict-transport-security' curl -si https://node.example/healthz
+	says '^strict-transport-security' curl -si https://mir.news.example/healthz
 	soon says '\.age$' ls /var/backups/mirnode
 }
 
 # TestTheInstallGuideLeadsToADenial of test/browser goes on from here, with a passkey.
 the_editor_signs_up() {
 	local link
-	link=$(mir admin account invite editor@news.example | grep '^https://node.example/')
+	link=$(mir admin account invite editor@news.example | grep '^https://mir.news.example/')
 	says editor@news.example curl -fs "$link"
-	curl -fs -c cookies -d "token=${link#*=}" https://node.example/auth/magic-link/consume
-	says 'Public name' curl -fsL -b cookies https://node.example/sign
+	curl -fs -c cookies -d "token=${link#*=}" https://mir.news.example/auth/magic-link/consume
+	says 'Public name' curl -fsL -b cookies https://mir.news.example/sign
+}
+
+# The main domain has an address, but no website yet.
+publish_the_main_key() {
+	publish "$(mir key publish news.example --key shop.pem --format dns)"
+	soon mir domain check news.example --key shop.pem
+}
+
+the_main_domain_is_no_stranger() {
+	says '"domain":"news.example"' cat claim.json
+	fails says 'stored by news.example.* of ' mir status --verbose
+	NODE_DOMAIN=mir.news.example # for the runbooks
+}
+
+the_website_serves_the_key() {
+	mkdir -p /var/www/html/.well-known
+	mir key publish news.example --key shop.pem --created 2026-01-01 --format well-known >/var/www/html/.well-known/mir.json
+	issue news.example /opt/website.crt /opt/website.key
+	cat >/opt/website.conf <<END
+daemon off;
+pid /run/website.pid;
+events {}
+http {
+	server {
+		listen 127.0.0.3:443 ssl;
+		ssl_certificate /opt/website.crt;
+		ssl_certificate_key /opt/website.key;
+		root /var/www/html;
+		default_type application/json;
+		add_header Cache-Control max-age=300;
+	}
+}
+END
+	systemd-run -u website nginx -c /opt/website.conf
+	soon curl -f https://news.example/.well-known/mir.json
 }
 
 start_peer() {
-	mir domain check node.example | tee check.txt
+	mir domain check mir.news.example | tee check.txt
 	test "$(grep '^  warn' check.txt)" = '  warn  the TXT records are not protected by DNSSEC'
 	says 'answers are not validated' mir status --verbose # this world has no signed root
 	cp /usr/bin/mir /opt/mir
 	printf 'peer.example\n\n127.0.0.1\n' | mir setup --dir /opt/peer
 	issue peer.example /opt/peer.crt /opt/peer.key
 	systemd-run -u peer env $QUICK /opt/mir node --config /opt/peer/node.yaml --listen 127.0.0.2:443 --tls-cert /opt/peer.crt --tls-key /opt/peer.key \
-		--peers-domains node.example
+		--peers-domains mir.news.example
 	mir status --config /opt/peer/node.yaml --wait 1m
 	mir admin forget peer.example
 	mir admin peer retry peer.example
@@ -120,8 +158,8 @@ the_node_is_quiet() {
 		output=$(grep '^  - \|^mir:' <<<"$output" | grep -v disk-low || true)
 	test -z "$output"
 	test "$(mir status | grep -vc 'disk')" -le 12
-	says 'at https://node.example. To use it, run: export MIR_NODE=' env -u MIR_NODE mir claim list --domain node.example
-	says 'node of node.example on https://node.example ' journalctl -u mirnode
+	says 'at https://mir.news.example. To use it, run: export MIR_NODE=' env -u MIR_NODE mir claim list --domain news.example
+	says 'node of mir.news.example on https://mir.news.example ' journalctl -u mirnode
 	says 'no usable node was found for pere.example.*has no SRV record' mir admin peer add pere.example
 	says 'peer-not-found' mir status --check
 	mir admin peer remove pere.example
@@ -143,7 +181,7 @@ lose_the_machine() {
 
 nothing_is_lost() {
 	soon mir claim get "$LATER" # the node needs a moment for its new certificate
-	mir admin forget node.example
+	mir admin forget mir.news.example
 	mir log verify "$MIR_NODE"
 	says '"forks":\[\]' curl -s https://peer.example/log/forks
 	says 'node.recovery decrypts the backups' mir status --verbose
@@ -205,21 +243,23 @@ large_batch_passes() {
 proxies() {
 	ONE=$(claim 5 shop3.pem)
 	large_batch_passes
-	systemctl stop peer # the proxies take port 443 at all addresses
+	publish "$(mir key publish news.example --key shop3.pem --format dns)"
+	systemctl restart unbound
+	systemctl stop peer website # the proxies take port 443 at all addresses
 	sed -i -e '/^tls:/d' -e '/^listen:/d' -e 's/^# listen: 127/listen: 127/' -e 's/^# trusted/trusted/' \
 		-e 's/^origin:/&\n  start_alone: true/' /etc/mirnode/node.yaml
 	environment
 	systemctl restart mirnode
-	says 'https://node.example cannot be reached' mir status
-	cp /usr/share/mirnode/Caddyfile /etc/caddy/Caddyfile
+	says 'https://mir.news.example cannot be reached' mir status
+	sed s/node.example/mir.news.example/ /usr/share/mirnode/Caddyfile >/etc/caddy/Caddyfile
 	systemctl restart caddy
 	large_batch_passes
-	local live=/etc/letsencrypt/live/node.example
+	local live=/etc/letsencrypt/live/mir.news.example
 	mkdir -p $live
-	issue node.example $live/fullchain.pem $live/privkey.pem
+	issue mir.news.example $live/fullchain.pem $live/privkey.pem
 	says 'as the user mirnode.*permission denied' mir node --config /etc/mirnode/node.yaml --check --tls-cert $live/fullchain.pem --tls-key $live/privkey.pem
 	says 'plain HTTP' mir node --config /etc/mirnode/node.yaml --check --listen 0.0.0.0:80
-	cp /usr/share/mirnode/nginx.conf /etc/nginx/conf.d/mirnode.conf
+	sed s/node.example/mir.news.example/ /usr/share/mirnode/nginx.conf >/etc/nginx/conf.d/mirnode.conf
 	systemctl stop caddy
 	systemctl start nginx
 	large_batch_passes
@@ -235,7 +275,7 @@ metrics_and_firewall() {
 	systemctl stop unbound
 	soon fails curl -f "127.0.0.1:8080/readyz"
 	says 'restart unbound' mir status
-	for _ in 1 2 3; do says 503 curl -si 127.0.0.1:8080/claims -d "${ONE/node.example/new.example}"; done
+	for _ in 1 2 3; do says 503 curl -si 127.0.0.1:8080/claims -d "${ONE/news.example/new.example}"; done
 	soon says 'get 503.*new.example' journalctl -u mirnode
 	test "$(journalctl -u mirnode | grep -c 'get 503.*new.example')" = 1
 	curl -fs -H "Authorization: Bearer $(cat /etc/mirnode/metrics-token)" 127.0.0.1:9464/metrics >metrics
