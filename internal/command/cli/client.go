@@ -89,7 +89,11 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 	if len(authorities) > 0 {
 		transport.TLSClientConfig = &tls.Config{RootCAs: rootcerts.With(authorities), MinVersion: tls.VersionTLS12}
 	}
-	if resolvers := ListSetting(cmd, flagResolver, envResolvers); len(resolvers) > 0 {
+	resolvers, err := resolversOf(cmd)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(resolvers) > 0 {
 		if err := resolveBy(transport, resolvers); err != nil {
 			return nil, nil, err
 		}
