@@ -12,6 +12,7 @@ import (
 
 	"filippo.io/age"
 
+	"mirnode/client"
 	"mirnode/internal/testkit/clustertest"
 	"mirnode/internal/testkit/proctest"
 	"mirnode/internal/testkit/testtier"
@@ -48,10 +49,15 @@ func testCommands(t *testing.T, s *shop) {
 	revocation, err := protocol.NewKeyRevocation(s.domain, protocol.Development, stolen)
 	s.nodes.Must(err)
 	s.post("/declarations/"+string(revocation.Kind()), revocation.Raw(), http.StatusCreated)
+	statement := protocol.AssertionPayload{Artifact: [32]byte{1}, Type: protocol.IssuedBy, IssuerID: s.id, Timestamp: now()}
+	written, err := s.home.Assert(t.Context(), client.NewAssertion{Signed: s.signed(statement.Encode())})
+	s.nodes.Must(err)
+	proven, err := s.home.Assertion(t.Context(), written.Assertion.ID)
+	s.nodes.Must(err)
 	inputs := t.TempDir()
 	for name, content := range map[string][]byte{
 		"claim.json": listed.Raw(), "list.ndjson": listed.Raw(), "stolen.json": s.claim("four", stolen).Raw(),
-		"key.pem": []byte(s.pem(s.key)), "stolen.pem": []byte(s.pem(stolen)),
+		"key.pem": []byte(s.pem(s.key)), "stolen.pem": []byte(s.pem(stolen)), "assertion.json": proven.Raw,
 	} {
 		s.nodes.Must(os.WriteFile(filepath.Join(inputs, name), content, 0o600))
 	}
@@ -79,6 +85,7 @@ func testCommands(t *testing.T, s *shop) {
 			command: "lookup IN/stolen.json --json", faults: "html~domains object~domains 404~domains", code: 1, honest: 1,
 			want: `"warning":"the node has not said whether the key was revoked`,
 		},
+		{command: "assertion verify IN/assertion.json", faults: "html~assertions", want: "warning: the node has not said"},
 		{command: "lookup STORED", faults: "prefix prefix~claims", code: 3, want: "the URL of a node?", not: "no public record"},
 		{command: "log verify", faults: "prefix", code: 3, want: "the URL of a node?"},
 		{command: "proof STORED --out OUT/proof.html", faults: "html other-proof", code: 3, want: "not a proof"},

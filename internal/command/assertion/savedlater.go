@@ -41,7 +41,7 @@ func withLaterRecords(cmd *cobra.Command, earlier *assertionReport, answer []byt
 }
 
 // addLaterTheft adds the node's word if it now says that the domain has disowned the signing key, which
-// records cannot always prove. It does nothing unless the options ask a node, and that node answers.
+// records cannot always prove. It does nothing unless the options ask a node, and warns if that fails.
 func (r *assertionReport) addLaterTheft(cmd *cobra.Command, o proof.Options) {
 	if o.Latest == nil || r.stolen {
 		return
@@ -50,7 +50,13 @@ func (r *assertionReport) addLaterTheft(cmd *cobra.Command, o proof.Options) {
 	if err != nil {
 		return
 	}
-	if current, _, err := askAssertion(node, r.AssertionID); err == nil && current.Assertion.KeyStolen {
+	current, _, err := askAssertion(node, r.AssertionID)
+	if err != nil {
+		cli.Note(cmd, "warning: the node has not said whether the signing key was reported as stolen: %s",
+			cli.FaultOf(err).Message)
+		return
+	}
+	if current.Assertion.KeyStolen {
 		r.Changed = append(r.Changed, "The node now says that the domain has reported the signing key as stolen, "+
 			"revoked or not its own. That is the node's word, and is not proved here.")
 	}
