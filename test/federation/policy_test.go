@@ -25,8 +25,9 @@ const (
 
 // routine are the routes that nodes poll for news: logs that grew, and, less often, forks, peers,
 // lists of logs, coverage, the heartbeats of indexes, and cosignatures that a peer has not given yet.
+// Each node also challenges its own address.
 var routine = []string{"/witness/add-checkpoint", "/log/heads", "/log/forks", "/.well-known/mir-node.json",
-	"/.well-known/mir.json", "/peers/descriptors", "/log/list", "/log/index", "/coverage"}
+	"/.well-known/mir.json", "/peers/descriptors", "/log/list", "/log/index", "/coverage", "/node/challenge"}
 
 // TestPoliciesComeToRest runs four nodes that mirror different peers, three of them with
 // memberlist. All come to hold what their policies let them. Then they ask each other for nothing but
