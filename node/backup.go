@@ -97,7 +97,7 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 }
 
 // keyToRescue returns the key in memory if a database is missing, because the key's file may have gone with it.
-// Otherwise it returns nil. It looks afresh, so that the node acknowledges nothing after the backup that saves its data.
+// Otherwise it returns nil. It looks afresh, so that the node acknowledges nothing after such a backup.
 func (p *parts) keyToRescue() ed25519.PrivateKey {
 	if p.checkPaths() == nil {
 		return nil

@@ -123,7 +123,9 @@ func (c *Config) secrets(nodeKey ed25519.PrivateKey) (*recovery.Recovery, error)
 }
 
 // withKeys adds the keys to files, which may be nil, and its own errors to unread.
-func (c *Config) withKeys(files *recovery.Recovery, unread error, nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
+func (c *Config) withKeys(
+	files *recovery.Recovery, unread error, nodeKey ed25519.PrivateKey,
+) (*recovery.Recovery, error) {
 	if files == nil {
 		files = recovery.New(c.Domain)
 	}
