@@ -14,7 +14,8 @@ type Removed struct {
 
 // Deleted is the answer to deleting an account or an organisation.
 type Deleted struct {
-	ID string `json:"deleted" answer:"required"` // as the request named it: an operator may name an account by its address
+	// ID is as the request named it: an operator may name an account by its address.
+	ID string `json:"deleted" answer:"required"`
 }
 
 // Revoked is the answer to revoking an API key.

@@ -1,6 +1,7 @@
 package clients_test
 
 import (
+	"context"
 	"crypto/ed25519"
 	"net/http"
 	"os"
@@ -114,7 +115,9 @@ func testCommands(t *testing.T, s *shop) {
 		behind := func(fault string) (code int, output string, kept []string) {
 			out := t.TempDir()
 			args := strings.Fields(strings.ReplaceAll(fill.Replace(test.command), "OUT", out))
-			code, output = s.finish(proctest.Command(t.Context(), t, program, args...), t.TempDir(),
+			ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience) // a list might never end
+			defer cancel()
+			code, output = s.finish(proctest.Command(ctx, t, program, args...), t.TempDir(),
 				"MIR_NODE="+public.url+"/"+fault, "MIR_OPERATOR="+private.url+"/"+fault)
 			kept, _ = filepath.Glob(filepath.Join(out, "*"))
 			return code, output, kept

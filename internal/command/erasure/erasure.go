@@ -134,7 +134,8 @@ func requestWithKey(cmd *cobra.Command, order client.ErasureOrder) (node *cli.Cl
 		return nil, "", cli.Rejected(cli.WithHint("this node is too old to accept erasure requests",
 			"Any other node will do: name it with --"+cli.FlagNode+"."))
 	}
-	_, _, err = cli.Send[client.Declaration](node, http.MethodPost, "/declarations/"+string(request.Kind()), request.Raw())
+	_, _, err = cli.Send[client.Declaration](node, http.MethodPost, "/declarations/"+string(request.Kind()),
+		request.Raw())
 	return node, request.ID(), err
 }
 

@@ -15,7 +15,10 @@ const signed = await signAssertion({ type: "ISSUED_BY", artifactHash: hash, issu
 const assertionId = (await new Client(`${url}/none`, { apiKey }).createAssertion(signed)).assertion.id;
 const revocation = await signRevocation({ assertionId, issuerId }, key);
 
-// Each row has a method, its arguments, and the faults that it must notice besides the common ones.
+/**
+ * Each row has a method, its arguments, and the faults that it must notice besides the common ones.
+ * @type {[string, unknown[], ...string[]][]}
+ */
 const calls = [
   ["submitClaim", [claim], otherID],
   ["sendEvent", [event]],
@@ -25,17 +28,25 @@ const calls = [
   ["lookUp", [hash], otherID],
   ["assertion", [assertionId], otherID],
   ["changes", []],
+  ["keys", []],
   ["revokeAssertion", [revocation], otherID],
   ["registerKey", [issuerId, spare], otherID],
 ];
 
-/** Returns the error of a call behind a fault, or null if it has succeeded. */
-function errorOf(fault, method, args) {
+/**
+ * Returns the error of a call behind a fault, or null if it has succeeded.
+ * @param {string} fault @param {string} method @param {unknown[]} args
+ * @returns {Promise<Error | null>}
+ */
+async function errorOf(fault, method, args) {
   const client = new Client(`${url}/${fault}`, { apiKey });
-  return client[method](...args).then(
-    () => null,
-    (error) => error,
-  );
+  try {
+    const result = await Reflect.get(client, method).apply(client, args);
+    if (method === "keys") await result(domain); // the node is only asked when a verifier calls this function
+    return null;
+  } catch (error) {
+    return /** @type {Error} */ (error);
+  }
 }
 
 for (const [method, args, ...more] of calls) {
@@ -46,7 +57,7 @@ for (const [method, args, ...more] of calls) {
   }
   for (const fault of [...faults, ...more]) {
     const error = await errorOf(fault, method, args);
-    const hasOwnError = ["502", "prefix", "sign-in"].includes(fault);
+    const hasOwnError = method === "keys" || ["502", "prefix", "sign-in"].includes(fault);
     if (!error) {
       console.log(`${method} succeeded behind the fault ${fault}, want an error`);
     } else if (!hasOwnError && !error.message.startsWith("something other than a node answered")) {
@@ -55,17 +66,7 @@ for (const [method, args, ...more] of calls) {
   }
 }
 
-// The function that `keys` returns asks the node when a verifier calls it.
-const keysOf = (fault) => new Client(`${url}/${fault}`).keys()(domain);
-await keysOf("none");
-for (const fault of faults) {
-  await keysOf(fault).then(
-    () => console.log(`keys succeeded behind the fault ${fault}, want an error`),
-    () => {},
-  );
-}
-
-const tested = ["constructor", "request", "keys", ...calls.map(([method]) => method)];
+const tested = ["constructor", "request", ...calls.map(([method]) => method)];
 for (const method of Object.getOwnPropertyNames(Client.prototype)) {
   if (!tested.includes(method)) console.log(`the method ${method} is not tested behind a proxy: add it to faults.mjs`);
 }
