@@ -40,7 +40,7 @@ func (s *shop) finish(command *exec.Cmd, dir string, variables ...string) (code 
 func testCommands(t *testing.T, s *shop) {
 	program, err := clustertest.Program()
 	s.nodes.Must(err)
-	identity, err := age.GenerateX25519Identity()
+	identity, err := age.GenerateHybridIdentity()
 	s.nodes.Must(err)
 	stolen := newKey(t)
 	s.nodes.Publish(s.domain, stolen.Public().(ed25519.PublicKey))

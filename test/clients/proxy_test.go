@@ -213,7 +213,7 @@ func (p *proxy) ask(r request) (answer, error) {
 	}
 	// The feed never ends, so its first event has to do.
 	lines := bufio.NewReader(got.Body)
-	for err == nil && !(bytes.Contains(a.body, []byte("data: ")) && bytes.HasSuffix(a.body, []byte("\n\n"))) {
+	for err == nil && (!bytes.Contains(a.body, []byte("data: ")) || !bytes.HasSuffix(a.body, []byte("\n\n"))) {
 		var line []byte
 		line, err = lines.ReadBytes('\n')
 		a.body = append(a.body, line...)
