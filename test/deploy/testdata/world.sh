@@ -250,7 +250,7 @@ proxies() {
 		-e 's/^origin:/&\n  start_alone: true/' /etc/mirnode/node.yaml
 	environment
 	systemctl restart mirnode
-	says 'https://mir.news.example cannot be reached' mir status
+	says 'https://mir.news.example no longer leads to this node' mir status --verbose
 	sed s/node.example/mir.news.example/ /usr/share/mirnode/Caddyfile >/etc/caddy/Caddyfile
 	systemctl restart caddy
 	large_batch_passes
