@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"mirnode/internal/base/amount"
 	"mirnode/internal/rules/problems"
+	"mirnode/internal/testkit/guidetest"
 )
 
 func read(t *testing.T, path string) string {
@@ -30,7 +30,7 @@ func TestTableOfProblems(t *testing.T) {
 	for _, name := range append(problems.Names(), problems.Settings, problems.RecoveryFile) {
 		want = append(want, name+" after "+amount.Duration(problems.Patience(name)))
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("the manual lists\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	if difference := guidetest.Difference(got, want); difference != "" {
+		t.Errorf("the table in docs/reference/problems.md differs from kinds.go:\n%s", difference)
 	}
 }
