@@ -170,7 +170,7 @@ func TestLinks(t *testing.T) {
 			}
 			s, err := n.UseLink(token, c.nonce, accounts.DeviceOf(c.userAgent))
 			if c.refused == 0 && (err != nil || s.Account != owner.Account || s.Token == "") || c.refused != 0 && !isRefused(err, c.refused) {
-				t.Errorf("%+v, %v", s, err)
+				t.Errorf("UseLink() = %+v, %v, want the owner's session, or else the refusal %v", s, err, c.refused)
 			}
 			events, err := n.Events(owner)
 			if err != nil || events[0].Kind != c.event {
@@ -194,7 +194,7 @@ func TestPastedLinks(t *testing.T) {
 		n := open(t, accounts.SignupOpen)
 		nonce := accounts.NewNonce()
 		if _, err := n.UseLink(fmt.Sprintf(form, n.asks("anna@example.org", nonce, firefox)), nonce, accounts.DeviceOf(firefox)); err != nil {
-			t.Errorf("%s: %v", form, err)
+			t.Errorf("%s: UseLink() = %v, want a session", form, err)
 		}
 	}
 }
@@ -217,7 +217,7 @@ func TestAddresses(t *testing.T) {
 	for _, none := range []string{"an\u200bna@example.org", "anna@example.org, ben@example.org", "Anna <anna@example.org>", "@example.org", ""} {
 		err := n.RequestLink(accounts.LinkRequest{Email: none, Nonce: accounts.NewNonce()})
 		if !isRefused(err, accounts.Invalid) {
-			t.Errorf("%q: %v", none, err)
+			t.Errorf("%q: RequestLink() = %v, want it refused as invalid", none, err)
 		}
 	}
 }
@@ -242,7 +242,7 @@ func TestWhoMaySignUp(t *testing.T) {
 		for _, email := range []string{"ben@example.org", "nobody"} {
 			err := n.RequestLink(accounts.LinkRequest{Email: email, Nonce: nonce, Device: accounts.DeviceOf(firefox)})
 			if email == "nobody" != isRefused(err, accounts.Invalid) {
-				t.Errorf("%s: %v", email, err)
+				t.Errorf("%s: RequestLink() = %v, want only a malformed address refused as invalid", email, err)
 			}
 		}
 		// Close waits for the mail that is being made.
@@ -300,7 +300,7 @@ func TestTheMasterKey(t *testing.T) {
 		_, err := accounts.Open(accounts.Options{Path: filepath.Join(n.dir, "accounts.db"), KeyFile: key, Mailer: n.mail})
 		var wrong *accounts.KeyError
 		if !errors.As(err, &wrong) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Open() = %v, want a KeyError", name, err)
 		}
 	}
 	if err := os.WriteFile(key, right, 0o600); err != nil {
@@ -336,7 +336,7 @@ func TestMasterKeyIsReplaced(t *testing.T) {
 		}
 		n.start(accounts.SignupInvited)
 		if again, err := n.Session(s.Token); err != nil || again.Email != "anna@example.org" {
-			t.Errorf("%+v, %v", again, err)
+			t.Errorf("Session() = %+v, %v, want Anna's session", again, err)
 		}
 	}
 	if again := n.logsIn("Anna@example.org", accounts.NewNonce(), firefox); again.Account != s.Account {

@@ -17,14 +17,14 @@ func TestPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	if token, state := n.ClientToken(codes.Device); token != "" || state != accounts.ClientPending {
-		t.Errorf("%q, %s", token, state)
+		t.Errorf("ClientToken() = %q, %s, want no token while the request is pending", token, state)
 	}
 	if _, state := n.ClientToken(codes.Device); state != accounts.ClientTooFast {
 		t.Errorf("at once again: %s", state)
 	}
 	typed := strings.ToLower(strings.ReplaceAll(codes.User, "-", " "))
 	if c, err := n.ClientOf(s, typed); err != nil || c.Name != "mir on a laptop" || len(c.Scopes) != 1 {
-		t.Errorf("%+v, %v", c, err)
+		t.Errorf("ClientOf() = %+v, %v, want the program's name and its one scope", c, err)
 	}
 	n.wait(time.Minute)
 	if err := n.DecideClient(s, typed, true); err != nil {
@@ -36,7 +36,7 @@ func TestPrograms(t *testing.T) {
 	token, _ := n.ClientToken(codes.Device)
 	program, err := n.Session(token)
 	if err != nil || program.Account != s.Account || len(program.Scopes) != 1 {
-		t.Fatalf("%+v, %v", program, err)
+		t.Fatalf("the program's session is %+v, %v, want the person's account with one scope", program, err)
 	}
 	if _, state := n.ClientToken(codes.Device); state != accounts.ClientExpired {
 		t.Errorf("the token can be fetched twice: %s", state)
@@ -74,7 +74,7 @@ func TestPrograms(t *testing.T) {
 	}
 	for _, name := range []string{"", strings.Repeat("x", 81), "a\x1b[31mb", "a\nb"} {
 		if _, err := n.AskAsClient(name, nil); !isRefused(err, accounts.Invalid) {
-			t.Errorf("%q: %v", name, err)
+			t.Errorf("%q: AskAsClient() = %v, want it refused as invalid", name, err)
 		}
 	}
 	if _, err := n.AskAsClient("x", []accounts.Scope{"everything"}); !isRefused(err, accounts.Invalid) {

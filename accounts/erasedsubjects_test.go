@@ -33,7 +33,7 @@ func TestAnErasedSubjectLeavesNoLink(t *testing.T) {
 	var left []string
 	err := n.EachSubject(func(subject string) { left = append(left, subject) })
 	if slices.Sort(left); err != nil || !slices.Equal(left, []string{"linked", "other"}) {
-		t.Errorf("%v, %v", left, err)
+		t.Errorf("the links that are left are %v, %v, want linked and other", left, err)
 	}
 	if linked, err := n.LinkedSubjects("shop.example", "linked"); err != nil || len(linked) > 0 {
 		t.Errorf("the shop still finds %+v, %v", linked, err)

@@ -40,7 +40,7 @@ func TestStoredNamesAreShownHarmlessly(t *testing.T) {
 	invitation := n.invites(pia, id, "new@example.org", accounts.RoleMember)
 	shown := fmt.Sprint(in, passkeys, events, refusal, invitation)
 	if strings.ContainsAny(shown, "\x1b\u202e") || in[0].Name != "Shop\ufffdgpj" {
-		t.Errorf("%+q", shown)
+		t.Errorf("the names are shown as %+q, want their control characters replaced", shown)
 	}
 }
 

@@ -160,7 +160,7 @@ func TestTheOutboxIsBounded(t *testing.T) {
 			o.must(o.MailManagers(o.shop, "Noise", strings.Repeat("ä", 10_000)))
 		}
 		if s := o.MailStatus(); s.Waiting != 50 {
-			t.Errorf("%+v", s)
+			t.Errorf("MailStatus() = %+v, want 50 waiting", s)
 		}
 		o.failWith(nil)
 		mails := o.after(time.Hour)
@@ -193,7 +193,7 @@ func TestWaitingAlertsEnd(t *testing.T) {
 			end(o)
 			o.failWith(nil)
 			if s, mails := o.MailStatus(), o.after(time.Hour); s.Waiting != 0 || len(mails) != 0 {
-				t.Errorf("%s: %+v, %v", name, s, mails)
+				t.Errorf("%s: the status and the mails are %+v, %v, want nothing waiting and nothing sent", name, s, mails)
 			}
 		})
 	}

@@ -90,11 +90,11 @@ func TestPasskeys(t *testing.T) {
 	d := newDevice(n)
 	added, err := d.adds(s, "my phone")
 	if err != nil || added.Name != "my phone" {
-		t.Fatalf("%+v, %v", added, err)
+		t.Fatalf("adding a passkey gives %+v, %v, want it with its name", added, err)
 	}
 	opened, err := d.uses(nil)
 	if err != nil || opened.Account != s.Account || opened.ConfirmedBy != "passkey" {
-		t.Fatalf("%+v, %v", opened, err)
+		t.Fatalf("using the passkey gives %+v, %v, want a session that it has confirmed", opened, err)
 	}
 	c, err := n.BeginPasskey()
 	if err != nil {
@@ -118,7 +118,7 @@ func TestPasskeys(t *testing.T) {
 	}
 	all, err := n.Passkeys(s)
 	if err != nil || len(all) != 1 || all[0].Used.IsZero() {
-		t.Errorf("%+v, %v", all, err)
+		t.Errorf("Passkeys() = %+v, %v, want one, with the time of its use", all, err)
 	}
 	if err := n.RemovePasskey(ben, added.ID); !isRefused(err, accounts.NotFound) {
 		t.Errorf("another person's: %v", err)
@@ -232,7 +232,7 @@ func TestPasskeyWhoseBackupFlagChanges(t *testing.T) {
 	} {
 		d.keeper.Options.BackupEligible, d.keeper.Options.BackupState = c.eligible, c.backedUp
 		if _, err := d.uses(nil); (err == nil) != c.accepted {
-			t.Errorf("%+v: %v", c, err)
+			t.Errorf("%+v: using the passkey gives %v, want it accepted: %t", c, err, c.accepted)
 		}
 	}
 }

@@ -200,7 +200,7 @@ func TestAServerThatRejectsEverybodyIsFailing(t *testing.T) {
 			}
 		}
 		if s := o.MailStatus(); !strings.Contains(s.Error, "no such user") || strings.Contains(s.Error, "anna") {
-			t.Errorf("%+v", s)
+			t.Errorf("MailStatus() = %+v, want the server's error without the address", s)
 		}
 	})
 }

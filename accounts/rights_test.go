@@ -17,10 +17,10 @@ func TestExportAndDeletion(t *testing.T) {
 	}
 	all, err := n.Export(s)
 	if err != nil || all.Email != "anna@example.org" || len(all.Passkeys) != 1 || len(all.Sessions) != 1 || len(all.Events) != 5 {
-		t.Errorf("%+v, %v", all, err)
+		t.Errorf("Export() = %+v, %v, want Anna's address, one passkey, one session and five events", all, err)
 	}
 	if list, err := n.List("", 10); err != nil || len(list) != 2 {
-		t.Errorf("%+v, %v", list, err)
+		t.Errorf("List() = %+v, %v, want two accounts", list, err)
 	}
 	n.wait(accounts.FreshLifetime)
 	if err := n.Delete(s); !isRefused(err, accounts.Unconfirmed) {
@@ -54,12 +54,12 @@ func TestTheOperator(t *testing.T) {
 	s := n.logsIn("anna@example.org", accounts.NewNonce(), firefox)
 	for _, name := range []string{"ANNA@example.org", s.Account} {
 		if found, err := n.Find(name); err != nil || found.ID != s.Account || found.Sessions != 1 {
-			t.Errorf("%s: %+v, %v", name, found, err)
+			t.Errorf("Find(%s) = %+v, %v, want the account with one session", name, found, err)
 		}
 	}
 	for name, kind := range map[string]accounts.Kind{"ben@example.org": accounts.NotFound, "acc_": accounts.Invalid, "": accounts.Invalid, "acc_00000000000000000000000000000000": accounts.NotFound} {
 		if _, err := n.Find(name); !isRefused(err, kind) {
-			t.Errorf("%q: %v", name, err)
+			t.Errorf("Find(%q) = %v, want a refusal of the kind %v", name, err, kind)
 		}
 	}
 	if err := n.LogOut(s.Account); err != nil {
@@ -72,6 +72,6 @@ func TestTheOperator(t *testing.T) {
 		t.Error(err)
 	}
 	if list, err := n.List("", 10); err != nil || len(list) != 0 {
-		t.Errorf("%+v, %v", list, err)
+		t.Errorf("List() = %+v, %v, want no accounts", list, err)
 	}
 }

@@ -36,7 +36,7 @@ func TestSessions(t *testing.T) {
 	}
 	for _, token := range []string{"", "x", token + "x", accounts.NewNonce()} {
 		if _, err := n.Session(token); !isRefused(err, accounts.Unauthenticated) {
-			t.Errorf("%q: %v", token, err)
+			t.Errorf("Session(%q) = %v, want it refused as unauthenticated", token, err)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func TestEndingSessions(t *testing.T) {
 	ben := n.logsIn("ben@example.org", accounts.NewNonce(), firefox)
 	all, err := n.Sessions(one)
 	if err != nil || len(all) != 2 || all[0].Current == all[1].Current {
-		t.Fatalf("%+v, %v", all, err)
+		t.Fatalf("Sessions() = %+v, %v, want two, of which one is the current one", all, err)
 	}
 	if err := n.EndSession(one, ben.ID); !isRefused(err, accounts.NotFound) {
 		t.Errorf("another person's: %v", err)

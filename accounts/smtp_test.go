@@ -227,7 +227,7 @@ func TestMailbox(t *testing.T) {
 	}
 	files, err := os.ReadDir(folder)
 	if err != nil || len(files) != 2 {
-		t.Fatalf("%v, %v", files, err)
+		t.Fatalf("the mailbox has %v, %v, want two files", files, err)
 	}
 	text, err := os.ReadFile(filepath.Join(folder, files[0].Name()))
 	if err != nil {

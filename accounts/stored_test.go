@@ -55,7 +55,7 @@ func TestWhatIsStored(t *testing.T) {
 		}
 		var value any
 		if err := json.Unmarshal([]byte(document), &value); err != nil {
-			t.Errorf("%s: %v", bucket, err)
+			t.Errorf("a document in %s: decoding gives %v, want JSON", bucket, err)
 		}
 		findPersonal(t, bucket, value)
 		if members, ok := value.(map[string]any); ok { // addresses have an ID alone

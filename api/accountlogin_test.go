@@ -86,7 +86,8 @@ func TestSafariOnLocalhost(t *testing.T) {
 			f.api.Handler().ServeHTTP(w, r)
 			for _, cookie := range w.Result().Cookies() {
 				if cookie.Secure != c.secure || strings.HasPrefix(cookie.Name, "__Host-") != c.secure || !cookie.HttpOnly {
-					t.Errorf("%+v: %v", c, cookie)
+					t.Errorf("%+v: the cookie is %v, want HttpOnly, and Secure with the prefix only if the case says so",
+						c, cookie)
 				}
 				jar[cookie.Name] = cookie.Value
 			}

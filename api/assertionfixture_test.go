@@ -210,7 +210,7 @@ func (p *publisher) asserts(t testing.TB, kind, hash string, beside ...any) stri
 	t.Helper()
 	w := p.post(t, "/assertions", encoded(p.signed(p.payload(kind, hash), beside...)))
 	if w.Code != 201 {
-		t.Fatalf("%s: %d %s", kind, w.Code, w.Body)
+		t.Fatalf("%s: POST /assertions = %d %s, want 201", kind, w.Code, w.Body)
 	}
 	return members(t, w)["assertion"].(map[string]any)["id"].(string)
 }

@@ -186,7 +186,8 @@ func TestBatchBudget(t *testing.T) {
 	for i := range 30 {
 		w := news.post(t, "/assertions/lookup", body)
 		if w.Code != 200 || w.Header().Get("RateLimit-Policy") != `"assertion-lookup";q=30;w=60` || w.Header().Get("RateLimit") != fmt.Sprintf(`"assertion-lookup";r=%d;t=2`, 29-i) {
-			t.Fatalf("%d: %d %v", i, w.Code, w.Header())
+			t.Fatalf("look-up %d: the answer is %d %v, want 200 with a RateLimit that has gone down by one",
+				i, w.Code, w.Header())
 		}
 	}
 	w := news.post(t, "/assertions/lookup", body)
@@ -228,7 +229,7 @@ func TestReadOnlyAssertions(t *testing.T) {
 	must(t, f.store.Freeze(t.Context(), nodeOrigin.String(), "a test"))
 	for _, target := range []string{"/assertions?hash=" + hash, "/assertions/" + id, "/issuers/" + news.id, "/issuers/" + news.id + "/assertions"} {
 		if w := f.get(t, target); w.Code != 200 {
-			t.Errorf("%s: %d %s", target, w.Code, w.Body)
+			t.Errorf("GET %s = %d %s, want 200 from a read-only node", target, w.Code, w.Body)
 		}
 	}
 	if w := news.post(t, "/assertions/lookup", hashes(hash)); w.Code != 200 {

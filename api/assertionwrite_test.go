@@ -222,12 +222,12 @@ func TestAnotherHome(t *testing.T) {
 		for _, key := range []string{"", news.apiKey, "mir_dev_" + strings.Repeat("a", 43)} {
 			w := f.do(t, request(test.method, test.target, test.body, "x-api-key", key))
 			if answer := members(t, w); w.Code != 403 || !strings.Contains(fmt.Sprint(answer["hint"]), "other.example") {
-				t.Errorf("%s: %d %s", test.name, w.Code, w.Body)
+				t.Errorf("%s: the answer is %d %s, want 403 with a hint that names other.example", test.name, w.Code, w.Body)
 			}
 		}
 	}
 	if w := f.get(t, "/issuers/"+foreign.ID); w.Code != 200 || !strings.Contains(w.Body.String(), `"home":"other.example"`) {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET of the foreign issuer = %d %s, want 200 with its home", w.Code, w.Body)
 	}
 	if w := f.operate(t, "GET", "/admin/issuers/"+foreign.ID, ""); w.Code != 403 || !strings.Contains(w.Body.String(), "other.example") {
 		t.Errorf("the operator: %d %s", w.Code, w.Body)

@@ -73,7 +73,7 @@ func (f *fixture) partner(t *testing.T, domain string) *seller {
 func decoded[T any](t testing.TB, w *httptest.ResponseRecorder) (v T) {
 	t.Helper()
 	if err := json.Unmarshal(w.Body.Bytes(), &v); err != nil || w.Code >= 300 {
-		t.Fatalf("%d %s: %v", w.Code, w.Body, err)
+		t.Fatalf("the answer is %d %s: %v, want a success with JSON", w.Code, w.Body, err)
 	}
 	return v
 }
@@ -223,7 +223,7 @@ func TestHistory(t *testing.T) {
 	}
 	h := decoded[client.History](t, shop.post(t, "/resolve", `{"userExternalId":4711}`))
 	if h.Tier != 1 || h.Days != 18 || !h.LastSeen.Equal(start) || fmt.Sprint(h.Counts) != "[{boots.example mir.transaction.completed 10}]" {
-		t.Errorf("%+v", h)
+		t.Errorf("the history is %+v, want tier 1, 18 days and ten completed transactions, last seen at the start", h)
 	}
 	if page, _ := f.api.Audit.Read(t.Context(), audit.Query{Of: []string{h.Subject}, Limit: 9}); len(page.Rows) != 1 {
 		t.Error("the answer left before its row was on disk")
@@ -271,7 +271,7 @@ func TestLinkedSubjects(t *testing.T) {
 	sees := func(what string, s *seller, body string, events uint64) {
 		t.Helper()
 		if h := decoded[client.History](t, s.post(t, "/resolve", body)); h.Events != events || h.Linked != (events > 1) || h.Linked != (h.LastSeen.Minute() == 0) {
-			t.Errorf("%s: %+v", what, h)
+			t.Errorf("%s: the history is %+v, want %d events, and rounded times only if it is linked", what, h, events)
 		}
 	}
 	path, ofBoots := "/links/"+links[boots].ID, `{"subject":"`+links[boots].Subject+`"}`
@@ -284,11 +284,11 @@ func TestLinkedSubjects(t *testing.T) {
 
 	queries := decoded[client.Queries](t, anna.send("GET", "/audit/queries", "")).Queries
 	if len(queries) != 4 || queries[0].Domain != "clinic.example" || queries[0].About != "boots.example" || queries[2].Answer != "linked-history" {
-		t.Errorf("%+v", queries)
+		t.Errorf("the queries are %+v, want four, of which the newest is clinic.example's about boots.example", queries)
 	}
 	if export := decoded[client.AccountExport](t, anna.send("POST", "/auth/export", "")); len(export.Links) != 3 ||
 		len(export.Queries.Queries) != 4 || len(export.Rows) == 0 || strings.Contains(fmt.Sprint(export.Rows), "link_") {
-		t.Errorf("%+v", export)
+		t.Errorf("the export is %+v, want three links, four queries, and rows without a link's ID", export)
 	}
 	expect(t, ben.send("GET", "/audit/queries", ""), 200, `"queries":[]`)
 	expect(t, ben.send("GET", "/audit/queries?cursor=x", ""), 400, "cursor")

@@ -26,7 +26,7 @@ func items(t *testing.T, w *httptest.ResponseRecorder) []item {
 	if w.Header().Get("Content-Type") == "application/json" {
 		var answer struct{ Results []item }
 		if err := json.Unmarshal(w.Body.Bytes(), &answer); err != nil {
-			t.Fatalf("%v: %s", err, w.Body)
+			t.Fatalf("decoding the batch's answer failed with %v: %s, want JSON", err, w.Body)
 		}
 		return answer.Results
 	}
@@ -73,7 +73,7 @@ func TestBatch(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			w := f.post(t, "/claims/batch", test.body, "Content-Type", test.kind)
 			if w.Code != 200 || w.Header().Get("Content-Type") != test.kind {
-				t.Fatalf("%d %v: %s", w.Code, w.Header(), w.Body)
+				t.Fatalf("POST /claims/batch = %d %v: %s, want 200 in the request's media type", w.Code, w.Header(), w.Body)
 			}
 			got := items(t, w)
 			if len(got) != len(parts) {
@@ -162,7 +162,7 @@ func TestBatchBudgets(t *testing.T) {
 	}
 	w = f.post(t, "/claims/batch", batch)
 	if w.Code != 429 || w.Header().Get("Retry-After") != "1" {
-		t.Errorf("%d %v", w.Code, w.Header())
+		t.Errorf("a batch beyond the budget gets %d %v, want 429 with Retry-After: 1", w.Code, w.Header())
 	}
 	// Two unknown domains, and one look-up allowed.
 	f.clock.advance(1000 * 1e9)

@@ -60,7 +60,7 @@ func TestPublicLookUpsAreCachedBriefly(t *testing.T) {
 func TestPagesThatRepeatTheHostAreNotCached(t *testing.T) {
 	f := newFixture(t)
 	if w := f.get(t, "/a/"+strings.Repeat("ab", 32)); w.Code != http.StatusOK || w.Header().Get("Cache-Control") != unkept {
-		t.Errorf("%d %v", w.Code, w.Header())
+		t.Errorf("the page has %d %v, want 200 and a Cache-Control that keeps nothing", w.Code, w.Header())
 	}
 }
 

@@ -110,7 +110,7 @@ func TestGetClaim(t *testing.T) {
 	}
 	answer := members(t, w)
 	if answer["ageAtIngestSeconds"] != 2.0 || answer["ingestedAt"] != "2026-11-22T10:00:00.000Z" || answer["claimId"] != id {
-		t.Errorf("%s", w.Body)
+		t.Errorf("the claim is %s, want its ID, the time of its ingestion and an age of 2 seconds", w.Body)
 	}
 	etag := w.Header().Get("ETag")
 	for _, test := range []struct {
@@ -160,11 +160,11 @@ func TestErasedClaim(t *testing.T) {
 		f.post(t, "/claims", string(claim.Raw())),
 	} {
 		if w.Code != http.StatusGone || members(t, w)["reason"] != "court order 4711" {
-			t.Errorf("%d %s", w.Code, w.Body)
+			t.Errorf("GET of the erased claim = %d %s, want 410 with the reason", w.Code, w.Body)
 		}
 	}
 	if w := f.get(t, "/claims?domain=shop.example"); w.Body.String() != `{"claims":[],"nextCursor":null}` {
-		t.Errorf("%s", w.Body)
+		t.Errorf("after the erasure, the list is %s, want it empty", w.Body)
 	}
 }
 

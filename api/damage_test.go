@@ -40,7 +40,7 @@ func TestADamagedClaim(t *testing.T) {
 	for range 9 {
 		claims = append(claims, f.shop.claim(t))
 		if w := f.post(t, "/claims", string(claims[len(claims)-1].Raw())); w.Code != 201 {
-			t.Fatalf("%d %s", w.Code, w.Body)
+			t.Fatalf("POST /claims = %d %s, want 201", w.Code, w.Body)
 		}
 	}
 	listed := func() (ids []string) {
@@ -63,10 +63,10 @@ func TestADamagedClaim(t *testing.T) {
 	}
 	w := f.get(t, "/claims/"+claims[4].ID())
 	if w.Code != 503 || w.Header().Get("Retry-After") == "" || !strings.Contains(w.Body.String(), "damaged on this node") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET of the damaged claim = %d %s, want 503 with Retry-After, saying that it is damaged", w.Code, w.Body)
 	}
 	if w := f.get(t, "/readyz"); w.Code != 200 || !strings.Contains(w.Body.String(), "not been repaired yet: 1") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET /readyz = %d %s, want 200 with one record that awaits repair", w.Code, w.Body)
 	}
 	if metrics := f.metrics(t); !strings.Contains(metrics, "\nmir_store_damaged_records 1\n") {
 		t.Error(metrics)
@@ -75,7 +75,8 @@ func TestADamagedClaim(t *testing.T) {
 		t.Errorf("submitted again: %d %s", w.Code, w.Body)
 	}
 	if w := f.get(t, "/claims/"+claims[4].ID()); w.Code != 200 || len(listed()) != 9 || !strings.Contains(f.metrics(t), "\nmir_store_damaged_records 0\n") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("after the repair, GET of the claim = %d %s, want 200, nine listed claims and no damage in the metrics",
+			w.Code, w.Body)
 	}
 }
 
@@ -102,14 +103,15 @@ func TestADamagedDenial(t *testing.T) {
 		body := w.Body.String()
 		if w.Code != 200 || strings.Contains(body, id) || !strings.Contains(body, "Harbour News") ||
 			!strings.Contains(body, `"conflicts":true`) || !strings.Contains(body, `"damaged":1`) || strings.Contains(body, "truncated") {
-			t.Errorf("%d %s", w.Code, body)
+			t.Errorf("the look-up = %d %s, want 200 without the damaged denial, but with the conflict and one damaged record",
+				w.Code, body)
 		}
 	}
 	if w := f.get(t, "/assertions/"+id); w.Code != 503 {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET of the damaged denial = %d %s, want 503", w.Code, w.Body)
 	}
 	if w := f.get(t, "/issuers/"+rival.id+"/assertions"); w.Code != 200 || strings.Contains(w.Body.String(), id) {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("the issuer's list = %d %s, want 200 without the damaged denial", w.Code, w.Body)
 	}
 }
 
@@ -118,7 +120,7 @@ func TestADamagedIndex(t *testing.T) {
 	f := newFixture(t, unlimited)
 	claim := f.shop.claim(t)
 	if w := f.post(t, "/claims", string(claim.Raw())); w.Code != 201 {
-		t.Fatalf("%d %s", w.Code, w.Body)
+		t.Fatalf("POST /claims = %d %s, want 201", w.Code, w.Body)
 	}
 	path := filepath.Join(f.dir, "index.db")
 	data, err := os.ReadFile(path)
@@ -131,7 +133,7 @@ func TestADamagedIndex(t *testing.T) {
 	refused := 0
 	for w := f.get(t, "/claims/"+claim.ID()); w.Code != 200; w = f.get(t, "/claims/"+claim.ID()) {
 		if refused++; w.Code != 503 || w.Header().Get("Retry-After") == "" || !strings.Contains(w.Body.String(), "index") {
-			t.Fatalf("%d %s", w.Code, w.Body)
+			t.Fatalf("the refusal is %d %s, want 503 with Retry-After, naming the index", w.Code, w.Body)
 		}
 	}
 	if w := f.get(t, "/readyz"); w.Code != 200 || refused == 0 {

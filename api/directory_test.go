@@ -95,7 +95,7 @@ func (f *fixture) atom(t *testing.T, path string) (feed atomFeed, text string) {
 	t.Helper()
 	w := f.get(t, path)
 	if w.Code != 200 || !strings.HasPrefix(w.Header().Get("Content-Type"), "application/atom+xml") {
-		t.Fatalf("%s: %d %v", path, w.Code, w.Header())
+		t.Fatalf("GET %s = %d %v, want 200 with an Atom feed", path, w.Code, w.Header())
 	}
 	must(t, xml.Unmarshal(w.Body.Bytes(), &feed))
 	return feed, w.Body.String()

@@ -46,7 +46,7 @@ func (s *seller) eventKeys(t testing.TB, method, path string) []map[string]any {
 	t.Helper()
 	w := s.send(t, method, "/issuers/"+s.id+"/events/key"+path, "")
 	if w.Code != 200 {
-		t.Fatalf("%s %s: %d %s", method, path, w.Code, w.Body)
+		t.Fatalf("%s of the key for events%s = %d %s, want 200", method, path, w.Code, w.Body)
 	}
 	var answer struct{ Keys []map[string]any }
 	must(t, json.Unmarshal(w.Body.Bytes(), &answer))
@@ -304,7 +304,8 @@ func TestEventBatches(t *testing.T) {
 			got = append(got, part[:min(3, len(part))])
 		}
 		if w.Code != 200 || fmt.Sprint(got[1:]) != "[201 400 200 201]" {
-			t.Errorf("%s: %d %v %s", test.name, w.Code, got[1:], w.Body)
+			t.Errorf("%s: the answer is %d %v %s, want 200 with the statuses [201 400 200 201]",
+				test.name, w.Code, got[1:], w.Body)
 		}
 	}
 	w := f.do(t, request("POST", "/events", event("one", "transaction.completed", at), "x-api-key", shop.apiKey, "Content-Type", form))

@@ -134,7 +134,7 @@ func TestWithoutPeers(t *testing.T) {
 	for _, status := range []int{201, 200} {
 		w := f.post(t, "/claims", string(claim.Raw()))
 		if answer := members(t, w); w.Code != status || answer["receipt"] != nil || answer["origin"] != nil {
-			t.Errorf("%d %s", w.Code, w.Body)
+			t.Errorf("the answer is %d %s, want %d without a receipt or an origin", w.Code, w.Body, status)
 		}
 	}
 }
@@ -153,22 +153,22 @@ func TestPeersAndDescriptors(t *testing.T) {
 	f := newFixture(t, unlimited, among(part), with(func(o *api.Options) { o.Witness = "node.example/mir-dev+00000000+BA" }))
 	answer := members(t, f.get(t, "/peers"))
 	if answer["domain"] != "node.example" || answer["origin"] != nodeOrigin.String() || len(answer["peers"].([]any)) != 2 {
-		t.Errorf("%v", answer)
+		t.Errorf("GET /peers = %v, want this node's domain and origin, and two peers", answer)
 	}
 	var held struct{ Descriptors []string }
 	if err := json.Unmarshal(f.get(t, "/peers/descriptors").Body.Bytes(), &held); err != nil || len(held.Descriptors) != 2 || held.Descriptors[0] != string(part.documents[0]) || held.Descriptors[1] != string(part.documents[1]) {
-		t.Errorf("%v %q", err, held.Descriptors)
+		t.Errorf("GET /peers/descriptors gives %v %q, want both descriptors byte for byte", err, held.Descriptors)
 	}
 	w := f.get(t, "/.well-known/mir-node.json")
 	if w.Code != 200 || w.Body.String() != string(descriptor.Raw()) {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET mir-node.json = %d %s, want 200 with the descriptor", w.Code, w.Body)
 	}
 	if w := f.get(t, "/.well-known/mir-node.json", "If-None-Match", w.Header().Get("ETag")); w.Code != 304 {
-		t.Errorf("%d", w.Code)
+		t.Errorf("GET mir-node.json with its ETag = %d, want 304", w.Code)
 	}
 	node := members(t, f.get(t, "/node"))["federation"].(map[string]any)
 	if node["peers"] != 1.0 || node["mirrors"] != 0.0 || node["witness"] != "node.example/mir-dev+00000000+BA" {
-		t.Errorf("%v", node)
+		t.Errorf("the node describes its federation as %v, want one peer, no mirrors and its witness key", node)
 	}
 }
 
@@ -201,7 +201,8 @@ func TestWitness(t *testing.T) {
 			}}))
 			w := f.post(t, "/witness/add-checkpoint", test.body, "Content-Type", "text/plain")
 			if w.Code != test.want || w.Header().Get("Content-Type") != test.wantKind || test.wantAnswer != "" && w.Body.String() != test.wantAnswer {
-				t.Errorf("%d %v %q", w.Code, w.Header(), w.Body)
+				t.Errorf("add-checkpoint = %d %v %q, want %d %s with %q",
+					w.Code, w.Header(), w.Body, test.want, test.wantKind, test.wantAnswer)
 			}
 			if test.want != 413 && seen != test.body {
 				t.Errorf("the witness saw %q", seen)
@@ -238,22 +239,22 @@ func TestFresh(t *testing.T) {
 	fresh("/claims/"+late.ID()+"?domain=shop.example", 400)
 	fresh("/claims?fresh=yes&domain=shop.example", 400)
 	if shown := fresh("/claims/"+late.ID()+"?fresh=true&domain=shop.example", 200); shown["reached"] != true || shown["node"] != "node1.test" {
-		t.Errorf("%v", shown)
+		t.Errorf("fresh is %v, want node1.test reached", shown)
 	}
 	if shown := fresh("/claims?fresh=true&domain=gone.example", 200); shown["reached"] != false || shown["node"] != "gone.example" {
-		t.Errorf("%v", shown)
+		t.Errorf("fresh is %v, want gone.example not reached", shown)
 	}
 	w := f.get(t, "/claims/claim_"+strings.Repeat("0", 64)+"?fresh=true&domain=shop.example")
 	if w.Code != 404 || !strings.Contains(w.Body.String(), "home node was asked") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET of an unknown claim = %d %s, want 404, saying that the home node was asked", w.Code, w.Body)
 	}
 	if shown := fresh("/claims?domain=shop.example&fresh=false", 200); shown != nil {
-		t.Errorf("%v", shown)
+		t.Errorf("with fresh=false, fresh is %v, want none", shown)
 	}
 	fresh("/claims?fresh=true&domain=shop.example", 429) // each request asks another node
 	alone := newFixture(t, unlimited)
 	if shown := members(t, alone.get(t, "/claims?fresh=true&domain=shop.example"))["fresh"].(map[string]any); shown["reached"] != false || shown["detail"] == "" {
-		t.Errorf("%v", shown)
+		t.Errorf("at a node without peers, fresh is %v, want nothing reached, with a detail", shown)
 	}
 }
 
@@ -268,7 +269,7 @@ func TestOperatorPeers(t *testing.T) {
 		{"/admin/peers/other.example/retry", 404}, {"/admin/peers/x/retry", 400}, {"/admin/peers/peer.example/eat", 404},
 	} {
 		if w := f.operate(t, "POST", test.target, "{}"); w.Code != test.status {
-			t.Errorf("%s: %d %s", test.target, w.Code, w.Body)
+			t.Errorf("POST %s = %d %s, want %d", test.target, w.Code, w.Body, test.status)
 		}
 	}
 	if got := strings.Join(part.orders, " "); got != "retry block unblock" {

@@ -93,7 +93,7 @@ func TestClaimsAndKeysInTheFeed(t *testing.T) {
 	f.operated(t, "POST", "/admin/claims/"+own.ClaimID+"/erase", `{"reason":"asked for"}`, 200)
 	for query, want := range map[string]int{"": 9, "alerts=true": 5, "types=key.published": 4, "subject=" + own.Subject: 2, "cursor=" + first.ID: 7} {
 		if page := decoded[client.FeedPage](t, shop.send(t, "GET", "/feed/events?"+query, "")); len(page.Events) != want || page.More {
-			t.Errorf("%s: %+v", query, page)
+			t.Errorf("%s: the page is %+v, want %d events and no more", query, page, want)
 		}
 	}
 	if stored, _ := os.ReadFile(f.feed.Path); traces.In(stored, own.Subject) {
@@ -147,7 +147,7 @@ func TestAssertionsAndForksInTheFeed(t *testing.T) {
 	rival.asserts(t, "ISSUED_BY", file("another"))
 	theirs := rival.asserts(t, "ISSUED_BY", file("photo"))
 	if got := next(client.FeedAssertion, false).Data; got.AssertionID != theirs || got.Yours != own || got.Issuer != rival.id {
-		t.Errorf("%+v", got)
+		t.Errorf("the event is %+v, want the rival's assertion beside our own", got)
 	}
 	answered(t, "a dispute", rival.post(t, "/assertions", encoded(rival.signed(rival.payload("DISPUTE", file("photo"), "disputes", own)))), 201)
 	next(client.FeedDispute, true)

@@ -454,10 +454,10 @@ func checkLines(t testing.TB, path, body string) {
 	for line := range strings.Lines(body) {
 		var value any
 		if err := json.Unmarshal([]byte(line), &value); err != nil {
-			t.Fatalf("%s: %v: %q", path, err, line)
+			t.Fatalf("%s has a line that fails with %v, want JSON: %q", path, err, line)
 		}
 		if err := schema.VisitJSON(value, openapi3.EnableFormatValidation()); err != nil {
-			t.Errorf("%s: %v: %s", path, err, line)
+			t.Errorf("%s has a line that fails with %v, want it to fit the schema: %s", path, err, line)
 		}
 	}
 }
@@ -482,7 +482,7 @@ func members(t testing.TB, w *httptest.ResponseRecorder) map[string]any {
 	t.Helper()
 	var m map[string]any
 	if err := json.Unmarshal(w.Body.Bytes(), &m); err != nil {
-		t.Fatalf("%v: %s", err, w.Body)
+		t.Fatalf("decoding the answer failed with %v: %s, want a JSON object", err, w.Body)
 	}
 	return m
 }

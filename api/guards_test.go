@@ -210,7 +210,7 @@ func TestPastedAPIKey(t *testing.T) {
 	} {
 		hidden("a key for its ID", w)
 		if w.Code != 400 || !strings.Contains(w.Body.String(), "this is an API key, not the key's ID") {
-			t.Errorf("%d %s", w.Code, w.Body)
+			t.Errorf("a key in place of its ID gets %d %s, want 400, saying that this is an API key", w.Code, w.Body)
 		}
 	}
 	hidden("a badge", f.operate(t, "POST", "/admin/issuers/"+news.id+"/status", `{"status":"`+secret+`"}`))

@@ -30,7 +30,7 @@ func (f *fixture) proved(t *testing.T, target string) (client.IndexProof, map[st
 	var answer struct{ Index client.IndexProof }
 	body := f.get(t, target).Body.Bytes()
 	if err := json.Unmarshal(body, &answer); err != nil || len(answer.Index.Logs) != 1 {
-		t.Fatalf("%s: %v: %s", target, err, body)
+		t.Fatalf("%s: decoding failed with %v: %s, want an answer with the proof of one log", target, err, body)
 	}
 	head, _, err := vindex.ReadHead([]byte(answer.Index.Logs[0].Head))
 	must(t, err)

@@ -25,7 +25,7 @@ func TestRotationOfAPIKeys(t *testing.T) {
 		t.Helper()
 		w := news.post(t, keys+"/"+id+"/rotate", body)
 		if w.Code != 201 {
-			t.Fatalf("%s: %d %s", body, w.Code, w.Body)
+			t.Fatalf("rotating with %s: the answer is %d %s, want 201", body, w.Code, w.Body)
 		}
 		answer := members(t, w)
 		return answer["apiKey"].(string), answer["key"].(map[string]any)["id"].(string)

@@ -150,17 +150,17 @@ func TestDomain(t *testing.T) {
 	task := members(t, news.post(t, path, `{"domain":"news.example"}`))
 	f.dns.set(task["name"].(string), task["value"].(string))
 	if w := news.post(t, path+"/check", ""); w.Code != 200 || !strings.Contains(w.Body.String(), `{"verified":true`) {
-		t.Fatalf("%d %s", w.Code, w.Body)
+		t.Fatalf("the check of the domain = %d %s, want 200 and verified", w.Code, w.Body)
 	}
 	news.asserts(t, "ISSUED_BY", file("a picture"))
 	if w := f.get(t, "/assertions?hash="+file("a picture")); !strings.Contains(w.Body.String(), `"status":"VERIFIED","verified":true,"home":"node.example","verification":{"by":"domain","domain":"news.example","recent":true,"since":"2026-11-22T10:00:00.000Z"}`) {
-		t.Errorf("%s", w.Body)
+		t.Errorf("the look-up is %s, want the issuer verified by news.example", w.Body)
 	}
 	for i := range 10 { // checks of domains ask other machines, and are limited
 		w := news.post(t, path+"/check", "")
 		if w.Code == 429 {
 			if w.Header().Get("Retry-After") == "" {
-				t.Errorf("%v", w.Header())
+				t.Errorf("a 429 has the headers %v, want Retry-After", w.Header())
 			}
 			break
 		}

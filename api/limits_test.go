@@ -27,7 +27,7 @@ func TestBudgetOfAClient(t *testing.T) {
 		}
 	}
 	if w := f.get(t, "/healthz"); w.Code != 200 || w.Header().Get("RateLimit") != "" {
-		t.Errorf("%d %v", w.Code, w.Header())
+		t.Errorf("GET /healthz = %d %v, want 200 without a RateLimit", w.Code, w.Header())
 	}
 	f.clock.advance(2 * time.Second)
 	if w := f.get(t, "/node"); w.Code != 200 {
@@ -77,7 +77,7 @@ func TestClientAddresses(t *testing.T) {
 			status = f.do(t, r).Code
 		}
 		if (status == 429) != test.one {
-			t.Errorf("%s: %d", test.name, status)
+			t.Errorf("%s: the second request gets %d, want 429: %t", test.name, status, test.one)
 		}
 	}
 }
@@ -106,7 +106,7 @@ func TestTrustedProxies(t *testing.T) {
 		r.RemoteAddr = test.peer
 		f.do(t, r)
 		if !strings.Contains(f.log.String(), "client="+test.want+"\n") {
-			t.Errorf("%s: %s", test.name, f.log)
+			t.Errorf("%s: the log is %s, want the client %s", test.name, f.log, test.want)
 		}
 	}
 }

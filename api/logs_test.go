@@ -147,7 +147,7 @@ func TestLogsWithOtherPrograms(t *testing.T) {
 			}
 			tracker, err := client.NewLogStateTracker(t.Context(), fetcher.ReadTile, nil, v, log.origin.String(), client.UnilateralConsensus(fetcher.ReadCheckpoint))
 			if err != nil || tracker.Latest().Size != log.size {
-				t.Fatalf("%v", err)
+				t.Fatalf("Tessera's tracker fails with %v or has another size, want the size %d", err, log.size)
 			}
 			tree := tlog.Tree{N: int64(log.size), Hash: tlog.Hash(tracker.Latest().Hash)}
 			reader := tlog.TileHashReader(tree, &httpTiles{t: t, prefix: server.URL + log.prefix})
@@ -197,7 +197,7 @@ func (h *httpTiles) ReadTiles(tiles []tlog.Tile) ([][]byte, error) {
 		path := translog.Tile{Level: tile.L, Index: uint64(tile.N), Width: tile.W}.Path()
 		status, body := fetch(h.t.Context(), h.prefix+path)
 		if status != http.StatusOK {
-			return nil, fmt.Errorf("%s: %d", path, status)
+			return nil, fmt.Errorf("GET %s = %d, want 200", path, status)
 		}
 		list = append(list, body)
 	}
@@ -289,7 +289,7 @@ func TestTilesAndCheckpoints(t *testing.T) {
 		t.Error(err)
 	}
 	if again := f.get(t, "/log/checkpoint", "If-None-Match", w.Header().Get("ETag")); again.Code != 304 {
-		t.Errorf("%d", again.Code)
+		t.Errorf("GET of the checkpoint with its ETag = %d, want 304", again.Code)
 	}
 }
 
@@ -339,7 +339,7 @@ func TestEntries(t *testing.T) {
 	line, _, _ := strings.Cut(f.get(t, "/log/entries?start=4099").Body.String(), "\n")
 	entry, err := protocol.ParseEntry([]byte(line))
 	if err != nil || entry.Kind != protocol.KindClaim || entry.Record != claims[4099].RecordHash() {
-		t.Errorf("%v %q", err, line)
+		t.Errorf("parsing the entry gives %v %q, want that of claim 4099", err, line)
 	}
 }
 
@@ -372,7 +372,7 @@ func TestTail(t *testing.T) {
 	}
 	for _, bad := range []string{"/mirror/x/tail", path + "?start=-1", path + "?end=3"} {
 		if w := f.get(t, bad); w.Code != 400 {
-			t.Errorf("%s: %d", bad, w.Code)
+			t.Errorf("GET %s = %d, want 400", bad, w.Code)
 		}
 	}
 }

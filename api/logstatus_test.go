@@ -29,7 +29,7 @@ func (f *fixture) listLogs(t testing.TB, since string) heads {
 	w := f.get(t, target)
 	var answer heads
 	if err := json.Unmarshal(w.Body.Bytes(), &answer); err != nil || w.Code != 200 {
-		t.Fatalf("%v: %d %s", err, w.Code, w.Body)
+		t.Fatalf("listing the logs gives %v: %d %s, want 200 with JSON", err, w.Code, w.Body)
 	}
 	return answer
 }
@@ -67,7 +67,7 @@ func TestLogStatuses(t *testing.T) {
 		}
 		checkpoint, err := translog.ParseCheckpoint([]byte(status.Checkpoint), verifierOf(t, origin, key))
 		if err != nil || checkpoint.Size != status.Size || fmt.Sprintf("%x", checkpoint.Root) != status.Root || status.Frozen {
-			t.Errorf("%v: %+v", err, status)
+			t.Errorf("parsing the checkpoint gives %v: %+v, want the size and the root of a log that is not frozen", err, status)
 		}
 	}
 	none := f.listLogs(t, all.Next)
@@ -84,7 +84,7 @@ func TestLogStatuses(t *testing.T) {
 		}
 	}
 	if w := f.get(t, "/log/heads?sinc=1"); w.Code != 400 {
-		t.Errorf("%d", w.Code)
+		t.Errorf("a misspelt parameter gets %d, want 400", w.Code)
 	}
 }
 
@@ -117,15 +117,15 @@ func TestForks(t *testing.T) {
 	}
 	w := f.get(t, "/log/forks")
 	if err := json.Unmarshal(w.Body.Bytes(), &answer); err != nil || len(answer.Forks) != 1 {
-		t.Fatalf("%v: %d %s", err, w.Code, w.Body)
+		t.Fatalf("listing the forks gives %v: %d %s, want one fork", err, w.Code, w.Body)
 	}
 	found := answer.Forks[0]
 	if err := found.Proof.Verify(verifierOf(t, one.origin, one.signer.key)); err != nil || found.Origin != one.origin.String() || found.FoundBy != "node.example" {
-		t.Errorf("%v: %+v", err, found)
+		t.Errorf("verifying the fork gives %v: %+v, want a valid proof that node.example has found", err, found)
 	}
 	for _, status := range f.listLogs(t, "").Heads {
 		if status.Frozen != (status.Origin == one.origin.String()) {
-			t.Errorf("%+v", status)
+			t.Errorf("the status is %+v, want only the forked log frozen", status)
 		}
 	}
 	metrics := f.operate(t, "GET", "/metrics", "")
@@ -176,12 +176,12 @@ func TestHistoryOfKeys(t *testing.T) {
 		w := f.get(t, target)
 		var page answer
 		if err := json.Unmarshal(w.Body.Bytes(), &page); err != nil || w.Code != 200 || pages > 3 {
-			t.Fatalf("%v: %d %s", err, w.Code, w.Body)
+			t.Fatalf("a page of the history gives %v: %d %s, want 200 and at most four pages", err, w.Code, w.Body)
 		}
 		if pages == 0 {
 			first := page.History[0]
 			if first.Observation != string(last.Raw()) || !first.Gone || first.Log != "peer.example/mir-dev" || first.Index != 60 || first.Fingerprint != f.shop.published().Fingerprint || first.LastSeen != "2026-11-22T10:00:00.000Z" || len(first.Channels) != 2 {
-				t.Errorf("%+v", first)
+				t.Errorf("the newest entry is %+v, want the peer's last observation, at index 60, of a key that is gone", first)
 			}
 		}
 		for _, o := range page.History {
@@ -199,7 +199,7 @@ func TestHistoryOfKeys(t *testing.T) {
 		t.Errorf("%d observations", len(seen))
 	}
 	if w := f.get(t, "/domains/shop.example/keys?history=x"); w.Code != 400 {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("history=x gets %d %s, want 400", w.Code, w.Body)
 	}
 }
 
@@ -212,22 +212,22 @@ func TestErasureNotice(t *testing.T) {
 	f.post(t, "/claims", string(claim.Raw()))
 	var refused *httptest.ResponseRecorder
 	if refused = f.operate(t, "POST", "/admin/claims/"+claim.ID()+"/erase", `{"reason":"two\nlines"}`); refused.Code != 400 {
-		t.Errorf("%d %s", refused.Code, refused.Body)
+		t.Errorf("a reason of two lines gets %d %s, want 400", refused.Code, refused.Body)
 	}
 	if w := f.operate(t, "POST", "/admin/claims/"+claim.ID()+"/erase", `{"reason":"court order"}`); w.Code != 200 {
 		t.Fatal(w.Code, w.Body)
 	}
 	entries := f.entries(t)
 	if len(entries) != 2 || entries[1].Kind != protocol.KindErasure {
-		t.Fatalf("%+v", entries)
+		t.Fatalf("the log has %+v, want the claim and an erasure notice", entries)
 	}
 	list := f.fetch(t, entries[1].Record)
 	notice, err := protocol.ParseErasure([]byte(*list[0].Body))
 	if err != nil || notice.Record != claim.RecordHash() || notice.ClaimDomain != "shop.example" || notice.Node != "node.example" || notice.Reason != "court order" {
-		t.Errorf("%v: %+v", err, notice)
+		t.Errorf("parsing the notice gives %v: %+v, want this node's erasure of the claim, with the reason", err, notice)
 	}
 	if w := f.get(t, "/log/proof?id="+claim.ID()); w.Code != 410 {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("the proof of the erased claim = %d %s, want 410", w.Code, w.Body)
 	}
 	hash := claim.RecordHash()
 	if w := f.get(t, fmt.Sprintf("/log/proof?id=%x", hash)); w.Code != 200 {

@@ -20,7 +20,7 @@ func TestUnreadLookups(t *testing.T) {
 		news := f.publisher(t, fmt.Sprint("Harbour News ", i))
 		for _, typ := range []string{"INTENT", "METHOD"} {
 			if w := news.post(t, "/assertions", encoded(news.signed(news.payload(typ, hash, "context", wide, "scope", wide)))); w.Code != 201 {
-				t.Fatalf("%d %s", w.Code, w.Body)
+				t.Fatalf("POST /assertions = %d %s, want 201", w.Code, w.Body)
 			}
 		}
 	}

@@ -62,7 +62,7 @@ func TestHeadersOfEveryAnswer(t *testing.T) {
 			t.Errorf("%s: the policy is %q", target, policy)
 		}
 		if h.Get("Access-Control-Allow-Credentials") != "" || h.Get("Set-Cookie") != "" {
-			t.Errorf("%s: %v", target, h)
+			t.Errorf("%s: the headers are %v, want neither credentials nor a cookie", target, h)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func TestPreflight(t *testing.T) {
 	f := newFixture(t)
 	h := f.do(t, request("OPTIONS", "/claims", "", "Origin", "https://app.example", "Access-Control-Request-Method", "POST", "Access-Control-Request-Headers", "content-type")).Header()
 	if h.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST" || !strings.Contains(h.Get("Access-Control-Allow-Headers"), "Content-Type") || h.Get("Access-Control-Max-Age") == "" {
-		t.Errorf("%v", h)
+		t.Errorf("the preflight has %v, want the route's methods, Content-Type among the headers, and a lifetime", h)
 	}
 }
 
@@ -118,7 +118,7 @@ func TestHead(t *testing.T) {
 
 func TestRootLeadsToTheDocs(t *testing.T) {
 	if w := newFixture(t, unlimited).get(t, "/"); w.Code != 302 || w.Header().Get("Location") != "/docs" {
-		t.Errorf("%d %v", w.Code, w.Header())
+		t.Errorf("GET / = %d %v, want 302 to /docs", w.Code, w.Header())
 	}
 }
 
@@ -210,7 +210,8 @@ func TestServerFaults(t *testing.T) {
 			f := newFixture(t, broken(test.fail))
 			w := f.get(t, "/claims/claim_"+strings.Repeat("a", 64))
 			if w.Code != test.status || w.Header().Get("Retry-After") != test.retry {
-				t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
+				t.Errorf("the answer is %d %v %s, want %d with Retry-After %q",
+					w.Code, w.Header(), w.Body, test.status, test.retry)
 			}
 			if test.status == 500 {
 				id := w.Header().Get("X-Request-Id")
@@ -228,7 +229,7 @@ func TestReady(t *testing.T) {
 		o.Checks = []api.Check{{Name: "resolver", Ready: func(context.Context) error { return fault }}}
 	}))
 	if w := f.get(t, "/readyz"); w.Code != 200 {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("GET /readyz = %d %s, want 200", w.Code, w.Body)
 	}
 	fault = errors.New("the resolver does not answer")
 	if w := f.get(t, "/readyz"); w.Code != 200 {
@@ -236,11 +237,11 @@ func TestReady(t *testing.T) {
 	}
 	f.clock.advance(11e9)
 	if w := f.get(t, "/readyz"); w.Code != 503 || !strings.Contains(w.Body.String(), "does not answer") || w.Header().Get("Retry-After") == "" {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("with a failing check, GET /readyz = %d %s, want 503 with Retry-After and the cause", w.Code, w.Body)
 	}
 	readOnly := newFixture(t, broken(func() error { return store.ErrReadOnly }))
 	if w := readOnly.get(t, "/readyz"); w.Code != 503 || !strings.Contains(w.Body.String(), "read-only") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("with a read-only store, GET /readyz = %d %s, want 503 with the cause", w.Code, w.Body)
 	}
 }
 
@@ -269,11 +270,11 @@ func TestDamageIsReported(t *testing.T) {
 		return nil
 	}))
 	if w := f.get(t, "/claims/claim_"+strings.Repeat("a", 64)); w.Code != 500 {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("a read of the damaged store gets %d %s, want 500", w.Code, w.Body)
 	}
 	damaged = false
 	if w := f.get(t, "/readyz"); w.Code != 503 || !strings.Contains(w.Body.String(), "damage") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("after the damage, GET /readyz = %d %s, want 503 with the cause", w.Code, w.Body)
 	}
 	w := httptest.NewRecorder()
 	f.api.Operator().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://127.0.0.1/metrics", nil))

@@ -45,6 +45,6 @@ func TestNoRoomForNotes(t *testing.T) {
 	f.rebuild(t, func(o *api.Options) { o.Assertions = full{o.Assertions} })
 	w := news.post(t, "/assertions", encoded(news.signed(news.payload("ISSUED_BY", file("a picture")), "note", "x")))
 	if w.Code != 503 || w.Header().Get("Retry-After") != "3600" || !strings.Contains(w.Body.String(), "note") {
-		t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
+		t.Errorf("an assertion with a note gets %d %v %s, want 503 for an hour, naming the note", w.Code, w.Header(), w.Body)
 	}
 }

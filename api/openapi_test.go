@@ -130,7 +130,7 @@ func TestExampleClaimVerifies(t *testing.T) {
 	}
 	verdict, err := verifier.New(verifier.StaticKeys(document.Keys...), verifier.Options{Now: (&clock{now: start}).Now}).Verify(t.Context(), claim, verifier.Policy{})
 	if err != nil || !verdict.Accepted() {
-		t.Errorf("%v, %s: %s", err, verdict.Code, verdict.Reason)
+		t.Errorf("verifying the example gives %v, %s: %s, want it accepted", err, verdict.Code, verdict.Reason)
 	}
 	if kept := examples["Kept"].Value.Value.(map[string]any); kept["claimId"] != verdict.Claim.ID() {
 		t.Errorf("the example's claim ID is %v, want %s", kept["claimId"], verdict.Claim.ID())

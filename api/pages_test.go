@@ -26,7 +26,7 @@ func TestProgramsKeepTheirJSON(t *testing.T) {
 		f.api.Handler().ServeHTTP(w, request("GET", "/assertions?hash="+file("x"), "", "Accept", accept))
 		h := w.Header()
 		if w.Code != 200 || !strings.HasPrefix(h.Get("Content-Type"), want) || !strings.HasPrefix(h.Get("Vary")+",", "Accept,") {
-			t.Errorf("%q: %d %v", accept, w.Code, h)
+			t.Errorf("Accept %q: the answer is %d %v, want 200 with %s, varying by Accept", accept, w.Code, h, want)
 		}
 	}
 }

@@ -111,7 +111,7 @@ func TestWhoSeesPrivateEvents(t *testing.T) {
 		}
 		h = decoded[client.History](t, shop.post(t, "/resolve", `{"subject":"`+link.Subject+`"}`))
 		if h.Events != 2 || len(h.Counts) != 2 || h.FirstLogged.IsZero() {
-			t.Errorf("%s: %+v", when, h)
+			t.Errorf("%s: the history is %+v, want two events of two kinds, with the time of the first", when, h)
 		}
 	}
 	counts("both are private", 0)

@@ -19,11 +19,11 @@ func checkReceipt(t *testing.T, answer map[string]any, index string, claim *prot
 	text, _ := answer["receipt"].(string)
 	receipt, err := translog.ParseReceipt([]byte(text))
 	if err != nil {
-		t.Fatalf("%v: %v", err, answer)
+		t.Fatalf("parsing the receipt failed with %v: %v, want a receipt in the answer", err, answer)
 	}
 	entry, status, err := receipt.Verify(verifierOf(t, nodeOrigin, nodeKey))
 	if err != nil || entry.Record != claim.RecordHash() || entry.Kind != protocol.KindClaim {
-		t.Errorf("%v: %+v", err, entry)
+		t.Errorf("verifying the receipt gives %v: %+v, want the claim's entry", err, entry)
 	}
 	if answer["origin"] != status.Origin || answer[index] != float64(receipt.Index) || answer["ingestedAt"] != entry.IngestedAt.Format("2006-01-02T15:04:05.000Z") {
 		t.Errorf("%v, the receipt is of entry %d, %+v", answer, receipt.Index, entry)
@@ -44,7 +44,7 @@ func TestReceipts(t *testing.T) {
 	}
 	bare := members(t, f.post(t, "/claims?receipts=false", string(claim.Raw())))
 	if bare["receipt"] != nil || bare["index"] != first["index"] || bare["origin"] != nodeOrigin.String() {
-		t.Errorf("%v", bare)
+		t.Errorf("with receipts=false, the answer is %v, want the same position without a receipt", bare)
 	}
 	proof := members(t, f.get(t, "/log/proof?id="+claim.ID()))
 	hash := claim.RecordHash()
@@ -62,7 +62,7 @@ func TestReceipts(t *testing.T) {
 		"/log/proof": 400, "/log/proof?id=x": 400, "/log/proof?id=claim_" + strings.Repeat("0", 64): 404, "/log/proof?id=" + strings.Repeat("0", 64): 404, "/log/proof?di=x": 400,
 	} {
 		if w := f.get(t, target); w.Code != status {
-			t.Errorf("%s: %d %s", target, w.Code, w.Body)
+			t.Errorf("GET %s = %d %s, want %d", target, w.Code, w.Body, status)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func TestReceiptsOfABatch(t *testing.T) {
 	w := f.post(t, "/claims/batch", strings.Join(lines, "\n"), "Content-Type", "application/x-ndjson", "Accept-Encoding", "identity")
 	answers := strings.Split(strings.TrimSpace(w.Body.String()), "\n")
 	if len(answers) != len(claims) {
-		t.Fatalf("%d %s", w.Code, w.Body)
+		t.Fatalf("the batch gets %d %s, want a line for each of %d claims", w.Code, w.Body, len(claims))
 	}
 	for i, line := range answers {
 		var answer map[string]any
@@ -93,10 +93,10 @@ func TestReceiptsOfABatch(t *testing.T) {
 		}
 	}
 	if w := f.post(t, "/claims/batch?receipts=false", "["+lines[0]+"]"); strings.Contains(w.Body.String(), "receipt") || !strings.Contains(w.Body.String(), `"logIndex":1`) {
-		t.Errorf("%s", w.Body)
+		t.Errorf("with receipts=false, the answer is %s, want the position without a receipt", w.Body)
 	}
 	if w := f.post(t, "/claims/batch?receipts=no", "[]"); w.Code != 400 {
-		t.Errorf("%d", w.Code)
+		t.Errorf("receipts=no gets %d, want 400", w.Code)
 	}
 }
 
@@ -119,7 +119,7 @@ func TestMirroredClaim(t *testing.T) {
 	}
 	before, etag := positions()
 	if before != "peer.example/mir-dev 0" {
-		t.Errorf("%s", before)
+		t.Errorf("the claim's positions are %s, want only the first of the peer's log", before)
 	}
 	if w := f.get(t, "/log/proof?id="+claim.ID()); w.Code != 404 {
 		t.Errorf("a receipt for what the node did not take itself: %d %s", w.Code, w.Body)
@@ -172,24 +172,25 @@ func TestClosedLog(t *testing.T) {
 			}
 			w := f.post(t, "/claims", string(f.shop.claim(t).Raw()))
 			if w.Code != 503 || w.Header().Get("Retry-After") != test.retry || !strings.Contains(w.Body.String(), test.want) {
-				t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
+				t.Errorf("POST /claims = %d %v %s, want 503 with Retry-After %q and %q",
+					w.Code, w.Header(), w.Body, test.retry, test.want)
 			}
 			if w := f.post(t, "/claims/batch", "["+string(f.shop.claim(t).Raw())+"]"); !strings.Contains(w.Body.String(), `"status":503`) {
-				t.Errorf("%s", w.Body)
+				t.Errorf("the batch gets %s, want 503 for its claim", w.Body)
 			}
 			w = f.get(t, "/readyz")
 			if w.Code != 503 || !strings.Contains(w.Body.String(), `{"name":"log","ok":false`) || !strings.Contains(w.Body.String(), `{"name":"store","ok":true`) {
-				t.Errorf("%d %s", w.Code, w.Body)
+				t.Errorf("GET /readyz = %d %s, want 503 for the log, and none for the store", w.Code, w.Body)
 			}
 			node := members(t, f.get(t, "/node"))
 			if log := node["log"].(map[string]any); log["state"] != test.state || node["storage"].(map[string]any)["readOnly"] != false {
-				t.Errorf("%v", node)
+				t.Errorf("GET /node = %v, want the log's state %v and a writable store", node, test.state)
 			}
 			if peers := members(t, f.get(t, "/peers")); peers["stopped"] == nil {
-				t.Errorf("%v", peers)
+				t.Errorf("GET /peers = %v, want it to say why the log has stopped", peers)
 			}
 			if w := f.get(t, "/claims?domain=shop.example"); w.Code != 200 {
-				t.Errorf("%d %s", w.Code, w.Body)
+				t.Errorf("the list of claims = %d %s, want 200", w.Code, w.Body)
 			}
 		})
 	}

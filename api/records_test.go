@@ -33,13 +33,13 @@ func (f *fixture) fetch(t testing.TB, hashes ...[32]byte) []fetched {
 	t.Helper()
 	w := f.post(t, "/records/fetch", fetchBody(hashes...), "Accept-Encoding", "identity")
 	if w.Code != 200 {
-		t.Fatalf("%d %s", w.Code, w.Body)
+		t.Fatalf("POST /records/fetch = %d %s, want 200", w.Code, w.Body)
 	}
 	var list []fetched
 	for line := range strings.Lines(w.Body.String()) {
 		var one fetched
 		if err := json.Unmarshal([]byte(line), &one); err != nil {
-			t.Fatalf("%v: %q", err, line)
+			t.Fatalf("decoding a line failed with %v: %q, want JSON", err, line)
 		}
 		list = append(list, one)
 	}
@@ -61,7 +61,7 @@ func TestFetchRecords(t *testing.T) {
 	unknown := [32]byte{7}
 	list := f.fetch(t, unknown, odd.RecordHash(), gone.RecordHash(), odd.RecordHash())
 	if len(list) != 4 {
-		t.Fatalf("%+v", list)
+		t.Fatalf("the answer is %+v, want a line for each of four hashes", list)
 	}
 	if !list[0].Missing || list[0].Record != hex.EncodeToString(unknown[:]) || list[0].Body != nil {
 		t.Errorf("unknown: %+v", list[0])
@@ -141,7 +141,7 @@ func TestPeerBudget(t *testing.T) {
 	}
 	w := f.post(t, "/records/fetch", fetchBody(many...))
 	if w.Code != 200 || w.Header().Get("RateLimit") != `"peer";r=19;t=1` {
-		t.Errorf("%d %v", w.Code, w.Header())
+		t.Errorf("the answer is %d %v, want 200 with 19 requests left in the peer's budget", w.Code, w.Header())
 	}
 	if w := f.get(t, "/log/entries"); w.Header().Get("RateLimit") != `"peer";r=17;t=1` {
 		t.Errorf("500 records cost ten more than the one: %v", w.Header())
@@ -157,7 +157,7 @@ func TestPeerBudget(t *testing.T) {
 		t.Errorf("used up: %d %v", w.Code, w.Header())
 	}
 	if w.Code != 200 && w.Code != 429 {
-		t.Errorf("%d", w.Code)
+		t.Errorf("the status is %d, want 200 or 429", w.Code)
 	}
 	if w := f.get(t, "/claims?domain=shop.example"); w.Code != 200 {
 		t.Errorf("readers have a budget of their own: %d", w.Code)

@@ -63,7 +63,8 @@ func TestTiers(t *testing.T) {
 		t.Helper()
 		w := news.post(t, "/assertions", encoded(news.signed(news.payload("ISSUED_BY", file(name)))))
 		if w.Code != status || w.Header().Get("Retry-After") != retry || w.Header().Get("RateLimit") != state {
-			t.Errorf("%s: %d %v %s", name, w.Code, w.Header(), w.Body)
+			t.Errorf("%s: the answer is %d %v %s, want %d with Retry-After %q and RateLimit %q",
+				name, w.Code, w.Header(), w.Body, status, retry, state)
 		}
 	}
 	f.clock.advance(2 * time.Hour) // it is noon, 8 days and a half before December
@@ -104,7 +105,7 @@ func TestPlanEnds(t *testing.T) {
 	w := news.post(t, "/assertions", encoded(news.signed(news.payload("ISSUED_BY", file("2")))))
 	if w.Code != 402 || !strings.Contains(w.Body.String(), "the plan press ended at 2026-11-22T11:00:00Z") ||
 		!strings.Contains(w.Body.String(), "ask the operator of node.example") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("after the plan's end, POST /assertions = %d %s, want 402 with that time and whom to ask", w.Code, w.Body)
 	}
 	if w := news.post(t, "/assertions/lookup", hashes(file("1"))); w.Code != 200 {
 		t.Errorf("a look-up: %d %s", w.Code, w.Body)
@@ -133,7 +134,7 @@ func TestPartners(t *testing.T) {
 		{"again", key, 200, "receipt"},
 	} {
 		if w := f.post(t, "/claims", first, "x-api-key", test.apiKey); w.Code != test.status || !strings.Contains(w.Body.String(), test.want) {
-			t.Errorf("%s: %d %s", test.name, w.Code, w.Body)
+			t.Errorf("%s: the answer is %d %s, want %d with %q", test.name, w.Code, w.Body, test.status, test.want)
 		}
 	}
 	batch := func(apiKey string, claims ...string) *httptest.ResponseRecorder {

@@ -18,7 +18,7 @@ func TestWebServerFault(t *testing.T) {
 		shown := f.post(t, path, body).Body.String()
 		if !strings.Contains(shown, "403 Forbidden") || !strings.Contains(shown, "mir domain check forbidding.example") ||
 			strings.Contains(shown, "inside") || strings.Contains(shown, "10.0.0.1") {
-			t.Errorf("%s: %s", path, shown)
+			t.Errorf("%s: the answer is %s, want the web server's status and the advice, without internal details", path, shown)
 		}
 	}
 }
@@ -79,7 +79,8 @@ func TestDomainKeys(t *testing.T) {
 	f.domains.cold["cold.example"], f.domains.cold["cold2.example"] = true, true
 	for range 3 { // from the cache, which costs nothing
 		if w := f.get(t, "/domains/SHOP.example/keys"); w.Code != 200 || w.Header().Get("Age") != "60" || members(t, w)["domain"] != "shop.example" {
-			t.Fatalf("%d %v %s", w.Code, w.Header(), w.Body)
+			t.Fatalf("GET of the domain's keys = %d %v %s, want 200 with an age of 60 seconds and the name in lower case",
+				w.Code, w.Header(), w.Body)
 		}
 	}
 	for _, test := range []struct {
@@ -103,7 +104,7 @@ func TestDomainKeys(t *testing.T) {
 	}
 	f.clock.advance(time.Minute)
 	if w := f.get(t, "/domains/gone.example/keys"); w.Code != 503 || w.Header().Get("Retry-After") == "" {
-		t.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
+		t.Errorf("GET of a silent domain's keys = %d %v %s, want 503 with Retry-After", w.Code, w.Header(), w.Body)
 	}
 }
 
@@ -117,7 +118,7 @@ func TestPublishedKeys(t *testing.T) {
 		r.Host = test.host
 		w := f.do(t, r)
 		if w.Code != test.status {
-			t.Errorf("%s: %d %s", test.host, w.Code, w.Body)
+			t.Errorf("%s: the answer is %d %s, want %d", test.host, w.Code, w.Body, test.status)
 			continue
 		}
 		if w.Code != 200 {
@@ -125,7 +126,8 @@ func TestPublishedKeys(t *testing.T) {
 		}
 		document, err := protocol.ParseKeyDocument(w.Body.Bytes())
 		if err != nil || len(document.Keys) != 1 || document.Keys[0].Fingerprint != f.shop.published().Fingerprint || w.Header().Get("Cache-Control") != "public, max-age=60" {
-			t.Errorf("%v: %v %s", err, w.Header(), w.Body)
+			t.Errorf("parsing the document gives %v: %v %s, want the shop's key, to be cached for a minute",
+				err, w.Header(), w.Body)
 		}
 	}
 }

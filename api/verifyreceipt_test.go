@@ -70,7 +70,7 @@ func TestVerifyReceipts(t *testing.T) {
 			if result == "ACCEPT" {
 				receipt := answer["receipt"].(map[string]any)
 				if answer["kind"] != "receipt" || len(receipt["checked"].([]any)) != 3 || answer["record"] != receipt["entry"].(map[string]any)["record"] {
-					t.Errorf("%s", w.Body)
+					t.Errorf("the verdict is %s, want a receipt with three checks, about its entry's record", w.Body)
 				}
 			}
 		})
@@ -171,11 +171,11 @@ func TestReceiptNewerThanTheLog(t *testing.T) {
 	claim := string(newer.shop.claim(t).Raw())
 	receipt, _ := members(t, newer.post(t, "/claims", claim))["receipt"].(string)
 	if answer := members(t, older.post(t, "/verify", receipt, "Content-Type", "text/plain")); answer["result"] != "ACCEPT" {
-		t.Fatalf("%v", answer)
+		t.Fatalf("the verdict on the receipt is %v, want ACCEPT", answer)
 	}
 	w := older.post(t, "/claims", claim)
 	if w.Code != 503 || !strings.Contains(w.Body.String(), "as a receipt that was sent to POST /verify shows") || !strings.Contains(w.Body.String(), "--origin-epoch 2") {
-		t.Errorf("%d %s", w.Code, w.Body)
+		t.Errorf("afterwards, POST /claims = %d %s, want 503, naming the receipt and the next epoch", w.Code, w.Body)
 	}
 	if w := newer.post(t, "/verify", receipt, "Content-Type", "text/plain"); w.Code != 200 || newer.store.Ready() != nil {
 		t.Errorf("where the receipt is from: %v", newer.store.Ready())

@@ -113,7 +113,7 @@ func TestGoneDisablesAWebhook(t *testing.T) {
 	h, owner := newHooked(t, w.fixture), w.members[accounts.RoleOwner]
 	expect(t, owner.send("POST", "/orgs/"+w.id+"/issuers", "", "x-api-key", h.apiKey), 200, h.id)
 	if got := h.fails(http.StatusGone, ""); got.Disabled.IsZero() || !got.NextTry.IsZero() {
-		t.Fatalf("%+v", got)
+		t.Fatalf("after a 410, the webhook is %+v, want it disabled without another try", got)
 	}
 	h.isMailed("has been disabled", "it answered 410 Gone", "mir webhook enable "+h.hook.ID)
 

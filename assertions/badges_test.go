@@ -107,7 +107,7 @@ func TestWritesByStatus(t *testing.T) {
 				}
 				var refusal *hosted.Refusal
 				if !errors.As(err, &refusal) || refusal.Kind != c.kind || refusal.Hint == "" {
-					t.Errorf("%v", err)
+					t.Errorf("the write gives %v, want a refusal of the kind %v with a hint", err, c.kind)
 				}
 				if got := h.lookup(artifact(0)); len(got.Assertions) != 1 || got.Assertions[0].Revoked {
 					t.Errorf("a refused call left %+v", got)

@@ -28,7 +28,8 @@ func TestCompromisedKey(t *testing.T) {
 		shown := a.Assertions[0]
 		if shown.KeyRevokedAt != "2026-11-22T12:02:00.000Z" || shown.KeyCompromisedAt != "2026-11-22T12:01:00.000Z" ||
 			strings.Contains(a.Guidance, "keyCompromisedAt") != want {
-			t.Errorf("%d: %+v, %s", n, shown, a.Guidance)
+			t.Errorf("assertion %d: the answer has %+v, %s, want both of the key's times, and guidance about the theft: %t",
+				n, shown, a.Guidance, want)
 		}
 	}
 	for _, made := range []struct {

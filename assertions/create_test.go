@@ -24,14 +24,14 @@ func TestEveryType(t *testing.T) {
 	for n, typ := range protocol.AssertionTypes() {
 		made := one.mustCreate(typ, artifact(n))
 		if made.Receipt == nil || made.State.Revocation != nil {
-			t.Errorf("%s: %+v", typ, made)
+			t.Errorf("%s: creating gives %+v, want an active assertion with a receipt", typ, made)
 		}
 		a := h.lookup(artifact(n))
 		if len(a.Assertions) != 1 || a.Assertions[0].Type != string(typ) ||
 			a.Assertions[0].ID != protocol.AssertionID(made.State.IDHash) ||
 			a.Assertions[0].Issuer.ID != one.id || a.Assertions[0].Revoked ||
 			a.Assertions[0].CreatedAt != millis(noon) {
-			t.Errorf("%s: %+v", typ, a)
+			t.Errorf("%s: the look-up is %+v, want that one assertion, active, with its issuer and time", typ, a)
 		}
 	}
 	p := one.payload("OWNED_BY", artifact(0))
@@ -202,7 +202,7 @@ func TestTimestampMustBeNow(t *testing.T) {
 				t.Helper()
 				if c.good {
 					if err != nil {
-						t.Errorf("%s: %v", what, err)
+						t.Errorf("%s: creating gives %v, want no error", what, err)
 					}
 					return
 				}
@@ -354,13 +354,13 @@ func TestUpperCaseHashes(t *testing.T) {
 		}})
 	must(t, err)
 	if a := h.lookup(artifact(0)); len(a.Assertions) != 1 || a.ArtifactHash != digits {
-		t.Errorf("%+v", a)
+		t.Errorf("the look-up is %+v, want one assertion, and the hash in lower case", a)
 	}
 	answer, err := h.service.AppendWritten(context.Background(), nil, made)
 	must(t, err)
 	if !json.Valid(answer) || !bytes.Contains(answer, []byte(`"lookup":"https://mir.example/assertions?hash=`+
 		digits+`"`)) {
-		t.Errorf("%s", answer)
+		t.Errorf("the answer is %s, want JSON with the link in lower case", answer)
 	}
 }
 
@@ -420,7 +420,7 @@ func TestConcurrentDuplicates(t *testing.T) {
 		together.Go(func() {
 			made, err := h.service.Create(context.Background(), one.caller(), in)
 			if err != nil || made.Receipt == nil {
-				t.Errorf("%v, %v", made, err)
+				t.Errorf("Create() = %v, %v, want a receipt", made, err)
 				return
 			}
 			first[n] = !made.Duplicate

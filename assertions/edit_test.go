@@ -222,7 +222,7 @@ func TestNotesStayPrivate(t *testing.T) {
 		must(t, err)
 	}
 	if bytes.Contains(shown, []byte("SECRET")) || bytes.Contains(shown, []byte(`"note"`)) {
-		t.Errorf("%s", shown)
+		t.Errorf("the answer is %s, want it without the note", shown)
 	}
 }
 
@@ -278,7 +278,7 @@ func FuzzParsePatch(f *testing.F) {
 			value, there := want[name]
 			if there != change.Set || there && value != nil && value != change.Value ||
 				value == nil && change.Value != "" {
-				t.Errorf("%s: %v, %v", name, change, value)
+				t.Errorf("%s: the change and the value are %v, %v, want them to agree", name, change, value)
 			}
 		}
 	})
@@ -341,7 +341,7 @@ func TestLimits(t *testing.T) {
 				if count > c.most {
 					wantRefusal(t, err, assertions.Invalid, c.words...)
 				} else if err != nil {
-					t.Errorf("%d: %v", count, err)
+					t.Errorf("the limit %d: the edit gives %v, want no error", count, err)
 				}
 			}
 		})

@@ -71,7 +71,7 @@ func TestProofs(t *testing.T) {
 		v.Successor == nil || v.Successor.IDHash() != successor ||
 		v.Edited != 1 || v.Metadata.DisplayName != "Another" || v.Issuer.Name != "Issuer, renamed" ||
 		v.Logged.Origin != home+"/mir-dev" || !v.Logged.At.Equal(noon) {
-		t.Errorf("%+v", v)
+		t.Errorf("the proof shows %+v, want the superseded and edited assertion, with its successor, issuer and log", v)
 	}
 	if len(v.Proved) < 6 || len(v.Open) == 0 {
 		t.Errorf("proved %q, open %q", v.Proved, v.Open)
@@ -81,7 +81,7 @@ func TestProofs(t *testing.T) {
 		must(t, err)
 		if v.Assertion.IDHash() != id || v.Revocation != nil || v.Successor != nil ||
 			!strings.Contains(strings.Join(v.Open, "\n"), "still active") {
-			t.Errorf("%+v", v)
+			t.Errorf("the proof shows %+v, want an active assertion, and a note that it may no longer be active", v)
 		}
 	}
 	_, err = h.service.AppendGet(context.Background(), nil, [32]byte{1}, nil)
@@ -134,6 +134,6 @@ func wantFault(t *testing.T, h *testHome, bundle any) {
 	v, err := proof.VerifyProof(b, h.proofOptions())
 	var verdict *protocol.Error
 	if !errors.As(err, &verdict) {
-		t.Errorf("%v, %v", v, err)
+		t.Errorf("verifying gives %v, %v, want a rejection", v, err)
 	}
 }

@@ -261,7 +261,7 @@ func TestUnknownIssuers(t *testing.T) {
 	a := h.lookup(artifact(0))
 	if len(a.Assertions) != 1 || a.Assertions[0].Issuer.ID != unknown.id || a.Assertions[0].Issuer.Verified ||
 		a.Assertions[0].Issuer.Status != "UNVERIFIED" {
-		t.Errorf("%+v", a)
+		t.Errorf("the look-up is %+v, want one assertion of an unverified issuer", a)
 	}
 }
 

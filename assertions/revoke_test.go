@@ -53,7 +53,7 @@ func TestRevoke(t *testing.T) {
 	}
 	a := h.lookup(artifact(0)).Assertions[0]
 	if !a.Revoked || a.RevokedAt != millis(noon.Add(time.Second)) || a.Revocation != "REVOKED" || a.SupersededBy != "" {
-		t.Errorf("%+v", a)
+		t.Errorf("the assertion is %+v, want it revoked a second after noon, without a successor", a)
 	}
 	same := one.payload(protocol.IssuedBy, artifact(0))
 	same.Timestamp = millis(noon)
@@ -128,7 +128,7 @@ func TestSupersede(t *testing.T) {
 	newer, older := a.Assertions[0], a.Assertions[1]
 	if newer.Revoked || !older.Revoked || older.Revocation != "SUPERSEDED" || older.SupersededBy != newer.ID ||
 		newer.Signed["supersedes"] != older.ID {
-		t.Errorf("%+v", a)
+		t.Errorf("the look-up is %+v, want the newer assertion active, and the older one superseded by it", a)
 	}
 	again, err := h.service.Supersede(ctx, one.caller(), id, one.revocation(id, protocol.ActionSupersede),
 		one.submission(successor()))

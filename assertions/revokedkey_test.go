@@ -31,7 +31,7 @@ func TestKeyRevokedAtTheSameTime(t *testing.T) {
 			one.publish()
 			v, err := proof.VerifyProof(h.get(made.State.IDHash), h.proofOptions())
 			if good := err == nil; good != c.good {
-				t.Fatalf("%v", err)
+				t.Fatalf("the assertion gets %v, want it accepted: %t", err, c.good)
 			}
 			if c.good && (!v.Key.RevokedAt.Equal(revoked) || len(v.Proved) == 0) {
 				t.Errorf("it proves a key that is revoked at %v", v.Key.RevokedAt)

@@ -23,7 +23,7 @@ func TestVerify(t *testing.T) {
 		must(t, err)
 		if j.Kind != protocol.KindAssertion || j.Held || j.Issuer.ID != i.id ||
 			j.Key.Fingerprint != i.signer.key.Fingerprint {
-			t.Errorf("%+v", j)
+			t.Errorf("the verdict is %+v, want an assertion that is not held, with its issuer and key", j)
 		}
 	}
 	if n := len(h.lookup(artifact(0)).Assertions); n != 0 {
@@ -36,14 +36,14 @@ func TestVerify(t *testing.T) {
 	j, err := h.service.Verify(ctx, kept)
 	must(t, err) // the timestamp was current when it was accepted
 	if !j.Held || !j.VerifiedAt.Equal(noon) || j.ID != id {
-		t.Errorf("%+v", j)
+		t.Errorf("the verdict is %+v, want the held assertion, verified at noon", j)
 	}
 	_, err = h.service.Verify(ctx, revocation)
 	wantRefusal(t, err, assertions.Invalid, "CLAIM_EXPIRED")
 	j, err = h.service.Verify(ctx, one.revocation(id, protocol.ActionRevoke))
 	must(t, err)
 	if j.Kind != protocol.KindRevocation || j.ID != id {
-		t.Errorf("%+v", j)
+		t.Errorf("the verdict is %+v, want the revocation of that assertion", j)
 	}
 	_, err = h.service.Verify(ctx, signed(unknown))
 	wantRefusal(t, err, assertions.NotFound, "KEY_NOT_FOUND", unknown.id)

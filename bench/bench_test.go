@@ -97,6 +97,6 @@ func TestProfilesAreWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	if info, err := os.Stat(filepath.Join(dir, "submit-01.pprof")); err != nil || info.Size() == 0 {
-		t.Errorf("%v, %v", info, err)
+		t.Errorf("Stat() of the profile = %v, %v, want a file that is not empty", info, err)
 	}
 }

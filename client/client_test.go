@@ -37,12 +37,12 @@ func TestNewRefusesWhatIsNoNode(t *testing.T) {
 	for _, url := range []string{"", "node.example", "ftp://node.example", "https://", "https://a:secret@node.example",
 		"https://node.example?x=1", "https://node.example#x", ":", "a:secret@node.example:1"} {
 		if _, err := client.New(url, client.Options{}); err == nil || strings.Contains(err.Error(), "secret") {
-			t.Errorf("%q: %v", url, err)
+			t.Errorf("New(%q) = %v, want an error without the password", url, err)
 		}
 	}
 	for _, address := range []string{"127.0.0.1:1", "localhost:8080", "[::1]:8080"} {
 		if _, err := client.New(address, client.Options{}); err == nil || !strings.Contains(err.Error(), "write http://"+address) {
-			t.Errorf("%q: %v", address, err)
+			t.Errorf("New(%q) = %v, want an error that suggests http://", address, err)
 		}
 	}
 }
@@ -314,7 +314,7 @@ func TestRoutes(t *testing.T) {
 		"Operator.Status":  func() error { return good(operator.Status(ctx)) },
 	} {
 		if err := call(); err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the call gives %v, want no error", name, err)
 		}
 	}
 	fresh, err := own.RotateAPIKey(ctx, issuer.ID, key.Key.ID)
@@ -330,7 +330,7 @@ func TestRoutes(t *testing.T) {
 		"a revoked ID": own.RevokeAPIKey(ctx, issuer.ID, fresh.Key.ID),
 	} {
 		if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Hint == "" {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the call gives %v, want a refusal with a hint", name, err)
 		}
 	}
 }

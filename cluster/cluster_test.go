@@ -71,7 +71,7 @@ func TestStartAnnounceClose(t *testing.T) {
 	}
 	for _, file := range []string{"cluster.json", "published.json", "ca.pem", "cluster.lock", "node1/node.yaml", "node1/node.log"} {
 		if info, err := os.Stat(filepath.Join(dir, file)); err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s: %v %v", file, info.Mode(), err)
+			t.Errorf("%s: the mode is %v %v, want 0600", file, info.Mode(), err)
 		}
 	}
 	if _, err := start(t, dir, standIn(t, untilStdinEnds), 1); err == nil || !strings.Contains(err.Error(), "another cluster (process") {
@@ -130,7 +130,7 @@ func TestNodeThatFailsToStart(t *testing.T) {
 			}
 			dir := t.TempDir()
 			if _, err := start(t, dir, path, 2); err == nil || !strings.Contains(err.Error(), "exited before it was ready") || !strings.Contains(err.Error(), "no such setting") {
-				t.Errorf("%v", err)
+				t.Errorf("starting gives %v, want an error that says that the node exited, and quotes its log", err)
 			}
 			if c, err := start(t, dir, standIn(t, untilStdinEnds), 1); err != nil {
 				t.Errorf("the folder cannot be used afterwards: %v", err)
@@ -176,7 +176,7 @@ func TestNodeThatExits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node1 exited unexpectedly (signal: killed)") || !strings.Contains(err.Error(), "starting") {
-		t.Errorf("%v", err)
+		t.Errorf("Err() = %v, want it to say that node1 was killed, and to quote its log", err)
 	}
 	if err := c.Close(); err != nil {
 		t.Errorf("Close reports it again: %v", err)
@@ -201,7 +201,7 @@ func TestStartRefuses(t *testing.T) {
 				t.Error("was started")
 			}
 			if ofFolder := strings.Contains(name, "folder"); errors.Is(err, cluster.ErrFolder) != ofFolder {
-				t.Errorf("%v", err)
+				t.Errorf("starting gives %v, want ErrFolder: %t", err, ofFolder)
 			}
 		})
 	}

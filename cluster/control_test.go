@@ -72,11 +72,11 @@ func TestNodeStatuses(t *testing.T) {
 		{"pause another, for Close to meet", 0, func() error { return c.Pause(0) }, cluster.Paused},
 	} {
 		if err := step.act(); err != nil {
-			t.Fatalf("%s: %v", step.do, err)
+			t.Fatalf("%s: the command gives %v, want no error", step.do, err)
 		}
 		n := saved(t, c).Nodes[step.node]
 		if gone := step.status == cluster.Killed || step.status == cluster.Stopped; n.Status != step.status || (n.PID == 0) != gone {
-			t.Errorf("%s: %+v", step.do, n)
+			t.Errorf("%s: the node is %+v, want the status %v, and a process only while it exists", step.do, n, step.status)
 		}
 		if n.PublicURL != before.Nodes[step.node].PublicURL || n.Gossip != before.Nodes[step.node].Gossip {
 			t.Errorf("%s: moved from %+v to %+v", step.do, before.Nodes[step.node], n)
@@ -105,10 +105,10 @@ func TestFailedStartLeavesTheClusterUp(t *testing.T) {
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := c.Start(gone, 0); !errors.Is(err, context.Canceled) {
-		t.Errorf("%v", err)
+		t.Errorf("Start() = %v, want context.Canceled", err)
 	}
 	if n := saved(t, c).Nodes[0]; n.Status != cluster.Stopped && n.Status != cluster.Running {
-		t.Errorf("%+v", n)
+		t.Errorf("the saved node is %+v, want it stopped or running", n)
 	}
 	if err := os.Remove(broken); err != nil {
 		t.Fatal(err)
@@ -126,7 +126,7 @@ func TestFlagsReachTheNode(t *testing.T) {
 	}
 	log, err := os.ReadFile(c.State().Nodes[0].LogFile)
 	if err != nil || !strings.Contains(string(log), "flags: --peers-quorum 1\n") || !strings.Contains(string(log), "flags: --peers-admission=open\n") {
-		t.Errorf("%s %v", log, err)
+		t.Errorf("the node's log is %s %v, want the flags of both starts", log, err)
 	}
 }
 
@@ -151,7 +151,7 @@ func TestConfigurationIsValid(t *testing.T) {
 		}
 		for _, file := range []string{n.KeyFile, filepath.Join(state.Dir, "gossip.key"), state.Control} {
 			if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {
-				t.Errorf("%s: %v %v", file, info.Mode(), err)
+				t.Errorf("%s: the mode is %v %v, want 0600", file, info.Mode(), err)
 			}
 		}
 		published, err := cluster.ReadPublished(state.Dir)
@@ -161,7 +161,7 @@ func TestConfigurationIsValid(t *testing.T) {
 		_, port, _ := net.SplitHostPort(strings.TrimPrefix(n.PublicURL, "https://"))
 		d := published.Domains["node1.test"]
 		if len(d.Keys) != 1 || len(d.Keys[0].Channels) != 2 || len(d.Records) != 1 || d.Records[0] != "_mir-node._tcp SRV 0 0 "+port+" node1.test." {
-			t.Errorf("%+v", d)
+			t.Errorf("node1.test publishes %+v, want one key in both channels, and its SRV record", d)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func TestLinks(t *testing.T) {
 	} {
 		state, err := cluster.Send(t.Context(), c.State().Dir, step.command)
 		if err != nil {
-			t.Fatalf("%+v: %v", step.command, err)
+			t.Fatalf("Send(%+v) = %v, want no error", step.command, err)
 		}
 		if got := cut(); got != step.want || len(state.Links) != len(saved(t, c).Links) {
 			t.Errorf("%+v: %q, want %q", step.command, got, step.want)
@@ -241,7 +241,7 @@ func TestCommands(t *testing.T) {
 	dir := c.State().Dir
 	state, err := cluster.Send(t.Context(), dir, cluster.Command{Do: "kill", Nodes: []string{"node1", "node2"}})
 	if err != nil || state.Nodes[0].Status != cluster.Killed || state.Nodes[1].Status != cluster.Killed {
-		t.Fatalf("%+v %v", state, err)
+		t.Fatalf("Send(kill) = %+v %v, want both nodes killed", state, err)
 	}
 	for want, o := range map[string]cluster.Command{
 		"is not a command":     {Do: "dance"},
@@ -269,7 +269,7 @@ func TestCommands(t *testing.T) {
 	}
 	answer := make([]byte, 512)
 	if n, err := connection.Read(answer); err != nil || !strings.Contains(string(answer[:n]), `"error"`) {
-		t.Errorf("%s %v", answer[:n], err)
+		t.Errorf("the answer is %s %v, want an error in JSON", answer[:n], err)
 	}
 	silent, err := net.Dial("unix", state.Control)
 	if err != nil {
@@ -283,13 +283,13 @@ func TestCommands(t *testing.T) {
 		t.Errorf("the socket is left: %v", err)
 	}
 	if _, err := cluster.Send(t.Context(), dir, cluster.Command{Do: "heal"}); !errors.Is(err, cluster.ErrNotRunning) {
-		t.Errorf("%v", err)
+		t.Errorf("after the cluster's end, Send() = %v, want ErrNotRunning", err)
 	}
 }
 
 func TestOneNodeHasNoLinks(t *testing.T) {
 	c := up(t, cluster.Options{Nodes: 1})
 	if err := c.Partition([][]int{{0}}, cluster.Silent); err == nil || errors.Is(err, cluster.ErrNoPartitions) {
-		t.Errorf("%v", err)
+		t.Errorf("Partition() = %v, want an error other than ErrNoPartitions", err)
 	}
 }

@@ -25,7 +25,7 @@ func exchange(t *testing.T, names *cluster.Names, network string, question *dns.
 	client := &dns.Client{Net: network, Timeout: patience.Scale(5 * time.Second)}
 	answer, _, err := client.Exchange(question, names.DNS().String())
 	if err != nil {
-		t.Fatalf("%s: %v", question.Question[0].Name, err)
+		t.Fatalf("asking for %s fails with %v, want an answer", question.Question[0].Name, err)
 	}
 	answer.Compress = true // as it came: Len then tells its size on the wire
 	return answer

@@ -155,7 +155,7 @@ func TestACallersNetworkPublishesBoth(t *testing.T) {
 		t.Helper()
 		for _, name := range []string{"shop.suite.test.", "node1.test."} {
 			if got := ask(t, names, "udp", name, "A"); len(got.Answer) != 1 {
-				t.Errorf("%s: %v", name, got)
+				t.Errorf("%s: DNS answers %v, want one address", name, got)
 			}
 		}
 	}

@@ -74,7 +74,7 @@ func TestPortsOutliveTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	if fourth.DNS == first.DNS || fourth.WellKnownAddress != first.WellKnownAddress || listens(t, dir, "node1") != node1 {
-		t.Errorf("%+v", fourth)
+		t.Errorf("the fourth cluster is %+v, want a new port for DNS alone", fourth)
 	}
 	if !strings.Contains(log.String(), "another program is using") || !strings.Contains(log.String(), "for=dns") {
 		t.Errorf("it was not logged: %s", &log)
@@ -95,7 +95,7 @@ func TestPortsThatCannotBeRead(t *testing.T) {
 		}
 		run(t, dir, 1, &log)
 		if broken := text == "[" || strings.Contains(text, "70000"); strings.Contains(log.String(), "cannot be read") != broken {
-			t.Errorf("%s: %s", text, &log)
+			t.Errorf("%s: the log is %s, want a warning about the file: %t", text, &log, broken)
 		}
 	}
 }
@@ -115,7 +115,7 @@ exec ` + standIn(t, untilStdinEnds) + ` "$@"
 	}
 	c := up(t, cluster.Options{Nodes: 2, Program: refusing("once", "mkdir "+filepath.Join(dir, "first")+" 2>/dev/null")})
 	if state := c.State(); state.Nodes[0].Status != cluster.Running || state.Nodes[1].Status != cluster.Running {
-		t.Errorf("%+v", state)
+		t.Errorf("the cluster is %+v, want both nodes running", state)
 	}
 	_, err := cluster.Start(t.Context(), cluster.Options{Dir: filepath.Join(dir, "d"), Program: refusing("always", "true")})
 	if err == nil || !strings.Contains(err.Error(), "another program is using the node's port") {

@@ -107,7 +107,7 @@ func TestProxyKeepsTheCallersAddress(t *testing.T) {
 	for _, resumed := range []bool{false, true} {
 		answer, body, err := w.get(t.Context(), client, w.URL(1)+"/")
 		if err != nil || !strings.HasPrefix(body, "127.0.1.1:") {
-			t.Fatalf("%q %v", body, err)
+			t.Fatalf("the node sees the caller as %q %v, want 127.0.1.1", body, err)
 		}
 		if got := answer.TLS.DidResume; got != resumed || answer.TLS.PeerCertificates[0].DNSNames[0] != "node2.test" || answer.ProtoMajor != 1 {
 			t.Errorf("resumed %t, want %t; %v %s", got, resumed, answer.TLS.PeerCertificates[0].DNSNames, answer.Proto)
@@ -154,7 +154,7 @@ func TestSilentCutDelaysPendingData(t *testing.T) {
 	}()
 	lines <- "before"
 	if got := <-arriving; got != "before" {
-		t.Fatalf("%q", got)
+		t.Fatalf("first %q arrives, want the data from before the cut", got)
 	}
 	w.Cut(cluster.Silent, []int{0})
 	lines <- "during"
@@ -259,13 +259,13 @@ func TestGossipProxies(t *testing.T) {
 	}
 	send(0, 1, "hello")
 	if got := receive(t, w.packets[1], 5*time.Second); got != "hello" {
-		t.Errorf("%q", got)
+		t.Errorf("the packet is %q, want hello", got)
 	}
 	w.Cut(cluster.Silent, []int{0}, []int{1, 2})
 	send(0, 1, "lost")
 	send(2, 1, "not cut")
 	if got := receive(t, w.packets[1], 5*time.Second); got != "not cut" {
-		t.Errorf("%q", got)
+		t.Errorf("the packet is %q, want the one that was not cut", got)
 	}
 	w.Heal(0, 1)
 	const delay = 30 * time.Millisecond
@@ -292,7 +292,7 @@ func TestGossipProxies(t *testing.T) {
 	}
 	defer taken.Close()
 	if line, err := bufio.NewReader(taken).ReadString('\n'); line != "push\n" {
-		t.Errorf("%q %v", line, err)
+		t.Errorf("the connection carries %q %v, want push", line, err)
 	}
 }
 

@@ -65,15 +65,15 @@ func TestServiceMakesWhatNodesNeed(t *testing.T) {
 	}
 	document, err := protocol.ParseKeyDocument([]byte(read(t, dir, "node1.test", "mir.json")))
 	if err != nil || len(document.Keys) != 1 || protocol.EncodePublicKey(document.Keys[0].Public) != publicKey(t, filepath.Join(dir, "node1.test", "node-key.pem")) {
-		t.Errorf("%+v %v", document, err)
+		t.Errorf("the document is %+v %v, want the node's one key", document, err)
 	}
 	state, err := cluster.ReadState(dir)
 	if err != nil || len(state.Nodes) != 2 || state.Nodes[1].PublicURL != "https://node2.test:9443" || state.Nodes[1].Status != cluster.External {
-		t.Errorf("%+v %v", state, err)
+		t.Errorf("ReadState() = %+v %v, want two external nodes with their public URLs", state, err)
 	}
 	for _, file := range []string{"ca-key.pem", "node1.test/node-key.pem", "node1.test/tls-key.pem", "node1.test/gossip.key"} {
 		if info, err := os.Stat(filepath.Join(dir, file)); err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s: %v %v", file, info.Mode(), err)
+			t.Errorf("%s: the mode is %v %v, want 0600", file, info.Mode(), err)
 		}
 	}
 	if _, err := cluster.StartService(cluster.NamesOptions{Dir: dir}, nil); err == nil || !strings.Contains(err.Error(), "another cluster") {
@@ -85,7 +85,7 @@ func TestServiceMakesWhatNodesNeed(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := cluster.ReadState(dir); !errors.Is(err, cluster.ErrNotRunning) {
-		t.Errorf("%v", err)
+		t.Errorf("ReadState() = %v, want ErrNotRunning", err)
 	}
 }
 

@@ -63,14 +63,14 @@ func TestWellKnownDocument(t *testing.T) {
 	})
 	answer, body := get(t, browser(t, names, nil), "https://A.test/.well-known/mir.json")
 	if answer.StatusCode != http.StatusOK || answer.Header.Get("Content-Type") != "application/json" || answer.Header.Get("Cache-Control") != "max-age=60" {
-		t.Errorf("%s %v", answer.Status, answer.Header)
+		t.Errorf("the answer is %s %v, want 200 with JSON, to be cached for a minute", answer.Status, answer.Header)
 	}
 	document, err := protocol.ParseKeyDocument([]byte(body))
 	if err != nil || len(document.Problems) > 0 || len(document.Keys) != 1 {
-		t.Fatalf("%s: %v %v", body, err, document)
+		t.Fatalf("parsing the document %s: %v %v, want one key and no problems", body, err, document)
 	}
 	if key := document.Keys[0]; protocol.EncodePublicKey(key.Public) != testKey(1) || !key.Created.Equal(created) || !key.Expires.Equal(expires) {
-		t.Errorf("%+v", key)
+		t.Errorf("the key is %+v, want the published one with both of its times", key)
 	}
 }
 

@@ -55,7 +55,7 @@ func TestChoose(t *testing.T) {
 func TestParseExpected(t *testing.T) {
 	got, err := conformance.ParseExpected([]byte("# why\n\nkeys/a: we do it later: in spring\n log/b :no disk \r\n"))
 	if err != nil || len(got) != 2 || got["keys/a"] != "we do it later: in spring" || got["log/b"] != "no disk" {
-		t.Errorf("%v, %v", got, err)
+		t.Errorf("ParseExpected() = %v, %v, want the two cases with their trimmed reasons", got, err)
 	}
 	for name, test := range map[string]struct{ data, want string }{
 		"no reason":    {"keys/a\n", "line 1"},
@@ -64,7 +64,7 @@ func TestParseExpected(t *testing.T) {
 		"too large":    {strings.Repeat("#\n", conformance.MaxExpected), "larger"},
 	} {
 		if _, err := conformance.ParseExpected([]byte(test.data)); err == nil || !strings.Contains(err.Error(), test.want) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseExpected() = %v, want an error with %q", name, err, test.want)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func FuzzParseExpected(f *testing.F) {
 		expected, err := conformance.ParseExpected(data)
 		for id, reason := range expected {
 			if err == nil && (reason == "" || strings.ContainsAny(id+reason, "\n")) {
-				t.Errorf("%q: %q", id, reason)
+				t.Errorf("ParseExpected() has %q: %q, want an ID and a reason on one line", id, reason)
 			}
 		}
 	})

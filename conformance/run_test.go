@@ -127,7 +127,7 @@ func TestCasesThatDoNotEnd(t *testing.T) {
 			"could not be stopped" + patience.Advice(), "no answer came", "did not end within 10s" + patience.Advice(),
 		} {
 			if out := result.Outcomes[i]; out.Status != conformance.Fail || !strings.Contains(out.Finding.Message, says) {
-				t.Errorf("%s: %s, %q", out.Case.ID, out.Status, out.Finding.Message)
+				t.Errorf("%s: the outcome is %s, %q, want a failure with %q", out.Case.ID, out.Status, out.Finding.Message, says)
 			}
 		}
 		if result.Took < 10*time.Second || result.Took > 20*time.Second {

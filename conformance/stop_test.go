@@ -83,7 +83,7 @@ func TestTimeout(t *testing.T) {
 		})
 		result := mustRun(t, conformance.Options{Cases: all, Player: target, Parallel: 1, Timeout: 90 * time.Second})
 		if counts := result.Counts(); counts.Fail != 2 || counts.Skip != 98 {
-			t.Errorf("%+v", counts)
+			t.Errorf("the counts are %+v, want 2 failures and 98 skips", counts)
 		}
 		if result.Took > 100*time.Second || result.Stopped != "its time limit of 1m30s was reached" || result.Outcomes[2].Finding.Skipped != result.Stopped || result.Code() != conformance.CodeUnfinished {
 			t.Errorf("it took %v and stopped for %q, code %d", result.Took, result.Stopped, result.Code())
@@ -120,7 +120,7 @@ func TestTargetBreaksDown(t *testing.T) {
 	cancel(errors.New("node 2 ended by itself\nthe end of its log"))
 	result, err := conformance.Run(ctx, conformance.Options{Cases: []cases.Case{scenario("keys/a", cases.Must)}, Player: fake{}})
 	if err != nil || !result.Interrupted || result.Broke != "node 2 ended by itself\nthe end of its log" || result.Outcomes[0].Finding.Skipped != "node 2 ended by itself" || result.Code() != conformance.CodeMustFailed {
-		t.Errorf("%+v, %v", result, err)
+		t.Errorf("Run() = %+v, %v, want an interrupted run that fails, and names the node that ended", result, err)
 	}
 }
 

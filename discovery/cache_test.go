@@ -93,7 +93,7 @@ func TestExpiry(t *testing.T) {
 	}
 	stats := d.Stats()
 	if stats.Lookups != 3 || stats.Hits != 3 || stats.InFlight != 0 || stats.CachedDomains != 0 || stats.CachedNegatives != 1 {
-		t.Errorf("%+v", stats)
+		t.Errorf("Stats() = %+v, want 3 look-ups, 3 hits, and only one negative entry left", stats)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestFailureKeepsKeys(t *testing.T) {
 	}
 	report, err := d.Keys(t.Context(), "shop.example")
 	if err != nil || report.DNS.Status != discovery.StatusUnreachable || !reported(report, discovery.Fail, "are used for another 3m20s") {
-		t.Errorf("%+v, %v", report, err)
+		t.Errorf("Keys() = %+v, %v, want unreachable DNS whose keys are used for another 3m20s", report, err)
 	}
 	for _, step := range []struct {
 		advance time.Duration
@@ -253,6 +253,6 @@ func TestNegativeCacheIsApart(t *testing.T) {
 		t.Error("made-up domains evicted a real one")
 	}
 	if s := d.Stats(); s.CachedDomains != 1 || s.CachedNegatives != 4 || s.Lookups != 41 {
-		t.Errorf("%+v", s)
+		t.Errorf("Stats() = %+v, want 1 domain, 4 negative entries and 41 look-ups", s)
 	}
 }

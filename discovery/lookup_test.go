@@ -52,7 +52,7 @@ func TestOneLookup(t *testing.T) {
 	ready.Wait()
 	<-asked
 	if d.Stats().InFlight != 1 {
-		t.Errorf("%+v", d.Stats())
+		t.Errorf("Stats() = %+v, want one look-up in flight", d.Stats())
 	}
 	release()
 	done.Wait()

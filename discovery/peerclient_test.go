@@ -168,7 +168,7 @@ func TestPeerClientStall(t *testing.T) {
 	c := w.peerClient(t, nil, discovery.PeerOptions{StallTimeout: 50 * time.Millisecond})
 	body, err := w.fetch(t, c, "node.example", 100)
 	if body != "begin" || discovery.Explain(err) != "it did not answer in time" {
-		t.Errorf("%q, %v", body, err)
+		t.Errorf("fetching gives %q, %v, want the beginning, and that the peer did not answer in time", body, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -195,7 +195,7 @@ func TestNodeURLs(t *testing.T) {
 		}
 	}
 	if hosts, err := c.HomeNodes(t.Context(), "shop.example"); err != nil || !slices.Equal(hosts, []string{"heavy.example", "light.example", "last.example"}) {
-		t.Errorf("%q, %v", hosts, err)
+		t.Errorf("HomeNodes() = %q, %v, want heavy, light and last in that order", hosts, err)
 	}
 	var refusal *protocol.Error
 	if _, err := c.NodeURLs(t.Context(), "127.0.0.1"); !errors.As(err, &refusal) {

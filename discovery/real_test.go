@@ -75,10 +75,10 @@ func TestTXT(t *testing.T) {
 	w.Set("shop.example", `60 IN TXT "a" "b"`)
 	answer, err := d.TXT(t.Context(), "alias.example")
 	if err != nil || len(answer.Values) != 1 || answer.Values[0] != "ab" || len(answer.Chain) != 1 || answer.TTL != 50*time.Second {
-		t.Errorf("%+v, %v", answer, err)
+		t.Errorf("TXT() of an alias = %+v, %v, want the joined value, one alias and a TTL of 50s", answer, err)
 	}
 	if answer, err = d.TXT(t.Context(), "missing.example"); err != nil || len(answer.Values) != 0 {
-		t.Errorf("%+v, %v", answer, err)
+		t.Errorf("TXT() of a missing name = %+v, %v, want no values and no error", answer, err)
 	}
 	silent := w.discoverer(t, func(c *discovery.Config) {
 		c.Resolvers = []string{dnstest.Serve(t, func(q *dns.Msg, _ string) []byte { return dnstest.Pack(new(dns.Msg).SetRcode(q, dns.RcodeRefused)) })}

@@ -53,7 +53,7 @@ func TestChannels(t *testing.T) {
 		found, err := d.FindKey(t.Context(), c.domain, protocol.Fingerprint(a))
 		if c.channels == nil {
 			if outcome(err) != "KEY_NOT_FOUND" {
-				t.Errorf("%s: %v", c.domain, err)
+				t.Errorf("%s: FindKey() = %v, want KEY_NOT_FOUND", c.domain, err)
 			}
 			continue
 		}
@@ -176,11 +176,11 @@ func TestFaultsInOneLine(t *testing.T) {
 	d := w.discoverer(t, func(c *discovery.Config) { c.Resolvers = []string{"udp://127.0.0.1:1"} })
 	_, err := d.FindKey(t.Context(), "shop.example", protocol.Fingerprint(newKey(t)))
 	if outcome(err) != "unreachable" || !strings.Contains(err.Error(), "udp://127.0.0.1:1: connection refused") || strings.ContainsAny(err.Error(), "\n>") {
-		t.Errorf("%v", err)
+		t.Errorf("FindKey() = %v, want unreachable, with the resolver's fault in one line", err)
 	}
 	report, err := d.Keys(t.Context(), "shop.example")
 	if err != nil || !reported(report, discovery.Fail, "connection refused") {
-		t.Fatalf("%+v, %v", report, err)
+		t.Fatalf("Keys() = %+v, %v, want a failure that says that the connection was refused", report, err)
 	}
 	for _, f := range report.Findings {
 		if f.Level == discovery.Fail && !strings.Contains(f.Fix, "mir domain check shop.example --wait") {
@@ -196,7 +196,7 @@ func TestMissingKeyHint(t *testing.T) {
 	_, err := w.discoverer(t, nil).FindKey(t.Context(), "shop.example", protocol.Fingerprint(newKey(t)))
 	var refusal *protocol.Error
 	if !errors.As(err, &refusal) || !strings.HasPrefix(refusal.Hint, "publish this key") || !strings.Contains(refusal.Hint, "_mir-key.shop.example: 1 key") {
-		t.Errorf("%#v", refusal)
+		t.Errorf("FindKey() = %#v, want a hint that begins with what to do, and has the DNS result", refusal)
 	}
 }
 
@@ -257,6 +257,6 @@ func TestHostileDomain(t *testing.T) {
 	long := strings.Repeat(strings.Repeat("a", 49)+".", 5) + "com"
 	w.Set(long)
 	if report, err := d.Keys(t.Context(), long); err != nil || report.DNS.Status != discovery.StatusAbsent {
-		t.Errorf("%+v, %v", report, err)
+		t.Errorf("Keys() of a very long name = %+v, %v, want its record absent", report, err)
 	}
 }

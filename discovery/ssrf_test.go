@@ -145,7 +145,7 @@ func TestMixedAddresses(t *testing.T) {
 	})
 	report, err := d.Keys(t.Context(), "mixed.example")
 	if err != nil || report.WellKnown.Status != discovery.StatusOK {
-		t.Errorf("%+v, %v", report.WellKnown, err)
+		t.Errorf("the document's channel is %+v, %v, want it read from the allowed address", report.WellKnown, err)
 	}
 }
 

@@ -54,6 +54,6 @@ func TestARestoreBringsBackNoWebhook(t *testing.T) {
 	f = start()
 	left, err := f.Webhooks("issuer_1")
 	if check(err, f.Close()); len(left) != 1 || left[0].ID != kept.ID {
-		t.Errorf("%+v", left)
+		t.Errorf("after the restore, the webhooks are %+v, want only the one that was kept", left)
 	}
 }

@@ -52,7 +52,7 @@ func TestHintsOverHTTP(t *testing.T) {
 		}
 		for _, s := range n.f.Peers() {
 			if !s.Admitted || s.MirroredSize != 4 || s.LagEntries != 0 || s.Hints != "off" {
-				t.Errorf("%s: %+v", n.domain, s)
+				t.Errorf("%s: a peer is %+v, want it admitted and mirrored up to 4 entries, without memberlist", n.domain, s)
 			}
 		}
 	}

@@ -136,7 +136,7 @@ func TestForgedAccusations(t *testing.T) {
 			for _, n := range nodes {
 				for _, s := range n.f.Peers() {
 					if !s.Admitted || s.State != "in contact" || s.Failures != 0 {
-						t.Errorf("%s: %+v", n.domain, s)
+						t.Errorf("%s: a peer is %+v, want it admitted and in contact, without failures", n.domain, s)
 					}
 				}
 			}
@@ -167,11 +167,11 @@ func TestForgedMembersAndHints(t *testing.T) {
 	spreads(t, 2, nodes...)
 	spreads(t, 3, nodes...)
 	if list := one.f.Peers(); len(list) != 2 {
-		t.Errorf("%+v", list)
+		t.Errorf("the peers are %+v, want only the two honest ones", list)
 	}
 	for _, s := range one.f.Peers() {
 		if !s.Admitted || s.CheckpointSize != 3 || s.LagEntries != 0 {
-			t.Errorf("%+v", s)
+			t.Errorf("a peer is %+v, want it admitted, with a checkpoint of 3 entries and no lag", s)
 		}
 	}
 	one.mu.Lock()

@@ -150,7 +150,8 @@ func TestFullNodes(t *testing.T) {
 			for _, n := range nodes {
 				for _, s := range n.f.Peers() {
 					if !s.Admitted || s.Quarantined+s.Missing > 0 || s.Frozen != "" || s.MirroredSize < 20 {
-						t.Errorf("%s: %+v", n.domain, s)
+						t.Errorf("%s: a peer is %+v, want it admitted, with at least 20 entries mirrored and none waiting",
+							n.domain, s)
 					}
 				}
 			}

@@ -46,7 +46,7 @@ func TestHintsMalformed(t *testing.T) {
 		"too many": append([]byte{1, 255}, make([]byte, 255*planner.HintBytes)...),
 	} {
 		if hints, err := parseHints(message); err == nil {
-			t.Errorf("%s: %v", name, hints)
+			t.Errorf("%s: parseHints() = %v, want an error", name, hints)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func TestInbox(t *testing.T) {
 	<-in.wake
 	hints, _ := in.take()
 	if len(hints) != 2 || !slices.Equal(hints[""], []planner.Hint{one}) || !slices.Equal(hints["node2.test"], []planner.Hint{one}) {
-		t.Errorf("%+v", hints)
+		t.Errorf("the inbox has %+v, want the hint once from an unknown sender and once from node2.test", hints)
 	}
 	for i := range 2 * maxWaitingHints {
 		in.add("", []planner.Hint{{Origin: planner.OriginID{byte(i), byte(i >> 8), byte(i >> 16)}}})

@@ -58,7 +58,7 @@ func TestTransportRules(t *testing.T) {
 		t.Error(err)
 	}
 	if packet := <-b.PacketCh(); string(packet.Buf) != "x" {
-		t.Errorf("%q", packet.Buf)
+		t.Errorf("the packet is %q, want x", packet.Buf)
 	}
 	conn, err := a.DialTimeout(at, patience.Scale(10*time.Second))
 	if err != nil {
@@ -176,7 +176,7 @@ func TestDelegate(t *testing.T) {
 	}
 	d.NotifyMsg([]byte("nonsense"))
 	if hints, _ := d.inbox.take(); len(hints) != 0 {
-		t.Errorf("%v", hints)
+		t.Errorf("the inbox has %v, want no hints", hints)
 	}
 }
 

@@ -190,7 +190,7 @@ func (n *node) start() {
 	n.w.t.Cleanup(func() {
 		cancel()
 		if err := <-n.ended; err != nil {
-			n.w.t.Errorf("%s: %v", n.domain, err)
+			n.w.t.Errorf("%s: the node ended with %v, want no error", n.domain, err)
 		}
 	})
 }

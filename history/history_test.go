@@ -63,7 +63,7 @@ func TestNoHistoryIsLentOrDoubled(t *testing.T) {
 	held := counter{"mine": {{Domain: "shop", Claims: 2}}, "theirs": {{Domain: "bank", Claims: 500}}}
 	links := []history.Link{{Domain: "shop", Subject: "mine"}, {Domain: "shop", Subject: "mine"}, {Domain: "friend", Subject: "theirs"}}
 	if h, err := history.Summarise(t.Context(), held, "mine", links); err != nil || h.Events != 2 {
-		t.Errorf("%+v %v", h, err)
+		t.Errorf("Summarise() = %+v %v, want two events", h, err)
 	}
 }
 
@@ -161,7 +161,7 @@ func TestWhomPeersAnswer(t *testing.T) {
 			for cursor := new(""); cursor != nil; {
 				page, err := p.home.About(t.Context(), links, *cursor, limit)
 				if err != nil || (len(page.Unanswered) > 0) != (c.why != "") || !strings.Contains(fmt.Sprint(page.Unanswered), c.why) {
-					t.Fatalf("%s: %+v %v", c.name, page, err)
+					t.Fatalf("%s: About() = %+v %v, want an unanswered peer only for the reason %q", c.name, page, err, c.why)
 				}
 				for _, q := range page.Queries {
 					seen[q.Row] = true

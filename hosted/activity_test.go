@@ -92,7 +92,7 @@ func TestActivity(t *testing.T) {
 			}
 			check, err := h.CheckActivity(t.Context(), id)
 			if err != nil || check.Verified != c.verified || (check.Detail == "") != c.verified {
-				t.Errorf("%+v, %v", check, err)
+				t.Errorf("CheckActivity() = %+v, %v, want verified: %t, and otherwise a detail", check, err, c.verified)
 			}
 			want := protocol.IssuerUnverified
 			if c.verified {

@@ -36,7 +36,7 @@ func TestFormats(t *testing.T) {
 			caller, err := h.Authenticate(key)
 			if at == of {
 				if err != nil || !caller.Has(hosted.ScopeManage) || caller.Need(hosted.ScopeWrite) != nil {
-					t.Errorf("%s: %+v, %v", at, caller, err)
+					t.Errorf("%s: Authenticate() = %+v, %v, want a caller who may manage and write", at, caller, err)
 				}
 				continue
 			}
@@ -57,17 +57,17 @@ func TestSecrets(t *testing.T) {
 	second, key, err := h.NewAPIKey(t.Context(), id, "build server",
 		[]hosted.Scope{hosted.ScopeWrite, hosted.ScopeLookup, hosted.ScopeWrite}, time.Time{})
 	if err != nil || !slices.Equal(key.Scopes, []hosted.Scope{hosted.ScopeLookup, hosted.ScopeWrite}) {
-		t.Fatalf("%+v, %v", key, err)
+		t.Fatalf("the new key is %+v, %v, want its two scopes once each, in order", key, err)
 	}
 	caller, err := h.Authenticate(second)
 	if err != nil || caller.Issuer != id || caller.KeyID != key.ID {
-		t.Errorf("%+v, %v", caller, err)
+		t.Errorf("Authenticate() = %+v, %v, want the issuer with that key", caller, err)
 	}
 	wantKind(t, "managing with a key for writing", caller.Need(hosted.ScopeManage), hosted.Forbidden)
 
 	third, rotated, err := h.RotateAPIKey(t.Context(), id, key.ID, 0)
 	if err != nil || rotated.Label != "build server" || !slices.Equal(rotated.Scopes, key.Scopes) || third == second {
-		t.Errorf("%+v, %v", rotated, err)
+		t.Errorf("RotateAPIKey() = %+v, %v, want a new secret with the same label and scopes", rotated, err)
 	}
 	_, err = h.Authenticate(second)
 	wantKind(t, "the key before the rotation", err, hosted.Unauthenticated)
@@ -235,7 +235,7 @@ func FuzzAuthenticate(f *testing.F) {
 		for _, try := range []string{key, good + key, key + good, good[:len(good)-1] + key, strings.ToUpper(good)} {
 			_, err := h.Authenticate(try)
 			if (err == nil) != (try == good) {
-				t.Errorf("%q: %v", try, err)
+				t.Errorf("Authenticate(%q) = %v, want only the real key accepted", try, err)
 			}
 			if err != nil && len(try) > 20 && strings.Contains(fmt.Sprint(err), try) {
 				t.Errorf("the error repeats the key: %v", err)
@@ -285,7 +285,7 @@ func TestOverlap(t *testing.T) {
 		}
 		fresh, next, err := h.RotateAPIKey(t.Context(), id, key.ID, day)
 		if err != nil || !slices.Equal(next.Scopes, []hosted.Scope{hosted.ScopeLookup, hosted.ScopeEvents}) {
-			t.Fatalf("%+v, %v", next, err)
+			t.Fatalf("RotateAPIKey() = %+v, %v, want the same scopes", next, err)
 		}
 		_, _, err = h.RotateAPIKey(t.Context(), id, key.ID, 0)
 		wantKind(t, "the old one again", err, hosted.Invalid)
@@ -296,12 +296,12 @@ func TestOverlap(t *testing.T) {
 		h = f.open(t, func(o *hosted.Options) { o.Policy.MaxAPIKeys = 3 }) // a restart
 		for _, secret := range []string{old, fresh} {
 			if c, err := h.Authenticate(secret); err != nil || !c.Has(hosted.ScopeEvents) || c.Has(hosted.ScopeClaims) {
-				t.Errorf("%+v, %v", c, err)
+				t.Errorf("Authenticate() = %+v, %v, want the scope events, and not claims", c, err)
 			}
 		}
 		keys := issuerOf(t, h, id).APIKeys
 		if len(keys) != 3 || keys[1].ReplacedBy != next.ID || time.Until(keys[1].Expires) != time.Second {
-			t.Errorf("%+v", keys)
+			t.Errorf("the keys are %+v, want three, of which the replaced one expires in a second", keys)
 		}
 		time.Sleep(time.Second)
 		_, err = h.Authenticate(old)
@@ -313,7 +313,7 @@ func TestOverlap(t *testing.T) {
 			t.Error(err)
 		}
 		if keys := issuerOf(t, h, id).APIKeys; len(keys) != 3 {
-			t.Errorf("%+v", keys)
+			t.Errorf("the keys are %+v, want three", keys)
 		}
 	})
 }

@@ -40,7 +40,7 @@ func TestStoredLabelsAreShownHarmlessly(t *testing.T) {
 	id, _ := create(t, f.open(t), "News")
 	f.set(func() { f.state[id] = bytes.Replace(f.state[id], []byte(`"first"`), []byte(`"a\u202eb"`), 1) })
 	if keys, err := f.open(t).APIKeys(t.Context(), id); err != nil || keys[0].Label != "a\ufffdb" {
-		t.Errorf("%+v, %v", keys, err)
+		t.Errorf("APIKeys() = %+v, %v, want the label's control character replaced", keys, err)
 	}
 }
 

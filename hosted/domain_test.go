@@ -37,7 +37,7 @@ func TestDomain(t *testing.T) {
 	f.set(func() { f.txt[task.Name] = []string{"v=spf1", task.Value} })
 	check, err := h.CheckDomain(t.Context(), id)
 	if err != nil || !check.Verified || check.Hint != "" || !strings.Contains(check.Detail, "every day") {
-		t.Fatalf("%+v, %v", check, err)
+		t.Fatalf("CheckDomain() = %+v, %v, want it verified, with a word about the daily check", check, err)
 	}
 	view := issuerOf(t, h, id)
 	r := view.Record
@@ -299,7 +299,7 @@ func TestUnreachableDomainRecovers(t *testing.T) {
 		check, err := h.RecheckDomain(t.Context(), id)
 		if err != nil || check.Verified || issuerOf(t, h, id).Record.Status != protocol.IssuerUnverified ||
 			!strings.Contains(check.Detail, "no longer verified") {
-			t.Errorf("%+v, %v", check, err)
+			t.Errorf("RecheckDomain() = %+v, %v, want the issuer no longer verified", check, err)
 		}
 	})
 }

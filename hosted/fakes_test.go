@@ -249,7 +249,7 @@ func (f *fakes) verify(t *testing.T, h *hosted.Issuers, id, domain string) strin
 	f.set(func() { f.txt[task.Name] = append(f.txt[task.Name], task.Value) })
 	check, err := h.CheckDomain(t.Context(), id)
 	if err != nil || !check.Verified {
-		t.Fatalf("%+v, %v", check, err)
+		t.Fatalf("CheckDomain() = %+v, %v, want it verified", check, err)
 	}
 	return task.Name
 }

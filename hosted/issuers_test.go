@@ -218,7 +218,7 @@ func TestInterruptedCreate(t *testing.T) {
 			t.Errorf("%v, %d documents", err, len(f.state))
 		}
 		if page, err := h.List(t.Context(), "", 10); err != nil || len(page) != 0 {
-			t.Errorf("%v, %v", page, err)
+			t.Errorf("List() = %v, %v, want no issuers", page, err)
 		}
 	})
 	t.Run("killed before the record", func(t *testing.T) {
@@ -243,7 +243,7 @@ func TestInterruptedCreate(t *testing.T) {
 			t.Fatal(err)
 		}
 		if caller, err := f.open(t).Authenticate(secret); err != nil || caller.Issuer != id {
-			t.Errorf("%+v, %v", caller, err)
+			t.Errorf("Authenticate() = %+v, %v, want the issuer", caller, err)
 		}
 	})
 	t.Run("a later version's document", func(t *testing.T) {

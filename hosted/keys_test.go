@@ -79,11 +79,11 @@ func TestKeys(t *testing.T) {
 	id, _ := create(t, h, "News")
 	first, err := addKey(t, h, id, ed25519Pair(1))
 	if err != nil || first.Algorithm != protocol.Ed25519 {
-		t.Fatalf("%+v, %v", first, err)
+		t.Fatalf("adding the key gives %+v, %v, want an Ed25519 key", first, err)
 	}
 	second, err := addKey(t, h, id, es256Pair(t))
 	if err != nil || second.Algorithm != protocol.ES256 {
-		t.Fatalf("%+v, %v", second, err)
+		t.Fatalf("adding the key gives %+v, %v, want an ES256 key", second, err)
 	}
 	record := issuerOf(t, h, id).Record
 	if len(record.Keys) != 2 || record.Keys[0].Fingerprint != first.Fingerprint ||
@@ -101,7 +101,7 @@ func TestKeys(t *testing.T) {
 	revoked, err := h.RevokeKey(t.Context(), id, first.Fingerprint, since)
 	if err != nil || revoked.RevokedAt.IsZero() || !revoked.CompromisedAt.Equal(since.Truncate(time.Millisecond)) ||
 		revoked.ValidAt(revoked.RevokedAt) {
-		t.Errorf("%+v, %v", revoked, err)
+		t.Errorf("RevokeKey() = %+v, %v, want a key that is no longer valid, with the time of its theft", revoked, err)
 	}
 	records := len(f.log)
 	if restarted, err := h.RevokeKey(t.Context(), id, first.Fingerprint, time.Time{}); err != nil ||

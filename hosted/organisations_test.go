@@ -26,7 +26,7 @@ func TestOrganisations(t *testing.T) {
 	payer := func(payer, organisation string) {
 		t.Helper()
 		if c, err := h.Authenticate(key); err != nil || c.Payer != payer || c.Organisation != organisation {
-			t.Errorf("%+v, %v", c, err)
+			t.Errorf("Authenticate() = %+v, %v, want the payer %s and the organisation %q", c, err, payer, organisation)
 		}
 	}
 	payer(alone, "")
@@ -35,7 +35,7 @@ func TestOrganisations(t *testing.T) {
 	for range 2 {
 		issuer, _, err := h.CreateFor(t.Context(), press, "News")
 		if err != nil || issuer.Organisation != press {
-			t.Fatalf("%+v, %v", issuer, err)
+			t.Fatalf("CreateFor() = %+v, %v, want an issuer of the organisation", issuer, err)
 		}
 		made = append(made, issuer.Record.ID)
 	}

@@ -45,12 +45,12 @@ func TestIssuerOfTheFirstRelease(t *testing.T) {
 	}
 	caller, err := h.Authenticate(key)
 	if err != nil || caller.Issuer != id || !caller.Has(hosted.ScopeLookup) || !caller.Has(hosted.ScopeWrite) || !caller.Has(hosted.ScopeManage) {
-		t.Errorf("%+v, %v", caller, err)
+		t.Errorf("Authenticate() = %+v, %v, want the issuer with the scopes lookup, write and manage", caller, err)
 	}
 	if r := issuerOf(t, h, id).Record; r.Name != "Demo News" || r.Status != protocol.IssuerVerified || len(r.Keys) != 1 {
-		t.Errorf("%+v", r)
+		t.Errorf("the record is %+v, want Demo News, verified, with one key", r)
 	}
 	if keys, err := h.APIKeys(t.Context(), id); err != nil || len(keys) != 1 || keys[0].Label != "first" {
-		t.Errorf("%+v, %v", keys, err)
+		t.Errorf("APIKeys() = %+v, %v, want the first key", keys, err)
 	}
 }

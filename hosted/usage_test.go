@@ -30,7 +30,7 @@ func TestParseTier(t *testing.T) {
 		tier, err := hosted.ParseTier(text)
 		switch {
 		case want == "" && (err != nil || tier.String() != strings.Join(strings.Fields(text), " ")):
-			t.Errorf("%q: %s, %v", text, tier, err)
+			t.Errorf("ParseTier(%q) = %s, %v, want the same text", text, tier, err)
 		case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
@@ -102,7 +102,7 @@ func TestQuotas(t *testing.T) {
 		charge("the month's last", firstKey, 1, hosted.TooMany, 30*day)
 		usage, err := h.Usage(t.Context(), second)
 		if err != nil || usage.Payer != shops || usage.Plan != "shop" || usage.Tier != "shop" || len(usage.Counts) != 10 {
-			t.Errorf("%+v, %v", usage, err)
+			t.Errorf("Usage() = %+v, %v, want the organisation's plan shop, with ten counts", usage, err)
 		}
 		if err := errors.Join(h.SetOrganisation(t.Context(), first, ""), h.SetPlan(t.Context(), first, "shop", time.Time{})); err != nil {
 			t.Error(err)

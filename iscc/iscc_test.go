@@ -41,7 +41,7 @@ func checkCases(t *testing.T, path string) {
 			err := json.Unmarshal(c.Inputs[0], input)
 			got := code()
 			if err = errors.Join(err, json.Unmarshal(c.Inputs[1], &got.Bits)); err != nil || got.String() != c.Outputs.ISCC {
-				t.Errorf("%s: %s, %v", name, got, err)
+				t.Errorf("%s: the code is %s, %v, want %s", name, got, err, c.Outputs.ISCC)
 			}
 		}
 	}

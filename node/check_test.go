@@ -90,7 +90,7 @@ func TestCheckLeavesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if entries, err := os.ReadDir(dir); err != nil || len(entries) > 0 {
-		t.Errorf("%v %v", entries, err)
+		t.Errorf("after the check, the folder has %v %v, want nothing", entries, err)
 	}
 }
 
@@ -147,7 +147,7 @@ func TestPasswordOfTheMailServer(t *testing.T) {
 	for _, wrong := range []string{"smtp: 'smtp://u:hunter2@mail.example'", "smtp: 'smtp://mail.example', smtp_password_file: /x"} {
 		_, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", "accounts: {url: 'http://localhost', from: a@b.example, "+wrong+"}")})
 		if err == nil || strings.Contains(err.Error(), "hunter2") || !strings.Contains(err.Error(), "accounts.smtp_username") {
-			t.Errorf("%s: %v", wrong, err)
+			t.Errorf("%s: Load() = %v, want an error that names the setting, and not the password", wrong, err)
 		}
 	}
 }

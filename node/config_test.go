@@ -204,7 +204,7 @@ func TestEmptyFilesSetNothing(t *testing.T) {
 		"operator_listen: ~\n", "tls: null\n", "data_dir: ~\n", "data_dir:\n", "limits: {read_burst: null}\n"} {
 		c, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", text)})
 		if want := node.Default(); err != nil || c.DataDir != want.DataDir || c.Limits != want.Limits {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("a file with %q: Load() = %v, want the defaults", text, err)
 		}
 	}
 	if _, err := node.Load(node.Sources{File: filepath.Join(t.TempDir(), "none.yaml")}); err == nil {

@@ -106,7 +106,7 @@ func TestFits(t *testing.T) {
 		{"a…", "b", false}, {"a", "ab", false}, {"a", nil, false}, {"", "", true},
 	} {
 		if fits(test.want, test.got) != test.fits {
-			t.Errorf("%q %v", test.want, test.got)
+			t.Errorf("fits(%q, %v) is wrong, want %t", test.want, test.got, test.fits)
 		}
 	}
 }

@@ -166,14 +166,14 @@ func TestFileSizeLimit(t *testing.T) {
 	}
 	status, header, answer := post(t, n.url+"/claims", claim(t, "shop.test", 1_000_000).Raw())
 	if status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" || answer["code"] != nil {
-		t.Errorf("%d %v %v", status, header, answer)
+		t.Errorf("at the limit, POST /claims = %d %v %v, want 503 with Retry-After and without a code", status, header, answer)
 	}
 	if status, body := get(t, http.DefaultClient, n.url+"/claims/"+first.ID()); status != http.StatusOK {
 		t.Errorf("reads: %d %s", status, body)
 	}
 	if status, body := get(t, http.DefaultClient, n.url+"/readyz"); status != http.StatusServiceUnavailable ||
 		!strings.Contains(body, "read-only") {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("at the limit, GET /readyz = %d %s, want 503 and read-only", status, body)
 	}
 	if err := n.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)

@@ -273,7 +273,7 @@ func TestSubmissionsEndToEnd(t *testing.T) {
 			signed := claim(t, test.domain, 1)
 			status, header, answer := post(t, n.URL()+"/claims", signed.Raw())
 			if status != test.status || answer["code"] != test.code {
-				t.Fatalf("%d %v", status, answer)
+				t.Fatalf("POST /claims = %d %v, want %d with the code %v", status, answer, test.status, test.code)
 			}
 			if retry, _ := strconv.Atoi(header.Get("Retry-After")); (status == 503) != (retry > 0) {
 				t.Errorf("Retry-After is %q", header.Get("Retry-After"))
@@ -281,21 +281,21 @@ func TestSubmissionsEndToEnd(t *testing.T) {
 			if status == 201 {
 				if status, body := get(t, http.DefaultClient, n.URL()+"/claims/"+signed.ID()); status != 200 ||
 					!strings.Contains(body, string(signed.Raw())) {
-					t.Errorf("%d %s", status, body)
+					t.Errorf("GET of the claim = %d %s, want 200 with the claim byte for byte", status, body)
 				}
 			}
 		})
 	}
 	if status, body := get(t, http.DefaultClient, n.URL()+"/domains/shop.test/keys"); status != 200 ||
 		!strings.Contains(body, `"agreement":"agree"`) {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("GET of the domain's keys = %d %s, want 200 with channels that agree", status, body)
 	}
 	if status, body := get(t, http.DefaultClient, n.URL()+"/readyz"); status != 200 {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("GET /readyz = %d %s, want 200", status, body)
 	}
 	if status, body := get(t, http.DefaultClient, n.Operator()+"/admin/status"); status != 200 ||
 		!strings.Contains(body, `"ready":true`) {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("GET /admin/status = %d %s, want 200 and ready", status, body)
 	}
 }
 
@@ -306,11 +306,11 @@ func TestUnreachableResolver(t *testing.T) {
 	n := network.run(t)
 	status, header, answer := post(t, n.URL()+"/claims", claim(t, "shop.test", 1).Raw())
 	if status != 503 || header.Get("Retry-After") == "" || answer["code"] != nil {
-		t.Errorf("%d %v %v", status, header, answer)
+		t.Errorf("POST /claims = %d %v %v, want 503 with Retry-After and without a code", status, header, answer)
 	}
 	if status, body := get(t, http.DefaultClient, n.URL()+"/readyz"); status != 503 ||
 		!strings.Contains(body, "resolver") {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("GET /readyz = %d %s, want 503, naming the resolver", status, body)
 	}
 	if status, body := get(t, http.DefaultClient, n.URL()+"/claims?domain=shop.test"); status != 200 {
 		t.Errorf("reads: %d %s", status, body)
@@ -333,7 +333,7 @@ func TestStopInOrder(t *testing.T) {
 	}
 	if data, err := os.ReadFile(network.config.ReadyFile); err != nil || json.Unmarshal(data, &note) != nil ||
 		note.URL != n.URL() || note.Operator != n.Operator() || note.PID != os.Getpid() {
-		t.Errorf("%v %s", err, data)
+		t.Errorf("reading the ready file gives %v %s, want the node's URLs and process", err, data)
 	}
 	signed := claim(t, "shop.test", 1)
 	connection, err := net.Dial("tcp", strings.TrimPrefix(n.URL(), "http://"))
@@ -363,7 +363,7 @@ func TestStopInOrder(t *testing.T) {
 	}
 	answer, _ := io.ReadAll(connection)
 	if !strings.HasPrefix(string(answer), "HTTP/1.1 201") {
-		t.Errorf("%s", answer)
+		t.Errorf("the request in flight gets %s, want 201", answer)
 	}
 	if err := <-stopped; err != nil {
 		t.Errorf("stopped with %v", err)
@@ -388,7 +388,7 @@ func TestOperatorOnASocket(t *testing.T) {
 		t.Errorf("the operator's routes are at %s", n.Operator())
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("%v %v", err, info)
+		t.Errorf("Stat() of the socket = %v %v, want the mode 0600", err, info)
 	}
 	client := &http.Client{Transport: &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn,
 		error) {
@@ -397,7 +397,7 @@ func TestOperatorOnASocket(t *testing.T) {
 	defer client.CloseIdleConnections()
 	if status, body := get(t, client, "http://node/metrics"); status != 200 ||
 		!strings.Contains(body, "mir_store_claims 0") {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("GET /metrics = %d %s, want 200 with the count of claims", status, body)
 	}
 	second := network.config
 	second.DataDir = t.TempDir()

@@ -32,7 +32,7 @@ func TestHomeFolderInSettings(t *testing.T) {
 	} {
 		c, err := node.Load(test.sources)
 		if err != nil {
-			t.Errorf("%s: %v", test.name, err)
+			t.Errorf("%s: Load() = %v, want no error", test.name, err)
 			continue
 		}
 		want := filepath.Join(home, "mir")
@@ -44,7 +44,7 @@ func TestHomeFolderInSettings(t *testing.T) {
 	for _, setting := range all.Settings() {
 		c, err := node.Load(node.Sources{Flags: map[string][]string{setting.Key: {"~/x"}}})
 		if isPath := setting.Unit == "FILE" || setting.Unit == "DIR"; isPath && strings.Contains(textOf(err), "~") {
-			t.Errorf("%s: %v", setting.Key, err)
+			t.Errorf("%s: the error is %v, want the tilde expanded", setting.Key, err)
 		} else if isPath {
 			for _, s := range c.Settings() {
 				if s.Key == setting.Key && s.Value() != filepath.Join(home, "x") {
@@ -126,7 +126,7 @@ func TestSettingsAsEditorsSaveThem(t *testing.T) {
 	} {
 		if c, err := node.Load(node.Sources{File: writeFile(t, "c.yaml", saved)}); err != nil ||
 			c.Domain != "node.example" || c.Log.Level != "warn" {
-			t.Errorf("%s: %v, %+v", name, err, c.Log)
+			t.Errorf("%s: Load() gives %v, %+v, want the clean file's settings", name, err, c.Log)
 		}
 	}
 }

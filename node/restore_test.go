@@ -19,7 +19,7 @@ func submit(t *testing.T, n *child, c *protocol.Claim) translog.Receipt {
 	text, _ := answer["receipt"].(string)
 	receipt, err := translog.ParseReceipt([]byte(text))
 	if status != http.StatusCreated || err != nil {
-		t.Fatalf("%d %v: %v", status, answer, err)
+		t.Fatalf("POST /claims = %d %v: %v, want 201 with a receipt", status, answer, err)
 	}
 	return receipt
 }
@@ -72,11 +72,11 @@ func TestOlderCopyWithoutPeers(t *testing.T) {
 		command = regexp.MustCompile(`--origin-epoch \d+`).FindString(hint)
 		if status != http.StatusServiceUnavailable || header.Get("Retry-After") == "" ||
 			!strings.Contains(why, "an older copy of its data was restored") || command == "" {
-			t.Fatalf("%d %v", status, answer)
+			t.Fatalf("POST /claims = %d %v, want 503 with Retry-After, the cause and the command", status, answer)
 		}
 		if status, body := get(t, http.DefaultClient, n.url+"/readyz"); status != http.StatusServiceUnavailable ||
 			!strings.Contains(body, command) || strings.Contains(body, data) {
-			t.Errorf("%d %s", status, body)
+			t.Errorf("GET /readyz = %d %s, want 503 with the command, and without the data's path", status, body)
 		}
 		if status, body := get(t, http.DefaultClient, n.url+"/claims/"+claims[0].ID()); status != http.StatusOK {
 			t.Errorf("reads: %d %s", status, body)
@@ -87,7 +87,7 @@ func TestOlderCopyWithoutPeers(t *testing.T) {
 	n = network.start(t, `set -- "$@" `+command)
 	receipts = append(receipts, submit(t, n, claims[4]), submit(t, n, claims[3]))
 	if status, body := get(t, http.DefaultClient, n.url+"/readyz"); status != http.StatusOK {
-		t.Errorf("%d %s", status, body)
+		t.Errorf("in the next epoch, GET /readyz = %d %s, want 200", status, body)
 	}
 	var about struct{ Log struct{ Key string } }
 	if _, body := get(t, http.DefaultClient, n.url+"/node"); json.Unmarshal([]byte(body), &about) != nil {

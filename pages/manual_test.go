@@ -176,7 +176,7 @@ func checkLinks(t *testing.T, repository fs.FS) {
 		for _, link := range d.links {
 			to, err := url.Parse(link)
 			if err != nil {
-				t.Errorf("%s: %v", file, err)
+				t.Errorf("%s: a link gives %v, want a valid URL", file, err)
 				continue
 			}
 			if to.IsAbs() { // tests do not use the internet

@@ -25,7 +25,7 @@ func TestFindID(t *testing.T) {
 		hash + hash:                                 "",
 	} {
 		if got := pages.FindID(pasted); got != want {
-			t.Errorf("%q: %q", pasted, got)
+			t.Errorf("FindID(%q) = %q, want %q", pasted, got, want)
 		}
 	}
 }

@@ -143,7 +143,7 @@ func TestNewAssertionRefuses(t *testing.T) {
 		},
 	} {
 		if a, err := protocol.NewAssertion(c.signed, c.fingerprint, make([]byte, c.sig), c.metadata); err == nil {
-			t.Errorf("%s: %s", name, a.Raw())
+			t.Errorf("%s: NewAssertion() = %s, want an error", name, a.Raw())
 		} else {
 			wantCode(t, err, protocol.InvalidSchema)
 		}

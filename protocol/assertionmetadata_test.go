@@ -60,7 +60,7 @@ func TestMetadataEdges(t *testing.T) {
 		}, true},
 	} {
 		if err := c.m.Check(); (err == nil) != c.want {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: Check() = %v, want success: %t", c.name, err, c.want)
 		} else if err != nil {
 			wantCode(t, err, protocol.InvalidSchema)
 		}
@@ -74,7 +74,7 @@ func TestMetadataEdges(t *testing.T) {
 			t.Errorf("%s: signed %+v, %v", c.name, e, err)
 		}
 		if a, err := protocol.NewAssertion(testPayload().Encode(), zeroHash, make([]byte, 64), &c.m); (err == nil) != c.want || c.want && (a.Metadata == nil) != c.m.IsZero() {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: NewAssertion() = %v, want success, with metadata unless it is empty: %t", c.name, err, c.want)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func TestMetadataEdges(t *testing.T) {
 func TestParseMetadata(t *testing.T) {
 	got, err := protocol.ParseAssertionMetadata([]byte(` {"tags": ["\u0041"], "displayName": "", "artifactByteSize": 1e3} `))
 	if err != nil || string(got.Canonical()) != `{"artifactByteSize":1000,"tags":["A"]}` {
-		t.Errorf("%+v, %v", got, err)
+		t.Errorf("ParseAssertionMetadata() = %+v, %v, want the size and the tag alone", got, err)
 	}
 	for name, text := range map[string]string{
 		"nothing": ``, "a list": `[]`, "a note": `{"note":"x"}`, "null": `{"context":null}`, "a number": `{"context":1}`, "half a character": `{"context":"\ud83d"}`,
@@ -92,7 +92,7 @@ func TestParseMetadata(t *testing.T) {
 		"too long": `{"context":"` + strings.Repeat(`\u0078`, 2000) + `"}`,
 	} {
 		if m, err := protocol.ParseAssertionMetadata([]byte(text)); err == nil {
-			t.Errorf("%s: %+v", name, m)
+			t.Errorf("%s: ParseAssertionMetadata() = %+v, want an error", name, m)
 		} else {
 			wantCode(t, err, protocol.InvalidSchema)
 		}
@@ -126,7 +126,7 @@ func TestMetadataEditBounds(t *testing.T) {
 	d.AssertionID, d.Home, d.Metadata = strings.ToUpper(d.AssertionID), "Node1.TEST", protocol.AssertionMetadata{}
 	e, err := d.Sign(testKey(1))
 	if err != nil || e.Home != "node1.test" || protocol.AssertionID(e.AssertionHash()) != e.AssertionID || !strings.Contains(string(e.Raw()), `"metadata":{},`) {
-		t.Errorf("%+v, %v", e, err)
+		t.Errorf("Sign() = %+v, %v, want an edit of that assertion with empty metadata", e, err)
 	}
 }
 

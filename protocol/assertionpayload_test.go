@@ -122,7 +122,7 @@ func TestPayloadEdges(t *testing.T) {
 	} {
 		p, err := protocol.ParsePayload([]byte(c.payload))
 		if (err == nil) != c.want {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: ParsePayload() = %v, want success: %t", c.name, err, c.want)
 		}
 		if err != nil {
 			wantCode(t, err, protocol.InvalidSchema)
@@ -149,7 +149,7 @@ func TestPayloadTypes(t *testing.T) {
 	for _, kind := range want {
 		p, err := protocol.ParsePayload([]byte(payloadWith(text("type", string(kind)))))
 		if err != nil || p.Type != kind {
-			t.Errorf("%s: %v", kind, err)
+			t.Errorf("%s: ParsePayload() = %v, want a payload of that type", kind, err)
 		}
 	}
 	if again := protocol.AssertionTypes(); &again[0] == &protocol.AssertionTypes()[0] {
@@ -202,7 +202,7 @@ func TestPayloadEncodings(t *testing.T) {
 	} {
 		got, err := protocol.ParsePayload([]byte(other))
 		if err != nil || got.IDHash() != want.IDHash() || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: %+v, %v", name, got, err)
+			t.Errorf("%s: ParsePayload() = %+v, %v, want the same payload and ID", name, got, err)
 		}
 	}
 }
@@ -233,7 +233,7 @@ func TestCanonicalPayloadRefuses(t *testing.T) {
 			continue
 		}
 		if refusal := wantCode(t, err, c.code); strings.Contains(refusal.Message, "metadata") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the refusal is %v, want no word about metadata", name, err)
 		}
 	}
 	if form, err := protocol.CanonicalPayload([]byte(` {"b": 1.0, "a": [2, "\/"]} `)); err != nil || string(form) != `{"a":[2,"/"],"b":1}` {

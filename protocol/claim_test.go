@@ -225,7 +225,7 @@ func TestManyValues(t *testing.T) {
 		c, err := protocol.ParseClaim(document(tt.metadata))
 		refusal, ok := errors.AsType[*protocol.Error](err)
 		if ok != tt.refused || ok && refusal.Code != protocol.InvalidSchema {
-			t.Errorf("%s: %v", tt.name, err)
+			t.Errorf("%s: parsing gives %v, want INVALID_SCHEMA: %t", tt.name, err, tt.refused)
 		}
 		if err == nil && len(c.Metadata()) != len(tt.metadata) {
 			t.Errorf("%s: %d bytes of metadata", tt.name, len(c.Metadata()))

@@ -63,7 +63,7 @@ func TestParseEntryRefuses(t *testing.T) {
 		"much too long":     entryText + strings.Repeat(" ", 1<<20),
 	} {
 		if e, err := protocol.ParseEntry([]byte(text)); err == nil {
-			t.Errorf("%s: %+v", name, e)
+			t.Errorf("%s: ParseEntry() = %+v, want an error", name, e)
 		} else {
 			wantCode(t, err, protocol.InvalidSchema)
 		}
@@ -103,7 +103,7 @@ func FuzzParseEntry(f *testing.F) {
 func TestKinds(t *testing.T) {
 	for s, want := range map[string]bool{"claim": true, "a": true, "a-": true, strings.Repeat("z", 32): true, "": false, "a b": false, "ä": false, "A": false} {
 		if k, err := protocol.ParseKind(s); (err == nil) != want || want && string(k) != s {
-			t.Errorf("%q: %v", s, err)
+			t.Errorf("ParseKind(%q) = %v, want that kind: %t", s, err, want)
 		}
 	}
 	for kind, want := range map[protocol.Kind]bool{

@@ -177,7 +177,7 @@ func TestNumberProperties(t *testing.T) {
 		literal := strconv.FormatFloat(f, 'e', -1, 64)
 		text, sdk, textCode, sdkCode := forms(t, `{"n":`+literal+`}`)
 		if textCode != "" || sdkCode != "" {
-			rt.Fatalf("%s: %s, %s", literal, textCode, sdkCode)
+			rt.Fatalf("%s: the two forms have the codes %s, %s, want none", literal, textCode, sdkCode)
 		}
 		want := strconv.FormatFloat(f, 'f', -1, 64)
 		if f == 0 {

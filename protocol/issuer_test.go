@@ -204,11 +204,11 @@ func TestIssuerEdges(t *testing.T) {
 		change(&d)
 		i, err := d.Sign(testKey(1))
 		if err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Sign() = %v, want no error", name, err)
 			continue
 		}
 		if i.Name != d.Name || i.Status != d.Status || i.VerifiedBy != d.VerifiedBy || i.Domain != strings.ToLower(d.Domain) || len(i.Keys) != len(d.Keys) {
-			t.Errorf("%s: %+v", name, i)
+			t.Errorf("%s: the record is %+v, want the draft's values", name, i)
 		}
 		if again, err := protocol.ParseIssuer(i.Raw()); err != nil || again.RecordHash() != i.RecordHash() || len(i.Raw()) > protocol.MaxIssuerBytes {
 			t.Errorf("%s: %d bytes, %v", name, len(i.Raw()), err)
@@ -299,11 +299,11 @@ func TestFollows(t *testing.T) {
 		}
 		i, err := next(c.change).Sign(testKey(1))
 		if err != nil {
-			t.Fatalf("%s: %v", c.name, err)
+			t.Fatalf("%s: Sign() = %v, want no error", c.name, err)
 		}
 		err = i.Follows(previous)
 		if (err == nil) != c.want {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: Follows() = %v, want success: %t", c.name, err, c.want)
 		}
 		if err != nil {
 			wantCode(t, err, protocol.InvalidSchema)

@@ -135,9 +135,9 @@ func TestIssuerKeyRefused(t *testing.T) {
 		"much too long":                   strings.Repeat("A", 5000),
 	} {
 		if got, err := protocol.ParseIssuerKey("", text); err == nil {
-			t.Errorf("%s: %+v", name, got)
+			t.Errorf("%s: ParseIssuerKey() = %+v, want an error", name, got)
 		} else if refusal := wantCode(t, err, protocol.KeyNotFound); strings.HasPrefix(name, "a private") != strings.Contains(refusal.Message, "private key") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the refusal is %v, want it to name a private key only if it is one", name, err)
 		}
 	}
 	_, err = protocol.ParseIssuerKey("RS256", good)
@@ -177,7 +177,7 @@ func TestKeyValidAt(t *testing.T) {
 func TestPossessionIsNotPayload(t *testing.T) {
 	text := protocol.PossessionText("issuer_8bcab9f7de068448394faf5baf53f5ec", "challenge")
 	if string(text) != "mir-key-possession:1:issuer_8bcab9f7de068448394faf5baf53f5ec:challenge" {
-		t.Errorf("%s", text)
+		t.Errorf("PossessionText() = %s, want the prefix, the issuer and the challenge", text)
 	}
 	for name, parse := range map[string]func([]byte) error{
 		"payload":    func(b []byte) error { _, err := protocol.ParsePayload(b); return err },

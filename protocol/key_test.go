@@ -73,7 +73,7 @@ func TestKeyRecords(t *testing.T) {
 	pub := testKey(1).Public().(ed25519.PublicKey)
 	record := protocol.KeyRecord(pub)
 	if got, ok, err := protocol.ParseKeyRecord(record); !ok || err != nil || !got.Equal(pub) {
-		t.Errorf("%s: %v %v", record, ok, err)
+		t.Errorf("ParseKeyRecord(%s) gives %v %v, want the key", record, ok, err)
 	}
 	for _, other := range []string{"", "v=spf1 -all", "mir-keys=x", "mir-verify=00", "mir-key", "google-site-verification=mir-key="} {
 		if _, ok, err := protocol.ParseKeyRecord(other); ok || err != nil {

@@ -20,7 +20,7 @@ func TestOrigins(t *testing.T) {
 	} {
 		got, err := protocol.ParseOrigin(text)
 		if err != nil || got != want || got.String() != text || got.Hash() != sha256.Sum256([]byte(text)) {
-			t.Errorf("%s: %+v, %v", text, got, err)
+			t.Errorf("ParseOrigin(%s) = %+v, %v, want %+v", text, got, err, want)
 		}
 	}
 	for _, text := range []string{
@@ -30,7 +30,7 @@ func TestOrigins(t *testing.T) {
 		"127.0.0.1/mir", strings.Repeat("a.", 200) + "test/mir",
 	} {
 		if got, err := protocol.ParseOrigin(text); err == nil {
-			t.Errorf("%q: %+v", text, got)
+			t.Errorf("ParseOrigin(%q) = %+v, want an error", text, got)
 		} else {
 			wantCode(t, err, protocol.InvalidSchema)
 		}
@@ -40,7 +40,7 @@ func TestOrigins(t *testing.T) {
 func TestNetworks(t *testing.T) {
 	for s, want := range map[string]bool{"production": true, "staging": true, "development": true, "": false, "dev": false, "Production": false} {
 		if n, err := protocol.ParseNetwork(s); (err == nil) != want || want && string(n) != s {
-			t.Errorf("%q: %v", s, err)
+			t.Errorf("ParseNetwork(%q) = %v, want that network: %t", s, err, want)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func TestRevocationPayloadEdges(t *testing.T) {
 	} {
 		p, err := protocol.ParseRevocationPayload([]byte(c.payload))
 		if (err == nil) != c.want {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseRevocationPayload() = %v, want success: %t", name, err, c.want)
 		}
 		if err != nil {
 			wantCode(t, err, protocol.InvalidSchema)
@@ -85,11 +85,11 @@ func TestRevocationPayloadEdges(t *testing.T) {
 		}
 		form, err := protocol.CanonicalPayload([]byte(c.payload))
 		if err != nil || p.IDHash() != sha256.Sum256(form) || p.AssertionID != "assertion_"+hash {
-			t.Errorf("%s: %+v, %v", name, p, err)
+			t.Errorf("%s: the payload is %+v, %v, want its assertion, and the hash of its canonical form as its ID", name, p, err)
 		}
 		r, err := protocol.NewRevocation([]byte(c.payload), zeroHash, make([]byte, 64))
 		if err != nil || string(r.Signed) != c.payload || len(r.Raw()) > protocol.MaxRevocationBytes {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: NewRevocation() gives %v, want the payload unchanged in a record within the limit", name, err)
 		}
 	}
 	if _, err := protocol.NewRevocation([]byte(good), zeroHash, make([]byte, 63)); err == nil {

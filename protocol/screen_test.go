@@ -151,7 +151,7 @@ func TestScreenPasses(t *testing.T) {
 	} {
 		metadata := `{"note":` + asJSON(t, text) + `,"list":[` + asJSON(t, text) + `]}`
 		if _, err := testDraft(metadata).Sign(testKey(1)); err != nil {
-			t.Errorf("%s: %v", metadata, err)
+			t.Errorf("signing the metadata %s: %v, want no error", metadata, err)
 		}
 	}
 	for _, metadata := range []string{
@@ -161,7 +161,7 @@ func TestScreenPasses(t *testing.T) {
 		`{"email":"verified","emailHash":"e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"}`,
 	} {
 		if _, err := testDraft(metadata).Sign(testKey(1)); err != nil {
-			t.Errorf("%s: %v", metadata, err)
+			t.Errorf("signing the metadata %s: %v, want no error", metadata, err)
 		}
 	}
 }

@@ -15,7 +15,7 @@ func TestSignMakesClaimsThatVerify(t *testing.T) {
 		d.Type = typ
 		c, err := d.Sign(key)
 		if err != nil {
-			t.Fatalf("%s: %v", typ, err)
+			t.Fatalf("%s: Sign() = %v, want no error", typ, err)
 		}
 		if !ed25519.Verify(key.Public().(ed25519.PublicKey), c.Canonical(), c.Signature()) {
 			t.Errorf("%s: the signature does not verify", typ)
@@ -29,7 +29,7 @@ func TestSignMakesClaimsThatVerify(t *testing.T) {
 		}
 		parsed, err := protocol.ParseClaim(c.Raw())
 		if err != nil || parsed.KeyFingerprint != protocol.Fingerprint(key.Public().(ed25519.PublicKey)) {
-			t.Errorf("%s: %v", typ, err)
+			t.Errorf("%s: ParseClaim() gives %v, want a claim with the key's fingerprint", typ, err)
 		}
 	}
 	if len(protocol.CoreTypes()) != 15 {
@@ -82,7 +82,7 @@ func TestSignRefuses(t *testing.T) {
 	}
 	for _, harmless := range []string{`{"9":1}`, `{"1":1,"2":[{"😀":1}]}`, `{"😀":1,"a":2}`, `{"a":1.5,"b":1e20,"__proto__":1}`} {
 		if _, err := testDraft(harmless).Sign(testKey(1)); err != nil {
-			t.Errorf("%s: %v", harmless, err)
+			t.Errorf("signing the metadata %s: %v, want no error", harmless, err)
 		}
 	}
 }

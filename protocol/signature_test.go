@@ -54,7 +54,7 @@ func TestForeignSignatures(t *testing.T) {
 		for _, text := range f.keys {
 			key, err := protocol.ParseIssuerKey("", text)
 			if err != nil || key.Algorithm != f.algorithm {
-				t.Fatalf("%s: %+v, %v", name, key, err)
+				t.Fatalf("%s: ParseIssuerKey() = %+v, %v, want the algorithm %s", name, key, err, f.algorithm)
 			}
 			sig, err := protocol.ParseSignature(key.Algorithm, f.signature)
 			if err != nil || !key.Verify([]byte(foreignPayload), sig) {

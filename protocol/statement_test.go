@@ -136,7 +136,7 @@ func TestKindsNeverMix(t *testing.T) {
 			got, err := protocol.ParseRecord(kind, r.Raw())
 			if kind == r.Kind() {
 				if err != nil || got.Kind() != kind {
-					t.Errorf("%s: %v", kind, err)
+					t.Errorf("%s: parsing gives %v, want a record of that kind", kind, err)
 				}
 				continue
 			}

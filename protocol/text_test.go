@@ -58,7 +58,7 @@ func TestMisleadingText(t *testing.T) {
 				"displayName": {DisplayName: c.text}, "originalFilename": {OriginalFilename: c.text}, "context": {Context: c.text}, "tags": {Tags: []string{c.text}},
 			} {
 				if err := m.Check(); (err == nil) != c.good {
-					t.Errorf("%s: %v", member, err)
+					t.Errorf("%s: Check() = %v, want success: %t", member, err, c.good)
 				}
 			}
 			quoted, err := json.Marshal(c.text)

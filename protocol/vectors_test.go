@@ -31,7 +31,7 @@ func readJSON(t *testing.T, path string, v any) {
 		t.Fatal(err)
 	}
 	if err := json.Unmarshal(data, v); err != nil {
-		t.Fatalf("%s: %v", path, err)
+		t.Fatalf("decoding %s: %v, want JSON", path, err)
 	}
 }
 

@@ -118,7 +118,7 @@ func TestIssuersShareRoom(t *testing.T) {
 		counts[name]++
 	}
 	if len(got) != 15 || counts["denial"] != 1 || len(counts) != 11 {
-		t.Errorf("%q", got)
+		t.Errorf("the assertions are %q, want 15 of 11 issuers, including the denial", got)
 	}
 }
 
@@ -141,7 +141,7 @@ func TestSurveyCountsAllActiveAssertions(t *testing.T) {
 			t.Fatal(err)
 		}
 		if a := survey.Active; a[protocol.NotIssuedBy].One == 0 || a[protocol.NotIssuedBy].More || !a[protocol.IssuedBy].More || !a[protocol.Intent].More || a[protocol.Dispute].One != 0 {
-			t.Errorf("%+v", a)
+			t.Errorf("the survey has %+v, want one denial, several of ISSUED_BY and INTENT, and no dispute", a)
 		}
 		if survey.Cursor == "" {
 			break

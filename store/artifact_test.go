@@ -66,7 +66,7 @@ func TestOneHomeDoesNotCrowdOutOthers(t *testing.T) {
 		}
 		for home, want := range map[string]int{"large.example": 100, "small.example": 3, home.Domain: 1, "nobody.example": 0} {
 			if n, err := s.CountArtifact(t.Context(), artifactOf(0), home, 100); n != want || err != nil {
-				t.Errorf("%s: %d, %v", home, n, err)
+				t.Errorf("%s: CountArtifact() = %d, %v, want %d", home, n, err, want)
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func TestManyArtifactsAreReadAtOnce(t *testing.T) {
 			}
 		})
 	if err != nil || len(got) != len(wanted) {
-		t.Fatalf("%v, %v", got, err)
+		t.Fatalf("reading the artifacts gives %v, %v, want %d results", got, err, len(wanted))
 	}
 	for i, n := range wanted {
 		if want := []string{fmt.Sprintf(`{"displayName":"%d"}`, n)}; n < 50 && !slices.Equal(got[i], want) || n >= 50 && len(got[i]) != 0 {
@@ -106,7 +106,7 @@ func TestManyArtifactsAreReadAtOnce(t *testing.T) {
 	}
 	for _, q := range []store.ArtifactQuery{{Limit: -1}, {Limit: store.MaxKeptOfHome + 1}, {PerHome: -1}, {Scan: -1}} {
 		if _, err := s.VisitArtifact(t.Context(), [32]byte{}, q, nil); !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%+v: %v", q, err)
+			t.Errorf("%+v: VisitArtifact() = %v, want ErrInvalid", q, err)
 		}
 	}
 	gone, cancel := context.WithCancel(t.Context())
@@ -194,7 +194,7 @@ func TestAnIssuersAssertionsComeInPages(t *testing.T) {
 	}
 	all := pages(s, 1_000)
 	if len(all) != 40 || all[0] != `{"displayName":"39"}` || !slices.Equal(pages(s, 7), all) || !slices.Equal(pages(s, 40), all) {
-		t.Errorf("%v", all)
+		t.Errorf("the pages have %v, want the same 40 assertions at every page size, the newest first", all)
 	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
@@ -208,7 +208,7 @@ func TestAnIssuersAssertionsComeInPages(t *testing.T) {
 		limit          int
 	}{{issuer, "x", 1}, {issuer, "", -1}, {issuer, "", store.MaxLimit + 1}, {strings.Repeat("x", 100), "", 1}} {
 		if _, err := s.VisitIssuer(t.Context(), try.issuer, try.limit, try.cursor, nil); !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%+v: %v", try, err)
+			t.Errorf("%+v: VisitIssuer() = %v, want ErrInvalid", try, err)
 		}
 	}
 }
@@ -239,12 +239,12 @@ func TestTheIssuerRecordWithTheHighestSequenceCounts(t *testing.T) {
 			issuer, record, err := s.Issuer(t.Context(), issuerOf(domain, 0))
 			if err != nil || issuer.Sequence != want || issuer.Home != domain || !bytes.Equal(record.Raw, issuer.Raw()) || len(record.Positions) != 1 ||
 				record.Own != (domain == home.Domain) {
-				t.Errorf("%+v, %+v, %v", issuer, record, err)
+				t.Errorf("Issuer() = %+v, %+v, %v, want its home's record with the sequence %d", issuer, record, err, want)
 			}
 		}
 		for _, id := range []string{issuerOf("nobody.example", 0), "", strings.Repeat("x", 1_000)} {
 			if _, _, err := s.Issuer(t.Context(), id); !errors.Is(err, store.ErrNotFound) {
-				t.Errorf("%q: %v", id, err)
+				t.Errorf("Issuer(%q) = %v, want ErrNotFound", id, err)
 			}
 		}
 	}
@@ -271,12 +271,12 @@ func TestLogProvesItsEntries(t *testing.T) {
 	}{"a mirror's": {foreign, other.origin, 0}, "our own": {local, home, 0}, "in both": {both, home, 1}} {
 		receipt, err := s.LogReceipt(t.Context(), test.record.RecordHash())
 		if err != nil || receipt.Index != test.index {
-			t.Errorf("%s: %+v, %v", name, receipt, err)
+			t.Errorf("%s: LogReceipt() = %+v, %v, want the index %d", name, receipt, err, test.index)
 			continue
 		}
 		entry, _, err := receipt.Verify(mustVerifier(test.origin))
 		if err != nil || entry.Record != test.record.RecordHash() {
-			t.Errorf("%s: %+v, %v", name, entry, err)
+			t.Errorf("%s: verifying the receipt gives %+v, %v, want the record's entry", name, entry, err)
 		}
 	}
 	// An entry that no checkpoint covers yet cannot be proved.
@@ -292,7 +292,7 @@ func TestLogProvesItsEntries(t *testing.T) {
 	other.process(t, s, store.Held)
 	for _, hash := range [][32]byte{late.RecordHash(), {1}} {
 		if receipt, err := s.LogReceipt(t.Context(), hash); !errors.Is(err, store.ErrNotFound) {
-			t.Errorf("%+v, %v", receipt, err)
+			t.Errorf("LogReceipt() = %+v, %v, want ErrNotFound", receipt, err)
 		}
 	}
 	if _, err := s.LogReceipt(t.Context(), foreign.RecordHash()); err != nil {
@@ -344,13 +344,13 @@ func TestAppendedRecordsAreAllOrNone(t *testing.T) {
 		t.Error(err)
 	}
 	if status, _ := s.Own(); status.Size != 1 {
-		t.Errorf("%+v", status)
+		t.Errorf("after the refused append, the log is %+v, want one entry", status)
 	}
 	if _, err := s.Assertion(t.Context(), assertionKey{}.assertion(t).IDHash()); !errors.Is(err, store.ErrNotFound) {
 		t.Error(err)
 	}
 	again := appendRecords(t, s, assertionKey{}.assertion(t), assertionKey{}.assertion(t), assertionKey{sig: 5}.assertion(t))
 	if again[0].Duplicate || !again[1].Duplicate || !again[2].Duplicate || again[2].Index != again[0].Index || again[2].Receipt == nil {
-		t.Errorf("%+v", again)
+		t.Errorf("appending gives %+v, want one new record and two duplicates of it, with a receipt", again)
 	}
 }

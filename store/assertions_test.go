@@ -50,7 +50,7 @@ func (s assertionKey) assertion(t testing.TB) *protocol.Assertion {
 	t.Helper()
 	a, err := s.make()
 	if err != nil {
-		t.Fatalf("%+v: %v", s, err)
+		t.Fatalf("making the assertion %+v: %v, want no error", s, err)
 	}
 	return a
 }
@@ -168,7 +168,7 @@ func TestAnAssertionIsFoundByItsArtifactAndKeptVerbatim(t *testing.T) {
 	appended := appendRecords(t, s, all[0], all[1], all[2], all[3])
 	for i, a := range appended {
 		if a.Duplicate || a.Index != uint64(i) || a.Record.IDHash != all[i].IDHash() {
-			t.Errorf("%+v", a)
+			t.Errorf("appending gives %+v, want a new record at the index %d", a, i)
 		}
 		checkReceipt(t, a)
 	}
@@ -196,7 +196,7 @@ func TestAnAssertionIsFoundByItsArtifactAndKeptVerbatim(t *testing.T) {
 		for _, want := range all {
 			got, err := s.Assertion(t.Context(), want.IDHash())
 			if err != nil || !bytes.Equal(got.Raw, want.Raw()) || string(got.Issuer) != want.Payload.IssuerID {
-				t.Errorf("%+v, %v", got, err)
+				t.Errorf("Assertion() = %+v, %v, want the record byte for byte, with its issuer", got, err)
 			}
 			if _, err := s.Claim(t.Context(), want.IDHash()); !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("an assertion is no claim: %v", err)
@@ -224,14 +224,14 @@ func TestTheFirstRecordOfAPayloadCounts(t *testing.T) {
 	first, other := assertionKey{name: "first"}.assertion(t), assertionKey{name: "second", sig: 9}.assertion(t)
 	appendRecords(t, s, first)
 	if a := appendRecords(t, s, other)[0]; !a.Duplicate || a.Record.RecordHash != first.RecordHash() || a.Index != 0 || a.Receipt == nil {
-		t.Errorf("%+v", a)
+		t.Errorf("appending the payload again gives %+v, want a duplicate of the first record, with its receipt", a)
 	}
 	mirror := newOtherLog("other.example")
 	mirror.add(other)
 	mirror.mirror(t, s)
 	mirror.process(t, s, store.Held)
 	if status, _ := s.LogStatus(mirror.name()); status.Refused != 1 || status.Processed != 1 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want its one entry refused", status)
 	}
 	if lines := about(t, s, 0, store.ArtifactQuery{}); len(lines) != 1 || !strings.Contains(lines[0], "first") {
 		t.Error(lines)
@@ -246,16 +246,16 @@ func TestSupersedingIsTwoEntriesOfOneTransaction(t *testing.T) {
 	appendRecords(t, s, old)
 	pair := appendRecords(t, s, revocation, next)
 	if pair[0].Index != 1 || pair[1].Index != 2 || pair[0].Record.IDHash != revocation.IDHash() {
-		t.Errorf("%+v", pair)
+		t.Errorf("appending the pair gives %+v, want the revocation at 1 and the successor at 2", pair)
 	}
 	state, err := s.Assertion(t.Context(), old.IDHash())
 	if err != nil || state.Revocation == nil || !bytes.Equal(state.Revocation.Raw, revocation.Raw()) || state.Revocation.Action != protocol.ActionSupersede ||
 		state.Revocation.RecordHash != revocation.RecordHash() || !state.Revocation.At.Equal(pair[0].Record.IngestedAt) ||
 		state.SupersededBy == nil || *state.SupersededBy != next.IDHash() {
-		t.Errorf("%+v, %v", state, err)
+		t.Errorf("the old assertion is %+v, %v, want it superseded by the new one, with its revocation", state, err)
 	}
 	if state, err := s.Assertion(t.Context(), next.IDHash()); err != nil || state.Revocation != nil || state.SupersededBy != nil || !state.HasTexts {
-		t.Errorf("%+v, %v", state, err)
+		t.Errorf("the successor is %+v, %v, want it active, with its texts", state, err)
 	}
 	if _, err := s.AppendRecords(t.Context(), nil); !errors.Is(err, store.ErrInvalid) {
 		t.Error(err)
@@ -282,7 +282,7 @@ func TestOfEditsTheHighestSequenceCounts(t *testing.T) {
 		appendRecords(t, s, edit)
 		state, err := s.Assertion(t.Context(), a.IDHash())
 		if err != nil || state.MetadataSequence != step.want || string(state.Metadata) != step.text || state.Revocation != nil {
-			t.Errorf("%+v, %v", state, err)
+			t.Errorf("Assertion() = %+v, %v, want the edit %d with %s", state, err, step.want, step.text)
 		}
 		if step.want == step.sequence && state.MetadataRecord != edit.RecordHash() {
 			t.Errorf("another record than %x", edit.RecordHash())
@@ -319,7 +319,7 @@ func TestOnlyTheIssuerAmends(t *testing.T) {
 		}
 		state, err := s.Assertion(t.Context(), a.IDHash())
 		if err != nil || state.Revocation != nil || state.SupersededBy != nil || state.MetadataSequence != 0 || string(state.Metadata) != `{"displayName":"mine"}` {
-			t.Errorf("%s: %+v, %v", name, state, err)
+			t.Errorf("%s: Assertion() = %+v, %v, want it unchanged", name, state, err)
 		}
 		appendRecords(t, s, genuine)
 		if state, err := s.Assertion(t.Context(), a.IDHash()); err != nil || state.Revocation == nil {
@@ -349,7 +349,7 @@ func TestABodyOfAnotherKindThanItsEntrySaysIsRefused(t *testing.T) {
 		}
 	}
 	if state, err := s.Assertion(t.Context(), a.IDHash()); err != nil || state.Revocation != nil {
-		t.Errorf("%+v, %v", state, err)
+		t.Errorf("Assertion() = %+v, %v, want it not revoked", state, err)
 	}
 }
 

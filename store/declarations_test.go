@@ -40,7 +40,7 @@ func TestDeclarationsAreFoundByTheirTerms(t *testing.T) {
 	for range 2 { // the second time after the index is rebuilt
 		for term, want := range map[string]int{"": 3, "a.example": 2, b.Fingerprint: 1, "c.example": 0} {
 			if found, err := s.Declarations(t.Context(), a.Kind(), term, 0, 9); err != nil || len(found) != want {
-				t.Errorf("%q: %d, %v", term, len(found), err)
+				t.Errorf("the term %q: Declarations() finds %d, %v, want %d", term, len(found), err, want)
 			}
 		}
 		first, err := s.Declarations(t.Context(), a.Kind(), "a.example", 0, 1)

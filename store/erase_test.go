@@ -45,7 +45,7 @@ func TestErasedClaimLeavesReasonAndCannotComeBack(t *testing.T) {
 			t.Errorf("%s: Find gives %v", when, ids(found))
 		}
 		if stats := s.Stats(); stats.Claims != 41 || stats.Erased != 1 {
-			t.Errorf("%s: %+v", when, stats)
+			t.Errorf("%s: Stats() = %+v, want 41 claims and 1 erased", when, stats)
 		}
 	}
 	check(s, "at once")

@@ -98,7 +98,7 @@ func TestErasureOfAnEarlierReleaseIsRecognised(t *testing.T) {
 	forged := resigned(t, made{id: 99}.claim(t), 3) // it has the erased claim's ID, and states another event
 	erasures, err := s.Erasures(t.Context(), forged, gone)
 	if err != nil || erasures[0] != nil || erasures[1] == nil {
-		t.Fatalf("%v, %v", erasures, err)
+		t.Fatalf("Erasures() = %v, %v, want only the second claim erased", erasures, err)
 	}
 	wantErased(t, "with another key", mustAppend(t, s, resigned(t, gone, 12345))[0].Err)
 }

@@ -40,7 +40,7 @@ func TestMirrorsComeAfterClientsAndStill(t *testing.T) {
 	answered := 0
 	for id := uint64(0); answered < 60 || mirrored.Load() < 200; id++ {
 		if a := mustAppend(t, s, made{id: id}.claim(t))[0]; a.Index != id {
-			t.Fatalf("%+v", a)
+			t.Fatalf("appending gives %+v, want the index %d", a, id)
 		}
 		answered++
 	}

@@ -100,7 +100,7 @@ func TestInvalidQueriesAreRefused(t *testing.T) {
 		"cursor":          {Domain: "a.example", Cursor: "x"},
 	} {
 		if _, err := s.Find(t.Context(), q); !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Find() = %v, want ErrInvalid", name, err)
 		}
 	}
 }
@@ -136,7 +136,7 @@ func TestCursorsStayGoodAndBelongToTheirQuery(t *testing.T) {
 	} {
 		q.Cursor = page.Cursor
 		if _, err := s.Find(t.Context(), q); !errors.Is(err, store.ErrCursor) || !strings.Contains(err.Error(), "another query") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Find() = %v, want ErrCursor, naming another query", name, err)
 		}
 	}
 	other := open(t, t.TempDir(), store.Options{})
@@ -207,7 +207,7 @@ func FuzzCursor(f *testing.F) {
 		switch {
 		case cursor == genuine || cursor == "":
 			if err != nil || len(page.Records) != 1 {
-				t.Errorf("%q: %+v, %v", cursor, page, err)
+				t.Errorf("the cursor %q: Find() = %+v, %v, want one record", cursor, page, err)
 			}
 		case !errors.Is(err, store.ErrCursor) && page.Cursor != cursor:
 			t.Errorf("%q was taken: %+v, %v", cursor, page, err)

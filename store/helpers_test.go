@@ -46,7 +46,7 @@ func (m made) claim(t testing.TB) *protocol.Claim {
 	t.Helper()
 	claim, err := protocol.ParseClaim(m.document())
 	if err != nil {
-		t.Fatalf("%+v: %v", m, err)
+		t.Fatalf("parsing the claim %+v: %v, want no error", m, err)
 	}
 	return claim
 }

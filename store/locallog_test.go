@@ -80,7 +80,7 @@ func TestAppendsAreAnsweredWithReceipts(t *testing.T) {
 		claim := made{id: uint64(i)}.claim(t)
 		a := mustAppend(t, s, claim)[0]
 		if a.Duplicate || a.Index != uint64(i) {
-			t.Fatalf("%+v", a)
+			t.Fatalf("appending gives %+v, want a new record at the index %d", a, i)
 		}
 		checkReceipt(t, a)
 		hashes = append(hashes, claim.RecordHash())
@@ -91,13 +91,13 @@ func TestAppendsAreAnsweredWithReceipts(t *testing.T) {
 		duplicate bool
 	}{{7, true}, {300, false}, {300, true}} {
 		if a := batch[i]; a.Duplicate != want.duplicate || a.Index != want.index {
-			t.Errorf("%d: %+v", i, a)
+			t.Errorf("claim %d: appending gives %+v, want %+v", i, a, want)
 		}
 		checkReceipt(t, batch[i])
 	}
 	status, ok := s.Own()
 	if !ok || status.Size != 301 || status.Processed != 301 || status.Checkpoint.Size != 301 || status.Checkpoint.Root != status.Root {
-		t.Errorf("%+v", status)
+		t.Errorf("the log is %+v, want 301 processed entries under its checkpoint", status)
 	}
 	checkLog(t, s, home)
 	if err := s.Close(); err != nil {
@@ -111,7 +111,7 @@ func TestAppendsAreAnsweredWithReceipts(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, _, err := receipt.Verify(mustVerifier(home)); err != nil {
-			t.Errorf("%d: %v", i, err)
+			t.Errorf("receipt %d: Verify() = %v, want no error", i, err)
 		}
 	}
 	if _, err := s.Receipt(t.Context(), [32]byte{1}); !errors.Is(err, store.ErrNotFound) {

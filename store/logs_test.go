@@ -96,7 +96,7 @@ func TestAMirrorTakesEntriesThatMakeTheSignedTree(t *testing.T) {
 	other.mirror(t, s)
 	status, _ := s.LogStatus(other.name())
 	if byHash, ok := s.LogStatusByHash(other.origin.Hash()); !ok || byHash.Size != 700 || status.Own || status.Checkpoint.Size != 700 || status.Processed != 0 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want 700 unprocessed entries under a checkpoint, also by its hash", status)
 	}
 	checkLog(t, s, other.origin)
 	signedRoot, forged := other.checkpoint(t), other.entries
@@ -124,7 +124,7 @@ func TestAMirrorTakesEntriesThatMakeTheSignedTree(t *testing.T) {
 			func(err error) bool { return errors.Is(err, store.ErrInvalid) }},
 	} {
 		if err := s.AppendEntries(t.Context(), other.name(), try.start, try.entries, try.root, try.with); !try.want(err) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: AppendEntries() = %v, want this case's refusal", name, err)
 		}
 	}
 	if err := s.AppendEntries(t.Context(), home.String(), 0, more, whole.Root, nil); !errors.Is(err, store.ErrInvalid) {
@@ -140,7 +140,7 @@ func TestAMirrorTakesEntriesThatMakeTheSignedTree(t *testing.T) {
 		t.Fatal(err)
 	}
 	if status, _ := s.LogStatus(other.name()); status.Size != 800 || status.Checkpoint.Size != 700 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want 800 entries and the checkpoint of 700", status)
 	}
 	checkLog(t, s, other.origin)
 	if err := s.Close(); err != nil {
@@ -195,7 +195,7 @@ func TestLogStatusesReturnWhatChanged(t *testing.T) {
 	other, third := newOtherLog("other.example"), newOtherLog("third.example")
 	statuses, next := s.LogStatuses(0, 100)
 	if len(statuses) != 1 || !statuses[0].Own || statuses[0].Checkpoint.Note == nil {
-		t.Fatalf("%+v", statuses)
+		t.Fatalf("the statuses are %+v, want only the own log, with its checkpoint", statuses)
 	}
 	if again, after := s.LogStatuses(next, 100); len(again) != 0 || after != next {
 		t.Errorf("nothing changed, and Heads gives %v, %d", again, after)
@@ -204,18 +204,18 @@ func TestLogStatusesReturnWhatChanged(t *testing.T) {
 	<-s.LogsChanged()
 	changed, next := s.LogStatuses(next, 100)
 	if len(changed) != 1 || changed[0].Size != 1 {
-		t.Errorf("%+v", changed)
+		t.Errorf("the changes are %+v, want one log with one entry", changed)
 	}
 	other.add(claims(t, 0, 3)...)
 	third.add(claims(t, 5, 6)...)
 	other.mirror(t, s)
 	third.mirror(t, s)
 	if first, mid := s.LogStatuses(next, 1); len(first) != 1 || first[0].Origin != other.name() {
-		t.Errorf("%+v", first)
+		t.Errorf("the first page is %+v, want the other log", first)
 	} else if second, end := s.LogStatuses(mid, 1); len(second) != 1 || second[0].Origin != third.name() {
-		t.Errorf("%+v", second)
+		t.Errorf("the second page is %+v, want the third log", second)
 	} else if rest, _ := s.LogStatuses(end, 1); len(rest) != 0 {
-		t.Errorf("%+v", rest)
+		t.Errorf("the last page is %+v, want it empty", rest)
 	}
 	_, next = s.LogStatuses(next, 100)
 	// Peers are told of a mirror when its entries are processed, so that is a change too.
@@ -229,7 +229,7 @@ func TestLogStatusesReturnWhatChanged(t *testing.T) {
 	}
 	changed, next = s.LogStatuses(next, 100)
 	if len(changed) != 1 || !changed[0].Frozen || changed[0].FrozenWhy != "by hand" || changed[0].Size != 3 {
-		t.Errorf("%+v", changed)
+		t.Errorf("the changes are %+v, want the log of 3 entries that was frozen by hand", changed)
 	}
 	if err := s.SetCosignatures(t.Context(), third.name(), 1, []byte("cosigned")); err != nil {
 		t.Fatal(err)
@@ -240,7 +240,7 @@ func TestLogStatusesReturnWhatChanged(t *testing.T) {
 	s = open(t, dir, withLog(store.Options{}))
 	statuses, _ = s.LogStatuses(next, 100) // a version of another run: everything
 	if len(statuses) != 3 || !statuses[1].Frozen || string(statuses[2].Cosigned.Note) != "cosigned" || statuses[2].Cosigned.Size != 1 {
-		t.Errorf("%+v", statuses)
+		t.Errorf("after a restart, the statuses are %+v, want all three, with the frozen and the cosigned one", statuses)
 	}
 	if err := s.AppendEntries(t.Context(), other.name(), 3, other.entries[:1], other.tree.Root(), nil); !errors.Is(err, store.ErrFrozen) {
 		t.Errorf("appending to a frozen mirror: %v", err)

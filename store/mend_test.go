@@ -239,7 +239,7 @@ func TestMendMirroredRecordsThatNothingNames(t *testing.T) {
 	for _, one := range known {
 		at := slices.IndexFunc(all, func(r protocol.Record) bool { return r.RecordHash() == one.Hash })
 		if at < 0 || s.Mend(t.Context(), all[at], store.Provenance{}) != nil {
-			t.Fatalf("%+v", one)
+			t.Fatalf("the damaged record is %+v, want a known record that can be mended", one)
 		}
 	}
 	for _, was := range before {

@@ -35,7 +35,7 @@ func TestMirroredClaimIsReadableOnceItIsProcessed(t *testing.T) {
 			want := store.LogPosition{Origin: other.name(), Index: uint64(i), IngestedAt: other.entries[i].IngestedAt}
 			if err != nil || !bytes.Equal(record.Raw, r.Raw()) || record.Own || !slices.Equal(record.Positions, []store.LogPosition{want}) ||
 				!slices.Equal(record.Provenance.Quorum, provenance.Quorum) || !slices.Equal(record.Provenance.Flags, provenance.Flags) {
-				t.Fatalf("%s: %+v, %v", when, record, err)
+				t.Fatalf("%s: the record is %+v, %v, want the mirrored claim with its position and provenance", when, record, err)
 			}
 			if _, err := s.Receipt(t.Context(), r.RecordHash()); !errors.Is(err, store.ErrNotFound) {
 				t.Errorf("%s: a receipt for what another log has: %v", when, err)
@@ -46,10 +46,10 @@ func TestMirroredClaimIsReadableOnceItIsProcessed(t *testing.T) {
 			t.Errorf("%s: Find gives %d", when, len(found))
 		}
 		if status, _ := s.LogStatus(other.name()); status.Processed != 40 || status.Size != 60 {
-			t.Errorf("%s: %+v", when, status)
+			t.Errorf("%s: the mirror is %+v, want 40 of 60 entries processed", when, status)
 		}
 		if stats := s.Stats(); stats.Claims != 40 || stats.Entries != 60 || stats.Logs != 2 {
-			t.Errorf("%s: %+v", when, stats)
+			t.Errorf("%s: Stats() = %+v, want 40 claims, 60 entries and 2 logs", when, stats)
 		}
 	}
 	check(s, "at once")
@@ -73,7 +73,7 @@ func TestMirroredClaimIsReadableOnceItIsProcessed(t *testing.T) {
 		"quarantine of nothing":  {40, []store.Outcome{{Index: 40, State: store.Quarantined}}, store.ErrInvalid},
 	} {
 		if err := s.Process(t.Context(), other.name(), try.from, try.outcomes); !errors.Is(err, try.want) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: Process() = %v, want %v", name, err, try.want)
 		}
 	}
 	check(s, "after refusals")
@@ -110,14 +110,14 @@ func TestRecordOfSeveralLogsIsKeptOnce(t *testing.T) {
 	one.process(t, s, store.Held)
 	for i, a := range appended {
 		if a.Duplicate || a.Index != uint64(i) {
-			t.Errorf("%d: %+v", i, a)
+			t.Errorf("claim %d: appending gives %+v, want a new entry at that index", i, a)
 		}
 		checkReceipt(t, store.Appended{Record: withPositionFirst(a.Record, home.String()), Index: a.Index, Receipt: a.Receipt})
 	}
 	check := func(s *store.Store) {
 		t.Helper()
 		if stats := s.Stats(); stats.Claims != 31 || stats.LastSeq != 31 {
-			t.Errorf("%+v", stats)
+			t.Errorf("Stats() = %+v, want 31 claims, each stored once", stats)
 		}
 		for i, r := range append(slices.Clone(shared), local) {
 			record, err := s.Record(t.Context(), r.RecordHash())
@@ -177,11 +177,11 @@ func TestBodiesThatAreNotHeldAreProcessedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	if status, _ := s.LogStatus(other.name()); status.Processed != 4 || status.Refused != 1 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want 4 entries processed and 1 refused", status)
 	}
 	entries, err := s.Entries(t.Context(), other.name(), 3, 100)
 	if err != nil || len(entries) != 1 || entries[0] != other.entries[3] {
-		t.Errorf("%+v, %v", entries, err)
+		t.Errorf("Entries() = %+v, %v, want the last entry", entries, err)
 	}
 	hashes := make([][32]byte, 0, 4)
 	for _, e := range other.entries {
@@ -251,7 +251,7 @@ func TestErasureAppliesToMirroredRecords(t *testing.T) {
 		n := 0
 		err = s.Bodies(t.Context(), [][32]byte{unseen.RecordHash(), held.RecordHash()}, func(_ int, b store.Body) bool {
 			if n++; b.Erased == nil || b.Erased.Reason != "by law" || b.Missing || b.Raw != nil {
-				t.Errorf("%+v", b)
+				t.Errorf("the body is %+v, want it erased by law, without its bytes", b)
 			}
 			return true
 		})

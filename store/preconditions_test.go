@@ -71,7 +71,7 @@ func TestPreconditionsAreChecked(t *testing.T) {
 		before, _ := s.LogStatus(home.String())
 		_, err := inTurn(t.Context(), s, step.records...)
 		if !errors.Is(err, step.want) {
-			t.Errorf("%s: %v", step.name, err)
+			t.Errorf("%s: appending gives %v, want %v", step.name, err, step.want)
 		}
 		if after, _ := s.LogStatus(home.String()); err != nil && after.Size != before.Size {
 			t.Errorf("%s: refused, and %d entries were written", step.name, after.Size-before.Size)

@@ -49,7 +49,7 @@ func TestQuarantineIsKeptAndNotServed(t *testing.T) {
 		t.Error(err)
 	}
 	if status, _ := s.LogStatus(one.name()); status.Quarantined != 6 || status.Processed != 6 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want all 6 entries in quarantine", status)
 	}
 	if due, err := s.QuarantineDue(t.Context(), now, 100, 100); err != nil || len(due) != 0 {
 		t.Errorf("due at once: %v, %v", due, err)
@@ -62,7 +62,7 @@ func TestQuarantineIsKeptAndNotServed(t *testing.T) {
 	wanted := due[0]
 	if claim, err := protocol.ParseClaim(wanted.Raw); err != nil || claim.RecordHash() != wanted.Hash || !wanted.ClaimedAt.Equal(claim.Time()) ||
 		wanted.Wants != claim.Host() || wanted.Fingerprint != claim.KeyFingerprint || wanted.Origin != one.name() || !wanted.Since.Equal(noon) {
-		t.Errorf("%+v, %v", wanted, err)
+		t.Errorf("the waiting record is %+v, %v, want the claim with its time, key and log", wanted, err)
 	}
 	by, err := s.QuarantinedBy(t.Context(), wanted.Wants, wanted.Fingerprint, [32]byte{}, 4)
 	if err != nil || len(by) != 4 {
@@ -86,12 +86,12 @@ func quarantineOutcomes(t *testing.T, s *store.Store, one, two *otherLog, record
 		"erase":    s.EraseMirrored(t.Context(), records[3].RecordHash(), "by law"),
 	} {
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("%s: it fails with %v, want no error", name, err)
 		}
 	}
 	mine := mustAppend(t, s, records[4].(*protocol.Claim))[0] // a client brings it, and its key is found
 	if mine.Duplicate || len(mine.Record.Positions) != 1 {
-		t.Errorf("%+v", mine)
+		t.Errorf("a client's submission gives %+v, want a new claim with one position", mine)
 	}
 	record, err := s.Record(t.Context(), records[0].RecordHash())
 	if err != nil || len(record.Positions) != 2 || record.Positions[0].Origin != one.name() || record.Positions[1].Origin != two.name() ||
@@ -114,7 +114,7 @@ func quarantineOutcomes(t *testing.T, s *store.Store, one, two *otherLog, record
 		t.Errorf("due later: %+v, %v", due, err)
 	}
 	if status, _ := s.LogStatus(one.name()); status.Quarantined != 2 || status.Refused != 1 {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want 2 entries in quarantine and 1 refused", status)
 	}
 }
 
@@ -133,7 +133,7 @@ func TestMissingBodiesAreAskedForUntilTheyAreGivenUp(t *testing.T) {
 	now = now.Add(time.Minute)
 	due, err := s.MissingDue(t.Context(), now, 100, 100)
 	if err != nil || len(due) != 4 || due[1].Index != 1 || due[1].Hash != other.records[1].RecordHash() || due[1].Kind != protocol.KindClaim {
-		t.Fatalf("%+v, %v", due, err)
+		t.Fatalf("MissingDue() = %+v, %v, want the four claims in the log's order", due, err)
 	}
 	resolve := func(index uint64, o store.Outcome) error {
 		return s.ResolveMissing(t.Context(), other.name(), index, o, now.Add(time.Second))
@@ -177,7 +177,7 @@ func TestMissingBodiesAreAskedForUntilTheyAreGivenUp(t *testing.T) {
 	}
 	record, err := s.Record(t.Context(), other.records[0].RecordHash())
 	if err != nil || record.Positions[0].Index != 0 {
-		t.Errorf("%+v, %v", record, err)
+		t.Errorf("Record() = %+v, %v, want it at the index 0", record, err)
 	}
 }
 

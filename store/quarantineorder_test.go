@@ -41,7 +41,7 @@ func TestAssertionsWaitForWhatTheyDependOn(t *testing.T) {
 	offered := func(id string, want bool) {
 		t.Helper()
 		if got, err := s.QuarantinedPositions(t.Context(), id); len(got) > 0 != want || err != nil {
-			t.Errorf("%s: %v, %v", id, got, err)
+			t.Errorf("QuarantinedPositions(%s) = %v, %v, want some: %t", id, got, err, want)
 		}
 	}
 	if got := waitingFor(t, s, issuer.ID); len(got) != 1 || got[0] != a.RecordHash() {
@@ -73,7 +73,7 @@ func TestAssertionsWaitForWhatTheyDependOn(t *testing.T) {
 	}
 	q, err := s.Waiting(t.Context(), a.RecordHash())
 	if err != nil || q.Attempts != 2 || q.Wants != issuer.ID+" key" || !q.ClaimedAt.Equal(noon) || len(q.Positions) != 1 || q.Positions[0].Index != 0 {
-		t.Errorf("%+v, %v", q, err)
+		t.Errorf("Waiting() = %+v, %v, want two attempts, waiting for the issuer's key at the index 0", q, err)
 	}
 	// What amends it is let out before it: it counts as soon as the assertion is there.
 	for _, r := range []protocol.Record{revocation, edit, a} {
@@ -84,7 +84,7 @@ func TestAssertionsWaitForWhatTheyDependOn(t *testing.T) {
 	offered(a.ID(), false)
 	state, err := s.Assertion(t.Context(), a.IDHash())
 	if err != nil || state.Revocation == nil || state.MetadataSequence != 1 || !state.HomeIngestedAt.Equal(other.entries[0].IngestedAt) {
-		t.Errorf("%+v, %v", state, err)
+		t.Errorf("Assertion() = %+v, %v, want it revoked and edited, with the time of its home's entry", state, err)
 	}
 	if _, err := s.Waiting(t.Context(), a.RecordHash()); !errors.Is(err, store.ErrNotFound) {
 		t.Error(err)
@@ -113,7 +113,7 @@ func TestOnlyItsHomesLogsCountForAnIssuersRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	if q, err := s.Waiting(t.Context(), b.RecordHash()); err != nil || len(q.Positions) != 2 || q.Positions[0].Origin != stranger.name() {
-		t.Errorf("%+v, %v", q, err)
+		t.Errorf("Waiting() = %+v, %v, want two positions, the stranger's first", q, err)
 	}
 	if err := s.Release(t.Context(), b.RecordHash(), domain, store.Provenance{}); err != nil {
 		t.Fatal(err)
@@ -121,13 +121,13 @@ func TestOnlyItsHomesLogsCountForAnIssuersRecord(t *testing.T) {
 	for i, r := range []*protocol.Assertion{b, a} {
 		state, err := s.Assertion(t.Context(), r.IDHash())
 		if err != nil || len(state.Positions) != 1 || state.Positions[0].Origin != its.name() || !state.HomeIngestedAt.Equal(its.entries[i].IngestedAt) {
-			t.Errorf("%+v, %v", state, err)
+			t.Errorf("Assertion() = %+v, %v, want only the position and the time in its home's log", state, err)
 		}
 	}
 	if status, _ := s.LogStatus(stranger.name()); status.Refused != 2 || status.Quarantined != 0 {
-		t.Errorf("%+v", status)
+		t.Errorf("the stranger's log is %+v, want 2 entries refused and none in quarantine", status)
 	}
 	if n, err := s.CountArtifact(t.Context(), artifactOf(0), domain, 10); n != 1 || err != nil {
-		t.Errorf("%d, %v", n, err)
+		t.Errorf("CountArtifact() = %d, %v, want 1", n, err)
 	}
 }

@@ -117,7 +117,8 @@ func checkFirstRelease(t *testing.T, s *store.Store) {
 	status, _ := s.LogStatus(other)
 	if status.Size != 10 || status.Processed != 9 || status.Missing != 1 || status.Quarantined != 1 ||
 		status.Refused != 1 || string(status.Cosigned.Note) != "cosigned" {
-		t.Errorf("%+v", status)
+		t.Errorf("the mirror is %+v, want 9 of 10 entries processed, one each missing, quarantined and refused, and its cosignature",
+			status)
 	}
 	for _, r := range claims(t, 0, 20) {
 		claim := r.(*protocol.Claim)
@@ -128,7 +129,7 @@ func checkFirstRelease(t *testing.T, s *store.Store) {
 				t.Errorf("the erased claim: %v", err)
 			}
 		} else if err != nil || !bytes.Equal(record.Raw, claim.Raw()) || !record.Own {
-			t.Errorf("%+v, %v", record, err)
+			t.Errorf("Claim() = %+v, %v, want the node's own claim byte for byte", record, err)
 		}
 	}
 	if found := findAll(t, s, store.Query{Domain: "shop.example.com"}); len(found) != 20 {
@@ -145,28 +146,28 @@ func checkFirstRelease(t *testing.T, s *store.Store) {
 		t.Error(lines)
 	}
 	if seen, _, err := s.Observations(t.Context(), "shop.example", 0, ""); err != nil || len(seen) != 1 {
-		t.Errorf("%v, %v", seen, err)
+		t.Errorf("Observations() = %v, %v, want one", seen, err)
 	}
 	if found, err := s.Descriptors(t.Context()); err != nil || len(found) != 1 {
-		t.Errorf("%v, %v", found, err)
+		t.Errorf("Descriptors() = %v, %v, want one", found, err)
 	}
 	if note, err := s.Note(t.Context(), first.IDHash()); err != nil || note != "a note" {
-		t.Errorf("%q, %v", note, err)
+		t.Errorf("Note() = %q, %v, want the note", note, err)
 	}
 	if state, err := s.State("space"); err != nil || string(state["key"]) != "value" {
-		t.Errorf("%v, %v", state, err)
+		t.Errorf("State() = %v, %v, want the saved value", state, err)
 	}
 	if forks, err := s.Forks(t.Context()); err != nil || len(forks) != 1 {
-		t.Errorf("%v, %v", forks, err)
+		t.Errorf("Forks() = %v, %v, want one", forks, err)
 	}
 	if due, err := s.QuarantineDue(t.Context(), noon.AddDate(9, 0, 0), 9, 9); err != nil || len(due) != 1 || due[0].Index != 4 {
-		t.Errorf("%+v, %v", due, err)
+		t.Errorf("QuarantineDue() = %+v, %v, want the entry 4", due, err)
 	}
 	if due, err := s.MissingDue(t.Context(), noon.AddDate(9, 0, 0), 9, 9); err != nil || len(due) != 1 || due[0].Index != 3 {
-		t.Errorf("%+v, %v", due, err)
+		t.Errorf("MissingDue() = %+v, %v, want the entry 3", due, err)
 	}
 	if states, err := s.Have(t.Context(), [][32]byte{{9}}); err != nil || !slices.Equal(states, []store.HaveState{store.Erased}) {
-		t.Errorf("%v, %v", states, err)
+		t.Errorf("Have() = %v, %v, want the record erased", states, err)
 	}
 }
 

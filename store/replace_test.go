@@ -39,7 +39,7 @@ func TestEarlierRecordOfALogReplacesALaterOne(t *testing.T) {
 			t.Fatal(err)
 		}
 		if state, err := s.Assertion(t.Context(), first.IDHash()); err != nil || state.Revocation == nil || state.RecordHash != second.RecordHash() {
-			t.Fatalf("%+v, %v", state, err)
+			t.Fatalf("at first, Assertion() = %+v, %v, want the second record, revoked", state, err)
 		}
 		for i, out := range []protocol.Record{second, inactive, edited} {
 			o := store.Outcome{State: store.Held, Record: log.records[1+i], Replaces: [][32]byte{out.RecordHash()}}
@@ -51,7 +51,7 @@ func TestEarlierRecordOfALogReplacesALaterOne(t *testing.T) {
 			t.Helper()
 			state, err := s.Assertion(t.Context(), first.IDHash())
 			if err != nil || string(state.Raw) != string(first.Raw()) || len(state.Positions) != 1 || state.Positions[0].Index != 1 {
-				t.Fatalf("%s: %+v, %v", when, state, err)
+				t.Fatalf("%s: Assertion() = %+v, %v, want the first record, at the index 1", when, state, err)
 			}
 			if r := state.Revocation; r == nil || r.RecordHash != ends.RecordHash() || state.MetadataRecord != edits.RecordHash() {
 				t.Errorf("%s: it ends by %+v, and is edited by %x", when, r, state.MetadataRecord)
@@ -68,7 +68,7 @@ func TestEarlierRecordOfALogReplacesALaterOne(t *testing.T) {
 				t.Errorf("%s: %d are shown and %d counted (%v, %v)", when, seen, count, err, fault)
 			}
 			if status, _ := s.LogStatus(log.name()); status.Refused != 3 || status.Missing != 0 || s.Stats().Erased != 0 {
-				t.Errorf("%s: %+v", when, status)
+				t.Errorf("%s: the mirror is %+v, want 3 entries refused, and none missing or erased", when, status)
 			}
 		}
 		check("at once")

@@ -136,7 +136,7 @@ func TestLaterLogIsNamed(t *testing.T) {
 		"log output": log.String(), "Ready": fmt.Sprint(s.Ready()), "Unheld": fmt.Sprint(s.Unheld()),
 	} {
 		if !strings.Contains(text, "--origin-epoch 2") || strings.Contains(text, "--origin-epoch 3") {
-			t.Errorf("%s: %s", name, text)
+			t.Errorf("%s: the advice is %s, want the epoch 2 and no later one", name, text)
 		}
 	}
 }

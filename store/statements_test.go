@@ -71,11 +71,12 @@ func TestObservationsOfADomainAreFoundNewestFirst(t *testing.T) {
 		}
 		for i, o := range found {
 			if i > 0 && o.LastSeen.After(found[i-1].LastSeen) || o.Domain != "shop.example" || o.Position.Origin != o.Observer+"/mir-dev" {
-				t.Errorf("%d: %+v", i, o)
+				t.Errorf("observation %d: it is %+v, want one of shop.example from its observer's log, no newer than the one before",
+					i, o)
 			}
 		}
 		if stats := s.Stats(); stats.Claims != 1 || stats.Statements != 60 {
-			t.Errorf("%+v", stats)
+			t.Errorf("Stats() = %+v, want 1 claim and 60 statements", stats)
 		}
 		if found := findAll(t, s, store.Query{Domain: "shop.example"}); len(found) != 1 || found[0].Kind != protocol.KindClaim {
 			t.Errorf("claims of the domain: %v", found)
@@ -93,7 +94,7 @@ func TestObservationsOfADomainAreFoundNewestFirst(t *testing.T) {
 		"a bad limit":  second(s.Observations(t.Context(), "shop.example", -1, "")),
 	} {
 		if !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the error is %v, want ErrInvalid", name, err)
 		}
 	}
 }
@@ -115,7 +116,7 @@ func TestTheNewestDescriptorOfEachDomainCounts(t *testing.T) {
 		got += fmt.Sprintf("%s %d ", d.Domain, d.Sequence)
 	}
 	if err != nil || got != "home.example 1 other.example 9 " {
-		t.Errorf("%s, %v", got, err)
+		t.Errorf("the descriptors are %s, %v, want home.example 1 and other.example 9", got, err)
 	}
 }
 
@@ -157,12 +158,12 @@ func TestAForkFreezesItsLog(t *testing.T) {
 	s = open(t, dir, withLog(store.Options{}))
 	forks, err := s.Forks(t.Context())
 	if err != nil || len(forks) != 2 || forks[0].FoundBy != "finder.example" {
-		t.Fatalf("%+v, %v", forks, err)
+		t.Fatalf("Forks() = %+v, %v, want two, of which finder.example found the first", forks, err)
 	}
 	for _, l := range []*otherLog{other, later} {
 		status, _ := s.LogStatus(l.name())
 		if !status.Frozen || status.FrozenWhy == "" {
-			t.Errorf("%+v", status)
+			t.Errorf("the log is %+v, want it frozen, with a reason", status)
 		}
 		if err := s.AppendEntries(t.Context(), l.name(), status.Size, []protocol.Entry{{IngestedAt: noon, Kind: "claim"}}, translog.Hash{}, nil); !errors.Is(err, store.ErrFrozen) {
 			t.Errorf("%s takes entries: %v", l.name(), err)
@@ -174,7 +175,7 @@ func TestAForkFreezesItsLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := f.Proof.Verify(mustVerifier(o)); err != nil {
-			t.Errorf("%s: %v", o, err)
+			t.Errorf("the fork of %s: Verify() = %v, want no error", o, err)
 		}
 	}
 }
@@ -200,7 +201,7 @@ func TestFrozenLocalLogStartsAgainWithTheNextEpoch(t *testing.T) {
 	s = open(t, dir, store.Options{Log: &store.LogOptions{Origin: next, Signer: mustSigner(next)}})
 	a := mustAppend(t, s, first, made{id: 2}.claim(t))
 	if a[0].Duplicate || a[0].Index != 0 || a[1].Index != 1 || len(a[0].Record.Positions) != 2 {
-		t.Errorf("%+v", a)
+		t.Errorf("appending gives %+v, want the indexes 0 and 1, and the first claim in both logs", a)
 	}
 	if entry, _, err := a[0].Receipt.Verify(mustVerifier(next)); err != nil || entry.Record != first.RecordHash() {
 		t.Errorf("the receipt: %v", err)
@@ -208,7 +209,7 @@ func TestFrozenLocalLogStartsAgainWithTheNextEpoch(t *testing.T) {
 	for _, o := range []protocol.Origin{home, next, other.origin} {
 		checkLog(t, s, o)
 		if status, _ := s.LogStatus(o.String()); status.Own != (o == next) || status.Frozen != (o == home) {
-			t.Errorf("%+v", status)
+			t.Errorf("the log is %+v, want the old one frozen and the next one as the node's own", status)
 		}
 	}
 }
@@ -261,14 +262,14 @@ func TestRestoredStoreFetchesItsLocalLogAgain(t *testing.T) {
 	s.StartWriting()
 	a := mustAppend(t, s, made{id: 1_000}.claim(t), made{id: 200}.claim(t))
 	if a[0].Index != 300 || a[0].Record.IngestedAt.Before(lost.entries[299].IngestedAt) || !a[1].Duplicate || a[1].Index != 200 {
-		t.Errorf("%+v", a)
+		t.Errorf("appending gives %+v, want the new claim at 300, after the lost ones, and a duplicate at 200", a)
 	}
 	for i := range a {
 		checkReceipt(t, a[i])
 	}
 	checkLog(t, s, home)
 	if status, _ := s.Own(); status.Processed != status.Size {
-		t.Errorf("%+v", status)
+		t.Errorf("the log is %+v, want all entries processed", status)
 	}
 }
 
@@ -293,7 +294,7 @@ func TestSmallStateIsKeptWithinBounds(t *testing.T) {
 		"a long space": s.PutState(t.Context(), string(make([]byte, 1000)), "x", []byte("x")),
 	} {
 		if !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: the error is %v, want ErrInvalid", name, err)
 		}
 	}
 	if err := s.Close(); err != nil {
@@ -302,9 +303,9 @@ func TestSmallStateIsKeptWithinBounds(t *testing.T) {
 	s = open(t, dir, store.Options{})
 	state, err := s.State("peers")
 	if err != nil || len(state) != 1 || string(state["a"]) != "3" {
-		t.Errorf("%v, %v", state, err)
+		t.Errorf("State() = %v, %v, want only a=3", state, err)
 	}
 	if state, err := s.State("nothing"); err != nil || len(state) != 0 {
-		t.Errorf("%v, %v", state, err)
+		t.Errorf("State() of an unused space = %v, %v, want it empty", state, err)
 	}
 }

@@ -209,7 +209,7 @@ func TestInvalidArgumentsAreRefused(t *testing.T) {
 		"flags":   {Flags: make([]string, store.MaxFlags+1)},
 	} {
 		if _, err := s.AppendClaim(t.Context(), claim, p); !errors.Is(err, store.ErrInvalid) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: AppendClaim() = %v, want ErrInvalid", name, err)
 		}
 	}
 	if _, err := s.AppendClaims(t.Context(), make([]store.ClaimToAppend, store.MaxBatch+1)); !errors.Is(err, store.ErrInvalid) {

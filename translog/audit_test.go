@@ -194,7 +194,7 @@ func TestAuditOfBrokenSources(t *testing.T) {
 			return data, nil
 		}}
 		if _, err := translog.Audit(t.Context(), source, verifier(t, origin), translog.AuditOptions{CheckTiles: true}); !errors.Is(err, down) {
-			t.Errorf("%s: %v", place, err)
+			t.Errorf("%s: Audit() = %v, want the source's error", place, err)
 		}
 	}
 	_, err := translog.Audit(t.Context(), l, verifier(t, origin), translog.AuditOptions{

@@ -54,7 +54,7 @@ func TestCheckpointIsC2SP(t *testing.T) {
 	}
 	name, pub, err := translog.ParseVerifierKey(vkey)
 	if err != nil || name != "other.test/mir" {
-		t.Fatalf("%q, %v", name, err)
+		t.Fatalf("ParseVerifierKey() = %q, %v, want the name other.test/mir", name, err)
 	}
 	v, err := translog.NewVerifier(name, pub)
 	if err != nil {
@@ -185,7 +185,7 @@ func TestCosignatures(t *testing.T) {
 	v2, v3, v4 := cosignatureVerifier(t, "node2.test/mir"), cosignatureVerifier(t, "node3.test/mir"), cosignatureVerifier(t, "node4.test/mir")
 	line, found, err := translog.VerifyCosignature(c, lines, v3)
 	if err != nil || found.Name != "node3.test/mir" || !found.Time.Equal(time.Unix(1_795_330_800, 0)) || !bytes.HasSuffix(lines, line) {
-		t.Fatalf("%q, %+v, %v", line, found, err)
+		t.Fatalf("VerifyCosignature() = %q, %+v, %v, want the last line, by node3.test, with its time", line, found, err)
 	}
 	both, err := translog.AddSignatures(c, lines)
 	if err != nil {

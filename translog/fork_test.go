@@ -127,7 +127,7 @@ func TestInvalidForkJSON(t *testing.T) {
 	} {
 		var f translog.Fork
 		if err := f.UnmarshalJSON([]byte(doc)); !errors.Is(err, translog.ErrMalformed) || f.First != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: UnmarshalJSON() = %v, want ErrMalformed and no change", name, err)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestReceiptIsC2SP(t *testing.T) {
 	r := receiptOf(t, l, 299)
 	text := r.Marshal()
 	if !strings.HasPrefix(string(text), "c2sp.org/tlog-proof@v1\nextra ") {
-		t.Fatalf("%s", text)
+		t.Fatalf("the receipt is %s, want C2SP's header and an extra line", text)
 	}
 	var theirs proof.TLogProof
 	if err := theirs.Unmarshal(text); err != nil || theirs.Index != 299 || !slices.Equal(theirs.Hashes, r.Proof) ||
@@ -45,7 +45,7 @@ func TestReceiptIsC2SP(t *testing.T) {
 	}
 	entry, c, err := got.Verify(verifier(t, origin))
 	if err != nil || c.Size != 300 || entry.Kind != "claim" || !bytes.Equal(entry.Canonical(), l.entries[299]) {
-		t.Fatalf("%+v, %+v, %v", entry, c, err)
+		t.Fatalf("Verify() = %+v, %+v, %v, want the last claim of 300 entries", entry, c, err)
 	}
 }
 
@@ -103,7 +103,7 @@ func TestInvalidReceipts(t *testing.T) {
 		"endless":          text + strings.Repeat("x", translog.MaxReceiptBytes),
 	} {
 		if _, err := translog.ParseReceipt([]byte(data)); !errors.Is(err, translog.ErrMalformed) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseReceipt() = %v, want ErrMalformed", name, err)
 		}
 	}
 	foreign := good

@@ -135,11 +135,11 @@ func TestPathsAreTesseras(t *testing.T) {
 		}
 		got, entries, err := translog.ParseTilePath(tile.Path())
 		if err != nil || entries || got != tile {
-			t.Errorf("%s: %+v, %v", tile.Path(), got, err)
+			t.Errorf("ParseTilePath(%s) = %+v, %v, want the same tile", tile.Path(), got, err)
 		}
 		tile.Level = 0
 		if got, entries, err := translog.ParseTilePath(tile.EntriesPath()); err != nil || !entries || got != tile {
-			t.Errorf("%s: %+v, %v", tile.EntriesPath(), got, err)
+			t.Errorf("ParseTilePath(%s) = %+v, %v, want the same tile, of entries", tile.EntriesPath(), got, err)
 		}
 	}
 }

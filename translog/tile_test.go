@@ -40,7 +40,7 @@ func TestTileIn(t *testing.T) {
 	} {
 		tile, ok := translog.TileIn(c.level, c.index, c.size)
 		if ok != (c.width > 0) || ok && tile != (translog.Tile{Level: c.level, Index: c.index, Width: c.width}) {
-			t.Errorf("%+v: %+v, %v", c, tile, ok)
+			t.Errorf("%+v: TileIn() = %+v, %v, want a tile of that width, or none for 0", c, tile, ok)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func TestBundles(t *testing.T) {
 		"half a length": {append(bytes.Clone(small), 0), 3}, "cut off": {append(bytes.Clone(small), 0, 2, 'x'), 3}, "more bytes": {append(bytes.Clone(small), 0), 2},
 	} {
 		if _, err := translog.ParseEntryBundle(c.b, c.want); !errors.Is(err, translog.ErrMalformed) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseEntryBundle() = %v, want ErrMalformed", name, err)
 		}
 	}
 }
@@ -128,7 +128,7 @@ func TestFrontierBinary(t *testing.T) {
 	}
 	for name, bad := range map[string][]byte{"nothing": nil, "short": b[:len(b)-1], "long": append(bytes.Clone(b), 0), "vast": bytes.Repeat([]byte{255}, 8)} {
 		if err := again.UnmarshalBinary(bad); !errors.Is(err, translog.ErrMalformed) || again != f {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: UnmarshalBinary() = %v, want ErrMalformed and no change", name, err)
 		}
 	}
 }

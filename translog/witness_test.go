@@ -20,7 +20,7 @@ func TestAddCheckpoint(t *testing.T) {
 	good := translog.AddCheckpoint{OldSize: old.Size, Proof: proof, Note: l.checkpoint.Note}
 	body := good.Marshal()
 	if !strings.HasPrefix(string(body), "old 300\n") || !bytes.Contains(body, append([]byte("=\n\n"), l.checkpoint.Note...)) {
-		t.Fatalf("%s", body)
+		t.Fatalf("the request is %s, want the old size, the proof and the checkpoint", body)
 	}
 	read, err := translog.ParseAddCheckpoint(body)
 	if err != nil || !bytes.Equal(read.Marshal(), body) {
@@ -28,10 +28,10 @@ func TestAddCheckpoint(t *testing.T) {
 	}
 	v := verifier(t, origin)
 	if c, err := read.Verify(v, old.Size, old.Root); err != nil || c.Size != 700 {
-		t.Fatalf("%+v, %v", c, err)
+		t.Fatalf("Verify() = %+v, %v, want a checkpoint of 700 entries", c, err)
 	}
 	if name, err := translog.NoteOrigin(read.Note); err != nil || name != origin {
-		t.Fatalf("%q, %v", name, err)
+		t.Fatalf("NoteOrigin() = %q, %v, want %s", name, err, origin)
 	}
 	first := translog.AddCheckpoint{Note: old.Note}
 	if c, err := first.Verify(v, 0, translog.Hash{}); err != nil || c.Size != 300 {
@@ -95,7 +95,7 @@ func TestInvalidRequests(t *testing.T) {
 		"not a note":    "old 1\n\nhello\n",
 	} {
 		if _, err := translog.ParseAddCheckpoint([]byte(body)); !errors.Is(err, translog.ErrMalformed) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseAddCheckpoint() = %v, want ErrMalformed", name, err)
 		}
 	}
 }

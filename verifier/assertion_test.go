@@ -145,7 +145,7 @@ func TestIssuersStatements(t *testing.T) {
 						t.Errorf("%s: %v, want %q", what, refusal, c.want)
 					}
 					if refusal != nil && !strings.Contains(refusal.Message, what) {
-						t.Errorf("%s: %v", what, refusal)
+						t.Errorf("%s: the refusal is %v, want it to name that record", what, refusal)
 					}
 				}
 			})
@@ -210,7 +210,7 @@ func TestChangedPayload(t *testing.T) {
 			t.Fatal(err)
 		}
 		if refusal := verifier.Assertion(forged, issuer, clock()); refusal == nil || refusal.Code != protocol.InvalidSignature {
-			t.Errorf("%s: %v", name, refusal)
+			t.Errorf("%s: the refusal is %v, want INVALID_SIGNATURE", name, refusal)
 		}
 	}
 	other, err := protocol.NewAssertion(a.Signed, s.key.Fingerprint, a.Signature(), &protocol.AssertionMetadata{DisplayName: "x"})

@@ -94,7 +94,7 @@ func TestBadKeysOfASource(t *testing.T) {
 			}
 			verdict, err := v.VerifyClaim(t.Context(), claim, verifier.Policy{})
 			if err != nil || verdict.Code != protocol.KeyNotFound {
-				t.Errorf("%q, %v", verdict.Code, err)
+				t.Errorf("VerifyClaim() = %q, %v, want KEY_NOT_FOUND", verdict.Code, err)
 			}
 			wellFormed(t, verdict)
 		})
@@ -108,7 +108,7 @@ func heat(t *testing.T, v *verifier.Verifier, keys *source, private ed25519.Priv
 	claim := claimOf(t, private, clock())
 	for range many {
 		if verdict, err := v.VerifyClaim(t.Context(), claim, verifier.Policy{}); err != nil || !verdict.Accepted() {
-			t.Fatalf("%q, %v", verdict.Code, err)
+			t.Fatalf("VerifyClaim() = %q, %v, want the claim accepted", verdict.Code, err)
 		}
 	}
 }

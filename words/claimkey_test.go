@@ -20,7 +20,7 @@ func TestAnHonestClaimOfAnEndedKeySaysThatItCounts(t *testing.T) {
 		{Status: client.KeyRevoked, Since: at, LoggedAfterEnd: true}: false,
 	} {
 		if facts := fmt.Sprint(words.ClaimKeyFacts(at, &key)); strings.Contains(facts, "still counts") != counts {
-			t.Errorf("%+v: %s", key, facts)
+			t.Errorf("%+v: the facts are %s, want them to say that the claim still counts: %t", key, facts, counts)
 		}
 	}
 }

@@ -253,7 +253,7 @@ func TestALaterPageKeepsTheHeadline(t *testing.T) {
 	first := words.Read(&client.Lookup{Assertions: said("a.test NOT_ISSUED_BY, b.test METHOD")}, "")
 	r := first.Continued(words.Read(&client.Lookup{Assertions: said("x ISSUED_BY unverified")}, ""))
 	if r.State != words.NotTheirs || len(r.Statements) != 2 || r.Statements[1].ID != "x ISSUED_BY" {
-		t.Errorf("%+v", r)
+		t.Errorf("the reading is %+v, want the first page's denial, followed by the later statement", r)
 	}
 }
 

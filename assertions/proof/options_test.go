@@ -141,10 +141,10 @@ func TestNetworks(t *testing.T) {
 		switch {
 		case errors.As(err, &verdict):
 			if verdict.Code != c.code || verdict.Hint == "" {
-				t.Errorf("%s: %v", c.name, err)
+				t.Errorf("%s: verifying gives %v, want the code %q with a hint", c.name, err, c.code)
 			}
 		case err != nil || c.code != "":
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: verifying gives %v, want the code %q", c.name, err, c.code)
 		default:
 			if open := strings.Join(v.Open, "\n"); strings.Contains(open, "was expected") != (c.open != "") ||
 				!strings.Contains(open, c.open) {
@@ -200,7 +200,7 @@ func TestStatusInAnswer(t *testing.T) {
 		issuer := m.answer["assertion"].(map[string]any)["issuer"].(map[string]any)
 		issuer["status"], issuer["verified"], issuer["verification"] = c.status, c.verified, c.verification
 		if _, err := m.verify(t, proof.Options{}); (err == nil) != c.good {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: verifying gives %v, want success: %t", c.name, err, c.good)
 		}
 	}
 }
@@ -241,7 +241,7 @@ func TestLatest(t *testing.T) {
 	} {
 		v, err := m.verify(t, proof.Options{Latest: c.latest})
 		if err != nil {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: verifying gives %v, want no error", c.name, err)
 			continue
 		}
 		changed := strings.Join(v.Changed, "\n")

@@ -53,10 +53,10 @@ func TestKeys(t *testing.T) {
 		var verdict *protocol.Error
 		if errors.As(err, &verdict) {
 			if verdict.Code != c.code || verdict.Hint == "" {
-				t.Errorf("%s: %v", c.name, err)
+				t.Errorf("%s: verifying gives %v, want the code %q with a hint", c.name, err, c.code)
 			}
 		} else if err != nil || c.code != "" {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: verifying gives %v, want the code %q", c.name, err, c.code)
 		}
 	}
 	_, err := proof.VerifyProof(bundle(t), of(func(string) ([]ed25519.PublicKey, error) { return nil, unreachable }))

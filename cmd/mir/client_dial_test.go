@@ -55,7 +55,7 @@ func TestNodeOfAClosedNetwork(t *testing.T) {
 	t.Setenv("MIR_RESOLVERS", "udp://"+served.DNS().String())
 	for _, host := range []string{"a.test", "127.0.0.1", "localhost"} {
 		if code, errors := get(host); code != cli.ExitRejected || !strings.Contains(errors, "404") {
-			t.Errorf("%s: %d, %s", host, code, errors)
+			t.Errorf("%s: the command gives %d, %s, want exit code 1 and the node's 404", host, code, errors)
 		}
 	}
 	if code, errors := get("nobody.test"); code != cli.ExitUnreachable || !strings.Contains(errors, "nobody.test") {

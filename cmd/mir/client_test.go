@@ -168,7 +168,8 @@ func TestNodeTextsAreHarmless(t *testing.T) {
 				_, out, errors := runHere(t, append(args, "--node", server.URL, "--retry-for", "0")...)
 				for line := range strings.Lines(out + errors) {
 					if line = strings.TrimSuffix(line, "\n"); cli.Printable(line) != line || strings.HasPrefix(line, "ACCEPT") {
-						t.Errorf("%s, %d, %q: %q", name, status, args, line)
+						t.Errorf("%s, status %d, mir %q prints %q, want neither control characters nor a verdict",
+							name, status, args, line)
 					}
 				}
 			}

@@ -175,7 +175,7 @@ func composeRuns(t *testing.T, program string) {
 	for _, name := range nodes {
 		c.mount(c.project.Services[name].Volumes)
 		if out, err := c.command(name, append(c.project.Services[name].Command, "--check")...).CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v %s", name, err, out)
+			t.Fatalf("%s: --check gives %v %s, want success", name, err, out)
 		}
 	}
 	for _, name := range nodes {
@@ -203,7 +203,7 @@ func composeRuns(t *testing.T, program string) {
 		t.Fatal(err)
 	}
 	if out, err := c.command("names", "cluster", "publish", "shop.test", "--dir", "/names", "--key", protocol.EncodePublicKey(public)).CombinedOutput(); err != nil || string(out) != "shop.test: published\n" {
-		t.Fatalf("%v %s", err, out)
+		t.Fatalf("publishing gives %v %s, want shop.test: published", err, out)
 	}
 	draft := mir("claim", "new", "--type", "mir.transaction.completed", "--domain", "shop.test", "--subject", strings.Repeat("ab", 32))
 	if err := os.WriteFile(filepath.Join(c.dir, "draft.json"), draft, 0o600); err != nil {
@@ -220,7 +220,7 @@ func composeRuns(t *testing.T, program string) {
 	err = json.NewDecoder(answer.Body).Decode(&accepted)
 	answer.Body.Close()
 	if err != nil || answer.StatusCode != http.StatusCreated || accepted.Origin != "node1.test/mir-dev" {
-		t.Fatalf("%s %+v %v", answer.Status, accepted, err)
+		t.Fatalf("the submission gets %s %+v %v, want 201 from the log of node1.test", answer.Status, accepted, err)
 	}
 	for _, name := range []string{"node2", "node3"} {
 		deadline := time.Now().Add(patience.Scale(30 * time.Second))

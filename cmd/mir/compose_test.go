@@ -106,7 +106,7 @@ func TestComposeIsSafe(t *testing.T) {
 			"gets less time to stop than it takes": s.StopGracePeriod == nil || s.StopGracePeriod.String() < "30s",
 		} {
 			if bad {
-				t.Errorf("%s %s", name, fault)
+				t.Errorf("the service %s %s, want a safe default", name, fault)
 			}
 		}
 		for _, port := range s.Ports {

@@ -63,7 +63,7 @@ func TestConformancePage(t *testing.T) {
 	}
 	for _, file := range []string{"report.json", "report.txt", "report.html", "badge.svg", "report.xml", "publish/zone.txt", "exported/vectors/keys.json", "exported/cases/canonical/array-order-changed.json"} {
 		if info, err := os.Stat(filepath.Join(dir, file)); err != nil || info.Size() == 0 {
-			t.Errorf("%s: %v", file, err)
+			t.Errorf("%s: Stat() = %v, want a file that is not empty", file, err)
 		}
 	}
 	report, err := os.ReadFile(filepath.Join(dir, "report.txt"))

@@ -375,7 +375,7 @@ func TestDomainTextsAreHarmless(t *testing.T) {
 	}
 	for line := range strings.Lines(output) {
 		if line = strings.TrimSuffix(line, "\n"); cli.Printable(line) != line || strings.HasPrefix(line, "ACCEPT") {
-			t.Errorf("%q", line)
+			t.Errorf("the command prints %q, want neither control characters nor a verdict", line)
 		}
 	}
 }

@@ -11,7 +11,7 @@ func TestCasesAreValid(t *testing.T) {
 	seen := make(map[string]bool)
 	for _, c := range chaos.Cases() {
 		if seen[c.ID] || c.Section() != "chaos" || c.Title == "" || c.Why == "" || c.Requirement.Level == "" || strings.Contains(c.Title, "\n") {
-			t.Errorf("%+v", c)
+			t.Errorf("the case is %+v, want a unique ID in the section chaos, a title of one line, a reason and a level", c)
 		}
 		seen[c.ID] = true
 	}

@@ -42,7 +42,7 @@ func TestFaultyPeers(t *testing.T) {
 				}
 			}
 			if err := players[faulty.Name].Behave(); err != nil {
-				t.Errorf("%s: %v", faulty.Name, err)
+				t.Errorf("%s: Behave() = %v, want no error", faulty.Name, err)
 			}
 		}
 		slices.Sort(invented)

@@ -45,7 +45,7 @@ func TestHonestFederation(t *testing.T) {
 		}
 		for _, o := range result.Outcomes {
 			if o.Status != conformance.Pass {
-				t.Errorf("%s: %s: %s%s", o.Status, o.Case.ID, o.Finding.Message, o.Finding.Skipped)
+				t.Errorf("the outcome is %s: %s: %s%s, want a pass", o.Status, o.Case.ID, o.Finding.Message, o.Finding.Skipped)
 			}
 		}
 		if c := report.Counts; len(result.Outcomes) != len(all) || c.Acknowledged < 50 || c.Refused < 5 || c.Checkpoints < 20 || c.Events != len(report.Plan.Events) {

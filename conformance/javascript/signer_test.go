@@ -30,7 +30,7 @@ func TestSigner(t *testing.T) {
 		if c := &embedded[i]; c.Signer != nil {
 			tried++
 			if f := signer.Sign(t.Context(), c); !f.Passed {
-				t.Errorf("%s: %s%s", c.ID, f.Message, f.Skipped)
+				t.Errorf("%s: signing gives %s%s, want a pass", c.ID, f.Message, f.Skipped)
 			}
 		}
 	}
@@ -78,7 +78,7 @@ func TestScreensAgree(t *testing.T) {
 	output, err := node.Output()
 	var found []string
 	if err != nil || json.Unmarshal(output, &found) != nil || len(found) != len(members) {
-		t.Fatalf("%v: %s", err, output)
+		t.Fatalf("the script gives %v: %s, want a JSON list with a result for each member", err, output)
 	}
 	for i, m := range members {
 		if want := screen.Text(m[0], m[1]); found[i] != want {

@@ -287,7 +287,7 @@ func TestCheckpoints(t *testing.T) {
 func TestKeys(t *testing.T) {
 	_, key := keyOf("log")
 	if got, err := logread.ParseKey(key.String()); err != nil || got.String() != key.String() {
-		t.Errorf("%v %v", got, err)
+		t.Errorf("ParseKey() = %v %v, want the key that was printed", got, err)
 	}
 	for _, text := range []string{"", "a+b+c", strings.Replace(key.String(), "node", "mode", 1), key.String() + "A"} {
 		if got, err := logread.ParseKey(text); !errors.Is(err, logread.ErrMalformed) {
@@ -315,7 +315,7 @@ func TestEndless(t *testing.T) {
 	_, bundle := log.Bundle(t.Context(), 0, 256)
 	for name, err := range map[string]error{"checkpoint": body, "tile": tile, "entries": entries, "bundle": bundle} {
 		if !errors.Is(err, logread.ErrMalformed) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: reading gives %v, want ErrMalformed", name, err)
 		}
 	}
 	if _, err := log.Entries(t.Context(), 0, logread.MaxRead+1); err == nil {
@@ -370,7 +370,7 @@ func TestLogStatus(t *testing.T) {
 	t.Cleanup(server.Close)
 	heads, err := logread.Logs(t.Context(), server.Client(), server.URL)
 	if err != nil || len(heads) != 1 || heads[0] != good {
-		t.Fatalf("%+v %v", heads, err)
+		t.Fatalf("Logs() = %+v %v, want the one good head", heads, err)
 	}
 	if _, err := good.Check(key); err != nil {
 		t.Error(err)
@@ -381,7 +381,7 @@ func TestLogStatus(t *testing.T) {
 		wrong := good
 		change(&wrong)
 		if _, err := wrong.Check(key); !errors.Is(err, logread.ErrProof) {
-			t.Errorf("%+v: %v", wrong, err)
+			t.Errorf("checking the wrong head %+v: %v, want ErrProof", wrong, err)
 		}
 	}
 	if got := logread.MirrorURL("http://n", "node2.example.com/mir"); !strings.HasPrefix(got, "http://n/mirror/") || len(got) != len("http://n/mirror/")+64 {

@@ -45,7 +45,7 @@ func TestReceipt(t *testing.T) {
 	}
 	e, c, err := verify(text)
 	if err != nil || c.Size != 7 || e.Kind != "claim" || len(c.Cosigners) != 1 {
-		t.Fatalf("%+v %+v %v", e, c, err)
+		t.Fatalf("verifying the receipt gives %+v %+v %v, want a claim in a log of 7 entries with one cosigner", e, c, err)
 	}
 	own := strings.Index(text, "— node2") // cosignatures are not verified
 	for i := range own {

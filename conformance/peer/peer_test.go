@@ -134,13 +134,13 @@ func TestCorrectPeer(t *testing.T) {
 	}
 	heads, err := logread.Logs(t.Context(), client(), p.server.URL)
 	if err != nil || len(heads) != 1 {
-		t.Fatalf("%v %v", heads, err)
+		t.Fatalf("Logs() = %v %v, want one head", heads, err)
 	}
 	if _, err := heads[0].Check(p.LogKey()); err != nil {
 		t.Error(err)
 	}
 	if forks, err := logread.Forks(t.Context(), client(), p.server.URL); err != nil || len(forks) != 0 {
-		t.Errorf("%v %v", forks, err)
+		t.Errorf("Forks() = %v %v, want none", forks, err)
 	}
 	if p.Requests("/log/checkpoint") != 1 || p.Requests("/nothing") != 0 {
 		t.Errorf("asked %d times for its head", p.Requests("/log/checkpoint"))
@@ -176,13 +176,13 @@ func TestBeyondTheEnd(t *testing.T) {
 		}
 		response, err := client().Do(request)
 		if err != nil {
-			t.Errorf("%s: %v", path, err) // it panicked before
+			t.Errorf("GET %s fails with %v, want an answer", path, err) // it panicked before
 			continue
 		}
 		body, err := io.ReadAll(io.LimitReader(response.Body, 1<<16))
 		_ = response.Body.Close()
 		if err != nil || response.StatusCode != want || want == http.StatusOK && strings.Contains(path, "entries") && len(body) > 0 {
-			t.Errorf("%s: %d %q, %v", path, response.StatusCode, body, err)
+			t.Errorf("GET %s = %d %q, %v, want %d without any entries", path, response.StatusCode, body, err, want)
 		}
 	}
 }
@@ -376,6 +376,6 @@ func TestPlans(t *testing.T) {
 		{Domain: "peer-one." + suffix, Descriptor: "expired"}, {Domain: "peer-two." + suffix}, {Domain: "peer-two-b." + suffix, Stranger: true},
 	}
 	if got := peer.Plans(all, suffix); !slices.Equal(got, want) {
-		t.Errorf("%+v", got)
+		t.Errorf("Plans() = %+v, want %+v", got, want)
 	}
 }

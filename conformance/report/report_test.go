@@ -199,7 +199,7 @@ var errFull = errors.New("no space left")
 func TestWriteError(t *testing.T) {
 	for _, f := range report.Formats() {
 		if err := report.Write(fullWriter{}, f, sample()); !errors.Is(err, errFull) {
-			t.Errorf("%s: %v", f, err)
+			t.Errorf("%s: Write() = %v, want the writer's error", f, err)
 		}
 	}
 	if err := report.Badge(fullWriter{}, sample()); !errors.Is(err, errFull) {

@@ -63,7 +63,7 @@ func assert(t *testing.T, algorithm, members string) (body sealed, id, payload s
 	expect(t, play(t, d.world(), `{"issuer":{"as":"i1","algorithm":"`+algorithm+`"}}`, `{"assertion":{"as":"a1"`+members+`}}`,
 		`{"request":{"path":"/assertions","body":"${a1}"}}`, `{"request":{"path":"/id","body":"${a1.id}"}}`, `{"request":{"path":"/payload","body":"${a1.payload}"}}`), "")
 	if err := json.Unmarshal(d.sent["/assertions"], &body); err != nil {
-		t.Fatalf("%v: %s", err, d.sent["/assertions"])
+		t.Fatalf("decoding the request failed with %v: %s, want JSON", err, d.sent["/assertions"])
 	}
 	return body, string(d.sent["/id"]), string(d.sent["/payload"]), d.keys["issuer_"+strings.Repeat("0", 31)+"1"][0]
 }
@@ -121,7 +121,7 @@ func TestInvalidPayloads(t *testing.T) {
 	signature, err := base64.StdEncoding.DecodeString(body.Signature)
 	text := string(body.text())
 	if err != nil || !verifies(key, []byte(text), signature) || strings.Contains(text, "version") || !strings.HasPrefix(text, `{"type":1,"artifactHash":`) || !strings.Contains(text, `"timestamp":17`) {
-		t.Errorf("%v: %s", err, text)
+		t.Errorf("the payload gives %v: %s, want a valid signature over the altered fields, in their order", err, text)
 	}
 	body, _, _, _ = assert(t, "Ed25519", `,"leave":["payload"],"beside":{"displayName":"x"},"signature":"none"`)
 	if body.Payload != nil || body.Signature != "none" || body.Display != "x" {
@@ -177,7 +177,7 @@ func TestRevocations(t *testing.T) {
 	for action, s := range map[string]sealed{"REVOKE": alone, "SUPERSEDE": both.Revocation} {
 		p, err := protocol.ParseRevocationPayload(s.text())
 		if err != nil || string(p.Action) != action || p.AssertionID != string(d.sent["/id"]) {
-			t.Errorf("%s: %+v, %v", action, p, err)
+			t.Errorf("%s: the payload is %+v, %v, want that action on the assertion", action, p, err)
 		}
 		if signature, _ := base64.StdEncoding.DecodeString(s.Signature); !verifies(key, s.Payload, signature) {
 			t.Errorf("%s is not signed: %s", action, s.Payload)

@@ -268,7 +268,7 @@ func TestPeerVerb(t *testing.T) {
 		t.Error(found.Message)
 	}
 	if len(hints) != 4 || !strings.Contains(hints[0], `"size":4`) || !strings.Contains(hints[3], `"size":9`) {
-		t.Errorf("%q", hints)
+		t.Errorf("the hints are %q, want four, from the size 4 to the size 9", hints)
 	}
 	if got := w.Peers.Get(peer.Domain(c.ID, "", w.Suffix)).Size(); got != 4 {
 		t.Errorf("%d entries", got)

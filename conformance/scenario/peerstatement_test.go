@@ -79,7 +79,7 @@ func TestStatements(t *testing.T) {
 			passes(t, w, `{"peer":{"as":"p","issuers":["i1"],"quiet":true}}`, `{"peer":{"as":"p","append":[`+c.record+`]}}`)
 			records := logged(t, served)
 			if len(records) != 1 || records[0].Kind() != c.kind {
-				t.Fatalf("%v", records)
+				t.Fatalf("the log has %v, want one record of the kind %s", records, c.kind)
 			}
 			s := records[0].(protocol.Statement)
 			if domain, _ := s.Signer(); domain != c.signer && (c.signer != "" || domain != played.Domain()) {

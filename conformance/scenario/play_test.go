@@ -58,7 +58,7 @@ func passes(t *testing.T, w *scenario.World, steps ...string) cases.Finding {
 	}
 	found := w.Play(t.Context(), c)
 	if !found.Passed {
-		t.Errorf("%s", found.Message)
+		t.Errorf("the case fails with %s, want it to pass", found.Message)
 	}
 	return found
 }
@@ -191,7 +191,7 @@ func TestNeeds(t *testing.T) {
 		c := testCase(`{"request":{"path":"/"}}`)
 		c.Needs = []cases.Need{need}
 		if found := w.Play(t.Context(), c); found.Skipped == "" || found.Passed {
-			t.Errorf("%s: %+v", need, found)
+			t.Errorf("%s: the finding is %+v, want the case skipped", need, found)
 		}
 	}
 	if found := new(scenario.World).Play(t.Context(), testCase(`{"request":{"path":"/"}}`)); found.Skipped == "" {
@@ -219,7 +219,7 @@ func TestClaims(t *testing.T) {
 	for i, e := range []int{0, 1} {
 		_, body, _ := strings.Cut(string(found.Exchanges[e].Sent), "\n\n")
 		if sent[i], err = protocol.ParseClaim([]byte(body)); err != nil {
-			t.Fatalf("%v: %s", err, body)
+			t.Fatalf("ParseClaim() fails with %v: %s, want a claim", err, body)
 		}
 	}
 	_, body, _ := strings.Cut(string(found.Exchanges[2].Sent), "\n\n")

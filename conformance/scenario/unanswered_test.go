@@ -23,7 +23,8 @@ func TestUnanswered(t *testing.T) {
 		w.Nodes = []scenario.NodeAddress{{URL: test.node}}
 		found := w.Play(t.Context(), testCase(`{"request":{"path":"/"}}`))
 		if found.Passed == test.unanswered || len(found.Exchanges) != 1 || found.Exchanges[0].Unanswered != test.unanswered {
-			t.Errorf("%s: %+v", name, found)
+			t.Errorf("%s: the finding is %+v, want one exchange, which is unanswered and fails the case: %t",
+				name, found, test.unanswered)
 		}
 	}
 	if agent := <-agents; strings.Contains(agent, "conformance") {

@@ -91,7 +91,7 @@ func rotation(t *testing.T) fs.FS {
 	in := all[at].Verdict
 	var document struct{ Keys []json.RawMessage }
 	if err := json.Unmarshal(in.Keys, &document); err != nil || len(document.Keys) != 2 {
-		t.Fatalf("%s: %v", in.Keys, err)
+		t.Fatalf("decoding the keys %s: %v, want a document with two keys", in.Keys, err)
 	}
 	const want = `{"verifyWith_new":{"result":"ACCEPT","code":null},"verifyWith_old":{"result":"REJECT","code":"KEY_NOT_FOUND"},"note":"rotated"}`
 	return fstest.MapFS{

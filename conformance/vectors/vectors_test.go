@@ -157,21 +157,21 @@ func verifyCase(t *testing.T, c *cases.Case, now time.Time) {
 	in := c.Verdict
 	keys, err := protocol.ParseKeyDocument(in.Keys)
 	if err != nil {
-		t.Errorf("%s: %v", c.ID, err)
+		t.Errorf("%s: ParseKeyDocument() = %v, want no error", c.ID, err)
 	}
 	var policy verifier.Policy
 	if o := in.Options; o != nil {
 		policy.ExpectDomain, policy.NoExpiredKeys = o.ExpectDomain, o.NoExpiredKeys
 		if o.MaxAge != "" {
 			if policy.MaxAge, err = time.ParseDuration(o.MaxAge); err != nil {
-				t.Errorf("%s: %v", c.ID, err)
+				t.Errorf("%s: parsing maxAge gives %v, want a duration", c.ID, err)
 			}
 		}
 	}
 	v := verifier.New(verifier.StaticKeys(keys.Keys...), verifier.Options{Now: func() time.Time { return now }})
 	verdict, err := v.Verify(t.Context(), in.Bytes(), policy)
 	if err != nil {
-		t.Errorf("%s: %v", c.ID, err)
+		t.Errorf("%s: Verify() fails with %v, want a verdict", c.ID, err)
 	}
 	if verdict.Result() != in.Expect.Result {
 		t.Errorf("%s: %s %s (%s), want %s %q", c.ID, verdict.Result(), verdict.Code, verdict.Reason, in.Expect.Result, in.Expect.Codes)

@@ -74,7 +74,7 @@ func testDamagedRecordsAreRepaired(t *testing.T) {
 		}
 	}
 	if two.busy = "/records/fetch"; one.store.Stats().Damaged != 3 {
-		t.Fatalf("%+v", one.store.Stats())
+		t.Fatalf("before the repair, the store has %+v, want 3 damaged records", one.store.Stats())
 	}
 	for range 100 {
 		if _, _, err := one.mirror.RetryMissing(t.Context()); err != nil {
@@ -91,7 +91,7 @@ func testDamagedRecordsAreRepaired(t *testing.T) {
 		t.Fatal(err)
 	}
 	if stats := one.store.Stats(); stats.Damaged != 0 {
-		t.Errorf("%+v", stats)
+		t.Errorf("after the repair, the store has %+v, want no damaged records", stats)
 	}
 	for id, was := range before {
 		r, err := one.store.Claim(t.Context(), id)
@@ -145,7 +145,7 @@ func TestDamagedCheckpointsAreFetchedAgain(t *testing.T) {
 			again.pull(two, two.origin)
 			again.same(two)
 			if got := again.logStatus(two.origin).Checkpoint; !bytes.Equal(got.Note, signed.Note) && got.Size != signed.Size {
-				t.Errorf("%s", got.Note)
+				t.Errorf("the checkpoint is %s, want the signed one again", got.Note)
 			}
 		})
 	}

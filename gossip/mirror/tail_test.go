@@ -123,6 +123,6 @@ func testASilentPeerIsLate(t *testing.T) {
 	one.stall = "/tail"
 	result, err := two.mirror.PullWithin(t.Context(), one.peer, one.origin, 1, time.Millisecond)
 	if result.Outcome != planner.Late {
-		t.Errorf("%+v, %v", result, err)
+		t.Errorf("PullWithin() = %+v, %v, want the outcome Late", result, err)
 	}
 }

@@ -172,7 +172,7 @@ func TestNoOlderCheckpointIsCosigned(t *testing.T) {
 				t.Helper()
 				for _, body := range [][]byte{old, one.request(known)} {
 					if reply, status, _ := n.mirror.AddCheckpoint(t.Context(), body); status != http.StatusConflict || string(reply) != "30" {
-						t.Errorf("%s: %d %q", when, status, reply)
+						t.Errorf("%s: AddCheckpoint() = %d %q, want 409 with the size 30", when, status, reply)
 					}
 				}
 			}
@@ -323,7 +323,7 @@ func (n *node) cosignedBy(others ...*node) {
 			n.t.Fatal(err)
 		}
 		if _, _, err := translog.VerifyCosignature(n.logStatus(n.origin).Checkpoint, signatures(cosigned.Note), v); err != nil {
-			n.t.Errorf("%s: %v", other.domain, err)
+			n.t.Errorf("the cosignature of %s: verifying gives %v, want no error", other.domain, err)
 		}
 	}
 }

@@ -57,7 +57,7 @@ func TestClient(t *testing.T) {
 			_, _ = io.WriteString(w, r.Method+" "+r.URL.String()+" "+r.Header.Get("User-Agent"))
 		}, func(t *testing.T, body []byte, err error) {
 			if err != nil || string(body) != "GET https://node2.test:8443/log/heads?since=1 mirnode (node1.test)" {
-				t.Errorf("%q, %v", body, err)
+				t.Errorf("Get() = %q, %v, want the request at the peer's URL, with this node's name", body, err)
 			}
 		}, true},
 		"not found": {func(w http.ResponseWriter, _ *http.Request) {
@@ -66,7 +66,7 @@ func TestClient(t *testing.T) {
 		}, func(t *testing.T, _ []byte, err error) {
 			var status *peers.StatusError
 			if !errors.As(err, &status) || status.Code != 404 || status.Message != "no such?[31m mirror" {
-				t.Errorf("%+v", err)
+				t.Errorf("the error is %+v, want a 404 with a printable message", err)
 			}
 		}, true},
 		"busy": {func(w http.ResponseWriter, _ *http.Request) {
@@ -75,7 +75,7 @@ func TestClient(t *testing.T) {
 		}, func(t *testing.T, _ []byte, err error) {
 			var status *peers.StatusError
 			if !errors.As(err, &status) || status.RetryAfter != 7*time.Second {
-				t.Errorf("%+v", err)
+				t.Errorf("the error is %+v, want a StatusError that asks to wait 7s", err)
 			}
 		}, false},
 		"broken": {func(w http.ResponseWriter, _ *http.Request) {
@@ -84,7 +84,7 @@ func TestClient(t *testing.T) {
 		}, func(t *testing.T, _ []byte, err error) {
 			var status *peers.StatusError
 			if !errors.As(err, &status) || len(status.Body) > 4<<10 || status.Message != "" {
-				t.Errorf("%+v", err)
+				t.Errorf("the error is %+v, want a StatusError with at most 4 KiB of the body and no message", err)
 			}
 		}, false},
 		"moved": {func(w http.ResponseWriter, r *http.Request) {
@@ -92,7 +92,7 @@ func TestClient(t *testing.T) {
 		}, func(t *testing.T, _ []byte, err error) {
 			var status *peers.StatusError
 			if !errors.As(err, &status) || status.Code != 302 {
-				t.Errorf("%+v", err)
+				t.Errorf("the error is %+v, want the 302 itself", err)
 			}
 		}, false},
 		"compressed": {func(w http.ResponseWriter, _ *http.Request) {
@@ -140,7 +140,7 @@ func TestClientFaults(t *testing.T) {
 	client := peers.NewClient(failing{errors.New("dial tcp 10.1.2.3:4: secret")}, r, "node1.test")
 	var unreachable *peers.UnreachableError
 	if _, err := client.Post(t.Context(), peer, "/hint", "application/json", []byte("{}"), 10); !errors.As(err, &unreachable) || unreachable.Domain != "node2.test" {
-		t.Errorf("%v", err)
+		t.Errorf("Post() = %v, want node2.test unreachable", err)
 	}
 	if len(r.errs) != 1 || r.errs[0] == nil || r.sent != 2 {
 		t.Errorf("reported %+v", r)
@@ -156,7 +156,7 @@ func TestClientFaults(t *testing.T) {
 	r = &reports{}
 	client = peers.NewClient(limited{func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "abc\n") }}, r, "node1.test")
 	if body, err := client.Get(t.Context(), peer, "/x", 10); string(body) != "abc\n" || err != nil {
-		t.Errorf("%q, %v", body, err)
+		t.Errorf("Get() = %q, %v, want the whole body", body, err)
 	}
 	if len(r.errs) != 1 || r.errs[0] != nil || r.bytes != 4 {
 		t.Errorf("reported %+v", r)

@@ -65,7 +65,7 @@ func TestVideo(t *testing.T) {
 	} {
 		os.WriteFile("bad", []byte(c[1]), 0o600)
 		if _, err := media.Code(t.Context(), "bad", c[0]); err == nil || !strings.Contains(err.Error(), c[2]) {
-			t.Errorf("%s: %v", c[2], err)
+			t.Errorf("Code() should fail with %q, but gives %v", c[2], err)
 		}
 	}
 	t.Setenv("PATH", "")

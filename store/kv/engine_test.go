@@ -157,7 +157,8 @@ func testBuckets(t *testing.T, open opener) {
 		}
 		b := tx.Bucket(outer).Bucket(inner)
 		if v := b.Get([]byte("key")); !bytes.Equal(v, []byte{1}) || b.Sequence() != 2 || tx.Bucket(outer).Sequence() != 0 {
-			t.Errorf("%v, %d", v, b.Sequence())
+			t.Errorf("the bucket has the value and the sequence %v, %d, want [1] and 2, and no sequence in the outer bucket",
+				v, b.Sequence())
 		}
 		return nil
 	})

@@ -23,7 +23,7 @@ func TestPgBouncer(t *testing.T) {
 	} {
 		_, err := postgres.Open(pg.Pooler(settings), false)
 		if !mentions(err, "pool_mode = session") || errors.Is(err, kv.ErrUnavailable) || pg.Exec(schemas) != "" {
-			t.Errorf("%s: %v", settings, err)
+			t.Errorf("%s: Open() = %v, want a lasting error that asks for pool_mode = session, and no schema", settings, err)
 		}
 	}
 	direct := connect(t, pg, "mirnode").DB("log", 0)
@@ -32,7 +32,7 @@ func TestPgBouncer(t *testing.T) {
 		for range 2 { // the second gets the server's connections that the first has used
 			server, err := postgres.Open(pooler, false)
 			if err != nil {
-				t.Fatalf("%s: %v", settings, err)
+				t.Fatalf("%s: Open() = %v, want no error", settings, err)
 			}
 			mustPut(t, server.DB("log", 0), "a", settings)
 			mustHave(t, server.DB("log", 0), "a", settings)

@@ -130,7 +130,7 @@ func TestBackupsAreNotStandbys(t *testing.T) {
 		started := pg.open() // which waits until it has judged every connection
 		defer started.Close()
 		if err := errors.Join(started.Unsafe(), verdict(running)); err != nil {
-			t.Fatalf("%s: %v", what, err)
+			t.Fatalf("%s: the verdict is %v, want the server to count as safe", what, err)
 		}
 	}
 	for _, mode := range []string{"--wal-method=stream", "--no-slot"} {

@@ -224,7 +224,7 @@ func TestPassfile(t *testing.T) {
 	} {
 		write(text)
 		if _, err := postgres.Open(address, false); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%q: %v", text, err)
+			t.Errorf("the file %q: Open() = %v, want %q", text, err, want)
 		}
 	}
 	write("\ufefflocalhost:*:postgres:guest:first\r\n")

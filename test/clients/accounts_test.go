@@ -154,7 +154,7 @@ func (p *person) send(method, path string, body any) (int, map[string]any) {
 	}
 	var members map[string]any
 	if err := json.NewDecoder(answer.Body).Decode(&members); err != nil {
-		p.t.Fatalf("%s %s: %d, %v", method, path, answer.StatusCode, err)
+		p.t.Fatalf("%s %s = %d, %v, want JSON", method, path, answer.StatusCode, err)
 	}
 	return answer.StatusCode, members
 }
@@ -164,7 +164,7 @@ func (p *person) must(method, path string, body any) map[string]any {
 	p.t.Helper()
 	status, members := p.send(method, path, body)
 	if status >= 300 {
-		p.t.Fatalf("%s %s: %d %v", method, path, status, members)
+		p.t.Fatalf("%s %s = %d %v, want a success", method, path, status, members)
 	}
 	return members
 }

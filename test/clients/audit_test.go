@@ -329,7 +329,7 @@ func TestPrintedWebhook(t *testing.T) {
 	sent, err := shop.home.TestFeed(ctx)
 	c.Must(err)
 	if _, err := fmt.Fscanln(printed, &first, &second); first != "evt_"+sent.ID || second != "feed.test" {
-		t.Errorf("%s %s: %v", first, second, err)
+		t.Errorf("the program prints %s %s (%v), want the event's ID and feed.test", first, second, err)
 	}
 	gone.Store(true)
 	_, err = shop.home.TestFeed(ctx)
@@ -340,7 +340,7 @@ func TestPrintedWebhook(t *testing.T) {
 	}
 	for _, step := range [][]string{{"disabled since", "list"}, {"enabled", "enable", hook.ID}, {"all alerts  ok", "list"}, {"removed", "remove", hook.ID}, {"no webhooks", "list"}} {
 		if out, _ := mirAt(t, c, 0, shop.apiKey, "", append([]string{"webhook"}, step[1:]...)...); !strings.Contains(out, step[0]) {
-			t.Errorf("%v: %s", step, out)
+			t.Errorf("%v: the command prints %s, want the first of those texts", step, out)
 		}
 	}
 }

@@ -113,7 +113,7 @@ func (i *issuer) assert(payload, signature string) client.Assertion {
 	var written client.Written
 	body := i.post("/assertions", submission([]byte(payload), signature), http.StatusCreated)
 	if err := json.Unmarshal(body, &written); err != nil || written.Duplicate {
-		i.t.Fatalf("%v %s", err, body)
+		i.t.Fatalf("the answer gives %v %s, want a new assertion", err, body)
 	}
 	return written.Assertion
 }

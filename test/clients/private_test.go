@@ -135,7 +135,7 @@ func TestPrivateEventsStayPrivate(t *testing.T) {
 			if err == nil && !slices.ContainsFunc(peers.Peers, func(p client.Peer) bool {
 				return p.Origin == s.origin && p.ProcessedSize >= home.Log.Size && p.Missing+p.Quarantined == 0
 			}) {
-				err = fmt.Errorf("%+v", peers)
+				err = fmt.Errorf("the peers are %+v, want the home's log wholly processed", peers)
 			}
 			return err
 		})

@@ -86,7 +86,7 @@ func testABlockIsOneNodesOwnDecision(t *testing.T) {
 			}
 			state := words.Read(found, "the node").State
 			if string(state) != want || (state == words.Blocked) != strings.Contains(found.Guidance, "blocked") {
-				return fmt.Errorf("%s: %+v", state, found)
+				return fmt.Errorf("the state is %s with %+v, want %s", state, found, want)
 			}
 			return nil
 		})
@@ -152,7 +152,7 @@ func testABlockIsOneNodesOwnDecision(t *testing.T) {
 	w.Await("the purge is finished", func(ctx context.Context) error {
 		result, err := w.Operator(0).Block(ctx, "spam.example", client.BlockOrder{Reason: "Spam", Purge: true})
 		if err == nil && (result.Purging || result.Removed != 9) {
-			return fmt.Errorf("%+v", *result)
+			return fmt.Errorf("Block() = %+v, want a finished purge of 9 records", *result)
 		}
 		return err
 	})

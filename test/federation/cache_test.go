@@ -59,7 +59,7 @@ func TestBehindACache(t *testing.T) {
 		t.Helper()
 		got, err := q.at(t.Context(), front, headers...)
 		if r.Must(err); got.status != http.StatusOK && got.status != http.StatusNotModified {
-			t.Fatalf("%s: %d %s", q.path, got.status, got.body)
+			t.Fatalf("GET %s = %d %s, want 200 or 304", q.path, got.status, got.body)
 		}
 		return got
 	}

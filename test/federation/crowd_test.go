@@ -206,7 +206,7 @@ func testAFloodDoesNotBuryADenial(t *testing.T) {
 	for _, query := range []string{"domain=", "issuer=", "domain=https://herald.test"} {
 		answer, err := w.Client(0).Do(ctx, client.Request{Path: "/assertions?hash=" + hash + "&" + query})
 		if w.Must(err); answer.Status != http.StatusBadRequest {
-			t.Errorf("%s: %d %s", query, answer.Status, answer.Body)
+			t.Errorf("%s: the answer is %d %s, want 400", query, answer.Status, answer.Body)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func testAnErasureRequestTravels(t *testing.T) {
 				got += " " + peer.State
 			}
 			if got != want {
-				return fmt.Errorf("%+v", s)
+				return fmt.Errorf("the request is %+v, want %v", s, want)
 			}
 			return nil
 		})

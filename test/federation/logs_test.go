@@ -41,12 +41,12 @@ func (w *world) inStep(ctx context.Context, i int) error {
 	}
 	for _, l := range status.Logs {
 		if l.Processed != l.Size || l.Quarantined+l.Missing+l.Refused+l.GivenUp > 0 || l.Frozen != "" {
-			err = errors.Join(err, fmt.Errorf("%s: %+v", w.Node(i).Name, l))
+			err = errors.Join(err, fmt.Errorf("%s has the log %+v, want it wholly processed", w.Node(i).Name, l))
 		}
 	}
 	for _, p := range status.Peers {
 		if p.LagEntries > 0 || p.Frozen != "" {
-			err = errors.Join(err, fmt.Errorf("%s: %+v", w.Node(i).Name, p))
+			err = errors.Join(err, fmt.Errorf("%s has the peer %+v, want no lag and no fork", w.Node(i).Name, p))
 		}
 	}
 	return err
@@ -135,7 +135,7 @@ func (w *world) wantReceipts(i int, promised []kept) {
 		entry, checkpoint, err := receipt.Verify(verifier)
 		switch {
 		case err != nil:
-			w.t.Errorf("%s: %v", k.claim.ID(), err)
+			w.t.Errorf("the receipt of %s: it gives %v, want no error", k.claim.ID(), err)
 		case entry.Record != k.claim.RecordHash() || receipt.Index != k.index || k.origin != w.origin(i).String():
 			w.t.Errorf("%s: the receipt is about record %x at %d, the answer about %d of %s",
 				k.claim.ID(), entry.Record, receipt.Index, k.index, k.origin)

@@ -39,7 +39,7 @@ func (s *soak) seeCheckpoint(note []byte) {
 	s.Must(err)
 	c, err := translog.ParseCheckpoint(note, v)
 	if err != nil {
-		s.t.Errorf("%v: %s", err, note)
+		s.t.Errorf("ParseCheckpoint() fails with %v: %s, want a valid checkpoint", err, note)
 		return
 	}
 	sizes := s.checkpoints[c.Origin]

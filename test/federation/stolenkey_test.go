@@ -63,7 +63,7 @@ func testARevokedKeyIsStoppedEverywhere(t *testing.T) {
 			}
 			if old := facts[revocation.Fingerprint]; !old.RevokedAt.Equal(again.Logs[0].IngestedAt) ||
 				len(old.Compromises) != 1 || !old.Compromises[0].Linked || len(facts[link.Fingerprint].Continues) != 1 {
-				return fmt.Errorf("%+v", report.KeyFacts)
+				return fmt.Errorf("the key facts are %+v, want the revocation, the linked notice and the link", report.KeyFacts)
 			}
 			return nil
 		})
@@ -73,7 +73,7 @@ func testARevokedKeyIsStoppedEverywhere(t *testing.T) {
 		}
 		verdict, err := w.Client(i).Verify(t.Context(), forged.Raw(), client.VerifyOptions{})
 		if err != nil || verdict.Code != protocol.KeyNotFound || !verdict.KeyRevoked {
-			t.Errorf("%s: %+v, %v", w.Node(i).Name, verdict, err)
+			t.Errorf("%s: Verify() = %+v, %v, want KEY_NOT_FOUND for a revoked key", w.Node(i).Name, verdict, err)
 		}
 		page, err := w.Client(i).Declarations(t.Context(), protocol.KindKeyRevocation, shop.domain, "")
 		if err != nil || len(page.Declarations) != 1 || page.Declarations[0].Body != string(revocation.Raw()) {

@@ -131,7 +131,7 @@ func membersOf(ctx context.Context, node *client.Client, path string) (map[strin
 	}
 	var body any
 	if err := json.Unmarshal(answer.Body, &body); err != nil || answer.Status != http.StatusOK {
-		return nil, fmt.Errorf("%s: %d %s", path, answer.Status, answer.Body)
+		return nil, fmt.Errorf("GET %s = %d %s, want 200 with JSON", path, answer.Status, answer.Body)
 	}
 	members := make(map[string]string)
 	flatten(members, "", body)

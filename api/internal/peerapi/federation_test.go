@@ -16,7 +16,7 @@ func FuzzParseHints(f *testing.F) {
 			return
 		}
 		if len(hints) > 64 || len(from) > 253 || from != strings.ToLower(from) {
-			t.Errorf("%q %d", from, len(hints))
+			t.Errorf("the hints are from %q and number %d, want at most 64 from a domain in lower case", from, len(hints))
 		}
 	})
 }

@@ -201,7 +201,7 @@ func TestTTLWithTopBitIsZero(t *testing.T) {
 	})
 	answer, err := client(t, dnsclient.Options{Resolvers: []string{resolver}}).TXT(t.Context(), "x.example")
 	if err != nil || !answer.HasTTL || answer.TTL != 0 {
-		t.Errorf("%+v, %v", answer, err)
+		t.Errorf("TXT() = %+v, %v, want a TTL of 0", answer, err)
 	}
 }
 
@@ -233,7 +233,7 @@ func TestOneFamilyFails(t *testing.T) {
 				return
 			}
 			if err != nil || len(answer.Addresses) != 1 || answer.Addresses[0].String() != c.want {
-				t.Errorf("%+v, %v", answer, err)
+				t.Errorf("the answer is %+v, %v, want only %s", answer, err, c.want)
 			}
 		})
 	}
@@ -267,7 +267,7 @@ func TestLostDatagrams(t *testing.T) {
 	})
 	answer, err := client(t, dnsclient.Options{Resolvers: []string{resolver}}).TXT(t.Context(), "x.example")
 	if err != nil || !slices.Equal(answer.TXT, []string{"good"}) {
-		t.Errorf("%+v, %v", answer, err)
+		t.Errorf("TXT() = %+v, %v, want the record despite the lost datagrams", answer, err)
 	}
 }
 
@@ -350,7 +350,7 @@ func TestResolverNotation(t *testing.T) {
 	for _, good := range []string{"udp://127.0.0.1:53", "127.0.0.1", "127.0.0.1:5353", "::1", "udp://[::1]:53",
 		"fe80::1%eth0", "[fe80::1%eth0]:53", "udp://[fe80::1%eth0]:53", "udp://[fe80::1%25eth0]:53", "[::1]:53", "tcp://192.0.2.1", "tls://192.0.2.1:853#dns.example", "tls://192.0.2.1"} {
 		if _, err := dnsclient.New(dnsclient.Options{Resolvers: []string{good}}); err != nil {
-			t.Errorf("%s: %v", good, err)
+			t.Errorf("New() with the resolver %s fails with %v, want no error", good, err)
 		}
 	}
 	for _, bad := range []string{"", "dns.example", "udp://dns.example:53", "https://192.0.2.1", "udp://127.0.0.1:0", "udp://127.0.0.1:70000",

@@ -73,7 +73,7 @@ func fetch(t *testing.T, method, url string) []byte {
 	defer answer.Body.Close()
 	body, err := io.ReadAll(answer.Body)
 	if err != nil {
-		t.Fatalf("%s %s: %v", method, url, err)
+		t.Fatalf("reading the answer to %s %s fails with %v, want its body", method, url, err)
 	}
 	return body
 }

@@ -109,7 +109,7 @@ func TestKeyFormats(t *testing.T) {
 		"indented":                      "  " + strings.ReplaceAll(clean, "\n", "\n  "),
 	} {
 		if got, err := pemfile.ReadPrivateKey(write(t, content)); err != nil || !got.Equal(key) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ReadPrivateKey() gives %v or another key, want the same key", name, err)
 		}
 	}
 	line, err := ssh.NewPublicKey(public)

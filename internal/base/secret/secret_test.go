@@ -58,7 +58,7 @@ func TestBlankURLs(t *testing.T) {
 		"postgres://mir@db.test:5432/mir?passfile=/etc/pgpass b": "postgres://mir@db.test:5432/mir?passfile=/etc/pgpass b",
 	} {
 		if got := secret.Blank(text); got != want {
-			t.Errorf("%s: %s", text, got)
+			t.Errorf("Blank(%s) = %s, want %s", text, got, want)
 		}
 	}
 }

@@ -84,7 +84,7 @@ func TestMediaTypeIsOne(t *testing.T) {
 		name, newest := rapid.String().Draw(t, "name"), rapid.SliceOfN(rapid.Byte(), 0, 600).Draw(t, "head")
 		m := protocol.AssertionMetadata{ArtifactMimeType: mediatype.Of(name, newest)}
 		if err := m.Check(); err != nil {
-			t.Fatalf("%q: %v", m.ArtifactMimeType, err)
+			t.Fatalf("the media type %q: Check() = %v, want no error", m.ArtifactMimeType, err)
 		}
 	})
 }
@@ -100,7 +100,7 @@ func TestPlainName(t *testing.T) {
 		}
 		m := protocol.AssertionMetadata{OriginalFilename: plainName(name, protocol.MaxFilename), DisplayName: plainName(name, protocol.MaxDisplayName)}
 		if err := m.Check(); err != nil || !utf8.ValidString(m.DisplayName) || m.DisplayName == "" {
-			t.Fatalf("%q: %v", name, err)
+			t.Fatalf("the name %q: Check() = %v, want a valid name that is not empty", name, err)
 		}
 	})
 	if got, want := plainName(strings.Repeat("x", 300)+".jpeg", 255), ".jpeg"; !strings.HasSuffix(got, want) || len([]rune(got)) != 255 {
@@ -112,10 +112,10 @@ func TestPlainName(t *testing.T) {
 func TestHashingShowsProgress(t *testing.T) {
 	c := &countedInput{name: "film\x1b.mov", done: 1e9, whole: 4e9}
 	if line := c.progress(2); line != `hashing film\u001b.mov: 25 % of 4000 MB, 500 MB/s, 6s left` {
-		t.Errorf("%q", line)
+		t.Errorf("progress() = %q, want the share, the speed and the time left", line)
 	}
 	c.whole = 0
 	if line := c.progress(2); line != `hashing film\u001b.mov: 1000 MB, 500 MB/s` {
-		t.Errorf("%q", line)
+		t.Errorf("progress() = %q, want the amount and the speed", line)
 	}
 }

@@ -71,7 +71,7 @@ func shownAt80(t interface {
 	var a client.Assertion
 	body := `{"type":"ISSUED_BY","issuer":{"home":"home.test"},"contextSigned":true,"createdAt":"2026-11-01T00:00:00Z"}`
 	if err := json.Unmarshal([]byte(body), &a); err != nil {
-		t.Fatalf("%v", err)
+		t.Fatalf("decoding the answer gives %v, want JSON", err)
 	}
 	a.ID = "assertion_" + strings.Repeat("0", 64)
 	a.Context, a.Issuer.Name, a.Scope = context, name, context
@@ -81,7 +81,7 @@ func shownAt80(t interface {
 	page := cli.NewPage(&out)
 	describe(page, &a, "node:1")
 	if err := page.Print(); err != nil {
-		t.Fatalf("%v", err)
+		t.Fatalf("Print() = %v, want no error", err)
 	}
 	labels := map[string]bool{"name": true, "ended": true, "since": true, "issuer": true, "key": true, "scope": true, "context": true, "title": true, "file": true, "tags": true, "id": true}
 	seen := map[string]bool{}

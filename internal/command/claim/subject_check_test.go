@@ -21,7 +21,7 @@ func TestListedIDs(t *testing.T) {
 		"cn=anna,ou=people", "Doe, Jane", "ann@example.org", "Köln", "می\u200cخواهم", "👩\u200d💻", "+41 44 668 18 00", "7e12",
 	} {
 		if err := CheckListedID(id); err != nil {
-			t.Errorf("%q: %v", id, err)
+			t.Errorf("CheckListedID(%q) = %v, want no error", id, err)
 		}
 	}
 }

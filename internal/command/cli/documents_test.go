@@ -54,7 +54,7 @@ func TestDocumentsBoundsADocument(t *testing.T) {
 		t.Fatalf("%v, %d documents", err, len(block))
 	}
 	if next, err := documents.Block(1); err != nil || string(next[0].Text) != "{}" || next[0].Number != 3 {
-		t.Errorf("%v, %v", next, err)
+		t.Errorf("Block() = %v, %v, want the document on line 3", next, err)
 	}
 }
 

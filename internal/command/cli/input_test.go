@@ -43,7 +43,7 @@ func TestByteOrderMark(t *testing.T) {
 
 func TestUnixLines(t *testing.T) {
 	if got := UnixLines("a\r\nb\rc\n\r\nd"); got != "a\nb\nc\n\nd" {
-		t.Errorf("%q", got)
+		t.Errorf("UnixLines() = %q, want a line feed for each line break", got)
 	}
 	for value, want := range map[string]string{"a\r\nb\r": "a\nb", "\ufeffa b": "a b", " a\n": " a\n"} {
 		if got := FlagText(value); got != want {
@@ -54,7 +54,7 @@ func TestUnixLines(t *testing.T) {
 
 func TestInterruptibleEndsWithItsContext(t *testing.T) {
 	if data, err := io.ReadAll(interruptible(t.Context(), strings.NewReader("all of it"))); err != nil || string(data) != "all of it" {
-		t.Errorf("%q, %v", data, err)
+		t.Errorf("reading gives %q, %v, want all of the text", data, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	never, w := io.Pipe()
@@ -62,6 +62,6 @@ func TestInterruptibleEndsWithItsContext(t *testing.T) {
 	in := interruptible(ctx, never)
 	cancel()
 	if _, err := io.ReadAll(in); !errors.Is(err, ErrInterrupted) {
-		t.Errorf("%v", err)
+		t.Errorf("reading gives %v, want ErrInterrupted", err)
 	}
 }

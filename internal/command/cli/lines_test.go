@@ -60,7 +60,7 @@ func TestProcessLinesAnswersWhileTheInputWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 		if answer, err := answers.ReadString('\n'); err != nil || answer != fmt.Sprintf("%d \"%d\"\n", i+1, i) {
-			t.Fatalf("%q, %v", answer, err)
+			t.Fatalf("the answer is %q, %v, want that of line %d", answer, err, i+1)
 		}
 	}
 	question.Close()

@@ -73,15 +73,15 @@ func TestWalkTellsWhichStepFailed(t *testing.T) {
 				}
 			}()
 			if err := w.runDemo(t.Context()); err == nil || !strings.Contains(err.Error(), test.failed) {
-				t.Errorf("%v", err)
+				t.Errorf("runDemo() = %v, want an error with %q", err, test.failed)
 			}
 			var report struct{ Walk demoResult }
 			if err := json.Unmarshal(out.Bytes(), &report); err != nil {
-				t.Fatalf("%s: %v", out.Bytes(), err)
+				t.Fatalf("decoding the report %s: %v, want JSON", out.Bytes(), err)
 			}
 			steps := report.Walk.Steps
 			if report.Walk.Passed || len(steps) != test.passed+1 || steps[test.passed].OK || steps[test.passed].Error == "" {
-				t.Errorf("%+v", report.Walk)
+				t.Errorf("the report is %+v, want %d steps that pass, and then one that fails", report.Walk, test.passed)
 			}
 		})
 	}

@@ -39,7 +39,7 @@ func TestURLsOfNodes(t *testing.T) {
 	} {
 		_, err := nodeURL("--node", test.text)
 		if (err != nil) != (test.wrong != "") || err != nil && (!strings.Contains(err.Error(), test.wrong) || strings.Contains(err.Error(), "hunter2")) {
-			t.Errorf("%q: %v", test.text, err)
+			t.Errorf("nodeURL(%q) = %v, want the error %q, without the password", test.text, err, test.wrong)
 		}
 	}
 }

@@ -18,11 +18,11 @@ func TestClosedNetworkIsNamed(t *testing.T) {
 	check := domainCheck{domain: "shop.test", now: time.Now}
 	report := &discovery.Report{Domain: "shop.test", Missing: true}
 	if f := check.closedNetwork(report); len(f) != 1 || !strings.Contains(f[0].Fix, "mir cluster env --dir DIR") {
-		t.Errorf("%+v", f)
+		t.Errorf("closedNetwork() = %+v, want the advice to load the cluster's variables", f)
 	}
 	check.domain = "shop.example.com"
 	if f := check.closedNetwork(report); len(f) != 0 {
-		t.Errorf("%+v", f)
+		t.Errorf("closedNetwork() = %+v, want no finding", f)
 	}
 }
 

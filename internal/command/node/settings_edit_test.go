@@ -31,7 +31,7 @@ func TestAPeerIsAddedToAnyFormOfTheList(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := addToSetting(file, "peers", "domains", "new.test"); err != nil {
-			t.Fatalf("%q: %v", c.peers, err)
+			t.Fatalf("%q: adding the peer gives %v, want no error", c.peers, err)
 		}
 		config, err := node.Load(node.Sources{File: file})
 		text, _ := os.ReadFile(file)
@@ -57,7 +57,7 @@ func TestAPeerIsRemovedFromAnyFormOfTheList(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := removeFromSetting(file, "peers", "domains", "old.test"); err != nil {
-			t.Fatalf("%q: %v", c.peers, err)
+			t.Fatalf("%q: removing the peer gives %v, want no error", c.peers, err)
 		}
 		config, err := node.Load(node.Sources{File: file})
 		text, _ := os.ReadFile(file)

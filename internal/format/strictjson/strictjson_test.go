@@ -135,7 +135,7 @@ func TestParseFlagsBadText(t *testing.T) {
 	} {
 		v, err := strictjson.Parse([]byte(`{"k":`+literal+`,`+literal+`:0}`), limits)
 		if err != nil {
-			t.Errorf("%q: %v", literal, err)
+			t.Errorf("Parse() of %q fails with %v, want the text only flagged", literal, err)
 			continue
 		}
 		if v.Member(0).Value.Bad() != bad || v.Member(1).Name.Bad != bad {

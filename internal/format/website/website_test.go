@@ -63,7 +63,7 @@ func TestLists(t *testing.T) {
 	} {
 		list, err := website.ParseList([]byte(c.document), "", address(t, "https://n.test/list.xml"))
 		if err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: ParseList() = %v, want no error", name, err)
 			continue
 		}
 		got := ""

@@ -78,7 +78,7 @@ func TestAnInterruptedPurgeIsFinishedAtTheNextStart(t *testing.T) {
 
 	// The node stops after the decision and one removal.
 	if result, err := list.Block(ctx, "spam.test", purge, 0); err != nil || !result.Purging {
-		t.Fatalf("%+v, %v", result, err)
+		t.Fatalf("Block() = %+v, %v, want a purge under way", result, err)
 	}
 	_, err = s.RemoveRecords(ctx, []store.Removal{{Seq: 1, Cause: "spam.test", Reason: "purged"}})
 	must(t, err, s.Close())

@@ -267,7 +267,7 @@ func TestAFollowerThatIsPromotedAtOnceSeesNoRestore(t *testing.T) {
 	o.Follower = false
 	leader, err := restore.Open(t.Context(), o)
 	if m.must(err); leader.Review() != nil {
-		t.Errorf("%+v", leader.Review())
+		t.Errorf("Review() = %+v, want none", leader.Review())
 	}
 }
 
@@ -312,7 +312,8 @@ func TestAFloodPushesOutOnlyItsOwnKind(t *testing.T) {
 	m.stop()
 	putBack()
 	if m.start(); !m.Ended(early) || !m.Ended(last) || verdict(m.Journal) != "incomplete" {
-		t.Errorf("%v, %v, %s", m.Ended(early), m.Ended(last), verdict(m.Journal))
+		t.Errorf("the two ends and the verdict are %v, %v, %s, want true, true and incomplete",
+			m.Ended(early), m.Ended(last), verdict(m.Journal))
 	}
 }
 

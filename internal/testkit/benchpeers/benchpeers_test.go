@@ -94,7 +94,7 @@ func TestTheTableVerifiesAndFinds(t *testing.T) {
 		answer := httptest.NewRecorder()
 		server.ServeHTTP(answer, httptest.NewRequest(c.method, c.path, strings.NewReader(c.body)))
 		if answer.Code != c.status || !strings.Contains(answer.Body.String(), c.contains) {
-			t.Errorf("%s %s: %d %s", c.method, c.path, answer.Code, answer.Body)
+			t.Errorf("%s %s = %d %s, want %d with %q", c.method, c.path, answer.Code, answer.Body, c.status, c.contains)
 		}
 	}
 }

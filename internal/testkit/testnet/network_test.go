@@ -128,7 +128,7 @@ func TestDNS(t *testing.T) {
 		for _, network := range []string{"udp", "tcp"} {
 			answer, err := ask(t, n, network, c.name, c.kind)
 			if err != nil {
-				t.Fatalf("%s %s: %v", network, c.name, err)
+				t.Fatalf("asking over %s for %s fails with %v, want an answer", network, c.name, err)
 			}
 			if answer.Rcode != c.rcode || c.count >= 0 && len(answer.Answer) != c.count || !slices.Equal(texts(answer), c.want) {
 				t.Errorf("%s %s: got %v", network, c.name, answer)
@@ -200,11 +200,11 @@ func TestDomainsBelowDomains(t *testing.T) {
 	publish(t, n, "child.up.a.test", testnet.Domain{Texts: map[string][]string{"_x.child.up.a.test": {"own"}}})
 	publish(t, n, "deep.between.a.test", testnet.Domain{})
 	if answer, err := ask(t, n, "udp", "_x.child.up.a.test", dns.TypeTXT); err != nil || !slices.Equal(texts(answer), []string{"own", "above"}) {
-		t.Errorf("%v, %v", answer, err)
+		t.Errorf("DNS answers %v, %v, want the records own and above", answer, err)
 	}
 	for name, want := range map[string]int{"between.a.test": dns.RcodeSuccess, "a.test": dns.RcodeSuccess, "_y.child.up.a.test": dns.RcodeNameError, "other.a.test": dns.RcodeNameError} {
 		if answer, err := ask(t, n, "udp", name, dns.TypeTXT); err != nil || answer.Rcode != want || len(answer.Answer) > 0 {
-			t.Errorf("%s: %v, %v", name, answer, err)
+			t.Errorf("%s: DNS answers %v, %v, want the code %d without records", name, answer, err, want)
 		}
 	}
 }
@@ -267,7 +267,7 @@ func TestCertificates(t *testing.T) {
 		publish(t, n, kind+".a.test", testnet.Domain{Certificate: kind})
 		_, _, err := get(t, client, "https://"+kind+".a.test/")
 		if fault := new(tls.CertificateVerificationError); !errors.As(err, &fault) {
-			t.Errorf("%s: %v", kind, err)
+			t.Errorf("%s: the request gives %v, want a fault of the certificate", kind, err)
 		}
 	}
 }
@@ -281,7 +281,7 @@ func TestAuthorityIsLimitedToItsNames(t *testing.T) {
 		_, _, err := get(t, client, "https://"+host+"/")
 		fault := new(tls.CertificateVerificationError)
 		if refused := errors.As(err, &fault); refused == good || good && err != nil {
-			t.Errorf("%s: %v", host, err)
+			t.Errorf("%s: the request gives %v, want success: %t", host, err, good)
 		}
 	}
 }
@@ -310,7 +310,7 @@ func TestDelayedAnswersAreLimited(t *testing.T) {
 		}
 		// its answer means that the questions before were read
 		if answer, err := ask(t, n, "udp", "quick.a.test", dns.TypeA); err != nil || len(answer.Answer) != 1 {
-			t.Fatalf("%v, %v", answer, err)
+			t.Fatalf("DNS answers %v, %v, want one address", answer, err)
 		}
 	}
 	if more := runtime.NumGoroutine() - before; more > 1000 || more < 100 {
@@ -323,7 +323,7 @@ func TestHandleAndPlain(t *testing.T) {
 	publish(t, n, "peer.a.test", testnet.Domain{})
 	n.Handle("peer.a.test", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "here") }))
 	if _, body, err := get(t, browser(t, n), "https://peer.a.test/log"); err != nil || body != "here" {
-		t.Errorf("%q, %v", body, err)
+		t.Errorf("GET gives %q, %v, want the handler's body", body, err)
 	}
 	if _, body, err := get(t, browser(t, n), "http://peer.a.test/log"); err != nil || body != "here" {
 		t.Errorf("in clear text: %q, %v", body, err)
@@ -333,6 +333,6 @@ func TestHandleAndPlain(t *testing.T) {
 	}
 	n.Handle("peer.a.test", nil)
 	if answer, _, err := get(t, browser(t, n), "https://peer.a.test/log"); err != nil || answer.StatusCode != http.StatusNotFound {
-		t.Errorf("%v, %v", answer, err)
+		t.Errorf("GET gives %v, %v, want 404", answer, err)
 	}
 }

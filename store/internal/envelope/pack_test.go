@@ -160,7 +160,7 @@ func TestEveryClaimReadsExactlyAsItWasWritten(t *testing.T) {
 		document := "{" + space() + strings.Join(members, space()+","+space()) + space() + "}"
 		claim, err := protocol.ParseClaim([]byte(document))
 		if err != nil {
-			t.Fatalf("%s: %v", document, err)
+			t.Fatalf("parsing the claim %s: %v, want no error", document, err)
 		}
 		encoded := roundTrip(t, claim, &r)
 		if escaped >= len(values) && (!isPacked(encoded) || len(encoded)-headerBytes > len(document)-leastSaved) {

@@ -13,7 +13,7 @@ func TestSortKeysKeepTimeAndSequence(t *testing.T) {
 	for _, at := range []time.Time{at, at.AddDate(-2026, 0, 0), at.AddDate(7973, 0, 0)} {
 		p := indexkey.At(at, 77)
 		if p.Seq() != 77 || !p.Time().Equal(at) {
-			t.Errorf("%s: %s, %d", at, p.Time(), p.Seq())
+			t.Errorf("the key of %s has %s and %d, want that time and the sequence 77", at, p.Time(), p.Seq())
 		}
 		newer := []indexkey.Sort{indexkey.At(at, 78), indexkey.At(at.Add(1), 1), indexkey.At(at.Add(256), 1), indexkey.At(at.Add(time.Second), 1)}
 		for _, q := range newer {
