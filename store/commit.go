@@ -101,7 +101,7 @@ func (s *Store) write(b *batch) error {
 		return s.failed(err)
 	}
 	if t.seq > s.lastSeq { // a full database may still change a value in place, which proves nothing
-		s.fault.commits.note(nil)
+		s.fault.commits.noteCommit(nil)
 	}
 	// The transaction is on disk, and nobody has seen what it wrote.
 	s.lastSeq = t.seq
@@ -128,10 +128,10 @@ func (s *Store) failed(err error) error {
 	case damaged, outdated, errors.Is(err, ErrIndexing), errors.Is(err, ErrReadOnly): // it was not tried
 		return err
 	case errors.Is(err, kv.ErrUnavailable): // a server may be back for the next commit
-		s.fault.commits.note(err)
+		s.fault.commits.noteCommit(err)
 		return err
 	case s.db.Healthy() == nil: // a damaged file is not probed
-		s.fault.commits.note(err)
+		s.fault.commits.noteCommit(err)
 		s.fault.set(faultWrite, err, s.logger)
 	}
 	return s.writable()

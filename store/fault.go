@@ -128,7 +128,7 @@ func (s *Store) probe() {
 	if readOnly && err == nil {
 		err = s.resync()
 	}
-	s.fault.commits.note(err)
+	s.fault.commits.noteProbe(err)
 	if readOnly {
 		s.fault.set(faultWrite, err, s.logger)
 	}

@@ -11,6 +11,13 @@ import (
 // It is longer than a takeover or a database's restart needs.
 const stallAfter = 30 * time.Second
 
+// A fault can spare the probe and yet fail every commit. The store reports that once so many commits have failed
+// although a probe had just succeeded, and until relapseShownFor after the latest of them.
+const (
+	minRelapses     = 2
+	relapseShownFor = 2 * time.Minute
+)
+
 var errHangs = errors.New("a write has been waiting for over 30 seconds")
 
 // StalledError means that no write has succeeded in the 30 seconds since a commit of the log failed or began to
@@ -31,6 +38,15 @@ type stopwatch struct {
 	began   time.Time // of the commit under way; zero if there is none
 	failing time.Time // when the first commit began that has failed since the last success
 	failure error     // of the latest commit or probe; nil unless failing is set
+
+	streak streak
+}
+
+// streak describes the commits that have failed since the last one that succeeded. Probes do not end it.
+type streak struct {
+	first, latest time.Time
+	cause         error // of the latest
+	relapses      int   // the failures that have followed a successful probe
 }
 
 // begin notes that the committer starts on a transaction.
@@ -47,10 +63,36 @@ func (w *stopwatch) idle() {
 	w.began = time.Time{}
 }
 
-// note records the failure of a write, or for nil the success of a write that needed room.
-func (w *stopwatch) note(failure error) {
+// noteCommit records the failure of a commit, or for nil the success of one that needed room.
+func (w *stopwatch) noteCommit(failure error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if failure == nil {
+		w.streak = streak{}
+	} else {
+		w.streak.add(failure, w.failure == nil)
+	}
+	w.note(failure)
+}
+
+func (s *streak) add(failure error, seemedWell bool) {
+	if seemedWell && s.cause != nil {
+		s.relapses++
+	}
+	s.cause = failure
+	s.latest = time.Now()
+	s.first = cmp.Or(s.first, s.latest)
+}
+
+// noteProbe records the result of a probe.
+func (w *stopwatch) noteProbe(failure error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.note(failure)
+}
+
+// note starts or ends the count. The caller holds mu.
+func (w *stopwatch) note(failure error) {
 	w.failure = failure
 	if failure == nil {
 		w.failing = time.Time{}
@@ -74,4 +116,17 @@ func (w *stopwatch) stalled() error {
 		return nil
 	}
 	return &StalledError{Cause: cmp.Or(w.failure, errHangs)}
+}
+
+// relapsing returns a *StalledError if commits have kept failing for 30 seconds although probes succeed, and
+// otherwise nil. Commits must still be tried then, because only their success can show that the fault has ended.
+func (w *stopwatch) relapsing() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := &w.streak
+	hasLasted := s.relapses >= minRelapses && s.latest.Sub(s.first) >= stallAfter
+	if !hasLasted || time.Since(s.latest) >= relapseShownFor {
+		return nil
+	}
+	return &StalledError{Cause: s.cause}
 }

@@ -185,3 +185,31 @@ func TestNoProbeEndsARefusal(t *testing.T) {
 		s.after(5*time.Second, "ready")
 	})
 }
+
+// A trigger in the database, for example, can refuse claims and let the probe through.
+func TestCommitsThatFailAlthoughProbesSucceedStallTheStore(t *testing.T) {
+	for _, failure := range []error{syscall.EIO, ofServer("refused by a trigger")} {
+		t.Run(failure.Error(), func(t *testing.T) {
+			withFaultyStore(t, func(s *faultyStore) {
+				failOnce := func() {
+					s.set(failWith(failure))
+					if err := s.append(2); !errors.Is(err, failure) {
+						s.t.Errorf("AppendClaim() = %v, want it tried, and refused with %v", err, failure)
+					}
+					s.set(letThrough)
+				}
+				for _, want := range []string{"ready", "ready", "ready", "stalled", "stalled"} {
+					failOnce()
+					s.after(10*time.Second, want)
+				}
+				s.after(2*time.Minute, "ready") // without traffic, nothing shows that the fault lasts
+				failOnce()
+				s.after(10*time.Second, "stalled")
+				if err := s.append(2); err != nil {
+					s.t.Errorf("after the fault, AppendClaim() = %v, want nil", err)
+				}
+				s.after(0, "ready")
+			})
+		})
+	}
+}
