@@ -122,6 +122,28 @@ func (w *readers) sendTestEvent(t *testing.T) {
 	must(t, w.api.Audit.Sync(t.Context()))
 }
 
+// isBrokenOff reports whether the rest of an export has no row, and lacks the final line feed.
+func isBrokenOff(rest string) bool {
+	return strings.Count(rest, "\n") == 1 && strings.HasSuffix(rest, "not complete.")
+}
+
+// A proxy may hide that the node has given up on a stalled reader, which usually happens between two pages.
+func TestOnlyAWholeExportEndsWithALineFeed(t *testing.T) {
+	t.Parallel()
+	w := newReaders(t)
+	w.addRows(t)
+	export := w.hold(t, w.streamRequest("export", true))
+	second, _ := export.until(",")
+	last, _ := export.until(",")
+	if rest, ended := export.until(","); !ended || rest != "" || export.aborted {
+		t.Fatalf("after three pages, the export has %.100q (aborted: %t), want its end", rest, export.aborted)
+	}
+	if !strings.HasPrefix(second, "\n") || strings.HasSuffix(second, "\n") || !strings.HasSuffix(last, "\r\n") {
+		t.Errorf("the second page is %.40q…%q and the last ends with %q, want each line feed held back until the next page",
+			second, second[len(second)-4:], last[len(last)-4:])
+	}
+}
+
 func TestStreamsEndWithTheirAccess(t *testing.T) {
 	t.Parallel()
 	byOwner := func(method string, path func(*readers) string, body string) func(*testing.T, *readers) {
@@ -173,7 +195,7 @@ func TestStreamsEndWithTheirAccess(t *testing.T) {
 			if got, ended := follow.until("test"); !ended || strings.TrimSpace(got) != "" {
 				t.Errorf("the access log goes on with %.200q, want it to end", got)
 			}
-			if got, _ := export.until("test"); !export.aborted || got == "" || strings.Contains(got, "\n") {
+			if got, _ := export.until("test"); !export.aborted || !isBrokenOff(got) {
 				t.Errorf("the export goes on with %.200q (aborted: %t), want it to break off within a line", got, export.aborted)
 			}
 		})
@@ -199,7 +221,7 @@ func TestStreamsFollowATeamsIssuers(t *testing.T) {
 		t.Errorf("the stream (ended: %t) has %.300q…, want it to go on with the rows of the new issuer, and without those of the released one",
 			ended, got)
 	}
-	if got, _ := export.until("/feed/keys"); !export.aborted || strings.Contains(got, "\n") {
+	if got, _ := export.until("/feed/keys"); !export.aborted || !isBrokenOff(got) {
 		t.Errorf("the export goes on with %.200q, want it to break off, since it would lack some of the released issuer's rows", got)
 	}
 }

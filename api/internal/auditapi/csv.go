@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/format/strictjson"
 )
 
+// Clients check that an export's last line ends with a number, so the last column must stay one.
 const rowColumns = "sequence,time,node,category,action,outcome,status,request,organisation,issuer,name,domain,key," +
 	"account,peer,client,target,subject,answer,omitted\r\n"
 

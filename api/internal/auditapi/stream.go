@@ -10,7 +10,7 @@ import (
 
 // brokenOff ends an export that is not whole. It lacks the line feed that ends a whole one, so that a client
 // notices even if a proxy hides the broken connection.
-const brokenOff = "The export broke off here, and is not complete."
+const brokenOff = "\nThe export broke off here, and is not complete."
 
 // StreamRows sends all rows, and closes the stream. If it cannot send them all, it breaks the connection.
 //
@@ -26,7 +26,8 @@ func (a *API) StreamRows(s *wire.Stream, r *RowRequest, owners func() (_ []strin
 	if !r.limited {
 		r.Limit = wire.MaxPage
 	}
-	for ; ; piece = piece[:0] {
+	for {
+		carried := len(piece)
 		grown := a.Audit.Grown()
 		page, err := a.Audit.Read(s.Ctx, r.Query)
 		if err == nil {
@@ -41,19 +42,23 @@ func (a *API) StreamRows(s *wire.Stream, r *RowRequest, owners func() (_ []strin
 		hasGained := !containsAll(r.Of, present)
 		if allowed && r.follow && (hasLost || hasGained) {
 			r.Of = present
+			piece = piece[:carried]
 			continue // to read the page again
-		}
-		if !allowed || hasLost || s.Ctx.Err() != nil || !s.Send(piece) {
-			r.breakOff(s)
 		}
 		r.From = page.Next
 		if r.limited {
 			r.Limit -= len(page.Rows)
 		}
-		if r.Limit == 0 {
-			return
+		isLast := r.Limit == 0 || (!page.More && !r.follow)
+		sent := len(piece)
+		if sent > 0 && !isLast && !r.follow {
+			sent-- // the line feed waits for the next page, so that an export never looks whole before it is
 		}
-		if !page.More && (!r.follow || !s.Await(grown, "\n")) {
+		if !allowed || hasLost || s.Ctx.Err() != nil || !s.Send(piece[:sent]) {
+			r.breakOff(s)
+		}
+		piece = append(piece[:0], piece[sent:]...)
+		if isLast || (!page.More && !s.Await(grown, "\n")) {
 			return
 		}
 	}

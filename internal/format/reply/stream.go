@@ -1,6 +1,7 @@
 package reply
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"mime"
 	"net/url"
 	"strings"
+	"unicode"
 )
 
 const (
@@ -45,31 +47,54 @@ func MediaType(r Request, contentType string) error {
 }
 
 // Stream checks the [MediaType] of an answer of any length, and returns the reader for its body.
-// If an export does not end with a line feed, that reader fails with [io.ErrUnexpectedEOF], as it does
-// when the connection breaks. Only NDJSON may be empty, because CSV has a header.
+// If an export does not end with a row and its line feed, that reader fails with [io.ErrUnexpectedEOF],
+// as it does when the connection breaks. Only NDJSON may be empty, because CSV has a header.
 func Stream(r Request, contentType string, body io.Reader) (io.Reader, error) {
 	if err := MediaType(r, contentType); err != nil {
 		return nil, err
 	}
 	if want := askedType(r); want == ndjsonType || want == csvType {
-		return &lines{body: body, whole: want == ndjsonType}, nil
+		return &export{body: body, isCSV: want == csvType}, nil
 	}
 	return body, nil
 }
 
-// lines reads a text that must end with a line feed.
-type lines struct {
+// export reads the rows of the access log, and remembers how they end.
+type export struct {
 	body  io.Reader
-	whole bool // the text may end here
+	isCSV bool
+
+	lines   int
+	last    byte // 0 while nothing has been read
+	visible byte // the last one that is not white space; 0 while there is none
 }
 
-func (l *lines) Read(p []byte) (int, error) {
-	n, err := l.body.Read(p)
+func (e *export) Read(p []byte) (int, error) {
+	n, err := e.body.Read(p)
 	if n > 0 {
-		l.whole = p[n-1] == '\n'
+		e.lines += bytes.Count(p[:n], []byte("\n"))
+		e.last = p[n-1]
 	}
-	if errors.Is(err, io.EOF) && !l.whole {
+	if text := bytes.TrimSpace(p[:n]); len(text) > 0 {
+		e.visible = text[len(text)-1]
+	}
+	if errors.Is(err, io.EOF) && !e.isWhole() {
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err
+}
+
+// isWhole reports whether the export may end here. A proxy's error page, which can follow half of the rows, also ends
+// with a line feed, but not in the way of a row.
+func (e *export) isWhole() bool {
+	switch {
+	case e.last == 0:
+		return !e.isCSV
+	case e.last != '\n':
+		return false
+	case e.isCSV:
+		isHeader := e.lines == 1 && unicode.IsLetter(rune(e.visible))
+		return isHeader || unicode.IsDigit(rune(e.visible))
+	}
+	return e.visible == '}' || e.visible == 0
 }
