@@ -74,7 +74,7 @@ type EventKey struct {
 // WithdrawnEvents is the answer to the withdrawal of an issuer's event keys.
 type WithdrawnEvents struct {
 	IssuerID  string `json:"issuerId" answer:"required"`
-	Withdrawn bool   `json:"withdrawn"`
+	Withdrawn bool   `json:"withdrawn" answer:"required"`
 }
 
 // ExportedEventKeys are the private keys for a domain's events, as PEM. They are secret.

@@ -34,7 +34,7 @@ const (
 // FeedEvent is something that an issuer hears of. It is also the body of a webhook.
 type FeedEvent struct {
 	ID    string    `json:"id" answer:"required"` // the cursor of what follows it
-	Type  string    `json:"type"`
+	Type  string    `json:"type" answer:"required"`
 	Time  time.Time `json:"timestamp"`
 	Alert bool      `json:"alert"` // somebody should look: an unknown key, a claim by one, a dispute, a fork
 	Data  FeedData  `json:"data"`

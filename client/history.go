@@ -31,7 +31,7 @@ type Person struct {
 // History is how much a subject did. It is no score.
 type History struct {
 	Subject string `json:"subject" answer:"required"`
-	Tier    int    `json:"tier"` // 0 to 3, by volume alone
+	Tier    int    `json:"tier" answer:"required"` // 0 to 3, by volume alone
 	Events  uint64 `json:"events"`
 	Days    int    `json:"days"` // whole days from the first event to the last
 	// Linked reports that it has other subjects that the person shares. Then times are whole days.

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/reply"
 	"mirnode/internal/rules/checklist"
 	"mirnode/protocol"
 )
@@ -78,6 +79,7 @@ func (signer *assertionSigner) signAgain() error {
 func (signer *assertionSigner) signedBeforeDomain() (*client.AssertionPage, error) {
 	early := &client.AssertionPage{IssuerID: signer.id.IssuerID, Assertions: []client.Assertion{}}
 	query := url.Values{"limit": {"200"}}
+	used := reply.Cursors{}
 	for {
 		path := "/issuers/" + signer.id.IssuerID + "/assertions?" + query.Encode()
 		page, _, err := cli.Get[client.AssertionPage](signer.home, path)
@@ -93,8 +95,8 @@ func (signer *assertionSigner) signedBeforeDomain() (*client.AssertionPage, erro
 		if page.NextCursor == "" {
 			return early, checkIDs(early.Assertions...)
 		}
-		if page.NextCursor == query.Get("cursor") {
-			return nil, cli.WrongAnswer("its list of assertions does not advance")
+		if err := used.Advance(query.Get("cursor"), page.NextCursor); err != nil {
+			return nil, cli.WrongAnswer("%w", err)
 		}
 		query.Set("cursor", page.NextCursor)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/reply"
 	"mirnode/protocol"
 )
 
@@ -85,6 +86,7 @@ func (m *monitor) askNode(ctx context.Context, node *cli.Client, found *findings
 		return fail(err)
 	}
 	cursor := ""
+	used := reply.Cursors{}
 	for range maxHistoryPages {
 		answer, err := api.DomainKeys(ctx, m.domain, cursor)
 		if err != nil {
@@ -111,8 +113,11 @@ func (m *monitor) askNode(ctx context.Context, node *cli.Client, found *findings
 				Log:  h.Log, Index: h.Index, observation: o, public: o.Key.Public,
 			})
 		}
-		if answer.HistoryNext == "" || answer.HistoryNext == cursor {
+		if answer.HistoryNext == "" {
 			return result
+		}
+		if err := used.Advance(cursor, answer.HistoryNext); err != nil {
+			return fail(cli.WrongAnswer("%w", err))
 		}
 		cursor = answer.HistoryNext
 	}

@@ -30,6 +30,8 @@ var echoes = []struct {
 	{"POST /assertions", "assertion.id", sentAssertion},
 	{"GET /assertions/assertion_*", "assertion.id", segment(2)},
 	{"PATCH /assertions/*", "assertion.id", segment(2)},
+	{"PATCH /assertions/*", "assertion.metadata.displayName", sentText("displayName")},
+	{"PATCH /assertions/*", "assertion.metadata.originalFilename", sentText("originalFilename")},
 	{"POST /assertions/*/revoke", "assertion.id", segment(2)},
 	{"POST /assertions/*/content-code", "assertion.id", segment(2)},
 	{"POST /assertions/*/supersede", "assertion.id", sentAssertion}, // the successor
@@ -46,8 +48,8 @@ var echoes = []struct {
 	{"DELETE /issuers/*/key-requests/*", "removed", segment(4)},
 	{"DELETE /issuers/*/api-keys/*", "revoked", segment(4)},
 
-	{"POST /resolve", "subject", sentSubject},
-	{"POST /links", "subject", sentSubject},
+	{"POST /resolve", "subject", sentText("subject")},
+	{"POST /links", "subject", sentText("subject")},
 	{"GET /links/status", "subject", parameter("subject")},
 	{"DELETE /links/*", "ended", segment(2)},
 	{"POST /webhooks/*/enable", "id", segment(2)},
@@ -132,7 +134,9 @@ func askedRecord(q *question) string {
 // The following functions return "" for a document that they cannot parse, since a newer node may
 // accept it.
 
-func sentSubject(q *question) string { return objectOf(q.body).text("subject") }
+func sentText(member string) func(*question) string {
+	return func(q *question) string { return objectOf(q.body).text(member) }
+}
 
 func sentClaim(q *question) string {
 	claim, err := protocol.ParseClaim(q.body)
