@@ -21,7 +21,7 @@ var (
 	deleted = lazyregexp.New(
 		`(?i)^([(\[<](none|deleted|removed|redacted|blank|empty|leer|not set|unknown|guest)[)\]>]|` +
 			`(deleted|removed|redacted|anonymous|guest)@[a-z.]+\.invalid|'[-–—]+)$`)
-	mask       = lazyregexp.New(`[*＊•]{2}`)
+	mask       = lazyregexp.New(`[*＊∗•●]{2}|^[*＊∗•● ]+$`)
 	padded     = lazyregexp.New(`^[\w+/-]{22,}\*\*$`) // base64, as some log-in services write it
 	exponent   = lazyregexp.New(`^[0-9][.,][0-9]+[Ee][0-9]{1,2}$`)
 	quoted     = lazyregexp.New(`^(["“”„«»].*["“”«»]|'.*')$`)
@@ -62,7 +62,7 @@ func Deleted(id string) bool { return strings.ContainsAny(id, "([<@'") && delete
 // Masked reports whether a text is an ID of which a marketplace has hidden some or all characters, such
 // as a***1. Many users look the same behind such a mask.
 func Masked(id string) bool {
-	return strings.ContainsAny(id, "*＊•") && mask.MatchString(id) && !padded.MatchString(id)
+	return strings.ContainsAny(id, "*＊∗•●") && mask.MatchString(id) && !padded.MatchString(id)
 }
 
 // Damage describes what a spreadsheet or copying has done to an ID, so that it would give another

@@ -26,7 +26,7 @@ func TestKinds(t *testing.T) {
 
 func TestMasked(t *testing.T) {
 	for id, want := range map[string]bool{
-		"********": true, "a***1": true, "j**n@example.org": true, "Li**": true, "•••• 4242": true,
+		"********": true, "a***1": true, "j**n@example.org": true, "Li**": true, "•••• 4242": true, "●●●●": true, "* * * *": true,
 		"4711": false, "*star*": false, "*2470C0C06DEE42FD1618BB99005ADCA2EC9D1E19": false, "q83vEjRWeJCrze8SNFZ4kA**": false,
 	} {
 		if got := userid.Masked(id); got != want {

@@ -69,8 +69,8 @@ func (l *leftOut) print(cmd *cobra.Command) {
 		case eventlist.ReasonContinued:
 			cli.Note(cmd, "Left out %s: %s continues the order above with a further line item.", lines, subject)
 		case eventlist.ReasonGuest:
-			cli.Note(cmd, "Left out %s of guests, who have no ID of their own and would all become one person: %s.",
-				cli.Plural(g.count, "event"), lines)
+			cli.Note(cmd, "Left out %s of guests, or of users whose ID is masked or deleted, because they would all "+
+				"become one person: %s.", cli.Plural(g.count, "event"), lines)
 		case eventlist.ReasonFree:
 			cli.Note(cmd, "Left out %s: %s is an order that cost nothing, and has no time of payment.", lines, subject)
 		case eventlist.ReasonNegative:

@@ -37,7 +37,7 @@ const guest = anyOf(
   "i",
 );
 /** Matches an ID with hidden characters, but not base64 that is padded with asterisks. */
-const masked = /^(?![\w+/-]{22,}\*\*$).*[*＊•]{2}/s;
+const masked = /^(?![\w+/-]{22,}\*\*$)(.*[*＊∗•●]{2}|[*＊∗•● ]+$)/s;
 const damaged = anyOf([
   String.raw`NULL|null|[(<](NULL|null)[)>]|\\N|None|nil|NaN|<NA>|N/A|n/a|undefined|\[object Object\]`,
   String.raw`#\p{Lu}/\p{Lu}|#NV|#[¡¿]?\p{Lu}[\p{Lu}\d/_]*\s?[!?]|#{3,}|Err:\d{3}`,
