@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +17,7 @@ import (
 	"mirnode/internal/base/masterkey"
 	"mirnode/internal/format/recovery"
 	"mirnode/internal/view"
+	"mirnode/node/internal/settings"
 	"mirnode/store"
 	"mirnode/store/kv"
 )
@@ -85,7 +85,7 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	source := p.config.BackupSource()
 	source.Open = p.databases()
 	want := p.config.Expect()
-	if source.Key = p.keyToRescue(); source.Key != nil {
+	if source.Key = p.keysToRescue().Node; source.Key != nil {
 		want.KeyPath, want.SpareKey = "", source.Key
 	}
 	if !withKey {
@@ -96,13 +96,13 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	return p.scrubbedView(ctx, source, want)
 }
 
-// keyToRescue returns the key in memory if a database is missing, because the key's file may have gone with it.
-// Otherwise it returns nil. It looks afresh, so that the node acknowledges nothing after such a backup.
-func (p *parts) keyToRescue() ed25519.PrivateKey {
+// keysToRescue returns the keys in memory if a database is missing, because their files may have gone with it.
+// Otherwise it returns none. It looks afresh, so that the node acknowledges nothing after such a backup.
+func (p *parts) keysToRescue() settings.HeldKeys {
 	if p.checkPaths() == nil {
-		return nil
+		return settings.HeldKeys{}
 	}
-	return p.key
+	return settings.HeldKeys{Node: p.key, Master: cmp.Or(p.accountsKey, p.paths.masterKey.Load())}
 }
 
 func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
@@ -283,7 +283,7 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if len(p.config.Backup.Recipients) == 0 {
 		return write, nil
 	}
-	secrets, err := p.config.PresentSecrets(p.keyToRescue())
+	secrets, err := p.config.PresentSecrets(p.keysToRescue())
 	write = secrets.Before(write)
 	if err == nil {
 		err = p.checkMasterKey()
@@ -301,7 +301,7 @@ func (p *parts) sealSecrets() ([]byte, error) {
 	if recipients == nil {
 		return nil, cmp.Or(err, errors.New("backup.recipients is not set"))
 	}
-	secrets, err := p.config.PresentSecrets(p.keyToRescue())
+	secrets, err := p.config.PresentSecrets(p.keysToRescue())
 	if err := cmp.Or(err, p.checkMasterKey()); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,8 @@ import (
 
 	"mirnode/api"
 	"mirnode/client"
+	"mirnode/internal/base/masterkey"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/view"
 	"mirnode/node/internal/lease"
 	"mirnode/store"
@@ -30,13 +32,29 @@ const checkPathsEvery = 5 * time.Second
 type pathCheck struct {
 	running sync.Mutex
 	missing atomic.Pointer[string] // says which files are not at their paths; nil if all are
+	// masterKey is the key as it was last read. A node without accounts may have one too, for events and webhooks.
+	masterKey atomic.Pointer[masterkey.Key]
 }
 
 func (p *parts) pathJob() view.Job {
 	return view.Job{
 		Failure: "the node's data is missing: run `mir backup DIR` before any restart", Level: slog.LevelError,
-		Step:  view.Every(checkPathsEvery, func(context.Context) error { return p.checkPaths() }),
+		Step: view.Every(checkPathsEvery, func(context.Context) error {
+			p.rememberMasterKey()
+			return p.checkPaths()
+		}),
 		Delay: checkPathsEvery,
+	}
+}
+
+// rememberMasterKey keeps the master key for a backup, in case its file disappears together with the data.
+func (p *parts) rememberMasterKey() {
+	path, err := p.config.MasterKeyFile()
+	if err != nil || secret.Fixed(path) { // a pipe or a variable cannot disappear
+		return
+	}
+	if key, err := masterkey.Read(path, false); err == nil {
+		p.paths.masterKey.Store(key)
 	}
 }
 

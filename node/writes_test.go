@@ -44,7 +44,8 @@ func TestABackupSavesDataThatIsGoneFromItsFolder(t *testing.T) {
 			submit(t, &child{url: n.URL()}, kept)
 			s.run("admin", "account", "invite", "before@shop.test")
 
-			s.must(os.RemoveAll(c.DataDir))
+			_, masterKey := c.KeyPaths()
+			s.must(os.RemoveAll(c.DataDir), os.Remove(masterKey))
 			replace(s, c.DataDir)
 			archive := strings.TrimSpace(s.run("backup", s.dir)) // a warning would spoil the path
 			s.says(archive, "!incomplete", "!damaged")
@@ -69,6 +70,7 @@ func TestABackupSavesDataThatIsGoneFromItsFolder(t *testing.T) {
 			n = network.run(t)
 			defer n.stop()
 			wantClaim("after the restore")
+			s.run("admin", "account", "invite", "after@shop.test") // which needs the master key
 			submit(t, &child{url: n.URL()}, claim(t, "shop.test", 2))
 		})
 	}

@@ -46,6 +46,14 @@ func (k *Key) Includes(other *Key) bool {
 	return false
 }
 
+// Text returns the content of a file from which Read would give this key and its former ones. It is secret.
+func (k *Key) Text() (text []byte) {
+	for ; k != nil; k = k.former {
+		text = fmt.Appendf(text, "%x\n", k.secret)
+	}
+	return text
+}
+
 // Read reads a key file: 64 hex digits a line. A missing one is made if create is set: the caller sets it
 // only if nothing is sealed yet, so that a lost key is never replaced in silence.
 func Read(path string, create bool) (*Key, error) {

@@ -141,7 +141,7 @@ func withSettings(
 	cmd *cobra.Command, folder backup.Folder, write func(io.Writer) error,
 ) (func(io.Writer) error, error) {
 	if len(folder.Recipients) == 0 {
-		return write, nil
+		return write, keysAtRisk(cmd)
 	}
 	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || dataIsMissing(cmd) {
 		if secrets := askSecrets(cmd, folder); secrets != nil {
@@ -159,6 +159,23 @@ func withSettings(
 	}
 	secrets, err := config.BackupSecrets()
 	return secrets.Before(write), err
+}
+
+// keysAtRisk returns an error if the node's data is missing, and a backup without encryption lacks a key whose file
+// may have gone with that data.
+func keysAtRisk(cmd *cobra.Command) error {
+	operator, status, _, err := askStatus(cmd)
+	if err != nil || status.Machine.MissingData == "" {
+		return nil //nolint:nilerr // a stopped node is backed up from its files
+	}
+	if operator.Base.Port() != "" {
+		return errors.New("the node does not send its key over TCP, and the key's file may be gone with the data. " +
+			"Before you stop the node, make sure that you have a copy of node-key.pem and of any master key, such as " +
+			"in the recovery file. Without them, this backup cannot be restored as the same node")
+	}
+	cli.Note(cmd, "warning: only an encrypted backup contains the master key. If the node has one, check that its file "+
+		"still exists before you stop the node.")
+	return nil
 }
 
 func dataIsMissing(cmd *cobra.Command) bool {

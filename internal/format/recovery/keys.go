@@ -42,7 +42,10 @@ func (r *Recovery) AddKeys(nodeKey, masterKey string) (unread error) {
 		}
 	}
 	master, err := textfile.Read(masterKey, textfile.MaxSmall)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) {
+		return unread // r keeps the key that a running node may have supplied
+	}
+	if err != nil {
 		return errors.Join(unread, fmt.Errorf("the master key: %w", err))
 	}
 	r.Keys.Master = master

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirnode/backup"
+	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/secret"
 	"mirnode/internal/format/recovery"
@@ -112,38 +113,43 @@ func (c *Config) KeyPaths() (nodeKey, masterKey string) {
 
 // BackupSecrets returns what an encrypted backup has besides the data: both keys and, if the settings
 // were loaded from a file, the files of Recovery. After an error, the result has what could be read.
-func (c *Config) BackupSecrets() (*recovery.Recovery, error) { return c.secrets(nil) }
+func (c *Config) BackupSecrets() (*recovery.Recovery, error) { return c.secrets(HeldKeys{}) }
 
-func (c *Config) secrets(nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
+func (c *Config) secrets(held HeldKeys) (*recovery.Recovery, error) {
 	if c.sources == nil || secret.Fixed(c.sources.File) {
-		return c.withKeys(nil, c.checkKeyNotLost(), nodeKey)
+		return c.withKeys(nil, c.checkKeyNotLost(), held)
 	}
 	files, err := c.Recovery(c.sources.File)
-	return c.withKeys(files, err, nodeKey)
+	return c.withKeys(files, err, held)
 }
 
 // withKeys adds the keys to files, which may be nil, and its own errors to unread.
-func (c *Config) withKeys(
-	files *recovery.Recovery, unread error, nodeKey ed25519.PrivateKey,
-) (*recovery.Recovery, error) {
+func (c *Config) withKeys(files *recovery.Recovery, unread error, held HeldKeys) (*recovery.Recovery, error) {
 	if files == nil {
 		files = recovery.New(c.Domain)
 	}
-	if nodeKey != nil {
-		files.Keys.Node, _ = pemfile.EncodeKey(nodeKey) // it cannot fail for a key that has signed
+	if held.Node != nil {
+		files.Keys.Node, _ = pemfile.EncodeKey(held.Node) // it cannot fail for a key that has signed
 	}
+	files.Keys.Master = held.Master.Text()
 	return files, errors.Join(unread, files.AddKeys(c.KeyPaths()))
 }
 
+// HeldKeys are the keys in the memory of a node whose files may be gone. Either may be nil.
+type HeldKeys struct {
+	Node   ed25519.PrivateKey // takes the place of its file
+	Master *masterkey.Key     // is used only if its file is missing
+}
+
 // PresentSecrets is BackupSecrets for the settings as their file has them now, which the next start
-// would use. Unless nodeKey is nil, it takes the place of the key's file.
-func (c Effective) PresentSecrets(nodeKey ed25519.PrivateKey) (*recovery.Recovery, error) {
+// would use.
+func (c Effective) PresentSecrets(held HeldKeys) (*recovery.Recovery, error) {
 	if c.sources == nil {
-		return c.secrets(nodeKey)
+		return c.secrets(held)
 	}
 	present, err := Load(*c.sources)
 	if err != nil { // a restore could not read them either
-		return c.withKeys(nil, err, nodeKey)
+		return c.withKeys(nil, err, held)
 	}
-	return present.secrets(nodeKey)
+	return present.secrets(held)
 }
