@@ -184,6 +184,8 @@ type OwnAddress struct {
 	// that the server cannot reach its own address.
 	Reached bool   `json:"reached"`
 	Error   string `json:"error,omitzero"` // why the last challenge failed
+	// Limited is set if the last challenge got the status 429, which proves nothing.
+	Limited bool `json:"limited,omitzero"`
 }
 
 // LostRecord is a record that a node had accepted before it was restored, and that only its issuer can

@@ -29,6 +29,7 @@ func (p *parts) machine() client.Machine {
 		m.Database, m.Process, m.Leads = true, p.sharing.process, !p.sharing.follows()
 	}
 	p.describeWrites(&m)
+	p.describeResults(&m)
 	return m
 }
 
@@ -71,6 +72,5 @@ func (p *parts) survey() client.Machine {
 	}
 	p.describeRevocations(&m)
 	p.describeRoom(&m)
-	p.describeResults(&m)
 	return m
 }

@@ -78,6 +78,9 @@ func checkAddress(ctx context.Context, config *node.Config, status *client.Statu
 		err = config.ChallengeOwn(ctx, own, status.Node.Log.Key)
 	case own.Error != "":
 		return own.URL + " does not lead to this node", nil
+	case own.Limited:
+		url = own.URL
+		err = sole.ErrLimited
 	default:
 		url = own.URL
 	}

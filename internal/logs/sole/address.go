@@ -105,7 +105,7 @@ func (g *Guard) Address() *client.OwnAddress {
 		return nil
 	}
 	r := g.reachSoFar()
-	address := &client.OwnAddress{URL: g.o.Address, Process: g.id, Reached: r.ever}
+	address := &client.OwnAddress{URL: g.o.Address, Process: g.id, Reached: r.ever, Limited: r.isLimited}
 	if r.fault != nil && (r.isCertain || !r.isLimited) {
 		address.Error = r.fault.Error()
 	}

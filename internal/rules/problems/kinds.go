@@ -122,7 +122,7 @@ var kinds = []kind{
 	{name: WitnessFailing, patience: time.Hour, causes: []string{Database, Resolver}},
 	{name: ProcessDiffers, patience: 30 * time.Minute},
 	{name: Other, patience: briefly},
-	{name: Settings, causes: []string{DataMissing}},
+	{name: Settings, causes: []string{DataMissing, MasterKey}},
 	{name: RecoveryFile},
 }
 

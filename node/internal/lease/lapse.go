@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"time"
 
+	"mirnode/internal/rules/problems"
 	"mirnode/store/kv/postgres"
 )
 
-// ErrNoWrites is wrapped by the errors of Lapsed. A holder whose commits have stalled announces its text, which other
+// ErrNoWrites begins the errors of Lapsed. A holder whose commits have stalled announces its text, which other
 // processes compare.
 var ErrNoWrites = errors.New("the database takes no writes")
 
@@ -24,7 +25,7 @@ func (k *Keeper) Lapsed() error {
 	case postgres.IsReadOnly(fault):
 		return fmt.Errorf("%w, because it is read-only", ErrNoWrites)
 	case postgres.IsLogInRefused(fault):
-		return fmt.Errorf("%w, because the node's log-in has failed", ErrNoWrites)
+		return errors.New(problems.SaysLogInFailed)
 	case k.db.Silent():
 		return fmt.Errorf("%w, because it does not answer", ErrNoWrites)
 	case unsafe != nil:
