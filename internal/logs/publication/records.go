@@ -110,7 +110,7 @@ func (w *Watcher) fetch(ctx context.Context, p peers.Peer, start, end uint64) (i
 			Body, Erased, Withheld json.RawMessage
 		}
 		if json.Unmarshal(text, &line) != nil || len(line.Body)+len(line.Erased)+len(line.Withheld) == 0 {
-			return indexes[i], false, nil
+			return indexes[i], false, nil //nolint:nilerr // a line that cannot be read confirms nothing
 		}
 	}
 	return end, true, nil
