@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"mirnode/backup"
@@ -96,13 +97,19 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	return p.scrubbedView(ctx, source, want)
 }
 
-// keysToRescue returns the keys in memory if a database is missing, because their files may have gone with it.
-// Otherwise it returns none. It looks afresh, so that the node acknowledges nothing after such a backup.
-func (p *parts) keysToRescue() settings.HeldKeys {
-	if p.checkPaths() == nil {
-		return settings.HeldKeys{}
+// keysToRescue returns the keys in memory whose files may be gone: both if a database is missing, and the node's own
+// if that has been deleted from data_dir. It looks afresh, so that a node without its data acknowledges nothing after
+// such a backup.
+func (p *parts) keysToRescue() (held settings.HeldKeys) {
+	if p.checkPaths() != nil {
+		return settings.HeldKeys{Node: p.key, Master: cmp.Or(p.accountsKey, p.paths.masterKey.Load())}
 	}
-	return settings.HeldKeys{Node: p.key, Master: cmp.Or(p.accountsKey, p.paths.masterKey.Load())}
+	if path := p.config.BackupSource().KeyPath; path != "" {
+		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
+			held.Node = p.key
+		}
+	}
+	return held
 }
 
 func (p *parts) writeView(ctx context.Context, data *backup.View, w io.Writer) error {
@@ -194,13 +201,19 @@ func (p *parts) backUpIfDue(ctx context.Context, folder backup.Folder) error {
 	if recent("") || recent(markDamaged) {
 		return nil
 	}
+	// A folder only seems to lack a recent backup while no file descriptor is free to list it.
+	_, err := os.ReadDir(folder.Dir)
+	isUnlisted := errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
+	if isUnlisted && p.now().Sub(p.lastBackup()) < p.config.Backup.Every {
+		return nil
+	}
 	if recent(markIncomplete) {
 		if _, incomplete := p.withSettings(nil); incomplete != nil {
 			p.backupFault.Store(&incomplete) // the node may have restarted since that backup
 			return incomplete
 		}
 	}
-	err := p.saveScheduled(ctx, folder)
+	err = p.saveScheduled(ctx, folder)
 	p.backupFault.Store(&err)
 	return err
 }

@@ -44,7 +44,11 @@ func TestABackupSavesDataThatIsGoneFromItsFolder(t *testing.T) {
 			submit(t, &child{url: n.URL()}, kept)
 			s.run("admin", "account", "invite", "before@shop.test")
 
-			_, masterKey := c.KeyPaths()
+			nodeKey, masterKey := c.KeyPaths()
+			s.must(os.Remove(nodeKey))
+			withoutKeyFile := strings.TrimSpace(s.run("backup", t.TempDir()))
+			s.says(s.run("restore", withoutKeyFile, "--print-key", "node"), "PRIVATE KEY")
+
 			s.must(os.RemoveAll(c.DataDir), os.Remove(masterKey))
 			replace(s, c.DataDir)
 			archive := strings.TrimSpace(s.run("backup", s.dir)) // a warning would spoil the path

@@ -16,6 +16,7 @@ import (
 	"mirnode/client"
 	"mirnode/configs"
 	"mirnode/internal/base/atomicfile"
+	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/recovery"
@@ -134,6 +135,9 @@ func installRecovery(cmd *cobra.Command, r, ofBackup *recovery.Recovery) error {
 // to the status. Otherwise it returns a sentence about the file.
 func checkRecovery(settings string, c *node.Config, status *client.Status) (state string) {
 	path := recoveryPath(settings)
+	if secret.Fixed(path) { // reading a pipe could wait forever
+		return path + " is not a regular file, so it was not checked"
+	}
 	kept, err := readRecovery(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "there is no recovery file; `mir setup --recovery` writes one"
