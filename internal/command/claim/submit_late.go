@@ -48,7 +48,7 @@ func (l *lateClaims) warn(cmd *cobra.Command) {
 			"peers have the claims, and then restore the expiry. The manual has the steps, under "+
 			`"Claims from another registry".`, cli.Plural(l.count, "claim"))
 	default:
-		cli.Note(cmd, "warning: the node has stored %s that will not count, because the key had ended by then. "+
-			"Sign the events again with a key that your domain publishes.", cli.Plural(l.count, "claim"))
+		cli.Note(cmd, "warning: the node has stored %s that will not count, because the key had been reported as "+
+			"stolen or had ended in another way. Sign the claims again with a new key that your domain publishes.", cli.Plural(l.count, "claim"))
 	}
 }

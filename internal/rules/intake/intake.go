@@ -139,7 +139,8 @@ type Item struct {
 	Duplicate bool              // the claim had been stored before
 	Receipt   *translog.Receipt // nil at a node without a local log
 	Salt      []byte            // of a private event's commitment; nil for a public claim
-	// Key is set for a claim that was already known, since its key may have ended after it was verified.
+	// Key is set for a claim that was already known, since its key may have ended after it was verified,
+	// and for a new one whose key has been reported as stolen.
 	Key client.ClaimKey
 	// Warning tells the sender about a likely mistake. The caller may set it for an accepted claim.
 	Warning string
@@ -393,9 +394,21 @@ func (r *request) append(ctx context.Context) (stored int) {
 		item.Record, item.Receipt = result.Record, result.Receipt
 		if result.Err == nil && !result.Duplicate {
 			stored++
+			r.noteTheft(ctx, item)
 		}
 	}
 	return stored
+}
+
+// noteTheft lets the answer to a new claim show that it will not count, if its key has been reported as stolen. The
+// claim is stored by now, so facts that cannot be read are only left out.
+func (r *request) noteTheft(ctx context.Context, item *Item) {
+	if !r.KeyHistory.IsReported(item.Claim.Host(), item.Claim.KeyFingerprint) {
+		return
+	}
+	if facts, err := r.KeyHistory.Claim(ctx, &item.Record); err == nil {
+		item.Key = facts.Key
+	}
 }
 
 // refund leaves duplicates charged: the request that stored the claim first may not have paid for it.

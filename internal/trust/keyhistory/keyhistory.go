@@ -318,3 +318,9 @@ func (h *History) WithdrawnAt(ctx context.Context, domain, fingerprint string) (
 func (h *History) RevokedAt(domain, fingerprint string) time.Time {
 	return h.options.Status.Status(domain, fingerprint).Revoked
 }
+
+// IsReported reports whether a domain has declared a key stolen. It reads only memory, and a nil History knows
+// of no such key.
+func (h *History) IsReported(domain, fingerprint string) bool {
+	return h != nil && !h.options.Status.Status(domain, fingerprint).Stolen.IsZero()
+}
