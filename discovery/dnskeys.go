@@ -116,6 +116,8 @@ type TXTAnswer struct {
 	TTL    time.Duration // of the records or the negative answer, or of the name's CNAME if that is longer
 	// Bare means that the reply had no records, no SOA and no authority, which a lame name server can cause.
 	Bare bool
+	// Notes has the resolver's extended DNS errors (RFC 8914).
+	Notes []string
 }
 
 // TXT queries the TXT records of any name, without the cache. It serves to find keys that were
@@ -127,5 +129,6 @@ func (d *Discoverer) TXT(ctx context.Context, name string) (TXTAnswer, error) {
 	}
 	return TXTAnswer{
 		Values: answer.TXT, Chain: answer.Chain, TTL: max(answer.TTL, answer.AliasTTL), Bare: answer.Bare(),
+		Notes: answer.Notes,
 	}, nil
 }

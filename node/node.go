@@ -53,7 +53,7 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Node, error) {
 	n.stopBegan = new(atomic.Pointer[time.Time])
 	n.crashes = new(crashes.Counter)
 	if err := n.open(ctx); err != nil {
-		return nil, errors.Join(err, n.Close())
+		return nil, errors.Join(n.config.Attribute(err), n.Close())
 	}
 	if err := n.crashes.Start(c.DataDir, n.config.Now()); err != nil {
 		logger.Warn("the start cannot be recorded, so crashes may go unnoticed", "error", err)

@@ -71,7 +71,7 @@ func newVerifyReport(verdict verifier.Verdict, err error) *verifyReport {
 		if e, ok := errors.AsType[*protocol.UnreachableError](err); ok && e.RetryAfter > 0 {
 			r.Hint += fmt.Sprintf(" in %v", e.RetryAfter.Round(time.Second))
 		}
-		r.Hint += "."
+		r.Hint += ". If the key is new, its domain has to publish it first, and a TXT record is enough."
 	}
 	if _, unchecked := errors.AsType[*cli.UncheckedError](err); unchecked {
 		r.Hint = cli.HintLeaveMirror

@@ -191,6 +191,7 @@ func (v *domainVerification) check(deadline time.Time) error {
 			if found.Verified && v.replaced != "" {
 				cli.Note(v.cmd, "%s replaces %s for new assertions.", v.domain, v.replaced)
 			}
+			v.noteResolver(found)
 			return printCheck(v.cmd, found)
 		default:
 			if err := cli.PrintRaw(v.cmd, raw); err != nil || found.Verified {

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"mirnode/client"
+	"mirnode/discovery"
 	"mirnode/internal/command/cli"
+	"mirnode/protocol"
 )
 
 // slowestPropagationPoll is the longest pause between two questions to a domain's name servers.
@@ -40,4 +42,22 @@ func (v *domainVerification) awaitPropagation(task *client.DomainTask, deadline 
 		return cli.ErrInterrupted
 	}
 	return nil
+}
+
+// noteResolver passes on what the user's own choice of resolver says about a domain that the node has not verified.
+// The DNS of a local cluster says there that it knows no real domains.
+func (v *domainVerification) noteResolver(found *client.DomainCheck) {
+	settings, err := cli.DiscoveryConfig(v.cmd)
+	if found.Verified || err != nil || len(settings.Resolvers) == 0 {
+		return
+	}
+	live, err := discovery.New(settings)
+	if err != nil {
+		return
+	}
+	defer live.Close() //nolint:errcheck // nothing was written
+	answer, _ := live.TXT(v.cmd.Context(), protocol.VerifyLabel+v.domain) // a failure has no notes
+	for _, note := range answer.Notes {
+		cli.Note(v.cmd, "The resolver reports: %s", cli.Printable(note))
+	}
 }

@@ -71,7 +71,8 @@ func (c *Config) Check() error {
 		}
 	}
 	_, err = c.Metrics.token()
-	return errors.Join(append(faults, err, c.checkOwned(), c.checkSignedFiles(), c.checkAccountFiles())...)
+	faults = append(faults, err, c.checkOwned(), c.checkSignedFiles(), c.checkAccountFiles())
+	return c.effective().Attribute(errors.Join(faults...))
 }
 
 // Warnings returns what does not prevent a start, but may do harm later.

@@ -69,6 +69,7 @@ type Config struct {
 
 	unexpanded string   // data_dir as written, if its ~ or $ is the name of a folder that has a store
 	sources    *Sources // that Load has read; nil without a file
+	overrides  []override
 	// proxyVariable is the variable that names a proxy in the environment that Load has read, or "".
 	proxyVariable string
 	proxy         httpproxy.Config // from the same environment

@@ -66,13 +66,14 @@ func Load(s Sources) (Config, error) {
 		if err := setting.set(values); err != nil {
 			return c, fmt.Errorf("--%s: %w", setting.Flag(), err)
 		}
+		c.overrides = append(c.overrides, override{setting.Key, "--" + setting.Flag()})
 	}
 	if s.Mirror != nil {
 		if err := c.addMirrored(s.Mirror); err != nil {
 			return c, err
 		}
 	}
-	return c, c.Validate()
+	return c, c.effective().Attribute(c.Validate())
 }
 
 // loadEnviron applies the MIR_* variables. An empty variable counts as not set.
@@ -105,6 +106,7 @@ func (c *Config) loadEnviron(environ, foreign []string) error {
 		if err := settings[i].set(values); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
+		c.overrides = append(c.overrides, override{settings[i].Key, name})
 	}
 	return nil
 }
