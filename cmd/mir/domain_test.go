@@ -172,7 +172,7 @@ func TestDomainCheckOfDocuments(t *testing.T) {
 		{"the private key", cluster.Document{Status: 200, ContentType: "application/json",
 			Body: strings.ReplaceAll(good, protocol.EncodePublicKey(public), base64.RawURLEncoding.EncodeToString(key))}, 1, "reveals a PRIVATE KEY"},
 		{"a check for robots", cluster.Document{Status: 403, ContentType: "text/html", Body: "<p>"}, 3, "answer 404 if there is no document"},
-		{"an outage", cluster.Document{Status: 503, ContentType: "text/plain"}, 3, "fix: repair the web server"},
+		{"an outage", cluster.Document{Status: 503, ContentType: "text/plain"}, 3, "on the website, repair the web server"},
 		{"a key that was cut off", cluster.Document{Status: 200, ContentType: "application/json",
 			Body: strings.ReplaceAll(good, protocol.EncodePublicKey(public), protocol.EncodePublicKey(public)[1:])}, 1, "fix: copy the whole document again"},
 	} {
