@@ -2999,12 +2999,14 @@ var Client = class {
    * @param {{userExternalId: string} | {subject: string}} person
    * @returns {Promise<History>}
    */
-  history(person) {
+  async history(person) {
     const { subject } = (
       /** @type {{subject?: string}} */
       person ?? {}
     );
-    return confirmed(this.request("POST", "/resolve", person), "subject", subject);
+    const request = this.request("POST", "/resolve", person);
+    await confirmed(request, "counts");
+    return confirmed(request, "subject", subject);
   }
   /** Lists the assertions about a file. @param {string} hash @returns {Promise<Lookup>} */
   async lookUp(hash) {
