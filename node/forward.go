@@ -89,7 +89,7 @@ func (p *process) Operator() http.Handler {
 		switch {
 		case p.routes().FollowerServesOperator(r):
 			p.serveAtOnce(w, r, (*api.API).Operator)
-		case r.Method == http.MethodGet && r.URL.Path == "/admin/status":
+		case asksForStatus(r):
 			p.serveStatus(w, r)
 		default:
 			p.serveAtLeader(w, r, (*api.API).Operator, server.OperatorListener)
@@ -114,7 +114,13 @@ func (p *process) EndStreams() {
 
 // receiver serves the requests that other processes forward to this one. It never forwards them again.
 func (p *process) receiver() server.Receiver {
-	operator := func(w http.ResponseWriter, r *http.Request) { p.serveAsLeader(w, r, (*api.API).Operator) }
+	operator := func(w http.ResponseWriter, r *http.Request) {
+		if asksForStatus(r) && p.lease.Epoch() != 0 {
+			p.serveLeaderStatus(w, r)
+		} else {
+			p.serveAsLeader(w, r, (*api.API).Operator)
+		}
+	}
 	public := func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == contactPath && r.Method == http.MethodGet {
 			p.answerCall(w)

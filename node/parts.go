@@ -104,6 +104,7 @@ type parts struct {
 
 	paths    pathCheck
 	surveyed lastknown.Value[client.Machine]
+	overdue  atomic.Int32 // the number of reads of the database for which a status has stopped waiting
 
 	backupFault atomic.Pointer[error]        // of the last scheduled backup
 	scrubbed    atomic.Pointer[client.Scrub] // nil before the first scrub

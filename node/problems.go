@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"time"
 
 	"mirnode/api"
 	"mirnode/client"
@@ -32,10 +33,40 @@ func (p *process) serveStatus(w http.ResponseWriter, r *http.Request) {
 	case p.cannotWrite():
 		p.serveAtOnce(w, r, (*api.API).Operator)
 	case p.lease.Epoch() != 0:
-		p.serveAsLeader(w, r, (*api.API).Operator)
+		p.serveLeaderStatus(w, r)
 	default:
 		p.serveFollowerStatus(w, r)
 	}
+}
+
+// statusPatience is how long a status waits for the database to confirm the leader.
+const statusPatience = time.Second
+
+// serveLeaderStatus is serveAsLeader for the status, which must also answer while the database hangs.
+func (p *process) serveLeaderStatus(w http.ResponseWriter, r *http.Request) {
+	answer := &sharingWriter{ResponseWriter: w, within: shareBeforeWrite}
+	p.serve(answer, r, (*api.API).Operator, func(open *role) error {
+		confirmed := make(chan error, 1)
+		go func() { confirmed <- open.confirmLead() }()
+		select {
+		case err := <-confirmed:
+			if err == nil {
+				answer.parts = open.parts
+			}
+			return err
+		case <-time.After(statusPatience):
+		}
+		open.parts.overdue.Add(1)
+		go func() {
+			<-confirmed
+			open.parts.overdue.Add(-1)
+		}()
+		return nil
+	})
+}
+
+func asksForStatus(r *http.Request) bool {
+	return r.Method == http.MethodGet && r.URL.Path == "/admin/status"
 }
 
 func (p *process) serveFollowerStatus(w http.ResponseWriter, r *http.Request) {

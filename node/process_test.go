@@ -307,6 +307,24 @@ func TestOutagesOfTheDatabaseShow(t *testing.T) {
 	}
 }
 
+func TestALockedDatabaseHoldsUpNoReport(t *testing.T) {
+	t.Parallel()
+	s := sharedOn(t, pgtest.StartSingle(t))
+	s.ready(s.process(0))
+	s.ready(s.process(1))
+	s.pg.Stall("BEGIN; LOCK TABLE mirnode.keys; CREATE TEMP TABLE nothing (n int); COPY nothing FROM STDIN")
+	for i := range 2 {
+		for _, path := range []string{"/metrics", "/admin/status"} {
+			// Prometheus waits for ten seconds, and the database for fifteen.
+			out, err := exec.CommandContext(t.Context(), "curl", "-sSfm10", "--unix-socket", s.operator(i)[len("unix:"):],
+				"http://localhost"+path).CombinedOutput()
+			if err != nil {
+				t.Errorf("at process %d, GET %s = %v: %s, want an answer", i, path, err, out)
+			}
+		}
+	}
+}
+
 func TestFollowerWithAWrongClock(t *testing.T) {
 	s := newShared(t)
 	leader, ahead := s.ready(s.process(0)), s.process(1, "MIR_CLOCK_OFFSET=24h")

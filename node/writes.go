@@ -122,6 +122,8 @@ func (p *parts) describeWrites(m *client.Machine) {
 		m.WriteError = causeOf(stalled)
 	case errors.Is(err, store.ErrReadOnly):
 		m.WriteError = causeOf(err)
+	case p.overdue.Load() > 0:
+		m.WriteError = "the database does not answer"
 	}
 	m.WritesStalled = isStalled
 }

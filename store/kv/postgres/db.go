@@ -29,6 +29,7 @@ type db struct {
 	exists  sync.Map   // paths of buckets that were seen committed
 	written atomic.Int64
 	size    atomic.Int64
+	unsized atomic.Int64 // when the last query for the size failed, in Unix milliseconds
 	closed  atomic.Bool
 }
 
@@ -227,18 +228,24 @@ func (d *db) clearSome(t *tx, reached map[int64][]byte) (done bool, _ error) {
 	return true, d.send(t.conn, &rest)
 }
 
+// sizePause is how long Size asks nothing after a failure. One scrape of the metrics calls it many times.
+const sizePause = 10 * time.Second
+
 // Size is that of the whole table for the log, and 0 for the others. It does not wait for a database that is in
 // trouble, since metrics matter most then, and returns the last known size.
 func (d *db) Size() int64 {
 	if d.name != "log" {
 		return 0
 	}
-	if !d.stalled() && !d.silent.Load() {
+	paused := time.Since(time.UnixMilli(d.unsized.Load())).Abs() < sizePause
+	if !paused && !d.stalled() && !d.silent.Load() {
 		ctx, cancel := context.WithTimeout(d.ctx, time.Second)
 		defer cancel()
 		var size int64
 		if d.views.QueryRow(ctx, "SELECT pg_total_relation_size('keys')").Scan(&size) == nil {
 			d.size.Store(size)
+		} else {
+			d.unsized.Store(time.Now().UnixMilli())
 		}
 	}
 	return d.size.Load()
