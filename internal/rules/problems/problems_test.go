@@ -146,6 +146,9 @@ func TestProblems(t *testing.T) {
 		"a database refuses the log-in": {
 			changes{check("database", false, problems.SaysLogInFailed)}, "database", "the user and the password",
 		},
+		"a database has lost the lease": {
+			changes{check("database", false, problems.SaysNoLease)}, "database", "Insert the row again",
+		},
 		"the address has never led here": {changes{addressFails(false)}, "", ""},
 		"the address no longer leads here": {
 			changes{addressFails(true), cutOff}, "unreachable cut-off", "https://node.test no longer leads to this node",

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"slices"
+	"strings"
 
 	"mirnode/client"
 )
@@ -9,9 +10,11 @@ import (
 // Some checks of /readyz have several findings, which a status tells apart only by these sentences. The node
 // uses the same constants, and earlier releases wrote the same words, so they must not change.
 const (
-	SaysReadOnly       = "the store is read-only"
-	SaysDamaged        = "the store has found damage"
-	SaysLogInFailed    = "the database takes no writes, because the node's log-in has failed"
+	SaysReadOnly    = "the store is read-only"
+	SaysDamaged     = "the store has found damage"
+	SaysLogInFailed = "the database takes no writes, because the node's log-in has failed"
+	SaysNoLease     = "the database takes no writes, because the table lease has lost its row: " +
+		"/manual/guides/run-on-postgresql#the-lease-is-missing"
 	SaysKeyRevoked     = "the node's key has been revoked, so peers no longer accept it: /manual/guides/runbooks#a-stolen-key"
 	SaysPublishInvalid = "a file in the publish setting is invalid, so requests for its mir.json are answered with 503"
 )
@@ -37,7 +40,9 @@ func (f *finder) checks() {
 		}
 		message, overdue := check.Detail, false
 		if m := &f.Machine; m.WriteError != "" && (name == Database || name == ReadOnly) {
-			message += ": " + m.WriteError // /readyz is public, so the check leaves that out
+			if !strings.HasSuffix(message, m.WriteError) {
+				message += ": " + m.WriteError // /readyz is public, so the check leaves that out
+			}
 			overdue = m.WritesStalled
 		}
 		f.note(trouble{Problem: New(name, message, remedy), subject: check.Name, blocks: !check.OK, overdue: overdue})
@@ -60,6 +65,9 @@ func (f *finder) diagnose(check client.Check) (name, remedy string) {
 		if check.Detail == SaysLogInFailed {
 			return Database, "Check the user and the password in store.url or its passfile, and the server's " +
 				"pg_hba.conf. The node reads a passfile again by itself. After changing store.url, restart the node."
+		}
+		if check.Detail == SaysNoLease {
+			return Database, "Insert the row again with the statement on that page. The node then recovers by itself."
 		}
 		return Database, "Check that the database is running, has room and is not read-only. The node then " +
 			"recovers by itself."

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"mirnode/internal/rules/problems"
 	"mirnode/internal/testkit/pgtest"
 	"mirnode/node/internal/lease"
+	"mirnode/store/kv"
 	"mirnode/store/kv/postgres"
 )
 
@@ -19,6 +21,7 @@ var same = postgres.Shared{
 // process is a keeper whose steps the test takes, and what that keeper has heard.
 type process struct {
 	*lease.Keeper
+	db     *postgres.Server
 	closed string
 	heard  []string
 }
@@ -42,7 +45,7 @@ func (w world) connect(name string) *process {
 	db, err := postgres.Open(w.pg.URL(w.schema), false)
 	w.must(err)
 	w.Cleanup(db.Close)
-	p := &process{}
+	p := &process{db: db}
 	p.Keeper = lease.NewKeeper(db, p, lease.Options{Name: "pod:/data", Lock: name, Shared: same, Now: time.Now})
 	return p
 }
@@ -83,6 +86,7 @@ func TestKeeper(t *testing.T) {
 		"a_restarted_leader_does_not_wait":        restart,
 		"only_a_renewal_is_news":                  renewalsAreNews,
 		"a_leader_forgets_what_the_database_lost": rewound,
+		"a_deleted_lease_stops_writes":            deleted,
 		"other_settings_close_the_log":            otherSettings,
 		"a_takeover_begins_when_the_leader_stops": stoppingLeader,
 	} {
@@ -184,6 +188,35 @@ func rewound(w world) {
 	err := leader.Step()
 	if !errors.Is(err, postgres.ErrRewound) || leader.Epoch() != 0 || leader.SawLogOpen(time.Hour) {
 		w.Error(err, leader.Epoch(), leader.SawLogOpen(time.Hour))
+	}
+}
+
+func deleted(w world) {
+	leader, follower := w.join("leader"), w.join("follower")
+	write := func(p *process) error {
+		return p.db.DB("log", p.Epoch()).Update(func(kv.Tx) error { return nil })
+	}
+	w.pg.Exec("DELETE FROM " + w.schema + ".lease")
+	for _, p := range []*process{leader, follower} {
+		for _, err := range []error{p.Step(), write(p), w.connect("new").Join("new")} {
+			if !errors.Is(err, kv.ErrUnavailable) || !strings.Contains(err.Error(), "lease has lost its row") {
+				w.Errorf("without a lease, a step, a write or a start gives %v, want it to name the lease", err)
+			}
+		}
+	}
+	if got := fmt.Sprintf("%v, because %v", lease.ErrNoWrites, leader.db.Unsafe()); got != problems.SaysNoLease {
+		w.Errorf("/readyz would say %q, want %q", got, problems.SaysNoLease)
+	}
+
+	w.pg.Exec("INSERT INTO " + w.schema + ".lease SELECT 0, '{}', 'epoch'") // as the manual says
+	before := leader.Epoch()
+	if err := leader.Step(); !errors.Is(err, postgres.ErrDeposed) {
+		w.Errorf("with a new row, Step() = %v, want the end of the old epoch", err)
+	}
+	w.renew(leader)
+	w.must(errors.Join(follower.Step(), write(leader), write(follower)))
+	if got := leader.Epoch(); got <= before {
+		w.Errorf("Epoch() = %d, want one after %d", got, before)
 	}
 }
 

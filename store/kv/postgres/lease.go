@@ -19,6 +19,9 @@ var ErrDeposed = unavailable(errors.New("this process no longer holds the lease"
 // ErrRewound wraps ErrDeposed: the holder remembers what the database has lost.
 var ErrRewound = fmt.Errorf("%w: the database has lost commits, as after a restore", ErrDeposed)
 
+// errNoLease means that somebody has deleted the lease. No process inserts it again, because a restore may be about to.
+var errNoLease = errors.New("the table lease has lost its row: /manual/guides/run-on-postgresql#the-lease-is-missing")
+
 // Holder is what the holder of the lease tells the other processes.
 type Holder struct {
 	Name     string `json:"name"`     // the same after a restart
@@ -56,9 +59,22 @@ type Lease struct {
 
 // Lease reads the lease.
 func (s *Server) Lease() (l Lease, err error) {
-	err = s.row(s.writes, []any{&l.Holder, &l.Epoch, &l.Until, &l.Live},
+	err = s.leaseRow(s.writes, []any{&l.Holder, &l.Epoch, &l.Until, &l.Live},
 		"SELECT holder, epoch, until, until > now() FROM lease")
 	return l, err
+}
+
+// leaseRow reads the lease's row, and notes for Unsafe whether it exists.
+func (s *Server) leaseRow(from sender, into []any, sql string) error {
+	err := s.row(from, into, sql)
+	if errors.Is(err, pgx.ErrNoRows) {
+		s.leaseless.Store(true)
+		return unavailable(errNoLease)
+	}
+	if err == nil {
+		s.leaseless.Store(false)
+	}
+	return err
 }
 
 // Take begins the next epoch, unless the lease has changed since it was read: then it returns 0. It waits for the
@@ -89,6 +105,7 @@ func (s *Server) Renew(epoch int64, h Holder, lasts time.Duration) error {
 	}
 	if err == nil {
 		s.renewed.Store(&renewed)
+		s.leaseless.Store(false)
 	}
 	return err
 }
@@ -105,7 +122,7 @@ func (s *Server) renewedUntil(epoch int64) time.Time {
 func (s *Server) Holds(epoch int64) error {
 	var l Lease
 	least := s.renewedUntil(epoch)
-	switch err := s.row(s.glances, []any{&l.Epoch, &l.Until}, "SELECT epoch, until FROM lease"); {
+	switch err := s.leaseRow(s.glances, []any{&l.Epoch, &l.Until}, "SELECT epoch, until FROM lease"); {
 	case err != nil:
 		return err
 	case l.Epoch < epoch, l.Epoch == epoch && l.Until.Before(least):

@@ -38,6 +38,7 @@ type Server struct {
 	settled    settledSessions
 	unsafe     atomic.Pointer[error] // see CheckReplication
 	silent     atomic.Bool           // see Silent
+	leaseless  atomic.Bool           // see leaseRow
 	unmarkable atomic.Bool           // see noteUnmarkable
 	doubted    atomic.Int64          // an epoch with a commit whose outcome is not known
 	renewed    atomic.Pointer[Lease] // the epoch and the end of the lease that it renewed last

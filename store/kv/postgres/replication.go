@@ -68,11 +68,14 @@ func withheld(err error) bool {
 	return ok && (strings.HasPrefix(refusal.Code, "42") || refusal.Code == "0A000")
 }
 
-// Unsafe returns why the database could lose a commit or cannot finish one, or nil. Meanwhile nothing is
-// written to the log's DB.
+// Unsafe returns why the database could lose a commit, cannot finish one or has no lease, or nil. Meanwhile
+// nothing is written to the log's DB.
 func (s *Server) Unsafe() error {
 	if why := s.unsafe.Load(); why != nil {
 		return *why
+	}
+	if s.leaseless.Load() {
+		return errNoLease
 	}
 	return nil
 }
