@@ -22,14 +22,21 @@ import (
 const maxMendable = 4 << 10
 
 // mendLoop deals with damaged records as soon as they are found. While some stay damaged, it looks
-// again now and then, because another process may mend them.
+// again now and then, because another process may mend them. On a database, it also looks for deleted rows.
 func (s *Store) mendLoop() {
 	defer s.routines.Done()
-	var again <-chan time.Time
+	var again, look <-chan time.Time
+	if s.options.Shared != nil {
+		look = time.Tick(probesPerLook * s.options.ProbeInterval)
+	}
+	seen := s.newest()
 	for {
 		select {
 		case <-s.quit:
 			return
+		case <-look:
+			seen = s.lookFor(seen)
+			continue
 		case <-s.db.Damage.Found():
 		case <-again:
 		}
@@ -85,7 +92,8 @@ func (s *Store) readable(seq uint64) (whole bool) {
 			return nil
 		}
 		end, err := s.db.ExtentIn(tx)
-		whole = err == nil && seq > end.Seq // only the number that led to it was damaged
+		// Beyond the end, only the number that led here was damaged. Memory knows the end even if the data has lost it.
+		whole = err == nil && seq > max(end.Seq, s.counts.lastSeq.Load())
 		return err
 	})
 	return whole

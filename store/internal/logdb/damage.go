@@ -96,8 +96,12 @@ func (l *File) Noted(err error) error {
 		l.Damage.mu.Lock()
 		l.Damage.noteFinding()
 		l.Damage.mu.Unlock()
-		l.Damage.logger.Error("read-only: log.db is damaged; stop the node and run `mir store compact`, "+
-			"which repairs the file or says that you need a backup", "why", corrupt.Reason)
+		message := "read-only: log.db is damaged; stop the node and run `mir store compact`, " +
+			"which repairs the file or says that you need a backup"
+		if l.shared {
+			message = "read-only: the log in the database is damaged; restore the database from a backup"
+		}
+		l.Damage.logger.Error(message, "why", corrupt.Reason)
 	}
 	return err
 }
