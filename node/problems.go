@@ -58,7 +58,7 @@ func (p *process) serveLeaderStatus(w http.ResponseWriter, r *http.Request) {
 		}
 		open.parts.overdue.Add(1)
 		go func() {
-			_ = <-confirmed // the status has gone out, and the loops log a fault of the database
+			<-confirmed //nolint:errcheck // the status has gone out, and the loops log a fault of the database
 			open.parts.overdue.Add(-1)
 		}()
 		return nil
