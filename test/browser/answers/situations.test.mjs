@@ -53,7 +53,7 @@ test("a fact-checker is heard beside the agency's original", async () => {
 
 test("a withdrawal reaches those who have a copy", async () => {
   wire("assertion", "revoke", says(wire, "withdrawn", "ISSUED_BY"), "--reason", "It was manipulated.");
-  await readersSee("withdrawn-copy.jpg", "wire.test withdrew its claim", "No difference", "It was manipulated.");
+  await readersSee("withdrawn-copy.jpg", "wire.test no longer claims", "No difference", "It was manipulated.");
 });
 
 test("a reworded denial keeps its detail code and its link", async () => {
