@@ -158,6 +158,11 @@ func withSettings(
 		return write, nil
 	}
 	secrets, err := config.BackupSecrets()
+	if errors.Is(err, os.ErrNotExist) { // a running node still has its key
+		if held := askSecrets(cmd, folder); held != nil {
+			return held.Before(write), nil
+		}
+	}
 	return secrets.Before(write), err
 }
 
