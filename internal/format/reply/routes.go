@@ -3,10 +3,12 @@ package reply
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"path"
+	"reflect"
 	"strings"
 
 	"mirnode/protocol"
@@ -30,8 +32,6 @@ var echoes = []struct {
 	{"POST /assertions", "assertion.id", sentAssertion},
 	{"GET /assertions/assertion_*", "assertion.id", segment(2)},
 	{"PATCH /assertions/*", "assertion.id", segment(2)},
-	{"PATCH /assertions/*", "assertion.metadata.displayName", sentText("displayName")},
-	{"PATCH /assertions/*", "assertion.metadata.originalFilename", sentText("originalFilename")},
 	{"POST /assertions/*/revoke", "assertion.id", segment(2)},
 	{"POST /assertions/*/content-code", "assertion.id", segment(2)},
 	{"POST /assertions/*/supersede", "assertion.id", sentAssertion}, // the successor
@@ -48,8 +48,8 @@ var echoes = []struct {
 	{"DELETE /issuers/*/key-requests/*", "removed", segment(4)},
 	{"DELETE /issuers/*/api-keys/*", "revoked", segment(4)},
 
-	{"POST /resolve", "subject", sentText("subject")},
-	{"POST /links", "subject", sentText("subject")},
+	{"POST /resolve", "subject", sentSubject},
+	{"POST /links", "subject", sentSubject},
 	{"GET /links/status", "subject", parameter("subject")},
 	{"DELETE /links/*", "ended", segment(2)},
 	{"POST /webhooks/*/enable", "id", segment(2)},
@@ -73,7 +73,8 @@ var checks = []struct {
 	{"POST /verify", checkVerdict},
 	{"POST /assertions/lookup", checkLookups},
 	{"POST /assertions/batch", checkWrites},
-	{"POST /issuers/*/events/key", checkVisibility},
+	{"PATCH /assertions/*", checkEdit},
+	{"POST /issuers/*/events/key", checkStart},
 	{"POST /admin/peers/*/*", checkPeerOrder},
 }
 
@@ -134,9 +135,7 @@ func askedRecord(q *question) string {
 // The following functions return "" for a document that they cannot parse, since a newer node may
 // accept it.
 
-func sentText(member string) func(*question) string {
-	return func(q *question) string { return objectOf(q.body).text(member) }
-}
+func sentSubject(q *question) string { return objectOf(q.body).text("subject") }
 
 func sentClaim(q *question) string {
 	claim, err := protocol.ParseClaim(q.body)
@@ -229,9 +228,42 @@ func checkWrites(q *question, answer object) error {
 	return nil
 }
 
-// checkVisibility checks the choice between private and public events. Older nodes name none, and
+// checkEdit checks that an assertion has the values that an edit has sent, because a read of the same path gets
+// the same kind of answer.
+func checkEdit(q *question, answer object) error {
+	assertion := objectOf(answer["assertion"])
+	if assertion["withheld"] != nil || answer["withheld"] != nil { // its texts are not shown
+		return nil
+	}
+	metadata := objectOf(assertion["metadata"])
+	for name, sent := range objectOf(q.body) {
+		got := metadata[name]
+		if name == "note" {
+			got = answer[name]
+		}
+		isShown := name != "note" || got != nil
+		if isShown && !reflect.DeepEqual(valueOf(got), valueOf(sent)) {
+			return fmt.Errorf("its %s is not the one that was sent", name)
+		}
+	}
+	return nil
+}
+
+// valueOf decodes a member of an edit. It returns nil for each way of writing that there is none.
+func valueOf(raw json.RawMessage) (value any) {
+	_ = json.Unmarshal(raw, &value) // a missing member stays nil
+	if list, isList := value.([]any); value == "" || (isList && len(list) == 0) {
+		return nil
+	}
+	return value
+}
+
+// checkStart checks that events have a key now, and the visibility that was chosen. Older nodes name none, and
 // their events are public.
-func checkVisibility(q *question, answer object) error {
+func checkStart(q *question, answer object) error {
+	if valueOf(answer["keys"]) == nil {
+		return errors.New("it has no key for events")
+	}
 	return differs("visibility", cmp.Or(answer.text("visibility"), "public"), objectOf(q.body).text("visibility"))
 }
 

@@ -3,6 +3,7 @@ package reply
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -59,42 +60,43 @@ func Stream(r Request, contentType string, body io.Reader) (io.Reader, error) {
 	return body, nil
 }
 
+// maxRow bounds what is kept of an export's last line. No row is nearly that long.
+const maxRow = 1 << 20
+
 // export reads the rows of the access log, and remembers how they end.
 type export struct {
 	body  io.Reader
 	isCSV bool
 
-	lines   int
-	last    byte // 0 while nothing has been read
-	visible byte // the last one that is not white space; 0 while there is none
+	lines int
+	tail  []byte // the last line that is not blank, and the white space after it
 }
 
 func (e *export) Read(p []byte) (int, error) {
 	n, err := e.body.Read(p)
-	if n > 0 {
-		e.lines += bytes.Count(p[:n], []byte("\n"))
-		e.last = p[n-1]
-	}
-	if text := bytes.TrimSpace(p[:n]); len(text) > 0 {
-		e.visible = text[len(text)-1]
-	}
+	e.lines += bytes.Count(p[:n], []byte("\n"))
+	e.tail = append(e.tail, p[:n]...)
+	start := bytes.LastIndexByte(bytes.TrimRight(e.tail, "\r\n"), '\n') + 1
+	e.tail = append(e.tail[:0], e.tail[max(start, len(e.tail)-maxRow):]...)
 	if errors.Is(err, io.EOF) && !e.isWhole() {
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err
 }
 
-// isWhole reports whether the export may end here. A proxy's error page, which can follow half of the rows, also ends
-// with a line feed, but not in the way of a row.
+// isWhole reports whether the export may end here. A proxy's error, which can follow half of a row, may also end
+// with a line feed, but does not complete that row.
 func (e *export) isWhole() bool {
+	row := bytes.TrimSpace(e.tail)
 	switch {
-	case e.last == 0:
+	case len(row) == 0:
 		return !e.isCSV
-	case e.last != '\n':
+	case !bytes.HasSuffix(e.tail, []byte("\n")):
 		return false
-	case e.isCSV:
-		isHeader := e.lines == 1 && unicode.IsLetter(rune(e.visible))
-		return isHeader || unicode.IsDigit(rune(e.visible))
+	case !e.isCSV:
+		return row[0] == '{' && json.Valid(row)
 	}
-	return e.visible == '}' || e.visible == 0
+	last := rune(row[len(row)-1])
+	isHeader := e.lines == 1 && unicode.IsLetter(last)
+	return isHeader || unicode.IsDigit(last)
 }

@@ -22,6 +22,7 @@ func TestAnExportEndsWithARow(t *testing.T) {
 		{"ndjson", "{\"a\":1}", false},
 		{"ndjson", "{\"a\":1}\n{\"a" + page, false},
 		{"ndjson", page, false},
+		{"ndjson", "{\"a\":1}\n{\"a" + `{"message":"timed out"}` + "\n", false},
 		{"csv", "sequence,omitted\r\n", true},
 		{"csv", "sequence,omitted\r\n1,0\r\n", true},
 		{"csv", "", false},
