@@ -143,10 +143,14 @@ func withSettings(
 	if len(folder.Recipients) == 0 {
 		return write, keysAtRisk(cmd)
 	}
-	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || dataIsMissing(cmd) {
+	isRescue := dataIsMissing(cmd)
+	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || isRescue {
 		if secrets := askSecrets(cmd, folder); secrets != nil {
 			return secrets.Before(write), nil
 		}
+	}
+	if isRescue {
+		cli.Note(cmd, "warning: the node hands over the keys in its memory only for its own backup.recipients. %s", checkKeys)
 	}
 	config, err := loadConfig(cmd)
 	if err != nil {
@@ -166,6 +170,10 @@ func withSettings(
 	return secrets.Before(write), err
 }
 
+// checkKeys is the advice for a backup of missing data that cannot have both keys from the node's memory.
+const checkKeys = "Before you stop the node, make sure that you still have node-key.pem and any master key, as files or " +
+	"in an earlier encrypted backup."
+
 // keysAtRisk returns an error if the node's data is missing, and a backup without encryption lacks a key whose file
 // may have gone with that data.
 func keysAtRisk(cmd *cobra.Command) error {
@@ -174,12 +182,9 @@ func keysAtRisk(cmd *cobra.Command) error {
 		return nil //nolint:nilerr // a stopped node is backed up from its files
 	}
 	if operator.Base.Port() != "" {
-		return errors.New("the node does not send its key over TCP, and the key's file may be gone with the data. " +
-			"Before you stop the node, make sure that you have a copy of node-key.pem and of any master key, such as " +
-			"in the recovery file. Without them, this backup cannot be restored as the same node")
+		return errors.New("the node does not send its key over TCP, and no restore works without it. " + checkKeys)
 	}
-	cli.Note(cmd, "warning: only an encrypted backup contains the master key. If the node has one, check that its file "+
-		"still exists before you stop the node.")
+	cli.Note(cmd, "warning: only an encrypted backup contains the master key. %s", checkKeys)
 	return nil
 }
 
