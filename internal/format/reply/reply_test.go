@@ -19,7 +19,7 @@ func TestAnAnswerShowsThatTheWriteHappened(t *testing.T) {
 		counts                       bool
 	}{
 		{"DELETE", stop, "", `{"issuerId":"issuer_1","withdrawn":true}`, new(client.WithdrawnEvents), true},
-		{"DELETE", stop, "", `{"issuerId":"issuer_1","keys":[]}`, new(client.WithdrawnEvents), false},
+		{"DELETE", stop, "", `{"issuerId":"issuer_1","domain":"a.test","keys":[]}`, new(client.WithdrawnEvents), false},
 		{"PATCH", "/assertions/a", edit, `{"assertion":{"id":"a","metadata":{"displayName":"New"}}}`, new(client.Written), true},
 		{"PATCH", "/assertions/a", edit, `{"assertion":{"id":"a","metadata":{"displayName":"Old"}}}`, new(client.Written), false},
 		{"PATCH", "/assertions/a", `{"displayName":null}`, `{"assertion":{"id":"a","metadata":null}}`, new(client.Written), true},
@@ -28,8 +28,8 @@ func TestAnAnswerShowsThatTheWriteHappened(t *testing.T) {
 		{"PATCH", "/assertions/a", `{"note":"b"}`, `{"assertion":{"id":"a"},"note":null}`, new(client.Written), false},
 		{"PATCH", "/assertions/a", `{"note":"b"}`, `{"assertion":{"id":"a"},"note":"b"}`, new(client.Written), true},
 		{"PATCH", "/assertions/a", edit, `{"assertion":{"id":"a","withheld":{}}}`, new(client.Written), true},
-		{"POST", stop, "", `{"issuerId":"issuer_1","keys":[]}`, new(client.EventKeys), false},
-		{"POST", stop, "", `{"issuerId":"issuer_1","keys":[{}]}`, new(client.EventKeys), true},
+		{"POST", stop, "", `{"issuerId":"issuer_1","domain":"a.test","keys":[]}`, new(client.EventKeys), false},
+		{"POST", stop, "", `{"issuerId":"issuer_1","domain":"a.test","keys":[{}]}`, new(client.EventKeys), true},
 		{"POST", "/resolve", `{"subject":"ab"}`, `{"subject":"ab","tier":0}`, new(client.History), true},
 		{"POST", "/resolve", `{"subject":"ab"}`, `{"subject":"ab"}`, new(client.History), false},
 		{"POST", "/feed/test", "", `{"id":"7f3a"}`, new(client.FeedEvent), false},
