@@ -41,6 +41,7 @@ func (p *parts) openStore(context.Context) (view.Part, error) {
 	p.declarations.Store = p.store
 	part := view.Part{Retire: p.store.Retire, Close: p.closeStore}
 	if !p.sharing.onDatabase() {
+		p.rememberMasterKey()
 		part.Jobs = []view.Job{p.pathJob()}
 	}
 	return part, nil
