@@ -55,7 +55,7 @@ func (v *domainVerification) noteResolver(found *client.DomainCheck) {
 	if err != nil {
 		return
 	}
-	defer live.Close() //nolint:errcheck // nothing was written
+	defer live.Close()                                                    //nolint:errcheck // nothing was written
 	answer, _ := live.TXT(v.cmd.Context(), protocol.VerifyLabel+v.domain) // a failure has no notes
 	for _, note := range answer.Notes {
 		cli.Note(v.cmd, "The resolver reports: %s", cli.Printable(note))

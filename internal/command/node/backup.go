@@ -150,7 +150,7 @@ func withSettings(
 		}
 	}
 	if isRescue {
-		cli.Note(cmd, "warning: the node hands over the keys in its memory only for its own backup.recipients. %s", checkKeys)
+		cli.Note(cmd, "warning: the node hands over the keys in its memory only for its own backup.recipients. %s.", checkKeys)
 	}
 	config, err := loadConfig(cmd)
 	if err != nil {
@@ -172,7 +172,7 @@ func withSettings(
 
 // checkKeys is the advice for a backup of missing data that cannot have both keys from the node's memory.
 const checkKeys = "Before you stop the node, make sure that you still have node-key.pem and any master key, as files or " +
-	"in an earlier encrypted backup."
+	"in an earlier encrypted backup"
 
 // keysAtRisk returns an error if the node's data is missing, and a backup without encryption lacks a key whose file
 // may have gone with that data.
@@ -184,7 +184,7 @@ func keysAtRisk(cmd *cobra.Command) error {
 	if operator.Base.Port() != "" {
 		return errors.New("the node does not send its key over TCP, and no restore works without it. " + checkKeys)
 	}
-	cli.Note(cmd, "warning: only an encrypted backup contains the master key. %s", checkKeys)
+	cli.Note(cmd, "warning: only an encrypted backup contains the master key. %s.", checkKeys)
 	return nil
 }
 
