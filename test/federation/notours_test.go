@@ -157,7 +157,7 @@ func testALaterDateOfATheftLeadsToVouching(t *testing.T) {
 	report := []string{"key", "compromised", "herald.test", "--stolen", e.key, "--since", since, "--key", "second.pem"}
 	e.replaceKey(firstKey, "second.pem", "--compromised-at", "2020-01-01")
 	e.letKeysAge()
-	advice := e.do(`counts for the statements of `+e.issuer+`.*\s.*only until 2020.*`, report...)
+	advice := e.do(`counts from `+since+` for the statements of `+e.issuer+`.*\s.*only until 2020.*`, report...)
 	_, vouch, _ := strings.Cut(advice, "run: mir ")
 	e.do("vouched for until", strings.Fields(vouch)...)
 	e.reads(1, true, denies+`.*`+isProved, "fake", "--prove")
@@ -218,9 +218,9 @@ func testOneCommandDeclaresATheft(t *testing.T) {
 	e.reads(1, true, `"keyStolen": ?true`, "forged", "--json")
 	e.do("vouched for", "issuer", "key", "vouch", stolen, "--until", since)
 	report := []string{"key", "compromised", "herald.test", "--stolen", stolen, "--since", since, "--key", "second.pem"}
-	e.do(`(?s)counts for the statements of `+e.issuer+`.*`+claim+`.*mir key link`, report...)
+	e.do(`(?s)counts from `+since+` for the statements of `+e.issuer+`.*`+claim+`.*mir key link`, report...)
 	e.do("", "key", "link", "herald.test", "--previous", firstKey, "--key", "second.pem")
-	e.do(`The report counts\.`, report...)
+	e.do(`The report counts from `+since+`\.`, report...)
 	e.says(1, true, client.FlagLoggedAfterKeyEnded, "claim", "list", "--domain", "herald.test", "--json")
 
 	// The home raises an alert wherever a record was sent.
