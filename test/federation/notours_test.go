@@ -220,7 +220,7 @@ func testOneCommandDeclaresATheft(t *testing.T) {
 	report := []string{"key", "compromised", "herald.test", "--stolen", stolen, "--since", since, "--key", "second.pem"}
 	e.do(`(?s)counts from `+since+` for the statements of `+e.issuer+`.*`+claim+`.*mir key link`, report...)
 	e.do("", "key", "link", "herald.test", "--previous", firstKey, "--key", "second.pem")
-	e.do(`The report counts from `+since+`\.`, report...)
+	e.do(`The report counts\. Nothing that the key has signed since `+since, report...)
 	e.says(1, true, client.FlagLoggedAfterKeyEnded, "claim", "list", "--domain", "herald.test", "--json")
 
 	// The home raises an alert wherever a record was sent.
