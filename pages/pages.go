@@ -68,7 +68,7 @@ func (Refusal) template() string { return "refused.html" }
 // scriptTexts has the beginnings of the keys whose texts the pages' scripts can use.
 var scriptTexts = []string{
 	"js.", "format.", "says.", "caution.", "speaker.", "event.", "fact.dated.by", "fact.recorded",
-	"fact.subject", "state.claim.caveat", "state.unconfirmed.caveat",
+	"fact.subject", "state.claim.caveat", "state.unconfirmed.caveat", "claim.", "share.how",
 }
 
 var templates = language.Cached(TemplatesIn)

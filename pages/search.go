@@ -9,6 +9,7 @@ import (
 	"golang.org/x/net/idna"
 
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/format/document"
 	"mirnode/internal/format/language"
 	"mirnode/protocol"
 )
@@ -61,8 +62,6 @@ var (
 	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
 	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
 	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
-	// The page's script has the same expression, and keeps such texts from being sent.
-	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:`)
 )
 
 // ParseSearch tells what a text is. It never asks anybody, and never fetches an address.
@@ -71,7 +70,7 @@ func ParseSearch(text string) Search {
 	if text == "" {
 		return Search{}
 	}
-	if partOfClaim.MatchString(text) { // its hashes are not those of files
+	if document.IsPrivate(text) { // its hashes are not those of files
 		return Search{Kind: SearchClaim}
 	}
 	if utf8.RuneCountInString(text) > maxSearch {

@@ -55,6 +55,7 @@ var searches = map[string]string{
 	digits[:32] + ".jpg":                        "filename ",
 
 	`{"keyFingerprint":"` + digits + `","mir":1}`:       "claim ",
+	`{'keyFingerprint': '` + digits + `', 'mir': 1}`:    "claim ",
 	`{“keyFingerprint”: “` + digits:                     "claim ",
 	`{"claimId":"claim_` + digits + `","claim":{"sig":`: "claim ",
 

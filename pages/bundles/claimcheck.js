@@ -465,32 +465,14 @@ async function judge(bytes, keysOf, policy, logged) {
 
 // js/claimcheck.js
 var PATIENCE = 3e4;
-function unwrapClaim(text) {
-  const root2 = parse(bytesOf(text), MAX_DEPTH + 1);
-  if (root2.kind !== "object" || !lookup(root2, "claimId")) return text;
-  let depth = 0;
-  let name = "";
-  let start = 0;
-  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\]]/g)) {
-    if (token === "{" || token === "[") {
-      if (depth === 1) start = index;
-      depth++;
-    } else if (token === "}" || token === "]") {
-      depth--;
-      if (depth === 1 && name === "claim") return text.slice(start, index + 1);
-    } else if (depth === 1) {
-      name = JSON.parse(token);
-    }
-  }
-  return text;
-}
 function parseClaim(signed) {
   const claim = readClaim(bytesOf(signed));
   forms(claim);
   const { type, domain, subject, keyFingerprint } = claim;
   const dated = new Date(Number(claim.at / 1000000n));
   const { text } = canonical(claim.root, false);
-  const metadata = claim.metadata ? canonical(claim.metadata, false).text : "";
+  const members = claim.metadata?.kind === "object" ? claim.metadata.members : [];
+  const metadata = members.map(({ name, value }) => [name, value.text || canonical(value, false).text]);
   return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, metadata, text };
 }
 async function ask(path, expected) {
@@ -508,11 +490,12 @@ async function findEntry(id, given) {
   try {
     const { status, text, answer } = await ask(`/claims/${id}`, [200, 404, 410]);
     if (status === 404) return { state: "absent" };
+    if (answer.withheld) throw new Error(answer.error);
     if (status === 410) return { state: "erased", erasedAt: new Date(answer.erasedAt) };
     const exact2 = parse(bytesOf(text), MAX_DEPTH + 1);
     const stored = exact2.kind === "object" && lookup(exact2, "claim");
     const claim = stored && parseClaim(canonical(stored, false).text);
-    if (!claim || claim.id !== id) throw new Error("the server sent another record");
+    if (!claim || claim.id !== id) return { state: "wrong" };
     if (given && given.text !== claim.text) return { state: "different" };
     const loggedAt = new Date(answer.loggedAt ?? answer.ingestedAt);
     const ends = endsOfClaim(answer.key);
@@ -522,6 +505,7 @@ async function findEntry(id, given) {
     return { state: "failed", error };
   }
 }
+var hasAnswered = ({ dns, wellKnown }) => [dns, wellKnown].every((channel) => channel && channel.status !== "unreachable");
 async function checkSignature(claim) {
   let keyEnd;
   try {
@@ -531,18 +515,18 @@ async function checkSignature(claim) {
     const facts = report.keyFacts?.find(isSigner) ?? {};
     const ends = { stolen: theftOfClaims(facts)?.since, revoked: justAfter(facts.revokedAt), expired: key?.expires };
     keyEnd = keyEndAt(ends, /* @__PURE__ */ new Date());
-    if (!key && report.agreement === "unknown") throw new Error(`the keys of ${claim.domain} cannot be looked up now`);
-    if (!key) return { state: "no-key", keyEnd };
+    if (!key) return { state: hasAnswered(report) ? "no-key" : "silent", keyEnd };
     await verifyClaim(claim.text, { keys: () => JSON.stringify({ keys: [{ ...key, expires: null }] }) });
-    return { state: "valid", keyEnd };
+    const afterExpiry = claim.dated.getTime() > end(key.expires) + Number(SKEW / 1000000n);
+    return { state: "valid", keyEnd, afterExpiry };
   } catch (error) {
-    const mismatch = error instanceof Rejection && ["INVALID_SIGNATURE", "CANONICALIZATION_ERROR"].includes(error.code);
-    return mismatch ? { state: "forged" } : { state: "failed", error, keyEnd };
+    const code = error instanceof Rejection ? error.code : "";
+    if (code === "INVALID_SIGNATURE" || code === "CANONICALIZATION_ERROR") return { state: "forged" };
+    return code === "CLAIM_EXPIRED" ? { state: "future", keyEnd } : { state: "failed", error, keyEnd };
   }
 }
 export {
   checkSignature,
   findEntry,
-  parseClaim,
-  unwrapClaim
+  parseClaim
 };

@@ -1,92 +1,23 @@
 // The answer about a claim. It keeps three facts apart: this browser's verdict on the signature, the
 // node's record, and the end of the key. words/claim.go words the same headlines for the node.
-import { checkSignature, findEntry, parseClaim, unwrapClaim } from "./claimcheck.js";
+import { caution, label, markRejected, newReading } from "./card.js";
+import { checkSignature, findEntry, parseClaim } from "./claimcheck.js";
+import { keyEndWords, showFacts } from "./claimfacts.js";
 import { element, find, hasText, plainText, reason, say } from "./dom.js";
 import { sendsOnlyHash } from "./exact.js";
 import { failed, onRecord } from "./record.js";
-import { day, minute } from "./steps.js";
+import { day } from "./steps.js";
 
 /** @typedef {import("./claimcheck.js").Claim} Claim */
 /** @typedef {import("./claimcheck.js").Entry} Entry */
 /** @typedef {import("./claimcheck.js").Signature} Signature */
-/** @typedef {(Node | string)[]} Words */
-
-/** @param {Date} at */
-const timeOf = (at) => minute(at.toISOString());
-
-/** Explains an error. A request that got no answer has no reason that a reader could use. @param {unknown} error */
-function why(error) {
-  const unanswered = error instanceof TypeError || error instanceof SyntaxError;
-  return unanswered ? plainText("js.unreachable") : reason(error);
-}
-
-/** @param {Claim} claim @param {Signature} signature */
-function signatureWords(claim, { state, error }) {
-  return say(`js.claim.signature.${state}`, state === "failed" ? why(error) : claim.domain);
-}
-
-/** @param {Entry} entry @returns {Words} */
-function entryWords(entry) {
-  switch (entry.state) {
-    case "logged":
-      return [timeOf(entry.loggedAt), " ", element("span", "quiet", ...say("fact.recorded.by"))];
-    case "erased":
-      return say("js.claim.entry.erased", timeOf(entry.erasedAt));
-    case "failed":
-      return say("js.claim.entry.failed", why(entry.error));
-    default:
-      return say(`js.claim.entry.${entry.state}`);
-  }
-}
-
-/** Judges the key as of the log's time, or else as of now. @param {Entry} entry @param {Signature} signature */
-function keyWords(entry, signature) {
-  const logged = entry.state === "logged";
-  const { keyEnd } = logged ? entry : signature;
-  if (logged && !keyEnd) return say(entry.late ? "js.claim.key.after" : "js.claim.key.in-use");
-  if (!keyEnd) return signature.state === "valid" ? say("js.claim.key.current") : [];
-
-  let effect = "undated";
-  if (logged) effect = entry.late ? "after" : "before";
-  return [...say(`js.claim.key.${keyEnd.cause}`, timeOf(keyEnd.since)), " ", ...say(`js.claim.key.${effect}`)];
-}
-
-/** Shows a signer's text, with escapes for the characters that could reorder it. @param {string} text @returns {Words} */
-function codeWords(text) {
-  const escaped = (/** @type {string} */ character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  const code = element("code", "", text.replace(/[\p{Bidi_Control}\p{Cc}\p{Zl}\p{Zp}]/gu, escaped));
-  return text ? [Object.assign(code, { dir: "ltr", translate: false })] : [];
-}
-
-/** Puts a caution directly under the headline. @param {HTMLElement} reading @param {Words} words */
-const caution = (reading, words) => find("h2", reading).after(element("p", "caution", ...words));
-
-/** Returns the rows of a list of facts, without those that have no words. @param {Record<string, Words>} facts by label */
-function rowsOf(facts) {
-  return Object.entries(facts)
-    .filter(([, words]) => words.length > 0)
-    .flatMap(([label, words]) => [element("dt", "", ...say(label)), element("dd", "", ...words)]);
-}
-
 /**
- * Fills in the facts under a claim's headline.
- * @param {HTMLElement} reading @param {Claim} claim @param {Entry} entry @param {Signature} signature
+ * @typedef {object} Options
+ * @property {string} [inside] the name of the document around the claim, of which nothing else is checked
+ * @property {boolean} [hasReceipt] whether a verified receipt confirms the claim's date
+ * @property {boolean} [mayNameDomain] whether the node may learn a domain that it does not know of
+ * @property {() => Promise<HTMLElement>} [verify] makes the result again once the reader has agreed to that
  */
-function showFacts(reading, claim, entry, signature) {
-  const forged = signature.state === "forged";
-  const dated = [timeOf(claim.dated), " ", element("span", "quiet", ...say("fact.dated.by"))];
-  const rows = rowsOf({
-    "js.claim.signature": signatureWords(claim, signature),
-    "js.claim.dated": forged ? [] : dated,
-    "fact.recorded": entryWords(entry),
-    "js.claim.key": forged ? [] : keyWords(entry, signature),
-    // A logged claim has its subject under "How we know", which keeps the digits off the first screen.
-    "fact.subject": forged || entry.state === "logged" ? [] : codeWords(claim.subject),
-    "js.claim.metadata": forged ? [] : codeWords(claim.metadata),
-  });
-  find(".facts dl", reading).replaceChildren(...rows);
-  reading.dataset.signature = signature.state;
-}
 
 /** @param {Claim} claim @param {boolean} confirmed whether the claim is known to be its domain's own */
 function headlineOf({ type, domain, dated }, confirmed) {
@@ -96,30 +27,52 @@ function headlineOf({ type, domain, dated }, confirmed) {
   return say(confirmed ? "event.says" : "event.unconfirmed", speaker, event);
 }
 
+/** @param {HTMLElement} reading */
+const callGenuine = (reading) => find("h2", reading).after(element("p", "genuine", ...say("js.claim.genuine")));
+
 /**
- * Returns a copy of the look-up page's empty answer.
- * @param {"confirmed" | "doubtful" | "refused"} look @param {Words} headline @param {Words} caveat
+ * Returns why nobody should rely on a claim that has no record, or null. `mir lookup` rejects the same claims.
+ * @param {Claim} claim @param {Signature} signature
  */
-function newReading(look, headline, caveat) {
-  const { content } = /** @type {HTMLTemplateElement} */ (find("#claim"));
-  const reading = document.importNode(find(".reading", content), true);
-  find(".headline", reading).classList.add(look);
-  find("h2", reading).append(...headline);
-  find(".caveat", reading).append(...caveat);
+function objectionTo(claim, { state, keyEnd, afterExpiry }) {
+  if (state === "future") return say("js.claim.future");
+  if (state !== "valid" && state !== "no-key") return null;
+  if (keyEnd && (keyEnd.cause !== "expired" || afterExpiry)) return keyEndWords(keyEnd);
+  return state === "no-key" ? say("js.claim.unpublished", claim.domain) : null;
+}
+
+/** Words a claim that the node's own page does not cover. @param {Claim} claim @param {Signature} signature */
+function readingOf(claim, signature) {
+  if (signature.state === "forged") return newReading("refused", say("js.claim.forged"), say("js.claim.forged.caveat"));
+  if (signature.state === "valid" && !signature.keyEnd) {
+    const reading = newReading("confirmed", headlineOf(claim, true), say("state.claim.caveat"));
+    callGenuine(reading);
+    return reading;
+  }
+  const objection = objectionTo(claim, signature);
+  const look = objection ? "refused" : "doubtful";
+  const reading = newReading(look, headlineOf(claim, false), say("state.unconfirmed.caveat"));
+  if (objection) caution(reading, [element("b", "", ...say("claim.rejected")), " ", ...objection]);
+  else if (signature.keyEnd) caution(reading, keyEndWords(signature.keyEnd));
   return reading;
 }
 
-/** Words a claim that the node's own page does not cover. @param {Claim} claim @param {Entry} entry @param {Signature} signature */
-function readingOf(claim, entry, signature) {
-  if (signature.state === "forged") return newReading("refused", say("js.claim.forged"), say("js.claim.forged.caveat"));
-  const confirmed = signature.state === "valid" && !signature.keyEnd;
-  const reading = confirmed
-    ? newReading("confirmed", headlineOf(claim, true), say("state.claim.caveat"))
-    : newReading("doubtful", headlineOf(claim, false), say("state.unconfirmed.caveat"));
-  // Only a valid signature shows that the erased claim was this one.
-  if (entry.state === "erased" && signature.state === "valid") caution(reading, say("js.claim.erased"));
-  if (signature.keyEnd) caution(reading, say(`js.claim.key.${signature.keyEnd.cause}`, timeOf(signature.keyEnd.since)));
-  return reading;
+/**
+ * Adds this browser's verdict to the node's own words about a claim. The headline names the domain as the speaker
+ * only if the signature verifies.
+ * @param {HTMLElement} reading @param {Claim} claim @param {boolean} late @param {Signature} signature
+ */
+function addVerdict(reading, claim, late, { state }) {
+  if (late || state === "no-key") markRejected(reading);
+  if (state === "valid") {
+    if (!late) callGenuine(reading);
+    return;
+  }
+  find(".headline", reading).classList.add("doubtful");
+  find("h2", reading).replaceChildren(...headlineOf(claim, false));
+  find(".caveat", reading).replaceChildren(...say("state.unconfirmed.caveat"));
+  const removed = state === "no-key" && !late;
+  caution(reading, removed ? say("claim.removed", claim.domain, plainText("js.server")) : say("js.claim.unverified"));
 }
 
 /** @param {string} href @param {string} key of its text */
@@ -136,16 +89,15 @@ export async function isLogged(signed) {
 }
 
 /**
- * Checks a claim that the reader has supplied, alone or in a node's answer, and returns the result.
- * @param {string} signed @param {boolean} [mayNameDomain] whether the node may learn a domain that it does not know of
- * @param {() => Promise<HTMLElement>} [verify] makes the result again once the reader has agreed to that
- * @returns {Promise<HTMLElement>}
+ * Checks a claim that the reader has supplied, and returns the result.
+ * @param {string} signed @param {Options} [options] @returns {Promise<HTMLElement>}
  */
-export async function aboutClaim(signed, mayNameDomain = !sendsOnlyHash(), verify = () => aboutClaim(signed, true)) {
+export async function aboutClaim(signed, options = {}) {
+  const { inside, mayNameDomain = !sendsOnlyHash() } = options;
   /** @type {Claim} */
   let claim;
   try {
-    claim = parseClaim(unwrapClaim(signed));
+    claim = parseClaim(signed);
   } catch (error) {
     return newReading("refused", say("js.claim.malformed"), say("js.claim.malformed.caveat", reason(error)));
   }
@@ -154,16 +106,28 @@ export async function aboutClaim(signed, mayNameDomain = !sendsOnlyHash(), verif
   const signature = mayNameDomain || entry.state === "logged" ? await checkSignature(claim) : { state: "unsent" };
   // A signature fits only one text, so the node's other record also exposes a copy whose domain or key was changed.
   if (entry.state === "different" && signature.state !== "valid") signature.state = "forged";
+  // A mirror asks no domain on a reader's behalf, so it may lack a new key.
+  const mayLackKey = entry.state !== "logged" && document.querySelector(".mirror");
+  if (signature.state === "no-key" && mayLackKey) signature.state = "silent";
 
   const isOnRecord = entry.state === "logged" && signature.state !== "forged";
-  const reading = isOnRecord ? await onRecord(claim.id) : readingOf(claim, entry, signature);
-  showFacts(reading, claim, entry, signature);
-  if (isOnRecord && signature.state !== "valid") caution(reading, say("js.claim.unverified"));
+  const reading = isOnRecord ? await onRecord(claim.id) : readingOf(claim, signature);
+  if (isOnRecord) addVerdict(reading, claim, entry.late, signature);
+  // Only a valid signature shows that the erased claim was this one.
+  if (entry.state === "erased" && signature.state === "valid") caution(reading, say("js.claim.erased"));
+  showFacts(reading, claim, entry, signature, options);
+  if (inside) {
+    label(reading, say("claim.inside.title", inside));
+    find(".caveat", reading).before(element("p", "caution", ...say("claim.inside")));
+  }
   if (entry.state === "different") {
     const { lang } = document.body.dataset;
     reading.append(link(`/a/${claim.id}${lang ? `?lang=${lang}` : ""}`, "js.claim.original"));
   }
-  if (signature.state === "unsent") reading.append(offerToVerify(verify, reading));
+  if (signature.state === "unsent") {
+    const verify = options.verify ?? (() => aboutClaim(signed, { ...options, mayNameDomain: true }));
+    reading.append(offerToVerify(verify, reading));
+  }
   if (!isOnRecord) reading.append(element("p", "quiet", element("small", "", ...say("js.claim.private"))));
   return reading;
 }
@@ -185,8 +149,13 @@ function offerToVerify(verify, reading) {
 /** Verifies the claim that a page is about. The page's own words stand if the node does not send it. @param {HTMLElement} reading */
 async function verifyShown(reading) {
   const entry = await findEntry(String(reading.dataset.claim));
-  if (entry.state === "logged") showFacts(reading, entry.claim, entry, await checkSignature(entry.claim));
-  if (reading.dataset.signature !== "valid") caution(reading, say("js.claim.unverified"));
+  if (entry.state !== "logged") {
+    caution(reading, say("js.claim.unverified"));
+    return;
+  }
+  const signature = await checkSignature(entry.claim);
+  addVerdict(reading, entry.claim, entry.late, signature);
+  showFacts(reading, entry.claim, entry, signature);
 }
 
 const shown = /** @type {HTMLElement | null} */ (document.querySelector("main > [data-claim]"));

@@ -3,58 +3,40 @@
 // that it needs.
 import { bytesOf, hex } from "./mir/bytes.js";
 import { canonical } from "./mir/canonical.js";
-import { forms, MAX_DEPTH, readClaim, verifyClaim } from "./mir/claim.js";
+import { forms, MAX_DEPTH, readClaim, SKEW, verifyClaim } from "./mir/claim.js";
 import { lookup, parse } from "./mir/json.js";
-import { endAt, endsOfClaim, justAfter } from "./mir/keyend.js";
+import { end, endAt, endsOfClaim, justAfter } from "./mir/keyend.js";
 import { theftOfClaims } from "./mir/keys.js";
 import { Rejection } from "./mir/rejection.js";
 import { sha256 } from "./mir/sha256.js";
 
 /**
  * @typedef {{id: string, type: string, domain: string, subject: string, dated: Date, keyFingerprint: string,
- *   metadata: string, text: string}} Claim
+ *   metadata: [name: string, value: string][], text: string}} Claim
  */
 /** @typedef {{cause: import("./mir/keyend.js").Cause, since: Date}} KeyEnd */
 /**
  * What the node has under a claim's ID. A forged copy has the genuine claim's ID, hence the state "different".
+ * It is "wrong" if the node has sent a record with another ID.
  * @typedef {{state: "logged", claim: Claim, loggedAt: Date, late: boolean, keyEnd?: KeyEnd}
- *   | {state: "erased", erasedAt: Date} | {state: "absent" | "different"} | {state: "failed", error: unknown}} Entry
+ *   | {state: "erased", erasedAt: Date} | {state: "absent" | "different" | "wrong"}
+ *   | {state: "failed", error: unknown}} Entry
  */
 /**
  * The browser's verdict on a signature, and the end of its key as of now.
- * @typedef {{state: "valid" | "forged" | "no-key" | "unsent" | "failed", error?: unknown, keyEnd?: KeyEnd}} Signature
+ * @typedef {object} Signature
+ * @property {"valid" | "forged" | "no-key" | "silent" | "future" | "unsent" | "failed"} state it is "no-key" if the
+ * domain has answered without the key, "silent" if it has not answered, and "future" for a claim with such a date
+ * @property {unknown} [error] why the check has failed
+ * @property {KeyEnd} [keyEnd]
+ * @property {boolean} [afterExpiry] whether the claim's own date is later than its key's expiry
  */
 
 const PATIENCE = 30_000; // milliseconds
 
 /**
- * Returns the claim in a node's answer to GET /claims/ID exactly as it is spelled there, and any other
- * JSON as it is. It throws a Rejection if the text is not strict JSON.
- * @param {string} text
- */
-export function unwrapClaim(text) {
-  const root = parse(bytesOf(text), MAX_DEPTH + 1);
-  if (root.kind !== "object" || !lookup(root, "claimId")) return text;
-  let depth = 0;
-  let name = "";
-  let start = 0;
-  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[{}[\]]/g)) {
-    if (token === "{" || token === "[") {
-      if (depth === 1) start = index;
-      depth++;
-    } else if (token === "}" || token === "]") {
-      depth--;
-      if (depth === 1 && name === "claim") return text.slice(start, index + 1);
-    } else if (depth === 1) {
-      name = JSON.parse(token);
-    }
-  }
-  return text;
-}
-
-/**
  * Reads a claim without verifying it, or throws a Rejection. The result has its canonical record as `text`,
- * and its metadata as canonical JSON or "".
+ * and its metadata as names and values. A value is canonical JSON, unless it is a text.
  * @param {string} signed @returns {Claim}
  */
 export function parseClaim(signed) {
@@ -63,7 +45,9 @@ export function parseClaim(signed) {
   const { type, domain, subject, keyFingerprint } = claim;
   const dated = new Date(Number(claim.at / 1_000_000n));
   const { text } = canonical(claim.root, false);
-  const metadata = claim.metadata ? canonical(claim.metadata, false).text : "";
+  const members = claim.metadata?.kind === "object" ? claim.metadata.members : [];
+  /** @type {Claim["metadata"]} */
+  const metadata = members.map(({ name, value }) => [name, value.text || canonical(value, false).text]);
   return { id: `claim_${hex(sha256(claim.sig))}`, type, domain, subject, dated, keyFingerprint, metadata, text };
 }
 
@@ -92,12 +76,13 @@ export async function findEntry(id, given) {
   try {
     const { status, text, answer } = await ask(`/claims/${id}`, [200, 404, 410]);
     if (status === 404) return { state: "absent" };
+    if (answer.withheld) throw new Error(answer.error);
     if (status === 410) return { state: "erased", erasedAt: new Date(answer.erasedAt) };
 
     const exact = parse(bytesOf(text), MAX_DEPTH + 1); // JSON.parse would round the claim's numbers
     const stored = exact.kind === "object" && lookup(exact, "claim");
     const claim = stored && parseClaim(canonical(stored, false).text);
-    if (!claim || claim.id !== id) throw new Error("the server sent another record");
+    if (!claim || claim.id !== id) return { state: "wrong" };
     if (given && given.text !== claim.text) return { state: "different" };
 
     const loggedAt = new Date(answer.loggedAt ?? answer.ingestedAt);
@@ -108,6 +93,13 @@ export async function findEntry(id, given) {
     return { state: "failed", error };
   }
 }
+
+/**
+ * Reports whether a domain has answered on both channels. Only then is a missing key known not to be published.
+ * @param {{dns?: {status: string}, wellKnown?: {status: string}}} report
+ */
+const hasAnswered = ({ dns, wellKnown }) =>
+  [dns, wellKnown].every((channel) => channel && channel.status !== "unreachable");
 
 /**
  * Verifies a claim with the keys that the node finds at its domain. It never rejects.
@@ -123,14 +115,15 @@ export async function checkSignature(claim) {
     const facts = report.keyFacts?.find(isSigner) ?? {};
     const ends = { stolen: theftOfClaims(facts)?.since, revoked: justAfter(facts.revokedAt), expired: key?.expires };
     keyEnd = keyEndAt(ends, new Date());
-    if (!key && report.agreement === "unknown") throw new Error(`the keys of ${claim.domain} cannot be looked up now`);
-    if (!key) return { state: "no-key", keyEnd };
+    if (!key) return { state: hasAnswered(report) ? "no-key" : "silent", keyEnd };
 
     // The verifier refuses an ended key before it looks at the signature, so it is not told of any end.
     await verifyClaim(claim.text, { keys: () => JSON.stringify({ keys: [{ ...key, expires: null }] }) });
-    return { state: "valid", keyEnd };
+    const afterExpiry = claim.dated.getTime() > end(key.expires) + Number(SKEW / 1_000_000n);
+    return { state: "valid", keyEnd, afterExpiry };
   } catch (error) {
-    const mismatch = error instanceof Rejection && ["INVALID_SIGNATURE", "CANONICALIZATION_ERROR"].includes(error.code);
-    return mismatch ? { state: "forged" } : { state: "failed", error, keyEnd };
+    const code = error instanceof Rejection ? error.code : "";
+    if (code === "INVALID_SIGNATURE" || code === "CANONICALIZATION_ERROR") return { state: "forged" };
+    return code === "CLAIM_EXPIRED" ? { state: "future", keyEnd } : { state: "failed", error, keyEnd };
   }
 }

@@ -1,4 +1,5 @@
 // Files that people choose or drop. They are read here, and never sent.
+import { decode } from "./document.js";
 import { find, say } from "./dom.js";
 
 /** @type {Worker | undefined} */
@@ -68,11 +69,7 @@ export const progressOf = (file) =>
 export const nameOf = (file) => file.name.replace(/[\p{Bidi_Control}\p{Cc}\p{Zl}\p{Zp}]/gu, "\ufffd");
 
 /** textOf reads UTF-8, or UTF-16 as editors and PowerShell save it. @param {Blob} file */
-export async function textOf(file) {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const encoding = bytes[0] === 0xff || bytes[1] === 0 ? "utf-16le" : bytes[0] === 0xfe || bytes[0] === 0 ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes);
-}
+export const textOf = async (file) => decode(new Uint8Array(await file.arrayBuffer()));
 
 /** onFiles passes on what is chosen in #files, or dropped on the page. @param {(files: File[]) => void} take */
 export function onFiles(take) {

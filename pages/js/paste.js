@@ -17,7 +17,7 @@ export function onPaste(take) {
     const files = [...(event.clipboardData?.files ?? [])];
     // Word processors add a picture of the text that was copied.
     const intoField = event.target instanceof HTMLInputElement && event.clipboardData?.getData("text/plain");
-    if (files.length === 0 || intoField) return;
+    if (files.length === 0 || intoField || event.defaultPrevented) return;
     event.preventDefault();
     take(files);
   });

@@ -25,7 +25,7 @@ async function offer() {
   addEventListener("appinstalled", () => navigator.storage.persist());
 }
 
-/** collect asks the worker for the files that it holds under a ticket. @param {string} ticket @returns {Promise<File[]>} */
+/** collect asks the worker what it holds under a ticket. @param {string} ticket @returns {Promise<File[] | string>} */
 async function collect(ticket) {
   const worker = (await navigator.serviceWorker?.getRegistration(SCOPE))?.active;
   if (!worker) return [];
@@ -36,14 +36,18 @@ async function collect(ticket) {
   });
 }
 
-/** onShared passes on the files with which another app has opened this page. @param {(files: File[]) => void} take */
-export async function onShared(take) {
+/**
+ * onShared passes on the files or the text with which another app has opened this page.
+ * @param {(files: File[]) => void} takeFiles @param {(text: string) => void} takeText
+ */
+export async function onShared(takeFiles, takeText) {
   // Private windows and pages without HTTPS have no service workers, and cannot be installed either.
   offer().catch(() => {});
   const ticket = new URLSearchParams(location.hash.slice(1)).get("shared");
   if (!ticket) return;
   history.replaceState(null, "", "/");
-  const files = await collect(ticket);
-  if (files.length > 0) take(files);
+  const shared = await collect(ticket);
+  if (typeof shared === "string") takeText(shared);
+  else if (shared.length > 0) takeFiles(shared);
   else find("#results").prepend(element("p", "caution", ...say("js.shared.lost")));
 }

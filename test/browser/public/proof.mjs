@@ -70,7 +70,8 @@ test("the file, another node's page and the command agree", async (t) => {
     else assert.throws(() => mir("assertion", "verify", path), { status: 1 }, name);
   }
   await showsAsText(offline.locator("article"));
-  await showsAsText(lookup.locator(".check").first());
+  await unfold(lookup);
+  await showsAsText(lookup.locator(".check[data-outcome]").first());
   assert.match(mir("assertion", "verify", "strange.html"), /CAUTION.*is\s+not\s+verified/s);
   await choose(lookup, file("one-side.html", saved(disputed.id)).path);
   await see(lookup, "A disagreement does not make the file fake");
@@ -84,5 +85,6 @@ test("the file, another node's page and the command agree", async (t) => {
   assert.match(mir("assertion", "verify", path, "--saved-keys"), /^ACCEPT/);
   assert.throws(() => mir("assertion", "verify", path), { status: 1 });
   await lookup.locator("input[type=file]").setInputFiles(path);
+  await unfold(lookup.locator(".result", { hasText: "forged.html" }));
   await see(lookup, "shop.test publishes no such key");
 });

@@ -1,0 +1,65 @@
+// Puts together the answer about whatever somebody was sent: a document's rejection first, then what the node knows
+// about the file, and then the document's own content.
+import { addLine, cautionsOf, isRejected, newReading } from "./card.js";
+import { HEAD_BYTES, identify } from "./document.js";
+import { element, plainText, say } from "./dom.js";
+import { nameOf, textOf } from "./files.js";
+import { load } from "./load.js";
+import { aboutFile, failed } from "./record.js";
+
+/** @param {File} file */
+const identityOf = async (file) => identify(new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()), file.size);
+
+const unchecked = () => element("p", "caution", ...say("claim.unchecked"), " ", ...say("js.claim.several"));
+
+/**
+ * Checks what a document contains. A text that has no readable claim counts as a damaged one.
+ * @param {File} file @param {import("./document.js").Identity} identity @param {string} name of the document
+ */
+async function aboutContent(file, { kind, claim }, name) {
+  if (claim) {
+    /** @type {typeof import("./claim.js")} */
+    const { aboutClaim } = await load("claim.js");
+    return aboutClaim(claim, { inside: kind === "claim" ? undefined : name });
+  }
+  switch (kind) {
+    case "proof": {
+      /** @type {typeof import("./proof.js")} */
+      const { aboutProof } = await load("proof.js");
+      return aboutProof(await textOf(file), name);
+    }
+    case "duplicate":
+      return newReading("refused", say("js.claim.malformed"), say("claim.duplicate"));
+    case "several":
+      return unchecked();
+    default:
+      return newReading("refused", say("claim.damaged"), say("claim.damaged.caveat"));
+  }
+}
+
+/** Answers about a private text. It is no file, so not even its hash is sent. @param {File} text */
+export const aboutText = async (text) => aboutContent(text, await identityOf(text), plainText("js.claim.text"));
+
+/** Looks up any file as a file, and checks the claim or the proof in it. @type {import("./results.js").Answer} */
+export async function aboutDocument(file, hash, status) {
+  const identity = await identityOf(file);
+  if (identity.kind === "file") return aboutFile(file, hash, status);
+  if (identity.kind === "several" || identity.kind === "mention") {
+    const reading = await aboutFile(file, hash, status);
+    addLine(reading, unchecked());
+    return reading;
+  }
+
+  const [content, record] = await Promise.all([
+    aboutContent(file, identity, nameOf(file)).catch(failed),
+    aboutFile(file, hash, status).catch(failed),
+  ]);
+  const title = element("p", "eyebrow", ...say("js.claim.file"));
+  if (record.dataset.state === "none") {
+    const cautions = cautionsOf(record);
+    return cautions.length > 0 ? element("div", "", content, title, ...cautions) : content;
+  }
+  const recordLeads = record.matches(".reading") && !isRejected(content);
+  if (recordLeads) return element("div", "", record, element("p", "eyebrow", ...say("js.claim.content")), content);
+  return element("div", "", content, title, record);
+}

@@ -1,0 +1,114 @@
+// The answer about a saved proof. A proof only shows the past, so what the node knows today leads, and the proof's
+// own steps come last, under "How we know".
+import { addLine, caution, cautionsOf, label, newReading } from "./card.js";
+import { aboutClaim, isLogged } from "./claim.js";
+import { element, fetchText, find, say } from "./dom.js";
+import { sendsOnlyHash } from "./exact.js";
+import { failed, onRecord } from "./record.js";
+import { showSteps } from "./steps.js";
+import { loadVerifier } from "./verifier.js";
+
+/**
+ * Checks a saved proof. Nothing is asked about the file or the claim of a proof that does not verify.
+ * @param {string} page @param {string} name of the proof's own file
+ * @param {boolean} [mayNameDomain] whether the node may learn the domain of a claim that it does not have
+ * @returns {Promise<HTMLElement>}
+ */
+export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
+  const signed = claimIn(page);
+  if (signed && !mayNameDomain && !(await isLogged(signed))) {
+    return aboutClaim(signed, { inside: name, mayNameDomain, verify: () => aboutProof(page, name, true) });
+  }
+  const steps = element("div", "check");
+  const verified = await showSteps(steps, () => verifyHere(page), "js.limits.dropped");
+  if (!verified) {
+    const { outcome } = steps.dataset;
+    const look = outcome === "refused" ? "refused" : "doubtful";
+    return withSteps(newReading(look, say(`js.check.${outcome}`), say(`js.proof.${outcome}`)), steps);
+  }
+  if (verified.claim) {
+    const reading = await aboutClaim(signed, { mayNameDomain, hasReceipt: Boolean(verified.claim.logged) });
+    label(reading, say("claim.inside.title", name));
+    return withSteps(reading, steps);
+  }
+
+  // A node saves statements about one file, but anybody can put genuine ones about several files together.
+  const readings = [];
+  for (const hash of new Set(verified.assertions.map((a) => a.artifactHash))) {
+    const ids = verified.assertions.filter((a) => a.artifactHash === hash).map((a) => a.id);
+    readings.push(await aboutNamedFile(hash, ids));
+  }
+  withSteps(readings[readings.length - 1], steps);
+  return element("div", "", ...readings);
+}
+
+/** Verifies a saved proof with the keys that domains publish now. @param {string} page */
+async function verifyHere(page) {
+  const { mir, trust } = await loadVerifier();
+  return mir.verifySaved(page, trust);
+}
+
+/** Returns the claim in a saved proof, or "" if it has none. @param {string} page */
+function claimIn(page) {
+  try {
+    const [, rest] = page.split('<script type="application/json" id="mir-proof">');
+    return String(JSON.parse(rest.split("</script>")[0]).claim.record);
+  } catch {
+    return "";
+  }
+}
+
+/** Returns the part of an answer that is folded away, and adds it if necessary. @param {HTMLElement} reading */
+function howWeKnow(reading) {
+  if (!reading.querySelector(".how")) {
+    reading.append(element("details", "how", element("summary", "", ...say("share.how"))));
+  }
+  return /** @type {HTMLDetailsElement} */ (find(".how", reading));
+}
+
+/** @param {HTMLElement} reading @param {HTMLElement} steps */
+function withSteps(reading, steps) {
+  howWeKnow(reading).append(element("p", "eyebrow", ...say("js.proof.steps")), steps);
+  return reading;
+}
+
+/**
+ * Returns what the node knows today about the file that a proof names, and about the proof's statements.
+ * @param {string} hash @param {string[]} ids of the statements
+ */
+async function aboutNamedFile(hash, ids) {
+  const today = await onRecord(hash).catch(failed);
+  if (!today.querySelector(".statement")) return withoutRecord(today);
+
+  const fates = await Promise.all(ids.map((id) => fateOf(id, today)));
+  if (fates.includes("unknown")) caution(today, say("js.proof.unconfirmed"));
+  // Somebody else's statement may lead the answer.
+  if (fates.includes("ended") && today.dataset.state !== "withdrawn") caution(today, say("js.proof.ended"));
+  label(today, say("js.proof.title"));
+  addLine(today, element("p", "caveat", ...say("js.proof.copy")));
+  return today;
+}
+
+/** Words a valid proof of which the node knows nothing. @param {HTMLElement} today its answer, or why there is none */
+function withoutRecord(today) {
+  const reading = newReading("doubtful", say("js.proof.past"), say("js.proof.copy"));
+  find("h2", reading).after(...(today.matches(".caution") ? [today] : cautionsOf(today)));
+  caution(reading, say("js.proof.unconfirmed"));
+  howWeKnow(reading).open = true; // only the steps say who has signed what
+  return reading;
+}
+
+/**
+ * Tells what has become of a statement. An answer lists only the first statements about a file.
+ * @param {string} id @param {HTMLElement} today @returns {Promise<"stands" | "ended" | "unknown">}
+ */
+async function fateOf(id, today) {
+  const listed = today.querySelector(`.statement[data-id="${id}"]`);
+  if (listed) return listed.querySelector(".ended") ? "ended" : "stands";
+  try {
+    const { assertion } = JSON.parse(await fetchText(`/assertions/${id}`));
+    return assertion.revoked ? "ended" : "stands";
+  } catch {
+    return "unknown";
+  }
+}
