@@ -43,3 +43,26 @@ func ParseRecord(text string) (record Record, found bool) {
 	site := url.URL{Scheme: link.Scheme, Host: link.Host, Path: parts[1]}
 	return Record{ID: strings.ToLower(parts[2]), Site: site.String()}, true
 }
+
+// idInText matches an ID among other words, and the letters that make it too long or a file's name.
+var idInText = lazyregexp.New(`(?:^|[^0-9a-z])` + idPattern + `(?P<more>\.?[0-9a-z])?`)
+
+// FindRecord returns the part of a message that names a record, for [ParseRecord], or "". That is a link if
+// the message has an intact one, and otherwise the first ID, even if a mail program has escaped or wrapped it.
+func FindRecord(text string) string {
+	words := strings.Fields(strings.ReplaceAll(text, "`", " "))
+	for _, word := range words {
+		if _, found := ParseRecord(word); found {
+			return word
+		}
+	}
+	for _, candidate := range []string{text, strings.Join(words, "")} {
+		if unescaped, err := url.PathUnescape(candidate); err == nil {
+			candidate = unescaped
+		}
+		if parts := idInText.FindStringSubmatch(strings.ToLower(candidate)); parts != nil && parts[2] == "" {
+			return parts[1]
+		}
+	}
+	return ""
+}

@@ -8,6 +8,26 @@ import (
 	"mirnode/internal/format/sharelink"
 )
 
+func TestFindRecord(t *testing.T) {
+	id := "claim_" + strings.Repeat("ab", 32)
+	for text, want := range map[string]string{
+		"`" + id + "`": id,
+		"See `https://n.test/a/" + id + "`, please": "https://n.test/a/" + id,
+		"ID=" + strings.ToUpper(id) + "!":           id,
+		"„" + id + "“. Thanks":                      id,
+		id[:40] + "\n" + id[40:]:                    id,
+		"mail.test/?to=n.test%2Fa%2F" + id:          id,
+		"https://n.test@evil.test/a/" + id:          id, // without the link's node
+		"uploads/" + id + ".json":                   "",
+		id + "0":                                    "",
+		"dis" + id:                                  "",
+	} {
+		if got := sharelink.FindRecord(text); got != want {
+			t.Errorf("FindRecord(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestParseRecord(t *testing.T) {
 	digits := strings.Repeat("ab", 32)
 	claim, assertion := "claim_"+digits, "assertion_"+digits
