@@ -68,7 +68,7 @@ func TestLookupForAPerson(t *testing.T) {
 			answer.Conflicts = test.conflicts
 			sortForDisplay(answer.Assertions, answer.Conflicts)
 			var out bytes.Buffer
-			if err := answer.print(&out, "node:1", &artifact{path: "file", hash: "h"}, false); err != nil {
+			if err := (printer{out: &out}).file(&answer, "node:1", &artifact{path: "file", hash: "h"}); err != nil {
 				t.Fatal(err)
 			}
 			text := out.String()
@@ -102,7 +102,7 @@ func TestGuidanceDoesNotReferToJSON(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out bytes.Buffer
-		if err := answer.print(&out, "node:1", &artifact{path: "file", hash: "h"}, false); err != nil {
+		if err := (printer{out: &out}).file(&answer, "node:1", &artifact{path: "file", hash: "h"}); err != nil {
 			t.Fatal(err)
 		}
 		text := out.String()

@@ -19,7 +19,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/document"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
 	"mirnode/protocol"
@@ -34,7 +36,8 @@ type artifact struct {
 	size   uint64
 	mime   string // type/subtype
 
-	signed  []byte     // the text of a claim or a saved proof, if the command checks those; otherwise nil
+	signed  signedText // what kind of document it is, if the command checks signatures
+	private bool       // the hashes in its text may be those of a claim, and must not be sent
 	scanned *scan.File // see scan; nil if the file is remote
 
 	// What a short text is, or a file that its owner may take for another one.
@@ -119,13 +122,18 @@ func readArtifact(cmd *cobra.Command, path string) (*artifact, error) {
 // hashStream is readArtifact for an open file. whole is its size, 0 if unknown.
 func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*artifact, error) {
 	counted := &countedInput{ctx: cmd.Context(), in: in, name: path, whole: whole, meter: cli.NewMeter(cmd)}
-	buffered := bufio.NewReaderSize(counted, int(min(cmp.Or(whole, hashBufferBytes), hashBufferBytes))+maxDigestText+1)
-	start, err := buffered.Peek(maxDigestText + 1)
+	buffered := bufio.NewReaderSize(counted, int(min(cmp.Or(whole, hashBufferBytes), hashBufferBytes))+headBytes)
+	head, err := buffered.Peek(headBytes)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	start := slices.Clone(head[:min(len(head), maxDigestText+1)]) // reading on overwrites the buffer
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
-	start = slices.Clone(start) // reading on overwrites the buffer
+	a.signed = newSignedText(cmd, head)
+	a.digest, a.digestError = findDigest(start)
+	if a.digest != "" || a.digestError != nil {
+		a.private = a.signed.Kind != document.File || document.IsPrivate(string(textfile.Decode(head)))
+	}
 	spool := new(scan.Spool)
 	if cmd.Annotations[onlyHashes] == "" {
 		spool = scan.NewSpool(in, path, a.mime)
@@ -134,21 +142,14 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		cli.AtEnd(cmd, spool.Close)
 	}
 	h := sha256.New()
-	signed := newSignedText(cmd, start)
-	size, err := io.Copy(io.MultiWriter(h, spool, signed), buffered)
+	size, err := io.Copy(io.MultiWriter(h, spool, &a.signed), buffered)
 	counted.meter.Clear()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	a.hash, a.size = hex.EncodeToString(h.Sum(nil)), uint64(size)
-	a.signed = signed.text()
-	if cmd.Annotations[checksSigned] != "" && a.signed == nil && mentionsClaims(start) {
-		cli.Note(cmd, "%s may contain claims, but it is not a single claim, so none was verified. To verify them, "+
-			"run: mir claim verify FILE", cli.InputName(path))
-	}
 	a.scanned = spool.Open(cmd.Context())
 	a.mime = cmp.Or(a.scanned.MediaType(), a.mime)
-	a.digest, a.digestError = findDigest(start)
 	a.placeholder, a.pointer = placeholder(path, start, a.mime)
 	return a, nil
 }
@@ -159,6 +160,8 @@ const onlyHashes = "only-hashes"
 const (
 	// hashBufferBytes is the read size: large enough that SHA-256 takes most of the time.
 	hashBufferBytes = 1 << 20
+	// headBytes is enough of a file to tell what it is, and whether it goes on.
+	headBytes = document.HeadBytes + 1
 	// hashQuiet is the delay before progress is shown: most files are done by then.
 	hashQuiet = time.Second
 )

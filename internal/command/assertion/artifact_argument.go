@@ -22,6 +22,10 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if hash, ok := hashArgument(text); ok {
 		return remoteArtifact(hash), nil
 	}
+	if isPasted([]string{arg}) {
+		return nil, cli.WithHint("this is the text of a claim, and not a file or its SHA-256",
+			"To check the claim, save it as a file and run: mir lookup FILE")
+	}
 	if strings.HasPrefix(text, "https://") || strings.HasPrefix(text, "http://") {
 		return linkedArtifact(text)
 	}
@@ -100,11 +104,15 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if err != nil {
 		return nil, err
 	}
+	if a.private {
+		a.digest, a.digestError = "", nil
+	}
+	a.signed.noteUnchecked(cmd, a.path)
 	switch input := a.path == cli.StdinName; {
 	case input && a.placeholder != "" && !a.pointer:
 		return nil, cli.WithHint("standard input "+a.placeholder,
 			"Perhaps the previous command failed. To hash the text itself, use: mir hash -")
-	case input && a.digestError != nil && a.signed == nil:
+	case input && a.digestError != nil:
 		return nil, explained("standard input", a.digestError)
 	case input && a.digest != "":
 		cli.Note(cmd,

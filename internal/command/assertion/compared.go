@@ -32,13 +32,16 @@ func (l *lookup) describeRegions(page *cli.Page, assertionID string) {
 	}
 }
 
-// describeFrames lists the frames that were compared with the video of an assertion.
-func (l *lookup) describeFrames(page *cli.Page, assertionID string) {
+// describeFrames lists the frames that were compared with the video of an assertion, or only those that differ.
+func (l *lookup) describeFrames(page *cli.Page, assertionID string, onlyDifferent bool) {
 	for _, video := range l.copies.Videos {
 		if !hasAssertion(video.Match, assertionID) {
 			continue
 		}
 		for _, frame := range video.Frames {
+			if onlyDifferent && frame.Result.Outcome == detail.NoDifference {
+				continue
+			}
 			page.Add("frame", fmt.Sprintf("at %.1f s (%.1f s in theirs): %s",
 				frame.Seconds, frame.SignedSeconds, describeFrame(frame.Result)))
 		}

@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -15,24 +16,38 @@ import (
 
 // This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
 
-// recordArguments is cli.RecordArguments, except that a link which has a file's hash always names that file.
+// recordArguments is cli.RecordArguments, except that it also finds an ID among other words, and that a link
+// which has a file's hash always names that file.
 func recordArguments(args []string) ([]sharelink.Record, error) {
+	if isPasted(args) {
+		return nil, nil
+	}
 	args = slices.Clone(args)
 	for i, arg := range args {
 		if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
 			args[i] = file.hash
+		} else if !cli.IsFile(arg) {
+			args[i] = cmp.Or(sharelink.FindRecord(arg), arg)
 		}
 	}
 	return cli.RecordArguments(args)
 }
 
-// lookUpRecords fetches each record, and verifies it as `mir claim verify` or `mir assertion verify` does.
-func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
+// refuseFlagsForFiles returns an error if the command has a flag that means nothing for a single record.
+func refuseFlagsForFiles(cmd *cobra.Command) error {
 	for _, flag := range append(lookupfilter.Names(), flagProve) {
 		if cmd.Flags().Changed(flag) {
-			return cli.WithHint("--"+flag+" is for files, and not for the ID of a claim or an assertion",
+			return cli.WithHint("--"+flag+" is for files, and not for a claim or an assertion",
 				"Leave it out. The answer names the domain that has signed the record.")
 		}
+	}
+	return nil
+}
+
+// lookUpRecords fetches each record, and verifies it as `mir claim verify` or `mir assertion verify` does.
+func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
+	if err := refuseFlagsForFiles(cmd); err != nil {
+		return err
 	}
 	node, err := cli.ReaderOfRecords(cmd, records)
 	if err != nil {
@@ -60,6 +75,9 @@ func (c *signedChecker) showAssertion(id string) error {
 	report, end := verifyAssertion(proven.Raw, options, "")
 	end = report.limitToMirror(c.cmd, end)
 	c.adapt(report)
+	if newPrinter(c.cmd).short {
+		report = report.shortened()
+	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
 	if err == nil && !cli.WantsJSON(c.cmd) {
 		cli.Note(c.cmd, "To see everything that is said about the file, run: mir lookup%s%s %s",

@@ -67,8 +67,7 @@ func (l *lookup) describeVerification(page *cli.Page) {
 	if l.verified == nil {
 		return
 	}
-	sentences := position.Mentioned(l.verified)
-	sentences = sentences[:len(sentences)-len(l.verified.Counted)]
+	sentences := withSentence(l.verified)
 	var printed []string
 	for _, said := range sentences {
 		if said.Contradicted || (said.Domain != "" && !said.OwnWord) {

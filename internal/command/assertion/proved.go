@@ -17,7 +17,7 @@ import (
 // printProved prints what the proof shows, and then the verdict. Of the node's answer it shows only the
 // statements whose log or issuer cannot be proved, the IDs of any others that the proof does not cover, the
 // former domains and the warnings about namesakes and removed keys.
-func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness, more bool) error {
+func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Completeness) error {
 	page := cli.NewPage(cmd.OutOrStdout())
 	// A domain's earlier issuers may have said something, so only the verdict can word a miss for a domain.
 	if len(r.Assertions) > 0 || (r.Verdict == proof.Complete && answer.filter.Domain == "") {
@@ -26,7 +26,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 			// A silent log's head stays valid for a while. The node's word can only weaken this miss.
 			proved.Coverage = &client.Coverage{State: client.CoverageCurrent, Silent: c.Silent, Alone: c.Alone}
 		}
-		if err := proved.print(cmd.OutOrStdout(), "this command", q, false); err != nil {
+		if err := newPrinter(cmd).file(&proved, "this command", q); err != nil {
 			return err
 		}
 	} else { // it must not say that nobody has said anything
@@ -85,7 +85,7 @@ func printProved(cmd *cobra.Command, q *artifact, answer *lookup, r *proof.Compl
 	if strings.HasPrefix(q.mime, "image/") || strings.HasPrefix(q.mime, "video/") {
 		page.Add("limit", "A proof covers only this exact file. To search for similar ones, leave out --"+flagProve+".")
 	}
-	return answer.signed.printAfter(page, cmd.OutOrStdout(), q, more)
+	return page.Print()
 }
 
 // derivedLookup returns the answer that follows from a proof. It takes nothing from the node's own answer.

@@ -19,7 +19,7 @@ func printedProof(t *testing.T, mime string, answer client.Lookup, r *proof.Comp
 	cmd := new(cobra.Command)
 	cmd.SetOut(&out)
 	q := &artifact{path: "file", hash: strings.Repeat("0", 64), mime: mime}
-	if err := printProved(cmd, q, &lookup{Lookup: answer}, r, false); err != nil {
+	if err := printProved(cmd, q, &lookup{Lookup: answer}, r); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()

@@ -1,8 +1,6 @@
 package assertion
 
 import (
-	"cmp"
-	"io"
 	"slices"
 	"strings"
 
@@ -19,28 +17,22 @@ import (
 
 // This file prints a look-up in the order of the pages: the answer, and then how we know.
 
-// print writes the answer as text. The assertions are sorted for display. A blank line follows if
-// there is more. The verdict on a claim or a saved proof leads, unless somebody has made a statement about the file.
-func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error {
+// file writes the answer about a file itself. The assertions are sorted for display.
+func (p printer) file(l *lookup, node string, q *artifact) error {
 	answer := l.answer()
 	reading, alike := words.ReadAnswer(answer, node)
-	page := cli.NewPage(out)
-	if l.signed.found() && reading.State == words.None && len(l.Assertions) == 0 && l.filter == (client.Filter{}) {
-		page.Text("\n" + page.Bold("Statements about the file itself"))
-		if l.signed.Claim != nil && l.signed.Claim.IsRejected() {
+	page := cli.NewPage(p.out)
+	if l.signed.found() && l.isMiss() {
+		if l.signed.isRejected() {
 			reading.Caveat = "" // it would say that the file may well be genuine
 		}
 		describeReading(page, reading)
-		if more {
-			page.Line()
-		}
-		return cmp.Or(l.signed.print(out, q), page.Print())
+		describeLabels(page, l.labels)
+		return page.Print()
 	}
-	page.Text(page.Bold(cli.Printable(q.path)))
+	page.Text(cli.Printable(q.path))
 	describeReading(page, reading)
-	if conflict := conflictLine(page, answer); conflict != "" {
-		page.Text(conflict)
-	}
+	p.describeConflict(page, answer)
 	if reading.State == words.None {
 		if answer.Search == position.SearchSkipped && scan.Has(q.mime) {
 			page.Sentence(cli.Trusted(words.Text("lookup.miss.exact")))
@@ -54,11 +46,31 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 			page.Sentence(cli.Trusted(words.Text("miss.sound", "--"+flagSearchSound)))
 		}
 	}
+	if p.short {
+		l.describeWarnings(page)
+	}
 	l.describeVerification(page)
+	if p.short {
+		l.describeLeftOut(page)
+	}
 	if l.site != "" {
 		page.Add("share", sharelink.To(ownmirror.Site(l.site, l.Coverage), q.hash, reading.Query()))
 	}
+	if !p.short {
+		l.describeHowWeKnow(page, node, q, reading, alike)
+	}
+	return page.Print()
+}
 
+// isMiss reports whether nothing was found about the file, or about any like it, without a filter.
+func (l *lookup) isMiss() bool {
+	answer := l.answer()
+	nothing := answer.State == position.StateNone && len(answer.Listed) == 0 && len(l.Assertions) == 0
+	return nothing && l.filter == (client.Filter{})
+}
+
+// describeHowWeKnow writes the evidence behind an answer.
+func (l *lookup) describeHowWeKnow(page *cli.Page, node string, q *artifact, reading *words.Reading, alike []words.Likeness) {
 	page.Text("\n" + page.Bold(words.Text("share.how")))
 	brief := l.isOneStatement(reading) && len(alike) == 0
 	if q.path != q.hash && !brief { // the link to share has the hash too
@@ -71,16 +83,15 @@ func (l *lookup) print(out io.Writer, node string, q *artifact, more bool) error
 	for i := range alike {
 		describeLikeness(page, &alike[i])
 		l.describeRegions(page, alike[i].ID)
-		l.describeFrames(page, alike[i].ID)
+		l.describeFrames(page, alike[i].ID, false)
 	}
 	l.describeStatements(page, node, reading, brief)
-	if guidance := l.guidance(answer); guidance != "" {
+	if guidance := l.guidance(l.answer()); guidance != "" {
 		if !brief {
 			page.Line()
 		}
-		page.Text(cli.Printable(guidance))
+		page.Sentence(cli.Trusted(guidance))
 	}
-	return l.signed.printAfter(page, out, q, more)
 }
 
 // isOneStatement reports whether the file's only statement claims or denies it, was verified here, and is all
@@ -103,8 +114,13 @@ func (l *lookup) isOneStatement(r *words.Reading) bool {
 func describeReading(page *cli.Page, r *words.Reading) {
 	lead := words.Addition{Says: r.Headline, Cautions: r.Cautions, Quotes: r.Quotes}
 	for i, said := range slices.Concat([]words.Addition{lead}, r.Additions, r.Related) {
-		for _, line := range append([]words.Sentence{said.Says}, said.Cautions...) {
-			page.Sentence(issuer.Spans(page, line)...)
+		says := issuer.Spans(page, said.Says)
+		if i == 0 {
+			says = page.Emphasised(says...)
+		}
+		page.Sentence(says...)
+		for _, caution := range said.Cautions {
+			page.Sentence(issuer.Spans(page, caution)...)
 		}
 		if i == 0 && r.Method != "" {
 			page.Sentence(cli.Trusted(r.Method))
@@ -123,17 +139,19 @@ func describeReading(page *cli.Page, r *words.Reading) {
 	}
 }
 
-// conflictLine returns the line that scripts look for if the file is disputed, or "".
-func conflictLine(page *cli.Page, a *position.Answer) string {
+// describeConflict writes the line that scripts look for if the file is disputed.
+func (p printer) describeConflict(page *cli.Page, a *position.Answer) {
 	switch {
 	case a.Dispute == position.InShown:
-		return page.Red("CONFLICT: what is said about this file is disputed. Read who says what.")
+		const disputed = "CONFLICT: what is said about this file is disputed. Read who says what."
+		page.Sentence(cli.Span{Text: disputed, Painted: page.Red})
+	case a.Dispute == position.InListed && p.short:
+		page.Sentence(cli.Trusted("CONFLICT: there is a dispute among the statements that --" + flagVerbose + " lists."))
 	case a.Dispute == position.InListed:
-		return "CONFLICT: there is a dispute among the statements below."
+		page.Sentence(cli.Trusted("CONFLICT: there is a dispute among the statements below."))
 	case a.Unseen && a.Only != "":
-		return "To read what other issuers say, remove the filter."
+		page.Sentence(cli.Trusted("To read what other issuers say, remove the filter."))
 	}
-	return ""
 }
 
 // describeStatements lists the assertions about the file itself.
@@ -160,7 +178,8 @@ func (l *lookup) describeStatements(page *cli.Page, node string, r *words.Readin
 		if l.More > 0 {
 			rest = words.Count("lookup.more", l.More)
 		}
-		page.Text("\n" + page.Bold(rest+" The cursor in --json continues the list."))
+		page.Line()
+		page.Sentence(page.Emphasised(cli.Trusted(rest + " The cursor in --json continues the list."))...)
 	}
 }
 

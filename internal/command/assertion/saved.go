@@ -108,8 +108,6 @@ func isAbout(saved *proof.Saved, id string) bool {
 	})
 }
 
-func isHTML(text string) bool { return strings.HasPrefix(strings.TrimSpace(text), "<") }
-
 // verifySaved verifies a saved proof. It prints a report for each record, or that of the first that fails.
 func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys proof.DomainKeys, hash string) error {
 	reports, end := checkSaved(cmd, page, o, keys, hash)

@@ -43,6 +43,7 @@ func verifySavedClaim(
 		r.Proved = append(r.Proved, fmt.Sprintf("It is entry %d in the log %s.", logged.Index, logged.Origin))
 	}
 	if logged != nil && logged.Undated {
+		r.doubtful = true
 		r.Open = append(r.Open, "when it was logged: the log's key has expired, and whoever still has it can backdate an entry")
 	}
 	if note != "" {

@@ -2,7 +2,7 @@ package assertion
 
 import (
 	"cmp"
-	"io"
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -12,60 +12,37 @@ import (
 	"mirnode/internal/command/claim"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/document"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/protocol"
 )
 
-// This file lets `mir lookup` verify a file that is a claim or a saved proof. Nothing in it returns an error
+// This file lets `mir lookup` verify a file that has a claim, or is a saved proof. Nothing in it returns an error
 // about such a file, because the exit code must stay that of any other file.
 
-// signedFile is the verdict on a file's own content. The saved proof of a claim has both members.
+// signedFile is the verdict on a file's own content. The saved proof of a claim has Claim and SavedProof.
 type signedFile struct {
-	Claim      *claim.Check       `json:"claim,omitempty"`
-	SavedProof []*assertionReport `json:"savedProof,omitempty"`
+	Claim *claim.Check `json:"claim,omitempty"`
+	// ClaimInside is apart from Claim, so that no script takes it for a verdict on what surrounds the claim.
+	ClaimInside *claim.Check       `json:"claimInside,omitempty"`
+	SavedProof  []*assertionReport `json:"savedProof,omitempty"`
+	// Today has the node's answers about the files that a valid proof is about.
+	Today []json.RawMessage `json:"today,omitempty"`
+
+	today []provedFile
 }
 
-func (s signedFile) found() bool { return s.Claim != nil || s.SavedProof != nil }
+// claim returns the verdict on the file's one claim, or nil.
+func (s signedFile) claim() *claim.Check { return cmp.Or(s.Claim, s.ClaimInside) }
 
-// print writes the verdicts as text. A proof that does not verify comes before its claim, which still may.
-func (s signedFile) print(out io.Writer, q *artifact) error {
-	var pages []*cli.Page
-	for _, report := range s.SavedProof {
-		pages = append(pages, report.page(out, q.path))
-	}
-	if s.Claim != nil && len(pages) == 0 {
-		pages = append(pages, s.Claim.Page(out, q.path))
-	} else if s.Claim != nil {
-		inner := s.Claim.Page(out, "the claim in "+cli.InputName(q.path))
-		if s.SavedProof[0].Accepted() {
-			pages = slices.Insert(pages, 0, inner)
-		} else {
-			pages = append(pages, inner)
-		}
-	}
-	for i, page := range pages {
-		if i+1 < len(pages) {
-			page.Line()
-		}
-		if err := page.Print(); err != nil {
-			return err
-		}
-	}
-	return nil
+func (s signedFile) found() bool { return s.claim() != nil || s.SavedProof != nil }
+
+func (s signedFile) isRejected() bool {
+	return s.isProofRejected() || (s.claim() != nil && s.claim().IsRejected())
 }
 
-// printAfter prints the answer about a file, and then the verdicts. A blank line follows if there is more.
-func (s signedFile) printAfter(answer *cli.Page, out io.Writer, q *artifact, more bool) error {
-	if s.found() {
-		answer.Text("\n" + answer.Bold("The file's own signatures"))
-		if err := cmp.Or(answer.Print(), s.print(out, q)); err != nil {
-			return err
-		}
-	}
-	if more {
-		answer.Line()
-	}
-	return answer.Print()
+func (s signedFile) isProofRejected() bool {
+	return s.SavedProof != nil && !s.SavedProof[0].Accepted() && s.SavedProof[0].Result != cli.ResultUnreachable
 }
 
 // signedChecker verifies claims and assertions for one look-up, and follows its options for privacy.
@@ -89,18 +66,21 @@ func (c *signedChecker) close() {
 	}
 }
 
-// check verifies a file if it is a claim or a saved proof.
-func (c *signedChecker) check(q *artifact) (result signedFile) {
-	text := string(q.signed)
-	switch {
-	case text == "":
-	case isHTML(text):
-		result.SavedProof = c.checkSaved(text)
-		if saved, err := proof.ReadSaved(text); err == nil && saved.Claim != nil {
-			result.Claim = c.claims.Document([]byte(saved.Claim.Record))
+// check verifies a file if it has a claim, or is a saved proof.
+func (c *signedChecker) check(text *signedText) (result signedFile) {
+	switch text.Kind {
+	case document.Proof:
+		page := text.page()
+		result.SavedProof = c.checkSaved(page)
+		if saved, err := proof.ReadSaved(page); err == nil && saved.Claim != nil {
+			result.Claim = c.claims.Document(document.Document{Kind: document.Claim, Claim: saved.Claim.Record})
 		}
+		c.addToday(&result)
+	case document.Claim, document.Answer, document.Duplicate:
+		result.Claim = c.claims.Document(text.Document)
+	case document.Inside, document.Damaged:
+		result.ClaimInside = c.claims.Document(text.Document)
 	default:
-		result.Claim = c.claims.Document(q.signed)
 	}
 	return result
 }
@@ -150,6 +130,7 @@ func (c *signedChecker) usesNodesKeys() bool {
 // adapt fits a report of `mir assertion verify` to a look-up, which has other flags.
 func (c *signedChecker) adapt(r *assertionReport) {
 	if r.Accepted() && c.usesNodesKeys() {
+		r.doubtful = true
 		r.Open = append(r.Open, "WHOSE KEYS THESE ARE: they come from "+c.node.Base.Host+", and no domain was asked")
 	}
 	// The check of the claim itself says what a node knows about its key.

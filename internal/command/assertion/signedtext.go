@@ -1,71 +1,54 @@
 package assertion
 
 import (
-	"bytes"
-	"encoding/json"
-
 	"github.com/spf13/cobra"
 
-	"mirnode/assertions/proof"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/document"
+	"mirnode/words"
 )
 
-// checksSigned annotates a command that also verifies a file which is a claim or a saved proof.
+// checksSigned annotates a command that also verifies a file which has a claim, or is a saved proof.
 const checksSigned = "checks-signed"
 
-// signedText keeps a file that may be a claim or a saved proof while it is being hashed, so that a pipe works
-// too, and the verdict is about the same bytes as the hash.
+// signedText identifies a file while it is being hashed, so that a pipe works too, and the verdict is about
+// the same bytes as the hash.
 type signedText struct {
-	data []byte
-	most int // bytes; 0 if the file is neither
+	document.Document
+	proof []byte // the whole file, if it is a saved proof
 }
 
-// newSignedText decides by a file's beginning whether to keep it.
-func newSignedText(cmd *cobra.Command, start []byte) *signedText {
+// newSignedText identifies a file by its first document.HeadBytes+1 bytes, if the command checks signatures.
+func newSignedText(cmd *cobra.Command, head []byte) signedText {
 	if cmd.Annotations[checksSigned] == "" {
-		return new(signedText)
+		return signedText{Document: document.Document{Kind: document.File}}
 	}
-	text := bytes.TrimSpace(textfile.Decode(start))
-	switch {
-	case bytes.HasPrefix(text, []byte("{")):
-		return &signedText{most: cli.MaxDocumentBytes}
-	case isHTML(string(text)) && bytes.Contains(text, []byte(`name="mir-proof"`)):
-		return &signedText{most: proof.MaxSavedBytes}
-	}
-	return new(signedText)
+	return signedText{Document: document.Identify(head)}
 }
 
-// Write gives up on a file that is too large.
+// Write keeps a saved proof, until it turns out to be too large for one.
 func (s *signedText) Write(p []byte) (int, error) {
-	if len(s.data)+len(p) > s.most {
-		*s = signedText{}
-	} else {
-		s.data = append(s.data, p...)
+	if s.Kind != document.Proof {
+		return len(p), nil
+	}
+	s.proof = append(s.proof, p...)
+	if len(s.proof) > document.MaxProofBytes {
+		*s = signedText{Document: document.Identify(s.proof)}
 	}
 	return len(p), nil
 }
 
-// text returns the file in UTF-8 if it is meant to be a claim or a saved proof, valid or not, and otherwise nil.
-func (s *signedText) text() []byte {
-	text := textfile.WithLineFeeds(textfile.Decode(s.data))
-	if isHTML(string(text)) {
-		return text
-	}
-	var members map[string]json.RawMessage
-	switch {
-	case json.Unmarshal(text, &members) != nil:
-	case members["mir"] != nil && members["sig"] != nil:
-		return text
-	case members["claimId"] != nil && bytes.HasPrefix(members["claim"], []byte("{")): // a node's answer
-		return members["claim"]
-	}
-	return nil
-}
+// page returns a saved proof in UTF-8.
+func (s *signedText) page() string { return string(textfile.WithLineFeeds(textfile.Decode(s.proof))) }
 
-// mentionsClaims reports whether a file's beginning looks like that of a claim, or of a list of claims.
-func mentionsClaims(start []byte) bool {
-	text := bytes.TrimSpace(textfile.Decode(start))
-	isJSON := bytes.HasPrefix(text, []byte("{")) || bytes.HasPrefix(text, []byte("["))
-	return isJSON && bytes.Contains(text, []byte("keyFingerprint")) && bytes.Contains(text, []byte("subject"))
+// noteUnchecked tells the user about claims in a file that a look-up does not verify.
+func (s *signedText) noteUnchecked(cmd *cobra.Command, path string) {
+	advice := "Ask the sender to attach each claim as a file of its own."
+	if s.Kind == document.Several {
+		advice = "If it has one claim on each line, run: mir claim verify --ndjson " + cli.ShellQuote(path)
+	}
+	if s.Kind == document.Several || s.Kind == document.Mention {
+		cli.Note(cmd, "%s: %s %s", cli.InputName(path), words.Text("claim.unchecked"), advice)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/document"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -40,7 +41,7 @@ func newVerifyCommand() *cobra.Command {
 			"The output says what was proved and what was not: no answer can prove that there is no later\n" +
 			"revocation. Exit code 0: the answer is valid (even if the assertion is revoked, which is reported).\n" +
 			"1: it is not. 3: the home's key or the node cannot be reached now, or --own-mirror leaves a part\n" +
-			"unchecked.",
+			"unchecked. 2: FILE is a claim, which `mir lookup` checks.",
 		Example: "  mir assertion verify .mir/receipts/assertion_5d2c….json --key " +
 			"node1.example.com+a2c00981+Ae/t0PkF…\n" +
 			"  mir assertion verify assertion_5d2c… --file photo.jpg",
@@ -54,6 +55,11 @@ func newVerifyCommand() *cobra.Command {
 			answer, err := answerToVerify(cmd, args[0])
 			if err != nil {
 				return err
+			}
+			found := document.Identify(answer)
+			if found.Claim != "" {
+				return cli.WithHint(cli.InputName(args[0])+" has a claim, and is not an answer about an assertion",
+					"To check the claim, run: mir lookup "+cli.ShellQuote(args[0]))
 			}
 			node, err := nodeToAsk(cmd, keys, args[0])
 			if err != nil {
@@ -71,8 +77,8 @@ func newVerifyCommand() *cobra.Command {
 				}
 				hash = file.hash
 			}
-			if page := string(answer); isHTML(page) {
-				return verifySaved(cmd, args[0], page, options, domainKeys(cmd, keys), hash)
+			if found.Kind == document.Proof {
+				return verifySaved(cmd, args[0], string(answer), options, domainKeys(cmd, keys), hash)
 			}
 			report, end := verifyAssertion(answer, options, hash)
 			if _, notID := assertionArgument(args[0]); end == nil && notID != nil {
@@ -150,6 +156,7 @@ type assertionReport struct {
 	Changed     []string      `json:"changedSince,omitzero"`
 
 	genuine  bool   // every record of the saved proof has verified
+	doubtful bool   // some of what is not proved is a warning, which a short answer must keep
 	keyEnded bool   // the rejection is for that, so other keys would not help
 	outdated bool   // a node was asked, and may have later records about the issuer's keys
 	stolen   bool   // the report already says that the domain has reported the key
@@ -185,6 +192,7 @@ func verifyAssertion(answer []byte, o proof.Options, hash string) (*assertionRep
 		if o.Evidence != nil {
 			r.noteDomain(v)
 		}
+		r.doubtful = !r.anchored || revoked || v.Logged.Undated || len(r.cautions) > 0
 		if revoked {
 			r.RevokedAt, r.Reason = revokedAt, revocation.Reason
 			r.Superseded = revocation.Action == protocol.ActionSupersede
@@ -238,6 +246,20 @@ func (r *assertionReport) conclude(err error) (*assertionReport, *cli.Exit) {
 	var end *cli.Exit
 	r.Verdict, end = cli.VerdictOf(err)
 	return r, end
+}
+
+// shortened returns the report without its steps, for a look-up in a terminal.
+func (r *assertionReport) shortened() *assertionReport {
+	if !r.Accepted() {
+		return r
+	}
+	short := *r
+	short.Proved = []string{"The signatures verify on this machine. To see what that does and does not prove, add --" +
+		flagVerbose + "."}
+	if !r.doubtful {
+		short.Open = nil
+	}
+	return &short
 }
 
 // page returns the report as text.

@@ -16,11 +16,13 @@ import (
 	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/document"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/ownmirror"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
+	"mirnode/words"
 )
 
 // This file checks a claim that somebody was sent. The signature is verified here. A node is asked only for the
@@ -33,7 +35,7 @@ const (
 	recordErased    = "erased"
 	recordWithheld  = "withheld"
 	recordNone      = "none"    // no public record
-	recordUnknown   = "unknown" // the node did not answer
+	recordUnknown   = "unknown" // the node gave no usable answer
 )
 
 // Check is the answer about one claim, in the form that --json prints.
@@ -46,11 +48,12 @@ type Check struct {
 	LoggedAt  time.Time `json:"loggedAt,omitzero"`
 	ErasedAt  time.Time `json:"erasedAt,omitzero"`
 
-	claim    *protocol.Claim // nil if the document is no valid claim
-	host     string          // of the node
-	site     string          // for a link to share
-	whyNot   string          // why the node has not given the record
-	fromNode bool            // the key is the node's word
+	found    document.Document // what the claim came in; zero if it was fetched
+	claim    *protocol.Claim   // nil if the document is no valid claim
+	host     string            // of the node
+	site     string            // for a link to share
+	whyNot   string            // why the node has not given the record
+	fromNode bool              // the key is the node's word
 	coverage *client.Coverage
 }
 
@@ -79,12 +82,32 @@ func (c *Checker) Close() {
 	}
 }
 
-// Document checks a claim as it was given. A domain or a node that does not answer only weakens the result.
-func (c *Checker) Document(document []byte) *Check {
-	claim, err := protocol.ParseClaim(document)
+// Document checks the one claim in a document, or rejects a document that has hidden or damaged it. A domain or
+// a node that does not answer only weakens the result.
+func (c *Checker) Document(found document.Document) *Check {
+	var check *Check
+	switch found.Kind {
+	case document.Duplicate:
+		check = invalid(&protocol.Error{Code: protocol.InvalidSchema, Message: words.Text("claim.duplicate")})
+	case document.Damaged:
+		check = invalid(&protocol.Error{Code: protocol.InvalidSchema, Message: words.Text("claim.damaged.caveat")})
+	default:
+		check = c.given([]byte(found.Claim))
+	}
+	check.found = found
+	return check
+}
+
+func invalid(refusal *protocol.Error) *Check {
+	verdict := verifier.Verdict{Code: refusal.Code, Reason: refusal.Message, Hint: refusal.Hint}
+	return &Check{verifyReport: newVerifyReport(verdict, nil), Signature: signatureUnchecked}
+}
+
+// given checks a claim as it was given.
+func (c *Checker) given(text []byte) *Check {
+	claim, err := protocol.ParseClaim(text)
 	if refusal, ok := errors.AsType[*protocol.Error](err); ok {
-		verdict := verifier.Verdict{Code: refusal.Code, Reason: refusal.Message, Hint: refusal.Hint}
-		return &Check{verifyReport: newVerifyReport(verdict, nil), Signature: signatureUnchecked}
+		return invalid(refusal)
 	}
 	stored, held, _, err := askClaim(c.node, claim.ID())
 	// The ID hashes only the signature, so a forged copy has that of the genuine claim.
@@ -96,7 +119,8 @@ func (c *Checker) Document(document []byte) *Check {
 	if err != nil {
 		check.noteMissing(err)
 	}
-	if check.Code != protocol.InvalidSignature && check.Record != recordUnknown {
+	// A node that refuses the claim, as it does for a blocked domain, still knows what has become of the key.
+	if check.Code != protocol.InvalidSignature && !cli.IsNoAnswer(err) {
 		c.judgeKeyNow(check)
 	}
 	return check
@@ -263,5 +287,5 @@ func (c *Checker) Show(record sharelink.Record) error {
 	}
 	cli.NoteCoverage(c.cmd, check.coverage)
 	text := func(out io.Writer) *cli.Page { return check.Page(out, record.ID) }
-	return cmp.Or(cli.Finish(c.cmd, nil, check, text), check.exit())
+	return cmp.Or(cli.Finish(c.cmd, nil, check, text), check.Exit())
 }

@@ -9,6 +9,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/document"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
@@ -36,20 +37,50 @@ func signatureOf(verdict verifier.Verdict, err error) string {
 // IsRejected reports whether the claim was rejected. It is false if no verdict was possible.
 func (k *Check) IsRejected() bool { return k.Code != "" }
 
+// Exit returns how `mir claim verify` ends for this claim, which is nil if it was accepted.
+func (k *Check) Exit() error { return k.exit() }
+
+func (k *Check) isInside() bool {
+	return k.found.Kind == document.Answer || k.found.Kind == document.Inside
+}
+
+// hasLostItsKey reports whether the node logged the claim in time, and its domain has removed the key since.
+func (k *Check) hasLostItsKey() bool {
+	_, late := keyend.Judge(k.KeyStatus, k.LoggedAt)
+	return k.Record == recordLogged && k.Code == protocol.KeyNotFound && k.Key == nil && late == nil
+}
+
 // Page returns the check as text. It keeps the signature, the log and the key apart, because only the first
 // was checked on this machine. name is what the user gave.
 func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	about := name
+	if k.isInside() || k.found.Kind == document.Damaged {
+		about = "the claim in " + cli.InputName(name)
+	}
 	if k.Code != "" {
 		about += ": " + string(k.Code)
 	}
 	page := (&cli.Verdict{Result: k.Result}).Page(out, about)
+	if k.found.Kind == document.Damaged {
+		page.Sentence(page.Emphasised(cli.Trusted(words.Text("claim.damaged")))...)
+		page.Sentence(cli.Trusted(k.Error))
+		return page
+	}
 	if k.claim == nil {
-		page.Sentence(cli.Trusted("This is not a valid claim. It may have been changed after it was signed."))
+		page.Sentence(cli.Span{Text: words.Text("js.claim.malformed") + ".", Painted: page.Bold},
+			cli.Trusted(" It may have been changed after it was signed."))
 		page.Add("reason", k.Error)
 		return page
 	}
 	k.describeHeadline(page)
+	if k.KeyStatus != nil && k.Signature != signatureInvalid {
+		for _, warning := range words.ClaimWarnings(k.KeyStatus) {
+			page.Sentence(issuer.Spans(page, warning)...)
+		}
+	}
+	if k.isInside() {
+		page.Sentence(cli.Trusted(words.Text("claim.inside")))
+	}
 	page.Add("signature", k.aboutSignature())
 	page.Add("log", k.aboutLog())
 	page.Add("key", k.aboutKey())
@@ -67,6 +98,10 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	if k.Record == recordErased {
 		page.Add("note", "An erased claim no longer counts in any history at that node.")
 	}
+	if k.found.HasReceipt {
+		page.Add("note", "The receipt in this file was not verified, although it may confirm the claim's date. "+
+			"For a private event, run: mir events verify "+cli.ShellQuote(name))
+	}
 	page.Add("subject", k.claim.Subject)
 	page.Fact("metadata", cli.Untrusted(string(k.claim.Metadata())))
 	if name != k.ClaimID {
@@ -81,17 +116,27 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 // describeHeadline attributes the claim to its domain only if nothing speaks against that.
 func (k *Check) describeHeadline(page *cli.Page) {
 	if k.Signature == signatureInvalid {
-		page.Sentence(cli.Span{Text: "This claim is forged, or was changed after it was signed.", Painted: page.Red})
+		page.Sentence(cli.Span{
+			Text:    words.Text("js.claim.forged") + ".",
+			Painted: func(text string) string { return page.Bold(page.Red(text)) },
+		})
 		return
 	}
 	confirmed := k.exit() == nil && k.Warning == "" && !slices.Contains(k.Flags, verifier.FlagKeyExpiredSince)
 	if k.Record == recordLogged {
 		confirmed = k.exit() == nil
 	}
-	page.Sentence(issuer.Spans(page, words.ClaimHeadline(k.claim, confirmed))...)
-	if confirmed {
-		page.Sentence(cli.Trusted(words.Text("state.claim.caveat")))
+	page.Sentence(page.Emphasised(issuer.Spans(page, words.ClaimHeadline(k.claim, confirmed))...)...)
+	caveat := words.Text("state.unconfirmed.caveat")
+	switch {
+	case confirmed:
+		caveat = words.Text("state.claim.caveat")
+	case k.hasLostItsKey():
+		caveat = words.Text("claim.removed", k.claim.Host(), k.host)
+	case k.IsRejected():
+		caveat += " " + words.Text("claim.rejected")
 	}
+	page.Sentence(cli.Trusted(caveat))
 }
 
 func (k *Check) aboutSignature() string {
@@ -123,7 +168,10 @@ func (k *Check) aboutLog() string {
 	case recordWithheld:
 		return k.host + " withholds the claim with this ID: " + k.whyNot
 	case recordNone:
-		return k.host + " has no public record of this claim, so nothing confirms its date."
+		if k.found.HasReceipt {
+			return k.host + " has no public record of this claim."
+		}
+		return words.Text("claim.undated", k.host)
 	}
 	return "No node has said whether the claim is logged: " + k.whyNot
 }

@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keysource"
+	"mirnode/internal/format/document"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/format/strictjson"
 	"mirnode/protocol"
@@ -26,7 +27,8 @@ func newClaimVerifyCommand() *cobra.Command {
 		Short: "Verify claims",
 		Long: "Verifies claims with the keys that their domains publish, or with those of a file, which needs no\n" +
 			"network. The exit code is 0 if all were accepted, 1 if one was rejected, 3 if a key could not be\n" +
-			"looked up because the domain does not answer.\n\n" +
+			"looked up because the domain does not answer. A saved proof gets no verdict and exit code 2:\n" +
+			"check it with `mir lookup`, which also finds a claim in a message.\n\n" +
 			"A file is verified without asking any node. For an ID or a link, the claim is fetched from a node\n" +
 			"first, as with `mir lookup`. It is rejected if that node says that it was logged after its key had\n" +
 			"ended. The exit code is also 1 if the node has no public record of it.\n\n" +
@@ -125,7 +127,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 	var tally outcomes
 	unread := false
 	for _, name := range names {
-		document, err := cli.ReadDocument(cmd, name)
+		data, err := readClaimToVerify(cmd, name)
 		if err != nil && len(names) > 1 && cmd.Context().Err() == nil {
 			cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))
 			unread = true
@@ -133,7 +135,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		} else if err != nil {
 			return err
 		}
-		verdict, err := v.Verify(cmd.Context(), document, policy)
+		verdict, err := v.Verify(cmd.Context(), data, policy)
 		if cmd.Context().Err() != nil {
 			return cli.ErrInterrupted
 		}
@@ -141,13 +143,13 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		report := newVerifyReport(verdict, err)
 		report.fromMirror = cli.HasOwnMirror(cmd) && cli.Flag(cmd, "keys") == ""
 		if name == cli.StdinName && err == nil && !verdict.Accepted() &&
-			!bytes.Equal(textfile.Decode(document), document) {
+			!bytes.Equal(textfile.Decode(data), data) {
 			report.Hint =
 				"It is in UTF-16 or has a byte order mark, and a claim is UTF-8 without one. Convert it, or name its " +
 					"file: mir claim verify FILE"
 		} else if verdict.Code == protocol.InvalidSchema {
-			report.Hint = cmp.Or(hintInside(textfile.Decode(document), name, "verify"), report.Hint)
-			if cli.IsList(document) {
+			report.Hint = cmp.Or(hintInside(textfile.Decode(data), name, "verify"), report.Hint)
+			if cli.IsList(data) {
 				report.Error = "this is a list, not one claim"
 			}
 		}
@@ -170,6 +172,16 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		return cli.Misuse(nil) // as for a single file that cannot be read
 	}
 	return tally.exit()
+}
+
+// readClaimToVerify reads an input that should be one claim. A saved proof is an error, because a rejection
+// would speak against a proof that may be valid.
+func readClaimToVerify(cmd *cobra.Command, name string) ([]byte, error) {
+	data, err := cli.ReadDocument(cmd, name)
+	if err == nil && document.Identify(data).Kind == document.Proof {
+		return nil, cli.WithHint(cli.InputName(name)+" is not a claim by itself", hintInside(data, name, "verify"))
+	}
+	return data, err
 }
 
 // removedKeyNote explains the usual reason why a claim that was once valid is rejected.

@@ -17,7 +17,7 @@ import (
 func RecordArguments(args []string) (records []sharelink.Record, _ error) {
 	other := ""
 	for _, arg := range args {
-		if record, found := sharelink.ParseRecord(arg); found && !isFile(arg) {
+		if record, found := sharelink.ParseRecord(arg); found && !IsFile(arg) {
 			records = append(records, record)
 		} else {
 			other = arg
@@ -30,8 +30,8 @@ func RecordArguments(args []string) (records []sharelink.Record, _ error) {
 	return records, nil
 }
 
-// isFile differs from Exists in that a name which is too long for a file is none.
-func isFile(name string) bool {
+// IsFile reports whether a file, folder or link has a name. Unlike for Exists, a name which is too long for a file is none.
+func IsFile(name string) bool {
 	_, err := os.Lstat(name)
 	return err == nil
 }

@@ -76,6 +76,12 @@ type noAnswerError struct {
 	cause error
 }
 
+// IsNoAnswer reports whether a request has failed without any answer from the node, not even a wrong one.
+func IsNoAnswer(err error) bool {
+	_, silent := errors.AsType[noAnswerError](err)
+	return silent
+}
+
 // Unwrap returns the explanation.
 func (e noAnswerError) Unwrap() error { return e.error }
 

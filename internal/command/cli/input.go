@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/textfile"
+	"mirnode/internal/format/document"
 	"mirnode/protocol"
 )
 
@@ -156,18 +157,19 @@ func OpenInput(cmd *cobra.Command, name string) (io.ReadCloser, error) {
 }
 
 // ReadDocument reads an input that should be one claim. If it is over MaxDocumentBytes, the result
-// is too large for a claim too. Files may have any text encoding. Standard input is read byte for
-// byte, because implementations of the protocol are tested through it.
+// is too large for a claim too, or is a saved proof. Files may have any text encoding. Standard input
+// is read byte for byte, because implementations of the protocol are tested through it.
 func ReadDocument(cmd *cobra.Command, name string) ([]byte, error) {
 	read := ReadText
 	if name == StdinName {
 		read = ReadInput
 	}
-	document, err := read(cmd, name, MaxDocumentBytes)
-	if errors.Is(err, textfile.ErrTooLarge) {
+	data, err := read(cmd, name, document.MaxProofBytes)
+	tooLarge := len(data) > MaxDocumentBytes && document.Identify(data).Kind != document.Proof
+	if tooLarge || errors.Is(err, textfile.ErrTooLarge) {
 		return make([]byte, MaxDocumentBytes+1), nil // too large for a claim
 	}
-	return document, err
+	return data, err
 }
 
 // MaxDocumentBytes bounds an input that should be one claim. It is well above the protocol's limit,

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -12,7 +13,7 @@ import (
 // Page lays out text about assertions for a terminal: one fact a line, with issuers' texts in
 // quotes. Issuers can write anything, including text that looks like the program's own output once
 // the terminal wraps it. So their text is put on one line, wrapped here before the terminal does
-// it, quoted on each line, and indented further than any line of the program.
+// it, quoted on each line, and indented, so that no line of it begins like one of the program.
 type Page struct {
 	Paint
 	Cells int // the width of the labels
@@ -75,9 +76,25 @@ func (page *Page) Headline(heading Span, spans ...Span) {
 	w.write(spans)
 }
 
-// Sentence writes a line without a label.
+// Sentence writes a line without a label. On a terminal, the program's own words wrap at the margin, and an
+// issuer's are indented a little.
 func (page *Page) Sentence(spans ...Span) {
-	(&lineWriter{Page: page, hang: 2 + page.Cells + hangBy}).write(spans)
+	w := &lineWriter{Page: page, hang: 2 + page.Cells + hangBy}
+	if page.facts {
+		w.hang, w.flush = hangBy, true
+	}
+	w.write(spans)
+}
+
+// Emphasised returns spans in bold type, except for those that have a look of their own.
+func (page *Page) Emphasised(spans ...Span) []Span {
+	spans = slices.Clone(spans)
+	for i := range spans {
+		if spans[i].Painted == nil {
+			spans[i].Painted = page.Bold
+		}
+	}
+	return spans
 }
 
 // Fact writes a line with a label, unless the first of its spans is empty.
@@ -109,6 +126,7 @@ type lineWriter struct {
 	*Page
 	hang, cells int  // indent of continuation lines; cells used in this line
 	gap         bool // a space comes before the next word
+	flush       bool // the program's own words continue without the indent
 	wrap        bool // an issuer's text before decides where the line ends
 }
 
@@ -126,9 +144,9 @@ func (w *lineWriter) write(spans []Span) {
 }
 
 // next starts a continuation line.
-func (w *lineWriter) next() {
-	w.text.WriteString("\n" + strings.Repeat(" ", w.hang))
-	w.cells, w.gap = w.hang, false
+func (w *lineWriter) next(indent int) {
+	w.text.WriteString("\n" + strings.Repeat(" ", indent))
+	w.cells, w.gap = indent, false
 }
 
 // remaining returns the free cells of this line, less the pending space.
@@ -155,13 +173,17 @@ func (w *lineWriter) put(text string, painted func(string) string) {
 // writeTrusted writes the program's own text. A word that is too long for any line stays whole: it
 // is a hash, an ID or a URL.
 func (w *lineWriter) writeTrusted(s Span) {
+	indent := w.hang
+	if w.flush {
+		indent = 0
+	}
 	for i, word := range strings.Split(Printable(s.Text), " ") {
 		w.gap = w.gap || i > 0
 		if word == "" {
 			continue
 		}
-		if need := Cells(word); w.wrap && need > w.remaining() && w.hang+need <= w.width {
-			w.next()
+		if need := Cells(word); w.wrap && need > w.remaining() && indent+need <= w.width {
+			w.next(indent)
 		}
 		w.put(word, s.Painted)
 	}
@@ -203,7 +225,7 @@ func (w *lineWriter) writeUntrusted(s Span) {
 		if i == len(words) {
 			return
 		}
-		w.next()
+		w.next(w.hang)
 	}
 }
 

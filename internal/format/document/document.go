@@ -61,10 +61,11 @@ var (
 	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:`)
 )
 
-// Identify tells what a file of size bytes is. It looks only at the first [HeadBytes] of head, which is
-// the file's beginning in UTF-8 or UTF-16.
-func Identify(head []byte, size int64) Document {
-	decoded := string(textfile.Decode(head[:min(len(head), HeadBytes)]))
+// Identify tells what a file is, whose text may be in UTF-8 or UTF-16. Only its size and its first
+// [HeadBytes] count, so one byte more is enough for every kind except a Proof that is too large.
+func Identify(file []byte) Document {
+	size := len(file)
+	decoded := string(textfile.Decode(file[:min(size, HeadBytes)]))
 	trimmed := strings.Trim(decoded, space)
 	if strings.ContainsRune(decoded, 0) {
 		return Document{Kind: File}

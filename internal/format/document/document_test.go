@@ -39,11 +39,9 @@ func examples(t testing.TB) (table []example) {
 	return table
 }
 
-func identify(data []byte) document.Document { return document.Identify(data, int64(len(data))) }
-
 func TestTheTableOfDocuments(t *testing.T) {
 	for _, e := range examples(t) {
-		if got := identify(e.bytes()); got.Kind != e.Kind || got.Claim != e.Claim {
+		if got := document.Identify(e.bytes()); got.Kind != e.Kind || got.Claim != e.Claim {
 			t.Errorf("Identify(%s) = %s with the claim %q, want %s with %q", e.Name, got.Kind, got.Claim, e.Kind, e.Claim)
 		}
 		if got := document.IsPrivate(e.Text); got != e.Private {
@@ -64,7 +62,7 @@ func TestEveryMemberOfANodesAnswerIsKnown(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := identify(data).Kind; got != document.Answer {
+		if got := document.Identify(data).Kind; got != document.Answer {
 			t.Errorf("Identify(%s) = %s, want %s", data, got, document.Answer)
 		}
 	}
@@ -83,7 +81,7 @@ func FuzzIdentify(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		got := identify(data)
+		got := document.Identify(data)
 		verifiable := got.Kind == document.Claim || got.Kind == document.Answer || got.Kind == document.Inside
 		if verifiable != (got.Claim != "") {
 			t.Fatalf("Identify(%q) = %s with the claim %q", data, got.Kind, got.Claim)
@@ -95,11 +93,11 @@ func FuzzIdentify(f *testing.F) {
 		if err := json.Unmarshal([]byte(got.Claim), &members); err != nil || members["mir"] == nil || members["sig"] == nil {
 			t.Fatalf("Identify(%q) found the claim %q, want an object with mir and sig: %v", data, got.Claim, err)
 		}
-		if again := identify([]byte(got.Claim)); len(got.Claim) <= document.HeadBytes && again.Claim != got.Claim {
+		if again := document.Identify([]byte(got.Claim)); len(got.Claim) <= document.HeadBytes && again.Claim != got.Claim {
 			t.Fatalf("Identify(%q) = %+v, want that claim itself", got.Claim, again)
 		}
 		// Words around a document take away its standing as a whole.
-		if longer := identify(append([]byte("Paid: "), data...)).Kind; longer == document.Claim || longer == document.Answer {
+		if longer := document.Identify(append([]byte("Paid: "), data...)).Kind; longer == document.Claim || longer == document.Answer {
 			t.Fatalf("Identify(%q after other words) = %s, want a kind with less standing", data, longer)
 		}
 	})
