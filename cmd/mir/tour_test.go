@@ -72,7 +72,7 @@ func TestTour(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	guidetest.CheckOutput(t, string(page), string(out))
+	guidetest.CheckOutput(t, string(page), wrapSentences(string(out)))
 	if want := `"receipt":.*\s*\{"claims":\[.*"domain":"demo.test".*\s*$`; !regexp.MustCompile(want).Match(out) {
 		t.Errorf("the commands printed\n%s\nwant the README's receipt and claim at the end: %s", out, want)
 	}
@@ -80,6 +80,14 @@ func TestTour(t *testing.T) {
 		t.Errorf("the commands warn:\n%s", out)
 	}
 	checkIgnored(t, dir)
+}
+
+// wrapSentences breaks each long sentence as a terminal of 80 columns does, because the tour shows a terminal.
+func wrapSentences(output string) string {
+	oneLine := regexp.MustCompile(`(.{1,80})(?: |$)`)
+	return regexp.MustCompile(`(?m)^[A-Z][a-z]+ .{75,}$`).ReplaceAllStringFunc(output, func(sentence string) string {
+		return strings.TrimSuffix(oneLine.ReplaceAllString(sentence, "$1\n"), "\n")
+	})
 }
 
 // checkIgnored finds out whether git ignores what the commands left, for they are run in the
