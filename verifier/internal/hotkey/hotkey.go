@@ -15,7 +15,9 @@
 //   - the equation has no cofactor and compares encodings, so an unreduced R never matches;
 //   - s >= L is rejected.
 //
-// Encoding the point takes an inversion in the field, which the signatures of a [Batch] share.
+// Encoding the point takes an inversion in the field, which the signatures of a [Batch] share. With
+// AVX2, a Batch also computes four points at once, each in its own lane of the registers. That is
+// the vector path. Other processors, and builds with the tag purego, have only the plain path.
 //
 // The package does not run in constant time: never use it with secret data.
 package hotkey
@@ -60,23 +62,24 @@ func newKey(public []byte, s shape) (*Key, error) {
 // Verify reports whether sig is a valid signature of message by the key. The result always equals
 // that of ed25519.Verify.
 func (k *Key) Verify(message, sig []byte) bool {
-	var p accumulator
-	if !k.commitment(&p, message, sig) {
+	challenge, wellFormed := k.challenge(message, sig)
+	if !wellFormed {
 		return false
 	}
+	var p accumulator
+	p.setSum(k.minusA, challenge[:], sig[32:])
 	zInverse := invert(&p.z)
 	return p.encode(&zInverse) == [32]byte(sig[:32])
 }
 
-// commitment sets p to the point that the signature's R must encode. It returns false, and leaves p
-// at the identity, for a signature that is malformed.
-func (k *Key) commitment(p *accumulator, message, sig []byte) bool {
-	p.setIdentity()
+// challenge returns the scalar k of a signature, in little-endian order. A signature is well-formed
+// if it has 64 bytes, and its s is below L.
+func (k *Key) challenge(message, sig []byte) (scalar [32]byte, wellFormed bool) {
 	if len(sig) != ed25519.SignatureSize {
-		return false
+		return scalar, false
 	}
 	if _, err := new(edwards25519.Scalar).SetCanonicalBytes(sig[32:]); err != nil {
-		return false
+		return scalar, false
 	}
 	h := sha512.New()
 	h.Write(sig[:32])
@@ -85,8 +88,7 @@ func (k *Key) commitment(p *accumulator, message, sig []byte) bool {
 	var digest [sha512.Size]byte
 	c, err := new(edwards25519.Scalar).SetUniformBytes(h.Sum(digest[:0]))
 	if err != nil {
-		return false
+		return scalar, false
 	}
-	p.setSum(k.minusA, c.Bytes(), sig[32:])
-	return true
+	return [32]byte(c.Bytes()), true
 }

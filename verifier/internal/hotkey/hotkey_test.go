@@ -17,18 +17,18 @@ var sizes = []struct {
 }{{"large", hotkey.New}, {"small", hotkey.NewSmall}}
 
 // agree returns the result of crypto/ed25519, and fails the test if that of the package differs. It
-// verifies the signature with each kind of table, both alone and in a batch.
+// verifies the signature with each kind of table, both alone and in each lane of a batch.
 func agree(t interface{ Fatalf(string, ...any) }, public, message, sig []byte) bool {
 	want := ed25519.Verify(public, message, sig)
-	for _, size := range sizes {
+	for i, size := range sizes {
 		key, err := size.newKey(public)
 		if got := err == nil && key.Verify(message, sig); got != want {
 			t.Fatalf("public %x, message %x, signature %x: the %s table says %v (%v), crypto/ed25519 says %v",
 				public, message, sig, size.name, got, err, want)
 		}
 		if err == nil {
-			good := goodSignature()
-			batchAgrees(t, new(hotkey.Batch), []signature{good, {key, public, message, sig}, good})
+			good, this := signatures()[i], signature{key, public, message, sig, want}
+			batchAgrees(t, new(hotkey.Batch), []signature{this, good, this, good, good, this, good, this})
 		}
 	}
 	return want
