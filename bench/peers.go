@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 
 	"golang.org/x/mod/sumdb/note"
@@ -63,7 +64,11 @@ func (w *suite) besideTessera(
 	if err != nil {
 		return nil, err
 	}
-	add, stop, err := w.Peers.OpenLog(ctx, filepath.Join(w.dir, "tessera-"+name), signer)
+	dir, err := w.tesseraFolder()
+	if err != nil {
+		return nil, err
+	}
+	add, stop, err := w.Peers.OpenLog(ctx, dir, signer)
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +96,21 @@ func (w *suite) besideTessera(
 		return err
 	})
 	return all, err
+}
+
+// tesseraFolder creates an empty folder, away from those of earlier runs.
+//
+// Tessera creates thousands of files, which the benchmark deletes at its end. Without a journal, ext4
+// avoids the inodes of files that were deleted in the last minutes, and steps over each of them for
+// every new file nearby. Each run in the same place would therefore slow Tessera down further. The
+// node has only a few files, and would not suffer.
+func (w *suite) tesseraFolder() (string, error) {
+	parent := filepath.Join(w.dir, "tessera")
+	if err := os.MkdirAll(parent, 0o750); err != nil {
+		return "", err
+	}
+	placeChildrenApart(parent)
+	return os.MkdirTemp(parent, "")
 }
 
 // benchTable compares the node with the obvious alternative: gin, crypto/ed25519 and one indexed
