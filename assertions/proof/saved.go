@@ -11,6 +11,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/format/strictjson"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/translog"
@@ -110,6 +111,8 @@ func ReadSaved(page string) (*Saved, error) {
 	case json.Unmarshal([]byte(data), s) != nil || s.Format != 1 || (s.Claim == nil) == (len(s.Assertions) == 0) ||
 		len(s.Assertions) > MaxSavedAssertions:
 		why = "the file has no records, or is in a newer format"
+	case strictjson.UnmarshalKnown([]byte(data), new(struct{})) != nil:
+		why = "the records in the file are not JSON, or a member appears twice"
 	default:
 		return s, nil
 	}

@@ -2514,6 +2514,7 @@ async function statementBy(d, { answer: { proof }, verified: { issuer, logged, a
 // js/mir/saved.js
 var MAX_SAVED_BYTES = 8388608;
 var MAX_SAVED = 50;
+var MAX_LEVELS = 64;
 var LT = "<";
 var ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&#34;": '"', "&#39;": "'", "&#43;": "+", "&nbsp;": "\xA0" };
 function between(page, mark, end2) {
@@ -2528,9 +2529,10 @@ function readSaved(page) {
   const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
   const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, `${LT}meta name="mir-proof" content="`, '"');
   try {
+    parse(bytesOf(data), MAX_LEVELS);
     return { ...JSON.parse(data), intact };
   } catch {
-    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON");
+    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON, or a member appears twice");
   }
 }
 function savedKeys(page) {

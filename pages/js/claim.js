@@ -13,8 +13,8 @@ import { day } from "./steps.js";
 /** @typedef {import("./claimcheck.js").Signature} Signature */
 /**
  * @typedef {object} Options
- * @property {string} [inside] the name of the document around the claim, of which nothing else is checked
- * @property {boolean} [hasReceipt] whether a verified receipt confirms the claim's date
+ * @property {string} [inside] the name of the document around the claim
+ * @property {{logged: object | null}} [proved] is set if that document is a valid saved proof
  * @property {boolean} [mayNameDomain] whether the node may learn a domain that it does not know of
  * @property {() => Promise<HTMLElement>} [verify] makes the result again once the reader has agreed to that
  */
@@ -93,7 +93,7 @@ export async function isLogged(signed) {
  * @param {string} signed @param {Options} [options] @returns {Promise<HTMLElement>}
  */
 export async function aboutClaim(signed, options = {}) {
-  const { inside, mayNameDomain = !sendsOnlyHash() } = options;
+  const { inside, proved, mayNameDomain = !sendsOnlyHash() } = options;
   /** @type {Claim} */
   let claim;
   try {
@@ -118,7 +118,7 @@ export async function aboutClaim(signed, options = {}) {
   showFacts(reading, claim, entry, signature, options);
   if (inside) {
     label(reading, say("claim.inside.title", inside));
-    find(".caveat", reading).before(element("p", "caution", ...say("claim.inside")));
+    find(".caveat", reading).before(element("p", "caution", ...say(proved ? "js.proof.around" : "claim.inside")));
   }
   if (entry.state === "different") {
     const { lang } = document.body.dataset;

@@ -19,7 +19,7 @@ import { sha256 } from "./mir/sha256.js";
  * What the node has under a claim's ID. A forged copy has the genuine claim's ID, hence the state "different".
  * It is "wrong" if the node has sent a record with another ID.
  * @typedef {{state: "logged", claim: Claim, loggedAt: Date, late: boolean, keyEnd?: KeyEnd}
- *   | {state: "erased", erasedAt: Date} | {state: "absent" | "different" | "wrong"}
+ *   | {state: "erased", erasedAt: Date} | {state: "absent" | "different" | "withheld" | "wrong"}
  *   | {state: "failed", error: unknown}} Entry
  */
 /**
@@ -74,9 +74,9 @@ function keyEndAt(ends, at) {
  */
 export async function findEntry(id, given) {
   try {
-    const { status, text, answer } = await ask(`/claims/${id}`, [200, 404, 410]);
+    const { status, text, answer } = await ask(`/claims/${id}`, [200, 403, 404, 410, 451]);
     if (status === 404) return { state: "absent" };
-    if (answer.withheld) throw new Error(answer.error);
+    if (status === 403 || status === 451 || answer.withheld) return { state: "withheld" };
     if (status === 410) return { state: "erased", erasedAt: new Date(answer.erasedAt) };
 
     const exact = parse(bytesOf(text), MAX_DEPTH + 1); // JSON.parse would round the claim's numbers

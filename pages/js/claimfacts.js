@@ -36,7 +36,7 @@ function entryWords(entry, isUndated) {
     case "absent":
       return isUndated ? say("claim.undated", plainText("js.server")) : say("js.claim.entry.absent");
     default:
-      return say("js.claim.entry.different");
+      return say(`js.claim.entry.${entry.state}`);
   }
 }
 
@@ -84,7 +84,7 @@ function rowsOf(facts) {
  * @param {HTMLElement} reading @param {Claim} claim @param {Entry} entry @param {Signature} signature
  * @param {import("./claim.js").Options} [options]
  */
-export function showFacts(reading, claim, entry, signature, { inside, hasReceipt } = {}) {
+export function showFacts(reading, claim, entry, signature, { inside, proved } = {}) {
   const forged = signature.state === "forged";
   const dated = [timeOf(claim.dated), " ", element("span", "quiet", ...say("fact.dated.by"))];
   // A logged claim has its subject under "How we know", which keeps the digits off the first screen. The text around
@@ -93,7 +93,7 @@ export function showFacts(reading, claim, entry, signature, { inside, hasReceipt
   const rows = rowsOf({
     "js.claim.signature": signatureWords(claim, signature),
     "js.claim.dated": forged ? [] : dated,
-    "fact.recorded": entryWords(entry, !forged && !hasReceipt),
+    "fact.recorded": entryWords(entry, !forged && !proved?.logged),
     "js.claim.key": forged ? [] : keyWords(entry, signature),
     "fact.subject": showsSubject ? [element("code", "", claim.subject)] : [],
     "js.claim.metadata": forged ? [] : metadataWords(claim),

@@ -27,9 +27,7 @@ export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
     return withSteps(newReading(look, say(`js.check.${outcome}`), say(`js.proof.${outcome}`)), steps);
   }
   if (verified.claim) {
-    const reading = await aboutClaim(signed, { mayNameDomain, hasReceipt: Boolean(verified.claim.logged) });
-    label(reading, say("claim.inside.title", name));
-    return withSteps(reading, steps);
+    return withSteps(await aboutClaim(signed, { inside: name, mayNameDomain, proved: verified.claim }), steps);
   }
 
   // A node saves statements about one file, but anybody can put genuine ones about several files together.

@@ -3,6 +3,7 @@
 import { verifyAssertion } from "./assertion.js";
 import { bytesOf, hex } from "./bytes.js";
 import { judge } from "./claim.js";
+import { parse } from "./json.js";
 import { endAt, endsOfClaim } from "./keyend.js";
 import { readKeys } from "./keys.js";
 import { decided, notRevokedAt } from "./proof/decided.js";
@@ -13,6 +14,7 @@ import { sha256 } from "./sha256.js";
 /** The size of the largest saved proof. */
 export const MAX_SAVED_BYTES = 8_388_608; // 8 MiB
 const MAX_SAVED = 50; // assertions
+const MAX_LEVELS = 64;
 
 const LT = "<";
 
@@ -34,9 +36,10 @@ function readSaved(page) {
   const text = between(page, `${LT}article>`, `${LT}/article>`).replace(/<[^<>]*>/g, "").replace(/&#?\w{2,4};/g, (e) => ENTITIES[e] ?? e);
   const intact = hex(sha256((text + data).replace(/[ \t\r\n]/g, ""))) === between(page, `${LT}meta name="mir-proof" content="`, '"');
   try {
+    parse(bytesOf(data), MAX_LEVELS); // JSON.parse would hide a duplicate member
     return { ...JSON.parse(data), intact };
   } catch {
-    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON");
+    throw new Rejection("INVALID_SCHEMA", "the records in the file are not JSON, or a member appears twice");
   }
 }
 
