@@ -48,6 +48,18 @@ func TestAnswers(t *testing.T) {
 	runScripts(t, "answers/*.test.mjs", cluster.Options{Nodes: 2})
 }
 
+// TestDocuments runs the page and `mir lookup` through one table of documents. The second node is partial.
+func TestDocuments(t *testing.T) {
+	t.Parallel()
+	flags := func(i int) []string {
+		if i == 1 {
+			return []string{"--keep-kinds=assertions"}
+		}
+		return nil
+	}
+	runScripts(t, "documents/*.test.mjs", cluster.Options{Nodes: 2, Flags: flags})
+}
+
 func TestLanguages(t *testing.T) {
 	t.Parallel()
 	flags := func(int) []string { return []string{"--tip-line=https://check.test/tips"} }

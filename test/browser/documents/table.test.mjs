@@ -1,0 +1,108 @@
+// Holds the page and `mir lookup` to the table in table.mjs, and checks everything that they send to a node.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { HEAD_BYTES, identify, isPrivate } from "../../../pages/js/document.js";
+import { files, look } from "../harness.mjs";
+import { nodes } from "./nodes.mjs";
+import { askInPipe, askInTerminal, askPage, browser, lookUp } from "./readers.mjs";
+import { nodesAnswer, ofSilentDomain, SECRET, save, sha256, withdrawn } from "./records.mjs";
+import { table } from "./table.mjs";
+
+test("the page's script tells documents apart as the Go package does", () => {
+  const path = new URL("../../../internal/format/document/testdata/documents.json", import.meta.url);
+  for (const row of JSON.parse(readFileSync(path, "utf8"))) {
+    const content = row.base64 ? Buffer.from(row.base64, "base64") : Buffer.from(row.text);
+    const [before, after] = [row.spacesBefore, row.spacesAfter].map((count) => Buffer.alloc(count ?? 0, " "));
+    const bytes = Buffer.concat([before, content, after]);
+    const { kind, claim } = identify(bytes.subarray(0, HEAD_BYTES), bytes.length);
+    const got = { kind, claim, private: row.base64 ? undefined : isPrivate(row.text) };
+    assert.deepEqual(got, { kind: row.kind, claim: row.claim, private: row.private }, row.name);
+  }
+});
+
+function expectInOrder(text, parts) {
+  let from = 0;
+  for (const part of parts) {
+    const at = text.indexOf(part, from);
+    assert(at >= 0, `the answer is "${text}", want ${JSON.stringify(parts)} in this order`);
+    from = at + part.length;
+  }
+}
+
+/** Fails if a request has more than the file's own hash, or than the row allows. A file must have been looked up. */
+function expectPrivacy(requests, { file, claim, hashes }) {
+  const own = file && sha256(file);
+  const allowed = [own, claim?.id, ...(hashes ?? [])];
+  for (const { line, headers } of requests) {
+    assert.doesNotMatch(line + headers, new RegExp(`${SECRET}|keyFinger|transaction|subject`));
+    for (const [value] of line.matchAll(/\b(?:claim_)?[0-9a-f]{64}\b/g)) {
+      assert(allowed.includes(value), `${line} was sent, want no hash or ID but ${allowed}`);
+    }
+    const domain = /^GET \/domains\/(?<name>[^/]+)/.exec(line)?.groups.name;
+    // A proof has the keys of logs and issuers, which are public.
+    assert(!domain || hashes || domain === claim?.domain, `${line} was sent, want no such domain`);
+  }
+  assert(!own || requests.some(({ line }) => line.includes(own)), "the file's own hash was not looked up");
+}
+
+// The output into a pipe keeps every detail, including that nothing is on record about a claim's own file.
+const readers = [
+  { reader: "the page", ask: askPage, column: "page", isBrief: true },
+  { reader: "the command in a terminal", ask: askInTerminal, column: "command", isBrief: true },
+  { reader: "the command in a pipe", ask: askInPipe, column: "command", isBrief: false },
+];
+
+for (const [i, row] of table.entries()) {
+  const { at = "a node" } = row;
+  const { url, requests } = nodes[at];
+  const name = save(`document-${i}.txt`, row.file ?? "");
+  for (const { reader, ask, column, isBrief } of readers) {
+    test(`${row.name}, at ${at}: ${reader}`, async () => {
+      requests.length = 0;
+      const { text, verdict } = await ask(url, row, name);
+      assert.equal(verdict, row.verdict, `the verdict is ${verdict}, want ${row.verdict}: ${text}`);
+      expectInOrder(text, row.says);
+      expectInOrder(text, row[column] ?? []);
+      const miss = isBrief && verdict !== "none" ? ["not on record"] : [];
+      for (const part of [...(row.never ?? []), ...miss])
+        assert(!text.includes(part), `the answer is "${text}", want no "${part}"`);
+      expectPrivacy(requests, row);
+    });
+  }
+  if (!row.json) continue;
+  test(`${row.name}, at ${at}: the command's JSON`, async () => {
+    const printed = JSON.parse((await lookUp(url, name, "--json")).stdout);
+    const members = ["claim", "claimInside", "savedProof"].filter((member) => member in printed);
+    assert.deepEqual(members, row.json);
+  });
+}
+
+/** Chooses a file on a new page, and returns the page once it has answered. */
+async function choose(t, address, name, content) {
+  const page = await browser.newPage();
+  t.after(() => page.close());
+  await page.goto(address);
+  await page.locator("#files").setInputFiles(join(files, save(name, content)));
+  await page.locator(".result h2").first().waitFor();
+  return page;
+}
+
+test("the page translates why it could not verify a claim", async (t) => {
+  const page = await choose(t, "/?lang=de", "silent.json", ofSilentDomain.text);
+  expectInOrder(await page.locator(".result").innerText(), [
+    "Ihr Browser konnte sie nicht prüfen: die Schlüssel von dead.test lassen sich gerade nicht abrufen.",
+    "Dieser Server hat keinen öffentlichen Eintrag",
+  ]);
+});
+
+test("a claim in another text, and a proof, fit every screen", async (t) => {
+  await look(await choose(t, "/", "answer.json", nodesAnswer), "document-claim");
+  const page = await choose(t, "/", "proof.html", withdrawn.proof);
+  const steps = page.getByText("Their Ed25519 key signed this statement");
+  assert.equal(await steps.isVisible(), false, "the proof's steps are visible, want them folded away");
+  await look(page, "document-proof");
+  await page.getByText("How we know").click();
+  await steps.waitFor();
+});
