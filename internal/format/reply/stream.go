@@ -98,5 +98,6 @@ func (e *export) isWhole() bool {
 	}
 	last := rune(row[len(row)-1])
 	isHeader := e.lines == 1 && unicode.IsLetter(last)
-	return isHeader || unicode.IsDigit(last)
+	endsWithNumber := unicode.IsDigit(last) && bytes.HasSuffix(bytes.TrimRight(row, "0123456789"), []byte(","))
+	return isHeader || endsWithNumber
 }

@@ -28,6 +28,8 @@ func TestAnExportEndsWithARow(t *testing.T) {
 		{"csv", "", false},
 		{"csv", "sequence,omitted\r\n1,0\r", false},
 		{"csv", "sequence,omitted\r\n1,0\r\nBad Gateway\n", false},
+		{"csv", "sequence,omitted\r\n1," + "error code: 502\n", false},
+		{"csv", "sequence,omitted\r\n1,0\r\n" + "502\r\n", false},
 		{"csv", page, false},
 	} {
 		request := reply.Request{Target: "/audit/events?format=" + c.format}
