@@ -9,7 +9,11 @@ import (
 )
 
 // damageRemedy puts the next step between the advice that applies to all damage.
-func damageRemedy(step string) string {
+func (f *finder) damageRemedy(step string) string {
+	if f.Machine.Database {
+		return "Find out whether rows were deleted from the database. " + step +
+			" The manual has the details: /manual/guides/run-on-postgresql#rows-of-the-log-are-missing"
+	}
 	return "Check the disk. " + step + " The manual has the details: /manual/guides/repair-damaged-data"
 }
 
@@ -30,7 +34,7 @@ func (f *finder) damage() {
 	}
 	if findings != nil {
 		f.note(trouble{
-			Problem: New(Damage, strings.Join(findings, "; "), damageRemedy(strings.Join(steps, " "))),
+			Problem: New(Damage, strings.Join(findings, "; "), f.damageRemedy(strings.Join(steps, " "))),
 			blocks:  f.reportsDamage(check) && !check.OK,
 		})
 	}
@@ -45,6 +49,9 @@ func (f *finder) reportsDamage(store client.Check) bool {
 // recordsStep says how damaged records come back.
 func (f *finder) recordsStep() string {
 	const otherwise = "If the damage remains after a few minutes, restore a backup or accept the loss."
+	if f.Machine.Database && f.Node.Storage.ReadOnly {
+		return "Restore the database from a backup. Do not just restart the node, which may not start again."
+	}
 	if len(f.Peers) == 0 {
 		return "This node has no peer that could return damaged records. " + otherwise
 	}

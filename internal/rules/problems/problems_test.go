@@ -238,6 +238,10 @@ func TestProblems(t *testing.T) {
 			changes{check("store", true, "damaged records: 11"), scrubbed("11 records are damaged", damagedPage)},
 			"damage", "accept the loss. After the repair",
 		},
+		"rows of a database are gone": {
+			changes{readOnly, check("store", false, problems.SaysDamaged), func(s *client.Status) { s.Machine.Database = true }},
+			"damage", "deleted from the database. Restore the database from a backup.",
+		},
 		"a log has forked": {changes{lacking(client.ReasonFork)}, "fork", "a.test/mir"},
 		"records are postponed": {
 			changes{lacking(client.ReasonHeldBack), func(s *client.Status) { s.Machine.Budgets.Postponed = 3 }},
