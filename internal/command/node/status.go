@@ -42,6 +42,11 @@ func NewStatusCommand() *cobra.Command {
 }
 
 func runStatus(cmd *cobra.Command, o statusOptions) error {
+	if o.check && !cli.NamesOperator(cmd) {
+		if err := awaitPipe(cli.ConfigFile(cmd), max(filesTimeout, o.wait)); err != nil {
+			return err
+		}
+	}
 	var found findings
 	var err error
 	// Each attempt begins with the status, because a restart or a takeover changes the process that has to answer.

@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/client"
 	"mirnode/internal/base/secret"
+	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/logs/sole"
 	"mirnode/internal/rules/problems"
@@ -52,6 +55,29 @@ func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 
 // filesTimeout bounds the reading of all files that the settings name, since one may be on a mount that hangs.
 const filesTimeout = 5 * time.Second
+
+// awaitPipe reads the settings if they are in a named pipe, and fails if that takes longer than limit, because such a
+// pipe may never get a writer. Later reads get the same content at once. A pipe without a name, as of <(…), has a
+// writer, which may take as long as it needs.
+func awaitPipe(settings string, limit time.Duration) error {
+	name, err := filepath.EvalSymlinks(settings)
+	if isNamedPipe := err == nil && secret.Fixed(name); !isNamedPipe {
+		return nil
+	}
+	read := make(chan struct{})
+	go func() {
+		defer close(read)
+		_, _ = textfile.Read(settings, textfile.MaxSmall) // the next read returns the same error
+	}()
+	select {
+	case <-read:
+		return nil
+	case <-time.After(limit):
+		return cli.Unreachable(cli.WithHint(
+			fmt.Sprintf("%s is a named pipe, and the settings did not arrive within %s", settings, limit),
+			"Put the settings in a regular file, or name the node with --operator."))
+	}
+}
 
 // checkFiles adds a problem for each file that would make the next start fail, and reports whether it has finished
 // in time.
