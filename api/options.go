@@ -61,6 +61,7 @@ type Options struct {
 	Machine func() client.Machine
 	Backup  func(ctx context.Context, w io.Writer, withKey bool) error
 	// BackupSecrets returns the node's settings and keys, encrypted for its backups' recipients. It may be nil.
+	// Together with an error, it may return those that it could read.
 	BackupSecrets func() ([]byte, error)
 	// AcknowledgeRestore closes the review of a restore, and reports whether one was open; nil leaves
 	// its route out.

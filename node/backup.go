@@ -97,12 +97,14 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 	return p.scrubbedView(ctx, source, want)
 }
 
-// keysToRescue returns the keys in memory whose files may be gone: both if a database is missing, and the node's own
-// if that has been deleted from data_dir. It looks afresh, so that a node without its data acknowledges nothing after
-// such a backup.
+// keysToRescue returns the keys in memory whose files may be gone: the master key, and the node's own if a database is
+// missing or the key has been deleted from data_dir. It looks afresh, so that a node without its data acknowledges
+// nothing after such a backup.
 func (p *parts) keysToRescue() (held settings.HeldKeys) {
+	held.Master = cmp.Or(p.accountsKey, p.paths.masterKey.Load())
 	if p.checkPaths() != nil {
-		return settings.HeldKeys{Node: p.key, Master: cmp.Or(p.accountsKey, p.paths.masterKey.Load())}
+		held.Node = p.key
+		return held
 	}
 	if path := p.config.BackupSource().KeyPath; path != "" {
 		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
@@ -296,7 +298,11 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 	if len(p.config.Backup.Recipients) == 0 {
 		return write, nil
 	}
-	secrets, err := p.config.PresentSecrets(p.keysToRescue())
+	held := p.keysToRescue()
+	if p.accounts != nil && !p.dataIsMissing() {
+		held.Master = nil // the incomplete backup is how the node reports that the accounts' key is gone
+	}
+	secrets, err := p.config.PresentSecrets(held)
 	write = secrets.Before(write)
 	if err == nil {
 		err = p.checkMasterKey()
@@ -308,17 +314,19 @@ func (p *parts) withSettings(write func(io.Writer) error) (func(io.Writer) error
 }
 
 // sealSecrets encrypts the settings and keys for backup.recipients. `mir backup` asks for them, because
-// it cannot see the node's flags, pipes or variables.
+// it cannot see the node's flags, pipes or variables. If some cannot be read, it returns the others
+// along with the error.
 func (p *parts) sealSecrets() ([]byte, error) {
 	recipients, err := backup.ParseRecipients(p.config.Backup.Recipients)
 	if recipients == nil {
 		return nil, cmp.Or(err, errors.New("backup.recipients is not set"))
 	}
-	secrets, err := p.config.PresentSecrets(p.keysToRescue())
-	if err := cmp.Or(err, p.checkMasterKey()); err != nil {
+	secrets, unread := p.config.PresentSecrets(p.keysToRescue())
+	sealed, err := secrets.Seal(recipients)
+	if err != nil {
 		return nil, err
 	}
-	return secrets.Seal(recipients)
+	return sealed, cmp.Or(unread, p.checkMasterKey())
 }
 
 // checkMasterKey fails if the master key's file no longer has the key that decrypts the accounts. It

@@ -117,9 +117,7 @@ func TestAWrongMasterKeyMakesBackupsIncomplete(t *testing.T) {
 func TestCommandsPointOutAnIncompleteBackup(t *testing.T) {
 	t.Parallel()
 	b := newBackedUp(t)
-	b.network.config.OperatorListen = "unix:" + filepath.Join(filepath.Dir(b.settings), "operator.sock")
-	b.network.config.Backup.Dir = ""
-	n := b.network.run(t)
+	n := b.runWithoutSchedule(t)
 	b.says(b.run("backup", b.dir), "!-incomplete")
 	b.says(b.run("restore", b.dir, "--dry-run"), "!warning")
 
@@ -129,7 +127,8 @@ func TestCommandsPointOutAnIncompleteBackup(t *testing.T) {
 	repair()
 
 	b.must(os.Remove(b.key))
+	b.says(b.run("status"), "#if-the-master-key-is-lost-or-leaked", "!If it is damaged")
+	b.must(n.stop()) // a running node still has the key
 	b.says(b.run("backup", b.dir), "node.test-incomplete-")
 	b.says(b.run("restore", b.dir, "--dry-run"), "lacks some of the settings or secrets")
-	b.says(b.run("status"), "#if-the-master-key-is-lost-or-leaked", "!If it is damaged")
 }

@@ -30,7 +30,8 @@ func (a *API) adminBackup(w http.ResponseWriter, r *http.Request) {
 // adminBackupSecrets is GET /admin/backup/secrets. The caller cannot choose who can decrypt the answer.
 func (a *API) adminBackupSecrets(w http.ResponseWriter, r *http.Request) {
 	sealed, err := a.BackupSecrets()
-	if err != nil {
+	takesPart := sealed != nil && r.URL.Query().Get("partial") == "true"
+	if err != nil && !takesPart {
 		a.operatorFail(w, r, wire.Refuse(http.StatusConflict, "`mir status` may say more", "%v", err))
 		return
 	}

@@ -64,6 +64,11 @@ func Read(path string, create bool) (*Key, error) {
 	if err != nil {
 		return nil, err
 	}
+	return Parse(text)
+}
+
+// Parse returns the key in the content of a key file. It fails if there is none, or if a line is not a key.
+func Parse(text []byte) (*Key, error) {
 	var first *Key
 	lines := bytes.Fields(text)
 	for _, line := range slices.Backward(lines) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -145,8 +146,8 @@ func withSettings(
 	}
 	isRescue := dataIsMissing(cmd)
 	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || isRescue {
-		if secrets := askSecrets(cmd, folder); secrets != nil {
-			return secrets.Before(write), nil
+		if held, err := askSecrets(cmd, folder, isRescue); held != nil {
+			return held.Before(write), err
 		}
 	}
 	if isRescue {
@@ -162,9 +163,9 @@ func withSettings(
 		return write, nil
 	}
 	secrets, err := config.BackupSecrets()
-	if errors.Is(err, os.ErrNotExist) { // a running node still has its key
-		if held := askSecrets(cmd, folder); held != nil {
-			return held.Before(write), nil
+	if errors.Is(err, os.ErrNotExist) || secrets.Keys.Master == nil { // a running node still has its keys
+		if held, err := askSecrets(cmd, folder, err != nil); held != nil {
+			return held.Before(write), err
 		}
 	}
 	return secrets.Before(write), err
@@ -194,25 +195,32 @@ func dataIsMissing(cmd *cobra.Command) bool {
 }
 
 // askSecrets returns the secrets that the running node has loaded, or nil if it cannot supply them. The
-// node encrypts them, and only for its own backup.recipients.
-func askSecrets(cmd *cobra.Command, folder backup.Folder) *recovery.Recovery {
+// node encrypts them, and only for its own backup.recipients. With takesPart, a node that cannot supply
+// all of them returns those that it has, and the error says why the others are missing.
+func askSecrets(cmd *cobra.Command, folder backup.Folder, takesPart bool) (*recovery.Recovery, error) {
 	operator, status, _, err := askStatus(cmd)
 	foreign := func(key string) bool { return !slices.Contains(status.Machine.BackupRecipients, key) }
 	if err != nil || slices.ContainsFunc(folder.Recipients, foreign) {
-		return nil
+		return nil, err
 	}
 	running, err := operator.Node()
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	body, err := running.Stream(cmd.Context(), client.Request{Path: "/admin/backup/secrets"})
+	request := client.Request{Path: "/admin/backup/secrets"}
+	body, err := running.Stream(cmd.Context(), request)
+	incomplete := err
+	if err != nil && takesPart {
+		request.Query = url.Values{"partial": {"true"}}
+		body, err = running.Stream(cmd.Context(), request)
+	}
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer body.Close() //nolint:errcheck // it is only read
 	secrets := recovery.New(folder.Name)
 	if secrets.Sealed, err = textfile.ReadBounded(body, recovery.MaxBytes); err != nil {
-		return nil
+		return nil, err
 	}
-	return secrets
+	return secrets, incomplete
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 
+	"mirnode/internal/base/masterkey"
 	"mirnode/internal/base/pemfile"
 	"mirnode/internal/base/textfile"
 )
@@ -42,6 +43,9 @@ func (r *Recovery) AddKeys(nodeKey, masterKey string) (unread error) {
 		}
 	}
 	master, err := textfile.Read(masterKey, textfile.MaxSmall)
+	if err == nil {
+		_, err = masterkey.Parse(master)
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return unread // r keeps the key that a running node may have supplied
 	}

@@ -85,6 +85,11 @@ var notRecovered = []string{"origin.signed_file", "ready_file", "tls.cert", "tls
 // Recovery reads the file with these settings and the files that they name, for a recovery file or an
 // encrypted backup. If only some of them can be read, it returns those along with the error.
 func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
+	files, err := c.collectFiles(settings)
+	return files, errors.Join(err, c.checkKeyNotLost())
+}
+
+func (c *Config) collectFiles(settings string) (*recovery.Recovery, error) {
 	paths := []string{settings}
 	if dir, err := filepath.Abs(c.DataDir); err == nil && c.Accounts.KeyFile == "" {
 		paths = append(paths, dir+".accounts-key")
@@ -101,8 +106,7 @@ func (c *Config) Recovery(settings string) (*recovery.Recovery, error) {
 	for _, domain := range slices.Sorted(maps.Keys(c.Publish)) {
 		paths = append(paths, c.Publish[domain]...) // a public key among them names no file
 	}
-	files, err := recovery.Collect(c.Domain, paths)
-	return files, errors.Join(err, c.checkKeyNotLost())
+	return recovery.Collect(c.Domain, paths)
 }
 
 // KeyPaths returns where the node's key and the master key belong, each as a path or as env:NAME.
@@ -116,11 +120,15 @@ func (c *Config) KeyPaths() (nodeKey, masterKey string) {
 func (c *Config) BackupSecrets() (*recovery.Recovery, error) { return c.secrets(HeldKeys{}) }
 
 func (c *Config) secrets(held HeldKeys) (*recovery.Recovery, error) {
-	if c.sources == nil || secret.Fixed(c.sources.File) {
-		return c.withKeys(nil, c.checkKeyNotLost(), held)
+	var lost error
+	if held.Master == nil {
+		lost = c.checkKeyNotLost()
 	}
-	files, err := c.Recovery(c.sources.File)
-	return c.withKeys(files, err, held)
+	if c.sources == nil || secret.Fixed(c.sources.File) {
+		return c.withKeys(nil, lost, held)
+	}
+	files, err := c.collectFiles(c.sources.File)
+	return c.withKeys(files, errors.Join(err, lost), held)
 }
 
 // withKeys adds the keys to files, which may be nil, and its own errors to unread.
@@ -138,7 +146,7 @@ func (c *Config) withKeys(files *recovery.Recovery, unread error, held HeldKeys)
 // HeldKeys are the keys in the memory of a node whose files may be gone. Either may be nil.
 type HeldKeys struct {
 	Node   ed25519.PrivateKey // takes the place of its file
-	Master *masterkey.Key     // is used only if its file is missing
+	Master *masterkey.Key     // is used only if its file is missing or has no key
 }
 
 // PresentSecrets is BackupSecrets for the settings as their file has them now, which the next start
