@@ -132,7 +132,8 @@ func TestARevokedKeyCountsWhateverTheNodeSaysAboutTheClaim(t *testing.T) {
 		m := newMockedLookUp(t)
 		m.status = test.status
 		m.answer = test.answer
-		m.keyFacts = fmt.Sprintf(`,"keyFacts":[{"fingerprint":%q,"revokedAt":"2026-02-01T00:00:00Z"}]`, m.claim.KeyFingerprint)
+		m.keyFacts = fmt.Sprintf(`,"keyFacts":[{"fingerprint":%q,"revokedAt":"2026-02-01T00:00:00Z"}]`,
+			m.claim.KeyFingerprint)
 		_, out := m.run(t, string(m.claim.Raw()), "lookup", "-")
 		if !strings.HasPrefix(out, "REJECT") || !strings.Contains(out, "was revoked") {
 			t.Errorf("after the answer %d %s, mir lookup prints %q, want a rejection for the revoked key",

@@ -9,6 +9,7 @@ import (
 
 	"mirnode/internal/command/cli"
 	"mirnode/internal/media/labels"
+	"mirnode/words"
 )
 
 // This file puts the parts of a look-up in order: a document's rejection, then what the node knows today, and
@@ -79,6 +80,9 @@ func (p printer) verdicts(s signedFile, q *artifact) error {
 			report = report.shortened()
 		}
 		pages = append(pages, report.page(p.out, q.path))
+	}
+	if len(pages) > 0 && s.SavedProof[0].genuine { // anybody can put other words around genuine records
+		pages[len(pages)-1].Sentence(cli.Trusted(words.Text("js.proof.around")))
 	}
 	if check := s.claim(); check != nil && len(pages) == 0 {
 		pages = append(pages, check.Page(p.out, q.path))

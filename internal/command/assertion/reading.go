@@ -70,7 +70,9 @@ func (l *lookup) isMiss() bool {
 }
 
 // describeHowWeKnow writes the evidence behind an answer.
-func (l *lookup) describeHowWeKnow(page *cli.Page, node string, q *artifact, reading *words.Reading, alike []words.Likeness) {
+func (l *lookup) describeHowWeKnow(
+	page *cli.Page, node string, q *artifact, reading *words.Reading, alike []words.Likeness,
+) {
 	page.Text("\n" + page.Bold(words.Text("share.how")))
 	brief := l.isOneStatement(reading) && len(alike) == 0
 	if q.path != q.hash && !brief { // the link to share has the hash too

@@ -30,7 +30,8 @@ func RecordArguments(args []string) (records []sharelink.Record, _ error) {
 	return records, nil
 }
 
-// IsFile reports whether a file, folder or link has a name. Unlike for Exists, a name which is too long for a file is none.
+// IsFile reports whether a file, folder or link has a name. Unlike Exists, it is false for a name that
+// is too long for a file.
 func IsFile(name string) bool {
 	_, err := os.Lstat(name)
 	return err == nil

@@ -97,7 +97,8 @@ func FuzzIdentify(f *testing.F) {
 			t.Fatalf("Identify(%q) = %+v, want that claim itself", got.Claim, again)
 		}
 		// Words around a document take away its standing as a whole.
-		if longer := document.Identify(append([]byte("Paid: "), data...)).Kind; longer == document.Claim || longer == document.Answer {
+		longer := document.Identify(append([]byte("Paid: "), data...)).Kind
+		if longer == document.Claim || longer == document.Answer {
 			t.Fatalf("Identify(%q after other words) = %s, want a kind with less standing", data, longer)
 		}
 	})
