@@ -5,7 +5,7 @@ import "filippo.io/edwards25519/field"
 //go:generate go run ./asmgen
 
 // BatchSize is how many signatures a Batch holds. Each of them then pays for the inversion with
-// under 1 % of its time, so a larger batch would gain nothing.
+// about 1 % of its time, so a larger batch would gain almost nothing.
 const BatchSize = 32
 
 // Batch verifies signatures, by any keys, with one inversion for all of them (Montgomery's trick).
