@@ -16,8 +16,8 @@ import (
 
 // This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
 
-// recordArguments is cli.RecordArguments, except that it also finds an ID among other words, and that a link
-// which has a file's hash always names that file.
+// recordArguments is cli.RecordArguments, except that it also finds an ID among other words. A link or a
+// checksum line that has a file's hash always names that file, even if the file's name is an ID.
 func recordArguments(args []string) ([]sharelink.Record, error) {
 	if isPasted(args) {
 		return nil, nil
@@ -26,7 +26,9 @@ func recordArguments(args []string) ([]sharelink.Record, error) {
 	for i, arg := range args {
 		if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
 			args[i] = file.hash
-		} else if !cli.IsFile(arg) {
+			continue
+		}
+		if hash, _ := findDigest([]byte(arg)); hash == "" && !cli.IsFile(arg) {
 			args[i] = cmp.Or(sharelink.FindRecord(arg), arg)
 		}
 	}
