@@ -90,6 +90,7 @@ func TestLookingUpAClaimSendsOnlyItsIDAndDomain(t *testing.T) {
 		{"> " + text, []string{"lookup", "-"}, 1, "ACCEPT  the claim in standard input"},
 		{python, []string{"lookup", "-"}, 1, damaged},
 		{fragment, []string{"lookup", "-"}, 1, "not on record"},
+		{fragment, []string{"lookup", "-"}, 1, "the look-up is about the text itself"},
 		{"keyFinger\n> print " + m.claim.KeyFingerprint, []string{"lookup", "-"}, 1, "not on record"},
 		{fragment, []string{"proof", "-"}, 3, "404 Not Found"},
 		{"", []string{"lookup", text}, 0, verified},

@@ -12,6 +12,7 @@ import (
 
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/document"
 )
 
 // argumentArtifact reads what an argument names: a file, "-" for standard input, or a remote file
@@ -103,6 +104,10 @@ func lookupArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	a, err := argumentArtifact(cmd, arg)
 	if err != nil {
 		return nil, err
+	}
+	if a.private && a.path == cli.StdinName && a.signed.Kind == document.File {
+		cli.Note(cmd, "Standard input looks like a part of a claim, so the hashes in it stay on this machine, and the "+
+			"look-up is about the text itself. To look up a file by its hash, give only that hash.")
 	}
 	if a.private {
 		a.digest, a.digestError = "", nil
