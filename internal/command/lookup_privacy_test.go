@@ -21,6 +21,7 @@ type mockedLookUp struct {
 	// The node's answer about the claim, and further members of its answer about the domain's keys.
 	status           int
 	answer, keyFacts string
+	coverage         string // as JSON
 
 	requests chan string
 }
@@ -40,7 +41,7 @@ func newMockedLookUp(t *testing.T) *mockedLookUp {
 	public, _ := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public().(ed25519.PublicKey)
 	m := &mockedLookUp{
 		claim: signedClaim(t, strings.Repeat("7", 64)), status: http.StatusNotFound, answer: `{"error":"not here"}`,
-		requests: make(chan string, 100),
+		coverage: `{"state":"current"}`, requests: make(chan string, 100),
 	}
 	m.node = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		m.requests <- r.Method + " " + r.URL.RequestURI()
@@ -48,8 +49,11 @@ func newMockedLookUp(t *testing.T) *mockedLookUp {
 		switch r.URL.Path {
 		case "/assertions":
 			fmt.Fprintf(w, `{"artifactHash":%q,"assertions":[]}`, r.URL.Query().Get("hash"))
+		case "/coverage":
+			fmt.Fprintf(w, `{"coverage":%s}`, m.coverage)
 		case "/domains/shop.test/keys":
-			fmt.Fprintf(w, `{"keys":[{"pub":%q}]%s}`, protocol.EncodePublicKey(public), m.keyFacts)
+			fmt.Fprintf(w, `{"keys":[{"pub":%q,"fingerprint":%q}]%s}`,
+				protocol.EncodePublicKey(public), m.claim.KeyFingerprint, m.keyFacts)
 		case "/claims/" + m.claim.ID():
 			w.WriteHeader(m.status)
 			fmt.Fprint(w, m.answer)
@@ -139,6 +143,17 @@ func TestARevokedKeyCountsWhateverTheNodeSaysAboutTheClaim(t *testing.T) {
 		if !strings.HasPrefix(out, "REJECT") || !strings.Contains(out, "was revoked") {
 			t.Errorf("after the answer %d %s, mir lookup prints %q, want a rejection for the revoked key",
 				test.status, test.answer, out)
+		}
+	}
+}
+
+func TestAPastedClaimWarnsOfANodeThatMayHaveMissedARevocation(t *testing.T) {
+	for state, want := range map[string]bool{"current": false, "partial": true} {
+		m := newMockedLookUp(t)
+		m.coverage = fmt.Sprintf(`{"state":%q}`, state)
+		_, out := m.run(t, "", "lookup", string(m.claim.Raw()))
+		if got := strings.Contains(out, "warning: "); got != want {
+			t.Errorf("with the coverage %s, mir lookup CLAIM warns: %t, want %t:\n%s", state, got, want, out)
 		}
 	}
 }

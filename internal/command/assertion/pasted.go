@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/document"
 )
@@ -46,8 +47,19 @@ func lookUpPasted(cmd *cobra.Command, args []string) error {
 	checker := newSignedChecker(cmd, node)
 	defer checker.close()
 	verdict := checker.check(&q.signed)
+	if verdict.claim().KeyStatus != nil {
+		warnOfCoverage(cmd, node)
+	}
 	if cli.WantsJSON(cmd) {
 		return cmp.Or(cli.PrintJSON(cmd, verdict), verdict.claim().Exit())
 	}
 	return cmp.Or(newPrinter(cmd).verdicts(verdict, q), verdict.claim().Exit())
+}
+
+// warnOfCoverage says so if the node is out of date, because it may then have missed the end of a key. The
+// answer about a file has that warning, but no file is looked up here.
+func warnOfCoverage(cmd *cobra.Command, node *cli.Client) {
+	if details, _, err := cli.Get[client.CoverageDetails](node, "/coverage"); err == nil {
+		cli.NoteCoverage(cmd, &details.Coverage)
+	}
 }
