@@ -36,7 +36,14 @@ func (p printer) lookup(l *lookup, q *artifact, more bool) error {
 	if p.short && l.signed.found() && l.isMiss() && !l.hasWarning() && l.labels == (labels.Labels{}) {
 		file = nil
 	}
-	return p.inOrder(l.signed, q, file, !l.isMiss(), more)
+	return p.inOrder(l.signed, q, file, !l.isMiss() && !l.yieldsToProof(), more)
+}
+
+// yieldsToProof reports whether a saved proof may have been withdrawn, while nobody has said anything about its
+// own file. That miss must not lead then, even if it is filtered or proved.
+func (l *lookup) yieldsToProof() bool {
+	hasCautions := func(f provedFile) bool { return len(f.cautions) > 0 }
+	return len(l.Assertions) == 0 && slices.ContainsFunc(l.signed.today, hasCautions)
 }
 
 // inOrder writes the verdicts on a document and, unless file is nil, the answer about it as a file. That
