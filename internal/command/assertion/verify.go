@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/command/keysource"
 	"mirnode/internal/format/document"
+	"mirnode/internal/format/sharelink"
 	"mirnode/protocol"
 	"mirnode/words"
 )
@@ -57,7 +58,7 @@ func newVerifyCommand() *cobra.Command {
 				return err
 			}
 			found := document.Identify(answer)
-			if found.Claim != "" {
+			if found.Claim != "" || found.Kind == document.Several {
 				return cli.WithHint(cli.InputName(args[0])+" has a claim, and is not an answer about an assertion",
 					"To check the claim, run: mir lookup "+cli.ShellQuote(args[0]))
 			}
@@ -122,11 +123,14 @@ func answerToVerify(cmd *cobra.Command, name string) ([]byte, error) {
 		return proven.Raw, nil
 	}
 	data, err := cli.ReadText(cmd, name, proof.MaxSavedBytes)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, cli.WithHint(fmt.Sprintf("%q is neither a file nor an assertion ID", name),
-			"Name a receipt in .mir/receipts, or give an ID, which is assertion_ followed by 64 hex digits.")
+	if !errors.Is(err, fs.ErrNotExist) {
+		return data, err
 	}
-	return data, err
+	hint := "Name a receipt in .mir/receipts, or give an ID, which is assertion_ followed by 64 hex digits."
+	if record, found := sharelink.ParseRecord(name); found && record.IsClaim() {
+		hint = "To check the claim, run: mir lookup " + cli.ShellQuote(name)
+	}
+	return nil, cli.WithHint(fmt.Sprintf("%q is neither a file nor an assertion ID", name), hint)
 }
 
 // assertionReport is the result of verifying an assertion.
