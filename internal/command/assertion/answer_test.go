@@ -111,3 +111,23 @@ func TestGuidanceDoesNotReferToJSON(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortAnswerSaysWhoseKeyHasEnded(t *testing.T) {
+	const body = `{"artifactHash":"h","conflicts":true,"assertions":[
+		{"id":"a1","type":"NOT_ISSUED_BY","anchor":"domain",
+			"issuer":{"id":"i1","verification":{"by":"domain","domain":"one.test"}}},
+		{"id":"a2","type":"ISSUED_BY","anchor":"domain","createdAt":"2026-10-01T00:00:00Z",
+			"keyRevokedAt":"2026-11-02T00:00:00Z","keyCompromisedAt":"2026-11-01T00:00:00Z",
+			"issuer":{"id":"i2","verification":{"by":"domain","domain":"two.test"}}}]}`
+	var answer lookup
+	if err := json.Unmarshal([]byte(body), &answer); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	if err := (printer{out: &out, short: true}).file(&answer, "node:1", &artifact{path: "file", hash: "h"}); err != nil {
+		t.Fatal(err)
+	}
+	if want := "  key       two.test: published by the issuer's own domain; revoked"; !strings.Contains(out.String(), want) {
+		t.Errorf("the short answer is:\n%s\nwant %q in it", &out, want)
+	}
+}

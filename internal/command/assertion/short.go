@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,16 +27,23 @@ func withSentence(a *position.Answer) []*position.Said {
 // describeWarnings says where a copy differs, and which keys have ended, for the statements with a sentence.
 func (l *lookup) describeWarnings(page *cli.Page) {
 	var compared []string
-	for _, said := range withSentence(l.answer()) {
+	shown := withSentence(l.answer())
+	for _, said := range shown {
 		a := said.Assertion
 		if !slices.Contains(compared, said.File) {
 			compared = append(compared, said.File)
 			l.describeRegions(page, a.ID)
 			l.describeFrames(page, a.ID, true)
 		}
-		page.Fact("WARNING", cli.Span{Text: warnLine(a), Painted: page.Red})
+		whose := ""
+		if len(shown) > 1 { // these lines follow all sentences, and would seem to be about the last one
+			whose = cmp.Or(said.Domain, "an issuer without a domain") + ": "
+		}
+		if warning := warnLine(a); warning != "" {
+			page.Fact("WARNING", cli.Span{Text: whose + warning, Painted: page.Red})
+		}
 		if hasEndedKey(said) {
-			page.Add("key", keyLine(a))
+			page.Add("key", whose+keyLine(a))
 		}
 	}
 }
