@@ -58,7 +58,7 @@ var (
 	quotation = lazyregexp.New(`(?P<start>^|[\r\n])(?:> ?)+`)
 	// brokenClaim matches a member that every claim has, in any kind of quotation marks.
 	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:`)
-	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:`)
+	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”][\s\pZ]*:`)
 )
 
 // Identify tells what a file is, whose text may be in UTF-8 or UTF-16. Only its size and its first
