@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -73,15 +72,19 @@ func resolverFault(lookUp error) error {
 // checkResolver is the check of /readyz. Unlike testResolver, whose caution protects other domains, it blames the
 // resolver only if that also fails for other names. A node whose own domain is broken still accepts claims.
 func (p *parts) checkResolver(ctx context.Context) error {
-	answersForOthers := sync.OnceValue(func() bool { return p.config.Domain != "" && p.resolvesOthers(ctx) })
-	defer time.AfterFunc(askOthersAfter, func() { answersForOthers() }).Stop()
+	answersForOthers := make(chan bool, 1)
+	askOthers := func() { answersForOthers <- p.config.Domain != "" && p.resolvesOthers(ctx) }
+	timer := time.AfterFunc(askOthersAfter, askOthers)
 	_, err := p.discoverer.TXT(ctx, "_mir-key."+p.probeDomain())
+	if notAsked := timer.Stop(); notAsked && err != nil {
+		askOthers()
+	}
 	switch {
 	case err == nil:
 		p.resolver.fault.Store(nil) // so that testResolver logs the next fault
 		p.resolver.domainFault.Store(nil)
 		return nil
-	case answersForOthers():
+	case <-answersForOthers:
 		p.resolver.domainFault.Store(new(errors.Unwrap(err).Error()))
 		return nil
 	}

@@ -81,6 +81,16 @@ func faults() map[string]fault {
 			problem: problems.OwnDomain, remedy: "mir domain check home.test", staysReady: true,
 			follow: func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.Rcode = "" }) },
 		},
+		"a broken domain, and peers with slow name servers": {
+			cause: func(m *member) {
+				for _, founder := range m.founders {
+					m.change(founder+".test", func(d *testnet.Domain) { d.DNSDelay = 1500 * time.Millisecond })
+				}
+				m.change(m.domain, func(d *testnet.Domain) { d.Rcode = "SERVFAIL" })
+			},
+			problem: problems.OwnDomain, remedy: "mir domain check home.test", staysReady: true,
+			follow: func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.Rcode = "" }) },
+		},
 		"dead name servers, at a node without peers": {
 			isAlone: true,
 			cause:   func(m *member) { m.change(m.domain, func(d *testnet.Domain) { d.DropDNS = true }) },
