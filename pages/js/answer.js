@@ -1,19 +1,19 @@
 // Puts together the answer about whatever somebody was sent: a document's rejection first, then what the node knows
 // about the file, and then the document's own content.
 import { addLine, cautionsOf, isRejected, newReading } from "./card.js";
-import { HEAD_BYTES, identify } from "./document.js";
+import { HEAD_BYTES, identify, identifyPasted } from "./document.js";
 import { element, plainText, say } from "./dom.js";
 import { nameOf, textOf } from "./files.js";
 import { load } from "./load.js";
 import { aboutFile, failed } from "./record.js";
 
 /** @param {File} file */
-const identityOf = async (file) => identify(new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()), file.size);
+const headOf = async (file) => new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer());
 
 const unchecked = () => element("p", "caution", ...say("claim.unchecked"), " ", ...say("js.claim.several"));
 
 /**
- * Checks what a document contains. A text that has no readable claim counts as a damaged one.
+ * Checks what a document contains.
  * @param {File} file @param {import("./document.js").Identity} identity @param {string} name of the document
  */
 async function aboutContent(file, { kind, claim }, name) {
@@ -31,6 +31,7 @@ async function aboutContent(file, { kind, claim }, name) {
     case "duplicate":
       return newReading("refused", say("js.claim.malformed"), say("claim.duplicate"));
     case "several":
+    case "mention":
       return unchecked();
     default:
       return newReading("refused", say("claim.damaged"), say("claim.damaged.caveat"));
@@ -38,11 +39,12 @@ async function aboutContent(file, { kind, claim }, name) {
 }
 
 /** Answers about a private text. It is no file, so not even its hash is sent. @param {File} text */
-export const aboutText = async (text) => aboutContent(text, await identityOf(text), plainText("js.claim.text"));
+export const aboutText = async (text) =>
+  aboutContent(text, identifyPasted(await headOf(text), text.size), plainText("js.claim.text"));
 
 /** Looks up any file as a file, and checks the claim or the proof in it. @type {import("./results.js").Answer} */
 export async function aboutDocument(file, hash, status) {
-  const identity = await identityOf(file);
+  const identity = identify(await headOf(file), file.size);
   if (identity.kind === "file") return aboutFile(file, hash, status);
   if (identity.kind === "several" || identity.kind === "mention") {
     const reading = await aboutFile(file, hash, status);

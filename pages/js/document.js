@@ -46,10 +46,10 @@ const LITERAL = /true|false|null|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-
 const QUOTE_MARKS = /(?<lineStart>^|[\r\n])(?:> ?)+/g;
 const BROKEN_CLAIM = /keyFingerprint\\?["'“”„‘’«»][ \t]*:/;
 const PART_OF_CLAIM = /["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:/;
+const TELLTALE = /keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud/;
 
 /** Reports whether a pasted or typed text may be part of a claim, and must stay on the device. @param {string} text */
-export const isPrivate = (text) =>
-  PART_OF_CLAIM.test(text) || text.replace(/[> \t\r\n]/g, "").includes("keyFingerprint");
+export const isPrivate = (text) => PART_OF_CLAIM.test(text) || TELLTALE.test(text.replace(/[>= \t\r\n]/g, ""));
 
 /** Reads UTF-8, or UTF-16 as editors and PowerShell save it. @param {Uint8Array} bytes */
 export function decode(bytes) {
@@ -84,6 +84,18 @@ export function identify(head, size) {
   if (BROKEN_CLAIM.test(rest.replace(/[\r\n>]/g, ""))) return { kind: isCut ? "mention" : "damaged" };
   if (claim) return { kind: isOneValue && isAnswer(values[0]) ? "answer" : "inside", claim };
   return { kind: text.includes("keyFingerprint") && text.includes("subject") ? "mention" : "file" };
+}
+
+/**
+ * Tells what a private text is that somebody has pasted. Without a claim it counts as a damaged one, unless it is
+ * intact JSON or too long to tell.
+ * @type {typeof identify}
+ */
+export function identifyPasted(head, size) {
+  const found = identify(head, size);
+  if (found.kind !== "file" && found.kind !== "mention") return found;
+  const text = decode(head).trim();
+  return { kind: size > HEAD_BYTES || readValue(text, 0, 1)?.end === text.length ? "mention" : "damaged" };
 }
 
 /** Reports whether an object with one claim has nothing but the members of a node's answer. @param {Value} object */

@@ -29,15 +29,16 @@ func lookUpPasted(cmd *cobra.Command, args []string) error {
 	if err := refuseFlagsForFiles(cmd); err != nil {
 		return err
 	}
-	q := &artifact{path: "the pasted text", signed: signedText{Document: document.Identify([]byte(args[0]))}}
+	q := &artifact{path: "the pasted text", signed: signedText{Document: document.IdentifyPasted([]byte(args[0]))}}
 	switch q.signed.Kind {
 	case document.Several:
 		return cli.Rejected(cli.WithHint("this text has several claims, and none was checked",
 			"Give one at a time, or put each on a line of a file and run: mir claim verify --ndjson FILE"))
 	case document.Proof:
 		return cli.WithHint("this is the text of a saved proof", "Give the file itself: mir lookup FILE")
-	case document.File, document.Mention:
-		q.signed.Kind = document.Damaged
+	case document.Mention:
+		return cli.Rejected(cli.WithHint("this text may contain claims, but none was checked",
+			"Give one complete claim at a time. If it is an assertion, save it and run: mir assertion verify FILE"))
 	default:
 	}
 	node, err := cli.ReaderOfLinks(cmd, []string{""})

@@ -5,6 +5,7 @@
 package document
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -59,6 +60,8 @@ var (
 	// brokenClaim matches a member that every claim has, in any kind of quotation marks.
 	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:`)
 	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”][\s\pZ]*:`)
+	// telltale matches that member's name, also in each of the three ways in which base64 can encode it.
+	telltale = lazyregexp.New(`keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud`)
 )
 
 // Identify tells what a file is, whose text may be in UTF-8 or UTF-16. Only its size and its first
@@ -105,10 +108,24 @@ func Identify(file []byte) Document {
 	return Document{Kind: File}
 }
 
+// IdentifyPasted is [Identify] for a pasted text of which [IsPrivate] is true, so the kind is never File. A text
+// without a claim is Damaged, unless it is intact JSON or too long to tell, which makes it a Mention.
+func IdentifyPasted(text []byte) Document {
+	found := Identify(text)
+	switch {
+	case found.Kind != File && found.Kind != Mention:
+		return found
+	case len(text) > HeadBytes || json.Valid(text):
+		return Document{Kind: Mention}
+	}
+	return Document{Kind: Damaged}
+}
+
 // IsPrivate reports whether a text has a part of a claim, however mail or chat has changed it. No part of
 // such a text may be sent to a node, and the hashes in it are not those of files.
 func IsPrivate(text string) bool {
-	return partOfClaim.MatchString(text) || strings.Contains(without(text, space+">"), "keyFingerprint")
+	// In an email's source, "=" marks a line that goes on.
+	return partOfClaim.MatchString(text) || telltale.MatchString(without(text, space+">="))
 }
 
 func (v *value) isClaim() bool { return v.has("mir") && v.has("sig") }

@@ -112,6 +112,7 @@ export function denied(content) {
 export const current = signedFile("A report that still stands.");
 export const withdrawn = signedFile("A report that was withdrawn.");
 news("assertion", "revoke", withdrawn.id, "--reason", "Published too early");
+export const nodesAssertion = mir("assertion", "get", withdrawn.id, "--json");
 export const takenOver = signedFile("A report that was withdrawn, and that the agency has signed since.");
 news("assertion", "revoke", takenOver.id, "--reason", "It is the agency's");
 agency("assert", save("signed.txt", takenOver.text), "--type", "ISSUED_BY");
