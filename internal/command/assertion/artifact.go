@@ -22,6 +22,7 @@ import (
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/document"
+	"mirnode/internal/format/sharelink"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/media/mediatype"
 	"mirnode/protocol"
@@ -131,6 +132,10 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 	a := &artifact{path: path, mime: mediatype.Of(path, start[:min(len(start), mediatype.SniffBytes)])}
 	a.signed = newSignedText(cmd, head)
 	a.digest, a.digestError = findDigest(start)
+	if a.digestError != nil && sharelink.FindRecords(string(start)) != nil {
+		a.digestError = cli.WithHint("a text with the ID of a record, and not a file's SHA-256",
+			"To check that record, give its ID as the argument: mir lookup ID")
+	}
 	if a.digest != "" || a.digestError != nil {
 		a.private = a.signed.Kind != document.File || document.IsPrivate(string(textfile.Decode(head)))
 	}

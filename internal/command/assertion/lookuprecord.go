@@ -1,9 +1,7 @@
 package assertion
 
 import (
-	"cmp"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,23 +14,29 @@ import (
 
 // This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
 
-// recordArguments is cli.RecordArguments, except that it also finds an ID among other words. A link or a
+// recordArguments is cli.RecordArguments, except that it also finds IDs among other words. A link or a
 // checksum line that has a file's hash always names that file, even if the file's name is an ID.
 func recordArguments(args []string) ([]sharelink.Record, error) {
 	if isPasted(args) {
 		return nil, nil
 	}
-	args = slices.Clone(args)
-	for i, arg := range args {
-		if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
-			args[i] = file.hash
-			continue
-		}
-		if hash, _ := findDigest([]byte(arg)); hash == "" && !cli.IsFile(arg) {
-			args[i] = cmp.Or(sharelink.FindRecord(arg), arg)
-		}
+	var names []string
+	for _, arg := range args {
+		names = append(names, namesIn(arg)...)
 	}
-	return cli.RecordArguments(args)
+	return cli.RecordArguments(names)
+}
+
+// namesIn returns what an argument names: one file, or each record in it.
+func namesIn(arg string) []string {
+	if file, err := linkedArtifact(strings.TrimSpace(arg)); err == nil {
+		return []string{file.hash}
+	}
+	hash, _ := findDigest([]byte(arg))
+	if records := sharelink.FindRecords(arg); hash == "" && !cli.IsFile(arg) && records != nil {
+		return records
+	}
+	return []string{arg}
 }
 
 // refuseFlagsForFiles returns an error if the command has a flag that means nothing for a single record.
@@ -80,6 +84,9 @@ func (c *signedChecker) showAssertion(id string) error {
 	if newPrinter(c.cmd).short {
 		report = report.shortened()
 	}
+	if err := c.leadWithWithdrawal(report); err != nil {
+		return err
+	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
 	if err == nil && !cli.WantsJSON(c.cmd) {
 		cli.Note(c.cmd, "To see everything that is said about the file, run: mir lookup%s%s %s",
@@ -87,4 +94,14 @@ func (c *signedChecker) showAssertion(id string) error {
 		issuer.NoteNode(c.cmd, c.node)
 	}
 	return err
+}
+
+// leadWithWithdrawal says first that a statement has ended, because the verdict on its signatures stays ACCEPT.
+func (c *signedChecker) leadWithWithdrawal(report *assertionReport) error {
+	if cli.WantsJSON(c.cmd) || !report.Accepted() || report.Revoked == nil || !*report.Revoked {
+		return nil
+	}
+	page := cli.NewPage(c.cmd.OutOrStdout())
+	page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
+	return page.Print()
 }

@@ -3,6 +3,7 @@ package assertion
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"mirnode/client"
 	"mirnode/internal/command/cli"
@@ -30,7 +31,11 @@ func (p printer) file(l *lookup, node string, q *artifact) error {
 		describeLabels(page, l.labels)
 		return page.Print()
 	}
-	page.Text(cli.Printable(q.path))
+	name := q.path
+	if p.short && strings.ContainsFunc(name, unicode.IsSpace) { // the sender's words could pass for an answer
+		name = cli.ShellQuote(name)
+	}
+	page.Text(cli.Printable(name))
 	describeReading(page, reading)
 	p.describeConflict(page, answer)
 	if reading.State == words.None {

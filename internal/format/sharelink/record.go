@@ -47,22 +47,29 @@ func ParseRecord(text string) (record Record, found bool) {
 // idInText matches an ID among other words, and the letters that make it too long or a file's name.
 var idInText = lazyregexp.New(`(?:^|[^0-9a-z])` + idPattern + `(?P<more>\.?[0-9a-z])?`)
 
-// FindRecord returns the part of a message that names a record, for [ParseRecord], or "". That is a link if
-// the message has an intact one, and otherwise the first ID, even if a mail program has escaped or wrapped it.
-func FindRecord(text string) string {
+// FindRecords returns the parts of a message that name records, for [ParseRecord], and one for each record. That is
+// a link if the message has an intact one, and otherwise the ID, even if a mail program has escaped or wrapped it.
+func FindRecords(text string) (names []string) {
+	seen := map[string]bool{}
+	add := func(name string) {
+		if record, found := ParseRecord(name); found && !seen[record.ID] {
+			seen[record.ID] = true
+			names = append(names, name)
+		}
+	}
 	words := strings.Fields(strings.ReplaceAll(text, "`", " "))
 	for _, word := range words {
-		if _, found := ParseRecord(word); found {
-			return word
-		}
+		add(word)
 	}
 	for _, candidate := range []string{text, strings.Join(words, "")} {
 		if unescaped, err := url.PathUnescape(candidate); err == nil {
 			candidate = unescaped
 		}
-		if parts := idInText.FindStringSubmatch(strings.ToLower(candidate)); parts != nil && parts[2] == "" {
-			return parts[1]
+		for _, parts := range idInText.FindAllStringSubmatch(strings.ToLower(candidate), -1) {
+			if parts[2] == "" {
+				add(parts[1])
+			}
 		}
 	}
-	return ""
+	return names
 }

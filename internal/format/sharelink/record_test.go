@@ -8,8 +8,8 @@ import (
 	"mirnode/internal/format/sharelink"
 )
 
-func TestFindRecord(t *testing.T) {
-	id := "claim_" + strings.Repeat("ab", 32)
+func TestFindRecords(t *testing.T) {
+	id, other := "claim_"+strings.Repeat("ab", 32), "claim_"+strings.Repeat("cd", 32)
 	for text, want := range map[string]string{
 		"`" + id + "`": id,
 		"See `https://n.test/a/" + id + "`, please": "https://n.test/a/" + id,
@@ -20,10 +20,13 @@ func TestFindRecord(t *testing.T) {
 		"https://n.test@evil.test/a/" + id:          id, // without the link's node
 		"uploads/" + id + ".json":                   "",
 		id + "0":                                    "",
+		id + " and " + other:                        id + " " + other,
+		id + "," + other:                            id + " " + other,
+		id + " is " + id:                            id,
 		"dis" + id:                                  "",
 	} {
-		if got := sharelink.FindRecord(text); got != want {
-			t.Errorf("FindRecord(%q) = %q, want %q", text, got, want)
+		if got := strings.Join(sharelink.FindRecords(text), " "); got != want {
+			t.Errorf("FindRecords(%q) = %q, want %q", text, got, want)
 		}
 	}
 }
