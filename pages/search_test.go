@@ -55,6 +55,8 @@ var searches = map[string]string{
 	digits[:32] + ".jpg":                        "filename ",
 
 	`{"keyFingerprint":"` + digits + `","mir":1}`:       "claim ",
+	digits + "  claim_" + digits + ".json":              "hash " + digits,
+	"SHA256 (claim_" + digits + ") = " + digits:         "hash " + digits,
 	`{'keyFingerprint': '` + digits + `', 'mir': 1}`:    "claim ",
 	`{“keyFingerprint”: “` + digits:                     "claim ",
 	`{"claimId":"claim_` + digits + `","claim":{"sig":`: "claim ",
