@@ -154,7 +154,7 @@ func claimWarnings(cmd *cobra.Command, name string, claims []client.RelatedAsser
 			likeness = "looks like"
 		}
 		warnings = append(warnings, fmt.Sprintf("warning: %s %s %s, which you have claimed. If that is the genuine "+
-			"original, keep the claim. If it is a copy of the fake, run: mir assertion revoke%s %s",
+			"original, keep your statement. If it is a copy of the fake, run: mir assertion revoke%s %s",
 			name, likeness, cmp.Or(claim.Title, claim.Similar), cli.SameFlags(cmd, "identity"), claim.ID))
 	}
 	return warnings
