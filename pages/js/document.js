@@ -44,7 +44,7 @@ const SPACE = /[ \t\r\n]*/y;
 const STRING = /"(?:[ !#-[\]-\uffff]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"/y;
 const LITERAL = /true|false|null|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y;
 const QUOTE_MARKS = /(?<lineStart>^|[\r\n])(?:> ?)+/g;
-const BROKEN_CLAIM = /keyFingerprint\\?["'“”„‘’«»][ \t]*:/;
+const BROKEN_CLAIM = /keyFingerprint\\?["'“”„‘’«»][ \t]*:[ \t\xa0]*\\?["'“”„‘’«»][0-9a-f]{4}/;
 const PART_OF_CLAIM = /["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:/;
 const TELLTALE = /keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud/;
 

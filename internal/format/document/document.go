@@ -57,8 +57,8 @@ const space = " \t\r\n"
 var (
 	// quotation matches the marks of a mail program. No line of JSON can begin with them.
 	quotation = lazyregexp.New(`(?P<start>^|[\r\n])(?:> ?)+`)
-	// brokenClaim matches a member that every claim has, in any kind of quotation marks.
-	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:`)
+	// brokenClaim matches a member that every claim has, and the start of its value, in any kind of quotation marks.
+	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:[ \t\x{a0}]*\\?["'“”„‘’«»][0-9a-f]{4}`)
 	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”][\s\pZ]*:`)
 	// telltale matches that member's name, also in each of the three ways in which base64 can encode it.
 	telltale = lazyregexp.New(`keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud`)
