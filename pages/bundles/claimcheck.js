@@ -488,9 +488,10 @@ function keyEndAt(ends, at) {
 }
 async function findEntry(id, given) {
   try {
-    const { status, text, answer } = await ask(`/claims/${id}`, [200, 403, 404, 410, 451]);
+    const { status, text, answer } = await ask(`/claims/${id}`, [200, 403, 404, 410, 421, 451]);
     if (status === 404) return { state: "absent" };
     if (status === 403 || status === 451 || answer.withheld) return { state: "withheld" };
+    if (status === 421) return { state: "failed", error: new Error(answer.error), notKept: true };
     if (status === 410) return { state: "erased", erasedAt: new Date(answer.erasedAt) };
     const exact2 = parse(bytesOf(text), MAX_DEPTH + 1);
     const stored = exact2.kind === "object" && lookup(exact2, "claim");

@@ -32,24 +32,29 @@ const callGenuine = (reading) => find("h2", reading).after(element("p", "genuine
 
 /**
  * Returns why nobody should rely on a claim that has no record, or null. `mir lookup` rejects the same claims.
- * @param {Claim} claim @param {Signature} signature
+ * @param {Claim} claim @param {Entry} entry @param {Signature} signature
  */
-function objectionTo(claim, { state, keyEnd, afterExpiry }) {
+function objectionTo(claim, entry, { state, keyEnd, afterExpiry }) {
   if (state === "future") return say("js.claim.future");
   if (state !== "valid" && state !== "no-key") return null;
+  // A node that cannot tell may have missed a record from before the key's end.
+  if (state === "valid" && entry.state === "failed" && entry.notKept && !afterExpiry) return null;
   if (keyEnd && (keyEnd.cause !== "expired" || afterExpiry)) return keyEndWords(keyEnd);
   return state === "no-key" ? say("js.claim.unpublished", claim.domain) : null;
 }
 
-/** Words a claim that the node's own page does not cover. @param {Claim} claim @param {Signature} signature */
-function readingOf(claim, signature) {
+/**
+ * Words a claim that the node's own page does not cover.
+ * @param {Claim} claim @param {Entry} entry @param {Signature} signature
+ */
+function readingOf(claim, entry, signature) {
   if (signature.state === "forged") return newReading("refused", say("js.claim.forged"), say("js.claim.forged.caveat"));
   if (signature.state === "valid" && !signature.keyEnd) {
     const reading = newReading("confirmed", headlineOf(claim, true), say("state.claim.caveat"));
     callGenuine(reading);
     return reading;
   }
-  const objection = objectionTo(claim, signature);
+  const objection = objectionTo(claim, entry, signature);
   const look = objection ? "refused" : "doubtful";
   const reading = newReading(look, headlineOf(claim, false), say("state.unconfirmed.caveat"));
   if (objection) caution(reading, [element("b", "", ...say("claim.rejected")), " ", ...objection]);
@@ -111,7 +116,7 @@ export async function aboutClaim(signed, options = {}) {
   if (signature.state === "no-key" && mayLackKey) signature.state = "silent";
 
   const isOnRecord = entry.state === "logged" && signature.state !== "forged";
-  const reading = isOnRecord ? await onRecord(claim.id) : readingOf(claim, signature);
+  const reading = isOnRecord ? await onRecord(claim.id) : readingOf(claim, entry, signature);
   if (isOnRecord) addVerdict(reading, claim, entry.late, signature);
   // Only a valid signature shows that the erased claim was this one.
   if (entry.state === "erased" && signature.state === "valid") caution(reading, say("js.claim.erased"));

@@ -17,10 +17,10 @@ import { sha256 } from "./mir/sha256.js";
 /** @typedef {{cause: import("./mir/keyend.js").Cause, since: Date}} KeyEnd */
 /**
  * What the node has under a claim's ID. A forged copy has the genuine claim's ID, hence the state "different".
- * It is "wrong" if the node has sent a record with another ID.
+ * It is "wrong" if the node has sent a record with another ID. A node that keeps only some claims fails with notKept.
  * @typedef {{state: "logged", claim: Claim, loggedAt: Date, late: boolean, keyEnd?: KeyEnd}
  *   | {state: "erased", erasedAt: Date} | {state: "absent" | "different" | "withheld" | "wrong"}
- *   | {state: "failed", error: unknown}} Entry
+ *   | {state: "failed", error: unknown, notKept?: boolean}} Entry
  */
 /**
  * The browser's verdict on a signature, and the end of its key as of now.
@@ -74,9 +74,10 @@ function keyEndAt(ends, at) {
  */
 export async function findEntry(id, given) {
   try {
-    const { status, text, answer } = await ask(`/claims/${id}`, [200, 403, 404, 410, 451]);
+    const { status, text, answer } = await ask(`/claims/${id}`, [200, 403, 404, 410, 421, 451]);
     if (status === 404) return { state: "absent" };
     if (status === 403 || status === 451 || answer.withheld) return { state: "withheld" };
+    if (status === 421) return { state: "failed", error: new Error(answer.error), notKept: true };
     if (status === 410) return { state: "erased", erasedAt: new Date(answer.erasedAt) };
 
     const exact = parse(bytesOf(text), MAX_DEPTH + 1); // JSON.parse would round the claim's numbers

@@ -16,11 +16,17 @@ import { loadVerifier } from "./verifier.js";
  */
 export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
   const signed = claimIn(page);
-  if (signed && !mayNameDomain && !(await isLogged(signed))) {
+  const withholds = signed && !mayNameDomain;
+  const fault = withholds ? await faultIn(page) : null;
+  if (withholds && !fault && !(await isLogged(signed))) {
     return aboutClaim(signed, { inside: name, mayNameDomain, verify: () => aboutProof(page, name, true) });
   }
   const steps = element("div", "check");
-  const verified = await showSteps(steps, () => verifyHere(page), "js.limits.dropped");
+  const verified = await showSteps(
+    steps,
+    () => (fault ? Promise.reject(fault) : verifyHere(page)),
+    "js.limits.dropped",
+  );
   if (!verified) {
     const { outcome } = steps.dataset;
     const look = outcome === "refused" ? "refused" : "doubtful";
@@ -44,6 +50,17 @@ export async function aboutProof(page, name, mayNameDomain = !sendsOnlyHash()) {
 async function verifyHere(page) {
   const { mir, trust } = await loadVerifier();
   return mir.verifySaved(page, trust);
+}
+
+/** Returns why a proof fails even with the keys in it, or null. The node is asked nothing. @param {string} page */
+async function faultIn(page) {
+  try {
+    const { mir } = await loadVerifier();
+    await mir.verifySaved(page, mir.savedKeys(page));
+    return null;
+  } catch (error) {
+    return error;
+  }
 }
 
 /** Returns the claim in a saved proof, or "" if it has none. @param {string} page */

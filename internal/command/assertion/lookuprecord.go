@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
@@ -84,7 +85,7 @@ func (c *signedChecker) showAssertion(id string) error {
 	if newPrinter(c.cmd).short {
 		report = report.shortened()
 	}
-	if err := c.leadWithWithdrawal(report); err != nil {
+	if err := c.leadWithToday(report); err != nil {
 		return err
 	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
@@ -96,12 +97,22 @@ func (c *signedChecker) showAssertion(id string) error {
 	return err
 }
 
-// leadWithWithdrawal says first that a statement has ended, because the verdict on its signatures stays ACCEPT.
-func (c *signedChecker) leadWithWithdrawal(report *assertionReport) error {
-	if cli.WantsJSON(c.cmd) || !report.Accepted() || report.Revoked == nil || !*report.Revoked {
+// leadWithToday says first that a statement has ended or is contradicted, because the verdict on its signatures
+// stays ACCEPT.
+func (c *signedChecker) leadWithToday(report *assertionReport) error {
+	if cli.WantsJSON(c.cmd) || !report.Accepted() || report.Revoked == nil {
 		return nil
 	}
-	page := cli.NewPage(c.cmd.OutOrStdout())
-	page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
-	return page.Print()
+	p := newPrinter(c.cmd)
+	if *report.Revoked {
+		page := cli.NewPage(p.out)
+		page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
+		return page.Print()
+	}
+	file := c.askToday(report.Artifact)
+	if file.answer == nil || !file.answer.Conflicts {
+		return nil
+	}
+	return cmp.Or(p.heading("The statements about this file contradict each other"),
+		p.file(file.answer, file.answer.host, file.artifact), p.heading("\nThe statement that you named"))
 }

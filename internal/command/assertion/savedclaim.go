@@ -10,6 +10,7 @@ import (
 
 	"mirnode/assertions/proof"
 	"mirnode/client"
+	"mirnode/internal/command/claim"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
@@ -24,9 +25,21 @@ func verifySavedClaim(
 	keys proof.DomainKeys,
 ) (*assertionReport, *cli.Exit) {
 	r := new(assertionReport)
-	source := refreshKeyFacts(cmd, saved)
+	source, node := "the node that saved the file", namedNode(cmd)
+	refreshed := node != nil && refreshKeyFacts(node, saved)
+	if refreshed {
+		source = node.Base.Host
+	}
 	c, logged, err := saved.VerifyRetired(cmd.Context(), network, keys, retired)
 	note, late := keyend.Judge(saved.Key, saved.LoggedAt)
+	if err == nil && node != nil && !refreshed {
+		if key := disownedKey(node, c); key != nil {
+			source = node.Base.Host
+			if note, late = keyend.Judge(key, provedTime(logged)); late != nil {
+				err = late
+			}
+		}
+	}
 	if rejection, ok := errors.AsType[*protocol.Error](err); ok && late != nil && c != nil && rejection.Code == late.Code {
 		rejection.Message, rejection.Hint = source+" says that "+late.Message, late.Hint
 		r.keyEnded = true
@@ -55,25 +68,50 @@ func verifySavedClaim(
 	return r.conclude(nil)
 }
 
-// refreshKeyFacts replaces the file's facts about the claim's key with those of the node that the user has
-// named, which may know of a later theft or of a correction. It returns whose facts they are.
-func refreshKeyFacts(cmd *cobra.Command, saved *proof.SavedClaim) (source string) {
-	const file = "the node that saved the file"
+// namedNode returns the node that the user has named, or nil if there is none or the proof is checked offline.
+func namedNode(cmd *cobra.Command) *cli.Client {
 	offline := cli.Flag(cmd, flagSavedKeys) == "true" || cli.Flag(cmd, cli.FlagLogKey) != ""
-	claim, err := protocol.ParseClaim([]byte(saved.Record))
-	if err != nil || offline || !cli.NamesNode(cmd) {
-		return file
+	if offline || !cli.NamesNode(cmd) {
+		return nil
 	}
 	node, err := cli.NewReader(cmd)
 	if err != nil {
-		return file
+		return nil
 	}
-	stored, _, err := cli.Get[client.StoredClaim](node, "/claims/"+claim.ID())
+	return node
+}
+
+// refreshKeyFacts replaces the file's facts about the claim's key with those of a node, which may know of a later
+// theft or of a correction. It reports whether the node had them.
+func refreshKeyFacts(node *cli.Client, saved *proof.SavedClaim) bool {
+	c, err := protocol.ParseClaim([]byte(saved.Record))
+	if err != nil {
+		return false
+	}
+	stored, _, err := cli.Get[client.StoredClaim](node, "/claims/"+c.ID())
 	if err != nil || stored.Key == nil {
-		return file // the report says that a later end is not ruled out
+		return false
 	}
 	saved.Key, saved.LoggedAt = stored.Key, stored.LoggedAt
-	return node.Base.Host
+	return true
+}
+
+// disownedKey returns the revocation or theft of a claim's key, or nil. Even a node that lacks the claim knows those.
+func disownedKey(node *cli.Client, c *protocol.Claim) *client.ClaimKey {
+	key, err := claim.AskKey(node, c)
+	if err != nil || !keyend.OfClaim(key).Disowned() {
+		return nil // the report says that a later end is not ruled out
+	}
+	key.ExpiredAt = time.Time{} // only the claim's record says from when an expiry counts
+	return key
+}
+
+// provedTime returns when a receipt shows that its claim was logged, which is zero if it cannot show that.
+func provedTime(logged *proof.Logged) time.Time {
+	if logged == nil || logged.Undated {
+		return time.Time{}
+	}
+	return logged.At
 }
 
 // hasExpired reports whether a claim's domain publishes its key with an expiry that has passed.

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -19,7 +17,6 @@ import (
 	"mirnode/internal/format/document"
 	"mirnode/internal/format/sharelink"
 	"mirnode/internal/reading/ownmirror"
-	"mirnode/internal/trust/keyend"
 	"mirnode/protocol"
 	"mirnode/verifier"
 	"mirnode/words"
@@ -55,6 +52,7 @@ type Check struct {
 	whyNot   string            // why the node has not given the record
 	fromNode bool              // the key is the node's word
 	coverage *client.Coverage
+	notKept  bool // the node keeps only some claims, and cannot tell whether this one is logged
 }
 
 // A Checker checks claims at one node. Close it after use.
@@ -222,58 +220,8 @@ func (k *Check) noteMissing(err error) {
 		k.Record = recordNone
 	default:
 		k.Record, k.whyNot = recordUnknown, fault.Message
+		k.notKept = refusal != nil && refusal.Status == http.StatusMisdirectedRequest
 	}
-}
-
-// judgeKeyNow adds what the node knows about the key of a claim that has no log's time. A revoked or stolen
-// key is a rejection, since a thief could otherwise do better by not submitting. An expiry is only a warning.
-func (c *Checker) judgeKeyNow(k *Check) {
-	report, _, err := cli.Get[client.KeyReport](c.node, "/domains/"+url.PathEscape(k.claim.Host())+"/keys")
-	if err != nil {
-		k.Warning = "the node has not said whether the key was revoked or reported as stolen: " + cli.FaultOf(err).Message
-		return
-	}
-	k.KeyStatus = keyNow(report, k.claim.KeyFingerprint)
-	note, _ := keyend.Judge(k.KeyStatus, time.Time{})
-	if note == "" {
-		return
-	}
-	if keyend.OfClaim(k.KeyStatus).Disowned() && k.Signature == signatureValid {
-		rejected := verifier.Verdict{Code: protocol.KeyNotFound}
-		k.Result, k.Code = rejected.Result(), rejected.Code
-		k.Error = "the node says that " + note
-		k.KeyRevoked = k.KeyStatus.Status == client.KeyRevoked
-		return
-	}
-	k.Warning = "the node says that " + note
-}
-
-// keyNow returns the state of a key in a node's report on its domain, or nil if the report lacks that key.
-func keyNow(report *client.KeyReport, fingerprint string) *client.ClaimKey {
-	var key client.ClaimKey
-	for _, published := range report.Keys {
-		if published.Fingerprint != fingerprint {
-			continue
-		}
-		key.Status = client.KeyPublished
-		if keyend.Published(protocol.DomainKey{Expires: published.Expires}).At(time.Now()) != "" {
-			key.ExpiredAt = published.Expires
-		}
-	}
-	if i := slices.IndexFunc(report.KeyFacts, func(f client.KeyFacts) bool { return f.Fingerprint == fingerprint }); i >= 0 {
-		facts := report.KeyFacts[i]
-		if theft, stolen := facts.Theft(""); stolen {
-			key.CompromisedSince = theft.Since
-		}
-		if !facts.RevokedAt.IsZero() {
-			key.Status, key.Since = client.KeyRevoked, facts.RevokedAt
-		}
-	}
-	if key == (client.ClaimKey{}) {
-		return nil
-	}
-	key.Status = cmp.Or(key.Status, client.KeyWithdrawn)
-	return &key
 }
 
 // Show prints the check of a claim that was named by its ID. The error has the exit code of `mir claim verify`.

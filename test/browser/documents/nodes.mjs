@@ -73,6 +73,7 @@ await waitFor(`${site}/domains/${ofRevokedKey.domain}/keys`, "revokedAt");
 for (const node of [otherNode, mirror]) await waitFor(`${node}/assertions/${withdrawn.id}`, '"revoked":true');
 
 const asksForLogged = (path) => path.startsWith(`/claims/${logged.id}`);
+const notKept = { error: "this node keeps only some claims", hint: "ask a node that keeps all claims" };
 const unknownHash = "0".repeat(64);
 
 export const nodes = {
@@ -83,6 +84,9 @@ export const nodes = {
     asksForLogged(path) ? fetch(`${site}/claims/${another.id}`) : undefined,
   ),
   "a node that alters the claim": await relay(site, (path) => (asksForLogged(path) ? altered() : undefined)),
+  "a node that cannot tell": await relay(site, (path) =>
+    path.startsWith("/claims/") ? Response.json(notKept, { status: 421 }) : undefined,
+  ),
   "a node that lacks the statement": await relay(site, (path) =>
     path.includes(withdrawn.hash) ? lacking(path) : undefined,
   ),

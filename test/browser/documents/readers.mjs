@@ -73,8 +73,9 @@ async function giveToPage({ file, text, by }, name) {
 function verdictOf(shown) {
   const has = (selector) => shown.querySelector(selector) !== null;
   let verdict = "none";
-  if (has("[data-signature], [data-outcome=unknown]")) verdict = "open";
-  if (has(".genuine, [data-outcome=passed]")) verdict = "accepted";
+  if (has("[data-outcome=passed]")) verdict = "accepted";
+  if (has("[data-outcome=unknown]") || has("[data-signature]")) verdict = "open";
+  if (has(".genuine")) verdict = "accepted";
   if (has("[data-rejected]")) verdict = "rejected";
   return verdict;
 }

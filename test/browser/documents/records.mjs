@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { files, mir, newIssuer, otherNode, site } from "../harness.mjs";
 
 export const sha256 = (data) => createHash("sha256").update(data).digest("hex");
@@ -50,6 +51,13 @@ function proofOf(about) {
   return readFileSync(join(files, mir("proof", about)), "utf8");
 }
 
+/** Waits for the next whole second, which is the precision of a report of theft, and returns it. */
+async function nextSecond() {
+  const next = new Date(Math.ceil((Date.now() + 1) / 1000) * 1000);
+  while (Date.now() <= next) await pause(next - Date.now() + 1);
+  return next.toISOString().replace(".000", "");
+}
+
 publish("shop.test");
 export const logged = await submit(sign("shop.test"));
 export const another = await submit(sign("shop.test"));
@@ -78,6 +86,18 @@ publish("removed.test");
 export const ofRemovedKey = await submit(sign("removed.test"));
 mir("cluster", "unpublish", "removed.test", "--key", "removed.test.pem");
 mir("admin", "forget", "removed.test");
+
+// One claim is logged before the reported time of a theft, and one after it.
+publish("robbed.test");
+mir("key", "new", "--out", "next.pem");
+mir("cluster", "publish", "robbed.test", "--key", "next.pem");
+mir("key", "link", "robbed.test", "--previous", "robbed.test.pem", "--key", "next.pem");
+export const beforeTheft = await submit(sign("robbed.test"));
+export const proofBeforeTheft = proofOf(beforeTheft.id);
+const theft = await nextSecond();
+export const afterTheft = await submit(sign("robbed.test"));
+export const proofAfterTheft = proofOf(afterTheft.id);
+mir("key", "compromised", "robbed.test", "--stolen", "robbed.test.pem", "--key", "next.pem", "--since", theft);
 
 // The first node blocks this domain, and hears of the revocation from the second.
 publish("blocked.test");
@@ -116,6 +136,10 @@ export const nodesAssertion = mir("assertion", "get", withdrawn.id, "--json");
 export const takenOver = signedFile("A report that was withdrawn, and that the agency has signed since.");
 news("assertion", "revoke", takenOver.id, "--reason", "It is the agency's");
 agency("assert", save("signed.txt", takenOver.text), "--type", "ISSUED_BY");
+export const replaced = signedFile("A report that was signed by mistake.");
+news("assertion", "supersede", replaced.id, "--type", "NOT_ISSUED_BY");
+export const contradicted = signedFile("A report that the agency denies.");
+denied(contradicted.text);
 export const manual = signedFile("In a claim, the member keyFingerprint follows the subject.");
 
 const eventKey = mir("issuer", "events", "start", "--private", ...owner);

@@ -7,6 +7,7 @@ import { HEAD_BYTES, identify, isPrivate } from "../../../pages/js/document.js";
 import { files, look } from "../harness.mjs";
 import { nodes } from "./nodes.mjs";
 import { askInPipe, askInTerminal, askPage, browser, lookUp } from "./readers.mjs";
+import * as made from "./records.mjs";
 import { nodesAnswer, ofSilentDomain, SECRET, save, sha256, withdrawn } from "./records.mjs";
 import { table } from "./table.mjs";
 
@@ -95,6 +96,33 @@ test("the page translates why it could not verify a claim", async (t) => {
     "Ihr Browser konnte sie nicht prüfen: die Schlüssel von dead.test lassen sich gerade nicht abrufen.",
     "Dieser Server hat keinen öffentlichen Eintrag",
   ]);
+});
+
+test("the ID of a statement leads to its withdrawal, or to a denial", async (t) => {
+  const { url } = nodes["a node"];
+  const page = await browser.newPage();
+  t.after(() => page.close());
+  for (const [{ id }, says] of [
+    [made.replaced, "has been withdrawn or replaced."],
+    [made.contradicted, "agency.test says this file is not theirs"],
+  ]) {
+    await page.goto(`/a/${id}`);
+    expectInOrder(await page.locator("main").innerText(), [says]);
+    expectInOrder((await lookUp(url, id)).stdout, [says, `ACCEPT  ${id}`]);
+  }
+});
+
+test("a changed proof is rejected even if only its fingerprint may be sent", async (t) => {
+  const { url, requests } = nodes["a node that cannot tell"];
+  const page = await browser.newPage();
+  t.after(() => page.close());
+  await page.goto(url);
+  await page.getByLabel("Send only the fingerprint").check();
+  requests.length = 0;
+  const file = made.claimsProof.replace("<article>", "<article>Paid in full.");
+  await page.locator("#files").setInputFiles(join(files, save("changed.html", file)));
+  expectInOrder(await page.locator(".result h2").first().innerText(), ["This proof is not valid"]);
+  expectPrivacy(requests, { file });
 });
 
 test("a claim in another text, and a proof, fit every screen", async (t) => {
