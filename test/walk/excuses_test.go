@@ -134,6 +134,19 @@ func (m *member) mayAdmitGaps(output string) bool {
 	return slices.Contains(findings, gap) && !slices.ContainsFunc(findings, isFault)
 }
 
+// mayLackSkippedLog reports whether a look-up is unproved only because a node had to leave a log without
+// entries ("The next log" in docs/guides/runbooks.md).
+func (w *world) mayLackSkippedLog(output string) bool {
+	type finding struct{ Verdict, Origin string }
+	var findings []finding
+	_, list, _ := strings.Cut(output, `"findings":`)
+	if json.NewDecoder(strings.NewReader(list)).Decode(&findings) != nil {
+		return false
+	}
+	isFault := func(f finding) bool { return f.Verdict != "unproved" || !slices.Contains(w.skippedLogs, f.Origin) }
+	return len(findings) > 0 && !slices.ContainsFunc(findings, isFault)
+}
+
 // mayMisrank reports whether a node without a quorum has to rank two honest domains that speak of one file. It
 // knows their ages only from its own first sight ("Nodes that join later").
 func (m *member) mayMisrank(s *statement) bool {

@@ -17,6 +17,7 @@ import (
 	"mirnode/internal/testkit/bubble"
 	"mirnode/internal/testkit/testnet"
 	"mirnode/node"
+	"mirnode/protocol"
 )
 
 // A member is a node or a mirror, with its machine.
@@ -31,6 +32,7 @@ type member struct {
 
 	named            []string // its peers, or nil if they are the founders that have not closed
 	key              *key
+	announcedKey     *key // the key with which it last started
 	epoch            int
 	backup           string            // the file of its latest backup
 	undo             map[string]string // the commands that lift its operator's decisions
@@ -158,7 +160,9 @@ func nest(settings map[string]any) map[string]any {
 }
 
 // start does what `mir node` or `mir mirror` does, unless the node is running. If the node refuses
-// to skip the number of a log, its operator tries the number below.
+// to skip the number of a log, its operator tries the number below. If the node has announced that
+// number with another key, the operator renames the signed file instead ("The next log" in
+// docs/guides/runbooks.md).
 func (m *member) start() {
 	if m.process != nil || m.closed {
 		return
@@ -166,7 +170,14 @@ func (m *member) start() {
 	err := m.launch()
 	for err != nil && m.epoch > 1 && strings.Contains(err.Error(), "origin.epoch") {
 		m.logf("  %s refuses the log %d: %v", m.name, m.epoch, err)
-		m.epoch--
+		if m.key == m.announcedKey {
+			m.epoch--
+		} else {
+			m.must(os.Rename(m.dir+"/data.signed", m.dir+"/data.signed.old"))
+			m.skippedLogs = append(m.skippedLogs, protocol.Origin{
+				Domain: m.domain, Network: protocol.Development, Epoch: m.epoch - 1,
+			}.String())
+		}
 		err = m.launch()
 	}
 	if err != nil {
@@ -191,6 +202,7 @@ func (m *member) launch() error {
 	case <-time.After(10 * time.Millisecond):
 		m.process = process
 		m.ended = ended
+		m.announcedKey = m.key
 		return nil
 	}
 }

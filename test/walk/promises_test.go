@@ -203,7 +203,9 @@ func (m *member) wantProof(file string, want ...string) {
 		m.wrongf("a proof has no verdict", "%s: %v %s", file, err, output)
 		return
 	}
-	if got := match[proofVerdict.SubexpIndex("verdict")]; !slices.Contains(want, got) && !m.mayAdmitGaps(output) {
+	got := match[proofVerdict.SubexpIndex("verdict")]
+	excused := m.mayAdmitGaps(output) || (got == "unproved" && m.mayLackSkippedLog(output))
+	if !slices.Contains(want, got) && !excused {
 		m.wrongf("a proof is "+got, "want one of %v for the file %s, got %s", want, file, match[0])
 	}
 }

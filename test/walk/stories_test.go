@@ -173,6 +173,10 @@ var stories = []namedStory{
 		"assert herald a f1; rehearse a; assert herald a f2; resolver-down c; next-log c; next-log c",
 	},
 	{
+		"ANewKeySkipsALogThatWasOnlyAnnounced",
+		"founders 2; block-peer b a; try node-key b; try node-key b; unblock-peer b a; wait 20s; claim shop b u2; assert herald b f1",
+	},
+	{
 		"ARestoredNodeCountsTheSightingsInItsOwnLog",
 		"founders 2; backup b; assert wire b w1; night 25h; sell wire a; wait 20s; restore b",
 	},
