@@ -2,7 +2,9 @@ package walk_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -182,6 +184,10 @@ func expectReport(m *member, args []string) error {
 // resultOf returns "missing", "counts", the condition that a report does not meet, or an error's text.
 func (m *member) resultOf(n notice) string {
 	keys, err := m.public.DomainKeys(m.t.Context(), n.domain, "")
+	refusal, refused := errors.AsType[*client.Error](err)
+	if refused && refusal.Status == http.StatusMisdirectedRequest && m.isMirror() {
+		return "missing" // a mirror lists nothing about a domain whose keys it has never seen
+	}
 	if err != nil {
 		return err.Error()
 	}

@@ -209,6 +209,10 @@ var stories = []namedStory{
 		"assert herald a f1; wait 20s; assert bakery b f1; claim bakery b u1; filter mirror herald; join mirror; wait 20s; expect-lead mirror f1 bakery incomplete; break-document bakery; night 28h; expect-lead mirror f1 herald hearsay; expect-refusal b 503; expect-alert bakery b domain.failing; expect-promises c; remove-key herald a; night 28h; old-key-assert herald a f2; web-up bakery; filter fresh herald; start fresh; wait 20s; expect-lead fresh f2 herald unconfirmed; expect-lead mirror f2 herald unconfirmed; expect-promises fresh; expect-nothing-gone bakery; heal; night 28h",
 	},
 	{
+		"ALateMirrorNeedsAQuorumForTheSignerOfANotice",
+		"founders 2; claim shop a u1; resolver-invents a portal; theft shop b b; resolver-lags a; rotate-remove shop a; epilogue",
+	},
+	{
 		"AWithdrawalNeedsNoHome",
 		"assert herald a f1; night 25h; close a; revoke-at herald b",
 	},
