@@ -37,6 +37,7 @@ type member struct {
 	backup           string            // the file of its latest backup
 	undo             map[string]string // the commands that lift its operator's decisions
 	undoAtBackup     map[string]string
+	logsAtBackup     int // the result of logsAtStake at that time
 	restored, closed bool
 
 	view                  *testnet.Network // its own resolver, and the websites as it sees them

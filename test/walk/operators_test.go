@@ -140,11 +140,23 @@ func (w *world) awaitCopies() error {
 	return nil
 }
 
+// logsAtStake returns how many closed nodes' logs would be left without a quorum if a founder lost its copy
+// ("When a node is gone" in docs/reference/federation.md).
+func (w *world) logsAtStake() (count int) {
+	for _, m := range w.members {
+		if m.closed && !m.isMirror() && len(w.founders) < len(allFounders) {
+			count++
+		}
+	}
+	return count
+}
+
 func backUp(m *member, _ []string) error {
 	output, err := m.mir(m.dir, "backup %s --config %s", m.dir, m.configFile())
 	if err == nil {
 		m.backup = strings.TrimSpace(output)
 		m.undoAtBackup = maps.Clone(m.undo)
+		m.logsAtBackup = m.logsAtStake()
 	}
 	return err
 }
@@ -152,6 +164,9 @@ func backUp(m *member, _ []string) error {
 func restore(m *member, _ []string) error {
 	if m.backup == "" {
 		return errPointless
+	}
+	if m.logsAtStake() > m.logsAtBackup {
+		return errNotCopied
 	}
 	if err := m.awaitCopies(); err != nil {
 		return err
@@ -171,6 +186,9 @@ func restore(m *member, _ []string) error {
 }
 
 func loseDisk(m *member, _ []string) error {
+	if m.logsAtStake() > 0 {
+		return errNotCopied
+	}
 	if err := m.awaitCopies(); err != nil {
 		return err
 	}

@@ -181,6 +181,10 @@ var stories = []namedStory{
 		"founders 2; backup b; assert wire b w1; night 25h; sell wire a; wait 20s; restore b",
 	},
 	{
+		"NeitherOfTwoFoundersDropsItsCopyOfAClosedLog",
+		"founders 2; backup a; claim mill a u1; stray-node mill a u1; try restore a; try lose-disk a",
+	},
+	{
 		"AnEarlierLogKeepsItsDomainAtNewcomers",
 		"founders 2; assert post b f3; node-key b; next-log b; wait 20s; change-domain post b",
 	},
