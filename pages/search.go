@@ -61,7 +61,8 @@ var (
 	webAddress      = lazyregexp.New(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
 	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
 	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
-	checksumLine    = lazyregexp.New(`(?m)^\\?([0-9a-f]{64}) [ *]\S|\) ?= ?([0-9a-f]{64})\s*$`)
+	wholeID         = lazyregexp.New(`(?:claim|assertion)_[0-9a-f]{64}`)
+	wholeHash       = lazyregexp.New(`\b[0-9a-f]{64}\b`)
 	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
 )
 
@@ -84,9 +85,9 @@ func ParseSearch(text string) Search {
 	if domain := domainIn(lower); domain != "" && !fileName.MatchString(lower) {
 		return Search{SearchPage, DomainPath(domain)}
 	}
-	// Anybody can name a forged file after a genuine claim.
-	if found := checksumLine.FindStringSubmatch(lower); found != nil && recordID.MatchString(lower) {
-		return Search{SearchHash, cmp.Or(found[1], found[2])}
+	// A file's hash outranks an ID beside it, because anybody can name a forged file after a genuine claim.
+	if plain := webAddress.ReplaceAllString(lower, " "); wholeID.MatchString(plain) && wholeHash.MatchString(plain) {
+		return Search{SearchHash, wholeHash.FindString(plain)}
 	}
 	// Mail programs also break long lines.
 	for _, candidate := range []string{lower, strings.Join(strings.Fields(lower), "")} {

@@ -57,6 +57,7 @@ var searches = map[string]string{
 	`{"keyFingerprint":"` + digits + `","mir":1}`:       "claim ",
 	digits + "  claim_" + digits + ".json":              "hash " + digits,
 	"SHA256 (claim_" + digits + ") = " + digits:         "hash " + digits,
+	"> SHA256 " + digits + ` C:\claim_` + digits:        "hash " + digits,
 	`{'keyFingerprint': '` + digits + `', 'mir': 1}`:    "claim ",
 	`{“keyFingerprint”: “` + digits:                     "claim ",
 	`{"claimId":"claim_` + digits + `","claim":{"sig":`: "claim ",
