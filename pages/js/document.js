@@ -44,7 +44,7 @@ const SPACE = /[ \t\r\n]*/y;
 const STRING = /"(?:[ !#-[\]-\uffff]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"/y;
 const LITERAL = /true|false|null|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y;
 const QUOTE_MARKS = /(?<lineStart>^|[\r\n])(?:> ?)+/g;
-const BROKEN_CLAIM = /keyFingerprint\\?["'“”„‘’«»][ \t]*:[ \t\xa0]*\\?["'“”„‘’«»][0-9a-f]{4}/;
+const BROKEN_CLAIM = /keyFingerprint\\?["'“”„‘’«»][ \t]*:(?<value>[ \t\xa0=]*\\?["'“”„‘’«»])?/g;
 const PART_OF_CLAIM = /["“”](?:keyFingerprint|sig|subject|mir)\\?["“”]\s*:/;
 const TELLTALE = /keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud/;
 
@@ -81,7 +81,8 @@ export function identify(head, size) {
   if (isOneValue && claims[0] === values[0]) return { kind: "claim", claim };
   if (values.some((value) => value.duplicate && value.claims.length > 0)) return { kind: "duplicate" };
   if (claims.length > 1) return { kind: "several" };
-  if (BROKEN_CLAIM.test(rest.replace(/[\r\n>]/g, ""))) return { kind: isCut ? "mention" : "damaged" };
+  const members = [...rest.replace(/[\r\n>]/g, "").matchAll(BROKEN_CLAIM)];
+  if (members.some((member) => member.groups?.value || claim)) return { kind: isCut ? "mention" : "damaged" };
   if (claim) return { kind: isOneValue && isAnswer(values[0]) ? "answer" : "inside", claim };
   return { kind: text.includes("keyFingerprint") && text.includes("subject") ? "mention" : "file" };
 }

@@ -57,8 +57,8 @@ const space = " \t\r\n"
 var (
 	// quotation matches the marks of a mail program. No line of JSON can begin with them.
 	quotation = lazyregexp.New(`(?P<start>^|[\r\n])(?:> ?)+`)
-	// brokenClaim matches a member that every claim has, and the start of its value, in any kind of quotation marks.
-	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:[ \t\x{a0}]*\\?["'“”„‘’«»][0-9a-f]{4}`)
+	// brokenClaim matches a member that every claim has, in any kind of quotation marks, and any value of it.
+	brokenClaim = lazyregexp.New(`keyFingerprint\\?["'“”„‘’«»][ \t]*:(?P<value>[ \t\x{a0}=]*\\?["'“”„‘’«»])?`)
 	partOfClaim = lazyregexp.New(`["“”](?:keyFingerprint|sig|subject|mir)\\?["“”][\s\pZ]*:`)
 	// telltale matches that member's name, also in each of the three ways in which base64 can encode it.
 	telltale = lazyregexp.New(`keyFingerprint|a2V5RmluZ2VycHJpbn|tleUZpbmdlcnByaW50|rZXlGaW5nZXJwcmlud`)
@@ -86,7 +86,9 @@ func Identify(file []byte) Document {
 	}
 	cut := size > HeadBytes
 	whole := !cut && len(objects) == 1 && objects[0].text == trimmed
-	broken := brokenClaim.MatchString(without(rest, "\r\n>"))
+	// A note may quote the member's name. Beside an intact claim, even that could be part of a forged one.
+	members := brokenClaim.FindAllStringSubmatch(without(rest, "\r\n>"), -1)
+	broken := slices.ContainsFunc(members, func(member []string) bool { return member[1] != "" || len(claims) > 0 })
 	switch {
 	case whole && objects[0].isClaim():
 		return Document{Kind: Claim, Claim: trimmed}
