@@ -518,8 +518,8 @@ async function checkSignature(claim) {
     keyEnd = keyEndAt(ends, /* @__PURE__ */ new Date());
     if (!key) return { state: hasAnswered(report) ? "no-key" : "silent", keyEnd };
     await verifyClaim(claim.text, { keys: () => JSON.stringify({ keys: [{ ...key, expires: null }] }) });
-    const afterExpiry = claim.dated.getTime() > end(key.expires) + Number(SKEW / 1000000n);
-    return { state: "valid", keyEnd, afterExpiry };
+    const afterEnd = Boolean(endAt(ends, new Date(claim.dated.getTime() - Number(SKEW / 1000000n))));
+    return { state: "valid", keyEnd, afterEnd };
   } catch (error) {
     const code = error instanceof Rejection ? error.code : "";
     if (code === "INVALID_SIGNATURE" || code === "CANONICALIZATION_ERROR") return { state: "forged" };

@@ -34,12 +34,12 @@ const callGenuine = (reading) => find("h2", reading).after(element("p", "genuine
  * Returns why nobody should rely on a claim that has no record, or null. `mir lookup` rejects the same claims.
  * @param {Claim} claim @param {Entry} entry @param {Signature} signature
  */
-function objectionTo(claim, entry, { state, keyEnd, afterExpiry }) {
+function objectionTo(claim, entry, { state, keyEnd, afterEnd }) {
   if (state === "future") return say("js.claim.future");
   if (state !== "valid" && state !== "no-key") return null;
   // A node that cannot tell may have missed a record from before the key's end.
-  if (state === "valid" && entry.state === "failed" && entry.notKept && !afterExpiry) return null;
-  if (keyEnd && (keyEnd.cause !== "expired" || afterExpiry)) return keyEndWords(keyEnd);
+  if (state === "valid" && entry.state === "failed" && entry.notKept && !afterEnd) return null;
+  if (keyEnd && (keyEnd.cause !== "expired" || afterEnd)) return keyEndWords(keyEnd);
   return state === "no-key" ? say("js.claim.unpublished", claim.domain) : null;
 }
 

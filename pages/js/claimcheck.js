@@ -5,7 +5,7 @@ import { bytesOf, hex } from "./mir/bytes.js";
 import { canonical } from "./mir/canonical.js";
 import { forms, MAX_DEPTH, readClaim, SKEW, verifyClaim } from "./mir/claim.js";
 import { lookup, parse } from "./mir/json.js";
-import { end, endAt, endsOfClaim, justAfter } from "./mir/keyend.js";
+import { endAt, endsOfClaim, justAfter } from "./mir/keyend.js";
 import { theftOfClaims } from "./mir/keys.js";
 import { Rejection } from "./mir/rejection.js";
 import { sha256 } from "./mir/sha256.js";
@@ -29,7 +29,7 @@ import { sha256 } from "./mir/sha256.js";
  * domain has answered without the key, "silent" if it has not answered, and "future" for a claim with such a date
  * @property {unknown} [error] why the check has failed
  * @property {KeyEnd} [keyEnd]
- * @property {boolean} [afterExpiry] whether the claim's own date is later than its key's expiry
+ * @property {boolean} [afterEnd] whether the claim's own date is too late for it to be logged before that end
  */
 
 const PATIENCE = 30_000; // milliseconds
@@ -120,8 +120,8 @@ export async function checkSignature(claim) {
 
     // The verifier refuses an ended key before it looks at the signature, so it is not told of any end.
     await verifyClaim(claim.text, { keys: () => JSON.stringify({ keys: [{ ...key, expires: null }] }) });
-    const afterExpiry = claim.dated.getTime() > end(key.expires) + Number(SKEW / 1_000_000n);
-    return { state: "valid", keyEnd, afterExpiry };
+    const afterEnd = Boolean(endAt(ends, new Date(claim.dated.getTime() - Number(SKEW / 1_000_000n))));
+    return { state: "valid", keyEnd, afterEnd };
   } catch (error) {
     const code = error instanceof Rejection ? error.code : "";
     if (code === "INVALID_SIGNATURE" || code === "CANONICALIZATION_ERROR") return { state: "forged" };

@@ -3,14 +3,17 @@ package assertion
 import (
 	"cmp"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/lookupfilter"
 	"mirnode/internal/format/sharelink"
+	"mirnode/protocol"
 )
 
 // This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
@@ -104,15 +107,23 @@ func (c *signedChecker) leadWithToday(report *assertionReport) error {
 		return nil
 	}
 	p := newPrinter(c.cmd)
+	page := cli.NewPage(p.out)
 	if *report.Revoked {
-		page := cli.NewPage(p.out)
 		page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
-		return page.Print()
 	}
 	file := c.askToday(report.Artifact)
-	if file.answer == nil || !file.answer.Conflicts {
-		return nil
+	if file.answer == nil || !file.answer.isContested(report.AssertionID) {
+		return page.Print()
 	}
-	return cmp.Or(p.heading("The statements about this file contradict each other"),
-		p.file(file.answer, file.answer.host, file.artifact), p.heading("\nThe statement that you named"))
+	page.Sentence(cli.Trusted("This is on record about the statement's file today:"))
+	return cmp.Or(page.Print(), p.file(file.answer, file.answer.host, file.artifact),
+		p.heading("\nThe statement that you named"))
+}
+
+// isContested reports whether the statements about a file conflict, or a denial or a dispute stands beside the
+// one with that ID.
+func (l *lookup) isContested(id string) bool {
+	return l.Conflicts || slices.ContainsFunc(l.Assertions, func(a client.Assertion) bool {
+		return a.ID != id && !a.Revoked && (a.Type == protocol.NotIssuedBy || a.Type == protocol.Dispute)
+	})
 }

@@ -35,7 +35,7 @@ func verifySavedClaim(
 	if err == nil && node != nil && !refreshed {
 		if key := disownedKey(node, c); key != nil {
 			source = node.Base.Host
-			if note, late = keyend.Judge(key, provedTime(logged)); late != nil {
+			if note, late = judgeProved(key, logged); late != nil {
 				err = late
 			}
 		}
@@ -106,12 +106,17 @@ func disownedKey(node *cli.Client, c *protocol.Claim) *client.ClaimKey {
 	return key
 }
 
-// provedTime returns when a receipt shows that its claim was logged, which is zero if it cannot show that.
-func provedTime(logged *proof.Logged) time.Time {
-	if logged == nil || logged.Undated {
-		return time.Time{}
+// judgeProved is keyend.Judge for a revoked or stolen key, as of the time in a proof's receipt. A proof without a
+// receipt is rejected, since a thief could otherwise do better by not submitting.
+func judgeProved(key *client.ClaimKey, logged *proof.Logged) (note string, rejection *protocol.Error) {
+	if logged != nil && !logged.Undated {
+		return keyend.Judge(key, logged.At)
 	}
-	return logged.At
+	note, _ = keyend.Judge(key, time.Time{})
+	if logged == nil {
+		return "", &protocol.Error{Code: protocol.KeyNotFound, Message: note}
+	}
+	return note, nil
 }
 
 // hasExpired reports whether a claim's domain publishes its key with an expiry that has passed.

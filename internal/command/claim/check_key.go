@@ -31,7 +31,7 @@ func (c *Checker) judgeKeyNow(k *Check) {
 	switch {
 	case !keyend.OfClaim(k.KeyStatus).Disowned() || k.Signature != signatureValid:
 		k.Warning = "the node says that " + note
-	case k.notKept:
+	case k.notKept && !k.isDatedAfterItsKey():
 		k.Result, k.Error = cli.ResultUnreachable, "the node says that "+note
 		k.Hint = "Ask a node that keeps all claims, because the claim may have been logged before its key ended."
 	default:
@@ -40,6 +40,13 @@ func (c *Checker) judgeKeyNow(k *Check) {
 		k.Error = "the node says that " + note
 		k.KeyRevoked = k.KeyStatus.Status == client.KeyRevoked
 	}
+}
+
+// isDatedAfterItsKey reports whether no node can have logged the claim before its key ended, because each would
+// have refused it as dated in the future.
+func (k *Check) isDatedAfterItsKey() bool {
+	_, late := keyend.Judge(k.KeyStatus, k.claim.Time().Add(-protocol.ClockSkew))
+	return late != nil
 }
 
 // AskKey returns the present state of a claim's key, or nil if the node does not know that key. It sends only

@@ -87,6 +87,14 @@ export const ofRemovedKey = await submit(sign("removed.test"));
 mir("cluster", "unpublish", "removed.test", "--key", "removed.test.pem");
 mir("admin", "forget", "removed.test");
 
+publish("looted.test");
+mir("key", "new", "--out", "spare.pem");
+mir("cluster", "publish", "looted.test", "--key", "spare.pem");
+mir("key", "link", "looted.test", "--previous", "looted.test.pem", "--key", "spare.pem");
+const lastHour = new Date(Date.now() - 3600_000).toISOString().replace(/\.\d+/, "");
+mir("key", "compromised", "looted.test", "--stolen", "looted.test.pem", "--key", "spare.pem", "--since", lastHour);
+export const ofThief = sign("looted.test");
+
 // One claim is logged before the reported time of a theft, and one after it.
 publish("robbed.test");
 mir("key", "new", "--out", "next.pem");
@@ -140,6 +148,8 @@ export const replaced = signedFile("A report that was signed by mistake.");
 news("assertion", "supersede", replaced.id, "--type", "NOT_ISSUED_BY");
 export const contradicted = signedFile("A report that the agency denies.");
 denied(contradicted.text);
+const licensed = save("licensed.txt", denied("A picture that the agency denies."));
+export const licence = { id: news("assert", licensed, "--type", "LICENSED_TO", "--scope", "Acme") };
 export const manual = signedFile("In a claim, the member keyFingerprint follows the subject.");
 
 const eventKey = mir("issuer", "events", "start", "--private", ...owner);

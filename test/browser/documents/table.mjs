@@ -314,6 +314,15 @@ const proofs = [
     never: ["shop.test says"],
   },
   {
+    name: "a proof that a thief has made without a receipt",
+    file: withRecords(made.claimsProof, json({ ...recordsOf(made.claimsProof), claim: { record: made.ofThief.text } })),
+    hashes: [],
+    claim: made.ofThief,
+    verdict: "rejected",
+    says: [],
+    never: ["ACCEPT"],
+  },
+  {
     name: "the proof of a claim, with two members called claim",
     file: withRecords(made.claimsProof, json(recordsOf(made.claimsProof)).replace("{", '{"claim":{"record":"{}"},')),
     hashes: [],
@@ -359,6 +368,12 @@ const otherNodes = [
     verdict: "open",
     says: [SOMEONE, "reported as stolen"],
     never: [DO_NOT_RELY],
+  },
+  {
+    name: "a claim that is dated long after a theft",
+    at: "a node that cannot tell",
+    file: made.ofThief.text,
+    ...unreliable(made.ofThief),
   },
   {
     name: "the proof of a claim from before a theft",

@@ -105,6 +105,7 @@ test("the ID of a statement leads to its withdrawal, or to a denial", async (t) 
   for (const [{ id }, says] of [
     [made.replaced, "has been withdrawn or replaced."],
     [made.contradicted, "agency.test says this file is not theirs"],
+    [made.licence, "agency.test says this file is not theirs"],
   ]) {
     await page.goto(`/a/${id}`);
     expectInOrder(await page.locator("main").innerText(), [says]);
