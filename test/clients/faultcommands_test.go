@@ -43,7 +43,7 @@ func testCommands(t *testing.T, s *shop) {
 	identity, err := age.GenerateHybridIdentity()
 	s.nodes.Must(err)
 	stolen := newKey(t)
-	s.nodes.Publish(s.domain, stolen.Public().(ed25519.PublicKey))
+	s.publish(stolen.Public().(ed25519.PublicKey))
 	stored, erased, listed := s.claim("one", s.key), s.claim("two", s.key), s.claim("three", s.key)
 	s.post("/claims", stored.Raw(), http.StatusCreated)
 	s.post("/claims", erased.Raw(), http.StatusCreated)

@@ -67,9 +67,21 @@ func openShop(t *testing.T, nodes *clustertest.Cluster, domain string) *shop {
 	nodes.Must(json.Unmarshal(s.post("/issuers/"+s.id+"/events/key", nil, http.StatusOK), &events))
 	eventKey, _, err := protocol.ParseKeyRecord(events.Keys[0].Value)
 	nodes.Must(err)
-	nodes.Publish(domain, eventKey)
-	nodes.Publish(domain, s.key.Public().(ed25519.PublicKey))
+	s.publish(eventKey)
+	s.publish(s.key.Public().(ed25519.PublicKey))
 	return s
+}
+
+// publish adds a key to the shop's domain, and has the node drop the keys that it has found there so far.
+func (s *shop) publish(key ed25519.PublicKey) {
+	s.t.Helper()
+	s.nodes.Publish(s.domain, key)
+	answer, err := s.nodes.Operator(0).Do(s.t.Context(), client.Request{
+		Method: http.MethodPost, Path: "/admin/domains/" + s.domain + "/forget", Body: []byte("{}"),
+	})
+	if err != nil || answer.Status != http.StatusOK {
+		s.t.Fatalf("forgetting the keys of %s gives %+v, %v, want status 200", s.domain, answer, err)
+	}
 }
 
 func newKey(t *testing.T) ed25519.PrivateKey {
