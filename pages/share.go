@@ -29,6 +29,7 @@ type Share struct {
 	Alike   []words.Likeness
 	More    int  // how many statements Cursor leads to; 0 if that is not known
 	Later   bool // the reader has followed a cursor, so the list of statements is open
+	Ended   bool // the link names a statement that has ended, while the headline is about another
 	// Deprecated: Unsettled has no effect, because pages always search by content code too.
 	Unsettled bool
 }

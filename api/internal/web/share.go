@@ -72,9 +72,7 @@ func (s *shared) read(similar *client.Similar) {
 		Asked: s.asked, Issuer: s.issuer,
 	})
 	s.Reading, s.Alike = s.words().ReadAnswer(s.answer, s.Name)
-	if s.named.Revoked && s.State != words.Withdrawn { // the headline is then about another statement
-		s.Cautions = slices.Insert(s.Cautions, 0, words.Sentence{{Text: s.words().Text("state.ended.named")}})
-	}
+	s.Ended = s.named.Revoked && s.State != words.Withdrawn
 }
 
 // namedID returns the hash or the ID in a link, or "".
