@@ -156,7 +156,7 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 	archive := strings.TrimSpace(s.run("backup", s.dir))
 	s.says(s.run("restore", archive, "--dry-run"), "the backup is good")
 	s.env = append(s.env, "MIR_DATA_DIR="+t.TempDir())
-	s.says(s.run("restore", archive), "mir node --inspect", "!missing, damaged", "!Then start")
+	s.says(s.run("restore", archive), "mir node --inspect", "!missing, damaged", "!before you start the node")
 	s.env = s.env[:len(s.env)-1]
 	said, _ = s.try("node", "--inspect")
 	s.says(said, "--inspect needs --data-dir")
@@ -177,7 +177,8 @@ func TestARecoveryFileAndABackupAreEnough(t *testing.T) {
 	if _, err := os.Stat(machine); err == nil {
 		t.Errorf("a dry run has created %s, want it to restore nothing", machine)
 	}
-	s.says(s.run("restore", s.dir, "--recovery", asMailed), "The newest backup is "+archive, "!contains no settings")
+	s.says(s.run("restore", s.dir, "--recovery", asMailed), "The newest backup is "+archive, "!contains no settings",
+		"Choices of private events. Ask the shops before you start the node")
 	s.says(read(later), "spam.test")
 	if info, err := os.Stat(masterKey); err != nil || info.Mode().Perm() != 0o600 || read(masterKey) != key {
 		t.Errorf("the master key was not restored as it was: %v, %v", info, err)

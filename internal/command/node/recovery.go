@@ -157,7 +157,8 @@ func checkRecovery(settings string, c *node.Config, status *client.Status) (stat
 			"If it is damaged, put your copy back.")
 	case m.Database && !bytes.Equal(current.Encode(), kept.Encode()):
 		report(problems.RecoveryFile, "the recovery file is out of date",
-			"Run `mir setup`, and replace your copy of "+path+".")
+			"If a key or a setting has changed by mistake, put it back. Otherwise run `mir setup`, and copy "+path+
+				" again. Keep your earlier copy, because it may be the only one of a key that was replaced.")
 	case m.Database:
 		return path + " is up to date"
 	case !slices.Contains(m.BackupRecipients, kept.Key.Recipient().String()):

@@ -103,7 +103,8 @@ func runRestore(cmd *cobra.Command, args []string) (err error) {
 	untouched := folder.Untouched()
 	report, replaced, err := backup.Restore(cmd.Context(), archive, dir, want)
 	if err = printReport(cmd, "restored into "+dir, report, ofAnotherNode(err)); replaced != "" {
-		cli.Note(cmd, "The previous data is in %s. Remove it once you are sure that the node works.", replaced)
+		cli.Note(cmd, "The previous data is in %s. It may have the only copy of the records, accounts and private "+
+			"events that came after the backup, so keep it even if the node works.", replaced)
 	}
 	if err != nil {
 		return err
@@ -194,8 +195,9 @@ func chooseBackup(cmd *cobra.Command, path string, given *recovery.Recovery) (st
 	}
 	cli.Note(cmd, "The newest backup is %s.", newest)
 	if strings.Contains(filepath.Base(newest), damagedMark+"-"+newestTime) {
-		cli.Note(cmd, "warning: that backup lacks records. If no peer has them, restore the newest backup "+
-			"without %s in its name instead.", damagedMark)
+		cli.Note(cmd, "warning: that backup lacks records. Start the node, and wait until every peer is in sync. If "+
+			"no peer has them, you can restore the newest backup without %s in its name instead, but that undoes "+
+			"every later change that no peer has.", damagedMark)
 	}
 	return newest, nil
 }

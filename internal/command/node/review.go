@@ -25,14 +25,16 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 	}
 	if filelock.Taken(config.Origin.SignedFile) {
 		cli.Note(cmd, "The node is still running on its own data. To look at this copy, run: %s", inspect)
-		cli.Note(cmd, "To replace the node's data instead, stop the node and restore the backup again.")
+		cli.Note(cmd, "To replace the node's data instead, stop the node and restore the backup again. That undoes "+
+			"every later change that no peer has.")
 		return nil
 	}
 	if config.Domain != "" && fresh {
 		cli.Note(cmd, "If this is only a rehearsal, skip the advice below and run: %s", inspect)
 	}
-	cli.Note(cmd, "If the node has no peers, set origin.epoch to one more than the highest number that it has "+
-		"used. Then start the node. Any peers will return the records that came after the backup.")
+	cli.Note(cmd, "Any peers will return the public records that came after the backup. A node without peers loses "+
+		"them, and needs origin.epoch set to one more than the highest number that it has used. Read the list "+
+		"below before you start the node.")
 	if cli.ConfigFile(cmd) == "" {
 		cli.Note(cmd, "The variable for origin.epoch is MIR_ORIGIN_EPOCH.")
 	}

@@ -25,6 +25,9 @@ var notJournalled = []string{
 
 // journalled lists what the node repeats by itself if it has its file of revocations.
 var journalled = []string{
+	"Choices of private events. Ask the shops before you start the node, or at once if it is running. A shop that " +
+		"chose them after the backup must send nothing until it has run `mir issuer events start --private` again, " +
+		"or its events become permanently public.",
 	"API keys that were revoked or rotated: mir admin issuer show ID",
 	"Accounts that were deleted: mir admin account list",
 	"Invitations that were withdrawn: mir admin account invitations",
