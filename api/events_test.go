@@ -194,7 +194,7 @@ func TestSubjectSecret(t *testing.T) {
 	path := "/issuers/" + shop.id + "/events/subject-secret/"
 	ours := strings.Repeat("our secret ", 3)
 	answered(t, "nothing yet", shop.post(t, path+"export", ""), 404)
-	answered(t, "too short", shop.post(t, path+"import", `{"secret":"short"}`), 400, "openssl rand")
+	answered(t, "too short", shop.post(t, path+"import", `{"secret":"short"}`), 400, "send the secret that it used")
 	shop.publishes(t, shop.eventKeys(t, "POST", "")...)
 	answered(t, "ours", shop.post(t, path+"import", encoded(map[string]string{"secret": ours + "\n"})), 200)
 	w := shop.post(t, "/events", event("4711", "account.created", at))

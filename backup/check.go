@@ -97,8 +97,10 @@ func Check(ctx context.Context, dir string, want Expect) (Report, error) {
 	if err != nil || r.Damage == nil || !r.Damage.Lacks() {
 		return r, err
 	}
-	advice := "its peers return damaged records. Without peers, try `mir store compact`. If records stay " +
-		"damaged, restore a backup or run `mir store accept-loss`"
+	advice := "its peers return damaged records, so start it and wait until `mir status` shows every peer in sync. " +
+		"If records are still damaged then, or if there are no peers, try `mir store compact`. As a last resort, " +
+		"restore a backup (" + damage.RestoreCost + "), or run `mir store accept-loss`, after which the node never " +
+		"fetches those records again"
 	if r.Damage.Records+r.Damage.PrivateClaims == 0 {
 		advice = "`mir store compact` keeps what can still be read. Only a backup has the rest"
 	}

@@ -275,7 +275,9 @@ func (p *place) occupied(mark []byte) error {
 	other, remove := "name an empty folder", "remove the folder, but keep its keys"
 	if p.server != nil {
 		other = "name another schema with search_path=NAME"
-		remove = "remove it with DROP SCHEMA " + p.server.Schema() + " CASCADE"
+		// The schema may have other people's tables too.
+		remove = fmt.Sprintf("remove the node's tables with DROP TABLE %[1]s.keys, %[1]s.locks, %[1]s.lease, "+
+			"%[1]s.version", p.server.Schema())
 	}
 	const refused = "the target has %s, which will not be overwritten: %s"
 	switch {

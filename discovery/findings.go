@@ -236,8 +236,8 @@ func warnings(r *Report, k protocol.DomainKey) []string {
 // reportText returns the hint for a key that was not found: what to do, and the results of the
 // look-up.
 func reportText(r *Report, now time.Time) string {
-	text := fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s` shows how), and "+
-		"check it with `mir domain check %s`; %sasked %s ago, %s: %s; %s: %s",
+	text := fmt.Sprintf("publish this key unless it was removed on purpose (`mir key publish %s --key FILE` shows "+
+		"how), and check it with `mir domain check %s --key FILE`; %sasked %s ago, %s: %s; %s: %s",
 		r.Domain, r.Domain, fingerprintAdvice(r.Keys), age(now.Sub(r.FetchedAt)), r.WellKnown.Where,
 		publicDetail(&r.WellKnown), r.DNS.Where, publicDetail(&r.DNS))
 	if r.Missing && len(r.DNS.Notes) > 0 {

@@ -250,7 +250,8 @@ func (s *Service) ExportSecret(issuer, domain string) (string, error) {
 func (s *Service) ImportSecret(ctx context.Context, issuer, domain, secret string) error {
 	secret = strings.TrimRight(secret, "\r\n") // as `mir subject` reads a file
 	if len(secret) < minSecret || len(secret) > maxSecret || !utf8.ValidString(secret) {
-		return refuse(Invalid, "create one with `openssl rand -hex 32`",
+		return refuse(Invalid, "if the domain has signed claims, send the secret that it used, because a new one "+
+			"gives every user another subject; otherwise create one with `openssl rand -hex 32`",
 			"a subject secret must be %d to %d bytes of text",
 			minSecret, maxSecret)
 	}

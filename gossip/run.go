@@ -304,7 +304,8 @@ func (f *Federation) explainWait(err error, named []string, since time.Time) {
 	}
 	const do = "The node resumes automatically when they answer. Remove peers that are permanently gone with " +
 		"`mir admin peer remove`. If the node's data was neither lost nor restored, start it once with " +
-		"--origin-start-alone (origin.start_alone: true)"
+		"--origin-start-alone (origin.start_alone: true). Remove that setting afterwards, or a later restore can " +
+		"fork the log"
 	f.o.Store.Await(why, do)
 	f.log.Warn("the local log is not accepting entries yet", "error", why, "hint", do)
 }

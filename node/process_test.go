@@ -434,7 +434,7 @@ func TestCopyThereAndBack(t *testing.T) {
 			t.Fatal("a start from a source:", err)
 		}
 	}
-	if _, err := backup.Copy(t.Context(), database, first, backup.CopyOptions{}); !strings.Contains(textOf(err), `DROP SCHEMA "mirnode"`) {
+	if _, err := backup.Copy(t.Context(), database, first, backup.CopyOptions{}); !strings.Contains(textOf(err), `DROP TABLE "mirnode".keys, `) {
 		t.Error("into a source:", err)
 	}
 	if _, err := backup.Copy(t.Context(), dir, "host=db password=x", backup.CopyOptions{}); !strings.Contains(textOf(err), "postgres://") {

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"mirnode/internal/format/damage"
+	"mirnode/internal/format/signedfile"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
-	"mirnode/store/internal/signedfile"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirnode/internal/format/signedfile"
 	"mirnode/protocol"
 	"mirnode/store/internal/changes"
 	"mirnode/store/internal/dbfile"
@@ -18,7 +19,6 @@ import (
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/logdb"
 	"mirnode/store/internal/logtree"
-	"mirnode/store/internal/signedfile"
 	"mirnode/store/kv"
 	"mirnode/translog"
 )

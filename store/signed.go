@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 
-	"mirnode/store/internal/signedfile"
+	"mirnode/internal/format/signedfile"
 	"mirnode/translog"
 )
 
@@ -22,6 +22,7 @@ type unheld struct {
 	checkpoint translog.Checkpoint
 	by         string // who returned it
 	otherKey   bool
+	inFile     bool // it comes from origin.signed_file
 }
 
 // unheldError returns why the local log takes no entries while it lacks a checkpoint.
@@ -30,27 +31,47 @@ func (s *Store) unheldError(local *originLog, u *unheld) error {
 		return err
 	}
 	e := &StoppedError{Kind: ErrNotConfirmed}
-	if u.otherKey {
-		e.Why = fmt.Sprintf("the log %s was signed with another key, not this node's current one, up to %d entries",
-			local.name, u.checkpoint.Size)
-		e.Do = "Restore the earlier node key, or " + s.nextCommand(local) + ". The earlier log stays readable"
-		return e
+	held := s.logs.snapshot(local).size
+	// A disk that is not mounted usually takes the key with it, so empty data is not blamed on the key.
+	if u.otherKey && held > 0 {
+		return s.otherKeyError(local, u)
 	}
-	held, what := s.logs.snapshot(local).size, "an older copy of its data was restored"
+	what := "an older copy of its data was restored"
+	do := "Restore the newer copy, or " + s.nextCommand(local) +
+		". Anything that the node accepted after the copy was made is then lost, and must be submitted again"
 	if held == 0 {
-		what = "its data is gone, or is on a disk that is not mounted"
+		what, do = "its data is gone, or is on a disk that is not mounted", "Mount the disk or correct data_dir"
 		if s.options.Shared != nil {
-			what = "its data is gone, or store.url names another database or schema"
+			what, do = "its data is gone, or store.url names another database or schema", "Correct store.url"
 		}
+		do += ", and restart the node. If the data is really gone, restore the newest backup. Only if there is none, " +
+			s.nextCommand(local) + ". Whatever no peer has is then lost, and proofs stay incomplete without it"
 	}
 	e.Why = fmt.Sprintf("this node signed %d entries of its log %s, as %s shows, but holds %d of them: %s",
 		u.checkpoint.Size, local.name, u.by, held, what)
-	if s.options.Log.Confirm && !s.logs.asked.Load() {
+	if s.options.Log.Confirm && !s.logs.asked.Load() && !u.otherKey {
 		e.Why += ". Its peers are being asked for the rest"
 		return e
 	}
-	e.Do = "Restore the newer copy, or " + s.nextCommand(local) +
-		". Anything that the node accepted after the copy was made is then lost, and must be submitted again"
+	e.Do = do
+	return e
+}
+
+// otherKeyError is unheldError for a log that has entries, and a checkpoint that another key has signed.
+// Anybody may see the error, so it has no paths.
+func (s *Store) otherKeyError(local *originLog, u *unheld) error {
+	e := &StoppedError{
+		Why: fmt.Sprintf("the log %s was signed with another key, not this node's current one, up to %d entries",
+			local.name, u.checkpoint.Size),
+		Do:   "Restore the earlier node key, or " + s.nextCommand(local) + ". The earlier log stays readable",
+		Kind: ErrNotConfirmed,
+	}
+	if u.inFile { // the data's own checkpoint was compared first, and has the current key
+		e.Why += ", as the file of origin.signed_file shows, although the data has the current key"
+		e.Do = "If that file is left from a trial start on this machine before you restored the real node, stop the " +
+			"node, rename the file, and start the node again. Otherwise put back the data and the key that belong " +
+			"to the file: /manual/guides/runbooks#a-restore-after-a-trial-start"
+	}
 	return e
 }
 
@@ -95,7 +116,8 @@ func (s *Store) requireCheckpoint(ctx context.Context, local *originLog, u *unhe
 		}
 		if s.logs.unheld.CompareAndSwap(before, u) {
 			s.logs.asked.Store(false)
-			s.logger.Error("this node's local log is not accepting entries", "why", s.unheldError(local, u))
+			s.logger.Error("this node's local log is not accepting entries", "why", s.unheldError(local, u),
+				"signed_file", s.options.Log.SignedFile)
 			return true, nil
 		}
 	}
@@ -168,7 +190,7 @@ func (s *Store) recallSigned(ctx context.Context) error {
 	}
 	list := []*unheld{{checkpoint: s.logs.snapshot(local).checkpoint}}
 	if c, ok := s.signed.Known[local.name]; ok {
-		list = append(list, &unheld{checkpoint: c.Of(local.name), by: "the file of origin.signed_file"})
+		list = append(list, &unheld{checkpoint: c.Of(local.name), by: "the file of origin.signed_file", inFile: true})
 	}
 	for _, u := range list {
 		if u.otherKey, err = s.signedWithOtherKey(u.checkpoint); err == nil {

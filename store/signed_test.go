@@ -115,6 +115,37 @@ func TestAnOlderCopyIsNoticed(t *testing.T) {
 	}
 }
 
+// TestTheHarmlessCauseOfAnotherKeyComesFirst covers the two states that look like a lost key, but are not.
+func TestTheHarmlessCauseOfAnotherKeyComesFirst(t *testing.T) {
+	strange, err := translog.NewSigner(home.String(), nodeKey("other.example"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		name   string
+		claims int // in the data, which has another key than the signed file
+		want   string
+	}{
+		{"a disk that is not mounted", 0, "Mount the disk or correct data_dir"},
+		{"a restore after a trial start", 4, "If that file is left from a trial start"},
+	} {
+		first, dir := filepath.Join(t.TempDir(), "first"), filepath.Join(t.TempDir(), "store")
+		takeClaims(t, first, remembering(first), 0, 2)
+		options := remembering(dir)
+		options.Log.Signer = strange
+		takeClaims(t, dir, options, 10, 10+test.claims)
+		options.Log.SignedFile, options.Log.Confirm = first+".signed", true
+		s := open(t, dir, options)
+		s.StartWriting()
+		_, err := s.AppendClaim(t.Context(), made{id: 99}.claim(t), store.Provenance{})
+		refusal, ok := errors.AsType[*store.StoppedError](err)
+		if !ok || !strings.HasPrefix(refusal.Do, test.want) || strings.Contains(refusal.Error(), first) {
+			t.Errorf("after %s, a claim was answered %v, want advice that begins with %q and has no path",
+				test.name, err, test.want)
+		}
+	}
+}
+
 // TestLaterLogIsNamed starts a restored copy with its first log, although the second was begun. The
 // log output and the refusals must name the second, and not a third.
 func TestLaterLogIsNamed(t *testing.T) {

@@ -28,9 +28,9 @@
 //
 // The formats have packages of their own under internal, each of which explains its bytes: envelope
 // for a record, logdb for log.db, logtree for a log's tree, backlog for quarantined and missing
-// bodies, indexkey, index and runs for index.db, and signedfile for the checkpoints outside of the
-// folder. Package scrub finds damage, damage.go decides what follows from it, and mend.go and repair.go
-// remove it.
+// bodies, and indexkey, index and runs for index.db. internal/format/signedfile has the checkpoints
+// outside of the folder. Package scrub finds damage, damage.go decides what follows from it, and
+// mend.go and repair.go remove it.
 //
 // A [Store] is safe for concurrent use.
 package store
@@ -53,11 +53,11 @@ import (
 
 	"mirnode/internal/base/deadlink"
 	"mirnode/internal/base/mapped"
+	"mirnode/internal/format/signedfile"
 	"mirnode/protocol"
 	"mirnode/store/internal/index"
 	"mirnode/store/internal/indexkey"
 	"mirnode/store/internal/logdb"
-	"mirnode/store/internal/signedfile"
 	"mirnode/store/internal/tally"
 	"mirnode/store/kv"
 )

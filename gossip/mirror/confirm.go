@@ -182,7 +182,9 @@ func (c *confirmation) silent(all []peers.Peer, copies []*ownCopy) (text string)
 		text = "; it is waiting for " + strings.Join(names, ", ")
 	}
 	if c.otherKey.Load() {
-		text += ". One copy is not signed by this node's key. If the key was lost, restore it, or raise origin.epoch"
+		text += ". One copy is not signed by this node's key. Check that the data's disk is mounted, and that data_dir " +
+			"and node_key are right. If the key was lost, restore it, or else raise origin.epoch: " +
+			"/manual/guides/runbooks#a-lost-key"
 	}
 	return text
 }

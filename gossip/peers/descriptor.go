@@ -109,8 +109,8 @@ func (r *Registry) acceptable(d *protocol.Descriptor, address *source) error {
 			return refuse("it went back from the log %s to %s", old.Origin, d.Origin)
 		case d.Origin == old.Origin && !d.LogKey.Equal(old.LogKey):
 			// Two histories under two keys would make no fork proof.
-			return refuse("it names a different key for the log %s: a node with a new key must start its next log",
-				d.Origin)
+			return refuse("it names a different key for the log %s: its disk may not be mounted, and a node that "+
+				"really has a new key must start its next log", d.Origin)
 		}
 		if err := e.checkNextLog(d.Origin, r.o.Now()); err != nil {
 			return err

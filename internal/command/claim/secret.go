@@ -52,9 +52,10 @@ func readSecret(cmd *cobra.Command) ([]byte, error) {
 				"this way, --%s turns this warning off", path, added, flagSecretAsIs)
 	}
 	if len(data) < minSecretBytes {
-		return nil,
-			fmt.Errorf("--%s: the secret has %d bytes and needs at least %d: create one with `openssl rand -hex 32`",
-				flagSecretFile, len(data), minSecretBytes)
+		return nil, cli.WithHint(
+			fmt.Sprintf("--%s: the secret has %d bytes and needs at least %d", flagSecretFile, len(data), minSecretBytes),
+			"If you have signed any claim with this file, put its secret back, because a new secret gives every user "+
+				"another subject. Otherwise create one with `openssl rand -hex 32`.")
 	}
 	return data, nil
 }

@@ -79,7 +79,9 @@ type publication struct {
 	DNS       *dnsPublication      `json:"dns,omitzero"`
 	WellKnown *documentPublication `json:"wellKnown,omitzero"`
 
-	hasExpired bool // the document gives the key an expiry time that has passed
+	key        string // the public key, which also suits a check on another machine
+	isAlone    bool   // the document has no other key, because nothing was merged
+	hasExpired bool   // the document gives the key an expiry time that has passed
 }
 
 type dnsPublication struct {
@@ -119,7 +121,7 @@ func runKeyPublish(cmd *cobra.Command, flags publishFlags) error {
 	if err != nil {
 		return err
 	}
-	p := publication{Domain: domain}
+	p := publication{Domain: domain, key: protocol.EncodePublicKey(public), isAlone: flags.merge == ""}
 	if flags.format != formatWellKnown {
 		p.DNS = newDNSPublication(domain, protocol.KeyRecord(public))
 	}
@@ -178,11 +180,16 @@ func (p publication) print(out, talk io.Writer) {
 			cli.Printable(p.WellKnown.Written), p.WellKnown.URL)
 	default:
 		fmt.Fprintf(talk, "\nWeb: serve the document below at %s,\n"+
-			"with Content-Type: %s and Cache-Control: max-age=%d.\n\n",
+			"with Content-Type: %s and Cache-Control: max-age=%d.\n",
 			p.WellKnown.URL, p.WellKnown.ContentType, recordTTL)
+		if p.isAlone {
+			fmt.Fprint(talk, "This document has only this key. If you already serve one, save it in a file and repeat this\n"+
+				"command with --merge FILE. Otherwise what its keys have signed no longer verifies.\n")
+		}
+		fmt.Fprintln(talk)
 		fmt.Fprintf(out, "%s\n", bytes.TrimSpace(p.WellKnown.Document))
 	}
-	fmt.Fprintf(talk, "\nThen check it: mir domain check %s\n", p.Domain)
+	fmt.Fprintf(talk, "\nThen check it: mir domain check %s --key %s\n", p.Domain, p.key)
 }
 
 // shortNames returns the record's name relative to the zones that the domain may belong to.

@@ -99,7 +99,7 @@ func explain(p client.ErasureProgress) string {
 	case client.ErasureWaiting:
 		return "It will apply the request from " + cli.FormatTime(p.DueAt) + " on."
 	case client.ErasureCancelled:
-		return "The key was revoked or reported as stolen."
+		return "The key had expired or been removed, or it was revoked or reported as stolen."
 	case client.ErasureUnknown:
 		return "It has not received the request."
 	case client.ErasureUnreachable:

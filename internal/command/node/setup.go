@@ -23,6 +23,7 @@ import (
 	"mirnode/internal/base/secret"
 	"mirnode/internal/base/textfile"
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/damage"
 	"mirnode/node"
 )
 
@@ -83,7 +84,8 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 		err = writeSettings(cmd, server, file)
 	} else if err == nil && (server.Proxy || server.Domain+server.ACME+server.Cert+server.Resolver != "") {
 		cli.Note(cmd,
-			"warning: %s already exists, so the flags are ignored. Edit it, or remove it to start again.", file)
+			"warning: %s already exists, so the flags are ignored. Edit that file instead. To correct the node's name, "+
+				"follow the steps at /manual/guides/runbooks#a-mistyped-name", file)
 	}
 	if errors.Is(err, os.ErrPermission) {
 		return cli.WithHint(err.Error(), "Run it as root, or give a folder of your own: --dir DIR")
@@ -289,7 +291,7 @@ func makeFolders(owner string, dirs ...string) error {
 // makeFiles makes the folders, the key and the key's document, as far as they are missing.
 func makeFiles(owner string, c *node.Config) error {
 	if c.Domain == "" {
-		return errors.New("the settings have no domain: enter one, or remove the file to start again")
+		return errors.New("the settings have no domain: enter one, or move the file away to start again")
 	}
 	err := makeFolders(owner, c.DataDir, c.Backup.Dir, filepath.Dir(c.Origin.SignedFile),
 		filepath.Dir(c.Accounts.KeyFile))
@@ -299,7 +301,7 @@ func makeFiles(owner string, c *node.Config) error {
 	path := c.Expect().KeyPath
 	if lacksFile(path) {
 		if c.HasSigned() {
-			return cli.WithHint(path+" is missing, and this node has signed with it", node.LostKeyMend)
+			return cli.WithHint(path+" is missing, and this node has signed with it", damage.BeforeLostKey+node.LostKeyMend)
 		}
 		_, private, _ := ed25519.GenerateKey(nil) // it never fails
 		if err := pemfile.WriteKey(path, private); err != nil {

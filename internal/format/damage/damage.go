@@ -9,8 +9,16 @@ import (
 )
 
 const (
+	// RestoreStep is how [Restore] begins. A status recognises it in the findings of earlier releases, so it
+	// must not change.
+	RestoreStep = "restore the newest backup with `mir restore BACKUP`"
 	// Restore is the advice for damage that only a backup repairs.
-	Restore = "restore the newest backup with `mir restore BACKUP`"
+	Restore = RestoreStep + " (" + RestoreCost + ")"
+	// RestoreCost says what any restore loses.
+	RestoreCost = "that undoes every later change that no peer has"
+	// BeforeLostKey precedes the advice about a node's missing key, and names the harmless causes.
+	BeforeLostKey = "If a disk is not mounted, or data_dir or node_key is wrong, correct that and restart the node, " +
+		"and nothing is lost. Otherwise the key is gone. "
 	// RestoreAccounts is that advice for accounts.db, which a node also has before its first account.
 	RestoreAccounts = Restore + ", or delete the file if there were no accounts"
 	// KeptMark follows the name of a damaged file that has been replaced by what could be read of it.

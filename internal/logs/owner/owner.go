@@ -41,7 +41,8 @@ func (e *Error) Error() string {
 		lacks = fmt.Sprintf("no log in the %s network", e.Node.Network)
 	}
 	return fmt.Sprintf("the data has %s, so it belongs to another node. To use this data, set domain to %s and "+
-		"network to %s. To start a new node, give it an empty data_dir or database, and publish its key",
+		"network to %s. To start a new node, which has none of these records and accounts, give it an empty data_dir "+
+		"or database, and publish its key: /manual/guides/runbooks#a-mistyped-name",
 		lacks, e.Owner.Domain, e.Owner.Network)
 }
 

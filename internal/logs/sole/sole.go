@@ -218,7 +218,8 @@ func (g *Guard) waitSince(since string) {
 	g.hold(
 		fmt.Sprintf("another process with this node's key answered at %s (%s), so this copy signs nothing and "+
 			"contacts nobody", g.o.Address, since),
-		"To replace that process, stop it permanently and point the address at this copy, which then continues by "+
+		"To keep that process, stop this copy. Replacing it loses whatever only that process has, such as newer "+
+			"accounts. To replace it, stop it permanently and point the address at this copy, which then continues by "+
 			"itself after a minute. If this copy cannot reach itself at that address, as behind a load balancer's "+
 			"probe, run `mir admin take-over`")
 }

@@ -48,14 +48,18 @@ func (f *finder) reportsDamage(store client.Check) bool {
 
 // recordsStep says how damaged records come back.
 func (f *finder) recordsStep() string {
-	const otherwise = "If the damage remains after a few minutes, restore a backup or accept the loss."
+	const lastResort = "restore a backup (" + damage.RestoreCost + "), or accept the loss, after which the node " +
+		"never fetches those records again."
 	if f.Machine.Database && f.Node.Storage.ReadOnly {
-		return "Restore the database from a backup. Do not just restart the node, which may not start again."
+		return "Restore the database from a backup (" + damage.RestoreCost + "). Do not just restart the node, " +
+			"which may not start again."
 	}
 	if len(f.Peers) == 0 {
-		return "This node has no peer that could return damaged records. " + otherwise
+		return "This node has no peer that could return damaged records. If the damage remains after a few " +
+			"minutes, " + lastResort
 	}
-	return "Peers return the damaged records that they have. " + otherwise
+	return "Peers return the damaged records that they have, so wait for any peer that is away. Only if the " +
+		"damage remains once every peer is in sync, " + lastResort
 }
 
 // scrubStep says what to do about the findings of a scrub, which list missing records first.
@@ -63,7 +67,7 @@ func scrubStep(findings []string) string {
 	const recheck = "After the repair, make a backup, which checks the data again."
 	first, last := findings[0], findings[len(findings)-1] // an error that ends the scrub comes last
 	switch {
-	case strings.Contains(last, damage.Restore), strings.Contains(last, ".db is damaged:"):
+	case strings.Contains(last, damage.RestoreStep), strings.Contains(last, ".db is damaged:"):
 		return "Backups fail until this damage is repaired."
 	case strings.HasPrefix(first, "a part of"):
 		return "To go on with what can be read, stop the node and run `mir store compact`. Only a backup has the rest."

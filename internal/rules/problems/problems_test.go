@@ -236,11 +236,15 @@ func TestProblems(t *testing.T) {
 		},
 		"the store and the scrub find the same records": {
 			changes{check("store", true, "damaged records: 11"), scrubbed("11 records are damaged", damagedPage)},
-			"damage", "accept the loss. After the repair",
+			"damage", "never fetches those records again. After the repair",
+		},
+		"a record is damaged while a peer is away": {
+			changes{check("store", true, "damaged records: 1"), silentFor(0, time.Minute)},
+			"damage", "Only if the damage remains once every peer is in sync",
 		},
 		"rows of a database are gone": {
 			changes{readOnly, check("store", false, problems.SaysDamaged), func(s *client.Status) { s.Machine.Database = true }},
-			"damage", "deleted from the database. Restore the database from a backup.",
+			"damage", "deleted from the database. Restore the database from a backup (that undoes",
 		},
 		"a log has forked": {changes{lacking(client.ReasonFork)}, "fork", "a.test/mir"},
 		"records are postponed": {

@@ -73,9 +73,11 @@ func (c Effective) CheckRestored() error {
 	if !continuesLog || c.HasSigned() || c.Origin.StartAlone || len(c.Peers.Domains)+len(c.Peers.Addresses) > 0 {
 		return nil
 	}
-	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. Set origin.epoch "+
-		"to %d, or higher if the node has used that number before. Set origin.start_alone instead only if the node "+
-		"was stopped before the backup and never ran again", c.Origin.Epoch+1)
+	return fmt.Errorf("it was restored, and no peer can tell what the node signed after the backup. If the node had "+
+		"peers, name them in peers.domains, so that they return those records. Otherwise the records are lost. Set "+
+		"origin.epoch to %d, or higher if the node has used that number before. Set origin.start_alone instead only if "+
+		"the node was stopped before the backup and never ran again. Remove that setting once the node has started, "+
+		"or a later restore can fork the log", c.Origin.Epoch+1)
 }
 
 // notRecovered are the settings whose files a recovery file leaves out. An old copy of the first two

@@ -47,8 +47,9 @@ func (c *Config) checkDatabase() error {
 		return fmt.Errorf("backup.dir: %w", ErrInDatabase)
 	}
 	if _, err := masterkey.Read(c.Accounts.KeyFile, false); err != nil {
-		return fmt.Errorf("accounts.key_file: %w; `openssl rand -hex 32` creates a key, which all processes must "+
-			"share", secret.File(err))
+		return fmt.Errorf("accounts.key_file: %w. If the node has run before, put its master key there, because a new "+
+			"one cannot open the accounts or the secrets for events. For a new node, `openssl rand -hex 32` creates a "+
+			"key, which all processes must share", secret.File(err))
 	}
 	return nil
 }

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"os"
 	"path/filepath"
 
 	"mirnode/internal/base/pemfile"
+	"mirnode/internal/format/damage"
+	"mirnode/internal/format/signedfile"
 	"mirnode/protocol"
 )
 
@@ -28,11 +29,18 @@ func (c *Config) nodeKeyPath() string {
 const LostKeyMend = "Put it back from a backup. If there is none, raise origin.epoch, start the node, and publish the " +
 	"new key that it makes: /manual/runbooks#a-lost-key"
 
-// HasSigned reports whether a node with these settings has signed a checkpoint on this machine.
+// HasSigned reports whether the node of this domain and network has signed a checkpoint on this machine,
+// in any epoch. The file may also have those of another node, such as one whose name was mistyped.
 func (c *Config) HasSigned() bool {
 	file, _ := c.effective().SignedFile()
-	info, err := os.Stat(file)
-	return err == nil && info.Size() > 0
+	own := c.effective().LogOrigin()
+	for name := range signedfile.Read(file) {
+		origin, err := protocol.ParseOrigin(name)
+		if err == nil && origin.Domain == own.Domain && origin.Network == own.Network {
+			return true
+		}
+	}
+	return false
 }
 
 // OpenNodeKey reads the node's key, which its domain publishes and which signs the log and the
@@ -43,7 +51,7 @@ func (c Effective) OpenNodeKey(logger *slog.Logger) (ed25519.PrivateKey, error) 
 	if c.NodeKey == "" && errors.Is(err, fs.ErrNotExist) {
 		if c.HasSigned() {
 			logger.Error("the node's key is missing, although the node has signed with it; creating a new key, "+
-				"which cannot continue that log", "file", path, "mend", LostKeyMend)
+				"which cannot continue that log", "file", path, "mend", damage.BeforeLostKey+LostKeyMend)
 		}
 		return makeNodeKey(path, logger)
 	}

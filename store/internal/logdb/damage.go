@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"mirnode/internal/format/damage"
 	"mirnode/protocol"
 	"mirnode/store/internal/dbfile"
 	"mirnode/store/internal/envelope"
@@ -99,7 +100,8 @@ func (l *File) Noted(err error) error {
 		message := "read-only: log.db is damaged; stop the node and run `mir store compact`, " +
 			"which repairs the file or says that you need a backup"
 		if l.shared {
-			message = "read-only: the log in the database is damaged; restore the database from a backup"
+			message = "read-only: the log in the database is damaged; restore the database from a backup (" +
+				damage.RestoreCost + ")"
 		}
 		l.Damage.logger.Error(message, "why", corrupt.Reason)
 	}

@@ -22,7 +22,7 @@ var renewedSpaces = []string{
 
 // ErrState means that a value of the state is damaged, and that the node cannot find it out again.
 var ErrState = errors.New("no peer has a copy, so " + PutBack +
-	", or give it up with `mir store accept-loss`")
+	", or give it up permanently with `mir store accept-loss`: /manual/guides/repair-damaged-data")
 
 // spaces returns the names of the state's spaces.
 func spaces(tx kv.Tx) (names [][]byte) {

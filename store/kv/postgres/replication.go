@@ -88,8 +88,8 @@ func (s *Server) Diagnose() error {
 		return err
 	}
 	return fmt.Errorf("%w. The node has seen %s. Add the name of a backup or of a replica that is never promoted to "+
-		"store.never_promoted. If a standby is permanently gone, drop its slot or, if it had none, restart the "+
-		"node's processes", err, strings.Join(s.standbys.found(), " and "))
+		"store.never_promoted. If a standby is only down, start it again. If it is permanently gone, drop its slot or, "+
+		"if it had none, restart the node's processes. Never promote it after that, because it lacks later records", err, strings.Join(s.standbys.found(), " and "))
 }
 
 // Silent reports that the last CheckReplication got no answer.

@@ -80,6 +80,17 @@ func Open(path, origin string) *File {
 	return f
 }
 
+// Read returns the checkpoints in a file by the names of their logs, and changes nothing. It returns
+// none if the file cannot be read.
+func Read(path string) map[string]Checkpoint {
+	f := &File{path: path, Known: make(map[string]Checkpoint)}
+	if file, err := os.Open(path); err == nil {
+		_ = f.read(file, "") // after an error, nothing is known
+		_ = file.Close()     // it was only read
+	}
+	return f.Known
+}
+
 // read reads all slots, and finds those of the local log.
 func (f *File) read(file io.Reader, origin string) error {
 	data, err := io.ReadAll(io.LimitReader(file, maxBytes+1))

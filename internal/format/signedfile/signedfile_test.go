@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mirnode/store/internal/signedfile"
+	"mirnode/internal/format/signedfile"
 	"mirnode/translog"
 )
 
