@@ -154,6 +154,8 @@ type Machine struct {
 
 	// ForeignLogs names the logs of another domain or network that an earlier release has mixed into the data.
 	ForeignLogs []string `json:"foreignLogs,omitempty"`
+	// StartAlone is the setting origin.start_alone, which must not stay set.
+	StartAlone bool `json:"startAlone,omitzero"`
 	// ProxyWarning is set if the node's environment names a proxy, which the node does not use.
 	ProxyWarning string `json:"proxyWarning,omitzero"`
 	// UntrustedProxy is a private address outside trusted_proxies that has sent forwarding headers, and has run

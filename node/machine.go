@@ -37,6 +37,7 @@ func (p *parts) survey() client.Machine {
 	c := p.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
 	m.ForeignLogs = p.foreignLogs
+	m.StartAlone = c.Origin.StartAlone
 	m.ProxyWarning = c.ProxyWarning()
 	if !p.sharing.onDatabase() {
 		_ = p.checkPaths() // describeWrites reports the result, which `mir backup` needs to be current

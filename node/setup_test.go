@@ -1,15 +1,18 @@
 package node_test
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -205,4 +208,49 @@ func TestSetupLeavesAnExistingNodeAsItIs(t *testing.T) {
 	said, _ = s.try("setup", "--config", settings, "--recovery")
 	now, _ := os.ReadFile(settings)
 	s.says(said+string(now), "Wrote the recovery file", "Restart the node", "age1")
+}
+
+// TestSetupCorrectsAMistypedName follows the hints from a node with the wrong name to one with the right name.
+func TestSetupCorrectsAMistypedName(t *testing.T) {
+	t.Parallel()
+	network, s := newTestNetwork(t), newShell(t)
+	network.publish(t, "shop.test")
+	machine, err := os.MkdirTemp("", "mir") // a socket's path must be short
+	s.must(err)
+	defer os.RemoveAll(machine)
+	settings := filepath.Join(machine, "node.yaml")
+	setup := func(domain string) string {
+		output, _ := s.try("setup", "--dir", machine, "--domain", domain, "--proxy", "--resolver", clustertest.ClosedAddress(t))
+		return output
+	}
+	start := func() running {
+		c, err := node.Load(node.Sources{File: settings})
+		s.must(err)
+		c.Listen, c.Discovery = "127.0.0.1:0", network.config.Discovery
+		network.config = c
+		return network.run(t)
+	}
+	setup("ndoe.test")
+	n := start()
+	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 1))
+	s.says(setup("node.test"), "runbooks#a-mistyped-name")
+
+	s.must(os.Remove(settings))
+	s.says(setup("node.test"), "not yet: the node is running", "The running node is ndoe.test", "!AAAA record")
+	s.must(n.stop(), os.RemoveAll(network.config.DataDir))
+	s.says(setup("node.test"), "!has signed with it", "not yet: the node is running")
+	n = start()
+	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 2))
+
+	// Now that the right name has signed, an empty folder is no fresh start.
+	s.must(n.stop(), os.RemoveAll(network.config.DataDir))
+	s.says(setup("node.test"), "has signed with it", "If a disk is not mounted")
+	closed, err := node.New(t.Context(), network.config, slog.New(slog.DiscardHandler))
+	s.must(err)
+	ctx, stop := context.WithCancel(t.Context())
+	var runs sync.WaitGroup
+	runs.Go(func() { _ = closed.Run(ctx) })
+	defer runs.Wait()
+	defer stop()
+	s.says(setup("node.test"), "Mount the disk or correct data_dir")
 }

@@ -186,6 +186,11 @@ func faults() map[string]fault {
 			problem: problems.PeerNotFound, remedy: "mir admin peer remove other.test",
 			follow: func(m *member) { m.mustOperate("admin peer remove other.test") },
 		},
+		"origin.start_alone is left in the settings": {
+			cause:   func(m *member) { m.set("origin.start_alone", "true") },
+			problem: problems.StartAlone, remedy: "Remove that setting", staysReady: true,
+			follow: func(m *member) { m.set("origin.start_alone", "false") },
+		},
 		"a damaged record": {
 			isAlone: true, // peers would return the record within seconds
 			cause:   damageRecord,

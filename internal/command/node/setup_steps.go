@@ -74,10 +74,26 @@ func describeDocument(document *discovery.ChannelReport) string {
 	return cmp.Or(document.Detail, "it lacks the key")
 }
 
+// noteClosedLog says ahead of the steps why the node's log takes no entries. Otherwise, a node whose disk is not
+// mounted would seem to need only its new key published.
+func noteClosedLog(cmd *cobra.Command, status *client.Status) {
+	for _, check := range status.Checks {
+		if check.Name == "log" && !check.OK {
+			cli.Note(cmd, "warning: %s", cli.Printable(check.Detail))
+		}
+	}
+}
+
 func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.PublicKey, newKey bool) []step {
 	faults := checkAsOwner("", file, c)
 	operator, status, _, silent := askStatus(cmd)
-	if silent == nil {
+	otherNode := ""
+	if silent == nil && status.Node.Domain != nil && *status.Node.Domain != c.Domain {
+		otherNode = *status.Node.Domain
+	}
+	isRunning := silent == nil && otherNode == ""
+	if isRunning {
+		noteClosedLog(cmd, status)
 		if outcome := retryCertificate(operator, status); outcome != "" {
 			cli.Note(cmd, "%s", cli.Printable(outcome))
 		}
@@ -93,7 +109,7 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	} else if file != cli.ServerConfig {
 		start = "mir node --config " + cli.ShellQuote(file)
 	}
-	if silent == nil {
+	if isRunning {
 		start = "The node is not accepting claims. Before you continue, find out why: mir status"
 	}
 	if c.TLS.ACME != "" {
@@ -112,6 +128,11 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	if len(found.WellKnown.Keys) > 0 {
 		reach = "Keep the keys that it already lists: `mir key publish --merge FILE --write` adds a key."
 	}
+	if otherNode != "" {
+		start = "The running node is " + otherNode + ". If that name was a mistake, follow the steps at " +
+			"/manual/guides/runbooks#a-mistyped-name\nOtherwise, give each node its own settings and folders."
+		reach = "This step has to wait until the right node is running."
+	}
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
@@ -120,7 +141,7 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 		{"DNS has its key", has(found.DNS),
 			"Add this record at your DNS provider;\n" + whenToExpect(&found.DNS) + ":\n" +
 				discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},
-		{"the node is running", silent == nil && status.Ready, start},
+		{"the node is running", isRunning && status.Ready, start},
 		{"https://" + c.Domain + "/.well-known/mir.json has its key", has(found.WellKnown),
 			fmt.Sprintf("Now: %s\n%s\nThe node serves %s there, which needs this key:\n%s",
 				describeDocument(&found.WellKnown), reach,

@@ -58,6 +58,9 @@ func (f *finder) peer(p *client.Peer) {
 	}
 }
 
+// answers reports whether the node follows a peer, and its last request there has not failed.
+func answers(p client.Peer) bool { return p.Admitted && p.Failures == 0 && !p.Closed }
+
 // WhyUnfound returns why a node has never found a usable node for a peer. It returns "" if it has found one, or if
 // its first attempt has not ended yet.
 func WhyUnfound(p *client.Peer) string {
@@ -125,7 +128,6 @@ func (f *finder) publication() {
 		return
 	}
 	isOut := func(t trouble) bool { return t.Name == PeerNotFound || t.Name == PeerSilent }
-	answers := func(peer client.Peer) bool { return peer.Admitted && peer.Failures == 0 && !peer.Closed }
 	if slices.ContainsFunc(f.found, isOut) && !slices.ContainsFunc(f.Peers, answers) {
 		return // nobody could be asked
 	}

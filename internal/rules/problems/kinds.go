@@ -21,6 +21,7 @@ const (
 	LaterLog            = "later-log"
 	WitnessAlarm        = "witness-alarm"
 	MixedData           = "mixed-data"
+	StartAlone          = "start-alone"
 	RestoreUnreviewed   = "restore-unreviewed"
 	MasterKey           = "master-key"
 	NoCertificate       = "no-certificate"
@@ -87,6 +88,7 @@ var kinds = []kind{
 	{name: LaterLog},
 	{name: WitnessAlarm},
 	{name: MixedData},
+	{name: StartAlone, patience: time.Minute}, // after a start, a silent peer has yet to fail
 	{name: RestoreUnreviewed},
 	{name: MasterKey, causes: []string{Database}},
 	{name: NoCertificate},

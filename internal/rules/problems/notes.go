@@ -36,6 +36,11 @@ func (n *noter) tell(text, advice string) {
 	n.notes = append(n.notes, Note{oneLine(text), oneLine(advice)})
 }
 
+// isListed reports whether the status has a problem of that name, which a note would only repeat.
+func (n *noter) isListed(name string) bool {
+	return slices.ContainsFunc(n.Problems, func(p client.Problem) bool { return p.Name == name })
+}
+
 // Notes returns the notes about a status, beginning with those that other people are waiting for. blocks are the
 // node's blocks, and may be nil.
 func Notes(status *client.Status, blocks []client.Block) []Note {
@@ -80,6 +85,10 @@ func (n *noter) lockOuts() {
 // choices names what the operator has decided to do without.
 func (n *noter) choices() {
 	m := &n.Machine
+	if m.StartAlone && !n.isListed(StartAlone) {
+		n.tell(saysStartAlone, "Remove that setting, or its flag or variable, before the next start. With it, a "+
+			"restore can fork the log.")
+	}
 	_, open := n.namedOwners()
 	const risk = "Without a quorum of peers, it cannot learn about keys, domains and nodes that were gone before it " +
 		"joined, so it may lack their records. "
@@ -127,8 +136,7 @@ func (f *finder) namedOwners() (named, open int) {
 
 // otherNodes names what other nodes have done wrong. It becomes a problem only if it affects this node's answers.
 func (n *noter) otherNodes() {
-	isListed := slices.ContainsFunc(n.Problems, func(p client.Problem) bool { return p.Name == Unpublished })
-	if p := n.Machine.Publication; p != nil && p.State == client.PublicationFailed && !isListed {
+	if p := n.Machine.Publication; p != nil && p.State == client.PublicationFailed && !n.isListed(Unpublished) {
 		n.tell("no peer has confirmed all of the newest records", strings.Join(p.Reasons, " "))
 	}
 	for _, p := range n.Peers {

@@ -52,6 +52,7 @@ func find(status *client.Status) []trouble {
 	f.room()
 	f.revocationsFile()
 	if isFollower := status.Machine.Database && !status.Machine.Leads; !isFollower {
+		f.startAlone()
 		f.restore()
 		f.federation()
 	}

@@ -113,6 +113,8 @@ func addressFails(hasBeenReached bool) change {
 	}
 }
 
+func startsAlone(s *client.Status) { s.Machine.StartAlone = true }
+
 func lostDenial(s *client.Status) {
 	s.Machine.Restore, s.Machine.Lost = &client.Restore{}, []client.LostRecord{{IssuerID: "issuer_1"}}
 }
@@ -242,6 +244,16 @@ func TestProblems(t *testing.T) {
 			changes{check("store", true, "damaged records: 1"), silentFor(0, time.Minute)},
 			"damage", "Only if the damage remains once every peer is in sync",
 		},
+		"the feed was salvaged": {
+			changes{check("files", true, "the node has set aside feed.db")}, "damage", "but no claims or statements",
+		},
+		"start_alone is set, and a peer answers": {
+			changes{startsAlone, silentFor(0, time.Minute)}, "start-alone", "Remove that setting",
+		},
+		"start_alone is set, and only a stranger answers": {
+			changes{startsAlone, silentFor(0, time.Minute), func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }},
+			"", "",
+		},
 		"rows of a database are gone": {
 			changes{readOnly, check("store", false, problems.SaysDamaged), func(s *client.Status) { s.Machine.Database = true }},
 			"damage", "deleted from the database. Restore the database from a backup (that undoes",
@@ -311,6 +323,7 @@ func TestChoicesAndStrangersCauseOnlyNotes(t *testing.T) {
 	}{
 		{func(*client.Status) {}, ""},
 		{func(s *client.Status) { s.Machine.OutvotedClocks = []string{"the clock of b.test"} }, "the clock of b.test"},
+		{func(s *client.Status) { s.Machine.StartAlone, s.Peers = true, nil }, "origin.start_alone is set"},
 		{func(s *client.Status) { s.Machine.NoMail = true }, "no mail server"},
 		{func(s *client.Status) { s.Coverage.Logs = s.Coverage.Logs[:1] }, "a second, independent peer"},
 		{func(s *client.Status) { s.Machine.BackupRecipients = nil }, "not encrypted"},

@@ -89,8 +89,8 @@ func (f *finder) diagnose(check client.Check) (name, remedy string) {
 	case "audit":
 		return AccessLog, seeOutput
 	case "files":
-		return Damage, f.damageRemedy("Rows of the access log, feed events or webhooks may be lost. Restore a " +
-			"backup, or accept the loss. Then delete the damaged copy from data_dir.")
+		return Damage, f.damageRemedy("Rows of the access log, feed events or webhooks may be lost, but no " +
+			"claims or statements. Ask the owners of webhooks to check theirs. Then move the damaged copy out of data_dir.")
 	case "witnesses":
 		return WitnessAlarm, "Follow the steps at /manual/guides/add-witnesses#when-a-witness-raises-an-alarm"
 	case "readers":
