@@ -113,6 +113,7 @@ func (p *parts) databaseCheck() api.Check {
 func (p *parts) describeWrites(m *client.Machine) {
 	err := p.store.Ready()
 	stalled, isStalled := errors.AsType[*store.StalledError](err)
+	recurring := p.store.RecurringFailure()
 	switch missing := p.paths.missing.Load(); {
 	case missing != nil:
 		m.MissingData = *missing
@@ -120,12 +121,14 @@ func (p *parts) describeWrites(m *client.Machine) {
 		m.WriteError = causeOf(p.sharing.lease.Fault())
 	case isStalled:
 		m.WriteError = causeOf(stalled)
+	case recurring != nil:
+		m.WriteError = causeOf(recurring)
 	case errors.Is(err, store.ErrReadOnly):
 		m.WriteError = causeOf(err)
 	case p.overdue.Load() > 0:
 		m.WriteError = "the database does not answer"
 	}
-	m.WritesStalled = isStalled
+	m.WritesStalled = isStalled || recurring != nil
 }
 
 // causeOf returns the text of an error on one line, without the beginning that a problem's message already has.

@@ -145,7 +145,7 @@ func (s *Store) appendEach(ctx context.Context, items []item) ([]Appended, error
 
 // appendRequest hands a request to append to the committer, and adds the receipts to its answer.
 func (s *Store) appendRequest(ctx context.Context, r *request) ([]Appended, error) {
-	if err := s.mayAppend(); err != nil {
+	if err := s.Ready(); err != nil {
 		return nil, err
 	}
 	if err := initiative.Held(ctx); err != nil {

@@ -26,6 +26,7 @@ const (
 // faults are why the store is read-only at the moment.
 type faults struct {
 	commits stopwatch
+	probed  time.Time // when the latest probe ended; only the committer uses it
 
 	mu      sync.Mutex
 	causes  [faultKinds]error
@@ -88,7 +89,8 @@ func (s *Store) nextProbe() <-chan time.Time {
 	case s.fault.get(faultWrite) != nil:
 		return time.After(s.options.ProbeInterval)
 	case s.fault.commits.isFailing():
-		return time.After(max(s.options.ProbeInterval, serverProbePause))
+		// The first probe comes at once, so that it meets even a brief outage, which would otherwise seem to spare it.
+		return time.After(time.Until(s.fault.probed.Add(max(s.options.ProbeInterval, serverProbePause))))
 	}
 	return nil
 }

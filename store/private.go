@@ -68,7 +68,7 @@ func (s *Store) AppendPrivate(ctx context.Context, issuer string, claims []Claim
 	if len(claims) > MaxBatch || s.logs.local.Load() == nil {
 		return nil, fmt.Errorf("%w: private claims need a local log, and batches of at most %d", ErrInvalid, MaxBatch)
 	}
-	if err := s.mayAppend(); err != nil {
+	if err := s.Ready(); err != nil {
 		return nil, err
 	}
 	if err := s.damageRefuses(ctx, protocol.KindClaim); err != nil {

@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
 	"runtime"
 	"time"
 
@@ -59,15 +58,6 @@ func (s *Store) queueFor(r *request) (*semaphore.Weighted, chan *request) {
 // the store is closed; ErrIndexing with one while a damaged index is rebuilt; ErrNotConfirmed before
 // StartWriting; ErrFrozen if the local log is frozen. In the last two cases mirrors go on.
 func (s *Store) Ready() error {
-	err := s.mayAppend()
-	if relapse := s.fault.commits.relapsing(); relapse != nil {
-		return errors.Join(fmt.Errorf("%w: %w", ErrReadOnly, relapse), err)
-	}
-	return err
-}
-
-// mayAppend returns why an append of the node's own records is not even tried, or nil.
-func (s *Store) mayAppend() error {
 	if err := s.writable(); err != nil {
 		return err
 	}
@@ -103,6 +93,7 @@ func (s *Store) commitLoop() {
 		case <-probe:
 			probe = nil
 			s.probe()
+			s.fault.probed = time.Now()
 		case <-s.flushed: // there is room for mirrors again
 		case <-s.fault.changed: // requests are refused from now on
 		case first = <-s.queue:

@@ -11,11 +11,11 @@ import (
 // It is longer than a takeover or a database's restart needs.
 const stallAfter = 30 * time.Second
 
-// A fault can spare the probe and yet fail every commit. The store reports that once so many commits have failed
-// although a probe had just succeeded, and until relapseShownFor after the latest of them.
+// A fault can spare the probe and yet fail every commit. The store reports that once minRelapses commits have failed
+// although a probe had just succeeded. It forgets them after streakEndsAfter without another failure.
 const (
 	minRelapses     = 2
-	relapseShownFor = 2 * time.Minute
+	streakEndsAfter = 2 * time.Minute
 )
 
 var errHangs = errors.New("a write has been waiting for over 30 seconds")
@@ -42,7 +42,8 @@ type stopwatch struct {
 	streak streak
 }
 
-// streak describes the commits that have failed since the last one that succeeded. Probes do not end it.
+// streak describes the commits that have failed since the last one that succeeded. A probe that fails ends it, because
+// the fault then does not spare the probe.
 type streak struct {
 	first, latest time.Time
 	cause         error // of the latest
@@ -76,6 +77,9 @@ func (w *stopwatch) noteCommit(failure error) {
 }
 
 func (s *streak) add(failure error, seemedWell bool) {
+	if s.hasEnded() {
+		*s = streak{}
+	}
 	if seemedWell && s.cause != nil {
 		s.relapses++
 	}
@@ -84,10 +88,15 @@ func (s *streak) add(failure error, seemedWell bool) {
 	s.first = cmp.Or(s.first, s.latest)
 }
 
+func (s *streak) hasEnded() bool { return time.Since(s.latest) >= streakEndsAfter }
+
 // noteProbe records the result of a probe.
 func (w *stopwatch) noteProbe(failure error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if failure != nil {
+		w.streak = streak{}
+	}
 	w.note(failure)
 }
 
@@ -118,15 +127,16 @@ func (w *stopwatch) stalled() error {
 	return &StalledError{Cause: cmp.Or(w.failure, errHangs)}
 }
 
-// relapsing returns a *StalledError if commits have kept failing for 30 seconds although probes succeed, and
-// otherwise nil. Commits must still be tried then, because only their success can show that the fault has ended.
-func (w *stopwatch) relapsing() error {
+// RecurringFailure returns the latest error if commits have kept failing for 30 seconds although the store's own
+// probes succeed, and otherwise nil. It is meant only for the operator, and [Store.Ready] ignores it: separate outages
+// can look the same, and only a commit that is tried can show that the fault has ended.
+func (s *Store) RecurringFailure() error {
+	w := &s.fault.commits
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := &w.streak
-	hasLasted := s.relapses >= minRelapses && s.latest.Sub(s.first) >= stallAfter
-	if !hasLasted || time.Since(s.latest) >= relapseShownFor {
+	hasLasted := w.streak.relapses >= minRelapses && w.streak.latest.Sub(w.streak.first) >= stallAfter
+	if !hasLasted || w.streak.hasEnded() {
 		return nil
 	}
-	return &StalledError{Cause: s.cause}
+	return w.streak.cause
 }

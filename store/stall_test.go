@@ -186,30 +186,64 @@ func TestNoProbeEndsARefusal(t *testing.T) {
 	})
 }
 
+// failOnce has one commit fail, and spares the probes.
+func (s *faultyStore) failOnce(failure error) {
+	s.t.Helper()
+	s.set(func(func() error) error {
+		s.set(letThrough)
+		return failure
+	})
+	if err := s.append(2); !errors.Is(err, failure) {
+		s.t.Errorf("AppendClaim() = %v, want it tried, and refused with %v", err, failure)
+	}
+}
+
+func (s *faultyStore) wantRecurring(when string, want error) {
+	s.t.Helper()
+	if got := s.RecurringFailure(); !errors.Is(got, want) {
+		s.t.Errorf("%s, RecurringFailure() = %v, want %v", when, got, want)
+	}
+}
+
 // A trigger in the database, for example, can refuse claims and let the probe through.
-func TestCommitsThatFailAlthoughProbesSucceedStallTheStore(t *testing.T) {
+func TestCommitsThatFailAlthoughProbesSucceedAreOnlyReported(t *testing.T) {
 	for _, failure := range []error{syscall.EIO, ofServer("refused by a trigger")} {
 		t.Run(failure.Error(), func(t *testing.T) {
 			withFaultyStore(t, func(s *faultyStore) {
-				failOnce := func() {
-					s.set(failWith(failure))
-					if err := s.append(2); !errors.Is(err, failure) {
-						s.t.Errorf("AppendClaim() = %v, want it tried, and refused with %v", err, failure)
+				keepFailing := func() {
+					for i, want := range []error{nil, nil, nil, failure, failure} {
+						s.failOnce(failure)
+						s.after(10*time.Second, "ready")
+						s.wantRecurring(fmt.Sprint("after failure ", i+1), want)
 					}
-					s.set(letThrough)
 				}
-				for _, want := range []string{"ready", "ready", "ready", "stalled", "stalled"} {
-					failOnce()
-					s.after(10*time.Second, want)
-				}
-				s.after(2*time.Minute, "ready") // without traffic, nothing shows that the fault lasts
-				failOnce()
-				s.after(10*time.Second, "stalled")
+				keepFailing()
+				s.after(109*time.Second, "ready")
+				s.wantRecurring("just under two minutes after the last failure", failure)
+				s.after(time.Second, "ready")
+				s.wantRecurring("after two minutes without a failure", nil)
+
+				keepFailing() // the count begins again
 				if err := s.append(2); err != nil {
 					s.t.Errorf("after the fault, AppendClaim() = %v, want nil", err)
 				}
-				s.after(0, "ready")
+				s.wantRecurring("after a record was stored", nil)
 			})
+		})
+	}
+}
+
+func TestSeparateOutagesAreNoRecurringFailure(t *testing.T) {
+	for _, outage := range []time.Duration{100 * time.Millisecond, 5500 * time.Millisecond} {
+		withFaultyStore(t, func(s *faultyStore) {
+			for i := range 10 {
+				s.set(failWith(ofServer("connection refused")))
+				_ = s.append(2)
+				s.after(outage, "ready")
+				s.set(letThrough)
+				s.after(20*time.Second, "ready")
+				s.wantRecurring(fmt.Sprintf("after %d outages of %v", i+1, outage), nil)
+			}
 		})
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 // results finds the troubles that the node's own tests have shown, whatever their causes.
 func (f *finder) results() {
+	f.failingRecords()
 	m := &f.Machine
 	if m.DomainError != "" && f.Node.Domain != nil {
 		domain := *f.Node.Domain
@@ -26,6 +27,23 @@ func (f *finder) results() {
 			"Look for the cause in the node's output, and for a lack of memory in the kernel's (journalctl -k). "+
 				"This problem ends after an hour without another crash.")
 	}
+}
+
+// failingRecords finds records that keep failing at a node that is ready. It uses the subjects of the checks that
+// report writes, so that it adds nothing to what those have found.
+func (f *finder) failingRecords() {
+	m := &f.Machine
+	if !m.WritesStalled || m.WriteError == "" {
+		return
+	}
+	name, subject := ReadOnly, "store"
+	if m.Database {
+		name, subject = Database, "database"
+	}
+	f.note(trouble{subject: subject, overdue: true, Problem: New(name,
+		"the node has repeatedly failed to store records, although its own test writes succeed: "+m.WriteError,
+		"Remove the cause of that error, unless it has passed already. This problem ends when a record is stored, or "+
+			"after two minutes without a failure.")})
 }
 
 const addressRemedy = "Check the reverse proxy if you have one, the certificate, the firewall and the domain's A and " +
