@@ -40,6 +40,7 @@ type Bolt struct {
 	lost    atomic.Bool
 	damaged atomic.Bool
 	refusal atomic.Pointer[error] // see Refuse
+	astray  atomic.Pointer[error] // the latest verdict of CheckPath
 	size    atomic.Int64          // after the last write
 	written atomic.Int64
 }
