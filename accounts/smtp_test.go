@@ -157,7 +157,7 @@ func TestSilentMailServer(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	err = mailer.Send(ctx, &accounts.Mail{To: "anna@example.org"})
-	for _, want := range []string{"did not answer in time", "smtps://"} {
+	for _, want := range []string{"did not answer in time", "may block the port", "smtps://"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Send() = %v, want an error with %q", err, want)
 		}

@@ -56,14 +56,19 @@ func (s Server) Settings() string {
 	if s.Resolver != "" {
 		changes = append(changes, "resolvers: []", fmt.Sprintf("resolvers: [%q]", s.Resolver))
 	}
-	if quoted := strconv.Quote(s.Dir); s.Dir != "" {
+	const dataDir = `data_dir: "/var/lib/mirnode"`
+	const aboutFolders = " # to use another folder, add ReadWritePaths to the service: systemctl edit mirnode"
+	if s.Dir == "" {
+		changes = append(changes, dataDir, dataDir+aboutFolders)
+	} else {
+		quoted := strconv.Quote(s.Dir)
 		dir := quoted[1 : len(quoted)-1]
 		changes = append(changes, "/var/lib/mirnode", dir+"/data", "/run/mirnode", dir, "/var/backups/mirnode",
 			dir+"/backups")
 		// Such a node is not the package's service.
 		changes = append(changes,
 			"run: mir setup; systemctl restart mirnode", "run `mir setup` with the same --dir, and restart the node.",
-			" # to use another folder, add ReadWritePaths to the service: systemctl edit mirnode", "")
+			aboutFolders, "")
 	}
 	return strings.NewReplacer(changes...).Replace(Unset)
 }
