@@ -99,11 +99,15 @@ type Machine struct {
 	Leads    bool   `json:"leads,omitzero"`
 
 	// WriteError is why the node cannot write, in the words of the disk or the database. WritesStalled is set once no
-	// write has succeeded for 30 seconds.
+	// write has succeeded for 30 seconds, or records have kept failing for that long at a node that is still ready.
 	WriteError    string `json:"writeError,omitzero"`
 	WritesStalled bool   `json:"writesStalled,omitzero"`
 	// MissingData says which of the open databases are no longer at their paths. The node is read-only meanwhile.
 	MissingData string `json:"missingData,omitzero"`
+	// KeyFileError is why the next start could not read the node's key from data_dir. It is "" if node_key is set.
+	KeyFileError string `json:"keyFileError,omitzero"`
+	// CertificateFileError is why the node could not load tls.cert and tls.key again, or "".
+	CertificateFileError string `json:"certificateFileError,omitzero"`
 
 	// Address is nil for a node without a domain, for a copy of a node, and for a node of an earlier release.
 	Address *OwnAddress `json:"address,omitzero"`

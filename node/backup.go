@@ -98,18 +98,12 @@ func (p *parts) viewForBackup(ctx context.Context, withKey bool) (*backup.View, 
 }
 
 // keysToRescue returns the keys in memory whose files may be gone: the master key, and the node's own if a database is
-// missing or the key has been deleted from data_dir. It looks afresh, so that a node without its data acknowledges
+// missing or the key in data_dir cannot be read. It looks afresh, so that a node without its data acknowledges
 // nothing after such a backup.
 func (p *parts) keysToRescue() (held settings.HeldKeys) {
 	held.Master = cmp.Or(p.accountsKey, p.paths.masterKey.Load())
-	if p.checkPaths() != nil {
+	if p.checkPaths() != nil || p.checkKeyFile() != nil {
 		held.Node = p.key
-		return held
-	}
-	if path := p.config.BackupSource().KeyPath; path != "" {
-		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
-			held.Node = p.key
-		}
 	}
 	return held
 }

@@ -5,6 +5,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/base/memory"
+	"mirnode/internal/base/pemfile"
 )
 
 // The formula for a node's memory, in bytes. docs/reference/performance.md states it.
@@ -33,6 +34,17 @@ func (p *parts) machine() client.Machine {
 	return m
 }
 
+// checkKeyFile returns why the next start could not read the node's key from data_dir. Only the node knows whether it
+// uses that file, because a variable or a flag may name another one.
+func (p *parts) checkKeyFile() error {
+	path := p.config.BackupSource().KeyPath
+	if path == "" {
+		return nil
+	}
+	_, err := pemfile.ReadPrivateKey(path)
+	return err
+}
+
 func (p *parts) survey() client.Machine {
 	c := p.config
 	m := client.Machine{Resolvers: c.Discovery.Resolvers, BackupRecipients: c.Backup.Recipients}
@@ -48,6 +60,12 @@ func (p *parts) survey() client.Machine {
 	m.Budgets, m.Witnesses = p.describeBudgets(), p.witnesses.status()
 	if p.certificates != nil {
 		m.CertificateStarts, m.CertificateEnds = p.certificates.Validity()
+	}
+	if c.TLS.Cert != "" { // /readyz does not show this doubt, because it names paths
+		m.CertificateFileError = p.certificates.Doubt()
+	}
+	if err := p.checkKeyFile(); err != nil {
+		m.KeyFileError = err.Error()
 	}
 	m.LastBackup = p.lastBackup()
 	if c.Backup.Dir != "" {

@@ -83,3 +83,24 @@ func TestARescueForAnotherRecipientWarnsAboutTheKeys(t *testing.T) {
 	b.says(b.run("backup", b.dir, "--recipient", other.Recipient().String()), warning, "Before you stop the node")
 	b.says(b.run("backup", b.dir), "!"+warning)
 }
+
+func TestTheNodeTestsTheKeyInItsDataFolder(t *testing.T) {
+	t.Parallel()
+	for name, harm := range map[string]func(b *backedUp, path string){
+		"deleted": func(b *backedUp, path string) { b.must(os.Remove(path)) },
+		"emptied": func(b *backedUp, path string) { b.spoil(path, "") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBackedUp(t)
+			n := b.runWithoutSchedule(t)
+			path := filepath.Join(b.network.config.DataDir, backup.KeyFile)
+			key, err := os.ReadFile(path)
+			b.must(err)
+			harm(b, path)
+			b.expect(1, "[settings]", "status", "--check", "--operator", n.Operator())
+			words := strings.Fields(b.run("backup", b.dir))
+			b.says(b.run("restore", words[len(words)-1], "--identity", b.recovery, "--print-key", "node"), string(key))
+		})
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,5 +88,9 @@ func TestCertificateIsReadAgain(t *testing.T) {
 	n.Reload()
 	if got, _ := serial(); got != 2 {
 		t.Errorf("certificate %d after the file was broken", got)
+	}
+	if status := n.status(t); !strings.Contains(status.Machine.CertificateFileError, "tls.cert") || !status.Ready {
+		t.Errorf("with a broken file, the status has the error %q and ready: %t, want tls.cert named by a ready node",
+			status.Machine.CertificateFileError, status.Ready)
 	}
 }

@@ -172,7 +172,7 @@ func TestStatusReportsMistakesInTheFilesOfTheSettings(t *testing.T) {
 		}
 
 		w.must(os.WriteFile(file, nil, 0o600), os.Remove(m.dir+"/tls.key"))
-		m.wantCheckToSay("without the certificate's key", "", "[settings]", "tls.key: ")
+		m.wantCheckToSay("without the certificate's key", "", "[settings]", "tls.key: ", "--operator")
 	})
 	if failures != "" {
 		t.Error(failures)

@@ -144,7 +144,7 @@ func withSettings(
 	if len(folder.Recipients) == 0 {
 		return write, keysAtRisk(cmd)
 	}
-	isRescue := dataIsMissing(cmd)
+	isRescue := needsRescue(cmd)
 	if cli.ConfigFile(cmd) == "" || cli.NamesOperator(cmd) || isRescue {
 		if held, err := askSecrets(cmd, folder, isRescue); held != nil {
 			return held.Before(write), err
@@ -189,9 +189,10 @@ func keysAtRisk(cmd *cobra.Command) error {
 	return nil
 }
 
-func dataIsMissing(cmd *cobra.Command) bool {
+// needsRescue reports whether a running node has lost a database or the key in its data folder.
+func needsRescue(cmd *cobra.Command) bool {
 	_, status, _, err := askStatus(cmd)
-	return err == nil && status.Machine.MissingData != ""
+	return err == nil && (status.Machine.MissingData != "" || status.Machine.KeyFileError != "")
 }
 
 // askSecrets returns the secrets that the running node has loaded, or nil if it cannot supply them. The

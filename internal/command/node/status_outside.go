@@ -87,7 +87,9 @@ func checkFiles(ctx context.Context, config *node.Config, status *client.Status)
 	faults := config.CheckFiles(ctx)
 	for _, err := range faults {
 		problems.Add(status, problems.New(problems.Settings, "a file that the settings name cannot be used: "+err.Error(),
-			"Correct that file, or put it back, before the node starts again."))
+			"If the service has other MIR_* variables or sees other files, run this command with the same ones, or "+
+				"skip this test by naming the node with --operator.",
+			"Otherwise correct that file, or put it back, before the node starts again."))
 	}
 	return !errors.Is(errors.Join(faults...), context.DeadlineExceeded)
 }

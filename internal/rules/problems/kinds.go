@@ -27,6 +27,7 @@ const (
 	NoCertificate       = "no-certificate"
 	CertificateExpiring = "certificate-expiring"
 	CertificateRenewal  = "certificate-renewal"
+	CertificateFile     = "certificate-file"
 	Unreachable         = "unreachable"
 	PublishInvalid      = "publish-invalid"
 	KeyUnpublished      = "key-unpublished"
@@ -52,9 +53,9 @@ const (
 	WitnessFailing      = "witness-failing"
 	ProcessDiffers      = "process-differs"
 	Other               = "other"
+	Settings            = "settings"
 
-	// Only `mir status` can see these two, because it stands outside the node.
-	Settings     = "settings"
+	// Only `mir status` can see this one, because it stands outside the node.
 	RecoveryFile = "recovery-file"
 )
 
@@ -94,6 +95,7 @@ var kinds = []kind{
 	{name: NoCertificate},
 	{name: CertificateExpiring},
 	{name: CertificateRenewal, patience: 24 * time.Hour, causes: []string{Resolver, OwnDomain}},
+	{name: CertificateFile, patience: 2 * time.Minute}, // a renewal may replace the two files one after the other
 	{name: Unreachable, patience: time.Minute, causes: []string{Database, Resolver, OwnDomain, NoCertificate}},
 	{name: PublishInvalid},
 	{name: KeyUnpublished, causes: []string{Resolver, OwnDomain}},
@@ -141,7 +143,7 @@ func Patience(name string) time.Duration { return kindOf(name).patience }
 // Names returns the names of all problems that a node can see in itself.
 func Names() []string {
 	var names []string
-	for _, k := range kinds[:rank(Settings)] {
+	for _, k := range kinds[:rank(RecoveryFile)] {
 		names = append(names, k.name)
 	}
 	return names

@@ -22,6 +22,7 @@ const (
 func (f *finder) machine() {
 	f.disk()
 	f.certificate()
+	f.filesForNextStart()
 	f.backups()
 	f.damage()
 	if logs := f.Machine.ForeignLogs; len(logs) > 0 {
@@ -80,6 +81,22 @@ func (f *finder) certificate() {
 		f.add(CertificateExpiring, "the certificate expires soon, on "+ends.UTC().Format(time.DateOnly)+because, remedy)
 	case failedOrder != "":
 		f.add(CertificateRenewal, failedOrder, remedy)
+	}
+}
+
+// filesForNextStart finds the files that the node no longer needs while it runs, but could not start without.
+func (f *finder) filesForNextStart() {
+	m := &f.Machine
+	if m.CertificateFileError != "" {
+		f.add(CertificateFile, m.CertificateFileError,
+			"Make sure that tls.cert and tls.key belong together, and that the node's user can read both files. The "+
+				"node tries again every minute. Do not restart it until then, because it would not start.")
+	}
+	if m.KeyFileError != "" {
+		f.add(Settings, "the node can no longer read its key from data_dir: "+m.KeyFileError,
+			"Before the node starts again, check that the disk works and that the node's user owns data_dir and its files.",
+			"If the file is gone or damaged, put it back. If you have no copy, save the key from the node's memory "+
+				"first: /manual/reference/problems#the-next-start")
 	}
 }
 

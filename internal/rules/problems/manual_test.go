@@ -27,7 +27,7 @@ func TestTableOfProblems(t *testing.T) {
 	for _, found := range row.FindAllStringSubmatch(read(t, "docs/reference/problems.md"), -1) {
 		got = append(got, found[1]+" after "+cmp.Or(strings.TrimSpace(found[2]), "0 seconds"))
 	}
-	for _, name := range append(problems.Names(), problems.Settings, problems.RecoveryFile) {
+	for _, name := range append(problems.Names(), problems.RecoveryFile) {
 		want = append(want, name+" after "+amount.Duration(problems.Patience(name)))
 	}
 	if difference := guidetest.Difference(got, want); difference != "" {

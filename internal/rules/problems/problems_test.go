@@ -74,6 +74,15 @@ func stalled(s *client.Status) {
 	s.Machine.WriteError, s.Machine.WritesStalled = "a new kind of error", true
 }
 
+func failingRecords(onDatabase bool) change {
+	return func(s *client.Status) {
+		s.Machine.Database, s.Machine.Leads = onDatabase, onDatabase
+		s.Machine.WriteError, s.Machine.WritesStalled = "refused", true
+	}
+}
+
+func keyFileGone(s *client.Status) { s.Machine.KeyFileError = "no such file" }
+
 func dataMissing(s *client.Status) {
 	readOnly(s)
 	s.Machine.MissingData = "log.db is gone"
@@ -143,7 +152,18 @@ func TestProblems(t *testing.T) {
 		"writes keep failing":  {changes{stalled}, "read-only", "a new kind of error"},
 		"the data is deleted":  {changes{dataMissing}, "data-missing", "First run: mir backup"},
 		"a database refuses writes": {
-			changes{stalled, check("database", false, "no writes")}, "database", "no writes: a new kind of error",
+			changes{failingRecords(true), stalled, check("database", false, "no writes")},
+			"database", "no writes: a new kind of error",
+		},
+		"records keep failing on a disk": {changes{failingRecords(false)}, "read-only", "test writes succeed: refused"},
+		"records keep failing in a database": {
+			changes{failingRecords(true)}, "database", "test writes succeed: refused",
+		},
+		"the key's file is gone":               {changes{keyFileGone}, "settings", "its key from data_dir: no such file"},
+		"the key's file is gone with the data": {changes{keyFileGone, dataMissing}, "data-missing", ""},
+		"the certificate cannot be loaded again": {
+			changes{func(s *client.Status) { s.Machine.CertificateFileError = "tls.key: permission denied" }},
+			"certificate-file", "the node's user can read both files",
 		},
 		"a database refuses the log-in": {
 			changes{check("database", false, problems.SaysLogInFailed)}, "database", "the user and the password",

@@ -48,7 +48,6 @@ type Authority struct {
 type ordering struct {
 	Authority
 	challenge atomic.Pointer[tls.Certificate] // answers a validation that is under way (RFC 8737)
-	fault     atomic.Pointer[error]           // of the last attempt
 	retry     chan struct{}                   // capacity 1: the operator wants another attempt now
 	pending   pendingOrder                    // only keepOrdering uses it
 
@@ -67,17 +66,6 @@ func OrderCertificates(a Authority, logger *slog.Logger) *Certificates {
 		c.current.Store(loaded)
 	}
 	return c
-}
-
-// Doubt returns why the last attempt to get a certificate failed, or "".
-func (c *Certificates) Doubt() string {
-	if c.ordering == nil {
-		return ""
-	}
-	if fault := c.ordering.fault.Load(); fault != nil {
-		return fmt.Sprintf("the node cannot get a certificate for %s: %v", c.ordering.Host, *fault)
-	}
-	return ""
 }
 
 // Requested reports whether a client has begun a handshake for the name that an authority is to certify.
@@ -99,11 +87,11 @@ func (c *Certificates) keepOrdering(ctx context.Context) {
 			pause = max(retry, demanded)
 			retry = min(retryGrowth*retry, c.longestRetry())
 			next := o.Now().Add(pause).UTC().Format(time.DateTime)
-			o.fault.Store(new(fmt.Errorf("%w (the next attempt is at %s UTC)", err, next)))
+			c.fault.Store(new(fmt.Errorf("%w (the next attempt is at %s UTC)", err, next)))
 			c.logger.Error("cannot get a certificate", "host", o.Host, "error", err, "retry", pause)
 		default:
 			retry = firstRetry
-			o.fault.Store(nil)
+			c.fault.Store(nil)
 		}
 		select {
 		case <-ctx.Done():

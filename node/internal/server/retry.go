@@ -14,7 +14,7 @@ const retryGap = 12 * time.Minute
 // connect to the node's public address. The error says why the pause goes on. Unlike Reload, Retry is
 // safe to call in a loop, because it respects the authority's limits.
 func (c *Certificates) Retry(visit func()) error {
-	if c.Doubt() == "" {
+	if c.ordering == nil || c.Doubt() == "" {
 		return errors.New("no order for a certificate has failed")
 	}
 	o := c.ordering

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"slices"
@@ -27,6 +28,7 @@ type Certificates struct {
 	certFile, keyFile string
 	logger            *slog.Logger
 	current           atomic.Pointer[loadedCertificate] // nil only until the first one has been ordered
+	fault             atomic.Pointer[error]             // of the last attempt to load the files or to order one
 	ordering          *ordering                         // nil if the operator provides the files
 }
 
@@ -93,10 +95,12 @@ func (c *Certificates) Reload() {
 	}
 	loaded, err := c.load()
 	if err != nil {
+		c.fault.Store(&err)
 		c.logger.Error("cannot read the certificate, so the previous one stays in use", "error", err)
 		return
 	}
 	c.current.Store(loaded)
+	c.fault.Store(nil)
 	c.logger.Info("certificate loaded", "names", loaded.pair.Leaf.DNSNames, "until", loaded.pair.Leaf.NotAfter)
 }
 
@@ -113,11 +117,35 @@ func (c *Certificates) Watch(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			if changed, err := c.changed(); err == nil && changed != c.current.Load().changed {
+			if c.isReloadDue() {
 				c.Reload()
 			}
 		}
 	}
+}
+
+// isReloadDue reports whether the files may have changed, or could not be loaded last time.
+func (c *Certificates) isReloadDue() bool {
+	if c.fault.Load() != nil { // correcting a file's owner does not change its time
+		return true
+	}
+	changed, err := c.changed()
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist) // a wrapper may provide the key only for the start
+	}
+	return changed != c.current.Load().changed
+}
+
+// Doubt returns why the last attempt to load the files or to order a certificate failed, or "".
+func (c *Certificates) Doubt() string {
+	fault := c.fault.Load()
+	switch {
+	case fault == nil:
+		return ""
+	case c.ordering == nil:
+		return fmt.Sprintf("the node cannot load its certificate again, so it keeps the previous one: %v", *fault)
+	}
+	return fmt.Sprintf("the node cannot get a certificate for %s: %v", c.ordering.Host, *fault)
 }
 
 // Validity returns when the current certificate starts and ends, or zeros if there is none yet.

@@ -48,7 +48,7 @@ type namedFile struct {
 	isOptional    func() bool  // reports whether a start would create the missing file; nil if it never does
 }
 
-// namedFiles leaves out the files in publish, which the node reads again and again itself.
+// namedFiles leaves out the files in publish and the key in data_dir, which the node reads again and again itself.
 func (c *Config) namedFiles() []namedFile {
 	e, quiet := c.effective(), slog.New(slog.DiscardHandler)
 	files := []namedFile{
@@ -66,7 +66,7 @@ func (c *Config) namedFiles() []namedFile {
 		fileFor("discovery.extra_ca_file", c.Discovery.ExtraCAFile, pemfile.ReadCertificates),
 	}
 	if c.Domain != "" {
-		files = append(files, fileFor("node_key", c.nodeKeyPath(), pemfile.ReadPrivateKey))
+		files = append(files, fileFor("node_key", c.NodeKey, pemfile.ReadPrivateKey))
 	}
 	if c.Gossip.Listen != "" {
 		files = append(files,

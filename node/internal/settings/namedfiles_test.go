@@ -59,6 +59,15 @@ func TestCheckFiles(t *testing.T) {
 	}
 }
 
+// The service may name another key in a variable or a flag, which the command cannot see.
+func TestCheckFilesLeavesTheDefaultKeyToTheNode(t *testing.T) {
+	config := Default()
+	config.Domain, config.DataDir = "node.test", t.TempDir()
+	if faults := config.CheckFiles(t.Context()); len(faults) > 0 {
+		t.Errorf("without node_key, CheckFiles = %v, want no error", faults)
+	}
+}
+
 func TestAFileThatHangsDoesNotHoldUpTheCheck(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	hanging := namedFile{setting: "tls.key", path: filepath.Join(t.TempDir(), "key"), parse: func() error {
