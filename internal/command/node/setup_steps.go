@@ -136,8 +136,8 @@ func stepsOf(cmd *cobra.Command, file string, c *node.Config, key ed25519.Public
 	return []step{
 		{"the node can read and write its files", faults == nil, fmt.Sprint(faults)},
 		{"the resolver answers", found.DNS.Status != discovery.StatusUnreachable,
-			found.DNS.Detail + "\nStart it (apt-get install unbound), or correct discovery.resolvers in " +
-				cmp.Or(file, "MIR_RESOLVERS")},
+			found.DNS.Detail + "\nCheck that it is running (apt-get install unbound), and that outgoing port 53 is open " +
+				"for UDP and TCP.\nOtherwise correct discovery.resolvers in " + cmp.Or(file, "MIR_RESOLVERS")},
 		{"DNS has its key", has(found.DNS),
 			"Add this record at your DNS provider;\n" + whenToExpect(&found.DNS) + ":\n" +
 				discovery.TXTRecord(c.Domain, protocol.KeyRecord(key))},

@@ -75,10 +75,11 @@ func (f *finder) diagnose(check client.Check) (name, remedy string) {
 		return f.diagnoseStore(check)
 	case "resolver":
 		if f.isMirror() {
-			return Resolver, "Check that you are online and past any log-in page, or start the mirror with " +
-				"another --resolver."
+			return Resolver, "Check that you are online and past any log-in page, and that outgoing port 53 is open. " +
+				"Otherwise start the mirror with another --resolver."
 		}
-		return Resolver, "Restart it (systemctl restart unbound), or correct discovery.resolvers."
+		return Resolver, "Restart it (systemctl restart unbound), check that outgoing port 53 is open, or correct " +
+			"discovery.resolvers."
 	case "clock":
 		return Clock, "Synchronise this machine's clock with `timedatectl set-ntp true`. If it is right already, " +
 			"tell the other operator."
