@@ -22,16 +22,39 @@ func (p place) visibilityKey() restore.Key {
 	return restore.EventVisibility.Key(p.issuer, p.domain)
 }
 
-// Visibility returns what an issuer has chosen for a domain. The journal of revocations comes first,
-// because a restored backup from before the choice would otherwise publish private events.
+// Visibility returns what an issuer has chosen for a domain. Until it chooses there, its events are private
+// if they were private at an earlier domain.
 func (s *Service) Visibility(issuer, domain string) Visibility {
-	at := place{issuer, domain}
+	if chosen := s.choice(place{issuer, domain}); chosen != Unchosen {
+		return chosen
+	}
+	if slices.ContainsFunc(s.placesOf(issuer), func(at place) bool { return s.choice(at) == Private }) {
+		return Private
+	}
+	return Unchosen
+}
+
+// choice returns the choice for one domain. The journal of revocations comes first, because a restored
+// backup from before the choice would otherwise publish private events.
+func (s *Service) choice(at place) Visibility {
 	recorded := Visibility(s.options.Revocations.State(at.visibilityKey()))
 	return cmp.Or(recorded, cmp.Or(s.stored(at), &stored{}).Visibility)
 }
 
+// placesOf returns the domains for which the node keeps anything of an issuer.
+func (s *Service) placesOf(issuer string) (places []place) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if d := s.documents[issuer]; d != nil {
+		for domain := range d.Domains {
+			places = append(places, place{issuer, domain})
+		}
+	}
+	return places
+}
+
 // BeginAs is [Service.Begin] with a choice, which applies to the events that are sent from then on.
-// Unchosen keeps the earlier choice. The choice also outlasts [Service.Withdraw].
+// Unchosen keeps the earlier choice. The choice also outlasts [Service.Withdraw] and a change of domain.
 func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Visibility) error {
 	if chosen != Unchosen && chosen != Public && chosen != Private {
 		return refuse(Invalid, `send {"visibility":"private"} or {"visibility":"public"}`,
@@ -39,7 +62,7 @@ func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Vis
 	}
 	at := place{issuer, domain}
 	if kept := s.stored(at); kept != nil && len(kept.Keys) > 0 &&
-		(chosen == Unchosen || chosen == s.Visibility(issuer, domain)) {
+		(chosen == Unchosen || chosen == s.choice(at)) {
 		return nil
 	}
 	// One change makes the key and the choice, so no event can be signed in between.
@@ -48,7 +71,12 @@ func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Vis
 			return err
 		}
 		kept.Visibility = chosen
-		return s.options.Revocations.Record(ctx, restore.States{at.visibilityKey(): string(chosen)})
+		// The earlier domains get the choice too, so that only the latest one is carried to the next domain.
+		states := restore.States{at.visibilityKey(): string(chosen)}
+		for _, earlier := range s.placesOf(issuer) {
+			states[earlier.visibilityKey()] = string(chosen)
+		}
+		return s.options.Revocations.Record(ctx, states)
 	})
 }
 

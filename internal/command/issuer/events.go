@@ -38,7 +38,8 @@ func newEventsStartCommand() *cobra.Command {
 			"A key that your domain publishes can also sign statements about files.\n"+
 			"The command also creates the secret from which your users' subjects are derived: see export-secret.\n\n"+
 			"Choose --private or --public. Run the command again to change the choice for future events; the key\n"+
-			"stays the same. Events are public until you have chosen.")
+			"stays the same. Events are public until you have chosen. Private events stay private if you change\n"+
+			"your domain.")
 	cmd.Flags().Bool(client.EventsPrivate, false,
 		"keep events at the home node, where only you, the linked person and audited queries can reach them "+
 			"(recommended)")
