@@ -44,7 +44,7 @@ func parseAttached(payload []byte) (*attached, error) {
 // checkData tells a signer about malformed data under a name that this version knows. Mirrors do not
 // check it, so that all versions accept the same records.
 func (a *attached) checkData() error {
-	const hint = "`mir assertion match --detail-code FILE` makes and publishes one"
+	const hint = "`mir assertion match FILE --no-filename --detail-code` makes and publishes one"
 	var err error
 	member := "data"
 	switch {

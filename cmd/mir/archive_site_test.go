@@ -184,4 +184,35 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 	n.write("in/b.jpg", photo(381, 120, ""))
 	n.run(0, "true"+atTerminal, "(signed: 1, already signed: 1)")
 	n.wantLinks(map[string]string{"not for publication": ""})
+
+	// Codes that were left out are public too, so the question counts the files that get only those.
+	const withDetail = " | script -qec 'mir assert old --type ISSUED_BY --detail-code' /dev/null"
+	n.write("old/c.jpg", photo(382, 400, ""))
+	n.run(0, "mir assert old/c.jpg --type ISSUED_BY --no-content-code")
+	n.run(1, "echo n"+withDetail, "Add codes to 1 file that you have signed before? [y/N]")
+	n.write("old/d.jpg", photo(383, 120, ""))
+	n.run(1, "echo n"+withDetail, "Sign 1 file, and add codes to 1 file that you have signed before? [y/N]")
+	n.run(0, "mir assertion match old/c.jpg --no-filename --dry-run", "would be filled in: content code")
+	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)", "It publishes the name of each file")
+	n.wantDetail(photo(382, 400, ""))
+}
+
+// An interrupted run has saved its receipt, but has published only some of the codes.
+func testRepeatNamesMissingCodes(t *testing.T, n *newsroom) {
+	const deny = "mir assert fake.jpg --type NOT_ISSUED_BY"
+	n.write("fake.jpg", photo(384, 400, ""))
+	n.run(0, deny+" --no-content-code", `The file's name, "fake.jpg", is public too`)
+	wantNoAdvice := func(command string) {
+		t.Helper()
+		if output := n.run(1, command, "You have already signed"); strings.Contains(output, "mir assertion match") {
+			t.Errorf("%s prints:\n%s\nwant no advice about codes", command, output)
+		}
+	}
+	wantNoAdvice(deny + " --no-content-code")
+	n.run(1, deny, "lacks the file's content code", "run: mir assertion match fake.jpg --no-filename\n")
+	n.run(0, "mir assertion match fake.jpg --no-filename", "filled in: content code")
+	wantNoAdvice(deny)
+	n.run(1, deny+" --detail-code --json", `{"error":`, "lacks the file's detail code", "fake.jpg --no-filename --detail-code")
+	n.run(0, "mir assertion match fake.jpg --no-filename --detail-code", "filled in: detail code")
+	wantNoAdvice(deny + " --detail-code")
 }

@@ -211,7 +211,7 @@ func TestAReplacementWithoutItsFileSaysWhatIsMissing(t *testing.T) {
 	claim := regexp.MustCompile(`assertion_[0-9a-f]{64}`).FindString(n.run(0, "mir assert photo.jpg --type ISSUED_BY --detail-code"))
 	for _, flag := range []string{" --dry-run", ""} {
 		n.run(0, "mir assertion supersede --type NOT_ISSUED_BY "+claim+flag,
-			"readers will not find most crops and screenshots", "mir assertion match --detail-code FILE")
+			"readers will not find most crops and screenshots", "mir assertion match FILE --no-filename --detail-code")
 	}
 	n.run(0, "mir assertion match --detail-code photo.jpg", "filled in: detail code")
 	n.run(0, "mir assertion match --detail-code photo.jpg", "is complete")

@@ -82,6 +82,7 @@ type Options struct {
 	AlsoClaimedBy []string // domains whose claims do not hold a file back
 	AlsoRevoked   bool     // sign a file again whose assertion the issuer has revoked
 	AsIs          bool     // sign empty files and placeholders too
+	WithoutNames  bool     // the Signer leaves out the files' names
 	AddDates      bool     // replace the claims that lack their article's date
 	FailOnHeld    bool     // end with exit code 1 if a file is held back for the first time
 	Yes           bool     // do not ask before a first run
@@ -132,12 +133,13 @@ type run struct {
 	journal  *journal
 	home     *home
 	cores    chan struct{}   // has a value for each file that is being read or coded
-	listed   map[string]bool // the hashes that a dry run has listed
-	approved map[string]bool // the hashes that a person has agreed to sign, or nil if nobody was asked
+	listed   map[string]bool // the hashes about which a dry run would publish something
+	approved map[string]bool // those of them that a person has agreed to, or nil if nobody was asked
 
 	attachmentsRefused  sync.Once // gives the warning about an older home
 	recordingsMentioned sync.Once
 	genuineSuggested    sync.Once
+	namesMentioned      sync.Once
 }
 
 func newRun(cmd *cobra.Command, o Options, c *cache) *run {

@@ -121,6 +121,16 @@ func Unmade(name string, family signing.Family, err error) string {
 	return fmt.Sprintf("warning: %s cannot be compared in full: %v.", name, err)
 }
 
+// CodesCommand returns the command that adds a family of codes to the statements about a file. Every hint about
+// codes uses it, because a plain `mir assertion match` would also publish a name that the signer has withheld.
+func CodesCommand(cmd *cobra.Command, path string, family signing.Family) string {
+	command := "mir assertion match" + cli.SameFlags(cmd, "identity") + " " + cli.ShellQuote(path) + " --no-filename"
+	if family.IsDetailed() {
+		command += " --detail-code"
+	}
+	return command
+}
+
 // PublishedFor asks the issuer's home what is published for an active statement. The result is empty if the
 // home is too old to say, or if there is no API key to ask with.
 func PublishedFor(cmd *cobra.Command, node *cli.Client, s signing.Statement) (signing.Published, error) {

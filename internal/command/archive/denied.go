@@ -13,6 +13,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/media/detail"
 	"mirnode/internal/media/likeness/scan"
+	"mirnode/internal/signing"
 	"mirnode/internal/trust/position"
 	"mirnode/iscc/media"
 	"mirnode/protocol"
@@ -52,7 +53,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 		// possibly related.
 		advice := "if it is yours, name it alone"
 		if !media.IsVideo(f.cached.Facts.Type) { // only pictures are compared here
-			advice += ", or give that denial a detail code: mir assertion match --detail-code FAKE"
+			advice += ", or give that denial a detail code: " + CodesCommand(r.cmd, "FAKE", signing.Detail)
 		}
 		r.settle(f, heldBack, fmt.Sprintf("cannot be told from a file that you have denied (%s); %s",
 			undecided[0].ID, advice))

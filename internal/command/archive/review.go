@@ -119,13 +119,31 @@ func (r *run) ask(args []string) error {
 	trial.report.stop()
 	fmt.Fprintf(r.cmd.ErrOrStderr(), "%sSummary (%s).\n", trial.report.review, trial.report.summary(true))
 	trial.warnOfUnmatched()
-	agreed, err := cli.Confirm(r.cmd, fmt.Sprintf("Statements are public and permanent, and so are file names unless "+
-		"you add --no-filename. Sign %s?", cli.Plural(len(r.approved), "file")))
+	agreed, err := cli.Confirm(r.cmd, trial.question())
 	if err != nil || agreed {
 		return err
 	}
 	return cli.Rejected(cli.WithHint("nothing was signed",
 		"Choose your own work with --credit, --include and --exclude. --dry-run lists every file."))
+}
+
+// question asks whether to publish what a dry run has listed, which includes additions to earlier statements.
+func (r *run) question() string {
+	fresh := r.report.count(signed)
+	earlier := cli.Plural(len(r.listed)-fresh, "file") + " that you have signed before"
+	additions := "codes"
+	if r.report.count(dated) > 0 {
+		additions = "dates or codes"
+	}
+	if fresh == 0 {
+		return fmt.Sprintf("What you add is public and permanent. Add %s to %s?", additions, earlier)
+	}
+	question := "Statements are public and permanent, and so are file names unless you add --no-filename. Sign " +
+		cli.Plural(fresh, "file")
+	if len(r.listed) > fresh {
+		question += fmt.Sprintf(", and add %s to %s", additions, earlier)
+	}
+	return question + "?"
 }
 
 // warnOfUnmatched warns of the options that have matched nothing, which are often mistyped.

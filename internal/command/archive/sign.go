@@ -35,25 +35,20 @@ func (r *run) sign(files []*file) error {
 				r.report.note("%s", warning)
 			}
 		}
-		switch hash := f.cached.Facts.Hash; {
-		case r.AddDates && r.lacksDate(f) && r.DryRun:
-			r.settle(f, dated, "")
-		case r.AddDates && r.lacksDate(f):
-			assertions = append(assertions, r.dateWrite(f))
-		case r.approved != nil && f.status.Assertion == "" && !r.approved[hash]:
-			r.settle(f, leftOut, "was not in the summary that you agreed to")
-		case f.status.Assertion != "" && len(r.missingRecords(f)) == 0:
+		switch hash, change := f.cached.Facts.Hash, r.changeOf(f); {
+		case change == signedBefore:
 			r.settle(f, signedBefore, "")
-		case !r.DryRun && f.status.Assertion == "":
-			assertions = append(assertions, r.assertionWrite(f, &refused))
-		case !r.DryRun:
-		case r.listed[hash]:
+		case r.approved != nil && !r.approved[hash]:
+			r.settle(f, leftOut, "was not in the summary that you agreed to")
+		case r.DryRun && change == signed && r.listed[hash]:
 			r.settle(f, repeated, "is the same as another file")
-		case f.status.Assertion == "":
+		case r.DryRun:
 			r.listed[hash] = true
-			r.settle(f, signed, "")
-		default:
-			r.settle(f, completed, "")
+			r.settle(f, change, "")
+		case change == dated:
+			assertions = append(assertions, r.dateWrite(f))
+		case change == signed:
+			assertions = append(assertions, r.assertionWrite(f, &refused))
 		}
 	}
 	err := cmp.Or(r.home.send(assertions, r.noteAssertions), r.journal.flushReceipts())
@@ -62,6 +57,19 @@ func (r *run) sign(files []*file) error {
 		return err
 	}
 	return r.sendCodes(files)
+}
+
+// changeOf returns what the run would publish about a file, or signedBefore if that is nothing.
+func (r *run) changeOf(f *file) kind {
+	switch {
+	case r.AddDates && r.lacksDate(f):
+		return dated
+	case f.status.Assertion == "":
+		return signed
+	case len(r.missingRecords(f)) > 0:
+		return completed
+	}
+	return signedBefore
 }
 
 // refusedFile is a file whose assertion the home has refused.
@@ -188,6 +196,12 @@ func (r *run) noteAssertions(writes []*write) error {
 	}
 	if begins {
 		r.report.note("This run is called %s.", r.journal.name)
+	}
+	isNew := func(w *write) bool { return w.file.status.Assertion == "" }
+	if !r.WithoutNames && !cli.WantsJSON(r.cmd) && slices.ContainsFunc(writes, isNew) {
+		r.namesMentioned.Do(func() {
+			r.report.note("It publishes the name of each file that it signs, but not its folder.")
+		})
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"mirnode/internal/command/cli"
 	"mirnode/internal/media/likeness/scan"
 	"mirnode/internal/reading/gather"
+	"mirnode/internal/signing"
 	"mirnode/internal/trust/position"
 	"mirnode/protocol"
 )
@@ -76,8 +77,8 @@ func (t Twins) reportTwin(name string, other *client.Assertion, tracks client.Tr
 	}
 	advice := "A copy of either may lead to both statements, so describe the difference in the denial's context."
 	if tracks.Frames.Outcome == "" {
-		advice = "That file has no detailed frame codes. If it is a public video, run: mir assertion match" +
-			cli.SameFlags(t.Command, "identity") + " --detail-code FILE"
+		advice = "That file has no detailed frame codes. If it is a public video, run: " +
+			CodesCommand(t.Command, "FILE", signing.Frames)
 	}
 	cli.Note(t.Command, "warning: the codes cannot tell %s from a file that you have %s (%s). %s",
 		name, verb, other.ID, advice)

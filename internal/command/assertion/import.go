@@ -101,6 +101,7 @@ func runImport(cmd *cobra.Command, a *assertFlags, o archive.Options, args []str
 		}
 	}
 	o.AsIs, o.DryRun = a.asIs, a.dryRun
+	o.WithoutNames = a.withoutName
 	o.Consent.Copies, o.Consent.Detail = consentOf(cmd).Copies, a.detail
 	a.dryRun = false // even a dry run asks the home, and needs the API key for that
 	signer, err := newAssertionSigner(cmd, a)
@@ -211,10 +212,9 @@ func (signer *assertionSigner) warnOfClaims(a *artifact) {
 	if !media.IsVideo(a.mime) || cli.WantsJSON(signer.cmd) {
 		return
 	}
-	identity := cli.SameFlags(signer.cmd, "identity")
 	if !signer.flags.detail {
 		cli.Note(signer.cmd, "Readers cannot yet tell copies of %s from other videos of the same scene. If it is "+
-			"public, run: mir assertion match%s --detail-code %s", a.path, identity, cli.ShellQuote(a.path))
+			"public, run: %s", a.path, archive.CodesCommand(signer.cmd, a.path, signing.Frames))
 	}
 	if !claimed {
 		archive.SuggestGenuine(signer.cmd, a.path)

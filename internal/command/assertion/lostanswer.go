@@ -5,16 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"mirnode/client"
+	"mirnode/internal/command/archive"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/strictjson"
+	"mirnode/internal/signing"
 	"mirnode/protocol"
 	"mirnode/translog"
 )
 
-// This file finds an assertion that the home has accepted, although its answer never arrived.
+// This file finds an assertion that the home has accepted, although its answer never arrived, or although
+// the run that made it was interrupted.
 
 // recoveryTimeout bounds each request after a lost answer, when the command has waited long enough.
 const recoveryTimeout = 10 * time.Second
@@ -52,14 +56,16 @@ func (signer *assertionSigner) sendAssertion(path string, request any, id string
 	return written, raw, err
 }
 
-// unfinishedError is the refusal of an assertion that an earlier run has made without saving a receipt.
-type unfinishedError struct {
+// repeatError is the refusal of an assertion that an earlier run has made.
+type repeatError struct {
 	error
-	id string // of the earlier assertion
+	fault      *cli.Fault // inside the error
+	id         string     // of the earlier assertion
+	hadReceipt bool       // the earlier run has received its answer
 }
 
 // Unwrap returns the refusal.
-func (e unfinishedError) Unwrap() error { return e.error }
+func (e repeatError) Unwrap() error { return e.error }
 
 // explainRefusal returns the error for a refused assertion. If the refusal names an active one that
 // differs only in its time, it saves that one's receipt, and advises nothing else.
@@ -85,12 +91,57 @@ func (signer *assertionSigner) explainRefusal(err error, payload *protocol.Asser
 	}
 	fault.Hint = "You have already signed the same statement, and it is active."
 	file := signer.receiptFile(id)
-	if !cli.Exists(file) {
-		err = unfinishedError{err, id}
+	repeat := repeatError{error: err, fault: fault, id: id, hadReceipt: cli.Exists(file)}
+	if !repeat.hadReceipt {
 		file = signer.keepReceipt(id, proven.Raw)
 	}
 	if file != "" {
 		fault.Hint += " Its receipt is in " + file + "."
 	}
-	return err
+	return repeat
+}
+
+// completeRepeat deals with the codes that this run asks for and that the earlier assertion lacks. A run that
+// never got its answer is finished here. Any other may have left codes out on purpose, so the hint only names them.
+func (signer *assertionSigner) completeRepeat(earlier repeatError, kind protocol.AssertionType, a *artifact) error {
+	if !earlier.hadReceipt {
+		return signer.publishCodes(earlier.id, kind, a)
+	}
+	missing := signer.missingFamilies(earlier.id, kind, a)
+	if len(missing) == 0 {
+		return nil
+	}
+	var nouns []string
+	for _, family := range missing {
+		nouns = append(nouns, familyWords[family].noun)
+	}
+	mostDetailed := missing[len(missing)-1]
+	earlier.fault.Hint += fmt.Sprintf(" It still lacks the file's %s, so readers may not find or compare copies. "+
+		"To publish what is missing, run: %s", strings.Join(nouns, ", "), archive.CodesCommand(signer.cmd, a.path, mostDetailed))
+	return nil
+}
+
+// missingFamilies returns the families of codes that this run could add to an assertion. It returns none if the
+// home does not say what is published.
+func (signer *assertionSigner) missingFamilies(id string, kind protocol.AssertionType, a *artifact) (missing []signing.Family) {
+	statement, plan := signer.planOf(id, kind, a)
+	if a.remote || len(plan.Wanted()) == 0 {
+		return nil
+	}
+	published, err := archive.PublishedFor(signer.cmd, signer.home, statement)
+	if err != nil || published == nil {
+		return nil
+	}
+	plan.Published = published
+	made := signing.Codes{}
+	for _, family := range plan.Wanted() {
+		if !family.IsDetailed() && published.Has(family) { // only detailed codes come in several parts
+			continue
+		}
+		err := made.Make(signer.cmd.Context(), a.scan(signer.cmd), family)
+		if err == nil && len(plan.Missing(made, family)) > 0 {
+			missing = append(missing, family)
+		}
+	}
+	return missing
 }

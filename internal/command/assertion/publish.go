@@ -138,7 +138,7 @@ func (p *publisher) send(s signing.Statement, records []signing.Record) (count i
 // unpublished returns an error if a vault has not signed a family, which ends the program with exit code 2
 // like any other failure of a vault. Otherwise it prints a warning.
 func (p *publisher) unpublished(family signing.Family, err error) error {
-	command := matchCommand(p.cmd, p.file.path, family)
+	command := archive.CodesCommand(p.cmd, p.file.path, family)
 	if errors.Is(err, keyfile.ErrSigner) {
 		return cli.WithHint("the file is signed, but its "+familyWords[family].subject+" not published: "+err.Error(),
 			"Once the vault can sign, add what is missing with: "+command)

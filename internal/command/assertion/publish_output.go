@@ -1,8 +1,6 @@
 package assertion
 
 import (
-	"github.com/spf13/cobra"
-
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/keyfile"
 	"mirnode/internal/media/extent"
@@ -13,24 +11,15 @@ import (
 
 // familyWords has each family as the subject of a sentence, and what it does for readers.
 var familyWords = map[signing.Family]struct{ subject, noun, purpose string }{
-	signing.Code:      {subject: "content code is"},
-	signing.Further:   {subject: "codes of crops or frames are"},
-	signing.Detail:    {subject: "detail code is"},
+	signing.Code:      {subject: "content code is", noun: "content code"},
+	signing.Further:   {subject: "codes of crops or frames are", noun: "codes of crops or frames"},
+	signing.Detail:    {subject: "detail code is", noun: "detail code"},
 	signing.Keypoints: {"keypoints are", "keypoints", "help to recognise crops and screenshots"},
 	signing.Frames: {
 		"detailed frame codes are", "detailed frame codes",
 		"show readers where the picture or the timing of a copy was changed",
 	},
 	signing.Sound: {"sound codes are", "sound codes", "show readers which seconds of a copy were changed"},
-}
-
-// matchCommand returns the command that adds a family later.
-func matchCommand(cmd *cobra.Command, path string, family signing.Family) string {
-	command := "mir assertion match" + cli.SameFlags(cmd, "identity")
-	if family.IsDetailed() {
-		command += " --" + flagDetail
-	}
-	return command + " " + cli.ShellQuote(path)
 }
 
 // explainOmissions tells the signer if the file gets no codes at all, although they have not asked for that.

@@ -29,8 +29,8 @@ func newSupersedeCommand() *cobra.Command {
 		Short: "Replace an assertion with another one about the same file",
 		Long: "Creates a new assertion and ends the old one in a single step, so exactly one of them is active\n" +
 			"at any time. Values for which you give no flag stay the same. If you give FILE, the command\n" +
-			"reads its name, type and size again, and it must be the same file. An edited version is a\n" +
-			"different file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
+			"publishes its type and size, but never reads a name from it. It must be the same file. An edited\n" +
+			"version is a different file, so sign a new assertion about it and revoke the old one if necessary.\n\n" +
 			"The new assertion keeps the codes of the old one. If it turns a claim into a denial, a dispute or a\n" +
 			"label, give FILE, so that its keypoints or its sound codes are published again. Also give FILE if the\n" +
 			"old assertion was signed while its key was stolen, because its codes then no longer count.",
@@ -49,6 +49,7 @@ func newSupersedeCommand() *cobra.Command {
 		},
 	}
 	a.addFlags(cmd)
+	cmd.Flags().Lookup("display-name").Usage = "a short title (default: unchanged)"
 	cmd.Flags().StringVar(&a.kind, "type", "", "type of the assertion (default: unchanged)")
 	cmd.Flags().StringVar(&a.link, "link", "",
 		`the address of the original or of your correction, or "" for none (default: unchanged)`)
@@ -135,7 +136,8 @@ func unchangedSuccessor(
 }
 
 // successor returns the flags and the artifact of the assertion that replaces an old one: the old
-// values, unless flags or the file change them.
+// values, unless flags or the file change them. It takes no name from the file, because the signer may
+// have withheld that name.
 func (signer *assertionSigner) successor(
 	record *protocol.Assertion, before *client.ProvenAssertion, files []string,
 ) (*protocol.AssertionPayload, metadataPart, *artifact, error) {
@@ -157,9 +159,6 @@ func (signer *assertionSigner) successor(
 		}
 		draft.MimeType, draft.ByteSize = a.mime, &a.size
 		beside.ArtifactMimeType, beside.ArtifactByteSize = "", nil
-		if !signer.flags.withoutName {
-			beside.OriginalFilename = a.name(protocol.MaxFilename)
-		}
 	}
 	return draft, beside, file, signer.overlay(draft, &beside)
 }

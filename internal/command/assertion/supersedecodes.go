@@ -88,7 +88,7 @@ func (signer *assertionSigner) completeSuccessor(id string, plan signing.Plan, l
 	for _, family := range lost {
 		if file.remote || !slices.Contains(plan.Wanted(), family) {
 			cli.Note(signer.cmd, "warning: readers will not find %s. If the file is public, run: %s", lostCopies[family],
-				matchCommand(signer.cmd, path, family))
+				archive.CodesCommand(signer.cmd, path, family))
 		}
 	}
 	if file.remote || len(plan.Open(nil)) == 0 {
