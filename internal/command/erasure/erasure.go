@@ -84,6 +84,10 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 	if err != nil {
 		return nil, "", home.Explain(err)
 	}
+	foundNothing := status.State == client.ErasureApplied && status.ErasedPrivate+status.Erased+status.Kept == 0
+	if foundNothing {
+		warnOfNoEvents(cmd, order)
+	}
 	if !status.Unlogged {
 		if status.ErasedPrivate > 0 {
 			cli.Note(cmd, "The node has erased %s.", cli.Plural(status.ErasedPrivate, "private event"))
@@ -93,8 +97,21 @@ func requestAtHome(cmd *cobra.Command, order client.ErasureOrder) (home *cli.Cli
 	if cli.WantsJSON(cmd) {
 		return home, "", cli.PrintJSON(cmd, status)
 	}
+	if foundNothing {
+		return home, "", cli.Print(cmd, "Nothing was erased, and no request was logged.\n")
+	}
 	return home, "", cli.Print(cmd, "The node has erased %s. It found no public claims, so no request was logged.\n",
 		cli.Plural(status.ErasedPrivate, "private event"))
+}
+
+// warnOfNoEvents follows an order that has erased nothing, which usually means that an ID was mistyped.
+func warnOfNoEvents(cmd *cobra.Command, order client.ErasureOrder) {
+	if len(order.Claims) > 0 {
+		cli.Note(cmd, "warning: no events were found with these claim IDs. They may have been erased before.")
+		return
+	}
+	cli.Note(cmd, "warning: no events were found for this ID. Is it written exactly as in your events, with the same "+
+		"capitals? If so, there were none, or they have been erased before.")
 }
 
 // requestWithKey signs the request here, and submits it to any node.
