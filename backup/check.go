@@ -98,7 +98,7 @@ func Check(ctx context.Context, dir string, want Expect) (Report, error) {
 		return r, err
 	}
 	advice := "its peers return damaged records, so start it and wait until `mir status` shows every peer in sync. " +
-		"If records are still damaged then, or if there are no peers, try `mir store compact`. As a last resort, " +
+		"If records are still damaged an hour later, or if there are no peers, try `mir store compact`. As a last resort, " +
 		"restore a backup (" + damage.RestoreCost + "), or run `mir store accept-loss`, after which the node never " +
 		"fetches those records again"
 	if r.Damage.Records+r.Damage.PrivateClaims == 0 {

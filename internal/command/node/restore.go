@@ -195,9 +195,9 @@ func chooseBackup(cmd *cobra.Command, path string, given *recovery.Recovery) (st
 	}
 	cli.Note(cmd, "The newest backup is %s.", newest)
 	if strings.Contains(filepath.Base(newest), damagedMark+"-"+newestTime) {
-		cli.Note(cmd, "warning: that backup lacks records. Start the node, and wait until every peer is in sync. If "+
-			"no peer has them, you can restore the newest backup without %s in its name instead, but that undoes "+
-			"every later change that no peer has.", damagedMark)
+		cli.Note(cmd, "warning: that backup lacks records. Start the node, and let it run for an hour with every peer "+
+			"in sync. If no peer has them, you can restore the newest backup without %s in its name instead, but "+
+			"that undoes every later change that no peer has.", damagedMark)
 	}
 	return newest, nil
 }

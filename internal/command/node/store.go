@@ -58,8 +58,8 @@ func newAcceptLossCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept-loss",
 		Short: "Give up a stopped node's damaged records and state, so that it can go on without them",
-		Long: "Use this only if neither a peer nor a backup has the data. A peer that is away may have it, so first wait\n" +
-			"until `mir status` shows every peer in sync. The command lists what it gives up, and the node never\n" +
+		Long: "Use this only if neither a peer nor a backup has the data. A peer that is away may have it, so first let\n" +
+			"the node run for an hour with every peer in sync. The command lists what it gives up, and the node never\n" +
 			"fetches that again. A lost revocation, denial or block no longer applies until somebody repeats it.",
 		Args: cobra.NoArgs,
 		RunE: runAcceptLoss,

@@ -59,7 +59,7 @@ func (f *finder) recordsStep() string {
 			"minutes, " + lastResort
 	}
 	return "Peers return the damaged records that they have, so wait for any peer that is away. Only if the " +
-		"damage remains once every peer is in sync, " + lastResort
+		"damage remains an hour after every peer is in sync, " + lastResort // the longest pause between two requests
 }
 
 // scrubStep says what to do about the findings of a scrub, which list missing records first.

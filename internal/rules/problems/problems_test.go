@@ -262,7 +262,13 @@ func TestProblems(t *testing.T) {
 		},
 		"a record is damaged while a peer is away": {
 			changes{check("store", true, "damaged records: 1"), silentFor(0, time.Minute)},
-			"damage", "Only if the damage remains once every peer is in sync",
+			"damage", "Only if the damage remains an hour after every peer is in sync",
+		},
+		"the node has just started on an empty folder": {
+			changes{check("log", false, "Mount the disk"), func(s *client.Status) {
+				s.UptimeSeconds, s.Machine.Restore = 1, &client.Restore{}
+			}},
+			"not-ready restore-unreviewed", "Mount the disk",
 		},
 		"the feed was salvaged": {
 			changes{check("files", true, "the node has set aside feed.db")}, "damage", "but no claims or statements",

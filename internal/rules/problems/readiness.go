@@ -45,6 +45,10 @@ func (f *finder) checks() {
 			}
 			overdue = m.WritesStalled
 		}
+		// Empty data also causes a review, which is listed at once. The advice to mount the disk has to come first.
+		if log := f.Node.Log; check.Name == "log" && f.Machine.Restore != nil && log != nil && log.Size == 0 {
+			overdue = true
+		}
 		f.note(trouble{Problem: New(name, message, remedy), subject: check.Name, blocks: !check.OK, overdue: overdue})
 	}
 }
