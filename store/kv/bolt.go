@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -252,18 +253,24 @@ func (b *Bolt) isLost() error {
 }
 
 // usable returns an error unless bbolt may be let into the file: one of the two headers must be
-// good.
+// good. If the system refuses to read both, the disk has failed, and the file may well be whole.
 func (b *Bolt) usable() error {
 	if b.lost.Load() {
 		return b.isLost()
 	}
+	var unread []error
 	for page := range int64(2) {
 		switch _, good, err := b.header(page); {
 		case good:
 			return nil
 		case errors.Is(err, fs.ErrClosed):
 			return ErrClosed
+		case errors.As(err, new(syscall.Errno)):
+			unread = append(unread, err)
 		}
+	}
+	if len(unread) == 2 {
+		return unread[0]
 	}
 	return &CorruptError{File: b.path, Reason: "neither of its headers is valid"}
 }
