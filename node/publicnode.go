@@ -40,7 +40,7 @@ func (p *parts) namedNodes() (named []peers.Status) {
 		status := byDomain[name]
 		if strings.HasPrefix(name, "https://") {
 			status = byDomain[registry.DomainAt(name)]
-			status.URL = strings.TrimRight(name, "/")
+			status.URL = name
 		}
 		status.URL = cmp.Or(status.URL, "https://"+name)
 		named = append(named, status)

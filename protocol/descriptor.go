@@ -47,12 +47,12 @@ func ParseDescriptor(data []byte) (*Descriptor, error) {
 		Domain: r.domain("domain"), URL: r.text("url"), LogKey: r.publicKey("logKey"), Sequence: r.count("sequence"),
 		Issued: r.moment("issuedAt"), ExpiresAt: r.moment("expires"), statement: r.signed(),
 	}
-	if !validNodeURL(d.URL) {
+	if !IsNodeURL(d.URL) {
 		r.fail("a node's URL is https:// and a domain in lower case, optionally with a port, and nothing else",
 			"url %s is not a node's URL", quote(d.URL))
 	}
 	if r.has("gossip") {
-		if d.Gossip = r.text("gossip"); !validHostPort(d.Gossip) {
+		if d.Gossip = r.text("gossip"); !IsGossipAddress(d.Gossip) {
 			r.fail("", "gossip %s is not a host and port", quote(d.Gossip))
 		}
 	}
@@ -73,8 +73,9 @@ func ParseDescriptor(data []byte) (*Descriptor, error) {
 	return d, nil
 }
 
-// validNodeURL accepts no user, path, query or fragment, and one form of each URL.
-func validNodeURL(s string) bool {
+// IsNodeURL reports whether s can be a descriptor's URL. It accepts no user, path, query or fragment, and one form
+// of each URL.
+func IsNodeURL(s string) bool {
 	host, ok := strings.CutPrefix(s, "https://")
 	if !ok {
 		return false
@@ -83,8 +84,9 @@ func validNodeURL(s string) bool {
 	return validLowerDomain(host) && (!given || validPort(port))
 }
 
-// validHostPort accepts a domain in lower case or an IP address as RFC 5952 writes it, and a port.
-func validHostPort(s string) bool {
+// IsGossipAddress reports whether s can be a descriptor's Gossip: a domain in lower case or an IP address as
+// RFC 5952 writes it, and a port.
+func IsGossipAddress(s string) bool {
 	if a, err := netip.ParseAddrPort(s); err == nil {
 		return a.Port() != 0 && a.Addr().Zone() == "" && a.String() == s
 	}

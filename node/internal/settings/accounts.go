@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"net/url"
 	"path/filepath"
 	"strings"
@@ -84,6 +85,8 @@ func (c *Config) checkAccounts() error {
 	}
 	if err := checkLogInURL(a.URL); err != nil {
 		fault("accounts.url: %w", err)
+	} else if accounts.CheckURL(a.URL) != nil {
+		fault("accounts.url: %q: passkeys need a full host name in ASCII, as in https://node.example", a.URL)
 	}
 	faults = append(faults, oneOf("accounts.signup", a.Signup, string(accounts.SignupClosed),
 		string(accounts.SignupInvited),
@@ -170,6 +173,9 @@ func readSMTP(text string) (o accounts.SMTPOptions, err error) {
 	o.Host, o.TLS = u.Hostname(), u.Scheme == "smtps"
 	if u.Port() != "" {
 		_, err = fmt.Sscan(u.Port(), &o.Port)
+	}
+	if o.Port > math.MaxUint16 {
+		return o, fmt.Errorf("%q: %d is not a port", text, o.Port)
 	}
 	return o, err
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 
@@ -52,6 +53,9 @@ func (c *Config) Check() error {
 	if c.Store.URL != "" {
 		if err := postgres.CheckPassfile(c.Store.URL); err != nil {
 			faults = append(faults, fmt.Errorf("store.url: %w", err))
+		}
+		if _, err := net.ResolveTCPAddr("tcp", c.Store.Listen); err != nil {
+			faults = append(faults, fmt.Errorf("store.listen: %w: write ADDR:PORT, as in 10.0.0.5:7947", err))
 		}
 	} else if err := backup.CheckFolder(c.DataDir); err != nil {
 		faults = append(faults, fmt.Errorf("data_dir: %w", err))

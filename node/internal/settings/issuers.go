@@ -139,9 +139,9 @@ func (c *Config) checkIssuers() error {
 // LookupBase returns the base of public look-up links, without a final slash.
 func (c Effective) LookupBase() string {
 	if c.LookupURL != "" {
-		return strings.TrimRight(c.LookupURL, "/")
+		return strings.TrimRight(c.LookupURL, "/") // it may have a path, which stays as it is written
 	}
-	return strings.TrimRight(c.OwnURL(), "/")
+	return c.OwnURL()
 }
 
 var contactForm = lazyregexp.New(`^(mailto:[\w.+'-]+@[\w.-]+|https://[\w.:-]+(/[!-~]*)?)$`)

@@ -40,10 +40,12 @@ func (c *Config) keepSettings() []Setting {
 
 func (c *Config) checkKeep() error {
 	k := &c.Keep
-	for _, domain := range k.Domains {
-		if _, err := protocol.ParseDomain(domain); err != nil {
+	for i, name := range k.Domains {
+		domain, err := protocol.ParseDomain(name)
+		if err != nil {
 			return fmt.Errorf("keep.domains: %w", err)
 		}
+		k.Domains[i] = domain
 	}
 	switch {
 	case k.Kinds != "" && k.Kinds != keepAll && k.Kinds != keepAssertions:

@@ -98,7 +98,7 @@ func (c *Config) addMirrored(names []string) error {
 			name = domain
 			c.Peers.Domains = append(c.Peers.Domains, name)
 		} else if checkURL("", name) == nil {
-			name = strings.TrimRight(name, "/")
+			name = normalURL(name)
 			c.Peers.Addresses = append(c.Peers.Addresses, name)
 		} else {
 			return fmt.Errorf("%q is not a node: name it by its domain, as in node.example, or by its https:// address", name)

@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"net/url"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
 
@@ -126,7 +125,7 @@ func (c *Config) checkFederation() error {
 		oneOf("peers.admission", p.Admission, AdmitListed, AdmitTransitive, AdmitOpen),
 		checkDomains("peers.domains", p.Domains), checkDomains("peers.block", p.Block),
 		checkDomains("peers.trust_erasures", p.TrustErasures),
-		checkURL("public_url", c.PublicURL),
+		c.checkPublicURL(),
 		atMost("peers.max", p.Max, maxPeers), atMost("peers.quorum", p.Quorum, maxQuorum),
 		atMost("origin.epoch", c.Origin.Epoch, maxEpoch),
 	}
@@ -189,17 +188,12 @@ func (c *Config) checkGossip() error {
 		return nil
 	}
 	host, port, err := net.SplitHostPort(g.Advertise)
-	if err == nil && !everywhere(host) {
-		_, err = protocol.ParseDomain(host)
-		if _, notAddress := netip.ParseAddr(host); notAddress == nil || host == "localhost" {
-			err = nil
-		}
-	}
-	if number, wrong := strconv.ParseUint(port, 10, 16); err != nil || wrong != nil {
+	switch {
+	case err == nil && (everywhere(host) || port == "0"):
+		return fmt.Errorf("gossip.advertise: %s is not an address that others can reach", g.Advertise)
+	case err != nil || !protocol.IsGossipAddress(net.JoinHostPort(host, port)):
 		return fmt.Errorf("gossip.advertise: %q: write HOST:PORT, as in 192.0.2.7:7946 or node.example:7946",
 			g.Advertise)
-	} else if everywhere(host) || number == 0 {
-		return fmt.Errorf("gossip.advertise: %s is not an address that others can reach", g.Advertise)
 	}
 	return nil
 }
@@ -211,6 +205,18 @@ func checkDomains(key string, domains []string) error {
 			return fmt.Errorf("%s: %q is not a domain: write it like node.example", key, name)
 		}
 		domains[i] = domain
+	}
+	return nil
+}
+
+// checkPublicURL applies the protocol's rule, unless the node has no domain and so signs no descriptor.
+func (c *Config) checkPublicURL() error {
+	if err := checkURL("public_url", c.PublicURL); err != nil {
+		return err
+	}
+	if c.Domain != "" && c.PublicURL != "" && !protocol.IsNodeURL(c.PublicURL) {
+		return fmt.Errorf("public_url: %q: other nodes accept only a domain in ASCII and an optional port, as in "+
+			"https://node.example or https://node.example:8443", c.PublicURL)
 	}
 	return nil
 }

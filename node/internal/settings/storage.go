@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"mirnode/internal/moderation/budget"
-	"mirnode/protocol"
 )
 
 const (
@@ -73,10 +72,8 @@ func (c *Config) validateStorage() (faults []error) {
 	check("limits.strangers_mb_per_day", s.StrangersMBPerDay)
 	check("limits.disk_reserve_mb", s.ReserveMB)
 	check("limits.store_mb", s.StoreMB)
-	for _, domain := range s.ExemptDomains {
-		if _, err := protocol.ParseDomain(domain); err != nil {
-			faults = append(faults, fmt.Errorf("limits.exempt_domains: %q is not a domain name", domain))
-		}
+	if err := checkDomains("limits.exempt_domains", s.ExemptDomains); err != nil {
+		faults = append(faults, err)
 	}
 	return faults
 }

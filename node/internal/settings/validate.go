@@ -25,11 +25,12 @@ const (
 )
 
 // Validate checks the settings without opening files, which Check does. Its error lists everything
-// that is wrong, and what to write instead.
+// that is wrong, and what to write instead. It also gives domains and addresses their normal form.
 func (c *Config) Validate() error {
 	if err := c.checkPaths(); err != nil { // first, because other errors may quote a path
 		return err
 	}
+	c.normaliseAddresses()
 	return errors.Join(c.checkIdentity(), c.checkListeners(), c.checkLog(), c.checkDiscovery(), c.checkFederation(),
 		c.checkKeep(), c.checkACME(), c.checkMirror(),
 		c.checkIssuers(), c.checkAccounts(), c.checkBackup(), c.checkDatabase(), c.checkNumbers())
