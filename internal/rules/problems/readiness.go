@@ -119,7 +119,8 @@ func (f *finder) diagnose(check client.Check) (name, remedy string) {
 func (f *finder) diagnoseStore(check client.Check) (name, remedy string) {
 	switch {
 	case check.Detail == SaysReadOnly:
-		return ReadOnly, "Check the disk or the database. The node writes again as soon as it can. " + seeOutput
+		return ReadOnly, "Check the disk or the database. The node writes again as soon as it can, but needs a " +
+			"restart if you have to mount the disk again. " + seeOutput
 	case f.reportsDamage(check):
 		return "", ""
 	}
