@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,16 +60,19 @@ func (p *parts) rememberMasterKey() {
 }
 
 // checkPaths keeps all databases read-only while any of them is not at its path. A restore replaces them together,
-// so none of them may acknowledge a write that the operator's backup would lack.
+// so none of them may acknowledge a write that the operator's backup would lack. It does the same while
+// one of them cannot be read, because claims then fail before they reach a commit, but returns no error for that.
 func (p *parts) checkPaths() error {
 	p.paths.running.Lock()
 	defer p.paths.running.Unlock()
 	var files []*kv.Bolt
 	var findings []string
+	var diskFault error
 	open := p.databases()
 	for _, name := range slices.Sorted(maps.Keys(open)) {
 		if file, ok := open[name].(*kv.Bolt); ok {
 			files = append(files, file)
+			diskFault = cmp.Or(diskFault, file.CheckDisk())
 			if err := file.CheckPath(); err != nil {
 				findings = append(findings, err.Error())
 			}
@@ -79,10 +83,15 @@ func (p *parts) checkPaths() error {
 	if findings != nil {
 		missing = new(strings.Join(findings, "; "))
 		refusal = fmt.Errorf("%w: %s", store.ErrReadOnly, *missing)
+	} else if diskFault != nil {
+		refusal = fmt.Errorf("%w: %w", store.ErrReadOnly, diskFault)
 	}
 	p.paths.missing.Store(missing)
 	for _, file := range files {
 		file.Refuse(refusal)
+	}
+	if missing == nil {
+		return nil
 	}
 	return refusal
 }

@@ -253,26 +253,34 @@ func (b *Bolt) isLost() error {
 }
 
 // usable returns an error unless bbolt may be let into the file: one of the two headers must be
-// good. If the system refuses to read both, the disk has failed, and the file may well be whole.
+// good.
 func (b *Bolt) usable() error {
 	if b.lost.Load() {
 		return b.isLost()
 	}
-	var unread []error
 	for page := range int64(2) {
 		switch _, good, err := b.header(page); {
 		case good:
 			return nil
 		case errors.Is(err, fs.ErrClosed):
 			return ErrClosed
-		case errors.As(err, new(syscall.Errno)):
-			unread = append(unread, err)
 		}
 	}
-	if len(unread) == 2 {
-		return unread[0]
+	if err := b.CheckDisk(); err != nil {
+		return err
 	}
 	return &CorruptError{File: b.path, Reason: "neither of its headers is valid"}
+}
+
+// CheckDisk returns the system's error if it refuses to read both of the file's headers. That is no sign of damage: a
+// file system that has shut down does so too, and has the whole file again once it is mounted anew.
+func (b *Bolt) CheckDisk() (err error) {
+	for page := range int64(2) {
+		if _, _, err = b.header(page); !errors.As(err, new(syscall.Errno)) {
+			return nil
+		}
+	}
+	return err
 }
 
 // Damaged reports whether a transaction has met damage since the file was opened.
