@@ -133,7 +133,7 @@ func TestTheNextStepGoesOnWithTheSameNode(t *testing.T) {
 	writeCertificate(t, caFile, secure.Certificate())
 	claim := filepath.Join("..", "..", "conformance", "vectors", "testdata", "layout", "01-valid-claim", "claim.json")
 	code, _, errors := runHere(t, "claim", "submit", claim, "--node", secure.URL, "--ca-file", caFile)
-	if code != 0 || !strings.Contains(errors, fmt.Sprintf("--node %s --ca-file '%s'\n", secure.URL, caFile)) {
+	if code != 0 || !strings.Contains(errors, "get --ca-file '"+caFile+"' ") || !strings.Contains(errors, "--node "+secure.URL+"\n") {
 		t.Errorf("exit code %d: %s", code, errors)
 	}
 }

@@ -172,10 +172,8 @@ func TestARepeatFinishesAChangeOfSigningKeys(t *testing.T) {
 		d.expect(noTrouble, refused, 0, "accepted the signature alone")
 
 		const rotate = "key rotate $DOMAIN --key domain.pem --out next.pem --node $PROXY --retry-for 0"
-		const link = "key link shop.test --previous domain.pem --key next.pem"
 		d.failAt("", answerLost, rotate, "may not have")
-		d.expect(noTrouble, rotate, 2, link)
-		d.must(link)
+		d.obey(d.expect(noTrouble, rotate, 2, " shop.test --previous domain.pem --key next.pem"), "key link")
 
 		d.failAt("", answerLost, "admin issuer new Other --operator $PROXY", "second issuer")
 	})

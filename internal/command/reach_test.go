@@ -150,6 +150,7 @@ func takeTour(t *testing.T, play func(d *desk, s step) outcome) {
 			if got.exit != s.exit {
 				t.Errorf("%v\nwant exit code %d", got, s.exit)
 			}
+			checkSuggestions(t, got)
 			d.followUp(s, got)
 		}
 	})

@@ -124,7 +124,7 @@ func Unmade(name string, family signing.Family, err error) string {
 // CodesCommand returns the command that adds a family of codes to the statements about a file. Every hint about
 // codes uses it, because a plain `mir assertion match` would also publish a name that the signer has withheld.
 func CodesCommand(cmd *cobra.Command, path string, family signing.Family) string {
-	command := "mir assertion match" + cli.SameFlags(cmd, "identity") + " " + cli.ShellQuote(path) + " --no-filename"
+	command := cli.Suggested(cmd, "mir assertion match ") + cli.ShellQuote(path) + " --no-filename"
 	if family.IsDetailed() {
 		command += " --detail-code"
 	}

@@ -64,7 +64,7 @@ func (r *run) compareRelated(ctx context.Context, f *file) error {
 		}
 		s.Opposite = nil
 	case shown[i].Match == position.MatchDiffers:
-		command := "mir assert FILE --type ISSUED_BY"
+		command := cli.Suggested(r.cmd, "mir assert FILE --type ISSUED_BY")
 		if r.Consent.Detail {
 			command += " --detail-code" // without it, copies of the fake would match this picture too
 		}
@@ -155,8 +155,8 @@ func claimWarnings(cmd *cobra.Command, name string, claims []client.RelatedAsser
 			likeness = "looks like"
 		}
 		warnings = append(warnings, fmt.Sprintf("warning: %s %s %s, which you have claimed. If that is the genuine "+
-			"original, keep your statement. If it is a copy of the fake, run: mir assertion revoke%s %s",
-			name, likeness, cmp.Or(claim.Title, claim.Similar), cli.SameFlags(cmd, "identity"), claim.ID))
+			"original, keep your statement. If it is a copy of the fake, run: %s",
+			name, likeness, cmp.Or(claim.Title, claim.Similar), cli.Suggested(cmd, "mir assertion revoke "+claim.ID)))
 	}
 	return warnings
 }

@@ -205,7 +205,7 @@ func (r *report) add(o outcome) {
 		}
 		r.broken = cmp.Or(r.broken, cli.PrintJSON(r.cmd, o))
 	case o.Outcome == failed:
-		cli.PrintError(r.errors, fmt.Errorf("%s: %s", cli.Printable(o.File), o.Reason), false)
+		cli.WriteError(r.errors, r.cmd, fmt.Errorf("%s: %s", cli.Printable(o.File), o.Reason), false)
 	default:
 		r.broken = cmp.Or(r.broken, cli.Print(r.cmd, "%-15s  %s\n", r.label(o.Outcome), o.describe()))
 	}
@@ -354,7 +354,7 @@ func (r *report) printText(j *journal, complete bool) error {
 		text += "The receipts are in " + cli.Printable(j.receiptsPath()) + ".\n"
 	}
 	if j.name != "" && (r.counts[signed] > 0 || r.counts[dated] == 0) {
-		text += "To undo this run: mir assertion revoke" + cli.SameFlags(r.cmd, "identity") + " --run " + j.name + "\n"
+		text += cli.Suggested(r.cmd, "To undo this run: mir assertion revoke --run "+j.name+"\n")
 	}
 	_, err := io.WriteString(r.cmd.OutOrStdout(), text)
 	return err

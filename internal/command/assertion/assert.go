@@ -228,10 +228,10 @@ func printFileError(cmd *cobra.Command, file string, err error) {
 	if cli.WantsJSON(cmd) {
 		fault := *cli.FaultOf(err)
 		fault.File = strings.ToValidUTF8(file, "\uFFFD")
-		cli.PrintError(cmd.ErrOrStderr(), &fault, true)
+		cli.PrintError(cmd, &fault)
 		return
 	}
-	cli.PrintError(cmd.ErrOrStderr(), fmt.Errorf("%s: %w", file, err), false)
+	cli.PrintError(cmd, fmt.Errorf("%s: %w", file, err))
 }
 
 func runAssert(cmd *cobra.Command, a *assertFlags, files []string) error {

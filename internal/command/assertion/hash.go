@@ -86,7 +86,7 @@ func hashOrReport(cmd *cobra.Command, name string) *artifact {
 			"To look up its file: mir lookup "+hash)
 	}
 	if err != nil {
-		cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))
+		cli.PrintError(cmd, err)
 	}
 	return a
 }

@@ -93,8 +93,8 @@ func (c *signedChecker) showAssertion(id string) error {
 	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
 	if err == nil && !cli.WantsJSON(c.cmd) {
-		cli.Note(c.cmd, "To see everything that is said about the file, run: mir lookup%s%s %s",
-			sameMirrorFlag(c.cmd), sameNodeFlags(c.cmd, c.node), report.Artifact)
+		cli.Note(c.cmd, "To see everything that is said about the file, run: %s %s", c.node.Suggested("mir lookup"),
+			report.Artifact)
 		issuer.NoteNode(c.cmd, c.node)
 	}
 	return err

@@ -2,7 +2,6 @@ package assertion
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -38,26 +37,4 @@ func maybeAPIKey(cmd *cobra.Command, client *cli.Client) error {
 	client.APIKey = ""
 	cli.Note(cmd, "warning: the request was sent without the API key: %s", cli.FaultOf(err).Message)
 	return nil
-}
-
-// sameMirrorFlag repeats --own-mirror if it was given, so that a suggested command is just as private.
-func sameMirrorFlag(cmd *cobra.Command) string {
-	if !cmd.Flags().Changed(cli.FlagOwnMirror) {
-		return ""
-	}
-	return fmt.Sprintf(" --%s %s", cli.FlagOwnMirror, cli.ShellQuote(cli.Flag(cmd, cli.FlagOwnMirror)))
-}
-
-// sameNodeFlags returns the flags that make another command use the same node in the same way: ""
-// if the defaults do.
-func sameNodeFlags(cmd *cobra.Command, c *cli.Client) string {
-	flags := ""
-	byIdentity := c.From != "" && cli.Getenv(cmd, cli.EnvNode) != c.Base.String()
-	if c.Linked || byIdentity || cmd.Flags().Changed(cli.FlagNode) {
-		flags += fmt.Sprintf(" --%s %s", cli.FlagNode, cli.ShellQuote(c.Base.String()))
-	}
-	if c.CAFile != "" {
-		flags += fmt.Sprintf(" --%s %s", cli.FlagCAFile, cli.ShellQuote(c.CAFile))
-	}
-	return flags
 }

@@ -91,5 +91,5 @@ func (signer *assertionSigner) noteReceipts() {
 
 // noteProof says how to verify a receipt that the home of an issuer answered.
 func noteProof(cmd *cobra.Command, home *cli.Client, file string) {
-	cli.Note(cmd, "To verify the receipt: mir assertion verify%s %s", sameNodeFlags(cmd, home), file)
+	cli.Note(cmd, "To verify the receipt: %s %s", home.Suggested("mir assertion verify"), file)
 }

@@ -126,7 +126,7 @@ func verifySaved(cmd *cobra.Command, name, page string, o proof.Options, keys pr
 	}
 	if first := reports[0]; first.genuine && first.payload != nil && !cli.WantsJSON(cmd) {
 		cli.Note(cmd, "This may have been revoked since, or more may have been said. To see the current record, run: "+
-			"mir lookup%s %s", sameMirrorFlag(cmd), lookupArgument(cmd, first.Artifact))
+			"mir lookup %s", lookupArgument(cmd, first.Artifact))
 	}
 	if end == nil {
 		return nil

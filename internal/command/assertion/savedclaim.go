@@ -64,7 +64,7 @@ func verifySavedClaim(
 	} else if hasExpired(c, keys) {
 		r.Changed = append(r.Changed, "its key has expired, and whoever still has it can backdate a claim")
 	}
-	r.Open = append(r.Open, openKeyEnd+": to ask a node, run mir claim get "+c.ID()+" --verify"+sameMirrorFlag(cmd))
+	r.Open = append(r.Open, openKeyEnd+": to ask a node, run "+cli.Suggested(cmd, "mir claim get "+c.ID()+" --verify"))
 	return r.conclude(nil)
 }
 

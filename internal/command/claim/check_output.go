@@ -85,7 +85,7 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	page.Add("log", k.aboutLog())
 	page.Add("key", k.aboutKey())
 	if k.Result == cli.ResultUnreachable { // the other hints are for the signer
-		page.Add("hint", k.Hint)
+		page.Add("hint", page.Suggested(k.Hint))
 	}
 	for _, flag := range k.Flags {
 		if flag != verifier.FlagOneChannelOnly { // the line about the signature names the channels
@@ -100,7 +100,7 @@ func (k *Check) Page(out io.Writer, name string) *cli.Page {
 	}
 	if k.found.HasReceipt {
 		page.Add("note", "The receipt in this file was not verified, although it may confirm the claim's date. "+
-			"For a private event, run: mir events verify "+cli.ShellQuote(name))
+			page.Suggested("For a private event, run: mir events verify ")+cli.ShellQuote(name))
 	}
 	page.Add("subject", k.claim.Subject)
 	page.Fact("metadata", cli.Untrusted(string(k.claim.Metadata())))

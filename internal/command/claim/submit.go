@@ -108,7 +108,7 @@ func submitOne(cmd *cobra.Command, node *cli.Client, in io.Reader, name string) 
 	} else {
 		cli.Note(cmd, "The node verified and stored it at %s.", at)
 	}
-	cli.Note(cmd, "See it: mir claim get %s %s", claim.ID(), nodeFlags(node))
+	cli.Note(cmd, "See it: mir claim get %s --node %s", claim.ID(), cli.ShellQuote(node.Base.String()))
 	return err
 }
 
@@ -119,12 +119,3 @@ func isListName(name string) bool {
 
 // listStart is how much of an input shows whether it is a list: more than two claims.
 const listStart = 4 * protocol.MaxClaimBytes
-
-// nodeFlags returns the flags that make another command use the same node.
-func nodeFlags(c *cli.Client) string {
-	flags := "--" + cli.FlagNode + " " + cli.ShellQuote(c.Base.String())
-	if c.CAFile != "" {
-		flags += " --" + cli.FlagCAFile + " " + cli.ShellQuote(c.CAFile)
-	}
-	return flags
-}

@@ -129,7 +129,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 	for _, name := range names {
 		data, err := readClaimToVerify(cmd, name)
 		if err != nil && len(names) > 1 && cmd.Context().Err() == nil {
-			cli.PrintError(cmd.ErrOrStderr(), err, cli.WantsJSON(cmd))
+			cli.PrintError(cmd, err)
 			unread = true
 			continue
 		} else if err != nil {
@@ -158,7 +158,7 @@ func verifyFiles(cmd *cobra.Command, v *verifier.Verifier, policy verifier.Polic
 		}
 		if verdict.Accepted() && err == nil && cli.Flag(cmd, "keys") == "" {
 			report.warnings = append(slices.Clip(report.warnings),
-				"no node was asked whether the key has been revoked or stolen; to ask one, run: mir lookup FILE")
+				cli.Suggested(cmd, "no node was asked whether the key has been revoked or stolen; to ask one, run: mir lookup FILE"))
 		}
 		if len(names) > 1 {
 			report.File = name

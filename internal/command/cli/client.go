@@ -48,7 +48,6 @@ type Client struct {
 	Base   *url.URL
 	Domain string // by which Base was found; "" if the user gave a URL
 	HTTP   *http.Client
-	CAFile string // of the flag: printed commands must repeat it
 	APIKey string // "" for none; only sent to Base's host
 	Token  string // of a person's log-in; "" for none
 	// APIKeyFile is where APIKey was read; "" if it is in the environment.
@@ -102,9 +101,6 @@ func newUnaddressed(cmd *cobra.Command) (*Client, *http.Transport, error) {
 	c := &Client{
 		cmd: cmd, contacts: contactsOf(cmd), Patience: RetryFor(cmd),
 		HTTP: &http.Client{Transport: transport, Timeout: client.DefaultTimeout},
-	}
-	if cmd.Flags().Changed(FlagCAFile) {
-		c.CAFile = Setting(cmd, FlagCAFile, envCAFile)
 	}
 	return c, transport, nil
 }

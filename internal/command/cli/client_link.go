@@ -92,7 +92,7 @@ func VerifyEach(cmd *cobra.Command, records []sharelink.Record, verify func(shar
 			return err
 		}
 		if exit.Err != nil {
-			PrintError(cmd.ErrOrStderr(), err, WantsJSON(cmd))
+			PrintError(cmd, err)
 		}
 		if end == nil || exit.Code == ExitRejected {
 			end = &Exit{Code: exit.Code}

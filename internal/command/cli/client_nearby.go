@@ -28,6 +28,7 @@ func AddNodeListFlags(cmd *cobra.Command) {
 	AddNodeFlags(cmd)
 	cmd.Flags().Lookup(FlagNode).Usage = "URL or domain of the node, or several with commas between them (env " +
 		EnvNode + "; the flag takes precedence)"
+	annotate(cmd, FlagNode, takesList)
 }
 
 // chooseAmong returns a client that sends each request to the best node of a list.
@@ -90,7 +91,7 @@ func AskAny[T any](c *Client, question func(one *Client) (nearby.Reply[T], error
 		return reply.Value, err
 	}
 	attempt := func(node nearby.Node) (reply nearby.Reply[T], err error) {
-		one := Client{cmd: c.cmd, contacts: c.contacts, HTTP: c.HTTP, CAFile: c.CAFile}
+		one := Client{cmd: c.cmd, contacts: c.contacts, HTTP: c.HTTP}
 		if one.Base, err = nodeURL(node.URL); err == nil {
 			reply, err = question(&one)
 		}

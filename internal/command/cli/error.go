@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"mirnode/client"
 	"mirnode/internal/base/secret"
 	"mirnode/protocol"
@@ -52,9 +54,14 @@ func RejectInvalid(err error) error {
 	return err
 }
 
-// PrintError writes an error to the error stream. Text from others is made printable. Secrets that
-// were passed as names are blanked, since error streams are kept in logs.
-func PrintError(w io.Writer, err error, asJSON bool) {
+// PrintError writes an error to the command's error stream, as JSON if the user has asked for that.
+func PrintError(cmd *cobra.Command, err error) {
+	WriteError(cmd.ErrOrStderr(), cmd, err, WantsJSON(cmd))
+}
+
+// WriteError writes a command's error. Text from others is made printable. Secrets that were passed as names
+// are blanked, since error streams are kept in logs.
+func WriteError(w io.Writer, cmd *cobra.Command, err error, asJSON bool) {
 	if asJSON {
 		f := *FaultOf(err)
 		f.Message, f.Hint = secret.Blank(f.Message), secret.Blank(f.Hint)
@@ -63,10 +70,14 @@ func PrintError(w io.Writer, err error, asJSON bool) {
 		return
 	}
 	text := err.Error()
-	if f := FaultOf(err); f.Hint != "" && !strings.Contains(text, f.Hint) {
-		text += "\n     " + f.Hint
+	fault, isFault := errors.AsType[*Fault](err)
+	if !isFault {
+		fault = FaultOf(err)
 	}
-	for i, line := range strings.Split(secret.Blank(text), "\n") {
+	if !strings.Contains(text, fault.Hint) && !isFault {
+		text += "\n     " + fault.Hint
+	}
+	for i, line := range strings.Split(secret.Blank(suggestedInError(cmd, fault, text)), "\n") {
 		lead := ""
 		if i == 0 {
 			lead = "mir: "

@@ -126,15 +126,3 @@ func IssuerArgument(text string) (string, error) {
 
 // FlagLogKey gives the public key of a log.
 const FlagLogKey = "key"
-
-// SameFlags returns those of the named flags that were given, each after a space and quoted for a
-// shell, so that a suggested command acts on the same things as this one.
-func SameFlags(cmd *cobra.Command, names ...string) string {
-	var flags strings.Builder
-	for _, name := range names {
-		if cmd.Flags().Changed(name) {
-			flags.WriteString(" --" + name + " " + ShellQuote(Flag(cmd, name)))
-		}
-	}
-	return flags.String()
-}

@@ -34,13 +34,13 @@ func Print(cmd *cobra.Command, format string, args ...any) error {
 			args[i] = Printable(v.String())
 		}
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), format, args...)
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), suggestedFormat(cmd, format), args...)
 	return err
 }
 
 // Note writes one line for people to the error stream.
 func Note(cmd *cobra.Command, format string, args ...any) {
-	fmt.Fprintln(cmd.ErrOrStderr(), Printable(secret.Blank(fmt.Sprintf(format, args...))))
+	fmt.Fprintln(cmd.ErrOrStderr(), Printable(secret.Blank(fmt.Sprintf(suggestedFormat(cmd, format), args...))))
 }
 
 // NewLogger returns a logger that writes text for people.

@@ -127,7 +127,7 @@ func (r *Reasons) Print(cmd *cobra.Command) {
 func (r *reason) print(cmd *cobra.Command, withHint bool) {
 	Note(cmd, "%s", r.first.Message)
 	if r.first.Hint != "" && withHint {
-		Note(cmd, "     %s", r.first.Hint)
+		Note(cmd, "     %s", Suggested(cmd, r.first.Hint))
 	}
 	if r.count > 1 {
 		Note(cmd, "     Also in line %s", r.others.String())

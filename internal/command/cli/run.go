@@ -29,7 +29,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 	ctx, reportPublication := watchWrites(ctx)
 	defer reportPublication()
-	err := execute(ctx, root, args)
+	cmd, err := execute(ctx, root, args)
 	if err == nil {
 		return 0
 	}
@@ -43,13 +43,14 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 	if e.Err != nil {
 		// parsing may have failed before it reached --json
-		PrintError(root.ErrOrStderr(), e.Err, WantsJSON(root) || slices.Contains(args, "--json"))
+		WriteError(root.ErrOrStderr(), cmd, e.Err, WantsJSON(root) || slices.Contains(args, "--json"))
 	}
 	return e.Code
 }
 
-// execute runs a command under the rules about empty values, failed writes and signals.
-func execute(ctx context.Context, root *cobra.Command, args []string) error {
+// execute runs a command under the rules about empty values, failed writes and signals. It returns
+// the command that the arguments name.
+func execute(ctx context.Context, root *cobra.Command, args []string) (*cobra.Command, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ctx, cleanUp := withCleanups(ctx)
@@ -60,18 +61,19 @@ func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	refuseHelp(root, &unknown)
 	life := finishes
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		output.cmd = cmd
 		life = lifetimeOf(cmd)
 		if life == follows {
 			output.onFailure = stop
 		}
 		return cmp.Or(refuseEmpty(cmd, args), missingFlags(cmd), conflictingFlags(cmd), refuseSecrets(cmd))
 	}
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
 	if p, ok := ctx.Value(processKey{}).(*process); ok {
 		p.expectsStop = life != finishes
 	}
 	if life == serves {
-		return err
+		return cmd, err
 	}
 	if life == follows && errors.Is(outcomeOf(err).Err, context.Canceled) {
 		err = nil // it was stopped while it waited for a node
@@ -79,5 +81,5 @@ func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	if life == finishes && err != nil && isInterrupted(ctx) {
 		err = explainInterruption(err, writesOf(ctx))
 	}
-	return output.explain(cmp.Or(err, unknown), writesOf(ctx).accepted.Load())
+	return cmd, output.explain(cmp.Or(err, unknown), writesOf(ctx).accepted.Load())
 }

@@ -5,12 +5,15 @@ import (
 	"errors"
 	"io"
 	"sync/atomic"
+
+	"github.com/spf13/cobra"
 )
 
 // checkedOutput is standard output. It remembers the first failed write, so that no command can
 // overlook it.
 type checkedOutput struct {
 	stream    io.Writer
+	cmd       *cobra.Command // the one that runs; nil until its flags have been parsed
 	failure   atomic.Pointer[error]
 	onFailure func() // nil: the command goes on, so that it leaves nothing half done
 }

@@ -88,7 +88,7 @@ func (v *Verdict) Page(out io.Writer, about string) *Page {
 	page.Headline(heading, Trusted(InputName(about)))
 	page.Add("reason", v.Error)
 	if v.Hint != "" { // in one piece: it may have a command to copy
-		page.Text(fmt.Sprintf("  %-*s%s", page.Cells, "hint", Printable(v.Hint)))
+		page.Text(fmt.Sprintf("  %-*s%s", page.Cells, "hint", Printable(page.Suggested(v.Hint))))
 	}
 	return page
 }

@@ -60,6 +60,7 @@ func newNamesCommand() *cobra.Command {
 	cmd.Flags().Uint16Var(&f.https, "https-port", 0, "the HTTPS port; 0 picks a free port")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, "DOMAIN=ADDR:PORT, a node's domain and where it serves its "+
 		"API; may be repeated (required)")
+	cli.MarkOtherMeaning(cmd, cli.FlagNode)
 	return cmd
 }
 

@@ -134,6 +134,7 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.StringVar(&r.issuer, "issuer", "", "the ID of an issuer at the first --node, for cases that need one where "+
 		"there is no --operator")
 	f.StringVar(&r.apiKeyFile, "api-key-file", "", "the file with that issuer's API key")
+	cli.MarkOtherMeaning(cmd, "node", "operator", "issuer", "api-key-file")
 	f.StringVar(&r.expected, "expected-failures", "",
 		"a file with lines SECTION/NAME: REASON; the run fails if these cases pass, not if they fail")
 	f.StringVar(&r.vectors, "vectors", "",

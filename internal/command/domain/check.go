@@ -82,7 +82,6 @@ type domainCheck struct {
 	private  ed25519.PrivateKey // its private key, if that was given
 	now      func() time.Time
 	node     *client.Client // knows revocations and links; nil: none is named
-	sameNode string         // the flags that send a suggested command to that node
 
 	servedHere []protocol.DomainKey // in the document that a node on this machine serves for the domain
 	nodeKey    ed25519.PublicKey    // the key of that node, if this user can read it
@@ -93,7 +92,7 @@ func newDomainCheck(cmd *cobra.Command, name, key string) (*domainCheck, error) 
 	if err != nil {
 		return nil, err
 	}
-	c := &domainCheck{domain: domain, now: time.Now, sameNode: cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile)}
+	c := &domainCheck{domain: domain, now: time.Now}
 	if c.settings, err = cli.DiscoveryConfig(cmd); err != nil {
 		return nil, err
 	}

@@ -82,6 +82,6 @@ func (c *domainCheck) offerReport(keys []protocol.DomainKey) []finding {
 	return []finding{{Finding: discovery.Finding{
 		Level: discovery.Pass, Message: "the domain publishes " + cli.Plural(len(keys), "key"),
 		Fix: fmt.Sprintf("if %s is not yours, remove it, and run this to see what it signed and to report it:\n"+
-			"mir key compromised %s --stolen %s%s", which, c.domain, fingerprint, c.sameNode),
+			"mir key compromised %s --stolen %s", which, c.domain, fingerprint),
 	}}}
 }

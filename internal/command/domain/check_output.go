@@ -263,7 +263,7 @@ func writeFinding(page *cli.Page, f discovery.Finding) {
 		lead = "note:"
 	}
 	width := len(lead)
-	for line := range strings.SplitSeq(strings.TrimSpace(f.Fix), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSpace(page.Suggested(f.Fix)), "\n") {
 		if line != "" {
 			page.Text(fmt.Sprintf("        %-*s %s", width, lead, cli.Printable(line)))
 		}

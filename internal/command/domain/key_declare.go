@@ -97,14 +97,8 @@ func saveDeclaration(cmd *cobra.Command, path string, d protocol.Declaration, ne
 	if d.Kind() == protocol.KindKeyRevocation {
 		cli.Note(cmd, "Also link a spare key with `mir key rotate`, because a revoked or lost key cannot sign a link.")
 	}
-	cli.Note(cmd, "To submit it, run: mir key submit %s%s", cli.ShellQuote(path),
-		cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile))
+	cli.Note(cmd, "To submit it, run: mir key submit %s", cli.ShellQuote(path))
 	return nil
-}
-
-// sameTarget returns the flags that send a suggested declaration to the same node and network.
-func sameTarget(cmd *cobra.Command) string {
-	return cli.SameFlags(cmd, cli.FlagNode, cli.FlagCAFile, flagNetwork)
 }
 
 // submitDeclaration reviews a declaration, sends it, and says what it has achieved. key may be nil.

@@ -90,8 +90,8 @@ func askForDate(cmd *cobra.Command, domain, fingerprint string) error {
 		since = disown.SuggestedDate(k.Use.Since).Format(time.RFC3339)
 	}
 	return cli.WithHint(missing, fmt.Sprintf("If the key was stolen, give the time of the theft. If it was never "+
-		"yours, run: mir key compromised %s --stolen %s --since %s --key %s%s", domain, fingerprint, since,
-		cli.ShellQuote(k.signerFile()), sameTarget(cmd)))
+		"yours, run: %s %s --stolen %s --since %s --key %s", cli.Suggested(cmd, "mir key compromised", flagNetwork),
+		domain, fingerprint, since, cli.ShellQuote(k.signerFile())))
 }
 
 // askForSigner returns the error for a report without --key in a folder that lacks the default key. It
@@ -171,11 +171,11 @@ func (k *reportedKey) noteUse() {
 
 // noteReport says what a notice that was just logged has achieved.
 func noteReport(cmd *cobra.Command, notice *protocol.KeyCompromise) {
-	checkLater := fmt.Sprintf("To check the report later, run: mir domain check %s%s", notice.Domain,
-		cli.SameFlags(cmd, cli.FlagCAFile))
-	if node := cli.Setting(cmd, cli.FlagNode, cli.EnvNode); node != "" {
+	checkLater := "To check the report later, run: mir domain check " + notice.Domain
+	if node := cli.Setting(cmd, cli.FlagNode, cli.EnvNode); node != "" { // that command does not read the variable
 		checkLater += " --node " + cli.ShellQuote(node)
 	}
+	checkLater = cli.Suggested(cmd, checkLater)
 	k, err := askAboutKey(cmd, notice.Domain, notice.Compromised)
 	if err != nil {
 		cli.Note(cmd, "The node did not say whether the report counts. %s", checkLater)

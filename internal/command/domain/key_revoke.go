@@ -51,8 +51,8 @@ func warnOfCancelled(cmd *cobra.Command, report *client.KeyReport, r *protocol.K
 			effect)
 		cli.Note(cmd, "If the notice is right, repeat it with a published key that continues the reported key, or "+
 			"that vouches for it if it has signed no claims:")
-		cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE%s", r.Domain,
-			cli.ShellQuote(stolen), date, sameTarget(cmd))
+		cli.Note(cmd, "  %s %s --stolen %s --since %s --key FILE", cli.Suggested(cmd, "mir key compromised", flagNetwork),
+			r.Domain, cli.ShellQuote(stolen), date)
 	}
 	for _, f := range report.KeyFacts {
 		for _, theft := range disown.Thefts(f) {

@@ -47,8 +47,8 @@ func runKeyRotate(cmd *cobra.Command, name string) error {
 // rotate creates a key in the file out, and links it to the previous key, which --key names.
 func rotate(cmd *cobra.Command, domain string, previous crypto.Signer, out string) error {
 	old := cli.Flag(cmd, "key")
-	link := fmt.Sprintf("mir key link %s --previous %s --key %s%s", domain, cli.ShellQuote(old), cli.ShellQuote(out),
-		sameTarget(cmd)+cli.SameFlags(cmd, flagSave))
+	link := fmt.Sprintf("%s %s --previous %s --key %s", cli.Suggested(cmd, "mir key link", flagNetwork, flagSave), domain,
+		cli.ShellQuote(old), cli.ShellQuote(out))
 	// A link is permanent, so only the user can say that an existing file holds the right key.
 	if cli.Exists(out) {
 		return cli.WithHint(out+" exists, and a key is never overwritten",

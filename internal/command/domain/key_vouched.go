@@ -58,8 +58,7 @@ func (k *reportedKey) vouchedUntil(signer string) (until time.Time) {
 
 // vouchCommand returns the command that vouches for the reported key's past.
 func (k *reportedKey) vouchCommand(until time.Time) string {
-	return "mir issuer key vouch " + k.fingerprint + " --until " + until.UTC().Format(time.RFC3339) +
-		cli.SameFlags(k.cmd, "key", cli.FlagNode, cli.FlagCAFile)
+	return cli.Suggested(k.cmd, "mir issuer key vouch "+k.fingerprint+" --until "+until.UTC().Format(time.RFC3339), "key")
 }
 
 // issuersOf returns the issuers of the earliest and the latest assertion among some records, as far as

@@ -103,7 +103,7 @@ func (r *monitorResult) addErasures(page *cli.Page) {
 	}
 	if shown {
 		page.Text("  If you asked for this, give a later time with --erasures-since. If not, link a new key with\n" +
-			"  `mir key rotate`, and run `mir key revoke` for the old one at once. That cancels\n" +
+			page.Suggested("  `mir key rotate`, and run `mir key revoke` for the old one at once. That cancels\n") +
 			"  the request at every node that has not applied it yet.")
 	}
 }

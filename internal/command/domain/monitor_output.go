@@ -192,7 +192,7 @@ func (r *monitorResult) page(out io.Writer) *cli.Page {
 		page.Text("  If the key is yours, name it with --expect or --fingerprint. If not, somebody was able to " +
 			"publish in your\n" +
 			"  name. Check who can change your DNS zone and your web server, and remove the key. Then see what it\n" +
-			"  signed, and report it: mir key compromised " + r.Domain + " --stolen FINGERPRINT")
+			page.Suggested("  signed, and report it: mir key compromised "+r.Domain+" --stolen FINGERPRINT"))
 	}
 	return page
 }

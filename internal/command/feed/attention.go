@@ -53,7 +53,7 @@ func printAttention(cmd *cobra.Command) func(*client.Attention) error {
 		rows := make([][]string, len(attention.Items))
 		for i := range attention.Items {
 			item := &attention.Items[i]
-			rows[i] = []string{item.Kind, cli.FormatTime(item.Since), describeItem(item), cli.OrDash(item.ID)}
+			rows[i] = []string{item.Kind, cli.FormatTime(item.Since), describeItem(cmd, item), cli.OrDash(item.ID)}
 		}
 		if attention.More {
 			cli.Note(cmd, "There are more items. They will appear as you deal with these.")
@@ -62,7 +62,8 @@ func printAttention(cmd *cobra.Command) func(*client.Attention) error {
 	}
 }
 
-func describeItem(item *client.AttentionItem) string {
+func describeItem(cmd *cobra.Command, item *client.AttentionItem) string {
+	suggested := func(command string) string { return "`" + cli.Suggested(cmd, command) + "`" }
 	switch item.Kind {
 	case client.AttentionConflict:
 		who, files := cmp.Or(item.Domain, item.Issuer+" (no verified domain)"), fmt.Sprint(item.Files)
@@ -78,17 +79,17 @@ func describeItem(item *client.AttentionItem) string {
 		if item.MoreFiles {
 			count = "more than " + count
 		}
-		return fmt.Sprintf("readers do not see %s on %s: run `mir assertion sign-again`", item.Domain, count)
+		return fmt.Sprintf("readers do not see %s on %s: run %s", item.Domain, count, suggested("mir assertion sign-again"))
 	case client.AttentionUnknownKey:
-		return ifNotOurs(item.Domain, item.Fingerprint)
+		return cli.Suggested(cmd, ifNotOurs(item.Domain, item.Fingerprint))
 	case client.AttentionPublishedKey:
 		return item.Fingerprint + " is revoked, but can sign claims until " + item.Domain + " stops publishing it"
 	case client.AttentionFormerKey:
-		return item.Fingerprint + " belongs to a former member: run `mir issuer key revoke`"
+		return item.Fingerprint + " belongs to a former member: run " + suggested("mir issuer key revoke")
 	case client.AttentionKeyLimit:
-		return "the issuer is running out of keys: move to a new issuer at this node with `mir issuer migrate`"
+		return "the issuer is running out of keys: move to a new issuer at this node with " + suggested("mir issuer migrate")
 	case client.AttentionLostEvents:
-		return "the node was restored: send your private events again, then run `mir watch dismiss lost-events`"
+		return "the node was restored: send your private events again, then run " + suggested("mir watch dismiss lost-events")
 	case client.AttentionWebhook:
 		return item.Webhook + ": " + item.Error
 	}

@@ -59,6 +59,7 @@ func NewWatchCommand() *cobra.Command {
 		return atHome(cmd, args)
 	}
 	cmd.Flags().String(issuer.FlagIssuer, "", "follow the signing keys and revocations of the issuer with this ID, at any node")
+	cli.MarkOtherMeaning(cmd, issuer.FlagIssuer)
 	addFilterFlags(cmd, &q)
 	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
 		"start after the event with this ID; 0 starts with the oldest event that is kept")
@@ -183,7 +184,7 @@ func printKeys(cmd *cobra.Command) func(*client.WatchedKeys) error {
 				state = "reported"
 			} else if !k.Known {
 				state = "UNKNOWN"
-				cli.Note(cmd, "The key %.8s is unknown. %s", k.Fingerprint, ifNotOurs(k.Domain, k.Fingerprint))
+				cli.Note(cmd, "The key %.8s is unknown. %s", k.Fingerprint, cli.Suggested(cmd, ifNotOurs(k.Domain, k.Fingerprint)))
 			}
 			if k.Signed {
 				state += ", has signed"

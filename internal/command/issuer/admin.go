@@ -116,6 +116,7 @@ func newAdminNewCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&name, "name", "", "the organisation's name, instead of NAME")
 	cmd.Flags().StringVar(&out, cli.FlagAPIKeyFile, "", outUsage)
+	cli.MarkOtherMeaning(cmd, cli.FlagAPIKeyFile)
 	cli.AddOperatorFlag(cmd)
 	return cmd
 }

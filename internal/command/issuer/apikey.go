@@ -219,15 +219,16 @@ func newAPIKeyRotateCommand() *cobra.Command {
 			if err := r.run(); err != nil || use {
 				return err
 			}
+			install := cli.Suggested(cmd, "mir issuer api-key use ") + fileOr(out)
 			if overlap > 0 {
 				next := "Before then, install the new one wherever the old one is used."
 				if isOwnKey(home, issuer, args[0]) {
-					next = "Before then, install the new one: mir issuer api-key use " + fileOr(out)
+					next = "Before then, install the new one: " + install
 				}
 				cli.Note(cmd, "The old one stays valid %s. %s", r.remaining(), next)
 				return nil
 			}
-			warnOfOwnKey(cmd, home, issuer, "Install the new one: mir issuer api-key use "+fileOr(out))
+			warnOfOwnKey(cmd, home, issuer, "Install the new one: "+install)
 			return nil
 		},
 	}
@@ -296,7 +297,7 @@ func checkNotLast(cmd *cobra.Command, home *cli.Client, issuer, id string) error
 		return nil
 	}
 	return cli.WithHint(id+" is the last API key that can manage the issuer",
-		"Create another one first: mir issuer api-key new --label TEXT --out FILE"+sameFlags(cmd)+". With --"+flagYes+
+		"Create another one first: mir issuer api-key new --label TEXT --out FILE. With --"+flagYes+
 			" it is revoked, and only the operator of the node can create another: mir admin issuer api-key new.")
 }
 

@@ -198,7 +198,7 @@ func (r *replacement) remaining() string {
 func (r *replacement) path(id string) string { return r.keys + "/" + url.PathEscape(id) }
 
 func (r *replacement) revokeCommand() string {
-	return "mir issuer api-key revoke " + r.oldID + sameFlags(r.cmd)
+	return cli.Suggested(r.cmd, "mir issuer api-key revoke "+r.oldID)
 }
 
 // findAPIKey returns the key with an ID, or nil if the list lacks it.

@@ -81,7 +81,7 @@ func noteRefusedSignature(cmd *cobra.Command, fault *cli.Fault) {
 		cli.Note(cmd, "     reason: %s", fault.Reason)
 	}
 	if fault.Hint != "" {
-		cli.Note(cmd, "     %s", fault.Hint)
+		cli.Note(cmd, "     %s", cli.Suggested(cmd, fault.Hint))
 	}
 }
 

@@ -141,7 +141,7 @@ func (v *domainVerification) start(last bool) (*client.DomainTask, error) {
 		v.offerAnchor()
 	}
 	if last {
-		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s%s", v.domain, v.fromFlag(), sameFlags(v.cmd))
+		cli.Note(v.cmd, "Then: mir issuer verify-domain %s --check%s", v.domain, v.fromFlag())
 	}
 	return task, err
 }
@@ -166,7 +166,7 @@ func (v *domainVerification) look() (found *client.DomainCheck, raw []byte, err 
 	}
 	return &client.DomainCheck{
 		Domain: v.domain, Detail: "the node is checking the token of " + found.Domain,
-		Hint: "Start with this domain: mir issuer verify-domain " + v.domain + sameFlags(v.cmd),
+		Hint: cli.Suggested(v.cmd, "Start with this domain: mir issuer verify-domain "+v.domain),
 	}, raw, nil
 }
 
@@ -185,7 +185,7 @@ func (v *domainVerification) check(deadline time.Time) error {
 		case !found.Verified && left > 0:
 			cli.Note(v.cmd, "not yet: %s", found.Detail)
 			if pause == cli.FirstPoll && found.Hint != "" { // the hint says how long to wait
-				cli.Note(v.cmd, "  %s", found.Hint)
+				cli.Note(v.cmd, "  %s", cli.Suggested(v.cmd, found.Hint))
 			}
 		case !cli.WantsJSON(v.cmd):
 			if found.Verified && v.replaced != "" {

@@ -75,8 +75,8 @@ func (v *domainVerification) offerChange() {
 		}
 		if former, err := protocol.ParseDomain(then.Domain); err == nil && former != v.domain {
 			cli.Note(v.cmd, "Your assertions from %[1]s are not found under %[2]s yet. To bring them and your age "+
-				"along, publish your key in both domains, and run: mir issuer verify-domain %[2]s --check --from %[1]s%[3]s",
-				former, v.domain, sameFlags(v.cmd))
+				"along, publish your key in both domains, and run: mir issuer verify-domain %[2]s --check --from %[1]s",
+				former, v.domain)
 			return
 		}
 	}

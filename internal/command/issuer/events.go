@@ -63,7 +63,7 @@ func noteVisibility(cmd *cobra.Command, answer *client.EventKeys) {
 	switch {
 	case answer.Warning != "":
 		cli.Note(cmd, "warning: %s.", cli.Printable(answer.Warning))
-		cli.Note(cmd, "To keep them private, run: mir issuer events start%s --private", sameFlags(cmd))
+		cli.Note(cmd, "To keep them private, run: mir issuer events start --private")
 		cli.Note(cmd, "To keep them public without this warning, use --public instead.")
 	case answer.Visibility == client.EventsPrivate:
 		cli.Note(cmd, "New events are private. No other node has a copy, so keep your own exports.")
@@ -120,9 +120,7 @@ func printEventKeys(cmd *cobra.Command, answer *client.EventKeys) error {
 		}
 	}
 	noteVisibility(cmd, answer)
-	const start = "mir issuer events start"
-	next := strings.ReplaceAll(cli.InCommands(answer.Next), start, start+sameFlags(cmd))
-	cli.Note(cmd, "Next: %s", cli.Printable(next))
+	cli.Note(cmd, "Next: %s", cli.Suggested(cmd, cli.InCommands(answer.Next)))
 	return nil
 }
 

@@ -74,15 +74,10 @@ func AddHomeFlags(cmd *cobra.Command) {
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagNode, "",
 		"URL or domain of the issuer's home node (default: the identity's URL, or else env "+cli.EnvNode+")")
+	cli.MarkHome(cmd)
 	cmd.Flags().String(cli.FlagAPIKeyFile, "", APIKeyUsage)
 	cli.AddRetryFlag(cmd)
 	cli.AddCAFlag(cmd)
-}
-
-// sameFlags returns the flags that make another command act for the same issuer in the same way: "" if
-// the defaults do.
-func sameFlags(cmd *cobra.Command) string {
-	return cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagAPIKeyFile, cli.FlagCAFile)
 }
 
 // AddSigningFlags adds the flags of the signing key.
@@ -190,7 +185,7 @@ func (id *Identity) Key(cmd *cobra.Command) (keyfile.SigningKey, error) {
 	if _, err := os.Stat(path); path != "" && !secret.Fixed(path) && errors.Is(err, fs.ErrNotExist) {
 		return keyfile.SigningKey{}, cli.WithHint("there is no key at "+path,
 			"Put your copy back, or name its file with --"+keyfile.FlagIssuerKey+". If the key is lost, create "+
-				"another one: mir issuer key new"+sameFlags(cmd))
+				"another one: mir issuer key new")
 	}
 	return keyfile.ReadSigningKey(cmd, cmp.Or(path, keyfile.DefaultIssuerFile))
 }

@@ -61,8 +61,8 @@ func newNewCommand() *cobra.Command {
 func runNew(cmd *cobra.Command, making *keyFlags) (err error) {
 	path := cli.Setting(cmd, FlagIdentity, cli.EnvIdentity)
 	if cli.Exists(path) {
-		return cli.WithHint(path+" already names an issuer", "To add a key to it, run mir issuer key new. To set up "+
-			"another issuer, name another file with --"+FlagIdentity+".")
+		return cli.WithHint(path+" already names an issuer", "To set up another issuer, name another file "+
+			"with --"+FlagIdentity+". To add a key to that one, see `mir issuer key new --help`.")
 	}
 	if err := keyfile.MakeFolder(filepath.Dir(path)); err != nil {
 		return err

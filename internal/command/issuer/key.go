@@ -64,7 +64,7 @@ func newKeyNewCommand() *cobra.Command {
 				registered.Fingerprint)
 			if use && before != id.keyPath() {
 				cli.Note(cmd, "%s signs with it from now on. The previous key, %s, %s", id.path, before,
-					previousState(home, id.IssuerID, previous))
+					previousState(cmd, home, id.IssuerID, previous))
 			}
 			return err
 		},
@@ -78,14 +78,14 @@ func newKeyNewCommand() *cobra.Command {
 }
 
 // previousState says whether the key that signed before is still valid, and how to end it.
-func previousState(home *cli.Client, issuer, fingerprint string) string {
+func previousState(cmd *cobra.Command, home *cli.Client, issuer, fingerprint string) string {
 	record, _, err := cli.Get[client.IssuerRecord](home, "/issuers/"+issuer)
 	if err == nil && slices.ContainsFunc(record.Keys, func(k client.IssuerKey) bool {
 		return k.Fingerprint == fingerprint && !k.RevokedAt.IsZero()
 	}) {
 		return "is revoked."
 	}
-	return "stays valid until you revoke it: mir issuer key revoke " + cmp.Or(fingerprint, "FINGERPRINT")
+	return cli.Suggested(cmd, "stays valid until you revoke it: mir issuer key revoke ") + cmp.Or(fingerprint, "FINGERPRINT")
 }
 
 // nextKeyName returns the first free file name for another key. The present key keeps its name even

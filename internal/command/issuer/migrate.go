@@ -49,6 +49,7 @@ func newMigrateCommand() *cobra.Command {
 	cli.AddDiscoveryFlags(cmd)
 	cmd.Flags().Lookup(cli.FlagNode).Usage = "URL of the new home node"
 	cmd.Flags().Lookup(cli.FlagAPIKeyFile).Usage = "file with the API key of the issuer at the new home"
+	cli.MarkOtherMeaning(cmd, cli.FlagNode, cli.FlagAPIKeyFile)
 	cmd.Flags().StringVar(&m.move.To, "to", "", "ID of the issuer that the new home has created for you")
 	cmd.Flags().StringVar(&m.move.Domain, "domain", "", "your domain (default: the one in the issuer's record)")
 	cmd.Flags().Uint64Var(&m.move.LogSize, "log-size", 0,

@@ -23,6 +23,7 @@ func newMoveCommand() *cobra.Command {
 	}
 	AddIdentityFlag(cmd)
 	cmd.Flags().String(cli.FlagNode, "", "the new URL of the issuer's home node, or its domain")
+	cli.MarkOtherMeaning(cmd, cli.FlagNode)
 	cli.AddRetryFlag(cmd)
 	cli.RequireFlags(cmd, cli.FlagNode)
 	cli.AddCAFlag(cmd)

@@ -99,8 +99,8 @@ func newKeyApproveCommand() *cobra.Command {
 		}
 		return cli.Show(home, http.MethodPost, request+"/approve", nil, func(key *client.TeamKey) error {
 			if key.Anchor == client.AnchorHome {
-				cli.Note(cmd, "The key is not anchored yet. If an anchored key signs here, run: %s",
-					"mir issuer key endorse "+key.Fingerprint)
+				cli.Note(cmd, "The key is not anchored yet. If an anchored key signs here, run: mir issuer key endorse %s",
+					key.Fingerprint)
 			}
 			if record := key.Record; record != nil {
 				cli.Note(cmd, "Or add this DNS record: %s. 300 IN TXT %q", record.Name, record.Value)

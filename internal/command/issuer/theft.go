@@ -47,14 +47,13 @@ func declareTheft(cmd *cobra.Command, id *Identity, node *cli.Client, key string
 	cli.Note(cmd, "Your domain has not declared the theft yet, because %s.", firstLine(err))
 	cli.Note(cmd, "If the key was yours, finish with another key that your domain publishes:")
 	noteVouchCommand(cmd, key, date)
-	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s%s", cli.ShellQuote(domain),
-		key, date, cli.ShellQuote(node.Base.String()), cli.SameFlags(cmd, cli.FlagCAFile))
+	cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key FILE --node %s", cli.ShellQuote(domain),
+		key, date, cli.ShellQuote(node.Base.String()))
 	return nil
 }
 
 func noteVouchCommand(cmd *cobra.Command, key, until string) {
-	cli.Note(cmd, "  mir issuer key vouch %s --until %s%s", key, until,
-		cli.SameFlags(cmd, FlagIssuer, FlagIdentity, cli.FlagNode, cli.FlagCAFile))
+	cli.Note(cmd, "  mir issuer key vouch %s --until %s", key, until)
 }
 
 // sendNotice signs a compromise notice with the identity's key. The node refuses the notice unless the

@@ -70,7 +70,7 @@ func orderEach(cmd *cobra.Command, items []string, send func(operator *cli.Clien
 		}
 		refusal := *cli.FaultOf(err)
 		refusal.Message = item + ": " + refusal.Message
-		cli.PrintError(cmd.ErrOrStderr(), &refusal, cli.WantsJSON(cmd))
+		cli.PrintError(cmd, &refusal)
 		result = cli.Rejected(nil)
 	}
 	return result

@@ -79,6 +79,7 @@ func NewCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&stopWithStdin, "stop-with-stdin", false, "stop when standard input ends, for programs "+
 		"that start nodes")
 	addSettingFlags(cmd.Flags(), given)
+	cli.MarkOtherMeaning(cmd, cli.FlagCAFile)
 	return cmd
 }
 

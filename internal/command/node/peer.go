@@ -103,7 +103,7 @@ func runPeerAdd(cmd *cobra.Command, args []string) error {
 		result += "Its node was found at " + cli.Printable(peer.URL) + ". Its operator has to add " +
 			cmp.Or(c.config.Domain, "your domain") + " too."
 	case problems.WhyUnfound(&peer) == "":
-		result += "Its node has not answered yet, so check it with: mir status"
+		result += cli.Suggested(cmd, "Its node has not answered yet, so check it with: mir status")
 	default:
 		result = c.domain + " was added" + listed + ", but this node cannot follow it yet."
 		cli.Note(cmd, "warning: no usable node was found for %s: %s", c.domain, problems.WhyUnfound(&peer))

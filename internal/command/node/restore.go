@@ -38,6 +38,7 @@ func NewRestoreCommand() *cobra.Command {
 		RunE: runRestore,
 	}
 	cmd.Flags().String("identity", "", "the age key file, for an encrypted backup (default: the node's recovery file)")
+	cli.MarkOtherMeaning(cmd, "identity")
 	cmd.Flags().String("recovery", "",
 		"on a new machine: the recovery file; the settings and keys are then restored too")
 	cmd.Flags().Bool("dry-run", false, "only check the backup, in a temporary folder; the node can keep running")

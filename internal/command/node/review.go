@@ -63,7 +63,7 @@ func noteReview(cmd *cobra.Command, folder restore.Folder, fresh bool) error {
 			"are complete only up to %s. You must review these:", file, problems.InUTC(review.Until))
 	}
 	for _, line := range problems.Review(review.Incomplete) {
-		cli.Note(cmd, "%s", line)
+		cli.Note(cmd, "%s", cli.Suggested(cmd, line))
 	}
 	return nil
 }

@@ -93,9 +93,11 @@ func runSetup(cmd *cobra.Command, server *setupAnswers) error {
 	if err != nil {
 		return err
 	}
-	if err := cmd.Flags().Set("config", file); err != nil {
+	settings := cmd.Flags().Lookup("config")
+	if err := settings.Value.Set(file); err != nil {
 		return err
 	}
+	settings.Changed = settings.Changed || file != cli.ServerConfig // suggested commands need to name only other files
 	config, err := loadConfig(cmd)
 	wantsAccounts := server.accounts && (fresh || cmd.Flags().Changed("accounts"))
 	if err == nil && wantsAccounts && config.Accounts.URL == "" {

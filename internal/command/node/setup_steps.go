@@ -186,7 +186,7 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (m
 		}
 		missing = true
 		page.Text(fmt.Sprintf("%d. %s %s", i+1, page.Yellow("not yet:"), s.What))
-		for line := range strings.SplitSeq(strings.TrimSpace(s.How), "\n") {
+		for line := range strings.SplitSeq(strings.TrimSpace(page.Suggested(s.How)), "\n") {
 			page.Text("     " + cli.Printable(line))
 		}
 	}
@@ -195,8 +195,8 @@ func printSteps(cmd *cobra.Command, file string, c *node.Config, newKey bool) (m
 		page.Text("\nThen run this command again.")
 	} else {
 		publication = awaitPublication(cmd)
-		page.Text("\n" + setupVerdict(publication))
-		page.Text(adviceOnAccounts(c))
+		page.Text("\n" + page.Suggested(setupVerdict(publication)))
+		page.Text(page.Suggested(adviceOnAccounts(c)))
 	}
 	for _, warning := range c.Warnings() {
 		cli.Note(cmd, "warning: %s", warning)

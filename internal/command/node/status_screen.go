@@ -48,7 +48,7 @@ func (s *screen) print(verbose bool) error {
 		footer = strings.TrimSpace("Nothing needs attention. " + footer)
 	}
 	if footer != "" {
-		s.Text("\n" + footer)
+		s.Text("\n" + s.Suggested(footer))
 	}
 	return s.Print()
 }
@@ -105,7 +105,7 @@ func (s *screen) notes(verbose bool) (footer string) {
 	if verbose {
 		for _, note := range notes {
 			s.Add("note", note.Text)
-			s.Add("", note.Advice)
+			s.Add("", s.Suggested(note.Advice))
 		}
 		return ""
 	}
@@ -131,7 +131,7 @@ func (s *screen) list(heading string, list []client.Problem) {
 	}
 	for _, problem := range list {
 		s.Text(cli.Printable("  - " + problem.Message + " [" + problem.Name + "]"))
-		for line := range strings.SplitSeq(problem.Remedy, "\n") {
+		for line := range strings.SplitSeq(s.Suggested(problem.Remedy), "\n") {
 			s.Text("    " + cli.Printable(line))
 		}
 	}

@@ -96,7 +96,7 @@ func runAcceptLoss(cmd *cobra.Command, _ []string) error {
 
 func noteDamage(cmd *cobra.Command, lines []string) {
 	for _, line := range lines {
-		cli.Note(cmd, "warning: %s", line)
+		cli.Note(cmd, "warning: %s", cli.Suggested(cmd, line))
 	}
 }
 
@@ -136,7 +136,7 @@ func runCompact(cmd *cobra.Command, _ []string) error {
 func noteRemainingDamage(cmd *cobra.Command, dir string, want backup.Expect) {
 	view, err := backup.Source{Dir: dir}.View(cmd.Context(), want)
 	if err != nil {
-		cli.Note(cmd, "warning: %v", err)
+		noteDamage(cmd, []string{err.Error()})
 		return
 	}
 	view.Close()

@@ -52,16 +52,16 @@ func (k Key) NoteClaims(cmd *cobra.Command, node *cli.Client) {
 	if !complete {
 		cli.Note(cmd, "Not all of the domain's claims were searched, so a thief's claims may count without being named.")
 	}
-	target := " --node " + cli.ShellQuote(node.Base.String()) + cli.SameFlags(cmd, cli.FlagCAFile)
+	target := cli.ShellQuote(node.Base.String())
 	domain := cli.ShellQuote(k.Domain)
 	if !complete || len(claims) > maxNamed {
-		cli.Note(cmd, "To list the domain's claims, run: mir claim list --domain %s%s", domain, target)
+		cli.Note(cmd, "To list the domain's claims, run: mir claim list --domain %s --node %s", domain, target)
 	}
 	cli.Note(cmd, "To flag claims, sign the notice with a published key that continues the stolen key, or is older.")
 	if facts.RevokedAt.IsZero() {
 		cli.Note(cmd, "If you still have the stolen key, run:")
-		cli.Note(cmd, "  mir key link %s --previous STOLEN-KEY-FILE --key NEW-KEY-FILE%s", domain, target)
-		cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key NEW-KEY-FILE%s", domain, k.Fingerprint,
+		cli.Note(cmd, "  mir key link %s --previous STOLEN-KEY-FILE --key NEW-KEY-FILE --node %s", domain, target)
+		cli.Note(cmd, "  mir key compromised %s --stolen %s --since %s --key NEW-KEY-FILE --node %s", domain, k.Fingerprint,
 			k.Since.UTC().Format(time.RFC3339), target)
 	}
 }

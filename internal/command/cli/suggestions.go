@@ -1,0 +1,189 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirnode/internal/base/lazyregexp"
+	"mirnode/internal/base/secret"
+)
+
+// This file makes a suggested command act on the same node, settings and issuer as the command that prints it.
+// Note and Print do that for their formats, and PrintError for an error. Any other text of ours that suggests
+// a command has to go through one of the three forms of Suggested.
+
+// repeatedFlags say on which node, settings and issuer a command acts.
+var repeatedFlags = []string{
+	"config", flagOperator, "identity", "issuer", FlagAPIKeyFile, FlagNode, FlagOwnMirror, FlagCAFile,
+}
+
+// The annotations of flags.
+const (
+	otherMeaning = "other-meaning"
+	takesList    = "takes-list" // a --node that can name several
+	needsHome    = "needs-home" // a --node that must be the issuer's home
+)
+
+// MarkOtherMeaning keeps suggestions from repeating flags that mean something else for this command than for
+// the others, as the --node of `mir issuer migrate` does.
+func MarkOtherMeaning(cmd *cobra.Command, names ...string) {
+	for _, name := range names {
+		annotate(cmd, name, otherMeaning)
+	}
+}
+
+// MarkHome says that a command's --node must be the issuer's home. A suggestion of that command does not get
+// the --node of one that works at any node.
+func MarkHome(cmd *cobra.Command) { annotate(cmd, FlagNode, needsHome) }
+
+func annotate(cmd *cobra.Command, flag, annotation string) {
+	if err := cmd.Flags().SetAnnotation(flag, annotation, []string{"true"}); err != nil {
+		panic(err) // the command has no such flag
+	}
+}
+
+// quotation matches the ways in which our messages quote other people's text and the names of files.
+const quotation = `"(?:[^"\\\n]|\\.)*"|“[^”\n]*”|(?:^|\s)'[^'\n]*'`
+
+var (
+	suggestionOrQuotation = lazyregexp.New(quotation + `|\bmir(?: [a-z][a-z-]*)+`)
+	codeOrQuotation       = lazyregexp.New(quotation + "|`mir [^`]*`")
+	password              = lazyregexp.New(`(?:^|//|,)[^/,]*:[^/,]*@`)
+	suggestionEnd         = lazyregexp.New("[`\n)]|[.,;] | mir ")
+)
+
+// Suggested adds flags to each command in one of our own texts. These are the flags that the user has given
+// to say on which node, settings and issuer cmd acts, and any that are named in more. A command gets those
+// that it takes with the same meaning, and does not name itself. Quotations stay as they are.
+func Suggested(cmd *cobra.Command, text string, more ...string) string {
+	return withFlags(cmd, text, givenFlags(cmd, more))
+}
+
+// Suggested is like the function of that name. It also names the client's node if a link or the identity
+// has chosen it, because the suggested command would ask another.
+func (c *Client) Suggested(text string) string {
+	given := givenFlags(c.cmd, nil)
+	byIdentity := c.From != "" && Getenv(c.cmd, EnvNode) != c.Base.String()
+	if c.Linked || byIdentity {
+		given = slices.DeleteFunc(given, func(flag givenFlag) bool { return flag.name == FlagNode })
+		given = append(given, givenFlag{FlagNode, c.Base.String()})
+	}
+	return withFlags(c.cmd, text, given)
+}
+
+// Suggested is like the function of that name, for the command whose standard output gets the page.
+func (page *Page) Suggested(text string) string {
+	if output, ok := page.out.(*checkedOutput); ok && output.cmd != nil {
+		return Suggested(output.cmd, text)
+	}
+	return text
+}
+
+type givenFlag struct{ name, value string }
+
+func givenFlags(cmd *cobra.Command, more []string) (given []givenFlag) {
+	for _, name := range slices.Concat(repeatedFlags, more) {
+		flag := cmd.Flags().Lookup(name)
+		if flag == nil || !flag.Changed || flag.Annotations[otherMeaning] != nil {
+			continue
+		}
+		value := flag.Value.String()
+		if list, isList := flag.Value.(pflag.SliceValue); isList {
+			value = strings.Join(list.GetSlice(), ",")
+		}
+		hasSecret := secret.Blank(value) != value || password.MatchString(value)
+		if value != "" && !hasSecret { // commands refuse the other values, but may still print a hint
+			given = append(given, givenFlag{name, value})
+		}
+	}
+	return given
+}
+
+func withFlags(cmd *cobra.Command, text string, given []givenFlag) string {
+	if len(given) == 0 || !strings.Contains(text, "mir ") {
+		return text
+	}
+	var result strings.Builder
+	done := 0
+	for _, match := range suggestionOrQuotation.FindAllStringIndex(text, -1) {
+		target, path := commandIn(cmd.Root(), text[match[0]:match[1]])
+		if target == nil {
+			continue
+		}
+		end := match[0] + len(path)
+		result.WriteString(text[done:end] + flagsFor(cmd, target, text[end:], given))
+		done = end
+	}
+	return result.String() + text[done:]
+}
+
+// commandIn returns the command with which some words begin, and the words that name it. It returns nil
+// if they do not begin with "mir".
+func commandIn(root *cobra.Command, words string) (_ *cobra.Command, path string) {
+	rest, found := strings.CutPrefix(words, "mir ")
+	if !found {
+		return nil, ""
+	}
+	target, path := root, "mir"
+	for word := range strings.SplitSeq(rest, " ") {
+		i := slices.IndexFunc(target.Commands(), func(child *cobra.Command) bool { return child.Name() == word })
+		if i < 0 {
+			break
+		}
+		target = target.Commands()[i]
+		path += " " + word
+	}
+	return target, path
+}
+
+// flagsFor returns the flags that a suggested command lacks, each after a space. rest is the text after its name.
+func flagsFor(cmd, target *cobra.Command, rest string, given []givenFlag) (flags string) {
+	if end := suggestionEnd.FindStringIndex(rest); end != nil {
+		rest = rest[:end[0]]
+	}
+	named := strings.Fields(rest)
+	if slices.Contains(named, "--help") {
+		return ""
+	}
+	for _, one := range given {
+		flag := target.Flags().Lookup(one.name)
+		if flag == nil || flag.Annotations[otherMeaning] != nil || slices.Contains(named, "--"+one.name) {
+			continue
+		}
+		if flag.Annotations[needsHome] != nil && cmd.Flags().Lookup(FlagAPIKeyFile) == nil {
+			continue
+		}
+		if one.name == FlagNode && flag.Annotations[takesList] == nil {
+			one.value, _, _ = strings.Cut(one.value, ",")
+		}
+		flags += " --" + one.name + " " + ShellQuote(one.value)
+	}
+	return flags
+}
+
+// suggestedFormat is Suggested for the format of a message, whose arguments may be other people's text.
+func suggestedFormat(cmd *cobra.Command, format string) string {
+	if !strings.Contains(format, "mir ") {
+		return format
+	}
+	given := givenFlags(cmd, nil)
+	for i := range given {
+		given[i].value = strings.ReplaceAll(given[i].value, "%", "%%")
+	}
+	return withFlags(cmd, format, given)
+}
+
+// suggestedInError is Suggested for the text of an error. A message often has the name of a file, so only the
+// commands in backticks count there. An erasure's reason is somebody else's text.
+func suggestedInError(cmd *cobra.Command, fault *Fault, text string) string {
+	if fault.Hint != "" {
+		text = strings.Replace(text, fault.Hint, Suggested(cmd, fault.Hint), 1)
+	}
+	if fault.Reason != "" {
+		return text
+	}
+	return codeOrQuotation.ReplaceAllStringFunc(text, func(code string) string { return Suggested(cmd, code) })
+}
