@@ -37,10 +37,12 @@ func recordsLink(v *View) string {
 // Step is something to do: the name of its texts, and where.
 type Step struct{ Name, Tab string }
 
-// Next returns the one thing to do now. What was begun comes before what is new.
+// Next returns the one thing to do now, or the zero Step if the issuer is at work and nothing is
+// wrong. What was begun comes before what is new.
 func (v *View) Next() Step {
 	list := &v.Checklist
 	hasKey := slices.ContainsFunc(v.Hosted.Record.Keys, func(k protocol.IssuerKey) bool { return k.RevokedAt.IsZero() })
+	isAtWork := len(v.Assertions) > 0 || len(v.Claims) > 0
 	switch {
 	case v.Issuer.Status == protocol.IssuerSuspended, v.Issuer.Status == protocol.IssuerRestricted:
 		return Step{string(v.Issuer.Status), "assertions"}
@@ -52,8 +54,10 @@ func (v *View) Next() Step {
 		return Step{"records", "sign"}
 	case v.Manages() && len(v.EventKeys) > 0 && !v.SignsEvents():
 		return Step{"record", "events"}
-	case v.SignsEvents() && (len(v.Claims) == 0 || !hasKey):
+	case v.SignsEvents() && !isAtWork:
 		return Step{"events", "events"}
+	case v.SignsEvents() && !hasKey: // a shop needs no key for files
+		return Step{}
 	case !hasKey || !v.Manages() && !v.ownsKeyIn(client.TeamKeyActive, client.TeamKeyWaiting):
 		return Step{"key", "sign"}
 	case v.Manages() && v.Caller.Domain == "":
@@ -64,6 +68,8 @@ func (v *View) Next() Step {
 		return Step{"endorse", "sign"}
 	case v.Manages() && list.Handover.State() == checklist.Now:
 		return Step{"handover", "keys"}
+	case isAtWork:
+		return Step{}
 	}
 	return Step{"sign", "sign"}
 }

@@ -60,6 +60,7 @@ var templates = language.Cached(func(l *language.Language) *template.Template {
 		"isWayOut": isWayOut, "formerKeys": formerKeys, "leftoversOf": leftoversOf,
 		"keysByPerson": keysByPerson, "showsRecord": showsRecord, "contains": slices.Contains[[]string],
 		"workingPasskeys": workingPasskeys, "keyLimitWarning": keyLimitWarning,
+		"signOf": signOf, "haveSeveralKeys": haveSeveralKeys,
 		"scriptWords": scriptWords, "refusalText": func(english string) refusalText { return translate(l, english) },
 	}).ParseFS(embedded, "html/*.html"))
 })
