@@ -66,7 +66,7 @@ func TestLanguages(t *testing.T) {
 	runScripts(t, "languages/*.test.mjs", cluster.Options{Nodes: 1, Flags: flags})
 }
 
-// The portal's journeys take nearly half of this package's time. They are split into three tests, so
+// The portal's journeys take nearly half of this package's time. They are split into four tests, so
 // that the package does not end with one long test that happened to start last.
 func TestPortal(t *testing.T) {
 	t.Parallel()
@@ -81,6 +81,11 @@ func TestPortalCodes(t *testing.T) {
 func TestPortalInTrouble(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "portal/trouble.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
+}
+
+func TestPortalSlips(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "portal/slips.test.mjs", cluster.Options{Nodes: 2, Accounts: true})
 }
 
 func TestIntrusion(t *testing.T) {

@@ -7,6 +7,7 @@ import { resumeWatching, watchOnNextPage } from "./publication.js";
 import { previewFor, sayingOf, tagsOf } from "./saying.js";
 import { neededBySuccessor, showNeeded, warnOnPageOf } from "./successor.js";
 import { supersede } from "./supersede.js";
+import { showUnsigned } from "./unsigned.js";
 
 const assertionId = element("#record").dataset.id ?? "";
 const path = `/assertions/${assertionId}`;
@@ -14,6 +15,15 @@ const hash = element("#record").dataset.hash ?? "";
 previewFor({ hash, replaces: assertionId });
 resumeWatching(element("#record"));
 showNeeded(assertionId, element("#record"));
+showKept();
+
+/** Shows the names and tags that a replacement would keep, unless the statement can no longer be replaced. */
+function showKept() {
+  if (!document.querySelector("#unsigned")) return;
+  const saved = (/** @type {string} */ name) => element(`[name=${name}]`, HTMLInputElement).defaultValue;
+  const names = { displayName: saved("displayName"), originalFilename: saved("originalFilename") };
+  showUnsigned([names], tagsOf(saved("tags")));
+}
 
 define({
   // Only what was changed is sent: a colleague may have changed the rest.
@@ -25,6 +35,7 @@ define({
     const changes = Object.fromEntries(changed.map(({ name }) => [name, members[name] ?? null]));
     if (changed.length > 0) await ask("PATCH", path, changes);
     for (const field of changed) field.defaultValue = field.value;
+    showKept();
     return text("do.saved");
   },
   async supersede(_, __, form) {

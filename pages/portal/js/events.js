@@ -48,12 +48,13 @@ function erasureLine({ node, state, erased, kept, dueAt }) {
 
 /** Has a user's claims erased, and shows which nodes have done so. @param {HTMLFormElement} asked */
 async function erase(asked) {
-  let status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId: new FormData(asked).get("erased") });
+  const userExternalId = new FormData(asked).get("erased");
+  let status = await ask("POST", `/issuers/${issuer}/events/erase`, { userExternalId });
   asked.reset();
   const erasedPrivate = status.erasedPrivate ?? 0;
   if (status.unlogged) {
     element("#erased").replaceChildren();
-    return text("do.erase.private", erasedPrivate);
+    return erasedPrivate > 0 ? text("do.erase.private", erasedPrivate) : text("do.erase.nothing", userExternalId);
   }
   for (let check = 0; check < ERASURE_CHECKS; check++) {
     // The request is logged, so a failed check must not look like a failed erasure.
@@ -65,9 +66,10 @@ async function erase(asked) {
     if (!nodes.some(({ state }) => state === "unknown" || state === "unsupported" && check < ERASURE_CHECKS / 2)) break;
     await new Promise((resolve) => setTimeout(resolve, 1000));
   }
-  if (erasedPrivate > 0) return `${text("do.erase.also", erasedPrivate)} ${text("do.erase.logged", status.erasureId)}`;
+  const logged = text("do.erase.logged", status.erasureId);
+  if (erasedPrivate > 0) return `${text("do.erase.also", erasedPrivate)} ${logged}`;
   const foundNothing = status.state === "applied" && status.erased + status.kept === 0;
-  return text(foundNothing ? "do.erase.nothing" : "do.erase.logged", status.erasureId);
+  return foundNothing ? `${text("do.erase.nothing", userExternalId)} ${logged}` : logged;
 }
 
 define({

@@ -1,19 +1,19 @@
-// "Match a file" finds the issuer's statements about files, fills in what each lacks, and replaces wrong codes.
+// "Match a file" finds the issuer's statements about files, offers what each lacks, and replaces wrong codes.
 import { element as make, reason } from "../../js/dom.js";
 import { nameOf, onFiles, progressOf } from "../../js/files.js";
-import { capture, metadataOf, ownAssertions } from "./artifact.js";
+import { offerAdditions } from "./additions.js";
+import { capture, ownAssertions } from "./artifact.js";
 import { lacking, recordsOf } from "./codes.js";
-import { ask, element, linkTo, pageOf, run, text } from "./common.js";
+import { element, linkTo, pageOf, run, text } from "./common.js";
 import { detailOf, reportTwins, viewOf } from "./detail.js";
 import { signer } from "./keyring.js";
-import { patiently } from "./many.js";
 import { settle } from "./pending.js";
 import { COPIES, complete, lackAny, mediaTypeOf, PUBLIC, publishedNames } from "./records.js";
 import { familyOf, isDetailed, open } from "./signing.js";
 import { wrongFamilies } from "./wrong.js";
 
 /** @typedef {import("./records.js").Statement} Statement */
-/** @typedef {{id: string, type: string, signed: Record<string, unknown>, metadata?: Record<string, unknown>}} Own */
+/** @typedef {import("./additions.js").Own} Own */
 
 /** A chosen file, with the issuer's statements about it that are in force. */
 class Matched {
@@ -23,6 +23,8 @@ class Matched {
   #miscoded = [];
   /** Says whether readers can find copies. */
   note = make("small", "");
+  /** Brings the list of what the file would add up to date. */
+  updateList = () => {};
 
   /**
    * @param {File} file @param {string} hash @param {import("../../js/codes.js").Codes} codes
@@ -57,6 +59,13 @@ class Matched {
 
   lacksContentCodes() {
     return lackAny(this.statements, COPIES, recordsOf(this.codes));
+  }
+
+  /** Describes what mend would publish. */
+  missingCodes() {
+    const lines = this.lacksContentCodes() ? [text("do.match.codes")] : [];
+    if (lackAny(this.#miscoded, PUBLIC, [{ name: "detail", value: "" }])) lines.push(text("do.match.detail"));
+    return lines;
   }
 
   /** Publishes the missing content codes. It replaces a wrong detail code too, but never adds one. */
@@ -98,10 +107,15 @@ class Matched {
     const button = make("button", "", text(`${key}.add`));
     const summary = make("summary", "", text(key));
     const offer = make("details", "", summary, make("p", "hint", text(`${key}.effect`)), button);
-    summary.addEventListener("click", () => button.before(viewOf(file)));
+    const alsoContentCodes = make("p", "hint", text("do.match.also"));
+    summary.addEventListener("click", () => {
+      alsoContentCodes.hidden = !this.lacksContentCodes();
+      button.before(alsoContentCodes, viewOf(file));
+    });
     const publish = async () => {
       const { records, done } = await detailOf(file);
       await this.mend(); // without content codes, nobody finds the detail codes
+      this.updateList();
       await complete(await signer(), statements, PUBLIC, records);
       place.querySelector("a")?.focus();
       offer.remove();
@@ -113,44 +127,24 @@ class Matched {
   }
 }
 
-/** Returns the request that fills in a statement's unsigned details, if any. @param {Own} own @param {File} file */
-function metadataMends({ id, metadata, signed }, file) {
-  const absent = Object.entries(metadataOf(file)).filter(([name]) => !metadata?.[name] && !signed[name]);
-  return absent.length > 0 ? [() => ask("PATCH", `/assertions/${id}`, Object.fromEntries(absent))] : [];
-}
-
-/** @param {HTMLElement} found @param {(() => Promise<unknown>)[]} mends */
-function offerMends(found, mends) {
-  const button = make("button", "", text("do.match.fill"));
-  const fill = async () => {
-    for (const mend of mends) await patiently(mend);
-    found.querySelector("a")?.focus();
-    button.remove();
-    return text("do.saved");
-  };
-  button.addEventListener("click", () => run(button, fill));
-  found.after(button);
-}
-
 /** @param {File} file @param {HTMLElement} found @param {HTMLProgressElement} progress */
 async function match(file, found, progress) {
   const { artifactHash, codes, code, isVideo, soundType } = await capture(file, progress);
   const own = await ownAssertions(artifactHash);
   const matched = new Matched(file, artifactHash, await codes, found); // the progress bar stays until then
+  const active = own.filter(({ revoked }) => !revoked);
+  if (active.length === 0) settle(artifactHash); // the statement of the reminder never arrived, or has ended
   if (own.length === 0) return found.append(make("small", "", text("do.match.none")));
   for (const { id, type, revoked, revocation } of own) {
     const state = revoked ? ` (${text(`portal.state.${revocation}`)})` : "";
     found.append(make("div", "", linkTo(pageOf(id), text(`portal.type.${type}`)), state));
   }
-  const active = own.filter(({ revoked }) => !revoked);
   await matched.read(active, mediaTypeOf({ soundType, isVideo, isPicture: Boolean(code) }));
-  /** @type {(() => Promise<unknown>)[]} */
-  const mends = active.flatMap((statement) => metadataMends(statement, file));
-  if (matched.lacksContentCodes()) mends.push(() => matched.mend());
   matched.note.textContent = matched.lacksContentCodes() ? text("do.code.missing") : lacking(matched.codes);
   found.append(matched.note);
+  const missingCodes = { lines: () => matched.missingCodes(), publish: () => matched.mend() };
+  matched.updateList = offerAdditions(found, file, active, missingCodes);
   await matched.offerDetail();
-  if (mends.length > 0) offerMends(found, mends);
 }
 
 let finished = 0;

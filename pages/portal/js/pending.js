@@ -1,14 +1,24 @@
-// The codes of recordings whose statements are already published. They can take minutes, so they follow in the
-// background. This browser remembers each such recording until its codes are out, and says so on later pages if
-// they never were.
+// The codes of files whose statements are already published. Those of a recording can take minutes, so they follow
+// in the background, and any file's can be cut off with the connection. This browser remembers each file until its
+// codes are out, and says so on later pages if they never were.
 import { element as make, say } from "../../js/dom.js";
 import { define } from "./actions.js";
 import { buttonFor, issuer, text } from "./common.js";
 
 const prefix = `mir-pending-codes:${issuer}:`;
 
-/** Remembers that a statement's file still lacks its codes. @param {string} hash @param {string} name */
-export const remember = (hash, name) => localStorage.setItem(prefix + hash, name);
+/**
+ * Remembers that a statement's file still lacks its codes. It returns a function that takes this back, but leaves an
+ * earlier reminder about the file.
+ * @param {string} hash @param {string} name
+ */
+export function remember(hash, name) {
+  const isNew = localStorage.getItem(prefix + hash) === null;
+  localStorage.setItem(prefix + hash, name);
+  return () => {
+    if (isNew) settle(hash);
+  };
+}
 
 /** Ends the reminder about a file. @param {string} hash */
 export const settle = (hash) => localStorage.removeItem(prefix + hash);

@@ -6,7 +6,7 @@ import { nameOf, onFiles, progressOf } from "../../js/files.js";
 import { thumbnail } from "../../js/thumbnail.js";
 import { define } from "./actions.js";
 import { capture, metadataOf, ownAssertions } from "./artifact.js";
-import { publishCodes } from "./codes.js";
+import { publishCodes, recordsOf } from "./codes.js";
 import { ask, element, linkTo, pageOf, Refusal, text } from "./common.js";
 import { askWhetherPublic, detailOf, publishDetail, reportTwins, viewOf } from "./detail.js";
 import { signer } from "./keyring.js";
@@ -15,10 +15,12 @@ import { ownLookalikes, warningAbout } from "./originals.js";
 import { showOthers } from "./others.js";
 import { inBackground, remember, settle } from "./pending.js";
 import { watchPublication } from "./publication.js";
-import { mediaTypeOf, PUBLIC } from "./records.js";
+import { COPIES, mediaTypeOf, PUBLIC } from "./records.js";
+import { warningOfMissingCodes } from "./repeat.js";
 import { clearSaying, previewFor, readSaying, tagsOf } from "./saying.js";
 import { wanted } from "./signing.js";
 import { latestOf } from "./supersede.js";
+import { showUnsigned } from "./unsigned.js";
 
 /** @typedef {{id: string, type: string}} Assertion */
 /**
@@ -46,29 +48,37 @@ function showDetails() {
   askWhetherPublic(files, hasRecording);
 }
 
+/** Shows the names and tags that the chosen files would publish. */
+function showNames() {
+  if (publishing) return;
+  const data = new FormData(form);
+  const files = [...chosen].filter((one) => !one.isUnreadable).map((one) => one.unsigned(data));
+  showUnsigned(files, tagsOf(data.get("tags")));
+}
+
 /** Shows the form while there are files, with a preview for the first one that can be signed. */
 function listChanged() {
   form.hidden = chosen.size === 0;
   if (publishing) return;
   showDetails();
+  showNames();
   warnOfOriginals();
   const first = [...chosen].find((one) => one.hash);
   previewFor(first && { hash: first.hash, name: chosen.size > 1 ? first.name : "", copies: () => first.copies() });
   if (chosen.size > 0) return;
-  // The statement, its context and the note were about the files that have gone.
+  // The statement, its context, the tags and the note were about the files that have gone.
   clearSaying();
   for (const field of form.querySelectorAll("textarea")) field.value = "";
+  element("[name=tags]", HTMLInputElement, form).value = "";
 }
 
 /**
- * Throws if the issuer has already made this statement about a file, or its opposite. The cause of the error is
- * the ID of that assertion.
- * @param {string} hash @param {string} type
+ * Returns the issuer's statement about a file that says the same as a type, or its opposite.
+ * @param {string} hash @param {string} type @returns {Promise<Assertion | undefined>}
  */
-async function refuseRepeat(hash, type) {
+async function earlierStatement(hash, type) {
   const excluded = type.endsWith("ISSUED_BY") ? ["ISSUED_BY", "NOT_ISSUED_BY"] : [type];
-  const said = (await ownAssertions(hash)).find((a) => !a.revoked && excluded.includes(a.type));
-  if (said) throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
+  return (await ownAssertions(hash)).find((a) => !a.revoked && excluded.includes(a.type));
 }
 
 /** Reports whether the form denies files in a way that also reaches their lookalikes. */
@@ -100,6 +110,7 @@ async function warnOfOriginals() {
 class Chosen {
   /** The file's SHA-256, once it has been read. */
   hash = "";
+  isUnreadable = false;
   isVideo = false;
   /** Whether its content codes have been made. */
   hasCodes = false;
@@ -122,6 +133,7 @@ class Chosen {
     this.fault = make("small", "bad");
     const size = file.size.toLocaleString(document.documentElement.lang);
     const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
+    this.missingCodes = make("div", "on-record");
     this.progress = progressOf(file);
     const others = make("div", "on-record");
     this.row = make(
@@ -129,6 +141,7 @@ class Chosen {
       "",
       make("div", "about-file", this.title, facts, this.progress, this.fault),
       this.removeButton(),
+      this.missingCodes,
       others,
     );
     thumbnail(file).then((picture) => this.row.firstElementChild?.before(picture));
@@ -150,7 +163,11 @@ class Chosen {
           if (isVideo && !publishing) warnOfOriginals();
         });
       },
-      (error) => this.fail(error),
+      (error) => {
+        this.isUnreadable = true;
+        this.fail(error);
+        showNames();
+      },
     );
   }
 
@@ -222,16 +239,18 @@ class Chosen {
   }
 
   /**
-   * Returns the members that are published without being signed.
+   * Returns the members that are sent without being signed. A title that was typed over the file's name replaces
+   * that name, because the form no longer shows it.
    * @param {FormData} data
    */
   unsigned(data) {
     const title = this.title.value.trim();
+    const isTypedOver = title !== this.metadata.displayName.trim();
     const names = data.has("names");
     return {
       ...this.metadata,
-      originalFilename: names ? this.metadata.originalFilename : "",
-      displayName: names || title !== this.metadata.displayName.trim() ? title : "",
+      originalFilename: names && !isTypedOver ? this.metadata.originalFilename : "",
+      displayName: names || isTypedOver ? title : "",
       tags: tagsOf(data.get("tags")),
       note: data.get("note"),
     };
@@ -245,18 +264,65 @@ class Chosen {
   }
 
   /**
+   * Throws if the issuer has already made a statement of this type about the file, or its opposite. The cause of the
+   * error is the ID of that statement.
+   * @param {Batch} batch @param {string} type
+   */
+  async refuseRepeat(batch, type) {
+    this.missingCodes.replaceChildren();
+    const said = await earlierStatement(this.hash, type);
+    if (!said) return;
+    if (said.type === type) this.reportMissingCodes(batch, said); // the next files need not wait for a recording
+    throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
+  }
+
+  /**
+   * Says which of the codes that a batch asks for are missing from an earlier statement. It never rejects.
+   * @param {Batch} batch @param {Assertion} earlier
+   */
+  async reportMissingCodes({ data, publicFiles }, earlier) {
+    if (data.has("exact")) return;
+    try {
+      const records = recordsOf(await (await this.captured).codes);
+      const isPublic = publicFiles.has(this);
+      if (isPublic) records.push(...(await detailOf(this.file)).records);
+      const consent = isPublic ? { ...COPIES, ...PUBLIC } : COPIES;
+      const warning = await warningOfMissingCodes(this.statementOf(earlier), consent, records);
+      if (warning) this.missingCodes.replaceChildren(warning);
+    } catch (error) {
+      this.missingCodes.replaceChildren(make("p", "caution", text("do.twice.unknown", reason(error))));
+    }
+  }
+
+  /**
+   * Sends the statement. The reminder about its codes is set first, because the node may take the statement although
+   * its answer never arrives.
+   * @param {Batch} batch @param {object} members those that are signed @returns {Promise<Assertion>}
+   */
+  async send({ sign, data, publicFiles }, members) {
+    const hasContentCodes = (this.isPicture || this.isVideo) && !data.has("exact");
+    const forget = hasContentCodes || publicFiles.has(this) ? remember(this.hash, this.name) : undefined;
+    try {
+      const post = async () => ask("POST", "/assertions", { ...(await sign(members)), ...this.unsigned(data) });
+      return (await patiently(post)).assertion;
+    } catch (error) {
+      const wasRefused = error instanceof Refusal && error.status >= 400 && error.status < 500;
+      if (wasRefused) forget?.();
+      throw error;
+    }
+  }
+
+  /**
    * Publishes the statement. The codes of a recording follow in the background, and those of other files at once.
    * @param {Batch} batch
    */
   async publish(batch) {
-    const { sign, sayingAbout, data } = batch;
+    const { sayingAbout, data } = batch;
     const { artifactHash } = await this.captured;
     const saying = await sayingAbout(artifactHash);
-    await refuseRepeat(artifactHash, saying.type);
+    await this.refuseRepeat(batch, saying.type);
     const members = { ...saying, artifactHash, artifactMimeType: this.soundType || undefined };
-    const { assertion } = await patiently(async () =>
-      ask("POST", "/assertions", { ...(await sign(members)), ...this.unsigned(data) }),
-    );
+    const assertion = await this.send(batch, members);
 
     const title = linkTo(pageOf(assertion.id), this.title.value.trim() || artifactHash);
     const outcome = make("div", "outcome");
@@ -275,7 +341,7 @@ class Chosen {
   }
 
   /**
-   * Publishes the file's codes, and says what readers can find by them. It reports whether the node took them all.
+   * Publishes the file's codes, and says what readers can find by them. The reminder ends if the node takes them all.
    * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
    * @param {() => Promise<Assertion>} [target] finds the statement that gets the codes
    */
@@ -295,7 +361,7 @@ class Chosen {
     const lacksCodes = failed || results.some((result) => result.problems) || (this.isVideo && Boolean(codes.caution));
     outcome.replaceChildren(make(lacksCodes ? "p" : "small", lacksCodes ? "caution" : "", sentences.join(" ")));
     if (isPublic && this.isVideo) reportTwins(outcome, this.file, assertion, codes.list);
-    return !failed;
+    if (results.length > 0 && !failed) settle(this.hash);
   }
 
   /**
@@ -304,7 +370,6 @@ class Chosen {
    * @param {Batch} batch @param {Assertion} assertion @param {HTMLElement} outcome
    */
   publishCodesLater(batch, assertion, outcome) {
-    remember(this.hash, this.name);
     const waiting = make("p", "caution", text("do.pending"));
     const question = make("div", "");
     outcome.ariaLive = "polite";
@@ -315,7 +380,7 @@ class Chosen {
     const finish = async () => {
       // The signer may sign the statement again while its codes are being made.
       const target = () => latestOf(assertion).catch(() => assertion);
-      if (await this.publishAllCodes(batch, assertion, outcome, target)) settle(this.hash);
+      await this.publishAllCodes(batch, assertion, outcome, target);
     };
     inBackground(async () => {
       const warning = assertion.type === "NOT_ISSUED_BY" ? await this.warning() : undefined;
@@ -342,6 +407,7 @@ onFiles((files) => {
   element("#progress + .message").textContent = "";
 });
 
+form.addEventListener("input", showNames);
 form.addEventListener("change", ({ target }) => {
   showDetails();
   if (target instanceof Element && target.matches("[name=choice], [name=exact]")) warnOfOriginals();

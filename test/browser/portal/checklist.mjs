@@ -88,7 +88,7 @@ test("an editor who works alone", async (t) => {
     await see(page.locator("#headline"), "Fake. There was no fire.");
     await look(page, "sign");
     await steps.unfold(page, "Tags, note and privacy");
-    await page.getByLabel("Publish only the fingerprint").check();
+    await page.getByLabel("Publish no codes").check();
     await see(page.locator("#copy-headline"), "Only this exact file can be looked up.");
     await page.locator("#originals .caution").waitFor({ state: "detached" });
     await push(page, "Remove Festival on fire.webp");

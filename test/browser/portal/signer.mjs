@@ -46,7 +46,7 @@ test("an editor signs first, forgets the key's record, and withdraws a statement
   await see(page, "Published: 2 of 3. The list");
   const [first] = lookUp(ferry);
   assert.deepEqual(first.metadata, {
-    displayName: "The ferry terminal", originalFilename: "ferry terminal.jpg", artifactMimeType: "image/jpeg",
+    displayName: "The ferry terminal", artifactMimeType: "image/jpeg",
     artifactByteSize: ferry.content.length, tags: ["weather", "Q4"],
   });
   assert(first.contextSigned && !JSON.stringify(first).includes("embargoed"));
@@ -186,6 +186,7 @@ test("an issuer of the command line moves in", async (t) => {
   await follow(page, "Match a file");
   await choose(page, "Choose files", old, file("other.jpg"));
   await see(page, "You have not said anything about this exact file");
+  await enter(page.getByLabel("Also publish the file name “1962.jpg”"), "Space");
   await look(page, "portal-match");
   await push(page, "Publish the missing details");
   await see(page, "Saved.");

@@ -82,7 +82,7 @@ class Desk {
       await page.getByLabel("Yes, already public").check();
     } else {
       await steps.unfold(page, "Tags, note and privacy");
-      await page.getByLabel("Publish only the fingerprint").check();
+      await page.getByLabel("Publish no codes").check();
     }
     await this.pressAndUnlock(page.getByRole("button", { name: /^Sign and publish: / }));
     await see(page, `Published: ${chosen.length} of ${chosen.length}.`);
