@@ -110,7 +110,7 @@ test("a newsroom under attack", async (t) => {
     await look(editor, "portal-team-signing-keys");
     await loading(editor, () => enter(signed));
     assert.deepEqual(await editor.locator("main li a").allTextContents(), ["Mayor resigns.jpg"]);
-    await see(editor.locator("main li"), email);
+    assert((await editor.locator("[name=key] :checked").textContent()).includes(email), "the filter names no owner");
     assert.equal(await editor.locator("[onerror]").count(), 0);
   });
 
