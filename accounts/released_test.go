@@ -26,7 +26,7 @@ func openFileOf(t *testing.T, release string) *node {
 // Each of these releases wrote and compacted a file in which Pia has a passkey, and the session whose token
 // is in session.txt. She owns an organisation in which Ben is a member, and has invited an heir.
 func TestAccountsOfReleasesOpenWhole(t *testing.T) {
-	for _, release := range []string{"30da71a6", "6731e794", "c356cf87", "2c788bb0", "1fe2efed"} {
+	for _, release := range []string{"30da71a6", "6731e794", "c356cf87", "2c788bb0", "1fe2efed", "2079d7fc"} {
 		t.Run(release, func(t *testing.T) {
 			n := openFileOf(t, release)
 			token, err := os.ReadFile(filepath.Join(n.dir, "session.txt"))

@@ -15,7 +15,7 @@ import (
 // have expired. Forty rows are therefore in a full segment, which is packed since 6731e794, and ten are in
 // the open one. roots.json has what the public log was given.
 func TestAccessLogsOfReleasesOpenWhole(t *testing.T) {
-	for _, release := range []string{"30da71a6", "6731e794", "c356cf87", "2c788bb0", "1fe2efed"} {
+	for _, release := range []string{"30da71a6", "6731e794", "c356cf87", "2c788bb0", "1fe2efed", "2079d7fc"} {
 		t.Run(release, func(t *testing.T) {
 			inWorld(t, func(t *testing.T, w *world) {
 				w.openFileOf(release)

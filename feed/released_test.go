@@ -20,10 +20,10 @@ import (
 // Each of these releases watched herald.test for the Herald, in a synctest bubble. It saw an unknown key,
 // and the Herald acknowledged another. A second issuer denied a file that the Herald had signed. A webhook
 // received all events except the last, a test event, whose delivery was cut off by the feed's end.
-// 1fe2efed opened the folder of the release before it, delivered that event, and added another in the same way.
+// Since 1fe2efed, each opened the folder of the one before, delivered that event, and added another in the same way.
 // answers.json has what the release itself answered just before.
 func TestFeedsOfReleasesOpenWhole(t *testing.T) {
-	for _, release := range []string{"c356cf87", "2c788bb0", "1fe2efed"} {
+	for _, release := range []string{"c356cf87", "2c788bb0", "1fe2efed", "2079d7fc"} {
 		t.Run(release, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { testReleasedFeed(t, release) })
 		})

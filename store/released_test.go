@@ -31,7 +31,7 @@ import (
 // with an attachment. The later releases flushed in the same way, and added nothing else.
 var releases = []string{
 	"e69e753", "d074ff23", "3bf0a541", "a419a0c0", "6b968885", "30da71a6", "6731e794", "c356cf87", "2c788bb0",
-	"1fe2efed",
+	"1fe2efed", "2079d7fc",
 }
 
 // released unpacks the folder of the first release.
@@ -65,7 +65,7 @@ func checkRelease(t *testing.T, s *store.Store, release string) {
 		t.Fatal(err)
 	}
 	age := slices.Index(releases, release)
-	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52, 57, 62, 67, 72, 77}[age] {
+	if local, _ := s.Own(); local.Size != []uint64{28, 33, 40, 46, 52, 57, 62, 67, 72, 77, 82}[age] {
 		t.Errorf("the local log has %d entries", local.Size)
 	}
 	checkFirstRelease(t, s)

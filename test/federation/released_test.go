@@ -18,7 +18,7 @@ import (
 // claim.txt. It ran in a bubble, on 1 March 2030. Here it starts offline on the next day, so everything that
 // it knows comes from its folder.
 func TestFoldersOfReleasedMirrorsOpenWhole(t *testing.T) {
-	for _, release := range []string{"6731e794", "c356cf87", "2c788bb0", "1fe2efed"} {
+	for _, release := range []string{"6731e794", "c356cf87", "2c788bb0", "1fe2efed", "2079d7fc"} {
 		t.Run(release, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { testReleasedMirror(t, filepath.Join("testdata", release)) })
 		})

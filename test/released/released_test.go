@@ -35,7 +35,7 @@ import (
 )
 
 // latest is the commit of the latest release.
-const latest = "1fe2efed"
+const latest = "2079d7fc"
 
 var exportFrom = flag.String("export", "", "first export the release that is checked out in this folder")
 
