@@ -63,7 +63,8 @@ func linkTexts() map[string][]string {
 // isBackground reports whether a chapter ranks below the guides and the reference.
 func isBackground(name string) bool {
 	section, _, _ := strings.Cut(name, "/")
-	return section == "spec" || section == "design" || name == commandsChapter || name == chapterName(changelogFile)
+	isAboutReleases := name == chapterName(changelogFile) || name == "guides/upgrading-from-0x"
+	return section == "spec" || section == "design" || name == commandsChapter || isAboutReleases
 }
 
 func passageOf(c Chapter, heading []string, body string) search.Passage {

@@ -43,10 +43,12 @@ func TestTheJavaScriptPackageHasTheVersion(t *testing.T) {
 	}
 }
 
-// changelogVersions returns the versions that have a section in the changelog, from top to bottom.
+// changelogVersions returns the versions that have a section in the changelog or among the versions before 1.0,
+// from the latest to the first.
 func changelogVersions(t *testing.T) (versions []string) {
 	t.Helper()
-	for _, heading := range regexp.MustCompile(`(?m)^## [\d.]+$`).FindAllString(read(t, "CHANGELOG.md"), -1) {
+	pages := read(t, "CHANGELOG.md") + read(t, "docs/guides/upgrading-from-0x.md")
+	for _, heading := range regexp.MustCompile(`(?m)^## [\d.]+$`).FindAllString(pages, -1) {
 		versions = append(versions, strings.TrimPrefix(heading, "## "))
 	}
 	return versions
