@@ -127,14 +127,14 @@ func passkeyKey(account []byte, id string) []byte {
 	return slices.Concat(account, raw)
 }
 
-// newRelyingParty returns the relying party for an origin. Its ID is the exact host: a passkey for
-// node.example.org is of no use to example.org.
 // CheckURL returns the error with which [Open] would refuse a value of Options.URL, or nil.
 func CheckURL(origin string) error {
 	_, err := newRelyingParty(origin)
 	return err
 }
 
+// newRelyingParty returns the relying party for an origin. Its ID is the exact host: a passkey for
+// node.example.org is of no use to example.org.
 func newRelyingParty(origin string) (*webauthn.WebAuthn, error) {
 	u, err := url.Parse(origin)
 	if err != nil {
