@@ -135,14 +135,14 @@ class Chosen {
     const facts = make("small", "", text("do.facts", this.metadata.artifactMimeType, size));
     this.missingCodes = make("div", "on-record");
     this.progress = progressOf(file);
-    const others = make("div", "on-record");
+    this.others = make("div", "on-record");
     this.row = make(
       "li",
       "",
       make("div", "about-file", this.title, facts, this.progress, this.fault),
       this.removeButton(),
       this.missingCodes,
-      others,
+      this.others,
     );
     thumbnail(file).then((picture) => this.row.firstElementChild?.before(picture));
 
@@ -156,7 +156,7 @@ class Chosen {
         this.hash = artifactHash;
         this.isPicture = Boolean(code); // the type only went by the file's name
         facts.after(make("small", "fingerprint", make("code", "", artifactHash)));
-        showOthers(others, artifactHash, code);
+        showOthers(this.others, artifactHash, code);
         listChanged();
         codes.then(() => {
           this.hasCodes = true;
@@ -272,6 +272,7 @@ class Chosen {
     this.missingCodes.replaceChildren();
     const said = await earlierStatement(this.hash, type);
     if (!said) return;
+    showOthers(this.others, this.hash, (await this.captured).code); // the row may still say that there is no statement
     if (said.type === type) this.reportMissingCodes(batch, said); // the next files need not wait for a recording
     throw new Error(text(said.type === type ? "do.twice" : "do.opposite"), { cause: said.id });
   }

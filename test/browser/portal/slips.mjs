@@ -126,6 +126,7 @@ test("signing again after a lost answer says which codes are missing", async (t)
   await signAgain();
   await see(page, "You have already said this");
   await see(page, "That statement still lacks its content codes, so readers");
+  await see(page.locator("#chosen .others"), "says this file is not theirs");
   await page.getByLabel("Yes, already public").check();
   await signAgain();
   await see(page, "still lacks its content codes, its detail code and the keypoints that find crops, so");
@@ -136,6 +137,8 @@ test("signing again after a lost answer says which codes are missing", async (t)
   const matching = await opened;
   await matching.waitForLoadState();
   await steps.choose(matching, "Choose files", fake);
+  await steps.unfold(matching, "Is this picture already public?");
+  await see(matching, "The missing content codes are published too");
   await steps.push(matching, "Publish the missing details");
   await steps.unlock(matching);
   await see(matching, "Saved.");

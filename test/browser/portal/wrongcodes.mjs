@@ -65,6 +65,7 @@ test("wrong codes are replaced by choosing the file again", async (t) => {
     await follow(desk, "Match a file");
     await choose(desk, "Choose files", picture);
     await see(desk, "Content codes are missing or wrong");
+    await see(desk.locator(".additions"), "A new detail code (a rough thumbnail)");
     await push(desk, "Publish the missing details");
     await unlock(desk);
     await see(desk, "Saved.");
