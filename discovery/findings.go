@@ -126,7 +126,8 @@ func channelFinding(r *Report, c, other ChannelReport, fix func(string, []protoc
 				age(r.FetchedAt.Sub(c.FetchedAt)), age(c.ExpiresAt.Sub(r.FetchedAt)))
 		}
 		if r.DNS.noResolver {
-			return Finding{Level: Fail, Message: text, Fix: "the fault is not the domain's: name another --resolver"}
+			return Finding{Level: Fail, Message: text,
+				Fix: "the fault is not the domain's: check that outgoing port 53 is open, or name another --resolver"}
 		}
 		return Finding{Level: Fail, Message: text,
 			Fix: "repair the web server or name server named above, then check again: mir domain check " +

@@ -104,8 +104,8 @@ func (c *domainCheck) forProgram(
 	switch {
 	case f.Level == discovery.Fail && isOutage(f, report):
 		if silentResolver.MatchString(f.Message) {
-			f.Fix = "is this resolver running? --resolver udp://ADDR:53 names another (env MIR_RESOLVERS). If it is, " +
-				"repair the domain's name server"
+			f.Fix = "is this resolver running, and is outgoing port 53 open? --resolver udp://ADDR:53 names another " +
+				"(env MIR_RESOLVERS). If it works, repair the domain's name server"
 		}
 		if filteredReply.MatchString(f.Message) {
 			f.Fix = "the resolver blocks this name, so choose another one with --resolver udp://ADDR:53"

@@ -111,7 +111,8 @@ func offerSpare(cmd *cobra.Command, r *protocol.KeyRevocation, key crypto.Signer
 		return false, err
 	}
 	if err := rotate(cmd, r.Domain, key, file); err != nil {
-		cli.Note(cmd, "The key is not revoked yet. To revoke it without a spare, add --%s.", flagYes)
+		cli.Note(cmd, "The key is not revoked yet. Correct the error, and repeat the command. To revoke it without a "+
+			"spare, add --%s, but a revoked key can no longer link a new one.", flagYes)
 		return false, err
 	}
 	return true, nil
