@@ -88,7 +88,7 @@ type processing struct {
 // Process records what became of the bodies of the next entries of a log, from index from on, which
 // must be its LogStatus.Processed. It returns when that is safe on disk; Held bodies are readable
 // then. Each entry is processed once, so a refused body is never asked for again. Bodies past
-// MaxQuarantine become Missing, or are shelved if they are claims.
+// MaxQuarantine become Missing, or are shelved if they are claims or erasure requests.
 //
 // An Erased entry leaves no trace, since only a peer says that its body is erased. EraseMirrored is
 // for a notice that was accepted.
@@ -202,7 +202,7 @@ func (t *transaction) processable(log *originLog, prepared []processing) error {
 			if err := t.mustHold(&st.known); err != nil {
 				return fmt.Errorf("entry %d of %s: %w", st.Index, log.name, err)
 			}
-		case st.State == Quarantined && st.entry.Kind != protocol.KindClaim && t.quarantineFull(log):
+		case st.State == Quarantined && !mayBeShelved(st.entry.Kind) && t.quarantineFull(log):
 			missing++
 		}
 	}

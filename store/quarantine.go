@@ -16,7 +16,7 @@ import (
 
 const (
 	// MaxQuarantine bounds the bodies in quarantine that one log brought. Further ones count as
-	// Missing, except for claims: see [Store.Shelved].
+	// Missing, except for claims and erasure requests: see [Store.Shelved].
 	MaxQuarantine = 10_000
 	// MaxQuarantineAll bounds those of all logs together.
 	MaxQuarantineAll = 100_000
@@ -125,6 +125,9 @@ func (t *transaction) quarantine(c *logChange, st *processing) error {
 		if !t.hasRoomFor(c.log, claim) {
 			return t.shelve(c, st.Index, claim)
 		}
+	}
+	if st.entry.Kind == protocol.KindErasureRequest && !t.hasRoomForRequest(c.log, st.Wants) {
+		return t.shelveUnder(c, st.Index, requestsKey())
 	}
 	if t.quarantineFull(c.log) {
 		return t.miss(c, st.Index, now.Add(firstRetry))
@@ -329,7 +332,7 @@ func (s *Store) Postpone(ctx context.Context, hash [32]byte, next time.Time, wan
 		if err != nil {
 			return nil, err
 		}
-		return nil, t.reviewClaim(hash)
+		return nil, t.reviewWaiting(hash)
 	})
 }
 

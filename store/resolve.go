@@ -104,7 +104,7 @@ func (t *transaction) resolveAll(log *originLog, prepared []processing, nextTrie
 		if !missing {
 			continue
 		}
-		if st.State == Quarantined && st.entry.Kind != protocol.KindClaim && t.quarantineFull(log) {
+		if st.State == Quarantined && !mayBeShelved(st.entry.Kind) && t.quarantineFull(log) {
 			st.State = Missing
 		}
 		if err := t.resolve(log, st, m, nextTries[i]); err != nil {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"slices"
 	"strings"
+	"time"
 
 	"mirnode/protocol"
 	"mirnode/store/internal/backlog"
@@ -13,10 +14,17 @@ import (
 
 // This file has the claims that cannot be verified. A closed domain may leave millions, so those without
 // room in quarantine are shelved: the store drops their bodies, and keeps their log positions by key.
+//
+// Erasure requests are shelved too, all under one key. A node that joins late never gets the claims that they have
+// erased, so it has room for only a few of them. A request that waits for that room wants the name of its own kind.
 
 // Claims may fill only so many percent of the quarantine, which leaves room for the records of issuers. The
 // first claim under a key has more room, because its retries find out quickly when the key is back.
 const claimsPercent, firstClaimsPercent = 80, 90
+
+// Requests that wait for room get a small part of the quarantine, and only for a day. That serves a new request
+// whose claim is still on its way in another log.
+const idleRequestsPercent, idleRequestsStay = 10, 24 * time.Hour
 
 // ShelfPlace is a place among the shelved claims, which are ordered by its fields. The zero value is the first.
 type ShelfPlace struct {
@@ -26,12 +34,13 @@ type ShelfPlace struct {
 }
 
 // ShelfKey returns the number under which claims are shelved that name a key of a domain (in lower case).
-// Both are "" for the claims whose bodies no peer has supplied.
+// Both are "" for the records whose bodies no peer has supplied. For erasure requests, the domain is "" and
+// the fingerprint is their kind.
 func ShelfKey(domain, fingerprint string) int64 { return backlog.KeyTag(domain, fingerprint) }
 
-// Shelved returns up to limit claims that could not be verified and had no room in quarantine, and the place
-// of the first one, which is at or after from. They share one key and one log. A sample is spread over all
-// such claims. Pass their outcomes to [Store.ResolveAll]. The errors are those of reading.
+// Shelved returns up to limit claims or erasure requests that have to wait and had no room in quarantine, and the
+// place of the first one, which is at or after from. They share one key and one log. A sample is spread over all
+// such records. Pass their outcomes to [Store.ResolveAll]. The errors are those of reading.
 func (s *Store) Shelved(
 	ctx context.Context, from ShelfPlace, limit int, sample bool,
 ) (list []MissingRecord, first ShelfPlace, err error) {
@@ -117,9 +126,24 @@ func (t *transaction) shelve(c *logChange, index uint64, claim *protocol.Claim) 
 	return t.shelveUnder(c, index, ShelfKey(claim.Host(), claim.KeyFingerprint))
 }
 
-// crowdsOut reports whether one more missing body would take the room that is kept for records other than claims.
+// hasRoomForRequest reports whether the quarantine takes another erasure request from a log.
+func (t *transaction) hasRoomForRequest(log *originLog, wants string) bool {
+	if wants == string(protocol.KindErasureRequest) {
+		return t.quarantinePercent(log) < idleRequestsPercent
+	}
+	return t.quarantinePercent(log) < claimsPercent
+}
+
+func requestsKey() int64 { return ShelfKey("", string(protocol.KindErasureRequest)) }
+
+// mayBeShelved reports whether records of a kind are shelved instead of holding up their log.
+func mayBeShelved(kind protocol.Kind) bool {
+	return kind == protocol.KindClaim || kind == protocol.KindErasureRequest
+}
+
+// crowdsOut reports whether one more missing body would take the room that is kept for records which are never shelved.
 func crowdsOut(kind protocol.Kind, missing uint64) bool {
-	return kind == protocol.KindClaim && missing >= MaxMissing*claimsPercent/100
+	return mayBeShelved(kind) && missing >= MaxMissing*claimsPercent/100
 }
 
 func (t *transaction) shelveUnder(c *logChange, index uint64, key int64) error {
@@ -130,12 +154,19 @@ func (t *transaction) shelveUnder(c *logChange, index uint64, key int64) error {
 	})
 }
 
-// reviewClaim applies the rules of this file to a body that stays in quarantine. Releases up to 0.8 noted no
+// reviewWaiting applies the rules of this file to a body that stays in quarantine. Releases up to 0.8 noted no
 // claims, and let them take all the room.
-func (t *transaction) reviewClaim(hash [32]byte) error {
+func (t *transaction) reviewWaiting(hash [32]byte) error {
 	q, err := t.backlog().Get(hash)
-	if err != nil || q.Kind != protocol.KindClaim {
+	if err != nil {
 		return err
+	}
+	isIdleRequest := q.Kind == protocol.KindErasureRequest && q.Wants == string(q.Kind)
+	if isIdleRequest && t.store.options.Now().Sub(time.UnixMilli(q.Since)) > idleRequestsStay {
+		return t.moveToShelf(hash, requestsKey())
+	}
+	if q.Kind != protocol.KindClaim {
+		return nil
 	}
 	claim, invalid := protocol.ParseClaim(slices.Clone(q.Raw))
 	first := t.store.logs.numbered(q.Log)
@@ -145,11 +176,16 @@ func (t *transaction) reviewClaim(hash [32]byte) error {
 	if err := t.noteUnverified(claim); err != nil || t.quarantinePercent(first) <= firstClaimsPercent {
 		return err
 	}
+	return t.moveToShelf(hash, ShelfKey(claim.Host(), claim.KeyFingerprint))
+}
+
+// moveToShelf drops a body from quarantine, and shelves its log positions.
+func (t *transaction) moveToShelf(hash [32]byte, key int64) error {
 	_, positions, err := t.dismiss(hash)
 	for _, p := range positions {
 		log := t.store.logs.numbered(p.Log)
 		if err == nil && log != nil && !t.backlog().Misses(p.Log, p.Index) {
-			err = t.shelve(t.change(log), p.Index, claim)
+			err = t.shelveUnder(t.change(log), p.Index, key)
 		}
 	}
 	return err

@@ -79,6 +79,15 @@ func (m *Mirror) retryMissing(ctx context.Context, log string, list []store.Miss
 
 // fetchMissing fetches and verifies missing bodies of one log, and stores and returns their outcomes.
 func (m *Mirror) fetchMissing(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
+	outcomes, err := m.fetchAgain(ctx, log, list)
+	if err != nil {
+		return nil, err
+	}
+	return outcomes, m.storeMissing(ctx, log, list, outcomes)
+}
+
+// fetchAgain sorts missing bodies of one log, and fetches and verifies them.
+func (m *Mirror) fetchAgain(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
 	origin, err := protocol.ParseOrigin(log)
 	if err != nil {
 		return nil, storeFailure("reading what is missing", err)
@@ -101,20 +110,25 @@ func (m *Mirror) fetchMissing(ctx context.Context, log string, list []store.Miss
 	for n, i := range indexes {
 		outcomes[i] = verified[n]
 	}
+	return outcomes, nil
+}
+
+// storeMissing decides on the bodies that fetchAgain has returned, and stores and updates their outcomes.
+func (m *Mirror) storeMissing(ctx context.Context, log string, list []store.MissingRecord, outcomes []store.Outcome) error {
 	var paid charges
 	for i, one := range list {
 		at := store.LogPosition{Origin: log, Index: one.Index, IngestedAt: one.IngestedAt}
 		m.admitOrPostpone(&paid, &outcomes[i], at)
 	}
 	var effects effects
-	err = m.processMissing(ctx, origin.Domain, list, outcomes, &effects)
+	err := m.processMissing(ctx, domainOf(log), list, outcomes, &effects)
 	paid.settle(err)
 	if err == nil {
 		err = m.processMissingDeclarations(ctx, list, outcomes)
 	}
 	effects.note(outcomes, m)
 	m.carryOut(ctx, effects)
-	return outcomes, storeFailure("processing missing records", err)
+	return storeFailure("processing missing records", err)
 }
 
 // verifyMissing fetches bodies and verifies them. Those that there was no time to verify stay

@@ -6,11 +6,13 @@ import (
 	"sync"
 	"time"
 
+	"mirnode/protocol"
 	"mirnode/store"
 )
 
 // This file tries the claims again that could not be verified and had no room in quarantine. Their bodies
-// have to be fetched again, so a sample of each key's claims comes first.
+// have to be fetched again, so a sample of each key's claims comes first. Shelved erasure requests are all tried,
+// because a claim may have arrived for any one of them.
 
 const (
 	// shelfEvery is how often all keys are sampled without any new evidence.
@@ -124,11 +126,17 @@ func (m *Mirror) retryShelved(ctx context.Context) (resolved int, more bool, _ e
 func (m *Mirror) advanceShelfPass(
 	ctx context.Context, pass *shelfPass, list []store.MissingRecord,
 ) (resolved int, _ error) {
-	outcomes, err := m.fetchMissing(ctx, list[0].Origin, list)
+	fetch := m.fetchMissing
+	areRequests := pass.from.Key == store.ShelfKey("", string(protocol.KindErasureRequest))
+	if areRequests {
+		fetch = m.fetchRequests
+	}
+	outcomes, err := fetch(ctx, list[0].Origin, list)
 	if err != nil {
 		return 0, err
 	}
 	unfetched := func(o store.Outcome) bool { return o.State == store.Missing && o.Until.IsZero() }
+	fetched := func(o store.Outcome) bool { return !unfetched(o) }
 	if slices.ContainsFunc(outcomes, unfetched) {
 		m.shelf.noteFailure()
 	}
@@ -140,10 +148,32 @@ func (m *Mirror) advanceShelfPass(
 	switch {
 	case pass.whole:
 		pass.from.Index = list[len(list)-1].Index + 1
-	case resolved > 0:
+	case resolved > 0, areRequests && slices.ContainsFunc(outcomes, fetched):
 		pass.whole = true
 	default:
 		pass.from = store.ShelfPlace{Key: pass.from.Key, Log: pass.from.Log + 1}
 	}
 	return resolved, nil
+}
+
+// fetchRequests is like fetchMissing, but leaves the erasure requests on the shelf that still have to wait. Storing
+// that outcome would cost a commit and a charge for each of them, every day.
+func (m *Mirror) fetchRequests(ctx context.Context, log string, list []store.MissingRecord) ([]store.Outcome, error) {
+	outcomes, err := m.fetchAgain(ctx, log, list)
+	if err != nil {
+		return nil, err
+	}
+	for i := range outcomes {
+		at := store.LogPosition{Origin: log, Index: list[i].Index, IngestedAt: list[i].IngestedAt}
+		if _, err := m.checkDeclaration(ctx, &outcomes[i], nil, at); err != nil {
+			return nil, err
+		}
+		if state := outcomes[i].State; state == store.Quarantined || state == store.Missing {
+			continue
+		}
+		if err := m.storeMissing(ctx, log, list[i:i+1], outcomes[i:i+1]); err != nil {
+			return nil, err
+		}
+	}
+	return outcomes, nil
 }

@@ -1,10 +1,18 @@
 package mirror_test
 
 import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"mirnode/gossip/mirror"
+	"mirnode/internal/testkit/testtier"
+	"mirnode/internal/trust/declaration"
 	"mirnode/protocol"
 	"mirnode/store"
 )
@@ -88,5 +96,68 @@ func TestADormantDomainsClaimsAreTriedDaily(t *testing.T) {
 		if got := lookUpsIn(3); got != 3 {
 			t.Errorf("the domain was asked %d times in three days, want 3", got)
 		}
+	})
+}
+
+// withoutRoom is the rule of a node that has no more room for erasure requests, unless it holds their claim.
+type withoutRoom struct{ at *node }
+
+func (r *withoutRoom) Check(ctx context.Context, c declaration.Candidate) error {
+	if _, err := r.at.store.Claim(ctx, c.Record.(*protocol.ErasureRequest).Claims[0]); err == nil {
+		return nil
+	}
+	return &declaration.Wait{For: string(protocol.KindErasureRequest), Reason: "there is no room"}
+}
+
+func TestOldErasureRequestsHoldUpNoLog(t *testing.T) {
+	testtier.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		rule := new(withoutRoom)
+		home, other := w.node("node1.test"), w.node("node2.test")
+		late := w.node("late.test", func(o *mirror.Options) { o.Declarations = rule })
+		rule.at = late
+		const count = store.MaxQuarantine + 50
+		lateClaim, heldClaim := claim(t, 1), claim(t, 2)
+		var requests []store.RecordToAppend
+		for i := range count {
+			id := map[int]string{count / 2: lateClaim.ID(), count - 1: heldClaim.ID()}[i]
+			draft := protocol.ErasureRequestDraft{
+				Domain: heldClaim.Domain, Network: home.origin.Network, Issued: start,
+				Claims: []string{cmp.Or(id, fmt.Sprintf("claim_%064x", i))},
+			}
+			request, err := draft.Sign(keyOf(heldClaim.Domain))
+			if err != nil {
+				t.Fatal(err)
+			}
+			requests = append(requests, store.RecordToAppend{Record: request})
+		}
+		home.takes(heldClaim)
+		for part := range slices.Chunk(requests, 16) {
+			if _, err := home.store.AppendRecords(t.Context(), part); err != nil {
+				t.Fatal(err)
+			}
+		}
+		want := func(held, withBodies int) {
+			t.Helper()
+			found, err := late.store.Declarations(t.Context(), protocol.KindErasureRequest, "", 0, 9)
+			kept, keptErr := late.store.QuarantineDue(t.Context(), start.AddDate(1, 0, 0), count, count)
+			status := late.logStatus(home.origin)
+			if err := errors.Join(err, keptErr); err != nil || len(found) != held || len(kept) != withBodies {
+				t.Errorf("%d requests are held and %d are in quarantine (%v), want %d and %d", len(found), len(kept), err, held, withBodies)
+			}
+			if status.Processed != status.Size || status.Missing != 0 || status.Quarantined != uint64(count-held) {
+				t.Errorf("the log is %+v, want it processed, with the other requests waiting and none missing", status)
+			}
+		}
+		late.pull(home, home.origin)
+		late.retry()
+		want(1, store.MaxQuarantine/10)
+
+		other.takes(lateClaim)
+		late.pull(other, other.origin)
+		w.clock.move(25 * time.Hour)
+		late.retry()
+		want(2, 0)
 	})
 }

@@ -71,7 +71,7 @@ type Header struct {
 	Checkpoint  []byte `json:"checkpoint,omitempty"` // the signed note
 	// PostponedClaims counts the postponed bodies in the queue backlog.Claims.
 	PostponedClaims uint64 `json:"postponedClaims,omitempty"`
-	// Unverified counts the claims in the queue backlog.Unverified, which no other count includes.
+	// Unverified counts the records in the queue backlog.Unverified, which no other count includes.
 	Unverified uint64 `json:"unverified,omitempty"`
 	// The checkpoint's size and root, which were read when it was verified.
 	CheckpointSize uint64 `json:"checkpointSize,omitempty"`
