@@ -9,11 +9,19 @@ import (
 )
 
 // The formula for a node's memory, in bytes. docs/reference/performance.md states it.
-const baseMemory, memoryPerIssuer, memoryPerAssertion = 150_000_000, 15_000, 300
+const (
+	baseMemory           = 150_000_000
+	memoryPerIssuer      = 15_000
+	memoryPerAssertion   = 300
+	memoryPerErasure     = 1_200
+	memoryPerListedClaim = 200 // of an erasure request
+)
 
 // describeRoom says which bounds the node has reached, and how its need for memory compares with what there is.
 func (p *parts) describeRoom(m *client.Machine) {
 	m.MemoryNeeded, m.MemoryLimit = baseMemory, memory.Limit()
+	erasures, listed := p.erasures.Size()
+	m.MemoryNeeded += memoryPerErasure*int64(erasures) + memoryPerListedClaim*int64(listed)
 	if p.issuing.directory == nil {
 		return
 	}

@@ -32,8 +32,17 @@ func testAnErasureRequestTravels(t *testing.T) {
 		Domain: shop.domain, Network: w.origin(0).Network, Subject: claim.Subject, Issued: time.Now(),
 	}.Sign(shop.key)
 	w.Must(err)
+	before, err := w.Operator(0).Status(t.Context())
+	w.Must(err)
 	_, err = w.Client(0).Declare(t.Context(), request)
 	w.Must(err)
+	w.Await("the formula for memory counts the request", func(ctx context.Context) error {
+		after, err := w.Operator(0).Status(ctx)
+		if err == nil && after.Machine.MemoryNeeded != before.Machine.MemoryNeeded+1200 {
+			err = fmt.Errorf("the node needs %d bytes, want 1,200 more than %d", after.Machine.MemoryNeeded, before.Machine.MemoryNeeded)
+		}
+		return err
+	})
 	states := func(want string) {
 		t.Helper()
 		w.Await("the nodes report "+want, func(ctx context.Context) error {

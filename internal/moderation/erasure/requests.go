@@ -2,6 +2,7 @@ package erasure
 
 import (
 	"context"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -61,18 +62,21 @@ type Requests struct {
 	byHash  map[[32]byte]*request
 	domains map[string]names
 	idle    map[string]int // the requests that have erased nothing, by owner; "" has the sum
+	listed  int            // the claims that they list
 }
 
 // names has a domain's requests, under each claim that they list and under their subject's tag.
 type names map[[32]byte][]*request
 
-// request is an erasure request that the node holds.
+// request is an erasure request that the node holds. A node keeps every one in memory, so it keeps
+// nothing that refers to the parsed record.
 type request struct {
-	*protocol.ErasureRequest
-	id      string
+	scope
+	hash    [32]byte
 	key     string // the fingerprint of its key
 	arrived time.Time
 	applied chan struct{} // closed once it has been applied
+	text    []byte        // only for the alert, after which the Worker drops it
 	missed  atomic.Bool   // a claim that it covers was stored after its latest pass began
 
 	// These are guarded by the lock of the Requests.
@@ -81,6 +85,21 @@ type request struct {
 	late      bool                // it was logged after its key had been removed or had expired
 	subject   string              // known only in memory, and only until the request is settled
 }
+
+// scope has the fields of a [protocol.ErasureRequest] that say what it erases.
+type scope struct {
+	Domain string
+	Claims [][32]byte
+	Tag    [32]byte
+	Issued time.Time
+}
+
+// unsigned returns a request with only these fields, for the methods that need no others.
+func (s *scope) unsigned() *protocol.ErasureRequest {
+	return &protocol.ErasureRequest{Domain: s.Domain, Claims: s.Claims, Tag: s.Tag, Issued: s.Issued}
+}
+
+func (r *request) id() string { return "erasure_" + hex.EncodeToString(r.hash[:]) }
 
 // progress is what the node has done about a request. Its JSON is a stored format.
 type progress struct {
@@ -114,7 +133,7 @@ func Open(ctx context.Context, o Options) (*Requests, error) {
 		q.place(r, d.Positions)
 		var p progress
 		// Without its progress a request is applied again, which does no harm.
-		if json.Unmarshal(saved[r.id], &p) == nil {
+		if json.Unmarshal(saved[r.id()], &p) == nil {
 			q.advance(r, p)
 		}
 		return nil
@@ -126,8 +145,9 @@ func newRequest(d protocol.Declaration, arrived time.Time) *request {
 	record, _ := d.(*protocol.ErasureRequest) // the only type of its kind
 	_, key := record.Signer()
 	return &request{
-		ErasureRequest: record, id: record.ID(), key: key, arrived: arrived.UTC().Truncate(time.Millisecond),
-		applied: make(chan struct{}),
+		scope: scope{strings.Clone(record.Domain), record.Claims, record.Tag, record.Issued},
+		text:  slices.Clone(record.Raw()), hash: record.RecordHash(), key: strings.Clone(key),
+		arrived: arrived.UTC().Truncate(time.Millisecond), applied: make(chan struct{}),
 	}
 }
 
@@ -147,13 +167,24 @@ func (q *Requests) add(d protocol.Declaration, arrived time.Time) *request {
 	for _, claim := range r.Claims {
 		named[claim] = append(named[claim], r)
 	}
-	if r.HasSubject() {
+	if r.unsigned().HasSubject() {
 		named[r.Tag] = append(named[r.Tag], r)
 	}
+	q.listed += len(r.Claims)
 	q.idle[""]++
 	q.idle[q.o.Owner(r.Domain)]++
 	q.wake.Send()
 	return r
+}
+
+// Size returns how many requests the node holds, and how many claims they list together.
+func (q *Requests) Size() (requests, claims int) {
+	if q == nil {
+		return 0, 0
+	}
+	q.mu.RLock()
+	defer q.mu.RUnlock()
+	return len(q.byHash), q.listed
 }
 
 // advance sets the progress of a request in memory.
@@ -166,6 +197,9 @@ func (q *Requests) advance(r *request, p progress) {
 	}
 	if r.progress.AppliedAt.IsZero() && !p.AppliedAt.IsZero() {
 		close(r.applied)
+	}
+	if p.Alerted {
+		r.text = nil
 	}
 	if r.progress = p; p.Settled {
 		r.subject = ""
@@ -198,7 +232,7 @@ func (q *Requests) naming(claim *protocol.Claim) []*request {
 		return nil
 	}
 	found := slices.Concat(named[claim.SigHash()], named[protocol.ErasureTag(claim.Host(), claim.Subject)])
-	return slices.DeleteFunc(found, func(r *request) bool { return !r.Names(claim) })
+	return slices.DeleteFunc(found, func(r *request) bool { return !r.unsigned().Names(claim) })
 }
 
 // Erased returns the erasure of a claim that a request in force covers, or nil. Whoever is about to
@@ -235,7 +269,7 @@ func (q *Requests) covering(claim *protocol.Claim) *request {
 // reasonPrefix begins the reason of every erasure that a request causes.
 const reasonPrefix = "its domain signed the request "
 
-func (r *request) reason() string { return reasonPrefix + r.id }
+func (r *request) reason() string { return reasonPrefix + r.id() }
 
 // Repeats reports whether a notice only repeats a request for the sake of older nodes.
 func (q *Requests) Repeats(notice *protocol.Erasure) bool {
@@ -256,9 +290,9 @@ func (q *Requests) check(ctx context.Context, c declaration.Candidate) error {
 		case err != nil:
 			return err
 		case claim == nil:
-		case r.Names(claim) && q.mayErase(r, claim):
+		case r.unsigned().Names(claim) && q.mayErase(r, claim):
 			useful = useful || !slices.ContainsFunc(q.naming(claim), func(o *request) bool { return o.key == r.key })
-		case c.Submitted && !r.HasSubject():
+		case c.Submitted && !r.unsigned().HasSubject():
 			// A mirror keeps such a request, because the link between the keys may still arrive.
 			return mayNotErase(r, claim)
 		}
@@ -267,6 +301,7 @@ func (q *Requests) check(ctx context.Context, c declaration.Candidate) error {
 	defer q.mu.RUnlock()
 	if !useful && (q.idle[""] >= maxIdle || q.idle[q.o.Owner(r.Domain)] >= maxIdlePerOwner) {
 		return &declaration.Wait{
+			For:    string(protocol.KindErasureRequest), // the store shelves such requests
 			Reason: "the request lists no claim that this node holds, and there is no room for more such requests",
 		}
 	}
@@ -339,5 +374,5 @@ func (q *Requests) Submit(
 	if r.subject == "" {
 		r.subject = draft.Subject // a subject without claims may still have a link
 	}
-	return r.id, nil
+	return r.id(), nil
 }

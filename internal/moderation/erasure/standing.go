@@ -48,12 +48,12 @@ func (q *Requests) awaitsPeers(r *request) bool {
 func (q *Requests) place(r *request, positions []store.LogPosition) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	r.positions = positions
+	r.positions = slices.Clone(positions) // the original shares its memory with the whole record
 }
 
 // date reads the entries that name a request. The error is the store's.
 func (q *Requests) date(ctx context.Context, r *request) error {
-	record, err := q.o.Store.Record(ctx, r.RecordHash())
+	record, err := q.o.Store.Record(ctx, r.hash)
 	switch {
 	case err == nil:
 		q.place(r, record.Positions)

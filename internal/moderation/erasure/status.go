@@ -144,12 +144,12 @@ func (p *Reporter) takeTurn(ctx context.Context) bool {
 var ownStates = []string{client.ErasureUnknown, client.ErasureWaiting, client.ErasureApplied, client.ErasureCancelled}
 
 func (p *Reporter) ask(ctx context.Context, peer peers.Peer, r *request) client.ErasureProgress {
-	body, err := p.Peers.Get(ctx, peer, "/erasures/"+r.id, maxAnswer)
+	body, err := p.Peers.Get(ctx, peer, "/erasures/"+r.id(), maxAnswer)
 	if statusOf(err) == http.StatusNotFound {
 		return client.ErasureProgress{State: p.askOlder(ctx, peer, r)}
 	}
 	var answer client.ErasureStatus
-	if err != nil || client.Decode(body, &answer) != nil || answer.ID != r.id ||
+	if err != nil || client.Decode(body, &answer) != nil || answer.ID != r.id() ||
 		!slices.Contains(ownStates, answer.State) || min(answer.Erased, answer.Kept) < 0 {
 		return client.ErasureProgress{State: client.ErasureUnreachable}
 	}
@@ -159,7 +159,7 @@ func (p *Reporter) ask(ctx context.Context, peer peers.Peer, r *request) client.
 // askOlder finds out whether a node that knows no requests has honoured a notice instead.
 func (p *Reporter) askOlder(ctx context.Context, peer peers.Peer, r *request) (state string) {
 	if len(r.Claims) > 0 {
-		if _, err := p.Peers.Get(ctx, peer, "/claims/"+r.ClaimIDs()[0], maxAnswer); statusOf(err) == http.StatusGone {
+		if _, err := p.Peers.Get(ctx, peer, "/claims/"+r.unsigned().ClaimIDs()[0], maxAnswer); statusOf(err) == http.StatusGone {
 			return client.ErasureByNotice
 		}
 	}

@@ -111,10 +111,14 @@ func (w *Worker) alert(ctx context.Context, r *request) error {
 	if p.Alerted {
 		return nil
 	}
-	if err := w.Alert(r.ErasureRequest, q.dueAt(r)); err != nil {
+	record, err := protocol.ParseErasureRequest(r.text)
+	if err != nil {
 		return err
 	}
-	q.o.Logger.InfoContext(ctx, "a domain has requested an erasure", "domain", r.Domain, "request", r.id,
+	if err := w.Alert(record, q.dueAt(r)); err != nil {
+		return err
+	}
+	q.o.Logger.InfoContext(ctx, "a domain has requested an erasure", "domain", r.Domain, "request", r.id(),
 		"due", q.dueAt(r))
 	p.Alerted = true
 	return q.save(ctx, r, p)
@@ -135,7 +139,7 @@ func (w *Worker) isDue(r *request) bool {
 func (q *Requests) save(ctx context.Context, r *request, p progress) error {
 	value, err := json.Marshal(p)
 	if err == nil {
-		err = q.o.Store.PutState(ctx, stateSpace, r.id, value)
+		err = q.o.Store.PutState(ctx, stateSpace, r.id(), value)
 	}
 	q.advance(r, p)
 	if errors.Is(err, store.ErrFull) {
@@ -172,7 +176,7 @@ func (w *Worker) findSubjects(ctx context.Context, domain string, requests []*re
 	}
 	interrupted := false
 	for _, r := range requests {
-		if !r.HasSubject() || subjects[r.Tag] != "" {
+		if !r.unsigned().HasSubject() || subjects[r.Tag] != "" {
 			continue
 		}
 		wanted[r.Tag] = true
@@ -239,7 +243,7 @@ type pass struct {
 // know it. Every step can be repeated, and the progress is saved last.
 func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	q := w.Requests
-	record, err := q.o.Store.Record(ctx, r.RecordHash())
+	record, err := q.o.Store.Record(ctx, r.hash)
 	if err != nil && !errors.Is(err, store.ErrNotFound) && !store.RecordDamaged(err) && !isErased(err) {
 		return err
 	}
@@ -269,7 +273,7 @@ func (w *Worker) apply(ctx context.Context, r *request, subject string) error {
 	}
 	if now := q.o.Now().UTC().Truncate(time.Millisecond); p.AppliedAt.IsZero() {
 		p.AppliedAt = now
-		q.o.Logger.InfoContext(ctx, "an erasure request was applied", "domain", r.Domain, "request", r.id,
+		q.o.Logger.InfoContext(ctx, "an erasure request was applied", "domain", r.Domain, "request", r.id(),
 			"erased", p.Erased, "kept", len(s.kept))
 	} else if now.Sub(p.AppliedAt) >= settleAfter {
 		p.Settled = true
@@ -342,7 +346,7 @@ func (s *pass) erase(ctx context.Context, claims []heldClaim) (all bool, _ error
 	all = true
 	for _, claim := range claims {
 		switch {
-		case !r.Names(claim.Claim) || q.cancelled(r):
+		case !r.unsigned().Names(claim.Claim) || q.cancelled(r):
 			all = false
 		case !q.mayErase(r, claim.Claim):
 			all, s.kept[claim.SigHash()] = false, true
