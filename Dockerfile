@@ -23,7 +23,8 @@ FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build --chown=65532:65532 /folders/ /
 COPY --from=build /image/mir /mir
-COPY --from=build /image/THIRD-PARTY-NOTICES.txt /
+# The pattern matches nothing until the project has a licence.
+COPY --from=build /image/THIRD-PARTY-NOTICES.txt /src/LICENS[E] /
 USER 65532:65532
 ENV MIR_DATA_DIR=/data MIR_LISTEN=:8080
 EXPOSE 8080

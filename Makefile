@@ -3,6 +3,7 @@
 GO            ?= go
 GOLANGCI_LINT := .tools/golangci-lint-v2.15.0
 GOVULNCHECK   := golang.org/x/vuln/cmd/govulncheck@v1.11.0
+MODULE        := $(shell sed -n 's/^module //p' go.mod)
 FUZZTIME      ?= 20s
 PREFIX        ?= /usr/local
 VERSION       ?= $(shell scripts/version)
@@ -13,7 +14,7 @@ export GOFLAGS := $(shell $(GO) env GOFLAGS) -tags=nomsgpack $(COMPILE_FLAGS)
 # scripts/test-deps puts Node.js here if the system's is too old.
 export PATH   := $(CURDIR)/.tools/node/bin:$(PATH)
 # -s leaves out the tables that only a debugger needs. Stack traces and profiles keep their names.
-RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X mirnode/internal/base/version.release=$(VERSION)"
+RELEASE       := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-s -X $(MODULE)/internal/base/version.release=$(VERSION)"
 # This comes after a build, so that its warning is the last thing on the screen.
 WARN_OLD_GO   := scripts/check-toolchain "$$($(GO) env GOVERSION)"
 # $(call compiling,PROGRAMS) goes before their `go build -v`, and $(TESTING) before tests.
@@ -35,9 +36,9 @@ LOGS          := bin/test/logs
 TEST_PROGRAMS := ./cmd/mir ./cmd/internal/runtests
 RUN_TESTS     := bin/test/runtests run
 REPORT        := bin/test/runtests report
-# These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks, or
-# compare dozens of videos. Only `make soak` runs them.
-ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|NoReadGrows.*|AFakeIsTold.*)$$
+# These tests repeat the store's tests or a deployment on PostgreSQL, play random faults, run all benchmarks,
+# compare dozens of videos, or build releases. Only `make soak` runs them.
+ONLY_IN_SOAK  := ^Test(OnPostgres|Soak|SoakOnPostgres|OutagesOnBadLinks|ComposeOnPostgres|EveryBenchmark|ManyIssuers.*|NoReadGrows.*|AFakeIsTold.*|Publishing.*)$$
 # The timeout only guards against a hang. On two slow cores, the browsers' package takes over half an hour.
 TEST_FLAGS    := -vet=off -timeout 65m -skip '$(ONLY_IN_SOAK)'
 # SEED=N chooses other delays, samples and faults for the tests and the soak.
@@ -54,7 +55,7 @@ CHOSEN_TEST    = $(BOTH_TIERS) TEST_PICTURES=$(TEST_PICTURES) \
 # Packages start in the order in which they are named, so the slowest come first.
 SLOWEST       := ./test/browser ./cmd/mir ./node ./test/federation ./api ./store ./gossip/mirror ./test/clients \
 	./assertions ./store/kv ./conformance/javascript ./reader ./assertions/proof
-TESTED         = $(patsubst mirnode%,.%,$(shell $(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
+TESTED         = $(patsubst $(MODULE)%,.%,$(shell $(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...))
 PACKAGES       = $(SLOWEST) $(filter-out $(SLOWEST),$(TESTED))
 # The tests of these packages run goroutines side by side, and those of ./node do so in whole nodes. With RACE=1, their
 # quick tests run with the race detector. `make soak` uses it for the other packages too.
@@ -156,6 +157,8 @@ dist: ## build Linux packages, tarballs for Linux, macOS and Windows, and their 
 
 npm: ## build the JavaScript package, in dist; needs only Node.js and npm
 	mkdir -p dist
+	rm -f pages/js/LICENSE
+	[ ! -f LICENSE ] || cp LICENSE pages/js
 	cd pages/js && npm pack --pack-destination ../../dist
 
 lint: deps $(GOLANGCI_LINT) ## gofmt, vet, staticcheck and the linters of .golangci.yml; Biome and tsc for JavaScript

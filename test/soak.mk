@@ -8,7 +8,7 @@ sized          = $(if $(FULL),$(2),$(1))
 # How many random stories `make soak-walk` plays, from SEED on.
 WALKS         ?= $(call sized,100,200)
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
-	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers
+	soak-damage soak-kills soak-stories soak-key-ends soak-pairs soak-walk soak-windows soak-issuers soak-publishing
 DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 
 .PHONY: soak soak-others soak-faults soak-postgres $(BUSY_SOAKS)
@@ -16,18 +16,20 @@ DAMAGE_TESTS  := RandomDamage|DamageOnTheWay
 # The faults mostly wait, so they run beside the other parts, which keep the processors busy and take turns.
 soak: deps test-program ## run the long versions of the tests, and inject faults (several hours); FULL=1 takes no samples
 	@$(MAKE) --no-print-directory --jobs 3 --keep-going --old-file deps --old-file test-program soak-faults soak-postgres soak-others
-	@rm -f .soak.json .soak-postgres.json
 
 soak-others:
 	@MAKEFLAGS= $(MAKE) --no-print-directory --keep-going --old-file deps --old-file test-program $(BUSY_SOAKS)
 
+# An interrupted run of the faults resumes from its file. A finished one removes it, or the next would play no fault.
 soak-faults: deps test-program
 	$(SOAK_TEST) -run '^TestSoak$$' -v ./test/federation -soak-faults $(call sized,150,1000) \
 		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak.json"
+	@rm -f .soak.json
 
 soak-postgres: deps test-program
 	$(SOAK_TEST) -run SoakOnPostgres -v ./test/federation -soak-faults $(call sized,40,200) \
 		-soak-seed $(TEST_SEED) -soak-state "$(CURDIR)/.soak-postgres.json"
+	@rm -f .soak-postgres.json
 
 soak-links: deps test-program
 	$(SOAK_TEST) -run OutagesOnBadLinks -v ./test/federation -soak-outages 10 -soak-seed $(TEST_SEED)
@@ -55,6 +57,10 @@ soak-stories: deps
 soak-issuers:
 	$(SOAK_TEST) -run ManyIssuers ./issuers
 	$(IN_MEMORY) $(SOAK_TEST) -v -run ManyIssuers ./test/federation -named-issuers 20000 -relayed-issuers 8000
+
+# These tests work on clones, so they see only what has been committed.
+soak-publishing: all-modules
+	$(SOAK_TEST) -v -run Publishing ./test/publishing
 
 soak-key-ends:
 	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table

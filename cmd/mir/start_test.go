@@ -11,6 +11,8 @@ import (
 	"mirnode/internal/testkit/testtier"
 )
 
+const module = "mirnode"
+
 // A script pays for the packages' initialisation with every command that it runs.
 func TestOurPackagesAllocateLittleAtTheStart(t *testing.T) {
 	const maxBytes = 256 << 10
@@ -28,7 +30,7 @@ func TestOurPackagesAllocateLittleAtTheStart(t *testing.T) {
 	}
 	var lines []string
 	total := 0
-	for _, match := range regexp.MustCompile(`init mirnode/.* (?P<size>\d+) bytes`).FindAllSubmatch(trace, -1) {
+	for _, match := range regexp.MustCompile(`init `+module+`/.* (?P<size>\d+) bytes`).FindAllSubmatch(trace, -1) {
 		size, err := strconv.Atoi(string(match[1]))
 		if err != nil {
 			t.Fatal(err)

@@ -15,6 +15,8 @@ import (
 	"strings"
 )
 
+const module = "mirnode"
+
 // switchPackage is the package that the overlay adds: it knows the selected mutant.
 const switchPackage = "internal/mutant"
 
@@ -121,7 +123,7 @@ func apply(root string, patches []Patch) (map[string]string, error) {
 			}
 			text = text[:c.from] + c.text + text[c.to:]
 		}
-		files[name] = packageLine.ReplaceAllString(text, "$0; import \"mirnode/"+switchPackage+"\"")
+		files[name] = packageLine.ReplaceAllString(text, `$0; import "`+module+"/"+switchPackage+`"`)
 	}
 	files[switchPackage+"/mutant.go"] = switchSource(patches)
 	return files, errors.Join(faults...)

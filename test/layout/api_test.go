@@ -118,7 +118,7 @@ func inspectAPI(t *testing.T, visit func(at token.Position, function string, nod
 			continue
 		}
 		for _, name := range p.GoFiles {
-			name = filepath.Join(strings.TrimPrefix(p.ImportPath, "mirnode/"), name)
+			name = filepath.Join(strings.TrimPrefix(p.ImportPath, module+"/"), name)
 			file, err := parser.ParseFile(positions, name, nil, parser.SkipObjectResolution)
 			if err != nil {
 				t.Fatal(err)

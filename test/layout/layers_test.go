@@ -12,6 +12,8 @@ import (
 	"testing"
 )
 
+const module = "mirnode"
+
 // layers lists the folders of each layer, from the bottom up. A package may import its own layer and
 // the layers below it. Each wing of internal/ belongs to one layer, so a new package in a wing needs no
 // entry here.
@@ -63,7 +65,7 @@ func TestImportsRunOneWay(t *testing.T) {
 	t.Chdir(root)
 	for _, p := range listPackages(t) {
 		from := layerOf(p.ImportPath)
-		if from < 0 && p.ImportPath != "mirnode" {
+		if from < 0 && p.ImportPath != module {
 			t.Errorf("%s is in no layer: put it into a wing of internal/ (docs/design/architecture.md)", p.ImportPath)
 			continue
 		}
@@ -117,7 +119,7 @@ func TestCachesAreHeldByAnInterface(t *testing.T) {
 	concrete := regexp.MustCompile(`\*\w*lru\.\w+\[`)
 	for _, p := range listPackages(t) {
 		for _, name := range p.GoFiles {
-			name = filepath.Join(".", strings.TrimPrefix(p.ImportPath, "mirnode"), name)
+			name = filepath.Join(".", strings.TrimPrefix(p.ImportPath, module), name)
 			source, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
@@ -157,7 +159,7 @@ func TestTheArchitecturePageIsWhole(t *testing.T) {
 // within reports whether a package lies in one of these folders of the project.
 func within(importPath string, folders ...string) bool {
 	return slices.ContainsFunc(folders, func(folder string) bool {
-		return strings.HasPrefix(importPath+"/", "mirnode/"+folder+"/")
+		return strings.HasPrefix(importPath+"/", module+"/"+folder+"/")
 	})
 }
 

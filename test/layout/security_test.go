@@ -80,7 +80,7 @@ func TestAccountsKnowNoClaims(t *testing.T) {
 			continue
 		}
 		for _, imported := range p.Imports {
-			if strings.HasPrefix(imported, "mirnode/") && !strings.HasPrefix(imported, "mirnode/internal/") && imported != "mirnode/store/kv" {
+			if strings.HasPrefix(imported, module+"/") && !strings.HasPrefix(imported, "mirnode/internal/") && imported != "mirnode/store/kv" {
 				t.Errorf("package accounts imports %s, want only store/kv and packages under internal/", imported)
 			}
 		}
