@@ -181,6 +181,14 @@ var stories = []namedStory{
 		"founders 2; backup b; assert wire b w1; night 25h; sell wire a; wait 20s; restore b",
 	},
 	{
+		"ARestoredNodeKeepsADomainThatEndedDaysAgo",
+		"backup a; assert wire b w1; night 25h; sell wire b; wait 20s; night 80h; restore a",
+	},
+	{
+		"ALostDiskCostsNoStatementItsSoldDomain",
+		"assert wire b w1; night 25h; sell wire b; night 80h; lose-disk a",
+	},
+	{
 		"NeitherOfTwoFoundersDropsItsCopyOfAClosedLog",
 		"founders 2; backup a; claim mill a u1; stray-node mill a u1; try restore a; try lose-disk a",
 	},
