@@ -78,8 +78,10 @@ func writeJUnit(w io.Writer, r *conformance.Result) error {
 		Name: "MIR conformance: " + visibleLine(r.Target), Tests: all.Total(), Failures: all.Fail +
 			all.UnexpectedPass, Skipped: all.Skip + all.ExpectedFailure, Time: seconds(r.Took),
 	}
-	properties := []junitProperty{{"target", visibleLine(r.Target)}, {"seed", visibleLine(r.Seed)},
-		{"suite", visibleLine(r.Version)}, {"verdict", visibleLine(Verdict(r))}}
+	properties := []junitProperty{
+		{"target", visibleLine(r.Target)}, {"seed", visibleLine(r.Seed)}, {"suffix", visibleLine(r.Suffix)},
+		{"suite", visibleLine(r.Version)}, {"verdict", visibleLine(Verdict(r))},
+	}
 	if selected := extent(r); selected != "" {
 		report.Name += ", " + selected
 		properties = append(properties, junitProperty{"selection", selected})

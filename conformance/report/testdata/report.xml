@@ -4,6 +4,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>
@@ -17,6 +18,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>
@@ -30,6 +32,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>
@@ -45,6 +48,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>
@@ -57,6 +61,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>
@@ -72,6 +77,7 @@
   <properties>
    <property name="target" value="a cluster of 3 nodes"></property>
    <property name="seed" value="1"></property>
+   <property name="suffix" value="conformance.test"></property>
    <property name="suite" value="v0.5.0"></property>
    <property name="verdict" value="does not conform: 2 of 4 MUST fail, 1 of them listed as known; 1 of 2 SHOULD fail; 7 of 456 cases were run; 2 skipped; 1 passed though listed: take it off the list of expected failures"></property>
    <property name="selection" value="a selection: 9 of 456 cases for this kind of target (--only time --only log/* --skip level=MAY)"></property>

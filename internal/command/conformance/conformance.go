@@ -124,7 +124,10 @@ func (r *conformanceRun) addFlags(cmd *cobra.Command) {
 	f.StringVar(&r.canonical, "canonical", "", "test the canonical bytes that this program prints: a command "+
 		"line, run once for each case")
 	r.chosenCases.addTo(cmd)
-	f.StringVar(&r.suffix, "domain", vectors.DefaultSuffix, "the parent domain of the cases' domains")
+	f.StringVar(&r.suffix, "domain", "",
+		"the parent domain of the cases' domains, which running nodes must not know from an earlier run "+
+			"(default: a new one with --attach, or with --node unless --static is given; otherwise "+
+			vectors.DefaultSuffix+")")
 	f.StringVar(&r.seed, "seed", vectors.DefaultSeed,
 		"seed of the suite's keys, and with --chaos also of the faults; "+randomSeed+
 			": a random one, which is printed")
@@ -204,6 +207,9 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 				fmt.Sprintf("--%s: %s", only.of, cmd.Flags().Lookup(only.of).Usage))
 		}
 	}
+	if !cmd.Flags().Changed("domain") {
+		r.suffix = r.defaultSuffix()
+	}
 	suffix, err := protocol.ParseDomain(r.suffix)
 	if err != nil {
 		return cli.WithHint(fmt.Sprintf("--domain %q: %v", r.suffix, err),
@@ -246,6 +252,18 @@ func (r *conformanceRun) complete(cmd *cobra.Command) error {
 		r.output.format = string(report.JSON)
 	}
 	return errors.Join(r.chaos.complete(cmd, r), r.output.complete(r.caOut))
+}
+
+// defaultSuffix returns the parent domain of a run for which the user has named none. Nodes that outlive
+// a run remember its domains and their keys, so they get a new parent each time. It is a registrable
+// domain of its own, because nodes keep their budgets by registrable domain. It does not come from the
+// seed, and the command that repeats a case leaves it out, since a repeated run needs a new one too.
+func (r *conformanceRun) defaultSuffix() string {
+	outlivesRun := r.chosen == "--attach" || r.chosen == "--node"
+	if !outlivesRun || r.static {
+		return vectors.DefaultSuffix
+	}
+	return "run-" + randomHex(6) + ".test"
 }
 
 // overtime says why a run ends at its time limit.
@@ -379,11 +397,16 @@ func seedOrRandom(cmd *cobra.Command, seed string) string {
 	if seed != randomSeed {
 		return seed
 	}
-	var drawn [8]byte
-	_, _ = rand.Read(drawn[:]) // never fails
-	seed = hex.EncodeToString(drawn[:])
+	seed = randomHex(8)
 	cli.Note(cmd, "The random seed is %s; --seed %[1]s repeats the run.", seed)
 	return seed
+}
+
+// randomHex returns that many random bytes as hexadecimal digits.
+func randomHex(bytes int) string {
+	drawn := make([]byte, bytes)
+	_, _ = rand.Read(drawn) // never fails
+	return hex.EncodeToString(drawn)
 }
 
 // suiteVersion returns the version of the program, which is the suite's too.
