@@ -8,6 +8,7 @@ import (
 
 	"mirnode/client"
 	"mirnode/internal/trust/position"
+	"mirnode/protocol"
 )
 
 // This file says when one node need not keep a promise about one record. Each excuse is a limit that the
@@ -121,17 +122,77 @@ func (m *member) canKnowOwner(i *intrusion) bool {
 // it lacks records, as it does those of a key that it never saw ("Nodes that join later").
 func (m *member) mayAdmitGaps(output string) bool {
 	type finding struct {
-		Verdict  string
-		Admitted bool
+		Verdict, Record string
+		Admitted        bool
 	}
 	var findings []finding
 	_, list, _ := strings.Cut(output, `"findings":`)
-	if !m.hasOneWitness() || json.NewDecoder(strings.NewReader(list)).Decode(&findings) != nil {
+	if json.NewDecoder(strings.NewReader(list)).Decode(&findings) != nil {
 		return false
 	}
-	gap := finding{Verdict: "incomplete", Admitted: true}
-	isFault := func(f finding) bool { return f != gap && f.Verdict != "unproved" }
-	return slices.Contains(findings, gap) && !slices.ContainsFunc(findings, isFault)
+	findings = slices.DeleteFunc(findings, func(f finding) bool { return f.Verdict == "unproved" })
+	isFault := func(f finding) bool {
+		isGap := f.Verdict == "incomplete" && f.Admitted
+		return !isGap || (!m.hasOneWitness() && !m.mayLackRevocation(f.Record))
+	}
+	return len(findings) > 0 && !slices.ContainsFunc(findings, isFault)
+}
+
+// mayLackRevocation reports whether the record with a hash is an issuer's revocation, of a key or of a
+// statement, whose signing key the node has missed in all of the issuer's domains.
+func (m *member) mayLackRevocation(hash string) bool {
+	issuer, signer := m.revocationBy(hash)
+	for _, p := range m.people {
+		if signer != nil && slices.Contains(p.ids, issuer) {
+			return !slices.ContainsFunc(p.owned, func(domain string) bool { return !m.missedKey(p, domain, signer) })
+		}
+	}
+	return false
+}
+
+// revocationBy returns the ID of the issuer and the key that have signed a revocation. The key is nil if no
+// node has a revocation with that hash.
+func (w *world) revocationBy(hash string) (issuer string, signer *key) {
+	for _, m := range w.nodes() {
+		held, err := m.public.Records(w.t.Context(), []string{hash})
+		if err != nil || len(held) == 0 {
+			continue
+		}
+		parsed, err := protocol.ParseRecord(held[0].Kind, []byte(held[0].Body))
+		if err != nil {
+			continue // this node lacks the record too
+		}
+		switch r := parsed.(type) {
+		case *protocol.IssuerKeyRevocation:
+			return r.IssuerID, w.keys[r.KeyFingerprint]
+		case *protocol.Revocation:
+			return r.IssuerID, w.keys[r.KeyFingerprint]
+		case *protocol.DirectRevocation:
+			return r.IssuerID, w.keys[r.KeyFingerprint]
+		}
+	}
+	return "", nil
+}
+
+// mayMissChange reports whether a change of the issuer's domain may count as unsigned, because the node has
+// missed its signing key in one of the two domains ("Nodes that join later").
+func (m *member) mayMissChange(p *person) bool {
+	return slices.ContainsFunc(p.changes, func(c domainChange) bool {
+		return m.missedKey(p, c.from, c.key) || m.missedKey(p, c.to, c.key)
+	})
+}
+
+// missedKey reports whether an issuer's key is gone from a domain, no successor vouches for it, and neither
+// the node itself nor a quorum has seen it there.
+func (m *member) missedKey(p *person, domain string, k *key) bool {
+	vouchedFor := slices.Contains(p.line, k) && m.publishes(domain, p.key)
+	if vouchedFor || m.canBeFound(domain, k) {
+		return false
+	}
+	history, _ := m.keyHistory(domain) // canBeFound has required all of it
+	return !slices.ContainsFunc(history, func(seen client.KeyObservation) bool {
+		return seen.Observer == m.domain && seen.Fingerprint == k.fingerprint
+	})
 }
 
 // mayLackSkippedLog reports whether a look-up is unproved only because a node had to leave a log without
@@ -158,6 +219,12 @@ func (m *member) mayMisrank(s *statement) bool {
 func (m *member) isExcused(question, path string) bool {
 	if m.hasOneWitness() && (strings.HasSuffix(path, ".firstSight") || strings.HasSuffix(path, ".inheritedSince")) {
 		return true
+	}
+	needsSignedChange := strings.HasSuffix(path, ".inheritedSince") || strings.HasSuffix(path, ".domainWhenLogged.movedTo")
+	for _, p := range m.people {
+		if needsSignedChange && slices.Contains(p.questions(), question) && m.mayMissChange(p) {
+			return true
+		}
 	}
 	for _, c := range m.claims {
 		if question == c.question() && strings.HasPrefix(path, ".key.") {

@@ -179,7 +179,10 @@ func changeDomain(p *person, _ *member, _ []string) error {
 		return errPointless
 	}
 	next := "new-" + p.domain
-	return p.follow(p.acquire(next), p.verify(next), do(func() { p.domain = next }))
+	return p.follow(p.acquire(next), p.verify(next), do(func() {
+		p.changes = append(p.changes, domainChange{from: p.domain, to: next, key: p.key})
+		p.domain = next
+	}))
 }
 
 // dropRecordBriefly removes the issuer's token from DNS, and signs a file before it is back.
