@@ -136,6 +136,9 @@ func (a *API) pageFeed(c *gin.Context) error {
 	return wire.WriteValue(c, http.StatusOK, page)
 }
 
+var errNoAlerts = refusal.New(refusal.NotFound, "name a node that has a domain",
+	"a mirror keeps no alerts, and nor does any other node without a domain")
+
 // pageAlerts is GET /issuers/{issuerId}/alerts, which anybody may read.
 func (a *API) pageAlerts(c *gin.Context) error {
 	issuer, err := wire.IssuerParameter(c)
@@ -147,7 +150,7 @@ func (a *API) pageAlerts(c *gin.Context) error {
 		return err
 	}
 	if a.Feed == nil {
-		return refusal.UnknownIssuer(issuer)
+		return errNoAlerts
 	}
 	cursor := a.Feed.End()
 	if text := values.Get("cursor"); text != "now" {

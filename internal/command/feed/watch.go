@@ -47,8 +47,9 @@ func NewWatchCommand() *cobra.Command {
 		Long: "Prints a line for each event until it is interrupted, and prints each event once, even if the node\n" +
 			"restarts. A line begins with the event's ID, which --cursor takes. The API key needs the scope audit\n" +
 			"or manage.\n\n" +
-			"With --issuer, it follows that issuer's new signing keys and revocations at any node, and needs no\n" +
-			"API key. Name a node other than the home with --node, so that the alerts do not depend on the home.",
+			"With --issuer, it follows that issuer's new signing keys and revocations at any node with a domain,\n" +
+			"and needs no API key. A mirror keeps no alerts. Name a node other than the home with --node, so that\n" +
+			"the alerts do not depend on the home.",
 		Example: "  mir watch --alerts\n  mir watch --issuer issuer_0f5c… --node https://other-node.example",
 	}, func(cmd *cobra.Command, home *cli.Client, _ []string) error { return watch(cmd, home, q, count) })
 	atHome := cmd.RunE
@@ -58,7 +59,8 @@ func NewWatchCommand() *cobra.Command {
 		}
 		return atHome(cmd, args)
 	}
-	cmd.Flags().String(issuer.FlagIssuer, "", "follow the signing keys and revocations of the issuer with this ID, at any node")
+	cmd.Flags().String(issuer.FlagIssuer, "",
+		"follow the signing keys and revocations of the issuer with this ID, at any node with a domain")
 	cli.MarkOtherMeaning(cmd, issuer.FlagIssuer)
 	addFilterFlags(cmd, &q)
 	cmd.Flags().StringVar(&q.Cursor, "cursor", "",
