@@ -54,12 +54,15 @@ type Lookup struct {
 	// It is nil for none, and a pointer so that a Lookup stays comparable.
 	Examples *[]string
 	IsMirror bool // the node has no domain, so URL is that of a public node
+	// OutOfDate is the warning of a node that is out of date, in the page's language, and otherwise "".
+	OutOfDate string
 }
 
 // Refusal says why there is no page.
 type Refusal struct {
 	Site
 	Message, Hint string
+	OutOfDate     string // as in Lookup, if the node lacks a record
 }
 
 func (Lookup) template() string  { return "lookup.html" }

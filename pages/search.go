@@ -11,6 +11,7 @@ import (
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/format/document"
 	"mirnode/internal/format/language"
+	"mirnode/internal/format/sharelink"
 	"mirnode/protocol"
 )
 
@@ -38,6 +39,7 @@ const (
 	SearchAddress  SearchKind = "address"  // another web address; its domain, or ""
 	SearchFileName SearchKind = "filename" // ""
 	SearchClaim    SearchKind = "claim"    // "" for a signed claim or a part of one
+	SearchBoth     SearchKind = "both"     // "" for a text with both an ID and a hash
 	SearchText     SearchKind = "text"     // "" for a text that cannot be an issuer's name
 )
 
@@ -58,11 +60,8 @@ var (
 	linkToLog       = lazyregexp.New(`/logs/[0-9a-f]{64}(?:/[0-9]{1,19})?\b`)
 	linkToDomain    = lazyregexp.New(`(?:/domains/|/claims\?(?:\S*&)?domain=)([a-z0-9.-]*[a-z0-9])`)
 	recordID        = lazyregexp.New(`\b(claim|assertion|issuer)_([0-9a-f]*)`)
-	webAddress      = lazyregexp.New(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL{2,}(?::\d+)?/\S*`)
-	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?)$`)
+	fileName        = lazyregexp.New(`\.(?:jpe?g|png|gif|webp|avif|heic|tiff?|svg|mp[34]|mov|webm|mkv|pdf|docx?|json|html?|txt|eml)$`)
 	sharedParameter = lazyregexp.New(`[?&](domain=[a-z0-9.-]*[a-z0-9]|issuer=issuer_[0-9a-f]{32}|(?:like|differs)=[0-9a-f]{64}(?:-\w+)?)`)
-	wholeID         = lazyregexp.New(`(?:claim|assertion)_[0-9a-f]{64}`)
-	wholeHash       = lazyregexp.New(`\b[0-9a-f]{64}\b`)
 	hexDigits       = lazyregexp.New(`\b[0-9a-f]{8,}\b`)
 )
 
@@ -85,9 +84,13 @@ func ParseSearch(text string) Search {
 	if domain := domainIn(lower); domain != "" && !fileName.MatchString(lower) {
 		return Search{SearchPage, DomainPath(domain)}
 	}
-	// A file's hash outranks an ID beside it, because anybody can name a forged file after a genuine claim.
-	if plain := webAddress.ReplaceAllString(lower, " "); wholeID.MatchString(plain) && wholeHash.MatchString(plain) {
-		return Search{SearchHash, wholeHash.FindString(plain)}
+	switch hash, isQuestion := sharelink.HashBesideID(lower); {
+	case isQuestion:
+		return Search{SearchHash, hash}
+	case hash != "":
+		return Search{Kind: SearchBoth}
+	case sharelink.HasID(lower) && fileName.MatchString(lower): // a forged file can have a genuine claim's name
+		return Search{Kind: SearchFileName}
 	}
 	// Mail programs also break long lines.
 	for _, candidate := range []string{lower, strings.Join(strings.Fields(lower), "")} {
@@ -157,7 +160,7 @@ func linkedDigits(text string) string {
 // parseDigits finds a hash or the beginning of one. A video's description has it twice, at different
 // lengths, so the longest counts.
 func parseDigits(text string) Search {
-	plain := webAddress.ReplaceAllString(text, " ")
+	plain := sharelink.WebAddress.ReplaceAllString(text, " ")
 	if hash := FindID(plain); len(hash) == 64 {
 		return Search{SearchHash, hash}
 	}
@@ -184,7 +187,7 @@ func parseDigits(text string) Search {
 
 // parseAddress takes the address of a website's front page as its domain.
 func parseAddress(text string) Search {
-	address := webAddress.FindString(text)
+	address := sharelink.WebAddress.FindString(text)
 	if address == "" {
 		return Search{}
 	}

@@ -62,6 +62,13 @@ var searches = map[string]string{
 	`{“keyFingerprint”: “` + digits:                     "claim ",
 	`{"claimId":"claim_` + digits + `","claim":{"sig":`: "claim ",
 
+	"Order claim_" + digits + ", pseudonym " + digits: "both ",
+	"SHA2-256(claim_" + digits + ")= " + digits:       "hash " + digits,
+	"SHA3-256(claim_" + digits + ")= " + digits:       "both ",
+	"\\" + digits + " *claim_" + digits:               "hash " + digits,
+	digits + " https://n.test/a/claim_" + digits:      "page /a/claim_" + digits,
+	"claim_" + digits + " (1).json":                   "filename ",
+
 	"The  Daily Herald":         "page /issuers?name=The+Daily+Herald",
 	"100% News":                 "page /issuers?name=100%25+News",
 	"Studio 20261226":           "page /issuers?name=Studio+20261226",

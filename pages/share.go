@@ -30,6 +30,8 @@ type Share struct {
 	More    int  // how many statements Cursor leads to; 0 if that is not known
 	Later   bool // the reader has followed a cursor, so the list of statements is open
 	Ended   bool // the link names a statement that has ended, while the headline is about another
+	// OutOfDate is as in Lookup, and only for a claim. The sentences about a file have their own warning.
+	OutOfDate string
 	// Deprecated: Unsettled has no effect, because pages always search by content code too.
 	Unsettled bool
 }

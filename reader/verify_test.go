@@ -105,7 +105,7 @@ func TestReadersVerifyWhatTheyShow(t *testing.T) {
 	}
 
 	for resolver, want := range map[string]string{
-		n.State().DNS:                "Verified on this machine: news.test vouches for the key",
+		n.State().DNS:                "Verified on this machine: the signature is valid, and news.test vouches",
 		clustertest.ClosedAddress(t): "Not verified on this machine",
 	} {
 		if got := n.mir(t, "lookup", "denied.txt", "--resolver", "tcp://"+resolver); !strings.Contains(got, want) {

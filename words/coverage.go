@@ -23,10 +23,19 @@ func coverageOfLogs(c *client.Coverage) string {
 		return ""
 	case !c.OutOfDate():
 		return english.silence(c.Silent)
-	case c.State != client.CoveragePartial:
-		return Text("coverage.stale", Time(c.CurrentAsOf))
 	}
-	return Text(cmp.Or(reasonKey(c), "coverage.partial"))
+	return english.outOfDate(c)
+}
+
+// outOfDate returns the warning of a node that is itself out of date, and otherwise "".
+func (v voice) outOfDate(c *client.Coverage) string {
+	switch {
+	case !c.OutOfDate():
+		return ""
+	case c.State != client.CoveragePartial:
+		return v.text("coverage.stale", v.Time(c.CurrentAsOf))
+	}
+	return v.text(cmp.Or(reasonKey(c), "coverage.partial"))
 }
 
 // reasonKey returns the key of the sentence that explains a partial answer best, or "" if that is the

@@ -103,6 +103,9 @@ func (t Translator) With(prefixes ...string) map[string]string {
 	return t.voice.ForScripts(prefixes...)
 }
 
+// OutOfDate returns the warning that [Coverage] gives if the node itself is out of date, and otherwise "".
+func (t Translator) OutOfDate(c *client.Coverage) string { return t.voice.outOfDate(c) }
+
 // Read is [Read] in the translator's language.
 func (t Translator) Read(l *client.Lookup, node string) *Reading { return t.voice.read(l, node) }
 

@@ -38,9 +38,18 @@ async function aboutContent(file, { kind, claim }, name) {
   }
 }
 
+/** Joins the parts of an answer, and warns if the node is out of date. @param {...Element} parts */
+async function joined(...parts) {
+  const answer = element("div", "", ...parts);
+  /** @type {typeof import("./outdated.js") | null} */
+  const outdated = await load("outdated.js").catch(() => null); // a rejection needs no node
+  await outdated?.addWarning(answer);
+  return answer;
+}
+
 /** Answers about a private text. It is no file, so not even its hash is sent. @param {File} text */
 export const aboutText = async (text) =>
-  aboutContent(text, identifyPasted(await headOf(text), text.size), plainText("js.claim.text"));
+  joined(await aboutContent(text, identifyPasted(await headOf(text), text.size), plainText("js.claim.text")));
 
 /** Looks up any file as a file, and checks the claim or the proof in it. @type {import("./results.js").Answer} */
 export async function aboutDocument(file, hash, status) {
@@ -59,9 +68,11 @@ export async function aboutDocument(file, hash, status) {
   const title = element("p", "eyebrow", ...say("js.claim.file"));
   if (record.dataset.state === "none") {
     const cautions = cautionsOf(record);
-    return cautions.length > 0 ? element("div", "", content, title, ...cautions) : content;
+    return cautions.length > 0 ? joined(content, title, ...cautions) : joined(content);
   }
-  const recordLeads = record.matches(".reading") && !isRejected(content);
-  if (recordLeads) return element("div", "", record, element("p", "eyebrow", ...say("js.claim.content")), content);
-  return element("div", "", content, title, record);
+  // "Changed on the way" is only a guess, so it is the one rejection that follows the statements about a file.
+  const yields = identity.kind === "damaged" ? record.querySelector(".statement") !== null : !isRejected(content);
+  const recordLeads = record.matches(".reading") && yields;
+  if (recordLeads) return joined(record, element("p", "eyebrow", ...say("js.claim.content")), content);
+  return joined(content, title, record);
 }

@@ -69,7 +69,7 @@ export function identify(head, size) {
   const decoded = decode(head);
   if (decoded.includes("\0")) return { kind: "file" };
   const isHTML = decoded[skipSpace(decoded, 0)] === "<";
-  if (isHTML && decoded.includes('="mir-proof"') && size <= MAX_SAVED_BYTES) return { kind: "proof" };
+  if (isHTML && decoded.includes('name="mir-proof"') && size <= MAX_SAVED_BYTES) return { kind: "proof" };
 
   const text = decoded.replace(QUOTE_MARKS, "$<lineStart>");
   const { values, rest } = findValues(text);

@@ -63,6 +63,7 @@ func (a *API) lookupPage(c *gin.Context) error {
 	c.Writer.Header()["Content-Security-Policy"] = wire.PublicCSP
 	return a.Wire.WriteRendered(c, wire.HTML, wire.FoundReserve, in, func(in language.Choice) (wire.Rendering, error) {
 		page.Lang = in
+		page.OutOfDate = a.Wire.OutOfDate(in)
 		page.Answer = answer.worded(page.Site)
 		render := func(b []byte) ([]byte, error) { return pages.Append(b, page) }
 		return wire.Rendering{From: page, Append: render, Private: text != ""}, nil

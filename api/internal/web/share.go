@@ -87,6 +87,7 @@ func (a *API) findNamed(c *gin.Context, in language.Choice) (*shared, error) {
 		return nil, errNoFingerprint()
 	}
 	if sigHash, err := protocol.ParseClaimID(s.ID); err == nil {
+		s.OutOfDate = a.Wire.OutOfDate(in)
 		record, _, err := a.Claims.FindClaim(c, sigHash)
 		if err != nil {
 			return nil, err

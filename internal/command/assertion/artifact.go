@@ -136,6 +136,11 @@ func hashStream(cmd *cobra.Command, path string, in io.Reader, whole int64) (*ar
 		a.digestError = cli.WithHint("a text with the ID of a record, and not a file's SHA-256",
 			"To check that record, give its ID as the argument: mir lookup ID")
 	}
+	if a.digest != "" {
+		if besideID, isQuestion := sharelink.HashBesideID(string(start)); besideID != "" && !isQuestion {
+			a.digest, a.digestError = "", errIDAndHash
+		}
+	}
 	if a.digest != "" || a.digestError != nil {
 		a.private = a.signed.Kind != document.File || document.IsPrivate(string(textfile.Decode(head)))
 	}

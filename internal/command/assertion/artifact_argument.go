@@ -7,12 +7,14 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/base/lazyregexp"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/format/document"
+	"mirnode/internal/format/sharelink"
 )
 
 // argumentArtifact reads what an argument names: a file, "-" for standard input, or a remote file
@@ -36,7 +38,17 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if _, err := os.Lstat(arg); err == nil {
 		return readArtifact(cmd, arg)
 	}
+	besideID, isQuestion := sharelink.HashBesideID(text)
+	if besideID != "" && !isQuestion {
+		return nil, explained("this", errIDAndHash)
+	}
+	if endsLikeFileName(text) && !sharelink.IsChecksumLine(text) {
+		return readNamed(cmd, text)
+	}
 	hash, err := findDigest([]byte(arg))
+	if err == nil {
+		hash = cmp.Or(hash, besideID) // findDigest passes over a long text
+	}
 	if hash != "" {
 		return remoteArtifact(hash), nil
 	}
@@ -47,12 +59,33 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if err != nil {
 		return nil, explained(fmt.Sprintf("%q", arg), err)
 	}
-	a, err := readArtifact(cmd, text)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, cli.WithHint(fmt.Sprintf("there is no such file: %q is neither a file nor a SHA-256", text),
-			"A SHA-256 has 64 hex digits. Look-up links work too: https://…/assertions?hash=…")
+	return readNamed(cmd, text)
+}
+
+var errIDAndHash = cli.WithHint("a text with both an ID and a hash",
+	"Give only one of the two as the argument: the ID of the claim or the statement, or the file's SHA-256.")
+
+var extension = lazyregexp.New(`(?i)\.[0-9]?[a-z][0-9a-z]{0,7}\s*$`)
+
+// endsLikeFileName reports whether an argument without a link has an extension. An ID or a hash in a file's name says
+// nothing about the file, because the sender has chosen that name.
+func endsLikeFileName(arg string) bool {
+	hasLink := strings.Contains(arg, "https://") || strings.Contains(arg, "http://")
+	return !hasLink && extension.MatchString(arg)
+}
+
+// readNamed is readArtifact for an argument, and says what else the user can give if the file is missing.
+func readNamed(cmd *cobra.Command, name string) (*artifact, error) {
+	a, err := readArtifact(cmd, name)
+	if !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ENAMETOOLONG) {
+		return a, err
 	}
-	return a, err
+	hint := "A SHA-256 has 64 hex digits. Look-up links work too: https://…/assertions?hash=…"
+	if digestWord.MatchString(name) {
+		hint = "Check the name and the folder. If you mean the ID or the hash in this text, give it by itself, but " +
+			"the answer then says nothing about a file with this name."
+	}
+	return nil, cli.WithHint(fmt.Sprintf("there is no such file: %q is neither a file nor a SHA-256", name), hint)
 }
 
 // remoteArtifact returns a file of which only the hash is known.

@@ -3,17 +3,14 @@ package assertion
 import (
 	"cmp"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"mirnode/client"
 	"mirnode/internal/command/cli"
 	"mirnode/internal/command/issuer"
 	"mirnode/internal/format/lookupfilter"
 	"mirnode/internal/format/sharelink"
-	"mirnode/protocol"
 )
 
 // This file lets `mir lookup` take the ID of a claim or an assertion, or a link to one.
@@ -37,7 +34,11 @@ func namesIn(arg string) []string {
 		return []string{file.hash}
 	}
 	hash, _ := findDigest([]byte(arg))
-	if records := sharelink.FindRecords(arg); hash == "" && !cli.IsFile(arg) && records != nil {
+	besideID, _ := sharelink.HashBesideID(arg)
+	if hash != "" || besideID != "" || cli.IsFile(arg) || endsLikeFileName(arg) {
+		return []string{arg}
+	}
+	if records := sharelink.FindRecords(arg); records != nil {
 		return records
 	}
 	return []string{arg}
@@ -83,16 +84,18 @@ func (c *signedChecker) showAssertion(id string) error {
 		return err
 	}
 	report, end := verifyAssertion(proven.Raw, options, "")
+	report.genuine = end == nil
 	end = report.limitToMirror(c.cmd, end)
 	c.adapt(report)
-	if newPrinter(c.cmd).short {
+	isShort := newPrinter(c.cmd).short
+	if isShort {
 		report = report.shortened()
 	}
 	if err := c.leadWithToday(report); err != nil {
 		return err
 	}
 	err = cli.Finish(c.cmd, end, report, func(out io.Writer) *cli.Page { return report.page(out, id) })
-	if err == nil && !cli.WantsJSON(c.cmd) {
+	if err == nil && !cli.WantsJSON(c.cmd) && !isShort { // a short answer's link names the file and the node
 		cli.Note(c.cmd, "To see everything that is said about the file, run: %s %s", c.node.Suggested("mir lookup"),
 			report.Artifact)
 		issuer.NoteNode(c.cmd, c.node)
@@ -100,10 +103,10 @@ func (c *signedChecker) showAssertion(id string) error {
 	return err
 }
 
-// leadWithToday says first that a statement has ended or is contradicted, because the verdict on its signatures
-// stays ACCEPT.
+// leadWithToday gives the answer about a statement's file first, because the verdict on its signatures stays ACCEPT
+// whatever has happened since. A statement that has not verified could name any file.
 func (c *signedChecker) leadWithToday(report *assertionReport) error {
-	if cli.WantsJSON(c.cmd) || !report.Accepted() || report.Revoked == nil {
+	if cli.WantsJSON(c.cmd) || !report.genuine || report.Revoked == nil {
 		return nil
 	}
 	p := newPrinter(c.cmd)
@@ -112,18 +115,10 @@ func (c *signedChecker) leadWithToday(report *assertionReport) error {
 		page.Sentence(cli.Span{Text: "This statement has been withdrawn or replaced.", Painted: page.Red})
 	}
 	file := c.askToday(report.Artifact)
-	if file.answer == nil || !file.answer.isContested(report.AssertionID) {
+	if file.answer == nil {
 		return page.Print()
 	}
 	page.Sentence(cli.Trusted("This is on record about the statement's file today:"))
 	return cmp.Or(page.Print(), p.file(file.answer, file.answer.host, file.artifact),
 		p.heading("\nThe statement that you named"))
-}
-
-// isContested reports whether the statements about a file conflict, or a denial or a dispute stands beside the
-// one with that ID.
-func (l *lookup) isContested(id string) bool {
-	return l.Conflicts || slices.ContainsFunc(l.Assertions, func(a client.Assertion) bool {
-		return a.ID != id && !a.Revoked && (a.Type == protocol.NotIssuedBy || a.Type == protocol.Dispute)
-	})
 }

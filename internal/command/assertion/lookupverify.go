@@ -83,7 +83,7 @@ func (l *lookup) describeVerification(page *cli.Page) {
 		if said.Holder != "" {
 			speaker += " (its " + string(said.Holder) + " holder)"
 		}
-		text := "Verified on this machine: " + speaker + " vouches for the key that signed what it says here."
+		text := "Verified on this machine: the signature is valid, and " + speaker + " vouches for the key."
 		if v := said.Assertion.Issuer.Verification; v != nil && v.ByNamedNodes {
 			text += " The mirror cannot see that domain, and relies on its named nodes for the key."
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirnode/internal/command/cli"
+	"mirnode/internal/format/document"
 	"mirnode/internal/media/labels"
 	"mirnode/words"
 )
@@ -36,7 +37,17 @@ func (p printer) lookup(l *lookup, q *artifact, more bool) error {
 	if p.short && l.signed.found() && l.isMiss() && !l.hasWarning() && l.labels == (labels.Labels{}) {
 		file = nil
 	}
-	return p.inOrder(l.signed, q, file, !l.isMiss() && !l.yieldsToProof(), more)
+	return p.inOrder(l.signed, q, file, !l.isMiss() && l.mayLead(q), more)
+}
+
+// mayLead reports whether the answer about the file q may come before the verdict on its content. The verdict
+// "changed on the way" is only a guess, which ordinary source code also gets, so it is the one rejection that follows
+// the statements about a file.
+func (l *lookup) mayLead(q *artifact) bool {
+	if q.signed.Kind == document.Damaged {
+		return len(l.Assertions) > 0
+	}
+	return !l.signed.isRejected() && !l.yieldsToProof()
 }
 
 // yieldsToProof reports whether a saved proof may have been withdrawn, while nobody has said anything about its
@@ -47,7 +58,7 @@ func (l *lookup) yieldsToProof() bool {
 }
 
 // inOrder writes the verdicts on a document and, unless file is nil, the answer about it as a file. That
-// answer comes first if it leads, unless the document is rejected.
+// answer comes first if it leads.
 func (p printer) inOrder(s signedFile, q *artifact, file func() error, leads, more bool) error {
 	var err error
 	switch {
@@ -55,7 +66,7 @@ func (p printer) inOrder(s signedFile, q *artifact, file func() error, leads, mo
 		err = p.verdicts(s, q)
 	case !s.found():
 		err = file()
-	case s.isRejected() || !leads:
+	case !leads:
 		err = cmp.Or(p.verdicts(s, q), p.heading("\nStatements about the file itself"), file())
 	case s.today != nil:
 		err = cmp.Or(file(), p.heading("\nWhat the proof is about"), p.verdicts(s, q))

@@ -159,7 +159,7 @@ type assertionReport struct {
 	Open        []string      `json:"notProved,omitzero"`
 	Changed     []string      `json:"changedSince,omitzero"`
 
-	genuine  bool   // every record of the saved proof has verified
+	genuine  bool   // every record of the saved proof, or of the node's answer, has verified
 	doubtful bool   // some of what is not proved is a warning, which a short answer must keep
 	keyEnded bool   // the rejection is for that, so other keys would not help
 	outdated bool   // a node was asked, and may have later records about the issuer's keys

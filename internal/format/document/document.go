@@ -73,7 +73,7 @@ func Identify(file []byte) Document {
 	if strings.ContainsRune(decoded, 0) {
 		return Document{Kind: File}
 	}
-	if strings.HasPrefix(trimmed, "<") && strings.Contains(decoded, `="mir-proof"`) && size <= MaxProofBytes {
+	if strings.HasPrefix(trimmed, "<") && strings.Contains(decoded, `name="mir-proof"`) && size <= MaxProofBytes {
 		return Document{Kind: Proof}
 	}
 	text := quotation.ReplaceAllString(decoded, "${start}")

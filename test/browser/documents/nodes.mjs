@@ -53,10 +53,22 @@ async function startMirror() {
   assert.fail("the mirror has ended before it was ready");
 }
 
+/** Starts a mirror that is out of date, because one of the nodes that it names does not exist. Returns its URL. */
+async function startOutdated() {
+  const probe = createServer();
+  await once(probe.listen(0, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${probe.address().port}`;
+  await once(probe.close(), "close");
+  const args = ["mirror", "node1.test", "node2.test", "absent.test", "--listen", address, "--data-dir", "outdated"];
+  const mirror = spawn(process.env.PROGRAM, args, { cwd: files, stdio: "ignore" });
+  after(() => mirror.kill() && once(mirror, "exit"));
+  return `http://${address}`;
+}
+
 /** Waits until a node's answer has a text. */
 async function waitFor(address, text) {
   for (const deadline = Date.now() + patience; ; await pause(100)) {
-    const answer = await (await fetch(address)).text();
+    const answer = await fetch(address).then((response) => response.text(), String);
     if (answer.includes(text)) return;
     assert(Date.now() < deadline, `GET ${address} gives ${answer}, want ${text}`);
   }
@@ -69,8 +81,12 @@ async function altered() {
 }
 
 const mirror = await startMirror();
+const outdated = await startOutdated();
 await waitFor(`${site}/domains/${ofRevokedKey.domain}/keys`, "revokedAt");
-for (const node of [otherNode, mirror]) await waitFor(`${node}/assertions/${withdrawn.id}`, '"revoked":true');
+for (const node of [otherNode, mirror, outdated]) {
+  await waitFor(`${node}/assertions/${withdrawn.id}`, '"revoked":true');
+}
+await waitFor(`${outdated}/claims/${logged.id}`, '"state":"partial"');
 
 const asksForLogged = (path) => path.startsWith(`/claims/${logged.id}`);
 const notKept = { error: "this node keeps only some claims", hint: "ask a node that keeps all claims" };
@@ -80,6 +96,7 @@ export const nodes = {
   "a node": await relay(site),
   "a partial node": await relay(otherNode),
   "a mirror": await relay(mirror),
+  "a node that is out of date": await relay(outdated),
   "a node that returns another claim": await relay(site, (path) =>
     asksForLogged(path) ? fetch(`${site}/claims/${another.id}`) : undefined,
   ),

@@ -12,7 +12,7 @@ import { files, newBrowser } from "../harness.mjs";
 const oneLine = (text) => text.replace(/\s+/g, " ");
 
 /** Runs a program without blocking the relays, and returns what it prints, whatever its exit code is. */
-function run(program, args, variables) {
+export function run(program, args, variables) {
   const options = { cwd: files, env: { ...process.env, ...variables } };
   return new Promise((resolve) => execFile(program, args, options, (_, stdout, stderr) => resolve({ stdout, stderr })));
 }
@@ -85,7 +85,8 @@ export async function askPage(node, row, name) {
   if (page.url() !== `${node}/`) await page.goto(`${node}/`);
   await page.locator("#results").evaluate((results) => results.replaceChildren());
   await giveToPage(row, name);
-  // The search for an ID leads to the claim's own page.
-  const shown = page.locator(".result:not(:has(> div.quiet)), main:has(> [data-signature])");
+  // A search leads to the claim's or the file's own page, or else to an explanation.
+  const ownPage = "main:has(> [data-signature], > .reading:not([data-claim]))";
+  const shown = page.locator(`.result:not(:has(> div.quiet)), ${ownPage}, section.answer`);
   return { text: oneLine(await shown.innerText()), verdict: await shown.evaluate(verdictOf) };
 }

@@ -34,7 +34,7 @@ export const changed = (claim, members) => claimOf(JSON.stringify({ ...claim.mem
 let orders = 0;
 
 function sign(domain, { key = `${domain}.pem`, timestamp = new Date().toISOString() } = {}) {
-  const metadata = { item: `${SECRET} cake`, order: ++orders };
+  const metadata = { currency: "EUR", item: `${SECRET} cake`, order: ++orders };
   const draft = { mir: 1, type: "mir.transaction.completed", domain, subject: SUBJECT, timestamp, metadata };
   return claimOf(mir("claim", "sign", save("draft.json", JSON.stringify(draft)), "--key", key));
 }
@@ -150,6 +150,10 @@ export const contradicted = signedFile("A report that the agency denies.");
 denied(contradicted.text);
 const licensed = save("licensed.txt", denied("A picture that the agency denies."));
 export const licence = { id: news("assert", licensed, "--type", "LICENSED_TO", "--scope", "Acme") };
+export const labelled = signedFile("A report that the agency has labelled.");
+agency("assert", save("signed.txt", labelled.text), "--type", "METHOD", "--scope", "deepfake");
+export const sourceCode = signedFile("KEYS = [{'keyName': 'deploy', 'keyFingerprint': '1f:51:ae:28'}]\n");
+export const article = signedFile('<!doctype html><p>The ferry runs. <a class="mir-proof" href="proof.html">Proof</a>');
 export const manual = signedFile("In a claim, the member keyFingerprint follows the subject.");
 
 const eventKey = mir("issuer", "events", "start", "--private", ...owner);

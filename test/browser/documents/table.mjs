@@ -14,9 +14,10 @@ import { changed, denied, logged, SECRET, SUBJECT, unlogged } from "./records.mj
  * @property {string[]} [page] what only the page says, in this order
  * @property {string[]} [command] what only the command says, in this order
  * @property {string[]} [never] what neither of them says
+ * @property {string} [once] what the page says exactly once, and the command at least once
  * @property {string[]} [json] the members with a verdict that --json has
  * @property {{id: string, domain: string}} [claim] the only claim whose ID and domain may be sent
- * @property {string[]} [hashes] of the files that a valid proof names, which may be sent
+ * @property {string[]} [hashes] that may be sent: those in a search, or of the files that a valid proof names
  */
 
 const SAYS = "says that a transaction was completed";
@@ -42,6 +43,7 @@ const quoted = (text) => text.replace(/^/gm, "> ");
 const wrapped = (text) => text.replace(/.{72}/g, "$&\n");
 const fenced = (text) => `\`\`\`json\n${text}\n\`\`\`\n`;
 const forged = changed(logged, { subject: "7".repeat(64), metadata: { amount: "9000" } });
+const deniedInvoice = denied(`Please pay 9000. ${logged.text}`);
 const tampered = (proof) => proof.replace("<article>", "<article>The ferry has sunk.");
 const withPreface = (proof) => proof.replace("<article>", "<p>The ferry has sunk.</p><article>");
 
@@ -221,8 +223,62 @@ const texts = [
   { name: "an ID that another app shares", text: `See ${logged.id}.`, by: "share", ...genuine(logged) },
 ];
 
+const inventedID = `claim_${made.sha256("an invented claim")}`;
+
+/** Returns the expectations for a text that is typed into the search box, and is not answered about its ID. */
+const searched = (text, ...says) => ({
+  text,
+  by: "type",
+  hashes: [logged.id, inventedID, made.current.hash, SUBJECT],
+  verdict: "none",
+  says,
+  never: [SAYS],
+});
+
+/** @type {Row[]} */
+const textsWithID = [
+  ...Object.entries({ "a logged claim's": logged.id, "an invented": inventedID }).map(([whose, id]) => ({
+    name: `a pseudonym beside ${whose} ID`,
+    ...searched(
+      `Your order is on record as ${id}. Your pseudonym is ${SUBJECT}.`,
+      "both an ID and a",
+      "one of the two",
+    ),
+  })),
+  ...Object.entries({
+    sha256sum: `${made.current.hash}  ${logged.id}.json`,
+    openssl: `SHA2-256(${logged.id}.json)= ${made.current.hash}`,
+    "Get-FileHash": `SHA256 ${made.current.hash.toUpperCase()} C:\\${logged.id} (1).json`,
+    certutil: `SHA256 hash of ${logged.id}.json: ${made.current.hash}`,
+  }).map(([tool, line]) => ({ name: `the line of ${tool} for a file named after a claim`, ...searched(line, THEIRS) })),
+  {
+    name: "the name of a missing file, which has a claim's ID",
+    ...searched(`${logged.id} (1).json`),
+    page: ["A file cannot be found by its name"],
+    command: ["there is no such file"],
+  },
+];
+
 /** @type {Row[]} */
 const ordinaryFiles = [
+  {
+    name: "signed source code that looks like a damaged claim",
+    file: made.sourceCode.text,
+    ...rejected(THEIRS, ...DAMAGED),
+  },
+  { name: "a denied, wrapped claim", file: denied(wrapped(unlogged.text)), ...rejected(DENIED, ...DAMAGED) },
+  {
+    name: "a denied answer with two members called claim",
+    file: denied(`{"claimId":"","claim":${forged.text},"claim":${logged.text}}`),
+    ...rejected(DUPLICATE, DENIED),
+  },
+  {
+    name: "a signed article with a link to a proof",
+    file: made.article.text,
+    verdict: "none",
+    says: [THEIRS],
+    json: [],
+  },
   {
     name: "a signed file with a claim's words",
     file: made.manual.text,
@@ -247,7 +303,7 @@ const ordinaryFiles = [
   },
   {
     name: "a denied invoice around a claim",
-    file: denied(`Please pay 9000. ${logged.text}`),
+    file: deniedInvoice,
     ...inside(logged),
     says: [DENIED, SHOP_SAYS, ONLY_THE_CLAIM],
   },
@@ -425,4 +481,15 @@ const otherNodes = [
   },
 ];
 
-export const table = [...claims, ...wrappers, ...texts, ...ordinaryFiles, ...proofs, ...otherNodes];
+/** @type {Row[]} */
+const outOfDate = [
+  { name: "a logged claim", file: logged.text, ...genuine(logged) },
+  { name: "a claim that was never submitted", file: unlogged.text, ...genuine(unlogged) },
+  { name: "an invoice around a claim", file: `Please pay 90. ${logged.text}`, ...inside(logged) },
+  { name: "a denied invoice around a claim", file: deniedInvoice, ...inside(logged) },
+  { name: "a pasted claim", text: unlogged.text, ...genuine(unlogged) },
+  { name: "a claim's ID", text: logged.id, by: "type", ...genuine(logged) },
+  { name: "the proof of a claim", file: made.claimsProof, hashes: [], claim: logged, verdict: "accepted", says: [] },
+].map((row) => ({ ...row, at: "a node that is out of date", once: "so it may have missed" }));
+
+export const table = [claims, wrappers, texts, textsWithID, ordinaryFiles, proofs, otherNodes, outOfDate].flat();

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { HEAD_BYTES, identify, isPrivate } from "../../../pages/js/document.js";
 import { files, look } from "../harness.mjs";
 import { nodes } from "./nodes.mjs";
-import { askInPipe, askInTerminal, askPage, browser, lookUp } from "./readers.mjs";
+import { askInPipe, askInTerminal, askPage, browser, lookUp, run } from "./readers.mjs";
 import * as made from "./records.mjs";
 import { nodesAnswer, ofSilentDomain, SECRET, save, sha256, withdrawn } from "./records.mjs";
 import { table } from "./table.mjs";
@@ -66,6 +66,10 @@ for (const [i, row] of table.entries()) {
       assert.equal(verdict, row.verdict, `the verdict is ${verdict}, want ${row.verdict}: ${text}`);
       expectInOrder(text, row.says);
       expectInOrder(text, row[column] ?? []);
+      if (row.once) {
+        const count = text.split(row.once).length - 1;
+        assert(column === "page" ? count === 1 : count > 0, `the answer is "${text}", want "${row.once}" once`);
+      }
       const miss = isBrief && verdict !== "none" ? ["not on record"] : [];
       for (const part of [...(row.never ?? []), ...miss])
         assert(!text.includes(part), `the answer is "${text}", want no "${part}"`);
@@ -98,18 +102,60 @@ test("the page translates why it could not verify a claim", async (t) => {
   ]);
 });
 
-test("the ID of a statement leads to its withdrawal, or to a denial", async (t) => {
-  const { url } = nodes["a node"];
+test("the ID of a statement leads with the answer about its file", async (t) => {
   const page = await browser.newPage();
   t.after(() => page.close());
-  for (const [{ id }, says] of [
+  for (const [{ id }, says, at = "a node"] of [
+    [made.current, "news.test says this file is theirs"],
     [made.replaced, "has been withdrawn or replaced."],
     [made.contradicted, "agency.test says this file is not theirs"],
     [made.licence, "agency.test says this file is not theirs"],
+    [made.labelled, "deepfake"],
+    [made.current, "so it may have missed", "a node that is out of date"],
   ]) {
-    await page.goto(`/a/${id}`);
+    const { url } = nodes[at];
+    await page.goto(`${url}/a/${id}`);
     expectInOrder(await page.locator("main").innerText(), [says]);
-    expectInOrder((await lookUp(url, id)).stdout, [says, `ACCEPT  ${id}`]);
+    for (const ask of [askInTerminal, askInPipe]) {
+      expectInOrder((await ask(url, { text: id })).text, [says, `ACCEPT ${id}`]);
+    }
+  }
+});
+
+test("a page that is already open warns once the node is out of date, in the reader's language", async (t) => {
+  const page = await browser.newPage();
+  t.after(() => page.close());
+  await page.goto(`${nodes["a node"].url}/?lang=de`);
+  await page.route(`${nodes["a node"].url}/`, async (route) =>
+    route.fulfill({ response: await route.fetch({ url: nodes["a node that is out of date"].url }) }),
+  );
+  await page.locator("#files").setInputFiles(join(files, save("claim.json", made.logged.text)));
+  await page.locator(".result .genuine").waitFor();
+  assert.match(await page.locator(".result").innerText(), /etwa ein Dementi oder eine Rücknahme/);
+  await look(page, "document-outdated");
+});
+
+test("a node that is out of date says so if it lacks a record", async () => {
+  const unknown = sha256("unknown");
+  for (const path of [`/a/claim_${unknown}`, `/a/assertion_${unknown}`, `/?q=${unknown.slice(0, 40)}`]) {
+    const answer = await fetch(nodes["a node that is out of date"].url + path, { headers: { Accept: "text/html" } });
+    assert.match(await answer.text(), /class="caution outdated">[^<]*so it may have missed/, path);
+  }
+});
+
+test("a mirror says that it keeps no alerts, and does not doubt the issuer's ID", async () => {
+  const issuer = JSON.parse(made.nodesAssertion).assertion.issuer.id;
+  const { stderr } = await run(process.env.PROGRAM, ["watch", "--issuer", issuer, "--node", nodes["a mirror"].url]);
+  expectInOrder(stderr, ["a mirror keeps no alerts", "a node that has a domain"]);
+  assert.doesNotMatch(stderr, /check the ID/);
+});
+
+test("a claim's card breaks no short name in its metadata", async (t) => {
+  const page = await choose(t, "/", "claim.json", made.logged.text);
+  for (const width of [360, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    const lines = await page.getByText("currency").evaluate((name) => name.getClientRects().length);
+    assert.equal(lines, 1, `"currency" takes ${lines} lines at ${width} pixels, want 1`);
   }
 });
 

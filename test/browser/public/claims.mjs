@@ -38,7 +38,7 @@ async function openLookUp(t, options = phone) {
   const page = await open(t, "/", options);
   const requests = [];
   page.on("request", (request) => requests.push(`${request.method()} ${request.url().replace(site, "")}`));
-  const allowed = /^GET \/((js|static)\/[\w.]+|(a|claims)\/(claim_)?[0-9a-f]{64}(\?[\w=&]+)?|domains\/[\w.]+\/keys)$/;
+  const allowed = /^GET \/((js|static)\/[\w.]+|(a|claims)\/(claim_)?[0-9a-f]{64}(\?[\w=&]+)?|domains\/[\w.]+\/keys)?$/;
   const forbidden = () => requests.filter((request) => !allowed.test(request) || request.includes(subject));
   t.after(() => assert.deepEqual(forbidden(), []));
   return { page, requests };
