@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirnode/gossip/peers"
+	"mirnode/protocol"
 	"mirnode/store"
 	"mirnode/translog"
 )
@@ -47,6 +48,7 @@ type collectState struct {
 type collectTry struct {
 	failed int
 	next   time.Time
+	origin protocol.Origin // of the peer's own log when it was asked
 }
 
 // asking is a request for a cosignature.
@@ -78,6 +80,9 @@ func (m *Mirror) CollectCosignatures(ctx context.Context) (int, error) {
 	}
 	var round []*asking
 	for _, p := range m.registry.Admitted() {
+		if c.tries[p.Domain].origin != p.Origin {
+			delete(c.tries, p.Domain) // a peer that has begun its next log deserves a new try
+		}
 		if c.lines[p.Domain] == nil && !now.Before(c.tries[p.Domain].next) {
 			round = append(round, &asking{peer: p, old: c.old[p.Domain]})
 		}
@@ -127,8 +132,8 @@ func (m *Mirror) keepCosignatures(
 		}
 		if a.line == nil {
 			failed := c.tries[domain].failed
-			c.tries[domain] = collectTry{failed + 1,
-				c.last.Add(backoff(m.limits.CollectEvery, 2, failed, maxCollectWait))}
+			pause := backoff(m.limits.CollectEvery, 2, failed, maxCollectWait)
+			c.tries[domain] = collectTry{failed: failed + 1, next: c.last.Add(pause), origin: a.peer.Origin}
 			continue
 		}
 		delete(c.tries, domain)

@@ -45,3 +45,27 @@ func TestAPollWithAnOutdatedDescriptorIsNoEvidence(t *testing.T) {
 		}
 	})
 }
+
+// The pause after many failures would otherwise keep a healthy node unpublished for ten minutes.
+func TestAPeersNextLogIsAskedForACosignatureAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		earlier, two := w.nodeAt(ownOrigin, t.TempDir(), true), w.node("node2.test")
+		earlier.server.Close()
+		two.takes(claim(t, 0))
+		collect := func(after time.Duration, want int) {
+			t.Helper()
+			w.clock.move(after)
+			if got, err := two.mirror.CollectCosignatures(t.Context()); err != nil || got != want {
+				t.Fatalf("CollectCosignatures() = %d, %v, want %d", got, err, want)
+			}
+		}
+		for range 12 {
+			collect(time.Hour, 0)
+		}
+		next := ownOrigin
+		next.Epoch = 2
+		w.nodeAt(next, t.TempDir(), true)
+		collect(time.Minute, 1)
+	})
+}
