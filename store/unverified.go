@@ -26,6 +26,10 @@ const claimsPercent, firstClaimsPercent = 80, 90
 // whose claim is still on its way in another log.
 const idleRequestsPercent, idleRequestsStay = 10, 24 * time.Hour
 
+// requestsPercent is for the other requests. It exceeds the claims' share, because one that only waits for an answer
+// from its domain has to be tried again soon.
+const requestsPercent = 95
+
 // ShelfPlace is a place among the shelved claims, which are ordered by its fields. The zero value is the first.
 type ShelfPlace struct {
 	Key   int64  // see [ShelfKey]
@@ -131,7 +135,7 @@ func (t *transaction) hasRoomForRequest(log *originLog, wants string) bool {
 	if wants == string(protocol.KindErasureRequest) {
 		return t.quarantinePercent(log) < idleRequestsPercent
 	}
-	return t.quarantinePercent(log) < claimsPercent
+	return t.quarantinePercent(log) < requestsPercent
 }
 
 func requestsKey() int64 { return ShelfKey("", string(protocol.KindErasureRequest)) }

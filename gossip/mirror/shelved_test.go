@@ -75,6 +75,22 @@ func testUnverifiableClaimsWaitForEvidence(t *testing.T) {
 	if got := one.askedRecords() - asked; got > 100 {
 		t.Errorf("the daily pass has asked for %d bodies, want only a sample of the closed domain's", got)
 	}
+
+	// The claims have filled their share, but a request whose domain is briefly silent still gets its quick retries.
+	w.domains.silence("silent.test")
+	request, err := protocol.ErasureRequestDraft{
+		Domain: "silent.test", Network: one.origin.Network, Issued: start, Claims: []string{living.ID()},
+	}.Sign(keyOf("silent.test"))
+	if err == nil {
+		_, err = one.store.AppendRecords(t.Context(), []store.RecordToAppend{{Record: request}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	late.pull(one, one.origin)
+	if _, err := late.store.Waiting(t.Context(), request.RecordHash()); err != nil {
+		t.Errorf("looking for the request in quarantine gives %v, want to find it", err)
+	}
 }
 
 func TestADormantDomainsClaimsAreTriedDaily(t *testing.T) {
