@@ -89,7 +89,7 @@ func ParseSearch(text string) Search {
 		return Search{SearchHash, hash}
 	case hash != "":
 		return Search{Kind: SearchBoth}
-	case sharelink.HasID(lower) && fileName.MatchString(lower): // a forged file can have a genuine claim's name
+	case sharelink.HasID(lower) && sharelink.EndsLikeFileName(lower): // a forged file can have a genuine claim's name
 		return Search{Kind: SearchFileName}
 	}
 	// Mail programs also break long lines.

@@ -67,6 +67,8 @@ var searches = map[string]string{
 	"SHA3-256(claim_" + digits + ")= " + digits:       "both ",
 	"\\" + digits + " *claim_" + digits:               "hash " + digits,
 	digits + " https://n.test/a/claim_" + digits:      "page /a/claim_" + digits,
+	"claim_" + digits + " (1).zip":                    "filename ",
+	"claim_" + digits + ", or ask help@shop.example":  "page /a/claim_" + digits,
 	"claim_" + digits + " (1).json":                   "filename ",
 
 	"The  Daily Herald":         "page /issuers?name=The+Daily+Herald",

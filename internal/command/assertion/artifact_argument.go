@@ -42,7 +42,7 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 	if besideID != "" && !isQuestion {
 		return nil, explained("this", errIDAndHash)
 	}
-	if endsLikeFileName(text) && !sharelink.IsChecksumLine(text) {
+	if sharelink.EndsLikeFileName(text) && !sharelink.IsChecksumLine(text) {
 		return readNamed(cmd, text)
 	}
 	hash, err := findDigest([]byte(arg))
@@ -64,15 +64,6 @@ func argumentArtifact(cmd *cobra.Command, arg string) (*artifact, error) {
 
 var errIDAndHash = cli.WithHint("a text with both an ID and a hash",
 	"Give only one of the two as the argument: the ID of the claim or the statement, or the file's SHA-256.")
-
-var extension = lazyregexp.New(`(?i)\.[0-9]?[a-z][0-9a-z]{0,7}\s*$`)
-
-// endsLikeFileName reports whether an argument without a link has an extension. An ID or a hash in a file's name says
-// nothing about the file, because the sender has chosen that name.
-func endsLikeFileName(arg string) bool {
-	hasLink := strings.Contains(arg, "https://") || strings.Contains(arg, "http://")
-	return !hasLink && extension.MatchString(arg)
-}
 
 // readNamed is readArtifact for an argument, and says what else the user can give if the file is missing.
 func readNamed(cmd *cobra.Command, name string) (*artifact, error) {

@@ -35,7 +35,7 @@ func namesIn(arg string) []string {
 	}
 	hash, _ := findDigest([]byte(arg))
 	besideID, _ := sharelink.HashBesideID(arg)
-	if hash != "" || besideID != "" || cli.IsFile(arg) || endsLikeFileName(arg) {
+	if hash != "" || besideID != "" || cli.IsFile(arg) || sharelink.EndsLikeFileName(arg) {
 		return []string{arg}
 	}
 	if records := sharelink.FindRecords(arg); records != nil {

@@ -14,6 +14,9 @@ var WebAddress = lazyregexp.New(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL
 var (
 	wholeID   = lazyregexp.New(idPattern)
 	wholeHash = lazyregexp.New(`\b[0-9a-f]{64}\b`)
+	extension = lazyregexp.New(`\.[0-9]?[a-z][0-9a-z]{0,7}\s*$`)
+	// linkOrMailbox matches what can end with a domain: a link, a link's query, or an email address.
+	linkOrMailbox = lazyregexp.New(`https?://|/\S*\?\w+=|@[a-z][a-z0-9.-]*\s*$`)
 	// namesSHA256 matches the algorithm's name as any tool spells it.
 	namesSHA256 = lazyregexp.New(`(?i)sha[-_ ]?(?:2[-_ ])?256`)
 	// leadingDigest matches a digest and what separates it from a file's name. A single space before a bracket is no
@@ -36,6 +39,13 @@ func HashBesideID(text string) (hash string, isQuestion bool) {
 	}
 	leads := strings.Trim(plain[:at[0]], " \t\r\n>\\`\"'") == ""
 	return plain[at[0]:at[1]], leads || namesSHA256.MatchString(plain)
+}
+
+// EndsLikeFileName reports whether a text ends with an extension, rather than with a link or an email address. An ID
+// or a hash in a file's name says nothing about the file, because the sender has chosen that name.
+func EndsLikeFileName(text string) bool {
+	text = strings.ToLower(text)
+	return extension.MatchString(text) && !linkOrMailbox.MatchString(text)
 }
 
 // IsChecksumLine reports whether a text that ends with a file's name also gives that file's digest.

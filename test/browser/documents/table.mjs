@@ -257,6 +257,12 @@ const textsWithID = [
     page: ["A file cannot be found by its name"],
     command: ["there is no such file"],
   },
+  {
+    name: "the name of a missing archive, which has a claim's ID",
+    ...searched(`${logged.id} (1).zip`),
+    page: ["A file cannot be found by its name"],
+    command: ["there is no such file"],
+  },
 ];
 
 /** @type {Row[]} */
