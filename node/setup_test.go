@@ -253,4 +253,8 @@ func TestSetupCorrectsAMistypedName(t *testing.T) {
 	defer runs.Wait()
 	defer stop()
 	s.says(setup("node.test"), "Mount the disk or correct data_dir")
+	stop()
+	runs.Wait()
+	checked, _ := s.try("store", "check", "--config", settings)
+	s.says(checked, "has no records", "disk is mounted")
 }

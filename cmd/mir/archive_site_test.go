@@ -193,7 +193,7 @@ func testFirstRunAsks(t *testing.T, n *newsroom) {
 	n.write("old/d.jpg", photo(383, 120, ""))
 	n.run(1, "echo n"+withDetail, "Sign 1 file, and add codes to 1 file that you have signed before? [y/N]")
 	n.run(0, "mir assertion match old/c.jpg --no-filename --dry-run", "would be filled in: content code")
-	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)", "It publishes the name of each file")
+	n.run(0, "echo y"+withDetail, "(signed: 1, codes added: 1)", "publishes the name of each file")
 	n.wantDetail(photo(382, 400, ""))
 }
 

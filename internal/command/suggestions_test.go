@@ -59,6 +59,7 @@ func checkSuggestions(t *testing.T, got outcome) {
 func meansTheSame(source, target *cobra.Command, flag string) bool {
 	others := []string{
 		"migrate node", "migrate api-key-file", "move node", "lookup issuer", "watch issuer", "node ca-file", "restore identity",
+		"add operator", "remove operator",
 	}
 	if target.Flag(flag) == nil || slices.Contains(others, source.Name()+" "+flag) || slices.Contains(others, target.Name()+" "+flag) {
 		return false
@@ -92,6 +93,17 @@ func TestASuggestionActsOnTheSameIssuer(t *testing.T) {
 		d.keep(`KEY=\w{64}`, created.output)
 		d.obey(d.expect(noTrouble, "issuer key revoke $KEY --identity second.json", 0, ""), "issuer key new")
 		d.must("assert a.txt --type ISSUED_BY --identity second.json")
+		const asSecond = " --issuer $SECOND --api-key-file second.key"
+		d.expect(noTrouble, "issuer key new"+asSecond, 0, "belongs to another issuer")
+		d.must("assert a.txt --type ISSUED_BY")
+		listed := d.obey(d.expect(noTrouble, "issuer key revoke 0000000000000000"+asSecond, 1, "has no key"), "issuer key list")
+		if !strings.Contains(listed.output, d.values["KEY"][:12]) {
+			t.Errorf("%v\nwant the keys of the second issuer", listed)
+		}
+		d.keep(`API=key_\w+`, d.must("issuer api-key list"+asSecond))
+		d.expect(noTrouble, "issuer api-key rotate $API --out next.key"+asSecond, 0, "name next.key with --api-key-file")
+		d.must("issuer api-key new --label events --scope events --out events.key")
+		d.obey(d.expect(noTrouble, "issuer api-key list --api-key-file events.key", 1, "scope"), "issuer api-key new")
 		if after := d.must("issuer show --json"); !slices.Equal(fingerprintsIn(after), fingerprintsIn(before)) {
 			t.Errorf("the first issuer has changed to\n%s, want\n%s", after, before)
 		}
@@ -125,6 +137,7 @@ func TestSuggested(t *testing.T) {
 		{"key monitor --node a --node b", "mir lookup", "mir lookup --node a,b"},
 		{"assert --node a --issuer i", "mir issuer migrate", "mir issuer migrate --issuer i"},
 		{"assert --issuer i --identity f", "mir lookup, mir restore", "mir lookup --identity f, mir restore"},
+		{"status --operator u", "mir admin peer add DOMAIN", ""},
 		{"issuer migrate --node a", "mir assertion list", ""},
 		{"domain check --node a", "mir issuer events show", ""},
 		{"assert --node a", "mir lookup --node b FILE", ""},

@@ -137,7 +137,7 @@ func (a *API) pageFeed(c *gin.Context) error {
 }
 
 var errNoAlerts = refusal.New(refusal.NotFound, "name a node that has a domain",
-	"a mirror keeps no alerts, and nor does any other node without a domain")
+	"a mirror keeps no alerts, nor does any other node without a domain")
 
 // pageAlerts is GET /issuers/{issuerId}/alerts, which anybody may read.
 func (a *API) pageAlerts(c *gin.Context) error {

@@ -200,7 +200,7 @@ func (r *run) noteAssertions(writes []*write) error {
 	isNew := func(w *write) bool { return w.file.status.Assertion == "" }
 	if !r.WithoutNames && !cli.WantsJSON(r.cmd) && slices.ContainsFunc(writes, isNew) {
 		r.namesMentioned.Do(func() {
-			r.report.note("It publishes the name of each file that it signs, but not its folder.")
+			r.report.note("This run publishes the name of each file that it signs, but not its folder.")
 		})
 	}
 	return nil

@@ -68,8 +68,7 @@ func (c *Client) Suggested(text string) string {
 	given := givenFlags(c.cmd, nil)
 	byIdentity := c.From != "" && Getenv(c.cmd, EnvNode) != c.Base.String()
 	if c.Linked || byIdentity {
-		given = slices.DeleteFunc(given, func(flag givenFlag) bool { return flag.name == FlagNode })
-		given = append(given, givenFlag{FlagNode, c.Base.String()})
+		given = append(without(given, FlagNode), givenFlag{FlagNode, c.Base.String()})
 	}
 	return withFlags(c.cmd, text, given)
 }
@@ -83,6 +82,10 @@ func (page *Page) Suggested(text string) string {
 }
 
 type givenFlag struct{ name, value string }
+
+func without(given []givenFlag, name string) []givenFlag {
+	return slices.DeleteFunc(given, func(flag givenFlag) bool { return flag.name == name })
+}
 
 func givenFlags(cmd *cobra.Command, more []string) (given []givenFlag) {
 	for _, name := range slices.Concat(repeatedFlags, more) {
@@ -149,6 +152,10 @@ func flagsFor(cmd, target *cobra.Command, rest string, given []givenFlag) (flags
 		return ""
 	}
 	for _, one := range given {
+		if one.name == "issuer" && len(named) == 0 && strings.HasSuffix(target.Use, "[ISSUER-ID]") {
+			flags += " " + ShellQuote(one.value)
+			continue
+		}
 		flag := target.Flags().Lookup(one.name)
 		if flag == nil || flag.Annotations[otherMeaning] != nil || slices.Contains(named, "--"+one.name) {
 			continue
@@ -179,11 +186,13 @@ func suggestedFormat(cmd *cobra.Command, format string) string {
 // suggestedInError is Suggested for the text of an error. A message often has the name of a file, so only the
 // commands in backticks count there. An erasure's reason is somebody else's text.
 func suggestedInError(cmd *cobra.Command, fault *Fault, text string) string {
-	if fault.Hint != "" {
-		text = strings.Replace(text, fault.Hint, Suggested(cmd, fault.Hint), 1)
+	given := givenFlags(cmd, nil)
+	if fault.Refusal != nil && strings.Contains(fault.Hint, commandOfRoute["POST /issuers/*/api-keys"]) {
+		given = without(given, FlagAPIKeyFile) // the node has just refused that key
 	}
+	text = strings.Replace(text, fault.Hint, withFlags(cmd, fault.Hint, given), 1)
 	if fault.Reason != "" {
 		return text
 	}
-	return codeOrQuotation.ReplaceAllStringFunc(text, func(code string) string { return Suggested(cmd, code) })
+	return codeOrQuotation.ReplaceAllStringFunc(text, func(code string) string { return withFlags(cmd, code, given) })
 }

@@ -220,6 +220,9 @@ func newAPIKeyRotateCommand() *cobra.Command {
 				return err
 			}
 			install := cli.Suggested(cmd, "mir issuer api-key use ") + fileOr(out)
+			if cmd.Flags().Changed(cli.FlagAPIKeyFile) { // so the identity has another key, or even another issuer
+				install = "name " + fileOr(out) + " with --" + cli.FlagAPIKeyFile + "."
+			}
 			if overlap > 0 {
 				next := "Before then, install the new one wherever the old one is used."
 				if isOwnKey(home, issuer, args[0]) {

@@ -44,7 +44,12 @@ func newKeyNewCommand() *cobra.Command {
 			}
 			before := id.keyPath()
 			previous := id.fingerprint()
-			if use && id.home != "" {
+			isOthers := id.issuer != "" && !strings.EqualFold(id.issuer, id.IssuerID)
+			if use && isOthers {
+				cli.Note(cmd, "%s belongs to another issuer, and stays as it is. To sign with the new key, add --%s %s.",
+					id.path, keyfile.FlagIssuerKey, cli.ShellQuote(path))
+			}
+			if use && id.home != "" && !isOthers {
 				if id.KeyFile, err = id.relativePath(path); err != nil {
 					return err
 				}

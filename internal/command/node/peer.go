@@ -30,8 +30,14 @@ func newPeerAddCommand() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerAdd,
 	}
-	cli.AddOperatorFlag(cmd)
+	addPeerChangeFlags(cmd)
 	return cmd
+}
+
+// addPeerChangeFlags adds the flags of a command that edits the settings, and so cannot work with --operator.
+func addPeerChangeFlags(cmd *cobra.Command) {
+	cli.AddOperatorFlag(cmd)
+	cli.MarkOtherMeaning(cmd, "operator")
 }
 
 func newPeerRemoveCommand() *cobra.Command {
@@ -46,7 +52,7 @@ func newPeerRemoveCommand() *cobra.Command {
 		Args: cobra.ExactArgs(1),
 		RunE: runPeerRemove,
 	}
-	cli.AddOperatorFlag(cmd)
+	addPeerChangeFlags(cmd)
 	return cmd
 }
 

@@ -28,6 +28,10 @@ type outside struct {
 	unreached error // why the command's own attempt at that address has failed, or nil
 }
 
+// otherView is the harmless cause of a fault that the command finds in the settings.
+const otherView = "If the service has other MIR_* variables or sees other files, run this command with the same ones, or " +
+	"skip this test by naming the node with --operator."
+
 // lookFromOutside adds to a status the problems that the node cannot see from within, such as a missing
 // file or an old recovery file. That needs the node's settings, so it does nothing for a node that was named by
 // its listener.
@@ -38,7 +42,7 @@ func lookFromOutside(cmd *cobra.Command, status *client.Status) (seen outside) {
 	config, err := cli.ReadConfig(cmd)
 	if err != nil && !errors.Is(err, fs.ErrPermission) { // a monitor's user may be unable to read them
 		problems.Add(status, problems.New(problems.Settings, "the settings have a mistake: "+err.Error(),
-			"Correct "+cmp.Or(cli.ConfigFile(cmd), "the MIR_* variables")+" before the node starts again."))
+			otherView, "Otherwise correct "+cmp.Or(cli.ConfigFile(cmd), "the MIR_* variables")+" before the node starts again."))
 	}
 	if err != nil || status.Node.Domain == nil || *status.Node.Domain != config.Domain {
 		return seen
@@ -87,9 +91,7 @@ func checkFiles(ctx context.Context, config *node.Config, status *client.Status)
 	faults := config.CheckFiles(ctx)
 	for _, err := range faults {
 		problems.Add(status, problems.New(problems.Settings, "a file that the settings name cannot be used: "+err.Error(),
-			"If the service has other MIR_* variables or sees other files, run this command with the same ones, or "+
-				"skip this test by naming the node with --operator.",
-			"Otherwise correct that file, or put it back, before the node starts again."))
+			otherView, "Otherwise correct that file, or put it back, before the node starts again."))
 	}
 	return !errors.Is(errors.Join(faults...), context.DeadlineExceeded)
 }

@@ -36,6 +36,10 @@ func NewStoreCommand() *cobra.Command {
 					"Name the node's settings with --config, and check that its disk is mounted."))
 			}
 			report, err := backup.Check(cmd.Context(), dir, want)
+			if err == nil && report.Records == 0 && hasSigned(cmd) {
+				return cli.Rejected(cli.WithHint(dir+" has no records, although this node has signed a log",
+					"Check that the data's disk is mounted, and that data_dir is right."))
+			}
 			if err == nil && report.Damage != nil {
 				defer cli.Note(cmd, "Check the disk, and run `mir store compact` to remove any damaged pages.")
 				return printReport(cmd, dir+" has damage, but no record is lost", report, nil)
@@ -92,6 +96,11 @@ func runAcceptLoss(cmd *cobra.Command, _ []string) error {
 		return cli.Print(cmd, "Nothing had to be given up.\n")
 	}
 	return cli.Print(cmd, "The node can go on. Have any lost revocations, denials and blocks repeated.\n")
+}
+
+func hasSigned(cmd *cobra.Command) bool {
+	config, err := loadConfig(cmd)
+	return err == nil && config.HasSigned()
 }
 
 func noteDamage(cmd *cobra.Command, lines []string) {

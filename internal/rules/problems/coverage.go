@@ -82,7 +82,8 @@ func (f *finder) laterLog() {
 		latest = max(latest, f.laterEpoch(log.Origin))
 	}
 	message := fmt.Sprintf("a peer follows log %d in this node's name", latest)
-	cause := "Either another key has begun that log, or origin.epoch is out of date."
+	cause := fmt.Sprintf("If you began that log yourself, set origin.epoch to %d in the settings, and restart the node. "+
+		"Otherwise another key has begun it.", latest)
 	for _, log := range f.MissingLogs { // peers list a log with its key only once it has entries
 		if epoch := f.laterEpoch(log.Origin); epoch > 0 {
 			latest = max(latest, epoch)

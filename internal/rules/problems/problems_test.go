@@ -60,6 +60,11 @@ func needs(bytes, limit int64) change {
 	return func(s *client.Status) { s.Machine.MemoryNeeded, s.Machine.MemoryLimit = bytes, limit }
 }
 
+// forgottenEpoch has the node run with its first log, although its peers follow the second.
+func forgottenEpoch(s *client.Status) {
+	s.Coverage.Logs = append(s.Coverage.Logs, client.CoveredLog{Origin: "node.test/mir/2", Domain: "node.test"})
+}
+
 func full(bound client.FullBound) change {
 	return func(s *client.Status) { s.Machine.FullBounds = append(s.Machine.FullBounds, bound) }
 }
@@ -148,6 +153,7 @@ func TestProblems(t *testing.T) {
 		"domains are waiting":  {changes{check("issuers", true, "some domains wait")}, "", ""},
 		"memory suffices":      {changes{needs(890e6, 1000e6)}, "", ""},
 		"the limit is unknown": {changes{needs(890e6, 0)}, "", ""},
+		"a forgotten epoch":    {changes{forgottenEpoch}, "later-log", "set origin.epoch to 2"},
 		"memory runs short":    {changes{needs(910e6, 1000e6)}, "memory-low", "should have 910"},
 		"writes keep failing":  {changes{stalled}, "read-only", "a new kind of error"},
 		"the data is deleted":  {changes{dataMissing}, "data-missing", "First run: mir backup"},

@@ -21,7 +21,7 @@ const replicationQuery = `SELECT current_setting('fsync') = 'on', current_settin
 
 var (
 	errAsynchronous = errors.New("the database has a standby but no synchronous one, so a failover could fork the " +
-		"log: set synchronous_standby_names")
+		"log: if it is only a backup, name it in store.never_promoted, and otherwise set synchronous_standby_names")
 	errNoStandby = errors.New("the database's synchronous standby does not confirm commits: bring it back, or name " +
 		"another in synchronous_standby_names")
 	errNoSync = errors.New("the database runs with fsync = off, so a power cut could fork the log")
