@@ -209,10 +209,18 @@ func testRepeatNamesMissingCodes(t *testing.T, n *newsroom) {
 		}
 	}
 	wantNoAdvice(deny + " --no-content-code")
+	n.run(1, "rm -r .mir/receipts; "+deny+" --no-filename", `It has made the file's name, "fake.jpg", public`)
 	n.run(1, deny, "lacks the file's content code", "run: mir assertion match fake.jpg --no-filename\n")
 	n.run(0, "mir assertion match fake.jpg --no-filename", "filled in: content code")
 	wantNoAdvice(deny)
 	n.run(1, deny+" --detail-code --json", `{"error":`, "lacks the file's detail code", "fake.jpg --no-filename --detail-code")
 	n.run(0, "mir assertion match fake.jpg --no-filename --detail-code", "filled in: detail code")
 	wantNoAdvice(deny + " --detail-code")
+
+	// Without the file, the replacement gets no keypoints, just as if it had been interrupted.
+	n.write("own.jpg", photo(385, 400, ""))
+	n.run(0, "mir assert own.jpg --type ISSUED_BY --detail-code")
+	replace := "mir assertion supersede " + n.claim(photo(385, 400, "")).ID + " --type NOT_ISSUED_BY"
+	n.run(0, replace)
+	n.run(1, replace+" own.jpg", "lacks the file's keypoints", "own.jpg --no-filename --detail-code")
 }

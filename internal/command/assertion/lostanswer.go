@@ -59,9 +59,8 @@ func (signer *assertionSigner) sendAssertion(path string, request any, id string
 // repeatError is the refusal of an assertion that an earlier run has made.
 type repeatError struct {
 	error
-	fault      *cli.Fault // inside the error
-	id         string     // of the earlier assertion
-	hadReceipt bool       // the earlier run has received its answer
+	fault *cli.Fault // inside the error
+	id    string     // of the earlier assertion
 }
 
 // Unwrap returns the refusal.
@@ -90,49 +89,36 @@ func (signer *assertionSigner) explainRefusal(err error, payload *protocol.Asser
 		return err
 	}
 	fault.Hint = "You have already signed the same statement, and it is active."
+	if m := proven.Assertion.Metadata; m != nil && m.OriginalFilename != "" {
+		fault.Hint += fmt.Sprintf(" It has made the file's name, %q, public.", m.OriginalFilename)
+	}
 	file := signer.receiptFile(id)
-	repeat := repeatError{error: err, fault: fault, id: id, hadReceipt: cli.Exists(file)}
-	if !repeat.hadReceipt {
+	if !cli.Exists(file) {
 		file = signer.keepReceipt(id, proven.Raw)
 	}
 	if file != "" {
 		fault.Hint += " Its receipt is in " + file + "."
 	}
-	return repeat
+	return repeatError{error: err, fault: fault, id: id}
 }
 
-// completeRepeat deals with the codes that this run asks for and that the earlier assertion lacks. A run that
-// never got its answer is finished here. Any other may have left codes out on purpose, so the hint only names them.
-func (signer *assertionSigner) completeRepeat(earlier repeatError, kind protocol.AssertionType, a *artifact) error {
-	if !earlier.hadReceipt {
-		return signer.publishCodes(earlier.id, kind, a)
+// noteMissingCodes adds to a repeat's hint which codes the earlier assertion lacks. It publishes none, because the
+// signer may have left them out on purpose. consent says which codes this run asks for, given those that are published.
+func (signer *assertionSigner) noteMissingCodes(
+	earlier repeatError, kind protocol.AssertionType, a *artifact, consent func(signing.Plan) signing.Consent,
+) {
+	if a.remote {
+		return
 	}
-	missing := signer.missingFamilies(earlier.id, kind, a)
-	if len(missing) == 0 {
-		return nil
-	}
-	var nouns []string
-	for _, family := range missing {
-		nouns = append(nouns, familyWords[family].noun)
-	}
-	mostDetailed := missing[len(missing)-1]
-	earlier.fault.Hint += fmt.Sprintf(" It still lacks the file's %s, so readers may not find or compare copies. "+
-		"To publish what is missing, run: %s", strings.Join(nouns, ", "), archive.CodesCommand(signer.cmd, a.path, mostDetailed))
-	return nil
-}
-
-// missingFamilies returns the families of codes that this run could add to an assertion. It returns none if the
-// home does not say what is published.
-func (signer *assertionSigner) missingFamilies(id string, kind protocol.AssertionType, a *artifact) (missing []signing.Family) {
-	statement, plan := signer.planOf(id, kind, a)
-	if a.remote || len(plan.Wanted()) == 0 {
-		return nil
-	}
+	statement := signing.Statement{ID: earlier.id, Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
 	published, err := archive.PublishedFor(signer.cmd, signer.home, statement)
-	if err != nil || published == nil {
-		return nil
+	if err != nil || published == nil { // the home does not say
+		return
 	}
-	plan.Published = published
+	plan := signing.Plan{MediaType: a.mime, Type: kind, Published: published}
+	plan.Consent = consent(plan)
+	var nouns []string
+	var mostDetailed signing.Family
 	made := signing.Codes{}
 	for _, family := range plan.Wanted() {
 		if !family.IsDetailed() && published.Has(family) { // only detailed codes come in several parts
@@ -140,8 +126,12 @@ func (signer *assertionSigner) missingFamilies(id string, kind protocol.Assertio
 		}
 		err := made.Make(signer.cmd.Context(), a.scan(signer.cmd), family)
 		if err == nil && len(plan.Missing(made, family)) > 0 {
-			missing = append(missing, family)
+			nouns = append(nouns, familyWords[family].noun)
+			mostDetailed = family
 		}
 	}
-	return missing
+	if len(nouns) > 0 {
+		earlier.fault.Hint += fmt.Sprintf(" It still lacks the file's %s, so readers may not find or compare copies. "+
+			"To publish what is missing, run: %s", strings.Join(nouns, ", "), archive.CodesCommand(signer.cmd, a.path, mostDetailed))
+	}
 }

@@ -1,7 +1,6 @@
 package assertion
 
 import (
-	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -102,7 +101,7 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 	defer a.forgetPicture()
 	err = signer.create("/assertions", request, request, payload, a.path)
 	if earlier, isRepeat := errors.AsType[repeatError](err); isRepeat {
-		return cmp.Or(signer.completeRepeat(earlier, kind, a), err)
+		signer.noteMissingCodes(earlier, kind, a, func(signing.Plan) signing.Consent { return consentOf(signer.cmd) })
 	}
 	if err != nil {
 		return err
@@ -120,13 +119,8 @@ func (signer *assertionSigner) assert(kind protocol.AssertionType, a *artifact) 
 
 // publishCodes publishes the codes by which copies of an assertion's file are found.
 func (signer *assertionSigner) publishCodes(id string, kind protocol.AssertionType, a *artifact) error {
-	return signer.publisherOf(a).complete(signer.planOf(id, kind, a))
-}
-
-// planOf describes an assertion, and the codes that the command's flags ask for.
-func (signer *assertionSigner) planOf(id string, kind protocol.AssertionType, a *artifact) (signing.Statement, signing.Plan) {
-	return signing.Statement{ID: id, Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind},
-		signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)}
+	statement := signing.Statement{ID: id, Issuer: signer.id.IssuerID, Hash: a.hash, Type: kind}
+	return signer.publisherOf(a).complete(statement, signing.Plan{MediaType: a.mime, Type: kind, Consent: consentOf(signer.cmd)})
 }
 
 // anybody returns a client of the home without the API key, which waits for nothing.

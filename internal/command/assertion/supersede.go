@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"reflect"
 
@@ -12,6 +13,7 @@ import (
 	"mirnode/internal/format/dateline"
 	"mirnode/internal/format/sourcelink"
 	"mirnode/internal/rules/checklist"
+	"mirnode/internal/signing"
 	"mirnode/protocol"
 )
 
@@ -82,6 +84,12 @@ func (signer *assertionSigner) supersede(id string, files []string, reason strin
 		return err
 	}
 	next, err := signer.replace(id, draft, beside, file.path, reason)
+	if earlier, isRepeat := errors.AsType[repeatError](err); isRepeat {
+		signer.noteMissingCodes(earlier, draft.Type, file, func(inherited signing.Plan) signing.Consent {
+			wanted, _ := inherited.Successor(draft.Type)
+			return wanted.Consent
+		})
+	}
 	if err != nil {
 		return err
 	}
