@@ -9,8 +9,6 @@ import (
 	"encoding/hex"
 	"encoding/pem"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -195,13 +193,7 @@ func (s *Service) Noted(ctx context.Context, issuer, domain string, published ma
 // Withdraw removes all signing keys of an issuer, whatever the domain. It needs no master key. A secret
 // stays once it was used, so that people keep their subjects if the issuer begins again.
 func (s *Service) Withdraw(ctx context.Context, issuer string) error {
-	s.mu.RLock()
-	var domains []string
-	if d := s.documents[issuer]; d != nil {
-		domains = slices.Collect(maps.Keys(d.Domains))
-	}
-	s.mu.RUnlock()
-	for _, domain := range domains {
+	for _, domain := range s.Domains(issuer) {
 		err := s.change(ctx, place{issuer, domain}, func(kept *stored) error {
 			if kept.Keys, kept.Retired = nil, nil; !kept.Used {
 				kept.Secret = nil

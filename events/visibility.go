@@ -3,6 +3,7 @@ package events
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"mirnode/internal/moderation/restore"
@@ -28,7 +29,7 @@ func (s *Service) Visibility(issuer, domain string) Visibility {
 	if chosen := s.choice(place{issuer, domain}); chosen != Unchosen {
 		return chosen
 	}
-	if slices.ContainsFunc(s.placesOf(issuer), func(at place) bool { return s.choice(at) == Private }) {
+	if slices.ContainsFunc(s.Domains(issuer), func(other string) bool { return s.choice(place{issuer, other}) == Private }) {
 		return Private
 	}
 	return Unchosen
@@ -41,16 +42,14 @@ func (s *Service) choice(at place) Visibility {
 	return cmp.Or(recorded, cmp.Or(s.stored(at), &stored{}).Visibility)
 }
 
-// placesOf returns the domains for which the node keeps anything of an issuer.
-func (s *Service) placesOf(issuer string) (places []place) {
+// Domains returns the present and earlier domains for which the node keeps an issuer's keys or secret, in no order.
+func (s *Service) Domains(issuer string) []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if d := s.documents[issuer]; d != nil {
-		for domain := range d.Domains {
-			places = append(places, place{issuer, domain})
-		}
+		return slices.Collect(maps.Keys(d.Domains))
 	}
-	return places
+	return nil
 }
 
 // BeginAs is [Service.Begin] with a choice, which applies to the events that are sent from then on.
@@ -73,8 +72,8 @@ func (s *Service) BeginAs(ctx context.Context, issuer, domain string, chosen Vis
 		kept.Visibility = chosen
 		// The earlier domains get the choice too, so that only the latest one is carried to the next domain.
 		states := restore.States{at.visibilityKey(): string(chosen)}
-		for _, earlier := range s.placesOf(issuer) {
-			states[earlier.visibilityKey()] = string(chosen)
+		for _, earlier := range s.Domains(issuer) {
+			states[place{issuer, earlier}.visibilityKey()] = string(chosen)
 		}
 		return s.options.Revocations.Record(ctx, states)
 	})

@@ -137,7 +137,7 @@ func (m *marking) sendEvents() {
 	m.env = append(m.env, "DOMAIN=zzsecond.test")
 	m.step(0, "mir issuer events start"+publish, "", "New events are private")
 	m.step(0, send+"order.zzmovedtype", "", "1 new")
-	m.step(0, "mir erasure request --user zzuser", "", "1 private event")
+	m.step(0, "mir erasure request --user zzuser", "", "2 private events") // one of each domain
 
 	const claim = `mir claim new --domain $DOMAIN --subject "$(mir subject --domain $DOMAIN --user zzownuser --secret-file secret.txt)" `
 	const submit = ` | mir claim sign --key .mir/issuer-key.pem | mir claim submit`

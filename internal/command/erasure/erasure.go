@@ -111,7 +111,7 @@ func warnOfNoEvents(cmd *cobra.Command, order client.ErasureOrder) {
 		return
 	}
 	cli.Note(cmd, "warning: no events were found for this ID. Is it written exactly as in your events, with the same "+
-		"capitals? If so, there were none, or they have been erased before.")
+		"capitals? The events may also have been erased before, or be public ones of an earlier domain.")
 }
 
 // requestWithKey signs the request here, and submits it to any node.

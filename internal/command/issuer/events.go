@@ -130,7 +130,9 @@ func newEventsStopCommand() *cobra.Command {
 		Short: "Delete the signing keys that the issuer's home holds",
 		Long: "The home stops signing events. Keep the TXT record of its key, because others need it to verify\n" +
 			"your users' history. Remove the record only if somebody else may have the key. Once the subject\n" +
-			"secret has been used, the home keeps it, so your users keep their subjects if you start again.",
+			"secret has been used, the home keeps it, so your users keep their subjects if you start again.\n\n" +
+			"If you have sent public events, run `mir issuer events export-key` first. Without that key, you can no\n" +
+			"longer erase them.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			home, issuer, _, err := atHome(cmd, nil)

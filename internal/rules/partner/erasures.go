@@ -46,6 +46,11 @@ func (e *Erasures) Request(
 	if err != nil {
 		return nil, err
 	}
+	earlier, err := e.eraseAtEarlierDomains(ctx, caller, order.User)
+	if err != nil {
+		return nil, err
+	}
+	erased += earlier
 	if rest == nil {
 		return e.unlogged(domain, erased), nil
 	}

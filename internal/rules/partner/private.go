@@ -70,6 +70,29 @@ func (e *Erasures) erasePrivate(
 	return erased, &order, nil
 }
 
+// eraseAtEarlierDomains erases the private events that an issuer has sent about a user before it changed its
+// domain, and returns their number. They still count in histories, but under another subject.
+func (e *Erasures) eraseAtEarlierDomains(ctx context.Context, caller *hosted.Caller, user string) (erased int, _ error) {
+	if e.Events.Private == nil || user == "" {
+		return 0, nil
+	}
+	for _, domain := range e.Events.Service.Domains(caller.Issuer) {
+		if domain == caller.Domain {
+			continue
+		}
+		secret, err := e.Events.Service.ExportSecret(caller.Issuer, domain)
+		if err != nil {
+			return erased, err
+		}
+		subject := protocol.SubjectHMAC([]byte(secret), domain, user)
+		count, err := e.Events.Private.EraseSubject(ctx, private.Scope{Issuer: caller.Issuer, Domain: domain, Subject: subject})
+		if erased += count; err != nil {
+			return erased, err
+		}
+	}
+	return erased, nil
+}
+
 func (e *Erasures) erasePrivateClaims(
 	ctx context.Context, issuer string, order client.ErasureOrder,
 ) (erased int, rest *client.ErasureOrder, err error) {
