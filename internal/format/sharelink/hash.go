@@ -14,14 +14,14 @@ var WebAddress = lazyregexp.New(`\b(?:https?://|data:|blob:)\S*|[\pL\pN.-]+\.\pL
 var (
 	wholeID   = lazyregexp.New(idPattern)
 	wholeHash = lazyregexp.New(`\b[0-9a-f]{64}\b`)
-	extension = lazyregexp.New(`\.[0-9]?[a-z][0-9a-z]{0,7}\s*$`)
+	extension = lazyregexp.New(`\.[0-9]?[a-z][0-9a-z]{0,7}["']?\s*$`)
 	// linkOrMailbox matches what can end with a domain: a link, a link's query, or an email address.
-	linkOrMailbox = lazyregexp.New(`https?://|/\S*\?\w+=|@[a-z][a-z0-9.-]*\s*$`)
+	linkOrMailbox = lazyregexp.New(`https?://|/\S*\?\w+=|@[a-z][a-z0-9.-]*["']?\s*$`)
 	// namesSHA256 matches the algorithm's name as any tool spells it.
 	namesSHA256 = lazyregexp.New(`(?i)sha[-_ ]?(?:2[-_ ])?256`)
-	// leadingDigest matches a digest and what separates it from a file's name. A single space before a bracket is no
+	// separateDigest matches a digest and what separates it from a file's name. A single space before a bracket is no
 	// such separator, because a browser names a second download "NAME (1).jpg".
-	leadingDigest = lazyregexp.New(`(?i)^\W*[0-9a-f]{32,}"?(?:[;,\t]|\s[^(])`)
+	separateDigest = lazyregexp.New(`(?i)(?:^\W*|[\s,;:"])[0-9a-f]{32,}"?(?:[;,\t]|\s[^(])`)
 )
 
 // HasID reports whether a text has the ID of a claim or an assertion that is not part of a link.
@@ -50,7 +50,7 @@ func EndsLikeFileName(text string) bool {
 
 // IsChecksumLine reports whether a text that ends with a file's name also gives that file's digest.
 func IsChecksumLine(text string) bool {
-	return leadingDigest.MatchString(text) || namesSHA256.MatchString(text)
+	return separateDigest.MatchString(text) || namesSHA256.MatchString(text)
 }
 
 // withoutLinks returns a text in lower case, with a space in place of each web address.
