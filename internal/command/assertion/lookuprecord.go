@@ -77,6 +77,9 @@ func lookUpRecords(cmd *cobra.Command, records []sharelink.Record) error {
 func (c *signedChecker) showAssertion(id string) error {
 	proven, _, err := askAssertion(c.node, id)
 	if err != nil {
+		if cli.FaultOf(err).Refusal != nil {
+			warnOfCoverage(c.cmd, c.node)
+		}
 		return err
 	}
 	options, _, err := c.options()

@@ -141,6 +141,10 @@ test("a node that is out of date says so if it lacks a record", async () => {
     const answer = await fetch(nodes["a node that is out of date"].url + path, { headers: { Accept: "text/html" } });
     assert.match(await answer.text(), /class="caution outdated">[^<]*so it may have missed/, path);
   }
+  for (const text of [`claim_${unknown}`, `assertion_${unknown}`]) {
+    const answer = await askInPipe(nodes["a node that is out of date"].url, { text });
+    assert.match(answer.text, /may have missed/, text);
+  }
 });
 
 test("a mirror says that it keeps no alerts, and does not doubt the issuer's ID", async () => {
