@@ -4,13 +4,17 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sys/unix"
 
 	"mirnode/backup"
+	"mirnode/client"
 )
 
 // failReads makes every read of a file fail that this process has open, by swapping its descriptor for one that can
@@ -39,7 +43,17 @@ func failReads(t *testing.T, path string) (repair func()) {
 func TestADiskThatFailsEveryReadIsNeitherDamageNorMissingData(t *testing.T) {
 	network := newTestNetwork(t)
 	network.publish(t, "shop.test")
-	n := network.run(t)
+	// A commit of the node's own may meet the failing disk. The store then stays read-only until its next probe.
+	var commitFailed atomic.Bool
+	probed := make(chan struct{})
+	noteProbe := sync.OnceFunc(func() { close(probed) })
+	n := network.runWatched(t, func(line string) {
+		if strings.Contains(line, "the disk is not accepting writes") {
+			commitFailed.Store(true)
+		} else if strings.Contains(line, "writing again") {
+			noteProbe()
+		}
+	})
 	repair := failReads(t, filepath.Join(network.config.DataDir, backup.LogFile))
 
 	// A backup looks at the files at once, as the node otherwise does every five seconds.
@@ -52,10 +66,16 @@ func TestADiskThatFailsEveryReadIsNeitherDamageNorMissingData(t *testing.T) {
 		t.Errorf("the status has ready: %t, the missing data %q and the error %q, want only the system's error",
 			status.Ready, m.MissingData, m.WriteError)
 	}
+	if slices.ContainsFunc(status.Problems, func(p client.Problem) bool { return p.Name == "damage" }) {
+		t.Errorf("the status has the problems %+v, want no damage", status.Problems)
+	}
 
 	repair()
 	if code, body := get(t, http.DefaultClient, n.Operator()+"/admin/backup"); code != http.StatusOK {
 		t.Errorf("with the disk back, GET /admin/backup = %d %s, want 200", code, body)
+	}
+	if commitFailed.Load() {
+		<-probed
 	}
 	submit(t, &child{url: n.URL()}, claim(t, "shop.test", 1))
 }
