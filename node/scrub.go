@@ -71,7 +71,7 @@ func (p *parts) scrub(ctx context.Context) error {
 	report, err := p.store.Scrub(ctx)
 	open := p.databases()
 	if file, ok := open[backup.LogFile].(*kv.Bolt); ok && file.CheckDisk() != nil {
-		return nil // nothing is known about the data, and checkPaths reports the disk
+		return nil //nolint:nilerr // Nothing is known about the data, and checkPaths reports the disk.
 	}
 	for _, name := range []string{backup.AuditFile, backup.FeedFile} {
 		if damagedPage(open[name]) != nil {
