@@ -89,7 +89,9 @@ func TestTheInstallGuideLeadsToADenial(t *testing.T) {
 			transcript.Write(printed)
 		}
 	}
-	guidetest.CheckOutput(t, steps, transcript.String())
+	// The guide's settings are in the default place, which suggested commands do not name.
+	otherPlace := " --config " + filepath.Join(dir, "node.yaml")
+	guidetest.CheckOutput(t, steps, strings.ReplaceAll(transcript.String(), otherPlace, ""))
 	runScript(t, "install/editor.test.mjs", "SITE="+site, "OTHER_NODE="+site, "MAILS="+t.TempDir(),
 		"PROGRAM="+program, "CLUSTER="+state.Dir, "MIR_NODE=http://"+free.String(),
 		"INVITATION="+regexp.MustCompile(`http\S+`).FindString(string(printed)))
