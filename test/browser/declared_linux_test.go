@@ -35,9 +35,9 @@ func (n *namespace) nameMirror(mirror netip.AddrPort) []string {
 		}
 		_ = w.WriteMsg(answer) // the asker may have given up
 	})}
-	server := &http.Server{Handler: &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+	server := &http.Server{Handler: fullDuplex(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(&url.URL{Scheme: "http", Host: mirror.String()})
-	}, Transport: &http.Transport{DialContext: n.dial}}}
+	}, Transport: &http.Transport{DialContext: n.dial}})}
 	var listener net.Listener
 	n.cluster.Must(n.inside(func() (err error) {
 		var config net.ListenConfig

@@ -126,10 +126,10 @@ func (n *namespace) relayHTTPS(port string) {
 		TLSConfig: &tls.Config{GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 			return n.cluster.Certificate(hello.ServerName)
 		}},
-		Handler: &httputil.ReverseProxy{Transport: transport, Rewrite: func(r *httputil.ProxyRequest) {
+		Handler: fullDuplex(&httputil.ReverseProxy{Transport: transport, Rewrite: func(r *httputil.ProxyRequest) {
 			n.record("%s %s%s", r.In.Method, r.In.TLS.ServerName, r.In.URL.RequestURI())
 			r.SetURL(&url.URL{Scheme: "https", Host: r.In.Host})
-		}},
+		}}),
 	}
 	var listener net.Listener
 	n.cluster.Must(n.inside(func() (err error) {
@@ -139,6 +139,15 @@ func (n *namespace) relayHTTPS(port string) {
 	n.ports = append(n.ports, netip.MustParseAddrPort(listener.Addr().String()).Port())
 	go server.ServeTLS(listener, "", "") // it ends with an error when it is closed
 	n.t.Cleanup(func() { _ = server.Close() })
+}
+
+// fullDuplex keeps a request's body open while a proxy answers. Otherwise the server closes it when the answer begins,
+// and a proxy that has not yet seen the body's end cuts that answer off.
+func fullDuplex(proxy http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_ = http.NewResponseController(w).EnableFullDuplex() // Go's own servers all support it
+		proxy.ServeHTTP(w, r)
+	})
 }
 
 // capture records the packets that belong to no relay and to no server in the namespace.
