@@ -142,7 +142,7 @@ test("a shop from sign-up to its events, and a customer who sees who asked", asy
   await type(page, "ID of the user to erase", "04711");
   await push(page, "Erase the events");
   await push(page, "Yes, continue");
-  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*to do\.$/);
+  await see(page, /^This server found no events for the ID “04711”\. Is it written exactly as in your events.*domain\.$/);
   await type(page, "ID of the user to erase", "4711");
   await push(page, "Erase the events");
   await push(page, "Cancel");
