@@ -59,7 +59,7 @@ func testLostPagesLoseNothingWithAPeer(t *testing.T) {
 	d.says(0, true, "the backup is good", "restore", "later", "--dry-run", config)
 	survives(func() {
 		d.zeroPages(0, []byte("quarantine due")) // the list of buckets
-		d.says(0, false, "mir restore BACKUP", "store", "check", config)
+		d.says(0, false, "mir restore --config .* BACKUP", "store", "check", config)
 		d.says(0, true, "restored into", "restore", "earlier", config)
 	})
 }
