@@ -273,6 +273,7 @@ func (m *member) suffer(f fault) {
 func (m *member) wantOnly(f fault) {
 	m.t.Helper()
 	output, err := m.operate("status --check")
+	output = strings.ReplaceAll(output, " --config "+m.dir+"/node.yaml", "") // each suggested command repeats it
 	listed := strings.Count(output, "\n  - ") - strings.Count(output, "[disk-low]")
 	isRight := listed == 1 && strings.Contains(output, "["+f.problem+"]") && strings.Contains(output, f.remedy)
 	if !isRight || err == nil || !strings.HasPrefix(err.Error(), "exit code 1") {
