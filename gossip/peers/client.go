@@ -165,7 +165,10 @@ func (c *Client) do(
 	}
 	packed := limit >= compressedFrom && answer.Header.Get("Content-Encoding") == "zstd"
 	if refusal := c.refusalOf(p, answer, packed, cancel); refusal != nil {
-		c.exchangeDone(p.Domain, refusal, int64(len(refusal.Body)))
+		// A peer cannot cosign entries that it has not fetched yet, and the fault for that may well be this node's.
+		if path != "/witness/add-checkpoint" || refusal.Code != http.StatusServiceUnavailable {
+			c.exchangeDone(p.Domain, refusal, int64(len(refusal.Body)))
+		}
 		return nil, refusal
 	}
 	data, err := readPaced(answer.Body, c.receivedFrom(p.Domain), cancel)

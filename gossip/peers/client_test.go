@@ -163,6 +163,17 @@ func TestClientFaults(t *testing.T) {
 	}
 }
 
+func TestAPeerThatCannotCosignYetHasNotFailed(t *testing.T) {
+	later := limited{func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }}
+	for path, want := range map[string]int{"/witness/add-checkpoint": 0, "/records/fetch": 1} {
+		r := &reports{}
+		_, err := peers.NewClient(later, r, "node1.test").Post(t.Context(), peer, path, "text/plain", nil, 10)
+		if err == nil || len(r.errs) != want {
+			t.Errorf("Post(%s) = %v and reports %v, want an error and %d reports", path, err, r.errs, want)
+		}
+	}
+}
+
 func TestLargeAnswersMayBeCompressed(t *testing.T) {
 	const limit = 1 << 20
 	encoder, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1))
