@@ -403,6 +403,7 @@ func testAnInterruptedPullContinues(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || result.Outcome != planner.Local {
 		t.Fatalf("the broken pull gave %+v, %v", result, err)
 	}
+	synctest.Wait() // the store still commits what the cancelled pull has handed over
 	one.alters(nil)
 	two.pull(one, one.origin)
 	two.same(one)
