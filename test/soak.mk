@@ -5,6 +5,8 @@ SOAK_FLAGS    := -vet=off -count=1 -timeout 0
 SOAK_TEST      = $(BOTH_TIERS) CGO_ENABLED=0 $(ISOLATED) $(GO) test $(SOAK_FLAGS)
 # $(call sized,SAMPLE,WHOLE) chooses the size of a part of the soak. A sample should take at most about half an hour.
 sized          = $(if $(FULL),$(2),$(1))
+# $(call in_halves,FLAGS) plays stories of test/walk in two processes, because each uses only one processor.
+in_halves      = printf '1\n2\n' | $(IN_MEMORY) xargs -n 1 -P 2 env $(SOAK_TEST) -v ./test/walk -epilogue $(1) -half
 # How many random stories `make soak-walk` plays, from SEED on.
 WALKS         ?= $(call sized,100,200)
 BUSY_SOAKS    := soak-links soak-sockets soak-mutants soak-programs soak-browsers soak-race soak-storage soak-restarts \
@@ -50,7 +52,7 @@ soak-restarts: deps test-program
 	$(IN_MEMORY) $(SOAK_TEST) ./test/restart $(call sized,-points 20,-every-point)
 
 soak-stories: deps
-	$(IN_MEMORY) $(SOAK_TEST) -v -run '^TestStories$$' ./test/walk -rest 2m -epilogue
+	$(call in_halves,-run '^TestStories$$' -rest 2m)
 	$(IN_MEMORY) $(SOAK_TEST) -v -run OnlyTheOriginalSigns ./test/walk -share 1h
 	$(IN_MEMORY) $(SOAK_TEST) -v -run 'EachFault|StaysQuiet' ./test/walk -lasts 35m -alone 26h
 
@@ -63,13 +65,13 @@ soak-publishing: all-modules
 	$(SOAK_TEST) -v -run Publishing ./test/publishing
 
 soak-key-ends:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryKeyEnd ./test/walk -epilogue -table
+	$(call in_halves,-run EveryKeyEnd -table)
 
 soak-pairs:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run EveryPair ./test/walk -epilogue -pairs
+	$(call in_halves,-run EveryPair -pairs)
 
 soak-walk:
-	$(IN_MEMORY) $(SOAK_TEST) -v -run RandomStories ./test/walk -epilogue -seeds $(WALKS)
+	$(call in_halves,-run RandomStories -seeds $(WALKS))
 
 # With --program, which real sockets need, the suite puts all cases into a single cluster.
 soak-sockets: deps test-program
