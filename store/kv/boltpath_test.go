@@ -29,7 +29,7 @@ func openInFolder(t *testing.T, dir string) *kv.Bolt {
 func wantPath(t *testing.T, db *kv.Bolt, step string, failure error, want string) {
 	t.Helper()
 	if failure != nil {
-		t.Fatalf("%s: %v", step, failure)
+		t.Fatalf("preparing the case in which %s fails with %v, want no error", step, failure)
 	}
 	err := db.CheckPath()
 	if (err == nil) != (want == "") || (err != nil && !strings.Contains(err.Error(), want)) {

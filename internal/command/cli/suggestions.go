@@ -62,8 +62,8 @@ func Suggested(cmd *cobra.Command, text string, more ...string) string {
 	return withFlags(cmd, text, givenFlags(cmd, more))
 }
 
-// Suggested is like the function of that name. It also names the client's node if a link or the identity
-// has chosen it, because the suggested command would ask another.
+// Suggested adds the user's flags to the commands that a text suggests. It also names the client's node if a
+// link or the identity has chosen it, because the suggested command would ask another.
 func (c *Client) Suggested(text string) string {
 	given := givenFlags(c.cmd, nil)
 	byIdentity := c.From != "" && Getenv(c.cmd, EnvNode) != c.Base.String()
@@ -73,7 +73,7 @@ func (c *Client) Suggested(text string) string {
 	return withFlags(c.cmd, text, given)
 }
 
-// Suggested is like the function of that name, for the command whose standard output gets the page.
+// Suggested adds the flags of the command that prints the page to the commands that a text suggests.
 func (page *Page) Suggested(text string) string {
 	if output, ok := page.out.(*checkedOutput); ok && output.cmd != nil {
 		return Suggested(output.cmd, text)

@@ -28,7 +28,7 @@ type outside struct {
 	unreached error // why the command's own attempt at that address has failed, or nil
 }
 
-// otherView is the harmless cause of a fault that the command finds in the settings.
+// otherView follows a fault that the command finds in the settings, because the service may not have that fault.
 const otherView = "If the service has other MIR_* variables or sees other files, run this command with the same ones, or " +
 	"skip this test by naming the node with --operator."
 
