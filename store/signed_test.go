@@ -121,12 +121,16 @@ func TestTheHarmlessCauseOfAnotherKeyComesFirst(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	findTheData := "Mount the disk or correct data_dir"
+	if os.Getenv(databaseEnv) != "" {
+		findTheData = "Correct store.url"
+	}
 	for _, test := range []struct {
 		name   string
 		claims int // in the data, which has another key than the signed file
 		want   string
 	}{
-		{"a disk that is not mounted", 0, "Mount the disk or correct data_dir"},
+		{"a disk that is not mounted", 0, findTheData},
 		{"a restore after a trial start", 4, "If that file is left from a trial start"},
 	} {
 		first, dir := filepath.Join(t.TempDir(), "first"), filepath.Join(t.TempDir(), "store")
