@@ -63,6 +63,7 @@ func TestPublishingUnderAPublicPath(t *testing.T) {
 		if git grep -l example.com/mistyped/ -- . ':!test/publishing'; then exit 1; fi
 		git diff --exit-code -- deploy configs pages/js docs/reference/javascript.md ":!*.go"
 		git -c user.name=Owner -c user.email=owner@example.com commit --quiet --all --message 'Set the path'
+		scripts/set-module-path `+release.Path+`
 		make test`)
 
 	writeProxy(t, filepath.Join(dir, "proxy"), release, filepath.Join(dir, "clone"))
