@@ -201,6 +201,10 @@ var stories = []namedStory{
 		"assert herald a f1; night 25h; hijack herald b; disown herald b; lose-disk c; move herald c; supersede herald b; drop-old-record herald c; change-domain herald a; expire-key herald b; change-domain herald a",
 	},
 	{
+		"ANodeThatWasCutOffAsksTheOldDomainAboutANewKey",
+		"assert herald a f1; cut a c; cut a b; lose-device herald b; change-domain herald a; night 25h",
+	},
+	{
 		"ASlowClockCostsNoStatementItsDomain",
 		"assert herald a f1; night 25h; skew a -90s; wait 20s; assert herald a f2; change-domain herald a",
 	},

@@ -261,5 +261,9 @@ func (r *Registry) read(ctx context.Context, issuer string) error {
 	if err := errors.Join(r.ReadRevocations(ctx, issuer), r.readNamings(ctx, issuer)); err != nil {
 		return err
 	}
-	return r.readEndorsements(ctx, issuer)
+	if err := r.readEndorsements(ctx, issuer); err != nil {
+		return err
+	}
+	r.askAboutSigners(issuer)
+	return nil
 }

@@ -108,3 +108,19 @@ func (r *Registry) askFormerDomains(ctx context.Context, issuer string) error {
 	})
 	return err
 }
+
+// askAboutSigners has a former domain asked again if this node has not seen it publish the key that signed
+// the change. A node that was away may learn of that key only together with the change, and the domain
+// could drop the key before it is next asked.
+func (r *Registry) askAboutSigners(issuer string) {
+	set := r.Of(issuer)
+	for _, c := range set.facts.Changes {
+		i := set.indexOf(c.From)
+		if i < 0 {
+			continue // askFormerDomains has it asked
+		}
+		if _, seen := set.facts.Domains[i].Keys[c.By]; !seen {
+			r.queue(inquiryName{issuer: issuer, signer: c.By, domain: c.From}, inquiry{issuer: issuer, domain: c.From})
+		}
+	}
+}
