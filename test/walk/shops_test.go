@@ -2,6 +2,7 @@ package walk_test
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"mirnode/protocol"
@@ -97,9 +98,18 @@ func resendClaims(p *person, m *member, _ []string) error {
 	return errors.Join(errs...)
 }
 
+// requestErasure reaches only the claims of keys that the shop's present key continues. A node that lacks the
+// others cannot say that they stay, so the command may succeed.
 func requestErasure(p *person, m *member, args []string) error {
-	return p.erase(args[0], p.command("erasure request --subject %s --domain %s --key %s --node %s",
+	outOfReach := slices.DeleteFunc(slices.Clone(p.claims), func(c *claim) bool {
+		return c.domain != p.domain || c.erased || c.key == nil || slices.Contains(p.line, c.key)
+	})
+	err := p.erase(args[0], p.command("erasure request --subject %s --domain %s --key %s --node %s",
 		protocol.Subject(p.domain, args[0]), p.domain, p.key.file, m.url))
+	for _, c := range outOfReach {
+		c.erased = false
+	}
+	return err
 }
 
 // erase makes a request, and notes what it promises for a user's claims.
